@@ -1,6 +1,6 @@
 /** The program geobooth-arbitrator: the daemon of a member that has no cluster and only votes. */
 import { runDaemon } from '../core/cli/booth/run-daemon.ts';
-import { isProgram } from '../core/daemon/program.ts';
+import { isProgram } from '../core/daemon/process/program.ts';
 import { ok } from '../core/base/problem.ts';
 
 /** Runs the arbitrator with the arguments of `boothd daemon`; resolves with the exit code. */

@@ -3,19 +3,19 @@ import { hostname } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type Problem, err, ok, type Result } from '../core/base/problem.ts';
 import { SITE_NODE_ID } from '../core/cluster/cib/empty.ts';
-import { isProgram, programFolder } from '../core/daemon/program.ts';
+import { isProgram, programFolder } from '../core/daemon/process/program.ts';
 import type { DaemonRole, OpenedCluster, DaemonSettings } from '../core/daemon/settings.ts';
 import { runDaemon } from '../core/cli/booth/run-daemon.ts';
 import type { Clock, Log } from '../core/ring/member/ports.ts';
 import { bootClock } from '../core/host/boot-clock.ts';
 import { makeFolder } from '../core/host/atomic-file.ts';
-import { redirectFormerSocket } from './io/former-socket.ts';
+import { redirectFormerSocket } from './io/cib/former-socket.ts';
 import { takeGuardParent } from './guard/parent.ts';
 import { faultOfSocketPath, isGuardThere } from './guard/socket.ts';
 import { startByGuard } from './guard/start-by-guard.ts';
-import { withMoveStandby } from './io/move-standby.ts';
-import { agentSearchPath, usualFolders } from './io/agent-folders.ts';
-import { noteHostShutdown } from './io/unit-order.ts';
+import { withMoveStandby } from './io/pacemaker/move-standby.ts';
+import { agentSearchPath, usualFolders } from './io/agent/agent-folders.ts';
+import { noteHostShutdown } from './io/agent/unit-order.ts';
 
 /** Time between TERM and KILL for an agent. */
 const AGENT_GRACE_MS = 2000;
@@ -63,8 +63,8 @@ const openOwn: DaemonRole['openCluster'] = async (
     case 'none':
       return ok(null);
     case 'pacemaker': {
-      const { runPacemaker } = await import('./io/run-pacemaker.ts');
-      const { pacemakerReports } = await import('./io/pacemaker-reports.ts');
+      const { runPacemaker } = await import('./io/pacemaker/run-pacemaker.ts');
+      const { pacemakerReports } = await import('./io/pacemaker/reports.ts');
       const report = pacemakerReports([process.execPath, join(programFolder(), 'geobooth-look')]);
       const { close, takeSeat, ...opened } = runPacemaker({
         clock: bootClock(),
@@ -77,7 +77,7 @@ const openOwn: DaemonRole['openCluster'] = async (
         const message = `${seat.error.message}; if this site has no Pacemaker, set cluster = embedded in NAME.local.conf`;
         return err({ ...seat.error, message });
       }
-      const { watchStops } = await import('./io/pacemaker-stops.ts');
+      const { watchStops } = await import('./io/pacemaker/stops.ts');
       const stops = watchStops(opened.port, { report, clock: world.clock });
       const end = (): Promise<void> => {
         stops.close();

@@ -3,7 +3,7 @@ import { type Problem, ok, type Result } from '../base/problem.ts';
 import type { ApiPeer, RemotePeer } from './ask-api.ts';
 import { knownHost, readKnownHosts, type KnownHost } from './known-hosts.ts';
 import { knownHostsPath } from './known-hosts-path.ts';
-import { localSocketIn } from './here/identity.ts';
+import { localSocketIn } from './here/member-and-key.ts';
 
 /** The daemon of this host. */
 export const localPeer = (stateDir: string): Extract<ApiPeer, { kind: 'local' }> => ({

@@ -5,7 +5,7 @@
  */
 import { problem, type Problem, err, ok, type Result } from '../base/problem.ts';
 import type { RingConfig, RingMember } from '../ring/config/model.ts';
-import { findMember } from '../ring/config/self.ts';
+import { findMember } from '../ring/config/own-member.ts';
 
 export interface ServerQuestion {
   /** `-s`, with a host name already resolved to its address; null: the member of this host. */

@@ -3,8 +3,8 @@ import { nodeFiles } from '../host/node-files.ts';
 import type { Log } from '../ring/member/ports.ts';
 import { newTally, type Tally } from '../ring/metrics/tally.ts';
 import { levelOf, logProblem, openLogger } from './daemon-log.ts';
-import { eventNotifiers } from './event-notifiers.ts';
-import { recordEvents, type EventRecorder, type HistoryListener } from './history/record-events.ts';
+import { eventNotifiers } from './alert/send-alerts.ts';
+import { recordEvents, type EventRecorder, type HistoryListener } from './history/follow-log.ts';
 import { eventFeed, publishing, type EventFeed } from './http/event-feed.ts';
 import type { DaemonSettings } from './settings.ts';
 

@@ -3,8 +3,8 @@ import type { RingMember } from '../ring/config/model.ts';
 import type { Member } from '../ring/member/model.ts';
 import { isGeobooth } from '../ring/member/peer.ts';
 import type { Clock } from '../ring/member/ports.ts';
-import type { ChangeSettings } from './change-site.ts';
-import { memberDial } from './member-dial.ts';
+import type { ChangeSettings } from './grant/send-to-site.ts';
+import { memberDial } from './network/member-dial.ts';
 import type { DaemonSettings } from './settings.ts';
 
 export const liveSettings = (

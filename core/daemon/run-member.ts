@@ -6,7 +6,11 @@
 import { msBetween } from '../base/instant.ts';
 import type { Problem } from '../base/problem.ts';
 import type { MemberEffect } from '../ring/member/effect.ts';
-import { onAttributeStored, onClientRequest, type StoredAttribute } from '../ring/member/client.ts';
+import {
+  onAttributeStored,
+  onClientRequest,
+  type StoredAttribute,
+} from '../ring/member/client-requests.ts';
 import {
   createMember,
   type Member,
@@ -33,10 +37,15 @@ import {
   startMember,
   stepTicket,
 } from '../ring/member/run-ticket.ts';
-import { runShown } from '../ring/member/shown.ts';
+import { runShown } from '../ring/member/advertised-state.ts';
 import type { ClientAnswer } from '../ring/wire/message.ts';
-import { answerClient, answerWithReport, sendMessage, type Speaker } from './speak.ts';
-import { takeOver, type RunningLoop } from './take-over.ts';
+import {
+  answerClient,
+  answerWithReport,
+  sendMessage,
+  type Speaker,
+} from './network/send-messages.ts';
+import { takeOver, type RunningLoop } from './reload/apply-config.ts';
 import {
   addGate,
   createEffectQueue,
@@ -46,7 +55,7 @@ import {
   release,
   type EffectQueue,
   type Gate,
-} from './effect-queue.ts';
+} from './journal/effect-queue.ts';
 
 export interface RunningMember {
   /** For reading only: status, metrics and tests. */

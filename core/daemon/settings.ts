@@ -26,12 +26,12 @@ import {
   whoAmI,
   lockPathOf,
   stateDirOf,
-} from '../client/here/identity.ts';
+} from '../client/here/member-and-key.ts';
 import type { AuthKey } from '../ring/wire/authentication.ts';
 import type { ClusterTicketReport, Obstacle } from '../ring/view/member-report.ts';
-import type { ReadyReport } from './daemonize.ts';
-import type { StandIn } from './stand-in.ts';
-import type { StartDaemon } from './daemon-process.ts';
+import type { ReadyReport } from './process/daemonize.ts';
+import type { StandIn } from './process/stand-in.ts';
+import type { StartDaemon } from './process/daemon-process.ts';
 import type { Clock, ClusterPort, Log } from '../ring/member/ports.ts';
 
 /** Command line of a daemon; null or false: not given. */

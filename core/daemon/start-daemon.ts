@@ -3,17 +3,17 @@ import { type Problem, ok, type Result } from '../base/problem.ts';
 import { bootClock } from '../host/boot-clock.ts';
 import type { MemberPorts } from '../ring/member/ports.ts';
 import type { ShutdownStep } from '../host/shutdown.ts';
-import { configuredHandlers } from './configured-handlers.ts';
+import { configuredHandlers } from './handler/configured-handlers.ts';
 import type { DaemonEvents } from './daemon-events.ts';
-import { lockDaemon } from './daemon-lock.ts';
+import { lockDaemon } from './process/lock.ts';
 import { logProblem, logWarning } from './daemon-log.ts';
-import { earlyRequests } from './early-requests.ts';
-import { openMemory } from './memory.ts';
-import { reloading, type Reloading } from './reload.ts';
-import { reportQueue } from './report-queue.ts';
+import { earlyRequests } from './network/early-requests.ts';
+import { openMemory } from './journal/restore-state.ts';
+import { reloading, type Reloading } from './reload/reload.ts';
+import { reportQueue } from './reports/report-queue.ts';
 import type { DaemonRole, DaemonSettings, OpenedCluster } from './settings.ts';
 import type { RunningMember } from './run-member.ts';
-import { openSockets } from './sockets.ts';
+import { openSockets } from './network/sockets.ts';
 import { startMember } from './start-member.ts';
 
 /** Time limit of one shutdown step. */
@@ -114,7 +114,7 @@ async function healthOf(
   closeLater: (name: string, run: () => Promise<void>) => void,
 ): Promise<Pick<MemberPorts, 'onFitness'>> {
   if (local.healthChecks.length === 0 || self.role !== 'site') return {};
-  const { watchHealth } = await import('./health-checks.ts');
+  const { watchHealth } = await import('./handler/health-checks.ts');
   const { onFitness, close } = watchHealth(local.healthChecks, process.env['PATH'] ?? '');
   closeLater('health checks', close);
   return { onFitness };

@@ -7,12 +7,12 @@ import { bootId } from '../host/boot-clock.ts';
 import { localTimeText } from '../host/local-time.ts';
 import { modeObstacles } from '../ring/member/mode-change.ts';
 import type { ClusterTicket, Log, MemberPorts } from '../ring/member/ports.ts';
-import { recollectElsewhere } from '../ring/member/shared-memory.ts';
-import { listsAtStart } from './accepted-members.ts';
+import { recollectElsewhere } from '../ring/member/start-on-another-node.ts';
+import { listsAtStart } from './journal/accepted-members.ts';
 import { logProblem, logWarning } from './daemon-log.ts';
-import { formerKeyAtStart, maintainKeyFiles } from './former-key.ts';
-import { withoutHangs } from './journal-hang.ts';
-import type { Memory } from './memory.ts';
+import { formerKeyAtStart, maintainKeyFiles } from './reload/former-key.ts';
+import { withoutHangs } from './journal/journal-hang.ts';
+import type { Memory } from './journal/restore-state.ts';
 import type { OpenedCluster, DaemonSettings } from './settings.ts';
 import { runMember, type RunningMember } from './run-member.ts';
 

@@ -2,7 +2,7 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { networkInterfaces, type NetworkInterfaceInfo } from 'node:os';
 import { parseAddress } from '../base/address.ts';
-import type { LocalAddress } from '../ring/config/self.ts';
+import type { LocalAddress } from '../ring/config/own-member.ts';
 
 /** Addresses of interfaces with carrier, IPv6 first, otherwise in the system's order. */
 export function localAddresses(

@@ -1,6 +1,6 @@
 /** The clock of this host, for rules and times that name no zone. */
-import { epochSOf } from '../cluster/cib/date.ts';
-import type { RuleMoment } from '../cluster/cib/reading.ts';
+import { epochSOf } from '../cluster/cib/date-expression.ts';
+import type { RuleMoment } from '../cluster/cib/read/reading.ts';
 
 /** By how much local time is ahead of UTC at that time. */
 export const offsetSAt = (epochS: number): number =>

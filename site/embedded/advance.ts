@@ -3,9 +3,9 @@ import { withFailuresCleared } from '../../core/cluster/cib/fail-count.ts';
 import { nodeStateOf } from '../../core/cluster/cib/query.ts';
 import type { Cib } from '../../core/cluster/cib/model.ts';
 import { withoutLastFailure, withoutOperation } from '../../core/cluster/cib/patch-history.ts';
-import type { Action, Transition } from '../../core/cluster/scheduler/plan.ts';
-import { schedule } from '../../core/cluster/scheduler/schedule.ts';
-import type { Member } from '../../core/cluster/scheduler/member.ts';
+import type { Action, Transition } from '../../core/cluster/scheduler/host-plan.ts';
+import { schedule } from '../../core/cluster/scheduler/plan-host.ts';
+import type { Member } from '../../core/cluster/scheduler/host-primitives.ts';
 import {
   dueMonitors,
   withoutMonitor,
@@ -17,10 +17,10 @@ import {
   nextSteps,
   withDone,
   withDueNotifications,
-} from '../../core/cluster/transition/walk.ts';
+} from '../../core/cluster/transition/walk-plan.ts';
 import { parallelLimit, withUrgentProbesFirst, withoutStarts } from './start-up.ts';
 import type { ClusterChange } from '../cluster/port.ts';
-import { rereadResource } from './history.ts';
+import { rereadResource } from './record-operations.ts';
 import { operationOf } from './operations.ts';
 import { type EmbeddedState, type Underway, scheduleContextOf } from './state.ts';
 import { type Turn, changeStatus, emit, log } from './turn.ts';

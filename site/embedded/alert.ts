@@ -5,7 +5,7 @@
 import { fencingActionIn } from './fence-device.ts';
 import type { Alert } from '../../core/ring/alert/alert.ts';
 import type { OperationOutcome } from '../../core/cluster/transition/operation.ts';
-import { expectedReturnCode, statusOf } from '../../core/cluster/transition/judge.ts';
+import { expectedReturnCode, statusOf } from '../../core/cluster/transition/judge-outcome.ts';
 import type { Underway } from './state.ts';
 import { type Turn, emit } from './turn.ts';
 

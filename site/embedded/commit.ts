@@ -15,7 +15,7 @@ import {
 import type { TicketCommit } from '../../core/ring/member/ports.ts';
 import { alertTicket } from './alert.ts';
 import { awaitDisk } from './disk.ts';
-import { refusalWhileLeaving } from './leave.ts';
+import { refusalWhileLeaving } from './host-shutdown.ts';
 import { updateUnreliableGrants } from './unreliable-grants.ts';
 import { keepRenewals, storeTickets } from './tickets-in-cib.ts';
 import { type Turn, log } from './turn.ts';

@@ -1,6 +1,6 @@
 /** Explains why a resource of a lost ticket has not stopped yet. */
 import type { UndrainedResource } from '../../core/cluster/cib/cluster-report.ts';
-import type { ResourcePlan } from '../../core/cluster/scheduler/plan.ts';
+import type { ResourcePlan } from '../../core/cluster/scheduler/host-plan.ts';
 import type { EmbeddedState, Underway } from './state.ts';
 
 /** The reason for each of the resources, in the same order. */

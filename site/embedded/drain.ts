@@ -1,8 +1,8 @@
 /** Tracks which lost tickets still have running resources. A revoke is answered without waiting for them (R13). */
 import { after, earlier, msBetween } from '../../core/base/instant.ts';
 import type { TicketDrain } from '../../core/cluster/cib/cluster-report.ts';
-import { stillActive } from '../../core/cluster/scheduler/dependents.ts';
-import { type Scene, sceneOf, stateOf } from '../../core/cluster/scheduler/scene.ts';
+import { stillActive } from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
+import { type Scene, sceneOf, stateOf } from '../../core/cluster/scheduler/host-state.ts';
 import { isActive } from '../../core/cluster/scheduler/resource-state.ts';
 import type { Drain } from '../cluster/port.ts';
 import type { Moment } from './contract.ts';

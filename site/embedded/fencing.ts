@@ -8,9 +8,9 @@ import { type FencingReport, fencingText } from '../../core/cluster/cib/cluster-
 import type { TicketConstraint } from '../../core/cluster/cib/model.ts';
 import { lossPolicyFor } from '../../core/cluster/cib/query.ts';
 import { isActive, mayBePromoted } from '../../core/cluster/scheduler/resource-state.ts';
-import { idsOf } from '../../core/cluster/scheduler/member.ts';
-import { sceneOf, stateOf } from '../../core/cluster/scheduler/scene.ts';
-import { nextSteps } from '../../core/cluster/transition/walk.ts';
+import { idsOf } from '../../core/cluster/scheduler/host-primitives.ts';
+import { sceneOf, stateOf } from '../../core/cluster/scheduler/host-state.ts';
+import { nextSteps } from '../../core/cluster/transition/walk-plan.ts';
 import { alertFencing } from './alert.ts';
 import type { EmbeddedInput } from './contract.ts';
 import { PARALLEL_MAX } from './advance.ts';

@@ -1,8 +1,8 @@
 /** Makes the agent calls for this host. A stop uses the configuration that the resource was started with. */
 import { operationDigest } from '../../core/cluster/cib/digest.ts';
-import { type Member, parametersOfMember } from '../../core/cluster/scheduler/member.ts';
-import type { Notice } from '../../core/cluster/scheduler/notice.ts';
-import type { OperationRequest } from '../../core/cluster/transition/judge.ts';
+import { type Member, parametersOfMember } from '../../core/cluster/scheduler/host-primitives.ts';
+import type { Notice } from '../../core/cluster/scheduler/notification.ts';
+import type { OperationRequest } from '../../core/cluster/transition/judge-outcome.ts';
 import { type AgentOperation, agentText } from '../../core/cluster/transition/operation.ts';
 import { operationFor } from '../../core/cluster/transition/operation-for.ts';
 import type { EmbeddedState } from './state.ts';

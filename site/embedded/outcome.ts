@@ -2,16 +2,16 @@
 import { operationKey, withoutResourceHistory } from '../../core/cluster/cib/patch-history.ts';
 import { withTransientAttribute } from '../../core/cluster/cib/patch-node.ts';
 import { nodeStateOf, operationDefault } from '../../core/cluster/cib/query.ts';
-import { isExpected } from '../../core/cluster/transition/judge.ts';
+import { isExpected } from '../../core/cluster/transition/judge-outcome.ts';
 import type { NodeAttribute, OperationOutcome } from '../../core/cluster/transition/operation.ts';
 import { withMonitor } from '../../core/cluster/transition/recurring.ts';
-import { withDone } from '../../core/cluster/transition/walk.ts';
+import { withDone } from '../../core/cluster/transition/walk-plan.ts';
 import type { Role } from '../../core/cluster/scheduler/resource-state.ts';
 import { alertAttribute } from './alert.ts';
 import { rereadAll } from './configuration.ts';
 import { fenceCalls } from './fence-device.ts';
 import { fenceForFailure } from './fencing.ts';
-import { recordOutcome, rereadResource } from './history.ts';
+import { recordOutcome, rereadResource } from './record-operations.ts';
 import type { EmbeddedState, Underway } from './state.ts';
 import { type Turn, changeStatus, emit, log, markDrains } from './turn.ts';
 

@@ -3,7 +3,12 @@ import { fencingText } from '../../core/cluster/cib/cluster-report.ts';
 import type { Obstacle } from '../../core/ring/view/member-report.ts';
 import { withoutNumber } from '../../core/cluster/scheduler/cluster/model.ts';
 import { instancesIn } from '../../core/cluster/scheduler/instances.ts';
-import { type Scene, sceneOf, stateOf, ticketsOf } from '../../core/cluster/scheduler/scene.ts';
+import {
+  type Scene,
+  sceneOf,
+  stateOf,
+  ticketsOf,
+} from '../../core/cluster/scheduler/host-state.ts';
 import type { ClusterSnapshot, ResourceSnapshot } from '../cluster/ticket-report.ts';
 import { drainOf } from './drain.ts';
 import { fencingReport } from './fencing.ts';

@@ -2,8 +2,8 @@
  * Stops the resources of lost tickets first when the daemon starts. They may still run here while another site starts
  * them too. So they are probed before all others, and nothing is started until they have stopped or cannot be stopped.
  */
-import type { Action, Transition } from '../../core/cluster/scheduler/plan.ts';
-import { type Walk, nextSteps } from '../../core/cluster/transition/walk.ts';
+import type { Action, Transition } from '../../core/cluster/scheduler/host-plan.ts';
+import { type Walk, nextSteps } from '../../core/cluster/transition/walk-plan.ts';
 import { undrained } from './drain-reason.ts';
 import { type EmbeddedState, isHeldNow } from './state.ts';
 import type { Turn } from './turn.ts';

@@ -5,14 +5,17 @@ import type { FencingReport, TicketDrain } from '../../core/cluster/cib/cluster-
 import type { Cib } from '../../core/cluster/cib/model.ts';
 import type { TicketChange } from '../../core/cluster/cib/patch-ticket.ts';
 import type { NodeReference } from '../../core/cluster/cib/patch-node.ts';
-import { type Dependent, ticketDependents } from '../../core/cluster/scheduler/dependents.ts';
-import type { TicketDoubt } from '../../core/cluster/scheduler/doubt.ts';
-import { type Member, membersOf } from '../../core/cluster/scheduler/member.ts';
-import type { Action } from '../../core/cluster/scheduler/plan.ts';
+import {
+  type Dependent,
+  ticketDependents,
+} from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
+import type { TicketDoubt } from '../../core/cluster/scheduler/ticket-doubt.ts';
+import { type Member, membersOf } from '../../core/cluster/scheduler/host-primitives.ts';
+import type { Action } from '../../core/cluster/scheduler/host-plan.ts';
 import type { InFlight } from '../../core/cluster/scheduler/in-flight.ts';
-import type { ScheduleContext } from '../../core/cluster/scheduler/scene.ts';
+import type { ScheduleContext } from '../../core/cluster/scheduler/host-state.ts';
 import type { Recurring } from '../../core/cluster/transition/recurring.ts';
-import type { Walk } from '../../core/cluster/transition/walk.ts';
+import type { Walk } from '../../core/cluster/transition/walk-plan.ts';
 import type { XmlElement } from '../../core/cluster/xml/element.ts';
 import type { CommitOutcome, TicketStops } from '../../core/ring/member/ports.ts';
 

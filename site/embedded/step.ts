@@ -9,9 +9,9 @@ import type { TicketDrain } from '../../core/cluster/cib/cluster-report.ts';
 import { ONLINE } from '../../core/cluster/cib/empty.ts';
 import { withNodeHistoryForgotten } from '../../core/cluster/cib/patch-history.ts';
 import { type NodeReference, withNodeState } from '../../core/cluster/cib/patch-node.ts';
-import { readCib } from '../../core/cluster/cib/read.ts';
+import { readCib } from '../../core/cluster/cib/read/read.ts';
 import { nextDueAt, noMonitors } from '../../core/cluster/transition/recurring.ts';
-import { beginWalk, isStopAhead } from '../../core/cluster/transition/walk.ts';
+import { beginWalk, isStopAhead } from '../../core/cluster/transition/walk-plan.ts';
 import type { XmlElement } from '../../core/cluster/xml/element.ts';
 import { updateStartUp } from './start-up.ts';
 import { advance, PARALLEL_MAX, replan } from './advance.ts';
@@ -41,7 +41,7 @@ import {
   noteFenceEnded,
   noteGuardFenceFailed,
 } from './fencing.ts';
-import { advanceLeaving, beginLeaving, nextLeavingAt } from './leave.ts';
+import { advanceLeaving, beginLeaving, nextLeavingAt } from './host-shutdown.ts';
 import { noReportYet, emitReport } from './report.ts';
 import {
   beginShutdown,

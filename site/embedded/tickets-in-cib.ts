@@ -6,7 +6,7 @@ import { after } from '../../core/base/instant.ts';
 import { type Problem, type Result, ok } from '../../core/base/problem.ts';
 import type { TicketState } from '../../core/cluster/cib/model.ts';
 import { type TicketChange, withTickets } from '../../core/cluster/cib/patch-ticket.ts';
-import { readTicket } from '../../core/cluster/cib/read-status.ts';
+import { readTicket } from '../../core/cluster/cib/read/status.ts';
 import { attribute, childElements, childNamed } from '../../core/cluster/xml/element.ts';
 import { type Turn, changeStatus, LAZY_WRITE_MS, log } from './turn.ts';
 

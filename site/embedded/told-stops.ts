@@ -4,7 +4,7 @@
  */
 import { type Instant, after } from '../../core/base/instant.ts';
 import { areNodesInStandby } from '../../core/cluster/scheduler/in-standby.ts';
-import { longestStopMs } from '../../core/cluster/scheduler/longest-stop.ts';
+import { longestStopMs } from '../../core/cluster/scheduler/ticket-loss/longest-stop.ts';
 import type { TicketStops } from '../../core/ring/member/ports.ts';
 import type { StopsUnderWay } from '../../core/ring/ticket/turn.ts';
 import { undrained } from './drain-reason.ts';

@@ -4,7 +4,7 @@
  * ticket counts as lost even if the ring has not revoked it, because this daemon may have been paused.
  */
 import { type Instant, after, earliest } from '../../core/base/instant.ts';
-import type { TicketDoubt } from '../../core/cluster/scheduler/doubt.ts';
+import type { TicketDoubt } from '../../core/cluster/scheduler/ticket-doubt.ts';
 import type { EmbeddedState } from './state.ts';
 import { type Turn, log } from './turn.ts';
 

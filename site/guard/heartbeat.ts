@@ -1,11 +1,6 @@
 /** Asks the guard several times a second whether it still responds. */
 import type { Socket } from 'node:net';
-import {
-  afterAnswer,
-  afterAsking,
-  ASK_EVERY_MS,
-  noOpenQuestions,
-} from '../embedded/open-questions.ts';
+import { afterAnswer, afterAsking, ASK_EVERY_MS, noOpenQuestions } from '../embedded/guard-hang.ts';
 import type { ToGuard } from './protocol.ts';
 import { writeJsonLine } from '../../core/host/json-lines.ts';
 

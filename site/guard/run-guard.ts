@@ -40,8 +40,8 @@ import { type GuardReports, guardReports } from './reports.ts';
 import { obeySignals } from './signals.ts';
 import { runGuardStops } from './stops.ts';
 import { type GuardWatchdog, guardWatchdog } from './watchdog.ts';
-import type { AgentFolders } from '../io/agent-folders.ts';
-import { runSelfFence, type SelfFence } from '../io/self-fence.ts';
+import type { AgentFolders } from '../io/agent/agent-folders.ts';
+import { runSelfFence, type SelfFence } from '../io/fence/self-fence.ts';
 
 /** Time between two writes to the watchdog; devices reset the host after 10 s or more. */
 const FEED_MS = 1000;

@@ -9,7 +9,7 @@ import {
   type DaemonPlan,
   type StartDaemon,
   type StartedDaemon,
-} from '../../core/daemon/daemon-process.ts';
+} from '../../core/daemon/process/daemon-process.ts';
 import { type GuardStart, spawnGuard } from './process.ts';
 import { guardLogPath } from './protocol.ts';
 import {

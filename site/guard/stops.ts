@@ -1,10 +1,10 @@
 /** Stops the resources of a ticket on behalf of the guard, and runs the self-fence command if a stop fails. */
 import type { AgentOperation, OperationOutcome } from '../../core/cluster/transition/operation.ts';
 import type { GuardReport } from './protocol.ts';
-import type { AgentFolders } from '../io/agent-folders.ts';
-import { type OperationRecords, endNotedOperations } from '../io/operation-record.ts';
-import { runOperation } from '../io/run-operation.ts';
-import { runSelfFence, type Fencing, type SelfFence } from '../io/self-fence.ts';
+import type { AgentFolders } from '../io/agent/agent-folders.ts';
+import { type OperationRecords, endNotedOperations } from '../io/agent/operation-record.ts';
+import { runOperation } from '../io/agent/run-operation.ts';
+import { runSelfFence, type Fencing, type SelfFence } from '../io/fence/self-fence.ts';
 
 export interface GuardStops extends Fencing {
   readonly stops: readonly (readonly AgentOperation[])[];

@@ -6,10 +6,10 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ClusterTicketReport } from '../../core/ring/view/member-report.ts';
 import type { Problem, Result } from '../../core/base/problem.ts';
 import type { HeldBack } from '../../core/cluster/cib/cluster-report.ts';
-import { heldBack } from '../../core/cluster/scheduler/held-back.ts';
+import { heldBack } from '../../core/cluster/scheduler/explain/held-back.ts';
 import { areNodesInStandby } from '../../core/cluster/scheduler/in-standby.ts';
-import { longestStops } from '../../core/cluster/scheduler/longest-stop.ts';
-import { tiesIn, type Ties } from '../../core/cluster/scheduler/ties.ts';
+import { longestStops } from '../../core/cluster/scheduler/ticket-loss/longest-stop.ts';
+import { tiesIn, type Ties } from '../../core/cluster/scheduler/ticket-loss/ties.ts';
 import { ticketReport, tiedResources, type ClusterSnapshot } from '../cluster/ticket-report.ts';
 
 /** Makes the reports on these tickets. */

@@ -1,5 +1,5 @@
 /**
- * The inputs and effects of a Pacemaker site, as plain data. `site/io/run-pacemaker.ts` performs the effects in order,
+ * The inputs and effects of a Pacemaker site, as plain data. `site/io/pacemaker/run-pacemaker.ts` performs the effects in order,
  * and returns their results as inputs.
  */
 import type { Instant } from '../../core/base/instant.ts';

@@ -1,6 +1,6 @@
 /**
  * Drives the step function of a Pacemaker site: performs its effects in order, and returns their results as inputs. The
- * daemon gives it real tools and clocks (`site/io/run-pacemaker.ts`), the simulator virtual ones.
+ * daemon gives it real tools and clocks (`site/io/pacemaker/run-pacemaker.ts`), the simulator virtual ones.
  */
 import type { Clock, ClusterPort, Log } from '../../core/ring/member/ports.ts';
 import type { PacemakerEffect, PacemakerInput, SeatClaim, ToolCall } from './contract.ts';

@@ -1,13 +1,16 @@
 /** Derives the state of a Pacemaker cluster for reports from its CIB, with geobooth's own scheduler. */
 import type { Cib } from '../../core/cluster/cib/model.ts';
 import { type Run, withoutNumber } from '../../core/cluster/scheduler/cluster/model.ts';
-import { stillActive, ticketDependents } from '../../core/cluster/scheduler/dependents.ts';
+import {
+  stillActive,
+  ticketDependents,
+} from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
 import { instancesIn } from '../../core/cluster/scheduler/instances.ts';
-import { membersOf } from '../../core/cluster/scheduler/member.ts';
+import { membersOf } from '../../core/cluster/scheduler/host-primitives.ts';
 import { readRun } from '../../core/cluster/scheduler/plan-cluster.ts';
 import { statesIn } from '../../core/cluster/scheduler/resource-state.ts';
-import { type Scene, stateOf, ticketsOf } from '../../core/cluster/scheduler/scene.ts';
-import { whyStopped } from '../../core/cluster/scheduler/why-stopped.ts';
+import { type Scene, stateOf, ticketsOf } from '../../core/cluster/scheduler/host-state.ts';
+import { whyStopped } from '../../core/cluster/scheduler/explain/why-stopped.ts';
 import type { Drain } from '../cluster/port.ts';
 import type { ClusterSnapshot, ResourceSnapshot } from '../cluster/ticket-report.ts';
 

@@ -20,7 +20,7 @@ import {
   loadTickets,
   lookIfDue,
   repairLeases,
-} from './look.ts';
+} from './poll-cluster.ts';
 import { readLeases } from './node-lease.ts';
 import { startQueue } from './queue.ts';
 import { askAgainIfDue, continueSeat, takeSeat } from './seat.ts';

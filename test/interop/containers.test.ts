@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { readCib } from '../../core/cluster/cib/read.ts';
+import { readCib } from '../../core/cluster/cib/read/read.ts';
 import { containersOf } from '../../core/cluster/scheduler/cluster/bundle.ts';
 import { attribute, descendantsNamed, writeXml } from '../../core/cluster/xml/element.ts';
 import { cibDocument, xml } from '../core/cluster/cib/cib-text.ts';

@@ -1,6 +1,6 @@
 // What is decided on a CIB, by us and by the installed Pacemaker, in words that can be compared.
 import type { Cib } from '../../core/cluster/cib/model.ts';
-import { readCib } from '../../core/cluster/cib/read.ts';
+import { readCib } from '../../core/cluster/cib/read/read.ts';
 import { type Simulation, simulate } from '../../core/cluster/scheduler/result/simulation.ts';
 import {
   type XmlElement,

@@ -2,7 +2,7 @@
 import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Diagnosis } from '../../core/cli/geo/status/diagnosis.ts';
+import type { Diagnosis } from '../../core/cli/geo/doctor/diagnosis.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { runCommand } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';

@@ -2,7 +2,7 @@
 import { assert } from '../../core/base/assert.ts';
 import type { MemberId } from '../../core/base/address.ts';
 import { bootId } from '../../core/host/boot-clock.ts';
-import { encodeEntries, encodeHeader } from '../../core/daemon/journal-format.ts';
+import { encodeEntries, encodeHeader } from '../../core/daemon/journal/journal-format.ts';
 import { bootEntry, ticketEntry } from '../../core/ring/member/journal-entry.ts';
 import { initialDurable } from '../../core/ring/ticket/state.ts';
 import { openDatagram } from '../../core/ring/wire/decode-datagram.ts';

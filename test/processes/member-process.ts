@@ -8,7 +8,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { assert } from '../../core/base/assert.ts';
 import { parseAddress, memberIdOfAddress, type MemberId } from '../../core/base/address.ts';
-import { readJournal } from '../../core/daemon/journal-format.ts';
+import { readJournal } from '../../core/daemon/journal/journal-format.ts';
 import { loadKey, type AuthKey } from '../../core/ring/wire/authentication.ts';
 import { startProcess, type BackgroundProcess } from '../support/background-process.ts';
 import { daemonFor } from '../support/daemon-process.ts';

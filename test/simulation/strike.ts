@@ -1,7 +1,7 @@
 /** What each fault does to the ring when it strikes, and when it is over. */
 import { assert, unreachable } from '../../core/base/assert.ts';
 import { seededRandom } from '../../core/base/random.ts';
-import { journalPath } from '../../core/daemon/journal.ts';
+import { journalPath } from '../../core/daemon/journal/journal.ts';
 import {
   STATE_DIR,
   continueProcess,

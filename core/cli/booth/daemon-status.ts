@@ -9,7 +9,7 @@ import { exitCode, type ExitCode } from '../../client/exit-code.ts';
 import { parseStatusLine } from '../../client/daemon-status-line.ts';
 import { inspectDaemon, type DaemonState } from '../../client/here/inspect-daemon.ts';
 import { inspectLockFile } from '../../client/here/lock-inspection.ts';
-import { lockPathOf } from '../../client/here/identity.ts';
+import { lockPathOf } from '../../client/here/member-and-key.ts';
 import { printJson, tell, tellProblems, type Terminal } from '../terminal/terminal.ts';
 import type { Call } from '../terminal/command.ts';
 

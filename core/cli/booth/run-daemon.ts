@@ -1,14 +1,14 @@
 /** Runs `boothd daemon`: this process becomes the daemon, or starts it in another process. */
 import type { MemberRole } from '../../base/role.ts';
-import { takeReadyReport } from '../../daemon/daemonize.ts';
-import { takeStandIn } from '../../daemon/stand-in.ts';
-import type { StartDaemon } from '../../daemon/daemon-process.ts';
+import { takeReadyReport } from '../../daemon/process/daemonize.ts';
+import { takeStandIn } from '../../daemon/process/stand-in.ts';
+import type { StartDaemon } from '../../daemon/process/daemon-process.ts';
 import { commandHelp } from '../terminal/help.ts';
 import { boothdProgram } from './booth-commands.ts';
 import { readDaemonLine, readSettings } from './daemon-arguments.ts';
 import { version } from '../../base/version.ts';
-import { runInBackground } from '../../daemon/background.ts';
-import { runInForeground } from '../../daemon/foreground.ts';
+import { runInBackground } from '../../daemon/process/background.ts';
+import { runInForeground } from '../../daemon/process/foreground.ts';
 import {
   refuseToStart,
   type DaemonRole,
@@ -33,7 +33,7 @@ export async function runDaemon(argv: readonly string[], role: DaemonRole): Prom
     if (start !== null) return runInForeground(start, lineOf(settings.value));
   }
   // Loaded late, so that a process that only starts the daemon stays small.
-  const { serve } = await import('../../daemon/serve.ts');
+  const { serve } = await import('../../daemon/lifecycle.ts');
   return serve(settings.value, role, { report, standIn });
 }
 

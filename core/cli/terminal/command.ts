@@ -4,7 +4,7 @@
  */
 import { type ExitCode, type ProgramName, exitCode } from '../../client/exit-code.ts';
 import type { Here } from '../../client/here/here.ts';
-import { folded } from './folded.ts';
+import { folded } from './wrap-lines.ts';
 import type { FlagName, Flags, Line } from './options.ts';
 import { type Terminal, type Manner, tellErrorsAs } from './terminal.ts';
 import { problem, type Problem } from '../../base/problem.ts';

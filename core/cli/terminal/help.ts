@@ -1,7 +1,7 @@
 /** Writes the help of programs, groups of commands and single commands, from the rows of the command table. */
 import { exitCodeTable } from '../../client/exit-code.ts';
 import { type Command, type Program, takesText } from './command.ts';
-import { folded } from './folded.ts';
+import { folded } from './wrap-lines.ts';
 import { type FlagName, flagFacts, flagSpellings } from './options.ts';
 
 /** The help of one command. */

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { type Problem, ok, type Result } from '../../base/problem.ts';
 import type { ApiPeer } from '../../client/ask-api.ts';
 import type { Here } from '../../client/here/here.ts';
-import { localSocketIn } from '../../client/here/identity.ts';
+import { localSocketIn } from '../../client/here/member-and-key.ts';
 import { localPeer, remotePeer } from '../../client/find-peer.ts';
 import type { Call } from './command.ts';
 

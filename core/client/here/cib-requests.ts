@@ -8,7 +8,7 @@ import type { ClusterReport } from '../../cluster/cib/cluster-report.ts';
 import type { ShownResource } from '../../cluster/scheduler/shown-resources.ts';
 import { errnoCode, errnoText } from '../../host/errno.ts';
 import { type Answered, askLocal, type Exchange } from '../ask-local.ts';
-import { localSocketIn } from './identity.ts';
+import { localSocketIn } from './member-and-key.ts';
 import { isRecord, reportIn } from './status-files.ts';
 
 export type CibRequest =

@@ -24,7 +24,7 @@ import {
   isPacemakerNode,
   lockPathOf,
   stateDirOf,
-} from './identity.ts';
+} from './member-and-key.ts';
 
 /** Options of a command; null: not given. */
 export interface HereOptions {

@@ -4,7 +4,7 @@ import { parseAddress, withPort } from '../../base/address.ts';
 import { type Problem, ok, type Result } from '../../base/problem.ts';
 import type { RingConfig, RingMember } from '../../ring/config/model.ts';
 import { parseStatusLine, renderStatusLine } from '../daemon-status-line.ts';
-import { whoAmI, lockPathOf } from './identity.ts';
+import { whoAmI, lockPathOf } from './member-and-key.ts';
 import { inspectLockFile } from './lock-inspection.ts';
 
 export interface DaemonState {

@@ -1,11 +1,11 @@
 /** Checks documents before they are used: edits, pushed and edited files, and CIBs to simulate. */
 import { type Problem, problem, warning } from '../../base/problem.ts';
 import { type XmlElement, attribute, childrenNamed, withAttribute } from '../xml/element.ts';
-import { broughtForward, PACEMAKER_2 } from './forward.ts';
-import { type CibReading, errorsFirst, readCib } from './read.ts';
+import { broughtForward, PACEMAKER_2 } from './read/old-versions.ts';
+import { type CibReading, errorsFirst, readCib } from './read/read.ts';
 import type { Edited } from './edit/document.ts';
 import { likelyMetaName, metaNamesIn } from './meta-names.ts';
-import type { RuleMoment } from './reading.ts';
+import type { RuleMoment } from './read/reading.ts';
 import { faultsIn, type Fault } from './schema/faults.ts';
 import { type Schema, schemaName, schemaOf } from './schema/facts.ts';
 

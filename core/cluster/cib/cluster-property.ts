@@ -2,7 +2,7 @@
 import { type XmlElement, attribute, childElements } from '../xml/element.ts';
 import type { Options } from './model.ts';
 import { listed } from './edit/document.ts';
-import { named, type Reading } from './reading.ts';
+import { named, type Reading } from './read/reading.ts';
 import { parseBoolean, parseDurationMs, parseScore, SCORE_FORM } from './value.ts';
 
 export interface PropertyFacts {

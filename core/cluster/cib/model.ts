@@ -1,6 +1,6 @@
 /**
  * The typed model of a CIB for the scheduler and the tools, with references resolved, options merged and defaults
- * filled in. `read.ts` makes it from the document; edits change the document, never the model. Terms and rules are
+ * filled in. `read/read.ts` makes it from the document; edits change the document, never the model. Terms and rules are
  * Pacemaker's (Pacemaker Explained).
  */
 export interface Cib {

@@ -4,8 +4,8 @@ import type { Defaults, Options, OptionsByNode, Rule, Utilization, Primitive } f
 import { type RuleCluster, type RuleNode, nodeAttribute } from './node-attribute.ts';
 import { rankOf } from './precedence.ts';
 import { parseInteger, parseScore, SCORE_FORM } from './value.ts';
-import { readRule } from './read-rule.ts';
-import { type Reading, named } from './reading.ts';
+import { readRule } from './read/rule.ts';
+import { type Reading, named } from './read/reading.ts';
 import {
   isAboutSubject,
   nextRuleChange,
@@ -13,7 +13,7 @@ import {
   withDatesSettled,
   type RuleSubject,
   subjectMatches,
-} from './rule.ts';
+} from './evaluate-rule.ts';
 
 /** The cluster and the nodes whose attributes rules may refer to. */
 export interface RulePlaces {

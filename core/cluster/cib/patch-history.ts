@@ -14,7 +14,7 @@ import {
 import { CRM_FEATURE_SET } from './empty.ts';
 import type { Primitive } from './model.ts';
 import { type NodeReference, withNodeStateUpdated } from './patch-node.ts';
-import { transitionKeyText, type TransitionKey } from './read-status.ts';
+import { transitionKeyText, type TransitionKey } from './read/status.ts';
 
 /** Pacemaker's values of `op-status`. */
 export const OP_STATUS = {

@@ -12,7 +12,7 @@ import type {
   TicketConstraint,
 } from './model.ts';
 import { agentSubject, defaultFor } from './options.ts';
-import { DEFAULT_TIMEOUT_MS } from './read-operations.ts';
+import { DEFAULT_TIMEOUT_MS } from './read/operations.ts';
 
 /** Older names of cluster properties, by today's names. */
 const olderNames: ReadonlyMap<string, string> = new Map([

@@ -5,7 +5,7 @@
 import type { Cib, ClusterNode, NodeState, ResourceHistory } from '../cib/model.ts';
 import { OP_STATUS, operationKey, RC_PENDING } from '../cib/patch-history.ts';
 import { nodeStateOf } from '../cib/query.ts';
-import { isConnection } from '../cib/read-resources.ts';
+import { isConnection } from '../cib/read/resources.ts';
 import { changeHistory, draftHistory, newEntry } from './history/entry.ts';
 import type { InFlight } from './in-flight.ts';
 

@@ -4,14 +4,14 @@
  */
 import type { Cib } from '../cib/model.ts';
 import { primitivesOf } from '../cib/query.ts';
-import { isConnection } from '../cib/read-resources.ts';
+import { isConnection } from '../cib/read/resources.ts';
 import { connectionsOf } from './cluster/bundle.ts';
 import { buildNodes } from './cluster/build-nodes.ts';
 import { buildResources } from './cluster/build.ts';
 import { guestConnectionsOf, leftConnectionsOf } from './cluster/connections.ts';
 import { ROLE, type Run, allPrimitives, primitivesIn, rscNamed } from './cluster/model.ts';
 import { settingsOf } from './cluster/settings.ts';
-import type { Doubts } from './doubt.ts';
+import type { Doubts } from './ticket-doubt.ts';
 import { orderConfigured, unassignUnmatched } from './graph/configured-orders.ts';
 import { createActions } from './graph/create.ts';
 import { scheduleFencing } from './graph/fencing.ts';

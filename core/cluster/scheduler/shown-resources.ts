@@ -5,10 +5,10 @@ import { primitivesOf } from '../cib/query.ts';
 import { agentNameText } from '../cib/agent-metadata.ts';
 import { type PrimitiveRsc, withoutNumber } from './cluster/model.ts';
 import { instancesIn, type Instance } from './instances.ts';
-import { idsOf, membersOf } from './member.ts';
+import { idsOf, membersOf } from './host-primitives.ts';
 import { type ResourceState, type Role, statesIn } from './resource-state.ts';
-import { seenIn, ticketsOf } from './scene.ts';
-import { whyStopped } from './why-stopped.ts';
+import { seenIn, ticketsOf } from './host-state.ts';
+import { whyStopped } from './explain/why-stopped.ts';
 
 /** One primitive and its state. */
 export interface ShownResource {

@@ -1,5 +1,5 @@
 /** The environment variables that tell an agent about the clone of its resource. */
-import type { CloneInstances, InstanceList, NotifyCall } from '../scheduler/notice.ts';
+import type { CloneInstances, InstanceList, NotifyCall } from '../scheduler/notification.ts';
 
 export interface CloneCall {
   /** Number of the instance, from 0. */

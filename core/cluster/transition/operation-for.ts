@@ -1,12 +1,12 @@
 /** Turns an action of the plan into the call of an agent, with its parameters, timeout and environment. */
 import { operationTimeoutMs } from '../cib/query.ts';
 import type { Cib } from '../cib/model.ts';
-import { type Member, parametersOfMember } from '../scheduler/member.ts';
+import { type Member, parametersOfMember } from '../scheduler/host-primitives.ts';
 import { cloneSettings } from '../scheduler/cluster/clone-settings.ts';
-import type { Notice } from '../scheduler/notice.ts';
+import type { Notice } from '../scheduler/notification.ts';
 import { agentEnvironment } from './agent-environment.ts';
 import type { CloneCall } from './clone-environment.ts';
-import type { OperationRequest } from './judge.ts';
+import type { OperationRequest } from './judge-outcome.ts';
 import type { AgentOperation } from './operation.ts';
 
 export function operationFor(

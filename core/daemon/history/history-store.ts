@@ -11,9 +11,9 @@ import {
   readHead,
   readHistoryFile,
   type ChainEnd,
-} from '../../ring/history/chain.ts';
+} from '../../ring/history/hash-chain.ts';
 import type { HistoryDraft, HistoryRecord } from '../../ring/history/record.ts';
-import { isCutOff, joinHistory, type WholeHistory } from '../../ring/history/join-history.ts';
+import { isCutOff, joinHistory, type WholeHistory } from '../../ring/history/verify-files.ts';
 import type { Files, WritableFile } from '../../host/files.ts';
 import {
   HISTORY_FILE_BYTES,

@@ -1,12 +1,12 @@
 /** Reads a member's history from its state directory; works without a daemon. */
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
-import { withAskers } from '../../ring/history/askers.ts';
-import { readEnd, readHistoryFile, type ChainEnd } from '../../ring/history/chain.ts';
+import { withAskers } from '../../ring/history/who-asked.ts';
+import { readEnd, readHistoryFile, type ChainEnd } from '../../ring/history/hash-chain.ts';
 import {
   joinHistory,
   type HistoryFile,
   type WholeHistory,
-} from '../../ring/history/join-history.ts';
+} from '../../ring/history/verify-files.ts';
 import { errnoText } from '../../host/errno.ts';
 import type { Files } from '../../host/files.ts';
 

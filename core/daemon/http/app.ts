@@ -10,14 +10,14 @@ import type { Caller, Need } from '../../api/caller-rights.ts';
 import { BODY_BYTES_MAX } from '../../api/routes.ts';
 import { errnoText } from '../../host/errno.ts';
 import { checkCaller } from './check-caller.ts';
-import { addConfigRoutes } from './config-routes.ts';
-import { lateSerializers, lateValidators } from './late-schemas.ts';
+import { addConfigRoutes } from './routes/config.ts';
+import { lateSerializers, lateValidators } from './lazy-schemas.ts';
 import { apiLimits } from './limits.ts';
-import { addJoinRoutes } from './join-routes.ts';
-import { addMemberRoutes } from './member-routes.ts';
-import { addPcsdRoutes } from './pcsd-routes.ts';
+import { addJoinRoutes } from './routes/join.ts';
+import { addMemberRoutes } from './routes/with-member.ts';
+import { addPcsdRoutes } from './routes/pcsd.ts';
 import { sendProblem } from './refusal.ts';
-import { addTokenRoutes } from './token-routes.ts';
+import { addTokenRoutes } from './routes/tokens.ts';
 import type { ApiWorld, HostWorld } from './world.ts';
 
 declare module 'fastify' {

@@ -5,7 +5,7 @@ import { credentialIn, isOfPcs } from '../../api/pcsd.ts';
 import { judge, type Caller, type Need } from '../../api/caller-rights.ts';
 import type { TokenRecord } from '../../api/token.ts';
 import { clientAddress } from './client-address.ts';
-import { refusePcs } from './pcsd-routes.ts';
+import { refusePcs } from './routes/pcsd.ts';
 import { sendProblem } from './refusal.ts';
 import type { HostWorld } from './world.ts';
 

@@ -8,7 +8,7 @@ import { revisionOfFile, type ConfigRevision } from '../../ring/config/revision.
 import { parseConfigBytes, readConfigBytes } from '../../client/here/config-file.ts';
 import { errnoText } from '../../host/errno.ts';
 import { configFingerprint, replaceConfig } from '../../client/here/replace-config.ts';
-import type { RevisionBook } from '../revision-book.ts';
+import type { RevisionBook } from '../reload/revision-book.ts';
 import { placeKey, type KeyFile, type PlacedKey } from '../../client/here/ring-files.ts';
 
 export interface ConfigFiles {

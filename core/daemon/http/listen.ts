@@ -6,10 +6,10 @@ import { isIpv6 } from '../../base/address.ts';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { bindProblem } from '../../host/bind-problem.ts';
 import { listenPrivately } from '../../host/private-socket.ts';
-import type { ConnectionGate } from './connection-gate.ts';
+import type { ConnectionGate } from './connection-limit.ts';
 import { apiLimits } from './limits.ts';
-import { inTurns } from './turns.ts';
-import { localSocketIn } from '../../client/here/identity.ts';
+import { inTurns } from './one-request-a-turn.ts';
+import { localSocketIn } from '../../client/here/member-and-key.ts';
 
 export interface Listening {
   /** Stops listening and closes open connections. */

@@ -2,7 +2,7 @@
  * Reads when failovers are rehearsed. A line of `NAME.local.conf`:
  * `drill = TICKET [first|second|third|fourth|last] DAY HH:MM [stay SPAN] [target SPAN]`.
  */
-import { minuteOf, readSpan } from './preference.ts';
+import { minuteOf, readSpan } from './preferred-site.ts';
 
 export interface DrillDate {
   readonly ticket: string;

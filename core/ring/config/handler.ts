@@ -2,7 +2,7 @@
 import { err, ok, type Result } from '../../base/problem.ts';
 import type { Refusal } from './duration.ts';
 import type { TicketHandler } from './model.ts';
-import { wordsOf } from './prerequisite.ts';
+import { wordsOf } from './attr-prereq.ts';
 
 const ARGUMENTS_MAX = 14;
 

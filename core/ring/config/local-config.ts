@@ -14,9 +14,9 @@ import { drillDateForm, readDrillDate } from './drill-date.ts';
 import { readFailoverSites } from './failover-sites.ts';
 import { healthCheckForm, readHealthCheck } from './health-check.ts';
 import { newReport } from './collect-problems.ts';
-import { preferenceForm, readPreference } from './preference.ts';
+import { preferenceForm, readPreference } from './preferred-site.ts';
 import { nearest } from '../../base/spelling.ts';
-import { wordsOf } from './prerequisite.ts';
+import { wordsOf } from './attr-prereq.ts';
 
 /** The settings from one source. Missing ones come from the next source. */
 export type LocalSettings = { readonly [Key in keyof LocalConfig]?: LocalConfig[Key] | undefined };

@@ -4,7 +4,7 @@ import type { MemberRole } from '../../base/role.ts';
 import type { DrillDate } from './drill-date.ts';
 import type { TicketSites } from './failover-sites.ts';
 import type { HealthCheck } from './health-check.ts';
-import type { TicketPreference } from './preference.ts';
+import type { TicketPreference } from './preferred-site.ts';
 
 export interface RingConfig {
   /** Configuration name: the `name` key, else the file's name without folder and extension. */

@@ -13,7 +13,7 @@ import {
   type KeywordName,
 } from './keywords-and-defaults.ts';
 import type { RingConfig, TicketConfig } from './model.ts';
-import { printPrerequisite } from './prerequisite.ts';
+import { printPrerequisite } from './attr-prereq.ts';
 
 /** `config` must be valid, as if `parseConfig` had returned it. */
 export function printConfig(config: RingConfig): string {

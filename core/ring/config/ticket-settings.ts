@@ -6,7 +6,7 @@ import { parseHandler } from './handler.ts';
 import { keywords, type TicketKey } from './keywords-and-defaults.ts';
 import type { AttributePrerequisite, TicketConfig, TicketHandler } from './model.ts';
 import { readCInteger } from './number.ts';
-import { parsePrerequisite } from './prerequisite.ts';
+import { parsePrerequisite } from './attr-prereq.ts';
 import type { Report } from './collect-problems.ts';
 import type { Statement } from './line-syntax.ts';
 import { parseWeights } from './weights.ts';

@@ -10,7 +10,7 @@ import {
   type Vote,
   durableOf,
 } from '../ticket/state.ts';
-import { readLists, writeLists } from './list-entry.ts';
+import { readLists, writeLists } from './member-list-entry.ts';
 import type { MemberLists } from './member-list.ts';
 import type { Member } from './model.ts';
 import type { JournalEntry, JsonValue } from './ports.ts';

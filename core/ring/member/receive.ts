@@ -3,13 +3,13 @@ import { type OpenedDatagram, openDatagram } from '../wire/decode-datagram.ts';
 import { judgeFreshness } from '../wire/replay-protection.ts';
 import { msOfValidFor } from '../wire/valid-for.ts';
 import type { MemberEffect } from './effect.ts';
-import { noteLists } from './list-change.ts';
+import { noteLists } from './member-list-change.ts';
 import type { Member, Moment } from './model.ts';
-import { reasonAgainst, refuse } from './refusal.ts';
-import { openWithKeys, settleFormerKey } from './ring-key.ts';
+import { reasonAgainst, refuse } from './refused-packets.ts';
+import { openWithKeys, settleFormerKey } from './key-rotation.ts';
 import { stepTicket } from './run-ticket.ts';
-import { heedRefused, noteTime } from './standstill.ts';
-import { noteRun } from './twins.ts';
+import { heedRefused, noteTime } from './suspend-detection.ts';
+import { noteRun } from './duplicate-member.ts';
 
 /** Refuses damaged, forged and repeated datagrams, and counts them. */
 export function onDatagram(

@@ -9,16 +9,16 @@ import type { RingConfig, TicketConfig } from '../config/model.ts';
 import { withoutLostHolder } from '../ticket/freeze.ts';
 import { COMMIT_MARGIN_MAX } from '../ticket/lease-times.ts';
 import { durableOf } from '../ticket/state.ts';
-import { mayBeGranted } from '../ticket/commit.ts';
+import { mayBeGranted } from '../ticket/commit-to-cluster.ts';
 import type { AuthKey } from '../wire/authentication.ts';
 import type { MemberEffect } from './effect.ts';
-import { changeLists } from './list-change.ts';
+import { changeLists } from './member-list-change.ts';
 import { isSameList, listProblem } from './member-list.ts';
 import { holderIn } from './mode-change.ts';
 import { type Member, type Moment, type TicketSlot, newSlot } from './model.ts';
 import type { ClusterTicket } from './ports.ts';
-import { changeKey, formerKey } from './ring-key.ts';
-import { retire } from './retired.ts';
+import { changeKey, formerKey } from './key-rotation.ts';
+import { retire } from './removed-tickets.ts';
 import { startTicket, stepTicket } from './run-ticket.ts';
 
 export interface NewConfiguration {

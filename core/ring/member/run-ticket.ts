@@ -6,12 +6,12 @@ import type { TicketInput } from '../ticket/input.ts';
 import { COMMIT_MARGIN_MAX } from '../ticket/lease-times.ts';
 import { step } from '../ticket/step.ts';
 import type { MemberEffect } from './effect.ts';
-import { followChange, watchLists } from './list-change.ts';
+import { followChange, watchLists } from './member-list-change.ts';
 import { knowsLists } from './member-list.ts';
 import type { Member, Moment, Recollection, TicketSlot } from './model.ts';
 import type { TicketStops } from './ports.ts';
-import { retireUnconfigured } from './retired.ts';
-import { translate } from './translate.ts';
+import { retireUnconfigured } from './removed-tickets.ts';
+import { translate } from './ticket-effects.ts';
 
 /** Starts every ticket from the journal and the cluster (R7, R8). */
 export function startMember(

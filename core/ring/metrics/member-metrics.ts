@@ -4,7 +4,7 @@ import { renewalSpanMs } from '../ticket/lease-times.ts';
 import { readiness } from '../view/explain.ts';
 import type { Readiness } from '../view/explanation.ts';
 import type { MemberReport } from '../view/member-report.ts';
-import { contactAgoMs, membersSeen, type RingSight } from '../view/ring-sight.ts';
+import { contactAgoMs, membersSeen, type RingSight } from '../view/reachability.ts';
 import { readyDocument } from '../view/ring-view.ts';
 import type { Metrics, Series } from './families.ts';
 import type { Tally } from './tally.ts';

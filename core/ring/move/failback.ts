@@ -2,7 +2,7 @@
  * Decides when a ticket returns to its preferred site. Only a ticket that a failover moved returns automatically. One
  * that an operator moved stays until it has been at its preferred site again.
  */
-import { isWithin, type Failback } from '../config/preference.ts';
+import { isWithin, type Failback } from '../config/preferred-site.ts';
 import type { HolderSight } from './model.ts';
 
 export interface Watch {

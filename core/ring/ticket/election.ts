@@ -2,7 +2,7 @@
  * Elections, from the side of the candidate: asking for votes, counting them, winning and losing.
  *
  * A won election only gives a site a term. What keeps two sites from holding the ticket at the same
- * time are the promises that members give with their acks (`follow.ts`). An election ends as soon as
+ * time are the promises that members give with their acks (`follower.ts`). An election ends as soon as
  * its result is certain. Only if a member runs booth does it last its full time, because the safety
  * of booth depends on that wait (R12).
  */
@@ -25,12 +25,12 @@ import {
 } from './turn.ts';
 import { isQuorum } from './quorum.ts';
 import type { PeerMessage } from './input.ts';
-import { mustNotHelp } from './last-state.ts';
+import { mustNotHelp } from './lost-journal.ts';
 import { bindingPromise } from './lease-times.ts';
 import type { Election, Refusal, TicketState } from './state.ts';
 import { startRound } from './round.ts';
 import { dropOwnPromise } from './lease-expiry.ts';
-import { commitRevoke, delayCommit, mayBeGranted } from './commit.ts';
+import { commitRevoke, delayCommit, mayBeGranted } from './commit-to-cluster.ts';
 import { reasonText } from './reason-text.ts';
 import {
   drainAsTold,
@@ -41,7 +41,7 @@ import {
   waitAsTold,
   describePrerequisite,
   unmetPrerequisite,
-} from './takeover.ts';
+} from './takeover-times.ts';
 
 /** A booth leader may count its lease up to 1 s longer than its followers do. */
 const STRICT_MARGIN_MS = 1000;

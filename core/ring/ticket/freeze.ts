@@ -32,8 +32,8 @@ import {
   initialDurable,
   initialState,
 } from './state.ts';
-import { commitRevoke, mayBeGranted, recordOutcome } from './commit.ts';
-import { tellChange } from './tell-change.ts';
+import { commitRevoke, mayBeGranted, recordOutcome } from './commit-to-cluster.ts';
+import { tellChange } from './log-change.ts';
 import { runDue } from './timers.ts';
 
 const WHY_MAX = 300;

@@ -17,8 +17,8 @@ import { MAX_DRIFT } from './clock-drift.ts';
 import type { TicketState } from './state.ts';
 import type { PeerMessage } from './input.ts';
 import { startRound } from './round.ts';
-import { commitRevoke } from './commit.ts';
-import { drainEnd, electionAfterSilence, jitterMs } from './takeover.ts';
+import { commitRevoke } from './commit-to-cluster.ts';
+import { drainEnd, electionAfterSilence, jitterMs } from './takeover-times.ts';
 
 /** Starts to give the ticket away. */
 export function beginStepDown(turn: Turn, why: string): void {

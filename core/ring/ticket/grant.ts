@@ -14,12 +14,12 @@ import {
 import { abandonElection, standForElection } from './election.ts';
 import type { TicketInput } from './input.ts';
 import { planFailover } from './replan-failover.ts';
-import { giveUpLeadership } from './leader.ts';
+import { giveUpLeadership } from './leader-renewal.ts';
 import { leftMs } from './lease-times.ts';
 import { grantManual } from './manual.ts';
 import { type TicketState, liveHolder, manualHolder } from './state.ts';
-import { delayCommit } from './commit.ts';
-import { describePrerequisite, unmetPrerequisite, unreachableMs } from './takeover.ts';
+import { delayCommit } from './commit-to-cluster.ts';
+import { describePrerequisite, unmetPrerequisite, unreachableMs } from './takeover-times.ts';
 
 /** A grant without a quorum fails after this many times the wait that it has anyway. */
 const PATIENCE = 2;

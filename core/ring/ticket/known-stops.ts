@@ -1,4 +1,4 @@
-/** What members tell each other of resources that still stop after a ticket was lost (`other-stops.ts`). */
+/** What members tell each other of resources that still stop after a ticket was lost (`wait-for-stops.ts`). */
 import type { Instant } from '../../base/instant.ts';
 import type { MemberId } from '../../base/address.ts';
 

@@ -4,7 +4,7 @@ import { isSite, isSiteId, nameOf, type Turn, change, persist } from './turn.ts'
 import type { PeerMessage } from './input.ts';
 import { bindingPromise, isAbstaining, promiseSpanMs } from './lease-times.ts';
 import { type TicketPromise, liveHolder } from './state.ts';
-import { electionAfterSilence } from './takeover.ts';
+import { electionAfterSilence } from './takeover-times.ts';
 
 /** Believes the holder that a message names, unless this member knows as much already or is named itself. */
 export function learnHolder(turn: Turn, message: PeerMessage): void {

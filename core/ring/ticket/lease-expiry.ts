@@ -5,8 +5,8 @@
 import type { Reason } from '../wire/message.ts';
 import { isSite, type Turn, change, failGrant, persist, tell } from './turn.ts';
 import { surrenderAt } from './lease-times.ts';
-import { commitRevoke, mayBeGranted } from './commit.ts';
-import { drainEnd, electionAfterLoss, promiseEnd } from './takeover.ts';
+import { commitRevoke, mayBeGranted } from './commit-to-cluster.ts';
+import { drainEnd, electionAfterLoss, promiseEnd } from './takeover-times.ts';
 
 /**
  * R6: revokes an expiring lease in time. Each step runs this first, so a daemon that was paused for

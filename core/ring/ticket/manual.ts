@@ -5,7 +5,7 @@
 import { isSiteId, nameOf, type Turn, change, compose, persist, send, tell } from './turn.ts';
 import type { PeerMessage } from './input.ts';
 import { startRound } from './round.ts';
-import { commitFollowing } from './commit.ts';
+import { commitFollowing } from './commit-to-cluster.ts';
 
 /** Claims the ticket; the site commits the grant when a quorum has acknowledged the claim. */
 export function grantManual(turn: Turn): void {

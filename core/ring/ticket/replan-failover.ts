@@ -1,6 +1,6 @@
 /** Plans the election by which a ticket that lost its holder gets a new one. */
 import { isSite, type Turn, change } from './turn.ts';
-import { electionAfterSilence, promiseEnd } from './takeover.ts';
+import { electionAfterSilence, promiseEnd } from './takeover-times.ts';
 
 /**
  * Plans an election after all promises have expired, and a little later than sites that saw the loss

@@ -25,9 +25,9 @@ import type { PeerMessage } from './input.ts';
 import { bindingPromise, isAbstaining, isOutsider } from './lease-times.ts';
 import { isEveryoneIn, recordAck, startRound } from './round.ts';
 import { type RevokeRequest, isShownRevoked } from './state.ts';
-import { commitFollowing, commitRevoke } from './commit.ts';
-import { mutedStopsEnd } from './other-stops.ts';
-import { aloneAfterRevoke, drainEnd } from './takeover.ts';
+import { commitFollowing, commitRevoke } from './commit-to-cluster.ts';
+import { mutedStopsEnd } from './wait-for-stops.ts';
+import { aloneAfterRevoke, drainEnd } from './takeover-times.ts';
 
 /** A client wants the ticket revoked. */
 export function onRevokeRequest(turn: Turn, request: number): void {

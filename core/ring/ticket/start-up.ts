@@ -22,18 +22,18 @@ import {
   tell,
 } from './turn.ts';
 import type { PeerMessage, StartInput } from './input.ts';
-import { isForgetful } from './last-state.ts';
+import { isForgetful } from './lost-journal.ts';
 import { abstentionEnd, surrenderAt } from './lease-times.ts';
 import { startRound } from './round.ts';
 import { BACKING } from './backers.ts';
 import { type DurableTicket, type StartUp, liveHolder } from './state.ts';
-import { commitRevoke, refreshCommit, delayCommit } from './commit.ts';
+import { commitRevoke, refreshCommit, delayCommit } from './commit-to-cluster.ts';
 import {
   drainAfterAbstention,
   electionAfterSilence,
   promiseEnd,
   unreachableMs,
-} from './takeover.ts';
+} from './takeover-times.ts';
 
 /** Booth sends STATUS once; a lost answer would cost a member without journal a whole lease. */
 const QUESTION_REPEAT_MS = 1000;

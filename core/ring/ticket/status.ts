@@ -1,8 +1,8 @@
 /** What members ask and tell each other about a ticket outside of elections: STATUS, and its answer MY_INDEX. */
-import { heedCall, isCall } from './call-sites.ts';
+import { heedCall, isCall } from './call-for-takeover.ts';
 import { BACKING, isBacking } from './backers.ts';
 import type { PeerMessage } from './input.ts';
-import { hearLastState, sureness } from './last-state.ts';
+import { hearLastState, sureness } from './lost-journal.ts';
 import { learnHolder } from './learn.ts';
 import { leftMs } from './lease-times.ts';
 import { isOwnWordLive, question, recordAnswer, settleStartUp } from './start-up.ts';

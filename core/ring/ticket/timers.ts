@@ -4,24 +4,24 @@
  */
 import { type Instant, after, earliest, later } from '../../base/instant.ts';
 import { type TicketContext, type Turn, answer, change } from './turn.ts';
-import { callAt, callSites } from './call-sites.ts';
+import { callAt, callSites } from './call-for-takeover.ts';
 import { isQuorum } from './quorum.ts';
 import { evaluateElection, resendVoteRequest, standForElection } from './election.ts';
 import { giveUpGrant, grantEndsAt } from './grant.ts';
-import { countAlone, giveUpLeadership, renew, sendHeartbeat } from './leader.ts';
-import { askHolderAgain } from './last-state.ts';
+import { countAlone, giveUpLeadership, renew, sendHeartbeat } from './leader-renewal.ts';
+import { askHolderAgain } from './lost-journal.ts';
 import { renewalSpanMs, surrenderAt } from './lease-times.ts';
 import { stopBeforeTheEnd, surrenderExpiredLease } from './lease-expiry.ts';
 import { remindAt, remindFromNowOn, remindSilent } from './reminder.ts';
-import { askStopsAt, tellStopsAgain, tellStopsAt } from './other-stops.ts';
+import { askStopsAt, tellStopsAgain, tellStopsAt } from './wait-for-stops.ts';
 import { settleRevoke } from './revoke.ts';
 import { resendRound } from './round.ts';
 import { repeatQuestion, settleStartUp } from './start-up.ts';
 import type { Round, TicketState } from './state.ts';
 import { finishStepDown, releaseAt } from './give-away.ts';
 import { beginStopAt, renewalDueAt } from './stop-in-time.ts';
-import { electionDueAt } from './takeover.ts';
-import { retryCommit, tellUnstoredRevoke, tryCommitGrant } from './commit.ts';
+import { electionDueAt } from './takeover-times.ts';
+import { retryCommit, tellUnstoredRevoke, tryCommitGrant } from './commit-to-cluster.ts';
 
 interface Deadline {
   readonly at: (state: TicketState, context: TicketContext) => Instant | null;

@@ -19,10 +19,10 @@ import {
 import { abandonElection } from './election.ts';
 import { planFailover } from './replan-failover.ts';
 import type { PeerMessage } from './input.ts';
-import { mustNotHelp } from './last-state.ts';
+import { mustNotHelp } from './lost-journal.ts';
 import { bindingPromise, isAbstaining, leftMs, isOutsider } from './lease-times.ts';
 import { loseLeadership } from './lease-expiry.ts';
-import { waitToTell } from './takeover.ts';
+import { waitToTell } from './takeover-times.ts';
 
 /** A candidate tries again this soon if the reason for the refusal may end at any moment. */
 const ASK_AGAIN_MS = 1000;

@@ -3,7 +3,7 @@ import { MAX_DRIFT } from '../ticket/clock-drift.ts';
 import { configFindings } from './config-findings.ts';
 import { finding, type Finding } from './explanation.ts';
 import type { MemberReport } from './member-report.ts';
-import type { RingSight, SeenMember } from './ring-sight.ts';
+import type { RingSight, SeenMember } from './reachability.ts';
 import { spanText } from './span-text.ts';
 
 /** How far the clock of a member is off, and how much faster or slower it runs. */

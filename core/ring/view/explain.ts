@@ -13,9 +13,9 @@ import {
 } from './explanation.ts';
 import { isTrouble, type Standing, type Trouble } from './named-state.ts';
 import { isRefused } from './own-fault.ts';
-import { mayRunText } from './cut-off.ts';
+import { mayRunText } from './without-quorum.ts';
 import { ringState, type RingState } from './readiness.ts';
-import { contactAgoMs, runsTwice, type RingSight, type SeenMember } from './ring-sight.ts';
+import { contactAgoMs, runsTwice, type RingSight, type SeenMember } from './reachability.ts';
 import { ringMap } from './ring-map.ts';
 import { spanText } from './span-text.ts';
 import { untiedHere } from './tied-resources.ts';

@@ -1,7 +1,7 @@
 /** Tells people how far a change of the members has got, as one member knows it (R18). */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
-import { followersIn } from '../member/list-change.ts';
+import { followersIn } from '../member/member-list-change.ts';
 import { followersOf, listDigest } from '../member/member-list.ts';
 import type { Member, Moment } from '../member/model.ts';
 import type { Peer } from '../member/peer.ts';

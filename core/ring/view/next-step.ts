@@ -1,5 +1,5 @@
 /** Chooses the one command that an operator should type next for a ticket, and where. */
-import type { CutOff } from './cut-off.ts';
+import type { CutOff } from './without-quorum.ts';
 import type { Explanation, Finding, Readiness } from './explanation.ts';
 import type { TicketDocument } from './ring-documents.ts';
 import { FENCED, STUCK } from './verdict.ts';

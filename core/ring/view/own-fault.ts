@@ -9,7 +9,7 @@ import {
   KEY_REFUSED,
   type RingSight,
   type SeenMember,
-} from './ring-sight.ts';
+} from './reachability.ts';
 import { spanText } from './span-text.ts';
 
 export interface OwnFault {

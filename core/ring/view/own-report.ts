@@ -3,12 +3,16 @@ import type { Instant } from '../../base/instant.ts';
 import { writtenRecord, type HistoryRecord } from '../history/record.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { isGeobooth } from '../member/peer.ts';
-import { twinsText } from '../member/twins.ts';
+import { twinsText } from '../member/duplicate-member.ts';
 import { unfreezeCommand } from '../ticket/freeze.ts';
-import { grantCommand, helplessSite, unknownText } from '../ticket/last-state.ts';
+import { grantCommand, helplessSite, unknownText } from '../ticket/lost-journal.ts';
 import { isAbstaining, leftMs } from '../ticket/lease-times.ts';
-import { mayBeGranted } from '../ticket/commit.ts';
-import { describePrerequisite, excludedBecause, unmetPrerequisite } from '../ticket/takeover.ts';
+import { mayBeGranted } from '../ticket/commit-to-cluster.ts';
+import {
+  describePrerequisite,
+  excludedBecause,
+  unmetPrerequisite,
+} from '../ticket/takeover-times.ts';
 import { keyFingerprint } from '../wire/authentication.ts';
 import { PROTOCOL } from '../wire/field-offsets.ts';
 import type {

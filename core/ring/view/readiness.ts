@@ -1,6 +1,6 @@
 /** Finds what is wrong with the ring as a whole: missing members, differences, and how many more losses it tolerates. */
 import { quorumOf } from '../ticket/quorum.ts';
-import { cutOffFrom, type CutOff } from './cut-off.ts';
+import { cutOffFrom, type CutOff } from './without-quorum.ts';
 import type { MemberReport } from './member-report.ts';
 import { changeText } from './members-change.ts';
 import { finding, type Finding } from './explanation.ts';
@@ -21,7 +21,7 @@ import {
   silenceMs,
   type RingSight,
   type SeenMember,
-} from './ring-sight.ts';
+} from './reachability.ts';
 import { spanText } from './span-text.ts';
 import { clockFindings, differenceFindings } from './differences.ts';
 import { toleranceText } from './tolerance.ts';

@@ -1,7 +1,7 @@
 /** Draws the ring as a map: its members, and which of them can talk to each other. */
 import type { RingMap } from './explanation.ts';
 import type { RingState } from './readiness.ts';
-import type { SeenMember } from './ring-sight.ts';
+import type { SeenMember } from './reachability.ts';
 
 export function ringMap({ seen, present }: RingState): RingMap {
   const links = seen.flatMap((one, index) =>

@@ -1,7 +1,7 @@
 /** Copies what a member knows of its ring at one moment, for answers over HTTP. */
 import { msBetween } from '../../base/instant.ts';
 import type { MemberId } from '../../base/address.ts';
-import { pendingUntil, shownLeader } from '../member/list-text.ts';
+import { pendingUntil, shownLeader } from '../member/booth-list-text.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { changeUnderWay } from './members-change.ts';
 import { isGeobooth, refusalCounts, type Peer } from '../member/peer.ts';

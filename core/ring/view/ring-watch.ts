@@ -7,7 +7,7 @@ import type { LogEvent } from '../../base/log-event.ts';
 import type { Moment } from '../member/model.ts';
 import { lossText, type RingState } from './readiness.ts';
 import { ownFaultText } from './own-fault.ts';
-import { contactAgoMs, type SeenMember } from './ring-sight.ts';
+import { contactAgoMs, type SeenMember } from './reachability.ts';
 import { toleranceText } from './tolerance.ts';
 
 export interface RingWatch {

@@ -2,7 +2,7 @@
  * The first line that an operator reads of a ticket: whether its service runs, where, why not, and who would take
  * over. Every surface shows this text. What another member may know better is called unknown.
  */
-import { mayRunText } from './cut-off.ts';
+import { mayRunText } from './without-quorum.ts';
 import type { Origin, Verdict, VerdictState } from './explanation.ts';
 import {
   furtherReason,
@@ -16,7 +16,7 @@ import type { Standing, Weight } from './named-state.ts';
 import { isRefused } from './own-fault.ts';
 import type { RingState } from './readiness.ts';
 import type { TicketDocument } from './ring-documents.ts';
-import { hasNoDaemon, type SeenMember } from './ring-sight.ts';
+import { hasNoDaemon, type SeenMember } from './reachability.ts';
 import { spanText } from './span-text.ts';
 
 export interface VerdictFacts {

@@ -2,7 +2,7 @@
 // scheduler, which `crm_simulate --profile` runs again and again in one process.
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readCib } from '../../../core/cluster/cib/read.ts';
+import { readCib } from '../../../core/cluster/cib/read/read.ts';
 import { decide, readRun } from '../../../core/cluster/scheduler/plan-cluster.ts';
 import { readXml } from '../../../core/cluster/xml/read.ts';
 import { randomCib } from '../../interop/random-cib/document.ts';

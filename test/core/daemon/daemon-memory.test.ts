@@ -2,13 +2,13 @@
 import { copyFile, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { bootNote } from '../../../core/daemon/boot-note.ts';
+import { bootNote } from '../../../core/daemon/journal/boot-note.ts';
 import { bootId } from '../../../core/host/boot-clock.ts';
 import { bootEntry } from '../../../core/ring/member/journal-entry.ts';
-import { openJournal } from '../../../core/daemon/open-journal.ts';
+import { openJournal } from '../../../core/daemon/journal/open-journal.ts';
 import type { Files } from '../../../core/host/files.ts';
 import { nodeFiles } from '../../../core/host/node-files.ts';
-import { openMemory } from '../../../core/daemon/memory.ts';
+import { openMemory } from '../../../core/daemon/journal/restore-state.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 /** Opens the memory of a member as its next run does. */

@@ -2,7 +2,7 @@
 import { connect, type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { Random } from '../../../core/base/random.ts';
-import type { Remote } from '../../../core/daemon/udp.ts';
+import type { Remote } from '../../../core/daemon/network/udp.ts';
 import { below } from '../mutate.ts';
 import { hold } from '../target.ts';
 

@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { crc32 } from '../../../core/base/address.ts';
 import { seededRandom, type Random } from '../../../core/base/random.ts';
 import { buildApp } from '../../../core/daemon/http/app.ts';
-import { connectionGate } from '../../../core/daemon/http/connection-gate.ts';
-import { openIdentity } from '../../../core/daemon/http/identity.ts';
+import { connectionGate } from '../../../core/daemon/http/connection-limit.ts';
+import { openIdentity } from '../../../core/daemon/http/load-certificate.ts';
 import { apiLimits } from '../../../core/daemon/http/limits.ts';
 import { listenLocally, listenRemotely } from '../../../core/daemon/http/listen.ts';
 import { assert } from '../../../core/base/assert.ts';
@@ -18,7 +18,7 @@ import { apiWorld } from '../../core/daemon/http/api-world.ts';
 import { below } from '../mutate.ts';
 import { bytesOfText, hold, type FuzzTarget } from '../target.ts';
 import { converseOver, WAIT_MS } from './conversation.ts';
-import { localSocketIn } from '../../../core/client/here/identity.ts';
+import { localSocketIn } from '../../../core/client/here/member-and-key.ts';
 
 const address = '127.0.0.1';
 /** Events are read so long. */

@@ -7,7 +7,7 @@ import {
   encodeHeader,
   readJournal,
   type ReadJournal,
-} from '../../../core/daemon/journal-format.ts';
+} from '../../../core/daemon/journal/journal-format.ts';
 import type { JournalEntry } from '../../../core/ring/member/ports.ts';
 import { bootEntry, remember, ticketEntry } from '../../../core/ring/member/journal-entry.ts';
 import { bytesOfText, hold, type FuzzTarget } from '../target.ts';

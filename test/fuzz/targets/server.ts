@@ -2,8 +2,8 @@
 // half-closed or reset. Nothing stays open, and who asked rightly is answered.
 import { crc32, memberIdOf } from '../../../core/base/address.ts';
 import { seededRandom } from '../../../core/base/random.ts';
-import { openTcpServer, type TcpServer } from '../../../core/daemon/tcp-server.ts';
-import type { Remote } from '../../../core/daemon/udp.ts';
+import { openTcpServer, type TcpServer } from '../../../core/daemon/network/tcp-server.ts';
+import type { Remote } from '../../../core/daemon/network/udp.ts';
 import { encodeAnswer } from '../../../core/ring/wire/encode.ts';
 import { feed, requestStream } from '../../../core/ring/wire/stream.ts';
 import { freePort } from '../../core/host/free-port.ts';

@@ -1,6 +1,6 @@
 // XML and the CIB in it: a tree or one problem; what is written reads back equal.
 import { isDeepStrictEqual } from 'node:util';
-import { readCib } from '../../../core/cluster/cib/read.ts';
+import { readCib } from '../../../core/cluster/cib/read/read.ts';
 import { readXml, XML_MAX_DEPTH } from '../../../core/cluster/xml/read.ts';
 import {
   formatXml,

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { pacemakerReports } from '../../../site/io/pacemaker-reports.ts';
+import { pacemakerReports } from '../../../site/io/pacemaker/reports.ts';
 import { describeWith, distDirectory } from '../../support/requirements.ts';
 import {
   makeTemporaryDirectory,

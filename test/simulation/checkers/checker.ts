@@ -3,7 +3,7 @@
  * nothing of how a member decides.
  */
 import { assert } from '../../../core/base/assert.ts';
-import { journalPath } from '../../../core/daemon/journal.ts';
+import { journalPath } from '../../../core/daemon/journal/journal.ts';
 import { STATE_DIR } from '../engine/daemon.ts';
 import type { Host } from '../engine/host.ts';
 import type { ResourceState } from '../engine/resources.ts';

@@ -3,7 +3,7 @@
  * time. Of every daemon that ends, what its disk would have kept is replayed entry by entry: each can be
  * understood, terms only grow, a vote given stays given, and neither vote nor lease is of a term still to come.
  */
-import { readJournal } from '../../../core/daemon/journal-format.ts';
+import { readJournal } from '../../../core/daemon/journal/journal-format.ts';
 import { remember } from '../../../core/ring/member/journal-entry.ts';
 import type { JournalEntry } from '../../../core/ring/member/ports.ts';
 import type { DurableTicket } from '../../../core/ring/ticket/state.ts';

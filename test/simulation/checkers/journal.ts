@@ -2,7 +2,7 @@
  * R3: nothing leaves a member ahead of its disk. What the disk would still have if the power failed
  * at that moment, read as a daemon reads it, bears out every vote, ack and heartbeat.
  */
-import { readJournal } from '../../../core/daemon/journal-format.ts';
+import { readJournal } from '../../../core/daemon/journal/journal-format.ts';
 import { remember } from '../../../core/ring/member/journal-entry.ts';
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';

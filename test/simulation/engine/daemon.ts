@@ -1,11 +1,11 @@
 /**
- * A daemon's life on its host, as `core/daemon/serve` leads it: open the journal, read the
+ * A daemon's life on its host, as `core/daemon/lifecycle.ts` leads it: open the journal, read the
  * cluster, run the member over the ports; die, stop, continue, come back after a reboot.
  */
 import { type Instant, instantOf } from '../../../core/base/instant.ts';
-import type { DurableJournal } from '../../../core/daemon/journal.ts';
-import { withoutHangs } from '../../../core/daemon/journal-hang.ts';
-import { openJournal } from '../../../core/daemon/open-journal.ts';
+import type { DurableJournal } from '../../../core/daemon/journal/journal.ts';
+import { withoutHangs } from '../../../core/daemon/journal/journal-hang.ts';
+import { openJournal } from '../../../core/daemon/journal/open-journal.ts';
 import { type RunningMember, runMember } from '../../../core/daemon/run-member.ts';
 import type { Recollection } from '../../../core/ring/member/model.ts';
 import type {
@@ -19,7 +19,7 @@ import type {
 } from '../../../core/ring/member/ports.ts';
 import { remember } from '../../../core/ring/member/journal-entry.ts';
 import { listProblem } from '../../../core/ring/member/member-list.ts';
-import { recollectElsewhere } from '../../../core/ring/member/shared-memory.ts';
+import { recollectElsewhere } from '../../../core/ring/member/start-on-another-node.ts';
 import type { Due } from './events.ts';
 import { type Host, HEALTHY_HANDLER_MS, bootMs, momentOf, reach, wallMs, worst } from './host.ts';
 import type { Seat } from './pacemaker-cluster.ts';

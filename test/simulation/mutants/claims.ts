@@ -26,7 +26,7 @@ const claims: readonly (readonly [rule: string, claim: string, ...changes: Chang
     'R4',
     'no vote goes to a term before the last one',
     [
-      'follow',
+      'follower',
       'vote: isVoteNewer ? { term: message.term, candidate: message.from } : state.vote,',
       'vote: { term: message.term - 1, candidate: message.from },',
     ],
@@ -35,7 +35,7 @@ const claims: readonly (readonly [rule: string, claim: string, ...changes: Chang
     'R4',
     'there is one vote in each term',
     [
-      'follow',
+      'follower',
       'vote: isVoteNewer ? { term: message.term, candidate: message.from } : state.vote,',
       'vote: { term: message.term, candidate: null },',
     ],
@@ -66,7 +66,7 @@ const claims: readonly (readonly [rule: string, claim: string, ...changes: Chang
   [
     'R9',
     'an arbitrator neither leads nor stands for election',
-    ['follow', "      self.role === 'site'", '      true'],
+    ['follower', "      self.role === 'site'", '      true'],
     ['election', "if (!isSite(context) || state.role === 'leader'", "if (state.role === 'leader'"],
   ],
   [
@@ -90,7 +90,7 @@ const claims: readonly (readonly [rule: string, claim: string, ...changes: Chang
     'R8',
     'a manual ticket is granted to its leader',
     [
-      'leader',
+      'leader-renewal',
       'change(turn, { nextRenewalAt: after(round.sentAt, MANUAL_RENEWAL_MS) });',
       "change(turn, { nextRenewalAt: after(round.sentAt, MANUAL_RENEWAL_MS), role: turn.state.commit.wanted === 'granted' ? 'follower' : 'leader' });",
     ],
@@ -141,7 +141,7 @@ const claims: readonly (readonly [rule: string, claim: string, ...changes: Chang
     'R5',
     'a lease rests on the own promise',
     [
-      'leader',
+      'leader-renewal',
       '    plannedElection: { at: context.now, reason: nextReason(turn) },',
       '    promise: null, plannedElection: { at: context.now, reason: nextReason(turn) },',
     ],
@@ -149,12 +149,16 @@ const claims: readonly (readonly [rule: string, claim: string, ...changes: Chang
   [
     'R11',
     'no lease is of a term above the own one',
-    ['leader', 'lease: { term, until,', 'lease: { term: term + 1, until,'],
+    ['leader-renewal', 'lease: { term, until,', 'lease: { term: term + 1, until,'],
   ],
   [
     'R9',
     'the holder of a ticket with a lease here is this member',
-    ['leader', "    holder: { kind: 'member', id: self.id, term, isReleased: false },\n", ''],
+    [
+      'leader-renewal',
+      "    holder: { kind: 'member', id: self.id, term, isReleased: false },\n",
+      '',
+    ],
   ],
   [
     'R11',
@@ -188,7 +192,7 @@ const claims: readonly (readonly [rule: string, claim: string, ...changes: Chang
   [
     'R5',
     'no leader is followed against a live promise',
-    ['follow', '  if (binding !== null) {', '  if (false) {'],
+    ['follower', '  if (binding !== null) {', '  if (false) {'],
   ],
   [
     'R1',
@@ -204,7 +208,7 @@ const claims: readonly (readonly [rule: string, claim: string, ...changes: Chang
     'R1',
     'the own promise lasts as long as the lease',
     [
-      'leader',
+      'leader-renewal',
       'const until = after(now, config.expireMs);',
       'const until = after(now, config.timeoutMs);',
     ],

@@ -4,7 +4,7 @@
  */
 import type { Mutant } from './mutant.ts';
 
-const tcpServer = 'core/daemon/tcp-server.ts';
+const tcpServer = 'core/daemon/network/tcp-server.ts';
 
 export const clientMutants: readonly Mutant[] = [
   {
@@ -43,7 +43,7 @@ export const clientMutants: readonly Mutant[] = [
     recreates: '9.3.2: a waiting request finds another client than its own',
     edits: [
       {
-        file: 'core/ring/member/translate.ts',
+        file: 'core/ring/member/ticket-effects.ts',
         find: '      connection: pending.connection,\n',
         replace:
           '      connection: [...member.requests.values()].at(-1)?.connection ?? pending.connection,\n',
@@ -98,7 +98,7 @@ export const clientMutants: readonly Mutant[] = [
     recreates: '9.3.6: half of a request is waited for without end',
     edits: [
       {
-        file: 'core/daemon/client-connection.ts',
+        file: 'core/daemon/network/client-connection.ts',
         find: 'timer = setTimeout(() => drop(reason), spanMs);',
         replace: 'timer = setTimeout(() => reason, spanMs);',
       },

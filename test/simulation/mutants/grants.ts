@@ -72,7 +72,7 @@ export const grantMutants: readonly Mutant[] = [
     recreates: 'the next site begins when the lease ends, without acquire-after',
     edits: [
       {
-        file: 'core/ring/ticket/takeover.ts',
+        file: 'core/ring/ticket/takeover-times.ts',
         find: 'const drained = after(endedAt, acquireAfterMs);',
         replace: 'const drained = endedAt;',
       },
@@ -86,7 +86,7 @@ export const grantMutants: readonly Mutant[] = [
     recreates: 'a revoked ticket is granted elsewhere while its resources still stop',
     edits: [
       {
-        file: 'core/ring/ticket/commit.ts',
+        file: 'core/ring/ticket/commit-to-cluster.ts',
         find: 'const stopped = isAsked ? otherStopsEnd(turn.state) : null;',
         replace:
           'const stopped = isAsked && commit.sequence < 0 ? otherStopsEnd(turn.state) : null;',
@@ -103,7 +103,7 @@ export const grantMutants: readonly Mutant[] = [
     recreates: 'the grant is committed once elected, before a quorum acked a heartbeat',
     edits: [
       {
-        file: 'core/ring/ticket/commit.ts',
+        file: 'core/ring/ticket/commit-to-cluster.ts',
         find: 'return lease !== null && lease.term === state.term && stopsAt(lease) > context.now;',
         replace: "return state.role === 'leader' || lease !== null || context.now < 0;",
       },
@@ -201,7 +201,7 @@ export const grantMutants: readonly Mutant[] = [
       'a member that lost its journal believes the candidate alone that nobody revoked the ticket',
     edits: [
       {
-        file: 'core/ring/ticket/last-state.ts',
+        file: 'core/ring/ticket/lost-journal.ts',
         find: 'if (!mayAllHaveMissed) confirm(turn);',
         replace: 'if (!mayAllHaveMissed || knownBy.length > 0) confirm(turn);',
       },
@@ -311,7 +311,7 @@ export const grantMutants: readonly Mutant[] = [
       'a grant loses its commit delay once its client has been told that it is pending and is gone',
     edits: [
       {
-        file: 'core/ring/ticket/commit.ts',
+        file: 'core/ring/ticket/commit-to-cluster.ts',
         find: "    answerWith(turn, grantRequest.id, { result: 'pending', isFinal, reason: 'step-down' });",
         replace:
           "    answerWith(turn, grantRequest.id, { result: 'pending', isFinal, reason: 'step-down' });\n    if (isFinal) change(turn, { commit: { ...turn.state.commit, notBefore: null } });",
@@ -336,7 +336,7 @@ export const grantMutants: readonly Mutant[] = [
           "    if (grantRequest !== null) answer(turn, grantRequest.id, 'success', true);\n    if (turn.state.lease",
       },
       {
-        file: 'core/ring/member/translate.ts',
+        file: 'core/ring/member/ticket-effects.ts',
         find: '  if (isFinal) member.requests.delete(request);\n',
         replace: '',
       },
@@ -353,7 +353,7 @@ export const grantMutants: readonly Mutant[] = [
       'grant was done: that would override what others remember of a revoke',
     edits: [
       {
-        file: 'core/ring/ticket/leader.ts',
+        file: 'core/ring/ticket/leader-renewal.ts',
         find: "state.grantRequest === null ? 'reacquire' : 'admin';",
         replace: "state.term < 0 ? 'reacquire' : 'admin';",
       },

@@ -71,7 +71,7 @@ export const historyMutants: readonly Mutant[] = [
     recreates: '9.2.7: a heartbeat is obeyed while the promise to another site lives',
     edits: [
       {
-        file: 'core/ring/ticket/follow.ts',
+        file: 'core/ring/ticket/follower.ts',
         find: 'if (binding !== null) {',
         replace: 'if (binding !== null && binding.term > message.term) {',
       },
@@ -87,7 +87,7 @@ export const historyMutants: readonly Mutant[] = [
     recreates: '9.2.7: a heartbeat is obeyed whoever sends it, an arbitrator for instance',
     edits: [
       {
-        file: 'core/ring/ticket/follow.ts',
+        file: 'core/ring/ticket/follower.ts',
         find: "  if (!isSiteId(context, message.from)) return refuse(turn, message, 'not-a-site');\n",
         replace: '',
       },

@@ -8,7 +8,7 @@ export const leaseMutants: readonly Mutant[] = [
     recreates: 'the lease is counted from when the acks came in, as booth counts it',
     edits: [
       {
-        file: 'core/ring/ticket/leader.ts',
+        file: 'core/ring/ticket/leader-renewal.ts',
         find: 'const until = leaseEnd(round.sentAt, config);',
         replace: 'const until = leaseEnd(turn.context.now, config);',
       },
@@ -134,7 +134,7 @@ export const leaseMutants: readonly Mutant[] = [
         replace: 'if (promisedMs > 0 && message.term <= state.term)',
       },
       {
-        file: 'core/ring/ticket/follow.ts',
+        file: 'core/ring/ticket/follower.ts',
         find: 'if (binding !== null) {',
         replace: 'if (binding !== null && binding.term >= message.term) {',
       },
@@ -193,7 +193,7 @@ export const leaseMutants: readonly Mutant[] = [
       'the guard waits longer where the cluster was slow, so that a renewal can still be stored; no other site knows of that',
     edits: [
       {
-        file: 'core/ring/ticket/leader.ts',
+        file: 'core/ring/ticket/leader-renewal.ts',
         find: 'lease: { term, until, stopAt },',
         replace:
           'lease: { term, until, stopAt: after(stopAt, Math.min(until - stopAt, turn.context.commitMarginMs)) },',
@@ -244,7 +244,7 @@ export const leaseMutants: readonly Mutant[] = [
       'an arbitrator votes for a site that was cut off, and does not tell it how long the lease of the last holder was renewed',
     edits: [
       {
-        file: 'core/ring/ticket/takeover.ts',
+        file: 'core/ring/ticket/takeover-times.ts',
         find: 'longestMs > validForMs ?',
         replace: 'longestMs < 0 ?',
       },
@@ -373,7 +373,7 @@ export const leaseMutants: readonly Mutant[] = [
     recreates: 'the cluster is not told when the lease ends: what runs at a dead daemon goes on',
     edits: [
       {
-        file: 'core/ring/ticket/commit.ts',
+        file: 'core/ring/ticket/commit-to-cluster.ts',
         find: "const leaseUntil = wanted === 'granted' ? (lease?.until ?? null) : null;",
         replace: "const leaseUntil = wanted === 'granted' && lease === null ? null : null;",
       },
@@ -390,7 +390,7 @@ export const leaseMutants: readonly Mutant[] = [
       'the cluster hears of the first deadline only, and stops what runs under a lease that lives',
     edits: [
       {
-        file: 'core/ring/ticket/commit.ts',
+        file: 'core/ring/ticket/commit-to-cluster.ts',
         find: "if (commit.wanted !== 'granted' || commit.stored !== 'granted' || commit.isInFlight) return;",
         replace:
           "if (commit.wanted !== 'granted' || commit.stored !== 'granted' || commit.sequence > 0) return;",

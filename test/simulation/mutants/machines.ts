@@ -24,7 +24,7 @@ export const machineMutants: readonly Mutant[] = [
     recreates: 'a journal that is put back while the host runs is taken for that of the last run',
     edits: [
       {
-        file: 'core/daemon/open-journal.ts',
+        file: 'core/daemon/journal/open-journal.ts',
         find: 'found.header.isComplete && !isPutBack',
         replace: 'found.header.isComplete',
       },
@@ -54,7 +54,7 @@ export const machineMutants: readonly Mutant[] = [
     recreates: 'a holder whose clocks stood still goes on, although those of the others have not',
     edits: [
       {
-        file: 'core/ring/member/standstill.ts',
+        file: 'core/ring/member/suspend-detection.ts',
         find: "{ kind: 'stood-still', stoodMs }",
         replace: "{ kind: 'wake' }",
       },
@@ -69,7 +69,7 @@ export const machineMutants: readonly Mutant[] = [
     recreates: 'a holder that is behind by more than maxtimeskew refuses to hear of the next one',
     edits: [
       {
-        file: 'core/ring/member/standstill.ts',
+        file: 'core/ring/member/suspend-detection.ts',
         find: "{ kind: 'refused-claim', from, term, isFromTheFuture }",
         replace: "{ kind: 'wake' }",
       },

@@ -81,7 +81,7 @@ export const quorumMutants: readonly Mutant[] = [
     recreates: 'who has lost its memory votes at once when its machine restarts once more',
     edits: [
       {
-        file: 'core/ring/ticket/last-state.ts',
+        file: 'core/ring/ticket/lost-journal.ts',
         find: '  (isUnconfirmed || durable === null || !areRevokesKnown);',
         replace: '  isUnconfirmed;',
       },
@@ -106,7 +106,7 @@ export const quorumMutants: readonly Mutant[] = [
     recreates: 'who has lost its memory does not vote, but acks whoever says that it leads',
     edits: [
       {
-        file: 'core/ring/ticket/follow.ts',
+        file: 'core/ring/ticket/follower.ts',
         find: '  if (isAbstaining(state, now)) return;\n',
         replace: '',
       },
@@ -141,7 +141,7 @@ export const quorumMutants: readonly Mutant[] = [
       'a heartbeat that a revoke has overtaken is followed: the ticket is taken for one that was lost',
     edits: [
       {
-        file: 'core/ring/ticket/follow.ts',
+        file: 'core/ring/ticket/follower.ts',
         find: '  if (isClosed(turn, message)) {',
         replace: '  if (isClosed(turn, message) && context.now < 0) {',
       },
@@ -242,7 +242,7 @@ export const quorumMutants: readonly Mutant[] = [
       'what the cluster did not take is not asked for again: the ticket stays granted there',
     edits: [
       {
-        file: 'core/ring/ticket/commit.ts',
+        file: 'core/ring/ticket/commit-to-cluster.ts',
         find: 'const retryAt = after(turn.context.now, retryMs);',
         replace: 'const retryAt = retryMs < 0 ? after(turn.context.now, retryMs) : null;',
       },
@@ -257,7 +257,7 @@ export const quorumMutants: readonly Mutant[] = [
     recreates: 'whose grant ends because another site was elected waits for an answer for ever',
     edits: [
       {
-        file: 'core/ring/ticket/follow.ts',
+        file: 'core/ring/ticket/follower.ts',
         find: "  if (grantRequest !== null) answer(turn, grantRequest.id, 'overgrant', true);\n",
         replace: '',
       },

@@ -24,12 +24,12 @@ export const reloadMutants: readonly Mutant[] = [
     recreates: 'acks to a renewal count for the expire that was reloaded after it was sent',
     edits: [
       {
-        file: 'core/ring/ticket/leader.ts',
+        file: 'core/ring/ticket/leader-renewal.ts',
         find: 'const config = valuesOfRound(turn.state, turn.context);',
         replace: 'const { config } = turn.context;',
       },
       {
-        file: 'core/ring/ticket/leader.ts',
+        file: 'core/ring/ticket/leader-renewal.ts',
         find: 'nextRenewal, surrenderAt, valuesOfRound } from',
         replace: 'nextRenewal, surrenderAt } from',
       },

@@ -8,7 +8,7 @@ export const singleLineMutants: readonly Mutant[] = [
     recreates: 'a site in standby takes a lost ticket before one that could run the service',
     edits: [
       {
-        file: 'core/ring/ticket/takeover.ts',
+        file: 'core/ring/ticket/takeover-times.ts',
         find: 'const turns = isIdle',
         replace: 'const turns = false',
       },
@@ -39,7 +39,7 @@ export const singleLineMutants: readonly Mutant[] = [
     recreates: 'a late heartbeat of a term in which the ticket was given away is followed',
     edits: [
       {
-        file: 'core/ring/ticket/follow.ts',
+        file: 'core/ring/ticket/follower.ts',
         find: "return holder.kind === 'member' && holder.isReleased && message.term <= holder.term;",
         replace: 'return false;',
       },
@@ -87,7 +87,7 @@ export const singleLineMutants: readonly Mutant[] = [
       'a holder does not write its lease down, and stops everything when its daemon is restarted',
     edits: [
       {
-        file: 'core/ring/ticket/leader.ts',
+        file: 'core/ring/ticket/leader-renewal.ts',
         find: '  refreshCommit(turn);\n  persist(turn);\n',
         replace: '  refreshCommit(turn);\n',
       },
@@ -116,7 +116,7 @@ export const singleLineMutants: readonly Mutant[] = [
     name: 'follows-and-does-not-say-so',
     rule: 'R17',
     recreates: 'whoever asked for a ticket that another site has by now is left waiting',
-    edits: [{ file: 'core/ring/ticket/follow.ts', find: '  dropOwnPlans(turn);\n', replace: '' }],
+    edits: [{ file: 'core/ring/ticket/follower.ts', find: '  dropOwnPlans(turn);\n', replace: '' }],
     scenarios: ['asked-without-memory'],
     seeds: 10,
     theme: 'both-asked-at-once',

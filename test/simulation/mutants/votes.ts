@@ -8,7 +8,7 @@ export const voteMutants: readonly Mutant[] = [
     recreates: 'acks and votes leave before what they rest on is on disk',
     edits: [
       {
-        file: 'core/daemon/effect-queue.ts',
+        file: 'core/daemon/journal/effect-queue.ts',
         find: "    case 'send':\n    case 'answer':",
         replace: "    case 'send':\n      return false;\n    case 'answer':",
       },
@@ -63,7 +63,7 @@ export const voteMutants: readonly Mutant[] = [
     recreates: 'whoever follows a leader of a term still has a vote to give in it',
     edits: [
       {
-        file: 'core/ring/ticket/follow.ts',
+        file: 'core/ring/ticket/follower.ts',
         find: 'vote: isVoteNewer ? { term: message.term, candidate: message.from } : state.vote,',
         replace: 'vote: isVoteNewer ? null : state.vote,',
       },
@@ -100,7 +100,7 @@ export const voteMutants: readonly Mutant[] = [
         replace: "if (members.length > 0 || config.mode === 'manual') return;",
       },
       {
-        file: 'core/ring/ticket/last-state.ts',
+        file: 'core/ring/ticket/lost-journal.ts',
         find: '  (isUnconfirmed || durable === null || !areRevokesKnown);',
         replace: '  isUnconfirmed;',
       },
@@ -133,7 +133,7 @@ export const voteMutants: readonly Mutant[] = [
       'the word to oneself until the cluster has answered is taken for a holder whose resources may be stopping',
     edits: [
       {
-        file: 'core/ring/ticket/takeover.ts',
+        file: 'core/ring/ticket/takeover-times.ts',
         find: 'const known = drainMoment(state, context.self.id, context);',
         replace: 'const known = state.promise?.until ?? null;',
       },
@@ -240,17 +240,17 @@ export const voteMutants: readonly Mutant[] = [
       'is forgotten, and nobody abstains',
     edits: [
       {
-        file: 'core/ring/ticket/last-state.ts',
+        file: 'core/ring/ticket/lost-journal.ts',
         find: '  (isUnconfirmed || durable === null || !areRevokesKnown);',
         replace: '  isUnconfirmed;',
       },
       {
-        file: 'core/daemon/journal-format.ts',
+        file: 'core/daemon/journal/journal-format.ts',
         find: 'return mayBeTorn && !hasGoodFrame\n',
         replace: 'return mayBeTorn || hasGoodFrame || !hasGoodFrame\n',
       },
       {
-        file: 'core/daemon/open-journal.ts',
+        file: 'core/daemon/journal/open-journal.ts',
         find: 'found.header.isComplete && !isPutBack',
         replace: 'found.header.isComplete',
       },
@@ -267,7 +267,7 @@ export const voteMutants: readonly Mutant[] = [
       'the vote in it counts, and the promise that it cut off is gone',
     edits: [
       {
-        file: 'core/daemon/journal-format.ts',
+        file: 'core/daemon/journal/journal-format.ts',
         find: '    if (found === null) return { header,',
         replace: `    if (found === null) {
       const half = new TextDecoder().decode(bytes.subarray(line.atByte));
@@ -289,7 +289,7 @@ export const voteMutants: readonly Mutant[] = [
     recreates: 'a heartbeat of an older term is followed',
     edits: [
       {
-        file: 'core/ring/ticket/follow.ts',
+        file: 'core/ring/ticket/follower.ts',
         find: 'if (message.term < state.term && message.isMarked) {',
         replace: 'if (message.term < 0 && message.isMarked) {',
       },

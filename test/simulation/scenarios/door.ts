@@ -1,6 +1,10 @@
 /** A member's door to its clients, the shipped server at a real socket, and clients that behave as they like. */
 import { connect, type Socket } from 'node:net';
-import { openTcpServer, type TcpLimits, type TcpServer } from '../../../core/daemon/tcp-server.ts';
+import {
+  openTcpServer,
+  type TcpLimits,
+  type TcpServer,
+} from '../../../core/daemon/network/tcp-server.ts';
 import { HEADER, MAGIC, VERSION } from '../../../core/ring/wire/field-offsets.ts';
 import { freePort } from '../../core/host/free-port.ts';
 

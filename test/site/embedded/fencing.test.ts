@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { readAgentMetadata } from '../../../core/cluster/cib/agent-metadata.ts';
-import { readCib } from '../../../core/cluster/cib/read.ts';
+import { readCib } from '../../../core/cluster/cib/read/read.ts';
 import { isForMove, moveStandby } from '../../../core/ring/member/attribute.ts';
 import type { XmlElement } from '../../../core/cluster/xml/element.ts';
 import { fenceCalls, rebootCall } from '../../../site/embedded/fence-device.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { after } from '../../../core/base/instant.ts';
-import { readCib } from '../../../core/cluster/cib/read.ts';
+import { readCib } from '../../../core/cluster/cib/read/read.ts';
 import type { XmlElement } from '../../../core/cluster/xml/element.ts';
 import { drainOf } from '../../../site/embedded/drain.ts';
 import { snapshotOf } from '../../../site/embedded/snapshot.ts';

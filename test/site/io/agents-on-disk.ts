@@ -7,9 +7,9 @@ import type {
   AgentOperation,
   OperationOutcome,
 } from '../../../core/cluster/transition/operation.ts';
-import { type AgentFolders, agentSearchPath } from '../../../site/io/agent-folders.ts';
-import { runOperation } from '../../../site/io/run-operation.ts';
-import { parameterFault } from '../../../site/io/start-check.ts';
+import { type AgentFolders, agentSearchPath } from '../../../site/io/agent/agent-folders.ts';
+import { runOperation } from '../../../site/io/agent/run-operation.ts';
+import { parameterFault } from '../../../site/io/agent/start-check.ts';
 
 /** Everything below `path`; `bin` is first on the search path. */
 export const foldersIn = (path: string): AgentFolders => ({

@@ -6,7 +6,7 @@ import { after } from '../../../core/base/instant.ts';
 import type { LogEvent } from '../../../core/base/log-event.ts';
 import { bootClock } from '../../../core/host/boot-clock.ts';
 import type { CommitOutcome, TicketCommit } from '../../../core/ring/member/ports.ts';
-import { type PacemakerOptions, runPacemaker } from '../../../site/io/run-pacemaker.ts';
+import { type PacemakerOptions, runPacemaker } from '../../../site/io/pacemaker/run-pacemaker.ts';
 import { runOrThrow } from '../../support/run-command.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 import { waitUntil } from '../../support/wait-until.ts';

@@ -6,11 +6,11 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { readClusterState } from '../../../core/cli/geo/status/cluster-state.ts';
 import { geoProgram } from '../../../core/cli/geo/geo-program.ts';
 import { ok } from '../../../core/base/problem.ts';
-import { localSocketIn } from '../../../core/client/here/identity.ts';
+import { localSocketIn } from '../../../core/client/here/member-and-key.ts';
 import { listenPrivately } from '../../../core/host/private-socket.ts';
 import { formatXml } from '../../../core/cluster/xml/element.ts';
 import { reportOf } from '../../../site/embedded/report.ts';
-import { answerRequest, type Changeable } from '../../../site/io/cib-changes.ts';
+import { answerRequest, type Changeable } from '../../../site/io/cib/cib-changes.ts';
 import {
   makeTemporaryDirectory,
   type TemporaryDirectory,

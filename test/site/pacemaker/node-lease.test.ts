@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { readCib } from '../../../core/cluster/cib/read.ts';
+import { readCib } from '../../../core/cluster/cib/read/read.ts';
 import { element, writeXml } from '../../../core/cluster/xml/element.ts';
 import {
   isDatedSo,

@@ -1,6 +1,6 @@
 // The state of resources in a Pacemaker cluster of two nodes, and when all resources of a lost ticket have stopped.
 import { expect, test } from 'vitest';
-import { readCib } from '../../../core/cluster/cib/read.ts';
+import { readCib } from '../../../core/cluster/cib/read/read.ts';
 import { readXml } from '../../../core/cluster/xml/read.ts';
 import { snapshotOfCib } from '../../../site/pacemaker/snapshot.ts';
 

@@ -2,7 +2,7 @@
 import { hasErrors, problem } from '../../../base/problem.ts';
 import { chooseBooth } from '../../../cluster/cib/edit/booth-resources.ts';
 import { idOf, startFindings } from '../../../cluster/cib/edit/document.ts';
-import { clusterOf } from '../../../client/here/identity.ts';
+import { clusterOf } from '../../../client/here/member-and-key.ts';
 import type { Call } from '../../terminal/command.ts';
 import { unitOf, unitState, type UnitJob } from './booth-unit.ts';
 import { runJob } from './control-service.ts';

@@ -16,7 +16,7 @@ import { boothPlace, type BoothPlace } from '../../terminal/booth-place.ts';
 import { findBoothSource } from '../cib/booth-source.ts';
 import { unitOf, unitState } from './booth-unit.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { keptKeysIn } from '../../../client/here/identity.ts';
+import { keptKeysIn } from '../../../client/here/member-and-key.ts';
 import { type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { instanceOf } from '../resource/booth-resource.ts';
 

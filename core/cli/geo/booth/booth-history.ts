@@ -4,7 +4,7 @@
  */
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { chooseRecords, LIMIT_MAX, type HistoryChoice } from '../../../ring/history/record.ts';
-import type { WholeHistory } from '../../../ring/history/join-history.ts';
+import type { WholeHistory } from '../../../ring/history/verify-files.ts';
 import { readHistory } from '../../../daemon/history/read-history.ts';
 import { nodeFiles } from '../../../host/node-files.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';

@@ -10,8 +10,8 @@ import {
   ok,
   type Result,
 } from '../../../base/problem.ts';
-import type { ConfigEdit } from '../../../ring/config/edit/judge.ts';
-import { newRing, ringText, type NewRing } from '../../../ring/config/edit/ring.ts';
+import type { ConfigEdit } from '../../../ring/config/edit/check-edit.ts';
+import { newRing, ringText, type NewRing } from '../../../ring/config/edit/new-ring.ts';
 import type { NewTicket } from '../../../ring/config/edit/ticket.ts';
 import {
   isThere,
@@ -20,7 +20,7 @@ import {
   type BoothFile,
 } from '../../../client/here/booth-files.ts';
 import { lookUpNames, readConfigFile } from '../../../client/here/config-file.ts';
-import { whoAmI } from '../../../client/here/identity.ts';
+import { whoAmI } from '../../../client/here/member-and-key.ts';
 import { readPairs, splitAt, wordsBehind } from '../../terminal/options.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { boothPlace, type BoothPlace } from '../../terminal/booth-place.ts';

@@ -39,7 +39,7 @@ export async function boothStatus(call: Call, terminal: Terminal): Promise<ExitC
 }
 
 async function askReadiness(call: Call): Promise<Result<Readiness, readonly Problem[]>> {
-  const { ringReadiness } = await import('./told-ring.ts');
+  const { ringReadiness } = await import('./ring-from-http.ts');
   return ringReadiness(call);
 }
 

@@ -9,9 +9,9 @@ import {
   warning,
 } from '../../../base/problem.ts';
 import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
-import { findMember } from '../../../ring/config/self.ts';
+import { findMember } from '../../../ring/config/own-member.ts';
 import { shortLease } from '../../../ring/view/short-lease.ts';
-import { localSocketIn, readKey } from '../../../client/here/identity.ts';
+import { localSocketIn, readKey } from '../../../client/here/member-and-key.ts';
 import { printJson, type Terminal } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { unknownTickets } from '../ticket/unknown-tickets.ts';
@@ -57,7 +57,7 @@ export const startObstacles = async (here: Here): Promise<readonly Problem[]> =>
 /** Members that the daemon of this host does not reach; none if no daemon runs. */
 async function silentMembers(here: Here): Promise<readonly Problem[]> {
   if (!existsSync(localSocketIn(here.stateDir))) return [];
-  const { ringReadiness } = await import('./told-ring.ts');
+  const { ringReadiness } = await import('./ring-from-http.ts');
   const ready = await ringReadiness({ here, flags: new Map() });
   if (!ready.ok) return [];
   const silent = ready.value.findings.filter(({ state }) => state === 'member-silent');

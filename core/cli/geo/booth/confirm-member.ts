@@ -3,7 +3,7 @@
  * gone for good. Every member of the ring that waits for it is told, over port 9929.
  */
 import { problem } from '../../../base/problem.ts';
-import { acceptMembers } from '../../../daemon/accepted-members.ts';
+import { acceptMembers } from '../../../daemon/journal/accepted-members.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { clientId } from '../../../client/find-server.ts';
 import { commandDial } from '../../../client/command-dial.ts';

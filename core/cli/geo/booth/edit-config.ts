@@ -1,6 +1,6 @@
 /** Changes booth.conf: reads, edits and checks it, then writes the whole file or, with `--dry-run`, shows the changes. */
 import { problem, type Problem } from '../../../base/problem.ts';
-import type { ConfigEdit } from '../../../ring/config/edit/judge.ts';
+import type { ConfigEdit } from '../../../ring/config/edit/check-edit.ts';
 import type { ConfigBytes } from '../../../ring/config/edit/ticket.ts';
 import { writeBoothFiles } from '../../../client/here/booth-files.ts';
 import { readConfigBytes } from '../../../client/here/config-file.ts';

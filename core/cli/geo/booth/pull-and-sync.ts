@@ -25,7 +25,7 @@ import {
   replaceRing,
   type KeyFile,
 } from '../../../client/here/ring-files.ts';
-import { whoAmI } from '../../../client/here/identity.ts';
+import { whoAmI } from '../../../client/here/member-and-key.ts';
 import {
   printAnswerText,
   printJson,

@@ -7,7 +7,7 @@ import {
   writtenEvent,
   type HistoryChoice,
 } from '../../../ring/history/record.ts';
-import type { WholeHistory } from '../../../ring/history/join-history.ts';
+import type { WholeHistory } from '../../../ring/history/verify-files.ts';
 import { askApi } from '../../../client/ask-api.ts';
 import type { Call } from '../../terminal/command.ts';
 import { selectedPeer } from '../../terminal/selected-peer.ts';

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ok, type Result, type Problem } from '../../../base/problem.ts';
 import type { Here } from '../../../client/here/here.ts';
-import { clusterOf } from '../../../client/here/identity.ts';
+import { clusterOf } from '../../../client/here/member-and-key.ts';
 import { readOwn, type CibSource } from './cib-source.ts';
 import { openPacemaker } from './pacemaker-cib.ts';
 

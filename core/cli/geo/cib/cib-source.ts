@@ -7,7 +7,7 @@ import { CIB_SCHEMA, emptyCib, SITE_NODE_ID } from '../../../cluster/cib/empty.t
 import { element, type XmlElement, withoutFormatting } from '../../../cluster/xml/element.ts';
 import type { Call } from '../../terminal/command.ts';
 import { readRunningCib } from '../../../client/here/cib-requests.ts';
-import { whoAmI } from '../../../client/here/identity.ts';
+import { whoAmI } from '../../../client/here/member-and-key.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { readCibText, readSavedCib } from './read-cib.ts';
 

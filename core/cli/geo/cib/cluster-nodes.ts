@@ -4,7 +4,7 @@ import { type Problem, ok, type Result } from '../../../base/problem.ts';
 import { nodeName, nodesOf } from '../../../cluster/cib/edit/node.ts';
 import { attribute } from '../../../cluster/xml/element.ts';
 import type { Here } from '../../../client/here/here.ts';
-import { clusterOf } from '../../../client/here/identity.ts';
+import { clusterOf } from '../../../client/here/member-and-key.ts';
 
 /** Names from the CIB; none without a Pacemaker cluster. Remote nodes are left out, as they run no booth. */
 export async function otherNodes({

@@ -1,6 +1,6 @@
 /** Asks a Pacemaker cluster which actions are pending, for `--wait`. */
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
-import { readCib } from '../../../cluster/cib/read.ts';
+import { readCib } from '../../../cluster/cib/read/read.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { openPacemaker } from './pacemaker-cib.ts';
 import { awaitTool } from '../../terminal/system-tool.ts';

@@ -1,5 +1,5 @@
 /** Shows something from the CIB as text, as JSON, or as the commands that create it. */
-import { withPromotableClones } from '../../../cluster/cib/forward.ts';
+import { withPromotableClones } from '../../../cluster/cib/read/old-versions.ts';
 import type { Call } from '../../terminal/command.ts';
 import { openSource, type CibSource } from './cib-source.ts';
 import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';

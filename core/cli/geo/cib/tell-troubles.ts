@@ -2,8 +2,8 @@
 import { problem } from '../../../base/problem.ts';
 import { primitivesOf } from '../../../cluster/cib/edit/clone.ts';
 import { idOf } from '../../../cluster/cib/edit/document.ts';
-import { readCib } from '../../../cluster/cib/read.ts';
-import { troublesIn, type Trouble } from '../../../cluster/scheduler/troubles.ts';
+import { readCib } from '../../../cluster/cib/read/read.ts';
+import { troublesIn, type Trouble } from '../../../cluster/scheduler/explain/troubles.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { readAgain, type CibSource } from './cib-source.ts';
 import { tellErrors, tell, type Terminal } from '../../terminal/terminal.ts';

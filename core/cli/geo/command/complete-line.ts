@@ -3,7 +3,7 @@
  * names.
  */
 import type { CommandFacts, OptionFacts } from './command-facts.ts';
-import { alternativesOf, wordsAfter } from './takes.ts';
+import { alternativesOf, wordsAfter } from './next-arguments.ts';
 
 export interface Suggestion {
   readonly word: string;

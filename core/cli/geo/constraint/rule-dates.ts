@@ -1,6 +1,6 @@
 /** Reads the time conditions of a rule: `date gt …`, `date in_range …`, `date-spec …`. */
 import type { RuleExpression } from '../../../cluster/cib/edit/rule.ts';
-import { epochSOf } from '../../../cluster/cib/date.ts';
+import { epochSOf } from '../../../cluster/cib/date-expression.ts';
 import { ahead, next, Unreadable, type RuleReader } from './rule-reader.ts';
 
 /** Fields of `date-spec`, with the lowest and highest value of each. */

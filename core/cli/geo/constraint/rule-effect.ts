@@ -1,6 +1,6 @@
 /** Tells whether a rule has expired or is not yet in effect, for the list of defaults. */
 import type { DateCondition } from '../../../cluster/cib/model.ts';
-import { dateHolds, epochSOf } from '../../../cluster/cib/date.ts';
+import { dateHolds, epochSOf } from '../../../cluster/cib/date-expression.ts';
 import {
   type XmlElement,
   attribute,

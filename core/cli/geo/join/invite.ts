@@ -13,7 +13,7 @@ import type { Here } from '../../../client/here/here.ts';
 import { allLocalAddresses } from '../../../host/local-address.ts';
 import { API_PORT } from '../../../ring/config/local-config.ts';
 import type { RingMember } from '../../../ring/config/model.ts';
-import { findMember } from '../../../ring/config/self.ts';
+import { findMember } from '../../../ring/config/own-member.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { printJson, ringWords, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { isRunByCluster, startHere } from './start-here.ts';

@@ -24,11 +24,11 @@ import {
   readAuthFile,
   readConfigBytes,
 } from '../../../client/here/config-file.ts';
-import { whoAmI } from '../../../client/here/identity.ts';
+import { whoAmI } from '../../../client/here/member-and-key.ts';
 import type { RingFiles } from '../../../client/here/ring-files.ts';
 import { editMember, type MemberEdit } from '../../../ring/config/edit/member.ts';
 import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
-import { findMember } from '../../../ring/config/self.ts';
+import { findMember } from '../../../ring/config/own-member.ts';
 import type { Call } from '../../terminal/command.ts';
 import { isRunByCluster } from './start-here.ts';
 

@@ -6,7 +6,7 @@ import { askApi } from '../../../client/ask-api.ts';
 import { exitCode } from '../../../client/exit-code.ts';
 import { localPeer } from '../../../client/find-peer.ts';
 import type { Here } from '../../../client/here/here.ts';
-import { clusterOf } from '../../../client/here/identity.ts';
+import { clusterOf } from '../../../client/here/member-and-key.ts';
 import { configNameOf } from '../../../ring/config/config-name.ts';
 import type { RingMember } from '../../../ring/config/model.ts';
 import { runUnitJob, unitOf, unitState } from '../booth/booth-unit.ts';

@@ -14,7 +14,7 @@ import { askRing } from '../../../client/ask-ring.ts';
 import { localPeer } from '../../../client/find-peer.ts';
 import { removeBoothFile } from '../../../client/here/booth-files.ts';
 import type { Here } from '../../../client/here/here.ts';
-import { keptKeysIn } from '../../../client/here/identity.ts';
+import { keptKeysIn } from '../../../client/here/member-and-key.ts';
 import type { RingFiles } from '../../../client/here/ring-files.ts';
 import { forgetHost } from '../../../client/known-hosts.ts';
 import { makeFolder, removeUnfinished, writeFileAtomic } from '../../../host/atomic-file.ts';

@@ -6,7 +6,7 @@ import { forgetFailures, primitiveIds } from '../../../cluster/cib/edit/forget-f
 import { unknownResource } from '../../../cluster/cib/edit/meta.ts';
 import { failCount } from '../../../cluster/cib/fail-count.ts';
 import { scoreText } from '../../../cluster/cib/value.ts';
-import { readCib } from '../../../cluster/cib/read.ts';
+import { readCib } from '../../../cluster/cib/read/read.ts';
 import { askCib } from '../../../client/here/cib-requests.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';

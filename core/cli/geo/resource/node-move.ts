@@ -11,7 +11,7 @@ import {
   moveResource,
   standingConstraint,
 } from '../../../cluster/cib/edit/move.ts';
-import { readCib } from '../../../cluster/cib/read.ts';
+import { readCib } from '../../../cluster/cib/read/read.ts';
 import { simulate } from '../../../cluster/scheduler/result/simulation.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import type { Call } from '../../terminal/command.ts';

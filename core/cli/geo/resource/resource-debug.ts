@@ -5,7 +5,7 @@
 import { problem } from '../../../base/problem.ts';
 import type { Primitive } from '../../../cluster/cib/model.ts';
 import { primitivesOf } from '../../../cluster/cib/query.ts';
-import { readCib } from '../../../cluster/cib/read.ts';
+import { readCib } from '../../../cluster/cib/read/read.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { openSource } from '../cib/cib-source.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';

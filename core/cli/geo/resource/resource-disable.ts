@@ -3,16 +3,16 @@ import { problem, unlessForced, err } from '../../../base/problem.ts';
 import { primitivesOf } from '../../../cluster/cib/edit/clone.ts';
 import { idOf, type Edit } from '../../../cluster/cib/edit/document.ts';
 import { disableResources, namedResources } from '../../../cluster/cib/edit/meta.ts';
-import { readCib } from '../../../cluster/cib/read.ts';
+import { readCib } from '../../../cluster/cib/read/read.ts';
 import { type ResourceChange, simulate } from '../../../cluster/scheduler/result/simulation.ts';
-import { sideEffects } from '../../../cluster/scheduler/side-effects.ts';
+import { sideEffects } from '../../../cluster/scheduler/explain/side-effects.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { changeCib } from '../cib/change-cib.ts';
 import { openSource } from '../cib/cib-source.ts';
 import { printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { renderSimulation } from '../status/simulation-text.ts';
+import { renderSimulation } from '../simulate/simulation-text.ts';
 import { momentHere } from '../../../host/named-time.ts';
 
 /** `geo resource disable|safe-disable`. */

@@ -6,7 +6,7 @@ import { primitivesOf } from '../../../cluster/cib/edit/clone.ts';
 import { findResource, idOf } from '../../../cluster/cib/edit/document.ts';
 import { unknownResource } from '../../../cluster/cib/edit/meta.ts';
 import { nodesOf } from '../../../cluster/cib/edit/node.ts';
-import { readCib } from '../../../cluster/cib/read.ts';
+import { readCib } from '../../../cluster/cib/read/read.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { changeCib } from '../cib/change-cib.ts';

@@ -1,7 +1,7 @@
 /** Finds the nodes on which a resource runs. */
 import { primitivesOf } from '../../../cluster/cib/edit/clone.ts';
 import { idOf } from '../../../cluster/cib/edit/document.ts';
-import { readCib } from '../../../cluster/cib/read.ts';
+import { readCib } from '../../../cluster/cib/read/read.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { resourcesOf } from '../../../cluster/scheduler/shown-resources.ts';
 

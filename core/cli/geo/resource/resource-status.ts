@@ -7,7 +7,7 @@ import {
   sectionOf,
 } from '../../../cluster/cib/edit/document.ts';
 import { valueIn } from '../../../cluster/cib/edit/name-values.ts';
-import { readCib } from '../../../cluster/cib/read.ts';
+import { readCib } from '../../../cluster/cib/read/read.ts';
 import { type XmlElement, childElements } from '../../../cluster/xml/element.ts';
 import { resourcesOf, type ShownResource } from '../../../cluster/scheduler/shown-resources.ts';
 import { indented } from '../cib/indented.ts';

@@ -4,7 +4,7 @@ import { pairsIn } from '../../../cluster/cib/edit/name-values.ts';
 import { nodeName, nodesOf } from '../../../cluster/cib/edit/node.ts';
 import { failCount } from '../../../cluster/cib/fail-count.ts';
 import { primitivesOf } from '../../../cluster/cib/query.ts';
-import { readCib } from '../../../cluster/cib/read.ts';
+import { readCib } from '../../../cluster/cib/read/read.ts';
 import { seenNodes, type SeenNode } from '../../../cluster/scheduler/seen-nodes.ts';
 import {
   type XmlElement,

@@ -2,7 +2,7 @@
 import { readFileSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
-import { readCib } from '../../../cluster/cib/read.ts';
+import { readCib } from '../../../cluster/cib/read/read.ts';
 import { readRunningCib } from '../../../client/here/cib-requests.ts';
 import {
   readGuardFacts,
@@ -12,8 +12,8 @@ import {
 import { localTimeText } from '../../../host/local-time.ts';
 import { readClusterReport, readGuardTrouble } from '../../../client/here/status-files.ts';
 import { programsMissing } from '../../../host/running-programs.ts';
-import { expiryDelay } from '../../../cluster/scheduler/expiry-delay.ts';
-import { longestStops } from '../../../cluster/scheduler/longest-stop.ts';
+import { expiryDelay } from '../../../cluster/scheduler/ticket-loss/expiry-delay.ts';
+import { longestStops } from '../../../cluster/scheduler/ticket-loss/longest-stop.ts';
 import { seenNodes } from '../../../cluster/scheduler/seen-nodes.ts';
 import {
   explainedResources,

@@ -4,7 +4,7 @@
  */
 import { problem, warning, type Problem } from '../../../base/problem.ts';
 import type { Here } from '../../../client/here/here.ts';
-import type { ExpiryDelay } from '../../../cluster/scheduler/expiry-delay.ts';
+import type { ExpiryDelay } from '../../../cluster/scheduler/ticket-loss/expiry-delay.ts';
 import { formatSpan } from '../../../ring/config/duration.ts';
 import type { TicketConfig } from '../../../ring/config/model.ts';
 import { failoverWaitMs, missingTime, type Timing } from '../../../ring/ticket/stop-in-time.ts';

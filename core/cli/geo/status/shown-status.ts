@@ -4,7 +4,7 @@ import type { ListedPeer } from '../../../client/peer-list.ts';
 import type { TicketListing } from '../../../client/ticket-list.ts';
 import type { Problem } from '../../../base/problem.ts';
 import type { FencingReport, TicketDrain } from '../../../cluster/cib/cluster-report.ts';
-import type { ExpiryDelay } from '../../../cluster/scheduler/expiry-delay.ts';
+import type { ExpiryDelay } from '../../../cluster/scheduler/ticket-loss/expiry-delay.ts';
 import type { SeenNode } from '../../../cluster/scheduler/seen-nodes.ts';
 import type { ShownResource } from '../../../cluster/scheduler/shown-resources.ts';
 import type { GuardFacts } from '../../../client/here/guard-facts.ts';

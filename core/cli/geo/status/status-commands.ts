@@ -49,7 +49,7 @@ export const statusCommands: readonly Command[] = [
     flags: askFlags,
     example: 'doctor',
     exits: [exitCode.attention],
-    run: async (...call) => (await import('./doctor.ts')).doctor(...call),
+    run: async (...call) => (await import('../doctor/doctor.ts')).doctor(...call),
   },
   {
     name: 'report',
@@ -57,7 +57,7 @@ export const statusCommands: readonly Command[] = [
     does: 'write a support bundle of this member, without secrets',
     flags: askFlags,
     example: 'report ./report.tar.gz',
-    run: async (...call) => (await import('./support-report.ts')).supportReport(...call),
+    run: async (...call) => (await import('../report/report.ts')).supportReport(...call),
   },
   {
     name: 'metrics',
@@ -84,7 +84,7 @@ export const statusCommands: readonly Command[] = [
       '--now',
     ],
     example: 'simulate --ticket-revoke ticket-a',
-    run: async (...call) => (await import('./simulate.ts')).simulateCluster(...call),
+    run: async (...call) => (await import('../simulate/simulate.ts')).simulateCluster(...call),
   },
   {
     name: 'simulate ring',
@@ -92,6 +92,6 @@ export const statusCommands: readonly Command[] = [
     does: 'show what the ring of a booth.conf does when it loses members, how long a failover takes, and which expire would be better',
     flags: [...ringFlags, '--stop', '--output-format', '--state-dir'],
     example: 'simulate ring --stop 90s',
-    run: async (...call) => (await import('./simulate-ring.ts')).simulateRing(...call),
+    run: async (...call) => (await import('../simulate/simulate-ring.ts')).simulateRing(...call),
   },
 ];

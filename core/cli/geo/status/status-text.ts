@@ -2,9 +2,9 @@
 import { fencingText, type TicketDrain } from '../../../cluster/cib/cluster-report.ts';
 import { instancesText } from '../../../cluster/scheduler/instances.ts';
 import { localTimeText } from '../../../host/local-time.ts';
-import { stepText } from '../../../ring/view/distant-verdict.ts';
+import { stepText } from '../../../ring/view/verdict-without-daemon.ts';
 import { spanText } from '../../../ring/view/span-text.ts';
-import { folded, foldedCommand } from '../../terminal/folded.ts';
+import { folded, foldedCommand } from '../../terminal/wrap-lines.ts';
 import { marginText } from '../ticket/explanation-text.ts';
 import type { Paint } from './paint.ts';
 import { pastDrains } from './past-drains.ts';

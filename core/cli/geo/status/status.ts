@@ -12,7 +12,7 @@ import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { awayLines, awayTickets, type AwayTicket } from '../ticket/away-lines.ts';
 import type { ClusterDetails } from './cluster-details.ts';
 import { findCluster, ticketsTied } from './cluster-state.ts';
-import { askToldRing, ringReadiness } from '../booth/told-ring.ts';
+import { askToldRing, ringReadiness } from '../booth/ring-from-http.ts';
 import type { ClusterState, ShownRing, ShownStatus } from './shown-status.ts';
 import { ticketVerdicts, type Unexplained } from './ticket-verdicts.ts';
 import { findStoppedListener } from '../../../host/socket-holder.ts';
@@ -20,7 +20,7 @@ import { unknownTickets } from '../ticket/unknown-tickets.ts';
 import type { Call } from '../../terminal/command.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { accessSync, constants, existsSync } from 'node:fs';
-import { localSocketIn } from '../../../client/here/identity.ts';
+import { localSocketIn } from '../../../client/here/member-and-key.ts';
 
 /**
  * Shows what is available: without a daemon still the resources of this host. Exits with 1 if the state of
@@ -86,7 +86,7 @@ async function askOwnRing(call: Call): Promise<Result<ShownRing, readonly Proble
   if (!ring.ok) return ring;
   const told = mayOpen(localSocketIn(call.here.stateDir)) ? await askToldRing(call) : null;
   if (told !== null && (told.ok || told.error.some(isSilent))) return told;
-  const { askListedRing } = await import('../booth/listed-ring.ts');
+  const { askListedRing } = await import('../booth/ring-from-lists.ts');
   return askListedRing(call);
 }
 

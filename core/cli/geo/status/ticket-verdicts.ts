@@ -4,7 +4,7 @@ import {
   listedVerdict,
   verdictLeftAlone,
   type LeftAlone,
-} from '../../../ring/view/distant-verdict.ts';
+} from '../../../ring/view/verdict-without-daemon.ts';
 import { clockText } from '../../../host/local-time.ts';
 import { isRunning } from '../../../cluster/scheduler/shown-resources.ts';
 import type { ClusterState, ShownStatus, TicketVerdict } from './shown-status.ts';

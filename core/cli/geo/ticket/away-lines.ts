@@ -1,9 +1,9 @@
 /** Lists tickets that are held by another site than their preferred one (`prefer` in NAME.local.conf). */
 import { isSameAddressText } from '../../../base/address.ts';
-import type { TicketPreference } from '../../../ring/config/preference.ts';
+import type { TicketPreference } from '../../../ring/config/preferred-site.ts';
 import type { ListedTicket } from '../../../client/ticket-list.ts';
-import { stepText } from '../../../ring/view/distant-verdict.ts';
-import { folded, foldedCommand } from '../../terminal/folded.ts';
+import { stepText } from '../../../ring/view/verdict-without-daemon.ts';
+import { folded, foldedCommand } from '../../terminal/wrap-lines.ts';
 
 export interface AwayTicket {
   readonly ticket: string;

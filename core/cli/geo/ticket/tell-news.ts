@@ -1,7 +1,7 @@
 /** Prints what follows from a grant or revoke, where a daemon runs that knows it. */
 import { existsSync } from 'node:fs';
 import type { Here } from '../../../client/here/here.ts';
-import { localSocketIn } from '../../../client/here/identity.ts';
+import { localSocketIn } from '../../../client/here/member-and-key.ts';
 import { printable, tell, type Terminal } from '../../terminal/terminal.ts';
 import type { ChangedTicket } from './ticket-news.ts';
 

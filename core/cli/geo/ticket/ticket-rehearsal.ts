@@ -8,8 +8,8 @@
 import { hostname } from 'node:os';
 import { problem } from '../../../base/problem.ts';
 import type { Cib, Primitive, Resource } from '../../../cluster/cib/model.ts';
-import { readCib } from '../../../cluster/cib/read.ts';
-import { heldBack } from '../../../cluster/scheduler/held-back.ts';
+import { readCib } from '../../../cluster/cib/read/read.ts';
+import { heldBack } from '../../../cluster/scheduler/explain/held-back.ts';
 import { hostCib } from '../../../cluster/scheduler/host-cib.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { openSource } from '../cib/cib-source.ts';

@@ -7,7 +7,7 @@ import { withFailuresCleared } from '../fail-count.ts';
 import { hasFailed } from '../failed-operation.ts';
 import type { NodeState } from '../model.ts';
 import { withoutOperation } from '../patch-history.ts';
-import { readCib } from '../read.ts';
+import { readCib } from '../read/read.ts';
 import { primitivesOf } from './clone.ts';
 import { allResources, idOf, conclude, refuse, startFindings, type Edit } from './document.ts';
 import { unknownResource } from './meta.ts';

@@ -4,7 +4,7 @@
  */
 import { type XmlElement, attribute, childrenNamed, element } from '../../xml/element.ts';
 import { isTrueWord } from '../value.ts';
-import { epochSOf } from '../date.ts';
+import { epochSOf } from '../date-expression.ts';
 import { constraintsOf } from './constraint.ts';
 import {
   cloneAround,

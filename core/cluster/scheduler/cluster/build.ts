@@ -1,6 +1,6 @@
 /** Builds the resources of a run from the configuration. */
 import type { Bundle, Clone, Group, Primitive, Resource } from '../../cib/model.ts';
-import { isConnection } from '../../cib/read-resources.ts';
+import { isConnection } from '../../cib/read/resources.ts';
 import { parseBoolean } from '../../cib/value.ts';
 import { addressesOf, connectionsOf, containersOf, enterContainers, insideOf } from './bundle.ts';
 import { nodeNameOf } from './container.ts';

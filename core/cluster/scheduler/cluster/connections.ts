@@ -4,7 +4,7 @@
  */
 import type { Cib, Operation, Options, Primitive } from '../../cib/model.ts';
 import { parseDurationMs } from '../../cib/value.ts';
-import { isConnection } from '../../cib/read-resources.ts';
+import { isConnection } from '../../cib/read/resources.ts';
 import { primitivesOf } from '../../cib/query.ts';
 import type { Node, PrimitiveRsc } from './model.ts';
 

@@ -1,7 +1,7 @@
 /** Looks up meta attributes: the resource's own, then its parents', then `rsc_defaults`. */
 import { parseBoolean, parseScore } from '../../cib/value.ts';
 import { agentSubject, defaultFor } from '../../cib/options.ts';
-import type { RuleSubject } from '../../cib/rule.ts';
+import type { RuleSubject } from '../../cib/evaluate-rule.ts';
 import { optionNamed } from './option.ts';
 import { type Run, type Rsc, ROLE, type Role } from './model.ts';
 

@@ -10,7 +10,7 @@ import type {
 } from '../../cib/model.ts';
 import type { CloneSettings } from './clone-settings.ts';
 import type { Health } from './health.ts';
-import type { Doubts } from '../doubt.ts';
+import type { Doubts } from '../ticket-doubt.ts';
 import type { Settings } from './settings.ts';
 
 /** Numbered so that a higher role includes the lower ones. */

@@ -1,6 +1,6 @@
 /** The actions of a transition and the orderings between them. */
 import type { Node, Rsc } from '../cluster/model.ts';
-import type { NotifyCall } from '../notice.ts';
+import type { NotifyCall } from '../notification.ts';
 
 export type Task =
   | 'start'

@@ -1,6 +1,6 @@
 /** The graph of a transition: actions, found by resource, task and node, and their orderings. */
 import type { Node, Rsc } from '../cluster/model.ts';
-import type { NotifyCall } from '../notice.ts';
+import type { NotifyCall } from '../notification.ts';
 import type { Action, Ordering, Task } from './action.ts';
 
 export interface Graph {

@@ -9,7 +9,7 @@ import {
   primitivesIn,
   type Run,
 } from '../cluster/model.ts';
-import type { NotifyCall } from '../notice.ts';
+import type { NotifyCall } from '../notification.ts';
 import { type Action, type Task, isWanted, RULE } from './action.ts';
 import { type Graph, actionFor, actionsOf, addPart, findAction, order } from './graph.ts';
 

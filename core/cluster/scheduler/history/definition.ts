@@ -1,7 +1,7 @@
 /** Finds out whether the configuration of a running resource has changed. */
 import { operationDigest } from '../../cib/digest.ts';
 import { OP_STATUS } from '../../cib/patch-history.ts';
-import { DEFAULT_TIMEOUT_MS } from '../../cib/read-operations.ts';
+import { DEFAULT_TIMEOUT_MS } from '../../cib/read/operations.ts';
 import type { HistoryEntry, Options } from '../../cib/model.ts';
 import { type Node, type PrimitiveRsc, type Rsc, ownParameters } from '../cluster/model.ts';
 

@@ -2,7 +2,7 @@
 import type { LocationConstraint, Rule } from '../../cib/model.ts';
 import { nodeAttribute } from '../../cib/node-attribute.ts';
 import { parseScore, addScores, SCORE_INFINITY } from '../../cib/value.ts';
-import { nextRuleChange, ruleHolds, withSubmatches } from '../../cib/rule.ts';
+import { nextRuleChange, ruleHolds, withSubmatches } from '../../cib/evaluate-rule.ts';
 import { metaFlag, metaOf } from '../cluster/meta.ts';
 import {
   type Node,

@@ -15,7 +15,7 @@ import {
   type Run,
   rscNamed,
 } from '../cluster/model.ts';
-import type { TicketDoubt } from '../doubt.ts';
+import type { TicketDoubt } from '../ticket-doubt.ts';
 import { banEverywhere } from './location.ts';
 
 export const isHeld = (ticket: TicketState | undefined): boolean =>

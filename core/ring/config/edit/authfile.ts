@@ -1,6 +1,6 @@
 /** Edits the lines for the shared key: `authfile`, and `enable-authfile` of patched booth builds. */
 import type { ConfigBytes } from './ticket.ts';
-import { judgeEdit, type ConfigEdit } from './judge.ts';
+import { judgeEdit, type ConfigEdit } from './check-edit.ts';
 import { endedLines, joinLines, newLines, readLines, type FileLine } from './text.ts';
 
 /** The path of the key from the last `authfile` line, which counts; null: no path is set. */

@@ -3,7 +3,7 @@ import { problem, type Problem, err } from '../../../base/problem.ts';
 import type { MemberRole } from '../../../base/role.ts';
 import { excerpt } from '../excerpt.ts';
 import type { ResolveHostName } from '../members.ts';
-import { judgeEdit, type ConfigEdit } from './judge.ts';
+import { judgeEdit, type ConfigEdit } from './check-edit.ts';
 import { endedLines, joinLines, newLines, readLines, writtenValue, type FileLine } from './text.ts';
 import type { ConfigBytes } from './ticket.ts';
 

@@ -3,7 +3,7 @@ import { problem, unlessForced, type Problem, err } from '../../../base/problem.
 import { excerpt } from '../excerpt.ts';
 import { isKeyword, isTicketKey, keywordNames } from '../keywords-and-defaults.ts';
 import { nearest } from '../../../base/spelling.ts';
-import { judgeEdit, type ConfigEdit } from './judge.ts';
+import { judgeEdit, type ConfigEdit } from './check-edit.ts';
 import { endedLines, joinLines, newLines, readLines, writtenValue, type FileLine } from './text.ts';
 
 export interface ConfigBytes {

@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { geo as geoTable, geoProgram } from '../../../../core/cli/geo/geo-program.ts';
 import { hasErrors } from '../../../../core/base/problem.ts';
-import { readCib } from '../../../../core/cluster/cib/read.ts';
+import { readCib } from '../../../../core/cluster/cib/read/read.ts';
 import { type XmlElement, attribute, childElements } from '../../../../core/cluster/xml/element.ts';
 import { readXml } from '../../../../core/cluster/xml/read.ts';
 

@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { askCib, type CibRequest } from '../../../../core/client/here/cib-requests.ts';
-import { localSocketIn } from '../../../../core/client/here/identity.ts';
+import { localSocketIn } from '../../../../core/client/here/member-and-key.ts';
 import {
   makeTemporaryDirectory,
   type TemporaryDirectory,

@@ -28,7 +28,7 @@ import {
 import { withNodeState, withTransientAttribute } from '../../../../core/cluster/cib/patch-node.ts';
 import { withTickets } from '../../../../core/cluster/cib/patch-ticket.ts';
 import { historyOf, nodeStateOf } from '../../../../core/cluster/cib/query.ts';
-import { readCib } from '../../../../core/cluster/cib/read.ts';
+import { readCib } from '../../../../core/cluster/cib/read/read.ts';
 import {
   type XmlElement,
   attribute,

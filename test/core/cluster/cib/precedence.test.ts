@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { propertiesOf } from '../../../../core/cluster/cib/edit/property.ts';
 import { valueIn } from '../../../../core/cluster/cib/edit/name-values.ts';
-import { readCib } from '../../../../core/cluster/cib/read.ts';
+import { readCib } from '../../../../core/cluster/cib/read/read.ts';
 import { read, xml } from './cib-text.ts';
 
 const block = (kind: string, id: string, values: string, score = ''): string =>

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { renderProblem } from '../../../../core/base/problem.ts';
 import { withPlaces } from '../../../../core/cluster/cib/problem-place.ts';
-import { readCib } from '../../../../core/cluster/cib/read.ts';
+import { readCib } from '../../../../core/cluster/cib/read/read.ts';
 import { readXml } from '../../../../core/cluster/xml/read.ts';
 import { withoutFormatting } from '../../../../core/cluster/xml/element.ts';
 

@@ -1,11 +1,11 @@
 // Option blocks that count only where, when, or for what their rule holds.
 import { describe, expect, test } from 'vitest';
-import { epochSOf } from '../../../../core/cluster/cib/date.ts';
+import { epochSOf } from '../../../../core/cluster/cib/date-expression.ts';
 import { defaultFor } from '../../../../core/cluster/cib/options.ts';
 import type { Cib } from '../../../../core/cluster/cib/model.ts';
 import { operationTimeoutMs, primitivesOf } from '../../../../core/cluster/cib/query.ts';
-import { readCib } from '../../../../core/cluster/cib/read.ts';
-import type { RuleMoment } from '../../../../core/cluster/cib/reading.ts';
+import { readCib } from '../../../../core/cluster/cib/read/read.ts';
+import type { RuleMoment } from '../../../../core/cluster/cib/read/reading.ts';
 import { cibDocument, lines, type CibParts } from './cib-text.ts';
 
 const at = (text: string): number => epochSOf(text) ?? Number.NaN;

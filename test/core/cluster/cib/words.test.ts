@@ -11,7 +11,7 @@ import {
 } from '../../../../core/cluster/cib/value.ts';
 import { lastWrittenText } from '../../../../core/cluster/cib/version.ts';
 import { operationDigest } from '../../../../core/cluster/cib/digest.ts';
-import { readTransitionKey, transitionKeyText } from '../../../../core/cluster/cib/read-status.ts';
+import { readTransitionKey, transitionKeyText } from '../../../../core/cluster/cib/read/status.ts';
 
 describe('a duration', () => {
   test.each([

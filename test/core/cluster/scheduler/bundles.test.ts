@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { operationDigest } from '../../../../core/cluster/cib/digest.ts';
 import type { Cib, HistoryEntry } from '../../../../core/cluster/cib/model.ts';
-import { readCib } from '../../../../core/cluster/cib/read.ts';
+import { readCib } from '../../../../core/cluster/cib/read/read.ts';
 import {
   addressOf,
   containerParameters,

@@ -1,7 +1,7 @@
 // A small language for decisions about several nodes: what is configured, what ran where, what changes.
 import { type Simulation, simulate } from '../../../../core/cluster/scheduler/result/simulation.ts';
 import type { Cib, Utilization } from '../../../../core/cluster/cib/model.ts';
-import { readCib } from '../../../../core/cluster/cib/read.ts';
+import { readCib } from '../../../../core/cluster/cib/read/read.ts';
 import { cibDocument } from '../cib/cib-text.ts';
 import { type Site, historyText, metaBlock, pairs, resourceText } from './site.ts';
 

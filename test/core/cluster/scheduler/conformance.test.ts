@@ -4,8 +4,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { executionEpochSOf, readCib } from '../../../../core/cluster/cib/read.ts';
-import { epochSOf } from '../../../../core/cluster/cib/date.ts';
+import { executionEpochSOf, readCib } from '../../../../core/cluster/cib/read/read.ts';
+import { epochSOf } from '../../../../core/cluster/cib/date-expression.ts';
 import { simulate, type Simulation } from '../../../../core/cluster/scheduler/result/simulation.ts';
 import { readXml } from '../../../../core/cluster/xml/read.ts';
 

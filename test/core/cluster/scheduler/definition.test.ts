@@ -1,7 +1,7 @@
 // Whether a fence device runs with the parameters that are configured, also where a report hides its password.
 import { expect, test } from 'vitest';
 import { operationDigest } from '../../../../core/cluster/cib/digest.ts';
-import { readCib } from '../../../../core/cluster/cib/read.ts';
+import { readCib } from '../../../../core/cluster/cib/read/read.ts';
 import { simulate } from '../../../../core/cluster/scheduler/result/simulation.ts';
 import { cibDocument } from '../cib/cib-text.ts';
 import { pairs } from './site.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { instancesIn, instancesText } from '../../../../core/cluster/scheduler/instances.ts';
 import { withoutNumber } from '../../../../core/cluster/scheduler/cluster/model.ts';
 import { statesIn } from '../../../../core/cluster/scheduler/resource-state.ts';
-import { seenIn } from '../../../../core/cluster/scheduler/scene.ts';
+import { seenIn } from '../../../../core/cluster/scheduler/host-state.ts';
 import { cibOfCluster, type Cluster } from './cluster.ts';
 
 const running = 'start monitor';

@@ -1,6 +1,6 @@
 // Constraints between many resources, which once were more than the stack holds.
 import { expect, test } from 'vitest';
-import { readCib } from '../../../../core/cluster/cib/read.ts';
+import { readCib } from '../../../../core/cluster/cib/read/read.ts';
 import { simulate } from '../../../../core/cluster/scheduler/result/simulation.ts';
 import { cibDocument } from '../cib/cib-text.ts';
 

@@ -1,6 +1,6 @@
 // What became of a live migration, when one of its nodes did not do its part.
 import { expect, test } from 'vitest';
-import { readCib } from '../../../../core/cluster/cib/read.ts';
+import { readCib } from '../../../../core/cluster/cib/read/read.ts';
 import { simulate } from '../../../../core/cluster/scheduler/result/simulation.ts';
 import { cibDocument } from '../cib/cib-text.ts';
 

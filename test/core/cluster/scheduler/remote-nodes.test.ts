@@ -1,7 +1,7 @@
 // Nodes that resources bring with them: remote nodes, guests in virtual machines, and bundles.
 import { expect, test } from 'vitest';
 import type { Cib, NodeState } from '../../../../core/cluster/cib/model.ts';
-import { readCib } from '../../../../core/cluster/cib/read.ts';
+import { readCib } from '../../../../core/cluster/cib/read/read.ts';
 import { decide, readRun } from '../../../../core/cluster/scheduler/plan-cluster.ts';
 import { execute } from '../../../../core/cluster/scheduler/result/execute.ts';
 import { simulate } from '../../../../core/cluster/scheduler/result/simulation.ts';

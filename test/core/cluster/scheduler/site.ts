@@ -1,11 +1,11 @@
 // A small language for scheduler tests: what is configured, what happened, what is planned.
 import type { HistoryEntry, Cib } from '../../../../core/cluster/cib/model.ts';
 import { operationKey } from '../../../../core/cluster/cib/patch-history.ts';
-import { readCib } from '../../../../core/cluster/cib/read.ts';
-import type { Transition } from '../../../../core/cluster/scheduler/plan.ts';
-import type { TicketDoubt } from '../../../../core/cluster/scheduler/doubt.ts';
+import { readCib } from '../../../../core/cluster/cib/read/read.ts';
+import type { Transition } from '../../../../core/cluster/scheduler/host-plan.ts';
+import type { TicketDoubt } from '../../../../core/cluster/scheduler/ticket-doubt.ts';
 import type { InFlight } from '../../../../core/cluster/scheduler/in-flight.ts';
-import { schedule } from '../../../../core/cluster/scheduler/schedule.ts';
+import { schedule } from '../../../../core/cluster/scheduler/plan-host.ts';
 import { cibDocument } from '../cib/cib-text.ts';
 
 export interface Site {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Problem } from '../../../../core/base/problem.ts';
 import { seededRandom } from '../../../../core/base/random.ts';
 import type { HistoryDraft, HistoryRecord } from '../../../../core/ring/history/record.ts';
-import { keepHistory, WAITING_MAX } from '../../../../core/daemon/history/keep-history.ts';
+import { keepHistory, WAITING_MAX } from '../../../../core/daemon/history/background-writer.ts';
 import { HISTORY_FILES_MAX, readHistory } from '../../../../core/daemon/history/read-history.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { failure, memoryFiles, type MemoryFiles } from '../../host/memory-files.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { nextDrill } from '../../../../core/daemon/drill-calendar.ts';
+import { nextDrill } from '../../../../core/daemon/move/drill-calendar.ts';
 import { readDrillDate } from '../../../../core/ring/config/drill-date.ts';
 
 test.each([

@@ -7,8 +7,8 @@ import {
   cleanEnableAuthFile,
   enableAuthFile,
 } from '../../../../core/ring/config/edit/authfile.ts';
-import type { ConfigEdit } from '../../../../core/ring/config/edit/judge.ts';
-import { newRing } from '../../../../core/ring/config/edit/ring.ts';
+import type { ConfigEdit } from '../../../../core/ring/config/edit/check-edit.ts';
+import { newRing } from '../../../../core/ring/config/edit/new-ring.ts';
 import { readLines, writtenValue } from '../../../../core/ring/config/edit/text.ts';
 import { addTicket, removeTicket } from '../../../../core/ring/config/edit/ticket.ts';
 

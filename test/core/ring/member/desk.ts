@@ -4,7 +4,7 @@ import { instantOf, type Instant } from '../../../../core/base/instant.ts';
 import type { MemberId } from '../../../../core/base/address.ts';
 import { seededRandom } from '../../../../core/base/random.ts';
 import type { RingConfig, RingMember } from '../../../../core/ring/config/model.ts';
-import { onClientRequest } from '../../../../core/ring/member/client.ts';
+import { onClientRequest } from '../../../../core/ring/member/client-requests.ts';
 import type { MemberEffect } from '../../../../core/ring/member/effect.ts';
 import {
   type Member,

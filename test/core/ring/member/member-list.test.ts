@@ -13,7 +13,7 @@ import {
   showLists,
   type MemberLists,
 } from '../../../../core/ring/member/member-list.ts';
-import { readLists, writeLists } from '../../../../core/ring/member/list-entry.ts';
+import { readLists, writeLists } from '../../../../core/ring/member/member-list-entry.ts';
 import { quorumOf } from '../../../../core/ring/ticket/quorum.ts';
 
 /** One member for each letter. */

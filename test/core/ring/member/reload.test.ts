@@ -9,7 +9,7 @@ import {
   reloadObstacles,
   type NewConfiguration,
 } from '../../../../core/ring/member/reload.ts';
-import { keyToAsk, keysTo } from '../../../../core/ring/member/ring-key.ts';
+import { keyToAsk, keysTo } from '../../../../core/ring/member/key-rotation.ts';
 import { durableOf, initialState, type TicketState } from '../../../../core/ring/ticket/state.ts';
 import { configOfRoles } from '../../../simulation/ring-config.ts';
 import { keyOf } from '../wire/keys.ts';

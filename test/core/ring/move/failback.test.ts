@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Failback } from '../../../../core/ring/config/preference.ts';
+import type { Failback } from '../../../../core/ring/config/preferred-site.ts';
 import {
   isDue,
   leaveIt,

@@ -5,7 +5,7 @@ import type {
   MemberReport,
   SiteTicketReport,
 } from '../../../../core/ring/view/member-report.ts';
-import type { RingSight } from '../../../../core/ring/view/ring-sight.ts';
+import type { RingSight } from '../../../../core/ring/view/reachability.ts';
 import { ringConfig } from '../../../simulation/ring-config.ts';
 
 export const TICKET = 'db';

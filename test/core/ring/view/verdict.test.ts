@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Origin } from '../../../../core/ring/view/explanation.ts';
 import { readiness } from '../../../../core/ring/view/explain.ts';
-import { KEY_REFUSED } from '../../../../core/ring/view/ring-sight.ts';
+import { KEY_REFUSED } from '../../../../core/ring/view/reachability.ts';
 import { sightOf, TICKET, unreachable, type SightPlan } from './sight.ts';
 
 const [one, two] = ['192.0.2.11', '192.0.2.12'];

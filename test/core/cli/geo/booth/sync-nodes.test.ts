@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { credentialText } from '../../../../../core/api/token.ts';
 import { assert } from '../../../../../core/base/assert.ts';
 import { err, ok, problem } from '../../../../../core/base/problem.ts';
-import { serveHttp, type OwnWorld } from '../../../../../core/daemon/serve-http.ts';
+import { serveHttp, type OwnWorld } from '../../../../../core/daemon/http/serve-http.ts';
 import { geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
 import { configFiles } from '../../../../../core/daemon/http/config-files.ts';
 import type { ApiWorld, HostWorld } from '../../../../../core/daemon/http/world.ts';

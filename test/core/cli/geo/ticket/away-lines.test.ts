@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { awayLines, awayTickets } from '../../../../../core/cli/geo/ticket/away-lines.ts';
-import type { Failback } from '../../../../../core/ring/config/preference.ts';
+import type { Failback } from '../../../../../core/ring/config/preferred-site.ts';
 
 const held = { ticket: 't', state: 'granted', leader: '10.0.0.2' } as const;
 const automatic: Failback = { kind: 'automatic', stableMs: 1000, window: null };

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { setMeta } from '../../../../../core/cluster/cib/edit/meta.ts';
 import { setProperties } from '../../../../../core/cluster/cib/edit/property.ts';
-import { readCib } from '../../../../../core/cluster/cib/read.ts';
+import { readCib } from '../../../../../core/cluster/cib/read/read.ts';
 import { cibDocument } from '../cib-text.ts';
 
 const block = (id: string, value: string, inside = ''): string =>

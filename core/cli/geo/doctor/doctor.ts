@@ -1,0 +1,116 @@
+/** Runs `geo doctor`, which checks files, daemon, members, clocks and tickets, and says what to do. */
+import type { Weight } from '../../../ring/view/named-state.ts';
+import { hasErrors } from '../../../base/problem.ts';
+import type { Here } from '../../../client/here/here.ts';
+import { mergeLocalConfig } from '../../../ring/config/local-config.ts';
+import { clusterOf, readKey, whoAmI } from '../../../client/here/member-and-key.ts';
+import { folded } from '../../terminal/wrap-lines.ts';
+import { printable, printJson, type Terminal } from '../../terminal/terminal.ts';
+import { clockCorrectionCheck } from './clock-correction.ts';
+import { findCluster } from '../status/cluster-state.ts';
+import { bad, good, ofProblem, type Diagnosis } from './diagnosis.ts';
+import { eventChecks, historyCheck, hostChecks } from './host-checks.ts';
+import { lateStops } from '../status/late-stops.ts';
+import { ringChecks } from './ring-checks.ts';
+import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
+import { ringReadiness } from '../booth/ring-from-http.ts';
+import type { Call } from '../../terminal/command.ts';
+
+/** Exit code 0: no problems; 5: warnings; 1: errors. */
+export async function doctor(call: Call, terminal: Terminal): Promise<ExitCode> {
+  const found = await examine(call);
+  const worst = (['error', 'warning'] as const).find((weight) =>
+    found.some((one) => one.weight === weight),
+  );
+  if (call.format === 'json') printJson(terminal, { worst: worst ?? 'good', checks: found });
+  else terminal.out(byUrgency(found).map(lineOf).join(''));
+  if (worst === undefined) return exitCode.success;
+  return worst === 'error' ? exitCode.failure : exitCode.attention;
+}
+
+/** Runs all checks; skips those that need the result of a failed check. */
+export async function examine(call: Pick<Call, 'flags' | 'here'>): Promise<readonly Diagnosis[]> {
+  const { configPath: path, stateDir, self: told, local: settings } = call.here;
+  const { config, problems } = await call.here.file();
+  const written = problems.map((one) => ofProblem('configuration', one));
+  if (config === null) return written;
+  const local = mergeLocalConfig({ self: told ?? undefined, stateDir }, settings);
+  const key = await readKey(config);
+  const self = whoAmI(config, told, false);
+  const isValid = !hasErrors(problems);
+  const readable = `${path} is valid; members: ${String(config.members.length)}, tickets: ${String(config.tickets.length)}`;
+  const keyed =
+    config.authFile === null
+      ? bad(
+          'key',
+          'warning',
+          'the ring has no key, so any host can send it messages',
+          'run booth-keygen FILE, copy FILE to all members, and write authfile = FILE into booth.conf',
+        )
+      : key.ok
+        ? good('key', `${config.authFile} is valid, and only its owner can read it`)
+        : ofProblem('key', key.error);
+  const role = self.ok ? self.value.role : null;
+  const ring =
+    self.ok && key.ok && isValid
+      ? await ringChecks({
+          config,
+          key: key.value,
+          self: self.value,
+          listenAddress: local.listen,
+          readiness: () => ringReadiness(call),
+        })
+      : [];
+  return [
+    ...(isValid ? [good('configuration', readable)] : []),
+    ...written,
+    keyed,
+    self.ok
+      ? good('member', `this host is the ${self.value.role} ${self.value.address.text}`)
+      : ofProblem('member', self.error),
+    ...hostChecks(
+      stateDir,
+      role,
+      { ...local, cluster: clusterOf(settings, stateDir) },
+      config.tickets,
+    ),
+    ...clockCorrectionCheck(),
+    ...(await leaseEndChecks(call.here)),
+    await historyCheck(stateDir),
+    ...eventChecks(local),
+    ...ring,
+  ];
+}
+
+/** Only a Pacemaker cluster may act late on the end of a lease. */
+async function leaseEndChecks(here: Here): Promise<readonly Diagnosis[]> {
+  const { cluster: kind, local } = here;
+  if (!kind.ok || kind.value.kind !== 'pacemaker' || local.isLeaseEnforced === false) return [];
+  const cluster = await findCluster(here);
+  if (!cluster.ok) return [ofProblem('lease-end', cluster.error)];
+  const late = cluster.value === null ? [] : await lateStops(here, cluster.value);
+  if (late.length > 0) return late.map((found) => ofProblem('lease-end', found));
+  return [good('lease-end', 'the cluster acts on the end of a lease within acquire-after')];
+}
+
+/** First whether the services run, then what is wrong. */
+const byUrgency = (found: readonly Diagnosis[]): readonly Diagnosis[] => {
+  const rank = ({ check, weight }: Diagnosis): number =>
+    check === 'ticket' ? -1 : urgency.indexOf(weight);
+  return found.toSorted((one, other) => rank(one) - rank(other));
+};
+
+const urgency: readonly Weight[] = ['error', 'warning', 'notice', 'good'];
+
+const words: Readonly<Record<Weight, string>> = {
+  good: 'ok     ',
+  notice: 'note   ',
+  warning: 'WARNING',
+  error: 'ERROR  ',
+};
+
+/** A remedy is not folded: it can be copied. */
+function lineOf({ check, weight, message, remedy }: Diagnosis): string {
+  const line = folded(`${words[weight]} ${check}: ${message}`, 8);
+  return printable(`${line}\n${remedy === null ? '' : `        → ${remedy}\n`}`);
+}

@@ -1,0 +1,185 @@
+/** Checks this host for `geo doctor`: state directory, disk, journal, history, guard, watchdog, event targets. */
+import { X509Certificate } from 'node:crypto';
+import { accessSync, constants, readFileSync, statfsSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { MemberRole } from '../../../base/role.ts';
+import type { LocalConfig, RingConfig } from '../../../ring/config/model.ts';
+import { errnoCode, errnoText } from '../../../host/errno.ts';
+import { readGuardTrouble } from '../../../client/here/status-files.ts';
+import { watchdogDoubts } from '../../../client/here/watchdog-doubts.ts';
+import { readWebhookSecret } from '../../../daemon/alert/webhook-secret.ts';
+import { identityPath } from '../../../daemon/http/load-certificate.ts';
+import { readHistory } from '../../../daemon/history/read-history.ts';
+import { readJournal } from '../../../daemon/journal/journal-format.ts';
+import { localTimeText } from '../../../host/local-time.ts';
+import { nodeFiles } from '../../../host/node-files.ts';
+import { bad, good, ofProblem, type Diagnosis } from './diagnosis.ts';
+
+/** The checks that need no other member. */
+export function hostChecks(
+  stateDir: string,
+  role: MemberRole | null,
+  local: Pick<LocalConfig, 'cluster' | 'watchdog' | 'selfFence'>,
+  tickets: RingConfig['tickets'],
+): readonly Diagnosis[] {
+  const isEmbedded = role !== 'arbitrator' && local.cluster === 'embedded';
+  const state = stateCheck(stateDir);
+  return [
+    state,
+    diskCheck(state.weight === 'good' ? stateDir : existingAbove(stateDir)),
+    journalCheck(join(stateDir, 'journal')),
+    ...certificateCheck(identityPath(stateDir)),
+    ...(isEmbedded ? [guardCheck(stateDir), lastResortCheck(local, tickets)] : []),
+  ];
+}
+
+function stateCheck(stateDir: string): Diagnosis {
+  try {
+    const { mode } = statSync(stateDir);
+    accessSync(stateDir, constants.W_OK);
+    if ((mode & 0o077) === 0)
+      return good('state', `${stateDir} exists, and only its owner can open it`);
+    const message = `other users can open ${stateDir}`;
+    return bad('state', 'warning', message, `chmod 700 ${stateDir}`);
+  } catch (thrown) {
+    if (errnoCode(thrown) === 'ENOENT') {
+      return bad('state', 'notice', `${stateDir} does not exist: no daemon has run here yet`);
+    }
+    return bad('state', 'error', `${stateDir}: ${errnoText(thrown)}`);
+  }
+}
+
+function existingAbove(path: string): string {
+  try {
+    statSync(path);
+    return path;
+  } catch {
+    return path === dirname(path) ? path : existingAbove(dirname(path));
+  }
+}
+
+const MIB = 1 << 20;
+/** A member that cannot write its journal does not vote. */
+const ROOM_MIB = { error: 16, warning: 256 } as const;
+
+function diskCheck(folder: string): Diagnosis {
+  const { bavail, bsize, files, ffree } = statfsSync(folder);
+  const freeMib = Math.floor((bavail * bsize) / MIB);
+  const message = `${String(freeMib)} MiB free at ${folder}`;
+  if (files > 0 && ffree < 100)
+    return bad('disk', 'error', `only ${String(ffree)} inodes free at ${folder}`);
+  if (freeMib >= ROOM_MIB.warning) return good('disk', message);
+  const weight = freeMib < ROOM_MIB.error ? 'error' : 'warning';
+  return bad(
+    'disk',
+    weight,
+    `${message}: a member with a full disk does not vote`,
+    'free disk space',
+  );
+}
+
+function journalCheck(path: string): Diagnosis {
+  let bytes: Uint8Array;
+  try {
+    bytes = readFileSync(path);
+  } catch (thrown) {
+    if (errnoCode(thrown) === 'ENOENT') return bad('journal', 'notice', 'there is no journal yet');
+    return bad('journal', 'error', `${path}: ${errnoText(thrown)}`);
+  }
+  const { end } = readJournal(bytes);
+  // A record that is being written looks like a torn one, so "torn" is no error.
+  if (end.kind === 'whole' || end.kind === 'torn') {
+    return good('journal', `${path} is intact`);
+  }
+  const what =
+    end.kind === 'corrupt' ? `damaged at byte ${String(end.atByte)}` : 'from a newer release';
+  const remedy =
+    'geo booth restart: the daemon keeps a copy, begins a new journal, and does not vote for a while';
+  return bad('journal', 'error', `${path} is ${what}`, remedy);
+}
+
+/** geo compares the certificate itself, so only other clients notice that it has expired. */
+export function certificateCheck(path: string): readonly Diagnosis[] {
+  let endEpochMs: number;
+  let address: string;
+  try {
+    const { validTo, subjectAltName = '' } = new X509Certificate(readFileSync(path));
+    endEpochMs = Date.parse(validTo);
+    [, address = 'ADDRESS-OF-THIS-HOST'] = /IP Address:([^,\s]+)/.exec(subjectAltName) ?? [];
+  } catch {
+    // The daemon tells of a certificate that it cannot use.
+    return [];
+  }
+  if (endEpochMs > Date.now()) return [];
+  const message = `the HTTPS certificate of this host expired at ${localTimeText(endEpochMs)}: curl and load balancers may refuse it; geo still accepts it; make a new one, then run on each other member: geo host auth ${address}`;
+  const remedy = `rm ${path} && geo booth restart`;
+  return [bad('certificate', 'warning', message, remedy)];
+}
+
+/** The daemon also logs a damaged history, but only when it starts. */
+export async function historyCheck(stateDir: string): Promise<Diagnosis> {
+  const whole = await readHistory(nodeFiles, stateDir);
+  if (!whole.ok) return ofProblem('history', whole.error);
+  const [fault, ...more] = whole.value.faults;
+  if (fault === undefined) return good('history', `the history in ${stateDir} is intact`);
+  const others = more.length === 0 ? '' : ` (and ${String(more.length)} more)`;
+  const remedy = 'compare with the other members: geo booth history --node NODE';
+  return bad('history', 'warning', `${ofProblem('history', fault).message}${others}`, remedy);
+}
+
+/** Checks the program and the webhook that receive events, if configured. */
+export function eventChecks({
+  eventAgent,
+  webhookSecret,
+}: Pick<LocalConfig, 'eventAgent' | 'webhookSecret'>): readonly Diagnosis[] {
+  const checks: Diagnosis[] = [];
+  if (eventAgent !== null) {
+    const { program } = eventAgent;
+    try {
+      accessSync(program, constants.X_OK);
+      checks.push(good('event-agent', `${program} can be run`));
+    } catch (thrown) {
+      const message = `events are not reported, because ${program} cannot be run: ${errnoText(thrown)}`;
+      checks.push(bad('event-agent', 'error', message, 'correct event-agent in NAME.local.conf'));
+    }
+  }
+  if (webhookSecret !== null) {
+    const secret = readWebhookSecret(webhookSecret);
+    checks.push(
+      secret.ok
+        ? good('webhook-secret', `${webhookSecret} can be used`)
+        : ofProblem('webhook-secret', secret.error),
+    );
+  }
+  return checks;
+}
+
+function guardCheck(stateDir: string): Diagnosis {
+  const trouble = readGuardTrouble(stateDir);
+  return trouble === null
+    ? good('guard', 'no problem with the guard is known')
+    : bad('guard', 'error', `the guard does not work: ${trouble}`);
+}
+
+function lastResortCheck(
+  { watchdog, selfFence }: Pick<LocalConfig, 'watchdog' | 'selfFence'>,
+  tickets: RingConfig['tickets'],
+): Diagnosis {
+  const path = watchdog ?? selfFence?.[0] ?? null;
+  if (path === null) {
+    const message =
+      'resources that do not stop when a lease expires keep running: nothing resets this host';
+    const remedy = 'set watchdog or self-fence in NAME.local.conf';
+    return bad('watchdog', 'notice', message, remedy);
+  }
+  try {
+    // Only checks the access rights, because opening a watchdog would arm it.
+    accessSync(path, watchdog === null ? constants.X_OK : constants.W_OK);
+    const [doubt] = watchdogDoubts({ watchdog }, tickets);
+    return doubt === undefined
+      ? good('watchdog', `${path} can be used`)
+      : ofProblem('watchdog', doubt);
+  } catch (thrown) {
+    return bad('watchdog', 'error', `${path} cannot be used: ${errnoText(thrown)}`);
+  }
+}

@@ -1,0 +1,91 @@
+/** Checks the ring for `geo doctor`: the daemon of this host, every other member, and what they report. */
+import { stepText } from '../../../ring/view/verdict-without-daemon.ts';
+import type { Readiness } from '../../../ring/view/explanation.ts';
+import { portRemedy } from '../../../ring/view/readiness.ts';
+import type { Problem, Result } from '../../../base/problem.ts';
+import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
+import type { AuthKey } from '../../../ring/wire/authentication.ts';
+import { inspectDaemon } from '../../../client/here/inspect-daemon.ts';
+import { commandDial } from '../../../client/command-dial.ts';
+import { requestText } from '../../../client/text-request.ts';
+import { bad, good, type Diagnosis } from './diagnosis.ts';
+
+export interface RingToCheck {
+  readonly config: RingConfig;
+  readonly key: AuthKey | null;
+  readonly self: RingMember;
+  readonly listenAddress: string | null;
+  readonly readiness: () => Promise<Result<Readiness, readonly Problem[]>>;
+}
+
+const ANSWER_MS = 5000;
+
+/** Asks all members at the same time. */
+export async function ringChecks(ring: RingToCheck): Promise<readonly Diagnosis[]> {
+  const { config, self, listenAddress } = ring;
+  const told = self.address.text;
+  const others = config.members.filter(({ id }) => id !== self.id);
+  const [daemon, ready, ...members] = await Promise.all([
+    inspectDaemon({ config, told, listenAddress, lockFile: null }),
+    ring.readiness(),
+    ...others.map((member) => memberCheck(ring, member)),
+  ]);
+  // With a lock file of its own (`-l`) a daemon seems stopped, but it runs if it answers.
+  const isRunning = daemon.isRunning || ready.ok;
+  const running = isRunning
+    ? good('daemon', `the daemon of ${told} is running`)
+    : bad('daemon', 'error', `the daemon is ${daemon.reason}`, 'geo booth start');
+  const isAlone = members.length > 1 && members.every(({ weight }) => weight !== 'good');
+  const peers = isAlone ? members.map((one) => ownNetworkFirst(one, told)) : members;
+  return [running, ...peers, ...(ready.ok ? readinessChecks(ready.value) : unready(ready.error))];
+}
+
+/** Sends a request with this host's key over TCP, so it also works without a local daemon. */
+async function memberCheck({ key, self }: RingToCheck, member: RingMember): Promise<Diagnosis> {
+  const address = member.address.text;
+  const ways = { dial: commandDial(key), requestTimeoutMs: ANSWER_MS };
+  const answer = await requestText({ command: 'list', from: self.id }, member, ways);
+  if (answer.isDone) return good('peer', `${address} answers over TCP and accepts the key`);
+  const remedy = portRemedy(answer.comment, member.port);
+  return bad('peer', 'error', answer.comment, remedy === null ? null : `on ${address}: ${remedy}`);
+}
+
+/** That all others have lost their network or their firewall rules at the same time is less likely. */
+const ownNetworkFirst = (found: Diagnosis, self: string): Diagnosis =>
+  found.remedy?.includes('firewall-cmd') === true
+    ? { ...found, remedy: `on ${self}: check the network first, no other member answers` }
+    : found;
+
+function readinessChecks(ready: Readiness): readonly Diagnosis[] {
+  const { findings, spare, members, present } = ready;
+  const head = `${String(present)} of ${String(members)} members can vote`;
+  const found = findings.map(({ state, weight, message, next, member }) => {
+    const remedy = next === null ? null : member === null ? next : `on ${member}: ${next}`;
+    const isNamed = member === null || message.includes(member);
+    return bad(state, weight, isNamed ? message : `${member}: ${message}`, remedy);
+  });
+  return [
+    ...(spare > 0
+      ? [good('quorum', `${head}; the ring tolerates the loss of ${String(spare)} more`)]
+      : []),
+    ...ready.tickets.flatMap(ticketCheck),
+    ...found,
+  ];
+}
+
+/** The line of `geo status`. */
+const ticketCheck = ({
+  ticket,
+  verdict,
+  next = null,
+}: Readiness['tickets'][number]): readonly Diagnosis[] => {
+  if (verdict === undefined) return [];
+  const { weight, text } = verdict;
+  const remedy = next === null || weight === 'good' ? null : stepText(next);
+  return [bad('ticket', weight, `${ticket}: ${text}`, remedy)];
+};
+
+const unready = (problems: readonly Problem[]): readonly Diagnosis[] =>
+  problems.map(({ message }) =>
+    bad('ring', 'warning', `clocks, drift and tickets cannot be checked: ${message}`),
+  );

@@ -1,0 +1,126 @@
+/** Which member and cluster this host is, the key it shares with the ring, and where a daemon keeps its files. */
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Problem, err, ok, type Result, problem, warning } from '../../base/problem.ts';
+import type { RingConfig, RingMember, LocalConfig } from '../../ring/config/model.ts';
+import { describeSearch, findMember, findSelf } from '../../ring/config/own-member.ts';
+import { readAuthFile } from './config-file.ts';
+import { localAddresses, allLocalAddresses } from '../../host/local-address.ts';
+import type { AuthKey } from '../../ring/wire/authentication.ts';
+import type { LocalSettings } from '../../ring/config/local-config.ts';
+import { errnoCode } from '../../host/errno.ts';
+
+/** null: the configuration names no key. */
+export async function readKey(config: RingConfig): Promise<Result<AuthKey | null, Problem>> {
+  if (config.authFile === null) return ok(null);
+  const bytes = await readAuthFile(config.authFile);
+  const { loadKey } = await import('../../ring/wire/authentication.ts');
+  return bytes.ok ? loadKey(bytes.value, config.authFile) : bytes;
+}
+
+/**
+ * Finds the member on this host: `told`, else the member with one of this host's addresses. `mayMatchPrefix`: a member
+ * in the same network is enough.
+ */
+export function whoAmI(
+  config: RingConfig,
+  told: string | null,
+  mayMatchPrefix: boolean,
+): Result<RingMember, Problem> {
+  if (told !== null) return findMember(config.members, told, null);
+  const search = { mayMatchPrefix };
+  const addresses = localAddresses();
+  const found = findSelf(config.members, addresses, search);
+  if (found !== null) return ok(found);
+  const quiet = allLocalAddresses();
+  const quietFound = findSelf(config.members, quiet, search);
+  const all = quiet.length === 0 ? addresses : quiet;
+  return quietFound === null ? err(describeSearch(config.members, all, search)) : ok(quietFound);
+}
+
+/** Exists on every host that has ever run as a node of a Pacemaker cluster. */
+const PACEMAKER_CIB = '/var/lib/pacemaker/cib/cib.xml';
+
+/**
+ * The configured cluster. Default on a Pacemaker node: `pacemaker`, so that geobooth can replace booth without
+ * changes, unless the embedded cluster was used last: Pacemaker may be installed only for its tools.
+ */
+export const clusterOf = (
+  { cluster }: Pick<LocalSettings, 'cluster'>,
+  stateDir: string,
+): LocalConfig['cluster'] =>
+  cluster ?? (isPacemakerNode() && !hasOwnCib(stateDir) ? 'pacemaker' : 'embedded');
+
+/**
+ * Reports that this host has both clusters, and that only NAME.local.conf can decide. It is an error for a daemon that
+ * Pacemaker has started: it would probably start the resources of an old embedded cluster.
+ */
+export function doubtOf(
+  { cluster }: Pick<LocalSettings, 'cluster'>,
+  stateDir: string,
+  isStartedByPacemaker = false,
+): readonly Problem[] {
+  if (cluster !== undefined || !isPacemakerNode() || !hasOwnCib(stateDir)) return [];
+  const own = join(stateDir, 'cib.xml');
+  const remedy = 'write "cluster = pacemaker" or "cluster = embedded" into NAME.local.conf';
+  const code = 'cluster-doubtful';
+  return isStartedByPacemaker
+    ? [
+        problem(
+          code,
+          `Pacemaker has started this daemon, but this site also has an embedded cluster (${own}): ${remedy}`,
+        ),
+      ]
+    : [
+        warning(
+          code,
+          `this site uses its embedded cluster (${own}), but this host is also a node of a Pacemaker cluster: ${remedy}`,
+        ),
+      ];
+}
+
+/** The problem that this user may not see whether this host is a Pacemaker node; null: the cluster is known. */
+export function hiddenCluster(
+  { cluster }: Pick<LocalSettings, 'cluster'>,
+  stateDir: string,
+): Problem | null {
+  if (cluster !== undefined || hasOwnCib(stateDir) || !isHidden(PACEMAKER_CIB)) return null;
+  const message = `unknown whether this host is a node of a Pacemaker cluster, because this user may not read ${PACEMAKER_CIB}: use root or a member of the group haclient, or write "cluster = pacemaker" or "cluster = embedded" into NAME.local.conf`;
+  return problem('cluster-hidden', message);
+}
+
+function isHidden(path: string): boolean {
+  try {
+    statSync(path);
+    return false;
+  } catch (thrown) {
+    return errnoCode(thrown) === 'EACCES';
+  }
+}
+
+export const isPacemakerNode = (): boolean => existsSync(PACEMAKER_CIB);
+
+/** Ignores an old embedded cluster: a daemon on a Pacemaker cluster writes `seat`, which is then newer than cib.xml. */
+function hasOwnCib(stateDir: string): boolean {
+  const [own, seat] = [join(stateDir, 'cib.xml'), join(stateDir, 'seat')];
+  return existsSync(own) && !(existsSync(seat) && statSync(seat).mtimeMs > statSync(own).mtimeMs);
+}
+
+/** The lock file, at the path that booth uses. */
+export const lockPathOf = (ring: string): string => `/var/run/booth/${ring}.pid`;
+
+/**
+ * Copies of the key that a daemon keeps: the active key, the one before, and the key to return to if a new
+ * configuration is not confirmed.
+ */
+export const keptKeysIn = (stateDir: string) => ({
+  inUse: `${stateDir}/key-in-use`,
+  former: `${stateDir}/former-key`,
+  probation: `${stateDir}/probation`,
+});
+
+/** The state directory: journal, log and the embedded cluster's CIB. */
+export const stateDirOf = (ring: string): string => `/var/lib/geobooth/${ring}`;
+
+/** The socket on which a daemon answers HTTP requests of its own host. */
+export const localSocketIn = (stateDir: string): string => `${stateDir}/api.sock`;

@@ -1,0 +1,62 @@
+/** Finds the resources of a ticket that would not run here, before the ticket is granted to this site. */
+import type { HeldBack } from '../../cib/cluster-report.ts';
+import type { Cib } from '../../cib/model.ts';
+import { type PrimitiveRsc, ROLE, type Run, allPrimitives, cloneOf } from '../cluster/model.ts';
+import { type PlanContext, decide, readRun } from '../plan-cluster.ts';
+import { withTicket } from '../result/change.ts';
+import { reachesThreshold } from '../placement/failures.ts';
+import { scoreAgainstPromotion } from '../placement/promotion.ts';
+import { describeReason } from '../result/describe-reason.ts';
+import { type ResourceEntry, resourceEntries } from '../result/entries.ts';
+import { reasonsForChange, reasonsForNoChange } from '../result/why.ts';
+import { resourceIdOf } from '../resource-state.ts';
+
+/**
+ * Plans as if the tickets were granted here and not in standby, and returns each resource that would not run or not be
+ * promoted, by its id in the operation history. A clone counts as running when one instance runs.
+ */
+export function heldBack(
+  cib: Cib,
+  tickets: readonly string[],
+  context: PlanContext,
+): ReadonlyMap<string, HeldBack> {
+  const granted = tickets.reduce(
+    (changed, ticket) => withTicket(withTicket(changed, ticket, 'grant'), ticket, 'activate'),
+    cib,
+  );
+  const run = readRun(granted, context);
+  const { graph } = decide(run);
+  const entries = new Map(resourceEntries(run, graph).map((entry) => [entry.rsc, entry]));
+  const stopped = new Map<string, HeldBack>();
+  const up = new Map<string, PrimitiveRsc>();
+  for (const rsc of allPrimitives(run)) {
+    const entry = entries.get(rsc) ?? null;
+    const id = resourceIdOf(rsc);
+    if (isUp(rsc, entry)) up.set(id, rsc);
+    else if (!stopped.has(id)) {
+      const hasFailed = run.nodes.some((node) => reachesThreshold(run, rsc, node));
+      stopped.set(id, { why: reasonOf(run, rsc, entry), hasFailed });
+    }
+  }
+  const unpromoted = [...up].flatMap(([id, rsc]): readonly (readonly [string, HeldBack])[] => {
+    const clone = cloneOf(rsc);
+    const why = clone === null ? null : scoreAgainstPromotion(clone);
+    return why === null ? [] : [[id, { why, hasFailed: false, isUnpromoted: true }]];
+  });
+  return new Map([...[...stopped].filter(([id]) => !up.has(id)), ...unpromoted]);
+}
+
+function isUp(rsc: PrimitiveRsc, entry: ResourceEntry | null): boolean {
+  if (!rsc.isManaged || rsc.isBlocked) return rsc.runningOn.length > 0 && !rsc.isFailed;
+  return rsc.assignedTo !== null && rsc.nextRole > ROLE.stopped && entry?.isBlocked !== true;
+}
+
+function reasonOf(run: Run, rsc: PrimitiveRsc, entry: ResourceEntry | null): string {
+  if (run.settings.isFencing && !run.hasFenceDevice) {
+    return 'fencing is enabled without a fence device, so the cluster starts nothing; create one with "geo stonith create ID TYPE"';
+  }
+  // For a blocked start, `reasonsForChange` would list the reasons in favour of the start as well.
+  if (entry?.isBlocked === true && entry.reason !== null) return describeReason(entry.reason);
+  const reasons = entry === null ? reasonsForNoChange(run, rsc) : reasonsForChange(run, entry);
+  return reasons.join('; ') || 'no node can run it';
+}

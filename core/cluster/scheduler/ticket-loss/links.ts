@@ -1,0 +1,69 @@
+/** Finds the resources of a host that must stop when another one stops, because of groups, orders and colocations. */
+import type { Cib, ResourceRole } from '../../cib/model.ts';
+import { SCORE_INFINITY } from '../../cib/value.ts';
+import { type Member, chainsOf, idsOf } from '../host-primitives.ts';
+
+export interface Link {
+  readonly base: Member;
+  readonly follower: Member;
+  /** The state of the base that the follower needs. */
+  readonly needs: 'running' | 'promoted';
+  /** What happens to the follower when the base loses this state. */
+  readonly loses: 'stops' | 'demotes';
+}
+
+/** All links between these members. */
+export function linksOf(cib: Cib, members: readonly Member[]): readonly Link[] {
+  const byId = new Map<string, Member[]>();
+  for (const member of members) {
+    for (const id of idsOf(member)) byId.set(id, [...(byId.get(id) ?? []), member]);
+  }
+  const named = (id: string): readonly Member[] => byId.get(id) ?? [];
+  return [
+    ...groupLinks(cib, members),
+    ...cib.orders
+      .filter(({ kind, isSymmetrical, isAnyEnough }) => {
+        return kind === 'mandatory' && isSymmetrical && !isAnyEnough;
+      })
+      .flatMap(({ first, then }) =>
+        isUp(first.action) && isUp(then.action)
+          ? pairs(first.resources.flatMap(named), then.resources.flatMap(named), {
+              needs: first.action === 'promote' ? 'promoted' : 'running',
+              loses: then.action === 'promote' ? 'demotes' : 'stops',
+            })
+          : [],
+      ),
+    ...cib.colocations
+      .filter(({ score }) => score >= SCORE_INFINITY)
+      .flatMap(({ primary, dependent, primaryRole, dependentRole }) =>
+        pairs(named(primary), named(dependent), {
+          needs: isPromoted(primaryRole) ? 'promoted' : 'running',
+          loses: isPromoted(dependentRole) ? 'demotes' : 'stops',
+        }),
+      ),
+  ];
+}
+
+const isUp = (action: string): boolean => action === 'start' || action === 'promote';
+const isPromoted = (role: ResourceRole | null): boolean => role === 'Promoted';
+
+const pairs = (
+  bases: readonly Member[],
+  followers: readonly Member[],
+  kind: Pick<Link, 'needs' | 'loses'>,
+): readonly Link[] =>
+  bases.flatMap((base) => followers.map((follower) => ({ base, follower, ...kind })));
+
+/** Each member of a group needs the one before it. */
+function groupLinks(cib: Cib, members: readonly Member[]): readonly Link[] {
+  const byName = new Map(members.map((member) => [member.primitive.id, member]));
+  return chainsOf(cib).flatMap((chain) => {
+    if (!chain.isOrdered && !chain.isCollocated) return [];
+    return chain.members.slice(1).flatMap((later, index) => {
+      const base = byName.get(chain.members[index]?.primitive.id ?? '');
+      const follower = byName.get(later.primitive.id);
+      if (base === undefined || follower === undefined) return [];
+      return [{ base, follower, needs: 'running', loses: 'stops' } as const];
+    });
+  });
+}

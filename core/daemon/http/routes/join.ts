@@ -1,0 +1,129 @@
+/**
+ * HTTP requests of a host that joins the ring with an invitation (`geo booth join`): it has its ports tried, exchanges
+ * lasting trust, and at last uses the invitation up. Each may be repeated.
+ */
+import type { FastifyReply } from 'fastify';
+import { type MemberTrust, TrustDocument } from '../../../api/join-documents.ts';
+import { routes } from '../../../api/routes.ts';
+import { credentialText, printToken, readToken, type TokenRecord } from '../../../api/token.ts';
+import { rights, type Caller } from '../../../api/caller-rights.ts';
+import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
+import { askApi } from '../../../client/ask-api.ts';
+import { remotePeer } from '../../../client/find-peer.ts';
+import { changeKnownHosts, forgetHost } from '../../../client/known-hosts.ts';
+import { sendProblem } from '../refusal.ts';
+import { optionsOf, type RoutedApp } from '../route-options.ts';
+import { tryPorts } from '../try-ports.ts';
+import type { HostWorld } from '../world.ts';
+
+export function addJoinRoutes(app: RoutedApp, world: HostWorld): void {
+  const { tokens, knownHosts, log } = world;
+  const refuse = (reply: FastifyReply, { code, message }: Problem): FastifyReply => {
+    sendProblem(reply, 503, code, message);
+    return reply;
+  };
+  /** What the member has got before; `isOnlyNow`: only with this invitation. */
+  const tokensOf = (caller: Caller, isOnlyNow: boolean): readonly TokenRecord[] => {
+    const { id, member } = invitationOf(caller);
+    const invitation = tokens.list().find((one) => one.id === id);
+    const since = isOnlyNow ? (invitation?.createdEpochMs ?? Infinity) : 0;
+    const isGiven = ({ purpose, user, createdEpochMs }: TokenRecord): boolean =>
+      purpose === 'member' && user === member && createdEpochMs >= since;
+    return tokens.list().filter(isGiven);
+  };
+  app.route({
+    ...optionsOf(routes.joinPorts),
+    handler: async ({ caller, ip, body: { ringPort, apiPort, isAddressUp } }) => {
+      const { id, member } = invitationOf(caller);
+      const address = isAddressUp ? member : ip;
+      return { closed: await tryPorts({ address, ringPort, apiPort, word: id }) };
+    },
+  });
+  app.route({
+    ...optionsOf(routes.joinTrust),
+    handler: async ({ caller, body: { at, ...trust } }, reply) => {
+      const { member } = invitationOf(caller);
+      const earlier = tokensOf(caller, trust.isNode);
+      const trusted =
+        at === undefined
+          ? await trustMember(world, { ...trust, member }, earlier)
+          : await introduce(at, { ...trust, member }, knownHosts);
+      return trusted.ok ? reply.send(trusted.value) : refuse(reply, trusted.error);
+    },
+  });
+  app.route({
+    ...optionsOf(routes.memberTrust),
+    handler: async ({ body }, reply) => {
+      const isEarlier = ({ purpose, user }: TokenRecord): boolean =>
+        purpose === 'member' && user === body.member && !body.isNode;
+      const trusted = await trustMember(world, body, tokens.list().filter(isEarlier));
+      return trusted.ok ? reply.send(trusted.value) : refuse(reply, trusted.error);
+    },
+  });
+  app.route({
+    ...optionsOf(routes.joinUndo),
+    handler: async ({ caller }, reply) => {
+      const { member } = invitationOf(caller);
+      const known = await forgetHost(knownHosts, member);
+      if (!known.ok) return refuse(reply, known.error);
+      for (const { id } of tokensOf(caller, true)) await tokens.remove(id);
+      return reply.send({ member });
+    },
+  });
+  app.route({
+    ...optionsOf(routes.joinEnd),
+    handler: async ({ caller }, reply) => {
+      const { id, member } = invitationOf(caller);
+      const used = await tokens.useUp(id);
+      if (!used.ok) return refuse(reply, used.error);
+      const message = `${member} has joined the ring`;
+      log.write({ level: 'info', event: 'member-joined', message, fields: { member } });
+      return reply.send({ member });
+    },
+  });
+}
+
+/** Stores the token of the new member, and makes one for it in place of `earlier` ones. */
+async function trustMember(
+  { tokens, fingerprint, knownHosts, log, server }: HostWorld,
+  { member, port, token }: MemberTrust,
+  earlier: readonly TokenRecord[],
+): Promise<Result<TrustDocument, Problem>> {
+  const shown = readToken(token);
+  if (shown === null || fingerprint === null)
+    return err(problem('token-form', 'the request has no valid token'));
+  const theirs = { fingerprint: shown.fingerprint, token: credentialText(shown), user: server };
+  const host = { address: member, port, ...theirs };
+  const known = await changeKnownHosts(knownHosts, (hosts) => ({ ...hosts, [member]: host }));
+  if (!known.ok) return known;
+  const wanted = { user: member, rights, lifetimeMs: null, purpose: 'member' } as const;
+  const made = await tokens.make(wanted);
+  if (!made.ok) return made;
+  for (const { id } of earlier) await tokens.remove(id);
+  const message = `${member} and this host trust each other`;
+  log.write({ level: 'info', event: 'member-trusted', message, fields: { member } });
+  return ok({ token: printToken({ fingerprint, ...made.value.credential }) });
+}
+
+const INTRODUCE_MS = 5000;
+
+/** Has a member that trusts this one trust the new one, too. */
+async function introduce(
+  at: string,
+  body: MemberTrust,
+  knownHosts: string,
+): Promise<Result<TrustDocument, Problem>> {
+  const peer = await remotePeer(at, knownHosts);
+  if (!peer.ok) return peer;
+  const { method, url: path } = routes.memberTrust;
+  const question = { method, path, body, timeoutMs: INTRODUCE_MS, answer: TrustDocument } as const;
+  const trusted = await askApi(peer.value, question);
+  if (trusted.ok) return ok({ ...trusted.value, port: peer.value.port });
+  return err(trusted.error.problems[0] ?? problem('host-answer', `${at} has not answered`));
+}
+
+/** The check of the caller lets only invitations pass. */
+function invitationOf(caller: Caller): { readonly id: string; readonly member: string } {
+  if (caller.kind !== 'token') throw new Error('no invitation');
+  return { id: caller.id, member: caller.user };
+}

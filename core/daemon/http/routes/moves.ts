@@ -1,0 +1,50 @@
+/** HTTP requests that plan, start and cancel moves of tickets. */
+import { routes } from '../../../api/routes.ts';
+import { sendBegun, sendRefusal, sendUnknownOperation, userOf } from './grant-and-revoke.ts';
+import { sendProblem } from '../refusal.ts';
+import { optionsOf, type RoutedApp } from '../route-options.ts';
+import type { ApiWorld } from '../world.ts';
+
+const RECENT_MS = 5 * 60_000;
+
+export function addMoveRoutes(app: RoutedApp, { changes, moves, drills, moment }: ApiWorld): void {
+  app.route({
+    ...optionsOf(routes.move),
+    handler: async (request, reply) => {
+      const { params, body } = request;
+      const wanted = { ...body, ticket: params.ticket, user: userOf(request) };
+      return sendBegun(await moves.begin(wanted), body.waitMs, request, reply);
+    },
+  });
+  app.route({
+    ...optionsOf(routes.movePlan),
+    handler: async ({ params, query }, reply) => {
+      const plan = await moves.plan({ ...query, ticket: params.ticket });
+      return plan.ok ? reply.send(plan.value) : sendRefusal(reply, plan.error);
+    },
+  });
+  app.route({
+    ...optionsOf(routes.changePlan),
+    handler: async ({ params, query }, reply) => {
+      const plan = await moves.planChange({ ...query, ...params });
+      return plan.ok ? reply.send(plan.value) : sendRefusal(reply, plan.error);
+    },
+  });
+  app.route({
+    ...optionsOf(routes.operations),
+    handler: () => ({ operations: [...moves.since(moment().epochMs - RECENT_MS)] }),
+  });
+  app.route({
+    ...optionsOf(routes.cancel),
+    handler: (request, reply) => {
+      const { id } = request.params;
+      const user = userOf(request);
+      const cancelled = moves.cancel(id, user) ?? drills.cancel(id, user);
+      if (cancelled !== null) return reply.send(cancelled);
+      if (changes.find(id) === null) return sendUnknownOperation(reply);
+      const message = 'only a move or a drill can be cancelled; to undo a grant, revoke the ticket';
+      sendProblem(reply, 409, 'operation-not-a-move', message);
+      return reply;
+    },
+  });
+}

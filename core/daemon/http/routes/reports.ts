@@ -1,0 +1,53 @@
+/** HTTP requests for the reports of all members, and for what they mean for the ring and each ticket. */
+import { explainTicket, readiness } from '../../../ring/view/explain.ts';
+import { ringDocument } from '../../../ring/view/ring-view.ts';
+import type { RingSight } from '../../../ring/view/reachability.ts';
+import { routes } from '../../../api/routes.ts';
+import { keptFor } from '../../../host/timed-cache.ts';
+import { originOf, originsOf } from '../../history/held-since.ts';
+import { addMetricsRoute } from './metrics.ts';
+import { sendProblem } from '../refusal.ts';
+import { optionsOf, type RoutedApp } from '../route-options.ts';
+import { letRingWork } from '../one-request-a-turn.ts';
+import type { ApiWorld } from '../world.ts';
+
+/** Requests within `snapshotMs` are answered from the same reports. */
+export function addReportRoutes(app: RoutedApp, world: ApiWorld, snapshotMs: number): void {
+  const { member, moment, history } = world;
+  // Take the state of the ring after the reports arrive, so that the two do not contradict each other.
+  const look = keptFor(snapshotMs, async (): Promise<RingSight> => {
+    const reports = await world.reports();
+    await letRingWork();
+    return { config: member.setup.config, ring: ringDocument(member, moment()), reports };
+  });
+  const whole = keptFor(snapshotMs, async () => JSON.stringify((await look()).reports));
+  const ready = keptFor(snapshotMs, async () => {
+    const [sight, origins] = await Promise.all([
+      look(),
+      originsOf(history, [...member.tickets.keys()]),
+    ]);
+    return JSON.stringify(readiness(sight, origins));
+  });
+  app.route({
+    ...optionsOf(routes.reports),
+    handler: async (_, reply) => reply.type(JSON_TYPE).send(await whole()),
+  });
+  app.route({
+    ...optionsOf(routes.readiness),
+    handler: async (_, reply) => reply.type(JSON_TYPE).send(await ready()),
+  });
+  app.route({
+    ...optionsOf(routes.explain),
+    handler: async ({ params: { ticket } }, reply) => {
+      const isKnown = member.tickets.has(ticket);
+      const origin = isKnown ? await originOf(history, ticket) : null;
+      const found = isKnown ? explainTicket(await look(), ticket, origin) : null;
+      if (found !== null) return reply.send(found);
+      sendProblem(reply, 404, 'ticket-unknown', `there is no ticket "${ticket}" in this ring`);
+      return reply;
+    },
+  });
+  addMetricsRoute(app, world, { look, snapshotMs });
+}
+
+const JSON_TYPE = 'application/json; charset=utf-8';

@@ -1,0 +1,120 @@
+/** Opens the HTTP interface of this host, for a daemon or for `geo host serve`: unix socket and HTTPS. */
+import type { RequestListener } from 'node:http';
+import type { Socket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { problem, type Problem } from '../../base/problem.ts';
+import { knownHostsPath } from '../../client/known-hosts-path.ts';
+import { withinAllowance } from './rate-limit.ts';
+import { connectionGate, type ConnectionGate } from './connection-limit.ts';
+import { openIdentity, type Identity } from './load-certificate.ts';
+import { lateApp } from './lazy-app.ts';
+import { apiLimits } from './limits.ts';
+import { listenAgain } from './listen-again.ts';
+import { listenLocally, listenRemotely, type Listening } from './listen.ts';
+import { openTokens, withoutTokens } from './token-store.ts';
+import type { ApiWorld, HostWorld } from './world.ts';
+import type { Log } from '../../ring/member/ports.ts';
+
+export interface HttpOptions {
+  readonly stateDir: string;
+  /** Address of the member, or name of the host; the certificate carries it. */
+  readonly server: string;
+  /** Where to listen for HTTPS; `address` null: on all addresses; null: no HTTPS. */
+  readonly place: { readonly address: string | null; readonly port: number } | null;
+  readonly trustedProxies: readonly string[];
+  readonly epochMs: () => number;
+  readonly log: Log;
+  readonly onFinding: (found: Problem) => void;
+}
+
+/** The part that is the same with and without a member. */
+export type OwnWorld = Omit<HostWorld, 'config'>;
+
+/** Always opens the unix socket, and HTTPS unless it is off. Reports what it cannot open, never rejects. */
+export async function serveHttp(
+  options: HttpOptions,
+  worldOf: (own: OwnWorld) => ApiWorld | HostWorld,
+): Promise<Listening> {
+  const { stateDir, server, trustedProxies, log, onFinding } = options;
+  const identity = options.place === null ? null : await ownIdentity(options);
+  const opened = await openTokens(stateDir, options.epochMs);
+  if (!opened.ok) onFinding(opened.error);
+  const tokens = opened.ok ? opened.value : withoutTokens(opened.error);
+  const nowMs = (): number => performance.now();
+  const gate = connectionGate(apiLimits, nowMs, trustedProxies);
+  const world = worldOf({
+    server,
+    tokens,
+    fingerprint: identity?.fingerprint ?? null,
+    certificateEndsEpochMs: identity?.endsEpochMs ?? null,
+    trustedProxies,
+    log,
+    knownHosts: knownHostsPath(undefined),
+  });
+  const app = lateApp(
+    async () => {
+      const { buildApp } = await import('./app.ts');
+      // Loading takes 0.1 s, and so does building: the ring's work must not wait for both at once.
+      await nextTurn();
+      const onTrusted = ({ raw }: { readonly raw: { readonly socket: Socket } }): void => {
+        gate.trust(raw.socket);
+      };
+      return buildApp(world, { onTrusted });
+    },
+    (thrown) => {
+      const message = `cannot load the HTTP interface, so every HTTP request fails: ${String(thrown)}`;
+      onFinding(problem('api-not-loaded', message));
+    },
+  );
+  const local = await listenLocally(stateDir, app.listener);
+  if (!local.ok) onFinding(local.error);
+  const allowance = { limits: apiLimits, tokens, trustedProxies, nowMs };
+  const listener = withinAllowance(allowance, app.listener);
+  const place = opened.ok ? options.place : null;
+  const https = await openHttps({ ...options, place }, identity, { listener, gate });
+  return {
+    close: async () => {
+      await Promise.all([local.ok ? local.value.close() : undefined, https?.close()]);
+      await app.close();
+    },
+  };
+}
+
+async function ownIdentity({
+  stateDir,
+  server,
+  log,
+  onFinding,
+}: HttpOptions): Promise<Identity | null> {
+  const identity = await openIdentity(stateDir, server);
+  if (!identity.ok) {
+    onFinding(identity.error);
+    return null;
+  }
+  const { fingerprint, isNew } = identity.value;
+  if (isNew) {
+    const message = `created a certificate for HTTPS, fingerprint ${fingerprint}`;
+    log.write({ level: 'info', event: 'certificate-made', message, fields: { fingerprint } });
+  }
+  return identity.value;
+}
+
+/** null: HTTPS is off, or there is no certificate. */
+async function openHttps(
+  { place, log, onFinding }: HttpOptions,
+  identity: Identity | null,
+  { listener, gate }: { readonly listener: RequestListener; readonly gate: ConnectionGate },
+): Promise<Listening | null> {
+  if (place === null || identity === null) return null;
+  return listenAgain({
+    open: () => listenRemotely(place, identity.pem, gate, listener),
+    onFailure: (found) => {
+      const message = `HTTPS is not available yet: ${found.message}; the daemon keeps trying (api-listen in NAME.local.conf sets address and port)`;
+      onFinding({ ...found, message });
+    },
+    onSuccess: () => {
+      const message = `HTTPS is available now, on port ${String(place.port)}`;
+      log.write({ level: 'info', event: 'api-listening', message, fields: { ...place } });
+    },
+  });
+}

@@ -1,0 +1,51 @@
+/**
+ * An operator's word that this daemon may start with the members of booth.conf although its journal forbids that (R18).
+ * It counts for one start, and for these members only.
+ */
+import { readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { writeFileAtomic } from '../../host/atomic-file.ts';
+import { errnoText } from '../../host/errno.ts';
+import type { RingMember } from '../../ring/config/model.ts';
+import {
+  listDigest,
+  listProblem,
+  namesOf,
+  type MemberLists,
+} from '../../ring/member/member-list.ts';
+import type { Log } from '../../ring/member/ports.ts';
+
+const pathIn = (stateDir: string): string => join(stateDir, 'accepted-members');
+
+/** Writes the word down for the next start. */
+export async function acceptMembers(
+  stateDir: string,
+  members: readonly RingMember[],
+  reason: string,
+): Promise<Result<null, Problem>> {
+  const path = pathIn(stateDir);
+  try {
+    await writeFileAtomic(path, `${String(listDigest(members))} ${reason}\n`, 0o644);
+    return ok(null);
+  } catch (thrown) {
+    return err(problem('accepted-members-write', `cannot write ${path}: ${errnoText(thrown)}`));
+  }
+}
+
+/** Whom the member counted on before this start, or why it must not start. */
+export async function listsAtStart(
+  known: MemberLists | null,
+  { stateDir, members }: { readonly stateDir: string; readonly members: readonly RingMember[] },
+  log: Log,
+): Promise<Result<MemberLists | null, Problem>> {
+  const found = known === null ? null : listProblem(known, members);
+  if (known === null || found === null) return ok(known);
+  const text = await readFile(pathIn(stateDir), 'utf8').catch(() => '');
+  const [digest, ...reason] = text.trim().split(' ');
+  if (digest !== String(listDigest(members))) return err(found);
+  await rm(pathIn(stateDir), { force: true });
+  const message = `an operator lets this member count on ${namesOf(members)} alone, no longer on ${namesOf(known.present)}: ${reason.join(' ')}`;
+  log.write({ level: 'warning', event: 'members-accepted', message, fields: {} });
+  return ok({ present: members, former: known.present, isChanging: false, confirmed: [] });
+}

@@ -1,0 +1,132 @@
+/** Rehearses failovers that are requested over HTTP or are due by the calendar. Planned drills survive a restart. */
+import { randomBytes } from 'node:crypto';
+import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { DRILL_STAY_MS } from '../../ring/config/drill-date.ts';
+import type { Log } from '../../ring/member/ports.ts';
+import { isTargetMet, newDrill, type DrillOrder, type DrillState } from '../../ring/move/drill.ts';
+import {
+  drillRecordOf,
+  readDrillRecord,
+  resumeDrill,
+  type DrillRecord,
+} from '../../ring/move/drill-record.ts';
+import { runDrill, type DrillPorts, type DrillRun } from './drill-run.ts';
+import { apiLimits } from '../http/limits.ts';
+import type { Begun, Drills, WantedDrill } from '../http/world.ts';
+import { savedList, type SavedList } from './saved-under-way.ts';
+
+export type DrillWorld = Omit<DrillPorts, 'keep'> & {
+  readonly stateDir: string;
+  readonly log: Log;
+};
+
+/** Continues the drills that an earlier daemon has left; resolves when they are read. */
+export async function ringDrills(world: DrillWorld): Promise<Drills> {
+  const { stateDir, log, moment } = world;
+  const file = savedList({ stateDir, what: 'drills', readRecord: readDrillRecord });
+  const book: Book = { world, runs: new Map(), file };
+  const left = await file.read();
+  if (!left.ok) logProblem(log, left.error);
+  for (const record of left.ok ? left.value : []) start(book, resumeDrill(record, moment().now));
+  return {
+    begin: (wanted) => begin(book, wanted),
+    all: () => [...book.runs.values()].map((run) => run.now()),
+    find: (id) => book.runs.get(id)?.now() ?? null,
+    cancel: (id, user) => {
+      const run = book.runs.get(id);
+      run?.cancel(`called off by ${user}`);
+      return run?.now() ?? null;
+    },
+  };
+}
+
+interface Book {
+  readonly world: DrillWorld;
+  /** By id, including the last ended ones. */
+  readonly runs: Map<string, DrillRun>;
+  readonly file: SavedList<DrillRecord>;
+}
+
+async function begin(book: Book, wanted: WantedDrill): Promise<Result<Begun, Problem>> {
+  const { ticket, site } = wanted;
+  const plan = await book.world.moves.plan({ ticket, ...(site === undefined ? {} : { site }) });
+  if (!plan.ok) return plan;
+  const { from: home, to, obstacles } = plan.value;
+  if (obstacles.length > 0) {
+    const reasons = obstacles.map(({ message }) => message).join('; ');
+    const message = `${to} cannot take ${ticket} now, so there is nothing to rehearse: ${reasons}`;
+    return err(problem('drill-refused', message));
+  }
+  const open = [...book.runs.values()].filter((run) => run.now().state !== 'ended');
+  const other = open.find((run) => run.state().order.ticket === ticket);
+  if (other !== undefined) {
+    const message = `a drill of ${ticket} is ${other.now().state === 'planned' ? 'planned' : 'under way'} already; to call it off: geo booth drill ${ticket} --cancel`;
+    return err(problem('drill-under-way', message));
+  }
+  if (open.length >= apiLimits.operationsMax) {
+    const message = `${String(open.length)} drills are planned or under way: call one off first`;
+    return err(problem('change-too-many', message));
+  }
+  const run = start(book, newDrill(orderOf(wanted, { home, to }, book), book.world.moment().now));
+  const saved = await save(book);
+  if (saved.ok) return ok(run);
+  run.cancel(saved.error.message);
+  return saved;
+}
+
+function orderOf(
+  { ticket, user, stayMs, targetMs, startEpochMs }: WantedDrill,
+  way: Pick<DrillOrder, 'home' | 'to'>,
+  { world }: Book,
+): DrillOrder {
+  const nowEpochMs = world.moment().epochMs;
+  return {
+    ...way,
+    id: randomBytes(9).toString('base64url'),
+    ticket,
+    user,
+    startEpochMs: Math.max(startEpochMs ?? 0, nowEpochMs),
+    stayMs: stayMs ?? DRILL_STAY_MS,
+    targetMs: targetMs ?? null,
+  };
+}
+
+function start(book: Book, state: DrillState): DrillRun {
+  const { log } = book.world;
+  const keep = async (): Promise<void> => {
+    const saved = await save(book);
+    // A drill under way continues: stopping half-way would be worse.
+    if (!saved.ok) logProblem(log, saved.error);
+  };
+  const run = runDrill(state, { ...book.world, keep });
+  book.runs.set(state.order.id, run);
+  void run.ended.then(() => {
+    logDrillEnd(log, run.state());
+    const ended = [...book.runs].filter(([, one]) => one.now().state === 'ended');
+    for (const [id] of ended.slice(0, -apiLimits.operationsKeptMax)) book.runs.delete(id);
+  });
+  return run;
+}
+
+const save = ({ runs, file }: Book): Promise<Result<null, Problem>> =>
+  file.write([...runs.values()].flatMap((run) => drillRecordOf(run.state()) ?? []));
+
+function logDrillEnd(log: Log, state: DrillState): void {
+  const { order, stage } = state;
+  // Nothing has happened when a drill is called off before it begins.
+  const isUnbegun = state.steps.length === 0 && state.callOff !== null;
+  if (stage.kind !== 'ended' || isUnbegun) return;
+  const { ticket, home, to, user } = order;
+  const { outcome, message } = stage;
+  const isInOrder = outcome === 'succeeded' && isTargetMet(state) !== false;
+  log.write({
+    level: isInOrder ? 'info' : outcome === 'nowhere' ? 'error' : 'warning',
+    event: 'drill-ended',
+    message: `${ticket}: ${message}`,
+    fields: { ticket, from: home, to, user, outcome, isTargetMet: isTargetMet(state) },
+  });
+}
+
+const logProblem = (log: Log, { code, message }: Problem): void => {
+  log.write({ level: 'warning', event: code, message, fields: {} });
+};

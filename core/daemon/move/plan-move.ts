@@ -1,0 +1,105 @@
+/** Decides from where to where a ticket moves, and plans what that does at both sites. */
+import { randomBytes } from 'node:crypto';
+import type { MovePlanDocument } from '../../api/move-documents.ts';
+import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { findMember } from '../../ring/config/own-member.ts';
+import type { MoveOrder } from '../../ring/move/model.ts';
+import { obstacleText, planMove, type MovePlan } from '../../ring/move/plan.ts';
+import { isAbstaining } from '../../ring/ticket/lease-times.ts';
+import type { WantedMove } from '../http/world.ts';
+import { holderOf, observeMove, type MovePorts } from './move-run.ts';
+
+export type MoveSight = Pick<MovePorts, 'member' | 'moment' | 'observe'>;
+
+/** Time limit of a move, in addition to acquire-after of the ticket. */
+const TIMEOUT_MS = 300_000;
+
+/** The order for a wanted move, or why the ticket cannot be moved there. */
+export async function orderMove(
+  sight: MoveSight,
+  { ticket, site, user, timeoutMs, isForced = false }: WantedMove,
+): Promise<Result<MoveOrder, Problem>> {
+  const { member, moment } = sight;
+  const { config, self } = member.setup;
+  const slot = member.tickets.get(ticket);
+  if (slot === undefined)
+    return err(problem('ticket-unknown', `there is no ticket "${ticket}" in this ring`));
+  const holder = holderOf(member, ticket, moment());
+  if (holder.kind !== 'site') {
+    const isNew = slot.state.term === 0 && !isAbstaining(slot.state, moment().now);
+    return err(notHeld(ticket, isNew ? 'nobody' : holder.kind));
+  }
+  const order = {
+    id: randomBytes(9).toString('base64url'),
+    ticket,
+    from: holder.address,
+    user,
+    isForced,
+    startedEpochMs: moment().epochMs,
+    timeoutMs: timeoutMs ?? TIMEOUT_MS + slot.config.acquireAfterMs,
+  };
+  if (site === undefined) return chooseTarget(sight, order);
+  const found = findMember(config.members, site, self);
+  if (!found.ok) return found;
+  const to = found.value.address.text;
+  if (found.value.role !== 'site') {
+    const message = `${to} is an arbitrator, which cannot hold tickets: name a site`;
+    return err(problem('change-not-a-site', message));
+  }
+  if (to === order.from) return err(problem('move-needless', `${to} already holds ${ticket}`));
+  return ok({ ...order, to });
+}
+
+function notHeld(ticket: string, kind: 'nobody' | 'unknown'): Problem {
+  const message =
+    kind === 'nobody'
+      ? `no site holds ${ticket}, so it cannot be moved; grant it instead: geo booth ticket grant ${ticket} SITE`
+      : `this member does not know which site holds ${ticket}; ask another one: geo booth ticket explain ${ticket}`;
+  return problem('move-not-held', message);
+}
+
+/** The first site in booth.conf that can take the ticket; sites with an incomplete plan come last. */
+async function chooseTarget(
+  sight: MoveSight,
+  order: Omit<MoveOrder, 'to'>,
+): Promise<Result<MoveOrder, Problem>> {
+  const sites = sight.member.setup.config.members.filter(
+    ({ role, address }) => role === 'site' && address.text !== order.from,
+  );
+  const plans = await Promise.all(
+    sites.map(async ({ address: { text: to } }) => ({
+      to,
+      plan: await planOf(sight, { ...order, to }),
+    })),
+  );
+  const ready = plans.filter(({ plan }) => plan.obstacles.length === 0);
+  const best = ready.find(({ plan }) => plan.unknown.length === 0) ?? ready[0];
+  if (best !== undefined) return ok({ ...order, to: best.to });
+  const reasons = plans.map(({ to, plan }) => `${to}: ${obstacleText(plan.obstacles)}`).join('; ');
+  const message = `no other site can take ${order.ticket}${reasons === '' ? '' : ` (${reasons})`}`;
+  return err(problem('move-no-target', message));
+}
+
+const planOf = async (sight: MoveSight, order: MoveOrder): Promise<MovePlan> =>
+  planMove(order, await observeMove({ order }, sight));
+
+/** What the move would do at both sites. */
+export async function planDocument(sight: MoveSight, order: MoveOrder): Promise<MovePlanDocument> {
+  const { obstacles, stops, starts, lacking, unknown, warnings, gapMs } = await planOf(
+    sight,
+    order,
+  );
+  return {
+    ticket: order.ticket,
+    from: order.from,
+    to: order.to,
+    gapMs,
+    command: `geo booth ticket move ${order.ticket} ${order.to}`,
+    obstacles: [...obstacles],
+    stops: [...stops],
+    starts: [...starts],
+    lacking: [...lacking],
+    unknown: [...unknown],
+    warnings: [...warnings],
+  };
+}

@@ -1,0 +1,57 @@
+/** Saves what this daemon has under way in a file of the state directory, so that a restarted daemon continues it. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { writeFileAtomic } from '../../host/atomic-file.ts';
+import { errnoCode, errnoText } from '../../host/errno.ts';
+
+export interface SavedList<T> {
+  /** Replaces the file; resolves when it is on disk. Writes are done in their order. */
+  readonly write: (records: readonly T[]) => Promise<Result<null, Problem>>;
+  /** What the previous daemon had not finished; nothing if there is no file. */
+  readonly read: () => Promise<Result<readonly T[], Problem>>;
+}
+
+export interface ListPlace<T> {
+  readonly stateDir: string;
+  /** The file is `WHAT.json`. */
+  readonly what: 'moves' | 'drills';
+  /** null: not a valid record. */
+  readonly readRecord: (value: unknown) => T | null;
+}
+
+export function savedList<T>({ stateDir, what, readRecord }: ListPlace<T>): SavedList<T> {
+  const path = join(stateDir, `${what}.json`);
+  let last: Promise<unknown> = Promise.resolve();
+  const write = async (text: string): Promise<Result<null, Problem>> => {
+    try {
+      await writeFileAtomic(path, text, 0o600);
+      return ok(null);
+    } catch (thrown) {
+      const message = `cannot save the ${what} under way to ${path}: ${errnoText(thrown)}`;
+      return err(problem('move-not-recorded', message));
+    }
+  };
+  const unusable = (why: string): Result<never, Problem> => {
+    const message = `cannot read the unfinished ${what} from ${path} (${why}): check with "geo status" that a site holds every ticket`;
+    return err(problem('move-file-unusable', message));
+  };
+  return {
+    write: (records) => {
+      const text = `${JSON.stringify(records)}\n`;
+      const written = last.then(() => write(text));
+      last = written;
+      return written;
+    },
+    read: async () => {
+      try {
+        const value: unknown = JSON.parse(await readFile(path, 'utf8'));
+        const records = Array.isArray(value) ? value.map(readRecord) : [null];
+        const known = records.filter((record) => record !== null);
+        return known.length === records.length ? ok(known) : unusable('it has invalid entries');
+      } catch (thrown) {
+        return errnoCode(thrown) === 'ENOENT' ? ok([]) : unusable(errnoText(thrown));
+      }
+    },
+  };
+}

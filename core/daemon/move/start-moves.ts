@@ -1,0 +1,54 @@
+/** Starts everything that moves tickets: moves and drills, requested or by the calendar, and automatic returns. */
+import type { Member } from '../../ring/member/model.ts';
+import type { Clock, Log } from '../../ring/member/ports.ts';
+import type { ChangeSettings } from '../grant/send-to-site.ts';
+import { nextDrill, watchCalendar } from './drill-calendar.ts';
+import { ringDrills } from './drills.ts';
+import { watchFailback } from './failback.ts';
+import type { ApiWorld, Moves } from '../http/world.ts';
+import { ringMoves } from './moves.ts';
+import type { Reloading } from '../reload/reload.ts';
+import type { RingReports } from '../reports/ring-reports.ts';
+import { siteObserver } from './observe-site.ts';
+
+export interface MoveOptions {
+  readonly settings: ChangeSettings & { readonly stateDir: string };
+  readonly member: Member;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly reloading: Pick<Reloading, 'local'>;
+  readonly reports: Pick<RingReports, 'ask'>;
+}
+
+export interface StartedMoves {
+  readonly moves: Moves;
+  readonly drills: ApiWorld['drills'];
+  /** Stops the calendar and the automatic returns. */
+  readonly close: () => void;
+}
+
+export async function startMoves(options: MoveOptions): Promise<StartedMoves> {
+  const { settings, member, clock, log, reloading, reports } = options;
+  const moment = () => ({ now: clock.now(), epochMs: clock.epochMs() });
+  const observe = siteObserver({ member, clock }, reports.ask);
+  const moves = await ringMoves({ settings, member, moment, observe, log });
+  const drills = await ringDrills({ moves, member, moment, log, stateDir: settings.stateDir });
+  const dates = () => reloading.local().drills;
+  const prefer = () => reloading.local().prefer;
+  const stops = [
+    watchFailback({ prefer, member, moment, moves, log }),
+    watchCalendar({ dates, member, moment, drills, log }),
+  ];
+  const next = () =>
+    dates().map((date) => ({
+      ticket: date.ticket,
+      nextEpochMs: nextDrill(date, moment().epochMs),
+    }));
+  return {
+    moves,
+    drills: { ...drills, dates: next },
+    close: () => {
+      for (const stop of stops) stop();
+    },
+  };
+}

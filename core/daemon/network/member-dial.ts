@@ -1,0 +1,11 @@
+/** Connects a running daemon to other members, with the key that each member accepts. */
+import type { Member } from '../../ring/member/model.ts';
+import type { Clock } from '../../ring/member/ports.ts';
+import { keyToAsk } from '../../ring/member/key-rotation.ts';
+import type { Dial } from '../../client/dial.ts';
+import { tcpDial } from '../../client/tcp-dial.ts';
+
+export const memberDial =
+  (member: Member, clock: Clock): Dial =>
+  (to, request) =>
+    tcpDial(keyToAsk(member, to.id, clock.now()))(to, request);

@@ -1,0 +1,44 @@
+/** Runs the daemon in the background, with its log in the state directory. */
+import { openSync, renameSync, statSync } from 'node:fs';
+import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { startInBackground } from './daemonize.ts';
+import { errnoText } from '../../host/errno.ts';
+import { makeFolder } from '../../host/atomic-file.ts';
+import type { StartDaemon } from './daemon-process.ts';
+import { lineOf, type DaemonSettings } from '../settings.ts';
+
+/** A log file longer than this is renamed to `daemon.log.1` at the next start. */
+const LOG_BYTES_MAX = 16 << 20;
+
+/** Resolves when the daemon is ready, or with the reason why it is not. `start` null: as a child. */
+export async function runInBackground(
+  settings: DaemonSettings,
+  start: StartDaemon | null,
+): Promise<Result<null, Problem>> {
+  const log = await openLog(settings.stateDir);
+  if (!log.ok) return log;
+  const started = await startInBackground({
+    command: process.argv.slice(1),
+    name: lineOf(settings),
+    environment: process.env,
+    output: log.value,
+    ...(start === null ? {} : { start }),
+  });
+  return started.ok ? ok(null) : started;
+}
+
+/** Log file of a daemon in the background. */
+export const backgroundLogPath = (stateDir: string): string => `${stateDir}/daemon.log`;
+
+async function openLog(stateDir: string): Promise<Result<number, Problem>> {
+  const path = backgroundLogPath(stateDir);
+  try {
+    await makeFolder(stateDir, 0o700);
+    const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+    if (size > LOG_BYTES_MAX) renameSync(path, `${path}.1`);
+    return ok(openSync(path, 'a', 0o600));
+  } catch (thrown) {
+    const reason = `cannot write the log ${path}: ${errnoText(thrown)}`;
+    return err(problem('log-file', `${reason}; choose a writable folder with --state-dir`));
+  }
+}

@@ -1,0 +1,43 @@
+/** Logs members that are lost or back, by the reports that members request from each other anyway. */
+import type { Member } from '../../ring/member/model.ts';
+import type { Clock, Log } from '../../ring/member/ports.ts';
+import type { ReportsDocument } from '../../ring/view/member-report.ts';
+import { ringState } from '../../ring/view/readiness.ts';
+import { newRingWatch, watchRing } from '../../ring/view/ring-watch.ts';
+import { ringDocument } from '../../ring/view/ring-view.ts';
+import { heartbeatMs } from './peer-reports.ts';
+
+export interface MemberWatchOptions {
+  readonly member: Member;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+/** A change has to last as many heartbeats: 3 to 30 s. */
+const HEARTBEATS = 3;
+
+/** Looks once a heartbeat; returns what ends that. */
+export function watchMembers(
+  { member, clock, log }: MemberWatchOptions,
+  reports: () => ReportsDocument,
+): () => void {
+  let watch = newRingWatch;
+  let timer: NodeJS.Timeout;
+  const lookLater = (): void => {
+    timer = setTimeout(look, heartbeatMs(member)).unref();
+  };
+  const look = (): void => {
+    const moment = { now: clock.now(), epochMs: clock.epochMs() };
+    const { config, formatTime } = member.setup;
+    const ring = ringState({ config, ring: ringDocument(member, moment), reports: reports() });
+    const delayMs = HEARTBEATS * heartbeatMs(member);
+    const found = watchRing(watch, ring, moment, { delayMs, formatTime });
+    ({ watch } = found);
+    for (const event of found.events) log.write(event);
+    lookLater();
+  };
+  lookLater();
+  return () => {
+    clearTimeout(timer);
+  };
+}

@@ -1,0 +1,63 @@
+/** Makes the report of this member about itself. */
+import { version } from '../../base/version.ts';
+import { configFingerprint } from '../../client/here/replace-config.ts';
+import type { Member } from '../../ring/member/model.ts';
+import type { Clock } from '../../ring/member/ports.ts';
+import { handlerRun } from '../../ring/member/ticket-effects.ts';
+import type { ConfigRevision } from '../../ring/config/revision.ts';
+import { CONFIG_TEXT_MAX, type MemberReport } from '../../ring/view/member-report.ts';
+import { memberReport, type Surroundings } from '../../ring/view/own-report.ts';
+import type { HandlerWatch } from '../handler/handler-watch.ts';
+import type { ConfigFiles, ConfigInForce } from '../http/config-files.ts';
+import type { OpenedCluster, DaemonSettings } from '../settings.ts';
+
+export interface OwnReportOptions {
+  readonly settings: Pick<DaemonSettings, 'local' | 'configBytes' | 'stateDir'>;
+  readonly member: Member;
+  readonly clock: Clock;
+  readonly cluster: OpenedCluster | null;
+  readonly handlers: HandlerWatch;
+  readonly config: ConfigFiles;
+  /** The moves that this daemon carries out now. */
+  readonly moves: () => Surroundings['moves'];
+}
+
+/** The present state of this member, its cluster, its handlers and its moves. */
+export async function ownReport(
+  { settings, ...of }: OwnReportOptions,
+  others: readonly ConfigRevision[],
+): Promise<MemberReport> {
+  const { member, clock, cluster, config, handlers } = of;
+  const tickets = (await cluster?.report([...member.tickets.keys()])) ?? new Map();
+  const { file } = config.fingerprint();
+  const isSite = member.setup.self.role === 'site';
+  const moment = { now: clock.now(), epochMs: clock.epochMs() };
+  const runs = (isSite ? [...member.tickets.values()] : []).flatMap(
+    (slot) => handlerRun({ member, moment, slot }, null) ?? [],
+  );
+  const refusals = runs.flatMap((run) => {
+    const refusal = handlers.refusal(run);
+    return refusal === null ? [] : [[run.ticket, refusal] as const];
+  });
+  const unknown = runs.filter((run) => handlers.isUnknown(run));
+  return memberReport(member, moment, {
+    refusals: new Map(refusals),
+    unaskedHandlers: new Map(unknown.map(({ ticket, handler }) => [ticket, handler.path])),
+    version,
+    config: { ...describeConfig(config.inForce(others), settings), file },
+    cluster: isSite ? settings.local.cluster : null,
+    shortcomings: cluster?.shortcomings?.() ?? [],
+    changedThere: cluster?.changedThere?.() ?? new Map(),
+    tickets,
+    moves: of.moves(),
+  });
+}
+
+function describeConfig(
+  inForce: ConfigInForce | null,
+  { configBytes }: OwnReportOptions['settings'],
+): Omit<MemberReport['config'], 'file'> {
+  if (inForce === null) return { running: configFingerprint(configBytes) };
+  const { fingerprint: running, revision, text } = inForce;
+  return { running, revision, ...(text.length > CONFIG_TEXT_MAX ? {} : { text }) };
+}

@@ -1,0 +1,221 @@
+/** Requests the reports of the other members once a heartbeat, and keeps the last one of each. */
+import type { MemberId } from '../../base/address.ts';
+import { problem, type Problem } from '../../base/problem.ts';
+import type { Dial } from '../../client/dial.ts';
+import {
+  requestMemberReport,
+  requestRefusal,
+  type FreshReport,
+  type WallReading,
+} from '../../client/request-member-report.ts';
+import { tcpDial } from '../../client/tcp-dial.ts';
+import type { RingMember } from '../../ring/config/model.ts';
+import type { Member } from '../../ring/member/model.ts';
+import { hasSpoken, isGeobooth, type Peer } from '../../ring/member/peer.ts';
+import type { Clock } from '../../ring/member/ports.ts';
+import { driftPpm, type ClockReading } from '../../ring/view/clock-drift.ts';
+import type { HeardReport, MemberReport } from '../../ring/view/member-report.ts';
+import { KEY_REFUSED } from '../../ring/view/reachability.ts';
+import type { Askers } from '../history/follow-log.ts';
+
+export interface PeerReports {
+  /** Requests a new report; resolves when the answer is stored, or the request has failed. */
+  readonly renew: (of: RingMember) => Promise<void>;
+  /** The last report of a member, or why there is none. */
+  readonly latest: (peer: Peer, epochMs: number) => LatestReport;
+  /** False: the member has not been heard, or runs booth, so it cannot give a report. */
+  readonly canReport: (peer: Peer) => boolean;
+  /** Whether the last request was answered. */
+  readonly isAnswering: (peer: Peer) => boolean;
+  /** Stops the regular requests. */
+  readonly close: () => void;
+}
+
+export type LatestReport = Pick<HeardReport, 'report' | 'agoMs' | 'problem' | 'clock'>;
+
+export interface PeerReportsOptions {
+  readonly member: Member;
+  readonly clock: Clock;
+  readonly askers: Askers;
+  readonly dial: Dial;
+}
+
+const ANSWER_MS = 5000;
+const HEARTBEAT_MS_MIN = 1000;
+const HEARTBEAT_MS_MAX = 10_000;
+/** How often to check which requests are due. */
+const TICK_MS = 500;
+
+/** What is known of one member. */
+interface Heard {
+  /** The request under way; null: none. */
+  readonly asking: Promise<void> | null;
+  readonly nextAtMs: number;
+  /** When to ask it next whether it refuses this host; null: once it has had time to send something. */
+  readonly knockAtMs: number | null;
+  readonly fresh: FreshReport | null;
+  readonly problem: Problem | null;
+  readonly clock: KnownClock | null;
+  /** The last reading of its wall clock. */
+  readonly wall: WallReading | null;
+}
+
+/** The drift is measured against a reading some minutes old, so that a change of the drift shows. */
+interface KnownClock {
+  readonly first: ClockReading;
+  /** null: not known yet. */
+  readonly driftPpm: number | null;
+}
+
+const COMPARED_MS = 600_000;
+
+const unheard: Heard = {
+  asking: null,
+  nextAtMs: 0,
+  knockAtMs: null,
+  fresh: null,
+  problem: null,
+  clock: null,
+  wall: null,
+};
+
+/** Starts the regular requests. */
+export function peerReports(options: PeerReportsOptions): PeerReports {
+  const { member } = options;
+  const heard = new Map<MemberId, Heard>();
+  const heardOf = ({ id }: RingMember): Heard => heard.get(id) ?? unheard;
+  /** One request at a time per member, so that no older answer arrives after a newer one. */
+  const renew = (of: RingMember): Promise<void> => {
+    const before = heardOf(of);
+    if (before.asking !== null) return before.asking;
+    const peer = member.peers.get(of.id);
+    const question = peer === undefined || canReport(peer) ? ask : knock;
+    const asking = question(options, of, before).then((next) => void heard.set(of.id, next));
+    heard.set(of.id, { ...before, asking });
+    return asking;
+  };
+  /** A member that this one has not heard yet may be known to others as geobooth. */
+  const canReport = (peer: Peer): boolean =>
+    isGeobooth(peer) ||
+    (peer.lastReceivedEpochMs === 0 &&
+      [...heard.values()].some(({ fresh }) => isKnownIn(fresh?.report, peer.member)));
+  const firstKnockAtMs = performance.now() + heartbeatMs(member);
+  const dueAtMs = (peer: Peer): number => {
+    const { nextAtMs, knockAtMs } = heardOf(peer.member);
+    if (canReport(peer)) return nextAtMs;
+    return mayRefuse(member, peer) ? (knockAtMs ?? firstKnockAtMs) : Infinity;
+  };
+  const timer = setInterval(() => {
+    for (const peer of member.peers.values())
+      if (performance.now() >= dueAtMs(peer)) void renew(peer.member);
+  }, TICK_MS).unref();
+  return {
+    renew,
+    canReport,
+    isAnswering: (peer) => {
+      const { fresh, problem: found } = heardOf(peer.member);
+      return fresh !== null && found === null;
+    },
+    latest: (peer, epochMs) => {
+      const { fresh, problem: found, clock, wall } = heardOf(peer.member);
+      const why = canReport(peer) ? found : (found ?? noReport(peer));
+      return {
+        report: fresh?.report ?? null,
+        agoMs: fresh === null ? null : Math.max(0, epochMs - fresh.answeredEpochMs),
+        problem: why === null ? null : { code: why.code, message: why.message },
+        clock: compareClocks(wall, clock),
+      };
+    },
+    close: () => {
+      clearInterval(timer);
+    },
+  };
+}
+
+async function ask(
+  { member, clock, askers, dial }: PeerReportsOptions,
+  of: RingMember,
+  before: Heard,
+): Promise<Heard> {
+  const askedMs = clock.now();
+  const from = member.setup.self.id;
+  const historyFrom = askers.wantedOf(of.address.text);
+  const answer = await requestMemberReport(of, { dial, from, timeoutMs: ANSWER_MS, historyFrom });
+  if (answer.ok) askers.learn(of.address.text, answer.value.told);
+  const between = { askedMs, answeredMs: clock.now() };
+  const next = {
+    asking: null,
+    knockAtMs: null,
+    nextAtMs: performance.now() + heartbeatMs(member),
+  };
+  if (!answer.ok) {
+    const { error } = answer;
+    return { ...before, ...next, problem: error, wall: error.clock ?? before.wall };
+  }
+  const { value: fresh } = answer;
+  const reading = { ...between, theirMs: fresh.report.upMs };
+  const wall = { ...fresh, theirEpochMs: fresh.report.takenEpochMs };
+  return { ...next, fresh, problem: null, clock: readClock(before.clock, reading), wall };
+}
+
+/** With another key or time than that of the ring, a member hears of nobody what it is. */
+const mayRefuse = ({ setup }: Member, peer: Peer): boolean =>
+  setup.key !== null && !hasSpoken(peer);
+
+async function knock(
+  { member, dial }: PeerReportsOptions,
+  of: RingMember,
+  before: Heard,
+): Promise<Heard> {
+  const question = { from: member.setup.self.id, timeoutMs: ANSWER_MS };
+  const first = await requestRefusal(of, { ...question, dial });
+  // While the key changes, `dial` may have tried the former one.
+  const isSure = first?.code !== KEY_REFUSED || member.formerKey === null;
+  const refusal = isSure
+    ? first
+    : await requestRefusal(of, { ...question, dial: tcpDial(member.setup.key) });
+  const next = { asking: null, knockAtMs: performance.now() + heartbeatMs(member) };
+  return { ...before, ...next, problem: refusal, wall: refusal?.clock ?? null };
+}
+
+const isKnownIn = (report: MemberReport | undefined, { address }: RingMember): boolean =>
+  report?.heard.some((one) => one.address === address.text && one.isGeobooth) === true;
+
+/** The shortest renewal of all tickets, so that a change shows everywhere within two renewals. */
+export function heartbeatMs({ tickets }: Member): number {
+  const renewals = [...tickets.values()].map(({ config }) => config.renewalMs);
+  return Math.min(HEARTBEAT_MS_MAX, Math.max(HEARTBEAT_MS_MIN, Math.min(...renewals)));
+}
+
+/** Starts again when the member's host was rebooted. */
+function readClock(
+  before: KnownClock | null,
+  { theirMs, ...between }: Omit<ClockReading, 'theirMs'> & { readonly theirMs: number | undefined },
+): KnownClock | null {
+  if (theirMs === undefined) return null;
+  const last = { ...between, theirMs };
+  if (before === null || theirMs < before.first.theirMs) return { first: last, driftPpm: null };
+  const isOld = last.askedMs - before.first.askedMs > COMPARED_MS;
+  const drift = driftPpm(before.first, last) ?? before.driftPpm;
+  return { first: isOld ? last : before.first, driftPpm: drift };
+}
+
+/** Why a member cannot give a report. */
+export function noReport({ lastReceivedEpochMs, member }: Peer): Problem {
+  const address = member.address.text;
+  return lastReceivedEpochMs === 0
+    ? problem('report-unheard', `no message from ${address} has arrived yet`)
+    : problem('report-booth', `${address} runs booth, which gives no reports`);
+}
+
+/** The difference of the wall clocks. The member answered at an unknown time between request and answer. */
+function compareClocks(wall: WallReading | null, known: KnownClock | null): HeardReport['clock'] {
+  if (wall === null) return null;
+  const { theirEpochMs, askedEpochMs, answeredEpochMs } = wall;
+  const withinMs = Math.max(0, answeredEpochMs - askedEpochMs) / 2;
+  return {
+    aheadMs: theirEpochMs - askedEpochMs - withinMs,
+    withinMs,
+    driftPpm: known?.driftPpm ?? null,
+  };
+}

@@ -1,0 +1,142 @@
+/**
+ * Collects the reports of all members for status and explain. Where reports seem to contradict each
+ * other, new ones are requested first, because the contradiction may only come from their age.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+import { type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { requestMemberReport } from '../../client/request-member-report.ts';
+import { keptFor } from '../../host/timed-cache.ts';
+import type { RingMember } from '../../ring/config/model.ts';
+import type { ConfigRevision } from '../../ring/config/revision.ts';
+import { doubtsIn } from '../../ring/view/explain.ts';
+import type { HeardReport, MemberReport, ReportsDocument } from '../../ring/view/member-report.ts';
+import { ringDocument } from '../../ring/view/ring-view.ts';
+import type { Log } from '../../ring/member/ports.ts';
+import { memberDial } from '../network/member-dial.ts';
+import { watchMembers } from './member-watch.ts';
+import { ownReport, type OwnReportOptions } from './own-report.ts';
+import {
+  heartbeatMs,
+  noReport,
+  peerReports,
+  type PeerReports,
+  type PeerReportsOptions,
+} from './peer-reports.ts';
+import { keptRingId } from './ring-id.ts';
+
+export interface RingReports {
+  /** The report of this member, made now. */
+  readonly own: () => Promise<MemberReport>;
+  /** The last reports of all members, renewed if they seem to contradict each other. */
+  readonly all: () => Promise<ReportsDocument>;
+  /** The report of one member, made now, or why there is none. */
+  readonly ask: (of: RingMember, timeoutMs: number) => Promise<Result<MemberReport, Problem>>;
+  readonly close: () => void;
+}
+
+export interface RingReportsOptions extends OwnReportOptions, Pick<PeerReportsOptions, 'askers'> {
+  readonly log: Log;
+}
+
+/** How long a request for all reports waits for new answers. */
+const RENEWED_MS = 3000;
+/** How long the own report is reused in the list of all; other members always get a new one. */
+const OWN_KEPT_MS = 1000;
+/** How long a doubt is taken as confirmed while something is moved, starts or stops: that may end at any time. */
+const MOVING_MS = 1000;
+
+/** Starts to request the reports of the other members. */
+export function ringReports(options: RingReportsOptions): RingReports {
+  const { member, clock } = options;
+  const dial = memberDial(member, clock);
+  const peers = peerReports({ ...options, dial });
+  const ringId = keptRingId(options.settings.stateDir, () => clock.epochMs());
+  const own = async (): Promise<MemberReport> => {
+    const { members } = reportsOf(options, peers, null);
+    const report = withAnswers(await ownReport(options, configsOf(members)), members);
+    return { ...report, ring: ringId(members.flatMap((one) => one.report?.ring ?? [])) };
+  };
+  const recent = keptFor(OWN_KEPT_MS, own);
+  const endWatch = watchMembers(options, () => reportsOf(options, peers, null));
+  const doubts = (reports: ReportsDocument): readonly string[] => {
+    const ring = ringDocument(member, { now: clock.now(), epochMs: clock.epochMs() });
+    return doubtsIn({ config: member.setup.config, ring, reports });
+  };
+  /** Contradictions that remained after all reports were renewed. */
+  let confirmed: { readonly doubts: readonly string[]; readonly untilMs: number } = {
+    doubts: [],
+    untilMs: 0,
+  };
+  return {
+    own,
+    ask: async (of, timeoutMs) => {
+      const peer = member.peers.get(of.id);
+      if (peer === undefined) return ok(await own());
+      if (!peers.canReport(peer)) return err(noReport(peer));
+      const from = member.setup.self.id;
+      const fresh = await requestMemberReport(of, { dial, from, timeoutMs });
+      return fresh.ok ? ok(fresh.value.report) : fresh;
+    },
+    all: keptFor(0, async () => {
+      const mine = await recent();
+      const known = reportsOf(options, peers, mine);
+      const certain = performance.now() < confirmed.untilMs ? confirmed.doubts : [];
+      if (doubts(known).every((one) => certain.includes(one))) return known;
+      const answering = [...member.peers.values()].filter((peer) => peers.isAnswering(peer));
+      const limit = pause(RENEWED_MS, mine, { ref: false });
+      const [renewed] = await Promise.all([
+        Promise.race([recent(0), limit]),
+        Promise.race([Promise.all(answering.map((peer) => peers.renew(peer.member))), limit]),
+      ]);
+      const told = reportsOf(options, peers, renewed);
+      const isMoving = told.members.some(({ report }) => report !== null && isUnsettled(report));
+      const certainMs = isMoving ? MOVING_MS : heartbeatMs(member);
+      confirmed = { doubts: doubts(told), untilMs: performance.now() + certainMs };
+      return told;
+    }),
+    close: () => {
+      endWatch();
+      peers.close();
+    },
+  };
+}
+
+const isUnsettled = ({ moves = [], tickets }: MemberReport): boolean =>
+  moves.length > 0 ||
+  tickets.some(({ resources }) =>
+    resources.some(({ state }) => state === 'starting' || state === 'stopping'),
+  );
+
+/** Says of each member that can report whether it does. */
+const withAnswers = (report: MemberReport, members: ReportsDocument['members']): MemberReport => ({
+  ...report,
+  heard: report.heard.map((one) => {
+    const told = members.find(({ address }) => address === one.address);
+    const isKnown = one.isGeobooth && (told?.report ?? told?.problem ?? null) !== null;
+    return isKnown ? { ...one, isAnswering: told?.problem === null } : one;
+  }),
+});
+
+/** What the other members use, as far as they number it. */
+const configsOf = (members: ReportsDocument['members']): readonly ConfigRevision[] =>
+  members.flatMap(({ report }) => {
+    const { running: fingerprint, revision } = report?.config ?? {};
+    return fingerprint === undefined || revision === undefined ? [] : [{ fingerprint, revision }];
+  });
+
+function reportsOf(
+  { member, clock }: RingReportsOptions,
+  peers: PeerReports,
+  mine: MemberReport | null,
+): ReportsDocument {
+  const { config, self } = member.setup;
+  const takenEpochMs = clock.epochMs();
+  const members = config.members.map(({ id, role, address }): HeardReport => {
+    const place = { address: address.text, role };
+    const peer = member.peers.get(id);
+    if (peer !== undefined) return { ...place, ...peers.latest(peer, takenEpochMs) };
+    const agoMs = mine === null ? null : takenEpochMs - mine.takenEpochMs;
+    return { ...place, report: mine, agoMs, problem: null, clock: null };
+  });
+  return { server: self.address.text, takenEpochMs, members };
+}

@@ -1,0 +1,143 @@
+/** Adds names, units and the sender to the effects of a ticket, so that the daemon can carry them out. */
+import { type Instant, msBetween } from '../../base/instant.ts';
+import type { CommitEffect, TicketEffect } from '../ticket/effect.ts';
+import { validForOfMs } from '../wire/valid-for.ts';
+import type { MemberEffect } from './effect.ts';
+import type { Member, Moment, TicketSlot } from './model.ts';
+import type { HandlerRun } from './ports.ts';
+import { refuse } from './refused-packets.ts';
+
+export interface Translation {
+  readonly member: Member;
+  readonly moment: Moment;
+  readonly slot: TicketSlot;
+}
+
+/** Translates one effect of a ticket. */
+export function translate(scene: Translation, effect: TicketEffect): readonly MemberEffect[] {
+  const { member, slot } = scene;
+  const ticket = slot.config.name;
+  switch (effect.kind) {
+    case 'persist':
+      return [{ kind: 'persist', ticket, record: effect.record }];
+    case 'send': {
+      const { validForMs, ...message } = effect.message;
+      const { config, self } = member.setup;
+      const validFor = validForOfMs(validForMs, config.leaseUnit);
+      const { leaseUnit } = config;
+      const { shown } = member;
+      const whole = {
+        ...message,
+        from: self.id,
+        ticket,
+        validFor,
+        isMarked: true,
+        leaseUnit,
+        shown,
+      };
+      return [{ kind: 'send', ticket, to: effect.to, message: whole, isResend: effect.isResend }];
+    }
+    case 'commit':
+      return [commitOf(scene, effect)];
+    case 'run-handler':
+      return handlerOf(scene, effect.leaseUntil);
+    case 'stop-handler':
+      return [{ kind: 'stop-handler', ticket }];
+    case 'answer':
+      return answerTicketRequest(scene, effect.request, effect);
+    case 'event':
+      return [
+        {
+          kind: 'event',
+          ticket,
+          event: {
+            ...effect.event,
+            message: `${ticket}: ${effect.event.message}`,
+            fields: { ticket, ...effect.event.fields },
+          },
+        },
+      ];
+    case 'refused':
+      return refuse(member, effect.from, effect.reason);
+  }
+}
+
+function commitOf({ member, moment, slot }: Translation, commit: CommitEffect): MemberEffect {
+  const ticket = slot.config.name;
+  const until = commit.leaseUntil ?? slot.state.promise?.until ?? moment.now;
+  const expiresMs = moment.epochMs + msBetween(moment.now, until);
+  return {
+    kind: 'commit',
+    ticket,
+    sequence: commit.sequence,
+    change: {
+      ticket,
+      granted: commit.granted,
+      owner: commit.owner,
+      expiresEpochSecs: Math.round(expiresMs / 1000),
+      term: commit.term,
+      configName: member.setup.config.name,
+      leaseUntil: commit.leaseUntil,
+      ...(commit.stopAt === null ? {} : { stopAt: commit.stopAt }),
+    },
+  };
+}
+
+function handlerOf(scene: Translation, leaseUntil: Instant | null): readonly MemberEffect[] {
+  const run = handlerRun(scene, leaseUntil);
+  return run === null ? [] : [{ kind: 'run-handler', ticket: run.ticket, run }];
+}
+
+/** The command and environment of the before-acquire-handler; null: the ticket has none. */
+export function handlerRun(
+  { member, moment, slot }: Translation,
+  leaseUntil: Instant | null,
+): HandlerRun | null {
+  const { config, self } = member.setup;
+  const { handler, name } = slot.config;
+  const { lease } = slot.state;
+  if (handler === null) return null;
+  const expiresMs = moment.epochMs + msBetween(moment.now, leaseUntil ?? moment.now);
+  const environment = {
+    BOOTH_TICKET: name,
+    BOOTH_LOCAL: self.address.text,
+    BOOTH_CONF_NAME: config.name,
+    BOOTH_CONF_PATH: config.path,
+    BOOTH_TICKET_EXPIRES: String(Math.round(expiresMs / 1000)),
+    // Before a site has the ticket its term is not known yet.
+    ...(lease === null ? {} : { BOOTH_TICKET_TERM: String(lease.term) }),
+  };
+  return { ticket: name, handler, environment };
+}
+
+function answerTicketRequest(
+  { member, moment, slot }: Translation,
+  request: number,
+  { result, reason, isFinal, leader }: Extract<TicketEffect, { kind: 'answer' }>,
+): readonly MemberEffect[] {
+  const pending = member.requests.get(request);
+  if (pending === undefined) return [];
+  if (isFinal) member.requests.delete(request);
+  const { state, config } = slot;
+  const held = state.lease?.until ?? state.promise?.until ?? moment.now;
+  // A client that waits for the stops of another site is told how long these may take.
+  const until = reason === 'step-down' ? (state.commit.notBefore ?? held) : held;
+  const leftMs = Math.max(0, msBetween(moment.now, until));
+  return [
+    {
+      kind: 'answer',
+      ticket: config.name,
+      connection: pending.connection,
+      isFinal,
+      answer: {
+        form: 'ticket',
+        result,
+        ...(reason === undefined ? {} : { reason }),
+        ticket: config.name,
+        leader,
+        term: state.term,
+        validFor: validForOfMs(leftMs, member.setup.config.leaseUnit),
+      },
+    },
+  ];
+}

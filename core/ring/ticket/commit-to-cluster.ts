@@ -1,0 +1,263 @@
+/**
+ * Commits: writes to the cluster of this site that the ticket is granted or revoked here. Only the answer
+ * to the newest commit counts. A failed commit is logged and repeated, never reported as success (R16).
+ * Arbitrators have no cluster.
+ */
+import { type Instant, after, later } from '../../base/instant.ts';
+import { isSite, type Turn, answerWith, change, tell } from './turn.ts';
+import type { CommittedInput } from './input.ts';
+import type { TicketState } from './state.ts';
+import { otherStopsEnd } from './wait-for-stops.ts';
+import { stopsAt } from './stop-in-time.ts';
+import { drainHere } from './takeover-times.ts';
+
+const RETRY_MS_MIN = 200;
+const RETRY_MS_STEP = 500;
+/** A cluster that works again must learn of the renewed lease before the old one expires there (R14). */
+const RETRY_MS_MAX = 2500;
+/** R6: a revoke that the cluster has not stored after this time is logged as an error. */
+const REVOKE_MS_MAX = 2000;
+const OWNER_UNKNOWN = 0;
+const OWNER_NOBODY = -1;
+
+/** Revokes the ticket in the cluster at once, without waiting for the journal. */
+export function commitRevoke(turn: Turn): void {
+  if (!isSite(turn.context)) return;
+  const { commit, grantRequest } = turn.state;
+  // R10: an operator's grant that is still open waits for unreachable sites even if this site has to stand again.
+  const notBefore = grantRequest === null ? null : commit.notBefore;
+  change(turn, { commit: { ...commit, notBefore, isPendingTold: false } });
+  startCommit(turn, 'revoked', ownerAttribute(turn.state));
+}
+
+/** The cluster may still run resources under the ticket. */
+export const mayBeGranted = ({ commit }: TicketState): boolean =>
+  commit.stored !== 'revoked' || (commit.wanted === 'granted' && commit.isInFlight);
+
+/** Commits the grant if a quorum supports it and all waits are over (R9, R10). */
+export function tryCommitGrant(turn: Turn): void {
+  const { state, context } = turn;
+  const { commit } = state;
+  if (!isSite(context) || state.isSteppingDown || state.revokeRequest !== null) return;
+  if (state.role !== 'leader' || !hasQuorumBehind(turn)) return;
+  if (commit.wanted === 'granted' && (commit.isInFlight || commit.stored === 'granted')) return;
+  if (commit.retryAt !== null && commit.retryAt > context.now) return;
+  if (commit.notBefore !== null && commit.notBefore > context.now) tellPending(turn);
+  else startCommit(turn, 'granted', context.self.id);
+}
+
+/**
+ * Writes the new end of the lease to the cluster after a renewal, because the cluster itself stops the
+ * resources when the lease it knows expires (R14). Waits until an earlier write has ended.
+ */
+export function refreshCommit(turn: Turn): void {
+  const { commit, lease } = turn.state;
+  if (commit.wanted !== 'granted' || commit.stored !== 'granted' || commit.isInFlight) return;
+  if (commit.leaseUntil !== null && commit.leaseUntil === lease?.until) return;
+  startCommit(turn, 'granted', turn.context.self.id);
+}
+
+/** Writes to the cluster of a site without the ticket who holds it, when that has changed. */
+export function commitFollowing(turn: Turn): void {
+  const { commit } = turn.state;
+  if (!isSite(turn.context)) return;
+  const isCurrent = commit.storedOwner === ownerAttribute(turn.state);
+  if (isCurrent && commit.wanted === 'revoked' && commit.failures === 0) return;
+  startCommit(turn, 'revoked', ownerAttribute(turn.state));
+}
+
+/** Repeats a failed commit when it is due. */
+export function retryCommit(turn: Turn): void {
+  const { commit } = turn.state;
+  if (commit.retryAt === null || commit.retryAt > turn.context.now || commit.isInFlight) return;
+  change(turn, { commit: { ...commit, retryAt: null } });
+  if (commit.wanted === 'revoked') startCommit(turn, 'revoked', ownerAttribute(turn.state));
+  else if (commit.stored === 'granted') startCommit(turn, 'granted', turn.context.self.id);
+  else tryCommitGrant(turn);
+}
+
+/** Notes the outcome of a commit; `stale`: a newer one is under way, so this outcome does not count. */
+export function recordOutcome(
+  turn: Turn,
+  { sequence, failure, hasStopped = false }: CommittedInput,
+): 'stale' | 'failed' | 'granted' | 'revoked' {
+  const { commit } = turn.state;
+  if (sequence !== commit.sequence || commit.wanted === null) return 'stale';
+  if (failure !== null) {
+    recordFailure(turn, failure, hasStopped);
+    return 'failed';
+  }
+  if (commit.hasStopped)
+    tell(turn, 'info', {
+      event: 'revoke-written',
+      message: 'the cluster has now stored the revoke',
+    });
+  change(turn, {
+    commit: {
+      ...commit,
+      isInFlight: false,
+      stored: commit.wanted,
+      failures: 0,
+      retryAt: null,
+      revokeDueAt: null,
+      isRevokeOverdue: false,
+      hasStopped: false,
+    },
+  });
+  return commit.wanted;
+}
+
+/** R6: warns, once, that resources may still run here although the ticket is lost or revoked. */
+export function tellUnstoredRevoke(turn: Turn, why = 'has not stored that for 2 s'): void {
+  change(turn, { commit: { ...turn.state.commit, revokeDueAt: null, isRevokeOverdue: true } });
+  tell(turn, 'error', {
+    event: 'revoke-not-stored',
+    message: `revoked, but the cluster here ${why}: resources may still run here when another site starts them`,
+  });
+}
+
+/** Delays the commit of a grant at least until that moment. */
+export function delayCommit(turn: Turn, until: Instant | null): void {
+  if (until === null || until <= turn.context.now) return;
+  const { commit } = turn.state;
+  const notBefore = commit.notBefore === null ? until : later(commit.notBefore, until);
+  change(turn, { commit: { ...commit, notBefore } });
+}
+
+/** All sites have answered: now only resources at other sites may need time to stop. */
+export function liftUnreachableDelay(turn: Turn): void {
+  const { commit } = turn.state;
+  if (commit.notBefore === null) return;
+  const drained = drainHere(turn.state, turn.context.now);
+  // A longer delay belongs to an operator's grant without force; a failover does not wait for stops.
+  const isAsked = drained === null || commit.notBefore > drained;
+  const stopped = isAsked ? otherStopsEnd(turn.state) : null;
+  const notBefore =
+    drained === null || stopped === null ? (stopped ?? drained) : later(stopped, drained);
+  change(turn, { commit: { ...commit, notBefore } });
+}
+
+function ownerAttribute(state: TicketState): number {
+  switch (state.holder.kind) {
+    case 'nobody':
+      return OWNER_NOBODY;
+    case 'member':
+      return state.holder.isReleased ? OWNER_UNKNOWN : state.holder.id;
+    case 'unknown':
+      return OWNER_UNKNOWN;
+  }
+}
+
+/** R9: a quorum has acked a heartbeat of the present term, and the lease from it still runs. */
+function hasQuorumBehind({ state, context }: Turn): boolean {
+  if (context.config.mode === 'manual') return state.round?.isCounted === true;
+  const { lease } = state;
+  // R19: a lease that is running out justifies no grant before its renewal.
+  return lease !== null && lease.term === state.term && stopsAt(lease) > context.now;
+}
+
+function startCommit(turn: Turn, wanted: 'granted' | 'revoked', owner: number): void {
+  const { commit, lease } = turn.state;
+  const sequence = commit.sequence + 1;
+  const isKept = commit.stored === wanted;
+  const leaseUntil = wanted === 'granted' ? (lease?.until ?? null) : null;
+  // While a holder stands again in a higher term, that term may still go to another site: what runs
+  // here must not get its number as a fencing token.
+  const term = wanted === 'granted' && lease !== null ? lease.term : turn.state.term;
+  change(turn, {
+    commit: {
+      ...commit,
+      sequence,
+      wanted,
+      isInFlight: true,
+      // Until the cluster answers, the old state may still be in force there.
+      stored: isKept ? wanted : 'unknown',
+      storedOwner: owner,
+      retryAt: null,
+      failures: commit.wanted === wanted ? commit.failures : 0,
+      leaseUntil,
+      revokeDueAt: wanted === 'revoked' ? confirmationDue(turn) : null,
+      isRevokeOverdue: wanted === 'revoked' && commit.isRevokeOverdue,
+      hasStopped: wanted === 'revoked' && commit.hasStopped,
+    },
+  });
+  turn.effects.push({
+    kind: 'commit',
+    sequence,
+    granted: wanted === 'granted',
+    owner,
+    term,
+    leaseUntil,
+    stopAt: wanted === 'granted' && lease !== null ? stopsAt(lease) : null,
+  });
+}
+
+/** When to warn of a revoke that is not stored; a repetition does not extend that time. */
+function confirmationDue({ state: { commit }, context }: Turn): Instant | null {
+  const mayRun = commit.wanted === 'granted' || commit.stored === 'granted';
+  return mayRun ? after(context.now, REVOKE_MS_MAX) : commit.revokeDueAt;
+}
+
+function tellPending(turn: Turn): void {
+  const { grantRequest, commit, stops } = turn.state;
+  const { now, config } = turn.context;
+  // Its client is told of each answer of the sites that still stop resources.
+  if (stops.others.length > 0) return;
+  // All sites usually answer at once; a client hears of the wait only if it lasts.
+  const isWorthTelling = grantRequest === null || now - grantRequest.since >= config.timeoutMs;
+  if (commit.isPendingTold || !isWorthTelling) return;
+  change(turn, { commit: { ...commit, isPendingTold: true } });
+  const leftMs = (commit.notBefore ?? now) - now;
+  const left = (leftMs / 1000).toFixed(1);
+  tell(turn, 'info', {
+    event: 'commit-delayed',
+    message: `this site won the election; its cluster gets the grant in ${left} s, or as soon as every site has answered`,
+    fields: { leftMs: Math.round(leftMs) },
+  });
+  if (grantRequest !== null) {
+    const isFinal = !grantRequest.isWaitingForCommit;
+    // The reason makes the answer carry the wait, where it would carry the lease.
+    answerWith(turn, grantRequest.id, { result: 'pending', isFinal, reason: 'step-down' });
+  }
+}
+
+function recordFailure(turn: Turn, failure: string, hasStopped: boolean): void {
+  const { commit } = turn.state;
+  const failures = commit.failures + 1;
+  const { timeoutMs } = turn.context.config;
+  const backOffMs = Math.min(timeoutMs, RETRY_MS_MAX, failures * RETRY_MS_STEP);
+  const retryMs = Math.max(RETRY_MS_MIN, backOffMs);
+  const retryAt = after(turn.context.now, retryMs);
+  const isRevoke = commit.wanted === 'revoked';
+  change(turn, {
+    commit: {
+      ...commit,
+      isInFlight: false,
+      failures,
+      retryAt,
+      hasStopped: isRevoke && hasStopped,
+    },
+  });
+  if (isRevoke && hasStopped) return tellUnwrittenRevoke(turn, failure, commit.hasStopped);
+  const what = isRevoke ? 'REVOKED (resources may still run here)' : 'granted';
+  // An error only for failures 1, 2, 4, 8, …: a cluster may be down for hours.
+  tell(turn, (failures & (failures - 1)) === 0 ? 'error' : 'debug', {
+    event: 'commit-failed',
+    message: `the cluster did not store that the ticket is ${what}: ${failure}; next try in ${String(retryMs)} ms`,
+    fields: { wanted: commit.wanted, failures },
+  });
+  // The cluster does not confirm any more that all resources have stopped: warn again.
+  const isInDoubt = commit.hasStopped && mayBeGranted(turn.state);
+  if (commit.revokeDueAt !== null || isInDoubt)
+    tellUnstoredRevoke(turn, `refuses to store that (${failure})`);
+}
+
+/** Only a warning, because no resource runs any more; logged once. */
+function tellUnwrittenRevoke(turn: Turn, failure: string, isTold: boolean): void {
+  change(turn, { commit: { ...turn.state.commit, revokeDueAt: null, isRevokeOverdue: false } });
+  if (isTold) return;
+  tell(turn, 'warning', {
+    event: 'revoke-unwritten',
+    message: `revoked, and all its resources here have stopped, but the cluster cannot store the revoke: ${failure}; trying again`,
+  });
+}

@@ -1,0 +1,227 @@
+/**
+ * Answers the heartbeats of a leader. The ack is a promise to support no other site for the length of
+ * the lease, and the lease rests on such promises of a quorum. This keeps two sites from holding the
+ * ticket at the same time: while a promise to one site lives, no other site gets an ack, whatever its term.
+ */
+import { assert } from '../../base/assert.ts';
+import type { MemberId } from '../../base/address.ts';
+import { after } from '../../base/instant.ts';
+import {
+  isSiteId,
+  nameOf,
+  type Turn,
+  answer,
+  change,
+  compose,
+  persist,
+  send,
+  tell,
+} from './turn.ts';
+import type { PeerMessage } from './input.ts';
+import { liveHolder } from './state.ts';
+import {
+  bindingPromise,
+  isAbstaining,
+  leftMs,
+  promiseSpanMs,
+  prolonged,
+  termOfRight,
+  isOutsider,
+} from './lease-times.ts';
+import { giveUpGrant } from './grant.ts';
+import { askHolder } from './lost-journal.ts';
+import { dropOwnPromise, loseLeadership } from './lease-expiry.ts';
+import { commitFollowing } from './commit-to-cluster.ts';
+import { tellStops } from './wait-for-stops.ts';
+import { drainMoment, electionAfterLoss } from './takeover-times.ts';
+
+/** HEARTBEAT or UPDATE of an automatic ticket. */
+export function onLeaderMessage(turn: Turn, message: PeerMessage): void {
+  const { context } = turn;
+  if (message.leader !== message.from) return refuse(turn, message, 'leader-is-not-sender');
+  if (!isSiteId(context, message.from)) return refuse(turn, message, 'not-a-site');
+  if (isRightHere(turn)) return onRivalLeader(turn, message);
+  judgeLeader(turn, message);
+}
+
+function judgeLeader(turn: Turn, message: PeerMessage): void {
+  const { state, context } = turn;
+  const binding = bindingPromise(state, message.from, context.now);
+  if (binding !== null) {
+    // The promise may have outlived the right of its site, so the sender may really hold the ticket: show that.
+    const isOver = binding.to === context.self.id || state.heard !== null;
+    const isUnknown = state.holder.kind === 'unknown' && message.term === state.term;
+    if (isOver && (isUnknown || message.term > state.term)) {
+      hearOf(turn, message);
+      giveUpGrant(turn);
+    }
+    reject(turn, message, 'term-still-valid');
+    return;
+  }
+  if (isOutsider(turn, message.from)) return reject(turn, message, 'term-still-valid');
+  if (isClosed(turn, message)) {
+    // A late message, or a leader elected before it heard of the revoke. If an operator granted the
+    // ticket to it, it stands again in a higher term.
+    if (message.isMarked) reject(turn, message, 'you-are-outdated');
+    return;
+  }
+  // A geobooth leader stands again in a higher term (R11); a booth leader cannot, so it is followed.
+  if (message.term < state.term && message.isMarked) {
+    // This member was cut off and has stood in vain. The holder needs a new term first, but it is known from now on.
+    hearOf(turn, message);
+    reject(turn, message, 'term-outdated');
+    return;
+  }
+  const spanMs = promiseSpanMs(message.validForMs, context.config);
+  if (spanMs === null) return refuse(turn, message, 'lease-too-long');
+  if (context.isJournalUsable) follow(turn, message, spanMs);
+  else hearOf(turn, message);
+}
+
+/** Shows the sender as the holder without promising it anything, so nothing has to be on disk (R3). */
+function hearOf(turn: Turn, { from, term, validForMs }: PeerMessage): void {
+  const { context } = turn;
+  const spanMs = promiseSpanMs(validForMs, context.config);
+  if (spanMs === null) return;
+  if (turn.why === '') turn.why = `${nameOf(context, from)} says so`;
+  change(turn, { heard: { kind: 'leader', id: from, term, until: after(context.now, spanMs) } });
+}
+
+/** This member leads, or its lease still runs. */
+export function isRightHere({ state, context }: Turn): boolean {
+  return state.role === 'leader' || (state.lease !== null && state.lease.until > context.now);
+}
+
+/** Two members lead: the one in the lower term revokes in its cluster at once (R16). */
+function onRivalLeader(turn: Turn, message: PeerMessage): void {
+  if (message.term <= termOfRight(turn.state)) {
+    reject(turn, message, 'term-still-valid');
+    return;
+  }
+  yieldTo(turn, message.from, message.term);
+  judgeLeader(turn, message);
+}
+
+export function yieldTo(turn: Turn, leader: MemberId, term: number): void {
+  const rival = nameOf(turn.context, leader);
+  turn.why = `${rival} holds it in the higher term ${String(term)}`;
+  tell(turn, 'error', {
+    event: 'rival-leader',
+    message: `${rival} also holds the ticket, in the higher term ${String(term)}; revoking it here`,
+    fields: { heardTerm: term, ownTerm: turn.state.term },
+  });
+  loseLeadership(turn);
+  dropOwnPromise(turn);
+}
+
+function follow(turn: Turn, message: PeerMessage, spanMs: number): void {
+  const { state, context } = turn;
+  const { now, self } = context;
+  const binding = bindingPromise(state, message.from, now);
+  assert(binding === null, 'no leader is followed against a live promise');
+  // The lease counts from the first send (R1), so a repeated heartbeat needs no longer promise on the disk.
+  const isRepeated = message.isMarked && message.options === state.followedRound;
+  const isPromised = liveHolder(state, now) === message.from && state.promise?.spanMs === spanMs;
+  if (isRepeated && isPromised) return acknowledge(turn, message);
+  const promise = prolonged(state.promise, {
+    to: message.from,
+    term: message.term,
+    until: after(now, spanMs),
+    spanMs,
+  });
+  const drainUntil = drainMoment(state, message.from, context);
+  dropOwnPlans(turn);
+  const isVoteNewer = state.vote === null || state.vote.term < message.term;
+  if (isVoteNewer) turn.late = { term: message.term };
+  change(turn, {
+    role: 'follower',
+    followedRound: message.options,
+    term: Math.max(state.term, message.term),
+    // R4: following a leader counts as having voted for it.
+    vote: isVoteNewer ? { term: message.term, candidate: message.from } : state.vote,
+    holder: { kind: 'member', id: message.from, term: message.term, isReleased: false },
+    promise,
+    drainUntil,
+    alone: null,
+    stops: { ...state.stops, mutedUntil: null },
+    election: null,
+    failedElections: 0,
+    round: null,
+    heard: null,
+    plannedElection:
+      self.role === 'site'
+        ? {
+            at: electionAfterLoss(state, promise.until, context),
+            reason: 'ticket-lost',
+          }
+        : null,
+  });
+  if (turn.why === '') turn.why = 'this member has acknowledged its lease';
+  commitFollowing(turn);
+  persist(turn);
+  acknowledge(turn, message);
+}
+
+function acknowledge(turn: Turn, message: PeerMessage): void {
+  const { state, context } = turn;
+  const { now, config } = context;
+  // R7: an ack could break a promise that this member has forgotten.
+  if (isAbstaining(state, now)) return;
+  send(
+    turn,
+    [message.from],
+    compose(turn, {
+      command: 'ack',
+      request: message.command,
+      options: message.options,
+      leader: message.from,
+      term: message.term,
+      validForMs: config.expireMs,
+      ...(message.isMarked ? tellStops(turn) : {}),
+    }),
+  );
+  askHolder(turn, message);
+}
+
+/** Another site holds the ticket: ends what was under way here, and answers the clients that wait for it. */
+export function dropOwnPlans(turn: Turn): void {
+  const { handler, grantRequest, revokeRequest } = turn.state;
+  if (handler !== null) turn.effects.push({ kind: 'stop-handler' });
+  if (grantRequest !== null) answer(turn, grantRequest.id, 'overgrant', true);
+  if (revokeRequest !== null) answer(turn, revokeRequest.id, 'failed', true);
+  change(turn, { handler: null, grantRequest: null, revokeRequest: null });
+}
+
+/** The ticket was revoked or given away in the message's term or a later one. */
+function isClosed(turn: Turn, message: PeerMessage): boolean {
+  const { holder } = turn.state;
+  if (holder.kind === 'nobody') return message.term <= holder.term;
+  return holder.kind === 'member' && holder.isReleased && message.term <= holder.term;
+}
+
+function reject(
+  turn: Turn,
+  message: PeerMessage,
+  result: 'term-still-valid' | 'term-outdated' | 'you-are-outdated',
+): void {
+  const { state, context } = turn;
+  send(
+    turn,
+    [message.from],
+    compose(turn, {
+      command: 'rejected',
+      request: message.command,
+      options: message.options,
+      result,
+      validForMs: leftMs(state.promise?.until ?? null, context.now),
+    }),
+  );
+}
+
+function refuse(
+  turn: Turn,
+  message: PeerMessage,
+  reason: 'leader-is-not-sender' | 'not-a-site' | 'lease-too-long',
+): void {
+  turn.effects.push({ kind: 'refused', from: message.from, reason });
+}

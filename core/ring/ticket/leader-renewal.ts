@@ -1,0 +1,193 @@
+/**
+ * The work of a leader: it sends heartbeats, counts their acks and renews its lease. If no quorum
+ * acknowledges, or another member is in a higher term, it stops or stands for election again.
+ */
+import { assert } from '../../base/assert.ts';
+import { after, msBetween } from '../../base/instant.ts';
+import type { Reason } from '../wire/message.ts';
+import { nameOf, type Turn, change, persist, tell } from './turn.ts';
+import { isQuorum } from './quorum.ts';
+import type { PeerMessage } from './input.ts';
+import { leaseEnd, nextRenewal, surrenderAt, valuesOfRound } from './lease-times.ts';
+import { dropOwnPromise } from './lease-expiry.ts';
+import { isStopHanging, settleRevoke, withdrawGrant } from './revoke.ts';
+import { noteBackers } from './backers.ts';
+import { noteOtherStops, tellWaitForStops } from './wait-for-stops.ts';
+import { haveAllSitesAcked, isEveryoneIn, needsUpdates, recordAck, startRound } from './round.ts';
+import { liftUnreachableDelay, refreshCommit, tryCommitGrant } from './commit-to-cluster.ts';
+import { stopBefore } from './stop-in-time.ts';
+import { jitterMs } from './takeover-times.ts';
+
+/** A manual ticket has no lease; its holder repeats its claim this often. */
+const MANUAL_RENEWAL_MS = 60_000;
+
+/** Starts a renewal; a before-acquire-handler runs first. */
+export function renew(turn: Turn): void {
+  const { state, context } = turn;
+  if (!context.isJournalUsable) {
+    change(turn, { nextRenewalAt: after(context.now, context.config.timeoutMs) });
+    return;
+  }
+  change(turn, { nextRenewalAt: null });
+  if (context.config.handler === null || context.config.mode === 'manual') {
+    sendHeartbeat(turn);
+    return;
+  }
+  if (state.handler !== null) return;
+  change(turn, { handler: { purpose: 'renewal', reason: 'none', startedAt: context.now } });
+  turn.effects.push({ kind: 'run-handler', leaseUntil: state.lease?.until ?? null });
+}
+
+/**
+ * After a reload of booth.conf a leader renews at once, so that its lease soon has the new length.
+ * Heartbeats that are under way finish first.
+ */
+export function renewUnderNewValues(turn: Turn): void {
+  const { role, nextRenewalAt } = turn.state;
+  if (role === 'leader' && nextRenewalAt !== null)
+    change(turn, { nextRenewalAt: turn.context.now });
+}
+
+/** Sends a new heartbeat. If a quorum acks it, the lease counts from now (R1, R3). */
+export function sendHeartbeat(turn: Turn): void {
+  const { now, config, self } = turn.context;
+  const { term } = turn.state;
+  if (config.mode === 'automatic') {
+    const until = after(now, config.expireMs);
+    change(turn, { promise: { to: self.id, term, until, spanMs: config.expireMs } });
+  }
+  persist(turn);
+  startRound(turn, 'heartbeat');
+}
+
+/** An ack to the present round. */
+export function onAck(turn: Turn, message: PeerMessage): void {
+  const { state, context } = turn;
+  if (state.role !== 'leader') return;
+  if (message.term !== state.term || message.leader !== context.self.id) return;
+  const isNews = noteOtherStops(turn, message);
+  const verdict = recordAck(turn, message);
+  if (verdict === 'ignored' && !isNews) return;
+  if (verdict === 'quorum') onQuorum(turn);
+  noteBackers(turn);
+  if (isStopHanging(turn)) return withdrawGrant(turn);
+  const { round } = turn.state;
+  if (round === null || round.command === 'revoke' || round.command === 'vote-for') return;
+  if (haveAllSitesAcked(turn, round)) liftUnreachableDelay(turn);
+  tryCommitGrant(turn);
+  if (isNews) tellWaitForStops(turn);
+  if (isEveryoneIn(turn, round)) change(turn, { round: { ...round, resendsLeft: 0 } });
+}
+
+/** In a ring of one member its own ack is the quorum. */
+export function countAlone(turn: Turn): void {
+  const { round } = turn.state;
+  if (round === null) return;
+  change(turn, { round: { ...round, isCounted: true, resendsLeft: 0 } });
+  if (turn.state.role !== 'leader') return settleRevoke(turn);
+  liftUnreachableDelay(turn);
+  onQuorum(turn);
+  tryCommitGrant(turn);
+}
+
+/** A quorum has acked the round: the lease counts from the first send. */
+function onQuorum(turn: Turn): void {
+  const { round, term, lease, promise } = turn.state;
+  if (round === null) return;
+  const { self } = turn.context;
+  const config = valuesOfRound(turn.state, turn.context);
+  if (config.mode === 'manual') {
+    change(turn, { nextRenewalAt: after(round.sentAt, MANUAL_RENEWAL_MS) });
+    refreshCommit(turn);
+    return;
+  }
+  if (round.command !== 'heartbeat') return;
+  const until = leaseEnd(round.sentAt, config);
+  assert(round.term === term, 'a lease rests on acks of the present term');
+  assert(isQuorum(turn.context, round.acked), 'a lease rests on the acks of a quorum');
+  assert((promise?.until ?? 0) >= until, 'the own promise lasts as long as the lease');
+  // The acks came so late that this lease would have to be given up at once: try again.
+  if (surrenderAt(until, turn.context.commitMarginMs) <= turn.context.now) {
+    sendHeartbeat(turn);
+    return;
+  }
+  const stopAt = stopBefore({ sentAt: round.sentAt, until }, config, turn.context.longestStopMs);
+  change(turn, {
+    lease: { term, until, stopAt },
+    holder: { kind: 'member', id: self.id, term, isReleased: false },
+    failedElections: 0,
+    ...(lease === null ? { backers: [], silent: null } : {}),
+    isUnconfirmed: false,
+    nextRenewalAt: nextRenewal(round.sentAt, config, turn.context),
+  });
+  if (lease === null) turn.why = 'a quorum acknowledged its lease';
+  else tellRenewal(turn, msBetween(round.sentAt, turn.context.now));
+  // Before the persist: a slow disk must not let the lease in the cluster expire (R14). That is safe,
+  // because the promise behind the lease was on disk before the heartbeat left.
+  tryCommitGrant(turn);
+  refreshCommit(turn);
+  persist(turn);
+  if (needsUpdates(turn)) startRound(turn, 'update');
+}
+
+/** Not written unless `debug` is set, but counted for metrics. */
+const tellRenewal = (turn: Turn, tookMs: number): void =>
+  tell(turn, 'debug', {
+    event: 'renewed',
+    message: `a quorum acknowledged the renewal after ${String(Math.round(tookMs))} ms`,
+    fields: { tookMs },
+  });
+
+/**
+ * A member refused a heartbeat because it knows a higher term. The leader keeps its lease, which rests
+ * on promises and not on terms, and stands for election again above that term.
+ */
+export function onHeartbeatRefused(turn: Turn, message: PeerMessage): void {
+  const { state, context } = turn;
+  if (state.role !== 'leader' || context.config.mode === 'manual') return;
+  if (message.request !== 'heartbeat' && message.request !== 'update') return;
+  const isBehind = message.result === 'term-outdated' && message.term > state.term;
+  const isClosed = message.result === 'you-are-outdated' && message.term >= state.term;
+  // An answer to an older round is late, and ignored.
+  if (!isBehind && !(isClosed && message.options === state.round?.nonce)) return;
+  const kept = state.lease === null ? '' : 'keeps its lease and ';
+  tell(turn, 'info', {
+    event: 'term-behind',
+    message: `${nameOf(context, message.from)} is already in term ${String(message.term)}; this site ${kept}stands for election in a higher term`,
+    fields: { heardTerm: message.term },
+  });
+  change(turn, {
+    role: 'candidate',
+    term: message.term,
+    isTermContested: true,
+    round: null,
+    nextRenewalAt: null,
+    plannedElection: { at: context.now, reason: nextReason(turn) },
+  });
+  // Acks of this round do not count any more, so without a lease this site is free to follow another one.
+  if (state.lease === null) dropOwnPromise(turn);
+  persist(turn);
+}
+
+/**
+ * A newly elected leader gives up when no quorum has acked its first heartbeat after all `retries`, so
+ * that another site can try.
+ */
+export function giveUpLeadership(turn: Turn): void {
+  const { config, now } = turn.context;
+  const reason = nextReason(turn);
+  turn.why = 'no quorum acknowledged the election of this site';
+  change(turn, {
+    role: 'follower',
+    round: null,
+    isTermContested: true,
+    failedElections: turn.state.failedElections + 1,
+    plannedElection: { at: after(now, config.timeoutMs + jitterMs(turn.context)), reason },
+  });
+  dropOwnPromise(turn);
+  persist(turn);
+}
+
+/** While an operator's grant is under way every election is for that grant. */
+const nextReason = ({ state }: Turn): Reason =>
+  state.grantRequest === null ? 'reacquire' : 'admin';

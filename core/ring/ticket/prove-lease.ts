@@ -1,0 +1,56 @@
+/**
+ * A holder that has reason to doubt its lease proves it: it renews at once, and keeps the ticket only if a quorum
+ * acknowledges that within `timeout`. The reasons: this host stood still (`member/suspend-detection.ts`), or another member
+ * names a newer holder. A healthy holder pays one more renewal, at most one a `timeout`.
+ */
+import { after, earlier } from '../../base/instant.ts';
+import { isRightHere, yieldTo } from './follower.ts';
+import type { PeerMessage, RefusedClaim } from './input.ts';
+import { sendHeartbeat } from './leader-renewal.ts';
+import { termOfRight } from './lease-times.ts';
+import { planAfterLoss } from './lease-expiry.ts';
+import { MAX_TERM_JUMP, type Turn, change, isSiteId, nameOf, persist, tell } from './turn.ts';
+
+export function doubtLease(turn: Turn, why: string): void {
+  const { lease, role, doubtedAt } = turn.state;
+  const { now, config, commitMarginMs, isJournalUsable } = turn.context;
+  if (config.mode === 'manual' || !isRightHere(turn)) return;
+  if (doubtedAt !== null && after(doubtedAt, config.timeoutMs) > now) return;
+  change(turn, { doubtedAt: now });
+  if (lease !== null) {
+    const until = after(now, config.timeoutMs + commitMarginMs);
+    change(turn, { lease: { ...lease, until: earlier(lease.until, until) } });
+    const seconds = (config.timeoutMs / 1000).toFixed(1);
+    tell(turn, 'warning', {
+      event: 'lease-doubted',
+      message: `${why}: this site gives the ticket up unless a quorum acknowledges it within ${seconds} s`,
+      fields: { term: lease.term },
+    });
+  }
+  // The acks that are on their way may be older than the doubt.
+  if (role === 'leader' && isJournalUsable) sendHeartbeat(turn);
+}
+
+/** Only a live promise names a leader in these messages, and the term excludes one that was there before. */
+export function heedNamedHolder(turn: Turn, message: PeerMessage): void {
+  const { from, command, leader, term, isMarked } = message;
+  if (!isMarked || leader === null || leader === turn.context.self.id) return;
+  if (command !== 'my-index' && command !== 'rejected' && command !== 'status') return;
+  if (term <= termOfRight(turn.state) || !isSiteId(turn.context, leader)) return;
+  const { context } = turn;
+  doubtLease(turn, `${nameOf(context, from)} has acknowledged ${nameOf(context, leader)} since`);
+}
+
+/**
+ * The heartbeat of a newer holder, refused because of its time. Nobody can have repeated one from the future, so
+ * the clocks here are behind; an old one may be a copy.
+ */
+export function onRefusedClaim(turn: Turn, { from, term, isFromTheFuture }: RefusedClaim): void {
+  const { state, context } = turn;
+  if (context.config.mode === 'manual' || !isRightHere(turn) || !isSiteId(context, from)) return;
+  if (term <= termOfRight(state) || term - state.term > MAX_TERM_JUMP) return;
+  if (!isFromTheFuture) return doubtLease(turn, `${nameOf(context, from)} claims the ticket`);
+  yieldTo(turn, from, term);
+  planAfterLoss(turn, 'reacquire');
+  persist(turn);
+}

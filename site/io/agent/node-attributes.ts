@@ -1,0 +1,98 @@
+/**
+ * Collects the node attributes that agents set with `crm_attribute` and similar tools, mostly promotion scores. An
+ * embedded site has no Pacemaker, so agents find geobooth's own programs under these names (site/agent-tools). These
+ * keep the values in a folder, and record the changes for the operation that made them.
+ */
+import { createHash } from 'node:crypto';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { AgentOperation, NodeAttribute } from '../../../core/cluster/transition/operation.ts';
+import type { AgentFolders } from './agent-folders.ts';
+
+export interface AttributeStore {
+  /** Prepares one operation: run it with the returned operation and folders. */
+  listen(operation: AgentOperation): {
+    readonly operation: AgentOperation;
+    readonly folders: AgentFolders;
+    /** The changes, in order; call it once, after the operation has ended. */
+    readonly take: () => readonly NodeAttribute[];
+  };
+  /** Removes the folder. */
+  close(): void;
+}
+
+/** Limit of changes by one operation; more would be a fault of the agent. */
+const CHANGES_MAX = 200;
+const VALUE_CHARACTERS_MAX = 1024;
+
+/**
+ * The folder is not in the state directory, so that agents do not hang if that disk does. It is created, empty, when
+ * the first agent runs: probes set the attributes again. If that fails, attributes are ignored.
+ */
+export function openAttributeStore(stateDir: string, folders: AgentFolders): AttributeStore {
+  const digest = createHash('sha256').update(stateDir).digest('hex').slice(0, 16);
+  const folder = join(folders.runtime, `geobooth-${digest}`);
+  const values = join(folder, 'attributes');
+  const notes = join(folder, 'notes');
+  const tools = join(folders.shipped, '..', 'agent-tools');
+  const front = { ...folders, path: `${tools}:${folders.path}` };
+  let isHearing: boolean | null = null;
+  const open = (): boolean =>
+    isMade(folders.runtime, 0o1755) && isFresh(folder) && isMade(values) && isMade(notes);
+  let lastNumber = 0;
+  return {
+    listen: (operation) => {
+      if (operation.agent.class !== 'ocf') return { operation, folders, take: () => [] };
+      isHearing ??= open();
+      if (!isHearing) return { operation, folders, take: () => [] };
+      lastNumber += 1;
+      const file = join(notes, String(lastNumber));
+      const environment = {
+        ...operation.environment,
+        HA_SBIN_DIR: tools,
+        GEOBOOTH_ATTRIBUTES: values,
+        GEOBOOTH_ATTRIBUTE_CHANGES: file,
+      };
+      return { operation: { ...operation, environment }, folders: front, take: () => take(file) };
+    },
+    close: () => {
+      if (isHearing === true) isFresh(folder);
+    },
+  };
+}
+
+function isMade(folder: string, mode = 0o700): boolean {
+  try {
+    mkdirSync(folder, { recursive: true, mode });
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function isFresh(folder: string): boolean {
+  try {
+    rmSync(folder, { recursive: true, force: true });
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function take(file: string): readonly NodeAttribute[] {
+  try {
+    const lines = readFileSync(file, 'utf8').split('\n').slice(0, CHANGES_MAX);
+    rmSync(file, { force: true });
+    return lines.filter((line) => line !== '').map(changeOf);
+  } catch {
+    // The agent has set no attribute.
+    return [];
+  }
+}
+
+/** `NAME=VALUE`, or the name alone where it was removed. */
+function changeOf(line: string): NodeAttribute {
+  const at = line.indexOf('=');
+  if (at < 0) return { name: line, value: null };
+  return { name: line.slice(0, at), value: line.slice(at + 1, at + 1 + VALUE_CHARACTERS_MAX) };
+}

@@ -1,0 +1,142 @@
+/**
+ * Records every running start and stop on disk. If the daemon dies, its agents keep running, and a late start could
+ * leave a service running after the next daemon has probed it as stopped. So the next daemon, and the guard before it
+ * stops resources, end the recorded operations first.
+ */
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { signalGroup } from '../../../core/host/process-group.ts';
+import type { Log } from '../../../core/ring/member/ports.ts';
+
+/** The folder with the records; it may be missing. */
+export interface OperationRecords {
+  readonly folder: string;
+}
+
+interface Recorded {
+  readonly pid: number;
+  /** Start time in clock ticks since boot: tells the process from a later one with the same pid. */
+  readonly startedTicks: string;
+  readonly resource: string;
+  readonly action: string;
+}
+
+/** Creates the folder if it is missing. */
+export function openOperationRecords(folder: string): OperationRecords {
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  return { folder };
+}
+
+/** Records an operation; returns how to delete the record. Errors are ignored: a full disk must not prevent a stop. */
+export function noteOperation(
+  { folder }: OperationRecords,
+  operation: { readonly pid: number; readonly resource: string; readonly action: string },
+): () => void {
+  const startedTicks = startedTicksOf(operation.pid);
+  if (startedTicks === null) return () => undefined;
+  const file = join(folder, `${operation.pid}.json`);
+  const recorded: Recorded = { ...operation, startedTicks };
+  try {
+    writeFileSync(file, JSON.stringify(recorded), { mode: 0o600 });
+  } catch {
+    return () => undefined;
+  }
+  return () => {
+    forget(file);
+  };
+}
+
+/** Ignores errors, such as a read-only file system. */
+function forget(file: string): void {
+  try {
+    rmSync(file, { force: true });
+  } catch {
+    // The record does no harm: its process has ended.
+  }
+}
+
+/** A recorded operation. */
+export interface EndedOperation {
+  readonly resource: string;
+  readonly action: string;
+}
+
+/**
+ * Ends the recorded operations that still run and that `isMeant` selects: TERM to the process group, KILL after
+ * `graceMs`. Resolves with the ended operations; never rejects.
+ */
+export async function endNotedOperations(
+  { folder }: OperationRecords,
+  graceMs: number,
+  isMeant: (operation: EndedOperation) => boolean = () => true,
+): Promise<readonly EndedOperation[]> {
+  const left = readRecords(folder).filter(isMeant);
+  const alive = left.filter(isAlive);
+  for (const { pid } of alive) signalGroup(pid, 'SIGTERM');
+  const deadline = performance.now() + graceMs;
+  while (alive.some(isAlive) && performance.now() < deadline) await sleep(20);
+  for (const { pid } of alive.filter(isAlive)) signalGroup(pid, 'SIGKILL');
+  const removals = left.map(({ pid }) => forgetLater(join(folder, `${pid}.json`)));
+  await Promise.race([Promise.all(removals), sleep(REMOVAL_MS)]);
+  return alive;
+}
+
+/** Time between TERM and KILL for operations that a dead daemon has left running. */
+const ORPHAN_GRACE_MS = 2000;
+
+/** Ends operations of a dead daemon: a late start would leave a resource running that was probed as stopped. */
+export async function endOrphans(records: OperationRecords, log: Log): Promise<void> {
+  for (const { resource, action } of await endNotedOperations(records, ORPHAN_GRACE_MS)) {
+    const message = `ended the ${action} of resource ${resource} that a dead daemon had left running`;
+    const fields = { resource, action };
+    log.write({ level: 'warning', event: 'orphan-operation-ended', message, fields });
+  }
+}
+
+/** Longest wait for deleted records: the guard must not wait for a disk that hangs. */
+const REMOVAL_MS = 200;
+
+async function forgetLater(file: string): Promise<void> {
+  try {
+    await rm(file, { force: true });
+  } catch {
+    // The record does no harm: its process has ended.
+  }
+}
+
+function readRecords(folder: string): readonly Recorded[] {
+  return readNames(folder).flatMap((name) => {
+    try {
+      const value = JSON.parse(readFileSync(join(folder, name), 'utf8')) as Partial<Recorded>;
+      const { pid, startedTicks, resource, action } = value;
+      if (!Number.isInteger(pid) || pid === undefined || pid <= 1) return [];
+      if (startedTicks === undefined || resource === undefined || action === undefined) return [];
+      return [{ pid, startedTicks, resource, action }];
+    } catch {
+      return [];
+    }
+  });
+}
+
+function readNames(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder).filter((name) => /^[0-9]+\.json$/.test(name));
+  } catch {
+    return [];
+  }
+}
+
+const isAlive = ({ pid, startedTicks }: Recorded): boolean => startedTicksOf(pid) === startedTicks;
+
+/** Field 22 of /proc/PID/stat; null: the process does not exist or is a zombie. */
+function startedTicksOf(pid: number): string | null {
+  try {
+    const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
+    const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
+    return fields[0] === 'Z' ? null : (fields[19] ?? null);
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,81 @@
+/** Runs one operation of a resource, for agents of all classes. */
+import { existsSync } from 'node:fs';
+import {
+  type AgentOperation,
+  type OperationOutcome,
+  OCF,
+  agentText,
+} from '../../../core/cluster/transition/operation.ts';
+import { initScriptFile } from './agent-file.ts';
+import type { AgentFolders } from './agent-folders.ts';
+import { runFenceAgent } from '../fence/fence-agent.ts';
+import { runLsbScript } from './lsb-script.ts';
+import { type StartCheck, runOcfAgent } from './ocf-agent.ts';
+import { answered, notInstalled } from './program-outcome.ts';
+import { type ProgramSequence, beginSequence } from './program-sequence.ts';
+import { runSystemdUnit } from './systemd-unit.ts';
+
+export interface RunningOperation {
+  /** Ends its processes; `done` is still called, with status `cancelled`. */
+  cancel(): void;
+}
+
+export interface OperationWatch {
+  /** Always called once, later. */
+  readonly done: (outcome: OperationOutcome) => void;
+  /** Called when a process of the operation has started; the previous one has ended by then. */
+  readonly onProcess?: (pid: number) => void;
+  /** Runs before the `start` of an OCF agent. */
+  readonly check?: StartCheck;
+}
+
+/** Starts the operation. */
+export function runOperation(
+  operation: AgentOperation,
+  folders: AgentFolders,
+  { done, onProcess, check }: OperationWatch,
+): RunningOperation {
+  const { timeoutMs } = operation;
+  const sequence = beginSequence({
+    timeoutMs,
+    graceMs: folders.graceMs,
+    ...(onProcess === undefined ? {} : { onProcess }),
+  });
+  void runClass(operation, folders, sequence, check ?? null)
+    .catch((thrown: unknown) => answered(OCF.generic, String(thrown), 'error'))
+    .then(done);
+  return { cancel: sequence.cancel };
+}
+
+function runClass(
+  operation: AgentOperation,
+  folders: AgentFolders,
+  sequence: ProgramSequence,
+  check: StartCheck | null,
+): Promise<OperationOutcome> {
+  const { agent } = operation;
+  switch (agent.class) {
+    case 'ocf':
+      return runOcfAgent(operation, folders, sequence, check);
+    case 'lsb':
+      return runLsbScript(operation, folders, sequence);
+    case 'systemd':
+      return runSystemdUnit(operation, folders, sequence);
+    case 'service':
+      return isScriptThere(operation, folders)
+        ? runLsbScript(operation, folders, sequence)
+        : runSystemdUnit(operation, folders, sequence);
+    case 'stonith':
+      return runFenceAgent(operation, folders, sequence);
+    default: {
+      const reason = `agents of class "${agent.class}" are not supported: ${agentText(agent)}`;
+      return Promise.resolve(notInstalled(reason));
+    }
+  }
+}
+
+/** An init script takes precedence over a systemd unit of the same name, as in Pacemaker. */
+function isScriptThere({ agent }: AgentOperation, folders: AgentFolders): boolean {
+  const file = initScriptFile(agent, folders);
+  return file !== null && existsSync(file);
+}

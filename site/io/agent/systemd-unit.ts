@@ -1,0 +1,203 @@
+/**
+ * Runs systemd units through `systemctl`, and judges their state as Pacemaker does. While a unit is
+ * activating or deactivating, its state is queried again until that is over, or the operation times out.
+ */
+import {
+  type AgentOperation,
+  type OperationOutcome,
+  OCF,
+} from '../../../core/cluster/transition/operation.ts';
+import { agentSurroundings } from './agent-file.ts';
+import type { AgentFolders } from './agent-folders.ts';
+import type { ProgramEnd } from '../../../core/host/bounded-program.ts';
+import { answered, lastLineOf, notInstalled, outcomeOf } from './program-outcome.ts';
+import type { ProgramSequence } from './program-sequence.ts';
+import { orderAfterDaemon, stopWords } from './unit-order.ts';
+
+/** Time between two queries while the state of the unit is changing. */
+const ASK_AGAIN_MS = 250;
+
+/** Supports `start`, `stop`, `monitor` and `reload`. */
+export async function runSystemdUnit(
+  operation: AgentOperation,
+  folders: AgentFolders,
+  sequence: ProgramSequence,
+): Promise<OperationOutcome> {
+  const unit = unitName(operation.agent.type);
+  if (unit === null) {
+    return notInstalled(`"${operation.agent.type}" is not a valid name of a unit`);
+  }
+  const call: UnitCall = { unit, operation, folders, sequence };
+  const outcome = await runUnit(call);
+  return { ...outcome, execMs: Math.round(sequence.elapsedMs()) };
+}
+
+interface UnitCall {
+  readonly unit: string;
+  readonly operation: AgentOperation;
+  readonly folders: AgentFolders;
+  readonly sequence: ProgramSequence;
+}
+
+async function runUnit(call: UnitCall): Promise<OperationOutcome> {
+  const { action } = call.operation;
+  switch (action) {
+    case 'monitor':
+      if (call.operation.intervalMs === 0) await orderUnit(call);
+      return monitorUnit(call);
+    case 'start':
+    case 'stop':
+    case 'reload': {
+      const end = await systemctl(call, [
+        ...(action === 'stop' ? stopWords() : [action]),
+        '--',
+        call.unit,
+      ]);
+      const refusal = refusalOf(call, end);
+      if (refusal !== null) return refusal;
+      return action === 'stop' ? stoppedUnit(call) : monitorUnit(call, action);
+    }
+    default:
+      return answered(OCF.unimplemented, `a systemd unit has no action "${action}"`);
+  }
+}
+
+/** Every resource is probed before its first start, so no start has to wait for this. */
+async function orderUnit(call: UnitCall): Promise<void> {
+  const { units } = call.folders;
+  if (units === undefined || !(await orderAfterDaemon(call.unit, units))) return;
+  await systemctl(call, ['daemon-reload']);
+}
+
+/** Queries the state of the unit. `after` names a finished action after which the unit must be active. */
+async function monitorUnit(call: UnitCall, after: string | null = null): Promise<OperationOutcome> {
+  const shown = await settledState(call);
+  if (!isShown(shown)) return shown;
+  const { active, load, result } = shown;
+  if (active === 'active' || active === 'reloading' || active === 'refreshing') {
+    return answered(OCF.success);
+  }
+  if (load === 'not-found') return notFound(call);
+  const why = result === '' || result === 'success' ? '' : ` (${result})`;
+  const state = `${call.unit} is ${active}${why}`;
+  if (after !== null) return answered(OCF.generic, `${state} after its ${after}`);
+  return answered(OCF.notRunning, active === 'failed' ? state : '');
+}
+
+/** After a stop, a failed unit counts as stopped too. */
+async function stoppedUnit(call: UnitCall): Promise<OperationOutcome> {
+  const shown = await settledState(call);
+  if (!isShown(shown)) return shown;
+  return shown.active === 'inactive' || shown.active === 'failed'
+    ? answered(OCF.success)
+    : answered(OCF.generic, `${call.unit} is ${shown.active} after its stop`);
+}
+
+interface Shown {
+  /** `LoadState`. */
+  readonly load: string;
+  /** `ActiveState`. */
+  readonly active: string;
+  /** `Result` of the last run. */
+  readonly result: string;
+}
+
+const isShown = (shown: Shown | OperationOutcome): shown is Shown => 'active' in shown;
+
+/** The state of the unit once no change is pending, or why it is unknown. */
+async function settledState(call: UnitCall): Promise<Shown | OperationOutcome> {
+  let seen: string | null = null;
+  for (;;) {
+    const end = await systemctl(call, ['show', '-p', SHOWN, '--', call.unit]);
+    if (seen !== null && call.sequence.cause() === 'timeout') return tooLong(call, seen);
+    const refusal = refusalOf(call, end);
+    if (refusal !== null) return refusal;
+    const shown = readShown(end);
+    if (shown === null) return answered(OCF.generic, 'systemctl show printed no state', 'error');
+    if (!onItsWay.has(shown.active)) return shown;
+    seen = shown.active;
+    await call.sequence.pause(ASK_AGAIN_MS);
+  }
+}
+
+const SHOWN = 'LoadState,ActiveState,SubState,Result';
+const onItsWay: ReadonlySet<string> = new Set(['activating', 'deactivating']);
+
+function readShown(end: ProgramEnd): Shown | null {
+  if (end.kind !== 'ended') return null;
+  const values = new Map(
+    end.stdout.split('\n').map((line): [string, string] => {
+      const at = line.indexOf('=');
+      return [line.slice(0, Math.max(0, at)), line.slice(at + 1).trim()];
+    }),
+  );
+  const active = values.get('ActiveState');
+  if (active === undefined || active === '') return null;
+  return { active, load: values.get('LoadState') ?? '', result: values.get('Result') ?? '' };
+}
+
+const systemctl = ({ sequence, folders }: UnitCall, args: readonly string[]): Promise<ProgramEnd> =>
+  sequence.run({
+    file: 'systemctl',
+    args: ['--no-pager', '--no-ask-password', ...args],
+    environment: { ...agentSurroundings(folders), SYSTEMD_COLORS: '0' },
+  });
+
+/** The outcome if systemctl failed; null: it succeeded. */
+function refusalOf(call: UnitCall, end: ProgramEnd): OperationOutcome | null {
+  const { operation, unit } = call;
+  if (end.kind === 'not-started') {
+    return end.errno === 'ENOENT'
+      ? withoutSystemd(call, 'there is no systemctl')
+      : outcomeOf(end, { file: 'systemctl', timeoutMs: operation.timeoutMs });
+  }
+  if (end.cause === null && end.code === 0) return null;
+  if (isNotBooted(end.stderr)) return withoutSystemd(call, 'it was not booted with systemd');
+  if (end.cause === null && isUnknownUnit(end)) return notFound(call);
+  const judgement = { file: `systemctl for ${unit}`, timeoutMs: operation.timeoutMs };
+  const codeOf = (exitCode: number): number =>
+    exitCode === NO_PERMISSION || /access denied|interactive authentication/i.test(end.stderr)
+      ? OCF.permission
+      : OCF.generic;
+  return outcomeOf(end, { ...judgement, codeOf, reasonIn: reasonOf });
+}
+
+/** The last line of the error output, without systemctl's hint where to read more. */
+const reasonOf = ({ stderr }: { readonly stderr: string }): string =>
+  lastLineOf({ stderr: stderr.replace(/^See "systemctl status .*$/gm, '') });
+
+/** Exit codes of systemctl, the same as those of LSB scripts. */
+const NO_PERMISSION = 4;
+const NOT_INSTALLED = 5;
+
+const isNotBooted = (stderr: string): boolean =>
+  stderr.includes('has not been booted with systemd');
+
+const isUnknownUnit = ({ code, stderr }: { code: number | null; stderr: string }): boolean =>
+  code === NOT_INSTALLED || /unit \S+ (not found|not loaded|could not be found)/i.test(stderr);
+
+/** Without systemd no unit runs, so a stop succeeds. */
+function withoutSystemd({ operation, unit }: UnitCall, why: string): OperationOutcome {
+  if (operation.action === 'stop') return answered(OCF.success);
+  return notInstalled(`this host has no systemd to run ${unit}: ${why}`);
+}
+
+function notFound({ operation, unit }: UnitCall): OperationOutcome {
+  if (operation.action === 'stop') return answered(OCF.success);
+  return notInstalled(`there is no unit ${unit}`);
+}
+
+const tooLong = ({ operation, unit }: UnitCall, active: string): OperationOutcome =>
+  answered(
+    OCF.generic,
+    `${unit} was still ${active} after ${operation.timeoutMs / 1000} s`,
+    'timeout',
+  );
+
+/** Appends `.service` if the name has no type of unit; null: the name is invalid. */
+function unitName(type: string): string | null {
+  if (!/^[A-Za-z0-9:_.@\\][A-Za-z0-9:_.@\\-]{0,254}$/.test(type)) return null;
+  return /\.(service|socket|device|mount|automount|swap|target|path|timer|slice|scope)$/.test(type)
+    ? type
+    : `${type}.service`;
+}

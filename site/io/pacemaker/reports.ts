@@ -1,0 +1,57 @@
+/**
+ * Reports on the tickets of a Pacemaker cluster. Reading a large CIB and planning with it would block the daemon for
+ * too long (R13), so the program `geobooth-look` does that in a process of its own.
+ */
+import type { ClusterTicketReport } from '../../../core/ring/view/member-report.ts';
+import type { ToolExit } from '../../pacemaker/crm-ticket-arguments.ts';
+import { clusterUnreadable } from '../../pacemaker/cluster-unreadable.ts';
+import { clusterReports, type Report } from '../cluster-report.ts';
+import { readPacemakerSnapshot, TOO_LONG } from './snapshot.ts';
+import { runTool } from './tool.ts';
+
+/** The daemon reads a smaller CIB itself. This is about 150 resources on two nodes, or 50 ms of work. */
+const CHARACTERS_MAX = 256 << 10;
+/** Less than the 5 s that other members wait for a report. */
+const LOOK_MS = 4500;
+const ANSWER_CHARACTERS_MAX = 16 << 20;
+/** After this time the daemon tries again to read the CIB itself, as it may have become smaller. */
+const LARGE_FOR_MS = 600_000;
+
+export type Reports = readonly (readonly [string, ClusterTicketReport])[];
+
+/** The first argument is the command of `geobooth-look`. */
+export function pacemakerReports(
+  [program = '', ...args]: readonly string[],
+  timeoutMs = LOOK_MS,
+): Report {
+  let largeUntilMs = 0;
+  const here = clusterReports(async () => {
+    const seen = await readPacemakerSnapshot(CHARACTERS_MAX);
+    if (!seen.ok && seen.error.code === TOO_LONG) largeUntilMs = performance.now() + LARGE_FOR_MS;
+    return seen;
+  });
+  return async (tickets) => {
+    if (performance.now() >= largeUntilMs) {
+      const reports = await here(tickets);
+      if (performance.now() >= largeUntilMs) return reports;
+    }
+    const run = { program, args, timeoutMs, input: JSON.stringify(tickets) };
+    const exit = await runTool({ ...run, outputCharactersMax: ANSWER_CHARACTERS_MAX });
+    return exit.code === 0 ? readReports(exit.stdout) : unseen(tickets, exit);
+  };
+}
+
+/** The answer is not checked, as the program belongs to the same release. */
+function readReports(text: string): ReadonlyMap<string, ClusterTicketReport> {
+  const reports = JSON.parse(text) as Reports;
+  return new Map(reports);
+}
+
+function unseen(
+  tickets: readonly string[],
+  exit: ToolExit,
+): ReadonlyMap<string, ClusterTicketReport> {
+  const { code, message } = clusterUnreadable('reading its large CIB', exit);
+  const report = { resources: [], waitingFor: [], obstacles: [{ code, message }] };
+  return new Map(tickets.map((ticket) => [ticket, report]));
+}

@@ -1,0 +1,128 @@
+/** Runs a Pacemaker site on this host, with the tools of Pacemaker. All decisions are made in `site/pacemaker`. */
+import { randomUUID } from 'node:crypto';
+import { type FSWatcher, readFileSync, watch } from 'node:fs';
+import { join } from 'node:path';
+import { type Problem, type Result, err, ok } from '../../../core/base/problem.ts';
+import { XML_MAX_CHARACTERS } from '../../../core/cluster/xml/read.ts';
+import type { OpenedCluster, Seat } from '../../../core/daemon/settings.ts';
+import { writeFileAtomic } from '../../../core/host/atomic-file.ts';
+import { errnoText } from '../../../core/host/errno.ts';
+import type { Clock, Log } from '../../../core/ring/member/ports.ts';
+import type { ToolCall } from '../../pacemaker/contract.ts';
+import { drivePacemaker, type PacemakerDriver } from '../../pacemaker/drive.ts';
+import { contradictions, shortcomings, startPacemaker } from '../../pacemaker/step.ts';
+import { runTool } from './tool.ts';
+
+export interface PacemakerOptions {
+  /** Its alarm belongs to this site alone. */
+  readonly clock: Clock;
+  readonly log: Log;
+  /** False: the operator has set `dead-man = off`, so the cluster does not enforce leases. */
+  readonly isLeaseEnforced: boolean;
+  /** The tools, found on PATH, or their paths. */
+  readonly programs?: Partial<Readonly<Record<ToolCall['tool'], string>>>;
+  readonly lookEveryMs?: number;
+  /** Where the cluster keeps its configuration on this host. */
+  readonly cibFolder?: string;
+}
+
+export interface PacemakerCluster extends Required<
+  Pick<OpenedCluster, 'port' | 'shortcomings' | 'changedThere'>
+> {
+  /** Finds out whether the daemon last ran on this host (`site/pacemaker/seat.ts`). */
+  readonly takeSeat: (of: SeatOptions) => Promise<Result<Seat, Problem>>;
+  readonly close: () => void;
+}
+
+const CIB_FOLDER = '/var/lib/pacemaker/cib';
+
+export function runPacemaker(options: PacemakerOptions): PacemakerCluster {
+  const { clock, log, programs, cibFolder = CIB_FOLDER } = options;
+  let watcher: FSWatcher | null = null;
+  const driver = drivePacemaker(
+    {
+      clock,
+      log,
+      defer: setImmediate,
+      run: ({ tool, ...call }, done) => {
+        // While the folder is missing, only the regular looks find a change.
+        watcher ??= watchFolder(cibFolder, () => {
+          driver.lookSoon();
+        });
+        const calledOff = new AbortController();
+        const program = programs?.[tool] ?? tool;
+        const bounds = { outputCharactersMax: XML_MAX_CHARACTERS, signal: calledOff.signal };
+        void runTool({ program, ...call, ...bounds }).then((exit) => {
+          if (!calledOff.signal.aborted) done(exit);
+        });
+        return () => {
+          calledOff.abort();
+        };
+      },
+    },
+    startPacemaker(options),
+  );
+  return {
+    port: driver.port,
+    shortcomings: () => shortcomings(driver.state()),
+    changedThere: () => contradictions(driver.state()),
+    takeSeat: (of) => takeSeat(driver, of, log),
+    close: () => {
+      watcher?.close();
+      driver.close();
+    },
+  };
+}
+
+function watchFolder(folder: string, onChange: () => void): FSWatcher | null {
+  try {
+    return watch(folder, { persistent: false }, onChange).on('error', () => undefined);
+  } catch {
+    return null;
+  }
+}
+
+interface SeatOptions {
+  readonly stateDir: string;
+  /** Name of the ring. */
+  readonly ring: string;
+}
+
+function takeSeat(
+  driver: PacemakerDriver,
+  { stateDir, ring }: SeatOptions,
+  log: Log,
+): Promise<Result<Seat, Problem>> {
+  const path = join(stateDir, 'seat');
+  const token = randomUUID();
+  const kept = tokensIn(path);
+  const keep = async (tokens: readonly string[] = [token]): Promise<void> => {
+    try {
+      await writeFileAtomic(path, `${tokens.join('\n')}\n`, 0o600);
+    } catch (thrown) {
+      const message = `cannot write ${path}: ${errnoText(thrown)}; after its next start on this host the daemon abstains from votes for a while`;
+      log.write({ level: 'warning', event: 'seat-not-kept', message, fields: {} });
+    }
+  };
+  return new Promise((resolve) => {
+    driver.takeSeat({ ring, token, kept }, ({ isOwn, failure }) => {
+      const { onSeatLost: onLost } = driver;
+      if (failure === null) return resolve(ok({ isOwn, keep: () => keep(), onLost }));
+      // The cluster may have stored the new token all the same, and this host still has the current memory.
+      const noted = isOwn ? keep([token, ...kept].slice(0, TOKENS_MAX)) : Promise.resolve();
+      void noted.then(() => {
+        resolve(err(failure));
+      });
+    });
+  });
+}
+
+const TOKENS_MAX = 20;
+
+function tokensIn(path: string): readonly string[] {
+  try {
+    return readFileSync(path, 'utf8').split(/\s+/).filter(Boolean);
+  } catch {
+    return [];
+  }
+}

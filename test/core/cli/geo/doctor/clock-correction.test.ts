@@ -1,0 +1,46 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { clockCorrectionCheck } from '../../../../../core/cli/geo/doctor/clock-correction.ts';
+
+let folder = '';
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'geobooth-chrony-'));
+  mkdirSync(join(folder, 'conf.d'));
+});
+afterEach(() => {
+  rmSync(folder, { recursive: true });
+});
+
+function check(text: string) {
+  const path = join(folder, 'chrony.conf');
+  writeFileSync(path, text);
+  return clockCorrectionCheck(['/no-such-file', path]);
+}
+
+test('without chrony there is nothing to check', () => {
+  expect(clockCorrectionCheck(['/no-such-file'])).toEqual([]);
+});
+
+test.for([
+  ['the default', 'pool ntp.example iburst\n# maxslewrate 500000\n', '8.3 %'],
+  ['a lower rate', 'MaxSlewRate 500\n', '0.1 %'],
+  ['the last one of two', 'maxslewrate 500000\nmaxslewrate 1000\n', '0.1 %'],
+] as const)('%s is allowed', ([, text, rate]) => {
+  expect(check(text)).toMatchObject([
+    { weight: 'good', message: expect.stringContaining(`up to ${rate} faster`) as string },
+  ]);
+});
+
+test.for([
+  ['confdir', (at: string) => `confdir ${at}`],
+  ['include', (at: string) => `include ${at}/*.conf`],
+] as const)('a higher rate in a file that %s names is an error', ([, line]) => {
+  writeFileSync(join(folder, 'conf.d', 'fast.conf'), 'maxslewrate 100000\n');
+  writeFileSync(join(folder, 'conf.d', 'fast.conf.old'), 'maxslewrate 1\n');
+  const file = join(folder, 'conf.d', 'fast.conf');
+  expect(check(`${line(join(folder, 'conf.d'))}\n`)).toMatchObject([
+    { weight: 'error', remedy: `set maxslewrate 83333 in ${file}, and restart chrony` },
+  ]);
+});

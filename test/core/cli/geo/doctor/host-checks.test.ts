@@ -1,0 +1,71 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import {
+  certificateCheck,
+  eventChecks,
+  historyCheck,
+} from '../../../../../core/cli/geo/doctor/host-checks.ts';
+import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
+
+test('geo doctor tells of a history that was changed, and of none where there is none', async () => {
+  const folder = await makeTemporaryDirectory('history-check');
+  try {
+    expect(await historyCheck(folder.path)).toMatchObject({ check: 'history', weight: 'good' });
+    writeFileSync(join(folder.path, 'history'), 'something else\n');
+    expect(await historyCheck(folder.path)).toMatchObject({
+      weight: 'warning',
+      message: expect.stringContaining(folder.path),
+      remedy: expect.stringContaining('geo booth history --node'),
+    });
+  } finally {
+    await folder.remove();
+  }
+});
+
+test('geo doctor tells when nobody would hear of events', () => {
+  expect(eventChecks({ eventAgent: null, webhookSecret: null })).toEqual([]);
+  const eventAgent = { program: process.execPath, recipient: null };
+  const webhookSecret = '/nowhere/secret';
+  expect(eventChecks({ eventAgent, webhookSecret })).toMatchObject([
+    { check: 'event-agent', weight: 'good' },
+    { check: 'webhook-secret', weight: 'error', message: expect.stringContaining(webhookSecret) },
+  ]);
+  const gone = { ...eventAgent, program: '/nowhere/tell' };
+  expect(eventChecks({ eventAgent: gone, webhookSecret: null })).toMatchObject([
+    { check: 'event-agent', weight: 'error' },
+  ]);
+});
+
+/** Valid for one day, 2020-01-01. */
+const expired = `-----BEGIN CERTIFICATE-----
+MIIBbDCCAROgAwIBAgIUCgvwGXiUG9wc9fKvi5Ga78KhldkwCgYIKoZIzj0EAwIw
+DDEKMAgGA1UEAwwBYTAeFw0yMDAxMDEwMDAwMDBaFw0yMDAxMDIwMDAwMDBaMAwx
+CjAIBgNVBAMMAWEwWTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAAQNi8+TtX21p22a
+gR40bXyKkaqa1o5AfGWMqPFY904zCbc4HTsEEYUkIEFUK+b7mkiWh364Mf+U2cLn
+vYj2NI0Qo1MwUTAdBgNVHQ4EFgQU6QUyg+D1ug/+xg8ynrUDdYGC1GowHwYDVR0j
+BBgwFoAU6QUyg+D1ug/+xg8ynrUDdYGC1GowDwYDVR0TAQH/BAUwAwEB/zAKBggq
+hkjOPQQDAgNHADBEAiAEmZ0Lr8Jb7B0tpj0OrhNKwiO00G/RaAcz8K+sdJVIKwIg
+Ra2XrbcFAaHhvijQ0XoOzuMqgAD7p33nFtq456NCwpI=
+-----END CERTIFICATE-----
+`;
+
+test('geo doctor tells of a certificate that has expired, which geo itself accepts', async () => {
+  const folder = await makeTemporaryDirectory('certificate-check');
+  try {
+    const path = join(folder.path, 'api-identity.pem');
+    expect(certificateCheck(path)).toEqual([]);
+    writeFileSync(path, expired);
+    expect(certificateCheck(path)).toMatchObject([
+      {
+        weight: 'warning',
+        message: expect.stringMatching(
+          /expired at 2020-01-0.* on each other member: geo host auth /,
+        ),
+        remedy: `rm ${path} && geo booth restart`,
+      },
+    ]);
+  } finally {
+    await folder.remove();
+  }
+});

@@ -1,0 +1,22 @@
+/** What a before-acquire-handler is told in its environment. */
+import { expect, test } from 'vitest';
+import { after } from '../../../../core/base/instant.ts';
+import { handlerRun } from '../../../../core/ring/member/ticket-effects.ts';
+import { ringConfig } from '../../../simulation/ring-config.ts';
+import { leading, openDesk } from './desk.ts';
+
+test('a handler gets the term when the site renews the ticket, not before the site has it', () => {
+  const lines = ['expire = 100', 'timeout = 1', 'before-acquire-handler = /bin/true'];
+  const { member, moment, id } = openDesk({ config: ringConfig(2, 1, lines) });
+  const slot = member.tickets.get('db');
+  if (slot === undefined) throw new Error('the ring has a ticket');
+  const environment = () =>
+    handlerRun({ member, moment: moment(), slot }, slot.state.lease?.until ?? null)?.environment;
+  expect(environment()).toMatchObject({
+    BOOTH_TICKET: 'db',
+    BOOTH_TICKET_EXPIRES: expect.any(String),
+  });
+  expect(environment()).not.toHaveProperty('BOOTH_TICKET_TERM');
+  slot.state = { ...slot.state, ...leading(id('A'), after(moment().now, 50_000)), term: 9 };
+  expect(environment()).toMatchObject({ BOOTH_TICKET_TERM: '3' });
+});
