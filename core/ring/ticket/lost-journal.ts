@@ -67,7 +67,7 @@ export function mustNotHelp(turn: Turn, site: MemberId): boolean {
 }
 
 export const unknownText =
-  'this member has lost its journal and cannot know whether the ticket was revoked';
+  'this member is new or has lost its journal, and cannot know whether the ticket was revoked';
 
 export const grantCommand = (ticket: string, site: string): string =>
   `geo booth ticket grant ${ticket} ${site}`;

@@ -120,7 +120,7 @@ export const troubles = {
   'revoke-unknown': {
     weight: 'error',
     means:
-      'a member has lost its journal and cannot know whether the ticket was revoked: no site takes the ticket over until an operator grants it',
+      'a member is new or has lost its journal, and cannot know whether the ticket was revoked: no site takes the ticket over until an operator grants it',
   },
   'takeover-excluded': {
     weight: 'error',

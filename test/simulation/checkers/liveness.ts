@@ -3,12 +3,18 @@
  * (`healingMs`), every member names it, no other cluster has it granted still (R16), nobody stands for what
  * was revoked (R15), and no daemon ever ended by itself.
  */
+import type { Observation } from '../observation.ts';
 import { isLeaving } from '../plan.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
 import { createOperatorBook } from './operator-book.ts';
 
 /** The part of the time behind the faults in which members may find out how things stand. */
 const COMING_TO_REST = 3 / 4;
+
+const isHeartbeat = (
+  seen: Observation,
+): seen is Extract<Observation, { kind: 'sent' | 'arrived' }> =>
+  (seen.kind === 'sent' || seen.kind === 'arrived') && seen.message.command === 'heartbeat';
 
 export const liveness: CheckerKind = {
   name: 'liveness',
@@ -31,6 +37,14 @@ export const liveness: CheckerKind = {
     );
     const isOtherSiteAiling = (name: string): boolean =>
       hosts.some((host) => host.isSite && host.name !== name && host.isAiling());
+    /** `B db`: the member has been told of a holder. Before that it cannot tell a new ring from a lost journal (R15). */
+    const informed = new Set<string>();
+    const isNewToAllLeft = (ticket: string): boolean =>
+      hosts.some(({ name }) => isLeaving(plan, name)) &&
+      hosts.every(
+        ({ name, isSite }) =>
+          !isSite || isLeaving(plan, name) || !informed.has(`${name} ${ticket}`),
+      );
     /** When each site last stood for each ticket. */
     const stoodAtMs = new Map<string, number>();
     const judgeRevoked = (ticket: string): void => {
@@ -43,7 +57,8 @@ export const liveness: CheckerKind = {
       for (const { name, prerequisite } of tickets) {
         if (book.belief(name) === 'revoked') judgeRevoked(name);
         const holders = holdersOf(name);
-        const isHeld = holders.length === 1 || (holders.length === 0 && doubtful.has(name));
+        const mayWait = doubtful.has(name) || isNewToAllLeft(name);
+        const isHeld = holders.length === 1 || (holders.length === 0 && mayWait);
         if (book.belief(name) === 'held' && prerequisite === null && !isHeld)
           report(`after healing ${name} is held at ${String(holders.length)} sites`);
         for (const host of hosts)
@@ -80,6 +95,7 @@ export const liveness: CheckerKind = {
           for (const { name } of tickets) doubtful.add(name);
         if (canBeMistaken && seen.kind === 'logged' && seen.event.event === 'member-runs-twice')
           estranged.add(seen.host);
+        if (isHeartbeat(seen)) informed.add(`${seen.host} ${seen.message.ticket}`);
         if (seen.kind === 'healed') healedAtMs = nowMs();
         if (seen.kind === 'sent' && seen.message.command === 'req-vote')
           stoodAtMs.set(`${seen.host} ${seen.message.ticket}`, nowMs());

@@ -15,7 +15,8 @@ const MARGIN_MS = 200;
 
 /** How long resources may take to stop after the last retry of a renewal, until another site may start them. */
 function timeToStopMs({ hosts }: Plan, values: TicketValues, drift: number): number {
-  const triedMs = values.renewalMs + (values.retries + 1) * values.timeoutMs;
+  // The holder counts its tries on a clock that may be slow, while the others count the lease on fast ones.
+  const triedMs = (values.renewalMs + (values.retries + 1) * values.timeoutMs) * (1 + drift);
   const leaseMs = values.expireMs * (1 - drift) - triedMs - MARGIN_MS;
   if (values.acquireAfterMs > 0) return leaseMs + values.acquireAfterMs * (1 - drift);
   // Without acquire-after the next site waits for as long as its own resources would need, at most for a lease.

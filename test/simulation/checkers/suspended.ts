@@ -15,6 +15,8 @@ export interface Suspensions {
 
 /** Clocks differ in rate, and a revoke is a write. */
 const MARGIN_MS = 100;
+/** A cluster that takes orders again gets the revoke with the next try: after `timeout`, but no sooner than this. */
+const RETRY_MS = 200;
 const WITNESSES = 2;
 
 /** Under a lease of before a suspension. */
@@ -49,17 +51,16 @@ export function createSuspensions(
     told.isTold = true;
     const key = `${host} ${ticket}`;
     const timeoutMs = Math.max(...valuesIn(plan, ticket).map((values) => values.timeoutMs));
-    const end = (): void => {
+    const end = (wasAiling: boolean): void => {
       if (excuses.get(key) !== told) return;
       // No member can stop what runs in a cluster that takes no orders, and its dates stood still, too.
-      if (hosts.find(({ name }) => name === host)?.isAiling(ticket) === true) return endLater();
+      const isAiling = hosts.find(({ name }) => name === host)?.isAiling(ticket) === true;
+      if (isAiling || wasAiling)
+        return after(Math.max(timeoutMs, RETRY_MS) + MARGIN_MS, () => end(isAiling));
       excuses.delete(key);
       judge(host, ticket);
     };
-    const endLater = (): void => {
-      after(timeoutMs + MARGIN_MS, end);
-    };
-    endLater();
+    after(timeoutMs + MARGIN_MS, () => end(false));
   };
   const excuse = (host: string): void => {
     for (const key of grants.keys())
