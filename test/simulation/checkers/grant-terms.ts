@@ -18,6 +18,8 @@ export const grantTerms: CheckerKind = {
     const last = new Map<string, Granted>();
     /** As each site's cluster has it. */
     const terms = new Map<string, number>();
+    /** The term of the last grant that each site's cluster got. */
+    const grants = new Map<string, number>();
     /** What a machine that was suspended still believes: it runs on until the first message reaches it. */
     const outdated = new Set<string>();
     return {
@@ -27,8 +29,12 @@ export const grantTerms: CheckerKind = {
         if (seen.kind === 'fault' && seen.isOver && seen.item.kind === 'suspend')
           for (const name of automatic) outdated.add(`${seen.item.host} ${name}`);
         if (seen.kind === 'written') {
-          terms.set(`${seen.host} ${seen.ticket}`, seen.change.term);
-          outdated.delete(`${seen.host} ${seen.ticket}`);
+          const key = `${seen.host} ${seen.ticket}`;
+          const { granted, term } = seen.change;
+          // A cluster that has forgotten the grant gets the same one again, of which the ring is not asked.
+          if (!granted || seen.wasGranted || grants.get(key) !== term) outdated.delete(key);
+          terms.set(key, term);
+          if (granted) grants.set(key, term);
         }
         if (seen.kind !== 'resource' || seen.state !== 'running') return;
         const { host, ticket } = seen;

@@ -53,8 +53,12 @@ export function createSuspensions(
     const timeoutMs = Math.max(...valuesIn(plan, ticket).map((values) => values.timeoutMs));
     const end = (wasAiling: boolean): void => {
       if (excuses.get(key) !== told) return;
+      const site = hosts.find(({ name }) => name === host);
+      // What a daemon has heard dies with it, and its guard only knows the lease.
+      told.isTold = site?.isServing() === true;
+      if (!told.isTold) return told.heard.clear();
       // No member can stop what runs in a cluster that takes no orders, and its dates stood still, too.
-      const isAiling = hosts.find(({ name }) => name === host)?.isAiling(ticket) === true;
+      const isAiling = site?.isAiling(ticket) === true;
       if (isAiling || wasAiling)
         return after(Math.max(timeoutMs, RETRY_MS) + MARGIN_MS, () => end(isAiling));
       excuses.delete(key);
