@@ -168,8 +168,12 @@ export function onRevoked(turn: Turn, message: PeerMessage): void {
       // This member promised the ticket to another site, which may hold it: an ack could tell the client
       // "revoked" while resources still run there (R15).
       if (bindingPromise(state, message.from, context.now) !== null) return;
-      const isHolders = state.holder.id === message.from && message.term === state.holder.term;
-      if (isHolders || message.term > state.holder.term) recordRevoke(turn, message);
+      // A waiting revoke covers the term of another holder, too, once its site has heard of that term (`onRevokeAck`).
+      const mayClose =
+        state.holder.id === message.from ||
+        (message.isMarked && context.config.mode === 'automatic');
+      const isClosed = mayClose && message.term === state.holder.term;
+      if (isClosed || message.term > state.holder.term) recordRevoke(turn, message);
       else if (context.config.mode === 'manual' && state.holder.id !== message.from)
         endClaim(turn, message);
     }

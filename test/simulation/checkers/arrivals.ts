@@ -7,8 +7,8 @@ import type { Observation } from '../observation.ts';
 
 export interface Arrivals {
   readonly observe: (seen: Observation) => void;
-  /** True time at which the host got what its ack answers; now, if it is not known. */
-  readonly ofAcked: (host: string, ack: RingMessage) => number;
+  /** True time at which the host got what its ack answers; null, if it is not known. */
+  readonly ofAcked: (host: string, ack: RingMessage) => number | null;
 }
 
 /** What was never acked is forgotten when there is more of it. */
@@ -30,6 +30,6 @@ export function createArrivals(nowMs: () => number): Arrivals {
       const [oldest] = atMs.keys();
       if (oldest !== undefined) atMs.delete(oldest);
     },
-    ofAcked: (host, ack) => atMs.get(keyOf(host, ack)) ?? nowMs(),
+    ofAcked: (host, ack) => atMs.get(keyOf(host, ack)) ?? null,
   };
 }

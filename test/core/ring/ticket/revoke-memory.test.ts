@@ -132,6 +132,20 @@ describe('R15 at its edges', () => {
     expect(sent(on.wait(D_MS), 'req-vote')[0]).toMatchObject({ term: 8, options: 8 });
   });
 
+  test('R17 a revoke that covers the term of another holder is acknowledged once the promise to that one has expired', () => {
+    const on = bench({ self: C });
+    startFresh(on);
+    on.hear(B, heartbeat(B, 2));
+    const revoke = { command: 'revoke', options: 7, term: 2, reason: 'admin' } as const;
+    on.hear(A, revoke);
+    expect(on.state().holder).toMatchObject({ kind: 'member', id: B.id });
+    on.wait(1.02 * D_MS);
+    on.hear(A, { ...revoke, term: 1 });
+    expect(on.state().holder).toMatchObject({ kind: 'member', id: B.id });
+    on.hear(A, revoke);
+    expect(sent(on.effects(), 'ack')).toMatchObject([{ request: 'revoke', term: 2 }]);
+  });
+
   test('R15 a revoke that nobody acknowledges fails when a newer grant is told of', () => {
     const on = granted();
     on.give({ kind: 'revoke', request: 2 });
