@@ -103,7 +103,9 @@ export function decidedByPacemaker(text: string, output: string): Decision {
 function theirChange(action: XmlElement, plain: Plain): string {
   const value = (name: string): string | null => attribute(action, name);
   if (action.name === 'node_action') {
-    return words('Fence', /\((.*)\)/.exec(value('task') ?? '')?.[1] ?? null, value('node'));
+    // The machine of a guest node follows its name.
+    const [node = null] = (value('node') ?? '').split(' ');
+    return words('Fence', /\((.*)\)/.exec(value('task') ?? '')?.[1] ?? null, node);
   }
   const verb = (value('action') ?? '').replace(/^./, (first) => first.toUpperCase());
   const places = value('node') === null ? [value('source'), value('dest')] : [value('node')];

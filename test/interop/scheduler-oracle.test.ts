@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { describeWith } from '../support/requirements.ts';
 import { noHurry, runCommand } from '../support/run-command.ts';
 import { type Decision, decidedByPacemaker, decidedByUs } from './decisions.ts';
+import { clusterAtWork } from './random-cib/at-work.ts';
 import {
   withMigration,
   withUnfencing,
@@ -19,6 +20,11 @@ import { withGuests } from './random-cib/guests.ts';
 /** Few enough for the time limit of a test on a busy machine. */
 const PART = 10;
 
+/** Seeds of clusters that were once decided otherwise; they come first. */
+const AT_WORK = [
+  11, 12, 44, 45, 57, 91, 118, 128, 153, 172, 197, 211, 217, 241, 326, 339, 395, 671,
+];
+
 interface Kind {
   readonly what: string;
   readonly textOf: (seed: number) => string;
@@ -30,12 +36,12 @@ interface Kind {
 }
 
 const kinds: readonly Kind[] = [
-  { what: 'all kinds of things', textOf: randomCib, seeds: 120, different: [90] },
+  { what: 'all kinds of things', textOf: randomCib, seeds: 120, different: [] },
   {
     what: 'nodes that can be full',
     textOf: (seed) => withUtilization(randomCib(seed), seed),
     seeds: 60,
-    different: [50],
+    different: [],
   },
   {
     what: 'resources that may be migrated',
@@ -61,6 +67,14 @@ const kinds: readonly Kind[] = [
     textOf: (seed) => withoutFenceDevice(randomCib(seed)),
     seeds: 80,
     different: [],
+  },
+  {
+    what: 'clusters at work with bundles, guests and remote nodes',
+    textOf: (index) => clusterAtWork(AT_WORK[index] ?? index),
+    seeds: 30,
+    // A colocation with the promoted role of a bundle, of which `geo simulate` warns.
+    different: [19],
+    isOnlyChanges: true,
   },
 ];
 

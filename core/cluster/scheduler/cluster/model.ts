@@ -342,6 +342,14 @@ export function rscNamed(run: Run, id: string): Rsc | null {
   return isKnown || run.cib.isOneHost === true ? clone : null;
 }
 
+/** The addresses of a bundle's containers, and the connections into them; nothing for other resources. */
+export const aroundContainers = (run: Run, rsc: Rsc): readonly PrimitiveRsc[] =>
+  run.replicas.flatMap(({ container, address }) =>
+    container.parent === rsc
+      ? [...(address === null ? [] : primitivesIn(address)), ...container.contents]
+      : [],
+  );
+
 /** Every primitive of the run, clone instances and orphans included. */
 export function allPrimitives(run: Run): readonly PrimitiveRsc[] {
   const found: PrimitiveRsc[] = [];

@@ -40,7 +40,7 @@ export function heldBack(
   }
   const unpromoted = [...up].flatMap(([id, rsc]): readonly (readonly [string, HeldBack])[] => {
     const clone = cloneOf(rsc);
-    const why = clone === null ? null : scoreAgainstPromotion(clone);
+    const why = clone === null ? null : scoreAgainstPromotion(run, clone);
     return why === null ? [] : [[id, { why, hasFailed: false, isUnpromoted: true }]];
   });
   return new Map([...[...stopped].filter(([id]) => !up.has(id)), ...unpromoted]);

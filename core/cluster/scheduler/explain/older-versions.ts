@@ -1,6 +1,7 @@
 /** Names resources about which older versions of Pacemaker decide otherwise, found by planning as they do. */
-import type { Cib, Resource } from '../../cib/model.ts';
+import type { Cib, Primitive } from '../../cib/model.ts';
 import { placedIn } from '../../cib/query.ts';
+import { containersOf } from '../cluster/bundle.ts';
 import { withoutNumber } from '../cluster/model.ts';
 import { isBefore, versionOf } from '../cluster/version.ts';
 import type { PlanContext } from '../plan-cluster.ts';
@@ -15,27 +16,46 @@ export function decidedOtherwise(
   const version = versionOf(cib);
   if (!hasChanged(cib) || (version !== null && !isBefore(version, [3, 0, 0]))) return [];
   const older = plannedActions(cib, { ...context, isOlder: true });
-  return cib.resources.flatMap((resource) => {
-    const theirs = changesOf(resource, older);
-    if (theirs.join() === changesOf(resource, actions).join()) return [];
+  return unitsOf(cib).flatMap(({ name, primitives }) => {
+    const theirs = changesOf(primitives, older);
+    if (theirs.join() === changesOf(primitives, actions).join()) return [];
     const what = theirs.length === 0 ? 'no change' : theirs.join(', ');
-    const kind = resource.kind === 'primitive' ? 'resource' : resource.kind;
-    return [`that Pacemaker 2.1.5 decides otherwise about ${kind} "${resource.id}": ${what}`];
+    return [`that Pacemaker 2.1.5 decides otherwise about ${name}: ${what}`];
   });
 }
 
-/** True with what later versions place or stop in another way: clones, and resources that must run with a group. */
-function hasChanged({ resources, colocations }: Cib): boolean {
+interface Unit {
+  readonly name: string;
+  readonly primitives: readonly Primitive[];
+}
+
+const unitsOf = ({ resources, bundles }: Cib): readonly Unit[] => [
+  ...resources.map((resource) => ({
+    name: `${resource.kind === 'primitive' ? 'resource' : resource.kind} "${resource.id}"`,
+    primitives: placedIn(resource).map(({ primitive }) => primitive),
+  })),
+  ...bundles.map((bundle) => ({
+    name: `bundle "${bundle.id}"`,
+    primitives: [...containersOf(bundle), ...(bundle.child === null ? [] : [bundle.child])],
+  })),
+];
+
+/** True with what later versions place or stop in another way: clones, bundles, and resources that must run with a group. */
+function hasChanged({ resources, bundles, colocations }: Cib): boolean {
   const groups = new Set(resources.flatMap(({ kind, id }) => (kind === 'group' ? [id] : [])));
   return (
+    bundles.length > 0 ||
     resources.some(({ kind }) => kind === 'clone') ||
     colocations.some(({ primary }) => groups.has(primary))
   );
 }
 
 /** Instances are not told apart, as they are alike. */
-function changesOf(resource: Resource, actions: Simulation['actions']): readonly string[] {
-  const ids = new Set(placedIn(resource).map(({ primitive }) => primitive.id));
+function changesOf(
+  primitives: readonly Primitive[],
+  actions: Simulation['actions'],
+): readonly string[] {
+  const ids = new Set(primitives.map(({ id }) => id));
   return actions
     .flatMap((change) => {
       if (change.action === 'Fence' || !ids.has(withoutNumber(change.resource))) return [];

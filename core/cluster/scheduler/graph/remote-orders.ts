@@ -23,9 +23,8 @@ export function orderRemotes(run: Run, graph: Graph): void {
   for (const { address, container } of run.replicas) {
     if (address === null) continue;
     startFirst(graph, address, actionsOf(graph, container, 'start'));
-    for (const stop of actionsOf(graph, container, 'stop')) {
-      stopLast(graph, stop, address, RULE.requiresFirst);
-    }
+    for (const stop of actionsOf(graph, container, 'stop'))
+      stopLast(graph, stop, address, RULE.none);
   }
   for (const node of run.nodes) {
     if (node.kind !== 'remote' || node.isOnline || node.connection === null) continue;

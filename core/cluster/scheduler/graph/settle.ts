@@ -67,10 +67,12 @@ function act(work: Work, ordering: Ordering): void {
   if ((rules & RULE.asymmetric) !== 0) actAsymmetrically(work, first, then);
 }
 
-/** For an action on a node, only the clone's instance on the same node matters; of a bundle, each one does. */
+/** For an action on a node, only the clone's instance on the same node matters; of a bundle, each one that comes up does. */
 function isNeededFor(work: Work, action: Action, node: Node | null): boolean {
-  const { rsc } = action;
-  if (node === null || rsc?.kind !== 'clone' || rsc.isBundle)
+  const { rsc, task } = action;
+  if (node === null || rsc?.kind !== 'clone') return isDisturbingInPart(work, action);
+  const isOfBundle = rsc.isBundle || work.run.replicas.some(({ inside }) => inside?.parent === rsc);
+  if (isOfBundle && (task === 'running' || task === 'promoted'))
     return isDisturbingInPart(work, action);
   return isDisturbing(action) || action.parts.some((part) => isNeededOn(work, part, node));
 }

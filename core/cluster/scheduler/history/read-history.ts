@@ -110,6 +110,7 @@ function readEntry(walk: Walk, entry: HistoryEntry): void {
   walk.isKnown = true;
   walk.alsoOn = null;
   walk.hasLeft = false;
+  if (judgement.outcome === 'hard' && entry.operation === 'stop') blockForGood(walk);
   if (judgement.outcome !== 'success' && isExpired(walk.run, walk, entry)) {
     if (isPromotedBy(entry)) walk.role = ROLE.promoted;
     return;
@@ -119,6 +120,13 @@ function readEntry(walk: Walk, entry: HistoryEntry): void {
     walk.role = ROLE.stopped;
     ban(failedRsc(walk.rsc), walk.node);
   } else fail(walk, entry, judgement);
+}
+
+/** The stop will never succeed. Where the node cannot be fenced only a cleanup helps, however old the failure is. */
+function blockForGood({ run, rsc, node }: Walk): void {
+  if (canFence(run, node) || onFailOf(run, rsc, 'stop', 0) === 'ignore') return;
+  rsc.isManaged = false;
+  rsc.isBlocked = true;
 }
 
 /** A pending start or promotion counts as done, as it may have succeeded on a node that was lost since. */
@@ -227,14 +235,7 @@ function fail(walk: Walk, entry: HistoryEntry, judgement: Judgement): void {
     rsc.nextRole = ROLE.stopped;
     banEverywhere(run, failedRsc(rsc));
   }
-  if (judgement.outcome === 'hard') {
-    ban(failedRsc(rsc), node);
-    // The stop will never succeed, and the node cannot be fenced: only a cleanup helps.
-    if (entry.operation === 'stop' && !canFence(run, node)) {
-      rsc.isManaged = false;
-      rsc.isBlocked = true;
-    }
-  }
+  if (judgement.outcome === 'hard') ban(failedRsc(rsc), node);
   if (judgement.outcome === 'fatal') banEverywhere(run, failedRsc(rsc));
 }
 

@@ -26,16 +26,20 @@ export type Assign = (run: Run, rsc: Rsc, preferred: Node | null) => Node | null
 export function assignClone(run: Run, clone: CloneRsc, assign: Assign): void {
   if (!clone.isUnassigned || clone.isAssigning) return;
   clone.isAssigning = true;
-  clone.ignoresWishes = run.isOlder && clone.max >= run.nodes.filter(isUsable).length;
-  if (clone.isPromotable) addPromotionScores(clone);
+  const places = clone.isBundle ? openNodes(clone) : run.nodes.filter(isUsable).length;
+  clone.ignoresWishes = run.isOlder && clone.max >= places;
+  if (clone.isPromotable) addPromotionScores(run, clone);
   for (const { primary } of dependenciesOf(clone)) assign(run, primary, null);
-  for (const colocation of dependentsOf(clone)) addDependentWishes(clone, colocation);
+  for (const colocation of dependentsOf(clone)) addDependentWishes(run, clone, colocation);
   clone.instances.sort(byPlacementOrder(run, clone));
   placeInstances({ run, clone, assign });
   if (clone.isPromotable) chooseRoles(run, clone);
   clone.isUnassigned = false;
   clone.isAssigning = false;
 }
+
+const openNodes = ({ candidates }: CloneRsc): number =>
+  [...candidates].filter(([node, { score }]) => isUsable(node) && score >= 0).length;
 
 interface Placing {
   readonly run: Run;
@@ -47,9 +51,7 @@ interface Placing {
 function placeInstances(placing: Placing): void {
   const { run, clone } = placing;
   for (const candidate of clone.candidates.values()) candidate.count = 0;
-  const available = [...clone.candidates].filter(
-    ([node, { score }]) => isUsable(node) && score >= 0,
-  ).length;
+  const available = openNodes(clone);
   const optimal = Math.max(1, available === 0 ? 1 : Math.floor(clone.max / available));
   let placed = 0;
   for (const instance of clone.instances) {
@@ -58,7 +60,10 @@ function placeInstances(placing: Placing): void {
     const remaining = clone.max - placed;
     if (current !== null && placeEarly(placing, { instance, current, remaining })) placed += 1;
   }
-  for (const instance of clone.instances) {
+  // An instance that cannot be stopped takes up its node.
+  const isStuck = (one: InstanceRsc): number =>
+    Number(primitivesIn(one).some(({ isBlocked }) => isBlocked));
+  for (const instance of clone.instances.toSorted((a, b) => isStuck(b) - isStuck(a))) {
     if (!instance.isUnassigned) continue;
     if (placed >= clone.max) banEverywhere(run, instance);
     const node = placeInstance(placing, instance, null);

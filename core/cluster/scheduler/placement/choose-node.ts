@@ -7,6 +7,7 @@ import {
   type GroupRsc,
   type PrimitiveRsc,
   type Rsc,
+  aroundContainers,
   cloneOf,
   ROLE,
   type Run,
@@ -64,6 +65,7 @@ export function assign(run: Run, rsc: Rsc, preferred: Node | null): Node | null 
     case 'clone':
       if (rsc.isUnassigned) assignContainers(run, rsc);
       assignClone(run, rsc, assign);
+      if (!rsc.isAssigning) for (const one of aroundContainers(run, rsc)) assign(run, one, null);
       return null;
   }
 }
@@ -97,7 +99,7 @@ function assignPrimitive(run: Run, rsc: PrimitiveRsc, preferred: Node | null): N
   rsc.isAssigning = true;
   // What is unmanaged stays where it is, whatever it should run with.
   const distances = rsc.isManaged ? followPrimaries(run, rsc) : [];
-  for (const colocation of dependentsOf(rsc)) addDependentWishes(rsc, colocation);
+  for (const colocation of dependentsOf(rsc)) addDependentWishes(run, rsc, colocation);
   for (const colocation of distances) applySoftly(run, rsc, colocation);
   decideRole(run, rsc);
   place(run, rsc, preferred);

@@ -102,7 +102,16 @@ export function addColocation(colocation: Colocation): void {
 
 /** True when the dependent's scores influence the primary: always with `influence`, else only while the primary is stopped. */
 export const isInfluential = (colocation: Colocation): boolean =>
-  colocation.hasInfluence || activeNodes(colocation.primary).length === 0;
+  (colocation.hasInfluence || activeNodes(colocation.primary).length === 0) &&
+  !isWorkingConnection(colocation.dependent);
+
+/** A connection into a bundle moves without harm, so it does not decide where a container runs. */
+const isWorkingConnection = (rsc: Rsc): boolean =>
+  rsc.kind === 'primitive' &&
+  rsc.connectsTo?.isOnline === true &&
+  rsc.container?.parent?.kind === 'clone' &&
+  rsc.runningOn.length === 1 &&
+  !rsc.isFailed;
 
 /** Colocations in which the resource, or the group or clone around it, is the dependent; the most important first. */
 export function dependenciesOf(rsc: Rsc): readonly Colocation[] {

@@ -4,6 +4,7 @@ import {
   isUsable,
   type Candidate,
   type Rsc,
+  type Run,
   type Colocation,
 } from '../cluster/model.ts';
 import { addScores, SCORE_INFINITY } from '../../cib/value.ts';
@@ -20,10 +21,12 @@ export interface Influence {
   readonly isOnlyPositive: boolean;
   /** Continues with the primaries of the source instead of its dependents. */
   readonly followsPrimaries: boolean;
+  /** As older versions: what is colocated with a whole group counts for that group, but not for its primaries. */
+  readonly endsAtGroups?: boolean;
 }
 
 /** Adds the scores of a dependent to those of its primary. */
-export function addDependentWishes(rsc: Rsc, colocation: Colocation): void {
+export function addDependentWishes(run: Run, rsc: Rsc, colocation: Colocation): void {
   if (!isInfluential(colocation)) return;
   rsc.candidates = mergeScores(colocation.dependent, rsc, rsc.candidates, {
     colocation,
@@ -31,6 +34,7 @@ export function addDependentWishes(rsc: Rsc, colocation: Colocation): void {
     isDroppable: true,
     isOnlyPositive: rsc.kind === 'clone',
     followsPrimaries: false,
+    endsAtGroups: run.isOlder,
   });
 }
 
@@ -80,6 +84,8 @@ function merge(source: Rsc, target: Rsc, scores: Candidates, influence: Influenc
       continue;
     }
     const other = influence.followsPrimaries ? link.primary : link.dependent;
+    const isOfOtherGroup = link.primary.kind === 'group' && link.primary !== target.parent;
+    if (influence.endsAtGroups === true && isOfOtherGroup) continue;
     if (other !== target && isInfluential(link)) enter(other, influenceOf(link, last.influence));
   }
   return merged;

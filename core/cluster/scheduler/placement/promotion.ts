@@ -23,11 +23,11 @@ import { copyOf, mergeScores } from './influence.ts';
 import { byPlacementOrder } from './instance-order.ts';
 
 /** Adds the promotion scores that agents have set, so that instances are placed on nodes where they can be promoted. */
-export function addPromotionScores(clone: CloneRsc): void {
+export function addPromotionScores(run: Run, clone: CloneRsc): void {
   for (const instance of clone.instances) {
     for (const [node, candidate] of instance.candidates) {
       if (candidate.score < 0 || !isUsable(node)) continue;
-      const score = promotionScore(clone, instance, node);
+      const score = promotionScore(run, clone, instance, node);
       if (score === null || score <= 0) continue;
       candidate.score = addScores(candidate.score, score);
       if (score > instance.priority) instance.priority = score;
@@ -39,19 +39,29 @@ const firstOf = (instance: InstanceRsc): Rsc =>
   instance.kind === 'group' ? (instance.members[0] ?? instance) : instance;
 
 /** The promotion score that the agent has set on the node, for a group the sum of its members; null when there is none. */
-function promotionScore(clone: CloneRsc, instance: InstanceRsc, node: Node): number | null {
+function promotionScore(
+  run: Run,
+  clone: CloneRsc,
+  instance: InstanceRsc,
+  node: Node,
+): number | null {
   if (instance.kind === 'group') {
-    const scores = instance.members.flatMap((member) => scoreOfMember(clone, member, node) ?? []);
+    const scores = instance.members.flatMap(
+      (member) => scoreOfMember(run, clone, member, node) ?? [],
+    );
     return scores.length === 0 ? null : scores.reduce(addScores, 0);
   }
-  return scoreOfMember(clone, instance, node);
+  return scoreOfMember(run, clone, instance, node);
 }
 
-function scoreOfMember(clone: CloneRsc, rsc: PrimitiveRsc, node: Node): number | null {
+function scoreOfMember(run: Run, clone: CloneRsc, rsc: PrimitiveRsc, node: Node): number | null {
   if (!appliesTo(clone, rsc, node)) return null;
   const isFromHost = clone.metaAttributes.get('container-attribute-target') === 'host';
-  const { attributes } = isFromHost ? hostOf(node) : node;
-  const scoreNamed = (name: string): string | undefined => attributes.get(`master-${name}`);
+  // Older versions ask the host that a container leaves, not the one that it gets.
+  const machine = machineOf(node);
+  const host = run.isOlder && machine !== null ? machine.runningOn[0] : hostOf(node);
+  const attributes = (isFromHost ? host : node)?.attributes;
+  const scoreNamed = (name: string): string | undefined => attributes?.get(`master-${name}`);
   const text =
     scoreNamed(rsc.historyId ?? rsc.id) ??
     (clone.isUnique ? undefined : scoreNamed(withoutNumber(rsc.id)));
@@ -74,7 +84,7 @@ function appliesTo(clone: CloneRsc, rsc: PrimitiveRsc, node: Node): boolean {
 }
 
 /** After `chooseRoles`: why no running instance is promoted, if its promotion score is the cause; null: another cause, or none. */
-export function scoreAgainstPromotion(clone: CloneRsc): string | null {
+export function scoreAgainstPromotion(run: Run, clone: CloneRsc): string | null {
   const running = clone.instances.filter((one) =>
     primitivesIn(one).some(({ runningOn }) => runningOn.length > 0),
   );
@@ -82,7 +92,7 @@ export function scoreAgainstPromotion(clone: CloneRsc): string | null {
   if (primitivesIn(clone).some(({ nextRole }) => nextRole === ROLE.promoted)) return null;
   const scores = running.flatMap((instance) => {
     const [node] = assignedNodes(instance);
-    return node === undefined ? [] : (promotionScore(clone, instance, node) ?? []);
+    return node === undefined ? [] : (promotionScore(run, clone, instance, node) ?? []);
   });
   if (scores.length === 0) {
     // Without a score, and without a constraint for its promoted role, an instance has this priority.
@@ -151,7 +161,8 @@ function rate(run: Run, clone: CloneRsc, instance: InstanceRsc): void {
   const [node] = assignedNodes(instance);
   const planned = plannedRole(instance);
   if (planned === ROLE.unknown || planned === ROLE.started) {
-    instance.priority = node === undefined ? -1 : (promotionScore(clone, instance, node) ?? -1);
+    instance.priority =
+      node === undefined ? -1 : (promotionScore(run, clone, instance, node) ?? -1);
   } else if (planned !== ROLE.promoted) instance.priority = -SCORE_INFINITY;
   if (node !== undefined) {
     for (const rsc of [instance, clone]) addRoleLocations(instance, rsc, node);

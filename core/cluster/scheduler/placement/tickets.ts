@@ -9,6 +9,7 @@ import {
   type PrimitiveRsc,
   type Rsc,
   activeNodes,
+  aroundContainers,
   cloneOf,
   primitivesIn,
   ROLE,
@@ -61,10 +62,21 @@ function applyTicket(run: Run, constraint: TicketConstraint, { rsc, role }: Targ
     losePromotion(run, rsc, isUnconfirmed ? 'freeze' : acting, reason);
     return;
   }
-  for (const unit of primitivesIn(rsc)) {
+  for (const unit of unitsOf(run, rsc, acting)) {
     if (isUnconfirmed) keep(run, unit, reason);
     else lose(run, unit, { policy: acting, isForStarted: isForStarted(role), reason });
   }
+}
+
+/** What runs inside a bundle stops with its container, but is frozen or fenced by itself. */
+function unitsOf(run: Run, rsc: Rsc, policy: LossPolicy): readonly PrimitiveRsc[] {
+  const isReached = rsc.kind === 'clone' && (policy === 'freeze' || policy === 'fence');
+  const inside = isReached && rsc.inside !== null ? primitivesIn(rsc.inside) : [];
+  return [
+    ...primitivesIn(rsc),
+    ...aroundContainers(run, rsc),
+    ...inside.filter(({ runningOn }) => runningOn.length > 0),
+  ];
 }
 
 /** Standby is a planned change: nothing is fenced or frozen. */

@@ -11,6 +11,7 @@ import { newEntry } from '../../../../core/cluster/scheduler/history/entry.ts';
 import { decide, readRun } from '../../../../core/cluster/scheduler/plan-cluster.ts';
 import { execute } from '../../../../core/cluster/scheduler/result/execute.ts';
 import { simulate } from '../../../../core/cluster/scheduler/result/simulation.ts';
+import { decidedOtherwise } from '../../../../core/cluster/scheduler/explain/older-versions.ts';
 import { cibDocument } from '../cib/cib-text.ts';
 import { changeText } from './cluster.ts';
 
@@ -148,4 +149,21 @@ test.each([
   const order = '<rsc_order id="o" first="a" then="b"/>';
   const cib = cibOf(`${a ?? ''}${b ?? ''}`, order);
   expect(changes(failedInside(changed(cib, cib)))).toEqual(['Recover a-in:0 a-0']);
+});
+
+test('a bundle that older versions promote elsewhere is named: they ask no host before a container runs there', () => {
+  const meta =
+    '<meta_attributes id="m"><nvpair id="t" name="container-attribute-target" value="host"/></meta_attributes>';
+  const stopped = cibOf(bundle('a', { meta }).replace('<podman ', '<podman promoted-max="1" '));
+  const scored = new Map([['master-a-in', '10']]);
+  const nodes = stopped.nodes.map((node) =>
+    node.name === 'n2' ? { ...node, attributes: scored } : node,
+  );
+  const cib = { ...stopped, nodes };
+  expect(changes(cib)).toContain('Promote a-in:1 a-1');
+  expect(decidedOtherwise(cib, NOW, simulate(cib, NOW).actions)).toEqual([
+    expect.stringMatching(
+      /^that Pacemaker 2.1.5 decides otherwise about bundle "a": Start a-in a-0, Start a-in a-1, /,
+    ),
+  ]);
 });
