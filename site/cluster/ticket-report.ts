@@ -12,7 +12,7 @@ import { areNodesInStandby } from '../../core/cluster/scheduler/in-standby.ts';
 import type { Cib, HistoryEntry } from '../../core/cluster/cib/model.ts';
 import { clusterFlag } from '../../core/cluster/cib/query.ts';
 import { isTrueWord } from '../../core/cluster/cib/value.ts';
-import { isForMove } from '../../core/ring/member/attribute.ts';
+import { isForMove } from '../../core/ring/member/geo-attributes.ts';
 import type { Drain } from './port.ts';
 
 /** The state of a cluster, embedded or Pacemaker, at one moment. */

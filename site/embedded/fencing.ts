@@ -13,7 +13,7 @@ import { sceneOf, stateOf } from '../../core/cluster/scheduler/host-state.ts';
 import { nextSteps } from '../../core/cluster/transition/walk-plan.ts';
 import { alertFencing } from './alert.ts';
 import type { EmbeddedInput } from './contract.ts';
-import { PARALLEL_MAX } from './advance.ts';
+import { PARALLEL_MAX } from './replan.ts';
 import { fenceCalls, isFencingEnabled } from './fence-device.ts';
 import { operationOf } from './operations.ts';
 import { type EmbeddedState, isHeldNow, scheduleContextOf } from './state.ts';

@@ -6,7 +6,7 @@
 import type { Instant } from '../../core/base/instant.ts';
 import { noMonitors } from '../../core/cluster/transition/recurring.ts';
 import { nextSteps } from '../../core/cluster/transition/walk-plan.ts';
-import { PARALLEL_MAX } from './advance.ts';
+import { PARALLEL_MAX } from './replan.ts';
 import type { EmbeddedState } from './state.ts';
 import { foldRenewals } from './tickets-in-cib.ts';
 import { type Turn, emit, log } from './turn.ts';

@@ -14,13 +14,13 @@ import { nextDueAt, noMonitors } from '../../core/cluster/transition/recurring.t
 import { beginWalk, isStopAhead } from '../../core/cluster/transition/walk-plan.ts';
 import type { XmlElement } from '../../core/cluster/xml/element.ts';
 import { updateStartUp } from './start-up.ts';
-import { advance, PARALLEL_MAX, replan } from './advance.ts';
+import { advance, PARALLEL_MAX, replan } from './replan.ts';
 import {
   commitTickets,
   storeAttribute,
   tellWrittenGrants,
   withdrawUnwrittenGrants,
-} from './commit.ts';
+} from './store-tickets.ts';
 import { adoptForeign, cleanUp, rereadAll, ruleMomentOf } from './configuration.ts';
 import type { EmbeddedEffect, EmbeddedInput, Moment } from './contract.ts';
 import { askForWrite, noteWritten } from './disk.ts';

@@ -1,7 +1,7 @@
 /** Reads the tickets from the CIB, for the ring at its start. */
 import type { Cib, TicketState } from '../../core/cluster/cib/model.ts';
 import { parseInteger } from '../../core/cluster/cib/value.ts';
-import { ticketOwnNames } from '../../core/ring/member/attribute.ts';
+import { ticketOwnNames } from '../../core/ring/member/geo-attributes.ts';
 import type { ClusterTicket } from '../../core/ring/member/ports.ts';
 
 /** The tickets among `asked` that the CIB knows. Attributes that booth itself uses are not geo attributes. */

@@ -3,7 +3,7 @@
  * this site does not hold.
  */
 import { withoutTicket } from '../../core/cluster/cib/patch-ticket.ts';
-import { operatorStandby } from '../../core/ring/member/attribute.ts';
+import { operatorStandby } from '../../core/ring/member/geo-attributes.ts';
 import { drainOf } from './drain.ts';
 import type { EmbeddedState } from './state.ts';
 import { foldRenewals, storeTickets } from './tickets-in-cib.ts';

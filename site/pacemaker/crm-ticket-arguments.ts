@@ -4,7 +4,7 @@
  */
 import { type Problem, problem, type Result, err, ok } from '../../core/base/problem.ts';
 import { isTrueWord } from '../../core/cluster/cib/value.ts';
-import { ticketOwnNames } from '../../core/ring/member/attribute.ts';
+import { ticketOwnNames } from '../../core/ring/member/geo-attributes.ts';
 import type { ClusterTicket, TicketCommit } from '../../core/ring/member/ports.ts';
 import { attribute, descendantsNamed, type XmlElement } from '../../core/cluster/xml/element.ts';
 import { readXml } from '../../core/cluster/xml/read.ts';

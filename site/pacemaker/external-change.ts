@@ -2,7 +2,7 @@
  * Finds tickets that somebody else has granted, revoked or put into standby in the Pacemaker cluster. Such changes
  * are reported, but not undone: an operator may have made them on purpose.
  */
-import { isForMove } from '../../core/ring/member/attribute.ts';
+import { isForMove } from '../../core/ring/member/geo-attributes.ts';
 import type { ClusterTicket } from '../../core/ring/member/ports.ts';
 
 /** Empty: cluster and ring agree. */

@@ -2,7 +2,7 @@
  * Puts a ticket into standby for a move in Pacemaker's CIB, and ends that standby. It is a single conditional change
  * that leaves `granted` alone, so it cannot undo a grant or a revoke that happens at the same time.
  */
-import { MOVE_MARK } from '../../core/ring/member/attribute.ts';
+import { MOVE_MARK } from '../../core/ring/member/geo-attributes.ts';
 import { element, writeXml } from '../../core/cluster/xml/element.ts';
 
 /**

@@ -51,7 +51,10 @@ function plainIn(cib: Cib): Plain {
 
 export function decidedByUs(text: string): Decision {
   const { cib } = readCib(parse(text));
-  const { actions, current, revised } = simulate(cib, { nowEpochS: NOW_EPOCH_S, isOlder: true });
+  const { actions, current, revised } = simulate(cib, {
+    nowEpochS: NOW_EPOCH_S,
+    isOlderPacemaker: true,
+  });
   const plain = plainIn(cib);
   return {
     current: stateOf(current),

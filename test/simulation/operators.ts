@@ -5,7 +5,7 @@
 import { assert } from '../../core/base/assert.ts';
 import { instantOf } from '../../core/base/instant.ts';
 import { reactToAnswer } from '../../core/client/change-reaction.ts';
-import { UNFREEZE } from '../../core/ring/member/attribute.ts';
+import { UNFREEZE } from '../../core/ring/member/geo-attributes.ts';
 import type { ClientAnswer } from '../../core/ring/wire/message.ts';
 import { createClients, type ClientAnswered } from './clients.ts';
 import { hand } from './engine/daemon.ts';

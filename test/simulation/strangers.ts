@@ -2,7 +2,7 @@
 import { assert } from '../../core/base/assert.ts';
 import { loadKey, type AuthKey } from '../../core/ring/wire/authentication.ts';
 import { encodeRingMessage } from '../../core/ring/wire/encode.ts';
-import { TRAILER, TRAILER_BYTES, viewOf } from '../../core/ring/wire/field-offsets.ts';
+import { TRAILER, TRAILER_BYTES, viewOf } from '../../core/ring/wire/byte-layout.ts';
 import type { RingMessage } from '../../core/ring/wire/message.ts';
 import { nextSentAt } from '../../core/ring/wire/sent-at.ts';
 import { validForOfMs } from '../../core/ring/wire/valid-for.ts';

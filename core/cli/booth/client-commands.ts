@@ -116,7 +116,7 @@ export const changeCommand =
     tell(terminal, level, comment);
     // Scripts get no other lines than from booth.
     if (exit === exitCode.success && terminal.isWatched) {
-      const { tellNews } = await import('../geo/ticket/tell-news.ts');
+      const { tellNews } = await import('../geo/ticket/print-consequences.ts');
       const { ticket: name, server } = report.value;
       await tellNews({ change, ticket: name, site: server.address.text }, call.here, terminal);
     }

@@ -9,7 +9,7 @@ import { exitCode, type ExitCode } from '../../client/exit-code.ts';
 import { clientId, findServer, ticketOrOnly } from '../../client/find-server.ts';
 import { commandDial } from '../../client/command-dial.ts';
 import { requestText } from '../../client/text-request.ts';
-import { judgeAttributeName } from '../../ring/member/attribute.ts';
+import { judgeAttributeName } from '../../ring/member/geo-attributes.ts';
 import {
   printAnswerText,
   printJson,

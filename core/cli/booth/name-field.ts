@@ -1,6 +1,6 @@
 /** Checks that names and values fit their fields in booth's messages. */
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
-import { NAME_FIELD_BYTES, VALUE_FIELD_BYTES } from '../../ring/wire/field-offsets.ts';
+import { NAME_FIELD_BYTES, VALUE_FIELD_BYTES } from '../../ring/wire/byte-layout.ts';
 
 /** Bytes of a ticket or attribute name, without the final NUL. */
 export const MAX_NAME_BYTES = NAME_FIELD_BYTES - 1;

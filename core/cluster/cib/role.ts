@@ -1,3 +1,4 @@
+/** Reads the names of resource roles. */
 import type { ResourceRole } from './model.ts';
 
 const roles: ReadonlyMap<string, ResourceRole> = new Map<string, ResourceRole>([

@@ -39,7 +39,7 @@ export interface PlanContext {
   readonly nowEpochS: number;
   readonly doubts?: Doubts;
   /** Places and promotes instances of clones as Pacemaker 2.1.5 does. */
-  readonly isOlder?: boolean;
+  readonly isOlderPacemaker?: boolean;
 }
 
 export interface Plan {
@@ -73,7 +73,7 @@ export function readRun(cib: Cib, context: PlanContext): Run {
     replicas: [],
     hasFenceDevice: primitivesOf(cib).some(({ primitive }) => primitive.class === 'stonith'),
     doubts: context.doubts ?? new Map(),
-    isOlder: context.isOlder ?? false,
+    isOlderPacemaker: context.isOlderPacemaker ?? false,
     recheckAtEpochS: null,
   };
   buildResources(run, guests);

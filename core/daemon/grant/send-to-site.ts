@@ -5,7 +5,7 @@ import { requestChange } from '../../client/change-request.ts';
 import type { Dial } from '../../client/dial.ts';
 import { requestText } from '../../client/text-request.ts';
 import type { RingMember } from '../../ring/config/model.ts';
-import { ASKED_FOR, moveStandby } from '../../ring/member/attribute.ts';
+import { ASKED_FOR, moveStandby } from '../../ring/member/geo-attributes.ts';
 import type { Log } from '../../ring/member/ports.ts';
 import type { ClientOptions } from '../../ring/wire/message.ts';
 import type { WantedChange } from '../http/world.ts';

@@ -22,7 +22,7 @@ import {
   moveStandby,
   ticketOwnNames,
   UNFREEZE,
-} from './attribute.ts';
+} from './geo-attributes.ts';
 import type { AnswerEffect, MemberEffect } from './effect.ts';
 import { confirmFollower } from './member-list-change.ts';
 import { listText, peersText, type ListView } from './booth-list-text.ts';

@@ -6,7 +6,7 @@ import type { Instant } from '../../base/instant.ts';
 import { problem, type Problem } from '../../base/problem.ts';
 import { restartReasons, ticketDifference, type TicketDifference } from '../config/difference.ts';
 import type { RingConfig, TicketConfig } from '../config/model.ts';
-import { withoutLostHolder } from '../ticket/freeze.ts';
+import { withoutLostHolder } from '../ticket/freeze-on-assertion.ts';
 import { COMMIT_MARGIN_MAX } from '../ticket/lease-times.ts';
 import { durableOf } from '../ticket/state.ts';
 import { mayBeGranted } from '../ticket/commit-to-cluster.ts';

@@ -7,7 +7,7 @@ import {
 } from '../view/member-report.ts';
 import { untiedHere } from '../view/tied-resources.ts';
 import { untriedHandler } from '../view/untried-handler.ts';
-import { UNMANAGED } from '../view/verdict.ts';
+import { UNMANAGED } from '../view/status-headline.ts';
 import type { MoveOrder, Sight, SiteSight } from './model.ts';
 
 export interface MovePlan {

@@ -1,6 +1,6 @@
 /**
  * What is always true of a ticket's state, checked after every step, before any effect leaves the
- * member. A claim that fails freezes the ticket (`freeze.ts`): a wrong state could make two sites
+ * member. A claim that fails freezes the ticket (`freeze-on-assertion.ts`): a wrong state could make two sites
  * hold it. Nothing a message or a client says may break a claim; such input is refused before.
  */
 import { assert } from '../../base/assert.ts';

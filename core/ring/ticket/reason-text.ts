@@ -1,3 +1,4 @@
+/** Puts the reasons of elections into words for the log. */
 import type { Reason } from '../wire/message.ts';
 
 /** Why a site stands for election, in words; the wire has short codes for it. */

@@ -28,7 +28,7 @@ export interface DurableTicket {
   readonly drainUntil: Instant | null;
   /** Until then this member neither votes nor acks: it may have forgotten a promise (R7). */
   readonly abstainUntil: Instant | null;
-  /** Set when an assertion about this ticket failed; only an operator clears it (`freeze.ts`). */
+  /** Set when an assertion about this ticket failed; only an operator clears it (`freeze-on-assertion.ts`). */
   readonly frozen: Freeze | null;
   /** The `mode` in which this member last ran the ticket. */
   readonly isManual: boolean;

@@ -3,7 +3,7 @@ import { heedCall, isCall } from './call-for-takeover.ts';
 import { BACKING, isBacking } from './backers.ts';
 import type { PeerMessage } from './input.ts';
 import { hearLastState, sureness } from './lost-journal.ts';
-import { learnHolder } from './learn.ts';
+import { learnHolder } from './learn-holder.ts';
 import { leftMs } from './lease-times.ts';
 import { isOwnWordLive, question, recordAnswer, settleStartUp } from './start-up.ts';
 import { type TicketState, liveHolder } from './state.ts';

@@ -12,7 +12,7 @@ import { countAlone, giveUpLeadership, renew, sendHeartbeat } from './leader-ren
 import { askHolderAgain } from './lost-journal.ts';
 import { renewalSpanMs, surrenderAt } from './lease-times.ts';
 import { stopBeforeTheEnd, surrenderExpiredLease } from './lease-expiry.ts';
-import { remindAt, remindFromNowOn, remindSilent } from './reminder.ts';
+import { remindAt, remindFromNowOn, remindSilent } from './remind-silent-members.ts';
 import { askStopsAt, tellStopsAgain, tellStopsAt } from './wait-for-stops.ts';
 import { settleRevoke } from './revoke.ts';
 import { resendRound } from './round.ts';

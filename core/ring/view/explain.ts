@@ -20,7 +20,7 @@ import { ringMap } from './ring-map.ts';
 import { spanText } from './span-text.ts';
 import { untiedHere } from './tied-resources.ts';
 import { untriedHandler } from './untried-handler.ts';
-import { FENCED, verdictOf } from './verdict.ts';
+import { FENCED, verdictOf } from './status-headline.ts';
 import { nextStep } from './next-step.ts';
 
 /** null: the ring has no such ticket. */

@@ -2,7 +2,7 @@
 import type { CutOff } from './without-quorum.ts';
 import type { Explanation, Finding, Readiness } from './explanation.ts';
 import type { TicketDocument } from './ring-documents.ts';
-import { FENCED, STUCK } from './verdict.ts';
+import { FENCED, STUCK } from './status-headline.ts';
 
 type Step = Explanation['next'];
 

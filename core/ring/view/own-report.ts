@@ -4,7 +4,7 @@ import { writtenRecord, type HistoryRecord } from '../history/record.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { isGeobooth } from '../member/peer.ts';
 import { twinsText } from '../member/duplicate-member.ts';
-import { unfreezeCommand } from '../ticket/freeze.ts';
+import { unfreezeCommand } from '../ticket/freeze-on-assertion.ts';
 import { grantCommand, helplessSite, unknownText } from '../ticket/lost-journal.ts';
 import { isAbstaining, leftMs } from '../ticket/lease-times.ts';
 import { mayBeGranted } from '../ticket/commit-to-cluster.ts';
@@ -14,7 +14,7 @@ import {
   unmetPrerequisite,
 } from '../ticket/takeover-times.ts';
 import { keyFingerprint } from '../wire/authentication.ts';
-import { PROTOCOL } from '../wire/field-offsets.ts';
+import { PROTOCOL } from '../wire/byte-layout.ts';
 import type {
   ClusterTicketReport,
   MemberReport,

@@ -5,7 +5,7 @@ import { pendingUntil, shownLeader } from '../member/booth-list-text.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { changeUnderWay } from './members-change.ts';
 import { isGeobooth, refusalCounts, type Peer } from '../member/peer.ts';
-import { unfreezeCommand } from '../ticket/freeze.ts';
+import { unfreezeCommand } from '../ticket/freeze-on-assertion.ts';
 import { isAbstaining, leftMs } from '../ticket/lease-times.ts';
 import { isShownRevoked, shownHolder } from '../ticket/state.ts';
 import type {

@@ -4,7 +4,7 @@
  */
 import { createHmac, createSecretKey, timingSafeEqual, type KeyObject } from 'node:crypto';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
-import { HASH_ID_SHA1, MAC_BYTES, TRAILER, TRAILER_BYTES, viewOf } from './field-offsets.ts';
+import { HASH_ID_SHA1, MAC_BYTES, TRAILER, TRAILER_BYTES, viewOf } from './byte-layout.ts';
 
 /** A key of 8 to 64 bytes. Its bytes do not appear when the object is printed or converted to JSON. */
 export interface AuthKey {

@@ -14,7 +14,7 @@ import {
   TICKET_MESSAGE_BYTES,
   TRAILER_BYTES,
   viewOf,
-} from './field-offsets.ts';
+} from './byte-layout.ts';
 import type { ClientAnswer, RefusalReason, SentAt } from './message.ts';
 import { readRestText, readTicketName } from './text-field.ts';
 

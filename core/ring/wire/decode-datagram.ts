@@ -18,7 +18,7 @@ import {
   TICKET_MESSAGE_BYTES,
   TRAILER_BYTES,
   viewOf,
-} from './field-offsets.ts';
+} from './byte-layout.ts';
 import type { RefusalReason, RingMessage, SentAt, Shown } from './message.ts';
 import { readTicketName } from './text-field.ts';
 

@@ -19,7 +19,7 @@ import {
   TICKET,
   TICKET_MESSAGE_BYTES,
   TRAILER_BYTES,
-} from './field-offsets.ts';
+} from './byte-layout.ts';
 import type {
   ClientAnswer,
   ClientOptions,

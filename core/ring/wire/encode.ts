@@ -25,7 +25,7 @@ import {
   TRAILER_BYTES,
   VALUE_FIELD_BYTES,
   viewOf,
-} from './field-offsets.ts';
+} from './byte-layout.ts';
 import type {
   AnswerReason,
   ClientAnswer,

@@ -1,6 +1,6 @@
 /** Reads and writes the header that every message begins with. */
 import { NO_MEMBER_ON_WIRE, memberIdOf, type MemberId } from '../../base/address.ts';
-import { HEADER, MAGIC, VERSION, viewOf } from './field-offsets.ts';
+import { HEADER, MAGIC, VERSION, viewOf } from './byte-layout.ts';
 import type { RefusalReason, SentAt } from './message.ts';
 
 /** The meaning of the fields depends on the kind of message. */

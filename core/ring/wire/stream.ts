@@ -3,7 +3,7 @@
  * peer. The caller handles timeouts.
  */
 import { judgeMagicAndVersion, readHeader } from './header.ts';
-import { HEADER_BYTES, MAX_ANSWER_BYTES, MAX_REQUEST_BYTES } from './field-offsets.ts';
+import { HEADER_BYTES, MAX_ANSWER_BYTES, MAX_REQUEST_BYTES } from './byte-layout.ts';
 import type { RefusalReason } from './message.ts';
 
 /** The part of a message that has arrived. Never changed in place. */

@@ -1,6 +1,6 @@
 /** Reads and writes text in fields of fixed size, which ends at the first NUL. */
 import { assert } from '../../base/assert.ts';
-import { NAME_FIELD_BYTES, VALUE_FIELD_BYTES } from './field-offsets.ts';
+import { NAME_FIELD_BYTES, VALUE_FIELD_BYTES } from './byte-layout.ts';
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });

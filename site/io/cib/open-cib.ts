@@ -1,3 +1,4 @@
+/** Finds the document that an embedded cluster starts with: `cib.xml`, a backup copy, or an empty one. */
 import { join } from 'node:path';
 import {
   type Problem,

@@ -1,3 +1,4 @@
+/** Reads and checks a CIB file of an embedded site. */
 import { readFile, stat } from 'node:fs/promises';
 import { type Problem, hasErrors, problem } from '../../../core/base/problem.ts';
 import { withPlaces } from '../../../core/cluster/cib/problem-place.ts';

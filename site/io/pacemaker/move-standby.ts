@@ -5,7 +5,7 @@
  * this module keeps the timers. Ending a standby that does not exist changes nothing.
  */
 import { type Problem, ok } from '../../../core/base/problem.ts';
-import { isForMove, MOVE_MARK, moveStandby } from '../../../core/ring/member/attribute.ts';
+import { isForMove, MOVE_MARK, moveStandby } from '../../../core/ring/member/geo-attributes.ts';
 import type { ClusterPort, ClusterTicket, Log } from '../../../core/ring/member/ports.ts';
 
 /** A move repeats its request every 15 s; this leaves time for a restart of its daemon. */

@@ -12,7 +12,7 @@ import {
   MAGIC,
   VERSION,
   viewOf,
-} from '../../../core/ring/wire/field-offsets.ts';
+} from '../../../core/ring/wire/byte-layout.ts';
 import { hold, type FuzzTarget } from '../target.ts';
 import {
   answerSeeds,

@@ -1,7 +1,7 @@
 // Bytes of a TCP connection, cut into messages: the same however they are cut into chunks.
 import { crc32 } from '../../../core/base/address.ts';
 import { seededRandom } from '../../../core/base/random.ts';
-import { HEADER_BYTES } from '../../../core/ring/wire/field-offsets.ts';
+import { HEADER_BYTES } from '../../../core/ring/wire/byte-layout.ts';
 import {
   answerStream,
   feed,

@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import type { TicketVerdict } from '../../../core/cli/geo/status/shown-status.ts';
-import { stepText } from '../../../core/ring/view/verdict-without-daemon.ts';
+import { stepText } from '../../../core/ring/view/headline-without-daemon.ts';
 import type { Explanation, Readiness } from '../../../core/ring/view/explanation.ts';
 import { distDirectory } from '../../support/requirements.ts';
 import { runCommand } from '../../support/run-command.ts';

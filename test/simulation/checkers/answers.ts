@@ -50,9 +50,8 @@ export const answers: CheckerKind = {
       const { command, request, leader, ticket } = message;
       const isFollowing = command === 'ack' && request !== 'revoke' && leader !== null;
       if (!isFollowing || isAnyPaused || open.size === 0 || !automatic.has(ticket)) return;
+      if (!arrivals.isAnswer(host, message)) return;
       const heardAtMs = arrivals.ofAcked(host, message);
-      // A site that has only heard of the holder from others tells it of ended stops with an ack, too.
-      if (heardAtMs === null) return;
       for (const asked of open.values())
         if (asked.host === host && asked.ticket === ticket && asked.atMs < heardAtMs - WRITE_MS)
           report(`${host} follows another site, and leaves ${textOf(asked)} without an answer`);

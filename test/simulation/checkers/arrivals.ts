@@ -7,8 +7,10 @@ import type { Observation } from '../observation.ts';
 
 export interface Arrivals {
   readonly observe: (seen: Observation) => void;
-  /** True time at which the host got what its ack answers; null, if it is not known. */
-  readonly ofAcked: (host: string, ack: RingMessage) => number | null;
+  /** True time at which the host got what its ack answers; now, if it is not known. */
+  readonly ofAcked: (host: string, ack: RingMessage) => number;
+  /** False for an ack that tells of ended stops to a holder of which the host knows only from others. */
+  readonly isAnswer: (host: string, ack: RingMessage) => boolean;
 }
 
 /** What was never acked is forgotten when there is more of it. */
@@ -30,6 +32,7 @@ export function createArrivals(nowMs: () => number): Arrivals {
       const [oldest] = atMs.keys();
       if (oldest !== undefined) atMs.delete(oldest);
     },
-    ofAcked: (host, ack) => atMs.get(keyOf(host, ack)) ?? null,
+    ofAcked: (host, ack) => atMs.get(keyOf(host, ack)) ?? nowMs(),
+    isAnswer: (host, ack) => atMs.has(keyOf(host, ack)),
   };
 }

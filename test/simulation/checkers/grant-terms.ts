@@ -3,6 +3,7 @@
  * that workloads can tell by the term who is the newer holder. A grant that a slow cluster writes
  * when its lease is long over starts nothing.
  */
+import type { Observation } from '../observation.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
 
 interface Granted {
@@ -22,20 +23,21 @@ export const grantTerms: CheckerKind = {
     const grants = new Map<string, number>();
     /** What a machine that was suspended still believes: it runs on until the first message reaches it. */
     const outdated = new Set<string>();
+    const onWrite = (seen: Extract<Observation, { kind: 'written' }>): void => {
+      const key = `${seen.host} ${seen.ticket}`;
+      const { granted, term } = seen.change;
+      // A cluster that has forgotten the grant gets the same one again, and the ring is not asked for that.
+      if (!granted || seen.wasGranted || grants.get(key) !== term) outdated.delete(key);
+      terms.set(key, term);
+      if (granted) grants.set(key, term);
+    };
     return {
       observe: (seen) => {
         // With a memory, a ring may lose the quorum that knew the last term.
         if (seen.kind === 'forgot') last.clear();
         if (seen.kind === 'fault' && seen.isOver && seen.item.kind === 'suspend')
           for (const name of automatic) outdated.add(`${seen.item.host} ${name}`);
-        if (seen.kind === 'written') {
-          const key = `${seen.host} ${seen.ticket}`;
-          const { granted, term } = seen.change;
-          // A cluster that has forgotten the grant gets the same one again, of which the ring is not asked.
-          if (!granted || seen.wasGranted || grants.get(key) !== term) outdated.delete(key);
-          terms.set(key, term);
-          if (granted) grants.set(key, term);
-        }
+        if (seen.kind === 'written') onWrite(seen);
         if (seen.kind !== 'resource' || seen.state !== 'running') return;
         const { host, ticket } = seen;
         const term = terms.get(`${host} ${ticket}`);

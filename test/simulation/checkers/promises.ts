@@ -64,7 +64,7 @@ export const promises: CheckerKind = {
       const before = promised.get(`${host} ${ticket}`);
       // A lease counts from the first send of its round: to ack that once more promises no more.
       if (round !== 0 && before?.to === to && before.round === round) return;
-      const atMs = arrivals.ofAcked(host, message) ?? nowMs();
+      const atMs = arrivals.ofAcked(host, message);
       const spanMs = valuesOf(host, ticket).expireMs;
       promised.set(`${host} ${ticket}`, { to, term, atMs, spanMs, round });
     };

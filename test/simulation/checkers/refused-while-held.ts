@@ -41,7 +41,7 @@ export const refusedWhileHeld: CheckerKind = {
           if (command !== 'ack' || request === 'revoke' || leader === null) return;
           if (!automatic.has(ticket)) return;
           const spanMs = valuesOf(seen.host, ticket).expireMs;
-          const atMs = arrivals.ofAcked(seen.host, seen.message) ?? nowMs();
+          const atMs = arrivals.ofAcked(seen.host, seen.message);
           acked.set(`${seen.host} ${ticket}`, { to: leader, atMs, spanMs });
         } else if (seen.kind === 'forgot') forget(seen.host);
         else if (seen.kind === 'resource' && seen.state !== 'running') {

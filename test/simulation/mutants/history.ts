@@ -25,7 +25,7 @@ export const historyMutants: readonly Mutant[] = [
       '9.2.5: a stale answer that names its receiver as the leader makes it acquire the ticket, revoked or not',
     edits: [
       {
-        file: 'core/ring/ticket/learn.ts',
+        file: 'core/ring/ticket/learn-holder.ts',
         find: '  if (leader === null || leader === self.id || !isSiteId(context, leader)) return;',
         replace:
           "  if (leader === self.id && message.validForMs > 0 && turn.state.role !== 'leader') {\n    const holder = { kind: 'member', id: self.id, term: message.term, isReleased: false } as const;\n    change(turn, { holder, plannedElection: { at: now, reason: 'reacquire' } });\n  }\n  if (leader === null || leader === self.id || !isSiteId(context, leader)) return;",
@@ -49,7 +49,7 @@ export const historyMutants: readonly Mutant[] = [
           'const leader = isHere\n    ? context.self.id\n    : (liveHolder(state, context.now) ?? state.vote?.candidate ?? null);',
       },
       {
-        file: 'core/ring/ticket/learn.ts',
+        file: 'core/ring/ticket/learn-holder.ts',
         find: 'if (message.validForMs <= 0 || isBusy(turn)) return;',
         replace:
           "if (isBusy(turn)) return;\n  if (message.validForMs <= 0 && turn.state.plannedElection === null) {\n    const holder = { kind: 'member', id: leader, term: message.term, isReleased: false } as const;\n    change(turn, { holder, plannedElection: { at: now, reason: 'ticket-lost' } });\n    return;\n  }",

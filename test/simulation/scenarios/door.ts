@@ -5,7 +5,7 @@ import {
   type TcpLimits,
   type TcpServer,
 } from '../../../core/daemon/network/tcp-server.ts';
-import { HEADER, MAGIC, VERSION } from '../../../core/ring/wire/field-offsets.ts';
+import { HEADER, MAGIC, VERSION } from '../../../core/ring/wire/byte-layout.ts';
 import { freePort } from '../../core/host/free-port.ts';
 
 const ADDRESS = '127.0.0.9';

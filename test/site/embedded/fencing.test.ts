@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { readAgentMetadata } from '../../../core/cluster/cib/agent-metadata.ts';
 import { readCib } from '../../../core/cluster/cib/read/read.ts';
-import { isForMove, moveStandby } from '../../../core/ring/member/attribute.ts';
+import { isForMove, moveStandby } from '../../../core/ring/member/geo-attributes.ts';
 import type { XmlElement } from '../../../core/cluster/xml/element.ts';
 import { fenceCalls, rebootCall } from '../../../site/embedded/fence-device.ts';
 import { cibDocument } from '../../core/cluster/cib/cib-text.ts';

@@ -7,7 +7,7 @@ import { acceptMembers } from '../../../daemon/journal/accepted-members.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { clientId } from '../../../client/find-server.ts';
 import { commandDial } from '../../../client/command-dial.ts';
-import { CONFIRM_MEMBER } from '../../../ring/member/attribute.ts';
+import { CONFIRM_MEMBER } from '../../../ring/member/geo-attributes.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { printJson, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 

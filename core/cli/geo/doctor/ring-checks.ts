@@ -1,5 +1,5 @@
 /** Checks the ring for `geo doctor`: the daemon of this host, every other member, and what they report. */
-import { stepText } from '../../../ring/view/verdict-without-daemon.ts';
+import { stepText } from '../../../ring/view/headline-without-daemon.ts';
 import type { Readiness } from '../../../ring/view/explanation.ts';
 import { portRemedy } from '../../../ring/view/readiness.ts';
 import type { Problem, Result } from '../../../base/problem.ts';

@@ -1,10 +1,10 @@
 /** Formats what is wrong with the ring and its tickets, with the commands that help. */
-import { stepText } from '../../../ring/view/verdict-without-daemon.ts';
+import { stepText } from '../../../ring/view/headline-without-daemon.ts';
 import type { Finding, Readiness } from '../../../ring/view/explanation.ts';
 import type { Weight } from '../../../ring/view/named-state.ts';
 import { folded, foldedCommand } from '../../terminal/wrap-lines.ts';
 import { printable } from '../../terminal/terminal.ts';
-import type { Paint } from './paint.ts';
+import type { Paint } from './colours.ts';
 
 const loudest: readonly Weight[] = ['error', 'warning', 'notice'];
 

@@ -2,11 +2,11 @@
 import { fencingText, type TicketDrain } from '../../../cluster/cib/cluster-report.ts';
 import { instancesText } from '../../../cluster/scheduler/instances.ts';
 import { localTimeText } from '../../../host/local-time.ts';
-import { stepText } from '../../../ring/view/verdict-without-daemon.ts';
+import { stepText } from '../../../ring/view/headline-without-daemon.ts';
 import { spanText } from '../../../ring/view/span-text.ts';
 import { folded, foldedCommand } from '../../terminal/wrap-lines.ts';
 import { marginText } from '../ticket/explanation-text.ts';
-import type { Paint } from './paint.ts';
+import type { Paint } from './colours.ts';
 import { pastDrains } from './past-drains.ts';
 import { oneLine, problemLines } from './problem-lines.ts';
 import type { ShownResource } from '../../../cluster/scheduler/shown-resources.ts';

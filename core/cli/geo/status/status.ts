@@ -14,7 +14,7 @@ import type { ClusterDetails } from './cluster-details.ts';
 import { findCluster, ticketsTied } from './cluster-state.ts';
 import { askToldRing, ringReadiness } from '../booth/ring-from-http.ts';
 import type { ClusterState, ShownRing, ShownStatus } from './shown-status.ts';
-import { ticketVerdicts, type Unexplained } from './ticket-verdicts.ts';
+import { ticketVerdicts, type Unexplained } from './whom-to-ask.ts';
 import { findStoppedListener } from '../../../host/socket-holder.ts';
 import { unknownTickets } from '../ticket/unknown-tickets.ts';
 import type { Call } from '../../terminal/command.ts';
@@ -132,7 +132,7 @@ async function show(
     return;
   }
   const { renderStatus } = await import('./status-text.ts');
-  const { coloured, plain } = await import('./paint.ts');
+  const { coloured, plain } = await import('./colours.ts');
   terminal.out(renderStatus(shown, isColoured(terminal) ? coloured : plain));
   if (away.length > 0) terminal.out(`\n${printable(away.map(awayLines).join(''))}`);
 }

@@ -2,7 +2,7 @@
 import { isSameAddressText } from '../../../base/address.ts';
 import type { TicketPreference } from '../../../ring/config/preferred-site.ts';
 import type { ListedTicket } from '../../../client/ticket-list.ts';
-import { stepText } from '../../../ring/view/verdict-without-daemon.ts';
+import { stepText } from '../../../ring/view/headline-without-daemon.ts';
 import { folded, foldedCommand } from '../../terminal/wrap-lines.ts';
 
 export interface AwayTicket {

@@ -1,11 +1,11 @@
 /** Formats the explanation of a ticket and the readiness of its ring as text. */
-import { stepText } from '../../../ring/view/verdict-without-daemon.ts';
+import { stepText } from '../../../ring/view/headline-without-daemon.ts';
 import type { Explanation, Finding, Readiness } from '../../../ring/view/explanation.ts';
 import { toleranceText } from '../../../ring/view/tolerance.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { folded, foldedCommand } from '../../terminal/wrap-lines.ts';
 import { printable } from '../../terminal/terminal.ts';
-import { plain } from '../status/paint.ts';
+import { plain } from '../status/colours.ts';
 import { problemLines } from '../status/problem-lines.ts';
 import { isProminent } from '../status/prominent-findings.ts';
 

@@ -4,7 +4,7 @@ import { changeDocument, changeTicket } from '../../booth/client-commands.ts';
 import { withProgress } from '../../terminal/progress.ts';
 import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { type Call, misused } from '../../terminal/command.ts';
-import { tellNews } from './tell-news.ts';
+import { tellNews } from './print-consequences.ts';
 import { ticketAndSite } from './ticket-and-site.ts';
 
 /**

@@ -7,7 +7,7 @@ import { withStatusChange } from '../../../cluster/cib/version.ts';
 import { readLines } from '../../../ring/config/edit/text.ts';
 import { ticketNames } from '../../../ring/config/edit/ticket.ts';
 import { askCib, TICKET_BUSY, type TicketAction } from '../../../client/here/cib-requests.ts';
-import { MOVE_MARK, operatorStandby } from '../../../ring/member/attribute.ts';
+import { MOVE_MARK, operatorStandby } from '../../../ring/member/geo-attributes.ts';
 import { attribute, type XmlElement } from '../../../cluster/xml/element.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { openSource, readSource, type CibSource } from '../cib/cib-source.ts';

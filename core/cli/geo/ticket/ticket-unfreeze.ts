@@ -8,7 +8,7 @@ import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { clientId, findServer } from '../../../client/find-server.ts';
 import type { OwnRing } from '../../../client/here/here.ts';
 import { commandDial } from '../../../client/command-dial.ts';
-import { UNFREEZE } from '../../../ring/member/attribute.ts';
+import { UNFREEZE } from '../../../ring/member/geo-attributes.ts';
 import type { ClientAnswer } from '../../../ring/wire/message.ts';
 import { checkedName, MAX_NAME_BYTES } from '../../booth/name-field.ts';
 import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';

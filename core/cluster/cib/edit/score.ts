@@ -1,3 +1,4 @@
+/** Checks the scores that edits of a CIB are given. */
 import { parseScore, SCORE_FORM } from '../value.ts';
 import { type Findings, refuse } from './document.ts';
 

@@ -320,7 +320,7 @@ export interface Run {
   /** Tickets whose grant in the CIB cannot be trusted. */
   readonly doubts: Doubts;
   /** Instances of clones are placed and promoted as by Pacemaker 2.1.5. */
-  readonly isOlder: boolean;
+  readonly isOlderPacemaker: boolean;
   /** When to plan again, because a failure expires or a date in a rule is reached; null: only after a change. */
   recheckAtEpochS: number | null;
 }

@@ -3,7 +3,7 @@ import type { Cib } from '../../cib/model.ts';
 import { SCORE_INFINITY } from '../../cib/value.ts';
 import { isUniqueByDefault } from '../cluster/clone-settings.ts';
 import { containerParameters } from '../cluster/container.ts';
-import { isBefore, versionOf } from '../cluster/version.ts';
+import { isBefore, versionOf } from '../cluster/pacemaker-version.ts';
 
 export function leftOut(cib: Cib): readonly string[] {
   const version = versionOf(cib);

@@ -3,7 +3,7 @@ import type { Cib, Primitive } from '../../cib/model.ts';
 import { placedIn } from '../../cib/query.ts';
 import { containersOf } from '../cluster/bundle.ts';
 import { withoutNumber } from '../cluster/model.ts';
-import { isBefore, versionOf } from '../cluster/version.ts';
+import { isBefore, versionOf } from '../cluster/pacemaker-version.ts';
 import type { PlanContext } from '../plan-cluster.ts';
 import { type Simulation, plannedActions } from '../result/simulation.ts';
 
@@ -15,7 +15,7 @@ export function decidedOtherwise(
 ): readonly string[] {
   const version = versionOf(cib);
   if (!hasChanged(cib) || (version !== null && !isBefore(version, [3, 0, 0]))) return [];
-  const older = plannedActions(cib, { ...context, isOlder: true });
+  const older = plannedActions(cib, { ...context, isOlderPacemaker: true });
   return unitsOf(cib).flatMap(({ name, primitives }) => {
     const theirs = changesOf(primitives, older);
     if (theirs.join() === changesOf(primitives, actions).join()) return [];

@@ -186,7 +186,7 @@ function blockColocated(work: Work, action: Action): void {
   for (const { id, primary, dependent, score, primaryRole, dependentRole } of dependentsOf(rsc)) {
     if (score < SCORE_INFINITY || id === WITH_CONTAINER) continue;
     // One instance that cannot start does not keep others from running beside their own.
-    if (primary !== rsc && (primary.kind === 'clone' || work.run.isOlder)) continue;
+    if (primary !== rsc && (primary.kind === 'clone' || work.run.isOlderPacemaker)) continue;
     if (task === 'promote' && primaryRole !== ROLE.promoted) continue;
     blockStarts(
       work,

@@ -144,7 +144,7 @@ function applyClone(run: Run, dependent: Rsc, clone: CloneRsc, colocation: Coloc
   if (clone.isUnassigned) return;
   if (clone.isPromotable && colocation.primaryRole !== ROLE.unknown) {
     // Versions before 3.0 compare only the names of nodes here.
-    const attribute = run.isOlder ? BY_NAME : colocation.attribute;
+    const attribute = run.isOlderPacemaker ? BY_NAME : colocation.attribute;
     applyPromotable(dependent, clone, { ...colocation, attribute });
     return;
   }

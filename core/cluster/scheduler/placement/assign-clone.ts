@@ -27,7 +27,7 @@ export function assignClone(run: Run, clone: CloneRsc, assign: Assign): void {
   if (!clone.isUnassigned || clone.isAssigning) return;
   clone.isAssigning = true;
   const places = clone.isBundle ? openNodes(clone) : run.nodes.filter(isUsable).length;
-  clone.ignoresWishes = run.isOlder && clone.max >= places;
+  clone.ignoresWishes = run.isOlderPacemaker && clone.max >= places;
   if (clone.isPromotable) addPromotionScores(run, clone);
   for (const { primary } of dependenciesOf(clone)) assign(run, primary, null);
   for (const colocation of dependentsOf(clone)) addDependentWishes(run, clone, colocation);
@@ -105,14 +105,14 @@ function placeEarly(placing: Placing, { instance, current, remaining }: Early): 
   clone.candidates = copyOf(parentBefore);
   let chosen: Node | null = null;
   // Older versions try once here, and each time let the colocations of the clone count once more.
-  const tries = run.isOlder ? 1 : remaining;
+  const tries = run.isOlderPacemaker ? 1 : remaining;
   for (let reserved = 0; reserved < tries; reserved += 1) {
     chosen = placeInstance(placing, instance, current);
     // Versions before 3.0 forget to take back the members of a cloned group, whose place is then free for others.
-    if (chosen === current || (run.isOlder && instance.kind === 'group')) break;
+    if (chosen === current || (run.isOlderPacemaker && instance.kind === 'group')) break;
     unassign(instance);
     restore(before);
-    if (run.isOlder) repeatColocations(instance, clone);
+    if (run.isOlderPacemaker) repeatColocations(instance, clone);
     if (chosen === null) break;
     countOn(clone, chosen);
   }

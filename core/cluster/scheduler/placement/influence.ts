@@ -34,7 +34,7 @@ export function addDependentWishes(run: Run, rsc: Rsc, colocation: Colocation): 
     isDroppable: true,
     isOnlyPositive: rsc.kind === 'clone',
     followsPrimaries: false,
-    endsAtGroups: run.isOlder,
+    endsAtGroups: run.isOlderPacemaker,
   });
 }
 

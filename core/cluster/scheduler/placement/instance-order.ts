@@ -56,7 +56,7 @@ function scoreOn(
   let scores = new Map([[node, { score: 0, count: 0 }]]);
   for (const colocation of dependenciesOf(clone)) {
     if (colocation.primary.isUnassigned) continue;
-    if (run.isOlder) {
+    if (run.isOlderPacemaker) {
       // Instances on a node to be avoided come last.
       scores = mergeScores(colocation.primary, clone, scores, {
         colocation,

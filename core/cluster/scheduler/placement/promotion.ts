@@ -59,7 +59,7 @@ function scoreOfMember(run: Run, clone: CloneRsc, rsc: PrimitiveRsc, node: Node)
   const isFromHost = clone.metaAttributes.get('container-attribute-target') === 'host';
   // Older versions ask the host that a container leaves, not the one that it gets.
   const machine = machineOf(node);
-  const host = run.isOlder && machine !== null ? machine.runningOn[0] : hostOf(node);
+  const host = run.isOlderPacemaker && machine !== null ? machine.runningOn[0] : hostOf(node);
   const attributes = (isFromHost ? host : node)?.attributes;
   const scoreNamed = (name: string): string | undefined => attributes?.get(`master-${name}`);
   const text =
@@ -171,7 +171,7 @@ function rate(run: Run, clone: CloneRsc, instance: InstanceRsc): void {
     instance.priority = -SCORE_INFINITY;
   }
   for (const colocation of dependenciesOf(firstOf(instance))) {
-    const isAttenuated = run.isOlder && isWish(colocation);
+    const isAttenuated = run.isOlderPacemaker && isWish(colocation);
     if (colocation.dependentRole >= ROLE.unpromoted && !isAttenuated) {
       applyToClaim(run, instance, colocation.primary, colocation);
     }
@@ -210,7 +210,7 @@ function addRoleLocations(instance: InstanceRsc, rsc: Rsc, node: Node): void {
 /** Sorts the instances by priority, the clone's own scores, and the scores of resources colocated with the promoted role. */
 function rank(run: Run, clone: CloneRsc): void {
   const scores = scoresForPromotion(run, clone);
-  if (run.isOlder) clone.candidates = scores;
+  if (run.isOlderPacemaker) clone.candidates = scores;
   for (const instance of clone.instances) {
     const [node] = assignedNodes(instance);
     if (!isManaged(instance) && currentRole(instance) === ROLE.promoted) {
@@ -238,7 +238,7 @@ function scoresForPromotion(run: Run, clone: CloneRsc): CloneRsc['candidates'] {
       followsPrimaries,
     });
   };
-  for (const colocation of run.isOlder ? dependenciesOf(clone) : []) {
+  for (const colocation of run.isOlderPacemaker ? dependenciesOf(clone) : []) {
     const { dependentRole, primary } = colocation;
     if (dependentRole === ROLE.promoted && isWish(colocation)) add(primary, colocation, true);
   }

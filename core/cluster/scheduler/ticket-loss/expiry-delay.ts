@@ -5,7 +5,7 @@
 import type { Cib } from '../../cib/model.ts';
 import { clusterOption, operationTimeoutMs } from '../../cib/query.ts';
 import { parseDurationMs } from '../../cib/value.ts';
-import { isBefore, versionOf } from '../cluster/version.ts';
+import { isBefore, versionOf } from '../cluster/pacemaker-version.ts';
 import { longestStops } from './longest-stop.ts';
 import { type Chain, chainsOf } from '../host-primitives.ts';
 

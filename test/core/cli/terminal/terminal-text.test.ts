@@ -4,7 +4,7 @@ import { historyCsv } from '../../../../core/cli/geo/booth/history-text.ts';
 import { pairText } from '../../../../core/cli/geo/cib/indented.ts';
 import { onTerminal } from '../../../../core/cli/terminal/terminal.ts';
 import type { HistoryRecord } from '../../../../core/ring/history/record.ts';
-import { attributeListText } from '../../../../core/ring/member/attribute.ts';
+import { attributeListText } from '../../../../core/ring/member/geo-attributes.ts';
 
 test('a text cannot move the cursor or hide itself, but the colours of geo stay', () => {
   expect(onTerminal('\u001b[31mbad\u001b[0m\n')).toBe('\u001b[31mbad\u001b[0m\n');

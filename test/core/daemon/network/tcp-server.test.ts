@@ -6,7 +6,7 @@ import {
   type TcpServer,
 } from '../../../../core/daemon/network/tcp-server.ts';
 import type { Remote } from '../../../../core/daemon/network/udp.ts';
-import { HEADER, MAGIC, VERSION } from '../../../../core/ring/wire/field-offsets.ts';
+import { HEADER, MAGIC, VERSION } from '../../../../core/ring/wire/byte-layout.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { freePort } from '../../host/free-port.ts';
 

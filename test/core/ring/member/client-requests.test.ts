@@ -1,7 +1,7 @@
 /** Clients' requests as bytes at a member (hazards 9.3, R17). */
 import { describe, expect, test } from 'vitest';
 import { onAttributeStored } from '../../../../core/ring/member/client-requests.ts';
-import { ASKED_FOR, MOVE_MARK } from '../../../../core/ring/member/attribute.ts';
+import { ASKED_FOR, MOVE_MARK } from '../../../../core/ring/member/geo-attributes.ts';
 import type { ClientRequest } from '../../../../core/ring/wire/message.ts';
 import { ringConfig } from '../../../simulation/ring-config.ts';
 import { keyOf } from '../wire/keys.ts';

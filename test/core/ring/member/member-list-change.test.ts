@@ -1,7 +1,7 @@
 /** R18: how one member carries a change of the members to its end. */
 import { describe, expect, test } from 'vitest';
 import { listDigest, listsAfter } from '../../../../core/ring/member/member-list.ts';
-import { CONFIRM_MEMBER } from '../../../../core/ring/member/attribute.ts';
+import { CONFIRM_MEMBER } from '../../../../core/ring/member/geo-attributes.ts';
 import { ringDocument } from '../../../../core/ring/view/ring-view.ts';
 import { ringConfig } from '../../../simulation/ring-config.ts';
 import { openDesk, resultsOf, sentOf, type Desk } from './desk.ts';

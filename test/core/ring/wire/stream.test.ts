@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { assert } from '../../../../core/base/assert.ts';
 import { memberIdOf } from '../../../../core/base/address.ts';
 import { encodeAnswer, encodeRequest } from '../../../../core/ring/wire/encode.ts';
-import { MAX_ANSWER_BYTES } from '../../../../core/ring/wire/field-offsets.ts';
+import { MAX_ANSWER_BYTES } from '../../../../core/ring/wire/byte-layout.ts';
 import {
   answerStream,
   feed,

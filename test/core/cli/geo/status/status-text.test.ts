@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { ClusterState } from '../../../../../core/cli/geo/status/shown-status.ts';
 import { detailTables } from '../../../../../core/cli/geo/status/status-table.ts';
-import { coloured, plain } from '../../../../../core/cli/geo/status/paint.ts';
+import { coloured, plain } from '../../../../../core/cli/geo/status/colours.ts';
 import { renderStatus } from '../../../../../core/cli/geo/status/status-text.ts';
 import type {
   ShownRing,

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import type { Here } from '../../../client/here/here.ts';
 import { localSocketIn } from '../../../client/here/member-and-key.ts';
 import { printable, tell, type Terminal } from '../../terminal/terminal.ts';
-import type { ChangedTicket } from './ticket-news.ts';
+import type { ChangedTicket } from './consequences.ts';
 
 /** Loads what speaks HTTP only where a daemon runs. */
 export async function tellNews(
@@ -12,7 +12,7 @@ export async function tellNews(
   terminal: Terminal,
 ): Promise<void> {
   if (!existsSync(localSocketIn(stateDir))) return;
-  const { ticketNews } = await import('./ticket-news.ts');
+  const { ticketNews } = await import('./consequences.ts');
   const news = await ticketNews(changed, stateDir);
   if (news !== null) tell(terminal, 'info', printable(news));
 }

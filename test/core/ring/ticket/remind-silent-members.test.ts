@@ -1,6 +1,6 @@
 /** A holder goes on telling silent members that it has the ticket; a member that answers hears nothing more. */
 import { expect, test } from 'vitest';
-import { reminderSpanMs } from '../../../../core/ring/ticket/reminder.ts';
+import { reminderSpanMs } from '../../../../core/ring/ticket/remind-silent-members.ts';
 import type { TicketEffect } from '../../../../core/ring/ticket/effect.ts';
 import {
   type Bench,

@@ -11,7 +11,7 @@ import {
   moveStandbyEvent,
   notGranted,
   operatorStandby,
-} from '../../core/ring/member/attribute.ts';
+} from '../../core/ring/member/geo-attributes.ts';
 import type { TicketCommit } from '../../core/ring/member/ports.ts';
 import { alertTicket } from './alert.ts';
 import { awaitDisk } from './disk.ts';

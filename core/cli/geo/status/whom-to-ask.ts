@@ -4,7 +4,7 @@ import {
   listedVerdict,
   verdictLeftAlone,
   type LeftAlone,
-} from '../../../ring/view/verdict-without-daemon.ts';
+} from '../../../ring/view/headline-without-daemon.ts';
 import { clockText } from '../../../host/local-time.ts';
 import { isRunning } from '../../../cluster/scheduler/shown-resources.ts';
 import type { ClusterState, ShownStatus, TicketVerdict } from './shown-status.ts';

@@ -4,7 +4,7 @@ import {
   listedVerdict,
   verdictLeftAlone,
   type LeftAlone,
-} from '../../../../core/ring/view/verdict-without-daemon.ts';
+} from '../../../../core/ring/view/headline-without-daemon.ts';
 
 const alone: LeftAlone = {
   ...{ tied: ['web'], running: ['web'] },
