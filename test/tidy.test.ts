@@ -146,6 +146,11 @@ describe('the tree', () => {
     expect(sources.filter((path) => path.endsWith('/index.ts'))).toEqual([]);
   });
 
+  test('no object is spread only to pack its properties into one line', () => {
+    const packed = /(?<!\{)\.\.\.\{/;
+    expect(code.filter((path) => packed.test(read(path)))).toEqual([]);
+  });
+
   test('nothing is left unfinished or switched off', () => {
     const smells = /\bTODO\b|\bFIXME\b|@ts-ignore|@ts-expect-error/;
     expect(code.filter((path) => path !== 'test/tidy.test.ts' && smells.test(read(path)))).toEqual(

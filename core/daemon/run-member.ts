@@ -45,7 +45,7 @@ import {
   sendMessage,
   type Speaker,
 } from './network/send-messages.ts';
-import { takeOver, type RunningLoop } from './reload/apply-config.ts';
+import { reloadInLoop, type RunningLoop } from './reload/in-member-loop.ts';
 import {
   addGate,
   createEffectQueue,
@@ -141,7 +141,7 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
       const give: RunningLoop['react'] = (input) => {
         react(loop, input);
       };
-      takeOver({ member, cluster, defer, react: give }, next, done);
+      reloadInLoop({ member, cluster, defer, react: give }, next, done);
     },
     snapshot: () => [ownEntry(loop), ...ticketEntries(member)],
     stop: () => {

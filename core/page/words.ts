@@ -44,7 +44,9 @@ const clock: Intl.DateTimeFormatOptions = { hour: '2-digit', minute: '2-digit' }
 const today: Intl.DateTimeFormatOptions = { ...clock, second: '2-digit' };
 const otherDay: Intl.DateTimeFormatOptions = {
   ...clock,
-  ...{ weekday: 'short', day: 'numeric', month: 'short' },
+  weekday: 'short',
+  day: 'numeric',
+  month: 'short',
 };
 
 /** `14:02:31` for today, else `Mon 14 Dec, 14:02`. */

@@ -56,8 +56,12 @@ export const documentNow = (state: EmbeddedState): XmlElement =>
     .reduce(
       (document, underWay) =>
         withResult(state, document, underWay, {
-          ...{ callId: -1, returnCode: RC_PENDING, status: OP_STATUS.pending },
-          ...{ changedEpochMs: underWay.begunEpochMs, execMs: 0, exitReason: '' },
+          callId: -1,
+          returnCode: RC_PENDING,
+          status: OP_STATUS.pending,
+          changedEpochMs: underWay.begunEpochMs,
+          execMs: 0,
+          exitReason: '',
         }),
       state.document,
     );

@@ -4,7 +4,7 @@ import type { GuardReport } from './protocol.ts';
 import type { AgentFolders } from '../io/agent/agent-folders.ts';
 import { type OperationRecords, endNotedOperations } from '../io/agent/operation-record.ts';
 import { runOperation } from '../io/agent/run-operation.ts';
-import { runSelfFence, type Fencing, type SelfFence } from '../io/fence/self-fence.ts';
+import { runSelfFence, type Fencing, type SelfFence } from '../io/fence/self-fence-command.ts';
 
 export interface GuardStops extends Fencing {
   readonly stops: readonly (readonly AgentOperation[])[];

@@ -53,8 +53,11 @@ export function clusterReports(look: () => Promise<Result<ClusterSnapshot, Probl
     if (plans.basis !== snapshot.basis || isOld) {
       const { basis, nowEpochS: sinceEpochS, cib } = snapshot;
       plans = {
-        ...{ basis, sinceEpochS, heldBack: new Map() },
-        ...{ ties: tiesIn(cib), longestStops: longestStops(cib) },
+        basis,
+        sinceEpochS,
+        heldBack: new Map(),
+        ties: tiesIn(cib),
+        longestStops: longestStops(cib),
         isIdle: areNodesInStandby(cib),
       };
     }

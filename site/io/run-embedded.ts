@@ -29,7 +29,7 @@ import type { AgentFolders } from './agent/agent-folders.ts';
 import { type AgentRuns, agentRuns } from './agent/agent-runs.ts';
 import { answerRequest, type Changeable } from './cib/cib-changes.ts';
 import { type CibFile, openCibFile } from './cib/cib-file.ts';
-import { fenceHost } from './fence/fence-host.ts';
+import { fenceHost } from './fence/fence-this-host.ts';
 import { type GuardLink, linkGuard, takeGuardReports } from '../guard/link.ts';
 import type { GuardParent } from '../guard/parent.ts';
 import { operationsPath, reportText } from '../guard/protocol.ts';

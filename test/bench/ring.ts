@@ -58,7 +58,8 @@ export async function prepareLab(
 ): Promise<{ readonly lab: Lab; readonly tickets: readonly string[] }> {
   const lab = await createLab({
     hosts: hostNames.map((name) => ({
-      ...{ name, address: addressOf[name] },
+      name,
+      address: addressOf[name],
       isClusterNode: plan.cluster === 'pacemaker' && name !== 'arbitrator',
     })),
   });
@@ -142,7 +143,10 @@ export async function startBenchRing(
   );
   const host = (name: HostName): LabHost => lab.host(name);
   const daemon = daemonLine({
-    ...{ kind, host: host('site1'), role: 'site', configuration: '/etc/booth/booth.conf' },
+    kind,
+    host: host('site1'),
+    role: 'site',
+    configuration: '/etc/booth/booth.conf',
   });
   return { kind, tickets, daemon, member, host };
 }

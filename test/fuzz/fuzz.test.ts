@@ -96,10 +96,16 @@ describe('the arguments', () => {
 
   test('have defaults', () => {
     expect(read()).toEqual({
-      ...{ mode: 'fuzz', targets: ['one', 'two'], seconds: 20, seed: 99, outputFormat: 'text' },
+      mode: 'fuzz',
+      targets: ['one', 'two'],
+      seconds: 20,
+      seed: 99,
+      outputFormat: 'text',
     });
     expect(read('--target', 'two', '--seconds', '3', '--seed', '0')).toMatchObject({
-      ...{ targets: ['two'], seconds: 3, seed: 0 },
+      targets: ['two'],
+      seconds: 3,
+      seed: 0,
     });
   });
 

@@ -65,7 +65,9 @@ export function guardedRun(run: GuardedRun): Promise<FuzzOutcome> {
     target,
     inputs: Atomics.load(head, 0),
     tookMs: performance.now() - startedAtMs,
-    ...{ words: {}, slowestMs: 0, growthMb: 0 },
+    words: {},
+    slowestMs: 0,
+    growthMb: 0,
     failure: { kind, message, input: bytes.slice(0, Atomics.load(head, 1)) },
   });
   return new Promise((resolve) => {

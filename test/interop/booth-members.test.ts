@@ -25,8 +25,11 @@ describeWith(needs, 'booth daemons as geobooth sees them', () => {
       ],
     });
     const text = printRing({
-      ...{ sites: [site1, site2], arbitrators: [arbitrator], tickets: ['first'] },
-      ...{ timings, authfile: null },
+      sites: [site1, site2],
+      arbitrators: [arbitrator],
+      tickets: ['first'],
+      timings,
+      authfile: null,
     });
     members = await Promise.all(
       lab.hosts.map(async (host) => {

@@ -26,8 +26,12 @@ describeWith(
 
     it('says what cannot be known, and arrives', async () => {
       ring = await startRing({
-        ...{ title: 'move', site1: 'geobooth', site2: 'c', arbitrator: 'geobooth' },
-        ...{ clients: ['geobooth'], key: 'text' },
+        title: 'move',
+        site1: 'geobooth',
+        site2: 'c',
+        arbitrator: 'geobooth',
+        clients: ['geobooth'],
+        key: 'text',
       });
       const ticket = longLived('site1');
       const [one, two] = [ring.address('site1'), ring.address('site2')];

@@ -154,12 +154,17 @@ describeWith(['linux', 'geobooth-build'], 'the HTTP interface', () => {
     expect(second.text).toContain('already granted');
 
     const revoked = await ask(3, {
-      ...{ method: 'POST', path: `/tickets/${TICKET}/revoke`, token, body: {} },
+      method: 'POST',
+      path: `/tickets/${TICKET}/revoke`,
+      token,
+      body: {},
       // By default the member asked; this one is an arbitrator.
     });
     expect(revoked).toMatchObject({ status: 422, body: { code: 'change-not-a-site' } });
     const done = await ask(3, {
-      ...{ method: 'POST', path: `/tickets/${TICKET}/revoke`, token },
+      method: 'POST',
+      path: `/tickets/${TICKET}/revoke`,
+      token,
       body: { site: ring.addressOf(2) },
     });
     expect(done).toMatchObject({ status: 200, body: { outcome: 'succeeded' } });

@@ -258,7 +258,8 @@ function siteOptions(
       resources,
       folder,
       ledger: ledgerPath(ring, site),
-      ...{ stopMs, lossPolicy },
+      stopMs,
+      lossPolicy,
     });
     writeFileSync(place.cib, cib);
     mkdirSync(place.stateDir, { mode: 0o700 });

@@ -17,7 +17,9 @@ describeWith(['linux', 'geobooth-build'], 'geo doctor and geo report', () => {
 
   beforeAll(async () => {
     ring = await makeRing({
-      ...{ name: 'doctor', network: '127.0.145', key: KEY },
+      name: 'doctor',
+      network: '127.0.145',
+      key: KEY,
       ticket: ['expire = 10', 'timeout = 1', 'retries = 3'],
     });
     members = await ring.startAll();

@@ -17,9 +17,11 @@ describeWith(['linux', 'geobooth-build'], 'geo booth ticket explain', () => {
 
   beforeAll(async () => {
     dead = await startDeadManRing({
-      ...{ name: 'explain', network: '127.0.144' },
+      name: 'explain',
+      network: '127.0.144',
       // Long enough for a look at a holder that has gone, and for stops that take their whole time.
-      ...{ expireMs: 120_000, acquireAfterMs: 1000 },
+      expireMs: 120_000,
+      acquireAfterMs: 1000,
     });
   }, 120_000);
   afterAll(() => dead.close());
@@ -61,8 +63,11 @@ describeWith(['linux', 'geobooth-build'], 'geo booth ticket explain', () => {
         ({ findings, standbySites }) => findings.length === 0 && standbySites.length === 1,
       );
       expect(seen).toMatchObject({
-        ...{ standing: 'held', holder: ring.addressOf(1), standbySites: [ring.addressOf(2)] },
-        ...{ server: ring.addressOf(index), next: null },
+        standing: 'held',
+        holder: ring.addressOf(1),
+        standbySites: [ring.addressOf(2)],
+        server: ring.addressOf(index),
+        next: null,
       });
     }
     const { since } = await explain(1);

@@ -151,7 +151,9 @@ describeWith(['linux', 'geobooth-build'], 'metrics of 100 tickets', () => {
     const others = Array.from({ length: 99 }, (_, index) => `ticket = "t${String(index)}"`);
     const times = ['expire = 20', 'renewal-freq = 4', 'timeout = 900ms', 'retries = 3'];
     const ring = await makeRing({
-      ...{ name: 'scrapes', network: '127.0.234', key: 'a shared secret' },
+      name: 'scrapes',
+      network: '127.0.234',
+      key: 'a shared secret',
       ticket: [...times, ...others],
     });
     onTestFinished(() => ring.close());

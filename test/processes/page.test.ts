@@ -164,8 +164,11 @@ describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
 
   test('a move that is called off goes back', async () => {
     const slow = await startDeadManRing({
-      ...{ name: 'page-slow', network: '127.0.238', stopMs: 1500 },
-      ...{ expireMs: EXPIRE_MS, acquireAfterMs: 4000 },
+      name: 'page-slow',
+      network: '127.0.238',
+      stopMs: 1500,
+      expireMs: EXPIRE_MS,
+      acquireAfterMs: 4000,
     });
     try {
       const own = await browser.newContext({ ignoreHTTPSErrors: true });

@@ -74,7 +74,9 @@ export async function makeAgentsHost(content?: (folder: string) => Content): Pro
     geo: (...args) => host.exec(join(distDirectory, 'geo'), [...args, '-c', files.config]),
     surfaces: () =>
       askSurfacesAt({
-        ...{ config: files.config, stateDir: files.state, address: host.address },
+        config: files.config,
+        stateDir: files.state,
+        address: host.address,
         run: (program, words) => host.exec(program, words),
       }),
     page: async () => {

@@ -85,7 +85,8 @@ describeWith(needs, "Debian's promotable agent", () => {
     await told(/^ {2}many +started on alpha .*\(orphaned/m);
     expectTold(await site.surfaces(), /orphaned/, {
       ...silent,
-      ...{ explain: 'no ticket needs it', explainJson: 'no ticket needs it' },
+      explain: 'no ticket needs it',
+      explainJson: 'no ticket needs it',
       doctor: 'nothing is wrong: it stops when the maintenance ends',
     });
     await change('property set maintenance-mode=');

@@ -8,8 +8,14 @@ import { LEASE_MS, cut, grant, planOf } from './scenarios/plan-of.ts';
 const TIMEOUT_MS = 2000;
 const BACK_AT_MS = 3 * LEASE_MS;
 const loss: PlanItem = {
-  ...{ atMs: BACK_AT_MS, kind: 'weather', hosts: ['A', 'B', 'C'], latencyMs: 1, jitterMs: 0 },
-  ...{ lossRate: 0.3, doubleRate: 0, forMs: LEASE_MS },
+  atMs: BACK_AT_MS,
+  kind: 'weather',
+  hosts: ['A', 'B', 'C'],
+  latencyMs: 1,
+  jitterMs: 0,
+  lossRate: 0.3,
+  doubleRate: 0,
+  forMs: LEASE_MS,
 };
 
 /** How long after its return B says first that A holds the ticket, for this luck with datagrams. */

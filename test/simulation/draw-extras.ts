@@ -60,7 +60,12 @@ export function withTakeOut({ seed, hosts, tickets, items, untilMs }: DrawnPlan)
   if (!chance(random, 0.05)) return [...items];
   const ticket = pick(random, tickets);
   const reload = (host: string, atMs: number, values: TicketValues | null): PlanItem => ({
-    ...{ atMs: Math.round(atMs), kind: 'reload', host, ticket: ticket.name, values, forMs: 1 },
+    atMs: Math.round(atMs),
+    kind: 'reload',
+    host,
+    ticket: ticket.name,
+    values,
+    forMs: 1,
   });
   const startMs = between(random, 0, untilMs * 0.9);
   const spanMs = Math.min(skewed(random, 1000, 4 * ticket.expireMs), untilMs * 0.05);

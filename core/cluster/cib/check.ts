@@ -4,7 +4,7 @@ import { type XmlElement, attribute, childrenNamed, withAttribute } from '../xml
 import { broughtForward, PACEMAKER_2 } from './read/old-versions.ts';
 import { type CibReading, errorsFirst, readCib } from './read/read.ts';
 import type { Edited } from './edit/document.ts';
-import { likelyMetaName, metaNamesIn } from './meta-names.ts';
+import { likelyMetaName, metaNamesIn } from './misspelled-meta.ts';
 import type { RuleMoment } from './read/reading.ts';
 import { faultsIn, type Fault } from './schema/faults.ts';
 import { type Schema, schemaName, schemaOf } from './schema/facts.ts';

@@ -41,11 +41,9 @@ export function resourcesOf(cib: Cib, nowEpochS: number): readonly ShownResource
     const { id } = primitive;
     const member = members.get(id);
     return {
-      ...{
-        id,
-        agent: agentOf(primitive),
-        group: group?.id ?? null,
-      },
+      id,
+      agent: agentOf(primitive),
+      group: group?.id ?? null,
       tickets: member === undefined ? [] : ticketsOf(cib, member),
       ...stateOf(seen, id),
     };

@@ -40,7 +40,9 @@ export async function requestChangeAt(
     await requestText({ ...told, from: self.id }, server, { dial, requestTimeoutMs: NAME_MS });
   }
   const options = {
-    ...{ isImmediate: isForced ?? false, isWaiting: true, isWaitingForCommit: true },
+    isImmediate: isForced ?? false,
+    isWaiting: true,
+    isWaitingForCommit: true,
     isHandedOver: wanted.isHandedOver ?? false,
   };
   const question = { change, ticket, options, server, from: self.id, requestTimeoutMs: null };

@@ -140,8 +140,12 @@ export function thaw(state: TicketState): {
     // The outcome of a write that is still under way must not be taken for that of a later one.
     state: { ...initialState, commit: state.commit },
     input: {
-      ...{ kind: 'start', durable, isSameBoot: true, cluster: null },
-      ...{ isMemoryComplete: false, areRevokesKnown: true },
+      kind: 'start',
+      durable,
+      isSameBoot: true,
+      cluster: null,
+      isMemoryComplete: false,
+      areRevokesKnown: true,
     },
     event: { level: 'warning', event: 'ticket-unfrozen', message, fields: {} },
   };

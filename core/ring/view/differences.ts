@@ -1,6 +1,6 @@
 /** Finds what all members should have in common and do not: clock, release, key, booth.conf. */
 import { MAX_DRIFT } from '../ticket/clock-drift.ts';
-import { configFindings } from './config-findings.ts';
+import { configFindings } from './config-differs.ts';
 import { finding, type Finding } from './explanation.ts';
 import type { MemberReport } from './member-report.ts';
 import type { RingSight, SeenMember } from './reachability.ts';

@@ -191,7 +191,10 @@ function ticketState(
   return {
     about,
     next: nextStep({
-      ...{ ticket, about, standby, cutOff: ring.cutOff },
+      ticket,
+      about,
+      standby,
+      cutOff: ring.cutOff,
       findings: [...ring.findings, ...findings],
     }),
     findings,

@@ -68,7 +68,8 @@ async function compareRings(context: PartContext, load: Load): Promise<void> {
   context.report(
     ...rows.map(([row, what, unit]): Measure => {
       const measure = compareMedians({
-        ...{ what: `${name}: ${what}`, unit },
+        what: `${name}: ${what}`,
+        unit,
         geobooth: ours?.samples[row] ?? [],
         reference: { what: stockBooth, samples: theirs?.samples[row] ?? [] },
       });

@@ -39,11 +39,18 @@ export const pacemakerPart: Part = {
     const [unit, note] = ['ms', ''] as const;
     context.report({
       what: `${String(ticketCount)} tickets, from election to cluster, the slowest`,
-      ...{ unit, geobooth: slowestMs, reference: null, samples: ticketCount, note },
+      unit,
+      geobooth: slowestMs,
+      reference: null,
+      samples: ticketCount,
+      note,
     });
     context.report({
       what: 'for each ticket',
-      ...{ unit, geobooth: slowestMs / ticketCount, samples: oneByOne.length, note },
+      unit,
+      geobooth: slowestMs / ticketCount,
+      samples: oneByOne.length,
+      note,
       reference: { what: 'one crm_ticket after the other, as booth', value },
     });
   },

@@ -35,13 +35,15 @@ describe('a client that waits for the outcome of a grant', () => {
     const pending = { result: 'pending', leader: null, leftMs: 47_200 } as const;
     const told = { ...pending, reason: 'step-down' } as const;
     expect(reactToAnswer(waiting, told, { interimAnswers: 0 })).toEqual({
-      ...{ kind: 'wait', leftMs: 47_200 },
+      kind: 'wait',
+      leftMs: 47_200,
       comment: 'grant accepted, waiting until the cluster has stored the ticket, at most 48 s ...',
     });
     expect(reactToAnswer(waiting, told, { interimAnswers: 1 })).toMatchObject({ comment: null });
     // There it is the lease.
     expect(reactToAnswer(waiting, pending, { interimAnswers: 0 })).toEqual({
-      ...{ kind: 'wait', leftMs: null },
+      kind: 'wait',
+      leftMs: null,
       comment: 'grant accepted, waiting until the cluster has stored the ticket ...',
     });
   });

@@ -129,7 +129,10 @@ describeWith(needs, 'pcs and geobooth', () => {
       const withheld = await pulled();
       expect(withheld.stderr).toContain(`differs from the key on ${ours}`);
       expect(withheld.answer).toMatchObject({
-        ...{ node: ours, isChanged: true, key: null, config: '/etc/booth/booth.conf' },
+        node: ours,
+        isChanged: true,
+        key: null,
+        config: '/etc/booth/booth.conf',
         findings: [{ code: 'authfile-differs', severity: 'warning' }],
       });
       await trust('read,key');

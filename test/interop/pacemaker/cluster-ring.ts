@@ -62,7 +62,9 @@ export async function onClusterRing(
 ): Promise<void> {
   const names = ['alpha', 'beta', 'delta', 'epsilon'];
   const nodes = names.map((name, index) => ({
-    ...{ name, address: `10.77.4.${String(index + 1)}`, isClusterNode: true },
+    name,
+    address: `10.77.4.${String(index + 1)}`,
+    isClusterNode: true,
   }));
   const lab = await createLab({ hosts: [...nodes, { name: 'gamma', address: '10.77.4.5' }] });
   try {

@@ -62,7 +62,9 @@ describeWith(needs, 'the nodes of a Pacemaker cluster', () => {
   let lab: Lab;
   beforeAll(async () => {
     const hosts = ['alpha', 'beta', 'delta'].map((name, index) => ({
-      ...{ name, address: `10.77.1.${String(index + 1)}`, isClusterNode: name !== 'delta' },
+      name,
+      address: `10.77.1.${String(index + 1)}`,
+      isClusterNode: name !== 'delta',
     }));
     lab = await createLab({ hosts });
     const nodes = [lab.host('alpha'), lab.host('beta')];

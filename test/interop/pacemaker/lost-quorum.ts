@@ -26,8 +26,11 @@ export async function loseQuorum(
   const site = lab.host(nodes[0]);
   const arbitrator = lab.host('delta');
   const configuration = printRing({
-    ...{ sites: [site.address], arbitrators: [arbitrator.address], tickets: ['T'] },
-    ...{ timings, authfile: null },
+    sites: [site.address],
+    arbitrators: [arbitrator.address],
+    tickets: ['T'],
+    timings,
+    authfile: null,
   });
   const start = async (host: LabHost, role: 'site' | 'arbitrator') => {
     const path = await host.writeConfiguration('booth.conf', configuration);

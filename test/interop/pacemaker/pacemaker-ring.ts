@@ -103,7 +103,11 @@ const ringOf = ({ acquireAfterSeconds, ...timings }: PacemakerRingPlan): string 
 const ledgerOf = (host: LabHost): string => join(host.folder, 'ledger.log');
 
 const groupOf = (host: LabHost) => ({
-  ...{ ticket: TICKET, resources, folder: host.folder, ledger: ledgerOf(host), stopMs: 0 },
+  ticket: TICKET,
+  resources,
+  folder: host.folder,
+  ledger: ledgerOf(host),
+  stopMs: 0,
 });
 
 function linesOf(host: LabHost): readonly LedgerLine[] {

@@ -23,12 +23,16 @@ import { fencing, moveUnfenced } from './unfenced-move.ts';
  */
 const lasting: TiedTicket = {
   lossPolicy: 'freeze',
-  ...{ name: 'lasting', expireSeconds: 240, acquireAfterSeconds: 2 },
+  name: 'lasting',
+  expireSeconds: 240,
+  acquireAfterSeconds: 2,
   resources: ['first', 'second'],
 };
 /** It is lost soon where nobody renews it. */
 const brief: TiedTicket = {
-  ...{ name: 'brief', expireSeconds: 15, acquireAfterSeconds: 3 },
+  name: 'brief',
+  expireSeconds: 15,
+  acquireAfterSeconds: 3,
   resources: ['third'],
 };
 const booth = join(distDirectory, 'booth');

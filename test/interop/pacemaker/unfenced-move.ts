@@ -9,7 +9,9 @@ import type { ClusterRing, TiedTicket } from './cluster-ring.ts';
 /** Its lease outlives the test: nobody is fenced for a late renewal. */
 export const fencing: TiedTicket = {
   lossPolicy: 'fence',
-  ...{ name: 'fencing', expireSeconds: 600, acquireAfterSeconds: 2 },
+  name: 'fencing',
+  expireSeconds: 600,
+  acquireAfterSeconds: 2,
   resources: ['fourth', 'fifth'],
 };
 

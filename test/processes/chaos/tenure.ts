@@ -56,8 +56,10 @@ interface Walk {
 /** All tenures of a site, in order. */
 export const tenuresOf = (evidence: SiteEvidence): readonly Tenure[] => {
   const walk: Walk = {
-    ...{ tenures: [], openedAtMs: null },
-    ...{ stopsSinceMs: null, isUnattended: false },
+    tenures: [],
+    openedAtMs: null,
+    stopsSinceMs: null,
+    isUnattended: false,
   };
   const close = (toMs: number, endedBy: Tenure['endedBy']): void => {
     const { openedAtMs: fromMs } = walk;

@@ -25,7 +25,10 @@ describeWith(['linux', 'geobooth-build'], 'nights of commands', () => {
 
   beforeAll(async () => {
     dead = await startDeadManRing({
-      ...{ name: 'commands', network: '127.0.241', expireMs: 12_000, acquireAfterMs: 1000 },
+      name: 'commands',
+      network: '127.0.241',
+      expireMs: 12_000,
+      acquireAfterMs: 1000,
       stopMs: 500,
     });
   }, 60_000);

@@ -77,7 +77,8 @@ describeWith(needs, 'nights of a member by itself', () => {
   const surfacesOf = (name: Name) => {
     const host = lab.host(name);
     return askSurfacesAt({
-      ...{ config: '/etc/booth/booth.conf', stateDir: stateDirectoryOf(host) },
+      config: '/etc/booth/booth.conf',
+      stateDir: stateDirectoryOf(host),
       address: host.address,
       run: (program, words) => host.exec(program, words, { env: clocks.get(name) ?? {} }),
     });

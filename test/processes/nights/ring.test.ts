@@ -38,7 +38,9 @@ describeWith(['linux', 'geobooth-build'], 'nights of a ring', () => {
   beforeAll(async () => {
     ring = await makeRing({
       sites: 3,
-      ...{ name: 'nights-ring', network: '127.0.231', key: 'a shared secret of the ring' },
+      name: 'nights-ring',
+      network: '127.0.231',
+      key: 'a shared secret of the ring',
       ticket: shortLease,
     });
     const agent = `#!/bin/sh\necho "$CRM_alert_kind $CRM_alert_node $CRM_alert_task" >> '${place('told')}'\n`;

@@ -31,7 +31,10 @@ describeWith(['linux', 'geobooth-build'], 'nights of a service', () => {
 
   beforeAll(async () => {
     dead = await startDeadManRing({
-      ...{ name: 'verdict', network: '127.0.221', expireMs: 12_000, acquireAfterMs: 1000 },
+      name: 'verdict',
+      network: '127.0.221',
+      expireMs: 12_000,
+      acquireAfterMs: 1000,
     });
   }, 60_000);
   afterAll(() => dead.close());

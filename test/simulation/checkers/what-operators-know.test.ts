@@ -6,7 +6,12 @@ import { createForcedGrants } from './forced-grants.ts';
 import { createOperatorBook } from './operator-book.ts';
 
 const asked = (request: number, more: Partial<Asked> = {}): Observation => ({
-  ...{ kind: 'asked', host: 'A', ticket: 'db', verb: 'grant', isForced: false, request },
+  kind: 'asked',
+  host: 'A',
+  ticket: 'db',
+  verb: 'grant',
+  isForced: false,
+  request,
   ...more,
 });
 
@@ -15,19 +20,34 @@ const told = (
   result: ResultCode,
   more: Partial<Asked & { readonly isFinal: boolean }> = {},
 ): Observation => ({
-  ...{ kind: 'answered', host: 'A', ticket: 'db', verb: 'grant', isForced: false, request },
-  ...{ result, isFinal: true, isHeard: true, askedAtMs: 5 },
+  kind: 'answered',
+  host: 'A',
+  ticket: 'db',
+  verb: 'grant',
+  isForced: false,
+  request,
+  result,
+  isFinal: true,
+  isHeard: true,
+  askedAtMs: 5,
   ...more,
 });
 
 const more = (request: number): Observation => told(request, 'more', { isFinal: false });
 
 const stored = {
-  ...{ configName: 'sim', ticket: 'db', owner: 1, expiresEpochSecs: 0, term: 1 },
+  configName: 'sim',
+  ticket: 'db',
+  owner: 1,
+  expiresEpochSecs: 0,
+  term: 1,
   leaseUntil: null,
 };
 const written = (granted: boolean): Observation => ({
-  ...{ kind: 'written', host: 'A', ticket: 'db', wasGranted: !granted },
+  kind: 'written',
+  host: 'A',
+  ticket: 'db',
+  wasGranted: !granted,
   change: { ...stored, granted },
 });
 

@@ -185,8 +185,11 @@ export function createDisk(scene: DiskScene): Disk {
       new Map([...seen].map(([path, inode]) => [path, inode.bytes.slice(0, inode.length)])),
     putBack: (backup) => {
       const file = (bytes: Uint8Array): Inode => ({
-        ...{ bytes: bytes.slice(), length: bytes.length, syncedLength: bytes.length },
-        ...{ lastWriteAt: bytes.length, isBroken: false },
+        bytes: bytes.slice(),
+        length: bytes.length,
+        syncedLength: bytes.length,
+        lastWriteAt: bytes.length,
+        isBroken: false,
       });
       settleWith(new Map([...backup].map(([path, bytes]) => [path, file(bytes)])));
     },

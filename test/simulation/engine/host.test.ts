@@ -8,8 +8,13 @@ import { createRing } from './ring.ts';
 test('a clock that is corrected shows no step, and what waits for it comes earlier or later', () => {
   const plan = calmPlan(1);
   const ring = createRing({
-    ...{ config: configOfPlan(plan), seed: 1, key: null, hosts: plan.hosts },
-    ...{ latencyMs: 1, journalBytes: 1, observe: () => undefined },
+    config: configOfPlan(plan),
+    seed: 1,
+    key: null,
+    hosts: plan.hosts,
+    latencyMs: 1,
+    journalBytes: 1,
+    observe: () => undefined,
   });
   const host = ring.hosts.get('A');
   if (host === undefined) throw new Error('there is a host A');

@@ -34,7 +34,10 @@ export const members: Hazard = {
     const startMs = between(random, 0, untilMs / 2);
     const steps = (ring: readonly string[], names: readonly string[], fromMs: number) =>
       drawSteps(random, {
-        ...{ ring, names, fromMs, all: hosts.map(({ name }) => name) },
+        ring,
+        names,
+        fromMs,
+        all: hosts.map(({ name }) => name),
         spanMs: Math.min(spanMs, (untilMs - fromMs) / 40),
       });
     const common = before.filter((name) => name !== removed);

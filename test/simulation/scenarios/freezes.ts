@@ -4,13 +4,23 @@ import { LEASE_MS, cut, grant, planOf } from './plan-of.ts';
 import type { Scenario } from './scenario.ts';
 
 const breakTicket = (host: string, atMs: number): PlanItem => ({
-  ...{ atMs, kind: 'break-ticket', host, ticket: 'db' },
+  atMs,
+  kind: 'break-ticket',
+  host,
+  ticket: 'db',
 });
 const unfreeze = (host: string, atMs: number): PlanItem => ({
-  ...{ atMs, kind: 'unfreeze', host, ticket: 'db' },
+  atMs,
+  kind: 'unfreeze',
+  host,
+  ticket: 'db',
 });
 const restart = (host: string, atMs: number): PlanItem => ({
-  ...{ atMs, kind: 'kill', host, tornRate: 0, forMs: 1000 },
+  atMs,
+  kind: 'kill',
+  host,
+  tornRate: 0,
+  forMs: 1000,
 });
 
 export const freezeScenarios: readonly Scenario[] = [

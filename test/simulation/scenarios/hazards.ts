@@ -49,8 +49,11 @@ export const hazardScenarios: readonly Scenario[] = [
         cut('A', 'BC', 1500, 20_000),
         grant('A', 2000),
         forge('C', 'A', 2500, {
-          ...{ command: 'rejected', request: 'req-vote', result: 'term-outdated' },
-          ...{ term: 0, leader: null },
+          command: 'rejected',
+          request: 'req-vote',
+          result: 'term-outdated',
+          term: 0,
+          leader: null,
         }),
       ],
     }),

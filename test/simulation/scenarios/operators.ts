@@ -30,8 +30,12 @@ export const operatorScenarios: readonly Scenario[] = [
       items: [
         { atMs: 10_000, kind: 'kill', host: 'B', tornRate: 1, forMs: 500 },
         {
-          ...{ atMs: 10_501, kind: 'failing-commits', host: 'B', failure: 'before' },
-          ...{ ticket: null, forMs: 98 },
+          atMs: 10_501,
+          kind: 'failing-commits',
+          host: 'B',
+          failure: 'before',
+          ticket: null,
+          forMs: 98,
         },
         grant('A', 10_600),
       ],

@@ -10,7 +10,11 @@ const hosts = [
 ];
 
 const ready = (site: string): PlanItem => ({
-  ...{ atMs: 300, kind: 'set-ready', host: site, ticket: 'db', value: 'yes' },
+  atMs: 300,
+  kind: 'set-ready',
+  host: site,
+  ticket: 'db',
+  value: 'yes',
 });
 
 export const pacemakerScenarios: readonly Scenario[] = [

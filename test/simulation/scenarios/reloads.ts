@@ -22,7 +22,12 @@ const valuesWith = (expireMs: number): TicketValues => ({
 });
 
 const reload = (at: string, atMs: number, values: TicketValues | null): PlanItem => ({
-  ...{ atMs, kind: 'reload', host: at, ticket: 'db', values, forMs: 1 },
+  atMs,
+  kind: 'reload',
+  host: at,
+  ticket: 'db',
+  values,
+  forMs: 1,
 });
 
 /** A renewal leaves the holder then. */

@@ -9,7 +9,11 @@ const LONG_MS = 1.5 * LEASE_MS;
 const RESUMED_AT_MS = SUSPENDED_AT_MS + LONG_MS;
 
 const suspend = (host: string, atMs = SUSPENDED_AT_MS, forMs = LONG_MS): PlanItem => ({
-  ...{ atMs, kind: 'suspend', host, behindMs: 5 * LEASE_MS, forMs },
+  atMs,
+  kind: 'suspend',
+  host,
+  behindMs: 5 * LEASE_MS,
+  forMs,
 });
 
 export const suspensionScenarios: readonly Scenario[] = [
@@ -42,8 +46,11 @@ export const suspensionScenarios: readonly Scenario[] = [
         grant('A'),
         suspend('A', SUSPENDED_AT_MS, 11 * LEASE_MS),
         {
-          ...{ atMs: SUSPENDED_AT_MS + 11 * LEASE_MS + 1, kind: 'kill', host: 'A' },
-          ...{ tornRate: 1, forMs: 1 },
+          atMs: SUSPENDED_AT_MS + 11 * LEASE_MS + 1,
+          kind: 'kill',
+          host: 'A',
+          tornRate: 1,
+          forMs: 1,
         },
       ],
     }),

@@ -52,7 +52,9 @@ export function recastItem(item: PlanItem, cast: Cast): PlanItem[] {
       return [{ ...item, hosts: all(item.hosts) }];
     case 'copy':
       return [onlyPlayerOf(cast, item.host)].map((host) => ({
-        ...{ ...item, host, hearing: all(item.hearing) },
+        ...item,
+        host,
+        hearing: all(item.hearing),
       }));
     case 'members':
       return [{ ...item, host: onlyPlayerOf(cast, item.host), ring: all(item.ring) }];

@@ -6,7 +6,7 @@ import { remotePeer } from '../../../client/find-peer.ts';
 import { readRevisions } from '../../../client/here/config-revision.ts';
 import { configFingerprint } from '../../../client/here/replace-config.ts';
 import { revisionOfFile, type ConfigRevision } from '../../../ring/config/revision.ts';
-import { changeText } from '../../../ring/view/config-findings.ts';
+import { changeText } from '../../../ring/view/config-differs.ts';
 import type { Call } from '../../terminal/command.ts';
 
 /** Short: a member that does not answer is told by the sync itself. */

@@ -1,6 +1,6 @@
 /** Finds the options that may come next on a command line, with the values that they take, for completion. */
 import { agentOf } from '../../../cluster/cib/edit/update-resource.ts';
-import { cloneMeta, resourceMeta } from '../../../cluster/cib/meta-names.ts';
+import { cloneMeta, resourceMeta } from '../../../cluster/cib/misspelled-meta.ts';
 import { attributesOf, type Words } from '../../../cluster/cib/schema/facts.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { isTicketKey, keywordNames, keywords } from '../../../ring/config/keywords-and-defaults.ts';

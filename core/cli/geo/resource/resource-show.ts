@@ -7,7 +7,7 @@ import {
   idOf,
   sectionOf,
 } from '../../../cluster/cib/edit/document.ts';
-import { likelyMetaName } from '../../../cluster/cib/meta-names.ts';
+import { likelyMetaName } from '../../../cluster/cib/misspelled-meta.ts';
 import { pairsIn } from '../../../cluster/cib/edit/name-values.ts';
 import { unknownResource } from '../../../cluster/cib/edit/meta.ts';
 import { type XmlElement, attribute, childElements } from '../../../cluster/xml/element.ts';

@@ -67,7 +67,8 @@ async function leftAlone({ flags, here }: Call, ring: ShownRing | null): Promise
     // Only root may ask the daemon for the reports of all members.
     const command = `sudo geo status${ringWords(flags)}`;
     return {
-      ...{ tickets: [], stoppedPid: null },
+      tickets: [],
+      stoppedPid: null,
       next: process.getuid?.() === 0 ? null : { member: 'this host', command },
     };
   }

@@ -30,7 +30,8 @@ export function ticketVerdicts(
     return ring.tickets.map((one) => ({ ticket: one.ticket, next, ...listedVerdict(one) }));
   }
   return tickets.map((ticket) => ({
-    ...{ ticket, next },
+    ticket,
+    next,
     ...verdictLeftAlone({ ...leftAlone(ticket, cluster), stoppedPid }),
   }));
 }

@@ -1,4 +1,4 @@
-/** Reads the table of elements into facts that can be looked up by name. */
+/** Parses the table in `elements.ts`, so that the attributes, children and values of an element can be looked up by name. */
 import { elementRows, type ElementRow } from './elements.ts';
 
 /** A schema as a number: `pacemaker-2.10` is 210. */

@@ -8,7 +8,9 @@ function terminal(isWatched: boolean) {
   const told: string[] = [];
   return {
     told,
-    ...{ isWatched, isOutWatched: false, out: () => undefined },
+    isWatched,
+    isOutWatched: false,
+    out: () => undefined,
     err: (text: string) => void told.push(text),
   };
 }

@@ -20,8 +20,16 @@ test('a line end in a value does not begin a line', () => {
 
 test.each(['=1+1', '+1', '-1', '@SUM(A1)'])('the cell %s is no formula', (why) => {
   const record: HistoryRecord = {
-    ...{ number: 1, timeEpochMs: 0, ticket: 'T', event: 'grant', site: null, term: null },
-    ...{ by: 'admin', isForced: false, outcome: 'done', why },
+    number: 1,
+    timeEpochMs: 0,
+    ticket: 'T',
+    event: 'grant',
+    site: null,
+    term: null,
+    by: 'admin',
+    isForced: false,
+    outcome: 'done',
+    why,
   };
   expect(historyCsv([record]).split('\r\n')[1]).toMatch(/,'[=+@-][^,]*$/);
 });

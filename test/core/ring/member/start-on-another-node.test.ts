@@ -17,7 +17,11 @@ const holder = self;
 const moment = { now: instantOf(500_000), epochMs: 1_000_000_000 };
 
 const stored = (more: Partial<ClusterTicket> = {}): ClusterTicket => ({
-  ...{ granted: true, standby: false, owner: self.id, term: 7, attributes: new Map() },
+  granted: true,
+  standby: false,
+  owner: self.id,
+  term: 7,
+  attributes: new Map(),
   expiresEpochSecs: moment.epochMs / 1000 + 30,
   ...more,
 });
@@ -78,7 +82,9 @@ test('what the journal here says of the holder is out of date, its votes and pro
   const held = { kind: 'member', id: self.id, term: 2, isReleased: false } as const;
   const known = { term: 3, promise, vote, lease, holder: held };
   expect(recollect(null, known)).toMatchObject({
-    ...{ term: 3, promise, vote },
+    term: 3,
+    promise,
+    vote,
     lease: null,
     holder: { kind: 'unknown' },
   });

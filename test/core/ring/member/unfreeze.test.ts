@@ -52,8 +52,14 @@ test.each(['A', 'C'])('%s says that it is frozen, why, since when, and what to t
     reasons: [`db: frozen: ${why}; run here: ${command}`],
   });
   const report = memberReport(member, moment(), {
-    ...{ version: '1.0.0', config: { running: 'a', file: 'a' }, cluster: null, shortcomings: [] },
-    ...{ changedThere: new Map(), tickets: new Map(), refusals: new Map(), moves: [] },
+    version: '1.0.0',
+    config: { running: 'a', file: 'a' },
+    cluster: null,
+    shortcomings: [],
+    changedThere: new Map(),
+    tickets: new Map(),
+    refusals: new Map(),
+    moves: [],
     unaskedHandlers: new Map(),
   });
   const since = member.setup.formatTime(epochMs);

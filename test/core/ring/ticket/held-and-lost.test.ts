@@ -136,8 +136,10 @@ describe('R6 at its edges', () => {
     on.give({ kind: 'revoke', request: 1 });
     const refuse = (hasStopped: boolean) =>
       on.give({
-        ...{ kind: 'committed', sequence: on.state().commit.sequence },
-        ...{ failure: 'disk full', hasStopped },
+        kind: 'committed',
+        sequence: on.state().commit.sequence,
+        failure: 'disk full',
+        hasStopped,
       });
     const told = (effects: readonly TicketEffect[]): readonly string[] =>
       effects
@@ -445,7 +447,10 @@ describe('R16 at its edges', () => {
     const without = { result: 'failed', reason: 'local-fail', isFinal: true };
     expect(on.give({ kind: 'wake' })).toContainEqual(expect.objectContaining(without));
     expect(on.state()).toMatchObject({
-      ...{ role: 'init', grantRequest: null, election: null, plannedElection: null },
+      role: 'init',
+      grantRequest: null,
+      election: null,
+      plannedElection: null,
     });
     const again = on.give({ ...forced, request: 2 });
     expect(again).toContainEqual(expect.objectContaining({ ...without, request: 2 }));

@@ -134,7 +134,10 @@ describe('R6 give up in time', () => {
     const { nonce } = on.state().round ?? { nonce: 0 };
     on.pause(D_MS);
     const effects = on.hear(C, {
-      ...{ command: 'ack', request: 'heartbeat', leader: A.id, term: 1 },
+      command: 'ack',
+      request: 'heartbeat',
+      leader: A.id,
+      term: 1,
       options: nonce,
     });
     expect(effects[0]).toMatchObject({ kind: 'event' });
@@ -338,8 +341,10 @@ describe('R10 first grant with unreachable sites', () => {
     startFresh(follower);
     follower.hear(B, { command: 'heartbeat', leader: B.id, term: 1, validForMs: D_MS });
     const refused = follower.give({
-      ...{ kind: 'grant', request: 2 },
-      ...{ isForced: true, isWaitingForCommit: false },
+      kind: 'grant',
+      request: 2,
+      isForced: true,
+      isWaitingForCommit: false,
     });
     expect(answers(refused)).toEqual(['overgrant']);
   });
@@ -368,7 +373,9 @@ describe('R12 say no quickly, where that is safe', () => {
     on.give({ kind: 'grant', request: 1, isForced: true, isWaitingForCommit: false });
     for (const peer of [B, C])
       on.hear(peer, {
-        ...{ command: 'rejected', request: 'req-vote', result: 'term-still-valid' },
+        command: 'rejected',
+        request: 'req-vote',
+        result: 'term-still-valid',
         term: 1,
       });
     expect(on.state().election).toBeNull();

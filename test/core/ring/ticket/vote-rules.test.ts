@@ -44,8 +44,10 @@ describe('R4 one vote per term', () => {
     const on = bench();
     startFresh(on);
     const effects = on.give({
-      ...{ kind: 'grant', request: 1 },
-      ...{ isForced: false, isWaitingForCommit: false },
+      kind: 'grant',
+      request: 1,
+      isForced: false,
+      isWaitingForCommit: false,
     });
     const asked = effects.findIndex(
       (effect) => effect.kind === 'send' && effect.message.command === 'req-vote',
@@ -353,7 +355,9 @@ describe('R11 terms only grow', () => {
     const on = granted();
     const { lease } = on.state();
     on.hear(B, {
-      ...{ command: 'rejected', request: 'heartbeat', result: 'term-outdated' },
+      command: 'rejected',
+      request: 'heartbeat',
+      result: 'term-outdated',
       term: 4,
     });
     expect(on.state()).toMatchObject({ role: 'candidate', term: 5, lease });
@@ -432,7 +436,9 @@ describe('R15 revoked is remembered', () => {
     on.wait(D_MS + 1000);
     const term = on.state().election?.term ?? 0;
     on.hear(C, {
-      ...{ command: 'rejected', request: 'req-vote', result: 'you-are-outdated' },
+      command: 'rejected',
+      request: 'req-vote',
+      result: 'you-are-outdated',
       term: 7,
     });
     for (const peer of members.slice(3)) voteFor(on, peer);

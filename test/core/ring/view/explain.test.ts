@@ -291,7 +291,9 @@ test('a booth daemon that answers no election is not there; without one it is no
 test('a booth daemon that acknowledges to another one is not taken for silent', () => {
   const booth = { isGeobooth: false, report: null };
   const members = (agoMs: number) => ({
-    ...{ 1: { report: { heard: [] } }, 2: { ...booth, agoMs }, 3: { ...booth, agoMs: 600_000 } },
+    1: { report: { heard: [] } },
+    2: { ...booth, agoMs },
+    3: { ...booth, agoMs: 600_000 },
   });
   const ticket = { leader: at2, isHeldHere: false, role: 'follower' } as const;
   const ring = readiness(sightOf({ ticket, members: members(1000) }));

@@ -7,8 +7,11 @@ import {
 } from '../../../../core/ring/view/headline-without-daemon.ts';
 
 const alone: LeftAlone = {
-  ...{ tied: ['web'], running: ['web'] },
-  ...{ stoppedPid: null, stopsAt: null, act: null },
+  tied: ['web'],
+  running: ['web'],
+  stoppedPid: null,
+  stopsAt: null,
+  act: null,
 };
 const act = { at: '10:56:53', stopped: ['web'], failed: [] };
 

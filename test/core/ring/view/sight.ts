@@ -56,13 +56,11 @@ export function sightOf(plan: SightPlan = {}): RingSight {
   const reportOf = (index: number): MemberReport => ({
     address: addresses[index] ?? '',
     role: config.members[index]?.role ?? 'site',
-    ...{
-      version: '1.0.0',
-      protocol: '1.3',
-      takenEpochMs: NOW,
-      isJournalUsable: true,
-      cluster: 'embedded',
-    },
+    version: '1.0.0',
+    protocol: '1.3',
+    takenEpochMs: NOW,
+    isJournalUsable: true,
+    cluster: 'embedded',
     config: { running: 'sha256:a', file: 'sha256:a' },
     keyFingerprint: 'k',
     heard: addresses

@@ -41,7 +41,10 @@ const hanging = { resource: 'web', reason: 'its stop hangs' };
 const unheld = { state: 'nobody', leader: null, isHeldHere: false, role: 'follower' } as const;
 const elsewhere = { leader: two, isHeldHere: false, role: 'follower' } as const;
 const revoke: Origin = {
-  ...{ eventId: '7', epochMs: now - 2 * HOUR_MS, message: 'revoke', event: 'revoke' },
+  eventId: '7',
+  epochMs: now - 2 * HOUR_MS,
+  message: 'revoke',
+  event: 'revoke',
   by: `operator at ${one}`,
 };
 

@@ -86,7 +86,9 @@ describeWith(['linux', 'ocf-agents'], 'the group of booth', () => {
   test('is told as JSON, resource by resource', async () => {
     const changes = (state: string) =>
       ['group', 'ip', 'service'].map((part) => ({
-        ...{ kind: 'resource', name: `booth-ring-${part}`, state },
+        kind: 'resource',
+        name: `booth-ring-${part}`,
+        state,
       }));
     const created = await booth('create ip 10.0.0.100 --output-format json');
     expect(JSON.parse(created.out)).toEqual({ changes: changes('created'), findings: [] });
@@ -131,7 +133,8 @@ describeWith(['linux', 'ocf-agents'], 'the group of booth', () => {
       '<node id="1" uname="alpha"><instance_attributes id="a"><nvpair id="s" name="standby" value="on"/></instance_attributes></node>';
     writeFileSync(at('cib.xml'), one.replace('<node id="1" uname="alpha"/>', standby));
     expect(await booth('ticket rehearse T booth-ring-ip', [])).toEqual({
-      ...{ code: 1, out: '' },
+      code: 1,
+      out: '',
       err: 'Error: booth-ring-ip would not run: alpha is in standby [resource-in-trouble]\n',
     });
   });

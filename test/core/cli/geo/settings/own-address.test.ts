@@ -11,7 +11,9 @@ test('are warned of before: the others could not reach this site any more', asyn
   const geo = async (line: string): Promise<string> => {
     let err = '';
     const code = await geoProgram([...line.split(' '), '-c', config], {
-      ...{ isWatched: false, isOutWatched: false, out: () => undefined },
+      isWatched: false,
+      isOutWatched: false,
+      out: () => undefined,
       err: (part) => void (err += part),
     });
     expect(code, err).toBe(0);

@@ -55,7 +55,10 @@ it('acquire-after has to cover the delay', () => {
   // A lease of 600 s leaves 152 s for the stops.
   const stopMs = { covered: 20_000, short: 20_000, nearly: 200_000, unset: 200_000 };
   const lease = {
-    ...{ expireMs: 600_000, renewalMs: 300_000, timeoutMs: 5000, retries: 10 },
+    expireMs: 600_000,
+    renewalMs: 300_000,
+    timeoutMs: 5000,
+    retries: 10,
     isAcquireAfterSet: true,
   };
   const delay = { startMs: 300_000, resource: 'db', recheckMs: 0, stopMs };

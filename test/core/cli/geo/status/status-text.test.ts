@@ -17,7 +17,9 @@ const peer = (
   role: 'site' | 'arbitrator',
   lastReceived = '2026-11-20 12:57:30',
 ) => ({
-  ...{ role, address, lastReceived },
+  role,
+  address,
+  lastReceived,
   sent: { packets: 4, errors: 1, resends: 0 },
   received: { packets: 0, ...counts },
 });
@@ -43,33 +45,52 @@ const ring: ShownRing = {
 const verdicts: readonly TicketVerdict[] = [
   {
     ticket: 'web',
-    ...{ state: 'down', weight: 'error' },
+    state: 'down',
+    weight: 'error',
     text: 'DOWN at 192.0.2.11: apache does not start (apache2ctl: not found); next: 192.0.2.12 (ready)',
     next: { member: null, command: 'geo booth ticket move web 192.0.2.12' },
   },
   {
     ticket: 'db',
-    ...{ state: 'up', weight: 'good' },
+    state: 'up',
+    weight: 'good',
     text: 'up at 192.0.2.12 for 3 days; next: 192.0.2.11 (ready)',
     next: null,
   },
 ];
 
 const known = (address: string, isThere = true) => ({
-  ...{ address, isThere, isGeobooth: true, version: '1', protocol: '1.3', clock: null },
+  address,
+  isThere,
+  isGeobooth: true,
+  version: '1',
+  protocol: '1.3',
+  clock: null,
 });
 const readiness: Readiness = {
-  ...{ server: '192.0.2.11', takenEpochMs: 0, members: 3, quorum: 2, present: 2, spare: 0 },
-  ...{ absent: ['192.0.2.13'], tickets: [] },
+  server: '192.0.2.11',
+  takenEpochMs: 0,
+  members: 3,
+  quorum: 2,
+  present: 2,
+  spare: 0,
+  absent: ['192.0.2.13'],
+  tickets: [],
   peers: [{ ...known('192.0.2.12'), heardAgoMs: 6400 }, known('192.0.2.13', false)],
   findings: [
     {
-      ...{ state: 'version-differs', weight: 'notice', member: '192.0.2.12', next: null },
+      state: 'version-differs',
+      weight: 'notice',
+      member: '192.0.2.12',
+      next: null,
       message: '192.0.2.12 runs geobooth 2, other members run 1',
     },
     {
-      ...{ state: 'ticket-standby', weight: 'error', member: '192.0.2.12' },
-      ...{ message: 'db: the ticket is in standby', next: 'geo booth ticket unstandby db' },
+      state: 'ticket-standby',
+      weight: 'error',
+      member: '192.0.2.12',
+      message: 'db: the ticket is in standby',
+      next: 'geo booth ticket unstandby db',
     },
   ],
 };
@@ -85,13 +106,25 @@ const cluster: ClusterState = {
   longestStops: {},
   resources: [
     {
-      ...{ id: 'apache', agent: 'ocf:heartbeat:apache', group: null, tickets: ['web'] },
-      ...{ state: 'failed', node: 'alpha', nodes: ['alpha'], reason: 'bad \u001b[2J thing' },
+      id: 'apache',
+      agent: 'ocf:heartbeat:apache',
+      group: null,
+      tickets: ['web'],
+      state: 'failed',
+      node: 'alpha',
+      nodes: ['alpha'],
+      reason: 'bad \u001b[2J thing',
       instances: [{ id: 'apache', node: 'alpha', state: 'FAILED', flags: ['blocked'] }],
     },
     {
-      ...{ id: 'db', agent: 'ocf:heartbeat:pgsql', group: null, tickets: [] },
-      ...{ state: 'promoted', node: 'beta', nodes: ['alpha', 'beta'], reason: '' },
+      id: 'db',
+      agent: 'ocf:heartbeat:pgsql',
+      group: null,
+      tickets: [],
+      state: 'promoted',
+      node: 'beta',
+      nodes: ['alpha', 'beta'],
+      reason: '',
       instances: [
         { id: 'db', node: 'beta', state: 'Promoted', flags: [] },
         { id: 'db', node: 'alpha', state: 'Unpromoted', flags: [] },
@@ -213,7 +246,10 @@ describe('what is wrong with this host', () => {
         { ticket: 'web', lostEpochMs, tookMs: null, waitingFor },
       ],
       fencing: {
-        ...{ reason: 'ticket web', sinceEpochMs: lostEpochMs, phase: 'failed', detail: 'no\nwire' },
+        reason: 'ticket web',
+        sinceEpochMs: lostEpochMs,
+        phase: 'failed',
+        detail: 'no\nwire',
       },
     });
     expect(text).toContain(`

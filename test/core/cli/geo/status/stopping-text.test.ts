@@ -3,12 +3,15 @@ import { stoppingText } from '../../../../../core/cli/geo/status/stopping-text.t
 import type { ShownResource } from '../../../../../core/cluster/scheduler/shown-resources.ts';
 
 const resource = (id: string, state: ShownResource['state'], ticket?: string): ShownResource => ({
-  ...{ id, state, agent: 'ocf:test:Dummy', group: null, node: null, reason: '' },
-  ...{
-    instances: [],
-    nodes: state === 'stopped' ? [] : ['alpha'],
-    tickets: ticket === undefined ? [] : [ticket],
-  },
+  id,
+  state,
+  agent: 'ocf:test:Dummy',
+  group: null,
+  node: null,
+  reason: '',
+  instances: [],
+  nodes: state === 'stopped' ? [] : ['alpha'],
+  tickets: ticket === undefined ? [] : [ticket],
 });
 
 test.each([

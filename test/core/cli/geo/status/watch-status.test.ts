@@ -11,7 +11,8 @@ const written = (isOutWatched: boolean) => {
   const terminal = {
     out: (text: string) => void (texts.out += text),
     err: (text: string) => void (texts.err += text),
-    ...{ isWatched: false, isOutWatched },
+    isWatched: false,
+    isOutWatched,
   };
   return { texts, terminal };
 };

@@ -22,7 +22,7 @@ export interface RunningLoop {
  * Applies the configuration between two inputs; `done` gets the reasons when it is refused. New
  * tickets are first loaded from the cluster, as at a start (R8).
  */
-export function takeOver(
+export function reloadInLoop(
   { member, cluster, defer, react }: RunningLoop,
   next: NewConfiguration,
   done: (reasons: readonly Problem[]) => void,

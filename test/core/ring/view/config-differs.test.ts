@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { changedLines, configFindings } from '../../../../core/ring/view/config-findings.ts';
+import { changedLines, configFindings } from '../../../../core/ring/view/config-differs.ts';
 import type { MemberReport } from '../../../../core/ring/view/member-report.ts';
 
 const ring = 'site = 192.0.2.1\nsite = 192.0.2.2\nticket = "db"\n  expire = 60\n';
