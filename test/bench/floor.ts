@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { median } from './measure.ts';
 import type { PartContext } from './part.ts';
+import { mibIn } from './process-usage.ts';
 import { timeCommands } from './time-commands.ts';
 
 /** Rings with so many tickets are measured. */
@@ -16,15 +17,16 @@ export const RENEWAL_SECONDS = 10;
 export interface Floor {
   /** From start to end of a Node that does nothing. */
   readonly nodeStartMs: number;
-  /** Resident memory of a Node that has loaded its own modules for networks and keys. */
-  readonly nodeMemoryMib: number;
+  /** Private memory of a Node that has loaded its own modules for networks and keys. */
+  readonly nodePrivateMib: number;
   readonly processStartMs: number;
   readonly flushMs: number;
   /** Processor time of a Node that does nothing but exchange the messages of so many tickets, in seconds a minute. */
   readonly messagesCpu: ReadonlyMap<Count, number>;
 }
 
-const MODULES = 'for (const name of ["dgram", "https"]) require(name);';
+const STATUS_WITH_MODULES =
+  'require("dgram"), require("https"), fs.readFileSync("/proc/self/status", "utf8")';
 
 /**
  * A renewal sends two datagrams, and two acks arrive; each is authenticated. A holder of any ticket looks at the clock twice a
@@ -64,7 +66,7 @@ export async function measureFloor(context: PartContext): Promise<Floor> {
     { name: 'true', argv: ['/bin/true'] },
   ];
   const { node = [], true: process_ = [] } = await timeCommands(commands, ROUNDS);
-  const { stdout } = spawnSync(process.execPath, ['-p', `${MODULES} process.memoryUsage.rss()`]);
+  const { stdout } = spawnSync(process.execPath, ['-p', STATUS_WITH_MODULES]);
   const folder = await makeTemporaryDirectory('bench-floor');
   context.onEnd(() => folder.remove());
   const file = openSync(join(folder.path, 'file'), 'w');
@@ -78,7 +80,7 @@ export async function measureFloor(context: PartContext): Promise<Floor> {
   const messages = counts.map(async (count) => [count, await messagesCpu(count, seconds)] as const);
   return {
     nodeStartMs: median(node),
-    nodeMemoryMib: Number(String(stdout)) / (1 << 20),
+    nodePrivateMib: mibIn(String(stdout), 'RssAnon'),
     processStartMs: median(process_),
     flushMs: median(flushes),
     messagesCpu: new Map(await Promise.all(messages)),

@@ -17,8 +17,13 @@ export interface Load extends Pick<BenchRingPlan, 'cluster'> {
   readonly count: Count;
 }
 
+interface Shared {
+  /** How much of Node's program and the system's libraries the measured daemon has in memory. */
+  readonly sharedMib: number;
+}
+
 /** In the row's unit, what a daemon in Node cannot avoid. */
-type Bound = (floor: Floor, count: Count) => readonly [what: string, value: number];
+type Bound = (floor: Floor & Shared, count: Count) => readonly [what: string, value: number];
 
 interface Goal {
   /** At most so many times the reference, or so many of the row's unit. */
@@ -33,7 +38,10 @@ const steps =
     `${String(flushes)} flushes and ${String(processes)} processes`,
     flushes * flushMs + processes * processStartMs,
   ];
-const nodeMemory: Bound = ({ nodeMemoryMib }) => ['Node alone', nodeMemoryMib];
+const nodeMemory: Bound = ({ nodePrivateMib, sharedMib }) => [
+  'Node alone',
+  nodePrivateMib + sharedMib,
+];
 
 const goals: Readonly<Record<Exclude<RowName, 'held' | 'site1Programs'>, Goal>> = {
   grant: {
@@ -70,7 +78,7 @@ const goals: Readonly<Record<Exclude<RowName, 'held' | 'site1Programs'>, Goal>> 
 export function goalNote(
   row: RowName,
   { count, cluster }: Load,
-  { measure, floor }: { readonly measure: Measure; readonly floor: Floor },
+  { measure, floor }: { readonly measure: Measure; readonly floor: Floor & Shared },
 ): string {
   if (row === 'held') return measure.geobooth < count ? 'goal all: missed' : 'goal all';
   if (row === 'site1Programs') return '';
@@ -79,7 +87,8 @@ export function goalNote(
   if (goal === undefined) return '';
   const reached = limit === '×' ? ratioOf(measure) : measure.geobooth;
   const text = `goal ${String(goal)} ${limit === '×' ? '×' : measure.unit}`;
-  if (reached === null || reached <= goal) return text;
+  if (reached === null) return `${text}: not measured`;
+  if (reached <= goal) return text;
   const [what, value] = bound(floor, count);
   const share = Math.round((100 * value) / measure.geobooth);
   return `${text}: missed; ${what} ${value.toFixed(value < 10 ? 2 : 0)} ${measure.unit}, ${String(share)} %`;

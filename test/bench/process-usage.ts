@@ -1,9 +1,11 @@
 // What a process costs, as Linux's /proc shows it.
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 
 export interface ProcessUsage {
   /** Resident memory, pages shared with others included. */
   readonly residentMib: number;
+  /** The part of it that is Node's program and the system's libraries, which all processes of a host share. */
+  readonly sharedMib: number;
   /** Processor time so far, user and system. */
   readonly ownCpuSecs: number;
   /** The same of all processes below it. */
@@ -19,7 +21,6 @@ export function readProcessUsage(pid: number): ProcessUsage {
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const ticks = (field: number): number => Number(fields[field - 3] ?? 'NaN');
   const status = readFileSync(`/proc/${String(pid)}/status`, 'utf8');
-  const residentKib = Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1] ?? 'NaN');
   const running = readFileSync(`/proc/${String(pid)}/task/${String(pid)}/children`, 'utf8');
   const childrenSecs = running
     .split(' ')
@@ -28,8 +29,21 @@ export function readProcessUsage(pid: number): ProcessUsage {
     .map((child) => child.ownCpuSecs + child.childrenCpuSecs);
   const endedSecs = (ticks(16) + ticks(17)) / TICKS_PER_SEC;
   return {
-    residentMib: residentKib / 1024,
-    ownCpuSecs: (ticks(14) + ticks(15)) / TICKS_PER_SEC,
+    residentMib: mibIn(status, 'VmRSS'),
+    sharedMib: mibIn(status, 'RssFile'),
+    ownCpuSecs: exactCpuSecs(pid),
     childrenCpuSecs: childrenSecs.reduce((sum, secs) => sum + secs, endedSecs),
   };
+}
+
+/** A line of /proc/PID/status. */
+export const mibIn = (status: string, name: string): number =>
+  Number(new RegExp(`^${name}:\\s+(\\d+) kB$`, 'm').exec(status)?.[1] ?? 'NaN') / 1024;
+
+/** Ticks are too coarse here: with one ticket, booth needs less than one in a minute. */
+function exactCpuSecs(pid: number): number {
+  const tasks = `/proc/${String(pid)}/task`;
+  return readdirSync(tasks)
+    .map((task) => Number.parseInt(readFileSync(`${tasks}/${task}/schedstat`, 'utf8'), 10))
+    .reduce((secs, nanoseconds) => secs + nanoseconds / 1e9, 0);
 }

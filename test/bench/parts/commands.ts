@@ -14,6 +14,8 @@ import { timeCommands } from '../time-commands.ts';
 const bareNode = 'node -e 0';
 /** How much longer than a Node that does nothing. */
 const goalsMs = { 'booth list': 15, 'geo --help': 20 } as const;
+/** What `booth list` needs of Node: it signs a request, sends it, and prints the answer. */
+const MODULES = 'require("net"), require("crypto"), process.stdout';
 const ADDRESS = '127.0.0.1';
 
 export const commandsPart: Part = {
@@ -26,13 +28,17 @@ export const commandsPart: Part = {
     const program = (name: string): string => join(distDirectory, name);
     const commands = [
       { name: bareNode, argv: [process.execPath, '-e', '0'] },
+      { name: MODULES, argv: [process.execPath, '-e', MODULES] },
       { name: 'booth list', argv: [program('booth'), 'list', '-c', configuration, '-s', ADDRESS] },
       { name: 'geo --help', argv: [program('geo'), '--help'] },
     ];
     const times = await timeCommands(commands, context.isQuick ? 20 : 40);
     const bare = times[bareNode] ?? [];
+    const modulesMs = median(times[MODULES] ?? []) - median(bare);
     for (const name of ['booth list', 'geo --help'] as const)
-      context.report(measureOf(name, times[name] ?? [], bare));
+      context.report(
+        measureOf(name, times[name] ?? [], bare, name === 'booth list' ? modulesMs : 0),
+      );
   },
 };
 
@@ -40,20 +46,21 @@ function measureOf(
   name: keyof typeof goalsMs,
   samples: readonly number[],
   bare: readonly number[],
+  modulesMs: number,
 ): Measure {
   const [ours, reference] = [median(samples), median(bare)];
   const ownMs = ours - reference;
   // Of the runs that nobody disturbed: on a busy machine the medians tell of the neighbours.
   const atBest = (quantile(samples, 0.1) - quantile(bare, 0.1)).toFixed(1);
   const goal = `goal ${String(goalsMs[name])} ms over it`;
-  const share = `${String(Math.round((100 * reference) / ours))} %`;
+  const bound = `Node's own modules ${modulesMs.toFixed(1)} ms, ${String(Math.round((100 * modulesMs) / ownMs))} %`;
   return {
     what: name,
     unit: 'ms',
     geobooth: ours,
     reference: { what: bareNode, value: reference },
     samples: samples.length,
-    note: `${ownMs <= goalsMs[name] ? goal : `${goal}: missed; Node alone ${share}`}; ${ownMs.toFixed(1)} ms (fastest tenth: ${atBest})`,
+    note: `${ownMs <= goalsMs[name] ? goal : `${goal}: missed; ${bound}`}; ${ownMs.toFixed(1)} ms (fastest tenth: ${atBest})`,
   };
 }
 

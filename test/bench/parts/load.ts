@@ -64,6 +64,7 @@ async function compareRings(context: PartContext, load: Load): Promise<void> {
   for (const kind of availableKinds())
     measured.set(kind, await measureRing(context, { kind, ...load }));
   const [ours, theirs] = [measured.get('geobooth'), measured.get('c')];
+  const [sharedMib = Number.NaN] = ours?.samples.shared ?? [];
   const refusals = [...measured.values()].flatMap(({ refusal }) => refusal ?? []);
   context.report(
     ...rows.map(([row, what, unit]): Measure => {
@@ -73,13 +74,14 @@ async function compareRings(context: PartContext, load: Load): Promise<void> {
         geobooth: ours?.samples[row] ?? [],
         reference: { what: stockBooth, samples: theirs?.samples[row] ?? [] },
       });
-      const goal = missingReference() || goalNote(row, load, { measure, floor });
+      const goal =
+        missingReference() || goalNote(row, load, { measure, floor: { ...floor, sharedMib } });
       return { ...measure, note: row === 'held' ? [goal, ...refusals].join('; ') : goal };
     }),
   );
 }
 
-type Samples = Readonly<Partial<Record<RowName, readonly number[]>>>;
+type Samples = Readonly<Partial<Record<RowName | 'shared', readonly number[]>>>;
 
 interface Measured {
   readonly samples: Samples;
@@ -121,6 +123,7 @@ async function measureUsage(ring: BenchRing, seconds: number): Promise<Samples> 
     site1Cpu: [(after.ownCpuSecs - before.ownCpuSecs) * perMinute],
     site1Programs: [(after.childrenCpuSecs - before.childrenCpuSecs) * perMinute],
     site1Memory: [after.residentMib],
+    shared: [Math.min(after.sharedMib, read('arbitrator').sharedMib)],
     arbitratorMemory: [read('arbitrator').residentMib],
   };
 }
