@@ -1,6 +1,7 @@
 /** Checks documents before they are used: edits, pushed and edited files, and CIBs to simulate. */
 import { type Problem, problem, warning } from '../../base/problem.ts';
 import { type XmlElement, attribute, childrenNamed, withAttribute } from '../xml/element.ts';
+import { BAD_VALUE, badValuesIn } from './bad-values.ts';
 import { broughtForward, PACEMAKER_2 } from './read/old-versions.ts';
 import { type CibReading, errorsFirst, readCib } from './read/read.ts';
 import type { Edited } from './edit/document.ts';
@@ -35,7 +36,7 @@ export function checkCib(
   const { cib, problems } = readCib(root, moment);
   const report = isInForce ? warning : problem;
   const faults = schemaFaults(root).map(({ message }) => report('cib-schema', message));
-  return { cib, problems: errorsFirst([...problems, ...faults]) };
+  return { cib, problems: errorsFirst([...problems, ...faults, ...badValuesIn(root)]) };
 }
 
 export interface CheckOptions {
@@ -50,8 +51,13 @@ export function newFindings(before: XmlElement, after: XmlElement): readonly Pro
   if (problems.length === 0) return misspelled;
   const key = ({ code, message }: Problem): string => `${code} ${message}`;
   const known = new Set(checkCib(before).problems.map(key));
-  return [...problems.filter((one) => !known.has(key(one))), ...misspelled];
+  const added = problems.filter((one) => !known.has(key(one)));
+  return [...added.map(asNew), ...misspelled];
 }
+
+/** A cluster runs with an invalid value, but nobody should add one. */
+const asNew = (found: Problem): Problem =>
+  found.code === BAD_VALUE ? { ...found, severity: 'error' } : found;
 
 function misspelledNames(before: XmlElement, after: XmlElement): readonly Problem[] {
   const known = metaNamesIn(before);

@@ -8,10 +8,10 @@ import { wordsOf } from './schema/facts.ts';
 
 /** Meta attributes of resources and of clones, in the form of the table of elements. */
 export const resourceMeta = wordsOf(
-  'allow-migrate:boolean allow-unhealthy-nodes:boolean container-attribute-target critical:boolean failure-timeout is-managed:boolean maintenance:boolean migration-threshold multiple-active:block|stop_only|stop_start|stop_unexpected priority remote-addr remote-allow-migrate:boolean remote-connect-timeout remote-node remote-port requires:fencing|nothing|quorum|unfencing resource-stickiness target-role:Promoted|Started|Stopped|Unpromoted',
+  'allow-migrate:boolean allow-unhealthy-nodes:boolean container-attribute-target critical:boolean failure-timeout:duration is-managed:boolean maintenance:boolean migration-threshold:score multiple-active:block|stop_only|stop_start|stop_unexpected priority:score remote-addr remote-allow-migrate:boolean remote-connect-timeout remote-node remote-port requires:fencing|nothing|quorum|unfencing resource-stickiness:score target-role:Promoted|Started|Stopped|Unpromoted',
 );
 export const cloneMeta = wordsOf(
-  'clone-max clone-min clone-node-max globally-unique:boolean interleave:boolean notify:boolean ordered:boolean promotable:boolean promoted-max promoted-node-max',
+  'clone-max:score clone-min:score clone-node-max:score globally-unique:boolean interleave:boolean notify:boolean ordered:boolean promotable:boolean promoted-max:score promoted-node-max:score',
 );
 
 /** Also of fence devices and operations, and older names. */

@@ -22,6 +22,10 @@ export function parseScore(text: string): number | null {
   return value === null ? null : Math.max(-SCORE_INFINITY, Math.min(SCORE_INFINITY, value));
 }
 
+/** The score of a meta attribute. No schema checks it, so old documents have `1.0`; Pacemaker drops the fraction. */
+export const parseMetaScore = (text: string): number | null =>
+  parseScore(text.replace(/(?<=\d)\.\d+$/, ''));
+
 /** True for a number that `parseScore` clamps. */
 export const isBeyondInfinity = (text: string): boolean =>
   Math.abs(parseInteger(text) ?? 0) > SCORE_INFINITY;

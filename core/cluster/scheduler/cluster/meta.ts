@@ -1,5 +1,5 @@
 /** Looks up meta attributes: the resource's own, then its parents', then `rsc_defaults`. */
-import { parseBoolean, parseScore } from '../../cib/value.ts';
+import { parseBoolean, parseMetaScore } from '../../cib/value.ts';
 import { agentSubject, defaultFor } from '../../cib/options.ts';
 import type { RuleSubject } from '../../cib/evaluate-rule.ts';
 import { optionNamed } from './option.ts';
@@ -34,7 +34,7 @@ export function metaFlag(run: Run, rsc: Rsc, name: string, byDefault: boolean): 
 
 export function metaScore(run: Run, rsc: Rsc, name: string, byDefault: number): number {
   const text = metaOf(run, rsc, name);
-  return text === null ? byDefault : (parseScore(text) ?? byDefault);
+  return text === null ? byDefault : (parseMetaScore(text) ?? byDefault);
 }
 
 /** The highest role that `target-role` allows; `unknown` when it sets no limit. */
