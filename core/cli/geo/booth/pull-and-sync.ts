@@ -77,7 +77,7 @@ export async function pullConfig(call: Call, terminal: Terminal): Promise<ExitCo
   const replaced = await replaceRing(path, { config: fileBytes(text), key });
   if (!replaced.ok) return tellErrors(terminal, replaced.error);
   const { isChanged, findings } = replaced.value;
-  const { config } = await readConfigFile(path);
+  const { config } = await readConfigFile(path, undefined, fileBytes(text));
   const isKeyOpen = key === null && config !== null;
   const found = [
     ...findings,

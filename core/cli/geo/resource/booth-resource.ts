@@ -14,6 +14,7 @@ import type { AgentFacts } from '../../../cluster/cib/edit/create-resource.ts';
 import { configNameOf } from '../../../ring/config/config-name.ts';
 import { allLocalAddresses } from '../../../host/local-address.ts';
 import { askCib } from '../../../client/here/cib-requests.ts';
+import type { RingMember } from '../../../ring/config/model.ts';
 import { readConfigBytes, readConfigFile } from '../../../client/here/config-file.ts';
 import { agentFacts, isInstalled } from './agent-catalog.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
@@ -32,14 +33,16 @@ export async function boothCreate(call: Call, terminal: Terminal): Promise<ExitC
   }
   const place = boothPlace(call);
   if (!place.ok) return tellErrors(terminal, [place.error]);
-  const readable = readConfigBytes(place.value.configPath);
+  const readable = place.value.isDetached
+    ? readConfigBytes(place.value.configPath)
+    : call.here.bytes;
   if (!readable.ok) return tellErrors(terminal, [readable.error]);
   const isOnlyFile = (['-f', '--dry-run', '--state-dir'] as const).some((flag) =>
     call.flags.has(flag),
   );
   const absent = isOnlyFile ? null : await absentAddress(call, address);
   if (absent !== null) return tellErrors(terminal, [absent]);
-  tellErrors(terminal, await checkAddress(address, place.value));
+  tellErrors(terminal, checkAddress(address, await membersIn(call, place.value), place.value));
   const booth = { ...instanceOf(place.value), address };
   const agents = { address: addressFacts(), site: siteFacts() };
   const isForced = call.flags.has('--force');
@@ -79,9 +82,12 @@ async function isClusterRunning({ here }: Pick<Call, 'here'>): Promise<boolean> 
 }
 
 /** Warns of an address that no site has; behind address translation it may be right. */
-async function checkAddress(address: string, place: BoothPlace): Promise<readonly Problem[]> {
-  const { config } = await readConfigFile(place.configPath);
-  const sites = config?.members.filter(({ role }) => role === 'site') ?? [];
+function checkAddress(
+  address: string,
+  members: readonly RingMember[],
+  place: BoothPlace,
+): readonly Problem[] {
+  const sites = members.filter(({ role }) => role === 'site');
   const known = sites.map((site) => site.address.text);
   if (known.length === 0 || known.includes(parseAddress(address)?.text ?? address)) return [];
   const message = `"${address}" is not a site in ${place.configPath}; its sites are ${known.join(', ')}`;
@@ -128,8 +134,12 @@ export async function boothRemove(call: Call, terminal: Terminal): Promise<ExitC
 async function addressesOfMembers(call: Call, place: BoothPlace): Promise<readonly string[]> {
   const source = await openSource(call);
   if (!source.ok || source.value.isPacemaker === true) return [];
-  const { config } = await readConfigFile(place.configPath);
-  return config?.members.map(({ address }) => address.text) ?? [];
+  return (await membersIn(call, place)).map(({ address }) => address.text);
+}
+
+async function membersIn({ here }: Call, place: BoothPlace): Promise<readonly RingMember[]> {
+  const { config } = await (place.isDetached ? readConfigFile(place.configPath) : here.file());
+  return config?.members ?? [];
 }
 
 /** Warns before a change that stops the resource with the address of this site: an embedded site is cut off then. */
