@@ -204,6 +204,15 @@ describe('pages', () => {
     expect(dead).toEqual([]);
   });
 
+  test('every source file that a page names exists', () => {
+    const gone = pages.flatMap((page) =>
+      [...read(page).matchAll(/`([\w/.-]+\.tsx?)`/g)]
+        .filter(([, name = '']) => !tracked.some((path) => `/${path}`.endsWith(`/${name}`)))
+        .map(([name]) => `${page}: ${name}`),
+    );
+    expect(gone).toEqual([]);
+  });
+
   test('the README links to every page of the manual', () => {
     const linked = linksOf('README.md').map(({ path }) => path);
     const manual = pages.filter((page) => page.startsWith('core/manual/'));
@@ -213,7 +222,7 @@ describe('pages', () => {
 });
 
 describe('the protocol', () => {
-  test.each(Array.from({ length: 17 }, (_, index) => `R${String(index + 1)}`))(
+  test.each(Array.from({ length: 19 }, (_, index) => `R${String(index + 1)}`))(
     '%s has its place in the code and a test by its name',
     (rule) => {
       const named = new RegExp(`\\b${rule}\\b`);

@@ -2,19 +2,8 @@
  * A holder gives the ticket away, because its handler failed or its cluster cannot store the grant. It
  * revokes in its cluster first, and tells the ring only when that is stored and the resources have stopped (R5).
  */
-import { type Instant, after } from '../../base/instant.ts';
-import {
-  type TicketContext,
-  isSite,
-  nameOf,
-  type Turn,
-  change,
-  forgetHeard,
-  persist,
-  tell,
-} from './turn.ts';
-import { MAX_DRIFT } from './clock-drift.ts';
-import type { TicketState } from './state.ts';
+import { after } from '../../base/instant.ts';
+import { isSite, nameOf, type Turn, change, forgetHeard, persist, tell } from './turn.ts';
 import type { PeerMessage } from './input.ts';
 import { startRound } from './round.ts';
 import { commitRevoke } from './commit-to-cluster.ts';
@@ -34,20 +23,6 @@ export function beginStepDown(turn: Turn, why: string): void {
   commitRevoke(turn);
   // Only a site has a commit to wait for.
   if (!isSite(context)) finishStepDown(turn);
-}
-
-/**
- * When the other sites can be told: all resources have stopped, or `acquire-after` covers the rest. null: the cluster has
- * not stored the revoke, or a stop hangs; then the ticket is lost at the end of the lease.
- */
-export function releaseAt(
-  { isSteppingDown, commit }: TicketState,
-  { now, config, stopping }: TicketContext,
-): Instant | null {
-  if (!isSteppingDown || commit.stored !== 'revoked' || commit.isInFlight) return null;
-  if (stopping === null || config.mode === 'manual') return now;
-  const coveredMs = config.acquireAfterMs * (1 - MAX_DRIFT);
-  return stopping.failure === null && coveredMs > 0 ? after(stopping.until, -coveredMs) : null;
 }
 
 /** Tells the other members that another site can take the ticket. */

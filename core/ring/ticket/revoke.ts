@@ -26,8 +26,7 @@ import { bindingPromise, isAbstaining, isOutsider } from './lease-times.ts';
 import { isEveryoneIn, recordAck, startRound } from './round.ts';
 import { type RevokeRequest, isShownRevoked } from './state.ts';
 import { commitFollowing, commitRevoke } from './commit-to-cluster.ts';
-import { mutedStopsEnd } from './wait-for-stops.ts';
-import { aloneAfterRevoke, drainEnd } from './takeover-times.ts';
+import { aloneAfterRevoke, drainEnd, mutedStopsEnd } from './takeover-times.ts';
 
 /** A client wants the ticket revoked. */
 export function onRevokeRequest(turn: Turn, request: number): void {

@@ -147,6 +147,33 @@ export const unreachableMs = (
     ? failoverWaitMs(config, longestStopMs)
     : Math.max(config.acquireAfterMs, longestStopMs));
 
+/**
+ * When a site where the ticket was revoked has stopped everything although it cannot tell; null: it can. Release 0.1.0
+ * has its cluster stop before it tells of the revoke, booth may do so later.
+ */
+export function mutedStopsEnd(
+  { from, isMarked }: PeerMessage,
+  context: TicketContext,
+): Instant | null {
+  if (context.stopTellers.has(from)) return null;
+  const longestMs = unreachableMs(context);
+  return after(context.now, isMarked ? longestMs - context.config.expireMs : longestMs);
+}
+
+/**
+ * When a holder that gives the ticket away can tell the other sites: all resources have stopped, or `acquire-after` covers the rest. null: the cluster has
+ * not stored the revoke, or a stop hangs; then the ticket is lost at the end of the lease.
+ */
+export function releaseAt(
+  { isSteppingDown, commit }: TicketState,
+  { now, config, stopping }: TicketContext,
+): Instant | null {
+  if (!isSteppingDown || commit.stored !== 'revoked' || commit.isInFlight) return null;
+  if (stopping === null || config.mode === 'manual') return now;
+  const coveredMs = config.acquireAfterMs * (1 - MAX_DRIFT);
+  return stopping.failure === null && coveredMs > 0 ? after(stopping.until, -coveredMs) : null;
+}
+
 /** When a site that saw the loss stands for election: once the resources of the last holder have stopped. */
 export const electionAfterLoss = (
   state: TicketState,

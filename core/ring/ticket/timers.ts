@@ -18,9 +18,9 @@ import { settleRevoke } from './revoke.ts';
 import { resendRound } from './round.ts';
 import { repeatQuestion, settleStartUp } from './start-up.ts';
 import type { Round, TicketState } from './state.ts';
-import { finishStepDown, releaseAt } from './give-away.ts';
+import { finishStepDown } from './give-away.ts';
 import { beginStopAt, renewalDueAt } from './stop-in-time.ts';
-import { electionDueAt } from './takeover-times.ts';
+import { electionDueAt, releaseAt } from './takeover-times.ts';
 import { retryCommit, tellUnstoredRevoke, tryCommitGrant } from './commit-to-cluster.ts';
 
 interface Deadline {

@@ -9,7 +9,6 @@ import type { PeerMessage } from './input.ts';
 import { isAbstaining, leftMs } from './lease-times.ts';
 import type { KnownStops, SiteStops } from './known-stops.ts';
 import type { TicketState } from './state.ts';
-import { unreachableMs } from './takeover-times.ts';
 import { type TicketContext, type Turn, answerWith, change, compose, send } from './turn.ts';
 import { MAX_DRIFT } from './clock-drift.ts';
 
@@ -75,19 +74,6 @@ export function tellWaitForStops(turn: Turn): void {
   const { grantRequest, commit, stops } = turn.state;
   if (grantRequest === null || commit.wanted === 'granted' || stops.others.length === 0) return;
   answerWith(turn, grantRequest.id, { result: 'more', isFinal: false, reason: 'step-down' });
-}
-
-/**
- * When a site where the ticket was revoked has stopped everything although it cannot tell; null: it can. Release 0.1.0
- * has its cluster stop before it tells of the revoke, booth may do so later.
- */
-export function mutedStopsEnd(
-  { from, isMarked }: PeerMessage,
-  context: TicketContext,
-): Instant | null {
-  if (context.stopTellers.has(from)) return null;
-  const longestMs = unreachableMs(context);
-  return after(context.now, isMarked ? longestMs - context.config.expireMs : longestMs);
 }
 
 /** Until then resources may still stop at another site; null: nowhere. */

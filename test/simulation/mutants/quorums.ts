@@ -34,6 +34,23 @@ export const quorumMutants: readonly Mutant[] = [
     checkers: ['mutual-exclusion'],
   },
   {
+    name: 'change-ends-unfollowed',
+    rule: 'R18',
+    recreates:
+      'a change of the members ends although a quorum of the former list has not followed it',
+    edits: [
+      {
+        file: 'core/ring/member/member-list.ts',
+        find: 'former === null || left.length < quorumOf(former)',
+        replace: 'former === null || left.length < former.length',
+      },
+    ],
+    scenarios: ['arbitrator-replaced-at-the-holder'],
+    seeds: 10,
+    theme: 'arbitrator-replaced-at-the-holder',
+    checkers: ['mutual-exclusion'],
+  },
+  {
     name: 'acks-counted-twice',
     rule: 'R1',
     recreates: 'the acks of one member to a renewal that was repeated are counted as those of two',
@@ -225,7 +242,7 @@ export const quorumMutants: readonly Mutant[] = [
       'a holder tells the ring that it gives the ticket away while its resources still stop',
     edits: [
       {
-        file: 'core/ring/ticket/give-away.ts',
+        file: 'core/ring/ticket/takeover-times.ts',
         find: "if (stopping === null || config.mode === 'manual') return now;",
         replace: 'if (stopping === null || now > 0) return now;',
       },

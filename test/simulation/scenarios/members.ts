@@ -92,6 +92,42 @@ export const memberScenarios: readonly Scenario[] = [
     }),
   },
   {
+    name: 'ring-of-one-grows',
+    story:
+      'A site that is a ring by itself gets a second site, then an arbitrator, and dies: the new site takes the ticket over.',
+    plan: planOf({
+      hosts: [
+        ...hostsOf('A', 'AB'),
+        { ...host('C', 'arbitrator'), ring: [...'ABC'], isAbsent: true },
+      ],
+      items: [
+        grant('A'),
+        changed('B', 'AB', 40_000),
+        changed('A', 'AB', 2 * LEASE_MS, true),
+        changed('C', 'ABC', 5 * LEASE_MS),
+        changed('A', 'ABC', 7 * LEASE_MS, true),
+        changed('B', 'ABC', 7 * LEASE_MS + 1000),
+        gone('A', 11 * LEASE_MS),
+      ],
+      faultsUntilMs: 12 * LEASE_MS,
+    }),
+  },
+  {
+    name: 'ring-shrinks-to-one',
+    story:
+      'One of two sites gets a booth.conf with itself alone, while the other one holds the ticket and knows nothing of that.',
+    plan: planOf({
+      hosts: hostsOf('AB', 'A'),
+      items: [
+        grant('B'),
+        changed('A', 'A', 40_000, true),
+        cut('A', 'B', 50_000, 4 * LEASE_MS),
+        gone('B', 6 * LEASE_MS),
+      ],
+      faultsUntilMs: 7 * LEASE_MS,
+    }),
+  },
+  {
     name: 'holder-removed',
     story:
       'All others get a booth.conf without the site that holds the ticket. It stops when its lease is ' +

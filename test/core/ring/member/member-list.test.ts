@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { memberIdOfAddress, parseAddress } from '../../../../core/base/address.ts';
 import { assert } from '../../../../core/base/assert.ts';
 import type { RingMember } from '../../../../core/ring/config/model.ts';
+import { parseConfig } from '../../../../core/ring/config/parse.ts';
 import {
   countedFrom,
   isChangeOver,
@@ -125,4 +126,14 @@ test('the journal gives back what was written, and nothing where that is damaged
     expect(readLists(writeLists(one))).toEqual(one);
   for (const damaged of [undefined, null, 7, [], {}, { present: [['site', 'x', 1]], former: null }])
     expect(readLists(damaged)).toBeNull();
+});
+
+test('R18 a host name that resolves to another address is a change of the members', () => {
+  const text = new TextEncoder().encode('site = 192.0.2.1\nsite = 192.0.2.2\narbitrator = judge\n');
+  const membersWith = (address: string): readonly RingMember[] =>
+    parseConfig(text, { path: 'ring.conf', resolve: () => parseAddress(address) }).config
+      ?.members ?? [];
+  const known = listsAfter(null, membersWith('192.0.2.3'));
+  expect(listsAfter(known, membersWith('192.0.2.3')).isChanging).toBe(false);
+  expect(countedFrom(listsAfter(known, membersWith('192.0.2.4'))).lists).toHaveLength(2);
 });
