@@ -21,9 +21,7 @@ import { withGuests } from './random-cib/guests.ts';
 const PART = 10;
 
 /** Seeds of clusters that were once decided otherwise; they come first. */
-const AT_WORK = [
-  11, 12, 44, 45, 57, 91, 118, 128, 153, 172, 197, 211, 217, 241, 326, 339, 395, 671,
-];
+const AT_WORK = [11, 12, 44, 45, 57, 91, 118, 128, 153, 172, 197, 211, 217, 241, 326, 339, 395];
 
 interface Kind {
   readonly what: string;

@@ -9,7 +9,13 @@ import { epochSOf } from './date-expression.ts';
 import { cloneMeta, resourceMeta } from './misspelled-meta.ts';
 import { parseRole } from './role.ts';
 import type { WordFacts } from './schema/facts.ts';
-import { parseBoolean, parseDurationMs, parseMetaScore, SCORE_FORM } from './value.ts';
+import {
+  parseBoolean,
+  parseDurationMs,
+  parseInteger,
+  parseMetaScore,
+  SCORE_FORM,
+} from './value.ts';
 
 export const BAD_VALUE = 'cib-invalid-value';
 
@@ -45,6 +51,8 @@ function expectedFor(value: string, { values, type }: WordFacts): string | null 
       return parseBoolean(value) === null ? 'true or false' : null;
     case 'score':
       return parseMetaScore(value) === null ? SCORE_FORM : null;
+    case 'count':
+      return (parseInteger(value) ?? -1) < 0 ? 'a whole number, 0 or more' : null;
     case 'duration':
       return parseDurationMs(value) === null ? 'a duration such as 30s, 10min or 24h' : null;
     default:

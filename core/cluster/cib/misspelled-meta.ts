@@ -11,7 +11,7 @@ export const resourceMeta = wordsOf(
   'allow-migrate:boolean allow-unhealthy-nodes:boolean container-attribute-target critical:boolean failure-timeout:duration is-managed:boolean maintenance:boolean migration-threshold:score multiple-active:block|stop_only|stop_start|stop_unexpected priority:score remote-addr remote-allow-migrate:boolean remote-connect-timeout remote-node remote-port requires:fencing|nothing|quorum|unfencing resource-stickiness:score target-role:Promoted|Started|Stopped|Unpromoted',
 );
 export const cloneMeta = wordsOf(
-  'clone-max:score clone-min:score clone-node-max:score globally-unique:boolean interleave:boolean notify:boolean ordered:boolean promotable:boolean promoted-max:score promoted-node-max:score',
+  'clone-max:count clone-min:count clone-node-max:count globally-unique:boolean interleave:boolean notify:boolean ordered:boolean promotable:boolean promoted-max:count promoted-node-max:count',
 );
 
 /** Also of fence devices and operations, and older names. */

@@ -60,10 +60,12 @@ export function callSites(turn: Turn): void {
 export function heedCall(turn: Turn, { from, leader, term }: PeerMessage): void {
   const { state, context } = turn;
   if (leader === null || !isSite(context)) return;
-  const { holder, role, lease, election, plannedElection, grantRequest } = state;
+  const { holder, role, lease, election, plannedElection, grantRequest, revokeRequest } = state;
   const isBusy = role === 'leader' || lease !== null || election !== null || grantRequest !== null;
   if (isBusy || plannedElection !== null || liveHolder(state, context.now) !== null) return;
-  if (holder.kind !== 'unknown' && holder.term >= term) return;
+  // Members that know another holder of this term never acknowledge a revoke of it from here (R17).
+  const isInVain = revokeRequest !== null && leader !== context.self.id;
+  if (holder.kind !== 'unknown' && holder.term >= (isInVain ? term + 1 : term)) return;
   turn.why = `${nameOf(context, from)} remembers that the ticket was granted, and lost since`;
   // A revoke that is still being told is older than that grant.
   dropOwnPlans(turn);

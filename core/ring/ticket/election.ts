@@ -60,6 +60,8 @@ export function standForElection(turn: Turn, reason: Reason, isHandlerAsked = fa
   const { state, context } = turn;
   change(turn, { plannedElection: null });
   if (!isSite(context) || state.role === 'leader' || state.election !== null) return;
+  // R15: the ticket may have been revoked while the handler ran.
+  if (reason !== 'admin' && state.holder.kind === 'nobody') return;
   const obstacle = findObstacle(turn, reason);
   if (obstacle !== null) {
     const isFirst = state.failedElections === 0;

@@ -167,12 +167,8 @@ export function onRevoked(turn: Turn, message: PeerMessage): void {
       // This member promised the ticket to another site, which may hold it: an ack could tell the client
       // "revoked" while resources still run there (R15).
       if (bindingPromise(state, message.from, context.now) !== null) return;
-      // A waiting revoke covers the term of another holder, too, once its site has heard of that term (`onRevokeAck`).
-      const mayClose =
-        state.holder.id === message.from ||
-        (message.isMarked && context.config.mode === 'automatic');
-      const isClosed = mayClose && message.term === state.holder.term;
-      if (isClosed || message.term > state.holder.term) recordRevoke(turn, message);
+      const isHolders = state.holder.id === message.from && message.term === state.holder.term;
+      if (isHolders || message.term > state.holder.term) recordRevoke(turn, message);
       else if (context.config.mode === 'manual' && state.holder.id !== message.from)
         endClaim(turn, message);
     }

@@ -179,7 +179,8 @@ function judgeStoredGrant(turn: Turn, input: StartInput): void {
         'the ticket is still granted in the cluster here, but its lease is not known to run; revoking it',
     });
   }
-  if (!isLeaseLive(turn)) change(turn, { lease: null });
+  // R15: a damaged journal may lack the revoke that the cluster has stored.
+  if (!isLeaseLive(turn) || turn.state.isUnconfirmed) change(turn, { lease: null });
   if (isGranted || cluster === null || mayGrantBeUnderWay(turn, input)) {
     keepOwnWord(turn);
     commitRevoke(turn);

@@ -37,14 +37,24 @@ export const liveness: CheckerKind = {
     );
     const isOtherSiteAiling = (name: string): boolean =>
       hosts.some((host) => host.isSite && host.name !== name && host.isAiling());
-    /** `B db`: the member has been told of a holder. Before that it cannot tell a new ring from a lost journal (R15). */
+    /** `B db`: the member has been told of a holder since it last started without a whole journal. */
     const informed = new Set<string>();
-    const isNewToAllLeft = (ticket: string): boolean =>
-      hosts.some(({ name }) => isLeaving(plan, name)) &&
-      hosts.every(
-        ({ name, isSite }) =>
-          !isSite || isLeaving(plan, name) || !informed.has(`${name} ${ticket}`),
+    /** R15: no site that is left knows whether the ticket was revoked, and too few others can say that it was not. */
+    const isPastUnknown = (ticket: string): boolean => {
+      const sure = hosts.filter(
+        ({ name }) => !isLeaving(plan, name) && informed.has(`${name} ${ticket}`),
       );
+      return sure.every(({ isSite }) => !isSite) && hosts.length - sure.length > hosts.length / 2;
+    };
+    const inform = (seen: Observation): void => {
+      if (isHeartbeat(seen)) informed.add(`${seen.host} ${seen.message.ticket}`);
+      if (
+        seen.kind === 'logged' &&
+        seen.event.event === 'abstaining' &&
+        seen.event.level === 'warning'
+      )
+        for (const { name } of tickets) informed.delete(`${seen.host} ${name}`);
+    };
     /** When each site last stood for each ticket. */
     const stoodAtMs = new Map<string, number>();
     const judgeRevoked = (ticket: string): void => {
@@ -57,7 +67,7 @@ export const liveness: CheckerKind = {
       for (const { name, prerequisite } of tickets) {
         if (book.belief(name) === 'revoked') judgeRevoked(name);
         const holders = holdersOf(name);
-        const mayWait = doubtful.has(name) || isNewToAllLeft(name);
+        const mayWait = doubtful.has(name) || isPastUnknown(name);
         const isHeld = holders.length === 1 || (holders.length === 0 && mayWait);
         if (book.belief(name) === 'held' && prerequisite === null && !isHeld)
           report(`after healing ${name} is held at ${String(holders.length)} sites`);
@@ -95,7 +105,7 @@ export const liveness: CheckerKind = {
           for (const { name } of tickets) doubtful.add(name);
         if (canBeMistaken && seen.kind === 'logged' && seen.event.event === 'member-runs-twice')
           estranged.add(seen.host);
-        if (isHeartbeat(seen)) informed.add(`${seen.host} ${seen.message.ticket}`);
+        inform(seen);
         if (seen.kind === 'healed') healedAtMs = nowMs();
         if (seen.kind === 'sent' && seen.message.command === 'req-vote')
           stoodAtMs.set(`${seen.host} ${seen.message.ticket}`, nowMs());

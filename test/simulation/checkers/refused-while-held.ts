@@ -9,6 +9,7 @@ import { driftOf } from './drift.ts';
 
 interface Acked {
   readonly to: MemberId;
+  readonly term: number;
   readonly atMs: number;
   /** The lease at that site. */
   readonly spanMs: number;
@@ -25,6 +26,11 @@ export const refusedWhileHeld: CheckerKind = {
     const forget = (host: string): void => {
       for (const key of [...acked.keys()]) if (key.startsWith(`${host} `)) acked.delete(key);
     };
+    const outdate = ({ host, ticket }: { host: string; ticket: string }, below: number): void => {
+      for (const [key, { to, term }] of acked)
+        if (key.endsWith(` ${ticket}`) && byId.get(to)?.name === host && term < below)
+          acked.delete(key);
+    };
     const judge = (host: string, ticket: string, askedAtMs: number): void => {
       const before = acked.get(`${host} ${ticket}`);
       if (before === undefined || before.atMs > askedAtMs) return;
@@ -37,19 +43,17 @@ export const refusedWhileHeld: CheckerKind = {
       observe: (seen) => {
         arrivals.observe(seen);
         if (seen.kind === 'sent') {
-          const { command, request, leader, ticket } = seen.message;
+          const { command, request, leader, ticket, term } = seen.message;
           if (command !== 'ack' || request === 'revoke' || leader === null) return;
           if (!automatic.has(ticket)) return;
           const spanMs = valuesOf(seen.host, ticket).expireMs;
           const atMs = arrivals.ofAcked(seen.host, seen.message);
-          acked.set(`${seen.host} ${ticket}`, { to: leader, atMs, spanMs });
+          acked.set(`${seen.host} ${ticket}`, { to: leader, term, atMs, spanMs });
         } else if (seen.kind === 'forgot') forget(seen.host);
-        else if (seen.kind === 'resource' && seen.state !== 'running') {
-          // It was given up there: whoever acked it may have heard so.
-          for (const [key, { to }] of [...acked])
-            if (key.endsWith(` ${seen.ticket}`) && byId.get(to)?.name === seen.host)
-              acked.delete(key);
-        } else if (seen.kind === 'answered' && seen.verb === 'grant' && !seen.isFinal)
+        // It was given up there, or is held in a later term than the acked one: whoever acked it may have heard so.
+        else if (seen.kind === 'resource' && seen.state !== 'running') outdate(seen, Infinity);
+        else if (seen.kind === 'written' && !seen.wasGranted) outdate(seen, seen.change.term);
+        else if (seen.kind === 'answered' && seen.verb === 'grant' && !seen.isFinal)
           judge(seen.host, seen.ticket, seen.askedAtMs);
       },
     };

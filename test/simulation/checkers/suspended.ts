@@ -54,11 +54,8 @@ export function createSuspensions(
     const end = (wasAiling: boolean): void => {
       if (excuses.get(key) !== told) return;
       const site = hosts.find(({ name }) => name === host);
-      // What a daemon has heard dies with it, and its guard only knows the lease.
-      told.isTold = site?.isServing() === true;
-      if (!told.isTold) return told.heard.clear();
-      // No member can stop what runs in a cluster that takes no orders, and its dates stood still, too.
-      const isAiling = site?.isAiling(ticket) === true;
+      // No member can stop what runs in a cluster that takes no orders, nor while it is paused; the dates stood still, too.
+      const isAiling = site !== undefined && (site.isAiling(ticket) || !site.isServing());
       if (isAiling || wasAiling)
         return after(Math.max(timeoutMs, RETRY_MS) + MARGIN_MS, () => end(isAiling));
       excuses.delete(key);
@@ -66,8 +63,8 @@ export function createSuspensions(
     };
     after(timeoutMs + MARGIN_MS, () => end(false));
   };
-  const excuse = (host: string): void => {
-    for (const key of grants.keys())
+  const excuse = (host: string, among: ReadonlyMap<string, unknown>): void => {
+    for (const key of among.keys())
       if (key.startsWith(`${host} `)) excuses.set(key, { heard: new Set(), isTold: false });
   };
   const onArrival = ({ host, from, message }: Extract<Observation, { kind: 'arrived' }>): void => {
@@ -108,9 +105,11 @@ export function createSuspensions(
         if (!seen.isOver) suspended.set(host, suspended.get(host) ?? seen.item);
         else if (suspended.get(host) === seen.item) {
           suspended.delete(host);
-          excuse(host);
+          excuse(host, grants);
         }
       }
+      // What a daemon has heard dies with it, and its guard only knows the lease.
+      if (seen.kind === 'process' && seen.what === 'ended') excuse(seen.host, excuses);
       if (seen.kind === 'resource' && seen.state === 'running')
         lateStops.delete(`${seen.host} ${seen.ticket}`);
       if (seen.kind === 'fault' || seen.kind === 'resource') countOverlap();

@@ -169,10 +169,7 @@ function applyClone(run: Run, dependent: Rsc, clone: CloneRsc, colocation: Coloc
 /** The planned nodes of instances that are not blocked. */
 const placesOf = (clone: CloneRsc, role: number): readonly Node[] =>
   clone.instances
-    .filter(
-      (instance) =>
-        !primitivesIn(instance).some(({ isBlocked, isFrozen }) => isBlocked || isFrozen),
-    )
+    .filter((instance) => !primitivesIn(instance).some(({ isBlocked }) => isBlocked))
     .filter((instance) => role === ROLE.unknown || plannedRole(instance) === role)
     .flatMap((instance) => assignedNodes(instance).slice(0, 1));
 

@@ -23,6 +23,7 @@ test.each([
   ['requires=luck', 'expected one of fencing, nothing, quorum, unfencing'],
   ['is-managed=maybe', 'expected true or false'],
   ['resource-stickiness=lots', 'expected a whole number, INFINITY or -INFINITY'],
+  ['clone-max=INFINITY', 'expected a whole number, 0 or more'],
   ['failure-timeout=1d', 'expected a duration such as 30s, 10min or 24h'],
   ['start=2026-20-12', 'in date_expression "d" is invalid: expected a date that exists'],
   ['end=2026-02-30', 'expected a date that exists'],

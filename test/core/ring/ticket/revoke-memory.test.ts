@@ -132,18 +132,27 @@ describe('R15 at its edges', () => {
     expect(sent(on.wait(D_MS), 'req-vote')[0]).toMatchObject({ term: 8, options: 8 });
   });
 
-  test('R17 a revoke that covers the term of another holder is acknowledged once the promise to that one has expired', () => {
-    const on = bench({ self: C });
-    startFresh(on);
-    on.hear(B, heartbeat(B, 2));
-    const revoke = { command: 'revoke', options: 7, term: 2, reason: 'admin' } as const;
-    on.hear(A, revoke);
-    expect(on.state().holder).toMatchObject({ kind: 'member', id: B.id });
-    on.wait(1.02 * D_MS);
-    on.hear(A, { ...revoke, term: 1 });
-    expect(on.state().holder).toMatchObject({ kind: 'member', id: B.id });
-    on.hear(A, revoke);
-    expect(sent(on.effects(), 'ack')).toMatchObject([{ request: 'revoke', term: 2 }]);
+  test('R17 a revoke fails when it has come to cover a term of which members know another holder', () => {
+    const on = granted();
+    on.give({ kind: 'revoke', request: 2 });
+    confirm(on);
+    const term = on.state().term + 1;
+    on.hear(B, { command: 'ack', request: 'revoke', term });
+    expect(on.state().holder).toEqual({ kind: 'nobody', term });
+    on.hear(C, { command: 'my-index', reason: 'ticket-lost', leader: A.id, term });
+    expect(on.state().revokeRequest).not.toBeNull();
+    on.hear(C, { command: 'my-index', reason: 'ticket-lost', leader: B.id, term });
+    expect(answers(on.effects())).toEqual(['failed']);
+  });
+
+  test('R15 a revoke that arrives while the handler of a failover runs ends that failover', () => {
+    const on = following({ config: { handler: { path: '/bin/true', args: [] } } });
+    on.wait(1.2 * D_MS);
+    expect(on.state().handler).toMatchObject({ purpose: 'failover' });
+    on.hear(B, { command: 'revoke', options: 7, term: 3, reason: 'admin' });
+    on.give({ kind: 'handler-exited', isSuccess: true, detail: '' });
+    expect(on.state().election).toBeNull();
+    expect(sent(on.wait(D_MS), 'req-vote')).toEqual([]);
   });
 
   test('R15 a revoke that nobody acknowledges fails when a newer grant is told of', () => {
