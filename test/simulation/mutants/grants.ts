@@ -1,6 +1,12 @@
 /** Mutants of what sites hold and what operators are told: R8, R9, R10, R15, R16, R17. */
 import type { Mutant } from './mutant.ts';
 
+const standsWhenRevoked = {
+  file: 'core/ring/ticket/election.ts',
+  find: "  if (reason !== 'admin' && state.holder.kind === 'nobody') return;\n",
+  replace: '',
+};
+
 export const grantMutants: readonly Mutant[] = [
   {
     name: 'expired-grant-kept',
@@ -157,10 +163,36 @@ export const grantMutants: readonly Mutant[] = [
         find: "if (state.holder.kind === 'nobody' && !isOperatorAsking(turn, message)) {",
         replace: "if (state.holder.kind === 'unknown' && context.now < 0) {",
       },
+      standsWhenRevoked,
     ],
     scenarios: ['candidate-vanishes-after-a-revoke'],
     seeds: 10,
     theme: 'candidate-vanishes-after-a-revoke',
+  },
+  {
+    name: 'stands-after-the-revoke',
+    rule: 'R15',
+    recreates:
+      'a site stands for election when its handler ends, although it has acknowledged a revoke meanwhile',
+    edits: [standsWhenRevoked],
+    scenarios: ['revoked-while-the-handler-runs'],
+    seeds: 10,
+    theme: 'revoked-while-the-handler-runs',
+  },
+  {
+    name: 'lease-of-a-damaged-journal',
+    rule: 'R15',
+    recreates: 'a holder goes on with the lease that a damaged journal has from before its revoke',
+    edits: [
+      {
+        file: 'core/ring/ticket/start-up.ts',
+        find: '!isLeaseLive(turn) || turn.state.isUnconfirmed',
+        replace: '!isLeaseLive(turn)',
+      },
+    ],
+    scenarios: ['revoke-damaged-in-the-journal'],
+    seeds: 10,
+    theme: 'revoke-damaged-in-the-journal',
   },
   {
     name: 'votes-without-its-journal',

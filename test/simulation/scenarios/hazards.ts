@@ -59,6 +59,35 @@ export const hazardScenarios: readonly Scenario[] = [
     }),
   },
   {
+    name: 'revoked-while-the-handler-runs',
+    story:
+      'The holder is cut off, and revokes. The other site hears of it only while its handler runs for the failover, and the ' +
+      'arbitrator not at all.',
+    plan: planOf({
+      ticket: { hasHandler: true },
+      items: [
+        grant('A'),
+        cut('A', 'B', 35_000, LEASE_MS),
+        cut('A', 'C', 35_000, 3 * LEASE_MS),
+        revoke('A', 36_000),
+        { atMs: 40_000, kind: 'handler-hangs', host: 'B', handlerMs: 15_000, forMs: 2 * LEASE_MS },
+      ],
+    }),
+  },
+  {
+    name: 'revoke-damaged-in-the-journal',
+    story:
+      'The other site misses a revoke. The holder comes back with a damaged journal, of which only its lease is left.',
+    plan: planOf({
+      items: [
+        grant('A'),
+        cut('A', 'B', 4000, 10_000),
+        revoke('A', 5000),
+        { atMs: 6000, kind: 'damage', host: 'A', draw: 1900, forMs: 10_000 },
+      ],
+    }),
+  },
+  {
     name: 'candidate-vanishes-after-a-revoke',
     story:
       'The ticket is revoked. B is asked for it, gets its votes and dies before it leads. Those that ' +
