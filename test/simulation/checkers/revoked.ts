@@ -1,15 +1,17 @@
 /**
  * R15: what an operator was told is revoked runs nowhere until an operator asks for it again, and
  * then only where it was asked for, until somebody asked leads the ring: what is led may be lost,
- * and fall to another site. Lost journals are no excuse.
+ * and fall to another site. Lost journals are no excuse; a resumed machine has one until it can know.
  */
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
 import { createOperatorBook } from './operator-book.ts';
+import { createSuspensions } from './suspended.ts';
 
 export const revoked: CheckerKind = {
   name: 'revoked',
-  create: ({ plan, nowMs, hosts, report }) => {
+  create: (scene) => {
+    const { plan, nowMs, hosts, report } = scene;
     const revokedAtMs = new Map<string, number>();
     /** Where it was asked for since its last revoke. */
     const asked = new Map<string, Set<string>>();
@@ -18,11 +20,19 @@ export const revoked: CheckerKind = {
     const judge = (ticket: string, host: string): void => {
       const atMs = revokedAtMs.get(ticket);
       if (atMs === undefined || !automatic.has(ticket)) return;
-      if (asked.get(ticket)?.has(host) !== true)
+      if (asked.get(ticket)?.has(host) !== true && !suspensions.isExcused(host, ticket))
         report(
           `${ticket} runs at ${host} although an operator revoked it at ${(atMs / 1000).toFixed(3)}`,
         );
     };
+    // `mutual-exclusion` measures how long these last.
+    const suspensions = createSuspensions(
+      { ...scene, measure: () => undefined },
+      (name, ticket) => {
+        if (hosts.find((host) => host.name === name)?.resource(ticket) === 'running')
+          judge(ticket, name);
+      },
+    );
     const book = createOperatorBook(nowMs, {
       revoked: (ticket) => {
         revokedAtMs.set(ticket, nowMs());
@@ -39,6 +49,7 @@ export const revoked: CheckerKind = {
     };
     return {
       observe: (seen) => {
+        suspensions.observe(seen);
         book.observe(seen);
         if (seen.kind === 'sent') note(seen.host, seen.message);
         if (seen.kind === 'resource' && seen.state === 'running') judge(seen.ticket, seen.host);
