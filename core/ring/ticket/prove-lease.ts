@@ -1,7 +1,7 @@
 /**
  * A holder that has reason to doubt its lease proves it: it renews at once, and keeps the ticket only if a quorum
  * acknowledges that within `timeout`. The reasons: this host stood still (`member/suspend-detection.ts`), or another member
- * names a newer holder. A healthy holder pays one more renewal, at most one a `timeout`.
+ * names a newer holder or a later revoke. A healthy holder pays one more renewal, at most one a `timeout`.
  */
 import { after, earlier } from '../../base/instant.ts';
 import { isRightHere, yieldTo } from './follower.ts';
@@ -29,6 +29,15 @@ export function doubtLease(turn: Turn, why: string): void {
   }
   // The acks that are on their way may be older than the doubt.
   if (role === 'leader' && isJournalUsable) sendHeartbeat(turn);
+}
+
+/** A revoke in a later term may be that of a site which held the ticket while this host was suspended. */
+export function heedLaterRevoke(turn: Turn, message: PeerMessage): void {
+  const { from, command, result, term, isMarked } = message;
+  const isRevoke =
+    command === 'revoke' || (command === 'rejected' && result === 'you-are-outdated');
+  if (!isMarked || !isRevoke || term <= termOfRight(turn.state)) return;
+  doubtLease(turn, `${nameOf(turn.context, from)} knows of a later revoke`);
 }
 
 /** Only a live promise names a leader in these messages, and the term excludes one that was there before. */

@@ -7,7 +7,7 @@
 import { type Instant, msBetween } from '../../base/instant.ts';
 import { unreachable } from '../../base/assert.ts';
 import { type TicketContext, MAX_TERM_JUMP, type Turn, answer, change, newTurn } from './turn.ts';
-import { doubtLease, heedNamedHolder, onRefusedClaim } from './prove-lease.ts';
+import { doubtLease, heedLaterRevoke, heedNamedHolder, onRefusedClaim } from './prove-lease.ts';
 import type { TicketEffect } from './effect.ts';
 import { countRefusal, countVote, loseElection } from './election.ts';
 import { onLeaderMessage } from './follower.ts';
@@ -119,6 +119,7 @@ function onMessage(turn: Turn, message: PeerMessage): void {
     return;
   }
   heedNamedHolder(turn, message);
+  heedLaterRevoke(turn, message);
   switch (message.command) {
     case 'status':
       return onStatus(turn, message);

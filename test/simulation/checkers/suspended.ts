@@ -3,6 +3,7 @@
  * hears of that. It is excused from the resume to `timeout` after the first message that can tell it: one of a newer
  * term, or those of two members, whose clocks have gone on. How long it ran beside another site is counted.
  */
+import type { RingMessage } from '../../../core/ring/wire/message.ts';
 import type { Observation } from '../observation.ts';
 import { type PlanItem, valuesIn } from '../plan.ts';
 import type { CheckScene } from './checker.ts';
@@ -69,30 +70,30 @@ export function createSuspensions(
   };
   const onArrival = ({ host, from, message }: Extract<Observation, { kind: 'arrived' }>): void => {
     // A daemon that is stopped hears nothing, and its guard only knows the lease.
-    if (hosts.find(({ name }) => name === host)?.isServing() !== true) return;
+    const site = hosts.find(({ name }) => name === host);
+    if (site?.isServing() !== true) return;
     for (const { name } of plan.tickets) {
       const key = `${host} ${name}`;
       const found = excuses.get(key);
       if (found === undefined) continue;
       found.heard.add(from);
-      // Who asks for votes, or has given one, knows of no other holder yet.
+      const term = grants.get(key)?.term ?? Infinity;
       const isNewer =
-        message.ticket === name &&
-        message.term > (grants.get(key)?.term ?? Infinity) &&
-        message.leader !== null &&
-        message.command !== 'req-vote' &&
-        message.command !== 'vote-for';
+        message.ticket === name && message.term > term && isNews(message, site.memberId);
       const isLeap = isTimely && found.heard.size >= Math.min(WITNESSES, hosts.length - 1);
       if (isNewer || isLeap) tell(host, name, found);
     }
   };
-  const onWrite = ({ host, ticket, change }: Extract<Observation, { kind: 'written' }>): void => {
+  const onWrite = (seen: Extract<Observation, { kind: 'written' }>): void => {
+    const { host, ticket, change, wasGranted } = seen;
     const key = `${host} ${ticket}`;
+    // A Pacemaker that has forgotten the ticket gets its attributes before the grant: that is no revoke.
+    if (!change.granted && !wasGranted && excuses.has(key)) return;
     const grant = { term: change.term, leaseUntil: change.leaseUntil ?? 0 };
     if (!change.granted && excuses.has(key)) lateStops.add(key);
     // A quorum has renewed it since, or it is given up.
-    if (!change.granted || grant.leaseUntil > (grants.get(key)?.leaseUntil ?? 0))
-      excuses.delete(key);
+    const isLater = grant.leaseUntil > (grants.get(key)?.leaseUntil ?? 0);
+    if (!change.granted || isLater) excuses.delete(key);
     if (change.granted) grants.set(key, grant);
     else grants.delete(key);
   };
@@ -120,6 +121,11 @@ export function createSuspensions(
     },
   };
 }
+
+/** It names another holder, or is a revoke. Who asks for votes, or has given one, knows of no other holder yet. */
+const isNews = ({ command, leader }: RingMessage, self: number): boolean =>
+  command === 'revoke' ||
+  (leader !== null && leader !== self && command !== 'req-vote' && command !== 'vote-for');
 
 /** Counts how long what runs under a ticket runs at two sites that do not stand still. */
 function createOverlapCount(

@@ -180,6 +180,21 @@ export const grantMutants: readonly Mutant[] = [
     theme: 'revoked-while-the-handler-runs',
   },
   {
+    name: 'later-revoke-ignored',
+    rule: 'R15',
+    recreates: 'a resumed machine runs on under its old lease, although it hears of a later revoke',
+    edits: [
+      {
+        file: 'core/ring/ticket/step.ts',
+        find: '  heedLaterRevoke(turn, message);\n',
+        replace: '',
+      },
+    ],
+    scenarios: ['revoked-while-it-was-suspended'],
+    seeds: 10,
+    theme: 'revoked-while-it-was-suspended',
+  },
+  {
     name: 'lease-of-a-damaged-journal',
     rule: 'R15',
     recreates: 'a holder goes on with the lease that a damaged journal has from before its revoke',

@@ -75,6 +75,19 @@ export const hazardScenarios: readonly Scenario[] = [
     }),
   },
   {
+    name: 'revoked-while-it-was-suspended',
+    story:
+      'The machine of the holder is suspended. The other site takes over, and an operator revokes the ticket there. When the ' +
+      'machine is resumed, there is no holder to tell it.',
+    plan: planOf({
+      items: [
+        grant('A'),
+        { atMs: 32_000, kind: 'suspend', host: 'A', behindMs: 0, forMs: 2 * LEASE_MS },
+        revoke('B', 145_000),
+      ],
+    }),
+  },
+  {
     name: 'revoke-damaged-in-the-journal',
     story:
       'The other site misses a revoke. The holder comes back with a damaged journal, of which only its lease is left.',

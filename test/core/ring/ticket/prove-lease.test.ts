@@ -45,6 +45,17 @@ test('a member that has acknowledged another site since is a reason, one of an o
   expect(leftMs(on)).toBe(1100);
 });
 
+test.each([
+  { command: 'revoke' },
+  { command: 'rejected', request: 'req-vote', result: 'you-are-outdated' },
+] as const)('a revoke in a later term is a reason, one of the own term is none: %o', (told) => {
+  const on = granted();
+  on.hear(C, { ...told, term: 1 });
+  expect(leftMs(on)).toBeGreaterThan(8000);
+  on.hear(C, { ...told, term: 2 });
+  expect(leftMs(on)).toBe(1100);
+});
+
 test('a site without the ticket has nothing to prove', () => {
   const on = bench();
   startFresh(on);
