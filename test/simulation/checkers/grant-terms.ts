@@ -27,7 +27,7 @@ export const grantTerms: CheckerKind = {
       const key = `${seen.host} ${seen.ticket}`;
       const { granted, term } = seen.change;
       // A cluster that has forgotten the grant gets the same one again, and the ring is not asked for that.
-      if (seen.wasGranted || grants.get(key) !== term) outdated.delete(key);
+      if (!granted || seen.wasGranted || grants.get(key) !== term) outdated.delete(key);
       terms.set(key, term);
       if (granted) grants.set(key, term);
     };

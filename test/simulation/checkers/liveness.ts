@@ -86,8 +86,15 @@ export const liveness: CheckerKind = {
     const canBeMistaken =
       plan.items.some(({ kind }) => kind === 'restore' || kind === 'forget') &&
       plan.items.some(({ kind }) => kind === 'weather');
+    /** No operator has cleared their freeze: one who tried may have found the daemon down. */
+    const frozen = new Set<string>();
+    const onLogged = (host: string, event: string): void => {
+      if (canBeMistaken && event === 'member-runs-twice') estranged.add(host);
+      if (event === 'ticket-frozen') frozen.add(host);
+      if (event === 'ticket-unfrozen') frozen.delete(host);
+    };
     const judgeList = (host: string, text: string): void => {
-      if (estranged.has(host)) return;
+      if (estranged.has(host) || frozen.has(host)) return;
       for (const { name } of tickets) {
         const holder = holdersOf(name)[0];
         if (holder === undefined) continue;
@@ -103,8 +110,7 @@ export const liveness: CheckerKind = {
         book.observe(seen);
         if (seen.kind === 'forgot' && isOtherSiteAiling(seen.host))
           for (const { name } of tickets) doubtful.add(name);
-        if (canBeMistaken && seen.kind === 'logged' && seen.event.event === 'member-runs-twice')
-          estranged.add(seen.host);
+        if (seen.kind === 'logged') onLogged(seen.host, seen.event.event);
         inform(seen);
         if (seen.kind === 'healed') healedAtMs = nowMs();
         if (seen.kind === 'sent' && seen.message.command === 'req-vote')

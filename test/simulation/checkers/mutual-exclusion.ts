@@ -74,6 +74,8 @@ export const mutualExclusion: CheckerKind = {
       (lateMs(name) === 0 &&
         inTime.get(ticket)?.[revoked.has(ticket) ? 'revoked' : 'lost'].has(name) === true);
     const judge = (ticket: string, host: string, acquireAfterMs: number): void => {
+      // A resumed machine also repairs a grant that its cluster has forgotten. It is judged when its excuse ends.
+      if (suspensions.isExcused(host, ticket)) return;
       for (const other of hosts) {
         if (other.name === host || !other.isSite || other.isUnguarded(ticket)) continue;
         const drainMs = acquireAfterMs - lateMs(other.name);

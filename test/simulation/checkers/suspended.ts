@@ -84,11 +84,8 @@ export function createSuspensions(
       if (isNewer || isLeap) tell(host, name, found);
     }
   };
-  const onWrite = (seen: Extract<Observation, { kind: 'written' }>): void => {
-    const { host, ticket, change, wasGranted } = seen;
+  const onWrite = ({ host, ticket, change }: Extract<Observation, { kind: 'written' }>): void => {
     const key = `${host} ${ticket}`;
-    // A Pacemaker that has forgotten the ticket gets its attributes before the grant: that is no revoke.
-    if (!change.granted && !wasGranted && excuses.has(key)) return;
     const grant = { term: change.term, leaseUntil: change.leaseUntil ?? 0 };
     if (!change.granted && excuses.has(key)) lateStops.add(key);
     // A quorum has renewed it since, or it is given up.
