@@ -4,10 +4,17 @@ import type { JsonValue } from '../../base/log-event.ts';
 import type { RingMember } from '../config/model.ts';
 import type { MemberLists } from './member-list.ts';
 
-export const writeLists = ({ present, former, isChanging, confirmed }: MemberLists): JsonValue => ({
+export const writeLists = ({
+  present,
+  former,
+  isChanging,
+  isWayBack,
+  confirmed,
+}: MemberLists): JsonValue => ({
   present: present.map(writeMember),
   former: former?.map(writeMember) ?? null,
   isChanging,
+  ...(isWayBack === true ? { isWayBack } : {}),
   confirmed: [...confirmed],
 });
 
@@ -16,7 +23,9 @@ const writeMember = ({ role, address, port }: RingMember): JsonValue => [role, a
 /** null: nothing that this release wrote. */
 export function readLists(value: JsonValue | undefined): MemberLists | null {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return null;
-  const { present, former, isChanging, confirmed } = value as Partial<Record<string, JsonValue>>;
+  const { present, former, isChanging, isWayBack, confirmed } = value as Partial<
+    Record<string, JsonValue>
+  >;
   const [now, before] = [readMembers(present), readMembers(former)];
   if (now === null || (before === null && former !== null)) return null;
   const ids = Array.isArray(confirmed) ? confirmed.filter((id) => typeof id === 'number') : [];
@@ -24,6 +33,7 @@ export function readLists(value: JsonValue | undefined): MemberLists | null {
     present: now,
     former: before,
     isChanging: isChanging === true,
+    ...(isWayBack === true ? { isWayBack } : {}),
     confirmed: ids.map(memberIdOf),
   };
 }

@@ -6,6 +6,9 @@
  * new holder that does not know both lists. The change ends when the members that have not followed it are too few for
  * a quorum of the former list: from then on no site can hold a ticket with that list alone. Removed members still count
  * for the former list as long as they run, but nobody waits for them.
+ *
+ * A way back is a change of its own, but others may still go forward meanwhile, or have never left. So it ends only when
+ * all common members follow it, and nobody gives new support to a member whose present list is the own former one.
  */
 import { crc32, type MemberId } from '../../base/address.ts';
 import type { Instant } from '../../base/instant.ts';
@@ -21,6 +24,8 @@ export interface MemberLists {
   readonly former: readonly RingMember[] | null;
   /** False: the last change has ended, so only the present list counts. */
   readonly isChanging: boolean;
+  /** The last change leads to the list that this member had before the former one. */
+  readonly isWayBack?: true;
   /** Members that cannot show their list or are gone, and that an operator has confirmed to follow the change. */
   readonly confirmed: readonly MemberId[];
 }
@@ -57,20 +62,21 @@ type List = readonly Pick<RingMember, 'id'>[];
 export function listsAfter(known: MemberLists | null, members: readonly RingMember[]): MemberLists {
   if (known === null) return { present: members, former: null, isChanging: false, confirmed: [] };
   if (isSameList(known.present, members)) return { ...known, present: members };
-  return { present: members, former: known.present, isChanging: true, confirmed: [] };
+  const change = { present: members, former: known.present, isChanging: true, confirmed: [] };
+  return leadsBack(known, members) ? { ...change, isWayBack: true } : change;
 }
+
+const leadsBack = ({ former }: MemberLists, next: List): boolean =>
+  former !== null && isSameList(former, next);
 
 const OR_ACCEPT =
   '. If no daemon runs with an earlier list any more: geo booth member accept REASON';
 
 /** Why this member cannot count on these members next; null: it can. */
-export function listProblem(
-  { present, former, isChanging }: MemberLists,
-  next: readonly RingMember[],
-): Problem | null {
+export function listProblem(known: MemberLists, next: readonly RingMember[]): Problem | null {
+  const { present, former, isChanging } = known;
   if (isSameList(present, next)) return null;
-  const isWayBack = former !== null && isSameList(former, next);
-  if (isChanging && !isWayBack) {
+  if (isChanging && !leadsBack(known, next)) {
     const message = `booth.conf names the members ${namesOf(next)}, but the change from ${namesOf(former ?? [])} to ${namesOf(present)} has not ended yet: restore that list, and wait until "geo booth status" shows the end of the change${OR_ACCEPT}`;
     return problem('members-still-changing', message);
   }
@@ -94,6 +100,8 @@ export interface Counted {
   readonly lists: readonly (readonly MemberId[])[];
   /** Digests that a member has to show to get new support; none if no change is remembered. */
   readonly digests: readonly number[];
+  /** Digest of the former list, also after the end of the change; null: none is remembered. */
+  readonly formerDigest: number | null;
 }
 
 export function countedFrom({ present, former, isChanging }: MemberLists): Counted {
@@ -103,6 +111,7 @@ export function countedFrom({ present, former, isChanging }: MemberLists): Count
     members: [...present, ...leaving.map((one) => ({ ...one, role: 'arbitrator' as const }))],
     lists: lists.map((list) => list.map(({ id }) => id)),
     digests: former === null ? [] : lists.map(listDigest),
+    formerDigest: former === null ? null : listDigest(former),
   };
 }
 
@@ -111,8 +120,10 @@ export const followersOf = ({ present, former }: MemberLists): MemberId[] =>
   (former ?? []).map(({ id }) => id).filter((id) => has(present, id));
 
 /** Without those who follow the change, the former list has no quorum any more. */
-export function isChangeOver({ former, confirmed }: MemberLists, follow: ReadonlySet<MemberId>) {
+export function isChangeOver(lists: MemberLists, follow: ReadonlySet<MemberId>): boolean {
+  const { present, former, confirmed, isWayBack } = lists;
   const left = (former ?? []).filter(({ id }) => !follow.has(id) && !confirmed.includes(id));
+  if (isWayBack === true && left.some(({ id }) => has(present, id))) return false;
   return former === null || left.length < quorumOf(former);
 }
 
@@ -121,7 +132,8 @@ export const UNSURE_LIST = 0xffff_ffff;
 
 /**
  * What a member shows of its lists. `isBound`: it may still support a lease that rests on the former list alone, or on
- * one that it has forgotten. Then `list` is not the present one, so nobody takes it for a member that follows.
+ * one that it has forgotten. Then `list` is the former digest inverted, so that nobody takes it for a member that
+ * follows, on the way back neither.
  */
 export function showLists(
   { present, former }: MemberLists,
@@ -129,15 +141,22 @@ export function showLists(
 ): Pick<Shown, 'list' | 'otherList'> {
   const [now, before] = [listDigest(present), former === null ? 0 : listDigest(former)];
   if (!isBound) return { list: now, otherList: before };
-  return { list: before || UNSURE_LIST, otherList: now };
+  return { list: before === 0 ? UNSURE_LIST : inverted(before), otherList: now };
 }
+
+const inverted = (digest: number): number => ~digest >>> 0 || 1;
 
 /**
  * The sender knows every list that this member counts on: it needs a quorum of each, or has seen the end of the change.
  * Members that show nothing, as those of release 0.1.0, cannot be judged.
  */
-export const knowsLists = ({ digests }: Counted, shown: Shown | null): boolean =>
-  shown === null || digests.every((one) => one === shown.list || one === shown.otherList);
+export function knowsLists({ digests, formerDigest }: Counted, shown: Shown | null): boolean {
+  if (shown === null || formerDigest === null) return true;
+  const { list, otherList } = shown;
+  const isBound = digests.some((one) => inverted(one) === list);
+  if ((isBound ? otherList : list) === formerDigest) return false;
+  return digests.every((one) => one === list || inverted(one) === list || one === otherList);
+}
 
 /** Every message shows them, and a list never changes. */
 const digests = new WeakMap<List, number>();

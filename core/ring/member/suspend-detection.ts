@@ -55,11 +55,11 @@ export function heedRefused(
 ): readonly MemberEffect[] {
   const { from, command, leader, ticket, term } = opened.message;
   if (verdict === 'replayed') return [];
-  const isFromTheFuture = verdict === 'from-the-future';
-  const isClaim = (command === 'heartbeat' || command === 'update') && leader === from;
+  const isLeading = (command === 'heartbeat' || command === 'update') && leader === from;
+  const isFromTheFuture = isLeading && verdict === 'from-the-future';
   return [
     ...noteTime(member, moment, opened, false),
-    ...(isClaim
+    ...(isLeading || command === 'revoke'
       ? stepTicket(member, moment, ticket, { kind: 'refused-claim', from, term, isFromTheFuture })
       : []),
   ];

@@ -38,11 +38,12 @@ export interface RingChangedInput {
   readonly revokedTerm: number | null;
 }
 
-/** A heartbeat or update that is authentic, but was refused because of its time. */
+/** A heartbeat, update or revoke that is authentic, but was refused because of its time. */
 export interface RefusedClaim {
   readonly kind: 'refused-claim';
   readonly from: MemberId;
   readonly term: number;
+  /** Never for a revoke, whose sender does not hold the ticket. */
   readonly isFromTheFuture: boolean;
 }
 

@@ -51,14 +51,14 @@ export function heedNamedHolder(turn: Turn, message: PeerMessage): void {
 }
 
 /**
- * The heartbeat of a newer holder, refused because of its time. Nobody can have repeated one from the future, so
+ * A message of a newer holder, refused because of its time. Nobody can have repeated a heartbeat from the future, so
  * the clocks here are behind; an old one may be a copy.
  */
 export function onRefusedClaim(turn: Turn, { from, term, isFromTheFuture }: RefusedClaim): void {
   const { state, context } = turn;
   if (context.config.mode === 'manual' || !isRightHere(turn) || !isSiteId(context, from)) return;
   if (term <= termOfRight(state) || term - state.term > MAX_TERM_JUMP) return;
-  if (!isFromTheFuture) return doubtLease(turn, `${nameOf(context, from)} claims the ticket`);
+  if (!isFromTheFuture) return doubtLease(turn, `${nameOf(context, from)} is in a later term`);
   yieldTo(turn, from, term);
   planAfterLoss(turn, 'reacquire');
   persist(turn);

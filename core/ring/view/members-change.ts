@@ -48,7 +48,10 @@ function membersChange(member: Member, { now }: Moment): MembersChange | null {
       .map((id) => {
         const peer = peers.get(id);
         const { address } = peer?.member ?? setup.self;
-        const why = peer === undefined ? boundText(left) : missingText(peer, digest);
+        const why =
+          peer === undefined
+            ? boundText(left)
+            : missingText(peer, digest, member.counted.formerDigest);
         return { address: address.text, why };
       }),
   };
@@ -59,10 +62,15 @@ const boundText = (seconds: number): string =>
     ? 'it is about to follow'
     : `it has supported a lease under the former list, for up to ${String(seconds)} s more`;
 
-function missingText({ shown, lastReceivedEpochMs }: Peer, digest: number): string {
+function missingText(
+  { shown, lastReceivedEpochMs }: Peer,
+  digest: number,
+  formerDigest: number | null,
+): string {
   if (lastReceivedEpochMs === 0) return 'it does not answer';
   if (shown === null) return 'it cannot show its list: it runs booth or geobooth 0.1.0';
-  const isFollowing = shown.list === digest || shown.otherList === digest;
+  const isFollowing =
+    shown.list === digest || (shown.otherList === digest && shown.list !== formerDigest);
   return isFollowing
     ? 'a lease under the former list may still run with its support'
     : 'it still has the former list';

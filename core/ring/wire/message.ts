@@ -88,7 +88,7 @@ export interface RingMessage {
 
 /** What a member shows of itself in each message, behind the ticket's name, where booth reads nothing. */
 export interface Shown {
-  /** Digest of the member list on which every lease rests that it supports; `UNSURE_LIST`: unknown. */
+  /** Digest of the member list on which every lease rests that it supports; anything else while it is bound (`showLists`). */
   readonly list: number;
   /** The other list that it counts on, or counted on before; 0: none (`ring/member/member-list.ts`). */
   readonly otherList: number;

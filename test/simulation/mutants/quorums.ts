@@ -51,6 +51,28 @@ export const quorumMutants: readonly Mutant[] = [
     checkers: ['mutual-exclusion'],
   },
   {
+    name: 'way-back-taken-for-following',
+    rule: 'R18',
+    recreates:
+      'a holder that has gone back to the former list is supported like one that follows the change, which ends without it',
+    edits: [
+      {
+        file: 'core/ring/member/member-list.ts',
+        find: '  if ((isBound ? otherList : list) === formerDigest) return false;\n',
+        replace: '',
+      },
+      {
+        file: 'core/ring/member/member-list.ts',
+        find: 'leadsBack(known, members) ? { ...change, isWayBack: true } : change',
+        replace: 'change',
+      },
+    ],
+    scenarios: ['changed-back-and-again'],
+    seeds: 10,
+    theme: 'changed-back-and-again',
+    checkers: ['mutual-exclusion'],
+  },
+  {
     name: 'acks-counted-twice',
     rule: 'R1',
     recreates: 'the acks of one member to a renewal that was repeated are counted as those of two',

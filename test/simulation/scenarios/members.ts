@@ -128,6 +128,27 @@ export const memberScenarios: readonly Scenario[] = [
     }),
   },
   {
+    name: 'changed-back-and-again',
+    story:
+      'An arbitrator is replaced, that is taken back, and it is tried again, but not yet at the holder. All remember both ' +
+      'lists, though the holder counts on the old one alone. Then the ring falls apart.',
+    plan: planOf({
+      hosts: hostsOf('ABCDE', 'ABCDF'),
+      items: [
+        grant('A'),
+        changed('F', 'ABCDF', 30_000),
+        ...[...'ABCD'].flatMap((name) => [
+          changed(name, 'ABCDF', 40_000, true),
+          changed(name, 'ABCDE', 3 * LEASE_MS, true),
+          changed(name, 'ABCDF', (name === 'A' ? 13 : 6) * LEASE_MS, true),
+        ]),
+        cut('ADE', 'BCF', 9 * LEASE_MS, 3 * LEASE_MS),
+        gone('E', 16 * LEASE_MS),
+      ],
+      faultsUntilMs: 17 * LEASE_MS,
+    }),
+  },
+  {
     name: 'holder-removed',
     story:
       'All others get a booth.conf without the site that holds the ticket. It stops when its lease is ' +

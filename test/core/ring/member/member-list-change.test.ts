@@ -54,7 +54,7 @@ test('it asks whether the others follow, and says for whom it waits', () => {
 describe('the change goes on', () => {
   test.each([
     ['the other still has the former list', oldList, 0, null],
-    ['a lease under the former list may still run with its help', oldList, newList, null],
+    ['a lease under the former list may still run with its help', ~oldList >>> 0, newList, null],
     ['the answer is to a question from before the change', newList, oldList, 7],
   ])('while %s', (_, list, otherList, stale) => {
     const desk = changing();
@@ -68,7 +68,7 @@ describe('the change goes on', () => {
     const desk = changing();
     desk.member.areListsStored = false;
     const [question] = questionsOf(desk.wait(2000));
-    expect(question).toMatchObject({ shown: { list: oldList, otherList: newList } });
+    expect(question).toMatchObject({ shown: { list: ~oldList >>> 0, otherList: newList } });
   });
 
   test('while a holder that knows only the former list renews with its help', () => {
@@ -78,7 +78,7 @@ describe('the change goes on', () => {
     const renewal = { command: 'heartbeat', leader, term: 3, validFor: 10, shown } as const;
     desk.hear(desk.bytes('B', renewal));
     const [question] = questionsOf(desk.wait(9000));
-    expect(question).toMatchObject({ shown: { list: oldList, otherList: newList } });
+    expect(question).toMatchObject({ shown: { list: ~oldList >>> 0, otherList: newList } });
     const [later] = questionsOf(desk.wait(2000));
     expect(later).toMatchObject({ shown: { list: newList, otherList: oldList } });
   });

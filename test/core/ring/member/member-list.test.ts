@@ -66,6 +66,8 @@ test.each([
   ['AB→A', 'A', true],
   ['A→AB', '', false],
   ['A→AB', 'A', true],
+  ['ABCDE→ABCDF→ABCDE', 'ABC', false],
+  ['ABCDE→ABCDF→ABCDE', 'ABCD', true],
 ])('the change %s is over when %s follow: %s', (change, follow, isOver) => {
   expect(isChangeOver(lists(change), new Set(ids(follow)))).toBe(isOver);
 });
@@ -82,7 +84,15 @@ describe('whom a member supports anew', () => {
     ['it changes', 'only the former list', lists('ABC→ABD'), lists('ABC'), false],
     ['it changes', 'only the new list, as one that is new', lists('ABC→ABD'), lists('ABD'), false],
     ['it changes', 'the same change', lists('ABC→ABD'), lists('ABC→ABD'), true],
-    ['it changes', 'the way back', lists('ABC→ABD'), lists('ABC→ABD→ABC'), true],
+    ['it changes', 'the way back', lists('ABC→ABD'), lists('ABC→ABD→ABC'), false],
+    [
+      'it changes again',
+      'the end of the way back',
+      lists('ABC→ABD→ABC→ABD'),
+      ended('ABC→ABD→ABC'),
+      false,
+    ],
+    ['its change has ended', 'the next change', ended('ABC→ABD'), lists('ABD→ABE'), true],
     ['it changes', 'the end of that change', lists('ABC→ABD'), ended('ABC→ABD'), true],
     ['its change has ended', 'only the former list', ended('ABC→ABD'), lists('ABC'), false],
     ['its change has ended', 'only the new list', ended('ABC→ABD'), lists('ABD'), true],
@@ -92,6 +102,12 @@ describe('whom a member supports anew', () => {
       const shown = { ...showLists(other, isBound), start: 1, run: 1 };
       expect(knowsLists(countedFrom(own), shown)).toBe(isSupported);
     }
+  });
+
+  test('a member that is bound on its way back does not look like one that has gone forward', () => {
+    expect(showLists(lists('ABC→ABD→ABC'), true).list).not.toBe(
+      showLists(lists('ABC→ABD'), false).list,
+    );
   });
 
   test('those that show nothing, as booth and release 0.1.0', () => {
@@ -122,7 +138,12 @@ test('a quorum of one list alone can no longer be found when the change is over'
 });
 
 test('the journal gives back what was written, and nothing where that is damaged', () => {
-  for (const one of [lists('ABC'), lists('ABC→ABD'), { ...ended('A→AB'), confirmed: ids('A') }])
+  for (const one of [
+    lists('ABC'),
+    lists('ABC→ABD'),
+    lists('ABC→ABD→ABC'),
+    { ...ended('A→AB'), confirmed: ids('A') },
+  ])
     expect(readLists(writeLists(one))).toEqual(one);
   for (const damaged of [undefined, null, 7, [], {}, { present: [['site', 'x', 1]], former: null }])
     expect(readLists(damaged)).toBeNull();
