@@ -14,9 +14,9 @@ import {
   followersOf,
   isChangeOver,
   isSameList,
-  knowsLists,
   listDigest,
   listsAfter,
+  mayLagBehind,
   namesOf,
   showLists,
   type ListProgress,
@@ -160,7 +160,7 @@ export function noteLists(member: Member, { now }: Moment, message: RingMessage)
   if (isAnswer && shown?.list === listDigest(lists.present))
     member.listProgress = withAnswer(member, progress, message);
   const isLeading = command === 'heartbeat' || command === 'update';
-  if (!isLeading || progress.boundUntil === null || knowsLists(counted, shown)) return;
+  if (!isLeading || progress.boundUntil === null || !mayLagBehind(counted, shown)) return;
   const longestMs = Math.max(...[...member.tickets.values()].map(({ config }) => config.expireMs));
   const boundUntil = later(progress.boundUntil, after(now, longestMs));
   member.listProgress = { ...progress, boundUntil };

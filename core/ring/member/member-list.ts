@@ -8,7 +8,8 @@
  * for the former list as long as they run, but nobody waits for them.
  *
  * A way back is a change of its own, but others may still go forward meanwhile, or have never left. So it ends only when
- * all common members follow it, and nobody gives new support to a member whose present list is the own former one.
+ * all common members follow it, and until then this member supports no new holder. Nobody gives new support to a member
+ * whose present list is the own former one.
  */
 import { crc32, type MemberId } from '../../base/address.ts';
 import type { Instant } from '../../base/instant.ts';
@@ -102,9 +103,11 @@ export interface Counted {
   readonly digests: readonly number[];
   /** Digest of the former list, also after the end of the change; null: none is remembered. */
   readonly formerDigest: number | null;
+  /** On a way back, another member's digests do not show whether it has ended this change or an earlier one. */
+  readonly isOnWayBack: boolean;
 }
 
-export function countedFrom({ present, former, isChanging }: MemberLists): Counted {
+export function countedFrom({ present, former, isChanging, isWayBack }: MemberLists): Counted {
   const lists = isChanging && former !== null ? [present, former] : [present];
   const leaving = lists.flat().filter(({ id }) => !has(present, id));
   return {
@@ -112,6 +115,7 @@ export function countedFrom({ present, former, isChanging }: MemberLists): Count
     lists: lists.map((list) => list.map(({ id }) => id)),
     digests: former === null ? [] : lists.map(listDigest),
     formerDigest: former === null ? null : listDigest(former),
+    isOnWayBack: isChanging && isWayBack === true,
   };
 }
 
@@ -150,13 +154,21 @@ const inverted = (digest: number): number => ~digest >>> 0 || 1;
  * The sender knows every list that this member counts on: it needs a quorum of each, or has seen the end of the change.
  * Members that show nothing, as those of release 0.1.0, cannot be judged.
  */
-export function knowsLists({ digests, formerDigest }: Counted, shown: Shown | null): boolean {
+export function knowsLists(counted: Counted, shown: Shown | null): boolean {
+  const { digests, formerDigest, isOnWayBack } = counted;
   if (shown === null || formerDigest === null) return true;
+  if (isOnWayBack || presentOf(counted, shown) === formerDigest) return false;
   const { list, otherList } = shown;
-  const isBound = digests.some((one) => inverted(one) === list);
-  if ((isBound ? otherList : list) === formerDigest) return false;
   return digests.every((one) => one === list || inverted(one) === list || one === otherList);
 }
+
+/** A lease of the sender may rest on the former list alone. */
+export const mayLagBehind = (counted: Counted, shown: Shown | null): boolean =>
+  shown !== null && !knowsLists(counted, shown) && presentOf(counted, shown) !== counted.digests[0];
+
+/** The digest of the list in the sender's booth.conf. */
+const presentOf = ({ digests }: Counted, { list, otherList }: Shown): number =>
+  digests.some((one) => inverted(one) === list) ? otherList : list;
 
 /** Every message shows them, and a list never changes. */
 const digests = new WeakMap<List, number>();

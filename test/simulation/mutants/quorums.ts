@@ -58,7 +58,7 @@ export const quorumMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/member/member-list.ts',
-        find: '  if ((isBound ? otherList : list) === formerDigest) return false;\n',
+        find: '  if (isOnWayBack || presentOf(counted, shown) === formerDigest) return false;\n',
         replace: '',
       },
       {
@@ -70,6 +70,22 @@ export const quorumMutants: readonly Mutant[] = [
     scenarios: ['changed-back-and-again'],
     seeds: 10,
     theme: 'changed-back-and-again',
+    checkers: ['mutual-exclusion'],
+  },
+  {
+    name: 'votes-on-the-way-back',
+    rule: 'R18',
+    recreates: 'a member that goes back supports a site that counts on the old list alone',
+    edits: [
+      {
+        file: 'core/ring/member/member-list.ts',
+        find: 'isChanging && isWayBack === true',
+        replace: 'false',
+      },
+    ],
+    scenarios: ['one-turns-back-after-the-change'],
+    seeds: 10,
+    theme: 'one-turns-back-after-the-change',
     checkers: ['mutual-exclusion'],
   },
   {

@@ -149,6 +149,27 @@ export const memberScenarios: readonly Scenario[] = [
     }),
   },
   {
+    name: 'one-turns-back-after-the-change',
+    story:
+      'One site has tried the new members long ago and gone back. Now the others change without it; then one of them goes ' +
+      'back, too, and is cut off together with that site.',
+    plan: planOf({
+      hosts: hostsOf('ABCDE', 'ABCDF'),
+      items: [
+        changed('A', 'ABCDF', 10_000, true),
+        changed('A', 'ABCDE', 20_000, true),
+        grant('B', LEASE_MS),
+        changed('F', 'ABCDF', 2 * LEASE_MS),
+        ...[...'BCD'].map((name) => changed(name, 'ABCDF', 3 * LEASE_MS, true)),
+        changed('D', 'ABCDE', 6 * LEASE_MS, true),
+        cut('ADE', 'BCF', 6 * LEASE_MS + 1000, 3 * LEASE_MS),
+        ...[...'AD'].map((name) => changed(name, 'ABCDF', 10 * LEASE_MS, true)),
+        gone('E', 13 * LEASE_MS),
+      ],
+      faultsUntilMs: 14 * LEASE_MS,
+    }),
+  },
+  {
     name: 'holder-removed',
     story:
       'All others get a booth.conf without the site that holds the ticket. It stops when its lease is ' +

@@ -11,6 +11,7 @@ import {
   knowsLists,
   listProblem,
   listsAfter,
+  mayLagBehind,
   showLists,
   type MemberLists,
 } from '../../../../core/ring/member/member-list.ts';
@@ -92,6 +93,13 @@ describe('whom a member supports anew', () => {
       ended('ABC→ABD→ABC'),
       false,
     ],
+    [
+      'it goes back',
+      'the end of an earlier way back',
+      lists('ABC→ABD→ABC'),
+      ended('ABC→ABD→ABC'),
+      false,
+    ],
     ['its change has ended', 'the next change', ended('ABC→ABD'), lists('ABD→ABE'), true],
     ['it changes', 'the end of that change', lists('ABC→ABD'), ended('ABC→ABD'), true],
     ['its change has ended', 'only the former list', ended('ABC→ABD'), lists('ABC'), false],
@@ -108,6 +116,13 @@ describe('whom a member supports anew', () => {
     expect(showLists(lists('ABC→ABD→ABC'), true).list).not.toBe(
       showLists(lists('ABC→ABD'), false).list,
     );
+  });
+
+  test('a holder that has never left the list does not hold up the way back to it', () => {
+    const shownBy = (text: string) => ({ ...showLists(lists(text), false), start: 1, run: 1 });
+    const back = countedFrom(lists('ABC→ABD→ABC'));
+    expect(mayLagBehind(back, shownBy('ABC'))).toBe(false);
+    expect(mayLagBehind(back, shownBy('ABC→ABD'))).toBe(true);
   });
 
   test('those that show nothing, as booth and release 0.1.0', () => {
