@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Problem } from '../../core/base/problem.ts';
 import { checkCib } from '../../core/cluster/cib/check.ts';
+import { leftOut } from '../../core/cluster/scheduler/explain/not-considered.ts';
 import { setProperties } from '../../core/cluster/cib/edit/property.ts';
 import { faultsIn } from '../../core/cluster/cib/schema/faults.ts';
 import { schemaOf } from '../../core/cluster/cib/schema/facts.ts';
@@ -129,7 +130,8 @@ describeWith(['pacemaker-schemas', 'crm-simulate'], 'Pacemaker and we', () => {
     const silent: string[] = [];
     for (const { name, root: found } of documents.filter((_, index) => index % VERIFIED === 0)) {
       const root = withoutFencing(found);
-      const theirs = checkCib(root).problems.length > 0 ? '' : await complaintsOf(root);
+      const { cib, problems } = checkCib(root);
+      const theirs = problems.length + leftOut(cib).length > 0 ? '' : await complaintsOf(root);
       if (theirs !== '') silent.push(`${name}: ${theirs}`);
     }
     expect(silent).toEqual([]);
