@@ -25,8 +25,7 @@ export function readProcessUsage(pid: number): ProcessUsage {
   const childrenSecs = running
     .split(' ')
     .filter(Boolean)
-    .map((child) => readProcessUsage(Number(child)))
-    .map((child) => child.ownCpuSecs + child.childrenCpuSecs);
+    .map((child) => cpuSecsOfChild(Number(child)));
   const endedSecs = (ticks(16) + ticks(17)) / TICKS_PER_SEC;
   return {
     residentMib: mibIn(status, 'VmRSS'),
@@ -34,6 +33,16 @@ export function readProcessUsage(pid: number): ProcessUsage {
     ownCpuSecs: exactCpuSecs(pid),
     childrenCpuSecs: childrenSecs.reduce((sum, secs) => sum + secs, endedSecs),
   };
+}
+
+/** A program that ends just now is counted at the next reading. */
+function cpuSecsOfChild(pid: number): number {
+  try {
+    const { ownCpuSecs, childrenCpuSecs } = readProcessUsage(pid);
+    return ownCpuSecs + childrenCpuSecs;
+  } catch {
+    return 0;
+  }
 }
 
 /** A line of /proc/PID/status. */

@@ -144,7 +144,8 @@ export function confirmFollower(
 function endChange(member: Member): readonly MemberEffect[] {
   const { lists } = member;
   countOn(member, { ...lists, isChanging: false });
-  member.listProgress = null;
+  // Others may still wait for this member, so it goes on watching until it can show that it follows.
+  if (member.listProgress?.boundUntil === null) member.listProgress = null;
   return [
     { kind: 'remember-lists', ticket: null },
     tell('members-changed', `the change of members has ended: ${namesOf(lists.present)}`),

@@ -88,9 +88,10 @@ export const liveness: CheckerKind = {
       plan.items.some(({ kind }) => kind === 'weather');
     /** No operator has cleared their freeze: one who tried may have found the daemon down. */
     const frozen = new Set<string>();
+    const isBrokenOnPurpose = plan.items.some(({ kind }) => kind === 'break-ticket');
     const onLogged = (host: string, event: string): void => {
       if (canBeMistaken && event === 'member-runs-twice') estranged.add(host);
-      if (event === 'ticket-frozen') frozen.add(host);
+      if (event === 'ticket-frozen' && isBrokenOnPurpose) frozen.add(host);
       if (event === 'ticket-unfrozen') frozen.delete(host);
     };
     const judgeList = (host: string, text: string): void => {
