@@ -13,8 +13,8 @@ export interface Arrivals {
   readonly isAnswer: (host: string, ack: RingMessage) => boolean;
 }
 
-/** What was never acked is forgotten when there is more of it. */
-const KEPT_MAX = 256;
+/** The oldest arrivals are forgotten beyond this; an ack may leave after a pause of minutes, and still needs its own. */
+const KEPT_MAX = 4096;
 
 export function createArrivals(nowMs: () => number): Arrivals {
   const atMs = new Map<string, number>();
