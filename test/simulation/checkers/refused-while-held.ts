@@ -50,7 +50,7 @@ export const refusedWhileHeld: CheckerKind = {
           const atMs = arrivals.ofAcked(seen.host, seen.message);
           acked.set(`${seen.host} ${ticket}`, { to: leader, term, atMs, spanMs });
         } else if (seen.kind === 'forgot') forget(seen.host);
-        // It was given up there, or is held in a later term than the acked one: whoever acked it may have heard so.
+        // An ack no longer counts once its holder has given the ticket up, or holds it in a later term.
         else if (seen.kind === 'resource' && seen.state !== 'running') outdate(seen, Infinity);
         else if (seen.kind === 'written' && !seen.wasGranted) outdate(seen, seen.change.term);
         else if (seen.kind === 'answered' && seen.verb === 'grant' && !seen.isFinal)
