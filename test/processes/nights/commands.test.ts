@@ -113,8 +113,9 @@ describeWith(['linux', 'geobooth-build'], 'nights of commands', () => {
   test('a revoke tells what still stops, and not to grant it yet', async () => {
     const revoked = await ask(1, `booth ticket revoke ${TICKET}`);
     expect(revoked, revoked.stderr).toMatchObject({ code: 0, stdout: '' });
+    // Who revoked comes from the history, of which the daemon's reading may be a second old.
     expect(revoked.stderr).toMatch(
-      /^info: t: (?:stopping at 127\.0\.241\.1: .*first.* run for up to 40 s|nobody holds it: revoked by)/,
+      /^info: t: (?:stopping at 127\.0\.241\.1: .*first.* run for up to 40 s|nobody holds it: .*revoked)/,
     );
   }, 60_000);
 
