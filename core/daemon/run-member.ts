@@ -5,6 +5,7 @@
  */
 import { msBetween } from '../base/instant.ts';
 import type { Problem } from '../base/problem.ts';
+import { noteRevokes } from '../ring/member/capacity.ts';
 import type { MemberEffect } from '../ring/member/effect.ts';
 import {
   onAttributeStored,
@@ -265,8 +266,16 @@ function flushCommits(loop: Loop): void {
   const commits = loop.commits.splice(0).filter((commit) => isNewest(loop, commit));
   const { ports, defer } = loop.options;
   const since = ports.clock.now();
+  const revoking = new Set(commits.flatMap(({ ticket, change }) => (change.granted ? [] : ticket)));
+  const revokeCount = ports.cluster === null ? 0 : revoking.size;
   const settle = (outcomes: readonly CommitOutcome[]): void => {
     const tookMs = msBetween(since, ports.clock.now());
+    const revoked = outcomes.filter(
+      ({ ticket, failure }) => failure === null && revoking.delete(ticket),
+    );
+    const isLast = revoked.length > 0 && revoking.size === 0;
+    const capacity = isLast ? noteRevokes(loop.member, revokeCount, tookMs) : null;
+    if (capacity !== null) ports.log.write(capacity);
     if (outcomes.some(({ isUnwritten = false }) => !isUnwritten))
       loop.member.commitMarginMs = marginAfterCommit(loop.member.commitMarginMs, tookMs);
     react(loop, (moment) =>

@@ -23,6 +23,7 @@ import {
   ticketOwnNames,
   UNFREEZE,
 } from './geo-attributes.ts';
+import { fullBecause } from './capacity.ts';
 import type { AnswerEffect, MemberEffect } from './effect.ts';
 import { confirmFollower } from './member-list-change.ts';
 import { listText, peersText, type ListView } from './booth-list-text.ts';
@@ -171,6 +172,7 @@ function decideTicket(call: Call, request: GrantOrRevoke): readonly MemberEffect
           isForced: request.options.isImmediate,
           isWaitingForCommit: request.options.isWaitingForCommit,
           isHandedOver: request.options.isHandedOver === true,
+          full: fullBecause(member),
         }
       : { kind: 'revoke', request: id },
   );

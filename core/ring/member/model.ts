@@ -105,6 +105,8 @@ export interface Member {
   /** Why the journal cannot be written; null: it can (R3). */
   journalFailure: string | null;
   commitMarginMs: number;
+  /** How long the cluster here needs to revoke one of many tickets; null: not measured yet. */
+  revokeCostMs: number | null;
   /** What the cluster here says about the stops of each ticket. */
   readonly stops: Map<string, TicketStops>;
   /** Why the health checks of this host let it take no ticket; null: they do, or there are none. */
@@ -152,6 +154,7 @@ export function createMember(setup: MemberSetup, known: MemberLists | null = nul
     strangers: new Map(),
     journalFailure: null,
     commitMarginMs: COMMIT_MARGIN_MS_INITIAL,
+    revokeCostMs: null,
     stops: new Map(),
     unfit: null,
     shown: { list: UNSURE_LIST, otherList: 0, start: 0, run: 0 },

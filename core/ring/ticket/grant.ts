@@ -6,6 +6,7 @@ import {
   nameOf,
   type Turn,
   answer,
+  answerWith,
   change,
   failGrant,
   leaderShown,
@@ -30,7 +31,7 @@ export function onGrantRequest(
   input: Extract<TicketInput, { readonly kind: 'grant' }>,
 ): void {
   const { state, context } = turn;
-  const { request, isForced, isWaitingForCommit } = input;
+  const { request, isForced, isWaitingForCommit, isHandedOver = false, full = null } = input;
   if (!isSite(context)) return answer(turn, request, 'failed', true);
   if (!context.isJournalUsable && state.role !== 'leader') {
     refuseAloud(turn, WITHOUT_JOURNAL);
@@ -38,10 +39,15 @@ export function onGrantRequest(
   }
   const refusal = refuseGrant(turn, isForced);
   if (refusal !== null) return answer(turn, request, refusal, true);
+  // A move has asked before it took the ticket from its holder, and must be able to bring it back.
+  if (full !== null && !isForced && !isHandedOver) {
+    refuseAloud(turn, full);
+    return answerWith(turn, request, { result: 'failed', isFinal: true, reason: 'admin' });
+  }
   // Without a quorum this site stands for election again and again: the grant takes the place of that.
   if (state.election !== null) abandonElection(turn);
   const { now, config } = context;
-  const waitMs = unreachableMs(context, input.isHandedOver === true);
+  const waitMs = unreachableMs(context, isHandedOver);
   const patienceMs = PATIENCE * waitMs + 10 * config.timeoutMs;
   change(turn, {
     grantRequest: {
@@ -53,7 +59,7 @@ export function onGrantRequest(
       electedTerm: null,
     },
     commit: { ...state.commit, notBefore: null, isPendingTold: false },
-    ...(input.isHandedOver === true ? { stops: { ...state.stops, mutedUntil: null } } : {}),
+    ...(isHandedOver ? { stops: { ...state.stops, mutedUntil: null } } : {}),
     failedElections: 0,
   });
   // R10: an unreachable site may hold the ticket without this member knowing.

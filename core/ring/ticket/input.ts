@@ -17,6 +17,8 @@ export type TicketInput =
       readonly isWaitingForCommit: boolean;
       /** The last holder has stopped everything, even if it cannot tell. */
       readonly isHandedOver?: boolean;
+      /** Why the cluster here carries no further ticket; null or absent: it does. */
+      readonly full?: string | null;
     }
   | { readonly kind: 'revoke'; readonly request: number }
   /** An operator takes the frozen ticket into service again. */

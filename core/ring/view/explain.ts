@@ -109,6 +109,7 @@ export function readiness(
     })),
     name: sight.ring.name,
     map: ringMap(ring),
+    capacity: ring.seen.find(({ isSelf }) => isSelf)?.report?.capacity ?? null,
   };
 }
 

@@ -1,7 +1,7 @@
 /** Schemas of the answers that explain a ticket and the readiness of the ring. */
 import * as Type from 'typebox';
 import type { Static, TSchema } from 'typebox';
-import { ClockDocument } from './member-report.ts';
+import { Capacity, ClockDocument } from './member-report.ts';
 import { namesIn, standings, troubles, weights, type Trouble } from './named-state.ts';
 
 const orNull = <T extends TSchema>(schema: T) => Type.Union([schema, Type.Null()]);
@@ -202,6 +202,7 @@ export const Readiness = Type.Object(
     ),
     name: Type.Optional(Type.String({ description: 'name of the ring' })),
     map: Type.Optional(RingMap),
+    capacity: Type.Optional(Capacity),
   },
   { title: 'Readiness' },
 );

@@ -143,6 +143,12 @@ export type ClusterTicketReport = Pick<
   readonly isIdle?: boolean;
 };
 
+export const Capacity = orNull(
+  Type.Integer({
+    description: 'how many tickets the cluster of this member carries; null: not measured',
+  }),
+);
+
 export const MemberReport = Type.Object(
   {
     address: text,
@@ -210,6 +216,7 @@ export const MemberReport = Type.Object(
       },
     ),
     cluster: orNull(Type.Enum(['embedded', 'pacemaker', 'none'])),
+    capacity: Type.Optional(Capacity),
     shortcomings: Type.Optional(
       Type.Array(Obstacle, {
         maxItems: 100,
@@ -217,7 +224,6 @@ export const MemberReport = Type.Object(
       }),
     ),
     tickets: Type.Array(SiteTicketReport, {
-      maxItems: 1000,
       description:
         'one report for each ticket of a site; an arbitrator reports only tickets for which it does not vote',
     }),

@@ -209,6 +209,10 @@ export const troubles = {
     weight: 'error',
     means: 'the cluster of a site has lost its quorum of nodes and starts nothing',
   },
+  'cluster-full': {
+    weight: 'warning',
+    means: 'the site has as many tickets as its cluster carries: an operator cannot grant it more',
+  },
   'cluster-slow': { weight: 'warning', means: 'the cluster takes too long to report its state' },
   'cluster-unseen': { weight: 'warning', means: 'the cluster does not report its state' },
   'being-moved': { weight: 'notice', means: 'the ticket is being moved to another site' },

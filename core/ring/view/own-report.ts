@@ -1,6 +1,7 @@
 /** Makes the report that a member gives of itself: its state in the ring, and what its daemon and cluster add. */
 import type { Instant } from '../../base/instant.ts';
 import { writtenRecord, type HistoryRecord } from '../history/record.ts';
+import { capacityOf, fullBecause } from '../member/capacity.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { isGeobooth } from '../member/peer.ts';
 import { twinsText } from '../member/duplicate-member.ts';
@@ -46,6 +47,7 @@ export interface Surroundings {
 export function memberReport(member: Member, moment: Moment, around: Surroundings): MemberReport {
   const { self, key } = member.setup;
   const { version, config, cluster, shortcomings } = around;
+  const full = fullBecause(member);
   return {
     address: self.address.text,
     role: self.role,
@@ -64,6 +66,7 @@ export function memberReport(member: Member, moment: Moment, around: Surrounding
     })),
     ...changeUnderWay(member, moment),
     cluster,
+    capacity: capacityOf(member),
     shortcomings: [...twinsHeard(member), ...shortcomings],
     tickets: [...member.tickets]
       .filter(([, slot]) => self.role === 'site' || isStoppedHere(slot, moment))
@@ -73,6 +76,7 @@ export function memberReport(member: Member, moment: Moment, around: Surrounding
           refusal: around.refusals.get(ticket) ?? null,
           unasked: around.unaskedHandlers.get(ticket) ?? null,
           changedThere: around.changedThere.get(ticket) ?? null,
+          full,
         }),
       ),
     moves: around.moves.map((move) => ({ ...move, doing: move.doing.slice(0, MESSAGE_MAX) })),
@@ -143,6 +147,7 @@ function ticketReport(
     readonly refusal: string | null;
     readonly unasked: string | null;
     readonly changedThere: Obstacle | null;
+    readonly full: string | null;
   },
 ): SiteTicketReport {
   const { resources, waitingFor, obstacles, standby, refusal, unasked, changedThere } = around;
@@ -157,6 +162,7 @@ function ticketReport(
     ...(changed ? [changedThere] : []),
     ...unstoredGrant(slot),
     ...(isHeld ? [] : [...unstoredRevoke(slot), ...ownObstacles(member, moment, slot)]),
+    ...(isHeld || around.full === null ? [] : [{ code: 'cluster-full', message: around.full }]),
   ];
   return {
     ticket: slot.config.name,

@@ -143,9 +143,10 @@ export type ClientRequest =
 
 /**
  * More about why a request failed or waits. `local-fail`: the member cannot write its journal; `step-down`: another site
- * has not stopped its resources. Only geobooth sends this, in a field that booth's clients ignore.
+ * has not stopped its resources; `admin`: the cluster carries no more tickets. Only geobooth sends this, in a field that
+ * booth's clients ignore.
  */
-export type AnswerReason = Extract<Reason, 'local-fail' | 'step-down'>;
+export type AnswerReason = Extract<Reason, 'local-fail' | 'step-down' | 'admin'>;
 
 /** An answer to a client. Section 2.5 says which form answers which request. */
 export type ClientAnswer =

@@ -67,7 +67,12 @@ export interface Rig {
 
 export const diskFull: Problem = problem('journal-write', 'no space left on device');
 
-export function openRig(config: RingConfig, key: AuthKey | null = null): Rig {
+/** `isClusterKnown`: the cluster has every ticket as revoked; else the member revokes them at its start. */
+export function openRig(
+  config: RingConfig,
+  key: AuthKey | null = null,
+  isClusterKnown = true,
+): Rig {
   const [self] = config.members;
   assert(self !== undefined, 'the first member runs here');
   let nowMs = 5_000_000;
@@ -154,7 +159,7 @@ export function openRig(config: RingConfig, key: AuthKey | null = null): Rig {
       isMemoryComplete: true,
       lastStart: 0,
       lists: null,
-      cluster: new Map(config.tickets.map(({ name }) => [name, idle])),
+      cluster: new Map(isClusterKnown ? config.tickets.map(({ name }) => [name, idle]) : []),
     },
   );
   return {

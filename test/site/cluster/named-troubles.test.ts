@@ -141,6 +141,15 @@ function holdUnrenewed(desk: Desk): void {
   slot.state = { ...slot.state, commit: { ...slot.state.commit, isInFlight: true } };
   refuseCommit(desk);
 }
+const others = Array.from({ length: 20 }, (_, index) => `other-${String(index)}`);
+const crowded = ringConfig(2, 1, [...lines, ...others.map((name) => `ticket = "${name}"`)]);
+/** The site holds all other tickets, and its cluster needs a second to revoke one. */
+function fillUp({ member, moment }: Desk): void {
+  member.revokeCostMs = 1000;
+  const held = leading(member.setup.self.id, after(moment().now, 9000));
+  for (const [name, slot] of member.tickets)
+    if (name !== TICKET) slot.state = { ...slot.state, ...held };
+}
 function needLongStops({ member }: Desk): void {
   member.stops.set(TICKET, { longestMs: 600_000, isIdle: false });
 }
@@ -330,6 +339,7 @@ const rows: Readonly<Record<Trouble, Row>> = {
     at2,
   ],
   'cluster-no-quorum': [() => site({}, false), at2],
+  'cluster-full': [() => daemon({ config: crowded }, {}, fillUp), at2],
   'cluster-slow': [
     () => {
       const exit = { code: null, stdout: '', detail: 'no answer within 5 s' };

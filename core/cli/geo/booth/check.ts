@@ -10,6 +10,8 @@ import {
 } from '../../../base/problem.ts';
 import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
 import { findMember } from '../../../ring/config/own-member.ts';
+import { capacityText } from '../../../ring/member/capacity.ts';
+import type { Readiness } from '../../../ring/view/explanation.ts';
 import { shortLease } from '../../../ring/view/short-lease.ts';
 import { localSocketIn, readKey } from '../../../client/here/member-and-key.ts';
 import { printJson, type Terminal } from '../../terminal/terminal.ts';
@@ -26,14 +28,16 @@ import type { Call } from '../../terminal/command.ts';
 export async function check({ here, format }: Call, terminal: Terminal): Promise<ExitCode> {
   const path = here.configPath;
   const file = await here.file();
+  const ready = await askDaemon(here);
+  const capacity = ready?.capacity ?? null;
   const problems = [
     ...(await problemsOf(file)),
     ...(await problemsOfCluster(here)),
-    ...(await silentMembers(here)),
+    ...(ready === null ? [] : problemsOfRing(ready)),
   ];
   const isValid = file.config !== null && !hasErrors(problems);
-  if (format === 'json') printJson(terminal, { path, isValid, problems });
-  else printFindings({ path, config: file.config, problems, isValid }, terminal);
+  if (format === 'json') printJson(terminal, { path, isValid, problems, capacity });
+  else printFindings({ path, config: file.config, problems, isValid, capacity }, terminal);
   return isValid ? exitCode.success : exitCode.failure;
 }
 
@@ -54,14 +58,22 @@ async function problemsOf(file: ConfigFile): Promise<readonly Problem[]> {
 export const startObstacles = async (here: Here): Promise<readonly Problem[]> =>
   (await problemsOf(await here.file())).filter(({ severity }) => severity === 'error');
 
-/** Members that the daemon of this host does not reach; none if no daemon runs. */
-async function silentMembers(here: Here): Promise<readonly Problem[]> {
-  if (!existsSync(localSocketIn(here.stateDir))) return [];
+/** null: no daemon runs on this host. */
+async function askDaemon(here: Here): Promise<Readiness | null> {
+  if (!existsSync(localSocketIn(here.stateDir))) return null;
   const { ringReadiness } = await import('./ring-from-http.ts');
   const ready = await ringReadiness({ here, flags: new Map() });
-  if (!ready.ok) return [];
-  const silent = ready.value.findings.filter(({ state }) => state === 'member-silent');
-  return silent.map(({ state, message }) => warning(state, message));
+  return ready.ok ? ready.value : null;
+}
+
+/** Members that the daemon does not reach, and more tickets than its cluster carries. */
+function problemsOfRing({ findings, tickets, capacity = null }: Readiness): readonly Problem[] {
+  const silent = findings.filter(({ state }) => state === 'member-silent');
+  const isOver = capacity !== null && capacity < tickets.length;
+  return [
+    ...silent.map(({ state, message }) => warning(state, message)),
+    ...(isOver ? [warning('too-many-tickets', capacityText(capacity, tickets.length))] : []),
+  ];
 }
 
 /** Resources in the cluster of this host that wait for a ticket which no ring has, or that may stop too late. */
@@ -95,15 +107,19 @@ interface Findings {
   readonly config: RingConfig | null;
   readonly problems: readonly Problem[];
   readonly isValid: boolean;
+  /** How many tickets the cluster of this host carries; null: no daemon has measured it. */
+  readonly capacity: number | null;
 }
 
 /** Findings go to stdout, because they are the data of this command. */
-function printFindings({ path, config, problems, isValid }: Findings, terminal: Terminal): void {
+function printFindings(findings: Findings, terminal: Terminal): void {
+  const { path, config, problems, isValid, capacity } = findings;
   for (const found of problems) terminal.out(`${renderProblem(found)}\n`);
   const errors = problems.filter(({ severity }) => severity === 'error').length;
   const counts = `${count(errors, 'error')}, ${count(problems.length - errors, 'warning')}`;
   const ring = config === null ? '' : `, ${describeRing(config)}`;
-  terminal.out(`${path}: ${isValid ? 'valid' : 'not valid'} (${counts}${ring})\n`);
+  const room = capacity === null ? '' : `; this site carries about ${String(capacity)} tickets`;
+  terminal.out(`${path}: ${isValid ? 'valid' : 'not valid'} (${counts}${ring}${room})\n`);
 }
 
 const describeRing = ({ members, tickets, authFile }: RingConfig): string => {

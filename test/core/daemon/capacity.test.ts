@@ -1,0 +1,66 @@
+/** How many tickets a site carries: measured by the loop, and held against the grants of operators. */
+import { expect, test } from 'vitest';
+import { problem } from '../../../core/base/problem.ts';
+import { capacityOf } from '../../../core/ring/member/capacity.ts';
+import type { ClientOptions } from '../../../core/ring/wire/message.ts';
+import { configOfRoles } from '../../simulation/ring-config.ts';
+import { openRig, type Rig } from './manual-ports.ts';
+
+const names = Array.from({ length: 50 }, (_, index) => `t${String(index)}`);
+const config = configOfRoles(
+  ['site', 'site', 'arbitrator'],
+  [
+    ...['ticket = "__defaults__"', 'expire = 10', 'timeout = 1', 'retries = 3'],
+    ...names.map((name) => `ticket = "${name}"`),
+  ],
+);
+
+/** A first start, whose cluster stores the revokes in two parts; the second one after `tookMs`. */
+function started(tookMs: number, isRefused = false): Rig {
+  const rig = openRig(config, null, false);
+  const [{ changes, done } = { changes: [], done: () => undefined }] = rig.commits.splice(0);
+  expect(changes.map(({ granted }) => granted)).toEqual(names.map(() => false));
+  const failure = isRefused ? problem('crm-ticket', 'no quorum') : null;
+  done(changes.slice(1).map(({ ticket }) => ({ ticket, failure: null })));
+  expect(capacityOf(rig.running.member)).toBeNull();
+  rig.pass(tookMs, true);
+  done(changes.slice(0, 1).map(({ ticket }) => ({ ticket, failure })));
+  rig.flush();
+  return rig;
+}
+
+const told = ({ events }: Rig, name: string) => events.filter(({ event }) => event === name);
+
+test.each([
+  [100, 5000, 'info', 'the cluster of this site carries about 5000 tickets'],
+  [20_000, 25, 'warning', 'about 25 tickets, but the ring has 50: further grants to this site'],
+  [60_000, 20, 'warning', 'about 20 tickets'],
+])('50 revokes in %i ms of a lease of 10 s: %i tickets', (tookMs, capacity, level, says) => {
+  expect(told(started(tookMs), 'cluster-capacity')).toMatchObject([
+    { level, message: expect.stringContaining(says), fields: { capacity } },
+  ]);
+});
+
+test('a cluster that has refused a revoke is not measured', () => {
+  expect(capacityOf(started(20_000, true).running.member)).toBeNull();
+});
+
+test('a grant beyond that number is refused, unless it is forced or belongs to a move', () => {
+  const rig = started(20_000);
+  const from = rig.running.member.setup.self.id;
+  const answerTo = (index: number, more: Partial<ClientOptions> = {}) => {
+    const options = { isImmediate: false, isWaiting: true, isWaitingForCommit: true, ...more };
+    rig.ask(index, { command: 'grant', from, ticket: `t${String(index)}`, options });
+    rig.flush();
+    return rig.answers.findLast(({ connection }) => connection === index);
+  };
+  for (let index = 0; index < 25; index += 1) expect(answerTo(index)?.result).toBe('more');
+  expect(answerTo(25)).toMatchObject({ result: 'failed', reason: 'admin', isFinal: true });
+  expect(told(rig, 'grant-refused')).toMatchObject([
+    {
+      message: expect.stringContaining('has 25 tickets, and its cluster can revoke only about 25'),
+    },
+  ]);
+  expect(answerTo(26, { isImmediate: true })?.result).toBe('more');
+  expect(answerTo(27, { isHandedOver: true })?.result).toBe('more');
+});
