@@ -192,9 +192,9 @@ export const electionAfterSilence = (
 const TIMEOUTS_IDLE = 5;
 
 /**
- * When the planned election is due. A site that would run nothing lets ready ones come first, also one that believed in
- * the last lease for longer than this site. If none can, it takes the ticket: then it runs as soon as standby ends. In the
- * same way each site waits for those before it in `failover-sites`.
+ * When the planned election is due. A site that would run nothing lets ready ones come first, also one that knows of
+ * a renewal that this site has missed, and so waits up to a lease longer. If none can, it takes the ticket: then it runs as
+ * soon as standby ends. Each site also leaves a turn to those before it in `failover-sites`.
  */
 export function electionDueAt(state: TicketState, context: TicketContext): Instant | null {
   const { plannedElection, lease } = state;
@@ -206,7 +206,7 @@ export function electionDueAt(state: TicketState, context: TicketContext): Insta
     ? Math.max(1, config.failoverSites?.length ?? 1)
     : sitesAhead(state, context);
   const turnMs = Math.ceil(config.expireMs * MAX_DRIFT) + TIMEOUTS_IDLE * config.timeoutMs;
-  return after(at, turns * turnMs);
+  return after(at, turns * turnMs + (isIdle ? config.expireMs : 0));
 }
 
 /** The last holder has had its turn, and after a first try so have the others. */

@@ -12,6 +12,11 @@ export const singleLineMutants: readonly Mutant[] = [
         find: 'const turns = isIdle',
         replace: 'const turns = false',
       },
+      {
+        file: 'core/ring/ticket/takeover-times.ts',
+        find: '(isIdle ? config.expireMs : 0)',
+        replace: '0',
+      },
     ],
     scenarios: ['standby-site-stands-back'],
     seeds: 10,

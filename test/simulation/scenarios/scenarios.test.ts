@@ -39,7 +39,7 @@ test('another site runs the service before a host that shuts down is back, and k
 
 test.each([
   ['standby-site-stands-back', 'C', 145],
-  ['standby-site-is-the-last', 'B', 165],
+  ['standby-site-is-the-last', 'B', 225],
 ] as const)('%s: %s runs the service in time', async (name, site, untilS) => {
   const lines: string[] = [];
   await runPlan(scenarioNamed(name).plan, { onLine: (line) => lines.push(line) });

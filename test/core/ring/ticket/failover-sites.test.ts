@@ -28,7 +28,11 @@ test.each([
   ['the first choice stands at once', among(A, D), 0],
   ['the holder that was lost is not waited for', among(B, A, D), 0],
   ['a later choice leaves the others a turn each', among(D, A), 1],
-  ['a site in standby comes after all others', { ...among(A, D), isIdle: true }, 2],
+  [
+    'a site in standby comes a lease after all others',
+    { ...among(A, D), isIdle: true },
+    2 + D_MS / TURN_MS,
+  ],
 ])('%s', (_, options, turns) => {
   const spanMs = standsAfterMs(options) ?? Infinity;
   // The jitter differs by 1 s at most, and the clock of the test goes by 100 ms.
