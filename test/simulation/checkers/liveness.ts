@@ -4,7 +4,7 @@
  * was revoked (R15), and no daemon ever ended by itself.
  */
 import type { Observation } from '../observation.ts';
-import { isLeaving } from '../plan.ts';
+import { isLeaving, type PlanItem } from '../plan.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
 import { createOperatorBook } from './operator-book.ts';
 
@@ -15,6 +15,12 @@ const isHeartbeat = (
   seen: Observation,
 ): seen is Extract<Observation, { kind: 'sent' | 'arrived' }> =>
   (seen.kind === 'sent' || seen.kind === 'arrived') && seen.message.command === 'heartbeat';
+
+const harmsJournal = (item: PlanItem): item is Extract<PlanItem, { host: string }> =>
+  ['forget', 'damage', 'restore', 'other-node', 'full-disk', 'failing-disk'].includes(item.kind);
+
+type Logged = Extract<Observation, { kind: 'logged' }>;
+const keyOf = ({ host, event }: Logged): string => `${host} ${String(event.fields['ticket'])}`;
 
 export const liveness: CheckerKind = {
   name: 'liveness',
@@ -46,14 +52,13 @@ export const liveness: CheckerKind = {
       );
       return sure.every(({ isSite }) => !isSite) && hosts.length - sure.length > hosts.length / 2;
     };
+    /** Only these may say that their journal is not whole. */
+    const harmed = new Set(plan.items.flatMap((item) => (harmsJournal(item) ? item.host : [])));
     const inform = (seen: Observation): void => {
       if (isHeartbeat(seen)) informed.add(`${seen.host} ${seen.message.ticket}`);
-      if (
-        seen.kind === 'logged' &&
-        seen.event.event === 'abstaining' &&
-        seen.event.level === 'warning'
-      )
-        for (const { name } of tickets) informed.delete(`${seen.host} ${name}`);
+      if (seen.kind !== 'logged' || !harmed.has(seen.host)) return;
+      if (seen.event.event === 'abstaining' && seen.event.level === 'warning')
+        informed.delete(keyOf(seen));
     };
     /** When each site last stood for each ticket. */
     const stoodAtMs = new Map<string, number>();
@@ -89,16 +94,17 @@ export const liveness: CheckerKind = {
     /** No operator has cleared their freeze: one who tried may have found the daemon down. */
     const frozen = new Set<string>();
     const isBrokenOnPurpose = plan.items.some(({ kind }) => kind === 'break-ticket');
-    const onLogged = (host: string, event: string): void => {
-      if (canBeMistaken && event === 'member-runs-twice') estranged.add(host);
-      if (event === 'ticket-frozen' && isBrokenOnPurpose) frozen.add(host);
-      if (event === 'ticket-unfrozen') frozen.delete(host);
+    const onLogged = (seen: Logged): void => {
+      const { event } = seen.event;
+      if (canBeMistaken && event === 'member-runs-twice') estranged.add(seen.host);
+      if (event === 'ticket-frozen' && isBrokenOnPurpose) frozen.add(keyOf(seen));
+      if (event === 'ticket-unfrozen') frozen.delete(keyOf(seen));
     };
     const judgeList = (host: string, text: string): void => {
-      if (estranged.has(host) || frozen.has(host)) return;
+      if (estranged.has(host)) return;
       for (const { name } of tickets) {
         const holder = holdersOf(name)[0];
-        if (holder === undefined) continue;
+        if (holder === undefined || frozen.has(`${host} ${name}`)) continue;
         const line = text.split('\n').find((one) => one.startsWith(`ticket: ${name},`));
         if (line?.includes(`leader: ${addressOf(holder.name)}`) !== true)
           report(
@@ -111,7 +117,7 @@ export const liveness: CheckerKind = {
         book.observe(seen);
         if (seen.kind === 'forgot' && isOtherSiteAiling(seen.host))
           for (const { name } of tickets) doubtful.add(name);
-        if (seen.kind === 'logged') onLogged(seen.host, seen.event.event);
+        if (seen.kind === 'logged') onLogged(seen);
         inform(seen);
         if (seen.kind === 'healed') healedAtMs = nowMs();
         if (seen.kind === 'sent' && seen.message.command === 'req-vote')

@@ -55,7 +55,7 @@ export function createSuspensions(
     const end = (wasAiling: boolean): void => {
       if (excuses.get(key) !== told) return;
       const site = hosts.find(({ name }) => name === host);
-      // No member can stop what runs in a cluster that takes no orders, nor while it is paused; the dates stood still, too.
+      // No member can stop what runs while it is paused or down, or its cluster or handler hangs; the dates stood still, too.
       const isAiling = site !== undefined && (site.isAiling(ticket) || !site.isServing());
       if (isAiling || wasAiling)
         return after(Math.max(timeoutMs, RETRY_MS) + MARGIN_MS, () => end(isAiling));
@@ -65,8 +65,14 @@ export function createSuspensions(
     after(timeoutMs + MARGIN_MS, () => end(false));
   };
   const excuse = (host: string, among: ReadonlyMap<string, unknown>): void => {
-    for (const key of among.keys())
-      if (key.startsWith(`${host} `)) excuses.set(key, { heard: new Set(), isTold: false });
+    for (const { name } of plan.tickets) {
+      if (!among.has(`${host} ${name}`)) continue;
+      const fresh: Excuse = { heard: new Set(), isTold: false };
+      excuses.set(`${host} ${name}`, fresh);
+      // Without any message its own lease ends, also on a slow clock.
+      const leaseMs = Math.max(...valuesIn(plan, name).map(({ expireMs }) => expireMs));
+      after(leaseMs, () => tell(host, name, fresh));
+    }
   };
   const onArrival = ({ host, from, message }: Extract<Observation, { kind: 'arrived' }>): void => {
     // A daemon that is stopped hears nothing, and its guard only knows the lease.
@@ -90,7 +96,8 @@ export function createSuspensions(
     if (!change.granted && excuses.has(key)) lateStops.add(key);
     // A quorum has renewed it since, or it is given up.
     const isLater = grant.leaseUntil > (grants.get(key)?.leaseUntil ?? 0);
-    if (!change.granted || isLater) excuses.delete(key);
+    if (!change.granted) excuses.delete(key);
+    else if (isLater && excuses.delete(key)) after(0, () => judge(host, ticket));
     if (change.granted) grants.set(key, grant);
     else grants.delete(key);
   };

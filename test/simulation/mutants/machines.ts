@@ -1,4 +1,4 @@
-/** Mutants of what becomes of machines that are stored, restored, suspended and copied: R7, R16. */
+/** Mutants of what becomes of machines that are stored, restored, suspended, copied, started anew and shut down. */
 import type { Mutant } from './mutant.ts';
 
 export const machineMutants: readonly Mutant[] = [
@@ -92,5 +92,35 @@ export const machineMutants: readonly Mutant[] = [
     scenarios: ['arbitrator-runs-twice'],
     seeds: 10,
     theme: 'arbitrator-runs-twice',
+  },
+  {
+    name: 'starts-in-another-mode',
+    rule: 'R5',
+    recreates: 'a member starts with another mode while a site may hold the ticket',
+    edits: [
+      {
+        file: 'core/ring/member/mode-change.ts',
+        find: 'if (id === null) return [];',
+        replace: 'if (true) return [];',
+      },
+    ],
+    scenarios: ['mode-changed-while-held'],
+    seeds: 1,
+    theme: 'mode-changed-while-held',
+  },
+  {
+    name: 'gives-away-while-it-stops',
+    rule: 'R9',
+    recreates: 'a host that shuts down gives its tickets away before their resources have stopped',
+    edits: [
+      {
+        file: 'site/embedded/host-shutdown.ts',
+        find: 'const tickets = idleOf(turn, held);',
+        replace: 'const tickets = held;',
+      },
+    ],
+    scenarios: ['shutdown-while-it-stops'],
+    seeds: 1,
+    theme: 'shutdown-while-it-stops',
   },
 ];

@@ -68,7 +68,7 @@ export function summaryText(summary: Summary): string {
   const sorted = Object.entries(counts).sort(([a], [b]) => (a < b ? -1 : 1));
   return [
     `directed plans: ${String(directed.played)}`,
-    `scenes, at real sockets: ${String(directed.scenes.length)}`,
+    `scenes: ${String(directed.scenes.length)}`,
     `seeds of themes: ${String(themed)}`,
     `seeds ${String(from)} to ${String(from + seeds - 1)}: ${String(seeds)} seeds, ${years(summary)} simulated in ${(wallMs / 1000).toFixed(0)} s`,
     `speed: ${hoursPerMinute(summary).toFixed(0)} simulated hours per minute and processor`,

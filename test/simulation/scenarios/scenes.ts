@@ -1,9 +1,16 @@
 /**
- * What no simulated ring can tell, because it is in how sockets end or in how booth.conf is read: scenes that
- * the shipped code plays in real time, each told a little otherwise by its seed.
+ * What no simulated ring can tell, because it is in sockets, in booth.conf or in the embedded cluster: scenes that
+ * the shipped code plays, each told a little otherwise by its seed.
  */
+import { assert } from '../../../core/base/assert.ts';
+import { after, instantOf } from '../../../core/base/instant.ts';
 import { seededRandom, type Random } from '../../../core/base/random.ts';
 import { parseConfig } from '../../../core/ring/config/parse.ts';
+import { modeObstacles } from '../../../core/ring/member/mode-change.ts';
+import { initialDurable } from '../../../core/ring/ticket/state.ts';
+import { cibDocument } from '../../core/cluster/cib/cib-text.ts';
+import { boot, commit, finish, give, pass } from '../../site/embedded/host.ts';
+import { ringConfig } from '../ring-config.ts';
 import { atDoor, comesTrue, requestBytes, type Door } from './door.ts';
 
 export interface Scene {
@@ -35,6 +42,42 @@ export const allScenes: readonly Scene[] = [
       const isKept = (config?.tickets[0]?.acquireAfterMs ?? 0) > 0;
       const isTold = problems.some(({ message }) => message.startsWith('acquire-after'));
       return Promise.resolve(isKept || isTold ? null : `"${line}" is ignored without a word`);
+    },
+  },
+  {
+    name: 'mode-changed-while-held',
+    story: 'A member starts with mode = manual while its journal has a promise that still runs.',
+    rows: [],
+    play: (random) => {
+      const config = ringConfig(2, 1, ['mode = manual']);
+      const [self, other] = config.members;
+      assert(self !== undefined && other !== undefined, 'the ring has two sites');
+      const spanMs = between(random, 1, 600_000);
+      const holder = { kind: 'member', id: other.id, term: 3, isReleased: false } as const;
+      const promise = { to: other.id, term: 3, until: instantOf(spanMs), spanMs };
+      const tickets = new Map([['db', { ...initialDurable, promise, holder }]]);
+      const found = modeObstacles({ config, self }, { tickets, isSameBoot: true }, instantOf(0));
+      return Promise.resolve(found.length > 0 ? null : 'the start is not refused');
+    },
+  },
+  {
+    name: 'shutdown-while-it-stops',
+    story: 'A host shuts down, and the stop of its service takes a while.',
+    rows: [],
+    play: (random) => {
+      const site = cibDocument({
+        resources: '<primitive id="web" class="ocf" provider="geobooth" type="dummy"/>',
+        constraints: '<rsc_ticket id="c" ticket="db" rsc="web"/>',
+      });
+      const host = boot(site, { hanging: ['stop web'] });
+      commit(host, 'db', true, { leaseUntil: after(host.now, 60_000) });
+      give(host, { kind: 'leave' });
+      pass(host, between(random, 1, 10_000));
+      if (host.givenUp.length > 0) return Promise.resolve('db is given away while web still runs');
+      finish(host, 'stop web');
+      return Promise.resolve(
+        host.givenUp.length > 0 ? null : 'db is kept although web has stopped',
+      );
     },
   },
   {
