@@ -1,9 +1,11 @@
 /**
- * Runs one program without a shell, in its own process group, with limits for time and output. Services
+ * Runs one program with a list of arguments, in its own process group, with limits for time and output. Services
  * that the program has started keep running when it ends by itself, and when this process ends.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
+import type { Readable } from 'node:stream';
 import { signalGroup } from './process-group.ts';
+import { onProgramExit, releaseShell, runInShell } from './resident-shell.ts';
 
 export interface BoundedProgram {
   /** Absolute path, or a name to look up in the PATH of `environment`. */
@@ -15,10 +17,15 @@ export interface BoundedProgram {
   readonly input?: string;
   /** More than 0. */
   readonly timeoutMs: number;
-  /** Time between TERM and KILL. */
+  /** Time between TERM and KILL; 0: KILL at once. */
   readonly graceMs: number;
   /** How much of the end of each output stream is kept; default 4096. */
-  readonly outputLimitBytes?: number;
+  readonly outputCharactersMax?: number;
+  /**
+   * It runs often and leaves nothing running, so a shell that stays may start it, which is quicker. Then a program that
+   * cannot be started ends with 126 or 127.
+   */
+  readonly isFrequent?: boolean;
 }
 
 export interface RunningProgram {
@@ -46,7 +53,7 @@ export type ProgramEnd =
       readonly execMs: number;
     };
 
-const OUTPUT_LIMIT_BYTES = 4096;
+const OUTPUT_CHARACTERS_MAX = 4096;
 /** How long to wait for output after the exit: a service left running may keep the pipe open. */
 const OUTPUT_GRACE_MS = 50;
 
@@ -57,7 +64,7 @@ export function runBounded(
 ): RunningProgram {
   const startedAt = process.hrtime.bigint();
   const execMs = (): number => Number((process.hrtime.bigint() - startedAt) / 1_000_000n);
-  const spawned = spawnWithSaneUmask(program);
+  const spawned = start(program);
   if (!(spawned instanceof Error) && spawned.pid !== undefined) {
     return follow({ child: spawned, pid: spawned.pid, program, execMs }, done);
   }
@@ -81,51 +88,65 @@ function follow(
   { child, pid, program, execMs }: Followed,
   done: (end: ProgramEnd) => void,
 ): RunningProgram {
-  const limitBytes = program.outputLimitBytes ?? OUTPUT_LIMIT_BYTES;
-  const stdout = keepTail(child.stdout, limitBytes);
-  const stderr = keepTail(child.stderr, limitBytes);
+  const { outputCharactersMax: limit = OUTPUT_CHARACTERS_MAX, isFrequent = false } = program;
+  const [stdout, stderr] = [keepTail(child.stdout, limit), keepTail(child.stderr, limit)];
   let cause: 'timeout' | 'cancelled' | null = null;
-  let killTimer: NodeJS.Timeout | null = null;
-  const end = (why: 'timeout' | 'cancelled'): void => {
-    if (cause !== null || child.exitCode !== null || child.signalCode !== null) return;
+  let hasEnded = false;
+  let timer: NodeJS.Timeout;
+  const stop = (why: 'timeout' | 'cancelled'): void => {
+    if (cause !== null || hasEnded) return;
     cause = why;
-    signalGroup(pid, 'SIGTERM');
-    killTimer = setTimeout(() => signalGroup(pid, 'SIGKILL'), program.graceMs);
+    clearTimeout(timer);
+    signalGroup(pid, program.graceMs > 0 ? 'SIGTERM' : 'SIGKILL');
+    timer = setTimeout(() => signalGroup(pid, 'SIGKILL'), program.graceMs);
   };
-  const timeoutTimer = setTimeout(() => end('timeout'), program.timeoutMs);
-  child.on('error', () => undefined);
-  child.once('exit', (code, signal) => {
-    clearTimeout(timeoutTimer);
-    if (killTimer !== null) clearTimeout(killTimer);
-    if (cause !== null) signalGroup(pid, 'SIGKILL');
+  timer = setTimeout(() => stop('timeout'), program.timeoutMs);
+  /** Returns what tells the end, once the output is read. */
+  const noteEnd = (code: number | null, signal: NodeJS.Signals | null): (() => void) => {
+    hasEnded = true;
+    clearTimeout(timer);
     const tookMs = execMs();
-    onceClosed(child, () => {
-      const isCut = stdout.isCut() || stderr.isCut();
-      const output = { stdout: stdout.text(), stderr: stderr.text(), isCut };
+    return () => {
+      const [out, err] = [stdout(), stderr()];
+      const output = { stdout: out.text, stderr: err.text, isCut: out.isCut || err.isCut };
       done({ kind: 'ended', cause, code, signal, ...output, execMs: tookMs });
+    };
+  };
+  const onExit = (code: number | null, signal: NodeJS.Signals | null): void => {
+    // The end of a shell says nothing of its program, which nobody watches any more.
+    if (cause !== null || isFrequent) signalGroup(pid, 'SIGKILL');
+    onceClosed(child, noteEnd(isFrequent ? null : code, signal));
+  };
+  child.once('exit', onExit);
+  if (isFrequent)
+    onProgramExit(child, (code) => {
+      if (cause !== null || hasEnded) return;
+      child.off('exit', onExit);
+      releaseShell(child);
+      noteEnd(code, null)();
     });
-  });
-  writeInput(child, program.input);
-  return { pid, cancel: () => end('cancelled') };
+  return { pid, cancel: () => stop('cancelled') };
 }
 
-/** Writes the input; a program need not read it. */
-function writeInput(child: ChildProcess, input: string | undefined): void {
-  if (input === undefined || child.stdin === null) return;
-  child.stdin.on('error', () => undefined);
-  child.stdin.end(input);
-}
-
-/** Programs get the usual umask 022, not the stricter one of the daemon. */
-function spawnWithSaneUmask(program: BoundedProgram): ChildProcess | Error {
+/** Programs get the usual umask 022, not the stricter one of the daemon. They need not read their input. */
+function start({
+  file,
+  args,
+  environment,
+  input,
+  isFrequent,
+}: BoundedProgram): ChildProcess | Error {
   const umask = process.umask(0o022);
   try {
-    return spawn(program.file, program.args, {
+    if (isFrequent === true) return runInShell([file, ...args], environment, input ?? '');
+    const child = spawn(file, args, {
       cwd: '/',
       detached: true,
-      env: program.environment,
-      stdio: [program.input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
-    });
+      env: environment,
+      stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
+    }).on('error', () => undefined);
+    child.stdin?.on('error', () => undefined).end(input);
+    return child;
   } catch (thrown) {
     return thrown instanceof Error ? thrown : new Error(String(thrown));
   } finally {
@@ -134,20 +155,24 @@ function spawnWithSaneUmask(program: BoundedProgram): ChildProcess | Error {
 }
 
 interface Tail {
-  text(): string;
-  isCut(): boolean;
+  readonly text: string;
+  readonly isCut: boolean;
 }
 
-function keepTail(stream: NodeJS.ReadableStream | null, limitBytes: number): Tail {
-  let tail = Buffer.alloc(0);
-  let isCut = false;
-  stream?.on('data', (chunk: Buffer) => {
-    isCut ||= tail.length + chunk.length > limitBytes;
-    const newest = chunk.subarray(-limitBytes);
-    tail = Buffer.concat([tail.subarray(-limitBytes), newest]).subarray(-limitBytes);
-  });
-  stream?.on('error', () => undefined);
-  return { text: () => tail.toString('utf8'), isCut: () => isCut };
+/** Returns what ends the reading, and gives the last `limit` characters. */
+function keepTail(stream: Readable | null, limit: number): () => Tail {
+  let text = '';
+  let length = 0;
+  const add = (chunk: string): void => {
+    length += chunk.length;
+    text = (text.length > 2 * limit ? text.slice(-limit) : text) + chunk;
+  };
+  if (stream?.listenerCount('error') === 0) stream.on('error', () => undefined);
+  stream?.setEncoding('utf8').on('data', add);
+  return () => {
+    stream?.off('data', add);
+    return { text: text.slice(-limit), isCut: length > limit };
+  };
 }
 
 /** Calls back when both streams have ended, or after `OUTPUT_GRACE_MS` if they stay open. */

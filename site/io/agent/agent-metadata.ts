@@ -11,7 +11,7 @@ import { systemErrorText } from '../../../core/host/errno.ts';
 import type { ProgramSequence } from './program-sequence.ts';
 
 /** Debian's largest agent prints 13 KB, its largest fence agent 40 KB. */
-const METADATA_LIMIT_BYTES = 512 * 1024;
+const METADATA_CHARACTERS_MAX = 512 * 1024;
 /** Limit for `meta-data`, which has nothing to wait for. */
 const METADATA_LIMIT_MS = 5000;
 const CACHE_ENTRIES_MAX = 256;
@@ -49,7 +49,7 @@ export async function metadataOf(
         ? { args: [], input: 'action=metadata\n' }
         : { args: ['meta-data'] }),
       environment: { ...agentSurroundings(folders), OCF_RESOURCE_TYPE: agent.type },
-      outputLimitBytes: METADATA_LIMIT_BYTES,
+      outputCharactersMax: METADATA_CHARACTERS_MAX,
     },
     METADATA_LIMIT_MS,
   );
@@ -65,7 +65,7 @@ function readEnd(agent: AgentName, end: ProgramEnd): Result<AgentMetadata, Probl
     return err(unreadable(agent, `it cannot be run: ${systemErrorText(end.errno)}`));
   if (end.cause !== null) return err(unreadable(agent, 'it did not end in time'));
   if (end.isCut)
-    return err(unreadable(agent, `it printed more than ${METADATA_LIMIT_BYTES} bytes`));
+    return err(unreadable(agent, `it printed more than ${METADATA_CHARACTERS_MAX} characters`));
   return readAgentMetadata(end.stdout, agentText(agent));
 }
 

@@ -11,7 +11,7 @@ import type { Clock, Log } from '../../../core/ring/member/ports.ts';
 import type { ToolCall } from '../../pacemaker/contract.ts';
 import { drivePacemaker, type PacemakerDriver } from '../../pacemaker/drive.ts';
 import { contradictions, shortcomings, startPacemaker } from '../../pacemaker/step.ts';
-import { runTool } from './tool.ts';
+import { startTool } from './tool.ts';
 
 export interface PacemakerOptions {
   /** Its alarm belongs to this site alone. */
@@ -49,15 +49,8 @@ export function runPacemaker(options: PacemakerOptions): PacemakerCluster {
         watcher ??= watchFolder(cibFolder, () => {
           driver.lookSoon();
         });
-        const calledOff = new AbortController();
         const program = programs?.[tool] ?? tool;
-        const bounds = { outputCharactersMax: XML_MAX_CHARACTERS, signal: calledOff.signal };
-        void runTool({ program, ...call, ...bounds }).then((exit) => {
-          if (!calledOff.signal.aborted) done(exit);
-        });
-        return () => {
-          calledOff.abort();
-        };
+        return startTool({ program, ...call, outputCharactersMax: XML_MAX_CHARACTERS }, done);
       },
     },
     startPacemaker(options),
