@@ -10,7 +10,10 @@ export function likelyCommands(
 ): readonly string[] {
   const names = commands.flatMap(({ name }) => name.split('|'));
   const meant = corrected(names, words, known);
-  return meant === null ? withWords(names, words) : [meant];
+  if (meant !== null) return [meant];
+  const [first = '', ...rest] = words;
+  const inner = names.flatMap((name) => name.split(' ').slice(1));
+  return withWords(names, [nearest(first, inner) ?? first, ...rest]);
 }
 
 /** The line up to the last word that is like a known one: `boot tiket grnat web` → `booth ticket grant`. */

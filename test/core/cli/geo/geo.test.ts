@@ -55,6 +55,7 @@ describe('geo', () => {
     [['booth', 'ticket', 'grnat', 'web'], /'grnat': did you mean "geo booth ticket grant"\?/],
     [['boot', 'tiket', 'grnat', 'web'], /'boot': did you mean "geo booth ticket grant"\?/],
     [['ticket', 'grant', 'web'], /'ticket': did you mean "geo booth ticket grant"\?/],
+    [['tiket', 'grant', 'web'], /'tiket': did you mean "geo booth ticket grant"\?/],
     [['move', 'web'], /did you mean "geo booth ticket move" or "geo resource move"\?/],
     [['xyzzy'], /^Error: unknown command 'xyzzy': "geo help" lists the commands \[usage\]\n$/],
     [['help', 'booth', 'ticket', 'grnat'], /'grnat': did you mean "geo booth ticket grant"\?/],
