@@ -58,10 +58,12 @@ export function virtualCib(tickets: readonly string[] = [], version = '2.1.5'): 
     const rule = `/cib/configuration/constraints/rsc_location[@id='${id}-1']`;
     if (select(root, rule).length === 0) return null;
     const ownDate = `${rule}/rule/date_expression`;
-    if (select(root, ownDate).length > 0) return dateIn(ownDate, 'start');
+    const isByNode = select(root, `${rule}/rule/expression`).length > 0;
     const given = `/cib/status/node_state/transient_attributes/instance_attributes[@id-ref='${id}-until']`;
     const dated = `/cib/status/instance_attributes/rule/date_expression[@id='${id}-until-end']`;
-    return select(root, given).length === 0 ? 0 : dateIn(dated, 'end');
+    const byNodeMs = isByNode && select(root, given).length > 0 ? dateIn(dated, 'end') : 0;
+    // After a change of Pacemaker's version the rule has both conditions, and forbids only when both are true.
+    return Math.max(dateIn(ownDate, 'start'), byNodeMs);
   };
   return {
     root,

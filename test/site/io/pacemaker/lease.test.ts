@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { after } from '../../../../core/base/instant.ts';
 import { describeWith } from '../../../support/requirements.ts';
+import { runOrThrow } from '../../../support/run-command.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import {
   calls,
@@ -211,6 +212,38 @@ describeWith(['linux', 'pacemaker-tools'], 'the end of the lease', () => {
     expect((await commit(change('T', false))).get('T')).toBeNull();
     expect(cib()).toMatch(/<ticket_state id="T" granted="false"/);
   });
+
+  test.each([
+    ['2.1.5', '3.0.0'],
+    ['3.0.0', '2.1.5'],
+  ])(
+    'is the newer one when Pacemaker %s has become %s under a held ticket',
+    async (older, newer) => {
+      constrain(tie('T', 'a'));
+      for (const [version, held] of [
+        [older, change],
+        [newer, renewal],
+      ] as const) {
+        first('cibadmin', `[ "$1" != --version ] || { echo "Pacemaker ${version}"; exit; }`);
+        const { commit, load, takeSeat, close } = open();
+        await takeSeat({ stateDir: inFolder('state'), ring: 'booth' });
+        await load('T');
+        expect((await commit(held('T'))).get('T')).toBeNull();
+        close();
+      }
+      const endMs = Math.max(endOf('T'), Date.parse(/ start="([^"]+)"/.exec(cib())?.[1] ?? ''));
+      expect(endMs - Date.now()).toBeGreaterThan(60_000);
+      const online = 'uname="alpha" crmd="online" join="member" expected="member"';
+      writeFileSync(inFolder('online.xml'), cib().replace('uname="n1"', online));
+      const startsAt = async (epochMs: number): Promise<boolean> => {
+        const time = new Date(epochMs).toISOString().replace(/\.\d+/, '');
+        const args = ['--xml-file', inFolder('online.xml'), '--run'];
+        const { stdout } = await runOrThrow('crm_simulate', [...args, '--set-datetime', time]);
+        return /\* Start +a /.test(stdout);
+      };
+      expect([await startsAt(endMs - 2000), await startsAt(endMs + 2000)]).toEqual([true, false]);
+    },
+  );
 
   test('comes to a node that has joined since', async () => {
     constrain(tie('T', 'a'));
