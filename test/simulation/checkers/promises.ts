@@ -59,12 +59,18 @@ export const promises: CheckerKind = {
           `${does} although it promised ${ticket} to ${byId.get(before.to)?.name ?? ''} ${String(Math.round(nowMs() - before.atMs))} ms ago, for ${String(before.spanMs)} ms, and it runs there`,
         );
     };
+    /** When the host first heard that a holder gives a term away. */
+    const givenAwayAtMs = new Map<string, number>();
+    const termOf = (host: string, holder: MemberId, { ticket, term }: RingMessage): string =>
+      `${host} ${ticket} ${String(holder)} ${String(term)}`;
     const noteAck = (host: string, to: MemberId, message: RingMessage): void => {
       const { ticket, term, options: round } = message;
       const before = promised.get(`${host} ${ticket}`);
       // A lease counts from the first send of its round: to ack that once more promises no more.
       if (round !== 0 && before?.to === to && before.round === round) return;
       const atMs = arrivals.ofAcked(host, message);
+      // A pause or a slow disk has held the ack back until after the holder gave that term away.
+      if (atMs <= (givenAwayAtMs.get(termOf(host, to, message)) ?? -Infinity)) return;
       const spanMs = valuesOf(host, ticket).expireMs;
       promised.set(`${host} ${ticket}`, { to, term, atMs, spanMs, round });
     };
@@ -86,11 +92,13 @@ export const promises: CheckerKind = {
       noteAck(host, leader, message);
     };
     /** The holder gives the ticket away itself, in the term of the promise; it may hold anew in a later one. */
-    const onHeard = (host: string, { command, leader, ticket, from, term }: RingMessage): void => {
+    const onHeard = (host: string, message: RingMessage): void => {
+      const { command, leader, ticket, from, term } = message;
+      if (command !== 'vote-for' || leader !== null) return;
+      const key = termOf(host, from, message);
+      if (!givenAwayAtMs.has(key)) givenAwayAtMs.set(key, nowMs());
       const before = promised.get(`${host} ${ticket}`);
-      const isStepDown = command === 'vote-for' && leader === null;
-      if (isStepDown && before?.to === from && before.term === term)
-        promised.delete(`${host} ${ticket}`);
+      if (before?.to === from && before.term === term) promised.delete(`${host} ${ticket}`);
     };
     return {
       observe: (seen) => {
