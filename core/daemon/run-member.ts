@@ -5,7 +5,7 @@
  */
 import { msBetween } from '../base/instant.ts';
 import type { Problem } from '../base/problem.ts';
-import { noteRevokes } from '../ring/member/capacity.ts';
+import { capacityEvent, capacityOf, noteRevokes } from '../ring/member/capacity.ts';
 import type { MemberEffect } from '../ring/member/effect.ts';
 import {
   onAttributeStored,
@@ -94,6 +94,8 @@ interface Loop extends Speaker {
   readonly handlerRuns: Map<string, object>;
   isStopped: boolean;
   isRetryingJournal: boolean;
+  /** As it was logged last. */
+  capacity: number | null;
 }
 
 /** Starts a member with what its journal and its cluster remember. */
@@ -108,12 +110,14 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
     sentAt: null,
     isStopped: false,
     isRetryingJournal: false,
+    capacity: null,
   };
   const { ports } = options;
   const { bootId } = options;
   const epochMs = ports.clock.epochMs();
   member.shown = { ...member.shown, ...runShown({ ...recollection, bootId, epochMs }) };
   rememberLists(loop);
+  tellCapacity(loop);
   react(loop, (moment) => startMember(member, moment, recollection));
   ports.cluster?.onGivingUp?.((tickets, reason) => {
     react(loop, (moment) =>
@@ -141,6 +145,7 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
       const { defer } = options;
       const give: RunningLoop['react'] = (input) => {
         react(loop, input);
+        tellCapacity(loop);
       };
       reloadInLoop({ member, cluster, defer, react: give }, next, done);
     },
@@ -274,8 +279,11 @@ function flushCommits(loop: Loop): void {
       ({ ticket, failure }) => failure === null && revoking.delete(ticket),
     );
     const isLast = revoked.length > 0 && revoking.size === 0;
-    const capacity = isLast ? noteRevokes(loop.member, revokeCount, tookMs) : null;
-    if (capacity !== null) ports.log.write(capacity);
+    const costMs = isLast ? noteRevokes(loop.member, revokeCount, tookMs) : null;
+    if (costMs !== null) {
+      ports.keepRevokeCost?.(costMs);
+      tellCapacity(loop);
+    }
     if (outcomes.some(({ isUnwritten = false }) => !isUnwritten))
       loop.member.commitMarginMs = marginAfterCommit(loop.member.commitMarginMs, tookMs);
     react(loop, (moment) =>
@@ -297,6 +305,16 @@ function flushCommits(loop: Loop): void {
     defer(0, () => {
       settle(changes.map(({ ticket }) => ({ ticket, failure: null })));
     });
+}
+
+/** Logs the first number, and later ones as long as it is or was too small for the ring. */
+function tellCapacity(loop: Loop): void {
+  const { member, capacity: before, options } = loop;
+  const capacity = capacityOf(member);
+  if (capacity === null || capacity === before) return;
+  if (before !== null && Math.min(before, capacity) >= member.tickets.size) return;
+  loop.capacity = capacity;
+  options.ports.log.write(capacityEvent(member, capacity));
 }
 
 /** False for a grant that waited for the disk while a later revoke was already committed. */

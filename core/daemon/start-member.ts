@@ -12,6 +12,7 @@ import { listsAtStart } from './journal/accepted-members.ts';
 import { logProblem, logWarning } from './daemon-log.ts';
 import { formerKeyAtStart, maintainKeyFiles } from './reload/former-key.ts';
 import { withoutHangs } from './journal/journal-hang.ts';
+import { keepRevokeCost, readRevokeCost } from './journal/revoke-cost.ts';
 import type { Memory } from './journal/restore-state.ts';
 import type { OpenedCluster, DaemonSettings } from './settings.ts';
 import { runMember, type RunningMember } from './run-member.ts';
@@ -63,9 +64,16 @@ export async function startMember(start: MemberStart): Promise<Result<RunningMem
     formatTime: localTimeText,
     servesSince,
     formerKey,
+    revokeCostMs: cluster === null ? null : readRevokeCost(stateDir),
   };
   const journal = withoutHangs(memory.journal, defer);
-  const allPorts = { ...ports, random: newRandom(), journal, cluster: cluster?.port ?? null };
+  const allPorts = {
+    ...ports,
+    random: newRandom(),
+    journal,
+    cluster: cluster?.port ?? null,
+    keepRevokeCost: (costMs: number): void => keepRevokeCost(stateDir, costMs),
+  };
   running = runMember({ setup, ports: allPorts, bootId: bootId(), defer }, recollection);
   memory.keepFrom(running.snapshot);
   memory.declareComplete(() => void cluster?.seat?.keep());

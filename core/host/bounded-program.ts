@@ -19,7 +19,7 @@ export interface BoundedProgram {
   readonly timeoutMs: number;
   /** Time between TERM and KILL; 0: KILL at once. */
   readonly graceMs: number;
-  /** How much of the end of each output stream is kept; default 4096. */
+  /** How much of the end of standard output is kept; default 4096, as of standard error. */
   readonly outputCharactersMax?: number;
   /**
    * It runs often and leaves nothing running, so a shell that stays may start it, which is quicker. Then a program that
@@ -48,7 +48,7 @@ export type ProgramEnd =
       /** The end of the output; invalid UTF-8 is replaced by U+FFFD. */
       readonly stdout: string;
       readonly stderr: string;
-      /** There was more output than is kept. */
+      /** There was more standard output than is kept. */
       readonly isCut: boolean;
       readonly execMs: number;
     };
@@ -89,7 +89,10 @@ function follow(
   done: (end: ProgramEnd) => void,
 ): RunningProgram {
   const { outputCharactersMax: limit = OUTPUT_CHARACTERS_MAX, isFrequent = false } = program;
-  const [stdout, stderr] = [keepTail(child.stdout, limit), keepTail(child.stderr, limit)];
+  const [stdout, stderr] = [
+    keepTail(child.stdout, limit),
+    keepTail(child.stderr, OUTPUT_CHARACTERS_MAX),
+  ];
   let cause: 'timeout' | 'cancelled' | null = null;
   let hasEnded = false;
   let timer: NodeJS.Timeout;
@@ -101,14 +104,14 @@ function follow(
     timer = setTimeout(() => signalGroup(pid, 'SIGKILL'), program.graceMs);
   };
   timer = setTimeout(() => stop('timeout'), program.timeoutMs);
-  /** Returns what tells the end, once the output is read. */
+  /** Returns the function that reports the result, once the output is read. */
   const noteEnd = (code: number | null, signal: NodeJS.Signals | null): (() => void) => {
     hasEnded = true;
     clearTimeout(timer);
     const tookMs = execMs();
     return () => {
       const [out, err] = [stdout(), stderr()];
-      const output = { stdout: out.text, stderr: err.text, isCut: out.isCut || err.isCut };
+      const output = { stdout: out.text, stderr: err.text, isCut: out.isCut };
       done({ kind: 'ended', cause, code, signal, ...output, execMs: tookMs });
     };
   };
@@ -159,7 +162,7 @@ interface Tail {
   readonly isCut: boolean;
 }
 
-/** Returns what ends the reading, and gives the last `limit` characters. */
+/** Returns a function that ends the reading, and gives the last `limit` characters. */
 function keepTail(stream: Readable | null, limit: number): () => Tail {
   let text = '';
   let length = 0;

@@ -1,9 +1,10 @@
 /** A site whose cluster is too slow for all tickets of its ring: what the log, `geo check`, a grant and a move say. */
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { runCommand } from '../support/run-command.ts';
+import { waitUntil } from '../support/wait-until.ts';
 import { giveMemory } from './forged-peer.ts';
 import { makeRing, TICKET } from './member-process.ts';
 import { ask, finalResult, grantOf } from './raw-client.ts';
@@ -11,14 +12,14 @@ import { ask, finalResult, grantOf } from './raw-client.ts';
 const others = Array.from({ length: 23 }, (_, index) => `other-${String(index)}`);
 const timing = ['expire = 10', 'timeout = 1', 'retries = 3'];
 
-/** Keeps each ticket in a file. Eight run at once, so 24 revokes take 12 s while `slow` is there. */
+/** Keeps each ticket in a file. Eight run at once, so 24 revokes take 6 s. */
 const crmTicket = `#!/bin/sh
 cd "$(dirname "$0")"
 case " $* " in
   ' -q ') exit 105 ;;
   *' -q '*) printf 'State XML:\\n\\n'; exec cat "$2" ;;
   *' -g '*) granted=true ;;
-  *) granted=false; [ -e slow ] && sleep 4 ;;
+  *) granted=false; sleep 2 ;;
 esac
 ticket=$2
 for word; do
@@ -29,7 +30,7 @@ echo "<ticket_state id='$ticket' granted='$granted'$more/>" >"$ticket"
 `;
 
 describeWith(['linux', 'geobooth-build'], 'a slow cluster', () => {
-  test('carries 20 tickets, says so, and gets no more', async () => {
+  test('gets 20 tickets and no more, also after a restart of its daemon', async () => {
     const ticket = [...timing, ...others.flatMap((name) => [`ticket = "${name}"`, ...timing])];
     const ring = await makeRing({ name: 'capacity', network: '127.0.213', key: null, ticket });
     onTestFinished(() => ring.close());
@@ -37,15 +38,19 @@ describeWith(['linux', 'geobooth-build'], 'a slow cluster', () => {
     mkdirSync(tools);
     writeFileSync(join(tools, 'crm_ticket'), crmTicket, { mode: 0o755 });
     writeFileSync(join(tools, 'cibadmin'), '#!/bin/sh\nexit 127\n', { mode: 0o755 });
-    writeFileSync(join(tools, 'slow'), '');
     giveMemory(ring, [1, 2, 3]);
     const env = { PATH: `${tools}:${process.env['PATH'] ?? ''}` };
     const withTools = { env, arguments: ['--cluster', 'pacemaker'] };
-    const [site] = await Promise.all([ring.start(1, withTools), ring.start(2), ring.start(3)]);
-    const says = 'carries about 20 tickets, but the ring has 24';
-    const logged = await site.waitForEvent('cluster-capacity', { timeoutMs: 60_000 });
+    const [first] = await Promise.all([ring.start(1, withTools), ring.start(2), ring.start(3)]);
+    const says = "can hold about 20 tickets of the ring's 24";
+    const logged = await first.waitForEvent('cluster-capacity', { timeoutMs: 60_000 });
     expect(logged.message).toContain(says);
-    rmSync(join(tools, 'slow'));
+    await waitUntil('the cost to be kept', () => existsSync(join(first.stateDir, 'revoke-cost')));
+    await first.stop();
+    const site = await ring.start(1, withTools);
+    await site.waitForEvent('started');
+    // Nothing can have been measured by now.
+    expect(site.log().find(({ event }) => event === 'cluster-capacity')?.message).toContain(says);
 
     const local = `self = ${site.address}\nstate-dir = ${site.stateDir}\ncluster = none\n`;
     writeFileSync(ring.config.replace('.conf', '.local.conf'), local);
@@ -53,7 +58,7 @@ describeWith(['linux', 'geobooth-build'], 'a slow cluster', () => {
       runCommand(join(distDirectory, 'geo'), [...line.split(' '), '-c', ring.config]);
     const checked = await geo('check');
     expect(checked).toMatchObject({ code: 0, stdout: expect.stringContaining(says) });
-    expect(checked.stdout).toMatch(/; this site carries about 20 tickets\)\n$/);
+    expect(checked.stdout).toMatch(/; this site can hold about 20 tickets\)\n$/);
 
     for (const name of others.slice(0, 20)) {
       const granted = await ask(ring, 1, grantOf(ring, 1, false, name));
@@ -61,12 +66,12 @@ describeWith(['linux', 'geobooth-build'], 'a slow cluster', () => {
     }
     expect(await geo(`booth ticket grant ${TICKET} ${ring.addressOf(1)}`)).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('as many tickets as its cluster can revoke within one lease'),
+      stderr: expect.stringContaining('as many tickets as its cluster can revoke in time'),
     });
     expect(finalResult(await ask(ring, 2, grantOf(ring, 2)))).toBe('success');
     expect(await geo(`booth ticket move ${TICKET} ${ring.addressOf(1)}`)).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('this site has 20 tickets'),
+      stderr: expect.stringContaining('this site holds 20 tickets'),
     });
   }, 120_000);
 });

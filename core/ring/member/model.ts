@@ -36,6 +36,8 @@ export interface MemberSetup {
   readonly servesSince?: Instant;
   /** A key that was replaced before this start, and is still accepted. */
   readonly formerKey?: FormerKey | null;
+  /** What an earlier run has measured. */
+  readonly revokeCostMs?: number | null;
 }
 
 /** The last key, and until when it is accepted. */
@@ -105,7 +107,7 @@ export interface Member {
   /** Why the journal cannot be written; null: it can (R3). */
   journalFailure: string | null;
   commitMarginMs: number;
-  /** How long the cluster here needs to revoke one of many tickets; null: not measured yet. */
+  /** How long the cluster here needs to revoke one of many tickets; null: not measured in this run. */
   revokeCostMs: number | null;
   /** What the cluster here says about the stops of each ticket. */
   readonly stops: Map<string, TicketStops>;

@@ -169,5 +169,7 @@ export interface MemberPorts {
   readonly report?: OwnReport;
   /** Calls the listener now and after each change with the reason why this site shall take no ticket; null: none. */
   readonly onFitness?: (listener: (unfit: string | null) => void) => void;
+  /** Keeps `Member.revokeCostMs` for the next start. */
+  readonly keepRevokeCost?: (costMs: number) => void;
   readonly log: Log;
 }

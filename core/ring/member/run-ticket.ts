@@ -5,6 +5,7 @@ import type { TicketContext } from '../ticket/turn.ts';
 import type { TicketInput } from '../ticket/input.ts';
 import { COMMIT_MARGIN_MAX } from '../ticket/lease-times.ts';
 import { step } from '../ticket/step.ts';
+import { marginOf } from './capacity.ts';
 import type { MemberEffect } from './effect.ts';
 import { followChange, watchLists } from './member-list-change.ts';
 import { knowsLists } from './member-list.ts';
@@ -130,7 +131,7 @@ function contextOf(member: Member, { now, epochMs }: Moment, slot: TicketSlot): 
     isJournalUsable: member.journalFailure === null,
     stopTellers: new Set([...peers].flatMap(([id, { shown }]) => (shown === null ? [] : id))),
     attributes: new Map([...slot.attributes].map(([name, { value }]) => [name, value])),
-    commitMarginMs: Math.min(member.commitMarginMs, slot.config.expireMs * COMMIT_MARGIN_MAX),
+    commitMarginMs: Math.min(marginOf(member), slot.config.expireMs * COMMIT_MARGIN_MAX),
     remindedTickets: slot.state.silent === null ? 0 : remindedTickets(member),
     ticketCount: member.tickets.size,
     longestStopMs: member.stops.get(slot.config.name)?.longestMs ?? 0,

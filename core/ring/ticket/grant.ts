@@ -39,7 +39,7 @@ export function onGrantRequest(
   }
   const refusal = refuseGrant(turn, isForced);
   if (refusal !== null) return answer(turn, request, refusal, true);
-  // A move has asked before it took the ticket from its holder, and must be able to bring it back.
+  // A move checks the capacity beforehand, and must be able to return the ticket.
   if (full !== null && !isForced && !isHandedOver) {
     refuseAloud(turn, full);
     return answerWith(turn, request, { result: 'failed', isFinal: true, reason: 'admin' });

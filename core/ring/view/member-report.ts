@@ -145,7 +145,7 @@ export type ClusterTicketReport = Pick<
 
 export const Capacity = orNull(
   Type.Integer({
-    description: 'how many tickets the cluster of this member carries; null: not measured',
+    description: 'how many tickets this site can hold; null: not measured',
   }),
 );
 

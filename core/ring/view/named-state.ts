@@ -211,7 +211,8 @@ export const troubles = {
   },
   'cluster-full': {
     weight: 'warning',
-    means: 'the site has as many tickets as its cluster carries: an operator cannot grant it more',
+    means:
+      'the site holds as many tickets as its cluster can revoke in time: an operator cannot grant it more',
   },
   'cluster-slow': { weight: 'warning', means: 'the cluster takes too long to report its state' },
   'cluster-unseen': { weight: 'warning', means: 'the cluster does not report its state' },

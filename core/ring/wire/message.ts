@@ -143,7 +143,7 @@ export type ClientRequest =
 
 /**
  * More about why a request failed or waits. `local-fail`: the member cannot write its journal; `step-down`: another site
- * has not stopped its resources; `admin`: the cluster carries no more tickets. Only geobooth sends this, in a field that
+ * has not stopped its resources; `admin`: the site can hold no more tickets. Only geobooth sends this, in a field that
  * booth's clients ignore.
  */
 export type AnswerReason = Extract<Reason, 'local-fail' | 'step-down' | 'admin'>;

@@ -1,5 +1,6 @@
 /** Runs a tool of Pacemaker, and says how it ended in the terms of `site/pacemaker`. */
 import { type ProgramEnd, runBounded } from '../../../core/host/bounded-program.ts';
+import { systemErrorText } from '../../../core/host/errno.ts';
 import type { ToolExit } from '../../pacemaker/crm-ticket-arguments.ts';
 
 const OUTPUT_CHARACTERS_MAX = 1 << 20;
@@ -13,7 +14,7 @@ export interface ToolRun {
   readonly timeoutMs: number;
   /** Standard input; default: empty. */
   readonly input?: string;
-  /** Limit for its standard output; default: 1 MiB. */
+  /** How much of the end of its standard output is kept; default: 1 MiB. */
   readonly outputCharactersMax?: number;
 }
 
@@ -39,7 +40,8 @@ export const runTool = (run: ToolRun): Promise<ToolExit> =>
 
 function exitOf({ program, timeoutMs }: ToolRun, end: ProgramEnd): ToolExit {
   const unfinished = (detail: string): ToolExit => ({ code: null, stdout: '', detail });
-  if (end.kind === 'not-started') return unfinished(`cannot run ${program}: ${end.errno}`);
+  if (end.kind === 'not-started')
+    return unfinished(`cannot run ${program}: ${systemErrorText(end.errno)}`);
   const { cause, signal, code, stdout, stderr } = end;
   if (cause !== null)
     return unfinished(`no answer within ${String(Math.round(timeoutMs / 100) / 10)} s`);

@@ -1,7 +1,7 @@
-/** How many tickets a site carries: measured by the loop, and held against the grants of operators. */
+/** How many tickets a site can hold: measured by the loop, and held against the grants of operators. */
 import { expect, test } from 'vitest';
 import { problem } from '../../../core/base/problem.ts';
-import { capacityOf } from '../../../core/ring/member/capacity.ts';
+import { capacityOf, marginOf } from '../../../core/ring/member/capacity.ts';
 import type { ClientOptions } from '../../../core/ring/wire/message.ts';
 import { configOfRoles } from '../../simulation/ring-config.ts';
 import { openRig, type Rig } from './manual-ports.ts';
@@ -32,8 +32,8 @@ function started(tookMs: number, isRefused = false): Rig {
 const told = ({ events }: Rig, name: string) => events.filter(({ event }) => event === name);
 
 test.each([
-  [100, 5000, 'info', 'the cluster of this site carries about 5000 tickets'],
-  [20_000, 25, 'warning', 'about 25 tickets, but the ring has 50: further grants to this site'],
+  [100, 2000, 'info', 'this site can hold about 2000 tickets'],
+  [8100, 25, 'warning', "about 25 tickets of the ring's 50: its cluster could not revoke more"],
   [60_000, 20, 'warning', 'about 20 tickets'],
 ])('50 revokes in %i ms of a lease of 10 s: %i tickets', (tookMs, capacity, level, says) => {
   expect(told(started(tookMs), 'cluster-capacity')).toMatchObject([
@@ -41,12 +41,18 @@ test.each([
   ]);
 });
 
+test('leases are given up as much earlier as all revokes take, however quick single commits are', () => {
+  const { member } = started(2000).running;
+  member.commitMarginMs = 100;
+  expect(marginOf(member)).toBe(2000);
+});
+
 test('a cluster that has refused a revoke is not measured', () => {
-  expect(capacityOf(started(20_000, true).running.member)).toBeNull();
+  expect(capacityOf(started(8100, true).running.member)).toBeNull();
 });
 
 test('a grant beyond that number is refused, unless it is forced or belongs to a move', () => {
-  const rig = started(20_000);
+  const rig = started(8100);
   const from = rig.running.member.setup.self.id;
   const answerTo = (index: number, more: Partial<ClientOptions> = {}) => {
     const options = { isImmediate: false, isWaiting: true, isWaitingForCommit: true, ...more };
@@ -58,7 +64,7 @@ test('a grant beyond that number is refused, unless it is forced or belongs to a
   expect(answerTo(25)).toMatchObject({ result: 'failed', reason: 'admin', isFinal: true });
   expect(told(rig, 'grant-refused')).toMatchObject([
     {
-      message: expect.stringContaining('has 25 tickets, and its cluster can revoke only about 25'),
+      message: expect.stringContaining('this site holds 25 tickets'),
     },
   ]);
   expect(answerTo(26, { isImmediate: true })?.result).toBe('more');

@@ -66,7 +66,7 @@ async function askDaemon(here: Here): Promise<Readiness | null> {
   return ready.ok ? ready.value : null;
 }
 
-/** Members that the daemon does not reach, and more tickets than its cluster carries. */
+/** Members that the daemon does not reach, and more tickets than this site can hold. */
 function problemsOfRing({ findings, tickets, capacity = null }: Readiness): readonly Problem[] {
   const silent = findings.filter(({ state }) => state === 'member-silent');
   const isOver = capacity !== null && capacity < tickets.length;
@@ -107,7 +107,7 @@ interface Findings {
   readonly config: RingConfig | null;
   readonly problems: readonly Problem[];
   readonly isValid: boolean;
-  /** How many tickets the cluster of this host carries; null: no daemon has measured it. */
+  /** How many tickets this site can hold; null: no daemon has measured it. */
   readonly capacity: number | null;
 }
 
@@ -118,7 +118,7 @@ function printFindings(findings: Findings, terminal: Terminal): void {
   const errors = problems.filter(({ severity }) => severity === 'error').length;
   const counts = `${count(errors, 'error')}, ${count(problems.length - errors, 'warning')}`;
   const ring = config === null ? '' : `, ${describeRing(config)}`;
-  const room = capacity === null ? '' : `; this site carries about ${String(capacity)} tickets`;
+  const room = capacity === null ? '' : `; this site can hold about ${String(capacity)} tickets`;
   terminal.out(`${path}: ${isValid ? 'valid' : 'not valid'} (${counts}${ring}${room})\n`);
 }
 

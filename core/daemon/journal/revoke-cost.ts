@@ -1,0 +1,21 @@
+/** Keeps how long the cluster needs to revoke one of many tickets, as most starts have nothing to revoke and cannot measure it. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { writeFileAtomic } from '../../host/atomic-file.ts';
+
+const pathIn = (stateDir: string): string => join(stateDir, 'revoke-cost');
+
+/** In milliseconds; null: never measured, or the file is damaged. */
+export function readRevokeCost(stateDir: string): number | null {
+  try {
+    const costMs = Number(readFileSync(pathIn(stateDir), 'utf8'));
+    return costMs > 0 && Number.isFinite(costMs) ? costMs : null;
+  } catch {
+    return null;
+  }
+}
+
+/** If that fails, the next start sets no limit; the journal reports the disk. */
+export function keepRevokeCost(stateDir: string, costMs: number): void {
+  writeFileAtomic(pathIn(stateDir), `${String(costMs)}\n`, 0o600).catch(() => undefined);
+}
