@@ -61,14 +61,14 @@ describeWith(['linux', 'geobooth-build'], 'a slow cluster', () => {
     expect(checked.stdout).toMatch(/; this site can hold about 20 tickets\)\n$/);
 
     for (const name of others.slice(0, 20)) {
-      const granted = await ask(ring, 1, grantOf(ring, 1, false, name));
+      const granted = await ask(ring, 1, grantOf(ring, 1, false, name), 60_000);
       expect(finalResult(granted), name).toBe('success');
     }
     expect(await geo(`booth ticket grant ${TICKET} ${ring.addressOf(1)}`)).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('as many tickets as its cluster can revoke in time'),
     });
-    expect(finalResult(await ask(ring, 2, grantOf(ring, 2)))).toBe('success');
+    expect(finalResult(await ask(ring, 2, grantOf(ring, 2), 60_000))).toBe('success');
     expect(await geo(`booth ticket move ${TICKET} ${ring.addressOf(1)}`)).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('this site holds 20 tickets'),

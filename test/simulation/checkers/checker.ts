@@ -122,5 +122,13 @@ const observed = (host: Host, stopMs: number): ObservedHost => ({
   busyUntilMs: (ticket) => host.cluster?.freeAtMs(ticket) ?? 0,
 });
 
+/** No daemon serves there and no lease rule is in force (`lease-not-enforced`): the cluster starts what it was last told. */
+export const isAbandoned = (
+  hosts: readonly ObservedHost[],
+  name: string,
+  ticket: string,
+): boolean =>
+  hosts.some((host) => host.name === name && host.isUnguarded(ticket) && !host.isServing());
+
 export const automaticTickets = ({ tickets }: Plan): TicketPlan[] =>
   tickets.filter(({ mode }) => mode === 'automatic');

@@ -4,7 +4,7 @@
  * when its lease is long over starts nothing.
  */
 import type { Observation } from '../observation.ts';
-import { automaticTickets, type CheckerKind } from './checker.ts';
+import { automaticTickets, isAbandoned, type CheckerKind } from './checker.ts';
 
 interface Granted {
   readonly host: string;
@@ -14,7 +14,7 @@ interface Granted {
 
 export const grantTerms: CheckerKind = {
   name: 'grant-terms',
-  create: ({ plan, nowMs, report }) => {
+  create: ({ plan, nowMs, hosts, report }) => {
     const automatic = new Set(automaticTickets(plan).map(({ name }) => name));
     const last = new Map<string, Granted>();
     /** As each site's cluster has it. */
@@ -42,7 +42,7 @@ export const grantTerms: CheckerKind = {
         const { host, ticket } = seen;
         const term = terms.get(`${host} ${ticket}`);
         if (term === undefined || !automatic.has(ticket)) return;
-        if (outdated.has(`${host} ${ticket}`)) return;
+        if (outdated.has(`${host} ${ticket}`) || isAbandoned(hosts, host, ticket)) return;
         const before = last.get(ticket);
         if (before !== undefined && before.host !== host && term <= before.term)
           report(

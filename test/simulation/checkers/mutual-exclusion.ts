@@ -4,7 +4,7 @@
  * stopped by then, where the lease and `acquire-after` leave time for the plan (R19).
  */
 import { type Plan, plannedStopMs, toldStopMs, type TicketValues, valuesIn } from '../plan.ts';
-import { automaticTickets, type CheckerKind, type ObservedHost } from './checker.ts';
+import { automaticTickets, isAbandoned, type CheckerKind, type ObservedHost } from './checker.ts';
 import { driftOf } from './drift.ts';
 import { createForcedGrants } from './forced-grants.ts';
 import { createSuspensions } from './suspended.ts';
@@ -75,7 +75,7 @@ export const mutualExclusion: CheckerKind = {
         inTime.get(ticket)?.[revoked.has(ticket) ? 'revoked' : 'lost'].has(name) === true);
     const judge = (ticket: string, host: string, acquireAfterMs: number): void => {
       // A resumed machine also repairs a grant that its cluster has forgotten. It is judged when its excuse ends.
-      if (suspensions.isExcused(host, ticket)) return;
+      if (suspensions.isExcused(host, ticket) || isAbandoned(hosts, host, ticket)) return;
       for (const other of hosts) {
         if (other.name === host || !other.isSite || other.isUnguarded(ticket)) continue;
         const drainMs = acquireAfterMs - lateMs(other.name);
