@@ -45,7 +45,7 @@ const kinds: readonly Kind[] = [
     what: 'resources that may be migrated',
     textOf: (seed) => withMigration(randomCib(seed)),
     seeds: 60,
-    different: [53],
+    different: [],
   },
   {
     what: 'nodes that must be let back to their disks',

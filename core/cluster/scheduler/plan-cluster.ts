@@ -7,7 +7,7 @@ import { primitivesOf } from '../cib/query.ts';
 import { isConnection } from '../cib/read/resources.ts';
 import { connectionsOf } from './cluster/bundle.ts';
 import { buildNodes } from './cluster/build-nodes.ts';
-import { buildResources } from './cluster/build.ts';
+import { buildResources, initialScores } from './cluster/build.ts';
 import { guestConnectionsOf, leftConnectionsOf } from './cluster/connections.ts';
 import { ROLE, type Run, allPrimitives, primitivesIn, rscNamed } from './cluster/model.ts';
 import { settingsOf } from './cluster/settings.ts';
@@ -32,7 +32,7 @@ import { placeContainers } from './placement/containers.ts';
 import { applyLocations, banEverywhere } from './placement/location.ts';
 import { readHealth, readLocations, readStickiness } from './placement/read-locations.ts';
 import { byPlacementOrder } from './placement/instance-order.ts';
-import { nameRole } from './placement/promotion.ts';
+import { addPromotionScores, nameRole } from './placement/promotion.ts';
 import { applyTickets } from './placement/tickets.ts';
 
 export interface PlanContext {
@@ -67,6 +67,7 @@ export function readRun(cib: Cib, context: PlanContext): Run {
       ...nodes.map((node) => [node.name, node] as const),
       ...nodes.map((node) => [node.id, node] as const),
     ]),
+    initialScores: initialScores(nodes),
     resources: [],
     rscById: new Map(),
     cloneByChild: new Map(),
@@ -123,6 +124,7 @@ function stopSurplus(run: Run, graph: Graph): void {
   for (const rsc of allPrimitives(run)) rsc.nextRole = ROLE.unknown;
   for (const clone of run.resources) {
     if (clone.kind !== 'clone' || clone.isBundle) continue;
+    if (clone.isPromotable) addPromotionScores(run, clone);
     const inOrder = clone.instances.toSorted(byPlacementOrder(run, clone));
     for (const instance of inOrder.slice(clone.max)) {
       if (clone.isPromotable) nameRole(instance);

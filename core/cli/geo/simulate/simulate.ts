@@ -19,6 +19,7 @@ import {
 } from '../../../cluster/scheduler/result/change.ts';
 import { leftOut } from '../../../cluster/scheduler/explain/not-considered.ts';
 import { decidedOtherwise } from '../../../cluster/scheduler/explain/older-versions.ts';
+import { uncertainIn } from '../../../cluster/scheduler/explain/uncertain.ts';
 import { simulate } from '../../../cluster/scheduler/result/simulation.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { printJson, tellProblems, type Terminal, tellErrors } from '../../terminal/terminal.ts';
@@ -59,7 +60,8 @@ export async function simulateCluster(call: Call, terminal: Terminal): Promise<E
   const context = { nowEpochS: now.value };
   const simulation = simulate(asked.value, context);
   const otherwise = decidedOtherwise(asked.value, context, simulation.actions);
-  const missing = [...leftOut(cib), ...otherwise].map((what) =>
+  const uncertain = uncertainIn(asked.value, context, simulation.actions);
+  const missing = [...leftOut(cib), ...otherwise, ...uncertain].map((what) =>
     warning('cib-unsupported', `the plan does not consider ${what}`),
   );
   tellErrors(terminal, missing);

@@ -26,7 +26,7 @@ export function renderSimulation(cib: Cib, simulation: Simulation): string {
     ...summaryLines(simulation.actions),
     '',
     'Executing Cluster Transition:',
-    ...simulation.executed.map(stepLine),
+    ...stepBlocks(simulation.executed),
     '',
     'Revised Cluster Status:',
     ...statusLines(simulation.revised, agents),
@@ -109,6 +109,17 @@ function placeText({ from, to, fromRole, toRole }: ResourceChange): string {
   if (to === null) return join([fromRole, from]);
   return join(before) === '' ? join(after) : `${join(before)} -> ${join(after)}`;
 }
+
+const BLOCK_LINES = 1000;
+
+/** Joined early, because a line made of pieces takes several times the memory of its text. */
+const stepBlocks = (steps: readonly Step[]): readonly string[] =>
+  Array.from({ length: Math.ceil(steps.length / BLOCK_LINES) }, (_, block) =>
+    steps
+      .slice(block * BLOCK_LINES, (block + 1) * BLOCK_LINES)
+      .map(stepLine)
+      .join('\n'),
+  );
 
 function stepLine(step: Step): string {
   switch (step.type) {

@@ -108,6 +108,7 @@ const common = (
   sortIndex: 0,
   nextRole: ROLE.unknown,
   candidates: new Map(),
+  isSharingCandidates: false,
   locations: [],
   dependentIn: [],
   primaryIn: [],
@@ -290,11 +291,13 @@ export function finish(run: Run, rsc: Rsc): void {
   rsc.nextRole = targetRoleOf(run, rsc, cloneOf(rsc)?.isPromotable === true);
   // A guest node is where its machine is, without a constraint of its own.
   const isOpen = settings.isSymmetric || (rsc.kind === 'primitive' && rsc.isImplicit);
-  rsc.candidates = isOpen ? initialScores(run.nodes) : new Map();
+  rsc.isSharingCandidates = isOpen && cloneOf(rsc) === null;
+  if (isOpen)
+    rsc.candidates = rsc.isSharingCandidates ? run.initialScores : initialScores(run.nodes);
   for (const child of childrenOf(rsc)) finish(run, child);
 }
 
-const initialScores = (nodes: readonly Node[]): Map<Node, Candidate> =>
+export const initialScores = (nodes: readonly Node[]): Map<Node, Candidate> =>
   new Map(nodes.map((node) => [node, { score: node.initialScore, count: 0 }]));
 
 /** The resource-stickiness; the default is 1 for instances of clones, else 0. */

@@ -37,6 +37,9 @@ export function metaScore(run: Run, rsc: Rsc, name: string, byDefault: number): 
   return text === null ? byDefault : (parseMetaScore(text) ?? byDefault);
 }
 
+export const multipleActiveOf = (run: Run, rsc: Rsc): string =>
+  metaOf(run, rsc, 'multiple-active')?.toLowerCase() ?? 'stop_start';
+
 /** The highest role that `target-role` allows; `unknown` when it sets no limit. */
 export function targetRoleOf(run: Run, rsc: Rsc, isPromotable: boolean): Role {
   switch (metaOf(run, rsc, 'target-role')?.toLowerCase()) {

@@ -1,7 +1,7 @@
 /** What a run of the scheduler works on: resources with the instances of clones, nodes, and the run itself. */
 import type {
   Group,
-  HistoryEntry,
+  ResourceHistory,
   Options,
   OptionsByNode,
   Primitive,
@@ -72,6 +72,8 @@ interface Common {
   sortIndex: number;
   nextRole: Role;
   candidates: Map<Node, Candidate>;
+  /** The candidates may still be `initialScores` of the run, which must not change. */
+  isSharingCandidates: boolean;
   readonly locations: Location[];
   /** Colocations where it is the dependent, and where it is the primary. */
   readonly dependentIn: Colocation[];
@@ -82,13 +84,6 @@ interface Common {
   isMerging: boolean;
 }
 
-/** The operation history of a resource on one node. */
-export interface NodeRecord {
-  readonly entries: readonly HistoryEntry[];
-  /** Class, provider and type of the agent that it ran with. */
-  readonly agent: string;
-}
-
 export interface PrimitiveRsc extends Common {
   readonly kind: 'primitive';
   readonly primitive: Primitive;
@@ -97,7 +92,7 @@ export interface PrimitiveRsc extends Common {
   historyId: string | null;
   role: Role;
   readonly runningOn: Node[];
-  readonly records: Map<Node, NodeRecord>;
+  readonly records: Map<Node, ResourceHistory>;
   /** Nodes where it was probed. */
   readonly knownOn: Set<Node>;
   isFailed: boolean;
@@ -307,6 +302,8 @@ export interface Run {
   readonly settings: Settings;
   readonly nodes: readonly Node[];
   readonly nodeById: ReadonlyMap<string, Node>;
+  /** The candidates of all resources outside clones, until `ownCandidates` makes a copy for a change. */
+  readonly initialScores: Map<Node, Candidate>;
   /** Sorted by falling priority, then in the order of the configuration; orphans come last. */
   readonly resources: Rsc[];
   /** Resources by id; instances of clones by their numbered id. */
@@ -377,5 +374,7 @@ export function nodesToFence(run: Run): readonly Node[] {
     (node) => (node.kind === 'guest' ? node.needsReset : node.isUnclean) && canFence(run, node),
   );
   if (unclean.length === 0) return unclean;
-  return allPrimitives(run).some(({ isManaged }) => isManaged) ? unclean : [];
+  return run.resources.some(hasManagedPart) ? unclean : [];
 }
+
+const hasManagedPart = (rsc: Rsc): boolean => rsc.isManaged || childrenOf(rsc).some(hasManagedPart);

@@ -35,7 +35,7 @@ function ignoredByGroups({ resources, colocations }: Cib): readonly string[] {
   );
   return colocations.flatMap(({ dependent, primary, score, dependentRole }) => {
     const group = groups.get(dependent);
-    const isBinding = score >= SCORE_INFINITY && dependentRole === null;
+    const isBinding = score >= SCORE_INFINITY && (dependentRole ?? 'Started') === 'Started';
     const isInside = group === undefined || groups.get(primary) === group;
     if (isInside || !isBinding || group.members[0]?.id === dependent) return [];
     return [

@@ -15,10 +15,13 @@ export function decidedOtherwise(
 ): readonly string[] {
   const version = versionOf(cib);
   if (!hasChanged(cib) || (version !== null && !isBefore(version, [3, 0, 0]))) return [];
-  const older = plannedActions(cib, { ...context, isOlderPacemaker: true });
+  const older = changesById(plannedActions(cib, { ...context, isOlderPacemaker: true }));
+  const newer = changesById(actions);
   return unitsOf(cib).flatMap(({ name, primitives }) => {
-    const theirs = changesOf(primitives, older);
-    if (theirs.join() === changesOf(primitives, actions).join()) return [];
+    const changesIn = (changes: typeof older): readonly string[] =>
+      primitives.flatMap(({ id }) => changes.get(id) ?? []).toSorted();
+    const theirs = changesIn(older);
+    if (theirs.join() === changesIn(newer).join()) return [];
     const what = theirs.length === 0 ? 'no change' : theirs.join(', ');
     return [`that Pacemaker 2.1.5 decides otherwise about ${name}: ${what}`];
   });
@@ -50,19 +53,17 @@ function hasChanged({ resources, bundles, colocations }: Cib): boolean {
   );
 }
 
-/** Instances are not told apart, as they are alike. */
-function changesOf(
-  primitives: readonly Primitive[],
-  actions: Simulation['actions'],
-): readonly string[] {
-  const ids = new Set(primitives.map(({ id }) => id));
-  return actions
-    .flatMap((change) => {
-      if (change.action === 'Fence' || !ids.has(withoutNumber(change.resource))) return [];
-      const { action, resource: id, from, to, toRole, blocked } = change;
-      const places = [from, to].filter((place) => place !== null);
-      const words = [action, withoutNumber(id), ...new Set(places), toRole ?? ''];
-      return [`${words.join(' ').trim()}${blocked ? ' (blocked)' : ''}`];
-    })
-    .toSorted();
+/** The changes in words, by the id of their primitive; instances are not told apart, as they are alike. */
+function changesById(actions: Simulation['actions']): ReadonlyMap<string, readonly string[]> {
+  const changes = new Map<string, string[]>();
+  for (const change of actions) {
+    if (change.action === 'Fence') continue;
+    const { action, resource, from, to, toRole, blocked } = change;
+    const id = withoutNumber(resource);
+    const places = [from, to].filter((place) => place !== null);
+    const words = [action, id, ...new Set(places), toRole ?? ''];
+    const text = `${words.join(' ').trim()}${blocked ? ' (blocked)' : ''}`;
+    changes.set(id, [...(changes.get(id) ?? []), text]);
+  }
+  return changes;
 }

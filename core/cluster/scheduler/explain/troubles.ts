@@ -68,8 +68,8 @@ function stateOfRunning(rsc: PrimitiveRsc, isWanted: boolean): string | null {
 
 /** The last failure in the operation history; null when no operation failed. */
 function lastFailure({ records }: PrimitiveRsc): string | null {
-  for (const [node, { entries }] of records) {
-    const failed = lastFailed(entries.filter((entry) => !isStoppedProbe(entry)));
+  for (const [node, { operations }] of records) {
+    const failed = lastFailed(operations.filter((entry) => !isStoppedProbe(entry)));
     if (failed !== null) return failureText(failed, node.name);
   }
   return null;

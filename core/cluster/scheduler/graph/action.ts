@@ -23,8 +23,10 @@ export type Task =
   | 'gate';
 
 export interface Action {
-  /** Unique in a graph. */
-  readonly key: string;
+  /** Of the resource, or of a gate or another action that has none. */
+  readonly name: string;
+  /** Its index in the actions of the graph. */
+  readonly place: number;
   readonly task: Task;
   readonly rsc: Rsc | null;
   /** Null for steps of groups and clones, and for actions that cannot run. */
@@ -41,9 +43,9 @@ export interface Action {
   /** Why the action is required or cannot run, in the words of Pacemaker's summaries; the first reason is kept. */
   reason: string | null;
   /** For a step of a group or clone: the actions of its members or instances. */
-  readonly parts: Action[];
+  parts: readonly Action[];
   /** The steps of groups and clones that the action is a part of. */
-  readonly wholes: Action[];
+  wholes: readonly Action[];
   /** The number of parts that must be able to run, so that the step can run. */
   partsNeeded: 'all' | number;
   /** The event of a notification; null for other actions. */
@@ -51,8 +53,8 @@ export interface Action {
   /** A needed part is missing, so the step cannot run. */
   lacksPart: boolean;
   /** Orderings in which this action is `first`, and those in which it is `then`. */
-  readonly after: Ordering[];
-  readonly before: Ordering[];
+  after: readonly Ordering[];
+  before: readonly Ordering[];
 }
 
 export interface Ordering {

@@ -61,7 +61,7 @@ interface Step {
 function orderBoth(run: Run, graph: Graph, constraint: OrderConstraint): void {
   const firsts = constraint.first.resources.flatMap((id) => rscNamed(run, id) ?? []);
   const thens = constraint.then.resources.flatMap((id) => rscNamed(run, id) ?? []);
-  const gate = gateFor(graph, constraint, firsts);
+  const gate = gateFor(run, graph, constraint);
   for (const thenRsc of thens) {
     const then: Step = { rsc: thenRsc, action: constraint.then.action };
     if (gate !== null) {
@@ -73,7 +73,9 @@ function orderBoth(run: Run, graph: Graph, constraint: OrderConstraint): void {
       if (constraint.kind === 'mandatory') probeFirstInAll(graph, firstRsc, thenRsc);
       if (constraint.isSymmetrical) {
         const isStop = then.action === 'start' && (first.action !== 'promote' || graph.isOneHost);
-        const isBinding = constraint.kind === 'mandatory' && gate === null && isStop;
+        // What needs only some instances of a clone may run on when one of them stops.
+        const isSpared = gate !== null && (graph.isOneHost || firstRsc.kind === 'clone');
+        const isBinding = constraint.kind === 'mandatory' && !isSpared && isStop;
         const rules = isBinding ? RULE.requiresFirst : RULE.none;
         orderPair(graph, inverse(then), inverse(first), rules);
       }
@@ -111,20 +113,36 @@ function rulesFor(
   return isUp ? RULE.requiresThen | RULE.blocksThen : RULE.requiresThen;
 }
 
+/** How many of the first resources, or instances of a single clone, are enough; 0: all are needed. */
+function enoughOf(constraint: OrderConstraint, [first, ...others]: readonly Rsc[]): number {
+  const {
+    kind,
+    isAnyEnough,
+    setName,
+    first: { action },
+  } = constraint;
+  if (action === 'stop' || action === 'demote') return 0;
+  if (setName !== null || others.length > 0) return Number(isAnyEnough);
+  // In a simple constraint, `require-all` means something only for a clone.
+  if (first?.kind !== 'clone') return 0;
+  return Math.max(Number(isAnyEnough), kind === 'serialize' ? 0 : first.min);
+}
+
 /** When some of the first resources are enough, a gate that opens once enough of them can run; else null. */
-function gateFor(graph: Graph, constraint: OrderConstraint, firsts: readonly Rsc[]): Action | null {
+function gateFor(run: Run, graph: Graph, constraint: OrderConstraint): Action | null {
+  const firsts = constraint.first.resources.flatMap((id) => rscNamed(run, id) ?? []);
+  const enough = enoughOf(constraint, firsts);
+  if (enough === 0) return null;
   const [clone] = firsts;
   const isSingleClone = firsts.length === 1 && clone?.kind === 'clone';
-  const min = isSingleClone && constraint.setName === null ? clone.min : 0;
-  if (!constraint.isAnyEnough && min === 0) return null;
-  const isStart = constraint.first.action === 'start' || constraint.first.action === 'promote';
-  if (!isStart) return null;
   const name = isSingleClone
     ? `clone-one-or-more:${constraint.id}`
     : `one-or-more:${constraint.setName ?? constraint.id}`;
   const gate = actionFor(graph, { task: 'gate', rsc: null, node: null, isPseudo: true, name });
-  gate.partsNeeded = Math.max(1, min);
   const steps = isSingleClone ? clone.instances : firsts;
+  // Older versions count a group as started even if it cannot start.
+  const groups = run.isOlderPacemaker ? steps.filter(({ kind }) => kind === 'group').length : 0;
+  gate.partsNeeded = enough - groups;
   for (const rsc of steps) {
     for (const action of firstActions(graph, { rsc, action: constraint.first.action })) {
       if (gate.parts.includes(action)) continue;

@@ -1,6 +1,6 @@
 /** Creates the actions that lead each resource from its present role to the planned one. */
-import { currentNodeOf, currentNodesOf } from '../cluster/current-node.ts';
-import { metaOf } from '../cluster/meta.ts';
+import { currentNodeOf, currentNodesOf, requirementOf } from '../cluster/current-node.ts';
+import { multipleActiveOf } from '../cluster/meta.ts';
 import {
   type Node,
   type CloneRsc,
@@ -92,12 +92,12 @@ const defaultRole = (rsc: PrimitiveRsc): Role =>
 function demoteWithoutQuorum(run: Run, rsc: PrimitiveRsc): void {
   const { hasQuorum, quorumPolicy } = run.settings;
   if (hasQuorum || quorumPolicy !== 'demote' || rsc.role < ROLE.unpromoted) return;
+  if (requirementOf(run, rsc) === 'nothing') return;
   if (rsc.nextRole > ROLE.unpromoted) rsc.nextRole = ROLE.unpromoted;
 }
 
 const isStuckInSeveralPlaces = (run: Run, rsc: PrimitiveRsc): boolean =>
-  currentNodesOf(run, rsc).length > 1 &&
-  metaOf(run, rsc, 'multiple-active')?.toLowerCase() !== 'block';
+  currentNodesOf(run, rsc).length > 1 && multipleActiveOf(run, rsc) !== 'block';
 
 /** Adds a restart to the same role, which stays optional until an ordering requires it. */
 function restart(
@@ -160,7 +160,7 @@ const isLeftRunning = (run: Run, rsc: PrimitiveRsc, node: Node | null): boolean 
   rsc.runningOn.length > 1 &&
   rsc.runningOn.includes(node) &&
   !rsc.isFailed &&
-  metaOf(run, rsc, 'multiple-active')?.toLowerCase() === 'stop_unexpected';
+  multipleActiveOf(run, rsc) === 'stop_unexpected';
 
 function addUp(run: Run, graph: Graph, rsc: PrimitiveRsc, { task, isRequired }: Step): void {
   const action = actionFor(graph, { task, rsc, node: rsc.assignedTo });

@@ -49,7 +49,7 @@ function orderSteps(graph: Graph, rsc: GroupRsc | CloneRsc): void {
     const [last] = actionsOf(graph, rsc, end);
     if (first === undefined || last === undefined) continue;
     order(graph, first, last, RULE.none);
-    for (const part of first.parts) order(graph, first, part, downRules(begin));
+    for (const part of first.parts) order(graph, first, part, downRules(graph, rsc, begin));
     for (const part of last.parts) order(graph, part, last, RULE.none);
   }
   if (rsc.kind === 'clone') orderPhases(graph, rsc);
@@ -60,8 +60,9 @@ function orderSteps(graph: Graph, rsc: GroupRsc | CloneRsc): void {
   }
 }
 
-const downRules = (begin: Task): number =>
-  begin === 'start' || begin === 'promote'
+/** On a site of one host nothing holds back the stop of an instance, because it may have lost its ticket. */
+const downRules = ({ isOneHost }: Graph, { kind }: Rsc, begin: Task): number =>
+  begin === 'start' || begin === 'promote' || (kind === 'clone' && !isOneHost)
     ? RULE.inner | RULE.requiresThen | RULE.blocksThen
     : RULE.inner | RULE.requiresThen;
 

@@ -1,5 +1,5 @@
 /** Plans live migrations, in which the agent moves a running resource (Pacemaker Explained, "Migrating Resources"). */
-import { metaFlag } from '../cluster/meta.ts';
+import { metaFlag, multipleActiveOf } from '../cluster/meta.ts';
 import { type Node, isUsable, type PrimitiveRsc, type Run } from '../cluster/model.ts';
 import { type Graph, findAction } from './graph.ts';
 
@@ -22,7 +22,8 @@ export function planMigration(
 const canMigrate = (run: Run, rsc: PrimitiveRsc, current: Node): boolean =>
   rsc.assignedTo !== null &&
   rsc.assignedTo !== current &&
-  rsc.runningOn.length === 1 &&
+  (rsc.runningOn.length === 1 ||
+    (rsc.runningOn.includes(rsc.assignedTo) && multipleActiveOf(run, rsc) === 'stop_unexpected')) &&
   rsc.isManaged &&
   !rsc.isFailed &&
   !rsc.isStopping &&

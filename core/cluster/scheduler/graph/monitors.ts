@@ -69,7 +69,7 @@ function addForStopped(run: Run, graph: Graph, rsc: PrimitiveRsc, operation: Ope
 }
 
 const recurring = (rsc: PrimitiveRsc, node: Node): readonly HistoryEntry[] => {
-  const entries = rsc.records.get(node)?.entries ?? [];
+  const entries = rsc.records.get(node)?.operations ?? [];
   const begun = entries.findLastIndex(
     ({ operation, returnCode, status }) =>
       ['start', 'promote', 'stop', 'demote', 'migrate_from'].includes(operation) &&

@@ -88,7 +88,9 @@ interface Waiting {
   readonly rules: number;
 }
 
-/** Starts wait for the probe, and are blocked when it cannot run. */
+/** Starts wait for the probe, and are blocked only when its node is still joining, not when a connection to the node fails to start. */
 function startAfter(graph: Graph, probe: Action, { rsc, rules }: Waiting): void {
-  for (const start of actionsOf(graph, rsc, 'start')) order(graph, probe, start, rules);
+  for (const start of actionsOf(graph, rsc, 'start')) {
+    order(graph, probe, start, probe.isRunnable ? RULE.none : rules);
+  }
 }

@@ -31,7 +31,7 @@ export function orderRemotes(run: Run, graph: Graph): void {
     if (connectionState(run, { node, connection: node.connection }) !== 'lost') continue;
     markUnclean(node, 'the connection is unrecoverable');
   }
-  for (const action of graph.actions.values()) {
+  for (const action of graph.actions) {
     const { node, rsc } = action;
     if (node === null || rsc === null || node.connection === null) continue;
     const place: Place = { node, connection: node.connection };

@@ -22,15 +22,17 @@ interface Work {
   readonly run: Run;
   readonly graph: Graph;
   readonly queue: Set<Action>;
-  /** What could run before the orderings counted. What they block still disturbs what depends on it. */
-  readonly able: ReadonlySet<Action>;
+  /** What could not run even before the orderings counted. What they block still disturbs what depends on it. */
+  readonly unable: ReadonlySet<Action>;
 }
 
 export function settle(run: Run, graph: Graph): void {
-  const actions = [...graph.actions.values()];
-  const able = new Set(actions.filter(canRun));
-  const work: Work = { run, graph, queue: new Set(actions), able };
-  for (const action of graph.actions.values()) if (!canRun(action)) blockColocated(work, action);
+  const unable = new Set(graph.actions.filter((action) => !canRun(action)));
+  const ruled = graph.actions.filter(
+    ({ before, after }) => before.some(hasRules) || after.some(hasRules),
+  );
+  const work: Work = { run, graph, queue: new Set(ruled), unable };
+  for (const action of graph.actions) if (!canRun(action)) blockColocated(work, action);
   do {
     for (const action of work.queue) {
       work.queue.delete(action);
@@ -39,6 +41,8 @@ export function settle(run: Run, graph: Graph): void {
     }
   } while (giveUpMigrations(work));
 }
+
+const hasRules = ({ rules }: Ordering): boolean => rules !== RULE.none;
 
 /** Cancels the live migration of a resource when one that depends on it must restart anyway. */
 function giveUpMigrations(work: Work): boolean {
@@ -55,13 +59,16 @@ function giveUpMigrations(work: Work): boolean {
 }
 
 function act(work: Work, ordering: Ordering): void {
+  if (!hasRules(ordering)) return;
   const { first, then, rules } = ordering;
   const isInner = (rules & RULE.inner) !== 0;
   const isFirstNeeded = isInner ? first.isRequired : isNeededFor(work, first, placeOfAction(then));
   const isThenNeeded = isInner ? then.isRequired : isNeededFor(work, then, first.node);
   const isFirstRunnable = isInner ? first.isRunnable : canRun(first);
   if ((rules & RULE.requiresThen) !== 0 && isFirstNeeded) require(work, then, first);
-  if ((rules & RULE.requiresFirst) !== 0 && isThenNeeded) requireFirst(work, ordering);
+  // A live migration ends with a stop, which a stuck dependent prevents like any other.
+  const isHeld = then.isMigration && isStuck(ordering);
+  if ((rules & RULE.requiresFirst) !== 0 && (isThenNeeded || isHeld)) requireFirst(work, ordering);
   if ((rules & RULE.blocksThen) !== 0 && !isFirstRunnable) block(work, then, first);
   if ((rules & RULE.restart) !== 0) restart(work, first, then);
   if ((rules & RULE.asymmetric) !== 0) actAsymmetrically(work, first, then);
@@ -79,7 +86,7 @@ function isNeededFor(work: Work, action: Action, node: Node | null): boolean {
 
 function isNeededOn(work: Work, action: Action, node: Node): boolean {
   if (action.parts.length > 0) return action.parts.some((part) => isNeededOn(work, part, node));
-  return action.node === node && work.able.has(action) && isDisturbing(action);
+  return action.node === node && !work.unable.has(action) && isDisturbing(action);
 }
 
 /** True for a required action that interrupts the resource; a live migration does not. */
@@ -88,7 +95,7 @@ const isDisturbing = ({ isRequired, isMigration }: Action): boolean => isRequire
 /** A part that cannot run, such as one more instance without quorum, disturbs nobody. */
 const isDisturbingInPart = (work: Work, action: Action): boolean =>
   isDisturbing(action) ||
-  action.parts.some((part) => work.able.has(part) && isDisturbingInPart(work, part));
+  action.parts.some((part) => !work.unable.has(part) && isDisturbingInPart(work, part));
 
 /** The node of an action; for the start of a group, the planned node of the group. */
 function placeOfAction({ rsc, node, task }: Action): Node | null {
@@ -105,14 +112,14 @@ function require(work: Work, action: Action, because: Action): void {
 }
 
 /** Requires the first action; if it cannot run, the later one is blocked. */
-function requireFirst(work: Work, { first, then, rules }: Ordering): void {
+function requireFirst(work: Work, ordering: Ordering): void {
+  const { first, then } = ordering;
   require(work, first, then);
-  if (canRun(first)) return;
-  const isStuck =
-    first.rsc?.kind === 'primitive' &&
-    (first.rsc.isBlocked || (!first.rsc.isManaged && (rules & RULE.heldUp) !== 0));
-  if (isStuck || first.isRequired) block(work, then, first);
+  if (!canRun(first) && (first.isRequired || isStuck(ordering))) block(work, then, first);
 }
+
+const isStuck = ({ first: { rsc }, rules }: Ordering): boolean =>
+  rsc?.kind === 'primitive' && (rsc.isBlocked || (!rsc.isManaged && (rules & RULE.heldUp) !== 0));
 
 function block(work: Work, action: Action, because: Action): void {
   if (!action.isRunnable) return;
@@ -135,7 +142,7 @@ function giveUpMigration(work: Work, { rsc, isMigration }: Action, because: Acti
   }
 }
 
-const nameOf = (action: Action): string => action.rsc?.id ?? action.key.split('_gate_')[0] ?? '';
+const nameOf = (action: Action): string => action.rsc?.id ?? action.name;
 
 const wordFor = ({ task }: Action): string => task;
 

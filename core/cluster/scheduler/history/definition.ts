@@ -24,8 +24,9 @@ export function definitionChange(rsc: PrimitiveRsc, node: Node): DefinitionChang
   const record = rsc.records.get(node);
   if (record === undefined || rsc.isOrphan || isUnknown(rsc)) return 'none';
   const { class: agentClass, provider, type } = rsc.primitive;
-  if (record.agent !== [agentClass, provider ?? '', type].join(':')) return 'restart';
-  const start = record.entries.findLast(
+  const isSameProvider = (record.provider ?? '') === (provider ?? '');
+  if (record.class !== agentClass || !isSameProvider || record.type !== type) return 'restart';
+  const start = record.operations.findLast(
     ({ operation, intervalMs, returnCode, status }) =>
       intervalMs === 0 &&
       beginnings.includes(operation) &&

@@ -80,7 +80,7 @@ export function effectiveFailCount(run: Run, rsc: PrimitiveRsc, node: Node): num
 
 /** True when an operation with on-fail=block has failed; such failures do not expire. */
 function isBlockedByFailure(rsc: PrimitiveRsc, node: Node): boolean {
-  const entries = rsc.records.get(node)?.entries ?? [];
+  const entries = rsc.records.get(node)?.operations ?? [];
   return rsc.primitive.operations.some(
     ({ name, intervalMs, onFail }) =>
       onFail === 'block' &&

@@ -16,7 +16,8 @@ import {
 import { SCORE_INFINITY } from '../../cib/value.ts';
 import { connect } from '../cluster/build.ts';
 import { reconnectsLater } from '../cluster/connections.ts';
-import { metaOf, targetRoleOf } from '../cluster/meta.ts';
+import { currentNodesOf } from '../cluster/current-node.ts';
+import { multipleActiveOf, targetRoleOf } from '../cluster/meta.ts';
 import { ban, banEverywhere, scoreNode } from '../placement/location.ts';
 import { isExpired } from './expiry.ts';
 import { rscOf } from './find.ts';
@@ -82,8 +83,7 @@ interface Walk {
 function readResource(run: Run, node: Node, history: ResourceHistory): void {
   const rsc = rscOf(run, node, history);
   if (rsc === null) return;
-  const agent = [history.class, history.provider ?? '', history.type].join(':');
-  rsc.records.set(node, { entries: history.operations, agent });
+  rsc.records.set(node, history);
   const walk: Walk = {
     run,
     rsc,
@@ -107,14 +107,16 @@ function readEntry(walk: Walk, entry: HistoryEntry): void {
     if (!isExpired(walk.run, walk, entry)) readPending(walk, entry);
     return;
   }
-  walk.isKnown = true;
   walk.alsoOn = null;
   walk.hasLeft = false;
   if (judgement.outcome === 'hard' && entry.operation === 'stop') blockForGood(walk);
   if (judgement.outcome !== 'success' && isExpired(walk.run, walk, entry)) {
     if (isPromotedBy(entry)) walk.role = ROLE.promoted;
+    // An expired failure tells nothing, so a node without other entries is probed again.
+    walk.isKnown ||= isPromotedBy(entry) || walk.run.cib.isOneHost === true;
     return;
   }
+  walk.isKnown = true;
   if (judgement.outcome === 'success') succeed(walk, entry, judgement.returnCode);
   else if (judgement.outcome === 'masked') {
     walk.role = ROLE.stopped;
@@ -347,24 +349,16 @@ function addRunning({ run, rsc, node }: Walk): void {
   }
   // An unmanaged resource stays on its node, and draws colocated resources there.
   if (!rsc.isManaged) scoreNode(rsc, node, SCORE_INFINITY);
-  if (!rsc.isManaged || rsc.runningOn.length < 2) return;
-  switch (metaOf(run, rsc, 'multiple-active')?.toLowerCase()) {
-    case 'stop_only':
-      if (!isExemptFromMultiple(rsc)) banEverywhere(run, rsc);
-      break;
-    case 'block':
-      blockAll(rsc);
-      break;
-    default:
-  }
+  if (!rsc.isManaged || currentNodesOf(run, rsc).length < 2) return;
+  if (multipleActiveOf(run, rsc) === 'stop_only') banEverywhere(run, rsc);
+  if (multipleActiveOf(run, rsc) === 'block') blockAll(run, rsc);
 }
 
-const isExemptFromMultiple = (rsc: PrimitiveRsc): boolean => rsc.primitive.class === 'stonith';
-
-/** Blocks the resource, or all members of its group. */
-function blockAll(rsc: PrimitiveRsc): void {
-  const group = rsc.parent?.kind === 'group' ? rsc.parent : null;
-  for (const one of group === null ? [rsc] : primitivesIn(group)) {
+/** Blocks the resource, and all members of a group that has `multiple-active=block` itself. */
+function blockAll(run: Run, rsc: PrimitiveRsc): void {
+  const { parent } = rsc;
+  const isWhole = parent?.kind === 'group' && multipleActiveOf(run, parent) === 'block';
+  for (const one of primitivesIn(isWhole ? parent : rsc)) {
     one.isManaged = false;
     one.isBlocked = true;
   }

@@ -13,6 +13,7 @@ import {
   type Colocation,
 } from '../cluster/model.ts';
 import { addScores, SCORE_INFINITY } from '../../cib/value.ts';
+import { hostOf } from '../cluster/connections.ts';
 import { assignNowhere } from './assign-node.ts';
 import { BY_NAME, placeOf } from './colocation.ts';
 import { isAnyUsable } from './influence.ts';
@@ -32,7 +33,7 @@ export function applyColocation(
   }
   if (primary.kind === 'group') applyGroup(run, dependent, primary, colocation);
   else if (primary.kind === 'clone') applyClone(run, dependent, primary, colocation);
-  else applyPrimitive(dependent, primary, colocation);
+  else applyPrimitive(run, dependent, primary, colocation);
 }
 
 /** A mandatory colocation refers to the last member of a group, an advisory one to the first. */
@@ -75,9 +76,11 @@ export function affects(dependent: Rsc, primary: Rsc, colocation: Colocation): A
   return 'place';
 }
 
-function applyPrimitive(dependent: Rsc, primary: Rsc, colocation: Colocation): void {
+function applyPrimitive(run: Run, dependent: Rsc, primary: Rsc, colocation: Colocation): void {
   switch (affects(dependent, primary, colocation)) {
     case 'role':
+      // Older versions promote beside a primary that is stopped only because it is unmanaged.
+      if (run.isOlderPacemaker && !primary.isManaged && assignedNodes(primary).length === 0) break;
       applyToPromotion(dependent, primary, colocation);
       break;
     case 'place':
@@ -180,12 +183,13 @@ function restrictTo(
   { attribute }: Colocation,
   claims: ReadonlyMap<Node, number> = new Map(),
 ): void {
-  const places = new Map(
-    nodes.map((node) => [placeOf(node, attribute), claims.get(node) ?? 0] as const),
-  );
+  // Nodes that the CIB does not list yet have no name attribute, but are different places here.
+  const placeFor = (node: Node): string | null =>
+    attribute === BY_NAME ? hostOf(node).name : placeOf(node, attribute);
+  const places = new Map(nodes.map((node) => [placeFor(node), claims.get(node) ?? 0] as const));
   dependent.candidates = new Map(
     [...dependent.candidates].map(([node, candidate]) => {
-      const claim = places.get(placeOf(node, attribute)) ?? -SCORE_INFINITY;
+      const claim = places.get(placeFor(node)) ?? -SCORE_INFINITY;
       return [node, { ...candidate, score: addScores(claim, candidate.score) }];
     }),
   );

@@ -13,7 +13,7 @@ import {
   type Run,
 } from '../cluster/model.ts';
 import { SCORE_INFINITY } from '../../cib/value.ts';
-import { unassign } from './assign-node.ts';
+import { assignNowhere, unassign } from './assign-node.ts';
 import { dependenciesOf, dependentsOf, repeatColocations } from './colocation.ts';
 import { addDependentWishes, copyOf } from './influence.ts';
 import { byPlacementOrder } from './instance-order.ts';
@@ -56,17 +56,20 @@ function placeInstances(placing: Placing): void {
   let placed = 0;
   for (const instance of clone.instances) {
     if (placed >= clone.max) break;
-    const current = nodeToKeep(clone, instance, optimal);
+    const current = nodeToKeep(placing, instance, optimal);
     const remaining = clone.max - placed;
     if (current !== null && placeEarly(placing, { instance, current, remaining })) placed += 1;
   }
-  // An instance that cannot be stopped takes up its node.
+  // An instance that cannot be stopped takes up its node; older versions may give that node to another instance first.
   const isStuck = (one: InstanceRsc): number =>
-    Number(primitivesIn(one).some(({ isBlocked }) => isBlocked));
+    Number(!run.isOlderPacemaker && primitivesIn(one).some(({ isBlocked }) => isBlocked));
   for (const instance of clone.instances.toSorted((a, b) => isStuck(b) - isStuck(a))) {
     if (!instance.isUnassigned) continue;
     if (placed >= clone.max) banEverywhere(run, instance);
-    const node = placeInstance(placing, instance, null);
+    // An instance above the limit adds nothing to the load of its node, even if it stays there unmanaged.
+    const isSurplus = placed >= clone.max && run.cib.isOneHost !== true;
+    if (isSurplus) assignNowhere(instance);
+    const node = isSurplus ? null : placeInstance(placing, instance, null);
     if (node !== null) {
       placed += 1;
       countOn(clone, node);
@@ -75,15 +78,18 @@ function placeInstances(placing: Placing): void {
 }
 
 /** The present node of an instance, if it can stay there; else null. */
-function nodeToKeep(clone: CloneRsc, instance: InstanceRsc, optimal: number): Node | null {
+function nodeToKeep({ run, clone }: Placing, instance: InstanceRsc, optimal: number): Node | null {
   const [node] = activeNodes(instance);
-  if (node === undefined || !instance.isUnassigned || isFailed(instance)) return null;
+  if (node === undefined || !instance.isUnassigned || isFailed(run, instance)) return null;
   const candidate = clone.candidates.get(node);
   if (!isUsable(node) || candidate === undefined || candidate.score < 0) return null;
   return candidate.count >= optimal ? null : node;
 }
 
-const isFailed = (rsc: Rsc): boolean => primitivesIn(rsc).some(({ isFailed: failed }) => failed);
+/** Older versions overlook the failure of a member of a cloned group. */
+const isFailed = (run: Run, rsc: Rsc): boolean =>
+  !(run.isOlderPacemaker && rsc.kind === 'group') &&
+  primitivesIn(rsc).some(({ isFailed: failed }) => failed);
 
 interface Early {
   readonly instance: InstanceRsc;

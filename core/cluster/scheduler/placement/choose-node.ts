@@ -146,8 +146,8 @@ function place(run: Run, rsc: PrimitiveRsc, preferred: Node | null): void {
     if (rsc.assignedTo !== null) rsc.nextRole = rsc.role;
   } else if (run.settings.isStoppingAll) assignTo(rsc, null, true);
   else {
-    banWhereTooSmall(run, rsc);
-    assignTo(rsc, bestNode(run, rsc, preferred), false);
+    const roomiest = banWhereTooSmall(run, rsc);
+    assignTo(rsc, bestNode(run, rsc, preferred ?? roomiest), false);
   }
 }
 

@@ -56,9 +56,9 @@ function banWhere(run: Run, rsc: PrimitiveRsc, isClosed: (node: Node) => boolean
 }
 
 /** With its connection placed, a remote node can run resources in this transition. */
-export function openRemoteNode({ connectsTo: node, ...connection }: PrimitiveRsc): void {
+export function openRemoteNode(connection: PrimitiveRsc): void {
+  const { connectsTo: node, assignedTo, isManaged, nextRole } = connection;
   if (node === null) return;
-  const { assignedTo, isManaged, nextRole } = connection;
   const isUp = assignedTo !== null && nextRole !== ROLE.stopped;
   if (node.kind !== 'guest' && !isUp) {
     node.isShuttingDown = true;

@@ -10,11 +10,19 @@ import {
   type Run,
 } from '../cluster/model.ts';
 import { addScores, SCORE_INFINITY } from '../../cib/value.ts';
+import { copyOf } from './influence.ts';
 
 /** Adds to the score of a node, for the resource and everything in it. */
 export function scoreNode(rsc: Rsc, node: Node, score: number): void {
-  addTo(rsc.candidates, new Map([[node, score]]));
+  addTo(ownCandidates(rsc), new Map([[node, score]]));
   for (const child of childrenOf(rsc)) scoreNode(child, node, score);
+}
+
+/** The candidates of the resource, ready to be changed in place. */
+function ownCandidates(rsc: Rsc): Map<Node, Candidate> {
+  if (rsc.isSharingCandidates) rsc.candidates = copyOf(rsc.candidates);
+  rsc.isSharingCandidates = false;
+  return rsc.candidates;
 }
 
 /** Bans the resource from the node. */
@@ -40,7 +48,7 @@ function applyOwnLocations(rsc: Rsc): void {
 /** In a colocated group only the first member gets the scores, as the others follow it. */
 function applyLocation(rsc: Rsc, location: Location): void {
   if (isAboutOtherRole(rsc, location.role)) return;
-  addTo(rsc.candidates, location.scores);
+  addTo(ownCandidates(rsc), location.scores);
   if (rsc.kind === 'group') {
     const members = rsc.isColocated ? rsc.members.slice(0, 1) : rsc.members;
     for (const member of members) applyLocation(member, location);
@@ -64,6 +72,6 @@ function addTo(candidates: Map<Node, Candidate>, scores: ReadonlyMap<Node, numbe
 /** In an asymmetric cluster, a node becomes a candidate only when a constraint names it. */
 function mention(rsc: Rsc, { scores }: Location): void {
   for (const node of scores.keys()) {
-    if (!rsc.candidates.has(node)) rsc.candidates.set(node, { score: 0, count: 0 });
+    if (!rsc.candidates.has(node)) ownCandidates(rsc).set(node, { score: 0, count: 0 });
   }
 }

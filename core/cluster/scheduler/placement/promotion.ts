@@ -116,7 +116,7 @@ export function chooseRoles(run: Run, clone: CloneRsc): void {
   );
   let promoted = 0;
   for (const instance of clone.instances) {
-    const node = promotionNode(clone, instance);
+    const node = promotionNode(run, clone, instance);
     const isRoom = promoted < clone.promotedMax;
     const isFrozen =
       currentRole(instance) < ROLE.promoted &&
@@ -253,13 +253,14 @@ const isWish = ({ score }: Colocation): boolean => score > 0 && score < SCORE_IN
 const isManaged = (rsc: Rsc): boolean => primitivesIn(rsc).every((one) => one.isManaged);
 
 /** The node where the instance may be promoted, or null. All members of a group must be placed and managed. */
-function promotionNode(clone: CloneRsc, instance: InstanceRsc): Node | null {
+function promotionNode(run: Run, clone: CloneRsc, instance: InstanceRsc): Node | null {
   const [node] = assignedNodes(instance);
   // A guest node whose machine will not run is no place for the promoted role.
   if (node === undefined || machineOf(node)?.assignedTo === null) return null;
-  if (instance.kind === 'group' && instance.members.some(({ assignedTo }) => assignedTo === null)) {
-    return null;
-  }
+  // Older versions take the negative priority of a member for its promotion score.
+  const isUnfit = ({ assignedTo, priority }: PrimitiveRsc): boolean =>
+    assignedTo === null || (run.isOlderPacemaker && priority < 0);
+  if (instance.kind === 'group' && instance.members.some(isUnfit)) return null;
   if (!isManaged(instance)) return currentRole(instance) === ROLE.promoted ? node : null;
   const candidate = clone.candidates.get(node);
   if (instance.priority < 0 || !isUsable(node) || candidate === undefined) return null;

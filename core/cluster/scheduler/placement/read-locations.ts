@@ -101,7 +101,7 @@ function scoresOf(
 function scoreOf(rule: Rule, node: Node, submatches: readonly string[]): number | null {
   // Only the score of a rule with "and" replaces the one that a node has while it is away.
   const isAway = !node.isOnline || node.isPending || node.isShuttingDown;
-  if (isAway && !rule.isAnd) return -SCORE_INFINITY;
+  if (isAway && node.kind === 'member' && !rule.isAnd) return -SCORE_INFINITY;
   if (rule.scoreAttribute === null) return rule.score ?? 0;
   const text = node.attributes.get(withSubmatches(rule.scoreAttribute, submatches));
   return text === undefined ? -SCORE_INFINITY : (parseScore(text) ?? 0);

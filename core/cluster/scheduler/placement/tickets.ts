@@ -64,7 +64,7 @@ function applyTicket(run: Run, constraint: TicketConstraint, { rsc, role }: Targ
   }
   for (const unit of unitsOf(run, rsc, acting)) {
     if (isUnconfirmed) keep(run, unit, reason);
-    else lose(run, unit, { policy: acting, isForStarted: isForStarted(role), reason });
+    else lose(run, unit, { policy: acting, role, reason });
   }
 }
 
@@ -83,26 +83,32 @@ function unitsOf(run: Run, rsc: Rsc, policy: LossPolicy): readonly PrimitiveRsc[
 const gracefulPolicy = (policy: LossPolicy, role: ResourceRole | null): LossPolicy =>
   role === 'Promoted' && policy !== 'stop' ? 'demote' : 'stop';
 
-const isForStarted = (role: ResourceRole | null): boolean => role === null || role === 'Started';
+/** Pacemaker knows an instance as unpromoted only after a probe or a demotion, not after its start. */
+const hasRole = (run: Run, rsc: PrimitiveRsc, role: ResourceRole | null): boolean =>
+  role === null ||
+  role === 'Started' ||
+  (role === 'Unpromoted' && rsc.role === ROLE.unpromoted && run.cib.isOneHost !== true);
 
 interface Loss {
   readonly policy: LossPolicy;
-  readonly isForStarted: boolean;
+  readonly role: ResourceRole | null;
   readonly reason: string;
 }
 
-function lose(run: Run, rsc: PrimitiveRsc, { policy, isForStarted, reason }: Loss): void {
+function lose(run: Run, rsc: PrimitiveRsc, { policy, role, reason }: Loss): void {
   const isActive = activeNodes(rsc).length > 0;
-  const isForOtherRole = !isForStarted && (policy === 'fence' || policy === 'freeze');
+  const isForOtherRole = !hasRole(run, rsc, role) && (policy === 'fence' || policy === 'freeze');
   if (isActive && isForOtherRole) return;
   if (isActive && policy === 'freeze') {
     rsc.isManaged = false;
     rsc.isFrozen = true;
+    // A site of one host still stops what a frozen resource depends on, which may have lost a ticket of its own.
+    rsc.isBlocked ||= run.cib.isOneHost !== true;
     rsc.whyNot = `${reason}, but loss-policy freeze leaves it running`;
     return;
   }
   stop(run, rsc, reason);
-  if (isActive && policy === 'fence' && !run.settings.isMaintenance) fenceNodes(rsc);
+  if (isActive && policy === 'fence') fenceNodes(run, rsc);
 }
 
 function stop(run: Run, rsc: PrimitiveRsc, reason: string): void {
@@ -111,7 +117,9 @@ function stop(run: Run, rsc: PrimitiveRsc, reason: string): void {
   rsc.whyNot = reason;
 }
 
-function fenceNodes(rsc: PrimitiveRsc): void {
+/** In maintenance mode Pacemaker marks the nodes all the same, although it fences none. */
+function fenceNodes(run: Run, rsc: PrimitiveRsc): void {
+  if (run.settings.isMaintenance && run.cib.isOneHost === true) return;
   for (const node of rsc.runningOn) markUnclean(node, 'deadman ticket was lost');
 }
 
@@ -131,7 +139,7 @@ function losePromotion(run: Run, rsc: Rsc, policy: LossPolicy, reason: string): 
     unit.whyNot = reason;
     if (isPromoted && policy === 'freeze') unit.isManaged = false;
     else unit.isPromotionBanned = true;
-    if (isPromoted && policy === 'fence' && !run.settings.isMaintenance) fenceNodes(unit);
+    if (isPromoted && policy === 'fence') fenceNodes(run, unit);
   }
 }
 

@@ -12,6 +12,7 @@ import {
 } from '../cluster/model.ts';
 import { SCORE_INFINITY } from '../../cib/value.ts';
 import { dependenciesOf, dependentsOf } from './colocation.ts';
+import { ban } from './location.ts';
 
 /** Takes the capacity that a resource needs from the node; with `direction` 1, returns it. */
 export function consume(node: Node, needs: Utilization, direction: -1 | 1): void {
@@ -32,20 +33,18 @@ export function byFreeCapacity(a: Node, b: Node): number {
 
 /**
  * Bans a resource from nodes without enough capacity for it and for everything that must run with it. If no node has that
- * much, only the resource itself counts.
+ * much, only the resource itself counts, and the node with the most capacity is returned as the preferred one.
  */
-export function banWhereTooSmall(run: Run, rsc: PrimitiveRsc): void {
-  if (run.settings.placement === 'default') return;
+export function banWhereTooSmall(run: Run, rsc: PrimitiveRsc): Node | null {
+  if (run.settings.placement === 'default') return null;
   const nodes = run.nodes.filter(
     (node) => isUsable(node) && (rsc.candidates.get(node)?.score ?? -1) >= 0,
   );
   const together = sum(companionsOf(rsc).filter(({ isUnassigned }) => isUnassigned));
   const isAnyEnough = nodes.some((node) => hasFree(node, together));
   const needs = isAnyEnough ? together : rsc.primitive.utilization;
-  for (const node of nodes) {
-    const candidate = rsc.candidates.get(node);
-    if (candidate !== undefined && !hasFree(node, needs)) candidate.score = -SCORE_INFINITY;
-  }
+  for (const node of nodes) if (!hasFree(node, needs)) ban(rsc, node);
+  return isAnyEnough ? null : (nodes.toSorted(byFreeCapacity)[0] ?? null);
 }
 
 const hasFree = (node: Node, needs: Utilization): boolean =>

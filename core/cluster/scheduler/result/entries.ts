@@ -49,7 +49,7 @@ export const fenceEntries = ({ run, graph }: Plan): readonly FenceEntry[] => [
     operation: fencingOf(run, graph, node),
     reason: node.uncleanReason ?? (node.kind === 'guest' ? 'guest is unclean' : 'node is unclean'),
   })),
-  ...[...graph.actions.values()].flatMap(({ task, node, reason }): readonly FenceEntry[] =>
+  ...graph.actions.flatMap(({ task, node, reason }): readonly FenceEntry[] =>
     task === 'unfence' && node !== null ? [{ node, operation: 'on', reason: reason ?? '' }] : [],
   ),
 ];

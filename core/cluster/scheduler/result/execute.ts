@@ -37,14 +37,15 @@ export interface Execution {
   readonly revised: Cib;
 }
 
-export function execute(plan: Plan, cib: Cib): Execution {
+/** `isForStatus` omits first probes from the history: they change no status, and a large cluster has very many. */
+export function execute(plan: Plan, cib: Cib, isForStatus = false): Execution {
   const states: States = new Map(
     cib.nodeStates.map((state) => [state.id, { state, history: draftHistory(state.history) }]),
   );
   const executed: Step[] = [];
   for (const action of runnableInOrder(plan)) {
     executed.push(...stepsOf(plan, action));
-    apply(states, action);
+    apply(states, action, isForStatus);
   }
   for (const rsc of allPrimitives(plan.run)) {
     for (const node of rsc.leftOn) {
@@ -76,26 +77,23 @@ type States = Map<string, { readonly state: NodeState; readonly history: History
  * over the list, where each pass takes every action whose prerequisites are done.
  */
 export function runnableInOrder({ graph }: Plan): readonly Action[] {
-  const wanted = [...graph.actions.values()].filter(isWanted);
-  const places = new Map(wanted.map((action, place) => [action, { place, round: 0, inputs: 0 }]));
-  const ready: Action[] = [];
-  for (const [action, known] of places) {
-    known.inputs = action.before.filter(({ first }) => places.has(first)).length;
-    if (known.inputs === 0) ready.push(action);
-  }
+  const wanted = graph.actions.filter(isWanted);
+  // Numbers by the place of an action take far less memory than an object for each.
+  const inputs = new Int32Array(graph.actions.length);
+  const rounds = new Int32Array(graph.actions.length);
+  const add = ({ place }: Action, change: number): number =>
+    (inputs[place] = (inputs[place] ?? 0) + change);
+  const roundOf = ({ place }: Action): number => rounds[place] ?? 0;
+  for (const { after } of wanted) for (const { then } of after) add(then, 1);
+  const ready = wanted.filter(({ place }) => inputs[place] === 0);
   for (const action of ready) {
-    const { place = 0, round = 0 } = places.get(action) ?? {};
     for (const { then } of action.after) {
-      const next = places.get(then);
-      if (next === undefined) continue;
-      next.round = Math.max(next.round, place < next.place ? round : round + 1);
-      next.inputs -= 1;
-      if (next.inputs === 0) ready.push(then);
+      const round = roundOf(action) + Number(action.place > then.place);
+      rounds[then.place] = Math.max(roundOf(then), round);
+      if (add(then, -1) === 0 && isWanted(then)) ready.push(then);
     }
   }
-  const roundOf = (action: Action): number => places.get(action)?.round ?? 0;
-  const placeOf = (action: Action): number => places.get(action)?.place ?? 0;
-  return ready.toSorted((a, b) => roundOf(a) - roundOf(b) || placeOf(a) - placeOf(b));
+  return ready.sort((a, b) => roundOf(a) - roundOf(b) || a.place - b.place);
 }
 
 function stepsOf({ run }: Plan, action: Action): readonly Step[] {
@@ -106,7 +104,7 @@ function stepsOf({ run }: Plan, action: Action): readonly Step[] {
     return [{ type: 'cluster', task, resource: null, node: node.name }];
   }
   if (rsc === null || node === null || action.isPseudo) {
-    const name = rsc?.id ?? action.key.split('_gate_')[0] ?? '';
+    const name = rsc?.id ?? action.name;
     const text = task === 'gate' ? name : `${name}_${task}_0`;
     return [{ type: 'pseudo', task: text, node: node?.name ?? null }];
   }
@@ -139,7 +137,7 @@ const migrationSteps = (rsc: PrimitiveRsc, task: Task, node: Node): readonly Ste
         resourceStep(rsc, 'stop', node),
       ];
 
-function apply(states: States, action: Action): void {
+function apply(states: States, action: Action, isForStatus: boolean): void {
   const { rsc, node, task } = action;
   if (node === null) return;
   if (task === 'fence') {
@@ -150,8 +148,12 @@ function apply(states: States, action: Action): void {
   if (task === 'unfence') setUnfenced(states, node);
   if (rsc?.kind !== 'primitive' || action.isPseudo) return;
   const id = rsc.historyId ?? resourceIdOf(rsc);
-  const entry = entryFor(rsc, action, id);
-  if (entry !== null) addEntry(stateFor(states, node), rsc, id, entry);
+  const state = stateFor(states, node);
+  const isProbe = task === 'monitor' && action.intervalMs === 0;
+  const isNews =
+    !isProbe || rsc.instance !== null || rsc.runningOn.includes(node) || state.history.has(id);
+  const entry = isNews || !isForStatus ? entryFor(rsc, action, id) : null;
+  if (entry !== null) addEntry(state, rsc, id, entry);
 }
 
 /** The state of a node; a missing one is created. */

@@ -51,7 +51,7 @@ function simulateTransition(
   const run = readRun(cib, context);
   const current = statusOf(run);
   const plan = decide(run);
-  const { executed, revised } = execute(plan, cib);
+  const { executed, revised } = execute(plan, cib, true);
   return { current, actions: changesOf(plan), executed, revised };
 }
 

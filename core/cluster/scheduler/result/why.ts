@@ -280,7 +280,7 @@ function constraintsOn(
 
 /** The last operation that failed on the node, with the message of the agent. */
 function failureOn(rsc: PrimitiveRsc, node: Node | null): readonly string[] {
-  const entries = node === null ? [] : (rsc.records.get(node)?.entries ?? []);
+  const entries = node === null ? [] : (rsc.records.get(node)?.operations ?? []);
   const failed = lastFailed(entries);
   return failed === null || node === null ? [] : [failureText(failed, node.name)];
 }

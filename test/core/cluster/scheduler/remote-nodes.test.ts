@@ -162,3 +162,33 @@ test('a site of one host says that it ignores them', () => {
     ),
   );
 });
+
+const far = primitive('far', 'remote');
+const cloned = (id: string, inside = ''): string =>
+  `<clone id="all-${id}">${inside}${primitive(id)}</clone>`;
+
+test.each<readonly [string, Cib, string]>([
+  [
+    'a probe behind a connection that cannot start blocks no start elsewhere',
+    { ...clusterOf(far + cloned('a', meta('a', 'requires', 'nothing'))), hasQuorum: false },
+    'Start far n1 (blocked); Start a:0 far (blocked); Start a:1 n2; Start a:2 n1',
+  ],
+  [
+    'a rule with "or" gives its score to a remote node that is not connected yet',
+    clusterOf(
+      far + primitive('a'),
+      '<rsc_location id="l" rsc="a"><rule id="r" score="100" boolean-op="or"><expression id="e" attribute="#kind" operation="eq" value="remote"/></rule></rsc_location>',
+    ),
+    'Start far n1; Start a far',
+  ],
+  [
+    'new remote nodes are different places for what must run with a clone',
+    clusterOf(
+      far + primitive('near', 'remote') + cloned('a', meta('a', 'clone-max', '1')) + cloned('b'),
+      `${prefers('all-a', 'near')}<rsc_colocation id="k" rsc="all-b" with-rsc="all-a" score="INFINITY"/>`,
+    ),
+    'Start far n1; Start near n2; Start a:0 near; Start b:0 near',
+  ],
+])('%s', (_, cib, expected) => {
+  expect(changes(cib)).toBe(expected);
+});

@@ -31,14 +31,14 @@ const dummy = (id: string): string =>
   `<primitive id="${id}" class="ocf" provider="pacemaker" type="Dummy"/>`;
 
 test.each([
-  ['', 1],
-  ['2.1.5-a3f44794f94', 1],
-  ['2.1.7-1', 0],
-])('a colocation that groups ignore in older versions: %s', (version, count) => {
+  ['', '', 1],
+  ['2.1.5-a3f44794f94', '', 1],
+  ['2.1.5-a3f44794f94', 'rsc-role="Started"', 1],
+  ['2.1.7-1', '', 0],
+])('a colocation that groups ignore in older versions: %s %s', (version, role, count) => {
   const { cib } = read({
     resources: `<group id="g">${dummy('a')}${dummy('b')}</group>${dummy('c')}`,
-    constraints:
-      '<rsc_colocation id="k" rsc="b" with-rsc="c" score="INFINITY"/><rsc_colocation id="l" rsc="a" with-rsc="c" score="INFINITY"/>',
+    constraints: `<rsc_colocation id="k" rsc="b" ${role} with-rsc="c" score="INFINITY"/><rsc_colocation id="l" rsc="a" with-rsc="c" score="INFINITY"/>`,
     options: `<nvpair id="v" name="dc-version" value="${version}"/>`,
   });
   expect(leftOut(cib)).toEqual(
