@@ -5,7 +5,6 @@
  */
 import { msBetween } from '../base/instant.ts';
 import type { Problem } from '../base/problem.ts';
-import { capacityEvent, capacityOf, noteRevokes } from '../ring/member/capacity.ts';
 import type { MemberEffect } from '../ring/member/effect.ts';
 import {
   onAttributeStored,
@@ -46,6 +45,7 @@ import {
   sendMessage,
   type Speaker,
 } from './network/send-messages.ts';
+import { watchCapacity, type CapacityWatch } from './watch-capacity.ts';
 import { reloadInLoop, type RunningLoop } from './reload/in-member-loop.ts';
 import {
   addGate,
@@ -94,8 +94,7 @@ interface Loop extends Speaker {
   readonly handlerRuns: Map<string, object>;
   isStopped: boolean;
   isRetryingJournal: boolean;
-  /** As it was logged last. */
-  capacity: number | null;
+  readonly capacity: CapacityWatch;
 }
 
 /** Starts a member with what its journal and its cluster remember. */
@@ -110,14 +109,14 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
     sentAt: null,
     isStopped: false,
     isRetryingJournal: false,
-    capacity: null,
+    capacity: watchCapacity(member, options.ports),
   };
   const { ports } = options;
   const { bootId } = options;
   const epochMs = ports.clock.epochMs();
   member.shown = { ...member.shown, ...runShown({ ...recollection, bootId, epochMs }) };
   rememberLists(loop);
-  tellCapacity(loop);
+  loop.capacity.tell();
   react(loop, (moment) => startMember(member, moment, recollection));
   ports.cluster?.onGivingUp?.((tickets, reason) => {
     react(loop, (moment) =>
@@ -145,7 +144,7 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
       const { defer } = options;
       const give: RunningLoop['react'] = (input) => {
         react(loop, input);
-        tellCapacity(loop);
+        loop.capacity.tell();
       };
       reloadInLoop({ member, cluster, defer, react: give }, next, done);
     },
@@ -271,19 +270,11 @@ function flushCommits(loop: Loop): void {
   const commits = loop.commits.splice(0).filter((commit) => isNewest(loop, commit));
   const { ports, defer } = loop.options;
   const since = ports.clock.now();
-  const revoking = new Set(commits.flatMap(({ ticket, change }) => (change.granted ? [] : ticket)));
-  const revokeCount = ports.cluster === null ? 0 : revoking.size;
+  const changes = commits.map(({ change }) => change);
+  const measure = loop.capacity.measure(changes);
   const settle = (outcomes: readonly CommitOutcome[]): void => {
     const tookMs = msBetween(since, ports.clock.now());
-    const revoked = outcomes.filter(
-      ({ ticket, failure }) => failure === null && revoking.delete(ticket),
-    );
-    const isLast = revoked.length > 0 && revoking.size === 0;
-    const costMs = isLast ? noteRevokes(loop.member, revokeCount, tookMs) : null;
-    if (costMs !== null) {
-      ports.keepRevokeCost?.(costMs);
-      tellCapacity(loop);
-    }
+    measure(outcomes, tookMs);
     if (outcomes.some(({ isUnwritten = false }) => !isUnwritten))
       loop.member.commitMarginMs = marginAfterCommit(loop.member.commitMarginMs, tookMs);
     react(loop, (moment) =>
@@ -299,22 +290,11 @@ function flushCommits(loop: Loop): void {
       }),
     );
   };
-  const changes = commits.map(({ change }) => change);
   if (ports.cluster !== null) ports.cluster.commit(changes, settle);
   else
     defer(0, () => {
       settle(changes.map(({ ticket }) => ({ ticket, failure: null })));
     });
-}
-
-/** Logs the first number, and later ones as long as it is or was too small for the ring. */
-function tellCapacity(loop: Loop): void {
-  const { member, capacity: before, options } = loop;
-  const capacity = capacityOf(member);
-  if (capacity === null || capacity === before) return;
-  if (before !== null && Math.min(before, capacity) >= member.tickets.size) return;
-  loop.capacity = capacity;
-  options.ports.log.write(capacityEvent(member, capacity));
 }
 
 /** False for a grant that waited for the disk while a later revoke was already committed. */

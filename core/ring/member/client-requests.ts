@@ -161,6 +161,8 @@ function decideTicket(call: Call, request: GrantOrRevoke): readonly MemberEffect
   const id = member.nextRequest;
   member.nextRequest += 1;
   member.requests.set(id, { connection, ticket: request.ticket });
+  // A move checks the capacity beforehand, and must be able to return the ticket.
+  const isExempt = request.options.isImmediate || request.options.isHandedOver === true;
   return stepTicket(
     member,
     moment,
@@ -172,7 +174,7 @@ function decideTicket(call: Call, request: GrantOrRevoke): readonly MemberEffect
           isForced: request.options.isImmediate,
           isWaitingForCommit: request.options.isWaitingForCommit,
           isHandedOver: request.options.isHandedOver === true,
-          full: fullBecause(member),
+          full: isExempt ? null : fullBecause(member),
         }
       : { kind: 'revoke', request: id },
   );

@@ -31,7 +31,7 @@ export function onGrantRequest(
   input: Extract<TicketInput, { readonly kind: 'grant' }>,
 ): void {
   const { state, context } = turn;
-  const { request, isForced, isWaitingForCommit, isHandedOver = false, full = null } = input;
+  const { request, isForced, isWaitingForCommit, isHandedOver = false } = input;
   if (!isSite(context)) return answer(turn, request, 'failed', true);
   if (!context.isJournalUsable && state.role !== 'leader') {
     refuseAloud(turn, WITHOUT_JOURNAL);
@@ -39,9 +39,8 @@ export function onGrantRequest(
   }
   const refusal = refuseGrant(turn, isForced);
   if (refusal !== null) return answer(turn, request, refusal, true);
-  // A move checks the capacity beforehand, and must be able to return the ticket.
-  if (full !== null && !isForced && !isHandedOver) {
-    refuseAloud(turn, full);
+  if (typeof input.full === 'string') {
+    refuseAloud(turn, input.full);
     return answerWith(turn, request, { result: 'failed', isFinal: true, reason: 'admin' });
   }
   // Without a quorum this site stands for election again and again: the grant takes the place of that.

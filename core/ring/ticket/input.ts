@@ -17,7 +17,7 @@ export type TicketInput =
       readonly isWaitingForCommit: boolean;
       /** The last holder has stopped everything, even if it cannot tell. */
       readonly isHandedOver?: boolean;
-      /** Why this site can hold no further ticket; null or absent: it can. */
+      /** Refuses the grant, and says why this site can hold no further ticket; null or absent: it can. */
       readonly full?: string | null;
     }
   | { readonly kind: 'revoke'; readonly request: number }

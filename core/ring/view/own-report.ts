@@ -47,7 +47,8 @@ export interface Surroundings {
 export function memberReport(member: Member, moment: Moment, around: Surroundings): MemberReport {
   const { self, key } = member.setup;
   const { version, config, cluster, shortcomings } = around;
-  const full = fullBecause(member);
+  const why = fullBecause(member);
+  const full = why === null ? [] : [{ code: 'cluster-full', message: why }];
   return {
     address: self.address.text,
     role: self.role,
@@ -147,7 +148,7 @@ function ticketReport(
     readonly refusal: string | null;
     readonly unasked: string | null;
     readonly changedThere: Obstacle | null;
-    readonly full: string | null;
+    readonly full: readonly Obstacle[];
   },
 ): SiteTicketReport {
   const { resources, waitingFor, obstacles, standby, refusal, unasked, changedThere } = around;
@@ -161,8 +162,9 @@ function ticketReport(
     ...frozenTicket(member, slot),
     ...(changed ? [changedThere] : []),
     ...unstoredGrant(slot),
-    ...(isHeld ? [] : [...unstoredRevoke(slot), ...ownObstacles(member, moment, slot)]),
-    ...(isHeld || around.full === null ? [] : [{ code: 'cluster-full', message: around.full }]),
+    ...(isHeld
+      ? []
+      : [...unstoredRevoke(slot), ...ownObstacles(member, moment, slot), ...around.full]),
   ];
   return {
     ticket: slot.config.name,
