@@ -1,11 +1,14 @@
 /** Names resources about which older versions of Pacemaker decide otherwise, found by planning as they do. */
 import type { Cib, Primitive } from '../../cib/model.ts';
-import { placedIn } from '../../cib/query.ts';
+import { placedIn, primitivesOf } from '../../cib/query.ts';
 import { containersOf } from '../cluster/bundle.ts';
 import { withoutNumber } from '../cluster/model.ts';
 import { isBefore, versionOf } from '../cluster/pacemaker-version.ts';
 import type { PlanContext } from '../plan-cluster.ts';
 import { type Simulation, plannedActions } from '../result/simulation.ts';
+
+/** Beyond this a second plan takes seconds, and as much memory as the first. */
+const PRIMITIVES_MAX = 5000;
 
 /** Empty for a cluster that is known to be recent; `actions` is the plan for the same CIB. */
 export function decidedOtherwise(
@@ -15,6 +18,10 @@ export function decidedOtherwise(
 ): readonly string[] {
   const version = versionOf(cib);
   if (!hasChanged(cib) || (version !== null && !isBefore(version, [3, 0, 0]))) return [];
+  if (primitivesOf(cib).length > PRIMITIVES_MAX)
+    return [
+      `whether Pacemaker 2.1.5 decides otherwise: that is checked for up to ${String(PRIMITIVES_MAX)} primitives`,
+    ];
   const older = changesById(plannedActions(cib, { ...context, isOlderPacemaker: true }));
   const newer = changesById(actions);
   return unitsOf(cib).flatMap(({ name, primitives }) => {

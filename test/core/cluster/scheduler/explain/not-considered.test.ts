@@ -103,3 +103,11 @@ test('cloned groups stay on their nodes in older versions, too, where one should
   });
   expect(decidedOtherwise(cib, { nowEpochS: 1001 }, [])).toEqual([]);
 });
+
+test('a large cluster is not planned twice, and that is said', () => {
+  const many = Array.from({ length: 5000 }, (_, index) => `r${String(index)}`);
+  const cib = cibOfCluster({ resources: ['all = web', ...many], nodes: { n1: {} } });
+  expect(decidedOtherwise(cib, { nowEpochS: 1001 }, [])).toEqual([
+    'whether Pacemaker 2.1.5 decides otherwise: that is checked for up to 5000 primitives',
+  ]);
+});
