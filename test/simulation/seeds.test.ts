@@ -39,9 +39,9 @@ const partsOf = ({ hosts, tickets, ...rest }: Plan): string[] =>
   [rest, ...hosts, ...tickets].map((part) => Object.keys(part).sort().join(' '));
 const parts = new Set(
   [
-    ...kept.flatMap(({ theme, seed }) => (theme === null ? [seed] : [])),
-    ...allHazards.flatMap((hazard) => seedsWith(hazard, 0, 5)),
-  ].flatMap((seed) => partsOf(drawPlan(seed))),
+    ...kept.map(planOfSeed),
+    ...allHazards.flatMap((hazard) => seedsWith(hazard, 0, 5)).map((seed) => drawPlan(seed)),
+  ].flatMap(partsOf),
 );
 
 test.for(readdirSync(plansDir))('plan kept for what it found: %s', async (file) => {
