@@ -12,14 +12,14 @@ import { ask, finalResult, grantOf } from './raw-client.ts';
 const others = Array.from({ length: 23 }, (_, index) => `other-${String(index)}`);
 const timing = ['expire = 10', 'timeout = 1', 'retries = 3'];
 
-/** Keeps each ticket in a file. Eight run at once, so 24 revokes take 6 s. */
+/** Keeps each ticket in a file. Eight run at once, so 24 revokes take 12 s. */
 const crmTicket = `#!/bin/sh
 cd "$(dirname "$0")"
 case " $* " in
   ' -q ') exit 105 ;;
   *' -q '*) printf 'State XML:\\n\\n'; exec cat "$2" ;;
   *' -g '*) granted=true ;;
-  *) granted=false; sleep 2 ;;
+  *) granted=false; sleep 4 ;;
 esac
 ticket=$2
 for word; do
@@ -66,7 +66,7 @@ describeWith(['linux', 'geobooth-build'], 'a slow cluster', () => {
     }
     expect(await geo(`booth ticket grant ${TICKET} ${ring.addressOf(1)}`)).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('as many tickets as its cluster can revoke in time'),
+      stderr: expect.stringContaining('as many tickets as its cluster can revoke within one lease'),
     });
     expect(finalResult(await ask(ring, 2, grantOf(ring, 2), 60_000))).toBe('success');
     expect(await geo(`booth ticket move ${TICKET} ${ring.addressOf(1)}`)).toMatchObject({

@@ -1,6 +1,6 @@
 /**
- * How many tickets this site can hold. A site that is cut off loses all of them at once, and its cluster has to store every
- * revoke before another site may take over (R6).
+ * How many tickets this site can hold: as many as its cluster can revoke within the shortest lease. A site that is cut off
+ * loses all of them at once (R6).
  */
 import type { LogEvent } from '../../base/log-event.ts';
 import { MAX_DRIFT } from '../ticket/clock-drift.ts';
@@ -20,7 +20,7 @@ export function capacityOf(member: Member): number | null {
   const costMs = costOf(member);
   if (costMs === null || member.tickets.size === 0) return null;
   const leaseMs = Math.min(...[...member.tickets.values()].map(({ config }) => config.expireMs));
-  return Math.max(FEW, Math.floor(Number(((REVOKING * leaseMs) / costMs).toPrecision(2))));
+  return Math.max(FEW, Math.floor(Number((leaseMs / costMs).toPrecision(2))));
 }
 
 /** How much earlier a lease is given up: as recent commits suggest, or as long as the revokes of many tickets take. */
@@ -47,11 +47,21 @@ export function capacityText(capacity: number, count: number): string {
 }
 
 const TOO_SLOW =
-  'its cluster could not revoke more before another site takes over; for more, raise expire in booth.conf';
+  'its cluster cannot revoke more within one lease; for more, raise expire in booth.conf';
 
-export function capacityEvent({ tickets }: Member, capacity: number): LogEvent {
-  const level = capacity < tickets.size ? 'warning' : 'info';
-  const message = capacityText(capacity, tickets.size);
+/** Warns also of fewer tickets, if another site may take some of them over before their revoke is stored here. */
+export function capacityEvent(member: Member, capacity: number): LogEvent {
+  const count = member.tickets.size;
+  const neededMs = Math.min(count, capacity) * (costOf(member) ?? 0);
+  const lateMs = Math.max(
+    ...[...member.tickets.values()].map(
+      ({ config }) => neededMs - REVOKING * config.expireMs - config.acquireAfterMs,
+    ),
+  );
+  const isLate = count > FEW && lateMs > 0;
+  const late = `; if it is cut off while it holds ${String(Math.min(count, capacity))}, its last revoke may come ${String(Math.ceil(lateMs / 1000))} s after another site has taken over: raise acquire-after by that`;
+  const message = `${capacityText(capacity, count)}${isLate ? late : ''}`;
+  const level = isLate || capacity < count ? 'warning' : 'info';
   return { level, event: 'cluster-capacity', message, fields: { capacity } };
 }
 

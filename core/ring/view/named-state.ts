@@ -212,7 +212,7 @@ export const troubles = {
   'cluster-full': {
     weight: 'warning',
     means:
-      'the site holds as many tickets as its cluster can revoke in time: an operator cannot grant it more',
+      'the site holds as many tickets as its cluster can revoke within one lease: an operator cannot grant it more',
   },
   'cluster-slow': { weight: 'warning', means: 'the cluster takes too long to report its state' },
   'cluster-unseen': { weight: 'warning', means: 'the cluster does not report its state' },

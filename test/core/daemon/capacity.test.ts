@@ -32,8 +32,9 @@ function started(tookMs: number, isRefused = false): Rig {
 const told = ({ events }: Rig, name: string) => events.filter(({ event }) => event === name);
 
 test.each([
-  [100, 2000, 'info', 'this site can hold about 2000 tickets'],
-  [8100, 25, 'warning', "about 25 tickets of the ring's 50: its cluster could not revoke more"],
+  [100, 5000, 'info', 'this site can hold about 5000 tickets'],
+  [8000, 63, 'warning', 'holds 50, its last revoke may come 4 s after another site has taken over'],
+  [20_000, 25, 'warning', "about 25 tickets of the ring's 50: its cluster cannot revoke more"],
   [60_000, 20, 'warning', 'about 20 tickets'],
 ])('50 revokes in %i ms of a lease of 10 s: %i tickets', (tookMs, capacity, level, says) => {
   expect(told(started(tookMs), 'cluster-capacity')).toMatchObject([
@@ -48,11 +49,11 @@ test('leases are given up as much earlier as all revokes take, however quick sin
 });
 
 test('a cluster that has refused a revoke is not measured', () => {
-  expect(capacityOf(started(8100, true).running.member)).toBeNull();
+  expect(capacityOf(started(20_000, true).running.member)).toBeNull();
 });
 
 test('a grant beyond that number is refused, unless it is forced or belongs to a move', () => {
-  const rig = started(8100);
+  const rig = started(20_000);
   const from = rig.running.member.setup.self.id;
   const answerTo = (index: number, more: Partial<ClientOptions> = {}) => {
     const options = { isImmediate: false, isWaiting: true, isWaitingForCommit: true, ...more };
