@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { fuzz, GROWTH_MB_MAX, seedFor } from './fuzz.ts';
+import { fuzz, GROWTH_MB_MAX, processorMs, seedFor } from './fuzz.ts';
 import { minimise } from './minimise.ts';
 import { readOptions, usage } from './options.ts';
 import { outcomeText } from './report.ts';
@@ -57,8 +57,8 @@ describe('a fault that was planted', () => {
 
   test('that takes long is told as slow', async () => {
     const slow = faulty((bytes) => {
-      const endsAtMs = performance.now() + (bytes.length > 30 ? 600 : 0);
-      while (performance.now() < endsAtMs);
+      const endsAtMs = processorMs() + (bytes.length > 30 ? 600 : 0);
+      while (processorMs() < endsAtMs);
       return 'fine';
     });
     const { failure } = await fuzz(slow, { ...limits, minimiseMs: 0 });

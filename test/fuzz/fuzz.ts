@@ -6,7 +6,7 @@ import { minimise } from './minimise.ts';
 import { mutant } from './mutate.ts';
 import { bytesOfText, type FuzzTarget } from './target.ts';
 
-/** For one input; a slower one is read again, since a busy machine is slow as well. */
+/** Processor time for one input; a slower one is read again, since a collection of garbage counts, too. */
 const INPUT_MS_MAX = 500;
 const RETRIES = 4;
 /** Live memory may grow by this between two looks: what is kept of the corpus is far less. */
@@ -121,20 +121,26 @@ interface Trial {
   readonly failed: Pick<Failure, 'kind' | 'message'> | null;
 }
 
+/** Unlike the clock, it stands still while other programs have the processors. */
+export function processorMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
+
 /** Reads one input; null in `failed`: everything held. */
 export async function tryOnce(target: FuzzTarget, bytes: Uint8Array): Promise<Trial> {
-  const startedAtMs = performance.now();
+  const startedAtMs = processorMs();
   try {
     const outcome = target.check(bytes);
     const word = typeof outcome === 'string' ? outcome : await outcome;
-    const tookMs = performance.now() - startedAtMs;
+    const tookMs = processorMs() - startedAtMs;
     const message = `took ${tookMs.toFixed(0)} ms for ${String(bytes.length)} bytes`;
     return { word, tookMs, failed: tookMs > INPUT_MS_MAX ? { kind: 'slow', message } : null };
   } catch (thrown) {
     const message = thrown instanceof Error ? (thrown.stack ?? thrown.message) : String(thrown);
     return {
       word: null,
-      tookMs: performance.now() - startedAtMs,
+      tookMs: processorMs() - startedAtMs,
       failed: { kind: 'threw', message },
     };
   }
