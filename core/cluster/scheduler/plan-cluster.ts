@@ -26,7 +26,7 @@ import { settle } from './graph/settle.ts';
 import { readHistories } from './history/read-history.ts';
 import { assignAll } from './placement/choose-node.ts';
 import { readColocations } from './placement/colocation.ts';
-import { applyDiscovery } from './placement/discovery.ts';
+import { applyDiscovery } from './placement/resource-discovery.ts';
 import { banFailed } from './placement/failures.ts';
 import { placeContainers } from './placement/containers.ts';
 import { applyLocations, banEverywhere } from './placement/location.ts';

@@ -9,7 +9,7 @@ import {
   ROLE,
   type Run,
 } from '../cluster/model.ts';
-import { isDiscoveredOn } from '../placement/discovery.ts';
+import { isDiscoveredOn } from '../placement/resource-discovery.ts';
 import { type Action, RULE } from './action.ts';
 import { type Graph, actionFor, actionsOf, order } from './graph.ts';
 
