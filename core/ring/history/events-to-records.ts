@@ -343,7 +343,11 @@ function lossOf({ ending }: TicketView, observed: Observed, { site, term }: Held
   if (observed.event.fields['isReleased'] === true)
     return { ...draft, event: 'release', by: 'step-down' };
   if (observed.event.fields['isLate'] === true) return draft;
-  return { ...draft, by: 'expiry', why: `${site} was unreachable until its lease expired` };
+  return {
+    ...draft,
+    by: 'expiry',
+    why: `no renewal from ${site} arrived here before its lease expired`,
+  };
 }
 
 /** The record has the time at which this member learned of the change. */
