@@ -3,7 +3,6 @@
  * and on a terminal lines such as
  * `2026-11-20 12:57:35.123 info  db: follower → leader, term 7, leader 10.0.0.1, 59.8 s left`.
  */
-import { pino } from 'pino';
 import { isatty } from 'node:tty';
 import type { JsonValue, LogEvent } from '../base/log-event.ts';
 import type { Log } from '../ring/member/ports.ts';
@@ -67,33 +66,21 @@ export function createLogger(options: LoggerOptions): Logger {
     if (options.format === 'plain' || (isAuto && isatty(fd)))
       return (event) => destination.write(plainLine(event, epochMs()));
     if (isAuto && isJournal(fd)) return (event) => destination.write(prefixedLine(event));
-    return jsonPrinter(destination, { epochMs, member: () => member });
+    return (event) => destination.write(jsonLine(event, epochMs(), member));
   }
 }
 
 /** Names used by the line itself; a field with such a name gets an underscore. */
 const ownNames = new Set(['level', 'time', 'member', 'event', 'message']);
 
-function jsonPrinter(
-  destination: LogDestination,
-  source: { readonly epochMs: () => number; readonly member: () => string | null },
-): (event: LogEvent) => void {
-  const logger = pino(
-    {
-      base: null,
-      level: 'debug',
-      customLevels: { warning: 40 },
-      messageKey: 'message',
-      timestamp: () => `,"time":"${new Date(source.epochMs()).toISOString()}"`,
-      formatters: { level: (label) => ({ level: label }) },
-    },
-    destination,
-  );
-  return ({ level, event, message, fields }) => {
-    const member = source.member();
-    const named = { ...(member === null ? {} : { member }), event, ...renamed(fields) };
-    logger[level](named, message);
-  };
+function jsonLine(
+  { level, event, message, fields }: LogEvent,
+  epochMs: number,
+  member: string | null,
+): string {
+  const time = new Date(epochMs).toISOString();
+  const line = { level, time, member: member ?? undefined, event, ...renamed(fields), message };
+  return `${JSON.stringify(line)}\n`;
 }
 
 const renamed = (fields: LogEvent['fields']): { readonly [key: string]: JsonValue } =>
