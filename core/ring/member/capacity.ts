@@ -3,6 +3,7 @@
  * loses all of them at once (R6).
  */
 import type { LogEvent } from '../../base/log-event.ts';
+import type { TicketConfig } from '../config/model.ts';
 import { MAX_DRIFT } from '../ticket/clock-drift.ts';
 import { COMMIT_MARGIN_MAX } from '../ticket/lease-times.ts';
 import type { Member } from './model.ts';
@@ -15,11 +16,14 @@ const REVOKING = COMMIT_MARGIN_MAX + MAX_DRIFT;
 const costOf = ({ revokeCostMs, setup }: Member): number | null =>
   revokeCostMs ?? setup.revokeCostMs ?? null;
 
+const shortestLeaseMs = (tickets: readonly TicketConfig[]): number =>
+  Math.min(...tickets.map(({ expireMs }) => expireMs));
+
 /** null: not measured. */
 export function capacityOf(member: Member): number | null {
   const costMs = costOf(member);
   if (costMs === null || member.tickets.size === 0) return null;
-  const leaseMs = Math.min(...[...member.tickets.values()].map(({ config }) => config.expireMs));
+  const leaseMs = shortestLeaseMs(member.setup.config.tickets);
   return Math.max(FEW, Math.floor(Number((leaseMs / costMs).toPrecision(2))));
 }
 
@@ -40,28 +44,40 @@ export function noteRevokes(member: Member, count: number, tookMs: number): numb
   return costMs;
 }
 
-/** `count`: the tickets of the ring. */
-export function capacityText(capacity: number, count: number): string {
-  const text = `this site can hold about ${String(capacity)} tickets`;
-  return capacity < count ? `${text} of the ring's ${String(count)}: ${TOO_SLOW}` : text;
-}
-
 const TOO_SLOW =
   'its cluster cannot revoke more within one lease; for more, raise expire in booth.conf';
 
-/** Warns also of fewer tickets, if another site may take some of them over before their revoke is stored here. */
-export function capacityEvent(member: Member, capacity: number): LogEvent {
-  const count = member.tickets.size;
-  const neededMs = Math.min(count, capacity) * (costOf(member) ?? 0);
+/**
+ * Warns of more tickets than the site can hold, and also of fewer, if another site may take some of them over before their
+ * revoke is stored here; null: neither. Without `costMs`, each revoke takes what the capacity implies.
+ */
+export function capacityWarning(
+  capacity: number,
+  tickets: readonly TicketConfig[],
+  costMs = shortestLeaseMs(tickets) / capacity,
+): string | null {
+  const count = tickets.length;
+  const held = Math.min(count, capacity);
   const lateMs = Math.max(
-    ...[...member.tickets.values()].map(
-      ({ config }) => neededMs - REVOKING * config.expireMs - config.acquireAfterMs,
-    ),
+    ...tickets.map((one) => held * costMs - REVOKING * one.expireMs - one.acquireAfterMs),
   );
-  const isLate = count > FEW && lateMs > 0;
-  const late = `; if it is cut off while it holds ${String(Math.min(count, capacity))}, its last revoke may come ${String(Math.ceil(lateMs / 1000))} s after another site has taken over: raise acquire-after by that`;
-  const message = `${capacityText(capacity, count)}${isLate ? late : ''}`;
-  const level = isLate || capacity < count ? 'warning' : 'info';
+  const over = capacity < count ? ` of the ring's ${String(count)}: ${TOO_SLOW}` : '';
+  const late =
+    count > FEW && lateMs > 0
+      ? `; if it is cut off while it holds ${String(held)}, its last revoke may come ${String(Math.ceil(lateMs / 1000))} s after another site has taken over: raise acquire-after by that`
+      : '';
+  return over + late === '' ? null : `${capacityText(capacity)}${over}${late}`;
+}
+
+export const capacityText = (capacity: number): string =>
+  `this site can hold about ${String(capacity)} tickets`;
+
+export function capacityEvent(member: Member, capacity: number): LogEvent {
+  const doubt = capacityWarning(capacity, member.setup.config.tickets, costOf(member) ?? 0);
+  const [level, message] = [
+    doubt === null ? 'info' : 'warning',
+    doubt ?? capacityText(capacity),
+  ] as const;
   return { level, event: 'cluster-capacity', message, fields: { capacity } };
 }
 

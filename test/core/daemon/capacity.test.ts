@@ -1,7 +1,7 @@
 /** How many tickets a site can hold: measured by the loop, and held against the grants of operators. */
 import { expect, test } from 'vitest';
 import { problem } from '../../../core/base/problem.ts';
-import { capacityOf, marginOf } from '../../../core/ring/member/capacity.ts';
+import { capacityOf, capacityWarning, marginOf } from '../../../core/ring/member/capacity.ts';
 import type { ClientOptions } from '../../../core/ring/wire/message.ts';
 import { configOfRoles } from '../../simulation/ring-config.ts';
 import { openRig, type Rig } from './manual-ports.ts';
@@ -40,6 +40,12 @@ test.each([
   expect(told(started(tookMs), 'cluster-capacity')).toMatchObject([
     { level, message: expect.stringContaining(says), fields: { capacity } },
   ]);
+});
+
+test('geo check, which knows only the number, warns of late revokes as the log does', () => {
+  expect(capacityWarning(63, config.tickets)).toContain('may come 4 s after another site');
+  const waiting = config.tickets.map((ticket) => ({ ...ticket, acquireAfterMs: 4000 }));
+  expect(capacityWarning(63, waiting)).toBeNull();
 });
 
 test('leases are given up as much earlier as all revokes take, however quick single commits are', () => {

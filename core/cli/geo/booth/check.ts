@@ -10,7 +10,7 @@ import {
 } from '../../../base/problem.ts';
 import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
 import { findMember } from '../../../ring/config/own-member.ts';
-import { capacityText } from '../../../ring/member/capacity.ts';
+import { capacityText, capacityWarning } from '../../../ring/member/capacity.ts';
 import type { Readiness } from '../../../ring/view/explanation.ts';
 import { shortLease } from '../../../ring/view/short-lease.ts';
 import { localSocketIn, readKey } from '../../../client/here/member-and-key.ts';
@@ -33,7 +33,7 @@ export async function check({ here, format }: Call, terminal: Terminal): Promise
   const problems = [
     ...(await problemsOf(file)),
     ...(await problemsOfCluster(here)),
-    ...(ready === null ? [] : problemsOfRing(ready)),
+    ...(ready === null ? [] : problemsOfRing(ready, file.config)),
   ];
   const isValid = file.config !== null && !hasErrors(problems);
   if (format === 'json') printJson(terminal, { path, isValid, problems, capacity });
@@ -66,13 +66,16 @@ async function askDaemon(here: Here): Promise<Readiness | null> {
   return ready.ok ? ready.value : null;
 }
 
-/** Members that the daemon does not reach, and more tickets than this site can hold. */
-function problemsOfRing({ findings, tickets, capacity = null }: Readiness): readonly Problem[] {
+/** Members that the daemon does not reach, and more tickets than this site can revoke in time. */
+function problemsOfRing(
+  { findings, capacity = null }: Readiness,
+  config: RingConfig | null,
+): readonly Problem[] {
   const silent = findings.filter(({ state }) => state === 'member-silent');
-  const isOver = capacity !== null && capacity < tickets.length;
+  const doubt = capacity === null ? null : capacityWarning(capacity, config?.tickets ?? []);
   return [
     ...silent.map(({ state, message }) => warning(state, message)),
-    ...(isOver ? [warning('too-many-tickets', capacityText(capacity, tickets.length))] : []),
+    ...(doubt === null ? [] : [warning('too-many-tickets', doubt)]),
   ];
 }
 
@@ -118,7 +121,7 @@ function printFindings(findings: Findings, terminal: Terminal): void {
   const errors = problems.filter(({ severity }) => severity === 'error').length;
   const counts = `${count(errors, 'error')}, ${count(problems.length - errors, 'warning')}`;
   const ring = config === null ? '' : `, ${describeRing(config)}`;
-  const room = capacity === null ? '' : `; this site can hold about ${String(capacity)} tickets`;
+  const room = capacity === null ? '' : `; ${capacityText(capacity)}`;
   terminal.out(`${path}: ${isValid ? 'valid' : 'not valid'} (${counts}${ring}${room})\n`);
 }
 
