@@ -5,7 +5,7 @@
 import type { Clock, ClusterPort, Log } from '../../core/ring/member/ports.ts';
 import type { PacemakerEffect, PacemakerInput, SeatClaim, ToolCall } from './contract.ts';
 import type { ToolExit } from './crm-ticket-arguments.ts';
-import type { PacemakerState } from './state.ts';
+import { type PacemakerState, ticketIn } from './state.ts';
 import { nextWakeAt, stepPacemaker } from './step.ts';
 
 export interface PacemakerWorld {
@@ -45,14 +45,29 @@ export function drivePacemaker(world: PacemakerWorld, start: PacemakerState): Pa
   let lastRequest = 0;
   let isClosed = false;
   let onSeatLost = (): void => undefined;
+  /** Commits that wait for others of the same moment. */
+  const gathered: PacemakerInput[] = [];
+  const wake = (): void => {
+    give({ kind: 'wake' });
+  };
   const give = (input: PacemakerInput): void => {
     if (isClosed) return;
+    if (input.kind === 'commit') return gather(input);
     const moment = { now: clock.now(), epochMs: clock.epochMs() };
-    const next = stepPacemaker(state, input, moment);
+    const next = stepPacemaker(state, [...gathered.splice(0), input], moment);
     ({ state } = next);
     for (const effect of next.effects) perform(effect);
-    clock.setAlarm(nextWakeAt(state, moment), () => {
-      give({ kind: 'wake' });
+    clock.setAlarm(nextWakeAt(state, moment), wake);
+  };
+  /** Nobody waits for a renewal, so it takes the alarm, which is a millisecond slower, and meets more of its kind. */
+  const gather = (input: Extract<PacemakerInput, { readonly kind: 'commit' }>): void => {
+    if (gathered.push(input) === 1) clock.setAlarm(clock.now(), wake);
+    if (
+      input.changes.every(({ ticket, granted }) => granted && ticketIn(state, ticket).held !== null)
+    )
+      return;
+    world.defer(() => {
+      if (gathered.length > 0) wake();
     });
   };
   const perform = (effect: PacemakerEffect): void => {

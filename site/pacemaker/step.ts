@@ -57,18 +57,17 @@ export const startPacemaker = ({
   answers: [],
 });
 
-/** Handles one input. */
+/** Handles inputs in their order. The changes among them are written together. */
 export function stepPacemaker(
   state: PacemakerState,
-  input: PacemakerInput,
+  inputs: readonly PacemakerInput[],
   moment: Moment,
 ): StepResult {
   const turn = beginTurn(state, moment);
-  if (!isSeatGone(state)) take(turn, input);
+  for (const input of inputs) if (!isSeatGone(turn.state)) take(turn, input);
   if (isSeatGone(turn.state)) return { state: turn.state, effects: turn.effects };
   if (turn.lookedBy !== null) compare(turn, turn.lookedBy);
-  // Changes from the same moment are written together, so a `commit` only wakes this function.
-  if (input.kind !== 'commit') startWrites(turn);
+  startWrites(turn);
   startQueue(turn);
   askAgainIfDue(turn);
   lookIfDue(turn);

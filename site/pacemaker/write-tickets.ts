@@ -63,7 +63,7 @@ const FLIGHTS_MAX = 8;
 /** Up to this number, grants and revokes are written with crm_ticket if cibadmin would cause an election. */
 const ONE_BY_ONE_MAX = 8;
 
-/** Takes a grant, revoke or renewal. It is written at the next `wake`, together with others from the same moment. */
+/** Takes a grant, revoke or renewal. `startWrites` writes it, together with others. */
 export function commitTicket(turn: Turn, change: TicketCommit, request: number | null): void {
   const { ticket, granted } = change;
   const { waiting, held: before, isGone, loggedChange } = ticketIn(turn.state, ticket);
