@@ -1,9 +1,9 @@
 // What Node, the disk and the system take by themselves: no daemon in Node can do with less.
 import { execFile, spawnSync } from 'node:child_process';
-import { fdatasyncSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
+import { timeBareRing } from './bare-ring.ts';
 import { median } from './measure.ts';
 import type { PartContext } from './part.ts';
 import { mibIn } from './process-usage.ts';
@@ -19,31 +19,38 @@ export interface Floor {
   readonly nodeStartMs: number;
   /** Private memory of a Node that has loaded its own modules for networks and keys. */
   readonly nodePrivateMib: number;
-  readonly processStartMs: number;
-  readonly flushMs: number;
-  /** Processor time of a Node that does nothing but exchange the messages of so many tickets, in seconds a minute. */
-  readonly messagesCpu: ReadonlyMap<Count, number>;
+  /** Of `bare-ring.ts`. */
+  readonly changeMs: Readonly<Record<'grant' | 'revoke', number>>;
+  /** Processor time of a Node that does nothing but exchange and store the messages of the tickets, in seconds a minute. */
+  readonly messagesCpu: number;
 }
 
 const STATUS_WITH_MODULES =
   'require("dgram"), require("https"), fs.readFileSync("/proc/self/status", "utf8")';
 
 /**
- * A renewal sends two datagrams, and two acks arrive; each is authenticated. A holder of any ticket looks at the clock twice a
- * second, as its host may have been suspended. Arguments: renewals a second, seconds to measure.
+ * A renewal sends two datagrams, and two acks arrive; each is authenticated. Those of one moment share a flush before and one
+ * after. A holder looks at the clock twice a second, as its host may have been suspended. Arguments: renewals at one
+ * moment, milliseconds between moments, seconds to measure, file.
  */
 const MESSAGES = `
 const { createHmac } = require('node:crypto');
 const authenticate = (bytes) => createHmac('sha1', 'key').update(bytes).digest();
 const socket = require('node:dgram').createSocket('udp4', authenticate);
-socket.bind(0, '127.0.0.1', () => {
+socket.bind(0, '127.0.0.1', async () => {
   const send = () => {
     const bytes = Buffer.alloc(150);
     authenticate(bytes);
     socket.send(bytes, socket.address().port, '127.0.0.1');
   };
-  const [perSecond, seconds] = process.argv.slice(1).map(Number);
-  setInterval(() => (send(), send()), 1000 / perSecond);
+  const [together, everyMs, seconds] = process.argv.slice(1).map(Number);
+  const journal = await require('node:fs/promises').open(process.argv[4], 'w');
+  const flush = () => journal.write('a promise'.repeat(together)).then(() => journal.datasync());
+  setInterval(async () => {
+    await flush();
+    for (let sent = 0; sent < 2 * together; sent += 1) send();
+    await flush();
+  }, everyMs);
   setInterval(() => process.uptime(), 500);
   setTimeout(() => {
     const before = process.cpuUsage();
@@ -55,35 +62,24 @@ socket.bind(0, '127.0.0.1', () => {
   }, 1000);
 });`;
 
-const messagesCpu = async (count: Count, seconds: number): Promise<number> => {
-  const args = ['-e', MESSAGES, String(count / RENEWAL_SECONDS), String(seconds)];
+const messagesCpu = async (count: Count, seconds: number, folder: string): Promise<number> => {
+  const moments = Math.min(count, 20);
+  const words = [count / moments, (1000 * RENEWAL_SECONDS) / moments, seconds].map(String);
+  const args = ['-e', MESSAGES, ...words, join(folder, 'journal')];
   return Number((await promisify(execFile)(process.execPath, args)).stdout);
 };
 
-export async function measureFloor(context: PartContext): Promise<Floor> {
-  const commands = [
-    { name: 'node', argv: [process.execPath, '-e', '0'] },
-    { name: 'true', argv: ['/bin/true'] },
-  ];
-  const { node = [], true: process_ = [] } = await timeCommands(commands, ROUNDS);
+export async function measureFloor(context: PartContext, count: Count): Promise<Floor> {
+  const commands = [{ name: 'node', argv: [process.execPath, '-e', '0'] }];
+  const { node = [] } = await timeCommands(commands, ROUNDS);
   const { stdout } = spawnSync(process.execPath, ['-p', STATUS_WITH_MODULES]);
   const folder = await makeTemporaryDirectory('bench-floor');
   context.onEnd(() => folder.remove());
-  const file = openSync(join(folder.path, 'file'), 'w');
-  const flushes = Array.from({ length: ROUNDS }, () => {
-    const beganAt = performance.now();
-    writeSync(file, 'a vote');
-    fdatasyncSync(file);
-    return performance.now() - beganAt;
-  });
-  const seconds = context.isQuick ? 5 : 20;
-  const messages = counts.map(async (count) => [count, await messagesCpu(count, seconds)] as const);
   return {
     nodeStartMs: median(node),
     nodePrivateMib: mibIn(String(stdout), 'RssAnon'),
-    processStartMs: median(process_),
-    flushMs: median(flushes),
-    messagesCpu: new Map(await Promise.all(messages)),
+    changeMs: await timeBareRing(folder.path, ROUNDS),
+    messagesCpu: await messagesCpu(count, context.isQuick ? 10 : 30, folder.path),
   };
 }
 

@@ -23,7 +23,7 @@ interface Shared {
 }
 
 /** In the row's unit, what a daemon in Node cannot avoid. */
-type Bound = (floor: Floor & Shared, count: Count) => readonly [what: string, value: number];
+type Bound = (floor: Floor & Shared) => readonly [what: string, value: number];
 
 interface Goal {
   /** At most so many times the reference, or so many of the row's unit. */
@@ -32,31 +32,17 @@ interface Goal {
   readonly bound: Bound;
 }
 
-const steps =
-  (flushes: number, processes: number): Bound =>
-  ({ flushMs, processStartMs }) => [
-    `${String(flushes)} flushes and ${String(processes)} processes`,
-    flushes * flushMs + processes * processStartMs,
-  ];
+const bareRing =
+  (change: keyof Floor['changeMs']): Bound =>
+  ({ changeMs }) => ['Nodes with only its messages, flushes and programs', changeMs[change]];
 const nodeMemory: Bound = ({ nodePrivateMib, sharedMib }) => [
   'Node alone',
   nodePrivateMib + sharedMib,
 ];
 
 const goals: Readonly<Record<Exclude<RowName, 'held' | 'site1Programs'>, Goal>> = {
-  grant: {
-    limit: '×',
-    by: { 1: 2, 100: 2, 1000: 2 },
-    // A vote and a promise each at the asking site and then at another member, and the lease before the cluster hears of it:
-    // none is announced before it is on disk (R3, R8). Then crm_ticket writes, and reads what the cluster has stored.
-    bound: steps(5, 2),
-  },
-  revoke: {
-    limit: '×',
-    by: { 1: 2, 100: 2, 1000: 2 },
-    // crm_ticket writes and reads. Then the revoke is on disk here, and at another member (R15).
-    bound: steps(2, 2),
-  },
+  grant: { limit: '×', by: { 1: 2, 100: 2, 1000: 2 }, bound: bareRing('grant') },
+  revoke: { limit: '×', by: { 1: 2, 100: 2, 1000: 2 }, bound: bareRing('revoke') },
   start: {
     limit: 'unit',
     by: { 1: 250, 100: 400, 1000: 1500 },
@@ -65,10 +51,7 @@ const goals: Readonly<Record<Exclude<RowName, 'held' | 'site1Programs'>, Goal>> 
   site1Cpu: {
     limit: '×',
     by: { 1: 3, 100: 3, 1000: 2, pacemaker: 2 },
-    bound: ({ messagesCpu }, count) => [
-      'a Node with the same messages',
-      messagesCpu.get(count) ?? Number.NaN,
-    ],
+    bound: ({ messagesCpu }) => ['a Node with only its messages and flushes', messagesCpu],
   },
   site1Memory: { limit: 'unit', by: { 1: 60, 100: 65, 1000: 80 }, bound: nodeMemory },
   arbitratorMemory: { limit: 'unit', by: { 1: 50, 100: 60, 1000: 60 }, bound: nodeMemory },
@@ -89,7 +72,7 @@ export function goalNote(
   const text = `goal ${String(goal)} ${limit === '×' ? '×' : measure.unit}`;
   if (reached === null) return `${text}: not measured`;
   if (reached <= goal) return text;
-  const [what, value] = bound(floor, count);
+  const [what, value] = bound(floor);
   const share = Math.round((100 * value) / measure.geobooth);
   return `${text}: missed; ${what} ${value.toFixed(value < 10 ? 2 : 0)} ${measure.unit}, ${String(share)} %`;
 }

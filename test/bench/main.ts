@@ -1,4 +1,5 @@
 // The program behind `npm run bench`: measures this build, and Debian's booth beside it.
+import { bareMain, bareWord } from './bare-ring.ts';
 import { commandsPart } from './parts/commands.ts';
 import { failoverPart } from './parts/failover.ts';
 import { journalPart } from './parts/journal.ts';
@@ -27,11 +28,14 @@ const EXIT_INTERRUPTED = 130;
 
 async function main(argv: readonly string[]): Promise<number> {
   if (argv[0] === probeWord) return probeMain(argv[1] ?? '');
+  if (argv[0] === bareWord) return bareMain(argv.slice(1));
   const options = readOptions(argv, partNames);
   if (options === 'help') return write(process.stdout, usage(partNames), 0);
   if ('wrong' in options) {
     return write(process.stderr, `error: ${options.wrong}\n\n${usage(partNames)}`, 1);
   }
+  // With it, every Node reads all certificates that it knows as it starts; no daemon of systemd has it.
+  delete process.env['NODE_EXTRA_CA_CERTS'];
   const loadAtStart = loadAverage();
   const stop = interruption();
   const results: PartResult[] = [];

@@ -28,6 +28,12 @@ export const quantile = (samples: readonly number[], share: number): number => {
 
 export const median = (samples: readonly number[]): number => quantile(samples, 0.5);
 
+export const timeOf = async (run: () => Promise<unknown>): Promise<number> => {
+  const beganAt = performance.now();
+  await run();
+  return performance.now() - beganAt;
+};
+
 interface Comparison extends Pick<Measure, 'what' | 'unit'> {
   readonly note?: string;
   readonly geobooth: readonly number[];

@@ -6,6 +6,7 @@ import { parseTicketList } from '../../core/client/ticket-list.ts';
 import type { LabHost } from '../lab/ring-lab.ts';
 import { distDirectory } from '../support/machine.ts';
 import { waitUntil } from '../support/wait-until.ts';
+import { timeOf } from './measure.ts';
 import { openRingClient, type RingClient } from './ring-client.ts';
 
 /** What can be measured from inside. Times are in milliseconds. */
@@ -99,12 +100,6 @@ async function measure(plan: ProbePlan): Promise<ProbeSamples> {
       return starts(client, plan);
   }
 }
-
-const timeOf = async (run: () => Promise<unknown>): Promise<number> => {
-  const beganAt = performance.now();
-  await run();
-  return performance.now() - beganAt;
-};
 
 type PlanOf<Kind extends ProbePlan['kind']> = Extract<ProbePlan, { kind: Kind }>;
 

@@ -14,9 +14,13 @@ import { timeCommands } from '../time-commands.ts';
 const bareNode = 'node -e 0';
 /** How much longer than a Node that does nothing. */
 const goalsMs = { 'booth list': 15, 'geo --help': 20 } as const;
-/** What `booth list` needs of Node: it signs a request, sends it, and prints the answer. */
-const MODULES = 'require("net"), require("crypto"), process.stdout';
 const ADDRESS = '127.0.0.1';
+/** What `booth list` needs of Node: it reads a file, signs a request, sends it, and prints when the daemon has hung up. */
+const bareClient = (configuration: string, port: number): string => `
+const text = require('node:fs').readFileSync(${JSON.stringify(configuration)});
+const request = require('node:crypto').createHmac('sha1', text).update(text).digest();
+const socket = require('node:net').connect(${String(port)}, '${ADDRESS}', () => socket.end(request));
+socket.resume().on('close', () => process.stdout.write('done'));`;
 
 export const commandsPart: Part = {
   name: 'commands',
@@ -24,20 +28,22 @@ export const commandsPart: Part = {
   needs: ['geobooth-build'],
   limitSecs: { full: 45, quick: 25 },
   run: async (context) => {
-    const configuration = await startDaemon(context);
+    // Below the ports that systems hand out by themselves.
+    const port = randomInt(20_000, 30_000);
+    const configuration = await startDaemon(context, port);
     const program = (name: string): string => join(distDirectory, name);
     const commands = [
       { name: bareNode, argv: [process.execPath, '-e', '0'] },
-      { name: MODULES, argv: [process.execPath, '-e', MODULES] },
+      { name: 'client', argv: [process.execPath, '-e', bareClient(configuration, port)] },
       { name: 'booth list', argv: [program('booth'), 'list', '-c', configuration, '-s', ADDRESS] },
       { name: 'geo --help', argv: [program('geo'), '--help'] },
     ];
     const times = await timeCommands(commands, context.isQuick ? 20 : 40);
     const bare = times[bareNode] ?? [];
-    const modulesMs = median(times[MODULES] ?? []) - median(bare);
+    const clientMs = median(times['client'] ?? []) - median(bare);
     for (const name of ['booth list', 'geo --help'] as const)
       context.report(
-        measureOf(name, times[name] ?? [], bare, name === 'booth list' ? modulesMs : 0),
+        measureOf(name, times[name] ?? [], bare, name === 'booth list' ? clientMs : 0),
       );
   },
 };
@@ -46,14 +52,14 @@ function measureOf(
   name: keyof typeof goalsMs,
   samples: readonly number[],
   bare: readonly number[],
-  modulesMs: number,
+  clientMs: number,
 ): Measure {
   const [ours, reference] = [median(samples), median(bare)];
   const ownMs = ours - reference;
   // Of the runs that nobody disturbed: on a busy machine the medians tell of the neighbours.
   const atBest = (quantile(samples, 0.1) - quantile(bare, 0.1)).toFixed(1);
   const goal = `goal ${String(goalsMs[name])} ms over it`;
-  const bound = `Node's own modules ${modulesMs.toFixed(1)} ms, ${String(Math.round((100 * modulesMs) / ownMs))} %`;
+  const bound = `a Node that only connects ${clientMs.toFixed(1)} ms, ${String(Math.round((100 * clientMs) / ownMs))} %`;
   return {
     what: name,
     unit: 'ms',
@@ -65,12 +71,10 @@ function measureOf(
 }
 
 /** A daemon on this machine that answers; needs no rights. Returns the path of its configuration. */
-async function startDaemon(context: PartContext): Promise<string> {
+async function startDaemon(context: PartContext, port: number): Promise<string> {
   const folder = await makeTemporaryDirectory('bench');
   context.onEnd(() => folder.remove());
   const configuration = join(folder.path, 'booth.conf');
-  // Below the ports that systems hand out by themselves.
-  const port = randomInt(20_000, 30_000);
   const members = ['site = 127.0.0.1', 'site = 127.0.0.2', 'arbitrator = 127.0.0.3'];
   const lines = [`port = ${String(port)}`, ...members, 'ticket = "web"', ''];
   await writeFile(configuration, lines.join('\n'));

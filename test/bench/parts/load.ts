@@ -56,7 +56,7 @@ const pacemakerLoads = (): readonly Load[] =>
 
 async function compareRings(context: PartContext, load: Load): Promise<void> {
   // Anew for each load: how busy the machine is changes meanwhile.
-  const floor = await measureFloor(context);
+  const floor = await measureFloor(context, load.count);
   const { count, cluster } = load;
   const tickets = `${String(count)} ${count === 1 ? 'ticket' : 'tickets'}`;
   const name = cluster === 'pacemaker' ? `${tickets} in Pacemaker` : tickets;
