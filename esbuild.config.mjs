@@ -122,8 +122,8 @@ const usualRuns = (ring, folder) => [
 ];
 
 /** Nobody listens there: a usual run ends with a refused connection. */
-const deadRing =
-  'port = 1\nsite = 127.0.0.1\nsite = 127.0.0.2\narbitrator = 127.0.0.3\nticket = "ticket"\n';
+const deadRing = (key) =>
+  `port = 1\nauthfile = ${key}\nsite = 127.0.0.1\nsite = 127.0.0.2\narbitrator = 127.0.0.3\nticket = "ticket"\n`;
 
 /** What runs the programs later: this Node, or the one of a package, with an emulator before it where needed. */
 const [nodeProgram, ...nodeWords] = (process.env.GEOBOOTH_NODE ?? process.execPath).split(' ');
@@ -155,7 +155,9 @@ async function addCodeCaches(names) {
   }
   const folder = await mkdtemp(join(outDir, 'warm-'));
   const ring = join(folder, 'ring.conf');
-  await writeFile(ring, deadRing);
+  const key = resolve(folder, 'ring.key');
+  await writeFile(key, 'for no ring', { mode: 0o600 });
+  await writeFile(ring, deadRing(key));
   for (const [name, ...args] of usualRuns(ring, folder))
     runNode([...SAME_EACH_TIME, join(outDir, name), ...args]);
   for (const [file, parts] of partsOf) {

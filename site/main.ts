@@ -9,6 +9,7 @@ import { runDaemon } from '../core/cli/booth/run-daemon.ts';
 import type { Clock, Log } from '../core/ring/member/ports.ts';
 import { bootClock } from '../core/host/boot-clock.ts';
 import { makeFolder } from '../core/host/atomic-file.ts';
+import { allowOptimizing } from '../core/host/small-heap.ts';
 import { redirectFormerSocket } from './io/cib/former-socket.ts';
 import { takeGuardParent } from './guard/parent.ts';
 import { faultOfSocketPath, isGuardThere } from './guard/socket.ts';
@@ -21,8 +22,8 @@ import { noteHostShutdown } from './io/agent/unit-order.ts';
 const AGENT_GRACE_MS = 2000;
 
 /** Runs the site with the arguments of `boothd daemon`; resolves with the exit code. */
-export const main = (argv: readonly string[]): Promise<number> =>
-  runDaemon(argv, { role: 'site', openCluster, findStarter });
+export const main = (argv: readonly string[], known?: DaemonSettings): Promise<number> =>
+  runDaemon(argv, { role: 'site', openCluster, findStarter }, known);
 
 /** Has the daemon started by a new guard, unless the guard of an earlier daemon still runs: that one is used again. */
 const findStarter: NonNullable<DaemonRole['findStarter']> = async ({ stateDir, local }) => {
@@ -94,6 +95,7 @@ async function openEmbedded(
   { stateDir, local, config }: DaemonSettings,
   { clock, log }: { readonly clock: Clock; readonly log: Log },
 ): Promise<Result<OpenedCluster, Problem>> {
+  allowOptimizing();
   const { runEmbedded } = await import('./io/run-embedded.ts');
   const { clusterReports } = await import('./io/cluster-report.ts');
   const opened = await runEmbedded({

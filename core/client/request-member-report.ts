@@ -1,5 +1,5 @@
 /** Requests a member's report about its own state, which only geobooth members can give. */
-import { Check } from 'typebox/schema';
+import { Compile, type Validator } from 'typebox/schema';
 import { MemberReport } from '../ring/view/member-report.ts';
 import type { MemberId } from '../base/address.ts';
 import { problem, type Problem, err, ok, type Result } from '../base/problem.ts';
@@ -42,6 +42,9 @@ export interface ReportQuestion {
   readonly historyFrom?: number | null;
 }
 
+/** Compiled, because a daemon checks the reports of all tickets every few seconds. */
+let reportCheck: Validator<typeof MemberReport> | undefined;
+
 /**
  * The report is made after the request. Call this only for members known to run geobooth; the problem
  * says why there is no report.
@@ -60,7 +63,7 @@ export async function requestMemberReport(
     const { value } = answer;
     if (value.form !== 'text') return err(refusalOf(of, value, { askedEpochMs, answeredEpochMs }));
     const { told, ...report } = parsed(value.text);
-    if (Check(MemberReport, report))
+    if ((reportCheck ??= Compile(MemberReport)).Check(report))
       return ok({ report, askedEpochMs, answeredEpochMs, told: recordsIn(told) });
     const message = `this release does not understand the report of ${of.address.text}`;
     return err(problem('report-unreadable', message));

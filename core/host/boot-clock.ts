@@ -38,36 +38,44 @@ const STEP_MS = 100;
 const UPTIME_EVERY_MS = 2;
 
 /**
- * Node's timers stop during suspend. Longer alarms are split into timers of this length, so that an alarm
+ * Node's timers stop during suspend. Alarms are split into timers of at most this length, so that an alarm
  * that was due during suspend goes off at most this long after it.
  */
 const LONGEST_TIMER_MS = 500;
 
+/** Time until the next half second of the clock. Waking costs more than looking, so all that looks regularly does it then. */
+export const untilNextLookMs = (now: Instant): number =>
+  Math.ceil(LONGEST_TIMER_MS - (now % LONGEST_TIMER_MS));
+
 /** The clock with its one alarm. A set alarm keeps the process alive. */
 export function bootClock(sources: TimeSources = systemTime): Clock {
   const now = bootTime(sources);
-  let timer: NodeJS.Timeout | null = null;
+  let timer: NodeJS.Timeout | undefined;
+  let alarm: { readonly at: Instant; readonly call: () => void } | null = null;
 
-  const arm = (at: Instant, call: () => void): void => {
-    const aheadMs = Math.max(1, Math.ceil(msBetween(now(), at)));
-    timer = setTimeout(
-      () => {
-        timer = null;
-        // Node's timers may fire up to 1 ms early, and long alarms are split.
-        if (now() < at) arm(at, call);
-        else call();
-      },
-      Math.min(aheadMs, LONGEST_TIMER_MS),
-    );
+  const arm = (at: Instant, from: Instant): void => {
+    const aheadMs = Math.max(1, Math.ceil(msBetween(from, at)));
+    timer = setTimeout(ring, Math.min(aheadMs, untilNextLookMs(from)));
+  };
+  const ring = (): void => {
+    if (alarm === null) return;
+    const { at, call } = alarm;
+    const from = now();
+    // Node's timers may fire up to 1 ms early, and long alarms are split.
+    if (from < at) return arm(at, from);
+    alarm = null;
+    call();
   };
 
   return {
     now,
     epochMs: () => sources.epochMs(),
     setAlarm: (at, call) => {
-      if (timer !== null) clearTimeout(timer);
-      timer = null;
-      if (at !== null) arm(at, call);
+      const isArmed = alarm?.at === at;
+      alarm = at === null ? null : { at, call };
+      if (isArmed) return;
+      clearTimeout(timer);
+      if (at !== null) arm(at, now());
     },
   };
 }

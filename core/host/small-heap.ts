@@ -1,15 +1,31 @@
-/** Keeps the memory of a daemon near what it uses. */
+/** Keeps the memory of a daemon near what it uses. Memory in use gets no limit by this. */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
-/**
- * V8 collects old objects for the first time when there are tens of MB of garbage, and then whenever the heap has
- * grown fourfold. After this call it does so when the heap has grown by half. Memory in use has no other limit than before.
- */
+const flags = [
+  // Otherwise V8 collects old objects when the heap has grown fourfold.
+  '--heap-growing-percent=25',
+  '--semi-space-growth-factor=1',
+  // Waking other threads takes longer than collecting so few young objects.
+  '--no-parallel-scavenge',
+  // The optimizing compilers take 10 MiB from their first use on.
+  '--no-turbofan',
+  '--no-maglev',
+  '--expose-gc',
+];
+
+/** Call it before any loop has run long enough to be optimized. */
 export function keepHeapSmall(): void {
-  for (const flag of ['--semi-space-growth-factor=1', '--heap-growing-percent=50', '--expose-gc'])
-    setFlagsFromString(flag);
-  // V8 measures growth from a first collection on.
-  const collect: unknown = runInNewContext('gc');
+  for (const flag of flags) setFlagsFromString(flag);
+}
+
+/** V8 measures growth from a first collection on, and by itself begins with that after tens of MB of garbage. */
+export function collectGarbage(): void {
+  const collect: unknown = runInNewContext('globalThis.gc');
   if (typeof collect === 'function') collect();
+}
+
+/** For a daemon that runs the scheduler on configurations of any size. */
+export function allowOptimizing(): void {
+  setFlagsFromString('--turbofan');
 }

@@ -8,24 +8,27 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import type { MemberRole } from '../../base/role.ts';
+import type { DaemonSettings } from '../../daemon/settings.ts';
+import { keepHeapSmall } from '../../host/small-heap.ts';
 import { readSettings } from './daemon-arguments.ts';
 import type { Call } from '../terminal/command.ts';
 import { tellErrorsPlainly, type Terminal } from '../terminal/terminal.ts';
 
 /** What `geobooth-site` and `geobooth-arbitrator` export. */
 interface DaemonProgram {
-  readonly main: (argv: string[]) => Promise<number>;
+  readonly main: (argv: string[], settings: DaemonSettings) => Promise<number>;
 }
 
 /** Resolves with the daemon's exit code. */
 export async function launchDaemon({ argv, verb }: Call, terminal: Terminal): Promise<number> {
   const line = [...argv];
   line.splice(line.indexOf(verb[0] ?? ''), 1);
+  keepHeapSmall();
   const settings = await readSettings(line, null);
   if (!settings.ok) return tellErrorsPlainly(terminal, settings.error);
   const program = loadProgram(settings.value.self.role);
   if (!program.ok) return tellErrorsPlainly(terminal, [program.error]);
-  const code = await program.value.main(line);
+  const code = await program.value.main(line, settings.value);
   // A handle that is still open after the shutdown must not keep the process alive.
   setTimeout(() => process.exit(code), LINGER_MS).unref();
   return code;

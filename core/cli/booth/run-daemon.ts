@@ -1,8 +1,10 @@
 /** Runs `boothd daemon`: this process becomes the daemon, or starts it in another process. */
+import { ok } from '../../base/problem.ts';
 import type { MemberRole } from '../../base/role.ts';
 import { takeReadyReport } from '../../daemon/process/daemonize.ts';
 import { takeStandIn } from '../../daemon/process/stand-in.ts';
 import type { StartDaemon } from '../../daemon/process/daemon-process.ts';
+import { keepHeapSmall } from '../../host/small-heap.ts';
 import { commandHelp } from '../terminal/help.ts';
 import { boothdProgram } from './booth-commands.ts';
 import { readDaemonLine, readSettings } from './daemon-arguments.ts';
@@ -16,8 +18,15 @@ import {
   type DaemonSettings,
 } from '../../daemon/settings.ts';
 
-/** Resolves with the exit code: when the daemon ends or, for a daemon in the background, when it is ready. */
-export async function runDaemon(argv: readonly string[], role: DaemonRole): Promise<number> {
+/**
+ * Resolves with the exit code: when the daemon ends or, for a daemon in the background, when it is ready. `known`: what
+ * `boothd` has read already for these arguments.
+ */
+export async function runDaemon(
+  argv: readonly string[],
+  role: DaemonRole,
+  known?: DaemonSettings,
+): Promise<number> {
   const report = takeReadyReport(process.env);
   const standIn = takeStandIn(process.env);
   const request = readDaemonLine(argv);
@@ -25,7 +34,8 @@ export async function runDaemon(argv: readonly string[], role: DaemonRole): Prom
     process.stdout.write(textAsked(request.value, role.role));
     return 0;
   }
-  const settings = await readSettings(argv, role.role);
+  keepHeapSmall();
+  const settings = known === undefined ? await readSettings(argv, role.role) : ok(known);
   if (!settings.ok) return refuseToStart(report, settings.error);
   if (report === null && standIn === null) {
     const start = (await role.findStarter?.(settings.value)) ?? null;

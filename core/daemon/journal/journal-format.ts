@@ -55,8 +55,9 @@ function encodeFrame(sequence: number, json: JsonValue): Uint8Array {
 }
 
 /** Tells a frame from all others that a member ever writes. */
-export const markOf = (frame: Uint8Array): string =>
-  new TextDecoder('latin1').decode(frame.subarray(0, 32)).split(' ').slice(0, 2).join(' ');
+export const markOf = (frame: Uint8Array): string => startOf(frame).split(' ', 2).join(' ');
+
+const startOf = (frame: Uint8Array): string => String.fromCharCode(...frame.subarray(0, 48));
 
 /** Accepts any bytes and never throws. */
 export function readJournal(bytes: Uint8Array): ReadJournal {
@@ -141,8 +142,7 @@ interface FrameHead {
 }
 
 function readHead(frame: Uint8Array): FrameHead | null {
-  const start = new TextDecoder('latin1').decode(frame.subarray(0, 48));
-  const found = /^([0-9a-f]{8}) (0|[1-9][0-9]{0,14}) (0|[1-9][0-9]{0,9}) /.exec(start);
+  const found = /^([0-9a-f]{8}) (0|[1-9][0-9]{0,14}) (0|[1-9][0-9]{0,9}) /.exec(startOf(frame));
   if (found === null) return null;
   const [text, crc, sequence, jsonBytes] = found;
   return {

@@ -9,6 +9,7 @@ import {
   type WallReading,
 } from '../../client/request-member-report.ts';
 import { tcpDial } from '../../client/tcp-dial.ts';
+import { untilNextLookMs } from '../../host/boot-clock.ts';
 import type { RingMember } from '../../ring/config/model.ts';
 import type { Member } from '../../ring/member/model.ts';
 import { hasSpoken, isGeobooth, type Peer } from '../../ring/member/peer.ts';
@@ -43,8 +44,6 @@ export interface PeerReportsOptions {
 const ANSWER_MS = 5000;
 const HEARTBEAT_MS_MIN = 1000;
 const HEARTBEAT_MS_MAX = 10_000;
-/** How often to check which requests are due. */
-const TICK_MS = 500;
 
 /** What is known of one member. */
 interface Heard {
@@ -81,7 +80,7 @@ const unheard: Heard = {
 
 /** Starts the regular requests. */
 export function peerReports(options: PeerReportsOptions): PeerReports {
-  const { member } = options;
+  const { member, clock } = options;
   const heard = new Map<MemberId, Heard>();
   const heardOf = ({ id }: RingMember): Heard => heard.get(id) ?? unheard;
   /** One request at a time per member, so that no older answer arrives after a newer one. */
@@ -105,10 +104,13 @@ export function peerReports(options: PeerReportsOptions): PeerReports {
     if (canReport(peer)) return nextAtMs;
     return mayRefuse(member, peer) ? (knockAtMs ?? firstKnockAtMs) : Infinity;
   };
-  const timer = setInterval(() => {
-    for (const peer of member.peers.values())
-      if (performance.now() >= dueAtMs(peer)) void renew(peer.member);
-  }, TICK_MS).unref();
+  const lookLater = (): NodeJS.Timeout =>
+    setTimeout(() => {
+      for (const peer of member.peers.values())
+        if (performance.now() >= dueAtMs(peer)) void renew(peer.member);
+      timer = lookLater();
+    }, untilNextLookMs(clock.now())).unref();
+  let timer = lookLater();
   return {
     renew,
     canReport,
@@ -117,17 +119,17 @@ export function peerReports(options: PeerReportsOptions): PeerReports {
       return fresh !== null && found === null;
     },
     latest: (peer, epochMs) => {
-      const { fresh, problem: found, clock, wall } = heardOf(peer.member);
+      const { fresh, problem: found, clock: known, wall } = heardOf(peer.member);
       const why = canReport(peer) ? found : (found ?? noReport(peer));
       return {
         report: fresh?.report ?? null,
         agoMs: fresh === null ? null : Math.max(0, epochMs - fresh.answeredEpochMs),
         problem: why === null ? null : { code: why.code, message: why.message },
-        clock: compareClocks(wall, clock),
+        clock: compareClocks(wall, known),
       };
     },
     close: () => {
-      clearInterval(timer);
+      clearTimeout(timer);
     },
   };
 }

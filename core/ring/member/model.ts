@@ -84,8 +84,8 @@ export interface Member {
   /** A reload of booth.conf replaces `setup` and `tickets`: read them again in each function, never keep them. */
   setup: MemberSetup;
   tickets: ReadonlyMap<string, TicketSlot>;
-  /** The first `wakeAt` of all tickets; undefined: has to be looked for. */
-  firstWakeAt: Instant | null | undefined;
+  /** No ticket has an earlier `wakeAt`. Only an alarm moves it on, because that takes a look at all tickets. */
+  firstWakeAt: Instant | null;
   /** Records of tickets that were removed from booth.conf, oldest first. */
   readonly retired: Map<string, DurableTicket>;
   /** The last key, while the ring changes to a new one. */
@@ -143,7 +143,7 @@ export function createMember(setup: MemberSetup, known: MemberLists | null = nul
   return {
     setup,
     tickets: new Map(config.tickets.map((ticket) => [ticket.name, newSlot(ticket)])),
-    firstWakeAt: undefined,
+    firstWakeAt: null,
     retired: new Map(),
     formerKey: setup.formerKey ?? null,
     clientKeys: new Map(),

@@ -86,6 +86,6 @@ function deliver(
   const validForMs = msOfValidFor(validFor, leaseUnit ?? config.leaseUnit);
   return stepTicket(member, moment, ticket, {
     kind: 'message',
-    message: { ...rest, validForMs },
+    message: { validForMs, ...rest },
   });
 }

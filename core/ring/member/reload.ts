@@ -77,7 +77,6 @@ export function reloadMember(
       return [ticket.name, slot === undefined ? newSlot(ticket) : { ...slot, config: ticket }];
     }),
   );
-  member.firstWakeAt = undefined;
   return [
     ...told(difference),
     ...changeLists(member, moment, config.members),

@@ -1,7 +1,6 @@
 /** Runs the state machine of a ticket with the time, the configuration and the peers of this member. */
-import type { MemberId } from '../../base/address.ts';
 import { earliest, type Instant } from '../../base/instant.ts';
-import type { TicketContext } from '../ticket/turn.ts';
+import type { SomeMembers, TicketContext } from '../ticket/turn.ts';
 import type { TicketInput } from '../ticket/input.ts';
 import { COMMIT_MARGIN_MAX } from '../ticket/lease-times.ts';
 import { step } from '../ticket/step.ts';
@@ -10,6 +9,7 @@ import type { MemberEffect } from './effect.ts';
 import { followChange, watchLists } from './member-list-change.ts';
 import { knowsLists } from './member-list.ts';
 import type { Member, Moment, Recollection, TicketSlot } from './model.ts';
+import type { Peer } from './peer.ts';
 import type { TicketStops } from './ports.ts';
 import { retireUnconfigured } from './removed-tickets.ts';
 import { translate } from './ticket-effects.ts';
@@ -65,11 +65,14 @@ export function noteStops(
 /** Runs every ticket whose next deadline has passed. */
 export function onAlarm(member: Member, moment: Moment): readonly MemberEffect[] {
   const effects: MemberEffect[] = [];
-  if ((firstWakeAt(member) ?? Infinity) <= moment.now)
-    for (const [name, slot] of member.tickets) {
-      if (slot.wakeAt !== null && slot.wakeAt <= moment.now)
-        effects.push(...stepTicket(member, moment, name, { kind: 'wake' }));
+  if ((member.firstWakeAt ?? Infinity) <= moment.now) {
+    const slots = [...member.tickets.values()];
+    for (const { config, wakeAt } of slots) {
+      if (wakeAt !== null && wakeAt <= moment.now)
+        effects.push(...stepTicket(member, moment, config.name, { kind: 'wake' }));
     }
+    member.firstWakeAt = earliest(slots.map(({ wakeAt }) => wakeAt));
+  }
   const { listProgress: progress, lists } = member;
   effects.push(...followChange(member, moment));
   if (lists.isChanging && !member.lists.isChanging)
@@ -82,14 +85,7 @@ export function onAlarm(member: Member, moment: Moment): readonly MemberEffect[]
 
 /** When `onAlarm` has to run next; null: no deadline. */
 export const nextAlarm = (member: Member): Instant | null =>
-  earliest([member.listProgress?.askAt ?? null, firstWakeAt(member)]);
-
-/** Asked for twice with every input, so it looks at all tickets only when the first one has moved. */
-function firstWakeAt(member: Member): Instant | null {
-  if (member.firstWakeAt === undefined)
-    member.firstWakeAt = earliest([...member.tickets.values()].map(({ wakeAt }) => wakeAt));
-  return member.firstWakeAt;
-}
+  earliest([member.listProgress?.askAt ?? null, member.firstWakeAt]);
 
 /** Gives one input to one ticket, and returns its effects with names and units filled in. */
 export function stepTicket(
@@ -102,17 +98,22 @@ export function stepTicket(
   if (slot === undefined) return [];
   const result = step(slot.state, input, contextOf(member, moment, slot));
   slot.state = result.state;
-  if (slot.wakeAt === member.firstWakeAt) member.firstWakeAt = undefined;
-  else if (member.firstWakeAt !== undefined)
-    member.firstWakeAt = earliest([member.firstWakeAt, result.wakeAt]);
+  member.firstWakeAt = earliest([member.firstWakeAt, result.wakeAt]);
   slot.wakeAt = result.wakeAt;
   return result.effects.flatMap((effect) => translate({ member, moment, slot }, effect));
 }
 
-const NOBODY: ReadonlySet<MemberId> = new Set();
+/** Most steps ask about no peer, so no set is made. */
+const peersWith = ({ peers }: Member, isOne: (peer: Peer) => boolean): SomeMembers => ({
+  has: (id) => {
+    const peer = peers.get(id);
+    return peer !== undefined && isOne(peer);
+  },
+});
 
 function contextOf(member: Member, { now, epochMs }: Moment, slot: TicketSlot): TicketContext {
-  const { setup, peers, counted } = member;
+  const { setup, counted } = member;
+  const stops = member.stops.get(slot.config.name);
   return {
     now,
     epochMs,
@@ -121,22 +122,20 @@ function contextOf(member: Member, { now, epochMs }: Moment, slot: TicketSlot): 
     self: setup.self,
     members: counted.members,
     lists: counted.lists,
-    outsiders:
-      counted.digests.length === 0
-        ? NOBODY
-        : new Set(
-            [...peers].filter(([, { shown }]) => !knowsLists(counted, shown)).map(([id]) => id),
-          ),
-    markedPeers: new Set([...peers].filter(([, { isMarked }]) => isMarked).map(([id]) => id)),
+    outsiders: peersWith(
+      member,
+      ({ shown }) => counted.digests.length > 0 && !knowsLists(counted, shown),
+    ),
+    markedPeers: peersWith(member, ({ isMarked }) => isMarked),
     isJournalUsable: member.journalFailure === null,
-    stopTellers: new Set([...peers].flatMap(([id, { shown }]) => (shown === null ? [] : id))),
-    attributes: new Map([...slot.attributes].map(([name, { value }]) => [name, value])),
+    stopTellers: peersWith(member, ({ shown }) => shown !== null),
+    attributes: { get: (name) => slot.attributes.get(name)?.value },
     commitMarginMs: Math.min(marginOf(member), slot.config.expireMs * COMMIT_MARGIN_MAX),
     remindedTickets: slot.state.silent === null ? 0 : remindedTickets(member),
     ticketCount: member.tickets.size,
-    longestStopMs: member.stops.get(slot.config.name)?.longestMs ?? 0,
-    isIdle: member.stops.get(slot.config.name)?.isIdle === true,
-    stopping: member.stops.get(slot.config.name)?.stopping ?? null,
+    longestStopMs: stops?.longestMs ?? 0,
+    isIdle: stops?.isIdle === true,
+    stopping: stops?.stopping ?? null,
     unfit: member.unfit,
   };
 }

@@ -253,7 +253,7 @@ export function jitterMs(context: TicketContext): number {
 export function unmetPrerequisite(
   prerequisites: readonly AttributePrerequisite[],
   grantType: AttributePrerequisite['grantType'],
-  attributes: ReadonlyMap<string, string>,
+  attributes: TicketContext['attributes'],
 ): AttributePrerequisite | null {
   const isMet = ({ attribute, operator, value }: AttributePrerequisite): boolean =>
     (attributes.get(attribute) === value) === (operator === 'eq');

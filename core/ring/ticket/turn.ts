@@ -119,6 +119,8 @@ export function broadcast(turn: Turn, message: OutgoingMessage): void {
 /** A number that geobooth peers repeat in their answer; never 0, which booth daemons send. */
 export const freshNonce = (turn: Turn): number => turn.context.random.nextU32() || 1;
 
+export type SomeMembers = Pick<ReadonlySet<MemberId>, 'has'>;
+
 export interface TicketContext {
   readonly now: Instant;
   /** Wall clock at `now`, only for what people read. */
@@ -130,15 +132,15 @@ export interface TicketContext {
   /** A quorum is more than half of each of these: the members, and until a change of them has ended those before (R18). */
   readonly lists: readonly (readonly MemberId[])[];
   /** Members that do not know all of these lists: this one supports them only if it has promised to (R18). */
-  readonly outsiders: ReadonlySet<MemberId>;
+  readonly outsiders: SomeMembers;
   /** Peers that run geobooth, and so keep R1 and R2: their last authentic packet carried its mark. */
-  readonly markedPeers: ReadonlySet<MemberId>;
+  readonly markedPeers: SomeMembers;
   /** False while the journal cannot be written: no vote, no ack, no lease (R3). */
   readonly isJournalUsable: boolean;
   /** Peers that say whether they still stop resources: neither booth nor release 0.1.0 does. */
-  readonly stopTellers: ReadonlySet<MemberId>;
+  readonly stopTellers: SomeMembers;
   /** Geo attributes of this ticket at this site, for prerequisites. */
-  readonly attributes: ReadonlyMap<string, string>;
+  readonly attributes: Pick<ReadonlyMap<string, string>, 'get'>;
   /** The revoke of an expiring lease starts this much earlier, so that the cluster has stored it in time (R6). */
   readonly commitMarginMs: number;
   /** Tickets whose holder this member is, and of which it reminds members that do not answer. */

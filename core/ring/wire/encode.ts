@@ -171,10 +171,10 @@ function assemble(
   const bytes = new Uint8Array(textOffset + (text?.length ?? 0));
   const { marks, ...fields } = content;
   writeHeader(bytes, {
-    ...fields,
     opts: (key === null ? 0 : OPT_AUTHENTICATED) | marks,
     sentAt: key === null ? { secs: 0, usecs: 0 } : envelope.sentAt,
     length: bytes.length,
+    ...fields,
   });
   writePayload?.(bytes);
   if (key !== null) sign(bytes, key, coveredBytes);

@@ -98,12 +98,12 @@ const isBefore = (a: Seen, b: Seen | undefined): boolean =>
  */
 function forgetOverflow(memory: FreshnessMemory): FreshnessMemory {
   if (memory.size <= memory.capacity) return memory;
-  const [first = [], ...others] = memory.runs;
+  const first = memory.runs[0] ?? [];
   const rest = first.slice(1);
   return {
     ...memory,
     size: memory.size - 1,
     floorUs: Math.max(memory.floorUs, first[0]?.sentUs ?? 0),
-    runs: rest.length === 0 ? others : [rest, ...others],
+    runs: rest.length === 0 ? memory.runs.slice(1) : memory.runs.with(0, rest),
   };
 }

@@ -17,8 +17,9 @@ export function writeText(
   field: { readonly offset: number; readonly sizeBytes: number },
   text: string,
 ): void {
-  assert(fits(text, field.sizeBytes), `text fits a field of ${field.sizeBytes} bytes`);
-  encoder.encodeInto(text, bytes.subarray(field.offset, field.offset + field.sizeBytes - 1));
+  const room = bytes.subarray(field.offset, field.offset + field.sizeBytes - 1);
+  const { read } = encoder.encodeInto(text, room);
+  assert(read === text.length && !text.includes('\0'), 'text fits its field');
 }
 
 /**
