@@ -25,7 +25,7 @@ export function collectGarbage(): void {
   if (typeof collect === 'function') collect();
 }
 
-/** For a daemon that runs the scheduler on configurations of any size. */
+/** For a daemon with much to compute: the scheduler, or many tickets. */
 export function allowOptimizing(): void {
   setFlagsFromString('--turbofan');
 }

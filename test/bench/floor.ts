@@ -30,11 +30,15 @@ const STATUS_WITH_MODULES =
 
 /**
  * A renewal sends two datagrams, and two acks arrive; each is authenticated. Those of one moment share a flush before and one
- * after. A holder looks at the clock twice a second, as its host may have been suspended. Arguments: renewals at one
+ * after. A holder looks at the clock twice a second, as its host may have been suspended. Every 10 s it asks its
+ * cluster, and exchanges reports with two members. Arguments: renewals at one
  * moment, milliseconds between moments, seconds to measure, file.
  */
 const MESSAGES = `
+const { spawn } = require('node:child_process');
 const { createHmac } = require('node:crypto');
+const net = require('node:net');
+const { json } = require('node:stream/consumers');
 const authenticate = (bytes) => createHmac('sha1', 'key').update(bytes).digest();
 const socket = require('node:dgram').createSocket('udp4', authenticate);
 socket.bind(0, '127.0.0.1', async () => {
@@ -52,6 +56,14 @@ socket.bind(0, '127.0.0.1', async () => {
     await flush();
   }, everyMs);
   setInterval(() => process.uptime(), 500);
+  const tickets = Array.from({ length: (together * 10000) / everyMs }, (_, ticket) => ({ ticket, resources: [] }));
+  const server = net.createServer((peer) => peer.end(JSON.stringify(tickets))).listen(0, '127.0.0.1');
+  const shell = spawn('/bin/sh', ['-c', 'while read -r line; do echo "$line"; done']);
+  shell.stdout.resume();
+  setInterval(() => {
+    shell.stdin.write('tickets\\n');
+    for (const peer of [1, 2]) json(net.connect(server.address().port, '127.0.0.1'));
+  }, 10000);
   setTimeout(() => {
     const before = process.cpuUsage();
     setTimeout(() => {
@@ -79,7 +91,7 @@ export async function measureFloor(context: PartContext, count: Count): Promise<
     nodeStartMs: median(node),
     nodePrivateMib: mibIn(String(stdout), 'RssAnon'),
     changeMs: await timeBareRing(folder.path, ROUNDS),
-    messagesCpu: await messagesCpu(count, context.isQuick ? 10 : 30, folder.path),
+    messagesCpu: await messagesCpu(count, context.isQuick ? 20 : 60, folder.path),
   };
 }
 

@@ -51,7 +51,7 @@ const goals: Readonly<Record<Exclude<RowName, 'held' | 'site1Programs'>, Goal>> 
   site1Cpu: {
     limit: '×',
     by: { 1: 3, 100: 3, 1000: 2, pacemaker: 2 },
-    bound: ({ messagesCpu }) => ['a Node with only its messages and flushes', messagesCpu],
+    bound: ({ messagesCpu }) => ['a Node with only its messages, flushes and reports', messagesCpu],
   },
   site1Memory: { limit: 'unit', by: { 1: 60, 100: 65, 1000: 80 }, bound: nodeMemory },
   arbitratorMemory: { limit: 'unit', by: { 1: 50, 100: 60, 1000: 60 }, bound: nodeMemory },

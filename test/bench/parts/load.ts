@@ -28,7 +28,7 @@ export const loadPart: Part = {
   name: 'load',
   title: 'Rings of two sites and an arbitrator; site 1 renews each ticket every 10 s',
   needs: ['linux', 'root', 'namespaces', 'geobooth-build'],
-  limitSecs: { full: 1500, quick: 300 },
+  limitSecs: { full: 1700, quick: 350 },
   run: async (context) => {
     const loads = [
       instant(1),
