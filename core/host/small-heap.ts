@@ -1,4 +1,4 @@
-/** Keeps the memory of a daemon near what it uses. Memory in use gets no limit by this. */
+/** Keeps the memory of a program near what it uses. Memory in use gets no limit by this. */
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
@@ -14,7 +14,7 @@ const flags = [
   '--expose-gc',
 ];
 
-/** Call it before any loop has run long enough to be optimized. */
+/** For a daemon. Call it before any loop has run long enough to be optimized. */
 export function keepHeapSmall(): void {
   for (const flag of flags) setFlagsFromString(flag);
 }
@@ -28,4 +28,9 @@ export function collectGarbage(): void {
 /** For a daemon with much to compute: the scheduler, or many tickets. */
 export function allowOptimizing(): void {
   setFlagsFromString('--turbofan');
+}
+
+/** For a command with a large document: a fifth less memory for a tenth more time. */
+export function collectEarlier(): void {
+  setFlagsFromString('--heap-growing-percent=50');
 }
