@@ -58,7 +58,7 @@ describeWith(['linux', 'geobooth-build'], 'a slow cluster', () => {
       runCommand(join(distDirectory, 'geo'), [...line.split(' '), '-c', ring.config]);
     const checked = await geo('check');
     expect(checked).toMatchObject({ code: 0, stdout: expect.stringContaining(says) });
-    expect(checked.stdout).toContain('raise acquire-after by that');
+    expect(checked.stdout).toContain(logged.message);
     expect(checked.stdout).toMatch(/; this site can hold about 20 tickets\)\n$/);
 
     for (const name of others.slice(0, 20)) {

@@ -16,14 +16,17 @@ const REVOKING = COMMIT_MARGIN_MAX + MAX_DRIFT;
 const costOf = ({ revokeCostMs, setup }: Member): number | null =>
   revokeCostMs ?? setup.revokeCostMs ?? null;
 
-const shortestLeaseMs = (tickets: readonly TicketConfig[]): number =>
-  Math.min(...tickets.map(({ expireMs }) => expireMs));
-
 /** null: not measured. */
-export function capacityOf(member: Member): number | null {
-  const costMs = costOf(member);
-  if (costMs === null || member.tickets.size === 0) return null;
-  const leaseMs = shortestLeaseMs(member.setup.config.tickets);
+export const capacityOf = (member: Member): number | null =>
+  capacityFor(member.setup.config.tickets, costOf(member));
+
+/** `costMs`: what the cluster takes for each revoke; null: not measured. */
+export function capacityFor(
+  tickets: readonly TicketConfig[],
+  costMs: number | null,
+): number | null {
+  if (costMs === null || tickets.length === 0) return null;
+  const leaseMs = Math.min(...tickets.map(({ expireMs }) => expireMs));
   return Math.max(FEW, Math.floor(Number((leaseMs / costMs).toPrecision(2))));
 }
 
@@ -49,13 +52,14 @@ const TOO_SLOW =
 
 /**
  * Warns of more tickets than the site can hold, and also of fewer, if another site may take some of them over before their
- * revoke is stored here; null: neither. Without `costMs`, each revoke takes what the capacity implies.
+ * revoke is stored here; null: neither.
  */
 export function capacityWarning(
-  capacity: number,
   tickets: readonly TicketConfig[],
-  costMs = shortestLeaseMs(tickets) / capacity,
+  costMs: number | null,
 ): string | null {
+  const capacity = capacityFor(tickets, costMs);
+  if (capacity === null || costMs === null) return null;
   const count = tickets.length;
   const held = Math.min(count, capacity);
   const lateMs = Math.max(
@@ -73,7 +77,7 @@ export const capacityText = (capacity: number): string =>
   `this site can hold about ${String(capacity)} tickets`;
 
 export function capacityEvent(member: Member, capacity: number): LogEvent {
-  const doubt = capacityWarning(capacity, member.setup.config.tickets, costOf(member) ?? 0);
+  const doubt = capacityWarning(member.setup.config.tickets, costOf(member));
   const [level, message] = [
     doubt === null ? 'info' : 'warning',
     doubt ?? capacityText(capacity),

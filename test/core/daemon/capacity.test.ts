@@ -42,10 +42,10 @@ test.each([
   ]);
 });
 
-test('geo check, which knows only the number, warns of late revokes as the log does', () => {
-  expect(capacityWarning(63, config.tickets)).toContain('may come 4 s after another site');
+test('the warning of late revokes ends with the acquire-after that it names', () => {
+  expect(capacityWarning(config.tickets, 160)).toContain('may come 4 s after another site');
   const waiting = config.tickets.map((ticket) => ({ ...ticket, acquireAfterMs: 4000 }));
-  expect(capacityWarning(63, waiting)).toBeNull();
+  expect(capacityWarning(waiting, 160)).toBeNull();
 });
 
 test('leases are given up as much earlier as all revokes take, however quick single commits are', () => {

@@ -10,7 +10,8 @@ import {
 } from '../../../base/problem.ts';
 import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
 import { findMember } from '../../../ring/config/own-member.ts';
-import { capacityText, capacityWarning } from '../../../ring/member/capacity.ts';
+import { readRevokeCost } from '../../../daemon/journal/revoke-cost.ts';
+import { capacityFor, capacityText, capacityWarning } from '../../../ring/member/capacity.ts';
 import type { Readiness } from '../../../ring/view/explanation.ts';
 import { shortLease } from '../../../ring/view/short-lease.ts';
 import { localSocketIn, readKey } from '../../../client/here/member-and-key.ts';
@@ -29,11 +30,15 @@ export async function check({ here, format }: Call, terminal: Terminal): Promise
   const path = here.configPath;
   const file = await here.file();
   const ready = await askDaemon(here);
-  const capacity = ready?.capacity ?? null;
+  // With the tickets of the file, which may not be in force yet.
+  const [tickets, costMs] = [file.config?.tickets ?? [], readRevokeCost(here.stateDir)];
+  const capacity = capacityFor(tickets, costMs) ?? ready?.capacity ?? null;
+  const doubt = capacityWarning(tickets, costMs);
   const problems = [
     ...(await problemsOf(file)),
     ...(await problemsOfCluster(here)),
-    ...(ready === null ? [] : problemsOfRing(ready, file.config)),
+    ...(ready === null ? [] : silentMembers(ready)),
+    ...(doubt === null ? [] : [warning('too-many-tickets', doubt)]),
   ];
   const isValid = file.config !== null && !hasErrors(problems);
   if (format === 'json') printJson(terminal, { path, isValid, problems, capacity });
@@ -66,18 +71,10 @@ async function askDaemon(here: Here): Promise<Readiness | null> {
   return ready.ok ? ready.value : null;
 }
 
-/** Members that the daemon does not reach, and more tickets than this site can revoke in time. */
-function problemsOfRing(
-  { findings, capacity = null }: Readiness,
-  config: RingConfig | null,
-): readonly Problem[] {
-  const silent = findings.filter(({ state }) => state === 'member-silent');
-  const doubt = capacity === null ? null : capacityWarning(capacity, config?.tickets ?? []);
-  return [
-    ...silent.map(({ state, message }) => warning(state, message)),
-    ...(doubt === null ? [] : [warning('too-many-tickets', doubt)]),
-  ];
-}
+const silentMembers = ({ findings }: Readiness): readonly Problem[] =>
+  findings.flatMap(({ state, message }) =>
+    state === 'member-silent' ? warning(state, message) : [],
+  );
 
 /** Resources in the cluster of this host that wait for a ticket which no ring has, or that may stop too late. */
 async function problemsOfCluster(here: Here): Promise<readonly Problem[]> {
