@@ -35,6 +35,7 @@ describeWith(['linux', 'geobooth-build'], 'booth.conf is read once', () => {
     'geo booth ticket explain t',
     'geo booth create ip 127.0.0.1 --dry-run',
     'booth list',
+    'boothd daemon -S --self 127.0.0.1 --state-dir /dev/null/state -l /dev/null/lock',
   ])('by %s', async (line) => {
     const [program = '', ...words] = line.split(' ');
     const args = ['-r', at('watcher.cjs'), join(distDirectory, program), ...words];

@@ -57,7 +57,8 @@ async function run(
 ): Promise<number> {
   const read = settingsIn(line);
   const settings = read.ok ? read.value : { ...defaults, format: 'json' };
-  const call: Call = { ...line, program, argv, ...settings, ...hereOf(line.flags) };
+  // Spreading `here` would resolve it.
+  const call: Call = Object.assign(hereOf(line.flags), { ...line, program, argv, ...settings });
   const start = async (to: Terminal): Promise<number> => {
     const refused = refusalOf(call);
     if (refused !== null) return misusedBecause(call, to, refused);
