@@ -1,4 +1,5 @@
 // Three Nodes that do only what a grant and a revoke wait for: messages, flushes and programs. They know no ticket.
+// Programs are started as geobooth does it, because Node's own way takes longer.
 import { fork, type ChildProcess } from 'node:child_process';
 import { createHmac } from 'node:crypto';
 import { createSocket } from 'node:dgram';

@@ -31,8 +31,8 @@ const STATUS_WITH_MODULES =
 /**
  * A renewal sends two datagrams, and two acks arrive; each is authenticated. Those of one moment share a flush before and one
  * after. A holder looks at the clock twice a second, as its host may have been suspended. Every 10 s it asks its
- * cluster, and exchanges reports with two members. Arguments: renewals at one
- * moment, milliseconds between moments, seconds to measure, file.
+ * cluster, and exchanges reports with two members. The measurement begins when all that has run twice. Arguments: renewals
+ * at one moment, milliseconds between moments, seconds to measure, file.
  */
 const MESSAGES = `
 const { spawn } = require('node:child_process');
@@ -71,7 +71,7 @@ socket.bind(0, '127.0.0.1', async () => {
       console.log((60 * (user + system)) / 1e6 / seconds);
       process.exit();
     }, 1000 * seconds);
-  }, 1000);
+  }, 21000);
 });`;
 
 const messagesCpu = async (count: Count, seconds: number, folder: string): Promise<number> => {
@@ -91,7 +91,7 @@ export async function measureFloor(context: PartContext, count: Count): Promise<
     nodeStartMs: median(node),
     nodePrivateMib: mibIn(String(stdout), 'RssAnon'),
     changeMs: await timeBareRing(folder.path, ROUNDS),
-    messagesCpu: await messagesCpu(count, context.isQuick ? 20 : 60, folder.path),
+    messagesCpu: await messagesCpu(count, context.isQuick ? 10 : 30, folder.path),
   };
 }
 

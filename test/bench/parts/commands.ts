@@ -1,5 +1,5 @@
 // How long a person or a script waits for a command, against the start of Node itself.
-import { randomInt } from 'node:crypto';
+import { randomInt, randomUUID } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { startProcess } from '../../support/background-process.ts';
@@ -15,7 +15,7 @@ const bareNode = 'node -e 0';
 /** How much longer than a Node that does nothing. */
 const goalsMs = { 'booth list': 15, 'geo --help': 20 } as const;
 const ADDRESS = '127.0.0.1';
-/** What `booth list` needs of Node: it reads a file, signs a request, sends it, and prints when the daemon has hung up. */
+/** What `booth list` needs of Node: it reads a file, signs, sends, and prints. The daemon hangs up on what it sends. */
 const bareClient = (configuration: string, port: number): string => `
 const text = require('node:fs').readFileSync(${JSON.stringify(configuration)});
 const request = require('node:crypto').createHmac('sha1', text).update(text).digest();
@@ -76,7 +76,9 @@ async function startDaemon(context: PartContext, port: number): Promise<string> 
   context.onEnd(() => folder.remove());
   const configuration = join(folder.path, 'booth.conf');
   const members = ['site = 127.0.0.1', 'site = 127.0.0.2', 'arbitrator = 127.0.0.3'];
-  const lines = [`port = ${String(port)}`, ...members, 'ticket = "web"', ''];
+  const key = join(folder.path, 'booth.key');
+  await writeFile(key, randomUUID(), { mode: 0o600 });
+  const lines = [`port = ${String(port)}`, `authfile = ${key}`, ...members, 'ticket = "web"', ''];
   await writeFile(configuration, lines.join('\n'));
   const daemon = await startProcess(join(distDirectory, 'boothd'), [
     'daemon',
