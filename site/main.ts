@@ -50,12 +50,7 @@ const guardCommand = (): readonly string[] => [
 ];
 const agentPath = (): string => agentSearchPath(process.env['PATH']);
 
-/** With a hundred tickets, optimizing takes as much time as it saves; with a thousand it saves two fifths. */
-const MANY_TICKETS = 200;
-
 const openCluster: DaemonRole['openCluster'] = async (settings, world) => {
-  const { local, config } = settings;
-  if (local.cluster === 'embedded' || config.tickets.length > MANY_TICKETS) allowOptimizing();
   const opened = await openOwn(settings, world);
   if (!opened.ok || opened.value === null) return opened;
   return ok({ ...opened.value, port: withMoveStandby(opened.value.port, world) });
@@ -100,6 +95,7 @@ async function openEmbedded(
   { stateDir, local, config }: DaemonSettings,
   { clock, log }: { readonly clock: Clock; readonly log: Log },
 ): Promise<Result<OpenedCluster, Problem>> {
+  allowOptimizing();
   const { runEmbedded } = await import('./io/run-embedded.ts');
   const { clusterReports } = await import('./io/cluster-report.ts');
   const opened = await runEmbedded({

@@ -25,7 +25,7 @@ export function collectGarbage(): void {
   if (typeof collect === 'function') collect();
 }
 
-/** For a daemon with much to compute: the scheduler, or many tickets. */
+/** For a daemon with much to compute: an embedded cluster, a large CIB, or many tickets. */
 export function allowOptimizing(): void {
   setFlagsFromString('--turbofan');
 }

@@ -45,30 +45,15 @@ export function drivePacemaker(world: PacemakerWorld, start: PacemakerState): Pa
   let lastRequest = 0;
   let isClosed = false;
   let onSeatLost = (): void => undefined;
-  /** Commits that wait for others of the same moment. */
-  const gathered: PacemakerInput[] = [];
-  const wake = (): void => {
-    give({ kind: 'wake' });
-  };
+  const commits = gatheredCommits(world, () => give({ kind: 'wake' }));
   const give = (input: PacemakerInput): void => {
     if (isClosed) return;
-    if (input.kind === 'commit') return gather(input);
+    if (input.kind === 'commit') return commits.add(input, state);
     const moment = { now: clock.now(), epochMs: clock.epochMs() };
-    const next = stepPacemaker(state, [...gathered.splice(0), input], moment);
+    const next = stepPacemaker(state, [...commits.take(), input], moment);
     ({ state } = next);
     for (const effect of next.effects) perform(effect);
-    clock.setAlarm(nextWakeAt(state, moment), wake);
-  };
-  /** Nobody waits for a renewal, so it takes the alarm, which is a millisecond slower, and meets more of its kind. */
-  const gather = (input: Extract<PacemakerInput, { readonly kind: 'commit' }>): void => {
-    if (gathered.push(input) === 1) clock.setAlarm(clock.now(), wake);
-    if (
-      input.changes.every(({ ticket, granted }) => granted && ticketIn(state, ticket).held !== null)
-    )
-      return;
-    world.defer(() => {
-      if (gathered.length > 0) wake();
-    });
+    clock.setAlarm(nextWakeAt(state, moment), () => give({ kind: 'wake' }));
   };
   const perform = (effect: PacemakerEffect): void => {
     if (effect.kind === 'run') {
@@ -112,8 +97,40 @@ export function drivePacemaker(world: PacemakerWorld, start: PacemakerState): Pa
     },
     state: () => state,
     close: () => {
+      commits.passOnRevokes();
       isClosed = true;
       clock.setAlarm(null, () => undefined);
+    },
+  };
+}
+
+type Commit = Extract<PacemakerInput, { readonly kind: 'commit' }>;
+
+interface GatheredCommits {
+  readonly add: (commit: Commit, state: PacemakerState) => void;
+  readonly take: () => readonly Commit[];
+  /** Has the step begin at once if a revoke waits for it: that cancels a grant which is being written. */
+  readonly passOnRevokes: () => void;
+}
+
+/** Keeps commits for the next step, and has it begin soon: a step costs the same for one ticket as for hundreds. */
+function gatheredCommits({ clock, defer }: PacemakerWorld, wake: () => void): GatheredCommits {
+  const gathered: Commit[] = [];
+  return {
+    add: (commit, state) => {
+      if (gathered.push(commit) === 1) clock.setAlarm(clock.now(), wake);
+      // The alarm takes a millisecond, in which more renewals arrive. All else goes on sooner.
+      const isRenewal = commit.changes.every(
+        ({ ticket, granted }) => granted && ticketIn(state, ticket).held !== null,
+      );
+      if (isRenewal) return;
+      defer(() => {
+        if (gathered.length > 0) wake();
+      });
+    },
+    take: () => gathered.splice(0),
+    passOnRevokes: () => {
+      if (gathered.some(({ changes }) => changes.some(({ granted }) => !granted))) wake();
     },
   };
 }

@@ -134,6 +134,19 @@ describe('the alarm', () => {
     expect(rung).toEqual(['second']);
   });
 
+  it('that is set again for the same moment makes the newer call, also from within a call', async () => {
+    const clock = clockOn(systemTime);
+    const at = after(clock.now(), 5);
+    const rung: string[] = [];
+    clock.setAlarm(at, () => rung.push('replaced'));
+    clock.setAlarm(at, () => {
+      rung.push('first');
+      clock.setAlarm(at, () => rung.push('again'));
+    });
+    await waitUntil('the second call', () => rung.includes('again'), { everyMs: 5 });
+    expect(rung).toEqual(['first', 'again']);
+  });
+
   it('further ahead than a timer can count does not ring now', async () => {
     const clock = clockOn(systemTime);
     let hasRung = false;

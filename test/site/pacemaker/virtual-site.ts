@@ -35,6 +35,8 @@ export function virtualSite(behave: (call: ToolCall) => Behaviour = () => TOOL_M
       const untilMs = time.nowMs() + ms;
       while (time.doNext(untilMs));
     },
+    /** The least time that an alarm takes. */
+    alarmMs: 0,
     /** Commits the changes; their outcomes are added to `outcomes` in the order in which they come. */
     commit: (...changes: readonly TicketCommit[]): void => {
       for (const { ticket } of changes) site.outcomes.delete(ticket);
@@ -60,7 +62,7 @@ export function virtualSite(behave: (call: ToolCall) => Behaviour = () => TOOL_M
         epochMs: () => EPOCH_MS + time.nowMs(),
         setAlarm: (at, call) => {
           if (alarm !== null) time.cancel(alarm);
-          alarm = at === null ? null : time.at(at, call);
+          alarm = at === null ? null : time.at(Math.max(at, time.nowMs() + site.alarmMs), call);
         },
       },
       log: { write: (event) => void events.push(event) },
