@@ -1,12 +1,14 @@
 /** The words of crmsh and of the tools of Pacemaker and Corosync, with the command of geo for each. */
+import { splitAt, wordsBehind } from '../../terminal/options.ts';
+import { colocation, location, order, ticketTie } from './crmsh-constraints.ts';
+import { byPcs, type Instead, isName, isPair, noMatch, offer } from './offer.ts';
+import * as tools from './pacemaker-tools.ts';
 
-/** The words typed behind the name become a command, or a sentence with commands. */
-export type Instead = (words: readonly string[]) => string;
-
+/** A command that takes the typed words as they are, if all of them fit. */
 const command =
-  (start: string, missing = ''): Instead =>
+  (start: string, missing?: string, fits = isName): Instead =>
   (words) =>
-    `"${['geo', start, ...(words.length === 0 && missing !== '' ? [missing] : words)].join(' ')}"`;
+    words.every(fits) ? offer(start, words.length === 0 ? missing : words) : noMatch(start);
 
 /** A command that takes nothing of what was typed. */
 const only =
@@ -14,152 +16,88 @@ const only =
   () =>
     `"geo ${start}"${about}`;
 
-const isPair = (word: string): boolean => word.includes('=');
-const withoutColon = (word: string): string => word.replace(/:$/, '');
-
-/** `web:Master` → `Promoted web`. */
-function inRole(word: string): string {
-  const [name = '', role] = word.split(':');
-  const roles: Readonly<Record<string, string>> = { Master: 'Promoted ', Slave: 'Unpromoted ' };
-  return role === undefined ? name : `${roles[role] ?? `${role} `}${name}`;
+/** `NAME… [meta NAME=VALUE…]`; null: there are other words. */
+function namesAndMeta(words: readonly string[]) {
+  const sections = splitAt(words, ['meta']);
+  const meta = wordsBehind(sections, 'meta') ?? [];
+  return sections.head.every(isName) && meta.every(isPair) ? { names: sections.head, meta } : null;
 }
 
-/** `o Mandatory: a b:stop` → `start a then stop b kind=Mandatory`. */
-function order(words: readonly string[]): string {
-  const [id = 'ID', how = '', ...rest] = words;
-  const ends = (how.endsWith(':') ? rest : [how, ...rest]).filter((word) => !isPair(word));
-  if (ends.length > 2) return '"geo constraint order set", which takes more than two resources';
-  const [first = 'FIRST', then = 'THEN'] = ends.map((end) => end.split(':').toReversed().join(' '));
-  const kind = /^(?:Mandatory|Optional|Serialize):$/.test(how) ? ` kind=${withoutColon(how)}` : '';
-  const options = [...rest.filter(isPair), `id=${id}`].join(' ');
-  return `"geo constraint order ${first} then ${then}${kind} ${options}"`;
-}
-
-function colocation(words: readonly string[]): string {
-  const [id = 'ID', score = 'SCORE:', one = 'RESOURCE', other = 'RESOURCE', third] = words;
-  if (third !== undefined && !isPair(third))
-    return '"geo constraint colocation set", which takes more than two resources';
-  const ends = `${inRole(one)} with ${inRole(other)}`;
-  return `"geo constraint colocation add ${ends} score=${infinity(score)} id=${id}"`;
-}
-
-function location(words: readonly string[]): string {
-  const [, resource = 'RESOURCE', score = 'SCORE:', node = 'NODE'] = words;
-  if (words.includes('rule')) return `"geo constraint location ${resource} rule score=SCORE RULE"`;
-  return `"geo constraint location ${resource} prefers ${node}=${infinity(score)}"`;
-}
-
-const infinity = (score: string): string => withoutColon(score).replace(/inf$/, 'INFINITY');
-
-function ticketTie(words: readonly string[]): string {
-  const [id = 'ID', ticket = 'TICKET:', resource = 'RESOURCE', ...rest] = words;
-  const options = [...rest.filter(isPair), `id=${id}`].join(' ');
-  const others = rest.filter((word) => !isPair(word));
-  const name = withoutColon(ticket);
-  if (others.length === 0)
-    return `"geo constraint ticket add ${name} ${inRole(resource)} ${options}"`;
-  const roles = [resource, ...others].some((one) => one.includes(':')) ? ' role=ROLE' : '';
-  const all = [resource, ...others].map((one) => one.split(':')[0]).join(' ');
-  return `"geo constraint ticket set ${all}${roles} setoptions ticket=${name} ${options}"`;
-}
-
-function standby(words: readonly string[]): string {
-  const node = valueOf(words, '-N', '--node') ?? valueOf(words, '-U', '--uname');
-  const value = valueOf(words, '-v', '--update') ?? 'on';
-  const isOver =
-    /^(?:off|false|no|0)$/i.test(value) || words.some((word) => /^-(?:D|-delete)$/.test(word));
-  return `"${['geo node', isOver ? 'unstandby' : 'standby', node ?? []].flat().join(' ')}"`;
+function group(words: readonly string[]): string {
+  const { names = [], meta = [] } = namesAndMeta(words) ?? {};
+  if (names.length < 2) return noMatch('resource group add');
+  const add = offer('resource group add', names);
+  return meta.length === 0 ? add : `${add}, then ${offer('resource meta', names[0], meta)}`;
 }
 
 /** crmsh names the clone first, then the resource in it. */
 const cloned =
-  (verb: string): Instead =>
-  ([id = 'CLONE_ID', resource = 'RESOURCE', ...rest]) =>
-    `"${['geo resource', verb, resource, id, ...rest.filter(isPair)].join(' ')}"`;
+  (start: string): Instead =>
+  (words) => {
+    const { names = [], meta = [] } = namesAndMeta(words) ?? {};
+    return names.length === 2 ? offer(start, names.toReversed(), meta) : noMatch(start);
+  };
 
-/** Both have the same words for operations and meta attributes. */
-function primitive(words: readonly string[]): string {
-  const [id = 'ID', agent = 'AGENT', ...rest] = words.filter((word) => word !== 'params');
-  const isFence = agent.startsWith('stonith:');
-  const noun = isFence ? 'stonith' : 'resource';
-  return `"${['geo', noun, 'create', id, agent.replace(/^stonith:/, ''), ...rest].join(' ')}"`;
+/** Parameters may stand anywhere in crmsh, but come first in geo. */
+function primitive([id = 'ID', agent = 'AGENT', ...rest]: readonly string[]): string {
+  const start = agent.startsWith('stonith:') ? 'stonith create' : 'resource create';
+  const sections = splitAt(rest, ['params', 'op', 'meta']);
+  const parameters = [...sections.head, ...(wordsBehind(sections, 'params') ?? [])];
+  const others = sections.parts.filter(({ keyword }) => keyword !== 'params');
+  const pairs = others.flatMap(({ keyword, words }) => words.slice(keyword === 'op' ? 1 : 0));
+  const isDescribed = sections.head.some((word) => word.startsWith('description='));
+  if (agent.startsWith('@') || isDescribed || ![...parameters, ...pairs].every(isPair))
+    return noMatch(start);
+  const more = others.flatMap(({ keyword, words }) => [keyword, ...words]);
+  return offer(start, id, agent.replace(/^stonith:/, ''), parameters, more);
 }
 
-/** The value behind one of the spellings of an option. */
-const valueOf = (words: readonly string[], ...spellings: readonly string[]): string | undefined =>
-  words.flatMap((word, index) => {
-    const [name = '', value] = word.split('=');
-    return spellings.includes(name) ? [value ?? words[index + 1] ?? ''] : [];
-  })[0];
-
-const has = (words: readonly string[], ...spellings: readonly string[]): boolean =>
-  words.some((word) => spellings.includes(word));
-
-function crmTicket(words: readonly string[]): string {
-  const ticket = valueOf(words, '-t', '--ticket') ?? 'TICKET';
-  const verbs = [
-    ['grant', '-g', '--grant'],
-    ['revoke', '-r', '--revoke'],
-    ['standby', '-s', '--standby'],
-    ['unstandby', '-a', '--activate'],
-    ['cleanup', '-c', '--cleanup'],
-  ] as const;
-  const [verb] = verbs.find(([, ...spellings]) => has(words, ...spellings)) ?? [];
-  return verb === undefined ? '"geo booth status"' : `"geo booth ticket ${verb} ${ticket}"`;
+/** `RESOURCE [NODE] [LIFETIME]`. */
+function migrate([resource = 'RESOURCE', ...rest]: readonly string[]): string {
+  const time = rest.find((word) => /^PT?\d+[YMWDHS]/.test(word));
+  const [node, ...more] = rest.filter((word) => word !== time);
+  const isPlain = more.length === 0 && node !== 'force' && rest.every(isName);
+  return isPlain ? tools.moveOrBan(resource, node, time) : noMatch('resource move-with-constraint');
 }
 
-function crmResource(words: readonly string[]): string {
-  const resource = valueOf(words, '-r', '--resource') ?? 'RESOURCE';
-  const node = valueOf(words, '-N', '--node', '-H', '--host');
-  const verbs = [
-    ['cleanup', '-C', '--cleanup', '-R', '--refresh', '-P'],
-    ['move', '-M', '--move'],
-    ['ban', '-B', '--ban'],
-    ['clear', '-U', '--clear', '--un-move'],
-    ['restart', '--restart'],
-    ['config', '-q', '--query-xml'],
-  ] as const;
-  const [verb] = verbs.find(([, ...spellings]) => has(words, ...spellings)) ?? [];
-  const where = node === undefined || verb === 'cleanup' ? '' : ` ${node}`;
-  return verb === undefined
-    ? '"geo resource status"'
-    : `"geo resource ${verb} ${resource}${where}"`;
+function parameter([resource, verb, name = 'NAME', value = 'VALUE']: readonly string[]): string {
+  if (verb === 'show') return offer('resource config', resource);
+  if (verb === 'delete') return offer('resource update', resource, `${name}=`);
+  return verb === 'set'
+    ? offer('resource update', resource, `${name}=${value}`)
+    : noMatch('resource update');
 }
 
-/** A service of rgmanager is a resource or a group here. */
-function clusvcadm(words: readonly string[]): string {
-  const verbs = [
-    ['enable', '-e'],
-    ['disable', '-d', '-s'],
-    ['restart', '-R'],
-    ['move', '-r'],
-  ] as const;
-  const [verb, ...flags] = verbs.find(([, ...spellings]) => has(words, ...spellings)) ?? ['status'];
-  const resource = valueOf(words, ...flags) ?? [];
-  const node = verb === 'move' ? (valueOf(words, '-m') ?? []) : [];
-  return `"${['geo resource', verb, resource, node].flat().join(' ')}"`;
+const ticketVerbs = new Map([
+  ['grant', 'grant'],
+  ['revoke', 'revoke'],
+  ['standby', 'standby'],
+  ['activate', 'unstandby'],
+  ['delete', 'cleanup'],
+  ['show', 'explain'],
+]);
+
+function siteTicket([typed = '', ticket = 'TICKET']: readonly string[]): string {
+  const verb = ticketVerbs.get(typed);
+  return verb === undefined ? noMatch('booth ticket') : offer('booth ticket', verb, ticket);
 }
 
-function stonithAdmin(words: readonly string[]): string {
-  const node = valueOf(words, '-B', '--reboot', '-F', '--fence');
-  return node === undefined ? '"geo stonith status"' : `"geo stonith fence ${node}"`;
-}
-
-function maintenance([state = 'on', resource]: readonly string[]): string {
-  const value = String(state !== 'off');
+function maintenance([state, resource]: readonly string[]): string {
+  if (state !== 'on' && state !== 'off') return noMatch('resource meta');
+  const value = String(state === 'on');
   return resource === undefined
-    ? `"geo property set maintenance-mode=${value}"`
-    : `"geo resource meta ${resource} maintenance=${value}"`;
+    ? offer('property set', `maintenance-mode=${value}`)
+    : offer('resource meta', resource, `maintenance=${value}`);
 }
 
 const inRoleOnly =
   (role: string): Instead =>
   ([resource = 'RESOURCE']) =>
-    `"geo resource meta ${resource} target-role=${role}"`;
+    offer('resource meta', resource, `target-role=${role}`);
 
-const attributes = only('node attribute NODE NAME=VALUE');
+/** geo sets no attributes that last only until a reboot. */
+const transient: Instead = () => noMatch('node attribute');
 const page = only('ui', ', which prints a link to the web page');
-const members = only('status', ', which shows the members of the ring');
 
 /** By the words that are typed; the longest name counts. */
 export const foreignWords: Readonly<Record<string, Instead>> = {
@@ -168,68 +106,65 @@ export const foreignWords: Readonly<Record<string, Instead>> = {
     ' shows the configuration; "geo help" lists the commands that change it',
   ),
   'configure primitive': primitive,
-  'configure group': command('resource group add'),
-  'configure clone': cloned('clone'),
-  'configure ms': cloned('promotable'),
+  'configure group': group,
+  'configure clone': cloned('resource clone'),
+  'configure ms': cloned('resource promotable'),
   'configure order': order,
   'configure colocation': colocation,
   'configure location': location,
   'configure rsc_ticket': ticketTie,
-  'configure property': command('property set', 'OPTION=VALUE'),
-  'configure rsc_defaults': command('resource defaults update', 'OPTION=VALUE'),
-  'configure op_defaults': command('resource op defaults update', 'OPTION=VALUE'),
+  'configure property': command('property set', 'OPTION=VALUE', isPair),
+  'configure rsc_defaults': command('resource defaults update', 'OPTION=VALUE', isPair),
+  'configure op_defaults': command('resource op defaults update', 'OPTION=VALUE', isPair),
   'configure show': only('config'),
-  'configure delete': command('resource delete', 'RESOURCE'),
+  'configure delete': (words) =>
+    `${command('resource delete', 'ID')(words)}, or for constraints ${command('constraint delete', 'ID')(words)}`,
   'resource start': command('resource enable', 'RESOURCE'),
   'resource stop': command('resource disable', 'RESOURCE'),
-  'resource migrate': command('resource move', 'RESOURCE'),
+  'resource migrate': migrate,
   'resource unmigrate': command('resource clear', 'RESOURCE'),
   'resource unmove': command('resource clear', 'RESOURCE'),
-  'resource param': ([resource = 'RESOURCE', , name = 'NAME', value = 'VALUE']) =>
-    `"geo resource update ${resource} ${name}=${value}"`,
+  'resource param': parameter,
   'resource promote': inRoleOnly('Promoted'),
   'resource demote': inRoleOnly('Unpromoted'),
   'resource scores': only('simulate'),
-  'resource trace': only('status', ', which shows what an agent said that failed'),
-  'node clearstate': command('stonith confirm'),
-  'node fence': command('stonith fence'),
+  'resource trace': () => noMatch('resource debug-monitor'),
+  'node clearstate': ([node = 'NODE']) => byPcs('confirm', node),
+  'node fence': ([node = 'NODE']) => byPcs('fence', node),
   'node online': command('node unstandby'),
   'node ready': command('node unmaintenance'),
   'node show': only('status --full'),
-  'site ticket': command('booth ticket', 'grant TICKET'),
-  'ra list': command('resource agents'),
+  'site ticket': siteTicket,
+  'ra list': (words) => offer('resource agents', words.length === 0 ? [] : words.join(':')),
   'ra classes': only('resource standards'),
-  'ra info': command('resource describe', 'AGENT'),
+  'ra info': ([agent = 'AGENT']) => offer('resource describe', agent),
   'cluster health': only('doctor'),
   'cluster init': only(
     'booth setup',
     ', which makes a ring of sites; a site of one host makes its CIB itself',
   ),
   'cluster geo_init': only('booth setup'),
-  'cluster geo_join': command('booth join'),
-  'cluster geo_init_arbitrator': command('booth join'),
+  'cluster geo_join': only('booth join INVITATION'),
+  'cluster geo_init_arbitrator': only('booth join INVITATION'),
   crm_mon: only('status'),
-  crm_verify: (words) => {
-    const file = valueOf(words, '-x', '--xml-file');
-    return file === undefined ? '"geo simulate" and "geo check"' : `"geo simulate --cib ${file}"`;
-  },
-  crm_simulate: only('simulate'),
-  crm_ticket: crmTicket,
-  crm_resource: crmResource,
-  crm_node: only('status --full'),
-  crm_standby: standby,
-  crm_attribute: only('property set OPTION=VALUE', ' or "geo node attribute NODE NAME=VALUE"'),
-  crm_failcount: only('resource failcount'),
+  crm_verify: tools.crmVerify,
+  crm_simulate: tools.crmSimulate,
+  crm_ticket: tools.crmTicket,
+  crm_resource: tools.crmResource,
+  crm_node: tools.crmNode,
+  crm_standby: tools.crmStandby,
+  crm_attribute: tools.crmAttribute,
+  crm_failcount: tools.crmFailcount,
   crm_report: only('report'),
   cibadmin: only('cluster cib FILE', ', and "geo cluster cib-push FILE" for a changed one'),
-  stonith_admin: stonithAdmin,
+  stonith_admin: tools.stonithAdmin,
   crmadmin: only('status --full'),
-  crm_master: attributes,
-  attrd_updater: attributes,
+  crm_master: transient,
+  attrd_updater: transient,
   crm_shadow: only('cluster cib FILE', '; with -f FILE every command works on that copy'),
-  'corosync-cfgtool': members,
-  'corosync-quorumtool': members,
-  'corosync-cmapctl': only('booth config'),
+  'corosync-cfgtool': tools.cfgtool,
+  'corosync-quorumtool': tools.quorumtool,
+  'corosync-cmapctl': tools.cmapctl,
   'corosync-keygen': () => '"booth-keygen FILE"',
   'corosync-notifyd': only('alert create path=PROGRAM'),
   assist: only('constraint colocation add'),
@@ -237,11 +172,16 @@ export const foreignWords: Readonly<Record<string, Instead>> = {
   script: only('resource create', ' for each resource'),
   template: only('resource create', ' for each resource'),
   cibstatus: only('simulate', ' with --ticket-grant, --ticket-revoke or --node-down'),
-  corosync: only('booth config'),
+  corosync: ([verb = 'show']) =>
+    verb === 'reload'
+      ? offer('booth reload')
+      : ['show', 'get'].includes(verb)
+        ? offer('booth config')
+        : noMatch('booth'),
   maintenance,
   clustat: only('status'),
-  clusvcadm,
-  cman_tool: members,
+  clusvcadm: tools.clusvcadm,
+  cman_tool: tools.cmanTool,
   ccs_tool: only('booth sync --activate'),
   mkqdisk: only('booth member add arbitrator ADDRESS', ', which takes the place of a quorum disk'),
   luci_admin: page,

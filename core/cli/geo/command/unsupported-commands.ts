@@ -4,7 +4,8 @@ import { tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { shellWord } from '../resource/command-lines.ts';
 import type { Call, Command } from '../../terminal/command.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';
-import { foreignWords, type Instead } from './foreign-words.ts';
+import { foreignWords } from './foreign-words.ts';
+import type { Instead } from './offer.ts';
 
 const newMember = 'a site has one host; "geo booth member add site ADDRESS" adds another site';
 const formerMember = 'a site has one host; "geo booth member remove ADDRESS" removes a site';
@@ -120,7 +121,7 @@ function sayInstead({ verb, words, here }: Call, terminal: Terminal): ExitCode {
     ? `"pcs ${[...verb, ...typed].join(' ')}"`
     : typeof instead === 'string'
       ? instead.replaceAll('{}', typed.length === 0 ? 'NAME' : typed.join(' '))
-      : (instead ?? foreignWords[name])?.(typed);
+      : (instead?.(typed) ?? foreignWords[name]?.(words));
   const message = `"geo ${name}" is not offered; instead: ${filled ?? '"geo help"'}`;
   return tellErrors(terminal, [problem('usage', message)]);
 }

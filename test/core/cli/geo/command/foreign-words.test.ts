@@ -26,9 +26,9 @@ describe('a command of another tool is answered in one line, with the command to
     ],
     [
       'configure order o Optional: db:promote web',
-      'constraint order promote db then web kind=Optional id=o',
+      'constraint order promote db then promote web kind=Optional id=o',
     ],
-    ['configure location l web 50: alpha', 'constraint location web prefers alpha=50'],
+    ['configure location l web 50: alpha', 'constraint location add l web alpha score=50'],
     [
       'configure rsc_ticket r T: db:Master loss-policy=demote',
       'constraint ticket add T Promoted db loss-policy=demote id=r',
@@ -48,7 +48,10 @@ describe('a command of another tool is answered in one line, with the command to
     ['crm_verify --xml-file x.xml', 'simulate --cib x.xml'],
     ['crm_mon -1', 'status'],
     ['corosync-cfgtool -s', 'status'],
-    ['stonith_admin --reboot alpha', 'stonith fence alpha'],
+    ['corosync-cfgtool -R', 'booth reload'],
+    ['site ticket activate T', 'booth ticket unstandby T'],
+    ['crm_standby -N alpha', 'status --full'],
+    ['crm_failcount -D -r web', 'resource cleanup web'],
     ['maintenance on', 'property set maintenance-mode=true'],
     ['maintenance off web', 'resource meta web maintenance=false'],
     ['resource promote db', 'resource meta db target-role=Promoted'],
@@ -64,6 +67,10 @@ describe('a command of another tool is answered in one line, with the command to
     expect(answer).toContain(`instead: "geo ${command}"`);
     expect(answer.split('\n')).toHaveLength(2);
     expect(answer).toMatch(/^1 /);
+  });
+
+  it('offers pcs where geo has no command either', async () => {
+    expect(await said('stonith_admin -F alpha')).toContain('"pcs stonith fence alpha --off"');
   });
 
   it('names the hosts that were typed', async () => {

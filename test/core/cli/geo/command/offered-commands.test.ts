@@ -1,0 +1,128 @@
+/** What geo offers for words of other tools runs, and writes what these tools would write. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
+import {
+  makeTemporaryDirectory,
+  type TemporaryDirectory,
+} from '../../../../support/temporary-directory.ts';
+
+let folder: TemporaryDirectory;
+beforeAll(async () => void (folder = await makeTemporaryDirectory('offered')));
+afterAll(() => folder.remove());
+
+const dummy = (id: string, inside = ''): string =>
+  `<primitive id="${id}" class="ocf" provider="pacemaker" type="Dummy">${inside}</primitive>`;
+const cib = `<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0"><configuration><crm_config/>
+<nodes><node id="1" uname="n1"/><node id="2" uname="n2"/></nodes><resources>
+${dummy('ip', '<meta_attributes id="m"><nvpair id="p" name="priority" value="7"/></meta_attributes>')}${dummy('fs')}${dummy('web')}
+<clone id="db"><meta_attributes id="dm"><nvpair id="dp" name="promotable" value="true"/></meta_attributes>${dummy('pg')}</clone>
+</resources><constraints/></configuration><status/></cib>`;
+
+/** Splits as a shell does. */
+const wordsOf = (line: string): string[] =>
+  (line.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ''));
+
+async function geo(words: readonly string[]) {
+  let text = '';
+  const add = (part: string): void => void (text += part);
+  const code = await geoProgram(words, {
+    out: add,
+    err: add,
+    isWatched: false,
+    isOutWatched: false,
+  });
+  return { code, text };
+}
+
+async function offered(typed: string): Promise<readonly string[]> {
+  const [, instead = ''] = (await geo(wordsOf(typed))).text.split('instead: ');
+  return [...instead.matchAll(/"geo ([^"]+)"/g)].map(([, line = '']) => line);
+}
+
+/** The configuration after the offered commands, in one line. */
+async function written(typed: string): Promise<string> {
+  const file = join(folder.path, 'cib.xml');
+  writeFileSync(file, cib);
+  for (const line of await offered(typed)) {
+    const { code, text } = await geo(['-f', file, ...wordsOf(line)]);
+    expect(code, `${line}: ${text}`).toBe(0);
+  }
+  expect(readFileSync(file, 'utf8')).not.toBe(cib);
+  return (await geo(['-f', file, 'config'])).text.replaceAll(/\s+/g, ' ');
+}
+
+test.each([
+  ['configure order o 0: ip fs', /'ip' then start resource 'fs'.* kind=Optional/],
+  ['configure order o inf: ip:stop fs', /stop resource 'ip' then stop resource 'fs'/],
+  ['configure order o 0: ip fs web symmetrical=false', /Optional symmetrical=false.*'fs'.*'web'/],
+  ['configure order o db:promote [ ip fs ] web', /'db' action=promote.*require-all=false.*'web'/],
+  ['configure colocation c -9: ip fs node-attribute=rack', /score=-9 node-attribute=rack/],
+  ['configure colocation c inf: web (ip fs) db:Master', /'web'.*sequential=false.*'db' role=Prom/],
+  ['configure location l db role=Master 5: n1', /role=Promoted.*score=5.*#uname eq n1/],
+  [
+    'configure location l /^w/ resource-discovery=never -inf: n1',
+    /\^w.*avoids.*n1.*INFINITY.*never/,
+  ],
+  ['configure location l ip rule -inf: not_defined p or p number:lte 0', /-INF.*p lte number 0/],
+  ['configure location l db rule $role=Slave p: defined p', /Unpromoted.*score-attribute=p/],
+  ['configure location l ip rule 5: p gt -1', /p gt -1/],
+  ['configure location l ip rule date spec hours=9-16', /INFINITY.*hours=9-16/],
+  ['configure rsc_ticket t T: db:Master ip loss-policy=freeze', /freeze.*'db' role=Promoted.*'ip'/],
+  ['configure rsc_ticket t T: ( fs ip )', /'fs', 'ip'/],
+  ['configure group g ip fs meta target-role=Stopped', /Group: g Meta.*Stopped Resource: ip/],
+  ['configure clone k web meta clone-max=1', /Clone: k .*clone-max=1/],
+  ['resource migrate web n2 PT2H', /#uname eq string n2.*date lt/],
+  ['crm_resource -r web -M -N n2', /'web' prefers node 'n2'/],
+  ['crm_resource -r web --meta -p target-role -v Stopped', /web-meta\S+ target-role=Stopped/],
+  ["crm_resource -r fs --set-parameter=fake -v 'x y'", /fs-instance\S+ fake="x y"/],
+  ['crm_resource -r ip -m --delete-parameter priority', /^(?!.*priority)/],
+  ['crm_attribute -n maintenance-mode -v true', /Properties: maintenance-mode: true/],
+  ['crm_attribute -t rsc_defaults -n priority -v 3', /Defaults.*priority=3/],
+])('geo %s', async (typed, expected) => {
+  expect(await written(typed)).toMatch(expected);
+});
+
+test('an attribute with a node is set on that node', async () => {
+  await written('crm_attribute -N n2 -n rack -v r4');
+  const shown = await geo(['-f', join(folder.path, 'cib.xml'), 'node', 'attribute']);
+  expect(shown.text).toMatch(/n2:\s+rack=r4/);
+});
+
+test('a set keeps the typed order, which is its direction', async () => {
+  await written('configure colocation c inf: web ip fs');
+  expect(readFileSync(join(folder.path, 'cib.xml'), 'utf8')).toMatch(
+    /_ref id="web".*_ref id="ip".*_ref id="fs"/s,
+  );
+});
+
+test.each([
+  'configure order o -5: ip fs',
+  'configure order o ip ( fs web',
+  'configure colocation c inf: ip fs web node-attribute=rack',
+  'configure location l { ip fs } 5: n1',
+  'configure location l ip rule 5: p eq 1 rule 6: p eq 2',
+  'configure group g ip fs params a=b',
+  'configure clone k web params a=b',
+  'configure primitive p Dummy utilization cpu=1',
+  'configure property $id=other a=b',
+  'resource migrate web n2 force',
+  'resource trace web',
+  'maintenance action web stop',
+  'crm_resource -r db --ban --promoted',
+  'crm_resource -r web --delete -t primitive',
+  'crm_attribute -N n1 -l reboot -n a -v 1',
+  'crm_standby -l reboot -v on',
+  'crm_ticket -t T --set-attr a -v 1',
+  'crm_node -R n1',
+  'corosync-quorumtool -e 1',
+  'clusvcadm -Z web',
+])('geo %s gets help that exists, and no command', async (typed) => {
+  const lines = await offered(typed);
+  expect(lines).not.toEqual([]);
+  for (const line of lines) {
+    expect(line).toMatch(/^help /);
+    expect((await geo(wordsOf(line))).code).toBe(0);
+  }
+});
