@@ -4,6 +4,7 @@ import { pairsOf } from '../../../cluster/cib/edit/name-values.ts';
 import {
   type XmlElement,
   attribute,
+  childElements,
   childNamed,
   childrenNamed,
 } from '../../../cluster/xml/element.ts';
@@ -24,6 +25,7 @@ export function resourceLines(of: XmlElement): readonly string[] {
   return [
     `${title}: ${idOf(of)}${agent}`,
     ...indented([
+      ...containerLines(of),
       ...blockLines(of, 'instance_attributes', 'Attributes'),
       ...blockLines(of, 'meta_attributes', 'Meta Attributes'),
       ...blockLines(of, 'utilization', 'Utilization'),
@@ -32,6 +34,25 @@ export function resourceLines(of: XmlElement): readonly string[] {
     ]),
   ];
 }
+
+const bundleParts = new Map([
+  ['docker', 'Docker'],
+  ['podman', 'Podman'],
+  ['rkt', 'Rkt'],
+  ['network', 'Network'],
+  ['port-mapping', 'Port Mapping'],
+  ['storage-mapping', 'Storage Mapping'],
+]);
+
+/** Image, replicas, network and storage of a bundle. */
+const containerLines = (of: XmlElement): readonly string[] =>
+  childElements(of).flatMap((part) => {
+    const title = bundleParts.get(part.name);
+    if (title === undefined && part.name !== 'storage') return [];
+    const settings = [...part.attributes].map(pairText).join(' ');
+    const own = title === undefined || settings === '' ? [] : [`${title}: ${settings}`];
+    return [...own, ...containerLines(part)];
+  });
 
 const agentText = (of: XmlElement): string =>
   ['class', 'provider', 'type']

@@ -1,5 +1,5 @@
 /** Shows resources and fence devices: their state, configuration, groups, utilization and defaults. */
-import { problem, type Problem } from '../../../base/problem.ts';
+import { problem, type Problem, warning } from '../../../base/problem.ts';
 import {
   allResources,
   describe,
@@ -62,10 +62,20 @@ export async function resourceConfig(call: Call, terminal: Terminal): Promise<Ex
         ...(isAboutAllDevices ? levelLines(source.root) : []),
       ]),
     json: (source) => resourcesJson(noted(source)),
-    cmd: (source) => commandsText(resourceCommandsOf(noted(source))),
+    cmd: (source) => {
+      const found = noted(source);
+      tellErrors(terminal, found.filter(({ name }) => name === 'bundle').map(skippedBundle));
+      return commandsText(resourceCommandsOf(found.filter(({ name }) => name !== 'bundle')));
+    },
   });
   return missing.length === 0 ? exit : tellUnknown(missing, terminal);
 }
+
+const skippedBundle = (bundle: XmlElement): Problem =>
+  warning(
+    'edit-kind',
+    `bundle "${idOf(bundle)}" is skipped: geo has no commands for bundles; copy it with "geo cluster cib FILE"`,
+  );
 
 const tellUnknown = (ids: readonly string[], terminal: Terminal): ExitCode =>
   tellErrors(

@@ -11,6 +11,7 @@ import { readCib } from '../../../cluster/cib/read/read.ts';
 import { type XmlElement, childElements } from '../../../cluster/xml/element.ts';
 import { resourcesOf, type ShownResource } from '../../../cluster/scheduler/shown-resources.ts';
 import { indented } from '../cib/indented.ts';
+import { bundlesIn, type ShownBundle } from './bundle-status.ts';
 
 export interface ShownState {
   readonly id: string;
@@ -27,12 +28,16 @@ export interface ShownState {
   /** True for a promotable clone. */
   readonly isPromotable: boolean;
   readonly members: readonly ShownState[];
+  /** Only a bundle has an image. */
+  readonly image?: string;
 }
 
 /** All top-level resources, with the resources inside them. */
 export function resourceStates(root: XmlElement): readonly ShownState[] {
   const nowEpochS = Math.floor(Date.now() / 1000);
-  const shown = new Map(resourcesOf(readCib(root).cib, nowEpochS).map((one) => [one.id, one]));
+  const { cib } = readCib(root);
+  const all = [...resourcesOf(cib, nowEpochS), ...bundlesIn(cib, nowEpochS)];
+  const shown = new Map(all.map((one) => [one.id, one]));
   return childElements(sectionOf(root, 'resources'))
     .filter(({ name }) => name !== 'template')
     .map((one) => stateOf(one, shown, { isDisabled: false, isManaged: true }));
@@ -41,12 +46,18 @@ export function resourceStates(root: XmlElement): readonly ShownState[] {
 type Inherited = Pick<ShownState, 'isDisabled' | 'isManaged'>;
 
 /** Groups and clones, which have no state of their own. */
-const notShown: Pick<ShownResource, 'agent' | 'state' | 'node' | 'nodes' | 'reason' | 'instances'> =
-  { agent: '', state: 'unknown', node: null, nodes: [], reason: '', instances: [] };
+const notShown: Omit<ShownBundle, 'id'> = {
+  agent: '',
+  state: 'unknown',
+  node: null,
+  nodes: [],
+  reason: '',
+  instances: [],
+};
 
 function stateOf(
   of: XmlElement,
-  shown: ReadonlyMap<string, ShownResource>,
+  shown: ReadonlyMap<string, ShownBundle>,
   above: Inherited,
 ): ShownState {
   const meta = (name: string): string | null => valueIn(of, 'meta_attributes', name);
@@ -55,7 +66,7 @@ function stateOf(
     isDisabled: above.isDisabled || meta('target-role')?.toLowerCase() === 'stopped',
     isManaged: managed === null ? above.isManaged : isTrueWord(managed),
   };
-  const { agent, state, node, nodes, reason, instances } = shown.get(idOf(of)) ?? notShown;
+  const { agent, state, node, nodes, reason, instances, image } = shown.get(idOf(of)) ?? notShown;
   return {
     id: idOf(of),
     kind: of.name,
@@ -66,6 +77,7 @@ function stateOf(
     reason,
     instances,
     ...own,
+    ...(image === undefined ? {} : { image }),
     isPromotable: of.name === 'master' || isTrueWord(meta('promotable')),
     members: innerResources(of).map((one) => stateOf(one, shown, own)),
   };
@@ -75,6 +87,10 @@ function stateOf(
 export function stateLines(states: readonly ShownState[]): readonly string[] {
   return states.flatMap((one) => {
     if (one.kind === 'primitive') return instanceLines(one);
+    if (one.kind === 'bundle') {
+      const title = `Container bundle${one.instances.length > 1 ? ' set' : ''}`;
+      return [`* ${title}: ${one.id} [${one.image ?? ''}]:`, ...indented(instanceLines(one))];
+    }
     const inside = one.members.map(({ id }) => id).join(' ');
     const head =
       one.kind === 'group'
