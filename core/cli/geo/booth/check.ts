@@ -22,6 +22,7 @@ import type { ConfigFile } from '../../../client/here/config-file.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { watchdogDoubts } from '../../../client/here/watchdog-doubts.ts';
 import { findCluster, ticketsTied } from '../status/cluster-state.ts';
+import { healthCheckDoubts } from './health-check-doubts.ts';
 import { lateStops } from '../status/late-stops.ts';
 import type { Call } from '../../terminal/command.ts';
 
@@ -50,7 +51,10 @@ export async function check({ here, format }: Call, terminal: Terminal): Promise
 async function problemsOf(file: ConfigFile): Promise<readonly Problem[]> {
   const key = file.config === null ? null : await readKey(file.config);
   const self = toldMember(file);
-  const doubts = watchdogDoubts(file.local, file.config?.tickets ?? []);
+  const doubts = [
+    ...watchdogDoubts(file.local, file.config?.tickets ?? []),
+    ...(file.local.healthChecks ?? []).flatMap(healthCheckDoubts),
+  ];
   return [
     ...file.problems,
     ...(key === null || key.ok ? [] : [key.error]),
