@@ -74,7 +74,7 @@ const WAITING = 4;
 /** Rings with Debian's daemons in them. */
 const mixedRings = 'test/interop/ring-mixes*.test.ts';
 /** Documents that Pacemaker's programs judge: no daemon runs, and nothing waits. */
-const judged = 'test/interop/{scheduler-oracle,cib-schema,cib-faults}.test.ts';
+const judged = 'test/interop/{scheduler-oracle,cib-schema,cib-faults,bundle-under-ticket}.test.ts';
 /** A ring at work for minutes. */
 const soak = 'test/processes/soak.test.ts';
 /** Takes pictures for people. */

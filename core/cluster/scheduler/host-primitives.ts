@@ -1,7 +1,8 @@
 /** Lists the primitives that can run on a host, each with its group and clone. */
 import { parseBoolean } from '../cib/value.ts';
 import { agentSubject, defaultFor } from '../cib/options.ts';
-import type { Cib, Clone, Group, Options, Primitive } from '../cib/model.ts';
+import type { Bundle, Cib, Clone, Group, Options, Primitive } from '../cib/model.ts';
+import { containersOf, insideOf } from './cluster/bundle.ts';
 import { cloneSettings } from './cluster/clone-settings.ts';
 
 export interface Member {
@@ -26,11 +27,28 @@ export interface Chain {
 }
 
 /** All resources that can run on a host, in the order of the configuration. */
-export const chainsOf = (cib: Cib): readonly Chain[] =>
-  cib.resources.flatMap((resource): readonly Chain[] => {
+export const chainsOf = (cib: Cib): readonly Chain[] => [
+  ...cib.resources.flatMap((resource): readonly Chain[] => {
     if (resource.kind !== 'clone') return [chainOf(resource, null)];
     return instancesOf(cib, resource).map((instance) => chainOf(resource.child, instance));
+  }),
+  ...cib.bundles.map(chainOfBundle),
+];
+
+/** Its containers, then what runs in them; each as a clone with the id of the bundle, which constraints name. */
+function chainOfBundle(bundle: Bundle): Chain {
+  const { id, child, replicas, replicasPerHost } = bundle;
+  const cloneOf = (primitive: Primitive): Clone => ({ ...insideOf(bundle, primitive), id });
+  const containers = containersOf(bundle).map((primitive) => {
+    const clone = { ...cloneOf(primitive), isPromotable: false };
+    return { primitive, group: null, clone: { clone, number: 0, isUnique: false } };
   });
+  const isUnique = replicasPerHost > 1;
+  const inside = Array.from({ length: isUnique ? replicas : 1 }, (_, number) =>
+    child === null ? [] : chainOf(child, { clone: cloneOf(child), number, isUnique }).members,
+  );
+  return { members: [...containers, ...inside.flat()], isOrdered: true, isCollocated: true };
+}
 
 export const membersOf = (cib: Cib): readonly Member[] =>
   chainsOf(cib).flatMap(({ members }) => members);

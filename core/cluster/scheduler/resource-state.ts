@@ -2,7 +2,14 @@
  * The state of each resource at a site, read here alone from its recorded and running operations. The scheduler, the
  * guard, status, reports, moves and JSON use it; `instances.ts` tells the instances of clones apart.
  */
-import { type PrimitiveRsc, type Run, ROLE, allPrimitives, cloneOf } from './cluster/model.ts';
+import {
+  type PrimitiveRsc,
+  type Rsc,
+  type Run,
+  ROLE,
+  allPrimitives,
+  cloneOf,
+} from './cluster/model.ts';
 
 /** `unknown`: not probed yet. `starting`, `promoting`, …: the operation is running. */
 export type Role = (typeof byImportance)[number];
@@ -46,12 +53,20 @@ export function statesIn(
 ): ReadonlyMap<string, ResourceState> {
   const all = allPrimitives(run);
   const isWholeSeen = isEveryNodeSeen(run, all);
+  // What has never run in a container was never probed there either.
+  const unstarted = new Set<Rsc | null>(
+    run.replicas.flatMap(({ container, inside }) =>
+      roleOf(container, isWholeSeen) === 'stopped' ? [inside] : [],
+    ),
+  );
   const states = new Map<string, ResourceState>();
   for (const rsc of all) {
     const id = idOf(rsc);
     const { isFailed, isBlocked, runningOn } = rsc;
     const node = runningOn[0]?.name ?? null;
-    const state = { role: roleOf(rsc, isWholeSeen), isFailed, isBlocked, node };
+    const seen = roleOf(rsc, isWholeSeen);
+    const role = seen === 'unknown' && unstarted.has(rsc) ? 'stopped' : seen;
+    const state = { role, isFailed, isBlocked, node };
     const known = states.get(id);
     if (known === undefined || importance(state) < importance(known)) states.set(id, state);
   }

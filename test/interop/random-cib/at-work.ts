@@ -10,19 +10,22 @@ const ON = ['--ticket-grant', 't', '--quorum', 'true', ...nodes.flatMap((node) =
 
 export function clusterAtWork(seed: number): string {
   const draw = drawFrom(seed, []);
+  const [changed, ...options] = happening(draw, settled(configuration(draw), ...ON));
+  return after(changed, ...options, '--save-input');
+}
+
+/** The CIB when Pacemaker has done all that these options of `crm_simulate` lead to. */
+export const settled = (text: string, ...options: readonly string[]): string =>
+  after(after(text, ...options, '--simulate', '--save-output'), '--simulate', '--save-output');
+
+function after(text: string, ...options: readonly string[]): string {
   const folder = mkdtempSync(join(tmpdir(), 'geobooth-at-work-'));
   const path = join(folder, 'cib.xml');
-  const after = (text: string, ...options: readonly string[]): string => {
+  try {
     writeFileSync(path, text);
     const env = { ...process.env, CIB_shadow_dir: folder };
     spawnSync('crm_simulate', ['-x', path, ...options, path], { env, timeout: 60_000 });
     return asInCluster(readFileSync(path, 'utf8'), text);
-  };
-  try {
-    const started = after(configuration(draw), ...ON, '--simulate', '--save-output');
-    const settled = after(started, '--simulate', '--save-output');
-    const [changed, ...options] = happening(draw, settled);
-    return after(changed, ...options, '--save-input');
   } finally {
     rmSync(folder, { recursive: true });
   }

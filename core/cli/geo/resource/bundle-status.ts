@@ -1,7 +1,7 @@
 /** The state of bundles, whose replicas the list of configured primitives lacks. */
 import { agentNameText } from '../../../cluster/cib/agent-metadata.ts';
 import type { Cib } from '../../../cluster/cib/model.ts';
-import { containersOf } from '../../../cluster/scheduler/cluster/bundle.ts';
+import { connectionsOf, containersOf } from '../../../cluster/scheduler/cluster/bundle.ts';
 import { instancesIn } from '../../../cluster/scheduler/instances.ts';
 import type { ShownResource } from '../../../cluster/scheduler/shown-resources.ts';
 import { readRun } from '../../../cluster/scheduler/plan-cluster.ts';
@@ -26,6 +26,27 @@ export function bundlesIn(cib: Cib, nowEpochS: number): readonly ShownBundle[] {
     const inside = bundle.child === null ? [] : [{ ...shared, id: bundle.child.id }];
     return [{ ...shared, id: bundle.id, image: bundle.container.image }, ...inside];
   });
+}
+
+/** Adds one resource for each bundle, in place of its containers, which would pass for deleted resources. */
+export function withBundles(
+  resources: readonly ShownResource[],
+  cib: Cib,
+  nowEpochS: number,
+): readonly ShownResource[] {
+  const parts = new Set(
+    cib.bundles
+      .flatMap((bundle) => [...containersOf(bundle), ...connectionsOf(bundle)])
+      .map(({ id }) => id),
+  );
+  const bundles = bundlesIn(cib, nowEpochS).flatMap(({ image, ...shown }) => {
+    const tied = cib.constraints.filter(({ targets }) =>
+      targets.some(({ resource }) => resource === shown.id),
+    );
+    const tickets = [...new Set(tied.map(({ ticket }) => ticket))];
+    return image === undefined ? [] : { group: null, tickets, ...shown };
+  });
+  return [...resources.filter(({ id }) => !parts.has(id)), ...bundles];
 }
 
 function stateOf(words: readonly string[]): ShownResource['state'] {

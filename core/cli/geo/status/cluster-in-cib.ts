@@ -14,6 +14,7 @@ import { readClusterReport, readGuardTrouble } from '../../../client/here/status
 import { programsMissing } from '../../../host/running-programs.ts';
 import { expiryDelay } from '../../../cluster/scheduler/ticket-loss/expiry-delay.ts';
 import { longestStops } from '../../../cluster/scheduler/ticket-loss/longest-stop.ts';
+import { forOneHost } from '../../../cluster/scheduler/host-cib.ts';
 import { seenNodes } from '../../../cluster/scheduler/seen-nodes.ts';
 import {
   explainedResources,
@@ -22,6 +23,7 @@ import {
 import { attribute } from '../../../cluster/xml/element.ts';
 import { readXml, XML_MAX_CHARACTERS } from '../../../cluster/xml/read.ts';
 import { momentHere } from '../../../host/named-time.ts';
+import { withBundles } from '../resource/bundle-status.ts';
 import type { ClusterState } from './shown-status.ts';
 
 /** `file`: status of `cib.xml`. `doubts`: why the daemon does not tell; undefined: none runs, or one of an older release. */
@@ -47,7 +49,7 @@ export async function readEmbeddedCib(
     ),
     guardTrouble: readGuardTrouble(stateDir),
     ...(told?.report ?? readClusterReport(stateDir)),
-    longestStops: longestStops(cib),
+    longestStops: longestStops(forOneHost(cib)),
     doubts,
     ...(guard === null ? {} : { guard }),
   });
@@ -104,7 +106,7 @@ export async function readPacemakerState(): Promise<Result<ClusterState, Problem
     hasQuorum: attribute(root, 'have-quorum') !== '0',
     dc: cib.nodes.find(({ id }) => id === attribute(root, 'dc-uuid'))?.name ?? null,
     missingDaemons: programsMissing(pacemakerDaemons),
-    resources: explainedResources(cib, nowEpochS),
+    resources: withBundles(explainedResources(cib, nowEpochS), cib, nowEpochS),
     longestStops: longestStops(cib),
     expiryDelay: expiryDelay(cib),
   });

@@ -13,6 +13,8 @@ export interface Names {
   /** Ids of top-level resources: only these are compared with patterns. */
   readonly topmost: readonly string[];
   readonly ignored: ReadonlySet<string>;
+  /** The id of the bundle, by that of the resource in it. */
+  readonly bundleOf: ReadonlyMap<string, string>;
   /** Resources by tag, and by the template they are made from. */
   readonly collections: ReadonlyMap<string, readonly string[]>;
   readonly unsafe: Map<string, string>;
@@ -30,6 +32,9 @@ export const namesOf = (
   ]),
   topmost: [...resources.understood, ...resources.bundles].map(({ id }) => id),
   ignored: resources.ignored,
+  bundleOf: new Map(
+    resources.bundles.flatMap(({ id, child }) => (child === null ? [] : [[child.id, id]])),
+  ),
   collections: new Map([
     ...readTemplates(configuration, resources.understood),
     ...readTags(configuration),
@@ -83,6 +88,12 @@ export function targetsOf(of: XmlElement, id: string, names: Names): readonly st
   }
   const resources = listed.flatMap((one) => names.collections.get(one) ?? [one]);
   return resources.filter((resource) => {
+    const bundle = names.bundleOf.get(resource);
+    if (bundle !== undefined) {
+      const effect = of.name === 'rsc_ticket' ? `, and runs "${resource}" without the ticket` : '';
+      const message = `${named(of)} names "${resource}" inside bundle "${bundle}": Pacemaker ignores the constraint${effect}; name the bundle instead`;
+      names.reading.warn('cib-unknown-reference', message);
+    }
     if (names.understood.has(resource)) return true;
     if (!names.ignored.has(resource)) {
       names.reading.error(

@@ -31,6 +31,11 @@ export function readTicketConstraint(of: XmlElement, names: Names): TicketConstr
       `${named(of)}: loss-policy "fence" acts as "stop", because fencing is disabled`,
     );
   }
+  for (const { resource, role } of lossPolicy === 'stop' ? [] : targets) {
+    if (role !== 'Promoted' || ![...names.bundleOf.values()].includes(resource)) continue;
+    const message = `${named(of)} does not protect bundle "${resource}": Pacemaker 2.1.5 promotes it without the ticket; tie the bundle without a role`;
+    names.reading.warn('cib-ticket-constraint', message);
+  }
   return {
     kind: 'ticket',
     id: attribute(of, 'id') ?? '',

@@ -14,7 +14,22 @@ const unused = {
     '<rsc_order id="c"><resource_set id="s"><resource_ref id="t"/></resource_set></rsc_order>',
 };
 
+const bundled = {
+  resources: `<bundle id="box"><podman image="i"/><network control-port="3121"/><primitive id="db" class="systemd" type="x"/></bundle>`,
+  constraints: '<rsc_ticket id="c" rsc="db" ticket="t"/>',
+};
+
+test('a ticket constraint on the resource in a bundle protects nothing', () => {
+  expect(lines(read(bundled).problems)).toContainEqual(
+    expect.stringContaining('Pacemaker ignores the constraint, and runs "db" without the ticket'),
+  );
+});
+
 test.each([
+  [
+    property('cluster-delay', '2.5m'),
+    'cib-bad-value: nvpair "p": cluster-delay "2.5m" is invalid, expected a time such as 30, 90s, 5min or 2h; the cluster uses 120s',
+  ],
   [
     property('batch-limit', 'many'),
     'cib-bad-value: nvpair "p": batch-limit "many" is invalid, expected a whole number, INFINITY or -INFINITY; the cluster uses 0',
