@@ -22,8 +22,10 @@ const unitS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_40
  * names a zone. Null for anything else.
  */
 export function epochSNamed(text: string, nowEpochS = Date.now() / 1000): number | null {
-  const [, digits, unit = ''] = /^(\d{1,6})([smhd])$/.exec(text) ?? [];
-  if (digits !== undefined) return Math.max(0, nowEpochS - Number(digits) * (unitS[unit] ?? 0));
+  const [, digits, unit = ''] =
+    /^(\d{1,6}) ?([smhd]|hr|(?:sec(?:ond)?|min(?:ute)?|hour|day)s?)$/.exec(text) ?? [];
+  if (digits !== undefined)
+    return Math.max(0, nowEpochS - Number(digits) * (unitS[unit.charAt(0)] ?? 0));
   const timed = /[T ]/.test(text) ? text : `${text}T00`;
   const utcS = epochSOf(timed);
   // Eight digits are a date when they can be one: as seconds they would be in 1970.

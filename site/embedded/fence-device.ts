@@ -4,7 +4,7 @@
  */
 import type { AgentMetadata } from '../../core/cluster/cib/agent-metadata.ts';
 import type { Cib, Primitive } from '../../core/cluster/cib/model.ts';
-import { parseDurationMs } from '../../core/cluster/cib/value.ts';
+import { parseCibDurationMs } from '../../core/cluster/cib/value.ts';
 import { clusterFlag, clusterOption, primitivesOf } from '../../core/cluster/cib/query.ts';
 import type { AgentOperation } from '../../core/cluster/transition/operation.ts';
 
@@ -47,7 +47,10 @@ function callOf(cib: Cib, device: Primitive, node: string): AgentOperation {
     agent: { class: 'stonith', provider: null, type },
     action,
     intervalMs: 0,
-    timeoutMs: Math.max(1, (limit === null ? null : parseDurationMs(limit)) ?? FENCING_TIMEOUT_MS),
+    timeoutMs: Math.max(
+      1,
+      (limit === null ? null : parseCibDurationMs(limit)) ?? FENCING_TIMEOUT_MS,
+    ),
     environment: {},
     parameters: {
       nodename: node,

@@ -1,6 +1,6 @@
 /** Finds the alert agents that the CIB configures for an event, one for each recipient. */
 import { type XmlElement, attribute, childNamed, childrenNamed } from '../xml/element.ts';
-import { isTrueWord, parseBoolean, parseDurationMs } from './value.ts';
+import { isTrueWord, parseBoolean, parseCibDurationMs } from './value.ts';
 import { alertsOf, recipientsOf } from './edit/alert.ts';
 import { idOf } from './edit/document.ts';
 import { pairsIn, valueIn } from './edit/name-values.ts';
@@ -63,7 +63,7 @@ function agentOf(alert: XmlElement, recipient: XmlElement | null): AlertAgent {
   const timeout = metaOf(alert, recipient, 'timeout');
   const own = recipient === null ? [] : pairsIn(recipient, 'instance_attributes');
   const options = [...pairsIn(alert, 'instance_attributes'), ...own];
-  const timeoutMs = timeout === null ? null : parseDurationMs(timeout);
+  const timeoutMs = timeout === null ? null : parseCibDurationMs(timeout);
   return {
     id: idOf(recipient ?? alert),
     path: attribute(alert, 'path') ?? '',

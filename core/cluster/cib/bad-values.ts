@@ -5,12 +5,13 @@
 import { type Problem, warning } from '../../base/problem.ts';
 import { nearest } from '../../base/spelling.ts';
 import { type XmlElement, attribute, childrenNamed, descendantsNamed } from '../xml/element.ts';
-import { epochSOf } from './date-expression.ts';
+import { epochSOf, rangeForm } from './date-expression.ts';
 import { cloneMeta, resourceMeta } from './misspelled-meta.ts';
 import { parseRole } from './role.ts';
 import type { WordFacts } from './schema/facts.ts';
 import {
   parseBoolean,
+  parseCibDurationMs,
   parseDurationMs,
   parseInteger,
   parseMetaScore,
@@ -25,15 +26,31 @@ export const badValuesIn = (root: XmlElement): readonly Problem[] =>
       .flatMap((block) => childrenNamed(block, 'nvpair'))
       .flatMap(badMeta),
     ...descendantsNamed(configuration, 'date_expression').flatMap(badDates),
+    ...descendantsNamed(configuration, 'op').flatMap(badOperation),
   ]);
+
+const TIME_FORM = 'a duration such as 30s, 10min or 24h';
+/** Settings of operations, which may be meta attributes as well. */
+const times = ['interval', 'timeout', 'start-delay'];
 
 /** These stand for the default of any meta attribute. */
 const unset = /^(?:#?default)?$/i;
 
 function badMeta(pair: XmlElement): readonly Problem[] {
   const [name, value] = [attribute(pair, 'name') ?? '', attribute(pair, 'value') ?? ''];
+  if (unset.test(value)) return [];
+  if (times.includes(name)) {
+    const isTime = parseCibDurationMs(value) !== null;
+    return isTime
+      ? doubtfulTime(pair, name, value)
+      : [invalid(pair, `${name}=${value}`, TIME_FORM)];
+  }
   const facts = resourceMeta.get(name) ?? cloneMeta.get(name);
-  if (facts === undefined || unset.test(value)) return [];
+  if (facts === undefined) return [];
+  if (facts.type === 'score' && /^[-+]?infinity$/i.test(value) && /[a-z]/.test(value))
+    return [
+      doubtful(pair, `${name}=${value}`, `is 0 for Pacemaker 2.1.5: write ${value.toUpperCase()}`),
+    ];
   const isOldRole = name === 'target-role' && parseRole(value) !== null;
   const expected = isOldRole ? null : expectedFor(value, facts);
   return expected === null ? [] : [invalid(pair, `${name}=${value}`, expected)];
@@ -54,18 +71,56 @@ function expectedFor(value: string, { values, type }: WordFacts): string | null 
     case 'count':
       return (parseInteger(value) ?? -1) < 0 ? 'a whole number, 0 or more' : null;
     case 'duration':
-      return parseDurationMs(value) === null ? 'a duration such as 30s, 10min or 24h' : null;
+      return parseDurationMs(value) === null ? TIME_FORM : null;
     default:
       return null;
   }
 }
 
-const badDates = (expression: XmlElement): readonly Problem[] =>
-  ['start', 'end'].flatMap((name) => {
+const badDates = (expression: XmlElement): readonly Problem[] => [
+  ...['start', 'end'].flatMap((name) => {
     const text = attribute(expression, name);
     if (text === null || epochSOf(text) !== null) return [];
     return invalid(expression, `${name}=${text}`, 'a date that exists, such as 2026-12-20');
-  });
+  }),
+  ...childrenNamed(expression, 'date_spec').flatMap((spec) =>
+    badUnits(spec, rangeForm, 'one number or one range, such as 9-17'),
+  ),
+  ...childrenNamed(expression, 'duration').flatMap((span) =>
+    badUnits(span, /^\s*[-+]?\d+\s*$/, 'a whole number'),
+  ),
+];
+
+const badUnits = (of: XmlElement, form: RegExp, expected: string): readonly Problem[] =>
+  of.attributes.flatMap(([name, value]) =>
+    name === 'id' || form.test(value) ? [] : invalid(of, `${name}=${value}`, expected),
+  );
+
+/** A text that is no time at all is reported by the reader of operations. */
+function badOperation(op: XmlElement): readonly Problem[] {
+  const found = times.flatMap((name) => doubtfulTime(op, name, attribute(op, name) ?? ''));
+  if (attribute(op, 'on-fail') !== 'demote' || attribute(op, 'name') === 'promote') return found;
+  const isPromoted = parseRole(attribute(op, 'role') ?? '') === 'Promoted';
+  if (isPromoted && attribute(op, 'name') === 'monitor') return found;
+  const why =
+    'is refused by Pacemaker: use it only for promote, or for a monitor with role=Promoted';
+  return [...found, doubtful(op, 'on-fail=demote', why)];
+}
+
+function doubtfulTime(of: XmlElement, name: string, text: string): readonly Problem[] {
+  const isIso = name !== 'interval' && /^p/i.test(text);
+  const spanMs = isIso || text.includes('.') ? parseCibDurationMs(text) : null;
+  if (spanMs === null) return [];
+  const span = `${String(spanMs / 1000)}s`;
+  const why = isIso
+    ? `is ignored by Pacemaker 2.1.5, which reads no ISO 8601 there: write ${span}`
+    : `counts as ${span}: write a whole number with a smaller unit`;
+  return [doubtful(of, `${name}=${text}`, why)];
+}
+
+/** It has a meaning, but not the same in every cluster, or not the one that it seems to have. */
+const doubtful = (of: XmlElement, written: string, why: string): Problem =>
+  warning('cib-doubtful-value', `${written} in ${of.name} "${attribute(of, 'id') ?? ''}" ${why}`);
 
 const invalid = (of: XmlElement, written: string, expected: string): Problem =>
   warning(

@@ -22,8 +22,21 @@ function schemaFaults(root: XmlElement): readonly Fault[] {
   if (name === null)
     return childrenNamed(root, 'configuration').flatMap((of) => faultsIn(of, NEWEST));
   const schema = schemaOf(name);
-  return schema === null ? [] : faultsIn(root, schema);
+  if (schema !== null && isPossible(schema)) return faultsIn(root, schema);
+  if (schema === null && /^(?:none|pacemaker-next|(?:pacemaker|transitional)-0\.[67])$/.test(name))
+    return [];
+  const message = `validate-with "${name}" names no schema of Pacemaker: write one such as ${schemaName(NEWEST)}`;
+  return [{ message, since: null }];
 }
+
+/** The last schemas of the series that have ended. */
+const LAST: readonly Schema[] = [103, 210, 310];
+const isPossible = (schema: Schema): boolean =>
+  schema <= (LAST[Math.floor(schema / 100) - 1] ?? Infinity);
+
+/** For a file that a command shows or changes without judging it: what a cluster would refuse in it. */
+export const schemaWarnings = (root: XmlElement): readonly Problem[] =>
+  schemaFaults(root).map(({ message }) => warning('cib-schema', message));
 
 /**
  * Like `readCib`, with what the schema does not allow: as errors, or as warnings in a document that is already in force,
@@ -57,7 +70,7 @@ export function newFindings(before: XmlElement, after: XmlElement): readonly Pro
 
 /** A cluster runs with an invalid value, but nobody should add one. */
 const asNew = (found: Problem): Problem =>
-  found.code === BAD_VALUE ? { ...found, severity: 'error' } : found;
+  [BAD_VALUE, 'cib-bad-duration'].includes(found.code) ? { ...found, severity: 'error' } : found;
 
 function misspelledNames(before: XmlElement, after: XmlElement): readonly Problem[] {
   const known = metaNamesIn(before);

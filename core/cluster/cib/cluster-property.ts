@@ -3,7 +3,13 @@ import { type XmlElement, attribute, childElements } from '../xml/element.ts';
 import type { Options } from './model.ts';
 import { listed } from './edit/document.ts';
 import { named, type Reading } from './read/reading.ts';
-import { parseBoolean, parseDurationMs, parseScore, SCORE_FORM } from './value.ts';
+import {
+  parseBoolean,
+  parseCibDurationMs,
+  parseDurationMs,
+  parseScore,
+  SCORE_FORM,
+} from './value.ts';
 
 export interface PropertyFacts {
   readonly type: 'boolean' | 'integer' | 'percentage' | 'select' | 'string' | 'time';
@@ -126,7 +132,9 @@ export function warnOfValues(section: XmlElement, properties: Options, { warn }:
     if (facts === undefined || value === null) continue;
     const expected = expectedInstead(facts, value.toLowerCase());
     if (expected === null) continue;
-    const message = `${named(pair)}: ${name} "${value}" is invalid, expected ${expected}; the cluster uses ${facts.default}`;
+    const cutMs = facts.type === 'time' ? parseCibDurationMs(value) : null;
+    const used = cutMs === null ? facts.default : `${String(cutMs / 1000)}s`;
+    const message = `${named(pair)}: ${name} "${value}" is invalid, expected ${expected}; the cluster uses ${used}`;
     warn('cib-bad-value', message);
   }
   if (properties.get('no-quorum-policy') === 'suicide' && !isFencingEnabled(properties)) {

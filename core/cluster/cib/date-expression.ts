@@ -166,9 +166,11 @@ function isoWeekOf(day: number): readonly [year: number, week: number] {
   return [year, Math.floor((day - mondayOfFirstWeek(year)) / 7) + 1];
 }
 
-/** `5`, `1-5`, `5-` or `-5`. */
+/** A value of a `date_spec`: `5`, `1-5`, `5-` or `-5`. */
+export const rangeForm = /^(?=.*\d)\s*(\d+)?\s*(?:(-)\s*(\d+)?\s*)?$/;
+
 function isInRange(value: number, range: string): boolean {
-  const match = /^\s*(\d+)?\s*(-)?\s*(\d+)?\s*$/.exec(range);
+  const match = rangeForm.exec(range);
   if (match === null) return false;
   const low = match[1] === undefined ? null : Number(match[1]);
   const high = match[3] === undefined ? null : Number(match[3]);

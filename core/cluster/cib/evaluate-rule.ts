@@ -192,10 +192,10 @@ function order(left: string, right: string, type: ValueType): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
+/** As in Pacemaker, what follows the number does not count: `4G` is 4. */
 function numberIn(text: string, type: 'integer' | 'number'): number | null {
-  const found = /^\s*[-+]?(?:[0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:[eE][-+]?[0-9]+)?\s*$/.test(text);
-  if (!found) return null;
-  return type === 'integer' ? Math.trunc(Number(text)) : Number(text);
+  const value = type === 'integer' ? Number.parseInt(text, 10) : Number.parseFloat(text);
+  return Number.isFinite(value) ? value : null;
 }
 
 /** Compares versions part by part, as numbers. */

@@ -1,5 +1,5 @@
 /** Looks up properties, primitives, timeouts and histories in the CIB model, for the scheduler and the tools. */
-import { parseBoolean, parseDurationMs } from './value.ts';
+import { parseBoolean, parseCibDurationMs } from './value.ts';
 import type {
   Cib,
   Group,
@@ -83,7 +83,7 @@ export function operationTimeoutMs(
   );
   if (configured !== undefined) return configured.timeoutMs;
   const text = operationDefault(cib, primitive, { ...operation, option: 'timeout' });
-  return text === null ? DEFAULT_TIMEOUT_MS : (parseDurationMs(text) ?? DEFAULT_TIMEOUT_MS);
+  return text === null ? DEFAULT_TIMEOUT_MS : (parseCibDurationMs(text) ?? DEFAULT_TIMEOUT_MS);
 }
 
 /** What happens to a target with this role when the ticket is lost. */

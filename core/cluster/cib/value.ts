@@ -82,6 +82,10 @@ export function parseDurationMs(text: string): number | null {
   return spanMs === null ? null : Math.min(spanMs, DURATION_MAX_MS);
 }
 
+/** A duration in a CIB. Pacemaker drops a fraction, so `1.5m` is one minute. */
+export const parseCibDurationMs = (text: string): number | null =>
+  parseDurationMs(text.replace(/(?<=\d)\.\d+/, ''));
+
 function plainMs(text: string): number | null {
   const match = /^\+?([0-9]{1,15})\s*([a-z]*)$/i.exec(text);
   const factor = match === null ? undefined : unitMs.get(unitOf(match[2]));

@@ -35,6 +35,7 @@ export async function changeCib(call: Call, terminal: Terminal, change: Change):
   for (let attempt = 1; ; attempt += 1) {
     const source = await openSource(call);
     if (!source.ok) return tellErrors(terminal, source.error);
+    if (source.value.isFile && attempt === 1) tellErrors(terminal, source.value.doubts ?? []);
     const isDryRun = call.flags.has('--dry-run');
     const made = makeChange(source.value, change, isDryRun);
     if (!made.ok) return tellErrors(terminal, made.error);

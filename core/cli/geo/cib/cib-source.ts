@@ -3,6 +3,8 @@ import { existsSync, readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { hostname } from 'node:os';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
+import { schemaWarnings } from '../../../cluster/cib/check.ts';
+import { withPlaces } from '../../../cluster/cib/problem-place.ts';
 import { CIB_SCHEMA, emptyCib, SITE_NODE_ID } from '../../../cluster/cib/empty.ts';
 import { element, type XmlElement, withoutFormatting } from '../../../cluster/xml/element.ts';
 import type { Call } from '../../terminal/command.ts';
@@ -23,7 +25,7 @@ export interface CibSource {
   readonly isPacemaker?: boolean;
   /** True if no daemon has ever run here, so that there is no file yet. */
   readonly isNew?: boolean;
-  /** Reasons why the configuration in force may be another. */
+  /** Reasons why the configuration in force may be another, or why no cluster would take the file. */
   readonly doubts?: readonly Problem[] | undefined;
 }
 
@@ -119,5 +121,7 @@ export function readSource(path: string, isFile: boolean): Result<CibSource, rea
     return problem('cib-file-unreadable', message, { file: path });
   });
   if (!saved.ok) return err([saved.error]);
-  return ok({ ...saved.value, root: withoutFormatting(saved.value.root), isFile });
+  const { root, text } = saved.value;
+  const doubts = isFile ? withPlaces(schemaWarnings(root), text, path) : undefined;
+  return ok({ ...saved.value, root: withoutFormatting(root), isFile, doubts });
 }

@@ -15,7 +15,8 @@ export async function statusInFile(
 ): Promise<ExitCode> {
   const source = readSource(flags.get('-f') ?? '', true);
   if (!source.ok) return tellErrors(terminal, source.error);
-  const { root } = source.value;
+  const { root, doubts = [] } = source.value;
+  tellErrors(terminal, doubts);
   if (isNamed(flags)) tellErrors(terminal, await unknownTickets(here, ticketsIn(root)));
   const [resources, details] = [resourceStates(root), clusterDetails(root)];
   if (format === 'json') {

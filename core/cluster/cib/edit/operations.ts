@@ -4,7 +4,7 @@
  */
 import { type XmlElement, element } from '../../xml/element.ts';
 import type { AgentMetadata } from '../agent-metadata.ts';
-import { parseDurationMs } from '../value.ts';
+import { parseCibDurationMs } from '../value.ts';
 import {
   checkNames,
   checkValue,
@@ -109,7 +109,7 @@ function freeInterval(
   recommended: string | null,
 ): string {
   const wanted = recommended ?? defaultInterval(name);
-  const spanMs = parseDurationMs(wanted);
+  const spanMs = parseCibDurationMs(wanted);
   if (spanMs === null) return wanted;
   const used = taken.get(name) ?? new Set();
   taken.set(name, used);
@@ -188,7 +188,7 @@ function checkIntervals(
 
 /** The interval in a form to compare: `60s` equals `1min`; a text that is not a time equals only itself. */
 export const intervalKey = (interval: string): string =>
-  String(parseDurationMs(interval) ?? interval);
+  String(parseCibDurationMs(interval) ?? interval);
 
 /** An `op` with the attributes in the order pcs writes them: options, interval, id. */
 function operationElement(

@@ -17,6 +17,7 @@ import {
   idsOf,
   takeId,
 } from './document.ts';
+import { movedTo } from '../read/old-versions.ts';
 import { type NameValues, blockWithId, pairsOf, plainBlocks, withValues } from './name-values.ts';
 
 const KIND = 'cluster_property_set';
@@ -77,8 +78,17 @@ function checkProperties(root: XmlElement, values: NameValues, findings: Finding
       `property "${name}" is set by the cluster itself and cannot be changed`,
     );
   }
+  for (const [name, value] of given) {
+    const [section, today] = movedTo.get(name) ?? [];
+    if (today === undefined) continue;
+    const noun = section === 'op_defaults' ? 'resource op' : 'resource';
+    const message = `property "${name}" has no effect since Pacemaker 2; instead: geo ${noun} defaults update ${today}=${value}`;
+    refuseUnlessForced(findings, 'edit-option', message);
+  }
   checkNames(
-    given.map(([name]) => name).filter((name) => !setByCluster.includes(name)),
+    given
+      .map(([name]) => name)
+      .filter((name) => !setByCluster.includes(name) && !movedTo.has(name)),
     { where: 'cluster properties', allowed: [...clusterProperties.keys()], isForceable: true },
     findings,
   );

@@ -25,7 +25,7 @@ export interface Forwarded {
 type Defaults = 'rsc_defaults' | 'op_defaults';
 
 /** Cluster properties that became defaults of resources or operations. */
-const movedTo: ReadonlyMap<string, readonly [section: Defaults, name: string]> = new Map([
+export const movedTo: ReadonlyMap<string, readonly [section: Defaults, name: string]> = new Map([
   ['default-resource-stickiness', ['rsc_defaults', 'resource-stickiness']],
   ['is-managed-default', ['rsc_defaults', 'is-managed']],
   ['default-action-timeout', ['op_defaults', 'timeout']],

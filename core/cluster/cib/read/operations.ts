@@ -1,6 +1,6 @@
 /** Reads the configured operations (`op`) of primitives. */
 import { type XmlElement, attribute, childrenNamed } from '../../xml/element.ts';
-import { parseBoolean, parseDurationMs } from '../value.ts';
+import { parseBoolean, parseCibDurationMs } from '../value.ts';
 import { defaultFor, readOptions } from '../options.ts';
 import type { Defaults, OnFail, Operation, ResourceRole } from '../model.ts';
 import { type Reading, named } from './reading.ts';
@@ -55,7 +55,7 @@ function readOperation(op: XmlElement, scene: OperationScene, reading: Reading):
     reading.warn('cib-bad-value', `${named(op)}: on-fail "stop" is ignored for a stop`);
   }
   const spanMs = (key: string, text: string | null, defaultMs: number): number => {
-    const parsedMs = text === null ? defaultMs : parseDurationMs(text);
+    const parsedMs = text === null ? defaultMs : parseCibDurationMs(text);
     if (parsedMs !== null) return parsedMs;
     // Pacemaker accepts it too, and runs no monitor for such an interval.
     reading.warn(

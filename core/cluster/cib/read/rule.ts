@@ -1,6 +1,6 @@
 /** Reads the rules of location constraints and option blocks. */
 import { type XmlElement, attribute, childElements, childNamed } from '../../xml/element.ts';
-import { parseDurationMs, parseScore, SCORE_FORM } from '../value.ts';
+import { parseCibDurationMs, parseScore, SCORE_FORM } from '../value.ts';
 import type { AttributeOperation, Condition, DateCondition, Options, Rule } from '../model.ts';
 import { named, type Reading } from './reading.ts';
 import { parseRole } from '../role.ts';
@@ -96,7 +96,7 @@ function readExpression(of: XmlElement, reading: Reading): Condition | null {
 function readOperationExpression(of: XmlElement, reading: Reading): Condition | null {
   const name = attribute(of, 'name');
   const interval = attribute(of, 'interval');
-  const intervalMs = interval === null ? null : parseDurationMs(interval);
+  const intervalMs = interval === null ? null : parseCibDurationMs(interval);
   if (name !== null && (interval === null || intervalMs !== null)) {
     return { kind: 'operation', name, intervalMs };
   }

@@ -3,7 +3,7 @@
  * container (Pacemaker Remote).
  */
 import type { Cib, Operation, Options, Primitive } from '../../cib/model.ts';
-import { parseDurationMs } from '../../cib/value.ts';
+import { parseCibDurationMs } from '../../cib/value.ts';
 import { isConnection } from '../../cib/read/resources.ts';
 import { primitivesOf } from '../../cib/query.ts';
 import type { Node, PrimitiveRsc } from './model.ts';
@@ -78,7 +78,7 @@ export const monitor = (name: string, intervalMs: number): Operation => ({
 
 /** True when the cluster waits after a failure before it connects again. */
 export const reconnectsLater = ({ primitive }: PrimitiveRsc): boolean =>
-  (parseDurationMs(primitive.instanceAttributes.get('reconnect_interval') ?? '') ?? 0) > 0;
+  (parseCibDurationMs(primitive.instanceAttributes.get('reconnect_interval') ?? '') ?? 0) > 0;
 
 /** The resource that a guest node lives in; null for all other nodes. */
 export const machineOf = (node: Node): PrimitiveRsc | null => node.connection?.container ?? null;

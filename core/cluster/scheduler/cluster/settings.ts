@@ -1,7 +1,7 @@
 /** Reads the cluster properties that the scheduler uses. */
 import type { Cib } from '../../cib/model.ts';
 import { clusterFlag, clusterOption } from '../../cib/query.ts';
-import { parseDurationMs } from '../../cib/value.ts';
+import { parseCibDurationMs } from '../../cib/value.ts';
 import { type HealthScores, healthScoresOf } from './health.ts';
 
 /** How nodes are chosen besides their scores. */
@@ -31,7 +31,7 @@ export interface Settings {
 
 export function settingsOf(cib: Cib, nowEpochS: number): Settings {
   const isFencing = clusterFlag(cib, 'fencing-enabled', true);
-  const pendingMs = parseDurationMs(clusterOption(cib, 'node-pending-timeout') ?? '0') ?? 0;
+  const pendingMs = parseCibDurationMs(clusterOption(cib, 'node-pending-timeout') ?? '0') ?? 0;
   return {
     isFencing,
     fencingAction: /^(power)?off$/.test(clusterOption(cib, 'fencing-action') ?? '')

@@ -1,5 +1,5 @@
 /** Reads fail counts from transient node attributes, and decides which have expired. */
-import { parseInteger, parseScore, parseDurationMs, addScores } from '../../cib/value.ts';
+import { parseInteger, parseScore, parseCibDurationMs, addScores } from '../../cib/value.ts';
 import {
   type Node,
   type PrimitiveRsc,
@@ -63,7 +63,7 @@ function countsOf(node: Node): ReadonlyMap<string, Count> {
 /** `failure-timeout` in seconds; 0: failures never expire. */
 export function failureTimeoutS(run: Run, rsc: PrimitiveRsc): number {
   const text = metaOf(run, rsc, 'failure-timeout');
-  return text === null ? 0 : Math.floor((parseDurationMs(text) ?? 0) / 1000);
+  return text === null ? 0 : Math.floor((parseCibDurationMs(text) ?? 0) / 1000);
 }
 
 /** The fail count; 0 when the last failure is older than `failure-timeout`. */

@@ -4,7 +4,7 @@
  */
 import type { Cib } from '../../cib/model.ts';
 import { clusterOption, operationTimeoutMs } from '../../cib/query.ts';
-import { parseDurationMs } from '../../cib/value.ts';
+import { parseCibDurationMs } from '../../cib/value.ts';
 import { isBefore, versionOf } from '../cluster/pacemaker-version.ts';
 import { longestStops } from './longest-stop.ts';
 import { type Chain, chainsOf } from '../host-primitives.ts';
@@ -47,7 +47,7 @@ const RECHECK_MS = 15 * 60_000;
 /** From 2.0.3 on the controller wakes up for the next date, unless the interval is 0 (its list of changes). */
 function recheckMsOf(cib: Cib): number | null {
   const text = clusterOption(cib, 'cluster-recheck-interval');
-  const intervalMs = (text === null ? null : parseDurationMs(text)) ?? RECHECK_MS;
+  const intervalMs = (text === null ? null : parseCibDurationMs(text)) ?? RECHECK_MS;
   if (intervalMs === 0) return null;
   const version = versionOf(cib);
   return version !== null && isBefore(version, [2, 0, 3]) ? intervalMs : 0;

@@ -40,6 +40,23 @@ describe('parameters on a node', () => {
     expect(placed?.primitive.instanceAttributes.get('nic')).toBe('eth0');
   });
 
+  test('a number in a rule counts without its unit, as in Pacemaker', () => {
+    const rule = '<expression id="e" attribute="ram" operation="gt" value="512" type="integer"/>';
+    const sized = (name: string, ram: string): string =>
+      `<node id="${name}" uname="${name}"><instance_attributes id="${name}-a">${pair(`${name}-r`, 'ram', ram)}</instance_attributes></node>`;
+    const resources = dummy(
+      'a',
+      block('instance_attributes', 'big', rule, pair('1', 'cache', 'on')),
+    );
+    const [placed] = primitivesOf(
+      read({ resources, nodes: sized('x', '8G') + sized('y', '1024M') }),
+    );
+    const caches = ['x', 'y'].map((node) =>
+      placed?.primitive.attributesByNode?.get(node)?.get('cache'),
+    );
+    expect(caches).toEqual([undefined, 'on']);
+  });
+
   test('are simply its parameters where only one node matters', () => {
     const cib = read(parts, { nowEpochS: NOON, node: 'beta' });
     const [placed] = primitivesOf(cib);

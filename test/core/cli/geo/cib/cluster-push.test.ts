@@ -74,3 +74,21 @@ test('what somebody else has changed meanwhile is no renewal', async () => {
     /has changed since the file of diff-against was written/,
   );
 });
+
+test('an option of Pacemaker 1 is refused with the command of today', async () => {
+  expect(await geo('property set default-action-timeout=60s')).toContain(
+    'instead: geo resource op defaults update timeout=60s',
+  );
+});
+
+test.each(['status', 'constraint', 'resource disable a'])(
+  'geo %s says what a cluster would refuse in its file',
+  async (line) => {
+    putIntoForce(8, '<rsc_order id="o" first="a" then="b" knid="Optional"/>');
+    let told = '';
+    const err = (part: string): void => void (told += part);
+    const terminal = { out: () => undefined, err, isWatched: false, isOutWatched: false };
+    await geoProgram(['-f', join(folder, 'cib.xml'), ...line.split(' ')], terminal);
+    expect(told).toMatch(/cib\.xml:\d+.*knid/);
+  },
+);
