@@ -2,6 +2,7 @@
 import type { ClusterTicketReport, Obstacle } from '../../core/ring/view/member-report.ts';
 import type { HeldBack } from '../../core/cluster/cib/cluster-report.ts';
 import { effectText, hasFailed, lastFailed } from '../../core/cluster/cib/failed-operation.ts';
+import { membersOf } from '../../core/cluster/scheduler/host-primitives.ts';
 import { instancesText, type Instance } from '../../core/cluster/scheduler/instances.ts';
 import {
   isHolding,
@@ -220,8 +221,18 @@ function unmanaged(cib: Cib, resources: ClusterTicketReport['resources']): reado
   const idle = maintenanceIn(cib);
   const why = idle === null ? 'unmanaged' : `${idle.who} is in maintenance mode`;
   const message = cut(`${why}: nothing starts or stops ${names}`);
-  const next = idle?.next ?? `geo resource manage ${ids.join(' ')}`;
+  const next = idle?.next ?? resourceCommand(cib, 'manage', ids);
   return [{ code: 'resource-unmanaged', message, next }];
+}
+
+/** Commands know a bundle by its own id, and only pcs takes that. */
+function resourceCommand(cib: Cib, verb: string, ids: readonly string[]): string {
+  const members = cib.bundles.length === 0 ? [] : membersOf(cib);
+  const names = ids.map(
+    (id) => members.find(({ primitive }) => primitive.id === id)?.inBundle?.id ?? id,
+  );
+  const program = names.join() === ids.join() ? 'geo' : 'pcs';
+  return `${program} resource ${verb} ${[...new Set(names)].join(' ')}`;
 }
 
 /** Who is in maintenance, and the command that ends it; null: nobody. */
@@ -264,5 +275,5 @@ function obstacleOf(
     return [{ code: 'resource-held-back', message, ...(next === undefined ? {} : { next }) }];
   }
   const code = isBlocked ? 'resource-blocked' : 'resource-failed';
-  return [{ code, message, next: `geo resource cleanup ${id}` }];
+  return [{ code, message, next: resourceCommand(cib, 'cleanup', [id]) }];
 }

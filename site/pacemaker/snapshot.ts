@@ -6,9 +6,9 @@ import {
   ticketDependents,
 } from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
 import { instancesIn } from '../../core/cluster/scheduler/instances.ts';
-import { membersOf } from '../../core/cluster/scheduler/host-primitives.ts';
+import { membersOf, spareParts } from '../../core/cluster/scheduler/host-primitives.ts';
 import { readRun } from '../../core/cluster/scheduler/plan-cluster.ts';
-import { statesIn } from '../../core/cluster/scheduler/resource-state.ts';
+import { isActive, statesIn } from '../../core/cluster/scheduler/resource-state.ts';
 import { type Scene, stateOf, ticketsOf } from '../../core/cluster/scheduler/host-state.ts';
 import { whyStopped } from '../../core/cluster/scheduler/explain/why-stopped.ts';
 import type { Drain } from '../cluster/port.ts';
@@ -34,11 +34,12 @@ export function snapshotOfCib(cib: Cib, basis: string, nowEpochS: number): Clust
   const active = new Set(
     resources.flatMap(({ role, tickets }) => (role === 'stopped' ? [] : tickets)),
   );
+  const spare = spareParts(cib, (id) => isActive(states.get(id)?.role ?? 'unknown'));
   return {
     cib,
     basis,
     nowEpochS,
-    resources,
+    resources: resources.filter(({ id, isFailed }) => isFailed || !spare.has(id)),
     drained: (ticket) => (active.has(ticket) ? drainOf(cib, ticket, states) : { isDrained: true }),
     obstacles: isHalted(run) ? [halted] : [],
   };

@@ -35,9 +35,10 @@ const stops = 'loss-policy="stop"';
 
 describeWith(['crm-simulate'], 'a bundle under a ticket', () => {
   test.each([
-    ['with a resource inside', cibWith('replicas="2"', inside, stops), 130_000],
-    ['of containers alone', cibWith('replicas="2"', '', stops), 40_000],
-    ['with two on a host', cibWith('replicas="3" replicas-per-host="2"', inside, stops), 330_000],
+    ['with a resource inside', cibWith('replicas="2"', inside, stops), 260_000],
+    ['of containers alone', cibWith('replicas="2"', '', stops), 80_000],
+    ['with two on a host', cibWith('replicas="3" replicas-per-host="2"', inside, stops), 390_000],
+    ['with a replica too many', cibWith('replicas="3"', inside, stops), 390_000],
   ])('%s is waited for until Pacemaker has stopped it', async (_, text, longestStopMs) => {
     const never = settled(text, ...ONLINE);
     expect(await seen(never)).toMatchObject({ waitingFor: [], obstacles: [], longestStopMs });
@@ -49,7 +50,8 @@ describeWith(['crm-simulate'], 'a bundle under a ticket', () => {
     for (const { state } of held.resources ?? []) expect(state).toMatch(/^(?:started|promoted)$/);
 
     const revoked = running.replace('granted="true"', 'granted="false"');
-    expect((await seen(revoked)).waitingFor).not.toEqual([]);
+    const awaited = (await seen(revoked)).waitingFor?.map(({ resource }) => resource);
+    expect(awaited).toEqual(expect.arrayContaining(['box-podman-1', 'box-ip-10.0.0.2']));
     expect((await seen(settled(revoked))).waitingFor).toEqual([]);
   });
 

@@ -2,7 +2,7 @@
 import { parseBoolean } from '../cib/value.ts';
 import { agentSubject, defaultFor } from '../cib/options.ts';
 import type { Bundle, Cib, Clone, Group, Options, Primitive } from '../cib/model.ts';
-import { containersOf, insideOf } from './cluster/bundle.ts';
+import { addressesOf, containersOf, insideOf } from './cluster/bundle.ts';
 import { cloneSettings } from './cluster/clone-settings.ts';
 
 export interface Member {
@@ -10,6 +10,8 @@ export interface Member {
   readonly primitive: Primitive;
   readonly group: Group | null;
   readonly clone: CloneInstance | null;
+  /** `kind` is the same for this part of each replica; `count`: so many instances, which stop one after the other. */
+  readonly inBundle?: { readonly id: string; readonly kind: string; readonly count: number };
 }
 
 export interface CloneInstance {
@@ -35,19 +37,40 @@ export const chainsOf = (cib: Cib): readonly Chain[] => [
   ...cib.bundles.map(chainOfBundle),
 ];
 
-/** Its containers, then what runs in them; each as a clone with the id of the bundle, which constraints name. */
+/** Its parts in the order of their starts; each as a clone with the id of the bundle, which constraints name. */
 function chainOfBundle(bundle: Bundle): Chain {
   const { id, child, replicas, replicasPerHost } = bundle;
-  const cloneOf = (primitive: Primitive): Clone => ({ ...insideOf(bundle, primitive), id });
-  const containers = containersOf(bundle).map((primitive) => {
-    const clone = { ...cloneOf(primitive), isPromotable: false };
-    return { primitive, group: null, clone: { clone, number: 0, isUnique: false } };
-  });
-  const isUnique = replicasPerHost > 1;
-  const inside = Array.from({ length: isUnique ? replicas : 1 }, (_, number) =>
-    child === null ? [] : chainOf(child, { clone: cloneOf(child), number, isUnique }).members,
+  const part = (primitive: Primitive, kind: string, number = 0): readonly Member[] => {
+    const isInside = primitive === child;
+    const isUnique = isInside && replicasPerHost > 1;
+    const inside = insideOf(bundle, primitive);
+    const clone = { ...inside, id, isPromotable: isInside && inside.isPromotable };
+    const inBundle = { id, kind: `${id} ${kind}`, count: isInside && !isUnique ? replicas : 1 };
+    return chainOf(primitive, { clone, number, isUnique }).members.map((one) => ({
+      inBundle,
+      ...one,
+    }));
+  };
+  const numbers = [...Array(replicasPerHost > 1 ? replicas : 1).keys()];
+  const members = [
+    ...addressesOf(bundle).flatMap((one) => part(one, 'address')),
+    ...containersOf(bundle).flatMap((one) => part(one, 'container')),
+    ...(child === null ? [] : numbers.flatMap((number) => part(child, 'inside', number))),
+  ];
+  return { members, isOrdered: true, isCollocated: true };
+}
+
+/** The parts of bundles that need not run, because the same part of another replica does. */
+export function spareParts(cib: Cib, isUp: (id: string) => boolean): ReadonlySet<string> {
+  const parts = cib.bundles.flatMap((bundle) => chainOfBundle(bundle).members);
+  const up = new Set(
+    parts.flatMap(({ primitive, inBundle }) => (isUp(primitive.id) ? [inBundle?.kind] : [])),
   );
-  return { members: [...containers, ...inside.flat()], isOrdered: true, isCollocated: true };
+  return new Set(
+    parts.flatMap(({ primitive: { id }, inBundle }) =>
+      up.has(inBundle?.kind) && !isUp(id) ? id : [],
+    ),
+  );
 }
 
 export const membersOf = (cib: Cib): readonly Member[] =>

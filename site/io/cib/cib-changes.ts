@@ -1,6 +1,7 @@
 /** Answers requests of `geo` to change the running cluster, or refuses them if the cluster has changed meanwhile. */
 import { problem, type Problem, type Result } from '../../../core/base/problem.ts';
 import { readCib } from '../../../core/cluster/cib/read/read.ts';
+import { forOneHost } from '../../../core/cluster/scheduler/host-cib.ts';
 import { longestStops } from '../../../core/cluster/scheduler/ticket-loss/longest-stop.ts';
 import { explainedResources } from '../../../core/cluster/scheduler/shown-resources.ts';
 import { momentHere } from '../../../core/host/named-time.ts';
@@ -70,7 +71,12 @@ export async function answerRequest(cluster: Changeable, request: CibRequest): P
       const nowEpochS = Math.floor(cluster.nowEpochMs() / 1000);
       const { cib } = readCib(cluster.documentNow(), momentHere(nowEpochS));
       const resources = explainedResources(cib, nowEpochS);
-      return { kind: 'seen', resources, longestStops: longestStops(cib), report: cluster.report() };
+      return {
+        kind: 'seen',
+        resources,
+        longestStops: longestStops(forOneHost(cib)),
+        report: cluster.report(),
+      };
     }
     case 'show': {
       const document = formatXml(cluster.documentNow());

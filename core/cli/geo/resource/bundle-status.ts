@@ -1,7 +1,11 @@
 /** The state of bundles, whose replicas the list of configured primitives lacks. */
 import { agentNameText } from '../../../cluster/cib/agent-metadata.ts';
 import type { Cib } from '../../../cluster/cib/model.ts';
-import { connectionsOf, containersOf } from '../../../cluster/scheduler/cluster/bundle.ts';
+import {
+  addressesOf,
+  connectionsOf,
+  containersOf,
+} from '../../../cluster/scheduler/cluster/bundle.ts';
 import { instancesIn } from '../../../cluster/scheduler/instances.ts';
 import type { ShownResource } from '../../../cluster/scheduler/shown-resources.ts';
 import { readRun } from '../../../cluster/scheduler/plan-cluster.ts';
@@ -36,7 +40,9 @@ export function withBundles(
 ): readonly ShownResource[] {
   const parts = new Set(
     cib.bundles
-      .flatMap((bundle) => [...containersOf(bundle), ...connectionsOf(bundle)])
+      .flatMap((bundle) =>
+        [addressesOf, containersOf, connectionsOf].flatMap((partsOf) => partsOf(bundle)),
+      )
       .map(({ id }) => id),
   );
   const bundles = bundlesIn(cib, nowEpochS).flatMap(({ image, ...shown }) => {

@@ -2,6 +2,7 @@
 import type { HeldBack } from '../../cib/cluster-report.ts';
 import type { Cib } from '../../cib/model.ts';
 import { type PrimitiveRsc, ROLE, type Run, allPrimitives, cloneOf } from '../cluster/model.ts';
+import { spareParts } from '../host-primitives.ts';
 import { type PlanContext, decide, readRun } from '../plan-cluster.ts';
 import { withTicket } from '../result/change.ts';
 import { reachesThreshold } from '../placement/failures.ts';
@@ -43,7 +44,8 @@ export function heldBack(
     const why = clone === null ? null : scoreAgainstPromotion(run, clone);
     return why === null ? [] : [[id, { why, hasFailed: false, isUnpromoted: true }]];
   });
-  return new Map([...[...stopped].filter(([id]) => !up.has(id)), ...unpromoted]);
+  const spare = spareParts(cib, (id) => up.has(id));
+  return new Map([...[...stopped].filter(([id]) => !up.has(id) && !spare.has(id)), ...unpromoted]);
 }
 
 function isUp(rsc: PrimitiveRsc, entry: ResourceEntry | null): boolean {

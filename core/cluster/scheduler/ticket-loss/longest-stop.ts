@@ -10,7 +10,11 @@ export const longestStopMs = (cib: Cib, lists: readonly (readonly Dependent[])[]
   Math.max(
     0,
     ...lists.map((members) =>
-      members.reduce((sumMs, { primitive }) => sumMs + operationTimeoutMs(cib, primitive, STOP), 0),
+      members.reduce(
+        (sumMs, { primitive, inBundle }) =>
+          sumMs + (inBundle?.count ?? 1) * operationTimeoutMs(cib, primitive, STOP),
+        0,
+      ),
     ),
   );
 
