@@ -65,16 +65,20 @@ export function capacityWarning(
   const lateMs = Math.max(
     ...tickets.map((one) => held * costMs - REVOKING * one.expireMs - one.acquireAfterMs),
   );
-  const over = capacity < count ? ` of the ring's ${String(count)}: ${TOO_SLOW}` : '';
   const late =
     count > FEW && lateMs > 0
       ? `; if it is cut off while it holds ${String(held)}, its last revoke may come ${String(Math.ceil(lateMs / 1000))} s after another site has taken over: raise acquire-after by that`
       : '';
-  return over + late === '' ? null : `${capacityText(capacity)}${over}${late}`;
+  if (capacity < count) return `${tooManyText(capacity, count)}${late}`;
+  return late === '' ? null : `${capacityText(capacity)}${late}`;
 }
 
 export const capacityText = (capacity: number): string =>
   `this site can hold about ${String(capacity)} tickets`;
+
+/** `count`: the tickets of the ring. */
+export const tooManyText = (capacity: number, count: number): string =>
+  `${capacityText(capacity)} of the ring's ${String(count)}: ${TOO_SLOW}`;
 
 export function capacityEvent(member: Member, capacity: number): LogEvent {
   const doubt = capacityWarning(member.setup.config.tickets, costOf(member));

@@ -11,7 +11,12 @@ import {
 import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
 import { findMember } from '../../../ring/config/own-member.ts';
 import { readRevokeCost } from '../../../daemon/journal/revoke-cost.ts';
-import { capacityFor, capacityText, capacityWarning } from '../../../ring/member/capacity.ts';
+import {
+  capacityFor,
+  capacityText,
+  capacityWarning,
+  tooManyText,
+} from '../../../ring/member/capacity.ts';
 import type { Readiness } from '../../../ring/view/explanation.ts';
 import { shortLease } from '../../../ring/view/short-lease.ts';
 import { localSocketIn, readKey } from '../../../client/here/member-and-key.ts';
@@ -31,10 +36,7 @@ export async function check({ here, format }: Call, terminal: Terminal): Promise
   const path = here.configPath;
   const file = await here.file();
   const ready = await askDaemon(here);
-  // With the tickets of the file, which may not be in force yet.
-  const [tickets, costMs] = [file.config?.tickets ?? [], readRevokeCost(here.stateDir)];
-  const capacity = capacityFor(tickets, costMs) ?? ready?.capacity ?? null;
-  const doubt = capacityWarning(tickets, costMs);
+  const { capacity, doubt } = roomOfSite(file, here.stateDir, ready);
   const problems = [
     ...(await problemsOf(file)),
     ...(await problemsOfCluster(here)),
@@ -45,6 +47,23 @@ export async function check({ here, format }: Call, terminal: Terminal): Promise
   if (format === 'json') printJson(terminal, { path, isValid, problems, capacity });
   else printFindings({ path, config: file.config, problems, isValid, capacity }, terminal);
   return isValid ? exitCode.success : exitCode.failure;
+}
+
+/** Judges the tickets of the file, which may not be in force yet; without the measured cost, what the daemon says. */
+function roomOfSite(
+  { config }: ConfigFile,
+  stateDir: string,
+  ready: Readiness | null,
+): { readonly capacity: number | null; readonly doubt: string | null } {
+  const told = ready?.capacity ?? null;
+  const costMs = ready !== null && told === null ? null : readRevokeCost(stateDir);
+  if (config !== null && costMs !== null)
+    return {
+      capacity: capacityFor(config.tickets, costMs),
+      doubt: capacityWarning(config.tickets, costMs),
+    };
+  const count = ready?.tickets.length ?? 0;
+  return { capacity: told, doubt: told !== null && told < count ? tooManyText(told, count) : null };
 }
 
 /** Problems of both files and of the key. */
