@@ -12,7 +12,6 @@ import type { WordFacts } from './schema/facts.ts';
 import {
   parseBoolean,
   parseCibDurationMs,
-  parseDurationMs,
   parseInteger,
   parseMetaScore,
   SCORE_FORM,
@@ -27,10 +26,13 @@ export const badValuesIn = (root: XmlElement): readonly Problem[] =>
       .flatMap(badMeta),
     ...descendantsNamed(configuration, 'date_expression').flatMap(badDates),
     ...descendantsNamed(configuration, 'op').flatMap(badOperation),
+    ...childrenNamed(configuration, 'op_defaults')
+      .flatMap((section) => descendantsNamed(section, 'nvpair'))
+      .flatMap((pair) => (times.includes(attribute(pair, 'name') ?? '') ? badTime(pair) : [])),
   ]);
 
 const TIME_FORM = 'a duration such as 30s, 10min or 24h';
-/** Settings of operations, which may be meta attributes as well. */
+/** Settings of operations. */
 const times = ['interval', 'timeout', 'start-delay'];
 
 /** These stand for the default of any meta attribute. */
@@ -39,14 +41,9 @@ const unset = /^(?:#?default)?$/i;
 function badMeta(pair: XmlElement): readonly Problem[] {
   const [name, value] = [attribute(pair, 'name') ?? '', attribute(pair, 'value') ?? ''];
   if (unset.test(value)) return [];
-  if (times.includes(name)) {
-    const isTime = parseCibDurationMs(value) !== null;
-    return isTime
-      ? doubtfulTime(pair, name, value)
-      : [invalid(pair, `${name}=${value}`, TIME_FORM)];
-  }
   const facts = resourceMeta.get(name) ?? cloneMeta.get(name);
   if (facts === undefined) return [];
+  if (facts.type === 'duration') return badTime(pair);
   if (facts.type === 'score' && /^[-+]?infinity$/i.test(value) && /[a-z]/.test(value))
     return [
       doubtful(pair, `${name}=${value}`, `is 0 for Pacemaker 2.1.5: write ${value.toUpperCase()}`),
@@ -54,6 +51,12 @@ function badMeta(pair: XmlElement): readonly Problem[] {
   const isOldRole = name === 'target-role' && parseRole(value) !== null;
   const expected = isOldRole ? null : expectedFor(value, facts);
   return expected === null ? [] : [invalid(pair, `${name}=${value}`, expected)];
+}
+
+function badTime(pair: XmlElement): readonly Problem[] {
+  const [name, value] = [attribute(pair, 'name') ?? '', attribute(pair, 'value') ?? ''];
+  const isValid = unset.test(value) || parseCibDurationMs(value) !== null;
+  return isValid ? doubtfulTime(pair, name, value) : [invalid(pair, `${name}=${value}`, TIME_FORM)];
 }
 
 /** null: the value is valid. */
@@ -70,8 +73,6 @@ function expectedFor(value: string, { values, type }: WordFacts): string | null 
       return parseMetaScore(value) === null ? SCORE_FORM : null;
     case 'count':
       return (parseInteger(value) ?? -1) < 0 ? 'a whole number, 0 or more' : null;
-    case 'duration':
-      return parseDurationMs(value) === null ? TIME_FORM : null;
     default:
       return null;
   }
@@ -108,7 +109,7 @@ function badOperation(op: XmlElement): readonly Problem[] {
 }
 
 function doubtfulTime(of: XmlElement, name: string, text: string): readonly Problem[] {
-  const isIso = name !== 'interval' && /^p/i.test(text);
+  const isIso = ['timeout', 'start-delay'].includes(name) && /^p/i.test(text);
   const spanMs = isIso || text.includes('.') ? parseCibDurationMs(text) : null;
   if (spanMs === null) return [];
   const span = `${String(spanMs / 1000)}s`;

@@ -82,9 +82,9 @@ export function parseDurationMs(text: string): number | null {
   return spanMs === null ? null : Math.min(spanMs, DURATION_MAX_MS);
 }
 
-/** A duration in a CIB. Pacemaker drops a fraction, so `1.5m` is one minute. */
+/** A duration in a CIB. Pacemaker drops a fraction, so `1.5m` is one minute. `0.5m` is invalid: no stop ends in no time. */
 export const parseCibDurationMs = (text: string): number | null =>
-  parseDurationMs(text.replace(/(?<=\d)\.\d+/, ''));
+  parseDurationMs(text.replace(/(?<=[1-9]\d*)\.\d+/, ''));
 
 function plainMs(text: string): number | null {
   const match = /^\+?([0-9]{1,15})\s*([a-z]*)$/i.exec(text);

@@ -8,7 +8,7 @@ export function healthCheckDoubts({ program, args }: HealthCheck): readonly Prob
   const fault = faultOf(program);
   const quoted = args.find((word) => /(?:^|=)["']/.test(word));
   const doubts = [
-    fault === null ? [] : `always fails: the program ${fault}`,
+    fault === null ? [] : `cannot run: the program ${fault}`,
     quoted === undefined
       ? []
       : `gets ${quoted} as one argument: the line is split at spaces, and quotes stay. Put the command into a script, and name the script`,
@@ -26,6 +26,6 @@ function faultOf(program: string): string | null {
     accessSync(program, constants.X_OK);
     return null;
   } catch {
-    return 'is not executable. Correct its permissions or the path';
+    return 'is not executable for this user. Unless the daemon runs as another, correct its permissions';
   }
 }

@@ -60,7 +60,14 @@ function migrate([resource = 'RESOURCE', ...rest]: readonly string[]): string {
   return isPlain ? tools.moveOrBan(resource, node, time) : noMatch('resource move-with-constraint');
 }
 
-function parameter([resource, verb, name = 'NAME', value = 'VALUE']: readonly string[]): string {
+function parameter([
+  resource,
+  verb,
+  name = 'NAME',
+  value = 'VALUE',
+  more,
+]: readonly string[]): string {
+  if (more !== undefined) return noMatch('resource update');
   if (verb === 'show') return offer('resource config', resource);
   if (verb === 'delete') return offer('resource update', resource, `${name}=`);
   return verb === 'set'
@@ -77,13 +84,15 @@ const ticketVerbs = new Map([
   ['show', 'explain'],
 ]);
 
-function siteTicket([typed = '', ticket = 'TICKET']: readonly string[]): string {
+function siteTicket([typed = '', ticket = 'TICKET', more]: readonly string[]): string {
   const verb = ticketVerbs.get(typed);
-  return verb === undefined ? noMatch('booth ticket') : offer('booth ticket', verb, ticket);
+  return verb === undefined || more !== undefined
+    ? noMatch('booth ticket')
+    : offer('booth ticket', verb, ticket);
 }
 
-function maintenance([state, resource]: readonly string[]): string {
-  if (state !== 'on' && state !== 'off') return noMatch('resource meta');
+function maintenance([state, resource, more]: readonly string[]): string {
+  if ((state !== 'on' && state !== 'off') || more !== undefined) return noMatch('resource meta');
   const value = String(state === 'on');
   return resource === undefined
     ? offer('property set', `maintenance-mode=${value}`)
@@ -92,8 +101,10 @@ function maintenance([state, resource]: readonly string[]): string {
 
 const inRoleOnly =
   (role: string): Instead =>
-  ([resource = 'RESOURCE']) =>
-    offer('resource meta', resource, `target-role=${role}`);
+  ([resource = 'RESOURCE', more]) =>
+    more === undefined
+      ? offer('resource meta', resource, `target-role=${role}`)
+      : noMatch('resource meta');
 
 /** geo sets no attributes that last only until a reboot. */
 const transient: Instead = () => noMatch('node attribute');

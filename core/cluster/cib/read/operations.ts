@@ -57,6 +57,8 @@ function readOperation(op: XmlElement, scene: OperationScene, reading: Reading):
   const spanMs = (key: string, text: string | null, defaultMs: number): number => {
     const parsedMs = text === null ? defaultMs : parseCibDurationMs(text);
     if (parsedMs !== null) return parsedMs;
+    // An invalid default is reported once, where it stands.
+    if (attribute(op, key) === null && !meta.has(key)) return defaultMs;
     // Pacemaker accepts it too, and runs no monitor for such an interval.
     reading.warn(
       'cib-bad-duration',

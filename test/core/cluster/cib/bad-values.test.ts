@@ -25,7 +25,6 @@ test.each([
   ['resource-stickiness=lots', 'expected a whole number, INFINITY or -INFINITY'],
   ['clone-max=INFINITY', 'expected a whole number, 0 or more'],
   ['failure-timeout=1d', 'expected a duration such as 30s, 10min or 24h'],
-  ['timeout=soon', 'expected a duration'],
   ['start=2026-20-12', 'in date_expression "d" is invalid: expected a date that exists'],
   ['end=2026-02-30', 'expected a date that exists'],
 ])('%s is refused in a change, and warned of where it stands already', (written, told) => {
@@ -42,7 +41,7 @@ test.each([
   'target-role=#default',
   'is-managed=Off',
   'migration-threshold=INFINITY',
-  'timeout=90s',
+  'interval=daily',
   'priority=1.0',
   'failure-timeout=10minutes',
   'failure-timeout=',
@@ -59,6 +58,11 @@ const withDate = (inside: string): XmlElement =>
   });
 const withSpec = (units: string): XmlElement =>
   withDate(`operation="date_spec"><date_spec id="s" ${units}/>`);
+const withDefault = (timeout: string, operations = ''): XmlElement =>
+  cibDocument({
+    resources: `<primitive id="a" class="systemd" type="x"><operations>${operations}</operations></primitive>`,
+    more: `<op_defaults><meta_attributes id="d"><nvpair id="t" name="timeout" value="${timeout}"/></meta_attributes></op_defaults>`,
+  });
 const withOperation = (words: string): XmlElement =>
   cibDocument({
     resources: `<primitive id="a" class="systemd" type="x"><operations><op id="o" ${words}/></operations></primitive>`,
@@ -70,6 +74,8 @@ test.each([
   ['weekdays=sat-sun', withSpec('weekdays="sat-sun"')],
   ['hours=8 12', withSpec('hours="8 12"')],
   ['weeks=one', withDate('operation="in_range" start="2026-01-01"><duration id="u" weeks="one"/>')],
+  ['timeout=soon', withDefault('soon')],
+  ['timeout "0.5m"', withOperation('name="stop" interval="0" timeout="0.5m"')],
   ['interval "2d"', withOperation('name="monitor" interval="2d"')],
 ])('%s is refused in a change', (told, root) => {
   const message: unknown = expect.stringContaining(told);
@@ -86,13 +92,19 @@ test.each(['hours="09-17"', 'hours="22-"', 'weekdays="-5"', 'months="2"'])(
 // What Pacemaker 2.1.5 makes of these was seen with crm_simulate and crm_verify.
 test.each([
   ['write -INFINITY', withValue('priority=-infinity')],
-  ['reads no ISO 8601 there: write 180s', withValue('timeout=PT3M')],
+  ['reads no ISO 8601 there: write 180s', withDefault('PT3M')],
   ['write 300s', withOperation('name="stop" interval="0" timeout="PT5M"')],
+  ['counts as 3600s', withValue('failure-timeout=1.5h')],
   ['counts as 120s', withOperation('name="stop" interval="0" timeout="2.5m"')],
   ['only for promote', withOperation('name="monitor" interval="5" on-fail="demote"')],
 ])('a value that does not mean what it seems is taken with a warning: %s', (told, root) => {
   const message: unknown = expect.stringContaining(told);
   expect(newFindings(plain, root)).toMatchObject([{ severity: 'warning', message }]);
+});
+
+test('an invalid default that stands already refuses no new operation', () => {
+  const added = withDefault('1d', '<op id="o" name="monitor" interval="10s"/>');
+  expect(newFindings(withDefault('1d'), added)).toEqual([]);
 });
 
 test('a fraction of a time is dropped, and an interval may be in ISO 8601', () => {
