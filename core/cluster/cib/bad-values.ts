@@ -7,6 +7,7 @@ import { nearest } from '../../base/spelling.ts';
 import { type XmlElement, attribute, childrenNamed, descendantsNamed } from '../xml/element.ts';
 import { epochSOf, rangeForm } from './date-expression.ts';
 import { cloneMeta, resourceMeta } from './misspelled-meta.ts';
+import { onFailWords } from './read/operations.ts';
 import { parseRole } from './role.ts';
 import type { WordFacts } from './schema/facts.ts';
 import {
@@ -28,7 +29,7 @@ export const badValuesIn = (root: XmlElement): readonly Problem[] =>
     ...descendantsNamed(configuration, 'op').flatMap(badOperation),
     ...childrenNamed(configuration, 'op_defaults')
       .flatMap((section) => descendantsNamed(section, 'nvpair'))
-      .flatMap((pair) => (times.includes(attribute(pair, 'name') ?? '') ? badTime(pair) : [])),
+      .flatMap(badDefault),
   ]);
 
 const TIME_FORM = 'a duration such as 30s, 10min or 24h';
@@ -48,9 +49,29 @@ function badMeta(pair: XmlElement): readonly Problem[] {
     return [
       doubtful(pair, `${name}=${value}`, `is 0 for Pacemaker 2.1.5: write ${value.toUpperCase()}`),
     ];
+  if (name === 'migration-threshold' && value.startsWith('-'))
+    return [invalid(pair, `${name}=${value}`, '0 or more, or INFINITY')];
   const isOldRole = name === 'target-role' && parseRole(value) !== null;
   const expected = isOldRole ? null : expectedFor(value, facts);
   return expected === null ? [] : [invalid(pair, `${name}=${value}`, expected)];
+}
+
+function badDefault(pair: XmlElement): readonly Problem[] {
+  const [name, value] = [attribute(pair, 'name') ?? '', attribute(pair, 'value') ?? ''];
+  if (times.includes(name)) return badTime(pair);
+  if (
+    name !== 'on-fail' ||
+    unset.test(value) ||
+    onFailWords.some((word) => word === value.toLowerCase())
+  )
+    return [];
+  return [
+    invalid(
+      pair,
+      `${name}=${value}`,
+      nearest(value, onFailWords) ?? `one of ${onFailWords.join(', ')}`,
+    ),
+  ];
 }
 
 function badTime(pair: XmlElement): readonly Problem[] {

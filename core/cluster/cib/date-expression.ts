@@ -122,6 +122,17 @@ function zoneS(zone: string | undefined, offsetS: number): number {
   return match[1] === '-' ? -seconds : seconds;
 }
 
+const isoSpan =
+  /^P(?=.*\d)(?:(\d{1,3})Y)?(?:(\d{1,4})M)?(?:(\d{1,4})W)?(?:(\d{1,5})D)?(?:T(?:(\d{1,6})H)?(?:(\d{1,7})M)?(?:(\d{1,9})S)?)?$/i;
+
+/** The end of a duration in ISO 8601, which may have months and years; null for another text. */
+export function endOfSpan(startEpochS: number, text: string): number | null {
+  const match = isoSpan.exec(text);
+  if (match === null) return null;
+  const units = ['years', 'months', 'weeks', 'days', 'hours', 'minutes', 'seconds'];
+  return plusDuration(startEpochS, new Map(units.map((unit, at) => [unit, match[at + 1] ?? '0'])));
+}
+
 function plusDuration(startEpochS: number, duration: Options): number {
   const amount = (unit: string): number => Number(duration.get(unit) ?? 0) || 0;
   const start = new Date(startEpochS * 1000);

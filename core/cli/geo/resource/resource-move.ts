@@ -1,6 +1,7 @@
 /** Moves resources between nodes with location constraints: `geo resource move|move-with-constraint|ban|clear`. */
 import { err, problem } from '../../../base/problem.ts';
-import { parseDurationMs } from '../../../cluster/cib/value.ts';
+import { endOfSpan } from '../../../cluster/cib/date-expression.ts';
+import { DURATION_MAX_MS, parseDurationMs } from '../../../cluster/cib/value.ts';
 import { banResource, clearResource, moveResource } from '../../../cluster/cib/edit/move.ts';
 import { primitivesOf } from '../../../cluster/cib/edit/clone.ts';
 import { findResource, idOf } from '../../../cluster/cib/edit/document.ts';
@@ -72,8 +73,11 @@ function readWords({ words }: Call): Words | string {
   const known = [node, lifetime ?? null].filter((one) => one !== null);
   if (rest.length > known.length) return 'too many arguments';
   if (lifetime === undefined) return { resource, node, until: null };
+  const endEpochS = endOfSpan(Math.floor(Date.now() / 1000), lifetime);
+  if (endEpochS !== null) return { resource, node, until: endText(1000 * endEpochS) };
   const spanMs = parseDurationMs(lifetime);
-  if (spanMs === null) return `lifetime "${lifetime}" is not a time; expected for example PT5M`;
+  if (spanMs === null || spanMs === DURATION_MAX_MS)
+    return `lifetime "${lifetime}" is not a time; expected for example PT5M or P30D`;
   return { resource, node, until: endText(Date.now() + spanMs) };
 }
 

@@ -2,7 +2,13 @@
  * Moves a resource to a node, or bans it from a node, with the constraints that crm_resource makes (`cli-prefer-…`,
  * `cli-ban-…`), and deletes these constraints again.
  */
-import { type XmlElement, attribute, childrenNamed, element } from '../../xml/element.ts';
+import {
+  type XmlElement,
+  attribute,
+  childrenNamed,
+  descendantsNamed,
+  element,
+} from '../../xml/element.ts';
 import { isTrueWord } from '../value.ts';
 import { epochSOf } from '../date-expression.ts';
 import { constraintsOf } from './constraint.ts';
@@ -11,6 +17,7 @@ import {
   describe,
   findResource,
   idOf,
+  sectionOf,
   withElementReplaced,
   withSectionChild,
   type Edit,
@@ -95,9 +102,17 @@ function checkMoving(root: XmlElement, { resource, node }: Moving, findings: Fin
       `resource "${resource}" is inside ${describe(clone)}; name "${idOf(clone)}" instead`,
     );
   }
-  if (nodesOf(root).some((one) => nodeName(one) === node)) return;
-  refuse(findings, 'edit-unknown', unknownNode(root, node));
+  if (!isNode(root, node)) refuse(findings, 'edit-unknown', unknownNode(root, node));
 }
+
+/** Remote and guest nodes need not stand among the nodes. */
+const isNode = (root: XmlElement, name: string): boolean =>
+  nodesOf(root).some((one) => nodeName(one) === name) ||
+  descendantsNamed(sectionOf(root, 'resources'), 'primitive').some((one) =>
+    attribute(one, 'type') === 'remote'
+      ? idOf(one) === name
+      : valueIn(one, 'meta_attributes', 'remote-node') === name,
+  );
 
 export interface Clearing {
   /** Null: the constraints of all nodes. */
@@ -118,6 +133,8 @@ export function clearResource(root: XmlElement, resource: string, what: Clearing
     refuse(findings, 'edit-kind', message);
   }
   const left = constraintsOf(root, 'rsc_location').filter((one) => isToDelete(one, resource, what));
+  if (left.length === 0 && what.node !== null && !isNode(root, what.node))
+    refuse(findings, 'edit-unknown', unknownNode(root, what.node));
   let changed = root;
   for (const one of left) {
     changed = withElementReplaced(changed, one, null);

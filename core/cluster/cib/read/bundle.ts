@@ -2,7 +2,7 @@
 import { type XmlElement, attribute, childNamed, childrenNamed } from '../../xml/element.ts';
 import type { Bundle, ContainerSettings, Primitive } from '../model.ts';
 import { readOptions } from '../options.ts';
-import type { Reading } from './reading.ts';
+import { named, type Reading } from './reading.ts';
 import { parseBoolean, parseInteger } from '../value.ts';
 
 const engines = ['docker', 'podman', 'rkt'] as const;
@@ -33,16 +33,26 @@ export function readBundle(
   const promotedMax = count('promoted-max', count('masters', 0));
   const firstAddress = network === null ? null : attribute(network, 'ip-range-start');
   const hasPort = network !== null && attribute(network, 'control-port') !== null;
-  // The cluster could not reach what runs inside.
-  if (child !== null && firstAddress === null && !hasPort) return null;
+  const isUnreachable = child !== null && firstAddress === null && !hasPort;
+  const isPortShared = firstAddress === null && hasPort;
+  const faults = [
+    isUnreachable &&
+      'needs ip-range-start or control-port in its network, or the cluster cannot reach its resource',
+    isPortShared &&
+      count('replicas-per-host', 1) > 1 &&
+      'runs one replica on a host, as they would share its control-port: set ip-range-start',
+    !/^\d+(?:\.\d+){3}$/.test(firstAddress ?? '0.0.0.0') &&
+      'needs a plain IPv4 address in ip-range-start',
+  ];
+  for (const fault of faults)
+    if (fault !== false) reading.warn('cib-bad-value', `${named(of)} ${fault}`);
+  if (isUnreachable) return null;
   return {
     id,
     position,
     engine: engine.name,
     replicas: Math.max(1, count('replicas', promotedMax)),
-    // Without addresses of their own, two replicas on one node would use the same port.
-    replicasPerHost:
-      firstAddress === null && hasPort ? 1 : Math.max(1, count('replicas-per-host', 1)),
+    replicasPerHost: isPortShared ? 1 : Math.max(1, count('replicas-per-host', 1)),
     promotedMax,
     firstAddress,
     container: readContainer(engine, network, childNamed(of, 'storage')),

@@ -25,6 +25,11 @@ export function readColocation(of: XmlElement, names: Names): readonly Colocatio
     hasInfluence: influence === null ? null : parseBoolean(influence),
   };
   const written = childrenNamed(of, 'resource_set');
+  const isScored = (one: XmlElement): boolean => attribute(one, 'score') !== null;
+  if (!isScored(of) && !(written.length === 1 && written.every(isScored))) {
+    const message = `${named(of)} has no score: Pacemaker 2.1.5 takes 0, which means nothing, and geobooth INFINITY; write the score`;
+    names.reading.warn('cib-doubtful-value', message);
+  }
   const sets = written.flatMap((set) => readSet(set, score, { of, names }));
   if (written.length > 0) {
     const between = sets.slice(1).flatMap((later, index) => {

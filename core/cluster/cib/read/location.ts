@@ -84,6 +84,10 @@ function readPattern(
     );
     return matched;
   }
+  if (/\\[dD]/.test(pattern)) {
+    const message = `${named(of)}: Pacemaker reads \\d in "${pattern}" as the letter d, and geobooth as a digit; write [0-9]`;
+    names.reading.warn('cib-doubtful-value', message);
+  }
   for (const resource of names.topmost) {
     const found = expression.exec(resource);
     if (isNegated ? found === null : found !== null) {
@@ -93,10 +97,26 @@ function readPattern(
   return matched;
 }
 
+/** The classes of POSIX, as far as ids have their characters. */
+const classes: Readonly<Record<string, string>> = {
+  alnum: '0-9A-Za-z',
+  alpha: 'A-Za-z',
+  digit: '0-9',
+  graph: '!-~',
+  lower: 'a-z',
+  print: ' -~',
+  punct: '\\-.:_',
+  space: ' ',
+  upper: 'A-Z',
+  xdigit: '0-9A-Fa-f',
+};
+
 function compile(pattern: string): RegExp | null {
   if (pattern.length > PATTERN_MAX_CHARACTERS || nestedRepetition.test(pattern)) return null;
   try {
-    return new RegExp(pattern);
+    return new RegExp(
+      pattern.replace(/\[:([a-z]+):\]/g, (all, name: string) => classes[name] ?? all),
+    );
   } catch {
     return null;
   }

@@ -84,7 +84,7 @@ function readOperation(op: XmlElement, scene: OperationScene, reading: Reading):
   };
 }
 
-const onFailWords: readonly OnFail[] = [
+export const onFailWords: readonly OnFail[] = [
   'ignore',
   'block',
   'stop',

@@ -1,6 +1,6 @@
 /** Resolves the ids in constraints, which may be resources, templates or tags, and warns of ids that do not exist. */
 import { type XmlElement, attribute, childNamed, childrenNamed } from '../../xml/element.ts';
-import type { Options, Resource, ResourceRole, ClusterNode, NodeState } from '../model.ts';
+import type { Bundle, Options, Resource, ResourceRole, ClusterNode, NodeState } from '../model.ts';
 import { named, type Reading } from './reading.ts';
 import { parseRole } from '../role.ts';
 import type { ResourcesRead } from './resources.ts';
@@ -13,8 +13,8 @@ export interface Names {
   /** Ids of top-level resources: only these are compared with patterns. */
   readonly topmost: readonly string[];
   readonly ignored: ReadonlySet<string>;
-  /** The id of the bundle, by that of the resource in it. */
-  readonly bundleOf: ReadonlyMap<string, string>;
+  /** By the id of a resource: the bundle or clone around it. */
+  readonly around: ReadonlyMap<string, { readonly kind: 'bundle' | 'clone'; readonly id: string }>;
   /** Resources by tag, and by the template they are made from. */
   readonly collections: ReadonlyMap<string, readonly string[]>;
   readonly unsafe: Map<string, string>;
@@ -32,15 +32,29 @@ export const namesOf = (
   ]),
   topmost: [...resources.understood, ...resources.bundles].map(({ id }) => id),
   ignored: resources.ignored,
-  bundleOf: new Map(
-    resources.bundles.flatMap(({ id, child }) => (child === null ? [] : [[child.id, id]])),
-  ),
+  around: new Map([
+    ...resources.bundles.flatMap(inBundle),
+    ...resources.understood.flatMap(inClone),
+  ]),
   collections: new Map([
     ...readTemplates(configuration, resources.understood),
     ...readTags(configuration),
   ]),
   unsafe: new Map(),
 });
+
+type Around = readonly (readonly [
+  string,
+  { readonly kind: 'bundle' | 'clone'; readonly id: string },
+])[];
+
+const inBundle = ({ id, child }: Bundle): Around =>
+  child === null ? [] : [[child.id, { kind: 'bundle', id }]];
+
+const inClone = (of: Resource): Around =>
+  of.kind === 'clone'
+    ? idsOf(of.child).map((inside) => [inside, { kind: 'clone', id: of.id }])
+    : [];
 
 function idsOf(resource: Resource): readonly string[] {
   if (resource.kind === 'primitive') return [resource.id];
@@ -88,12 +102,7 @@ export function targetsOf(of: XmlElement, id: string, names: Names): readonly st
   }
   const resources = listed.flatMap((one) => names.collections.get(one) ?? [one]);
   return resources.filter((resource) => {
-    const bundle = names.bundleOf.get(resource);
-    if (bundle !== undefined) {
-      const effect = of.name === 'rsc_ticket' ? `, and runs "${resource}" without the ticket` : '';
-      const message = `${named(of)} names "${resource}" inside bundle "${bundle}": Pacemaker ignores the constraint${effect}; name the bundle instead`;
-      names.reading.warn('cib-unknown-reference', message);
-    }
+    warnIfInside(of, resource, names);
     if (names.understood.has(resource)) return true;
     if (!names.ignored.has(resource)) {
       names.reading.error(
@@ -105,6 +114,16 @@ export function targetsOf(of: XmlElement, id: string, names: Names): readonly st
     }
     return false;
   });
+}
+
+/** Whether Pacemaker finds a resource in a clone depends on what its history says. */
+function warnIfInside(of: XmlElement, resource: string, { around, reading }: Names): void {
+  const { kind, id } = around.get(resource) ?? {};
+  if (id === undefined) return;
+  const [ignores, runs] = kind === 'bundle' ? ['ignores', 'runs'] : ['may ignore', 'run'];
+  const effect = of.name === 'rsc_ticket' ? `, and ${runs} "${resource}" without the ticket` : '';
+  const message = `${named(of)} names "${resource}" inside ${kind} "${id}": Pacemaker ${ignores} the constraint${effect}; name the ${kind} instead`;
+  reading.warn('cib-unknown-reference', message);
 }
 
 /** The resources in a set of the constraint. */

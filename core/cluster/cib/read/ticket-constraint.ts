@@ -32,7 +32,7 @@ export function readTicketConstraint(of: XmlElement, names: Names): TicketConstr
     );
   }
   for (const { resource, role } of lossPolicy === 'stop' ? [] : targets) {
-    if (role !== 'Promoted' || ![...names.bundleOf.values()].includes(resource)) continue;
+    if (role !== 'Promoted' || names.reading.byId.get(resource)?.name !== 'bundle') continue;
     const message = `${named(of)} does not protect bundle "${resource}": Pacemaker 2.1.5 promotes it without the ticket; tie the bundle without a role`;
     names.reading.warn('cib-ticket-constraint', message);
   }

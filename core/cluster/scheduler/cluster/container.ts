@@ -9,7 +9,7 @@ const KEY = '/etc/pacemaker/authkey';
 
 /** The address of a replica; null: it has none of its own. The last part of an address is 1 to 254. */
 export function addressOf({ firstAddress }: Bundle, number: number): string | null {
-  const [a, b, c, d] = firstAddress?.split('.').map(Number) ?? [];
+  const [a, b, c, d] = firstAddress?.split('.').map((part) => Number.parseInt(part, 10)) ?? [];
   if (a === undefined || b === undefined || c === undefined || d === undefined) return null;
   const last = d - 1 + number;
   return [a, b, c + Math.floor(last / 254), (last % 254) + 1].join('.');

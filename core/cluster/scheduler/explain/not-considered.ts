@@ -1,5 +1,6 @@
 /** Names what a plan does not consider although Pacemaker would, so that no simulation passes for more than it is. */
 import type { Cib } from '../../cib/model.ts';
+import { placedIn } from '../../cib/query.ts';
 import { SCORE_INFINITY } from '../../cib/value.ts';
 import { isUniqueByDefault } from '../cluster/clone-settings.ts';
 import { containerParameters } from '../cluster/container.ts';
@@ -11,12 +12,28 @@ export function leftOut(cib: Cib): readonly string[] {
     ...cib.bundles
       .filter((bundle) => containerParameters(bundle, 0).size === 0)
       .map(({ id }) => `restarts of bundle "${id}" after a change of its containers`),
+    ...invalidGuests(cib),
     ...(version === null || isBefore(version, [2, 1, 7])
       ? [...ignoredByGroups(cib), ...ignoredByBundles(cib)]
       : []),
     ...(version === null || isBefore(version, [3, 0, 0]) ? clonesTakenForUnique(cib) : []),
   ];
 }
+
+/** Pacemaker makes no guest node of these, or another one than was meant. */
+const invalidGuests = ({ resources, nodeStates }: Cib): readonly string[] =>
+  resources.flatMap((top) =>
+    placedIn(top).flatMap(({ primitive: { id, metaAttributes } }) => {
+      const name = metaAttributes.get('remote-node');
+      if (name === undefined) return [];
+      const isMember = nodeStates.some(
+        (node) => node.name === name && node.isControllerOnline && !node.isRemote,
+      );
+      if (top.kind !== 'clone' && name !== id && !isMember) return [];
+      const why = top.kind === 'clone' ? 'a clone cannot be a guest node' : 'that name is taken';
+      return `that remote-node=${name} of "${id}" is invalid: ${why}`;
+    }),
+  );
 
 const clonesTakenForUnique = (cib: Cib): readonly string[] =>
   cib.resources

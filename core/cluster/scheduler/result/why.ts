@@ -133,6 +133,7 @@ function stateOf(node: Node): string {
 function reasonsFor(run: Run, rsc: PrimitiveRsc, node: Node | null): readonly string[] {
   const tickets = run.cib.constraints
     .filter(({ targets }) => targets.some(({ resource }) => isPartOf(rsc, resource)))
+    .filter(({ ticket }) => run.cib.tickets.get(ticket)?.isGranted === true)
     .map(({ ticket, id }) => `ticket ${ticket} is granted here (constraint ${id})`);
   const held = rsc.whyNot === null ? tickets : [];
   if (node === null) return held;

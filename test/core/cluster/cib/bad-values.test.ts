@@ -25,6 +25,7 @@ test.each([
   ['resource-stickiness=lots', 'expected a whole number, INFINITY or -INFINITY'],
   ['clone-max=INFINITY', 'expected a whole number, 0 or more'],
   ['failure-timeout=1d', 'expected a duration such as 30s, 10min or 24h'],
+  ['migration-threshold=-2', 'expected 0 or more'],
   ['start=2026-20-12', 'in date_expression "d" is invalid: expected a date that exists'],
   ['end=2026-02-30', 'expected a date that exists'],
 ])('%s is refused in a change, and warned of where it stands already', (written, told) => {
@@ -75,6 +76,12 @@ test.each([
   ['hours=8 12', withSpec('hours="8 12"')],
   ['weeks=one', withDate('operation="in_range" start="2026-01-01"><duration id="u" weeks="one"/>')],
   ['timeout=soon', withDefault('soon')],
+  [
+    'expected block',
+    cibDocument({
+      more: '<op_defaults><meta_attributes id="d"><nvpair id="f" name="on-fail" value="blokc"/></meta_attributes></op_defaults>',
+    }),
+  ],
   ['timeout "0.5m"', withOperation('name="stop" interval="0" timeout="0.5m"')],
   ['interval "2d"', withOperation('name="monitor" interval="2d"')],
 ])('%s is refused in a change', (told, root) => {

@@ -1,5 +1,6 @@
 // What a cluster takes in another way than it is written is warned of.
 import { expect, test } from 'vitest';
+import { leftOut } from '../../../../core/cluster/scheduler/explain/not-considered.ts';
 import { lines, read } from './cib-text.ts';
 
 const property = (name: string, value: string) => ({
@@ -53,4 +54,47 @@ test.each([
   ['stonith-watchdog-timeout', '-1'],
 ])('no warning, as the cluster takes it: %s=%s', (name, value) => {
   expect(read(property(name, value)).problems).toEqual([]);
+});
+
+const unit = (id: string): string => `<primitive id="${id}" class="systemd" type="x"/>`;
+const box = (engine: string, network: string): string =>
+  `<bundle id="box"><podman image="i" ${engine}/>${network}${unit('db')}</bundle>`;
+const avoiding = (pattern: string) => ({
+  resources: unit('web7') + unit('webd'),
+  constraints: `<rsc_location id="l" rsc-pattern="${pattern}" node="alpha" score="-1"/>`,
+});
+
+test.each([
+  [
+    'may ignore the constraint, and run "db" without the ticket',
+    { ...bundled, resources: `<clone id="all">${unit('db')}</clone>` },
+  ],
+  [
+    'has no score',
+    {
+      resources: unit('a') + unit('b'),
+      constraints: '<rsc_colocation id="c" rsc="a" with-rsc="b"/>',
+    },
+  ],
+  ['as the letter d', avoiding('web\\d')],
+  ['needs ip-range-start or control-port', { resources: box('', '') }],
+  [
+    'runs one replica on a host',
+    { resources: box('replicas-per-host="2"', '<network control-port="1"/>') },
+  ],
+  ['needs a plain IPv4 address', { resources: box('', '<network ip-range-start="10.0.0.0/8"/>') }],
+])('a warning: %s', (told, parts) => {
+  expect(lines(read(parts).problems)).toContainEqual(expect.stringContaining(told));
+});
+
+test('a pattern has the classes of POSIX', () => {
+  expect(read(avoiding('^web[[:digit:]]$')).cib.locations).toMatchObject([{ resources: ['web7'] }]);
+});
+
+test.each([
+  ['a clone cannot be a guest node', (vm: string) => `<clone id="c">${vm}</clone>`, 'guest'],
+  ['that name is taken', (vm: string) => vm, 'vm'],
+])('a plan says of remote-node: %s', (told, around, name) => {
+  const vm = `<primitive id="vm" class="systemd" type="x"><meta_attributes id="m"><nvpair id="n" name="remote-node" value="${name}"/></meta_attributes></primitive>`;
+  expect(leftOut(read({ resources: around(vm) }).cib)).toEqual([expect.stringContaining(told)]);
 });

@@ -92,3 +92,11 @@ test.each(['status', 'constraint', 'resource disable a'])(
     expect(told).toMatch(/cib\.xml:\d+.*knid/);
   },
 );
+
+test('a ban may last for months, and name a guest node; a mistyped node clears nothing', async () => {
+  expect(await geo('resource meta b remote-node=guest --force')).toBe('done');
+  expect(await geo('resource ban a guest lifetime=P3M')).toBe('done');
+  const [, end = ''] = /operation="lt" end="([^"]+)"/.exec(inForce()) ?? [];
+  expect((Date.parse(end) - Date.now()) / 86_400_000).toBeGreaterThan(88);
+  expect(await geo('resource clear a gest')).toContain('"gest" does not exist');
+});
