@@ -35,17 +35,8 @@ export function readBundle(
   const hasPort = network !== null && attribute(network, 'control-port') !== null;
   const isUnreachable = child !== null && firstAddress === null && !hasPort;
   const isPortShared = firstAddress === null && hasPort;
-  const faults = [
-    isUnreachable &&
-      'needs ip-range-start or control-port in its network, or the cluster cannot reach its resource',
-    isPortShared &&
-      count('replicas-per-host', 1) > 1 &&
-      'runs one replica on a host, as they would share its control-port: set ip-range-start',
-    !/^\d+(?:\.\d+){3}$/.test(firstAddress ?? '0.0.0.0') &&
-      'needs a plain IPv4 address in ip-range-start',
-  ];
-  for (const fault of faults)
-    if (fault !== false) reading.warn('cib-bad-value', `${named(of)} ${fault}`);
+  const isCrowded = isPortShared && count('replicas-per-host', 1) > 1;
+  warnOfNetwork(of, { isUnreachable, isCrowded, firstAddress }, reading);
   if (isUnreachable) return null;
   return {
     id,
@@ -59,6 +50,29 @@ export function readBundle(
     child,
     metaAttributes: readOptions(of, 'meta_attributes', reading),
   };
+}
+
+interface NetworkFacts {
+  readonly isUnreachable: boolean;
+  readonly isCrowded: boolean;
+  readonly firstAddress: string | null;
+}
+
+function warnOfNetwork(
+  of: XmlElement,
+  { isUnreachable, isCrowded, firstAddress }: NetworkFacts,
+  reading: Reading,
+): void {
+  const faults = [
+    isUnreachable &&
+      'needs ip-range-start or control-port in its network, or the cluster cannot reach its resource',
+    isCrowded &&
+      'runs one replica on a host, as they would share its control-port: set ip-range-start',
+    !/^\d+(?:\.\d+){3}$/.test(firstAddress ?? '0.0.0.0') &&
+      'needs a plain IPv4 address in ip-range-start',
+  ];
+  for (const fault of faults)
+    if (fault !== false) reading.warn('cib-bad-value', `${named(of)} ${fault}`);
 }
 
 function readContainer(
