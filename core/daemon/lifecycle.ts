@@ -2,7 +2,7 @@
 import { problem } from '../base/problem.ts';
 import { showAsDaemon } from '../host/process-line.ts';
 import { systemdService } from '../host/systemd-notify.ts';
-import { collectGarbage } from '../host/small-heap.ts';
+import { collectGarbage, optimizeWhenBusy } from '../host/small-heap.ts';
 import { installShutdown, processSignals, runSteps, type ShutdownStep } from '../host/shutdown.ts';
 import { daemonEvents } from './daemon-events.ts';
 import { logStart, logTickets } from './daemon-log.ts';
@@ -25,6 +25,7 @@ export async function serve(
 ): Promise<number> {
   showAsDaemon(lineOf(settings));
   collectGarbage();
+  optimizeWhenBusy();
   const events = daemonEvents(settings, report !== null);
   const { log } = events;
   const messages = standIn?.messages ?? null;

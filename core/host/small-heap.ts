@@ -1,4 +1,5 @@
 /** Keeps the memory of a program near what it uses. Memory in use gets no limit by this. */
+import { performance } from 'node:perf_hooks';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
@@ -28,6 +29,21 @@ export function collectGarbage(): void {
 /** For a daemon with much to compute: an embedded cluster, a large CIB, or many tickets. */
 export function allowOptimizing(): void {
   setFlagsFromString('--turbofan');
+}
+
+const BUSY_MS = 5000;
+const BUSY_SHARE = 0.7;
+
+/** A daemon that is flooded with requests or datagrams needs speed more than memory. */
+export function optimizeWhenBusy(): void {
+  let before = performance.eventLoopUtilization();
+  const timer = setInterval(() => {
+    const { utilization } = performance.eventLoopUtilization(before);
+    before = performance.eventLoopUtilization();
+    if (utilization < BUSY_SHARE) return;
+    allowOptimizing();
+    clearInterval(timer);
+  }, BUSY_MS).unref();
 }
 
 /** For a command with a large document: a fifth less memory for a tenth more time. */
