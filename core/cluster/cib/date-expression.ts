@@ -178,7 +178,7 @@ function isoWeekOf(day: number): readonly [year: number, week: number] {
 }
 
 /** A value of a `date_spec`: `5`, `1-5`, `5-` or `-5`. */
-export const rangeForm = /^(?=.*\d)\s*(\d+)?\s*(?:(-)\s*(\d+)?\s*)?$/;
+export const rangeForm = /^(?=.*\d)\s*(?:(\d+)\s*)?(?:(-)\s*(?:(\d+)\s*)?)?$/;
 
 function isInRange(value: number, range: string): boolean {
   const match = rangeForm.exec(range);

@@ -84,7 +84,7 @@ export function parseDurationMs(text: string): number | null {
 
 /** A duration in a CIB. Pacemaker drops a fraction, so `1.5m` is one minute. `0.5m` is invalid: no stop ends in no time. */
 export const parseCibDurationMs = (text: string): number | null =>
-  parseDurationMs(text.replace(/(?<=[1-9]\d*)\.\d+/, ''));
+  parseDurationMs(text.replace(/^(\s*\+?0*[1-9]\d*)\.\d+/, '$1'));
 
 function plainMs(text: string): number | null {
   const match = /^\+?([0-9]{1,15})\s*([a-z]*)$/i.exec(text);

@@ -132,3 +132,11 @@ test.each([
 ])('validate-with="%s" has %i faults', (name, count) => {
   expect(checkCib(withAttribute(plain, 'validate-with', name)).problems).toHaveLength(count);
 });
+
+// In quadratic time each would take minutes.
+test.each([
+  ['time', () => withOperation(`name="stop" interval="0" timeout="${'0'.repeat(500_000)}"`)],
+  ['range', () => withSpec(`hours="${' '.repeat(500_000)}x1"`)],
+])('a very long %s is refused', (_, make) => {
+  expect(newFindings(plain, make())).toMatchObject([{ severity: 'error' }]);
+});
