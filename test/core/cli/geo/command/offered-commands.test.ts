@@ -2,11 +2,11 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
 import {
   makeTemporaryDirectory,
   type TemporaryDirectory,
 } from '../../../../support/temporary-directory.ts';
+import { geo } from '../run-geo.ts';
 
 let folder: TemporaryDirectory;
 beforeAll(async () => void (folder = await makeTemporaryDirectory('offered')));
@@ -23,18 +23,6 @@ ${dummy('ip', '<meta_attributes id="m"><nvpair id="p" name="priority" value="7"/
 /** Splits as a shell does. */
 const wordsOf = (line: string): string[] =>
   (line.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ''));
-
-async function geo(words: readonly string[]) {
-  let text = '';
-  const add = (part: string): void => void (text += part);
-  const code = await geoProgram(words, {
-    out: add,
-    err: add,
-    isWatched: false,
-    isOutWatched: false,
-  });
-  return { code, text };
-}
 
 async function offered(typed: string): Promise<readonly string[]> {
   const [, instead = ''] = (await geo(wordsOf(typed))).text.split('instead: ');

@@ -1,23 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
 import {
   makeTemporaryDirectory,
   type TemporaryDirectory,
 } from '../../../../support/temporary-directory.ts';
-
-async function geo(words: readonly string[]) {
-  let text = '';
-  const add = (part: string): void => void (text += part);
-  const code = await geoProgram(words, {
-    out: add,
-    err: add,
-    isWatched: false,
-    isOutWatched: false,
-  });
-  return { code, text };
-}
+import { geo } from '../run-geo.ts';
 
 const cib = `<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0" have-quorum="1"><configuration><crm_config/>
 <nodes><node id="1" uname="n1"/></nodes><resources>
