@@ -1,4 +1,5 @@
 /** The clock of this host, for rules and times that name no zone. */
+import { spanWithUnitMs } from '../base/span.ts';
 import { epochSOf } from '../cluster/cib/date-expression.ts';
 import type { RuleMoment } from '../cluster/cib/read/reading.ts';
 
@@ -15,17 +16,13 @@ export const momentHere = (epochS = Math.floor(Date.now() / 1000)): RuleMoment =
 /** What messages expect in place of a time that cannot be read. */
 export const TIME_FORM = 'a time like 2026-11-27T10:00, or a span before now like 30m, 12h or 7d';
 
-const unitS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
-
 /**
  * Parses a time that an operator names: a span before now such as `30m`, epoch seconds, or ISO 8601, in local time unless it
  * names a zone. Null for anything else.
  */
 export function epochSNamed(text: string, nowEpochS = Date.now() / 1000): number | null {
-  const [, digits, unit = ''] =
-    /^(\d{1,6}) ?([smhd]|hr|(?:sec(?:ond)?|min(?:ute)?|hour|day)s?)$/.exec(text) ?? [];
-  if (digits !== undefined)
-    return Math.max(0, nowEpochS - Number(digits) * (unitS[unit.charAt(0)] ?? 0));
+  const spanMs = spanWithUnitMs(text);
+  if (spanMs !== null) return Math.max(0, nowEpochS - spanMs / 1000);
   const timed = /[T ]/.test(text) ? text : `${text}T00`;
   const utcS = epochSOf(timed);
   // Eight digits are a date when they can be one: as seconds they would be in 1970.

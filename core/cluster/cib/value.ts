@@ -1,4 +1,5 @@
 /** Parses and writes the values of a CIB: whole numbers, scores, booleans and durations. */
+import { spanMsOf } from '../../base/span.ts';
 
 /** A whole decimal number within ±2^53; null for anything else. */
 export function parseInteger(text: string | null): number | null {
@@ -47,62 +48,18 @@ export function parseBoolean(text: string): boolean | null {
 export const isTrueWord = (text: string | null): boolean =>
   text !== null && parseBoolean(text) === true;
 
-const unitMs: ReadonlyMap<string, number> = new Map([
-  ['us', 0.001],
-  ['usec', 0.001],
-  ['ms', 1],
-  ['msec', 1],
-  ['', 1000],
-  ['s', 1000],
-  ['sec', 1000],
-  ['second', 1000],
-  ['m', 60_000],
-  ['min', 60_000],
-  ['minute', 60_000],
-  ['h', 3_600_000],
-  ['hr', 3_600_000],
-  ['hour', 3_600_000],
-]);
-
-/** The `T` may be missing, as in `P10S`. Without it, `M` means months, which are refused. */
-const isoDuration =
-  /^P(?=[0-9T])(?:([0-9]+)W)?(?:([0-9]+)D)?(?:T(?=[0-9]))?(?:([0-9]+)H)?(?:(?<=T.*)([0-9]+)M)?(?:([0-9]+)S)?$/i;
-const isoUnitsMs = [604_800_000, 86_400_000, 3_600_000, 60_000, 1000];
-
 /** Longer durations are cut to this one, the longest that a timer accepts (about 24.8 days). */
 export const DURATION_MAX_MS = 0x7fffffff;
 
-/**
- * The duration in whole milliseconds, 0 to DURATION_MAX_MS; null for an invalid text. Months and years are refused, as
- * they have no fixed length.
- */
+/** A duration as Pacemaker writes it, in milliseconds up to DURATION_MAX_MS: no fractions, and days only in ISO 8601. */
 export function parseDurationMs(text: string): number | null {
-  const word = text.trim();
-  const spanMs = /^p/i.test(word) ? isoMs(word) : plainMs(word);
+  const spanMs = /\.|^[^p]*d(?:ays?)?\s*$/i.test(text) ? null : spanMsOf(text);
   return spanMs === null ? null : Math.min(spanMs, DURATION_MAX_MS);
 }
 
 /** A duration in a CIB. Pacemaker drops a fraction, so `1.5m` is one minute. `0.5m` is invalid: no stop ends in no time. */
 export const parseCibDurationMs = (text: string): number | null =>
   parseDurationMs(text.replace(/^(\s*\+?0*[1-9]\d*)\.\d+/, '$1'));
-
-function plainMs(text: string): number | null {
-  const match = /^\+?([0-9]{1,15})\s*([a-z]*)$/i.exec(text);
-  const factor = match === null ? undefined : unitMs.get(unitOf(match[2]));
-  return factor === undefined ? null : Math.floor(Number(match?.[1]) * factor);
-}
-
-/** Words may be in the plural: `10minutes`. */
-const unitOf = (word = ''): string => word.toLowerCase().replace(/(?<=..)s$/, '');
-
-function isoMs(text: string): number | null {
-  const match = isoDuration.exec(text);
-  if (match === null) return null;
-  return isoUnitsMs.reduce(
-    (sumMs, factorMs, index) => sumMs + Number(match[index + 1] ?? 0) * factorMs,
-    0,
-  );
-}
 
 /** -INFINITY wins over INFINITY, and both win over any number; other sums are clamped. */
 export function addScores(a: number, b: number): number {

@@ -1,5 +1,6 @@
 /** Reads and writes the durations of booth.conf: seconds, or milliseconds with `ms`. */
 import { err, ok, type Result } from '../../base/problem.ts';
+import { spanMsOf } from '../../base/span.ts';
 import { excerpt } from './excerpt.ts';
 import type { ConfigCode } from './problem-codes.ts';
 import { SPAN_MS_MAX } from './keywords-and-defaults.ts';
@@ -39,22 +40,8 @@ export const printSpan = (ms: number): string =>
 export const formatSpan = (ms: number): string =>
   ms % 1000 === 0 ? `${String(ms / 1000)}s` : `${String(ms)}ms`;
 
-const unitMs = new Map([
-  ['ms', 1],
-  ['', 1000],
-  ['s', 1000],
-  ['sec', 1000],
-  ['m', 60_000],
-  ['min', 60_000],
-  ['h', 3_600_000],
-  ['d', 86_400_000],
-]);
-
 /** Converts a duration in another unit (`5m`, `1.5 s`) to the form that booth reads; null: not a duration. */
 function suggestSpan(text: string): string | null {
-  const match = /^\s*([0-9]{1,7}(?:\.[0-9]{1,3})?)\s*([a-z]{0,3})\s*$/i.exec(text);
-  const factor = unitMs.get((match?.[2] ?? '?').toLowerCase());
-  if (match === null || factor === undefined) return null;
-  const ms = Math.round(Number(match[1]) * factor);
+  const ms = spanMsOf(text) ?? 0;
   return ms > 0 && ms <= SPAN_MS_MAX ? printSpan(ms) : null;
 }

@@ -3,6 +3,7 @@
  * `prefer = TICKET SITE never | manual | [after-stable SPAN] [window HH:MM-HH:MM]`.
  */
 import { parseAddress } from '../../base/address.ts';
+import { spanWithUnitMs } from '../../base/span.ts';
 
 export interface TicketPreference {
   readonly ticket: string;
@@ -33,12 +34,6 @@ export interface DailyWindow {
 /** The default of `after-stable`. */
 const STABLE_MS = 300_000;
 const STABLE_MS_MAX = 30 * 86_400_000;
-const unitMs: Readonly<Record<string, number>> = {
-  s: 1000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-};
 
 export const preferenceForm =
   'TICKET SITE and one of: never; manual; after-stable 30m; window 02:00-04:00; the last two together';
@@ -67,10 +62,9 @@ function readFailback(words: readonly string[]): Failback | null {
   return isWhole ? { kind: 'automatic', stableMs, window: daily } : null;
 }
 
-/** `30s`, `10m`, `2h`, `7d`; null for anything else. */
+/** Up to 30 days; null for anything else. */
 export function readSpan(text: string): number | null {
-  const [, digits = '', unit = ''] = /^(\d{1,7})([smhd])$/.exec(text) ?? [];
-  const ms = Number(digits) * (unitMs[unit] ?? 0);
+  const ms = spanWithUnitMs(text) ?? 0;
   return ms > 0 && ms <= STABLE_MS_MAX ? ms : null;
 }
 

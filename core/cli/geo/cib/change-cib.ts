@@ -3,7 +3,8 @@ import { hasErrors, problem, type Problem, err, ok, type Result } from '../../..
 import { setTimeout as sleep } from 'node:timers/promises';
 import { newFindings, withNeededSchema } from '../../../cluster/cib/check.ts';
 import type { Edit } from '../../../cluster/cib/edit/document.ts';
-import { parseDurationMs } from '../../../cluster/cib/value.ts';
+import { spanMsOf } from '../../../base/span.ts';
+import { DURATION_MAX_MS } from '../../../cluster/cib/value.ts';
 import { withConfigurationChange } from '../../../cluster/cib/version.ts';
 import { OUTDATED } from '../../../client/here/cib-requests.ts';
 import { type XmlElement, formatXml, writeXml } from '../../../cluster/xml/element.ts';
@@ -72,8 +73,8 @@ function readWait({ flags }: Call): Result<number | null, Problem> {
     return err(problem('usage', `--wait and ${other} exclude each other: ${why}`));
   }
   if (text === '') return ok(DEFAULT_WAIT_MS);
-  const spanMs = parseDurationMs(text);
-  if (spanMs !== null && spanMs > 0) return ok(spanMs);
+  const spanMs = spanMsOf(text);
+  if (spanMs !== null && spanMs > 0) return ok(Math.min(spanMs, DURATION_MAX_MS));
   return err(problem('usage', `--wait: "${text}" is not a time; expected for example --wait=30`));
 }
 

@@ -7,16 +7,11 @@ import { printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { askApi } from '../../../client/ask-api.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
+import { spanWithUnitMs } from '../../../base/span.ts';
 import { localPeer } from '../../../client/find-peer.ts';
 import { valuesOf } from '../../terminal/options.ts';
 
 const ASK_MS = 10_000;
-const unitMs: Readonly<Record<string, number>> = {
-  s: 1000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-};
 
 /** Default user of a token, as in the manuals of pcs; a name for the log, not an account. */
 const USER = 'hacluster';
@@ -91,8 +86,7 @@ function readRights(words: readonly string[]): Result<Right[], Problem> {
 
 function readLifetime(text: string | undefined): Result<number | null, Problem> {
   if (text === undefined) return ok(null);
-  const [, digits = '', unit = ''] = /^(\d{1,6})([smhd])$/.exec(text) ?? [];
-  const lifetimeMs = Number(digits) * (unitMs[unit] ?? 0);
+  const lifetimeMs = spanWithUnitMs(text) ?? 0;
   if (lifetimeMs >= 1000 && lifetimeMs <= 3650 * 86_400_000) return ok(lifetimeMs);
   return err(
     problem(

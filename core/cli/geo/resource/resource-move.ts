@@ -1,7 +1,7 @@
 /** Moves resources between nodes with location constraints: `geo resource move|move-with-constraint|ban|clear`. */
 import { err, problem } from '../../../base/problem.ts';
 import { endOfSpan } from '../../../cluster/cib/date-expression.ts';
-import { DURATION_MAX_MS, parseDurationMs } from '../../../cluster/cib/value.ts';
+import { spanMsOf } from '../../../base/span.ts';
 import { banResource, clearResource, moveResource } from '../../../cluster/cib/edit/move.ts';
 import { primitivesOf } from '../../../cluster/cib/edit/clone.ts';
 import { findResource, idOf } from '../../../cluster/cib/edit/document.ts';
@@ -64,6 +64,9 @@ interface Words {
   readonly until: string | null;
 }
 
+/** Ten years; a date beyond the year 9999 could not be written. */
+const LIFETIME_MS_MAX = 3650 * 86_400_000;
+
 /** `RESOURCE [NODE] [lifetime=SPAN]`. */
 function readWords({ words }: Call): Words | string {
   const [resource, ...rest] = words;
@@ -75,8 +78,8 @@ function readWords({ words }: Call): Words | string {
   if (lifetime === undefined) return { resource, node, until: null };
   const endEpochS = endOfSpan(Math.floor(Date.now() / 1000), lifetime);
   if (endEpochS !== null) return { resource, node, until: endText(1000 * endEpochS) };
-  const spanMs = parseDurationMs(lifetime);
-  if (spanMs === null || spanMs === DURATION_MAX_MS)
+  const spanMs = spanMsOf(lifetime);
+  if (spanMs === null || spanMs > LIFETIME_MS_MAX)
     return `lifetime "${lifetime}" is not a time; expected for example PT5M or P30D`;
   return { resource, node, until: endText(Date.now() + spanMs) };
 }

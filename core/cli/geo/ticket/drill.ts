@@ -5,7 +5,7 @@ import { presentStepText } from '../../../api/move-step-text.ts';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { askApi, type ApiPeer } from '../../../client/ask-api.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { parseDurationMs } from '../../../cluster/cib/value.ts';
+import { spanMsOf } from '../../../base/span.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { epochSNamed } from '../../../host/named-time.ts';
 import { type Call, misused } from '../../terminal/command.ts';
@@ -131,7 +131,7 @@ function readRequest({ flags }: Call): Result<DrillRequest, Problem> {
   let request: DrillRequest = {};
   for (const [key, text] of Object.entries(spans)) {
     if (text === undefined) continue;
-    const ms = parseDurationMs(text);
+    const ms = spanMsOf(text);
     if (ms === null || ms < 1000 || ms > 86_400_000) {
       const message = `--${key === 'stayMs' ? 'stay' : 'target'} must be a time from 1s to 24h, like 90s or 10m, got "${text}"`;
       return err(problem('usage', message));

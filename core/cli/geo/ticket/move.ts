@@ -3,6 +3,7 @@ import { OperationDocument } from '../../../api/documents.ts';
 import type { RingDocument } from '../../../ring/view/ring-documents.ts';
 import { MovePlanDocument } from '../../../api/move-documents.ts';
 import { problem, warning, type Problem, err, ok, type Result } from '../../../base/problem.ts';
+import { spanMsOf } from '../../../base/span.ts';
 import { printable, printJson, tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { askApi, type ApiPeer } from '../../../client/ask-api.ts';
@@ -84,7 +85,7 @@ interface MoveQuestion {
 
 async function openQuestion(call: Call, to: string | null): Promise<Result<MoveQuestion, Problem>> {
   const timeout = call.flags.get('--timeout');
-  const timeoutMs = timeout === undefined ? undefined : Number(timeout) * 1000;
+  const timeoutMs = timeout === undefined ? undefined : (spanMsOf(timeout) ?? 0);
   if (timeoutMs !== undefined && !(timeoutMs >= 1000 && timeoutMs <= 86_400_000)) {
     const message = `--timeout must be a number of seconds from 1 to 86400, got "${timeout ?? ''}"`;
     return err(problem('usage', message));
