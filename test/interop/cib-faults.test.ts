@@ -1,6 +1,6 @@
 // Pacemaker's schemas and crm_verify judge how we judge CIBs: all documents of the tests, and each with mistakes.
 import { existsSync, readdirSync } from 'node:fs';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -8,14 +8,18 @@ import type { Problem } from '../../core/base/problem.ts';
 import { checkCib } from '../../core/cluster/cib/check.ts';
 import { leftOut } from '../../core/cluster/scheduler/explain/not-considered.ts';
 import { setProperties } from '../../core/cluster/cib/edit/property.ts';
+import { sectionOf } from '../../core/cluster/cib/edit/document.ts';
+import { broughtForward } from '../../core/cluster/cib/read/old-versions.ts';
 import { faultsIn } from '../../core/cluster/cib/schema/faults.ts';
 import { schemaOf } from '../../core/cluster/cib/schema/facts.ts';
 import {
   type XmlElement,
   attribute,
   withAttribute,
+  withoutFormatting,
   writeXml,
 } from '../../core/cluster/xml/element.ts';
+import { xml } from '../core/cluster/cib/cib-text.ts';
 import { describeWith } from '../support/requirements.ts';
 import { noHurry, runCommand } from '../support/run-command.ts';
 import { type NamedCib, cibsIn, cibsOfTests } from './cibs-of-tests.ts';
@@ -124,6 +128,22 @@ describeWith(['pacemaker-schemas', 'crm-simulate'], 'Pacemaker and we', () => {
       different.push(`${one.name}: ${first?.message ?? 'taken'}\n${writeXml(one.root)}`);
     }
     expect(different).toEqual([]);
+  });
+
+  it('bring old access rules forward alike', async () => {
+    const text = `<cib validate-with="pacemaker-1.2" epoch="1" num_updates="0" admin_epoch="0"><configuration>
+      <crm_config/><nodes/><resources/><constraints/><acls>
+      <acl_role id="look"><read id="all" xpath="/cib"/><deny id="no" xpath="//op" attribute="timeout"/></acl_role>
+      <acl_user id="ann"><role_ref id="look"/></acl_user>
+      <acl_user id="bob"><write id="w" tag="nvpair" attribute="value"/><read id="r" ref="look"/></acl_user>
+      </acls></configuration><status/></cib>`;
+    const path = join(folder, 'acls.xml');
+    await writeFile(path, text);
+    await runCommand('cibadmin', ['--upgrade', '--force'], { ...noHurry, env: { CIB_file: path } });
+    const acls = (root: XmlElement): string => writeXml(withoutFormatting(sectionOf(root, 'acls')));
+    const { root, changes } = broughtForward(xml(text));
+    expect(acls(root)).toBe(acls(xml(await readFile(path, 'utf8'))));
+    expect(changes).toEqual([expect.stringContaining('role_ref is role')]);
   });
 
   it('complain both where a cluster would do something else than is written', async () => {

@@ -233,7 +233,7 @@ const spellings: NonNullable<ParseArgsConfig['options']> = Object.fromEntries(
 const isLong = (spelling: string): boolean => spelling.startsWith('--');
 
 /** Scores such as `-INFINITY` are words, not options. */
-const isScore = (word: string): boolean => /^-(?:INFINITY|[0-9]+)$/.test(word);
+const isScore = (word: string): boolean => /^-(?:inf|infinity|[0-9]+)$/i.test(word);
 /** Hides scores from `parseArgs`; an argument of a process can never contain this character. */
 const SCORE = '\0';
 
@@ -303,6 +303,9 @@ export const valuesOf = ({ given }: Pick<Line, 'given'>, name: FlagName): readon
 export function readPairs(
   words: readonly string[],
 ): Result<ReadonlyMap<string, string>, readonly Problem[]> {
+  const meant = pairOfCrmsh(words);
+  if (meant !== null)
+    return err([problem('usage', `instead of "${words.join(' ')}", write ${meant}`)]);
   const pairs = new Map<string, string>();
   const problems: Problem[] = [];
   for (const word of words) {
@@ -320,6 +323,12 @@ export function readPairs(
     }
   }
   return problems.length === 0 ? ok(pairs) : err(problems);
+}
+
+/** crmsh says `set NAME VALUE` and `delete NAME`; null: these are other words. */
+function pairOfCrmsh([verb, name = '=', ...values]: readonly string[]): string | null {
+  const isOfCrmsh = verb === 'set' ? values.length === 1 : verb === 'delete' && values.length === 0;
+  return isOfCrmsh && !name.includes('=') ? `${name}=${values.join('')}` : null;
 }
 
 /** `head`: the words before the first keyword; `parts`: each keyword with the words after it. */

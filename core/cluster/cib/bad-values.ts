@@ -25,6 +25,9 @@ export const badValuesIn = (root: XmlElement): readonly Problem[] =>
     ...descendantsNamed(configuration, 'meta_attributes')
       .flatMap((block) => childrenNamed(block, 'nvpair'))
       .flatMap(badMeta),
+    ...childrenNamed(configuration, 'nodes')
+      .flatMap((section) => descendantsNamed(section, 'nvpair'))
+      .flatMap(badNodeSwitch),
     ...descendantsNamed(configuration, 'date_expression').flatMap(badDates),
     ...descendantsNamed(configuration, 'op').flatMap(badOperation),
     ...childrenNamed(configuration, 'op_defaults')
@@ -54,6 +57,12 @@ function badMeta(pair: XmlElement): readonly Problem[] {
   const isOldRole = name === 'target-role' && parseRole(value) !== null;
   const expected = isOldRole ? null : expectedFor(value, facts);
   return expected === null ? [] : [invalid(pair, `${name}=${value}`, expected)];
+}
+
+function badNodeSwitch(pair: XmlElement): readonly Problem[] {
+  const [name, value] = [attribute(pair, 'name') ?? '', attribute(pair, 'value') ?? ''];
+  const isBad = ['standby', 'maintenance'].includes(name) && parseBoolean(value) === null;
+  return isBad ? [doubtful(pair, `${name}=${value}`, 'counts as false: write true or false')] : [];
 }
 
 function badDefault(pair: XmlElement): readonly Problem[] {

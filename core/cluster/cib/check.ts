@@ -2,7 +2,7 @@
 import { type Problem, problem, warning } from '../../base/problem.ts';
 import { type XmlElement, attribute, childrenNamed, withAttribute } from '../xml/element.ts';
 import { BAD_VALUE, badValuesIn } from './bad-values.ts';
-import { broughtForward, PACEMAKER_2 } from './read/old-versions.ts';
+import { broughtForward } from './read/old-versions.ts';
 import { type CibReading, errorsFirst, readCib } from './read/read.ts';
 import type { Edited } from './edit/document.ts';
 import { likelyMetaName, metaNamesIn } from './misspelled-meta.ts';
@@ -46,10 +46,10 @@ export function checkCib(
   root: XmlElement,
   { moment = null, isInForce = false }: CheckOptions = {},
 ): CibReading {
-  const { cib, problems } = readCib(root, moment);
+  const { problems, ...read } = readCib(root, moment);
   const report = isInForce ? warning : problem;
   const faults = schemaFaults(root).map(({ message }) => report('cib-schema', message));
-  return { cib, problems: errorsFirst([...problems, ...faults, ...badValuesIn(root)]) };
+  return { ...read, problems: errorsFirst([...problems, ...faults, ...badValuesIn(root)]) };
 }
 
 export interface CheckOptions {
@@ -90,8 +90,7 @@ export function withNeededSchema(before: XmlElement, after: XmlElement): Edited 
   const needed = faults.flatMap(({ message, since }) => (known.has(message) ? [] : (since ?? [])));
   const schema = Math.max(0, ...needed);
   const name = schemaName(schema);
-  const { root, changes } =
-    schema < PACEMAKER_2 ? { root: after, changes: [] } : broughtForward(after);
+  const { root, changes } = broughtForward(after, schema);
   const raised = withAttribute(root, 'validate-with', name);
   // A newer schema may refuse older words of the document: then the change is refused.
   const isRefused = schemaFaults(raised).some(({ message }) => !known.has(message));

@@ -13,12 +13,23 @@ export const withPlaces = (
 function placeOf({ code, message }: Problem, text: string): Where {
   const ids = [...message.matchAll(/"([^"]+)"/g)].map(([, id = '']) => id);
   if (code === 'cib-missing-reference') return placeOfReference(ids, text);
+  const [, tag, named] = /^(\S+) with (name="[^"]*")/.exec(message) ?? [];
+  if (named !== undefined) return placeWithoutId(`<${tag} `, named, text);
   for (const id of ids) {
     const written = ` id="${id}"`;
     const first = text.indexOf(written);
     if (first < 0) continue;
     const second = code === 'cib-duplicate-id' ? text.indexOf(written, first + 1) : -1;
     return positionOf(text, Math.max(first, second));
+  }
+  return {};
+}
+
+/** The first tag that begins with `start`, and has the attribute and no id. */
+function placeWithoutId(start: string, written: string, text: string): Where {
+  for (let at = text.indexOf(written); at >= 0; at = text.indexOf(written, at + 1)) {
+    const tag = text.slice(text.lastIndexOf('<', at), text.indexOf('>', at));
+    if (tag.startsWith(start) && !/\sid=/.test(tag)) return positionOf(text, at);
   }
   return {};
 }

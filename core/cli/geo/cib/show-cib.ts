@@ -1,4 +1,5 @@
 /** Shows something from the CIB as text, as JSON, or as the commands that create it. */
+import type { Problem } from '../../../base/problem.ts';
 import { withPromotableClones } from '../../../cluster/cib/read/old-versions.ts';
 import type { Call } from '../../terminal/command.ts';
 import { openSource, type CibSource } from './cib-source.ts';
@@ -10,6 +11,8 @@ export interface Shown {
   readonly json: (source: CibSource) => unknown;
   /** Commands that create the same again; absent if the command has no such format. */
   readonly cmd?: (source: CibSource) => string;
+  /** What is wrong with that which is shown. */
+  readonly warnings?: (source: CibSource) => readonly Problem[];
 }
 
 /** Reads the CIB and prints it in the format of the call. */
@@ -17,7 +20,7 @@ export async function showCib(call: Call, terminal: Terminal, shown: Shown): Pro
   const { format } = call;
   const opened = await openSource(call);
   if (!opened.ok) return tellErrors(terminal, opened.error);
-  tellErrors(terminal, opened.value.doubts ?? []);
+  tellErrors(terminal, [...(opened.value.doubts ?? []), ...(shown.warnings?.(opened.value) ?? [])]);
   const source = { ...opened.value, root: withPromotableClones(opened.value.root) };
   if (format === 'json') printJson(terminal, shown.json(source));
   else if (format === 'cmd') terminal.out(shown.cmd?.(source) ?? '');

@@ -121,7 +121,17 @@ function sayInstead({ verb, words, here }: Call, terminal: Terminal): ExitCode {
     ? `"pcs ${[...verb, ...typed].join(' ')}"`
     : typeof instead === 'string'
       ? instead.replaceAll('{}', typed.length === 0 ? 'NAME' : typed.join(' '))
-      : (instead?.(typed) ?? foreignWords[name]?.(words));
+      : (instead?.(typed) ?? translated(name, words));
   const message = `"geo ${name}" is not offered; instead: ${filled ?? '"geo help"'}`;
   return tellErrors(terminal, [problem('usage', message)]);
+}
+
+/** `-f FILE` among the words of crmsh is geo's; the tools of Pacemaker have an `-f` of their own. */
+function translated(name: string, words: readonly string[]): string | undefined {
+  const at = /^(?:configure|resource|node|maintenance)\b/.test(name) ? words.indexOf('-f') : -1;
+  const file = at < 0 ? undefined : words[at + 1];
+  if (file === undefined) return foreignWords[name]?.(words);
+  return foreignWords[name]?.(words.toSpliced(at, 2))
+    .replaceAll(/"geo (?!help|simulate)/g, () => `"geo -f ${shellWord(file)} `)
+    .replace('"geo simulate', () => `"geo simulate --cib ${shellWord(file)}`);
 }

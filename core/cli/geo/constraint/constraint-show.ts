@@ -1,5 +1,6 @@
 /** Lists constraints, all or those of one kind, and the constraints that name a resource. */
 import { problem } from '../../../base/problem.ts';
+import { readCib } from '../../../cluster/cib/read/read.ts';
 import { constraintsOf, hasSets } from '../../../cluster/cib/edit/constraint.ts';
 import { idOf, withSection } from '../../../cluster/cib/edit/document.ts';
 import { referencesTo } from '../../../cluster/cib/edit/reference.ts';
@@ -40,6 +41,7 @@ export async function constraintShow(call: Call, terminal: Terminal): Promise<Ex
     text: ({ root }) => textOfLines(constraintLines(chosen(root), kinds, isFull)),
     json: ({ root }) => constraintsJson(chosen(root), kinds),
     cmd: ({ root }) => commandsText(constraintCommandsOf(chosen(root), kinds)),
+    warnings: ({ root }) => (kinds.includes('ticket') ? readCib(root).unguarded : []),
   });
 }
 

@@ -95,7 +95,7 @@ export async function readPacemakerState(): Promise<Result<ClusterState, Problem
   if (!source.ok) return err(source.error[0] ?? problem('cluster-unreadable', 'no cib'));
   const { root, path } = source.value;
   const nowEpochS = Math.floor(Date.now() / 1000);
-  const { cib } = readCib(root, momentHere(nowEpochS));
+  const { cib, unguarded } = readCib(root, momentHere(nowEpochS));
   return ok({
     kind: 'pacemaker',
     path,
@@ -109,5 +109,6 @@ export async function readPacemakerState(): Promise<Result<ClusterState, Problem
     resources: withBundles(explainedResources(cib, nowEpochS), cib, nowEpochS),
     longestStops: longestStops(cib),
     expiryDelay: expiryDelay(cib),
+    doubts: unguarded.length === 0 ? undefined : unguarded,
   });
 }

@@ -45,7 +45,7 @@ export interface ClusterState {
   readonly longestStops: Readonly<Record<string, number>>;
   /** How late Pacemaker may act on the end of a lease; absent: an embedded cluster, which has a guard for that. */
   readonly expiryDelay?: ExpiryDelay;
-  /** Reasons why this state may be outdated. */
+  /** Reasons why this state may be outdated, and ticket constraints that do not protect their resources. */
   readonly doubts?: readonly Problem[] | undefined;
 }
 

@@ -1,4 +1,5 @@
 /** Runs `geo status -f FILE`, which shows the state of a cluster from a CIB in a file, without asking a daemon. */
+import { readCib } from '../../../cluster/cib/read/read.ts';
 import { printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { readSource } from '../cib/cib-source.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
@@ -16,7 +17,7 @@ export async function statusInFile(
   const source = readSource(flags.get('-f') ?? '', true);
   if (!source.ok) return tellErrors(terminal, source.error);
   const { root, doubts = [] } = source.value;
-  tellErrors(terminal, doubts);
+  tellErrors(terminal, [...doubts, ...readCib(root).unguarded]);
   if (isNamed(flags)) tellErrors(terminal, await unknownTickets(here, ticketsIn(root)));
   const [resources, details] = [resourceStates(root), clusterDetails(root)];
   if (format === 'json') {

@@ -14,7 +14,8 @@ import {
 } from '../../xml/element.ts';
 import { clusterProperties } from '../cluster-property.ts';
 import { sectionOf, withElementReplaced, withSection } from '../edit/document.ts';
-import { schemaOf } from '../schema/facts.ts';
+import { type Schema, schemaOf } from '../schema/facts.ts';
+import { withAclsOfToday } from './old-acls.ts';
 
 export interface Forwarded {
   readonly root: XmlElement;
@@ -46,16 +47,18 @@ function nameToday(old: string): string {
   return clusterProperties.has(name) || movedTo.has(name) || dropped.includes(name) ? name : old;
 }
 
-/** The first schema of Pacemaker 2. */
-export const PACEMAKER_2 = 300;
+/** The first schemas with the access rules of today, and of Pacemaker 2. */
+const [NEW_ACLS, PACEMAKER_2] = [200, 300];
 
-/** Documents with a schema of Pacemaker 2 have none of the older words. */
-export function broughtForward(root: XmlElement): Forwarded {
+/** The document without the words that its own schema has and the schema `to` has not. */
+export function broughtForward(root: XmlElement, to: Schema = PACEMAKER_2): Forwarded {
   const schema = schemaOf(attribute(root, 'validate-with') ?? '');
-  const hasConfiguration = childNamed(root, 'configuration') !== null;
-  if (schema === null || schema >= PACEMAKER_2 || !hasConfiguration) return { root, changes: [] };
+  if (schema === null || childNamed(root, 'configuration') === null) return { root, changes: [] };
   const changes: string[] = [];
-  return { root: withFailCounts(withMembers(withProperties(root, changes))), changes };
+  const passes = (step: Schema): boolean => schema < step && step <= to;
+  const next = passes(NEW_ACLS) ? withAclsOfToday(root, changes) : root;
+  if (!passes(PACEMAKER_2)) return { root: next, changes };
+  return { root: withFailCounts(withMembers(withProperties(next, changes))), changes };
 }
 
 function withProperties(root: XmlElement, changes: string[]): XmlElement {

@@ -27,6 +27,8 @@ export interface CibReading {
    * that an error affects are in `cib.unsafe`.
    */
   readonly problems: readonly Problem[];
+  /** The warnings among them by which Pacemaker would run a resource without its ticket. */
+  readonly unguarded: readonly Problem[];
 }
 
 /**
@@ -88,7 +90,7 @@ export function readCib(document: XmlElement, moment: RuleMoment | null = null):
     hasNodeRules: reading.hasNodeRules,
     unsafe: constraints.unsafe,
   };
-  return { cib, problems: errorsFirst(reading.problems) };
+  return { cib, problems: errorsFirst(reading.problems), unguarded: reading.unguarded };
 }
 
 /** The time for which a recorded CIB was evaluated; null in a live CIB. */

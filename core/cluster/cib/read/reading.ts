@@ -11,6 +11,9 @@ export interface Reading {
   readonly problems: readonly Problem[];
   error(code: string, message: string): void;
   warn(code: string, message: string): void;
+  /** Warns that Pacemaker would run a resource without its ticket. */
+  warnUnguarded(code: string, message: string): void;
+  readonly unguarded: readonly Problem[];
   /** Warns that this version ignores `what`. */
   unsupported(what: string): void;
   /** The element itself, or the one that its `id-ref` names; null, with an error, when that does not exist. */
@@ -45,10 +48,19 @@ export const named = (of: XmlElement): string =>
 /** The `id` of these elements is not unique: nodes have ids of their own, the others refer to another element. */
 const withoutOwnId = new Set(['node', 'resource_ref', 'obj_ref', 'role', 'role_ref']);
 
+function scoreBeyondInfinity(of: XmlElement): readonly Problem[] {
+  const score = attribute(of, 'score');
+  if (score === null || !isBeyondInfinity(score)) return [];
+  const counted = scoreText(parseScore(score) ?? 0);
+  const message = `${named(of)}: score "${score}" exceeds the limit of ${SCORE_INFINITY} and counts as ${counted}`;
+  return [warning('cib-score-range', message)];
+}
+
 /** Indexes the elements of the CIB by id, and reports duplicate ids. */
 export function startReading(parts: readonly XmlElement[], moment: RuleMoment | null): Reading {
   const byId = new Map<string, XmlElement>();
   const problems: Problem[] = [];
+  const unguarded: Problem[] = [];
   let changeAtEpochS: number | null = null;
   let hasNodeRules = false;
   const owners = new Map<XmlElement, XmlElement>();
@@ -64,12 +76,7 @@ export function startReading(parts: readonly XmlElement[], moment: RuleMoment | 
     if (of.name === 'rsc_ticket' || attribute(of, 'ticket') !== null) ticketed.push(of);
     const id = attribute(of, 'id');
     if (id === null || withoutOwnId.has(of.name)) return;
-    const score = attribute(of, 'score');
-    if (score !== null && isBeyondInfinity(score)) {
-      const counted = scoreText(parseScore(score) ?? 0);
-      const message = `${named(of)}: score "${score}" exceeds the limit of ${SCORE_INFINITY} and counts as ${counted}`;
-      warn('cib-score-range', message);
-    }
+    problems.push(...scoreBeyondInfinity(of));
     const first = byId.get(id);
     if (first === undefined) byId.set(id, of);
     else
@@ -85,6 +92,10 @@ export function startReading(parts: readonly XmlElement[], moment: RuleMoment | 
     problems,
     error,
     warn,
+    unguarded,
+    warnUnguarded(code, message) {
+      for (const list of [problems, unguarded]) list.push(warning(code, message));
+    },
     unsupported(what) {
       warn('cib-unsupported', `${what} is ignored: this version does not support it`);
     },

@@ -123,7 +123,7 @@ function warnIfInside(of: XmlElement, resource: string, { around, reading }: Nam
   const [ignores, runs] = kind === 'bundle' ? ['ignores', 'runs'] : ['may ignore', 'run'];
   const effect = of.name === 'rsc_ticket' ? `, and ${runs} "${resource}" without the ticket` : '';
   const message = `${named(of)} names "${resource}" inside ${kind} "${id}": Pacemaker ${ignores} the constraint${effect}; name the ${kind} instead`;
-  reading.warn('cib-unknown-reference', message);
+  (effect === '' ? reading.warn : reading.warnUnguarded)('cib-unknown-reference', message);
 }
 
 /** The resources in a set of the constraint. */

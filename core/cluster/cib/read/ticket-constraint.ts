@@ -34,7 +34,7 @@ export function readTicketConstraint(of: XmlElement, names: Names): TicketConstr
   for (const { resource, role } of lossPolicy === 'stop' ? [] : targets) {
     if (role !== 'Promoted' || names.reading.byId.get(resource)?.name !== 'bundle') continue;
     const message = `${named(of)} does not protect bundle "${resource}": Pacemaker 2.1.5 promotes it without the ticket; tie the bundle without a role`;
-    names.reading.warn('cib-ticket-constraint', message);
+    names.reading.warnUnguarded('cib-ticket-constraint', message);
   }
   return {
     kind: 'ticket',

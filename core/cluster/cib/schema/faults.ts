@@ -54,10 +54,11 @@ export function faultsIn(root: XmlElement, schema: Schema): readonly Fault[] {
   return faults;
 }
 
-/** `op "web-monitor"`; the element alone when it has no id. */
+/** `op "web-monitor"`; without id, `nvpair with name="port"` or the element alone. */
 const nameOf = (of: XmlElement): string => {
-  const id = attribute(of, 'id');
-  return id === null ? of.name : `${of.name} "${id}"`;
+  const [id, name] = [attribute(of, 'id'), attribute(of, 'name')];
+  if (id !== null) return `${of.name} "${id}"`;
+  return name === null ? of.name : `${of.name} with name="${name}"`;
 };
 
 interface Scene {
@@ -120,6 +121,8 @@ function misplaced(
   of: XmlElement,
   { facts, schema }: Omit<Scene, 'children'>,
 ): Fault {
+  if (child.name === 'role_ref' && facts.children.has('role'))
+    return { message: `${nameOf(child)} is an old word: write role instead`, since: null };
   const parents = parentsOf(child.name);
   const message =
     parents.length === 0

@@ -1,6 +1,6 @@
 /** Problems of a CIB with their line and column. */
 import { expect, test } from 'vitest';
-import { renderProblem } from '../../../../core/base/problem.ts';
+import { problem, renderProblem } from '../../../../core/base/problem.ts';
 import { withPlaces } from '../../../../core/cluster/cib/problem-place.ts';
 import { readCib } from '../../../../core/cluster/cib/read/read.ts';
 import { readXml } from '../../../../core/cluster/xml/read.ts';
@@ -83,4 +83,10 @@ test.each([
   ],
 ])('%s', (_, findings, expected) => {
   expect(findings[0]).toMatch(expected);
+});
+
+test('an element without id is found by its name', () => {
+  const text = '<cib><nvpair id="a" name="port"/>\n <nvpair name="port"/></cib>';
+  const found = problem('cib-schema', 'nvpair with name="port" needs the attribute "id"');
+  expect(withPlaces([found], text, 'f')[0]?.where).toEqual({ file: 'f', line: 2, column: 2 });
 });

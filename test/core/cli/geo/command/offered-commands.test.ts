@@ -72,6 +72,34 @@ test.each([
   expect(await written(typed)).toMatch(expected);
 });
 
+test('-f FILE among the words of crmsh stays in every offered command', async () => {
+  expect(await offered('configure group g -f x.xml ip fs meta a=1')).toEqual([
+    '-f x.xml resource group add g ip fs',
+    '-f x.xml resource meta g a=1',
+  ]);
+});
+
+test.each([
+  ['resource meta web set priority 3', 'instead of "set priority 3", write priority=3'],
+  ['node attribute n1 delete rack', 'instead of "delete rack", write rack='],
+  ['constraint colocation add ip with fs -inf', '"-inf" is not a score'],
+])('geo %s', async (typed, expected) => {
+  const file = join(folder.path, 'cib.xml');
+  writeFileSync(file, cib);
+  const { code, text } = await geo(['-f', file, ...wordsOf(typed)]);
+  expect([code, text]).toEqual([1, expect.stringContaining(expected)]);
+});
+
+test.each(['status', 'constraint', 'constraint ticket'])(
+  'geo %s warns of a ticket constraint that protects nothing',
+  async (typed) => {
+    const file = join(folder.path, 'cib.xml');
+    const tied = '<constraints><rsc_ticket id="t" rsc="pg" ticket="T"/></constraints>';
+    writeFileSync(file, cib.replace('<constraints/>', tied));
+    expect((await geo(['-f', file, ...wordsOf(typed)])).text).toContain('without the ticket');
+  },
+);
+
 test('an attribute with a node is set on that node', async () => {
   await written('crm_attribute -N n2 -n rack -v r4');
   const shown = await geo(['-f', join(folder.path, 'cib.xml'), 'node', 'attribute']);

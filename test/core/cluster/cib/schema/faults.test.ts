@@ -56,6 +56,10 @@ describe('what a schema allows', () => {
       '<acls><acl_target id="u"><role id="r"/></acl_target></acls>',
       'role "r" does not exist: add it or delete the reference',
     ],
+    [
+      '<acls><acl_target id="u"><role_ref id="r"/></acl_target></acls>',
+      'role_ref "r" is an old word: write role instead',
+    ],
     ['<nodes>node</nodes>', 'nodes contains the text "node"; delete it, or make it a comment'],
   ])('%s', (text, message) => {
     expect(faultsOf(text)).toEqual([message]);
