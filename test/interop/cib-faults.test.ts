@@ -130,20 +130,50 @@ describeWith(['pacemaker-schemas', 'crm-simulate'], 'Pacemaker and we', () => {
     expect(different).toEqual([]);
   });
 
-  it('bring old access rules forward alike', async () => {
-    const text = `<cib validate-with="pacemaker-1.2" epoch="1" num_updates="0" admin_epoch="0"><configuration>
-      <crm_config/><nodes/><resources/><constraints/><acls>
-      <acl_role id="look"><read id="all" xpath="/cib"/><deny id="no" xpath="//op" attribute="timeout"/></acl_role>
-      <acl_user id="ann"><role_ref id="look"/></acl_user>
-      <acl_user id="bob"><write id="w" tag="nvpair" attribute="value"/><read id="r" ref="look"/></acl_user>
-      </acls></configuration><status/></cib>`;
-    const path = join(folder, 'acls.xml');
+  const oldCib = (resources: string, more = ''): string =>
+    `<cib validate-with="pacemaker-1.2" epoch="1" num_updates="0" admin_epoch="0"><configuration>
+      <crm_config/><nodes/><resources>${resources}</resources><constraints/>${more}</configuration><status/></cib>`;
+
+  async function upgraded(text: string): Promise<XmlElement> {
+    const path = join(folder, 'old.xml');
     await writeFile(path, text);
     await runCommand('cibadmin', ['--upgrade', '--force'], { ...noHurry, env: { CIB_file: path } });
+    const root = xml(await readFile(path, 'utf8'));
+    expect(schemaIn(root)).not.toBe('pacemaker-1.2');
+    return root;
+  }
+
+  it('bring old access rules forward alike', async () => {
+    const text = oldCib(
+      '',
+      `<acls><acl_role id="look"><read id="all" xpath="/cib"/><deny id="no" xpath="//op" attribute="timeout"/></acl_role>
+      <acl_user id="ann"><role_ref id="look"/></acl_user>
+      <acl_user id="bob"><write id="w" tag="nvpair" attribute="value"/><read id="r" ref="look"/></acl_user></acls>`,
+    );
     const acls = (root: XmlElement): string => writeXml(withoutFormatting(sectionOf(root, 'acls')));
     const { root, changes } = broughtForward(xml(text));
-    expect(acls(root)).toBe(acls(xml(await readFile(path, 'utf8'))));
+    expect(acls(root)).toBe(acls(await upgraded(text)));
     expect(changes).toEqual([expect.stringContaining('role_ref is role')]);
+  });
+
+  const pair = (block: string, name: string, value: string): string =>
+    `<${block}_attributes id="b-${name}"><nvpair id="p-${name}" name="${name}" value="${value}"/></${block}_attributes>`;
+  const op = (name: string, attributes: string, inside = ''): string =>
+    `<operations><op id="o" name="${name}" interval="0" ${attributes}>${inside}</op></operations>`;
+
+  it.each([
+    op('start', 'requires="nothing"'),
+    op('stop', 'requires="nothing"'),
+    op('start', '', pair('meta', 'requires', 'quorum')),
+    op('start', 'requires="nothing"') + pair('meta', 'requires', 'fencing'),
+    op('start', '', pair('instance', 'timeout', '77s')),
+    pair('meta', 'isolation-wrapper', 'docker-wrapper'),
+    pair('instance', 'pcmk_off_cmd', 'halt'),
+  ])('give the same meaning to %s of Pacemaker 1', async (inside) => {
+    const text = oldCib(`<primitive id="a" class="lsb" type="x">${inside}</primitive>`);
+    const { cib, problems } = checkCib(xml(text));
+    expect(cib.resources).toEqual(checkCib(await upgraded(text)).cib.resources);
+    expect(problems.map(({ code }) => code)).toContain('cib-older-words');
   });
 
   it('complain both where a cluster would do something else than is written', async () => {

@@ -280,6 +280,7 @@ function readOption(
   const refuse = (message: string) => err(problem('usage', message));
   const name = nameOfSpelling.get(spelling);
   if (name === undefined) {
+    if (spelling === '--clone') return refuse('write clone instead of --clone');
     const meant = nearest(spelling, [...nameOfSpelling.keys()].filter(isLong));
     const hint = meant === null ? '' : `: did you mean ${meant}?`;
     return refuse(`unknown option '${spelling}'${hint}`);

@@ -306,8 +306,12 @@ function isWebAddress(text: string): boolean {
 
 const isAbsolutePath = (text: string): boolean => text.startsWith('/') && !text.includes('\0');
 
-const refuse = (expected: string, value: string): Result<never, Refusal> =>
-  err({ code: 'local-setting-invalid', message: `expected ${expected}, found ${excerpt(value)}` });
+function refuse(expected: string, value: string): Result<never, Refusal> {
+  const isPadded = /\b(?:\d+\.){3}\d+/.test(value) && /\b0\d+\.|\.0\d/.test(value);
+  const hint = isPadded ? ': write addresses without leading zeros' : '';
+  const message = `expected ${expected}, found ${excerpt(value)}${hint}`;
+  return err({ code: 'local-setting-invalid', message });
+}
 
 const isLocalKey = (key: string): key is LocalKey => Object.hasOwn(localKeys, key);
 

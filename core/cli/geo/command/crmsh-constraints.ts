@@ -147,7 +147,10 @@ export function location([id = '', what = '', ...words]: readonly string[]): str
   const pattern = /^\/(.+)\/$/.exec(what)?.[1];
   if (pattern === undefined && !isName(what)) return none;
   const resource = pattern === undefined ? what : `regexp%${pattern}`;
-  const options = words.flatMap((word) => locationOption(word) ?? []);
+  // On a constraint Started means every role, but Pacemaker 2.1.5 ignores a rule with it.
+  const options = words
+    .flatMap((word) => locationOption(word) ?? [])
+    .filter((option) => option !== 'role=Started');
   const [how = '', ...rest] = words.filter((word) => locationOption(word) === null);
   const byRule = (rule: readonly string[] | null): string =>
     rule === null

@@ -10,6 +10,12 @@ const command =
   (words) =>
     words.every(fits) ? offer(start, words.length === 0 ? missing : words) : noMatch(start);
 
+/** `crm configure show` prints the id of the usual block first; another block could have another effect. */
+const options =
+  (start: string, usual: RegExp): Instead =>
+  (words) =>
+    command(start, 'OPTION=VALUE', isPair)(words.slice(usual.test(words[0] ?? '') ? 1 : 0));
+
 /** A command that takes nothing of what was typed. */
 const only =
   (start: string, about = ''): Instead =>
@@ -39,7 +45,12 @@ const cloned =
   };
 
 /** Parameters may stand anywhere in crmsh, but come first in geo. */
-function primitive([id = 'ID', agent = 'AGENT', ...rest]: readonly string[]): string {
+function primitive([id = 'ID', typed = 'AGENT', ...words]: readonly string[]): string {
+  const agent = /^(?!AGENT$)\w[^:]*$/.test(typed) ? `ocf:heartbeat:${typed}` : typed;
+  // This only names the element around the operations.
+  const isWrapper = (at: number): boolean =>
+    words[at] === 'operations' && words[at + 1]?.startsWith('$id=') === true;
+  const rest = words.filter((_, at) => !isWrapper(at) && !isWrapper(at - 1));
   const start = agent.startsWith('stonith:') ? 'stonith create' : 'resource create';
   const sections = splitAt(rest, ['params', 'op', 'meta']);
   const parameters = [...sections.head, ...(wordsBehind(sections, 'params') ?? [])];
@@ -124,9 +135,11 @@ export const foreignWords: Readonly<Record<string, Instead>> = {
   'configure colocation': colocation,
   'configure location': location,
   'configure rsc_ticket': ticketTie,
-  'configure property': command('property set', 'OPTION=VALUE', isPair),
-  'configure rsc_defaults': command('resource defaults update', 'OPTION=VALUE', isPair),
-  'configure op_defaults': command('resource op defaults update', 'OPTION=VALUE', isPair),
+  'configure property': options('property set', /^cib-bootstrap-options:$/),
+  'configure rsc_defaults': options('resource defaults update', /^rsc[\w-]*-options:$/),
+  'configure op_defaults': options('resource op defaults update', /^op[\w-]*-options:$/),
+  'configure tag': ([id = 'TAG', ...ids]) => command('tag create')([id.replace(/:$/, ''), ...ids]),
+  'configure fencing_topology': () => noMatch('stonith level add'),
   'configure show': only('config'),
   'configure delete': (words) =>
     `${command('resource delete', 'ID')(words)}, or for constraints ${command('constraint delete', 'ID')(words)}`,
@@ -136,6 +149,8 @@ export const foreignWords: Readonly<Record<string, Instead>> = {
   'resource unmigrate': command('resource clear', 'RESOURCE'),
   'resource unmove': command('resource clear', 'RESOURCE'),
   'resource param': parameter,
+  'resource maintenance': ([resource = 'RESOURCE', state = 'on', ...more]) =>
+    maintenance([state.replace('true', 'on').replace('false', 'off'), resource, ...more]),
   'resource promote': inRoleOnly('Promoted'),
   'resource demote': inRoleOnly('Unpromoted'),
   'resource scores': only('simulate'),

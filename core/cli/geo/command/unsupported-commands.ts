@@ -37,7 +37,12 @@ const insteadOf: Readonly<Record<string, string | Instead>> = {
   'cluster unstandby': '"geo node unstandby {}"',
   'cluster cib-upgrade': 'nothing to do: the CIB has the newest schema',
   'cluster edit': '"geo cluster cib FILE", edit FILE, then "geo cluster cib-push FILE"',
-  'resource master': '"geo resource promotable RESOURCE [CLONE_ID] [OPTION=VALUE ...]"',
+  'resource master': (words) => {
+    const names = words.filter((word) => !word.includes('='));
+    const options = words.filter((word) => word.includes('='));
+    const start = names.length === 0 ? ['RESOURCE'] : names.toReversed();
+    return `"geo resource promotable ${[...start, ...options].join(' ')}"`;
+  },
   'resource rsc': '"geo resource defaults update OPTION=VALUE"',
   'resource relocate':
     'a site has one host; move a ticket with its resources to another site: "geo booth ticket move TICKET SITE"',
@@ -113,25 +118,29 @@ export const unsupportedCommands: Command = {
 /** At a Pacemaker cluster, pcs has its commands. */
 function sayInstead({ verb, words, here }: Call, terminal: Terminal): ExitCode {
   const name = verb.join(' ');
-  const typed = words.map(shellWord);
-  const instead = insteadOf[name];
-  const isOfPcs = instead !== undefined && !isOutdated(name);
+  const isOfPcs = insteadOf[name] !== undefined && !isOutdated(name);
   const isPacemaker = isOfPcs && here.cluster.ok && here.cluster.value.kind === 'pacemaker';
   const filled = isPacemaker
-    ? `"pcs ${[...verb, ...typed].join(' ')}"`
-    : typeof instead === 'string'
-      ? instead.replaceAll('{}', typed.length === 0 ? 'NAME' : typed.join(' '))
-      : (instead?.(typed) ?? translated(name, words));
-  const message = `"geo ${name}" is not offered; instead: ${filled ?? '"geo help"'}`;
+    ? `"pcs ${[...verb, ...words.map(shellWord)].join(' ')}"`
+    : withFile(name, words);
+  const message = `"geo ${name}" is not offered; instead: ${filled}`;
   return tellErrors(terminal, [problem('usage', message)]);
 }
 
-/** `-f FILE` among the words of crmsh is geo's; the tools of Pacemaker have an `-f` of their own. */
-function translated(name: string, words: readonly string[]): string | undefined {
+/** Keeps `-f FILE` in the commands that change a CIB; the tools of Pacemaker have an `-f` of their own. */
+function withFile(name: string, words: readonly string[]): string {
   const at = /^(?:configure|resource|node|maintenance)\b/.test(name) ? words.indexOf('-f') : -1;
   const file = at < 0 ? undefined : words[at + 1];
-  if (file === undefined) return foreignWords[name]?.(words);
-  return foreignWords[name]?.(words.toSpliced(at, 2))
-    .replaceAll(/"geo (?!help|simulate)/g, () => `"geo -f ${shellWord(file)} `)
+  if (file === undefined) return translated(name, words);
+  return translated(name, words.toSpliced(at, 2))
+    .replaceAll(/"geo (?!help|booth|simulate)/g, () => `"geo -f ${shellWord(file)} `)
     .replace('"geo simulate', () => `"geo simulate --cib ${shellWord(file)}`);
+}
+
+function translated(name: string, words: readonly string[]): string {
+  const typed = words.map(shellWord);
+  const instead = insteadOf[name];
+  return typeof instead === 'string'
+    ? instead.replaceAll('{}', () => (typed.length === 0 ? 'NAME' : typed.join(' ')))
+    : (instead?.(typed) ?? foreignWords[name]?.(words) ?? '"geo help"');
 }

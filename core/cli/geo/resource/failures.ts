@@ -21,6 +21,11 @@ import { tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 
 /** Forgets failures of the named resources, or of all, and makes the cluster check these resources again. */
 export async function resourceCleanup(call: Call, terminal: Terminal): Promise<ExitCode> {
+  const filter = call.words.find((word) => /^(?:node|operation|interval)=/.test(word));
+  if (filter !== undefined) {
+    const message = `leave out "${filter}": geo forgets the failures of all operations on all nodes`;
+    return misusedBecause(call, terminal, message);
+  }
   if (call.flags.has('-f') || call.flags.has('--dry-run')) {
     return cleanupFile(call, terminal);
   }

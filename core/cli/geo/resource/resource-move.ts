@@ -114,9 +114,10 @@ const withConstraint =
 export const resourceMoveWithConstraint = withConstraint(moveResource, () => 'missing node');
 export const resourceBan = withConstraint(banResource, (root, resource, isPromoted) => {
   const nodes = nodesOfResource(root, resource, isPromoted);
-  const [node] = nodes;
-  if (node !== undefined && nodes.length === 1) return { node };
-  const where = node === undefined ? 'does not run' : `runs on ${nodes.join(', ')}`;
+  // Of a promotable clone, crm_resource bans the node of the promoted instance.
+  const [node, other] = nodes.length > 1 ? nodesOfResource(root, resource, true) : nodes;
+  if (node !== undefined && other === undefined) return { node };
+  const where = nodes.length === 0 ? 'does not run' : `runs on ${nodes.join(', ')}`;
   return `"${resource}" ${where}: name the node to keep it off`;
 });
 

@@ -9,6 +9,7 @@ import {
   type DefaultsSection,
 } from '../../../cluster/cib/edit/defaults.ts';
 import {
+  nodeName,
   nodesOf,
   setNodeAttributes,
   setNodeUtilization,
@@ -70,7 +71,7 @@ const nodeVerb =
 
 /** The node that is this host: the only node, or the node with the name of this host. */
 const thisNode = (root: XmlElement): NodeChoice =>
-  nodesOf(root).length === 1 ? 'all' : [hostname()];
+  nodesOf(root).length === 1 ? nodesOf(root).map(nodeName) : [hostname()];
 
 const setStandby = nodeVerb('standby', 'on');
 

@@ -2,7 +2,7 @@
 import { problem, type Problem } from '../../../base/problem.ts';
 import { clusterProperties } from '../../../cluster/cib/cluster-property.ts';
 import { pairsIn } from '../../../cluster/cib/edit/name-values.ts';
-import { nodeName, nodesOf } from '../../../cluster/cib/edit/node.ts';
+import { allNodes, nodeName } from '../../../cluster/cib/edit/node.ts';
 import { propertiesOf } from '../../../cluster/cib/edit/property.ts';
 import { sectionOf } from '../../../cluster/cib/edit/document.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
@@ -55,9 +55,9 @@ const nodeValues =
     const [only] = asked.words;
     const unknown: Problem[] = [];
     const nodes = (root: XmlElement): readonly XmlElement[] => {
-      const found = nodesOf(root).filter((node) => only === undefined || nodeName(node) === only);
+      const found = allNodes(root).filter((node) => only === undefined || nodeName(node) === only);
       if (only !== undefined && found.length === 0) {
-        const names = nodesOf(root).map(nodeName).join(', ');
+        const names = allNodes(root).map(nodeName).join(', ');
         unknown.push(problem('edit-unknown', `node "${only}" does not exist; nodes: ${names}`));
       }
       return found;

@@ -134,6 +134,10 @@ function withChanges(cib: Cib, call: Call, path: string): Result<Cib, Problem> {
         problem('node-unknown', `unknown node "${name}" in ${path}; known nodes: ${known}`),
       );
     }
+    if (!cib.nodes.some((node) => node.name === name && node.kind !== 'remote')) {
+      const message = `cannot simulate the loss of "${name}": --node-down takes only nodes of the cluster itself, no remote or guest nodes`;
+      return err(problem('node-unknown', message));
+    }
     changed = next;
   }
   return ok(changed);

@@ -1,7 +1,7 @@
 /** Reads the details for `geo status --full` from the CIB: nodes, tickets and fail counts. */
 import { isTrueWord, scoreText } from '../../../cluster/cib/value.ts';
 import { pairsIn } from '../../../cluster/cib/edit/name-values.ts';
-import { nodeName, nodesOf } from '../../../cluster/cib/edit/node.ts';
+import { allNodes, nodeName } from '../../../cluster/cib/edit/node.ts';
 import { failCount } from '../../../cluster/cib/fail-count.ts';
 import { primitivesOf } from '../../../cluster/cib/query.ts';
 import { readCib } from '../../../cluster/cib/read/read.ts';
@@ -50,7 +50,7 @@ export function clusterDetails(root: XmlElement): ClusterDetails {
   const { cib } = readCib(root, moment);
   const seen = cib.nodeStates.length > 1 ? seenNodes(cib, moment) : [];
   return {
-    nodes: nodesOf(root).map((node) => shownNode(node, seen)),
+    nodes: allNodes(root).map((node) => shownNode(node, seen)),
     tickets: ticketStates(root).map(shownTicket),
     failcounts: primitivesOf(cib).flatMap(({ primitive: { id: resource } }) =>
       cib.nodeStates.flatMap((state): readonly ShownFailcount[] => {

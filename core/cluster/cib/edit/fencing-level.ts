@@ -23,7 +23,7 @@ import {
   idsOf,
   takeId,
 } from './document.ts';
-import { nodeName, nodesOf, unknownNode } from './node.ts';
+import { isNode, unknownNode } from './node.ts';
 
 /** One node, all nodes whose names match a pattern, or all nodes where an attribute has a value. */
 export type FencingTarget =
@@ -103,7 +103,7 @@ function checkIndex(index: string, findings: Findings): void {
 
 function checkTarget(root: XmlElement, target: FencingTarget, findings: Findings): void {
   if (target.kind !== 'node') return;
-  if (nodesOf(root).some((node) => nodeName(node) === target.text)) return;
+  if (isNode(root, target.text)) return;
   refuseUnlessForced(findings, 'edit-unknown', unknownNode(root, target.text));
 }
 

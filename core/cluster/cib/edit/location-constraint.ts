@@ -12,7 +12,6 @@ import {
 import {
   checkNames,
   checkValue,
-  sectionOf,
   withElementReplaced,
   withSection,
   withSectionChild,
@@ -28,7 +27,7 @@ import {
   takeId,
 } from './document.ts';
 import { checkConstrained, constraintId, constraintsOf } from './constraint.ts';
-import { unknownNode } from './node.ts';
+import { isNode, nodesOf, unknownNode } from './node.ts';
 import { type RuleExpression, ruleElement } from './rule.ts';
 import type { NameValues } from './name-values.ts';
 import { readRole, roleWord } from './role.ts';
@@ -226,8 +225,7 @@ function checkDiscovery(options: NameValues, where: string, findings: Findings):
 
 /** An unknown node is only a warning: it may join later. */
 function checkNode(root: XmlElement, node: string, findings: Findings): void {
-  const names = childElements(sectionOf(root, 'nodes')).map((one) => attribute(one, 'uname'));
-  if (names.length === 0 || names.includes(node)) return;
+  if (nodesOf(root).length === 0 || isNode(root, node)) return;
   warn(
     findings,
     'edit-unknown',

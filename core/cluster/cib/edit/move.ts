@@ -2,13 +2,7 @@
  * Moves a resource to a node, or bans it from a node, with the constraints that crm_resource makes (`cli-prefer-…`,
  * `cli-ban-…`), and deletes these constraints again.
  */
-import {
-  type XmlElement,
-  attribute,
-  childrenNamed,
-  descendantsNamed,
-  element,
-} from '../../xml/element.ts';
+import { type XmlElement, attribute, childrenNamed, element } from '../../xml/element.ts';
 import { isTrueWord } from '../value.ts';
 import { epochSOf } from '../date-expression.ts';
 import { constraintsOf } from './constraint.ts';
@@ -17,7 +11,6 @@ import {
   describe,
   findResource,
   idOf,
-  sectionOf,
   withElementReplaced,
   withSectionChild,
   type Edit,
@@ -29,7 +22,7 @@ import {
 } from './document.ts';
 import { unknownResource } from './meta.ts';
 import { valueIn } from './name-values.ts';
-import { nodeName, nodesOf, unknownNode } from './node.ts';
+import { isNode, unknownNode } from './node.ts';
 import { roleWord } from './role.ts';
 
 export interface Moving {
@@ -104,15 +97,6 @@ function checkMoving(root: XmlElement, { resource, node }: Moving, findings: Fin
   }
   if (!isNode(root, node)) refuse(findings, 'edit-unknown', unknownNode(root, node));
 }
-
-/** Remote and guest nodes need not stand among the nodes. */
-const isNode = (root: XmlElement, name: string): boolean =>
-  nodesOf(root).some((one) => nodeName(one) === name) ||
-  descendantsNamed(sectionOf(root, 'resources'), 'primitive').some((one) =>
-    attribute(one, 'type') === 'remote'
-      ? idOf(one) === name
-      : valueIn(one, 'meta_attributes', 'remote-node') === name,
-  );
 
 export interface Clearing {
   /** Null: the constraints of all nodes. */

@@ -3,6 +3,7 @@ import {
   type XmlElement,
   attribute,
   childrenNamed,
+  descendantsNamed,
   element,
   withChild,
 } from '../../xml/element.ts';
@@ -10,6 +11,7 @@ import {
   sectionOf,
   idOf,
   withElementReplaced,
+  withSectionChild,
   type Edit,
   type Findings,
   conclude,
@@ -19,13 +21,34 @@ import {
   idsOf,
   takeId,
 } from './document.ts';
-import { type NameValues, withPairs } from './name-values.ts';
+import { type NameValues, valueIn, withPairs } from './name-values.ts';
 import { checkUtilization, withUtilization } from './utilization.ts';
 
 export const nodesOf = (root: XmlElement): readonly XmlElement[] =>
   childrenNamed(sectionOf(root, 'nodes'), 'node');
 
 export const nodeName = (node: XmlElement): string => attribute(node, 'uname') ?? '';
+
+/** Remote and guest nodes that only a resource names: they need not stand among the nodes. */
+function unlistedNodes(root: XmlElement): readonly XmlElement[] {
+  const listed = new Set(nodesOf(root).map(nodeName));
+  return descendantsNamed(sectionOf(root, 'resources'), 'primitive')
+    .flatMap((one) =>
+      attribute(one, 'type') === 'remote'
+        ? idOf(one)
+        : (valueIn(one, 'meta_attributes', 'remote-node') ?? []),
+    )
+    .filter((name) => !listed.has(name))
+    .map((name) => element('node', { id: name, uname: name, type: 'remote' }));
+}
+
+export const allNodes = (root: XmlElement): readonly XmlElement[] => [
+  ...nodesOf(root),
+  ...unlistedNodes(root),
+];
+
+export const isNode = (root: XmlElement, name: string): boolean =>
+  allNodes(root).some((node) => nodeName(node) === name);
 
 /** The nodes with these names, or all nodes. */
 export type NodeChoice = readonly string[] | 'all';
@@ -37,7 +60,7 @@ export function setNodeAttributes(root: XmlElement, choice: NodeChoice, values: 
   const ids = idsOf(root);
   let changed = root;
   for (const node of nodes) {
-    changed = withElementReplaced(changed, node, withNodeValues(node, values, ids));
+    changed = withNode(changed, node, withNodeValues(node, values, ids));
   }
   return conclude(findings, changed);
 }
@@ -50,13 +73,19 @@ export function setNodeUtilization(root: XmlElement, name: string, values: NameV
   let changed = root;
   for (const node of chosen(root, [name], findings)) {
     const next = withUtilization(node, `nodes-${idOf(node)}`, values, ids);
-    changed = withElementReplaced(changed, node, next);
+    changed = withNode(changed, node, next);
   }
   return conclude(findings, changed);
 }
 
+/** A remote node gets its entry with its first value. */
+function withNode(root: XmlElement, node: XmlElement, next: XmlElement): XmlElement {
+  if (nodesOf(root).includes(node)) return withElementReplaced(root, node, next);
+  return next.children.length === 0 ? root : withSectionChild(root, 'nodes', next);
+}
+
 function chosen(root: XmlElement, choice: NodeChoice, findings: Findings): readonly XmlElement[] {
-  const nodes = nodesOf(root);
+  const nodes = allNodes(root);
   if (choice === 'all') return nodes;
   return [...new Set(choice)].flatMap((name) => {
     const found = nodes.find((node) => nodeName(node) === name);
@@ -66,7 +95,7 @@ function chosen(root: XmlElement, choice: NodeChoice, findings: Findings): reado
 }
 
 export const unknownNode = (root: XmlElement, name: string): string =>
-  `node "${name}" does not exist (existing nodes: ${nodesOf(root).map(nodeName).join(', ')})`;
+  `node "${name}" does not exist (existing nodes: ${allNodes(root).map(nodeName).join(', ')})`;
 
 /** A new attribute goes into the block `nodes-ID`, where Pacemaker's tools put it. */
 function withNodeValues(node: XmlElement, values: NameValues, ids: IdsInUse): XmlElement {

@@ -16,6 +16,7 @@ import { clusterProperties } from '../cluster-property.ts';
 import { sectionOf, withElementReplaced, withSection } from '../edit/document.ts';
 import { type Schema, schemaOf } from '../schema/facts.ts';
 import { withAclsOfToday } from './old-acls.ts';
+import { withResourcesOfToday } from './old-resources.ts';
 
 export interface Forwarded {
   readonly root: XmlElement;
@@ -58,7 +59,8 @@ export function broughtForward(root: XmlElement, to: Schema = PACEMAKER_2): Forw
   const passes = (step: Schema): boolean => schema < step && step <= to;
   const next = passes(NEW_ACLS) ? withAclsOfToday(root, changes) : root;
   if (!passes(PACEMAKER_2)) return { root: next, changes };
-  return { root: withFailCounts(withMembers(withProperties(next, changes))), changes };
+  const configured = withResourcesOfToday(withProperties(next, changes), changes);
+  return { root: withFailCounts(withMembers(configured)), changes };
 }
 
 function withProperties(root: XmlElement, changes: string[]): XmlElement {

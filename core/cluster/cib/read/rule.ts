@@ -24,6 +24,10 @@ export function readRule(of: XmlElement, reading: Reading): Rule | null {
     );
   }
   const role = attribute(target, 'role');
+  if (role !== null && parseRole(role) === 'Started') {
+    const message = `Pacemaker 2.1.5 ignores ${named(target)}, because it has role=${role}: delete the role`;
+    reading.warn('cib-doubtful-value', message);
+  }
   return {
     id: attribute(target, 'id') ?? '',
     isAnd: attribute(target, 'boolean-op')?.toLowerCase() !== 'or',

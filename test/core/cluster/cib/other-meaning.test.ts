@@ -76,6 +76,14 @@ test.each([
       constraints: '<rsc_colocation id="c" rsc="a" with-rsc="b"/>',
     },
   ],
+  [
+    'because it has role=Started',
+    {
+      resources: unit('a'),
+      constraints:
+        '<rsc_location id="l" rsc="a"><rule id="r" role="Started" score="1"><expression id="e" attribute="x" operation="defined"/></rule></rsc_location>',
+    },
+  ],
   ['as the letter d', avoiding('web\\d')],
   ['needs ip-range-start or control-port', { resources: box('', '') }],
   [

@@ -55,6 +55,15 @@ test.each([
   ],
   ['configure location l ip rule -inf: not_defined p or p number:lte 0', /-INF.*p lte number 0/],
   ['configure location l db rule $role=Slave p: defined p', /Unpromoted.*score-attribute=p/],
+  ['configure location l ip role=Started -inf: n1', /'ip' avoids node 'n1' with score INFINITY/],
+  [
+    'configure primitive v Delay operations $id=v-ops op monitor interval=7',
+    /heartbeat.*interval=7/,
+  ],
+  ['configure property cib-bootstrap-options: batch-limit=4', /batch-limit: 4/],
+  ['configure rsc_defaults rsc-options: priority=3', /Defaults.*priority=3/],
+  ['configure tag both: ip fs', /both ip fs/],
+  ['resource maintenance web on', /maintenance=true/],
   ['configure location l ip rule 5: p gt -1', /p gt -1/],
   ['configure location l ip rule date spec hours=9-16', /INFINITY.*hours=9-16/],
   ['configure rsc_ticket t T: db:Master ip loss-policy=freeze', /freeze.*'db' role=Promoted.*'ip'/],
@@ -83,6 +92,8 @@ test.each([
   ['resource meta web set priority 3', 'instead of "set priority 3", write priority=3'],
   ['node attribute n1 delete rack', 'instead of "delete rack", write rack='],
   ['constraint colocation add ip with fs -inf', '"-inf" is not a score'],
+  ['resource cleanup web node=n1', 'leave out "node=n1"'],
+  ['resource create x ocf:heartbeat:Dummy --clone', 'write clone instead of --clone'],
 ])('geo %s', async (typed, expected) => {
   const file = join(folder.path, 'cib.xml');
   writeFileSync(file, cib);
@@ -99,6 +110,17 @@ test.each(['status', 'constraint', 'constraint ticket'])(
     expect((await geo(['-f', file, ...wordsOf(typed)])).text).toContain('without the ticket');
   },
 );
+
+test('a remote node that only its resource names can be put in standby', async () => {
+  const file = join(folder.path, 'cib.xml');
+  const remote = '<primitive id="far" class="ocf" provider="pacemaker" type="remote"/>';
+  writeFileSync(file, cib.replace('<resources>', `<resources>${remote}`));
+  expect(await geo(['-f', file, 'node', 'standby', 'far'])).toMatchObject({ code: 0 });
+  expect(readFileSync(file, 'utf8')).toContain('<node id="far" uname="far" type="remote">');
+  expect((await geo(['-f', file, 'status', '--full'])).text).toContain('far: standby');
+  const down = await geo(['simulate', '--cib', file, '--node-down', 'far']);
+  expect([down.code, down.text]).toEqual([1, expect.stringContaining('no remote or guest nodes')]);
+});
 
 test('an attribute with a node is set on that node', async () => {
   await written('crm_attribute -N n2 -n rack -v r4');
