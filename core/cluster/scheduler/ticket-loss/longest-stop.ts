@@ -1,6 +1,7 @@
 /** Calculates how long a cluster may need to stop all resources that the loss of a ticket stops (R19). */
 import type { Cib } from '../../cib/model.ts';
 import { operationTimeoutMs } from '../../cib/query.ts';
+import { cloneSettings } from '../cluster/clone-settings.ts';
 import { type Dependent, ticketDependents } from './dependents.ts';
 
 const STOP = { name: 'stop', intervalMs: 0 };
@@ -11,12 +12,22 @@ export const longestStopMs = (cib: Cib, lists: readonly (readonly Dependent[])[]
     0,
     ...lists.map((members) =>
       members.reduce(
-        (sumMs, { primitive, inBundle }) =>
-          sumMs + (inBundle?.count ?? 1) * operationTimeoutMs(cib, primitive, STOP),
+        (sumMs, member) =>
+          sumMs + turnsOf(cib, member, members) * operationTimeoutMs(cib, member.primitive, STOP),
         0,
       ),
     ),
   );
+
+/** How many instances, on all nodes, stop one after the other in the place of this member of the list. */
+function turnsOf(cib: Cib, { clone, inBundle }: Dependent, list: readonly Dependent[]): number {
+  if (inBundle !== undefined || clone === null) return inBundle?.count ?? 1;
+  const nodes = cib.isOneHost === true ? 1 : Math.max(1, cib.nodes.length);
+  const { isOrdered, max, nodeMax } = cloneSettings(cib, clone.clone, nodes);
+  if (!isOrdered) return 1;
+  const listed = list.flatMap((one) => (one.clone?.clone === clone.clone ? one.clone.number : []));
+  return Math.ceil(Math.min(max, nodes * nodeMax) / new Set(listed).size);
+}
 
 /** The same for every ticket whose loss stops resources. */
 export const longestStops = (cib: Cib): Readonly<Record<string, number>> =>
