@@ -3,6 +3,7 @@
  * an ordinary move by the user "failback".
  */
 import { isSameAddressText } from '../../base/address.ts';
+import { untilNextLookMs } from '../../host/boot-clock.ts';
 import type { Failback, TicketPreference } from '../../ring/config/preferred-site.ts';
 import type { Moves } from '../http/world.ts';
 import type { Member, Moment } from '../../ring/member/model.ts';
@@ -29,8 +30,6 @@ export interface FailbackOptions {
 
 /** Short, to notice an operator's move: nobody holds the ticket then, but only for some round trips. */
 const CHECK_MS = 100;
-/** Most members bring no ticket back, until a reload says otherwise: they are not to wake up for it ten times a second. */
-const RELOAD_CHECK_MS = 1000;
 
 /** Starts to watch; the returned function stops it. */
 export function watchFailback(options: FailbackOptions): () => void {
@@ -49,7 +48,9 @@ export function watchFailback(options: FailbackOptions): () => void {
       checks.set(ticket, check);
       check(failback);
     }
-    timer = setTimeout(look, own.length === 0 ? RELOAD_CHECK_MS : CHECK_MS).unref();
+    // Most members bring no ticket back until a reload says otherwise, and are not to wake up only for that.
+    const afterMs = own.length === 0 ? untilNextLookMs(options.moment().now) : CHECK_MS;
+    timer = setTimeout(look, afterMs).unref();
   };
   let timer = setTimeout(look, CHECK_MS).unref();
   return () => {

@@ -24,8 +24,8 @@ export function sendMessage(
     if (peer === undefined) continue;
     for (const key of keysTo(speaker.member, to, ports.clock.now()))
       ports.datagrams.send(peer.member, encodeRingMessage(effect.message, stamp(speaker), key));
-    const resends = peer.resends + (effect.isResend ? 1 : 0);
-    speaker.member.peers.set(to, { ...peer, sent: peer.sent + 1, resends });
+    peer.sent += 1;
+    if (effect.isResend) peer.resends += 1;
   }
 }
 

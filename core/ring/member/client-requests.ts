@@ -150,7 +150,7 @@ function serve(call: Call, request: ClientRequest): readonly MemberEffect[] {
 
 function noteAsking({ peers }: Member, from: MemberId): void {
   const peer = peers.get(from);
-  if (peer !== undefined) peers.set(from, { ...peer, hasAskedForReport: true });
+  if (peer !== undefined) peer.hasAskedForReport = true;
 }
 
 function decideTicket(call: Call, request: GrantOrRevoke): readonly MemberEffect[] {

@@ -37,7 +37,7 @@ export function noteRun(
     answeredAt !== null &&
     others.some((one) => one.start >= start && one.since > mine.since && one.since < answeredAt);
   const runs = { heard: [...others, mine], areTwins: others.length > 0 && (areTwins || hasNewer) };
-  member.peers.set(from, { ...peer, runs });
+  peer.runs = runs;
   return runs.areTwins && !areTwins ? [tellTwins(peer)] : [];
 }
 

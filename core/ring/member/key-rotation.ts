@@ -78,7 +78,7 @@ export function changeKey(member: Member, { now }: Moment, key: AuthKey): readon
   if (setup.key === null || setup.key.secret.equals(key.secret)) return [];
   member.formerKey = { key: setup.key, until: after(now, FORMER_KEY_MS) };
   member.setup = { ...setup, key };
-  for (const [id, peer] of peers) peers.set(id, { ...peer, hasNewKey: false });
+  for (const peer of peers.values()) peer.hasNewKey = false;
   const message =
     'a new key is in use; the old key is accepted as well until every member uses the new one, for at most 24 h';
   // The answers show who uses the new key, also in a ring at rest.

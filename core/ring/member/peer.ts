@@ -5,28 +5,29 @@ import type { RingMember } from '../config/model.ts';
 import type { Instant } from '../../base/instant.ts';
 import type { PeerClock } from './peer-clock.ts';
 
+/** Changed in place, like the member that has it: every datagram changes several fields. */
 export interface Peer {
-  readonly member: RingMember;
+  member: RingMember;
   /** Wall clock of the last datagram that named it as sender; 0: never. */
-  readonly lastReceivedEpochMs: number;
-  readonly sent: number;
-  readonly sendErrors: number;
-  readonly resends: number;
-  readonly received: number;
+  lastReceivedEpochMs: number;
+  sent: number;
+  sendErrors: number;
+  resends: number;
+  received: number;
   /** Number of refused datagrams by reason. */
-  readonly refused: ReadonlyMap<RefusalReason, number>;
-  readonly freshness: FreshnessMemory;
+  refused: ReadonlyMap<RefusalReason, number>;
+  freshness: FreshnessMemory;
   /** Its last authentic packet carried the mark of geobooth, so it keeps R1 and R2. */
-  readonly isMarked: boolean;
+  isMarked: boolean;
   /** It has asked for a report since its last packet; only geobooth does that. */
-  readonly hasAskedForReport: boolean;
+  hasAskedForReport: boolean;
   /** Its last authentic packet was signed with the present key; counts while a new one is rolled out. */
-  readonly hasNewKey: boolean;
+  hasNewKey: boolean;
   /** What it has shown last; null: nothing, as booth and release 0.1.0. */
-  readonly shown: Shown | null;
+  shown: Shown | null;
   /** null: not read yet, because the ring has no key or the peer runs booth. */
-  readonly clock: PeerClock | null;
-  readonly runs: PeerRuns;
+  clock: PeerClock | null;
+  runs: PeerRuns;
 }
 
 /** One run of another member, as it is heard here. */
@@ -73,10 +74,9 @@ export function hasSpoken(peer: Peer): boolean {
 }
 
 /** Counts one more refused datagram of the peer. */
-export const withRefusal = (peer: Peer, reason: RefusalReason): Peer => ({
-  ...peer,
-  refused: new Map(peer.refused).set(reason, (peer.refused.get(reason) ?? 0) + 1),
-});
+export function countRefusal(peer: Peer, reason: RefusalReason): void {
+  peer.refused = new Map(peer.refused).set(reason, (peer.refused.get(reason) ?? 0) + 1);
+}
 
 const AUTH_FAILURES: ReadonlySet<RefusalReason> = new Set<RefusalReason>([
   'not-authenticated',

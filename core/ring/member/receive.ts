@@ -25,26 +25,20 @@ export function onDatagram(
     const reason = !opened.ok && from === null ? opened.error.reason : 'unknown-sender';
     return refuse(member, null, from === self.id ? 'own-id' : reason);
   }
-  const seen = {
-    ...peer,
-    received: peer.received + 1,
-    lastReceivedEpochMs: moment.epochMs,
-  };
-  member.peers.set(from, seen);
+  peer.received += 1;
+  peer.lastReceivedEpochMs = moment.epochMs;
   if (!opened.ok) return refuse(member, from, opened.error.reason);
   const { sentAt, mac } = opened.value;
-  let { freshness } = seen;
   if (mac !== null) {
     const { maxTimeSkewSecs } = config;
-    const judged = judgeFreshness(freshness, { sentAt, mac }, moment.epochMs, maxTimeSkewSecs);
+    const judged = judgeFreshness(peer.freshness, { sentAt, mac }, moment.epochMs, maxTimeSkewSecs);
     if (judged.verdict !== null)
       return [
         ...refuse(member, from, judged.verdict),
         ...heedRefused(member, moment, opened.value, judged.verdict),
       ];
-    freshness = judged.memory;
+    peer.freshness = judged.memory;
   }
-  member.peers.set(from, { ...seen, freshness });
   return takeIn(member, moment, opened.value, key === member.setup.key);
 }
 
@@ -62,11 +56,12 @@ function takeIn(
   const peer = member.peers.get(from);
   if (peer === undefined) return [];
   // A long name of a ticket leaves no room to show anything.
-  const shown = message.shown ?? (isMarked ? peer.shown : null);
-  member.peers.set(from, { ...peer, isMarked, hasAskedForReport: false, hasNewKey, shown });
+  peer.shown = message.shown ?? (isMarked ? peer.shown : null);
+  peer.isMarked = isMarked;
+  peer.hasAskedForReport = false;
+  peer.hasNewKey = hasNewKey;
   const told = noteRun(member, moment, message);
-  if (member.peers.get(from)?.runs.areTwins === true)
-    return [...told, ...refuse(member, from, 'runs-twice')];
+  if (peer.runs.areTwins) return [...told, ...refuse(member, from, 'runs-twice')];
   noteLists(member, moment, message);
   return [
     ...settleFormerKey(member, moment.now),

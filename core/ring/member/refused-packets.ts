@@ -3,7 +3,7 @@ import type { MemberId } from '../../base/address.ts';
 import type { RefusalReason, RingMessage } from '../wire/message.ts';
 import type { MemberEffect } from './effect.ts';
 import type { Member } from './model.ts';
-import { withRefusal } from './peer.ts';
+import { countRefusal } from './peer.ts';
 
 /** Counts a refused packet by its sender (null: unknown) and reason. */
 export function refuse(
@@ -12,11 +12,10 @@ export function refuse(
   reason: RefusalReason,
 ): readonly MemberEffect[] {
   const peer = from === null ? undefined : member.peers.get(from);
-  if (peer === undefined || from === null) {
+  if (peer === undefined) {
     member.strangers.set(reason, (member.strangers.get(reason) ?? 0) + 1);
-  } else member.peers.set(from, withRefusal(peer, reason));
-  const count =
-    (peer === undefined ? member.strangers.get(reason) : (peer.refused.get(reason) ?? 0) + 1) ?? 0;
+  } else countRefusal(peer, reason);
+  const count = (peer?.refused ?? member.strangers).get(reason) ?? 0;
   // Logs only packets 1, 2, 4, 8, …, so that a flood of bad packets does not flood the log.
   if ((count & (count - 1)) !== 0) return [];
   const who = peer === undefined ? 'an unknown sender' : peer.member.address.text;

@@ -27,19 +27,18 @@ export function noteTime(
   // Times of booth jump by up to a second.
   if (peer === undefined || !message.isMarked) return [];
   const sentMs = microsecondsOf(sentAt) / 1000;
-  const clock = readPeerClock(peer.clock, { sentMs, isFresh }, now);
-  member.peers.set(from, { ...peer, clock });
+  const before = peer.clock;
+  const clock = readPeerClock(before, { sentMs, isFresh }, now);
+  peer.clock = clock;
   if (clock === null || clock.leaptAt === null) return [];
   const { peers, tickets } = member;
   const witnesses = [...peers.values()].filter((one) => (one.clock?.leaptAt ?? null) !== null);
   if (witnesses.length < Math.min(WITNESSES, peers.size)) {
     // The answers show whether the other clocks have leapt, too.
     const isHolding = [...tickets.values()].some(({ state }) => state.lease !== null);
-    return isHolding && peer.clock?.leaptAt === null
-      ? askStatus(member, now, [...peers.keys()])
-      : [];
+    return isHolding && before?.leaptAt === null ? askStatus(member, now, [...peers.keys()]) : [];
   }
-  for (const [id, one] of peers) peers.set(id, { ...one, clock: null });
+  for (const one of peers.values()) one.clock = null;
   const stoodMs = sentMs - now - clock.aheadMs;
   return [...tickets.keys()].flatMap((ticket) =>
     stepTicket(member, moment, ticket, { kind: 'stood-still', stoodMs }),

@@ -10,7 +10,7 @@ import {
   type ListedTicket,
   type ListView,
 } from '../../../../core/ring/member/booth-list-text.ts';
-import { newPeer, withRefusal } from '../../../../core/ring/member/peer.ts';
+import { countRefusal, newPeer } from '../../../../core/ring/member/peer.ts';
 import { type TicketState, initialState } from '../../../../core/ring/ticket/state.ts';
 import { recordedLists } from './recorded-lists.ts';
 
@@ -140,6 +140,6 @@ test('a refused packet is counted in the class that booth shows it in', () => {
     'unknown-ticket',
     'not-a-site',
   ] as const)
-    peer = withRefusal(peer, reason);
+    countRefusal(peer, reason);
   expect(peersText([peer], view)).toContain('error:1 authfail:2 invalid:2\n\n');
 });
