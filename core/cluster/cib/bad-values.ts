@@ -29,7 +29,10 @@ export const badValuesIn = (root: XmlElement): readonly Problem[] =>
       .flatMap((section) => descendantsNamed(section, 'nvpair'))
       .flatMap(badNodeSwitch),
     ...descendantsNamed(configuration, 'date_expression').flatMap(badDates),
-    ...descendantsNamed(configuration, 'op').flatMap(badOperation),
+    ...descendantsNamed(configuration, 'op').flatMap((op) => [
+      ...badOperation(op),
+      ...twiceSet(op),
+    ]),
     ...childrenNamed(configuration, 'op_defaults')
       .flatMap((section) => descendantsNamed(section, 'nvpair'))
       .flatMap(badDefault),
@@ -136,6 +139,18 @@ function badOperation(op: XmlElement): readonly Problem[] {
   const why =
     'is refused by Pacemaker: use it only for promote, or for a monitor with role=Promoted';
   return [...found, doubtful(op, 'on-fail=demote', why)];
+}
+
+/** Pacemaker 2.1.5 takes the block that would lose in a resource, and a stop may then take longer than geobooth waits. */
+function twiceSet(op: XmlElement): readonly Problem[] {
+  const blocks = childrenNamed(op, 'meta_attributes').filter(
+    (block) => childrenNamed(block, 'rule').length === 0,
+  );
+  const timeouts = blocks
+    .flatMap((block) => childrenNamed(block, 'nvpair'))
+    .filter((pair) => attribute(pair, 'name') === 'timeout');
+  const why = 'is set twice, and Pacemaker 2.1.5 takes another value than geobooth: keep one';
+  return blocks.length > 1 && timeouts.length > 1 ? [doubtful(op, 'timeout', why)] : [];
 }
 
 function doubtfulTime(of: XmlElement, name: string, text: string): readonly Problem[] {

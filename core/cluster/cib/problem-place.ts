@@ -1,20 +1,27 @@
-/** Adds line and column to problems of a CIB: finds the element by the id that the message quotes. */
+/** Adds line and column to problems of a CIB: finds the element by the id or the name that the message quotes. */
 import type { Problem, Where } from '../../base/problem.ts';
 
-/** The problems with their file and, when the message quotes an id from the text, line and column. */
-export const withPlaces = (
+/** Each place takes a search through the text, and nobody corrects more faults in one go. */
+const PLACES_MAX = 500;
+
+/** The problems with their file and, where the element is found in the text, line and column. */
+export function withPlaces(
   problems: readonly Problem[],
   text: string,
   file: string,
-): readonly Problem[] =>
-  problems.map((found) => ({ ...found, where: { file, ...placeOf(found, text) } }));
+): readonly Problem[] {
+  const searchedTo = new Map<string, number>();
+  return problems.map((found, index) => ({
+    ...found,
+    where: { file, ...(index < PLACES_MAX ? placeOf(found, text, searchedTo) : {}) },
+  }));
+}
 
 /** For a duplicate id, the place is its second use. */
-function placeOf({ code, message }: Problem, text: string): Where {
+function placeOf({ code, message }: Problem, text: string, searchedTo: Map<string, number>): Where {
   const ids = [...message.matchAll(/"([^"]+)"/g)].map(([, id = '']) => id);
   if (code === 'cib-missing-reference') return placeOfReference(ids, text);
-  const [, tag, named] = /^(\S+) with (name="[^"]*")/.exec(message) ?? [];
-  if (named !== undefined) return placeWithoutId(`<${tag} `, named, text);
+  if (/^\S+ with name=/.test(message)) return placeWithoutId(message, text, searchedTo);
   for (const id of ids) {
     const written = ` id="${id}"`;
     const first = text.indexOf(written);
@@ -25,11 +32,14 @@ function placeOf({ code, message }: Problem, text: string): Where {
   return {};
 }
 
-/** The first tag that begins with `start`, and has the attribute and no id. */
-function placeWithoutId(start: string, written: string, text: string): Where {
-  for (let at = text.indexOf(written); at >= 0; at = text.indexOf(written, at + 1)) {
+/** Equal messages are about equal tags, so each search goes on where the last one ended. */
+function placeWithoutId(message: string, text: string, searchedTo: Map<string, number>): Where {
+  const [, name = '', written = ''] = /^(\S+) with (name="[^"]*"?)/.exec(message) ?? [];
+  let at = searchedTo.get(message) ?? -1;
+  while ((at = text.indexOf(written, at + 1)) >= 0) {
     const tag = text.slice(text.lastIndexOf('<', at), text.indexOf('>', at));
-    if (tag.startsWith(start) && !/\sid=/.test(tag)) return positionOf(text, at);
+    searchedTo.set(message, at);
+    if (tag.startsWith(`<${name} `) && !/\sid=/.test(tag)) return positionOf(text, at);
   }
   return {};
 }

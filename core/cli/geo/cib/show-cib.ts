@@ -11,7 +11,7 @@ export interface Shown {
   readonly json: (source: CibSource) => unknown;
   /** Commands that create the same again; absent if the command has no such format. */
   readonly cmd?: (source: CibSource) => string;
-  /** What is wrong with that which is shown. */
+  /** Warnings about the part of the CIB that the command shows. */
   readonly warnings?: (source: CibSource) => readonly Problem[];
 }
 

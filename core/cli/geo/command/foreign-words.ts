@@ -46,7 +46,9 @@ const cloned =
 
 /** Parameters may stand anywhere in crmsh, but come first in geo. */
 function primitive([id = 'ID', typed = 'AGENT', ...words]: readonly string[]): string {
-  const agent = /^(?!AGENT$)\w[^:]*$/.test(typed) ? `ocf:heartbeat:${typed}` : typed;
+  const agent = /^(?!(?:AGENT|params|op|meta)$)\w[\w.-]*$/.test(typed)
+    ? `ocf:heartbeat:${typed}`
+    : typed;
   // This only names the element around the operations.
   const isWrapper = (at: number): boolean =>
     words[at] === 'operations' && words[at + 1]?.startsWith('$id=') === true;

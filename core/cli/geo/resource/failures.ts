@@ -23,7 +23,7 @@ import { tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 export async function resourceCleanup(call: Call, terminal: Terminal): Promise<ExitCode> {
   const filter = call.words.find((word) => /^(?:node|operation|interval)=/.test(word));
   if (filter !== undefined) {
-    const message = `leave out "${filter}": geo forgets the failures of all operations on all nodes`;
+    const message = `"${filter}" is not supported: geo forgets the failures of all operations on all nodes; repeat the command without it`;
     return misusedBecause(call, terminal, message);
   }
   if (call.flags.has('-f') || call.flags.has('--dry-run')) {

@@ -136,7 +136,7 @@ function withChanges(cib: Cib, call: Call, path: string): Result<Cib, Problem> {
     }
     if (!cib.nodes.some((node) => node.name === name && node.kind !== 'remote')) {
       const message = `cannot simulate the loss of "${name}": --node-down takes only nodes of the cluster itself, no remote or guest nodes`;
-      return err(problem('node-unknown', message));
+      return err(problem('usage', message));
     }
     changed = next;
   }

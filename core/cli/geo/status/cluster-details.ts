@@ -23,7 +23,7 @@ export interface ClusterDetails {
 
 export interface ShownNode {
   readonly name: string;
-  /** In a cluster of several nodes as the other nodes see it, else by the node's attributes. */
+  /** Of a remote node, and in a cluster of several nodes, as the others see it, else by the node's attributes. */
   readonly state: SeenNode['state'];
   readonly isStandby: boolean;
   readonly isInMaintenance: boolean;
@@ -48,9 +48,12 @@ export interface ShownFailcount {
 export function clusterDetails(root: XmlElement): ClusterDetails {
   const moment = momentHere();
   const { cib } = readCib(root, moment);
-  const seen = cib.nodeStates.length > 1 ? seenNodes(cib, moment) : [];
+  const nodes = allNodes(root);
+  const isJudged = (node: XmlElement): boolean =>
+    cib.nodeStates.length > 1 || attribute(node, 'type') === 'remote';
+  const seen = nodes.some(isJudged) ? seenNodes(cib, moment) : [];
   return {
-    nodes: allNodes(root).map((node) => shownNode(node, seen)),
+    nodes: nodes.map((node) => shownNode(node, isJudged(node) ? seen : [])),
     tickets: ticketStates(root).map(shownTicket),
     failcounts: primitivesOf(cib).flatMap(({ primitive: { id: resource } }) =>
       cib.nodeStates.flatMap((state): readonly ShownFailcount[] => {

@@ -35,6 +35,8 @@ const mapped = (
 
 const nameOf = (pair: XmlElement): string => attribute(pair, 'name') ?? '';
 
+const isStart = (op: XmlElement): boolean => ['start', 'promote'].includes(nameOf(op));
+
 function resource(of: XmlElement, told: Told): XmlElement {
   const next = mapped(of, (child) => {
     if (child.name === 'operations') return mapped(child, (op) => operation(op, told));
@@ -45,7 +47,7 @@ function resource(of: XmlElement, told: Told): XmlElement {
   });
   const requires = childrenNamed(of, 'operations')
     .flatMap((all) => childrenNamed(all, 'op'))
-    .filter((op) => ['start', 'promote'].includes(nameOf(op)))
+    .filter(isStart)
     .flatMap((op) => requiresOf(op) ?? [])[0];
   if (requires === undefined || valueIn(of, 'meta_attributes', 'requires') !== null) return next;
   const id = `${idOf(of)}-requires-of-op`;
@@ -64,25 +66,33 @@ function requiresOf(op: XmlElement): string | null {
 
 const settings = /^(?:interval-origin|start-delay|enabled|on-fail|record-pending|role|timeout)$/;
 
+/** Of several values of a setting, the last one among the parameters counts, whatever rule it has. */
 function operation(op: XmlElement, told: Told): XmlElement {
-  if (requiresOf(op) !== null) told.add('requires of a start is now an option of its resource');
-  const moved: XmlElement[] = [];
-  const next = mapped(withAttribute(op, 'requires', null), (block) =>
-    mapped(block, (pair) => {
-      const isMoved = block.name === 'instance_attributes' && settings.test(nameOf(pair));
-      if (isMoved) moved.push(pair);
-      return isMoved || nameOf(pair) === 'requires' ? [] : pair;
-    }),
+  if (requiresOf(op) !== null)
+    told.add(
+      isStart(op)
+        ? 'requires of a start is now an option of its resource'
+        : `requires of a ${nameOf(op)} has no effect`,
+    );
+  const moved = new Map(
+    childrenNamed(op, 'instance_attributes')
+      .flatMap((block) => childrenNamed(block, 'nvpair'))
+      .filter((pair) => settings.test(nameOf(pair)))
+      .map((pair) => [nameOf(pair), pair]),
   );
-  for (const pair of moved) told.add(`${nameOf(pair)} of an op is now in its meta_attributes`);
+  const next = mapped(withAttribute(op, 'requires', null), (block) =>
+    mapped(block, (pair) => (moved.has(nameOf(pair)) || nameOf(pair) === 'requires' ? [] : pair)),
+  );
+  if (moved.size === 0) return next;
+  for (const name of moved.keys()) told.add(`${name} of an op is now in its meta_attributes`);
   const id = `${idOf(op)}-settings`;
-  return moved.length === 0 ? next : withChild(next, element('meta_attributes', { id }, moved));
+  return withChild(next, element('meta_attributes', { id }, [...moved.values()]));
 }
 
 function metaPair(pair: XmlElement, told: Told): XmlElement {
   const name = nameOf(pair);
   if (!/^isolation(?:-host|-instance|-wrapper)?$/.test(name)) return pair;
-  told.add(`${name} is gone, and its resources stay stopped`);
+  told.add(`${name} counts as target-role=Stopped until you delete it`);
   return withAttributes(pair, { name: 'target-role', value: 'Stopped' });
 }
 

@@ -86,7 +86,8 @@ test.each([
 });
 
 test('an element without id is found by its name', () => {
-  const text = '<cib><nvpair id="a" name="port"/>\n <nvpair name="port"/></cib>';
+  const text =
+    '<cib><nvpair id="a" name="port"/>\n <nvpair name="port"/>\n<nvpair name="port"/></cib>';
   const found = problem('cib-schema', 'nvpair with name="port" needs the attribute "id"');
-  expect(withPlaces([found], text, 'f')[0]?.where).toEqual({ file: 'f', line: 2, column: 2 });
+  expect(withPlaces([found, found], text, 'f').map(({ where }) => where?.line)).toEqual([2, 3]);
 });

@@ -132,7 +132,7 @@ test('a lease that is over names no leader, and a vote never does (9.2.4)', () =
 });
 
 test('a refused packet is counted in the class that booth shows it in', () => {
-  let peer = newPeer(other);
+  const peer = newPeer(other);
   for (const reason of [
     'bad-mac',
     'replayed',

@@ -92,7 +92,7 @@ test.each([
   ['resource meta web set priority 3', 'instead of "set priority 3", write priority=3'],
   ['node attribute n1 delete rack', 'instead of "delete rack", write rack='],
   ['constraint colocation add ip with fs -inf', '"-inf" is not a score'],
-  ['resource cleanup web node=n1', 'leave out "node=n1"'],
+  ['resource cleanup web node=n1', '"node=n1" is not supported'],
   ['resource create x ocf:heartbeat:Dummy --clone', 'write clone instead of --clone'],
 ])('geo %s', async (typed, expected) => {
   const file = join(folder.path, 'cib.xml');
@@ -117,7 +117,7 @@ test('a remote node that only its resource names can be put in standby', async (
   writeFileSync(file, cib.replace('<resources>', `<resources>${remote}`));
   expect(await geo(['-f', file, 'node', 'standby', 'far'])).toMatchObject({ code: 0 });
   expect(readFileSync(file, 'utf8')).toContain('<node id="far" uname="far" type="remote">');
-  expect((await geo(['-f', file, 'status', '--full'])).text).toContain('far: standby');
+  expect((await geo(['-f', file, 'status', '--full'])).text).toContain('far: unclean');
   const down = await geo(['simulate', '--cib', file, '--node-down', 'far']);
   expect([down.code, down.text]).toEqual([1, expect.stringContaining('no remote or guest nodes')]);
 });

@@ -1,8 +1,13 @@
 import { expect, test } from 'vitest';
+import { checkCib } from '../../../../../core/cluster/cib/check.ts';
+import { idOf } from '../../../../../core/cluster/cib/edit/document.ts';
 import { defaultFor } from '../../../../../core/cluster/cib/options.ts';
-import { withPromotableClones } from '../../../../../core/cluster/cib/read/old-versions.ts';
+import {
+  broughtForward,
+  withPromotableClones,
+} from '../../../../../core/cluster/cib/read/old-versions.ts';
 import { readCib } from '../../../../../core/cluster/cib/read/read.ts';
-import { withAttributes } from '../../../../../core/cluster/xml/element.ts';
+import { descendantsNamed, withAttributes } from '../../../../../core/cluster/xml/element.ts';
 import { cibDocument, lines, xml } from '../cib-text.ts';
 
 const document = withAttributes(
@@ -51,4 +56,18 @@ test('a master is a clone that is promotable', () => {
       `<cib><clone id="m">${primitive}<meta_attributes id="m-meta"><nvpair id="m-promotable" name="promotable" value="true"/></meta_attributes></clone></cib>`,
     ),
   );
+});
+
+test('of the timeouts of an operation only the last one among its parameters stays', () => {
+  const block = (kind: string, secs: string): string =>
+    `<${kind}_attributes id="b${secs}"><nvpair id="p${secs}" name="timeout" value="${secs}"/></${kind}_attributes>`;
+  const withBlocks = (...blocks: readonly string[]) =>
+    cibDocument({
+      resources: `<primitive id="a" class="lsb" type="x"><operations><op id="o" name="stop" interval="0">${blocks.join('')}</op></operations></primitive>`,
+    });
+  const old = withBlocks(block('meta', '5'), block('instance', '7'), block('instance', '600'));
+  const { root } = broughtForward(withAttributes(old, { 'validate-with': 'pacemaker-2.5' }));
+  expect(descendantsNamed(root, 'nvpair').map(idOf)).toEqual(['p600']);
+  const twice = withBlocks(block('meta', '5'), block('meta', '600'));
+  expect(lines(checkCib(twice).problems)).toContainEqual(expect.stringContaining('is set twice'));
 });
