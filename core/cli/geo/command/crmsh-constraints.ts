@@ -134,6 +134,7 @@ function ruleWords(words: readonly string[]): readonly string[] | null {
   const expression = (how.endsWith(':') ? rest : words).flatMap((word, index, all) => {
     if (word === 'date' && all[index + 1] === 'spec') return [];
     if (word === 'spec' && all[index - 1] === 'date') return ['date-spec'];
+    if (/^\d{4}-\d\d-\d\d \d/.test(word)) return [word.replace(' ', 'T').replace(' ', '')];
     const isTyped = /^(?:string|integer|number|version):(?:[lg]te?|eq|ne)$/.test(word);
     return isTyped ? word.split(':').toReversed() : [word];
   });
@@ -156,11 +157,15 @@ export function location([id = '', what = '', ...words]: readonly string[]): str
     rule === null
       ? none
       : offer('constraint location', resource, 'rule', `constraint-id=${id}`, options, rule);
-  if (how === 'rule') return byRule(ruleWords(rest));
+  // Versions of Pacemaker disagree about a role in front of a rule.
+  const isRoleOutside = words
+    .slice(0, words.indexOf('rule'))
+    .some((word) => /^role=(?!Started$)/.test(word));
+  if (how === 'rule') return byRule(isRoleOutside ? null : ruleWords(rest));
   const [score, node = ''] = [scoreIn(how), ...rest];
   if (score === undefined || rest.length !== 1 || !isName(node)) return none;
-  // Only a rule takes a role.
-  return options.some((option) => option.startsWith('role='))
+  // Only a rule takes a role. And a later score for the node would replace a ban or a move that is no rule.
+  return id.startsWith('cli-') || options.some((option) => option.startsWith('role='))
     ? byRule([`score=${score}`, '#uname', 'eq', node])
     : offer('constraint location add', id, resource, node, `score=${score}`, options);
 }

@@ -1,4 +1,5 @@
 /** The words of crmsh and of the tools of Pacemaker and Corosync, with the command of geo for each. */
+import { setByCluster } from '../../../cluster/cib/cluster-property.ts';
 import { splitAt, wordsBehind } from '../../terminal/options.ts';
 import { colocation, location, order, ticketTie } from './crmsh-constraints.ts';
 import { byPcs, type Instead, isName, isPair, noMatch, offer } from './offer.ts';
@@ -15,6 +16,8 @@ const options =
   (start: string, usual: RegExp): Instead =>
   (words) =>
     command(start, 'OPTION=VALUE', isPair)(words.slice(usual.test(words[0] ?? '') ? 1 : 0));
+
+const isSettable = (word: string): boolean => !setByCluster.includes(word.replace(/=.*/s, ''));
 
 /** A command that takes nothing of what was typed. */
 const only =
@@ -52,7 +55,14 @@ function primitive([id = 'ID', typed = 'AGENT', ...words]: readonly string[]): s
   // This only names the element around the operations.
   const isWrapper = (at: number): boolean =>
     words[at] === 'operations' && words[at + 1]?.startsWith('$id=') === true;
-  const rest = words.filter((_, at) => !isWrapper(at) && !isWrapper(at - 1));
+  const rest = words.filter(
+    (word, at) =>
+      !isWrapper(at) &&
+      !isWrapper(at - 1) &&
+      !(word === 'op_params' && /^OCF_CHECK_LEVEL=/.test(words[at + 1] ?? '')),
+  );
+  if (rest.some((word) => /=\*{3,}$/.test(word)))
+    return 'repeat it with the real password, which crmsh shows as stars';
   const start = agent.startsWith('stonith:') ? 'stonith create' : 'resource create';
   const sections = splitAt(rest, ['params', 'op', 'meta']);
   const parameters = [...sections.head, ...(wordsBehind(sections, 'params') ?? [])];
@@ -62,7 +72,10 @@ function primitive([id = 'ID', typed = 'AGENT', ...words]: readonly string[]): s
   if (agent.startsWith('@') || isDescribed || ![...parameters, ...pairs].every(isPair))
     return noMatch(start);
   const more = others.flatMap(({ keyword, words }) => [keyword, ...words]);
-  return offer(start, id, agent.replace(/^stonith:/, ''), parameters, more);
+  // The operations that an agent recommends have timeouts, which would win over op_defaults.
+  const only = start === 'resource create' ? '--no-default-ops' : [];
+  const created = offer(start, id, agent.replace(/^stonith:/, ''), parameters, more, only);
+  return more.includes('monitor') ? created : `${created}, which adds a monitor`;
 }
 
 /** `RESOURCE [NODE] [LIFETIME]`. */
@@ -137,9 +150,12 @@ export const foreignWords: Readonly<Record<string, Instead>> = {
   'configure colocation': colocation,
   'configure location': location,
   'configure rsc_ticket': ticketTie,
-  'configure property': options('property set', /^cib-bootstrap-options:$/),
-  'configure rsc_defaults': options('resource defaults update', /^rsc[\w-]*-options:$/),
-  'configure op_defaults': options('resource op defaults update', /^op[\w-]*-options:$/),
+  'configure property': (words) =>
+    options('property set', /^(?:\$id=)?cib-bootstrap-options:?$/)(words.filter(isSettable)),
+  'configure node': () => noMatch('node attribute'),
+  'configure alert': () => noMatch('alert create'),
+  'configure rsc_defaults': options('resource defaults update', /^(?:\$id=)?rsc[\w-]*-options:?$/),
+  'configure op_defaults': options('resource op defaults update', /^(?:\$id=)?op[\w-]*-options:?$/),
   'configure tag': ([id = 'TAG', ...ids]) => command('tag create')([id.replace(/:$/, ''), ...ids]),
   'configure fencing_topology': () => noMatch('stonith level add'),
   'configure show': only('config'),

@@ -12,6 +12,7 @@ import {
 import {
   checkNames,
   checkValue,
+  idOf,
   withElementReplaced,
   withSection,
   withSectionChild,
@@ -68,7 +69,7 @@ export function preferNodes(
   for (const { node, score } of preferences) {
     checkScore(score, `location of "${located.text}"`, findings);
     checkNode(root, node, findings);
-    changed = withoutPlain(changed, located, node);
+    changed = withoutPlain(changed, located, node, findings);
     const id = takeId(idsOf(changed), cleanId(`location-${located.text}-${node}-${score}`));
     changed = withLocation(changed, { id, ...attributesOf(located), node, score });
   }
@@ -96,7 +97,7 @@ export function addLocation(root: XmlElement, wanted: NewLocation, isForced: boo
   checkDiscovery(options, where, findings);
   checkScore(score, where, findings);
   checkNode(root, node, findings);
-  const without = withoutPlain(root, located, node);
+  const without = withoutPlain(root, located, node, findings);
   constraintId(id, id, idsOf(without), findings);
   const attributes = { id, ...attributesOf(located), node, score, ...Object.fromEntries(options) };
   return conclude(findings, withLocation(without, attributes));
@@ -234,7 +235,12 @@ function checkNode(root: XmlElement, node: string, findings: Findings): void {
 }
 
 /** Removes an older score of the same resource for the same node. */
-function withoutPlain(root: XmlElement, located: Located, node: string): XmlElement {
+function withoutPlain(
+  root: XmlElement,
+  located: Located,
+  node: string,
+  findings: Findings,
+): XmlElement {
   const [[name = '', text = ''] = []] = Object.entries(attributesOf(located));
   const old = constraintsOf(root, 'rsc_location').filter(
     (one) =>
@@ -242,6 +248,10 @@ function withoutPlain(root: XmlElement, located: Located, node: string): XmlElem
       attribute(one, 'node') === node &&
       childrenNamed(one, 'rule').length === 0,
   );
+  for (const one of old) {
+    const message = `this replaces constraint "${idOf(one)}" with score ${attribute(one, 'score') ?? ''} for the same resource and node`;
+    warn(findings, 'edit-consequence', message);
+  }
   if (old.length === 0) return root;
   return withSection(root, 'constraints', (section) =>
     withChildren(

@@ -2,7 +2,13 @@
  * Moves a resource to a node, or bans it from a node, with the constraints that crm_resource makes (`cli-prefer-…`,
  * `cli-ban-…`), and deletes these constraints again.
  */
-import { type XmlElement, attribute, childrenNamed, element } from '../../xml/element.ts';
+import {
+  type XmlElement,
+  attribute,
+  childrenNamed,
+  element,
+  withAttribute,
+} from '../../xml/element.ts';
 import { isTrueWord } from '../value.ts';
 import { epochSOf } from '../date-expression.ts';
 import { constraintsOf } from './constraint.ts';
@@ -57,10 +63,14 @@ function withCliConstraint(root: XmlElement, moving: Moving, id: string, score: 
   const role = roleWord(root, moving.isPromoted ? 'Promoted' : 'Started');
   const old = constraintsOf(root, 'rsc_location').find((one) => idOf(one) === id);
   const without = old === undefined ? root : withElementReplaced(root, old, null);
+  // Pacemaker 2.1.5 ignores the role of a constraint that has a rule.
+  const ruleRole = moving.isPromoted ? role : null;
   const constraint =
     until === null
       ? element('rsc_location', { id, rsc, role, node, score })
-      : element('rsc_location', { id, rsc, role }, [limitedRule(id, { node, score, until })]);
+      : element('rsc_location', { id, rsc, role }, [
+          withAttribute(limitedRule(id, { node, score, until }), 'role', ruleRole),
+        ]);
   warn(
     findings,
     'edit-consequence',

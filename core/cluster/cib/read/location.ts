@@ -14,6 +14,11 @@ export function readLocation(of: XmlElement, names: Names): readonly LocationCon
   if (preference === null) return [];
   const id = attribute(of, 'id') ?? '';
   const role = roleIn(of, 'role', names);
+  const isRoleLost = childrenNamed(of, 'rule').some((rule) => attribute(rule, 'role') === null);
+  if (role === 'Promoted' && isRoleLost) {
+    const message = `Pacemaker 2.1.5 applies ${named(of)} to every role: put the role into its rule`;
+    names.reading.warn('cib-doubtful-value', message);
+  }
   const whole = { id, preference, discovery: readDiscovery(of, names) };
   const pattern = attribute(of, 'rsc-pattern');
   if (pattern !== null) {

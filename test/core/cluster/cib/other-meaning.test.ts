@@ -84,6 +84,14 @@ test.each([
         '<rsc_location id="l" rsc="a"><rule id="r" role="Started" score="1"><expression id="e" attribute="x" operation="defined"/></rule></rsc_location>',
     },
   ],
+  [
+    'put the role into its rule',
+    {
+      resources: unit('a'),
+      constraints:
+        '<rsc_location id="l" rsc="a" role="Master"><rule id="r" score="1"><expression id="e" attribute="x" operation="defined"/></rule></rsc_location>',
+    },
+  ],
   ['as the letter d', avoiding('web\\d')],
   ['needs ip-range-start or control-port', { resources: box('', '') }],
   [

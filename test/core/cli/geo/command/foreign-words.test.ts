@@ -17,7 +17,7 @@ describe('a command of another tool is answered in one line, with the command to
   it.each([
     [
       'configure primitive web apache params port=80 op monitor interval=9s',
-      'resource create web ocf:heartbeat:apache port=80 op monitor interval=9s',
+      'resource create web ocf:heartbeat:apache port=80 op monitor interval=9s --no-default-ops',
     ],
     ['configure primitive f stonith:fence_ipmilan ip=x', 'stonith create f fence_ipmilan ip=x'],
     [

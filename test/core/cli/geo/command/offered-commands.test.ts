@@ -62,6 +62,15 @@ test.each([
   ],
   ['configure property cib-bootstrap-options: batch-limit=4', /batch-limit: 4/],
   ['configure rsc_defaults rsc-options: priority=3', /Defaults.*priority=3/],
+  [
+    'configure primitive v Delay op monitor interval=7 op_params OCF_CHECK_LEVEL=20',
+    /^(?!.*start:).*OCF_CHECK_LEVEL=20/,
+  ],
+  ['configure property dc-version=2 have-watchdog=false batch-limit=4', /batch-limit: 4/],
+  [
+    "configure location l ip role=Started rule -inf: #uname eq n1 and date lt '2099-01-01 10:00:00 +01:00'",
+    /date lt 2099-01-01T10:00:00\+01:00/,
+  ],
   ['configure tag both: ip fs', /both ip fs/],
   ['resource maintenance web on', /maintenance=true/],
   ['configure location l ip rule 5: p gt -1', /p gt -1/],
@@ -92,6 +101,8 @@ test.each([
   ['resource meta web set priority 3', 'instead of "set priority 3", write priority=3'],
   ['node attribute n1 delete rack', 'instead of "delete rack", write rack='],
   ['constraint colocation add ip with fs -inf', '"-inf" is not a score'],
+  ['configure primitive f stonith:x password=******', 'with the real password'],
+  ['configure location l db role=Master rule -inf: defined x', 'cannot translate'],
   ['resource cleanup web node=n1', '"node=n1" is not supported'],
   ['resource create x ocf:heartbeat:Dummy --clone', 'write clone instead of --clone'],
 ])('geo %s', async (typed, expected) => {
@@ -110,6 +121,20 @@ test.each(['status', 'constraint', 'constraint ticket'])(
     expect((await geo(['-f', file, ...wordsOf(typed)])).text).toContain('without the ticket');
   },
 );
+
+test('a new score for a node says what it replaces, and a ban of crmsh stays', async () => {
+  const file = join(folder.path, 'cib.xml');
+  writeFileSync(file, cib);
+  const run = async (line: string) => (await geo(['-f', file, ...wordsOf(line)])).text;
+  await run((await offered('configure location cli-ban-web-on-n2 web -inf: n2'))[0] ?? '');
+  await run('constraint location add first web n2 score=5');
+  expect(await run('constraint location web prefers n2=9')).toContain(
+    'replaces constraint "first"',
+  );
+  expect(readFileSync(file, 'utf8')).toContain('cli-ban-web-on-n2');
+  expect(await run('resource ban db n1 --promoted lifetime=PT1H')).not.toContain('every role');
+  expect(readFileSync(file, 'utf8')).toMatch(/<rule [^>]*role="Promoted"/);
+});
 
 test('a remote node that only its resource names can be put in standby', async () => {
   const file = join(folder.path, 'cib.xml');

@@ -67,7 +67,7 @@ test('of the timeouts of an operation only the last one among its parameters sta
     });
   const old = withBlocks(block('meta', '5'), block('instance', '7'), block('instance', '600'));
   const { root } = broughtForward(withAttributes(old, { 'validate-with': 'pacemaker-2.5' }));
-  expect(descendantsNamed(root, 'nvpair').map(idOf)).toEqual(['p600']);
+  expect(descendantsNamed(root, 'nvpair').map(idOf)).toEqual(['o-fencing', 'p600']);
   const twice = withBlocks(block('meta', '5'), block('meta', '600'));
   expect(lines(checkCib(twice).problems)).toContainEqual(expect.stringContaining('is set twice'));
 });
