@@ -88,9 +88,10 @@ export const cibTarget: FuzzTarget = {
     const read = readXml(decoder.decode(bytes));
     if (!read.ok) return read.error.code;
     const tree = withoutFormatting(read.value);
-    const { cib, problems } = readCib(tree);
+    const first = readCib(tree);
+    const { problems } = first;
     const again = readCib(withoutFormatting(treeOf(formatXml(tree), 'what was formatted')));
-    hold(isDeepStrictEqual(again, { cib, problems }), 'a CIB written and read is another one');
+    hold(isDeepStrictEqual(again, first), 'a CIB written and read is another one');
     for (const { message } of problems) hold(message.length < 20_000, 'a message without end');
     return [...new Set(problems.map(({ code }) => code))].sort().join(' ');
   },

@@ -85,8 +85,8 @@ export const machineMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/member/receive.ts',
-        find: 'runs.areTwins === true',
-        replace: 'runs.areTwins === undefined',
+        find: 'if (peer.runs.areTwins)',
+        replace: 'if (peer.runs.areTwins === undefined)',
       },
     ],
     scenarios: ['arbitrator-runs-twice'],
