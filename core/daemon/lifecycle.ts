@@ -25,7 +25,7 @@ export async function serve(
 ): Promise<number> {
   showAsDaemon(lineOf(settings));
   collectGarbage();
-  optimizeWhenBusy();
+  optimizeWhenBusy(role.role);
   const events = daemonEvents(settings, report !== null);
   const { log } = events;
   const messages = standIn?.messages ?? null;

@@ -2,6 +2,7 @@
 import { performance } from 'node:perf_hooks';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import type { MemberRole } from '../base/role.ts';
 
 const flags = [
   // Otherwise V8 collects old objects when the heap has grown fourfold.
@@ -31,11 +32,12 @@ export function allowOptimizing(): void {
   setFlagsFromString('--turbofan');
 }
 
-const BUSY_MS = 5000;
+/** An arbitrator is to stay small also where a thousand tickets are started or granted at once. */
+const BUSY_MS = { site: 5000, arbitrator: 60_000 };
 const BUSY_SHARE = 0.7;
 
 /** A daemon that is flooded with requests or datagrams needs speed more than memory. */
-export function optimizeWhenBusy(): void {
+export function optimizeWhenBusy(role: MemberRole): void {
   let before = performance.eventLoopUtilization();
   const timer = setInterval(() => {
     const { utilization } = performance.eventLoopUtilization(before);
@@ -43,7 +45,7 @@ export function optimizeWhenBusy(): void {
     if (utilization < BUSY_SHARE) return;
     allowOptimizing();
     clearInterval(timer);
-  }, BUSY_MS).unref();
+  }, BUSY_MS[role]).unref();
 }
 
 /** For a command with a large document: a fifth less memory for a tenth more time. */
