@@ -60,13 +60,12 @@ export function onClientRequest(
   const { request, sentAt, mac } = opened.value;
   if (mac !== null) {
     const { maxTimeSkewSecs } = member.setup.config;
-    const { verdict, memory } = judgeFreshness(
+    const verdict = judgeFreshness(
       member.clientFreshness,
       { sentAt, mac },
       moment.epochMs,
       maxTimeSkewSecs,
     );
-    member.clientFreshness = memory;
     const reason = verdict ?? (mayBeForgotten(call, request, sentAt) ? 'too-old' : null);
     if (reason !== null)
       return [...refuseClient(call, reason), finalAnswer(call, authFailedAnswer)];

@@ -117,7 +117,7 @@ export interface Member {
   shown: Shown;
   nextRequest: number;
   /** Replay memory of all clients together. */
-  clientFreshness: FreshnessMemory;
+  readonly clientFreshness: FreshnessMemory;
   /** Requests sent before it are refused, because they could be replays; null: not started. */
   servesSince: Instant | null;
 }

@@ -16,7 +16,7 @@ export interface Peer {
   received: number;
   /** Number of refused datagrams by reason. */
   refused: ReadonlyMap<RefusalReason, number>;
-  freshness: FreshnessMemory;
+  readonly freshness: FreshnessMemory;
   /** Its last authentic packet carried the mark of geobooth, so it keeps R1 and R2. */
   isMarked: boolean;
   /** It has asked for a report since its last packet; only geobooth does that. */

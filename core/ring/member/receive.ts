@@ -31,13 +31,9 @@ export function onDatagram(
   const { sentAt, mac } = opened.value;
   if (mac !== null) {
     const { maxTimeSkewSecs } = config;
-    const judged = judgeFreshness(peer.freshness, { sentAt, mac }, moment.epochMs, maxTimeSkewSecs);
-    if (judged.verdict !== null)
-      return [
-        ...refuse(member, from, judged.verdict),
-        ...heedRefused(member, moment, opened.value, judged.verdict),
-      ];
-    peer.freshness = judged.memory;
+    const stale = judgeFreshness(peer.freshness, { sentAt, mac }, moment.epochMs, maxTimeSkewSecs);
+    if (stale !== null)
+      return [...refuse(member, from, stale), ...heedRefused(member, moment, opened.value, stale)];
   }
   return takeIn(member, moment, opened.value, key === member.setup.key);
 }

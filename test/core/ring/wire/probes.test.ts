@@ -36,8 +36,8 @@ type Outcome = 'accepted' | 'incomplete' | RefusalReason;
 /** One receiver, remembering what it has seen, as boothd's process did. */
 function receiver(configOf: string) {
   const key = keyNamed(configOf === 'ipv4-auth' ? 'k1' : null);
-  let peer: FreshnessMemory = emptyFreshness();
-  let clients: FreshnessMemory = emptyFreshness();
+  const peer: FreshnessMemory = emptyFreshness();
+  const clients: FreshnessMemory = emptyFreshness();
 
   const judge = (
     memory: FreshnessMemory,
@@ -45,16 +45,14 @@ function receiver(configOf: string) {
     probe: Probe,
   ) => {
     const { sentAt, mac } = opened;
-    if (mac === null) return { verdict: null, memory };
+    if (mac === null) return null;
     return judgeFreshness(memory, { sentAt, mac }, probe.sent_at_epoch * 1000, 600);
   };
 
   const receiveDatagram = (probe: Probe): Outcome => {
     const opened = openDatagram(bytesOf(probe.request_hex), key);
     if (!opened.ok) return opened.error.reason;
-    const { verdict, memory } = judge(peer, opened.value, probe);
-    peer = memory;
-    return verdict ?? 'accepted';
+    return judge(peer, opened.value, probe) ?? 'accepted';
   };
 
   const receiveRequest = (probe: Probe): { outcome: Outcome; answer: ClientAnswer | null } => {
@@ -63,8 +61,7 @@ function receiver(configOf: string) {
     if (framed.kind === 'refused') return { outcome: framed.reason, answer: null };
     const opened = decodeRequest(framed.bytes, key);
     if (!opened.ok) return { outcome: opened.error.reason, answer: opened.error.answer };
-    const { verdict, memory } = judge(clients, opened.value, probe);
-    clients = memory;
+    const verdict = judge(clients, opened.value, probe);
     return verdict === null
       ? { outcome: 'accepted', answer: null }
       : { outcome: verdict, answer: authFailedAnswer };

@@ -17,14 +17,8 @@ function judgeAll(
   messages: readonly { readonly sentAt: SentAt; readonly mac: string }[],
   memory: FreshnessMemory = emptyFreshness(),
 ) {
-  const verdicts: (string | null)[] = [];
-  let after = memory;
-  for (const message of messages) {
-    const judged = judgeFreshness(after, message, nowMs, 600);
-    verdicts.push(judged.verdict);
-    after = judged.memory;
-  }
-  return { verdicts, memory: after };
+  const verdicts = messages.map((message) => judgeFreshness(memory, message, nowMs, 600));
+  return { verdicts, memory };
 }
 
 test.each([
@@ -42,16 +36,16 @@ test.each([
   ['at the end of time', { secs: 0xffffffff, usecs: 0xffffffff }, 'from-the-future'],
   ['too long ago, with microseconds that make up for it', at(-602, 0xffffffff), 'too-old'],
 ])('the first message of a peer, sent %s', (_title, sentAt, verdict) => {
-  const judged = judgeFreshness(emptyFreshness(), { sentAt, mac: 'a' }, nowMs, 600);
-  expect(judged.verdict).toBe(verdict);
-  expect(judged.memory.size).toBe(verdict === null ? 1 : 0);
+  const { verdicts, memory } = judgeAll([{ sentAt, mac: 'a' }]);
+  expect(verdicts).toEqual([verdict]);
+  expect(memory.sentUs).toHaveLength(verdict === null ? 1 : 0);
 });
 
 test('the skew is the one configured', () => {
   const message = { sentAt: at(-30), mac: 'a' };
-  expect(judgeFreshness(emptyFreshness(), message, nowMs, 31).verdict).toBeNull();
-  expect(judgeFreshness(emptyFreshness(), message, nowMs, 30).verdict).toBe('too-old');
-  expect(judgeFreshness(emptyFreshness(), message, nowMs, 0).verdict).toBe('too-old');
+  expect(judgeFreshness(emptyFreshness(), message, nowMs, 31)).toBeNull();
+  expect(judgeFreshness(emptyFreshness(), message, nowMs, 30)).toBe('too-old');
+  expect(judgeFreshness(emptyFreshness(), message, nowMs, 0)).toBe('too-old');
 });
 
 describe('after other messages', () => {
@@ -67,21 +61,20 @@ describe('after other messages', () => {
 
   test.each(seen)('an exact repeat is refused ($mac)', (message) => {
     const { memory } = judgeAll(seen);
-    const judged = judgeFreshness(memory, message, nowMs, 600);
-    expect(judged.verdict).toBe('replayed');
-    expect(judged.memory).toBe(memory);
+    expect(judgeFreshness(memory, message, nowMs, 600)).toBe('replayed');
+    expect(memory).toEqual(judgeAll(seen).memory);
   });
 
   test('another message of the same microsecond is accepted', () => {
     const { memory } = judgeAll(seen);
     const twin = { sentAt: at(0, 900_000), mac: 'd' };
-    expect(judgeFreshness(memory, twin, nowMs, 600).verdict).toBeNull();
+    expect(judgeFreshness(memory, twin, nowMs, 600)).toBeNull();
   });
 
   test("booth's weakness, last moving back, lets no replay in: newer, older, in between", () => {
-    const newer = { sentAt: at(10), mac: 'n' };
-    const older = { sentAt: at(-50), mac: 'o' };
-    const between = { sentAt: at(-49), mac: 'p' };
+    const newer = { sentAt: at(10), mac: '1' };
+    const older = { sentAt: at(-50), mac: '2' };
+    const between = { sentAt: at(-49), mac: '3' };
     const { verdicts } = judgeAll([newer, older, between, newer, older, between]);
     expect(verdicts).toEqual([null, null, null, 'replayed', 'replayed', 'replayed']);
   });
@@ -90,21 +83,20 @@ describe('after other messages', () => {
     const { memory } = judgeAll(seen);
     const laterMs = nowMs + 700_000;
     for (const message of seen) {
-      expect(judgeFreshness(memory, message, laterMs, 600).verdict).toBe('too-old');
+      expect(judgeFreshness(memory, message, laterMs, 600)).toBe('too-old');
     }
-    const after = judgeFreshness(memory, { sentAt: at(700), mac: 'z' }, laterMs, 600).memory;
+    expect(judgeFreshness(memory, { sentAt: at(700), mac: 'f' }, laterMs, 600)).toBeNull();
     for (const message of seen) {
-      expect(judgeFreshness(after, message, nowMs, 600).verdict).toBe('replayed');
+      expect(judgeFreshness(memory, message, nowMs, 600)).toBe('replayed');
     }
   });
 
   test('our own clock, hours ahead for a moment, keeps nobody out once it is right again', () => {
-    const { memory } = judgeAll([...seen, { sentAt: at(250), mac: 'ahead' }]);
-    const bothAhead = { sentAt: at(7200), mac: 'z' };
-    const judged = judgeFreshness(memory, bothAhead, nowMs + 7_200_000, 600);
-    expect(judged.verdict).toBeNull();
-    const honest = { sentAt: at(3), mac: 'y' };
-    expect(judgeFreshness(judged.memory, honest, nowMs + 3000, 600).verdict).toBeNull();
+    const { memory } = judgeAll([...seen, { sentAt: at(250), mac: 'd' }]);
+    const bothAhead = { sentAt: at(7200), mac: 'f' };
+    expect(judgeFreshness(memory, bothAhead, nowMs + 7_200_000, 600)).toBeNull();
+    const honest = { sentAt: at(3), mac: 'e' };
+    expect(judgeFreshness(memory, honest, nowMs + 3000, 600)).toBeNull();
   });
 });
 
@@ -120,35 +112,31 @@ test.each([0, 1, 345, 999])(
     const random = seededRandom(phaseMs);
     const messages = Array.from({ length: 20_000 }, (_, index) => ({
       sentAt: boothPair(nowMs + index * 0.25, phaseMs),
-      mac: `m${index}`,
+      mac: index.toString(16),
       arrivesAt: index * 0.25 + random.next() * 20,
     })).sort((a, b) => a.arrivesAt - b.arrivesAt);
-    let memory = emptyFreshness();
+    const memory = emptyFreshness();
     for (const message of messages) {
-      const judged = judgeFreshness(memory, message, nowMs + message.arrivesAt, 600);
-      expect(judged.verdict).toBeNull();
-      memory = judged.memory;
+      expect(judgeFreshness(memory, message, nowMs + message.arrivesAt, 600)).toBeNull();
     }
-    expect(memory.size).toBe(8192);
+    expect(memory.sentUs).toHaveLength(8192);
     for (const message of messages) {
-      expect(judgeFreshness(memory, message, nowMs + 5000, 600).verdict).not.toBeNull();
+      expect(judgeFreshness(memory, message, nowMs + 5000, 600)).not.toBeNull();
     }
   },
 );
 
 test('a sender whose clock was ahead and is set right is heard again at once', () => {
-  let memory = emptyFreshness(100);
+  const memory = emptyFreshness(100);
   for (let index = 0; index < 100; index += 1) {
     const ahead = { sentAt: at(500, index), mac: `a${index}` };
-    memory = judgeFreshness(memory, ahead, nowMs, 600).memory;
+    judgeFreshness(memory, ahead, nowMs, 600);
   }
   for (let index = 0; index < 300; index += 1) {
-    const right = { sentAt: at(1, index), mac: `r${index}` };
-    const judged = judgeFreshness(memory, right, nowMs, 600);
-    expect(judged.verdict).toBeNull();
-    memory = judged.memory;
+    const right = { sentAt: at(1, index), mac: `b${index}` };
+    expect(judgeFreshness(memory, right, nowMs, 600)).toBeNull();
   }
-  expect(memory.size).toBe(100);
+  expect(memory.sentUs).toHaveLength(100);
 });
 
 const message = fc.record({
@@ -180,7 +168,7 @@ test('whatever its capacity nothing is accepted twice, and it stays bounded and 
       secs: fc.integer({ min: nowSecs - 700, max: nowSecs + 700 }),
       usecs: fc.nat({ max: 999_999 }),
     }),
-    mac: fc.string({ minLength: 1, maxLength: 2 }),
+    mac: fc.nat({ max: 255 }).map((value) => value.toString(16)),
   });
   fc.assert(
     fc.property(
@@ -192,12 +180,10 @@ test('whatever its capacity nothing is accepted twice, and it stays bounded and 
           .filter((_, index) => verdicts[index] === null)
           .map(({ sentAt, mac }) => `${sentAt.secs} ${sentAt.usecs} ${mac}`);
         expect(new Set(accepted).size).toBe(accepted.length);
-        const kept = memory.runs.flat();
-        expect(kept.length).toBe(memory.size);
-        expect(memory.size).toBeLessThanOrEqual(capacity);
-        expect(memory.runs.every((run) => run.length > 0 && run.length <= 64)).toBe(true);
-        const inOrder = kept.toSorted((a, b) => a.sentUs - b.sentUs || (a.mac < b.mac ? -1 : 1));
-        expect(kept).toEqual(inOrder);
+        const { sentUs, macs } = memory;
+        expect(sentUs.length).toBeLessThanOrEqual(capacity);
+        expect(macs).toHaveLength(sentUs.length);
+        expect(sentUs).toEqual(sentUs.toSorted((a, b) => a - b));
       },
     ),
   );
