@@ -41,9 +41,16 @@ export function noteRun(
   return runs.areTwins && !areTwins ? [tellTwins(peer)] : [];
 }
 
-/** Of the longest lease. */
-const silentMs = ({ tickets }: Member): number =>
-  SILENT_LEASES * Math.max(...[...tickets.values()].map(({ config }) => config.expireMs));
+const longestLeases = new WeakMap<Member['tickets'], number>();
+
+/** Of the longest lease. After a restart of a peer each of its messages asks, so the tickets are searched only once. */
+function silentMs({ tickets }: Member): number {
+  const longestMs =
+    longestLeases.get(tickets) ??
+    Math.max(...[...tickets.values()].map(({ config }) => config.expireMs));
+  longestLeases.set(tickets, longestMs);
+  return SILENT_LEASES * longestMs;
+}
 
 /** When the heartbeat was sent that the message acknowledges; null: it acknowledges none of now. */
 function sendingOf(member: Member, { command, options, ticket }: RingMessage): Instant | null {
