@@ -94,34 +94,21 @@ export const memberIdOf = (id: number): MemberId => id as MemberId;
 export const memberIdOfAddress = (address: IpAddress): MemberId =>
   memberIdOf(crc32(address.bytes) & 0x7fffffff);
 
-/** The remainders of four bits at a time. */
-const crcTable = Int32Array.of(
-  0x00000000,
-  0x1db71064,
-  0x3b6e20c8,
-  0x26d930ac,
-  0x76dc4190,
-  0x6b6b51f4,
-  0x4db26158,
-  0x5005713c,
-  0xedb88320,
-  0xf00f9344,
-  0xd6d6a3e8,
-  0xcb61b38c,
-  0x9b64c2b0,
-  0x86d3d2d4,
-  0xa00ae278,
-  0xbdbdf21c,
-);
+/** The remainder of each byte; made at the first use. */
+let crcTable: Int32Array | undefined;
+
+function remainderOf(_: number, byte: number): number {
+  let crc = byte;
+  for (let bit = 0; bit < 8; bit += 1) crc = (crc >>> 1) ^ (-(crc & 1) & 0xedb88320);
+  return crc;
+}
 
 /** CRC-32 as zlib computes it, as an unsigned number. */
 export function crc32(bytes: Uint8Array): number {
+  const table = (crcTable ??= new Int32Array(256).map(remainderOf));
   let crc = -1;
   // Every byte of a journal passes here, and without an optimizing compiler an iterator is slow.
-  for (let index = 0, end = bytes.length; index < end; index += 1) {
-    crc ^= bytes[index] ?? 0;
-    crc = (crc >>> 4) ^ (crcTable[crc & 15] ?? 0);
-    crc = (crc >>> 4) ^ (crcTable[crc & 15] ?? 0);
-  }
+  for (let index = 0, end = bytes.length; index < end; index += 1)
+    crc = (crc >>> 8) ^ (table[(crc ^ (bytes[index] ?? 0)) & 255] ?? 0);
   return ~crc >>> 0;
 }

@@ -20,9 +20,8 @@ export const later = (a: Instant, b: Instant): Instant => (a > b ? a : b);
 
 /** Ignores null; null: there is no moment. */
 export function earliest(moments: readonly (Instant | null)[]): Instant | null {
-  let first: Instant | null = null;
-  for (const moment of moments) {
-    if (moment !== null && (first === null || moment < first)) first = moment;
-  }
-  return first;
+  return moments.reduce(earlierOrOnly, null);
 }
+
+const earlierOrOnly = (a: Instant | null, b: Instant | null): Instant | null =>
+  b !== null && (a === null || b < a) ? b : a;

@@ -21,8 +21,8 @@ export interface TimeSources {
 /** The clocks of this host. */
 export const systemTime: TimeSources = {
   monotonicMs: () => {
-    const [secs, nanos] = process.hrtime();
-    return secs * 1000 + nanos / 1e6;
+    const time = process.hrtime();
+    return time[0] * 1000 + time[1] / 1e6;
   },
   uptimeMs: () => uptime() * 1000,
   epochMs: () => Date.now(),

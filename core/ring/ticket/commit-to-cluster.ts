@@ -134,7 +134,7 @@ export function liftUnreachableDelay(turn: Turn): void {
   const stopped = isAsked ? otherStopsEnd(turn.state) : null;
   const notBefore =
     drained === null || stopped === null ? (stopped ?? drained) : later(stopped, drained);
-  change(turn, { commit: { ...commit, notBefore } });
+  if (notBefore !== commit.notBefore) change(turn, { commit: { ...commit, notBefore } });
 }
 
 function ownerAttribute(state: TicketState): number {

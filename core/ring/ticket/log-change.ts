@@ -48,10 +48,11 @@ const isHeldHere = ({ lease, role }: TicketState, { config }: TicketContext): bo
 
 function isSameToPeople({ state, context }: Turn, before: TicketState): boolean {
   return (
-    before.role === state.role &&
-    termShown(before, context) === termShown(state, context) &&
-    leaderText(before, context) === leaderText(state, context) &&
-    (before.lease === null) === (state.lease === null)
+    state === before ||
+    (before.role === state.role &&
+      termShown(before, context) === termShown(state, context) &&
+      leaderText(before, context) === leaderText(state, context) &&
+      (before.lease === null) === (state.lease === null))
   );
 }
 

@@ -100,10 +100,11 @@ const deadlinesOf = ({ frozen }: TicketState): readonly Deadline[] =>
 
 /** Does everything whose time has come. */
 export function runDue(turn: Turn): void {
-  for (const { at, run } of deadlinesOf(turn.state)) {
+  // Without an optimizing compiler, `for … of` makes an object for each deadline.
+  deadlinesOf(turn.state).forEach(({ at, run }) => {
     const dueAt = at(turn.state, turn.context);
     if (dueAt !== null && dueAt <= turn.context.now) run(turn);
-  }
+  });
 }
 
 /** The next deadline, at least 1 ms from now; null: there is none. */

@@ -5,6 +5,7 @@
 import type { LogEvent } from '../../base/log-event.ts';
 import type { MemberId } from '../../base/address.ts';
 import type { ResultCode } from '../wire/message.ts';
+import { copyState } from './copy-state.ts';
 import type { OutgoingMessage, TicketEffect } from './effect.ts';
 import type { PeerMessage } from './input.ts';
 import { type TicketState, durableOf, liveHolder, manualHolder, shownHolder } from './state.ts';
@@ -31,7 +32,7 @@ export const newTurn = (state: TicketState, context: TicketContext): Turn => ({
 });
 
 export function change(turn: Turn, part: Partial<TicketState>): void {
-  turn.state = { ...turn.state, ...part };
+  turn.state = Object.assign(copyState(turn.state), part);
 }
 
 /** Writes the durable part of the state to disk; effects that follow wait for it (R3). */

@@ -69,17 +69,9 @@ export function memberReport(member: Member, moment: Moment, around: Surrounding
     cluster,
     capacity: capacityOf(member),
     shortcomings: [...twinsHeard(member), ...shortcomings],
-    tickets: [...member.tickets]
-      .filter(([, slot]) => self.role === 'site' || isStoppedHere(slot, moment))
-      .map(([ticket, slot]) =>
-        ticketReport(member, moment, slot, {
-          ...(around.tickets.get(ticket) ?? emptyClusterReport),
-          refusal: around.refusals.get(ticket) ?? null,
-          unasked: around.unaskedHandlers.get(ticket) ?? null,
-          changedThere: around.changedThere.get(ticket) ?? null,
-          full,
-        }),
-      ),
+    tickets: [...member.tickets.values()]
+      .filter((slot) => self.role === 'site' || isStoppedHere(slot, moment))
+      .map((slot) => ticketReport({ member, moment, full }, slot, around)),
     moves: around.moves.map((move) => ({ ...move, doing: move.doing.slice(0, MESSAGE_MAX) })),
   };
 }
@@ -140,47 +132,53 @@ const MESSAGE_MAX = 1000;
 
 const emptyClusterReport: ClusterTicketReport = { resources: [], waitingFor: [], obstacles: [] };
 
+interface Reporter {
+  readonly member: Member;
+  readonly moment: Moment;
+  /** Why the site takes no further ticket; empty: it does. */
+  readonly full: readonly Obstacle[];
+}
+
 function ticketReport(
-  member: Member,
-  moment: Moment,
+  { member, moment, full }: Reporter,
   slot: TicketSlot,
-  around: ClusterTicketReport & {
-    readonly refusal: string | null;
-    readonly unasked: string | null;
-    readonly changedThere: Obstacle | null;
-    readonly full: readonly Obstacle[];
-  },
+  around: Surroundings,
 ): SiteTicketReport {
-  const { resources, waitingFor, obstacles, standby, refusal, unasked, changedThere } = around;
+  const { name } = slot.config;
+  const { resources, waitingFor, obstacles, standby } =
+    around.tickets.get(name) ?? emptyClusterReport;
+  const refusal = around.refusals.get(name);
+  const unasked = around.unaskedHandlers.get(name);
+  const changedThere = around.changedThere.get(name);
   const isHeld = isHeldHere(slot, moment);
-  const handler = refusal === null ? [] : [{ code: 'handler-failed', message: refusal }];
-  const changed = changedThere !== null && isContrary(slot, isHeld, changedThere);
-  const longestStopMs = member.stops.get(slot.config.name)?.longestMs ?? 0;
+  const handler = refusal === undefined ? [] : [{ code: 'handler-failed', message: refusal }];
+  const changed = changedThere !== undefined && isContrary(slot, isHeld, changedThere);
+  const longestStopMs = member.stops.get(name)?.longestMs ?? 0;
   const short = shortLease(slot.config, longestStopMs);
   const isStopping = !isHeld && waitingFor.length > 0 && longestStopMs > 0;
   const own = [
     ...frozenTicket(member, slot),
     ...(changed ? [changedThere] : []),
     ...unstoredGrant(slot),
-    ...(isHeld
-      ? []
-      : [...unstoredRevoke(slot), ...ownObstacles(member, moment, slot), ...around.full]),
+    ...(isHeld ? [] : [...unstoredRevoke(slot), ...ownObstacles(member, moment, slot), ...full]),
   ];
   return {
-    ticket: slot.config.name,
+    ticket: name,
     isHeldHere: isHeld,
     resources: resources.slice(0, RESOURCES_MAX),
     waitingFor: isHeld ? [] : waitingFor.slice(0, RESOURCES_MAX),
     ...(isStopping ? { longestStopMs } : {}),
-    obstacles: [...own, ...handler, ...obstacles].map((obstacle) => ({
-      ...obstacle,
-      message: obstacle.message.slice(0, MESSAGE_MAX),
-    })),
+    obstacles: [...own, ...handler, ...obstacles].map(withinLimit),
     ...(short === null ? {} : { warnings: [short] }),
-    ...(isHeld || unasked === null ? {} : { unaskedHandler: unasked.slice(0, MESSAGE_MAX) }),
+    ...(isHeld || unasked === undefined ? {} : { unaskedHandler: unasked.slice(0, MESSAGE_MAX) }),
     ...(standby === undefined ? {} : { standby }),
   };
 }
+
+const withinLimit = (obstacle: Obstacle): Obstacle =>
+  obstacle.message.length <= MESSAGE_MAX
+    ? obstacle
+    : { ...obstacle, message: obstacle.message.slice(0, MESSAGE_MAX) };
 
 /** The cluster is read only now and then: the member itself may have changed the ticket since. */
 const isContrary = ({ state }: TicketSlot, isHeld: boolean, { code }: Obstacle): boolean =>
