@@ -2,6 +2,7 @@
  * Drives the step function of a Pacemaker site: performs its effects in order, and returns their results as inputs. The
  * daemon gives it real tools and clocks (`site/io/pacemaker/run-pacemaker.ts`), the simulator virtual ones.
  */
+import { after } from '../../core/base/instant.ts';
 import type { Clock, ClusterPort, Log } from '../../core/ring/member/ports.ts';
 import type { PacemakerEffect, PacemakerInput, SeatClaim, ToolCall } from './contract.ts';
 import type { ToolExit } from './crm-ticket-arguments.ts';
@@ -113,13 +114,16 @@ interface GatheredCommits {
   readonly passOnRevokes: () => void;
 }
 
+/** Time in which the acks of renewals that were sent together arrive. */
+const GATHER_MS = 10;
+
 /** Keeps commits for the next step, and has it begin soon: a step costs the same for one ticket as for hundreds. */
 function gatheredCommits({ clock, defer }: PacemakerWorld, wake: () => void): GatheredCommits {
   const gathered: Commit[] = [];
   return {
     add: (commit, state) => {
-      if (gathered.push(commit) === 1) clock.setAlarm(clock.now(), wake);
-      // The alarm takes a millisecond, in which more renewals arrive. All else goes on sooner.
+      if (gathered.push(commit) === 1) clock.setAlarm(after(clock.now(), GATHER_MS), wake);
+      // Only renewals wait for the alarm.
       const isRenewal = commit.changes.every(
         ({ ticket, granted }) => granted && ticketIn(state, ticket).held !== null,
       );

@@ -85,8 +85,11 @@ export function endLook(turn: Turn, load: Load | null, exit: ToolExit, callId: n
 
 /** The answer of `crm_ticket`. The constraints stay as they were seen last. */
 export function endQuery(turn: Turn, load: Load | null, exit: ToolExit, callId: number): void {
-  const found = readQuery(null, exit);
+  const { queried } = turn.state;
+  const isSame = exit.code === 0 && exit.stdout === queried?.text;
+  const found = isSame ? ok(queried.found) : readQuery(null, exit);
   if (found.ok) {
+    if (!isSame) turn.state.queried = { text: exit.stdout, found: found.value };
     const none = { constraints: element('constraints'), byLease: new Map(), seat: null };
     const before = turn.state.stored ?? none;
     turn.state.stored = { ...before, ...found.value };

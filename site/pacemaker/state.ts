@@ -4,7 +4,7 @@ import type { TicketCommit } from '../../core/ring/member/ports.ts';
 import type { Obstacle } from '../../core/ring/view/member-report.ts';
 import type { StoredTickets, TicketWrite } from './cibadmin-tickets.ts';
 import type { PacemakerEffect, RunEffect, SeatClaim } from './contract.ts';
-import type { ToolExit } from './crm-ticket-arguments.ts';
+import type { TicketsInCluster, ToolExit } from './crm-ticket-arguments.ts';
 import type { ExternalChange } from './external-change.ts';
 
 export interface PacemakerState {
@@ -24,6 +24,8 @@ export interface PacemakerState {
   readonly queue: readonly RunEffect[];
   /** The last answer of the cluster; null: none yet. */
   readonly stored: StoredTickets | null;
+  /** The last answer of `crm_ticket` for all tickets, which is not parsed again while it stays the same. */
+  readonly queried: { readonly text: string; readonly found: TicketsInCluster } | null;
   /** When the tickets are read again; null: the ring has none. */
   readonly lookAt: Instant | null;
   /** Why the cluster does not enforce leases at this time; null: it does. */

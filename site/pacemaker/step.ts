@@ -51,6 +51,7 @@ export const startPacemaker = ({
   lastCallId: 0,
   queue: [],
   stored: null,
+  queried: null,
   lookAt: null,
   notEnforced: null,
   seat: null,

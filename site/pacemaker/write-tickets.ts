@@ -102,7 +102,7 @@ function logForgotten(turn: Turn, ticket: string): void {
 /** The changes that nothing delays. While old rules are deleted no ticket is granted: its new rules would go too. */
 function readyWrites(state: PacemakerState): readonly Write[] {
   const writes: Write[] = [];
-  for (const { waiting } of state.tickets.values()) if (waiting !== null) writes.push(waiting);
+  state.tickets.forEach(({ waiting }) => waiting !== null && writes.push(waiting));
   if (writes.length === 0) return writes;
   const flying = flyingTickets(state);
   const isRemoving = isUnderWay(state, 'remove');

@@ -214,8 +214,8 @@ describe('a renewal of many tickets', () => {
 test('renewals without an answer fail while there is time for another try before a lease ends', () => {
   const site = virtualSite();
   const renew = (): readonly (string | null)[] => {
-    site.commit(site.change('a', true, 30_000), site.change('b', true, 600_000));
-    site.pass(10_000);
+    site.commit(site.change('a', true, 30_030), site.change('b', true, 600_000));
+    site.pass(10_020);
     return [...site.outcomes.values()];
   };
   expect(renew()).toEqual([null, null]);
@@ -235,7 +235,7 @@ test('one by crm_ticket has no more time than that, and the end that is stored a
   site.commit(site.change('a', true, 30_000));
   site.pass(15_000);
   site.behave = ({ tool }) => (tool === 'cibadmin' ? 10 : 'hangs');
-  const renewed = site.change('a', true, 30_000);
+  const renewed = site.change('a', true, 30_010);
   site.commit(renewed);
   site.pass(15_100);
   expect(site.outcomes.get('a')).toMatch(/^crm_ticket .* no answer within 15 s$/);
