@@ -22,8 +22,6 @@ export interface ConnectionGate {
   /** Marks a connection over which a valid token came. */
   readonly trust: (socket: Socket) => void;
   readonly counters: () => { readonly open: number; readonly turnedAway: number };
-  /** Destroys all connections. */
-  readonly close: () => void;
 }
 
 interface Accepted {
@@ -84,9 +82,6 @@ export function connectionGate(
       if (connection !== undefined) connection.isTrusted = true;
     },
     counters: () => ({ open: connections.size, turnedAway }),
-    close: () => {
-      for (const { socket } of connections.values()) socket.destroy();
-    },
   };
 }
 

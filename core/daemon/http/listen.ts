@@ -1,14 +1,12 @@
 /** Opens the two listeners of the HTTP interface: the unix socket for this host, and HTTPS. */
-import { createServer as createHttpServer, type Server, type RequestListener } from 'node:http';
-import { createServer as createHttpsServer } from 'node:https';
-import type { Socket } from 'node:net';
+import type { RequestListener, Server as HttpServer } from 'node:http';
+import { createServer, type Server, type Socket } from 'node:net';
 import { isIpv6 } from '../../base/address.ts';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { bindProblem } from '../../host/bind-problem.ts';
 import { listenPrivately } from '../../host/private-socket.ts';
 import type { ConnectionGate } from './connection-limit.ts';
 import { apiLimits } from './limits.ts';
-import { inTurns } from './one-request-a-turn.ts';
 import { localSocketIn } from '../../client/here/member-and-key.ts';
 
 export interface Listening {
@@ -22,14 +20,14 @@ export async function listenLocally(
   listener: RequestListener,
 ): Promise<Result<Listening, Problem>> {
   const path = localSocketIn(stateDir);
-  const server = bounded(createHttpServer(httpLimits, inTurns(listener)));
+  const { server, close } = openDoor(listener, null);
   server.maxConnections = apiLimits.localConnectionsMax;
   const failure = await listenPrivately(server, path);
   if (failure !== null) {
     const message = `geo commands on this host cannot reach the daemon, because its socket cannot be opened: ${failure}`;
     return err(problem('api-socket', message, { file: path }));
   }
-  return ok({ close: () => closed(server, () => server.closeAllConnections()) });
+  return ok({ close });
 }
 
 export interface HttpsPlace {
@@ -38,28 +36,21 @@ export interface HttpsPlace {
   readonly port: number;
 }
 
-/** Listens for HTTPS on exactly this address, or on all. `pem`: private key and certificate. */
+export interface Https {
+  /** Private key and certificate. */
+  readonly pem: string;
+  readonly gate: ConnectionGate;
+  /** Called once if TLS refuses `pem`, at the first connection. */
+  readonly onFailure?: (thrown: unknown) => void;
+}
+
+/** Listens for HTTPS on exactly this address, or on all. */
 export function listenRemotely(
   { address, port }: HttpsPlace,
-  pem: string,
-  gate: ConnectionGate,
+  https: Https,
   listener: RequestListener,
 ): Promise<Result<Listening, Problem>> {
-  const tls = {
-    key: pem,
-    cert: pem,
-    // No caller shows a certificate; Node would load all authorities that it knows.
-    ca: [],
-    minVersion: 'TLSv1.2',
-    handshakeTimeout: apiLimits.handshakeMs,
-  };
-  const server = bounded(
-    createHttpsServer({ ...httpLimits, ...tls, minVersion: 'TLSv1.2' }, inTurns(listener)),
-  );
-  server.on('connection', (socket: Socket) => {
-    gate.admit(socket);
-  });
-  const stop = (): Promise<void> => closed(server, gate.close);
+  const { server, close } = openDoor(listener, https);
   return new Promise((resolve) => {
     server.once('error', (thrown) => {
       resolve(err(bindProblem({ protocol: 'tcp', address: address ?? '0.0.0.0', port }, thrown)));
@@ -69,45 +60,45 @@ export function listenRemotely(
       server.removeAllListeners('error');
       // For example no free descriptor: this connection is lost, but the server continues.
       server.on('error', () => undefined);
-      resolve(ok({ close: stop }));
+      resolve(ok({ close }));
     });
   });
 }
 
-const httpLimits = {
-  maxHeaderSize: apiLimits.headerBytesMax,
-  headersTimeout: apiLimits.headersMs,
-  requestTimeout: apiLimits.requestMs,
-  keepAliveTimeout: apiLimits.idleMs,
-  connectionsCheckingInterval: 1000,
-  requireHostHeader: true,
-  insecureHTTPParser: false,
-} as const;
+interface Door extends Listening {
+  readonly server: Server;
+}
 
-/** Answers malformed HTTP with one error and closes the connection; refuses upgrades and tunnels. */
-function bounded<T extends Server>(server: T): T {
-  server.on('clientError', (thrown: NodeJS.ErrnoException, socket) => {
-    const isFirst = !('bytesWritten' in socket) || socket.bytesWritten === 0;
-    if (!socket.writable || !isFirst) socket.destroy();
-    else
-      socket.end(`HTTP/1.1 ${statusOf(thrown)}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`);
-  });
-  const refuse = (_: unknown, socket: { destroy(): unknown }): void => {
-    socket.destroy();
+/**
+ * Hands its connections to a server for HTTP, which is made for the first of them: from then on it takes 1 MiB, and
+ * wakes the process every second.
+ */
+function openDoor(listener: RequestListener, https: Https | null): Door {
+  const sockets = new Set<Socket>();
+  let inner: Promise<HttpServer | null> | null = null;
+  const handOver = async (socket: Socket): Promise<void> => {
+    inner ??= import('./servers.ts')
+      .then(({ serverFor }) => serverFor(listener, https?.pem ?? null))
+      .catch((thrown: unknown) => {
+        https?.onFailure?.(thrown);
+        return null;
+      });
+    const http = await inner;
+    if (http === null || socket.destroyed) return void socket.destroy();
+    http.emit('connection', socket);
+    socket.resume();
   };
-  server.on('connect', refuse).on('upgrade', refuse);
-  return server;
-}
-
-function statusOf({ code }: NodeJS.ErrnoException): string {
-  if (code === 'HPE_HEADER_OVERFLOW') return '431 Request Header Fields Too Large';
-  return code === 'ERR_HTTP_REQUEST_TIMEOUT' ? '408 Request Timeout' : '400 Bad Request';
-}
-
-const closed = (server: Server, drop: () => void): Promise<void> =>
-  new Promise((resolve) => {
-    server.close(() => {
-      resolve();
-    });
-    drop();
+  const options = { pauseOnConnect: true, noDelay: true, allowHalfOpen: https === null };
+  const server = createServer(options, (socket) => {
+    sockets.add(socket.once('close', () => sockets.delete(socket)));
+    https?.gate.admit(socket);
+    void handOver(socket);
   });
+  const close = async (): Promise<void> => {
+    const closed = new Promise((resolve) => server.close(resolve));
+    for (const socket of sockets) socket.destroy();
+    await closed;
+    (await inner)?.close();
+  };
+  return { server, close };
+}

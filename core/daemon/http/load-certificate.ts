@@ -2,7 +2,7 @@
  * Loads the daemon's self-signed certificate for HTTPS, or creates it at the first start. Certificate and
  * key are in one file, so that they always match. Clients trust exactly this certificate (pinning).
  */
-import { createHash, X509Certificate } from 'node:crypto';
+import { createHash, createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
@@ -50,6 +50,8 @@ export async function openIdentity(
 
 function readIdentity(path: string, pem: string): Result<Identity, Problem> {
   try {
+    if (!new X509Certificate(pem).checkPrivateKey(createPrivateKey(pem)))
+      return err(unusable(path, 'its key belongs to another certificate'));
     return ok({ ...identityOf(pem), isNew: false });
   } catch (thrown) {
     return err(unusable(path, errnoText(thrown)));
@@ -65,7 +67,7 @@ function identityOf(pem: string): Omit<Identity, 'isNew'> {
   return { pem, fingerprint: fingerprintOfDer(raw), endsEpochMs: Date.parse(validTo) };
 }
 
-const unusable = (path: string, reason: string): Problem =>
+export const unusable = (path: string, reason: string): Problem =>
   problem(
     'api-identity',
     `HTTPS is off, because the certificate of this member cannot be used: ${reason}; if it is damaged, remove ${path} and restart the daemon, which creates a new one (clients must then repeat geo host auth)`,

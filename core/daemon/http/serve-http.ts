@@ -3,10 +3,11 @@ import type { RequestListener } from 'node:http';
 import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { problem, type Problem } from '../../base/problem.ts';
+import { errnoText } from '../../host/errno.ts';
 import { knownHostsPath } from '../../client/known-hosts-path.ts';
 import { withinAllowance } from './rate-limit.ts';
 import { connectionGate, type ConnectionGate } from './connection-limit.ts';
-import { openIdentity, type Identity } from './load-certificate.ts';
+import { identityPath, openIdentity, unusable, type Identity } from './load-certificate.ts';
 import { lateApp } from './lazy-app.ts';
 import { apiLimits } from './limits.ts';
 import { listenAgain } from './listen-again.ts';
@@ -101,13 +102,16 @@ async function ownIdentity({
 
 /** null: HTTPS is off, or there is no certificate. */
 async function openHttps(
-  { place, log, onFinding }: HttpOptions,
+  { place, stateDir, log, onFinding }: HttpOptions,
   identity: Identity | null,
   { listener, gate }: { readonly listener: RequestListener; readonly gate: ConnectionGate },
 ): Promise<Listening | null> {
   if (place === null || identity === null) return null;
+  const onFailure = (thrown: unknown): void => {
+    onFinding(unusable(identityPath(stateDir), errnoText(thrown)));
+  };
   return listenAgain({
-    open: () => listenRemotely(place, identity.pem, gate, listener),
+    open: () => listenRemotely(place, { pem: identity.pem, gate, onFailure }, listener),
     onFailure: (found) => {
       const message = `HTTPS is not available yet: ${found.message}; the daemon keeps trying (api-listen in NAME.local.conf sets address and port)`;
       onFinding({ ...found, message });

@@ -47,7 +47,7 @@ async function serve(): Promise<Served> {
   );
   const listening = [
     await listenLocally(folder, app.routing),
-    await listenRemotely({ address, port }, identity.value.pem, gate, app.routing),
+    await listenRemotely({ address, port }, { pem: identity.value.pem, gate }, app.routing),
   ];
   return {
     port,

@@ -40,7 +40,7 @@ for (const host of ['127.0.0.1', '::1']) {
       const gate = connectionGate(apiLimits, () => performance.now());
       const listening = await listenAgain({
         open: () =>
-          listenRemotely({ address: host, port }, identity.value.pem, gate, (_, reply) => {
+          listenRemotely({ address: host, port }, { pem: identity.value.pem, gate }, (_, reply) => {
             reply.end('here');
           }),
         onFailure: ({ message }) => told.push(message),

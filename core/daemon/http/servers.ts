@@ -1,0 +1,55 @@
+/** Makes the servers that speak HTTP and HTTPS on connections from `listen.ts`, within the limits of the interface. */
+import { createServer as createHttpServer, type RequestListener, type Server } from 'node:http';
+import { createServer as createHttpsServer } from 'node:https';
+import type { TlsOptions } from 'node:tls';
+import { apiLimits } from './limits.ts';
+import { inTurns } from './one-request-a-turn.ts';
+
+/** `pem`: private key and certificate for HTTPS; null: plain HTTP. */
+export function serverFor(listener: RequestListener, pem: string | null): Server {
+  const server = bounded(
+    pem === null
+      ? createHttpServer(httpLimits, inTurns(listener))
+      : createHttpsServer({ ...httpLimits, ...tlsLimits, key: pem, cert: pem }, inTurns(listener)),
+  );
+  // At this event Node begins to enforce the time limits.
+  server.emit('listening');
+  return server;
+}
+
+const tlsLimits: TlsOptions = {
+  // No caller shows a certificate; Node would load all authorities that it knows.
+  ca: [],
+  minVersion: 'TLSv1.2',
+  handshakeTimeout: apiLimits.handshakeMs,
+};
+
+const httpLimits = {
+  maxHeaderSize: apiLimits.headerBytesMax,
+  headersTimeout: apiLimits.headersMs,
+  requestTimeout: apiLimits.requestMs,
+  keepAliveTimeout: apiLimits.idleMs,
+  connectionsCheckingInterval: 1000,
+  requireHostHeader: true,
+  insecureHTTPParser: false,
+} as const;
+
+/** Answers malformed HTTP with one error and closes the connection; refuses upgrades and tunnels. */
+function bounded<T extends Server>(server: T): T {
+  server.on('clientError', (thrown: NodeJS.ErrnoException, socket) => {
+    const isFirst = !('bytesWritten' in socket) || socket.bytesWritten === 0;
+    if (!socket.writable || !isFirst) socket.destroy();
+    else
+      socket.end(`HTTP/1.1 ${statusOf(thrown)}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`);
+  });
+  const refuse = (_: unknown, socket: { destroy(): unknown }): void => {
+    socket.destroy();
+  };
+  server.on('connect', refuse).on('upgrade', refuse);
+  return server;
+}
+
+function statusOf({ code }: NodeJS.ErrnoException): string {
+  if (code === 'HPE_HEADER_OVERFLOW') return '431 Request Header Fields Too Large';
+  return code === 'ERR_HTTP_REQUEST_TIMEOUT' ? '408 Request Timeout' : '400 Bad Request';
+}
