@@ -175,17 +175,29 @@ async function addCodeCaches(names) {
 
 const wrapped = (text) => `(function(exports,require,module,__filename,__dirname){${text}\n})`;
 
-/** Another Node than the build's refuses the cache, and compiles the text as ever. */
+/**
+ * Another Node than the build's refuses the cache, and compiles the text as ever. Both files pass through memory that is
+ * not from `malloc`: once glibc has freed a block of 1.5 MB, it keeps 3 MB of unused memory for each thread.
+ */
 const starter = (name, before = '') => `#!/usr/bin/env node
 'use strict';
-const { readFileSync } = require('node:fs');
+const { closeSync, fstatSync, openSync, readSync } = require('node:fs');
 const { Script } = require('node:vm');
 const code = \`\${__dirname}/code/${name}\`;
-const cachedData = readFileSync(\`\${code}.cache\`);
-new Script('').createCachedData().copy(cachedData, ${FLAGS_AT}, ${FLAGS_AT}, ${FLAGS_END});
-const program = new Script(readFileSync(\`\${code}.txt\`, 'latin1'), {
-  filename: '${name}',
-  cachedData,
+const withBytes = (path, use) => {
+  const file = openSync(path);
+  const { size } = fstatSync(file);
+  const bytes = Buffer.from(new ArrayBuffer(size, { maxByteLength: size }), 0, size);
+  readSync(file, bytes);
+  closeSync(file);
+  const made = use(bytes);
+  bytes.buffer.resize(0);
+  return made;
+};
+const text = withBytes(\`\${code}.txt\`, (bytes) => bytes.toString('latin1'));
+const program = withBytes(\`\${code}.cache\`, (cachedData) => {
+  new Script('').createCachedData().copy(cachedData, ${FLAGS_AT}, ${FLAGS_AT}, ${FLAGS_END});
+  return new Script(text, { filename: '${name}', cachedData });
 });
 ${before}program.runInThisContext()(exports, require, module, __filename, __dirname);
 `;

@@ -21,6 +21,24 @@ export function keepHeapSmall(): void {
   for (const flag of flags) setFlagsFromString(flag);
 }
 
+/** These flags only change what V8 decides; those that take its other threads away crash a process that runs already. */
+const tighterFlags: Readonly<Record<MemberRole, readonly string[]>> = {
+  // Otherwise the pages that a burst of grants has filled stay, half empty.
+  site: ['--compact-on-every-full-gc'],
+  // An arbitrator collects sooner, drops the code of its start, and interprets the rest.
+  arbitrator: [
+    '--incremental-marking-hard-trigger=40',
+    '--optimize-for-size',
+    '--bytecode-old-age=1',
+    '--no-sparkplug',
+  ],
+};
+
+/** For a daemon whose heap stays small, so that collecting it costs little: not for one with an embedded cluster. */
+export function keepHeapTight(role: MemberRole): void {
+  for (const flag of tighterFlags[role]) setFlagsFromString(flag);
+}
+
 /** V8 measures growth from a first collection on, and by itself begins with that after tens of MB of garbage. */
 export function collectGarbage(): void {
   const collect: unknown = runInNewContext('globalThis.gc');
@@ -29,6 +47,7 @@ export function collectGarbage(): void {
 
 /** For a daemon with much to compute: an embedded cluster, a large CIB, or many tickets. */
 export function allowOptimizing(): void {
+  setFlagsFromString('--sparkplug');
   setFlagsFromString('--turbofan');
 }
 
