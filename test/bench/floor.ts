@@ -13,6 +13,8 @@ import { timeCommands } from './time-commands.ts';
 export const counts = [1, 100, 1000] as const;
 export type Count = (typeof counts)[number];
 export const RENEWAL_SECONDS = 10;
+/** Processor time and memory are measured when each ticket has been renewed twice. */
+export const SETTLING_MS = 2000 * RENEWAL_SECONDS + 1000;
 
 export interface Floor {
   /** From start to end of a Node that does nothing. */
@@ -31,7 +33,7 @@ const STATUS_WITH_MODULES =
 /**
  * A renewal sends two datagrams, and two acks arrive; each is authenticated. Those of one moment share a flush before and one
  * after. A holder looks at the clock twice a second, as its host may have been suspended. Every 10 s it asks its
- * cluster, and exchanges reports with two members. The measurement begins when all that has run twice. Arguments: renewals
+ * cluster, and exchanges reports with two members. Arguments: renewals
  * at one moment, milliseconds between moments, seconds to measure, file.
  */
 const MESSAGES = `
@@ -71,7 +73,7 @@ socket.bind(0, '127.0.0.1', async () => {
       console.log((60 * (user + system)) / 1e6 / seconds);
       process.exit();
     }, 1000 * seconds);
-  }, 21000);
+  }, ${String(SETTLING_MS)});
 });`;
 
 const messagesCpu = async (count: Count, seconds: number, folder: string): Promise<number> => {

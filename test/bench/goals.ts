@@ -74,5 +74,6 @@ export function goalNote(
   if (reached <= goal) return text;
   const [what, value] = bound(floor);
   const share = Math.round((100 * value) / measure.geobooth);
-  return `${text}: missed; ${what} ${value.toFixed(value < 10 ? 2 : 0)} ${measure.unit}, ${String(share)} %`;
+  const own = limit === '×' ? ` = ${((reached * value) / measure.geobooth).toFixed(1)} ×` : '';
+  return `${text}: missed; ${what} ${value.toFixed(value < 10 ? 2 : 0)} ${measure.unit}${own}, ${String(share)} %`;
 }

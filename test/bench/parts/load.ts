@@ -1,7 +1,7 @@
 // What a ring costs its hosts and how long its operators wait, with 1, 100 and 1,000 tickets that site 1 holds. One ring runs
 // after the other: with 1,000 tickets, the programs that Debian's booth starts need more than one processor.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { measureFloor, RENEWAL_SECONDS, type Count } from '../floor.ts';
+import { measureFloor, RENEWAL_SECONDS, SETTLING_MS, type Count } from '../floor.ts';
 import { goalNote, type Load, type RowName } from '../goals.ts';
 import { compareMedians, type Measure } from '../measure.ts';
 import type { Part, PartContext } from '../part.ts';
@@ -28,7 +28,7 @@ export const loadPart: Part = {
   name: 'load',
   title: 'Rings of two sites and an arbitrator; site 1 renews each ticket every 10 s',
   needs: ['linux', 'root', 'namespaces', 'geobooth-build'],
-  limitSecs: { full: 1700, quick: 350 },
+  limitSecs: { full: 1900, quick: 450 },
   run: async (context) => {
     const loads = [
       instant(1),
@@ -113,18 +113,25 @@ async function measureRing(
 
 const address = addressOf.site1;
 
+/** Memory is the highest of one reading a second, as it rises and falls with the collections of garbage. */
 async function measureUsage(ring: BenchRing, seconds: number): Promise<Samples> {
   const read = (name: 'site1' | 'arbitrator') => readProcessUsage(ring.member(name).process.pid);
+  await sleep(SETTLING_MS);
   const before = read('site1');
-  await sleep(seconds * 1000);
+  let [siteMib, arbitratorMib] = [0, 0];
+  for (let second = 0; second < seconds; second += 1) {
+    await sleep(1000);
+    siteMib = Math.max(siteMib, read('site1').residentMib);
+    arbitratorMib = Math.max(arbitratorMib, read('arbitrator').residentMib);
+  }
   const after = read('site1');
   const perMinute = 60 / seconds;
   return {
     site1Cpu: [(after.ownCpuSecs - before.ownCpuSecs) * perMinute],
     site1Programs: [(after.childrenCpuSecs - before.childrenCpuSecs) * perMinute],
-    site1Memory: [after.residentMib],
+    site1Memory: [siteMib],
     shared: [Math.min(after.sharedMib, read('arbitrator').sharedMib)],
-    arbitratorMemory: [read('arbitrator').residentMib],
+    arbitratorMemory: [arbitratorMib],
   };
 }
 
