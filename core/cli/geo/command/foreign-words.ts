@@ -19,6 +19,17 @@ const options =
 
 const isSettable = (word: string): boolean => !setByCluster.includes(word.replace(/=.*/s, ''));
 
+const properties: Instead = (words) => {
+  const rest = options(
+    'property set',
+    /^(?:\$id=)?cib-bootstrap-options:?$/,
+  )(words.filter(isSettable));
+  const isNamed = words.some((word) => word.startsWith('cluster-name='));
+  return isNamed
+    ? `${rest}; add cluster-name only at an embedded site: Pacemaker has it from Corosync`
+    : rest;
+};
+
 /** A command that takes nothing of what was typed. */
 const only =
   (start: string, about = ''): Instead =>
@@ -150,8 +161,7 @@ export const foreignWords: Readonly<Record<string, Instead>> = {
   'configure colocation': colocation,
   'configure location': location,
   'configure rsc_ticket': ticketTie,
-  'configure property': (words) =>
-    options('property set', /^(?:\$id=)?cib-bootstrap-options:?$/)(words.filter(isSettable)),
+  'configure property': properties,
   'configure node': () => noMatch('node attribute'),
   'configure alert': () => noMatch('alert create'),
   'configure rsc_defaults': options('resource defaults update', /^(?:\$id=)?rsc[\w-]*-options:?$/),

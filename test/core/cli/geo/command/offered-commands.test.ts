@@ -103,6 +103,7 @@ test.each([
   ['constraint colocation add ip with fs -inf', '"-inf" is not a score'],
   ['configure primitive f stonith:x password=******', 'with the real password'],
   ['configure location l db role=Master rule -inf: defined x', 'cannot translate'],
+  ['configure property cluster-name=web batch-limit=4', 'add cluster-name only at an embedded'],
   ['resource cleanup web node=n1', '"node=n1" is not supported'],
   ['resource create x ocf:heartbeat:Dummy --clone', 'write clone instead of --clone'],
 ])('geo %s', async (typed, expected) => {
