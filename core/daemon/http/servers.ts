@@ -39,13 +39,17 @@ function bounded<T extends Server>(server: T): T {
   server.on('clientError', (thrown: NodeJS.ErrnoException, socket) => {
     const isFirst = !('bytesWritten' in socket) || socket.bytesWritten === 0;
     if (!socket.writable || !isFirst) socket.destroy();
-    else
-      socket.end(`HTTP/1.1 ${statusOf(thrown)}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`);
+    else {
+      const text = `HTTP/1.1 ${statusOf(thrown)}\r\nConnection: close\r\nContent-Length: 0\r\n\r\n`;
+      // The client may keep its half of the connection open.
+      socket.end(text, () => socket.destroy());
+    }
   });
   const refuse = (_: unknown, socket: { destroy(): unknown }): void => {
     socket.destroy();
   };
-  server.on('connect', refuse).on('upgrade', refuse);
+  // Without a handshake, an answer would wait for ever.
+  server.on('connect', refuse).on('upgrade', refuse).prependListener('tlsClientError', refuse);
   return server;
 }
 

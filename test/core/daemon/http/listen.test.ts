@@ -77,6 +77,28 @@ describe.each(Object.entries(listeners))('%s', (_, listen) => {
   });
 });
 
+test('a client that begins no handshake is dropped', { timeout: 30_000 }, async () => {
+  const port = await freePort(host);
+  const https = { pem: makePem(host), gate: connectionGate(apiLimits, () => performance.now()) };
+  const listening = await listenRemotely({ address: host, port }, https, answer);
+  assert(listening.ok, 'it listens');
+  onTestFinished(listening.value.close);
+  expect(await text(connect(port, host))).toBe('');
+});
+
+test('refused clients that keep their connections open leave room for the next', async () => {
+  const folder = await newFolder();
+  const listening = await listenLocally(folder, answer);
+  assert(listening.ok, 'it listens');
+  onTestFinished(listening.value.close);
+  for (let count = 0; count <= apiLimits.localConnectionsMax; count += 1) {
+    const socket = connect({ path: localSocketIn(folder), allowHalfOpen: true });
+    onTestFinished(() => void socket.destroy());
+    socket.write('no HTTP\r\n\r\n');
+    expect(String(await once(socket, 'data'))).toMatch(/^HTTP\/1.1 400 /);
+  }
+});
+
 test('a certificate that TLS refuses is told once, and every connection is closed', async () => {
   const port = await freePort(host);
   const gate = connectionGate(apiLimits, () => performance.now());
