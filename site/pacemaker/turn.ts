@@ -20,9 +20,16 @@ export interface Turn {
   lookedBy: number | null;
 }
 
+/** `new Map(map)` makes two objects for each entry. */
+function copyOf<Key, Value>(map: ReadonlyMap<Key, Value>): Map<Key, Value> {
+  const copy = new Map<Key, Value>();
+  map.forEach((value, key) => copy.set(key, value));
+  return copy;
+}
+
 /** Begins to handle an input. */
 export const beginTurn = (state: PacemakerState, moment: Moment): Turn => ({
-  state: { ...state, tickets: new Map(state.tickets), underWay: new Map(state.underWay) },
+  state: { ...state, tickets: copyOf(state.tickets), underWay: copyOf(state.underWay) },
   effects: [],
   moment,
   lookedBy: null,
@@ -73,8 +80,10 @@ export function noteTicket(
   { tickets }: Pick<StoredTickets, 'tickets'>,
 ): void {
   if (state.stored === null) return;
-  const others = [...state.stored.tickets].filter(([name]) => name !== ticket);
-  state.stored = { ...state.stored, tickets: new Map([...others, ...tickets]) };
+  const known = copyOf(state.stored.tickets);
+  known.delete(ticket);
+  for (const [name, found] of tickets) known.set(name, found);
+  state.stored = { ...state.stored, tickets: known };
 }
 
 /** Emits a log event. */

@@ -211,9 +211,26 @@ describe('a renewal of many tickets', () => {
   });
 });
 
+test('renewals whose acks come 9 ms apart share a write', () => {
+  const site = virtualSite();
+  site.commit(site.change('a', true, 30_000), site.change('b', true, 30_000));
+  site.pass(1000);
+  let writes = 0;
+  site.behave = ({ args }) => {
+    if (args[0] === '--modify') writes += 1;
+    return 10;
+  };
+  site.commit(site.change('a', true, 30_000));
+  site.pass(9);
+  site.commit(site.change('b', true, 30_000));
+  site.pass(1000);
+  expect([writes, ...site.outcomes.values()]).toEqual([1, null, null]);
+});
+
 test('renewals without an answer fail while there is time for another try before a lease ends', () => {
   const site = virtualSite();
   const renew = (): readonly (string | null)[] => {
+    // A renewal waits 10 ms for others.
     site.commit(site.change('a', true, 30_030), site.change('b', true, 600_000));
     site.pass(10_020);
     return [...site.outcomes.values()];
