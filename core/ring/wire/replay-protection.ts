@@ -54,7 +54,7 @@ export function judgeFreshness(
   const mac = Number.parseInt(message.mac.slice(0, MAC_DIGITS), 16);
   let place = countBefore(memory.sentUs, sentUs);
   for (; memory.sentUs[place] === sentUs; place += 1)
-    if (memory.macs[place] === mac) return 'replayed';
+    if (Object.is(memory.macs[place], mac)) return 'replayed';
   memory.sentUs.splice(place, 0, sentUs);
   memory.macs.splice(place, 0, mac);
   forgetOverflow(memory);
