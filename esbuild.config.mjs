@@ -58,6 +58,24 @@ const labFolders = {
   },
 };
 
+/** Joined first, as behind a dynamic import each of its 600 modules would stay in memory, used or not. */
+const joinedTypebox = {
+  name: 'joined-typebox',
+  setup: (building) => {
+    building.onResolve({ filter: /^typebox(?:\/schema)?$/ }, () => ({
+      path: 'typebox',
+      namespace: 'joined',
+    }));
+    building.onLoad({ filter: /^/, namespace: 'joined' }, async () => {
+      const contents =
+        "export * from 'typebox/type'; export { Check, Compile } from 'typebox/schema';";
+      const stdin = { contents, resolveDir: '.' };
+      const { outputFiles } = await build({ stdin, bundle: true, format: 'esm', write: false });
+      return { contents: outputFiles[0].text };
+    });
+  },
+};
+
 /**
  * What dynamic imports name, and the file that has it, which is loaded when it is first needed. A file has what
  * is needed together: all of it stays in memory.
@@ -188,7 +206,7 @@ const withBytes = (path, use) => {
   const file = openSync(path);
   const { size } = fstatSync(file);
   const bytes = Buffer.from(new ArrayBuffer(size, { maxByteLength: size }), 0, size);
-  readSync(file, bytes);
+  for (let at = 0, count = 1; at < size && count > 0; at += count) count = readSync(file, bytes, at, size - at);
   closeSync(file);
   const made = use(bytes);
   bytes.buffer.resize(0);
@@ -218,7 +236,7 @@ const settings = {
   platform: 'node',
   target: 'node20',
   format: 'cjs',
-  plugins: [labFolders, loadedLater(null)],
+  plugins: [labFolders, joinedTypebox, loadedLater(null)],
   // A program that comes with its code cache can only require.
   supported: { 'dynamic-import': false },
   define: { GEOBOOTH_VERSION: JSON.stringify(version) },

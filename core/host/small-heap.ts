@@ -1,9 +1,10 @@
 /** Keeps the memory of a program near what it uses. Memory in use gets no limit by this. */
 import { performance } from 'node:perf_hooks';
-import { setFlagsFromString } from 'node:v8';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { MemberRole } from '../base/role.ts';
 
+/** Marking and sweeping keep their threads: a daemon that switches those off while it runs does not come up. */
 const flags = [
   // Otherwise V8 collects old objects when the heap has grown fourfold.
   '--heap-growing-percent=25',
@@ -21,22 +22,29 @@ export function keepHeapSmall(): void {
   for (const flag of flags) setFlagsFromString(flag);
 }
 
-/** These flags only change what V8 decides; those that take its other threads away crash a process that runs already. */
-const tighterFlags: Readonly<Record<MemberRole, readonly string[]>> = {
-  // Otherwise the pages that a burst of grants has filled stay, half empty.
-  site: ['--compact-on-every-full-gc'],
-  // An arbitrator collects sooner, drops the code of its start, and interprets the rest.
-  arbitrator: [
-    '--incremental-marking-hard-trigger=40',
-    '--optimize-for-size',
-    '--bytecode-old-age=1',
-    '--no-sparkplug',
-  ],
-};
+/** An arbitrator collects sooner, drops the code of its start, and interprets the rest. */
+const arbitratorFlags = [
+  '--incremental-marking-hard-trigger=25',
+  '--optimize-for-size',
+  '--bytecode-old-age=1',
+  '--no-sparkplug',
+];
 
-/** For a daemon whose heap stays small, so that collecting it costs little: not for one with an embedded cluster. */
+/** Moving all objects takes about 2 ms for each MiB, in which the ring waits. */
+const COMPACTED_BYTES_MAX = 32 << 20;
+const LOOK_MS = 5000;
+
+/** Not for a site with an embedded cluster, whose heap may grow a lot within one plan. */
 export function keepHeapTight(role: MemberRole): void {
-  for (const flag of tighterFlags[role]) setFlagsFromString(flag);
+  if (role === 'arbitrator') {
+    for (const flag of arbitratorFlags) setFlagsFromString(flag);
+    return;
+  }
+  // Otherwise the pages that a burst of grants has filled stay, half empty.
+  setInterval(() => {
+    const isSmall = getHeapStatistics().used_heap_size < COMPACTED_BYTES_MAX;
+    setFlagsFromString(`--${isSmall ? '' : 'no-'}compact-on-every-full-gc`);
+  }, LOOK_MS).unref();
 }
 
 /** V8 measures growth from a first collection on, and by itself begins with that after tens of MB of garbage. */

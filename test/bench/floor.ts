@@ -28,7 +28,7 @@ export interface Floor {
 }
 
 const STATUS_WITH_MODULES =
-  'require("dgram"), require("https"), fs.readFileSync("/proc/self/status", "utf8")';
+  'require("dgram"), require("net"), require("crypto"), fs.readFileSync("/proc/self/status", "utf8")';
 
 /**
  * A renewal sends two datagrams, and two acks arrive; each is authenticated. Those of one moment share a flush before and one

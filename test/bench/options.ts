@@ -19,7 +19,7 @@ it in the same run. Judges nothing: a slow machine gives slow numbers.
 
 Options:
   --only NAME,...  only these parts: ${partNames.join(', ')}
-  --quick          fewer and shorter measurements, at most 8 min instead of 32
+  --quick          fewer and shorter measurements, at most 10 min instead of 35
   --output-format text|json
                    json: one JSON object on standard output
   -h, --help       this help
