@@ -58,7 +58,7 @@ const labFolders = {
   },
 };
 
-/** Joined first, as behind a dynamic import each of its 600 modules would stay in memory, used or not. */
+/** Joined first, as behind a dynamic import each of its many modules would stay in memory, used or not. */
 const joinedTypebox = {
   name: 'joined-typebox',
   setup: (building) => {

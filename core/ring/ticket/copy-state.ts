@@ -1,6 +1,6 @@
 import type { TicketState } from './state.ts';
 
-/** Every renewal copies the state ten times, and with so many fields `{ ...state }` takes six times the memory. */
+/** Field by field: with so many of them, `{ ...state }` was the largest source of garbage in a renewal. */
 export const copyState = (state: TicketState): TicketState => ({
   term: state.term,
   vote: state.vote,
