@@ -1,6 +1,6 @@
 /** Adds names, units and the sender to the effects of a ticket, so that the daemon can carry them out. */
 import { type Instant, msBetween } from '../../base/instant.ts';
-import type { CommitEffect, TicketEffect } from '../ticket/effect.ts';
+import { type CommitEffect, OWNER_NOBODY, type TicketEffect } from '../ticket/effect.ts';
 import { validForOfMs } from '../wire/valid-for.ts';
 import type { MemberEffect } from './effect.ts';
 import type { Member, Moment, TicketSlot } from './model.ts';
@@ -65,7 +65,8 @@ export function translate(scene: Translation, effect: TicketEffect): readonly Me
 
 function commitOf({ member, moment, slot }: Translation, commit: CommitEffect): MemberEffect {
   const ticket = slot.config.name;
-  const until = commit.leaseUntil ?? slot.state.promise?.until ?? moment.now;
+  const promise = commit.owner === OWNER_NOBODY ? null : slot.state.promise;
+  const until = commit.leaseUntil ?? promise?.until ?? moment.now;
   const expiresMs = moment.epochMs + msBetween(moment.now, until);
   return {
     kind: 'commit',

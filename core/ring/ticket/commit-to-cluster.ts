@@ -5,6 +5,7 @@
  */
 import { type Instant, after, later } from '../../base/instant.ts';
 import { isSite, type Turn, answerWith, change, tell } from './turn.ts';
+import { OWNER_NOBODY, OWNER_UNKNOWN } from './effect.ts';
 import type { CommittedInput } from './input.ts';
 import type { TicketState } from './state.ts';
 import { otherStopsEnd } from './wait-for-stops.ts';
@@ -17,8 +18,6 @@ const RETRY_MS_STEP = 500;
 const RETRY_MS_MAX = 2500;
 /** R6: a revoke that the cluster has not stored after this time is logged as an error. */
 const REVOKE_MS_MAX = 2000;
-const OWNER_UNKNOWN = 0;
-const OWNER_NOBODY = -1;
 
 /** Revokes the ticket in the cluster at once, without waiting for the journal. */
 export function commitRevoke(turn: Turn): void {
@@ -27,7 +26,7 @@ export function commitRevoke(turn: Turn): void {
   // R10: an operator's grant that is still open waits for unreachable sites even if this site has to stand again.
   const notBefore = grantRequest === null ? null : commit.notBefore;
   change(turn, { commit: { ...commit, notBefore, isPendingTold: false } });
-  startCommit(turn, 'revoked', ownerAttribute(turn.state));
+  startCommit(turn, 'revoked', ownerAttribute(turn));
 }
 
 /** The cluster may still run resources under the ticket. */
@@ -61,9 +60,9 @@ export function refreshCommit(turn: Turn): void {
 export function commitFollowing(turn: Turn): void {
   const { commit } = turn.state;
   if (!isSite(turn.context)) return;
-  const isCurrent = commit.storedOwner === ownerAttribute(turn.state);
+  const isCurrent = commit.storedOwner === ownerAttribute(turn);
   if (isCurrent && commit.wanted === 'revoked' && commit.failures === 0) return;
-  startCommit(turn, 'revoked', ownerAttribute(turn.state));
+  startCommit(turn, 'revoked', ownerAttribute(turn));
 }
 
 /** Repeats a failed commit when it is due. */
@@ -71,7 +70,7 @@ export function retryCommit(turn: Turn): void {
   const { commit } = turn.state;
   if (commit.retryAt === null || commit.retryAt > turn.context.now || commit.isInFlight) return;
   change(turn, { commit: { ...commit, retryAt: null } });
-  if (commit.wanted === 'revoked') startCommit(turn, 'revoked', ownerAttribute(turn.state));
+  if (commit.wanted === 'revoked') startCommit(turn, 'revoked', ownerAttribute(turn));
   else if (commit.stored === 'granted') startCommit(turn, 'granted', turn.context.self.id);
   else tryCommitGrant(turn);
 }
@@ -137,11 +136,13 @@ export function liftUnreachableDelay(turn: Turn): void {
   if (notBefore !== commit.notBefore) change(turn, { commit: { ...commit, notBefore } });
 }
 
-function ownerAttribute(state: TicketState): number {
+function ownerAttribute({ state, context }: Turn): number {
   switch (state.holder.kind) {
     case 'nobody':
       return OWNER_NOBODY;
     case 'member':
+      // An operator's revoke names no owner from its first write on, so that it needs no second one.
+      if (state.revokeRequest !== null && state.holder.id === context.self.id) return OWNER_NOBODY;
       return state.holder.isReleased ? OWNER_UNKNOWN : state.holder.id;
     case 'unknown':
       return OWNER_UNKNOWN;

@@ -37,11 +37,15 @@ export type TicketEffect =
       readonly reason: 'leader-is-not-sender' | 'lease-too-long' | 'not-a-site' | 'term-jump';
     };
 
+export const OWNER_UNKNOWN = 0;
+/** The ticket is revoked. */
+export const OWNER_NOBODY = -1;
+
 export interface CommitEffect {
   readonly kind: 'commit';
   readonly sequence: number;
   readonly granted: boolean;
-  /** Member id of the holder; 0: unknown; -1: revoked. */
+  /** Member id of the holder, or one of the two above. */
   readonly owner: number;
   readonly term: number;
   readonly leaseUntil: Instant | null;

@@ -1,6 +1,7 @@
-/** What a before-acquire-handler is told in its environment. */
+/** What a before-acquire-handler and the cluster are told of a ticket. */
 import { expect, test } from 'vitest';
 import { after } from '../../../../core/base/instant.ts';
+import { stepTicket } from '../../../../core/ring/member/run-ticket.ts';
 import { handlerRun } from '../../../../core/ring/member/ticket-effects.ts';
 import { ringConfig } from '../../../simulation/ring-config.ts';
 import { leading, openDesk } from './desk.ts';
@@ -19,4 +20,15 @@ test('a handler gets the term when the site renews the ticket, not before the si
   expect(environment()).not.toHaveProperty('BOOTH_TICKET_TERM');
   slot.state = { ...slot.state, ...leading(id('A'), after(moment().now, 50_000)), term: 9 };
   expect(environment()).toMatchObject({ BOOTH_TICKET_TERM: '3' });
+});
+
+test('a revoked ticket has expired in the cluster, although its lease had not', () => {
+  const { member, moment, id } = openDesk({ config: ringConfig(2, 1, ['expire = 200']) });
+  const slot = member.tickets.get('db');
+  if (slot === undefined) throw new Error('the ring has a ticket');
+  slot.state = { ...slot.state, ...leading(id('A'), after(moment().now, 50_000)) };
+  const effects = stepTicket(member, moment(), 'db', { kind: 'revoke', request: 1 });
+  expect(effects.filter(({ kind }) => kind === 'commit')).toMatchObject([
+    { change: { granted: false, expiresEpochSecs: Math.round(moment().epochMs / 1000) } },
+  ]);
 });

@@ -8,6 +8,7 @@ import {
   ackRound,
   answers,
   bench,
+  commits,
   confirm,
   electedOnly,
   following,
@@ -63,6 +64,13 @@ describe('R15 at its edges', () => {
     on.hear(B, voteRequest(B, term + 5, { reason: 'admin' }));
     expect(on.state().term).toBe(term + 5);
     expect(sent(on.wait(1500), 'revoke')).toMatchObject([{ term }]);
+  });
+
+  test('R15 a revoke is one write to the cluster, which names no owner', () => {
+    const on = granted();
+    const effects = [...on.give({ kind: 'revoke', request: 2 }), ...confirm(on)];
+    expect(commits(effects)).toMatchObject([{ granted: false, owner: -1 }]);
+    expect(sent(effects, 'revoke')).toHaveLength(1);
   });
 
   test('R15 a member without memory is told when the revoke was, not only that', () => {
