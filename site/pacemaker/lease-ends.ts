@@ -7,7 +7,7 @@ import { leaseAttributeOf, leaseRulesOf } from '../../core/cluster/cib/edit/leas
 import { element, type XmlElement } from '../../core/cluster/xml/element.ts';
 import type { TicketCommit } from '../../core/ring/member/ports.ts';
 import type { LeaseEnds, Removal, StoredTickets, TicketWrite } from './cibadmin-tickets.ts';
-import { forbidTheSame, leaseRules } from './lease-rule.ts';
+import { leaseRules, rulesNotIn } from './lease-rule.ts';
 import { type ClusterNode, leaseDate, missingReferences } from './node-lease.ts';
 import { isGrantedThere, ticketIn } from './state.ts';
 import type { Turn } from './turn.ts';
@@ -77,10 +77,8 @@ export const needsRules = (turn: Turn, ticket: string): boolean =>
   wantedRules(turn, ticket).length > 0;
 
 /** Whether the cluster has all rules that the ticket needs. */
-export function areRulesInForce(turn: Turn, ticket: string): boolean {
-  const found = rulesInForce(turn, ticket);
-  return wantedRules(turn, ticket).every((one) => found.some((other) => forbidTheSame(other, one)));
-}
+export const areRulesInForce = (turn: Turn, ticket: string): boolean =>
+  rulesNotIn(wantedRules(turn, ticket), rulesInForce(turn, ticket)).length === 0;
 
 /** The rules of a ticket that is no longer held, and of resources that are no longer tied to it. */
 export function outdatedRules(turn: Turn, ticket: string): readonly Removal[] {
@@ -88,9 +86,6 @@ export function outdatedRules(turn: Turn, ticket: string): readonly Removal[] {
   const isGranted = isGrantedThere(turn.state, ticket);
   // After a start the daemon holds no ticket yet, but resources may run, and only these rules would stop them.
   if (!isHeld && isGranted && turn.state.isLeaseEnforced) return [];
-  const wanted = wantedRules(turn, ticket);
-  const rules = rulesInForce(turn, ticket).filter(
-    (one) => !wanted.some((other) => forbidTheSame(one, other)),
-  );
+  const rules = rulesNotIn(rulesInForce(turn, ticket), wantedRules(turn, ticket));
   return [isHeld || isGranted ? { rules } : { rules, unlessGranted: ticket }];
 }

@@ -111,9 +111,14 @@ export function leftRules(
   );
 }
 
-/** Whether both constraints forbid the same resources in the same role. */
-export const forbidTheSame = (one: XmlElement, other: XmlElement): boolean =>
-  subjectOf(one) === subjectOf(other);
+/** The constraints for which none of the `others` forbids the same resources in the same role. */
+export function rulesNotIn(
+  rules: readonly XmlElement[],
+  others: readonly XmlElement[],
+): readonly XmlElement[] {
+  const subjects = new Set(others.map(subjectOf));
+  return rules.filter((one) => !subjects.has(subjectOf(one)));
+}
 
 const subjectOf = (rule: XmlElement): string =>
   JSON.stringify([

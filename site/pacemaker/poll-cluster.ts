@@ -60,7 +60,9 @@ function look(turn: Turn, load: Load | null): void {
 
 export function endLook(turn: Turn, load: Load | null, exit: ToolExit, callId: number): void {
   const { state } = turn;
-  const stored = readStored(exit);
+  const { looked } = state;
+  const isSame = exit.code === 0 && exit.stdout === looked?.text;
+  const stored = isSame ? ok(looked.found) : readStored(exit);
   state.isCibadminMissing = isToolMissing(exit);
   // If the cluster does not answer at the moment, it still has the known rules: nothing is missing.
   if (stored.ok || isToolMissing(exit) || state.stored === null) {
@@ -74,6 +76,7 @@ export function endLook(turn: Turn, load: Load | null, exit: ToolExit, callId: n
     return;
   }
   if (isSeatLost(turn, stored.value.seat)) return;
+  state.looked = { text: exit.stdout, found: stored.value };
   state.stored = stored.value;
   compare(turn, callId);
   const { constraints, tickets } = stored.value;

@@ -24,8 +24,9 @@ export interface PacemakerState {
   readonly queue: readonly RunEffect[];
   /** The last answer of the cluster; null: none yet. */
   readonly stored: StoredTickets | null;
-  /** The last answer of `crm_ticket` for all tickets, which is not parsed again while it stays the same. */
-  readonly queried: { readonly text: string; readonly found: TicketsInCluster } | null;
+  /** The last answers of `cibadmin` and `crm_ticket` to a look, which are not parsed again while they stay the same. */
+  readonly looked: Parsed<StoredTickets> | null;
+  readonly queried: Parsed<TicketsInCluster> | null;
   /** When the tickets are read again; null: the ring has none. */
   readonly lookAt: Instant | null;
   /** Why the cluster does not enforce leases at this time; null: it does. */
@@ -36,6 +37,11 @@ export interface PacemakerState {
    * place of this daemon at any time.
    */
   readonly answers: readonly PacemakerEffect[];
+}
+
+interface Parsed<Found> {
+  readonly text: string;
+  readonly found: Found;
 }
 
 export interface TicketState {

@@ -51,6 +51,7 @@ export const startPacemaker = ({
   lastCallId: 0,
   queue: [],
   stored: null,
+  looked: null,
   queried: null,
   lookAt: null,
   notEnforced: null,

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { readXml } from '../../../core/cluster/xml/read.ts';
-import { writeXml } from '../../../core/cluster/xml/element.ts';
+import { writeXml, type XmlElement } from '../../../core/cluster/xml/element.ts';
 import { leaseRulesOf } from '../../../core/cluster/cib/edit/lease-end.ts';
-import { forbidTheSame, leaseRules } from '../../../site/pacemaker/lease-rule.ts';
+import { leaseRules, rulesNotIn } from '../../../site/pacemaker/lease-rule.ts';
 
 function constraints(...lines: readonly string[]) {
   const read = readXml(`<constraints>${lines.join('')}</constraints>`, 'test');
@@ -50,7 +50,24 @@ test('rules are found again by their ticket alone', () => {
   expect(leaseRulesOf(there, 'T')).toHaveLength(1);
   expect(leaseRulesOf(there, 'a/b')).toHaveLength(1);
   expect(leaseRulesOf(there, 'a')).toHaveLength(0);
-  const [wanted] = leaseRules(tied, 'T');
-  const [found] = leaseRulesOf(there, 'T');
-  expect(wanted && found && forbidTheSame(wanted, found)).toBe(true);
+  const wanted = leaseRules(tied, 'T');
+  expect(rulesNotIn(wanted, leaseRulesOf(there, 'T'))).toEqual([]);
+  expect(rulesNotIn(wanted, leaseRulesOf(there, 'a/b'))).toHaveLength(1);
+});
+
+test('R13 comparing rules takes twice as many steps for twice as many resources', () => {
+  const reads = (count: number): number => {
+    let sum = 0;
+    const counted: ProxyHandler<XmlElement> = {
+      get: (rule, key): unknown => {
+        sum += 1;
+        return Reflect.get(rule, key);
+      },
+    };
+    const tied = constraints(...Array.from({ length: count }, () => tie('')));
+    const rules = leaseRules(tied, 'T').map((rule) => new Proxy(rule, counted));
+    expect(rulesNotIn(rules, rules.slice(1))).toHaveLength(1);
+    return sum;
+  };
+  expect(reads(400) / reads(200)).toBeCloseTo(2, 1);
 });
