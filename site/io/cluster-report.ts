@@ -20,7 +20,7 @@ export type Report = (
 /** After this time all remaining tickets are planned together, which is faster but less exact. */
 const PLANNING_MS = 250;
 /** Lifetime of a plan: failures can expire, and dates in rules can pass, without any other change. */
-const PLAN_KEPT_S = 30;
+export const PLAN_KEPT_S = 30;
 
 interface Plans {
   readonly basis: unknown;

@@ -5,6 +5,7 @@ import { failoverPart } from './parts/failover.ts';
 import { journalPart } from './parts/journal.ts';
 import { loadPart } from './parts/load.ts';
 import { pacemakerPart } from './parts/pacemaker.ts';
+import { resourcesPart } from './parts/resources.ts';
 import { schedulerPart } from './parts/scheduler.ts';
 import { wirePart } from './parts/wire.ts';
 import { readOptions, usage } from './options.ts';
@@ -20,6 +21,7 @@ const parts: readonly Part[] = [
   schedulerPart,
   failoverPart,
   pacemakerPart,
+  resourcesPart,
   loadPart,
 ];
 const partNames = parts.map(({ name }) => name);

@@ -1,4 +1,5 @@
 // A cluster with a thousand resources, as Pacemaker's own tool tells it: the daemon has a program read it.
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -69,6 +70,15 @@ describeWith(['linux', 'pcs', 'geobooth-build'], 'a large Pacemaker site', () =>
     expect(held?.resources[0]).toMatchObject({ id: 'g0a', state: 'started' });
     expect(held?.waitingFor).toEqual([]);
     expect(lost?.waitingFor).toHaveLength((GROUPS / 2) * members.length);
+  });
+
+  test('is read again when a ticket has changed, not before', async () => {
+    const look = [process.execPath, join(distDirectory, 'geobooth-look')];
+    const report = pacemakerReports(look, 60_000);
+    const first = await report(['T0']);
+    expect(await report(['T0'])).toBe(first);
+    execFileSync('crm_ticket', ['--ticket', 'T0', '--revoke', '--force']);
+    expect((await report(['T0'])).get('T0')?.waitingFor).not.toEqual([]);
   });
 
   test('is unseen when that cannot be told', async () => {
