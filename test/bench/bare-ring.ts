@@ -9,6 +9,7 @@ import { connect, createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { runTool } from '../../site/io/pacemaker/tool.ts';
 import { distDirectory } from '../support/machine.ts';
+import { writeInstantCluster } from './instant-cluster.ts';
 import { median, timeOf } from './measure.ts';
 
 /** The argument that makes this program such a member. */
@@ -20,6 +21,7 @@ export async function timeBareRing(
   folder: string,
   rounds: number,
 ): Promise<Readonly<Record<'grant' | 'revoke', number>>> {
+  await writeInstantCluster(join(folder, 'crm_ticket'), folder);
   const members: ChildProcess[] = [];
   const start = async (...words: readonly string[]): Promise<string> => {
     const member = fork(join(distDirectory, 'bench'), [bareWord, folder, ...words]);
@@ -48,15 +50,20 @@ const signed = (text: string): string =>
 const textOf = (bytes: Buffer): string => signed(String(bytes).split(' ')[0] ?? '').slice(0, -41);
 
 /** A site has its cluster store a change, and asks what it has stored. */
-async function commit(): Promise<void> {
-  for (const script of [':', 'exec cat'])
-    await runTool({ program: '/bin/sh', args: ['-c', script], timeoutMs: 5000 });
+async function commitAt(folder: string, site: string): Promise<void> {
+  const program = join(folder, 'crm_ticket');
+  for (const verb of ['--force', '-q']) {
+    const args = ['-t', `ticket-of-${site}`, verb];
+    const { code, detail } = await runTool({ program, args, timeoutMs: 5000 });
+    if (code !== 0) throw new Error(`${program} ${verb}: ${detail}`);
+  }
 }
 
 /** Tells its parent its port, and ends with it. */
 export async function bareMain([folder = '', name = '', ...peers]: readonly string[]): Promise<0> {
   const journal = await open(join(folder, name), 'w');
   const flush = (): Promise<void> => journal.write('a promise').then(() => journal.datasync());
+  const commit = (): Promise<void> => commitAt(folder, name);
   const socket = createSocket('udp4').bind(0, HOST);
   await once(socket, 'listening');
   let count = 0;

@@ -77,7 +77,8 @@ socket.bind(0, '127.0.0.1', async () => {
 });`;
 
 const messagesCpu = async (count: Count, seconds: number, folder: string): Promise<number> => {
-  const moments = Math.min(count, 20);
+  // Tickets that were granted together are renewed together.
+  const moments = Math.ceil(count / 50);
   const words = [count / moments, (1000 * RENEWAL_SECONDS) / moments, seconds].map(String);
   const args = ['-e', MESSAGES, ...words, join(folder, 'journal')];
   return Number((await promisify(execFile)(process.execPath, args)).stdout);

@@ -1,7 +1,6 @@
 // Rings to measure: two sites and an arbitrator of one kind in a lab of their own, authenticated,
 // with sites that drive a cluster through crm_ticket, whichever kind they are.
 import { randomBytes } from 'node:crypto';
-import { chmod, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { daemonLine, startMember, type Member, type ProgramKind } from '../lab/members.ts';
 import { startPacemakerSite } from '../lab/pacemaker-site.ts';
@@ -9,6 +8,7 @@ import { printRing, type RingTimings } from '../lab/ring-configuration.ts';
 import { createLab, type Lab, type LabHost } from '../lab/ring-lab.ts';
 import { unmetRequirements } from '../support/machine.ts';
 import { waitUntil } from '../support/wait-until.ts';
+import { writeInstantCluster } from './instant-cluster.ts';
 import type { PartContext } from './part.ts';
 import { runProbe } from './probe.ts';
 
@@ -76,46 +76,16 @@ export async function prepareLab(
   for (const host of lab.hosts) {
     await host.writeConfiguration('booth.conf', text);
     await host.writeConfiguration('booth.key', key, 0o600);
-    if (plan.cluster === 'instant') await installInstantCluster(host);
+    if (plan.cluster === 'instant')
+      await writeInstantCluster(
+        join(host.folder, 'programs', 'crm_ticket'),
+        join(host.clusterFolder, 'tickets'),
+      );
   }
   const nodes = lab.hosts.filter(({ isClusterNode }) => isClusterNode);
   await Promise.all(nodes.map((node) => startPacemakerSite(node.name, [node])));
   return { lab, tickets };
 }
-
-/** A crm_ticket that does as little as it can: a file holds what a ticket is, and costs no flush. */
-const installInstantCluster = async (host: LabHost): Promise<void> => {
-  const program = join(host.folder, 'programs', 'crm_ticket');
-  const script = `#!/bin/sh
-while [ $# -gt 0 ]; do
-  case $1 in
-    -t) ticket=$2; shift ;;
-    -g) granted=true ;;
-    -r) granted=false ;;
-    -q) query=yes ;;
-    --force) force=yes ;;
-    -S) name=$2; shift ;;
-    --attr-value=*) more="$more $name='\${1#*=}'" ;;
-    -v*) more="$more $name='\${1#-v}'" ;;
-  esac
-  shift
-done
-cd '${host.clusterFolder}/tickets' || exit 1
-if [ -z "$query" ]; then
-  [ -n "$force" ] || exit 4
-  echo "<ticket_state id='$ticket' granted='\${granted:-true}'$more/>" >"$ticket"
-  exit
-fi
-[ -z "$ticket" ] || [ -e "$ticket" ] || exit 105
-printf 'State XML:\n\n'
-[ -z "$ticket" ] || exec cat "$ticket"
-echo '<tickets>'
-cat -- * 2>/dev/null
-echo '</tickets>'
-`;
-  await writeFile(program, script);
-  await chmod(program, 0o755);
-};
 
 /** Starts a ring and waits until all its members serve and vote. */
 export async function startBenchRing(
