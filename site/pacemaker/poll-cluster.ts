@@ -24,7 +24,14 @@ import { isToolMissing, whyNotEnforced } from './lease-enforcement.ts';
 import { areRulesInForce, leaseEndOf, needsRules, outdatedRules } from './lease-ends.ts';
 import { datedRules, leftRules } from './lease-rule.ts';
 import { isDatedSo, leasesArguments, missingReferences, type NodeLeases } from './node-lease.ts';
-import { type Load, type PacemakerState, isUnderWay, settledSince, ticketIn } from './state.ts';
+import {
+  type Load,
+  type PacemakerState,
+  type Parsed,
+  isUnderWay,
+  settledSince,
+  ticketIn,
+} from './state.ts';
 import { type Turn, changeTicket, log, logNotEnforced, run } from './turn.ts';
 import { isSeatLost, lookArguments } from './seat.ts';
 import { storeAgain } from './write-tickets.ts';
@@ -58,11 +65,15 @@ function look(turn: Turn, load: Load | null): void {
   run(turn, { kind: 'look', load }, lookArguments(turn.state));
 }
 
+const parsedBefore = <Found>(
+  last: Parsed<Found> | null,
+  exit: ToolExit,
+): Result<Found, never> | null =>
+  exit.code === 0 && exit.stdout === last?.text ? ok(last.found) : null;
+
 export function endLook(turn: Turn, load: Load | null, exit: ToolExit, callId: number): void {
   const { state } = turn;
-  const { looked } = state;
-  const isSame = exit.code === 0 && exit.stdout === looked?.text;
-  const stored = isSame ? ok(looked.found) : readStored(exit);
+  const stored = parsedBefore(state.looked, exit) ?? readStored(exit);
   state.isCibadminMissing = isToolMissing(exit);
   // If the cluster does not answer at the moment, it still has the known rules: nothing is missing.
   if (stored.ok || isToolMissing(exit) || state.stored === null) {
@@ -88,11 +99,9 @@ export function endLook(turn: Turn, load: Load | null, exit: ToolExit, callId: n
 
 /** The answer of `crm_ticket`. The constraints stay as they were seen last. */
 export function endQuery(turn: Turn, load: Load | null, exit: ToolExit, callId: number): void {
-  const { queried } = turn.state;
-  const isSame = exit.code === 0 && exit.stdout === queried?.text;
-  const found = isSame ? ok(queried.found) : readQuery(null, exit);
+  const found = parsedBefore(turn.state.queried, exit) ?? readQuery(null, exit);
   if (found.ok) {
-    if (!isSame) turn.state.queried = { text: exit.stdout, found: found.value };
+    turn.state.queried = { text: exit.stdout, found: found.value };
     const none = { constraints: element('constraints'), byLease: new Map(), seat: null };
     const before = turn.state.stored ?? none;
     turn.state.stored = { ...before, ...found.value };

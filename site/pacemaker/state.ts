@@ -39,7 +39,7 @@ export interface PacemakerState {
   readonly answers: readonly PacemakerEffect[];
 }
 
-interface Parsed<Found> {
+export interface Parsed<Found> {
   readonly text: string;
   readonly found: Found;
 }
