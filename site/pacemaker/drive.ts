@@ -114,7 +114,7 @@ interface GatheredCommits {
   readonly passOnRevokes: () => void;
 }
 
-/** Time in which the acks of renewals that were sent together arrive. */
+/** Time in which messages that were sent together arrive, and are answered. */
 const GATHER_MS = 10;
 
 /** Keeps commits for the next step, and has it begin soon: a step costs the same for one ticket as for hundreds. */
@@ -123,11 +123,12 @@ function gatheredCommits({ clock, defer }: PacemakerWorld, wake: () => void): Ga
   return {
     add: (commit, state) => {
       if (gathered.push(commit) === 1) clock.setAlarm(after(clock.now(), GATHER_MS), wake);
-      // Only renewals wait for the alarm.
-      const isRenewal = commit.changes.every(
-        ({ ticket, granted }) => granted && ticketIn(state, ticket).held !== null,
-      );
-      if (isRenewal) return;
+      // Only what starts and stops nothing waits for the alarm: a renewal, or a new owner of a ticket that is revoked here.
+      const canWait = commit.changes.every(({ ticket, granted }) => {
+        const { held, isGone } = ticketIn(state, ticket);
+        return granted ? held !== null : isGone;
+      });
+      if (canWait) return;
       defer(() => {
         if (gathered.length > 0) wake();
       });

@@ -329,7 +329,9 @@ function conclude(turn: Turn, write: Write, stored: StoredTicket | null): void {
     return writeLater(turn, { ...write, isDecided: true, isNewGrant: true });
   }
   const failure = isDecided ? notAsTold(change, stored) : null;
+  // The ring may have granted the ticket again while its revoke was written.
+  const isGone = ticketIn(turn.state, change.ticket).waiting?.change.granted !== true;
   if (failure === null)
-    changeTicket(turn, change.ticket, change.granted ? { held: change } : { isGone: true });
+    changeTicket(turn, change.ticket, change.granted ? { held: change } : { isGone });
   settleWrite(turn, write, failure);
 }

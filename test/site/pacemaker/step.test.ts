@@ -90,7 +90,7 @@ test('revokes of tickets that the cluster shows revoked do not start all at once
   site.pass(100);
   site.calls.length = 0;
   site.commit(...names.map((name) => site.change(name, false)));
-  site.pass(1);
+  site.pass(11);
   expect(site.calls).toHaveLength(8);
   site.behave = (call) => (call.tool === 'cibadmin' ? missing : 4000);
   site.pass(200_000);
@@ -225,6 +225,38 @@ test('renewals whose acks come 9 ms apart share a write', () => {
   site.commit(site.change('b', true, 30_000));
   site.pass(1000);
   expect([writes, ...site.outcomes.values()]).toEqual([1, null, null]);
+});
+
+test('a revoke is begun at once, unless the cluster has it already: then the ring gets its answer first', () => {
+  const site = virtualSite();
+  const callsAfter = (granted: boolean, ms: number): number => {
+    site.pass(1000);
+    site.calls.length = 0;
+    site.commit(site.change('db', granted));
+    site.pass(ms);
+    return site.calls.length;
+  };
+  expect(callsAfter(true, 0)).toBe(1);
+  expect(callsAfter(false, 0)).toBe(1);
+  expect(callsAfter(false, 9)).toBe(0);
+  expect(callsAfter(false, 10)).toBe(1);
+  expect(callsAfter(true, 0)).toBe(1);
+  expect(callsAfter(false, 0)).toBe(1);
+});
+
+test('R6 a grant that waited for an earlier revoke is not taken for somebody else’s, and is revoked at once', () => {
+  const site = virtualSite();
+  site.port.load(['db'], () => undefined);
+  site.pass(100);
+  site.commit(site.change('db', false));
+  site.pass(15);
+  site.commit(site.change('db'));
+  site.pass(11_000);
+  expect(site.events).toEqual([]);
+  site.calls.length = 0;
+  site.commit(site.change('db', false));
+  site.pass(0);
+  expect(site.calls).toHaveLength(1);
 });
 
 test('renewals without an answer fail while there is time for another try before a lease ends', () => {
