@@ -6,7 +6,7 @@ import { after } from '../../core/base/instant.ts';
 import type { Clock, ClusterPort, Log } from '../../core/ring/member/ports.ts';
 import type { PacemakerEffect, PacemakerInput, SeatClaim, ToolCall } from './contract.ts';
 import type { ToolExit } from './crm-ticket-arguments.ts';
-import { type PacemakerState, ticketIn } from './state.ts';
+import { type PacemakerState, isGrantedThere, ticketIn } from './state.ts';
 import { nextWakeAt, stepPacemaker } from './step.ts';
 
 export interface PacemakerWorld {
@@ -126,7 +126,7 @@ function gatheredCommits({ clock, defer }: PacemakerWorld, wake: () => void): Ga
       // Only what starts and stops nothing waits for the alarm: a renewal, or a new owner of a ticket that is revoked here.
       const canWait = commit.changes.every(({ ticket, granted }) => {
         const { held, isGone } = ticketIn(state, ticket);
-        return granted ? held !== null : isGone;
+        return granted ? held !== null : isGone && !isGrantedThere(state, ticket);
       });
       if (canWait) return;
       defer(() => {

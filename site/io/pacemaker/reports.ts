@@ -11,7 +11,7 @@ import { runTool } from './tool.ts';
 
 /** The daemon reads a smaller CIB itself. This is about 150 resources on two nodes, or 50 ms of work. */
 const CHARACTERS_MAX = 256 << 10;
-/** With a tenth more for the version of the CIB, less than the 5 s that other members wait for a report. */
+/** Less than the 5 s that other members wait for a report. The version of the CIB gets a tenth of this, before it. */
 const LOOK_MS = 4500;
 const ANSWER_CHARACTERS_MAX = 16 << 20;
 /** After this time the daemon tries again to read the CIB itself, as it may have become smaller. */
@@ -42,23 +42,25 @@ function keptWhileUnchanged(fresh: Report, timeoutMs: number): Report {
     if (root.code !== 0) return unseen(tickets, 'cibadmin --query', root);
     const question = [root.stdout, ...tickets].join('\n');
     if (kept?.question === question && performance.now() < kept.untilMs) return kept.reports;
+    const untilMs = performance.now() + 1000 * PLAN_KEPT_S;
     const reports = await fresh(tickets);
     const isSeen = [...reports.values()].every(({ longestStopMs }) => longestStopMs !== undefined);
-    kept = isSeen ? { question, untilMs: performance.now() + 1000 * PLAN_KEPT_S, reports } : null;
+    kept = isSeen ? { question, untilMs, reports } : null;
     return reports;
   };
 }
 
 function freshReports([program = '', ...args]: readonly string[], timeoutMs: number): Report {
   let largeUntilMs = 0;
-  const here = clusterReports(async () => {
+  const look = async (): ReturnType<typeof readPacemakerSnapshot> => {
     const seen = await readPacemakerSnapshot(CHARACTERS_MAX);
     if (!seen.ok && seen.error.code === TOO_LONG) largeUntilMs = performance.now() + LARGE_FOR_MS;
     return seen;
-  });
+  };
   return async (tickets) => {
     if (performance.now() >= largeUntilMs) {
-      const reports = await here(tickets);
+      // Made anew, as a plan that was kept already would be kept twice as long.
+      const reports = await clusterReports(look)(tickets);
       if (performance.now() >= largeUntilMs) return reports;
     }
     const run = { program, args, timeoutMs, input: JSON.stringify(tickets) };

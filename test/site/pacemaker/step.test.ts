@@ -240,7 +240,9 @@ test('a revoke is begun at once, unless the cluster has it already: then the rin
   expect(callsAfter(false, 0)).toBe(1);
   expect(callsAfter(false, 9)).toBe(0);
   expect(callsAfter(false, 10)).toBe(1);
-  expect(callsAfter(true, 0)).toBe(1);
+  site.pass(1000);
+  site.cib.answer({ tool: 'crm_ticket', args: ['-t', 'db', '-g', '--force'], input: '' });
+  site.port.load(['db'], () => undefined);
   expect(callsAfter(false, 0)).toBe(1);
 });
 
