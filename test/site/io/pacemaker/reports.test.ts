@@ -26,7 +26,7 @@ touch pid
 head -c 300000 /dev/zero | tr '\\0' ' '
 `;
 
-test('the program for a large CIB gives up before whoever waits for it, and leaves nothing behind', async () => {
+test('geobooth-look reports a slow cluster by itself, and leaves no cibadmin running', async () => {
   const folder = await withCibadmin(longThenHanging);
   const look = await bundle(folder, 'look', `import '../../../site/look.ts';`);
   // The program may take long to start on a busy machine.
