@@ -67,16 +67,19 @@ export interface ClusterPort {
    */
   onGivingUp?(listener: (tickets: readonly string[], reason: string) => void): void;
   /**
-   * Calls the listener for each ticket with resources, soon after this call and after each change. Absent: this cluster
-   * cannot tell.
+   * Calls the listener for every ticket that was loaded, even one without resources: once the cluster has been read, and
+   * after each change. Until then the stops are unknown. A ticket that is revoked is reported as `stopping` before that
+   * commit is answered. Absent: nothing runs under the tickets.
    */
   onStops?(listener: (ticket: string, stops: TicketStops) => void): void;
 }
 
 /** What a cluster says about the stops of all resources under a ticket. */
 export interface TicketStops {
-  /** They end within this time, or something hangs: the timeouts of the longest chain of stops. */
+  /** They end within this time, or something hangs: the timeouts of the longest chain of demotes and stops. */
   readonly longestMs: number;
+  /** Why the loss of the ticket would leave resources running, such as maintenance mode; absent: it would stop them. */
+  readonly cannotStop?: string;
   /** All nodes are in standby, so that nothing would run under the ticket. */
   readonly isIdle: boolean;
   /** Present while resources still run although the site has lost the ticket. */
@@ -101,6 +104,7 @@ export interface TicketCommit {
   /** Member id, 0 no leader known, -1 nobody. */
   readonly owner: number;
   readonly expiresEpochSecs: number;
+  /** Of a grant: the fencing token, which stays the same for as long as the lease is renewed. */
   readonly term: number;
   readonly configName: string;
   /** End of the lease while granted. null: no lease to enforce (revoked, or a manual ticket). */
@@ -110,6 +114,11 @@ export interface TicketCommit {
    * longer runs (R14, R19); absent: the end of the lease.
    */
   readonly stopAt?: Instant;
+  /**
+   * Of a lease: the `longestMs` that a quorum has acknowledged with it; Infinity: it knows that the site cannot stop the
+   * resources. Absent: no other site relies on the stops here.
+   */
+  readonly declaredStopMs?: number;
 }
 
 export interface CommitOutcome {
