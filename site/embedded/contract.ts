@@ -27,6 +27,8 @@ export type EmbeddedInput =
       /** null removes it. */
       readonly value: string | null;
     }
+  /** The ring has loaded these tickets; the change `stops` reports each of them, even one without resources. */
+  | { readonly kind: 'watch'; readonly tickets: readonly string[] }
   /** The effect `write` has ended. */
   | { readonly kind: 'written'; readonly revision: number; readonly failure: Problem | null }
   | {

@@ -91,6 +91,8 @@ export interface Underway extends InFlight {
 export interface ToldStops {
   /** `EmbeddedState.basis` when the timeouts were added up. */
   readonly basis: number;
+  /** The tickets of the ring. */
+  readonly watched: ReadonlySet<string>;
   readonly byTicket: ReadonlyMap<string, TicketStops>;
 }
 

@@ -50,7 +50,7 @@ import {
   nextStopWithoutGuardAt,
 } from './shutdown.ts';
 import { noteOutcome } from './outcome.ts';
-import { tellStops } from './told-stops.ts';
+import { noStopsTold, tellStops, watchTickets } from './told-stops.ts';
 import { type EmbeddedState, indexOf } from './state.ts';
 import { forgetTicket, setStandby } from './ticket-commands.ts';
 import { type Turn, beginTurn, changeStatus, log } from './turn.ts';
@@ -90,7 +90,7 @@ export function startEmbedded(start: EmbeddedStart, moment: Moment): StepResult 
       renewals: new Map(),
       ...indexOf(cib),
       basis: 0,
-      toldStops: { basis: -1, byTicket: new Map() },
+      toldStops: noStopsTold,
       walk: beginWalk({ resources: [], actions: [], expired: [], recheckAtEpochS: null }),
       transition: 0,
       underWay: new Map(),
@@ -177,6 +177,8 @@ function take(turn: Turn, input: EmbeddedInput): void {
   switch (input.kind) {
     case 'commit':
       return commitTickets(turn, input.request, input.changes);
+    case 'watch':
+      return watchTickets(turn, input.tickets);
     case 'attribute':
       return storeAttribute(turn, input.request, input);
     case 'written':

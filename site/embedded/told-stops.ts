@@ -8,58 +8,79 @@ import { longestStopMs } from '../../core/cluster/scheduler/ticket-loss/longest-
 import type { TicketStops } from '../../core/ring/member/ports.ts';
 import type { StopsUnderWay } from '../../core/ring/ticket/turn.ts';
 import { undrained } from './drain-reason.ts';
-import type { Draining, EmbeddedState } from './state.ts';
+import type { Draining, EmbeddedState, ToldStops } from './state.ts';
 import { type Turn, emit } from './turn.ts';
 
 /** Added to the stop timeouts before a stop counts as hanging. */
 const SLACK_MS = 2000;
 
+/** Differs from every `EmbeddedState.basis`. */
+const NOT_CALCULATED = -1;
+
+/** No ticket has been reported yet. */
+export const noStopsTold: ToldStops = {
+  basis: NOT_CALCULATED,
+  watched: new Set(),
+  byTicket: new Map(),
+};
+
 /** When everything has stopped, or something hangs. */
 export const stoppedBy = (state: EmbeddedState, ticket: string, { sinceAt }: Draining): Instant =>
   after(sinceAt, (state.toldStops.byTicket.get(ticket)?.longestMs ?? 0) + SLACK_MS);
 
+/** Adds the ring's tickets to those that are reported: the ring also waits for a report on a ticket without resources. */
+export function watchTickets(turn: Turn, tickets: readonly string[]): void {
+  const { toldStops } = turn.state;
+  const watched = new Set([...toldStops.watched, ...tickets]);
+  turn.state = { ...turn.state, toldStops: { ...toldStops, watched, basis: NOT_CALCULATED } };
+}
+
+/** Reports each ticket whose stops have changed, or were not reported yet. */
 export function tellStops(turn: Turn): void {
-  addTimeouts(turn);
-  const { drains, toldStops } = turn.state;
+  const { state } = turn;
+  const { basis, drains, toldStops } = state;
   const byTicket = new Map(toldStops.byTicket);
-  for (const [ticket, before] of toldStops.byTicket) {
-    const draining = drains.get(ticket);
-    const { longestMs, isIdle } = before;
+  const current = toldStops.basis === basis ? toldStops.byTicket : calculateStops(state);
+  for (const [ticket, { longestMs, isIdle }] of current) {
     const calm = { longestMs, isIdle };
+    const draining = drains.get(ticket);
     const stops =
-      draining === undefined ? calm : { ...calm, stopping: underWay(turn.state, ticket, draining) };
-    if (isSame(before, stops)) continue;
+      draining === undefined
+        ? calm
+        : { ...calm, stopping: underWay(state, draining, calm.longestMs) };
+    if (isSame(byTicket.get(ticket), stops)) continue;
     byTicket.set(ticket, stops);
     emit(turn, { kind: 'change', change: { kind: 'stops', ticket, stops } });
   }
-  turn.state = { ...turn.state, toldStops: { ...toldStops, byTicket } };
+  turn.state = { ...state, toldStops: { ...toldStops, basis, byTicket } };
 }
 
-/** Adds the stop timeouts up again after a change of the configuration. */
-function addTimeouts(turn: Turn): void {
-  const { basis, cib, dependents, toldStops } = turn.state;
-  if (toldStops.basis === basis) return;
-  const byTicket = new Map(toldStops.byTicket);
+function calculateStops(state: EmbeddedState): ReadonlyMap<string, TicketStops> {
+  const { cib, dependents, toldStops } = state;
   const isIdle = areNodesInStandby(cib);
-  for (const ticket of new Set([...byTicket.keys(), ...dependents.keys()])) {
-    const longestMs = longestStopMs(cib, dependents.get(ticket) ?? []);
-    const before = byTicket.get(ticket);
-    if (before?.longestMs === longestMs && before.isIdle === isIdle) continue;
-    const stops = { ...before, longestMs, isIdle };
-    byTicket.set(ticket, stops);
-    emit(turn, { kind: 'change', change: { kind: 'stops', ticket, stops } });
-  }
-  turn.state = { ...turn.state, toldStops: { basis, byTicket } };
+  const tickets = new Set([
+    ...toldStops.watched,
+    ...toldStops.byTicket.keys(),
+    ...dependents.keys(),
+  ]);
+  return new Map(
+    [...tickets].map((ticket) => [
+      ticket,
+      { longestMs: longestStopMs(cib, dependents.get(ticket) ?? []), isIdle },
+    ]),
+  );
 }
 
-function underWay(state: EmbeddedState, ticket: string, draining: Draining): StopsUnderWay {
+function underWay(state: EmbeddedState, draining: Draining, longestMs: number): StopsUnderWay {
   const stuck = undrained(state, draining.waitingFor).find(({ isBlocked }) => isBlocked);
   return {
-    until: stoppedBy(state, ticket, draining),
+    until: after(draining.sinceAt, longestMs + SLACK_MS),
     failure: stuck === undefined ? null : `${stuck.resource}: ${stuck.reason}`,
   };
 }
 
-const isSame = (one: TicketStops, other: TicketStops): boolean =>
+const isSame = (one: TicketStops | undefined, other: TicketStops): boolean =>
+  one?.longestMs === other.longestMs &&
+  one.isIdle === other.isIdle &&
   one.stopping?.until === other.stopping?.until &&
   one.stopping?.failure === other.stopping?.failure;

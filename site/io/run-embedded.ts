@@ -170,6 +170,7 @@ function portOf(run: Run): EmbeddedCluster {
   const request = (): number => (run.lastRequest += 1);
   return {
     load(tickets, done) {
+      give(run, { kind: 'watch', tickets });
       const loaded = storedTickets(run.state.cib, tickets);
       setImmediate(() => {
         done(ok(loaded));
@@ -179,6 +180,9 @@ function portOf(run: Run): EmbeddedCluster {
       const number = request();
       run.commits.set(number, done);
       give(run, { kind: 'commit', request: number, changes });
+    },
+    follow(tickets) {
+      give(run, { kind: 'watch', tickets });
     },
     setAttribute(change, done) {
       const number = request();
@@ -192,8 +196,10 @@ function portOf(run: Run): EmbeddedCluster {
       run.listeners.add((change) => {
         if (change.kind === 'stops') listener(change.ticket, change.stops);
       });
+      // Read now, so that a later report cannot overtake the changes that lead to it.
+      const { byTicket } = run.state.toldStops;
       setImmediate(() => {
-        for (const [ticket, stops] of run.state.toldStops.byTicket) listener(ticket, stops);
+        for (const [ticket, stops] of byTicket) listener(ticket, stops);
       });
     },
     answer: (request) => answerRequest(changeable(run), request),

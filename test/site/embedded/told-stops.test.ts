@@ -1,0 +1,71 @@
+import { describe, expect, it } from 'vitest';
+import type { XmlElement } from '../../../core/cluster/xml/element.ts';
+import type { TicketStops } from '../../../core/ring/member/ports.ts';
+import { cibDocument } from '../../core/cluster/cib/cib-text.ts';
+import { type Host, boot, commit, finish, finishWrites, give } from './host.ts';
+
+const web = (): XmlElement =>
+  cibDocument({
+    resources: '<primitive id="web" class="ocf" provider="geobooth" type="dummy"/>',
+    constraints: '<rsc_ticket id="c" ticket="T" rsc="web" loss-policy="stop"/>',
+  });
+
+const database = (): XmlElement =>
+  cibDocument({
+    resources: `<clone id="db-clone"><meta_attributes id="m"><nvpair id="p" name="promotable" value="true"/></meta_attributes>
+      <primitive id="db" class="ocf" provider="geobooth" type="dummy"/></clone>`,
+    constraints: `<rsc_ticket id="c" ticket="T" rsc="db-clone" rsc-role="Promoted" loss-policy="demote"/>
+      <rsc_location id="l" rsc="db-clone" node="alpha" role="Promoted" score="100"/>`,
+    nodes: `<node id="1" uname="alpha"><instance_attributes id="i"><nvpair id="s" name="master-db" value="10"/></instance_attributes></node>`,
+  });
+
+const reported = (host: Host, ticket = 'T'): readonly TicketStops[] =>
+  host.changes.flatMap((change) =>
+    change.kind === 'stops' && change.ticket === ticket ? [change.stops] : [],
+  );
+
+describe('the stops that the ring is told', () => {
+  it('cover a ticket without resources, once', () => {
+    const host = boot(web());
+    give(host, { kind: 'watch', tickets: ['T', 'bare'] });
+    give(host, { kind: 'watch', tickets: ['T', 'bare', 'added'] });
+    expect(reported(host, 'bare')).toEqual([{ longestMs: 0, isIdle: false }]);
+    expect(reported(host, 'added')).toEqual([{ longestMs: 0, isIdle: false }]);
+  });
+
+  it('are under way from the first report until the probes have ended', () => {
+    const host = boot(web(), { hanging: ['monitor web'] });
+    expect(reported(host).map(({ stopping }) => stopping?.failure)).toEqual([null]);
+    finish(host, 'monitor web');
+    expect(reported(host).at(-1)).toEqual({ longestMs: 20_000, isIdle: false });
+  });
+
+  it('are under way before a revoke is answered', () => {
+    const host = boot(web(), { hanging: ['stop web'] });
+    commit(host, 'T', true);
+    host.isDiskSlow = true;
+    const request = commit(host, 'T', false);
+    expect(reported(host).at(-1)?.stopping).toBeDefined();
+    expect(host.commits.has(request)).toBe(false);
+    finishWrites(host);
+    expect(host.commits.has(request)).toBe(true);
+  });
+
+  it('do not end with a failed demote, but with the stop that follows it', () => {
+    const host = boot(database(), { answers: { 'demote db': 1 }, hanging: ['stop db'] });
+    commit(host, 'T', true);
+    expect(host.promoted).toContain('db');
+    host.changes.length = 0;
+    commit(host, 'T', false);
+    expect(reported(host).filter(({ stopping }) => stopping === undefined)).toEqual([]);
+    finish(host, 'stop db');
+    expect(reported(host).at(-1)?.stopping).toBeUndefined();
+  });
+
+  it('name the resource that neither demotes nor stops', () => {
+    const host = boot(database(), { answers: { 'demote db': 1, 'stop db': 1 } });
+    commit(host, 'T', true);
+    commit(host, 'T', false);
+    expect(reported(host).at(-1)?.stopping?.failure).toMatch(/^db: .*cleanup db$/);
+  });
+});
