@@ -70,6 +70,7 @@ const openOwn: DaemonRole['openCluster'] = async (
       const { close, takeSeat, ...opened } = runPacemaker({
         clock: bootClock(),
         log: world.log,
+        report,
         isLeaseEnforced: settings.local.isLeaseEnforced,
       });
       const seat = await takeSeat({ stateDir: settings.stateDir, ring: settings.config.name });
@@ -78,13 +79,7 @@ const openOwn: DaemonRole['openCluster'] = async (
         const message = `${seat.error.message}; if this site has no Pacemaker, set cluster = embedded in NAME.local.conf`;
         return err({ ...seat.error, message });
       }
-      const { watchStops } = await import('./io/pacemaker/stops.ts');
-      const stops = watchStops(opened.port, { report, clock: world.clock });
-      const end = (): Promise<void> => {
-        stops.close();
-        return Promise.resolve(close());
-      };
-      return ok({ ...opened, port: stops.port, report, seat: seat.value, close: end });
+      return ok({ ...opened, report, seat: seat.value, close: () => Promise.resolve(close()) });
     }
     case 'embedded':
       return openEmbedded(settings, world);

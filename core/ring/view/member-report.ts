@@ -139,6 +139,8 @@ export type ClusterTicketReport = Pick<
 > & {
   /** What the cluster's configuration allows the stops of all resources; absent: unknown. */
   readonly longestStopMs?: number;
+  /** Why the loss of the ticket would leave resources running; absent: it would stop them. */
+  readonly cannotStop?: string;
   /** All nodes are in standby. */
   readonly isIdle?: boolean;
 };

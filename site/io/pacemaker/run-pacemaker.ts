@@ -11,12 +11,16 @@ import type { Clock, Log } from '../../../core/ring/member/ports.ts';
 import type { ToolCall } from '../../pacemaker/contract.ts';
 import { drivePacemaker, type PacemakerDriver } from '../../pacemaker/drive.ts';
 import { contradictions, shortcomings, startPacemaker } from '../../pacemaker/step.ts';
+import { type StopsWorld, watchStops } from '../../pacemaker/watch-stops.ts';
+import type { Report } from '../cluster-report.ts';
 import { startTool } from './tool.ts';
 
 export interface PacemakerOptions {
   /** Its alarm belongs to this site alone. */
   readonly clock: Clock;
   readonly log: Log;
+  /** Reads the resources of tickets, to learn of their stops. */
+  readonly report: Report;
   /** False: the operator has set `dead-man = off`, so the cluster does not enforce leases. */
   readonly isLeaseEnforced: boolean;
   /** The tools, found on PATH, or their paths. */
@@ -48,6 +52,7 @@ export function runPacemaker(options: PacemakerOptions): PacemakerCluster {
         // While the folder is missing, only the regular looks find a change.
         watcher ??= watchFolder(cibFolder, () => {
           driver.lookSoon();
+          stops.pollSoon();
         });
         const program = programs?.[tool] ?? tool;
         return startTool({ program, ...call, outputCharactersMax: XML_MAX_CHARACTERS }, done);
@@ -55,17 +60,30 @@ export function runPacemaker(options: PacemakerOptions): PacemakerCluster {
     },
     startPacemaker(options),
   );
+  const stops = watchStops(driver, stopsWorld(options));
   return {
-    port: driver.port,
+    port: stops.port,
     shortcomings: () => shortcomings(driver.state()),
     changedThere: () => contradictions(driver.state()),
     takeSeat: (of) => takeSeat(driver, of, log),
     close: () => {
       watcher?.close();
+      stops.close();
       driver.close();
     },
   };
 }
+
+const stopsWorld = ({ clock, report }: PacemakerOptions): StopsWorld => ({
+  now: () => clock.now(),
+  after: (ms, call) => {
+    const timer = setTimeout(call, ms).unref();
+    return () => {
+      clearTimeout(timer);
+    };
+  },
+  report: (tickets, done) => void report(tickets).then(done),
+});
 
 function watchFolder(folder: string, onChange: () => void): FSWatcher | null {
   try {

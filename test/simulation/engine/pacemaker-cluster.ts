@@ -4,10 +4,16 @@
  * attribute that ends with the lease.
  */
 import type { ClusterPort, ClusterTicket } from '../../../core/ring/member/ports.ts';
+import type { ClusterTicketReport } from '../../../core/ring/view/member-report.ts';
 import type { ToolCall } from '../../../site/pacemaker/contract.ts';
 import type { ToolExit } from '../../../site/pacemaker/crm-ticket-arguments.ts';
 import { drivePacemaker, type PacemakerDriver } from '../../../site/pacemaker/drive.ts';
 import { contradictions, startPacemaker } from '../../../site/pacemaker/step.ts';
+import {
+  type StopsWatch,
+  type StopsWorld,
+  watchStops,
+} from '../../../site/pacemaker/watch-stops.ts';
 import { virtualCib } from '../../support/virtual-cib.ts';
 import type { PacemakerVersion } from '../plan.ts';
 import type { Disk } from './disk.ts';
@@ -18,7 +24,6 @@ import {
   type ClusterHealth,
   type ClusterScene,
   type SiteCluster,
-  stopsTeller,
 } from './site-cluster.ts';
 
 export interface PacemakerCluster extends SiteCluster {
@@ -87,15 +92,14 @@ export function createPacemakerCluster(scene: PacemakerScene): PacemakerCluster 
   const seats = new WeakMap<Disk, readonly string[]>();
   let tokens = 0;
   let driver: PacemakerDriver | null = null;
-  let tellStops = (_ticket: string): void => undefined;
+  let stops: StopsWatch | null = null;
   return {
     stored,
     resources,
     freeAtMs: tools.freeAtMs,
     giveUp: () => undefined,
-    tellStops: (ticket) => {
-      tellStops(ticket);
-    },
+    // Pacemaker announces no stop: the daemon polls.
+    tellStops: () => undefined,
     grantByHand: (ticket) => {
       byHand(ticket, '-g');
     },
@@ -111,16 +115,8 @@ export function createPacemakerCluster(scene: PacemakerScene): PacemakerCluster 
         run: (call: ToolCall, done: (exit: ToolExit) => void) => tools.run(daemon, call, done),
       };
       driver = drivePacemaker(world, startPacemaker({ isLeaseEnforced: true }));
-      return {
-        ...driver.port,
-        onStops: (listener) => {
-          tellStops = stopsTeller(scene, daemon, listener);
-          for (const ticket of tickets)
-            time.after(0, () => {
-              tellStops(ticket);
-            });
-        },
-      };
+      stops = watchStops(driver, stopsWorld(scene, daemon, stored));
+      return stops.port;
     },
     takeSeat: (done) => {
       const { disk } = host();
@@ -140,6 +136,65 @@ export function createPacemakerCluster(scene: PacemakerScene): PacemakerCluster 
         byHand(...next.replace('--grant', '-g').replace('--revoke', '-r').split(' ').slice(2));
     },
     isUnguarded: (ticket) => cib.leaseEndMs(ticket) === null,
+  };
+}
+
+/** Reading the whole CIB and planning with it takes this much longer than a tool. */
+const PLANNING_MS = 200;
+/** The daemon gives up on a report after this time. */
+const REPORT_MS_MAX = 5000;
+
+/** A report shows the cluster as it was some time before the daemon gets it. */
+function stopsWorld(
+  scene: PacemakerScene,
+  { clock, reply }: ClusterDaemon,
+  stored: ReadonlyMap<string, ClusterTicket>,
+): StopsWorld {
+  const { time } = scene;
+  const after: StopsWorld['after'] = (ms, call) => {
+    let isCancelled = false;
+    const due = time.after(ms, () => {
+      reply(() => {
+        if (!isCancelled) call();
+      });
+    });
+    return () => {
+      isCancelled = true;
+      time.cancel(due);
+    };
+  };
+  return {
+    now: () => clock.now(),
+    after,
+    report: (tickets, done) => {
+      const { commitMs, failure } = worstOf(scene.tickets.map(scene.health));
+      if (failure === 'before' || commitMs > REPORT_MS_MAX)
+        return void after(Math.min(commitMs, REPORT_MS_MAX), () => done(new Map()));
+      time.after(commitMs * SENT, () => {
+        const reports = new Map(tickets.map((one) => [one, reportOn(scene, one, stored.get(one))]));
+        after(commitMs * (1 - SENT) + PLANNING_MS, () => done(reports));
+      });
+    },
+  };
+}
+
+/** What the shipped watcher adds to the timeouts, which `longestStops` of the scene includes. */
+const ADDED_MS = 2000;
+
+/** One resource, named like its ticket. */
+function reportOn(
+  { resources, longestStops, isIdle }: PacemakerScene,
+  ticket: string,
+  stored: ClusterTicket | undefined,
+): ClusterTicketReport {
+  const now = resources.state(ticket);
+  const isWaitedFor = stored?.granted !== true && now !== 'stopped';
+  return {
+    resources: [{ id: ticket, state: now === 'running' ? 'started' : now, reason: '' }],
+    waitingFor: isWaitedFor ? [{ resource: ticket, reason: '' }] : [],
+    obstacles: [],
+    longestStopMs: Math.max(0, (longestStops.get(ticket) ?? 0) - ADDED_MS),
+    isIdle,
   };
 }
 

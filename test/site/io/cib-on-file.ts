@@ -81,6 +81,7 @@ export const withCibadminAt = (cibadmin: string): Pick<PacemakerOptions, 'progra
 export function open(more: Partial<PacemakerOptions> = {}) {
   const events: LogEvent[] = [];
   const { port, close, ...opened } = runPacemaker({
+    report: () => Promise.resolve(new Map()),
     clock: bootClock(),
     log: { write: (event) => void events.push(event) },
     isLeaseEnforced: true,

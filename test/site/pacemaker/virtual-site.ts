@@ -26,6 +26,7 @@ export function virtualSite(behave: (call: ToolCall) => Behaviour = () => TOOL_M
   const site = {
     behave,
     cib,
+    time,
     /** Tools that were run, with their arguments. */
     calls,
     events,
