@@ -8,6 +8,7 @@ import type { Problem, Result } from '../../core/base/problem.ts';
 import type { HeldBack } from '../../core/cluster/cib/cluster-report.ts';
 import { heldBack } from '../../core/cluster/scheduler/explain/held-back.ts';
 import { areNodesInStandby } from '../../core/cluster/scheduler/in-standby.ts';
+import { cannotStopReasons } from '../../core/cluster/scheduler/ticket-loss/cannot-stop.ts';
 import { longestStops } from '../../core/cluster/scheduler/ticket-loss/longest-stop.ts';
 import { tiesIn, type Ties } from '../../core/cluster/scheduler/ticket-loss/ties.ts';
 import { ticketReport, tiedResources, type ClusterSnapshot } from '../cluster/ticket-report.ts';
@@ -28,6 +29,7 @@ interface Plans {
   readonly heldBack: Map<string, ReadonlyMap<string, HeldBack>>;
   readonly ties: Ties;
   readonly longestStops: Readonly<Record<string, number>>;
+  readonly cannotStop: ReadonlyMap<string, string>;
   readonly isIdle: boolean;
 }
 
@@ -39,6 +41,7 @@ export function clusterReports(look: () => Promise<Result<ClusterSnapshot, Probl
     heldBack: new Map(),
     ties: new Map(),
     longestStops: {},
+    cannotStop: new Map(),
     isIdle: false,
   };
   return async (tickets) => {
@@ -58,10 +61,11 @@ export function clusterReports(look: () => Promise<Result<ClusterSnapshot, Probl
         heldBack: new Map(),
         ties: tiesIn(cib),
         longestStops: longestStops(cib),
+        cannotStop: cannotStopReasons(cib, sinceEpochS),
         isIdle: areNodesInStandby(cib),
       };
     }
-    const { heldBack: planned, ties, longestStops: stopsMs, isIdle } = plans;
+    const { heldBack: planned, ties, longestStops: stopsMs, cannotStop, isIdle } = plans;
     const tied = tiedResources(snapshot);
     await planAll(
       snapshot,
@@ -78,12 +82,16 @@ export function clusterReports(look: () => Promise<Result<ClusterSnapshot, Probl
             heldBack: planned.get(ticket) ?? new Map(),
           }),
           longestStopMs: stopsMs[ticket] ?? 0,
+          ...withReason(cannotStop.get(ticket)),
           isIdle,
         },
       ]),
     );
   };
 }
+
+const withReason = (cannotStop: string | undefined): Pick<ClusterTicketReport, 'cannotStop'> =>
+  cannotStop === undefined ? {} : { cannotStop };
 
 async function planAll(
   snapshot: ClusterSnapshot,

@@ -4,7 +4,7 @@
  */
 import type { Cib } from '../../cib/model.ts';
 import { lossPolicyFor } from '../../cib/query.ts';
-import { type Link, linksOf } from './links.ts';
+import { type Link, type StopOrder, linksOf, stopOrdersOf } from './links.ts';
 import { type Member, idsOf, membersOf } from '../host-primitives.ts';
 import { isHolding } from '../resource-state.ts';
 import { type Scene, stateOf } from '../host-state.ts';
@@ -12,6 +12,8 @@ import { type Scene, stateOf } from '../host-state.ts';
 export interface Dependent extends Member {
   /** The loss of the ticket demotes the resource instead of stopping it. */
   readonly isOnlyPromoted: boolean;
+  /** A constraint of the ticket has this effect on the resource; false: the resource only follows another one. */
+  readonly isTied: boolean;
 }
 
 /** The effect of a loss; when several apply, stopping wins over demoting. */
@@ -30,8 +32,20 @@ export function ticketDependents(cib: Cib, ticket: string): readonly (readonly D
   }
   if (effects.size === 0) return [];
   const links = linksOf(cib, members);
+  const tied = new Map(effects);
   spread(effects, links);
-  return listsOf(members, effects, links);
+  const affected = members.filter((member) => effects.has(member));
+  const orders = [
+    ...links.filter(({ base, follower }) => effects.has(base) && effects.has(follower)),
+    ...stopOrdersOf(cib, affected),
+  ];
+  return listsOf(affected, orders).map((list) =>
+    list.map((member) => ({
+      ...member,
+      isOnlyPromoted: effects.get(member) === 'demotes',
+      isTied: tied.get(member) === effects.get(member),
+    })),
+  );
 }
 
 function effectOn(cib: Cib, ticket: string, member: Member): Effect | null {
@@ -69,31 +83,28 @@ function spread(effects: Map<Member, Effect>, links: readonly Link[]): void {
   }
 }
 
-/** Puts linked members into one list, each after the members that it needs. */
+/** Puts ordered members into one list, each after the members that stop later. */
 function listsOf(
   members: readonly Member[],
-  effects: ReadonlyMap<Member, Effect>,
-  links: readonly Link[],
-): readonly (readonly Dependent[])[] {
-  const concerned = links.filter(
-    ({ base, follower }) => effects.has(base) && effects.has(follower),
-  );
+  orders: readonly StopOrder[],
+): readonly (readonly Member[])[] {
   const placed = new Set<Member>();
-  const lists: Dependent[][] = [];
+  const lists: (readonly Member[])[] = [];
   for (const member of members) {
-    if (!effects.has(member) || placed.has(member)) continue;
-    const together = connected(member, concerned);
+    if (placed.has(member)) continue;
+    const together = connected(member, orders);
     for (const one of together) placed.add(one);
-    const ordered = inOrder(
-      members.filter((one) => together.has(one)),
-      concerned,
+    lists.push(
+      inOrder(
+        members.filter((one) => together.has(one)),
+        orders,
+      ),
     );
-    lists.push(ordered.map((one) => ({ ...one, isOnlyPromoted: effects.get(one) === 'demotes' })));
   }
   return lists;
 }
 
-function connected(start: Member, links: readonly Link[]): ReadonlySet<Member> {
+function connected(start: Member, links: readonly StopOrder[]): ReadonlySet<Member> {
   const found = new Set([start]);
   for (const at of found) {
     for (const { base, follower } of links) {
@@ -105,7 +116,7 @@ function connected(start: Member, links: readonly Link[]): ReadonlySet<Member> {
 }
 
 /** Sorts bases before their followers; a loop is cut at its first member. */
-function inOrder(members: readonly Member[], links: readonly Link[]): readonly Member[] {
+function inOrder(members: readonly Member[], links: readonly StopOrder[]): readonly Member[] {
   const ordered = new Set<Member>();
   const visiting = new Set<Member>();
   const visit = (member: Member): void => {

@@ -3,9 +3,13 @@ import type { Cib, ResourceRole } from '../../cib/model.ts';
 import { SCORE_INFINITY } from '../../cib/value.ts';
 import { type Member, chainsOf, idsOf } from '../host-primitives.ts';
 
-export interface Link {
+/** If both stop, the follower stops before the base. */
+export interface StopOrder {
   readonly base: Member;
   readonly follower: Member;
+}
+
+export interface Link extends StopOrder {
   /** The state of the base that the follower needs. */
   readonly needs: 'running' | 'promoted';
   /** What happens to the follower when the base loses this state. */
@@ -14,11 +18,7 @@ export interface Link {
 
 /** All links between these members. */
 export function linksOf(cib: Cib, members: readonly Member[]): readonly Link[] {
-  const byId = new Map<string, Member[]>();
-  for (const member of members) {
-    for (const id of idsOf(member)) byId.set(id, [...(byId.get(id) ?? []), member]);
-  }
-  const named = (id: string): readonly Member[] => byId.get(id) ?? [];
+  const named = namesOf(members);
   return [
     ...groupLinks(cib, members),
     ...cib.orders
@@ -30,7 +30,7 @@ export function linksOf(cib: Cib, members: readonly Member[]): readonly Link[] {
           ? pairs(first.resources.flatMap(named), then.resources.flatMap(named), {
               needs: first.action === 'promote' ? 'promoted' : 'running',
               loses: then.action === 'promote' ? 'demotes' : 'stops',
-            })
+            } as const)
           : [],
       ),
     ...cib.colocations
@@ -39,19 +39,39 @@ export function linksOf(cib: Cib, members: readonly Member[]): readonly Link[] {
         pairs(named(primary), named(dependent), {
           needs: isPromoted(primaryRole) ? 'promoted' : 'running',
           loses: isPromoted(dependentRole) ? 'demotes' : 'stops',
-        }),
+        } as const),
       ),
   ];
 }
 
+/** Every order of stops or demotes between these members, also of constraints that make nothing stop. */
+export function stopOrdersOf(cib: Cib, members: readonly Member[]): readonly StopOrder[] {
+  const named = namesOf(members);
+  return cib.orders.flatMap(({ first, then, isSymmetrical }) => {
+    const [firsts, thens] = [first.resources.flatMap(named), then.resources.flatMap(named)];
+    if (isDown(first.action) && isDown(then.action)) return pairs(thens, firsts, {});
+    return isSymmetrical && isUp(first.action) && isUp(then.action) ? pairs(firsts, thens, {}) : [];
+  });
+}
+
+/** Looks members up by any id that a constraint may use for them. */
+function namesOf(members: readonly Member[]): (id: string) => readonly Member[] {
+  const byId = new Map<string, Member[]>();
+  for (const member of members) {
+    for (const id of idsOf(member)) byId.set(id, [...(byId.get(id) ?? []), member]);
+  }
+  return (id) => byId.get(id) ?? [];
+}
+
+export const isDown = (action: string): boolean => action === 'stop' || action === 'demote';
 const isUp = (action: string): boolean => action === 'start' || action === 'promote';
 const isPromoted = (role: ResourceRole | null): boolean => role === 'Promoted';
 
-const pairs = (
+const pairs = <Kind extends object>(
   bases: readonly Member[],
   followers: readonly Member[],
-  kind: Pick<Link, 'needs' | 'loses'>,
-): readonly Link[] =>
+  kind: Kind,
+): readonly (StopOrder & Kind)[] =>
   bases.flatMap((base) => followers.map((follower) => ({ base, follower, ...kind })));
 
 /** Each member of a group needs the one before it. */

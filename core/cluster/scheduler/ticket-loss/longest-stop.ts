@@ -5,20 +5,38 @@ import { isConnection } from '../../cib/read/resources.ts';
 import { cloneSettings } from '../cluster/clone-settings.ts';
 import { type Dependent, ticketDependents } from './dependents.ts';
 
-const STOP = { name: 'stop', intervalMs: 0 };
-
-/** The stop timeouts of the longest list, whose resources stop one after the other; `lists`: from `ticketDependents`. */
+/** The timeouts of the longest list, whose resources stop one after the other; `lists`: from `ticketDependents`. */
 export const longestStopMs = (cib: Cib, lists: readonly (readonly Dependent[])[]): number =>
   Math.max(
     0,
-    ...lists.map((members) =>
-      members.reduce(
-        (sumMs, member) =>
-          sumMs + turnsOf(cib, member, members) * operationTimeoutMs(cib, member.primitive, STOP),
-        0,
-      ),
-    ),
+    ...lists.map((list) => list.reduce((sumMs, member) => sumMs + downMs(cib, member, list), 0)),
   );
+
+/**
+ * The timeouts of all operations that take one member of a list down. The stop counts even if the loss only demotes the
+ * resource: it follows a failed demote, and the guard always runs it.
+ */
+function downMs(cib: Cib, member: Dependent, list: readonly Dependent[]): number {
+  const timeoutMs = (name: string): number =>
+    operationTimeoutMs(cib, member.primitive, { name, intervalMs: 0 });
+  const turns = turnsOf(cib, member, list);
+  if (member.clone === null) return turns * timeoutMs('stop');
+  const { promotedMax, isNotified } = cloneSettings(cib, member.clone.clone, 1);
+  return (
+    turns * timeoutMs('stop') +
+    Math.min(turns, promotedMax) * timeoutMs('demote') +
+    (isNotified ? notificationsOf(cib, member) * timeoutMs('notify') : 0)
+  );
+}
+
+/**
+ * Notifications run before and after a demote, and before a stop; after the stop no instance is left to notify. A site
+ * of one host skips the notifications before an operation if the resource itself has lost the ticket.
+ */
+function notificationsOf(cib: Cib, { clone, isTied }: Dependent): number {
+  const before = cib.isOneHost === true && isTied ? 0 : 1;
+  return clone?.clone.isPromotable === true ? 2 * before + 1 : before;
+}
 
 /** How many instances, on all nodes, stop one after the other in the place of this member of the list. */
 function turnsOf(cib: Cib, { clone, inBundle }: Dependent, list: readonly Dependent[]): number {
