@@ -29,6 +29,8 @@ export type Observation =
       readonly from: string;
       readonly message: RingMessage;
     }
+  /** The daemon tells its cluster to grant a ticket that it has not told it to grant before. */
+  | { readonly kind: 'granting'; readonly host: string; readonly ticket: string }
   /** Stored in the site's cluster, renewals included. */
   | {
       readonly kind: 'written';

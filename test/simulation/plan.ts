@@ -55,12 +55,14 @@ export const plannedStopMs = ({ stopMs, stopTimeoutMs }: HostPlan): number =>
   stopTimeoutMs ?? stopMs;
 
 /** Pacemaker begins to stop them so late at most. */
-const LATE_MS = 2000;
+export const PACEMAKER_LATE_MS = 2000;
 
 /** How long the site tells the ring that its stops may take. */
 export function toldStopMs(plan: HostPlan): number {
   const plannedMs = plannedStopMs(plan);
-  return plannedMs === 0 || plan.pacemaker === undefined ? plannedMs : plannedMs + LATE_MS;
+  return plannedMs === 0 || plan.pacemaker === undefined
+    ? plannedMs
+    : plannedMs + PACEMAKER_LATE_MS;
 }
 
 /** What booth.conf says of a ticket's timing. */
@@ -152,6 +154,17 @@ export type Fault = { readonly forMs: number } & (
     }
   /** The daemon of a Pacemaker site ends, and starts on the other node. */
   | { readonly kind: 'other-node'; readonly host: string }
+  /** Every stop that ends at the site meanwhile fails, and the service runs on until an operator cleans up. */
+  | { readonly kind: 'failing-stops'; readonly host: string }
+  /** The site's cluster is in maintenance mode: it starts and stops nothing. */
+  | { readonly kind: 'maintenance'; readonly host: string }
+  /** From then on the site's stops take that long, and its configuration allows them `stopTimeoutMs`. */
+  | {
+      readonly kind: 'stop-timeout';
+      readonly host: string;
+      readonly stopMs: number;
+      readonly stopTimeoutMs: number;
+    }
   | { readonly kind: 'handler-refuses'; readonly host: string }
   | { readonly kind: 'handler-hangs'; readonly host: string; readonly handlerMs: number }
   | { readonly kind: 'wall-step'; readonly host: string; readonly byMs: number }
@@ -186,6 +199,12 @@ export type Fault = { readonly forMs: number } & (
 /** The host loses some of its memory: only a minority of the ring may (R7). */
 export const isForgetting = ({ kind }: PlanItem): boolean =>
   kind === 'forget' || kind === 'damage' || kind === 'restore' || kind === 'other-node';
+
+/** It changes what the site must declare about its stops. */
+export const isStopChange = (
+  item: PlanItem,
+): item is Extract<PlanItem, { kind: 'maintenance' | 'stop-timeout' }> =>
+  item.kind === 'maintenance' || item.kind === 'stop-timeout';
 
 export type OperatorAct =
   | {

@@ -9,6 +9,7 @@ import { checkScene, violationLine, type CheckerKind, type Violation } from './c
 import { drawPlan } from './draw-plan.ts';
 import { hand, startDaemon } from './engine/daemon.ts';
 import { createRing, runUntil, type Ring } from './engine/ring.ts';
+import type { ExceptionName } from './exceptions.ts';
 import type { Observation } from './observation.ts';
 import { createOperators } from './operators.ts';
 import { configOfPlan } from './plan-config.ts';
@@ -26,6 +27,8 @@ export interface SeedOptions {
   readonly goesOn?: boolean;
 }
 
+export type Excused = Partial<Record<ExceptionName, number>>;
+
 export interface SeedResult {
   readonly seed: number;
   readonly plan: Plan;
@@ -33,6 +36,8 @@ export interface SeedResult {
   readonly violations: readonly Violation[];
   /** How often each fault struck and each thing was seen, so that a test can demand them. */
   readonly counts: Readonly<Record<string, number>>;
+  /** For how many milliseconds each exception of the guarantee covered an overlap. */
+  readonly excused: Excused;
   readonly simulatedMs: number;
   /** Everything that happened. */
   readonly events: number;
@@ -46,6 +51,10 @@ export const runSeed = (seed: number, options: SeedOptions = {}): Promise<SeedRe
 export async function runPlan(plan: Plan, options: SeedOptions = {}): Promise<SeedResult> {
   const violations: Violation[] = [];
   const counts: Record<string, number> = {};
+  const excused: Excused = {};
+  const excuse = (exception: ExceptionName, forMs: number): void => {
+    excused[exception] = (excused[exception] ?? 0) + forMs;
+  };
   const observers: ((seen: Observation) => void)[] = [];
   const ring = createRing({
     config: configOfPlan(plan),
@@ -74,7 +83,7 @@ export async function runPlan(plan: Plan, options: SeedOptions = {}): Promise<Se
     const measure = (what: string, amount: number): void => {
       counts[what] = (counts[what] ?? 0) + Math.round(amount);
     };
-    const { observe } = kind.create(checkScene(ring, plan, { report, measure }));
+    const { observe } = kind.create(checkScene(ring, plan, { report, measure, excuse }));
     observers.push((seen) => {
       // Copies of a host keep no promise that the host has given.
       if (!('host' in seen) || ring.hosts.has(seen.host)) observe(seen);
@@ -86,7 +95,15 @@ export async function runPlan(plan: Plan, options: SeedOptions = {}): Promise<Se
   const isOver = (): boolean => violations.length > 0 && options.goesOn !== true;
   await live(ring, plan, isOver);
   const simulatedMs = ring.time.nowMs();
-  return { seed: plan.seed, plan, violations, counts, simulatedMs, events: ring.time.count() };
+  return {
+    seed: plan.seed,
+    plan,
+    violations,
+    counts,
+    excused,
+    simulatedMs,
+    events: ring.time.count(),
+  };
 }
 
 /** Time for the members' answers to a last question. */

@@ -79,6 +79,10 @@ function strikeHost(ring: Ring, fault: HostFault): () => void {
       return () => {
         repairLater(ring, host);
       };
+    case 'failing-stops':
+    case 'maintenance':
+    case 'stop-timeout':
+      return changeService(host, fault);
     case 'other-node':
       return moveDaemon(ring, host);
     case 'wall-step': {
@@ -111,6 +115,23 @@ function followSlews(ring: Ring, host: Host): void {
   if (host.isSuspended) return;
   const nominal = ring.options.hosts.find(({ name }) => name === host.name)?.clockRate ?? 1;
   setClockRate(host, ring.time.nowMs(), [...host.slews].at(-1)?.rate ?? nominal);
+}
+
+function changeService(
+  { service, cluster }: Host,
+  fault: Extract<HostFault, { kind: 'failing-stops' | 'maintenance' | 'stop-timeout' }>,
+): () => void {
+  if (fault.kind === 'stop-timeout') {
+    service.stopMs = fault.stopMs;
+    service.stopTimeoutMs = fault.stopTimeoutMs;
+    return () => undefined;
+  }
+  const count = fault.kind === 'maintenance' ? 'maintenances' : 'stopFaults';
+  service[count] += 1;
+  return () => {
+    service[count] -= 1;
+    cluster?.resources.catchUp();
+  };
 }
 
 const only = (ticket: string | null): Ailment => (ticket === null ? {} : { ticket });

@@ -81,6 +81,8 @@ function describe(ring: Ring, seen: Observation): string | null {
         leaseUntil === null || host === undefined ? '' : `, lease until ${at(host, leaseUntil)}`;
       return `CLUSTER ${granted ? 'granted' : 'revoked'}${renewed} in term ${String(term)}${until}`;
     }
+    case 'granting':
+      return null;
     case 'resource':
       return `RESOURCES ${seen.state}: ${seen.why}`;
     case 'asked':

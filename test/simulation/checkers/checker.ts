@@ -10,7 +10,8 @@ import type { ResourceState } from '../engine/resources.ts';
 import type { Ring } from '../engine/ring.ts';
 import type { Observation } from '../observation.ts';
 import type { TicketConfig } from '../../../core/ring/config/model.ts';
-import type { Plan, TicketPlan } from '../plan.ts';
+import type { ExceptionName } from '../exceptions.ts';
+import { PACEMAKER_LATE_MS, type Plan, type TicketPlan } from '../plan.ts';
 
 export interface Violation {
   readonly atMs: number;
@@ -42,6 +43,8 @@ export interface CheckScene {
   readonly report: (text: string) => void;
   /** Adds to the counts of the run. */
   readonly measure: (what: string, amount: number) => void;
+  /** Counts an overlap that an exception of the guarantee has covered for that long. */
+  readonly excuse: (exception: ExceptionName, forMs: number) => void;
   /** In the order of booth.conf. */
   readonly hosts: readonly ObservedHost[];
   /** The ticket's values in the booth.conf that the host's daemon runs with, or starts with next. */
@@ -56,7 +59,15 @@ export interface ObservedHost {
   readonly name: string;
   readonly memberId: number;
   readonly isSite: boolean;
-  readonly stopMs: number;
+  readonly isPacemaker: boolean;
+  /** What the configuration of its cluster allows the demotes and stops under a ticket now. */
+  readonly stopTimeoutMs: () => number;
+  /** Its cluster may begin a stop this late. */
+  readonly stopDelayMs: number;
+  readonly hasStopFailed: (ticket: string) => boolean;
+  readonly isInMaintenance: () => boolean;
+  /** Its cluster stores a revoke late or not at all. */
+  readonly isRefusingWrites: () => boolean;
   /** The daemon serves and is not stopped. */
   readonly isServing: () => boolean;
   /** Its booth.conf has no other member, so it needs nobody to renew a lease. */
@@ -79,16 +90,15 @@ export interface ObservedHost {
 export const checkScene = (
   ring: Ring,
   plan: Plan,
-  { report, measure }: Pick<CheckScene, 'report' | 'measure'>,
+  { report, measure, excuse }: Pick<CheckScene, 'report' | 'measure' | 'excuse'>,
 ): CheckScene => ({
   plan,
   nowMs: ring.time.nowMs,
   after: (spanMs, call) => void ring.time.after(spanMs, call),
   report,
   measure,
-  hosts: [...ring.hosts.values()].map((host, index) =>
-    observed(host, plan.hosts[index]?.stopMs ?? 0),
-  ),
+  excuse,
+  hosts: [...ring.hosts.values()].map(observed),
   valuesOf: (host, ticket) => {
     const at = ring.hosts.get(host);
     const inForce = at?.running === null ? at.config : at?.configInForce;
@@ -99,11 +109,20 @@ export const checkScene = (
   },
 });
 
-const observed = (host: Host, stopMs: number): ObservedHost => ({
+const observed = (host: Host): ObservedHost => ({
   name: host.name,
   memberId: host.member.id,
   isSite: host.cluster !== null,
-  stopMs,
+  isPacemaker: host.pacemaker !== null,
+  stopTimeoutMs: () => host.service.stopTimeoutMs,
+  stopDelayMs: host.pacemaker === null ? 0 : PACEMAKER_LATE_MS,
+  hasStopFailed: (ticket) => host.cluster?.resources.hasFailed(ticket) ?? false,
+  isInMaintenance: () => host.service.maintenances > 0,
+  isRefusingWrites: () =>
+    [...host.ailments].some(
+      ({ commitMs, commitFailure, trouble }) =>
+        commitMs !== undefined || commitFailure !== undefined || trouble === 'no-controller',
+    ),
   isServing: () => host.running !== null && host.paused === null,
   isAlone: () => host.configInForce.members.length === 1,
   isAiling: (ticket) =>
@@ -121,14 +140,6 @@ const observed = (host: Host, stopMs: number): ObservedHost => ({
   durableJournal: () => host.disk.durableContent(journalPath(STATE_DIR)),
   busyUntilMs: (ticket) => host.cluster?.freeAtMs(ticket) ?? 0,
 });
-
-/** No daemon serves there and no lease rule is in force (`lease-not-enforced`): the cluster starts what it was last told. */
-export const isAbandoned = (
-  hosts: readonly ObservedHost[],
-  name: string,
-  ticket: string,
-): boolean =>
-  hosts.some((host) => host.name === name && host.isUnguarded(ticket) && !host.isServing());
 
 export const automaticTickets = ({ tickets }: Plan): TicketPlan[] =>
   tickets.filter(({ mode }) => mode === 'automatic');

@@ -4,7 +4,9 @@
  * when its lease is long over starts nothing.
  */
 import type { Observation } from '../observation.ts';
-import { automaticTickets, isAbandoned, type CheckerKind } from './checker.ts';
+import { automaticTickets, type CheckerKind } from './checker.ts';
+import { createSuspensions } from './suspended.ts';
+import { createUnenforcedLeases } from './unenforced-leases.ts';
 
 interface Granted {
   readonly host: string;
@@ -14,37 +16,52 @@ interface Granted {
 
 export const grantTerms: CheckerKind = {
   name: 'grant-terms',
-  create: ({ plan, nowMs, hosts, report }) => {
+  create: (scene) => {
+    const { plan, nowMs, hosts, report } = scene;
     const automatic = new Set(automaticTickets(plan).map(({ name }) => name));
     const last = new Map<string, Granted>();
     /** As each site's cluster has it. */
     const terms = new Map<string, number>();
-    /** The term of the last grant that each site's cluster got. */
-    const grants = new Map<string, number>();
-    /** What a machine that was suspended still believes: it runs on until the first message reaches it. */
-    const outdated = new Set<string>();
-    const onWrite = (seen: Extract<Observation, { kind: 'written' }>): void => {
-      const key = `${seen.host} ${seen.ticket}`;
-      const { granted, term } = seen.change;
-      // A cluster that has forgotten the grant gets the same one again, and the ring is not asked for that.
-      if (!granted || seen.wasGranted || grants.get(key) !== term) outdated.delete(key);
-      terms.set(key, term);
-      if (granted) grants.set(key, term);
+    const suspensions = createSuspensions(scene, () => undefined);
+    const unenforced = createUnenforcedLeases(scene);
+    /** The last term that each member has acknowledged since it last lost its journal. */
+    const known = new Map<string, Map<string, number>>();
+    let forgotAtMs = -Infinity;
+    const isExcused = (host: string, ticket: string): boolean =>
+      suspensions.isExcused(host, ticket) ||
+      hosts.some((site) => site.name === host && unenforced.wasUnenforced(site, ticket, nowMs()));
+    /** With a journal, a ring may lose the only voter that knew the last term. */
+    const isForgotten = (before: Granted, host: string, ticket: string): boolean =>
+      forgotAtMs >= before.atMs && (known.get(host)?.get(ticket) ?? -1) < before.term;
+    const onSent = ({ host, message }: Extract<Observation, { kind: 'sent' }>): void => {
+      if (message.request !== 'heartbeat' || message.command !== 'ack') return;
+      known.set(
+        host,
+        (known.get(host) ?? new Map<string, number>()).set(message.ticket, message.term),
+      );
     };
     return {
       observe: (seen) => {
-        // With a memory, a ring may lose the quorum that knew the last term.
-        if (seen.kind === 'forgot') last.clear();
-        if (seen.kind === 'fault' && seen.isOver && seen.item.kind === 'suspend')
-          for (const name of automatic) outdated.add(`${seen.item.host} ${name}`);
-        if (seen.kind === 'written') onWrite(seen);
+        suspensions.observe(seen);
+        unenforced.observe(seen);
+        if (seen.kind === 'forgot') {
+          forgotAtMs = nowMs();
+          known.delete(seen.host);
+        }
+        if (seen.kind === 'sent') onSent(seen);
+        if (seen.kind === 'written') terms.set(`${seen.host} ${seen.ticket}`, seen.change.term);
         if (seen.kind !== 'resource' || seen.state !== 'running') return;
         const { host, ticket } = seen;
         const term = terms.get(`${host} ${ticket}`);
         if (term === undefined || !automatic.has(ticket)) return;
-        if (outdated.has(`${host} ${ticket}`) || isAbandoned(hosts, host, ticket)) return;
+        if (isExcused(host, ticket)) return;
         const before = last.get(ticket);
-        if (before !== undefined && before.host !== host && term <= before.term)
+        if (
+          before !== undefined &&
+          before.host !== host &&
+          term <= before.term &&
+          !isForgotten(before, host, ticket)
+        )
           report(
             `${host} has ${ticket} granted in term ${String(term)}, ${before.host} had it in term ${String(before.term)} at ${(before.atMs / 1000).toFixed(3)}`,
           );

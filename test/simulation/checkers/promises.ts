@@ -8,6 +8,7 @@ import type { RingMessage } from '../../../core/ring/wire/message.ts';
 import { createArrivals } from './arrivals.ts';
 import { automaticTickets, type CheckerKind, type ObservedHost } from './checker.ts';
 import { driftOf } from './drift.ts';
+import { createUnenforcedLeases } from './unenforced-leases.ts';
 
 interface Promised {
   readonly to: MemberId;
@@ -20,7 +21,9 @@ interface Promised {
 
 export const promises: CheckerKind = {
   name: 'promises',
-  create: ({ plan, nowMs, hosts, valuesOf, report }) => {
+  create: (scene) => {
+    const { plan, nowMs, hosts, valuesOf, report } = scene;
+    const unenforced = createUnenforcedLeases(scene);
     const drift = driftOf(plan);
     const automatic = new Set(automaticTickets(plan).map(({ name }) => name));
     const byId = new Map(hosts.map((host) => [host.memberId, host]));
@@ -43,9 +46,8 @@ export const promises: CheckerKind = {
     };
     const isRunning = (id: number, ticket: string): boolean =>
       byId.get(id)?.resource(ticket) === 'running';
-    /** Without the rules of its lease a Pacemaker cluster goes on while the daemon is stopped. */
     const isGuardedRun = (host: ObservedHost, ticket: string): boolean =>
-      host.resource(ticket) === 'running' && !host.isUnguarded(ticket);
+      host.resource(ticket) === 'running' && !unenforced.wasUnenforced(host, ticket, nowMs());
     /** `host` is about to help `to`. */
     const judge = (host: string, to: MemberId, { ticket, command, term }: RingMessage): void => {
       const before = promised.get(`${host} ${ticket}`);
@@ -103,6 +105,7 @@ export const promises: CheckerKind = {
     return {
       observe: (seen) => {
         arrivals.observe(seen);
+        unenforced.observe(seen);
         if (seen.kind === 'sent') onSent(seen.host, seen.message);
         if (seen.kind === 'arrived') onHeard(seen.host, seen.message);
       },

@@ -25,14 +25,10 @@ export const revoked: CheckerKind = {
           `${ticket} runs at ${host} although an operator revoked it at ${(atMs / 1000).toFixed(3)}`,
         );
     };
-    // `mutual-exclusion` measures how long these last.
-    const suspensions = createSuspensions(
-      { ...scene, measure: () => undefined },
-      (name, ticket) => {
-        if (hosts.find((host) => host.name === name)?.resource(ticket) === 'running')
-          judge(ticket, name);
-      },
-    );
+    const suspensions = createSuspensions(scene, (name, ticket) => {
+      if (hosts.find((host) => host.name === name)?.resource(ticket) === 'running')
+        judge(ticket, name);
+    });
     const book = createOperatorBook(nowMs, {
       revoked: (ticket) => {
         revokedAtMs.set(ticket, nowMs());

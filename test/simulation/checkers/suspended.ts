@@ -1,7 +1,8 @@
 /**
  * What a machine does that stood still, its clocks too: it runs on under a lease that has ended elsewhere, until it
  * hears of that. It is excused from the resume to `timeout` after the first message that can tell it: one of a newer
- * term, or those of two members, whose clocks have gone on. How long it ran beside another site is counted.
+ * term, or those of two members, whose clocks have gone on. A stop that
+ * the suspension has delayed is excused until it ends.
  */
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
 import type { Observation } from '../observation.ts';
@@ -42,9 +43,9 @@ export function createSuspensions(
   const suspended = new Map<string, PlanItem>();
   const grants = new Map<string, Grant>();
   const excuses = new Map<string, Excuse>();
-  /** What is stopped because of that, as late, until it runs again. */
+  /** What is stopped because of that, as late, until it has stopped. */
   const lateStops = new Set<string>();
-  const countOverlap = createOverlapCount(scene, (host) => !suspended.has(host));
+  const stopping = new Set<string>();
   // Messages that are under way for long were sent before the resume.
   const isTimely = plan.hasKey && !plan.items.some(({ kind }) => kind === 'weather');
   const tell = (host: string, ticket: string, told: Excuse): void => {
@@ -101,6 +102,22 @@ export function createSuspensions(
     if (change.granted) grants.set(key, grant);
     else grants.delete(key);
   };
+  const onResource = ({
+    host,
+    ticket,
+    state,
+  }: Extract<Observation, { kind: 'resource' }>): void => {
+    const key = `${host} ${ticket}`;
+    if (state === 'stopping') stopping.add(key);
+    else stopping.delete(key);
+    if (state !== 'stopping') lateStops.delete(key);
+    else if (excuses.has(key)) lateStops.add(key);
+  };
+  const onResume = (host: string): void => {
+    suspended.delete(host);
+    excuse(host, grants);
+    for (const key of stopping) if (key.startsWith(`${host} `)) lateStops.add(key);
+  };
   return {
     observe: (seen) => {
       if (seen.kind === 'arrived') onArrival(seen);
@@ -108,16 +125,11 @@ export function createSuspensions(
       else if (seen.kind === 'fault' && seen.item.kind === 'suspend') {
         const { host } = seen.item;
         if (!seen.isOver) suspended.set(host, suspended.get(host) ?? seen.item);
-        else if (suspended.get(host) === seen.item) {
-          suspended.delete(host);
-          excuse(host, grants);
-        }
+        else if (suspended.get(host) === seen.item) onResume(host);
       }
       // What a daemon has heard dies with it, and its guard only knows the lease.
       if (seen.kind === 'process' && seen.what === 'ended') excuse(seen.host, excuses);
-      if (seen.kind === 'resource' && seen.state === 'running')
-        lateStops.delete(`${seen.host} ${seen.ticket}`);
-      if (seen.kind === 'fault' || seen.kind === 'resource') countOverlap();
+      if (seen.kind === 'resource') onResource(seen);
     },
     isExcused: (host, ticket) => {
       const key = `${host} ${ticket}`;
@@ -130,25 +142,3 @@ export function createSuspensions(
 const isNews = ({ command, leader }: RingMessage, self: number): boolean =>
   command === 'revoke' ||
   (leader !== null && leader !== self && command !== 'req-vote' && command !== 'vote-for');
-
-/** Counts how long what runs under a ticket runs at two sites that do not stand still. */
-function createOverlapCount(
-  { plan, hosts, nowMs, measure }: CheckScene,
-  isAwake: (host: string) => boolean,
-): () => void {
-  const hasSuspensions = plan.items.some(({ kind }) => kind === 'suspend');
-  const sinceMs = new Map<string, number>();
-  return () => {
-    if (!hasSuspensions) return;
-    for (const { name, mode } of plan.tickets) {
-      if (mode === 'manual') continue;
-      const running = hosts.filter(
-        (host) => host.resource(name) === 'running' && isAwake(host.name),
-      );
-      const before = sinceMs.get(name);
-      if (before !== undefined) measure('ms twice after a suspension', nowMs() - before);
-      if (running.length > 1) sinceMs.set(name, nowMs());
-      else sinceMs.delete(name);
-    }
-  };
-}

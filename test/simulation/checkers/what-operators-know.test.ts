@@ -64,7 +64,7 @@ test.each([
   ],
   ['accepted, and refused by the handler', [force, more(1), told(1, 'handler-failed')], false],
   ['accepted, and failed: it may yet be stored', [force, more(1), told(1, 'failed')], true],
-  ['granted', [force, more(1), written(true), told(1, 'success')], true],
+  ['granted: it skips no later stop', [force, more(1), written(true), told(1, 'success')], false],
   [
     'granted and revoked',
     [force, more(1), written(true), told(1, 'success'), written(false)],
@@ -73,10 +73,13 @@ test.each([
   ['granted before, and refused', [written(true), force, told(1, 'overgrant')], false],
   ['not forced at all', [asked(1), more(1), written(true)], false],
 ])('a forced grant that was %s', (_what, story, isForced) => {
-  const forced = createForcedGrants();
+  const runs = [{ site: { name: 'A' } }, { site: { name: 'B' } }];
+  let active: typeof runs = [];
+  const forced = createForcedGrants({ of: () => active });
   for (const seen of story) forced.observe(seen);
-  expect(forced.isForced('db', 'A')).toBe(isForced);
-  expect(forced.isForced('db', 'B')).toBe(false);
+  active = runs;
+  forced.observe({ kind: 'granting', host: 'A', ticket: 'db' });
+  expect(runs.map(forced.isSkipped)).toEqual([false, isForced]);
 });
 
 const held = [asked(1), more(1), told(1, 'success')];

@@ -269,9 +269,26 @@ function portsOf(
     journal: withoutHangs(journalOf(ring, host, journal), (afterMs, call) => {
       later(ring, host, afterMs, call);
     }),
-    cluster: port,
+    cluster: port === null ? null : observedPort(ring, host, port),
     handlers: handlersOf(ring, host),
     log: logOf(ring, host),
+  };
+}
+
+/** Shows the moment at which the daemon decides on a start, which a slow cluster carries out later. */
+function observedPort(ring: Ring, { name }: Host, port: ClusterPort): ClusterPort {
+  const granted = new Set<string>();
+  return {
+    ...port,
+    commit: (changes, done) => {
+      for (const { ticket, granted: isGranted } of changes) {
+        if (isGranted && !granted.has(ticket))
+          ring.observe({ kind: 'granting', host: name, ticket });
+        if (isGranted) granted.add(ticket);
+        else granted.delete(ticket);
+      }
+      port.commit(changes, done);
+    },
   };
 }
 

@@ -19,6 +19,7 @@ export interface Host {
   readonly cluster: SiteCluster | null;
   /** The same cluster, if it is one of Pacemaker. */
   readonly pacemaker: PacemakerCluster | null;
+  readonly service: ServiceSettings;
   /** Where the daemon of a Pacemaker site can run instead. */
   otherNode: OtherNode;
   /** Another one after each boot. */
@@ -44,6 +45,18 @@ export interface Host {
   downs: number;
   /** Faults that keep this run of it stopped at the moment. */
   pauses: number;
+}
+
+/** How the resources of a site behave now, and how its cluster is configured for them. */
+export interface ServiceSettings {
+  /** How long the demotes and stops under a ticket take. */
+  stopMs: number;
+  /** What the configuration allows them. */
+  stopTimeoutMs: number;
+  /** Faults that keep the cluster in maintenance mode. */
+  maintenances: number;
+  /** Faults that make stops fail. */
+  stopFaults: number;
 }
 
 export interface OtherNode {

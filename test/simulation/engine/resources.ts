@@ -3,6 +3,7 @@
  * time to stop when the grant is taken away or the lease that came with it ends (R14: the guard).
  */
 import type { Due, TrueTime } from './events.ts';
+import type { ServiceSettings } from './host.ts';
 
 export type ResourceState = 'stopped' | 'running' | 'stopping';
 
@@ -13,6 +14,10 @@ export interface Resources {
   readonly state: (ticket: string) => ResourceState;
   /** True time at which what stops will have stopped; null: it does not stop at the moment. */
   readonly stoppedAtMs: (ticket: string) => number | null;
+  /** A stop has failed: the state stays `stopping` until a stop succeeds. */
+  readonly hasFailed: (ticket: string) => boolean;
+  /** Maintenance mode has ended, or an operator has cleaned up: catches up with the grants and revokes. */
+  readonly catchUp: () => void;
   /** True time at which the guard stops what runs; null: no lease ends it. */
   readonly guardedUntilMs: (ticket: string) => number | null;
   /** When the cluster stops them by itself; at a Pacemaker site that may be before the end of the lease (R19). */
@@ -28,8 +33,7 @@ export interface Resources {
 
 export interface ResourcesScene {
   readonly time: TrueTime;
-  /** How long the ticket's resources take to stop here. */
-  readonly stopMs: (ticket: string) => number;
+  readonly settings: () => ServiceSettings;
   readonly onChange: (ticket: string, state: ResourceState, why: string) => void;
 }
 
@@ -38,15 +42,24 @@ interface Run {
   stoppedAtMs: number | null;
   guardedUntil: TrueMoment | null;
   guard: Due | null;
+  isWanted: boolean;
+  hasFailed: boolean;
 }
 
-export function createResources({ time, stopMs, onChange }: ResourcesScene): Resources {
+export function createResources({ time, settings, onChange }: ResourcesScene): Resources {
   const runs = new Map<string, Run>();
   let isShuttingDown = false;
   const runOf = (ticket: string): Run => {
     const found = runs.get(ticket);
     if (found !== undefined) return found;
-    const run: Run = { state: 'stopped', stoppedAtMs: null, guardedUntil: null, guard: null };
+    const run: Run = {
+      state: 'stopped',
+      stoppedAtMs: null,
+      guardedUntil: null,
+      guard: null,
+      isWanted: false,
+      hasFailed: false,
+    };
     runs.set(ticket, run);
     return run;
   };
@@ -56,16 +69,27 @@ export function createResources({ time, stopMs, onChange }: ResourcesScene): Res
     onChange(ticket, state, why);
   };
   const beginStop = (ticket: string, run: Run, why: string): void => {
-    if (run.state !== 'running') return;
-    const endsAtMs = time.nowMs() + stopMs(ticket);
+    run.isWanted = false;
+    if (run.state === 'running' && settings().maintenances === 0) runStop(ticket, run, why);
+  };
+  const runStop = (ticket: string, run: Run, why: string): void => {
+    const endsAtMs = time.nowMs() + settings().stopMs;
     run.stoppedAtMs = endsAtMs;
     become(ticket, run, 'stopping', why);
     time.at(endsAtMs, () => {
       // Granted again meanwhile: it runs on, or stops anew.
       if (run.stoppedAtMs !== endsAtMs) return;
       run.stoppedAtMs = null;
-      become(ticket, run, 'stopped', 'its stop is done');
+      run.hasFailed = settings().stopFaults > 0;
+      if (!run.hasFailed) become(ticket, run, 'stopped', 'its stop is done');
     });
+  };
+  const start = (ticket: string, run: Run): void => {
+    run.isWanted = true;
+    if (settings().maintenances > 0) return;
+    run.stoppedAtMs = null;
+    run.hasFailed = false;
+    become(ticket, run, 'running', 'granted');
   };
   const endGuard = (run: Run): void => {
     if (run.guard !== null) time.cancel(run.guard);
@@ -81,6 +105,14 @@ export function createResources({ time, stopMs, onChange }: ResourcesScene): Res
   return {
     state: (ticket) => runOf(ticket).state,
     stoppedAtMs: (ticket) => runOf(ticket).stoppedAtMs,
+    hasFailed: (ticket) => runOf(ticket).hasFailed,
+    catchUp: () => {
+      for (const [ticket, run] of runs) {
+        if (run.isWanted) start(ticket, run);
+        else if (run.hasFailed && run.stoppedAtMs === null) runStop(ticket, run, 'cleaned up');
+        else beginStop(ticket, run, 'maintenance mode has ended');
+      }
+    },
     guardedUntilMs: (ticket) => runOf(ticket).guardedUntil?.() ?? null,
     stopsAtMs: (ticket) => runOf(ticket).guardedUntil?.() ?? null,
     grant: (ticket, until) => {
@@ -91,8 +123,7 @@ export function createResources({ time, stopMs, onChange }: ResourcesScene): Res
       if (until !== null && until() <= time.nowMs())
         return beginStop(ticket, run, 'its lease is over');
       if (isShuttingDown) return;
-      run.stoppedAtMs = null;
-      become(ticket, run, 'running', 'granted');
+      start(ticket, run);
       planGuard(ticket, run);
     },
     revoke: (ticket) => {

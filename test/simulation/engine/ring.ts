@@ -9,7 +9,7 @@ import type { AuthKey } from '../../../core/ring/wire/authentication.ts';
 import { decodeDatagram } from '../../../core/ring/wire/decode-datagram.ts';
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
 import type { Observe } from '../observation.ts';
-import { type HostPlan, toldStopMs } from '../plan.ts';
+import { type HostPlan, plannedStopMs, toldStopMs } from '../plan.ts';
 import { withMembers } from '../plan-config.ts';
 import { createDisk, type Disk } from './disk.ts';
 import { type TrueTime, createTrueTime } from './events.ts';
@@ -169,6 +169,12 @@ export function createRing(options: RingOptions): Ring {
       disk: newDisk(() => host),
       cluster: pacemaker ?? (member.role === 'site' ? createSiteCluster(scene) : null),
       pacemaker,
+      service: {
+        stopMs: plan.stopMs,
+        stopTimeoutMs: plannedStopMs(plan),
+        maintenances: 0,
+        stopFaults: 0,
+      },
       otherNode: { disk: newDisk(() => host), bootId: 'boot-1 elsewhere', aheadMs: 1_000_000 },
       clock: {
         rate: plan.clockRate,
@@ -207,7 +213,7 @@ export function createRing(options: RingOptions): Ring {
   }
 
   function clusterScene(hostOf: () => Host, plan: HostPlan, hostTime: HostTime): ClusterScene {
-    const { name, stopMs } = plan;
+    const { name } = plan;
     const longestMs = toldStopMs(plan);
     return {
       time: hostTime,
@@ -217,7 +223,7 @@ export function createRing(options: RingOptions): Ring {
       ),
       resources: createResources({
         time: hostTime,
-        stopMs: () => stopMs,
+        settings: () => hostOf().service,
         onChange: (ticket, state, why) => {
           observe({ kind: 'resource', host: name, ticket, state, why });
           hostOf().cluster?.tellStops(ticket);

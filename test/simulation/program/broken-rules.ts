@@ -1,7 +1,7 @@
 /** What each checker stands for, in a sentence, for a reader of its violation. */
 const sentences: Readonly<Record<string, string>> = {
   'mutual-exclusion':
-    'the promise itself: a ticket never runs at two sites, and what stops gets acquire-after first (R1 to R9)',
+    'the promise itself: the service of a ticket never runs at two sites, outside the exceptions of the manual',
   promises:
     'who has acked a holder helps nobody else before that promise is over, nor while the ticket runs at home (R2, R5, R7, R8)',
   'lease-end':

@@ -1,7 +1,7 @@
 /** Runs seeds in worker threads of this very program, each one seed at a time. */
 import { isMainThread, parentPort, Worker } from 'node:worker_threads';
 import type { Violation } from '../checkers/checker.ts';
-import { runPlan } from '../run-seed.ts';
+import { type Excused, runPlan } from '../run-seed.ts';
 import { planOfSeed, type ThemedSeed } from '../themed-seed.ts';
 
 /** What comes back of a seed. */
@@ -9,6 +9,7 @@ export interface SeedReport {
   readonly of: ThemedSeed;
   readonly violations: readonly Violation[];
   readonly counts: Readonly<Record<string, number>>;
+  readonly excused: Excused;
   readonly simulatedMs: number;
 }
 
@@ -34,8 +35,8 @@ export function serveCrew(): void {
 }
 
 async function reportOf(of: ThemedSeed): Promise<SeedReport> {
-  const { violations, counts, simulatedMs } = await runPlan(planOfSeed(of));
-  return { of, violations, counts, simulatedMs };
+  const { violations, counts, excused, simulatedMs } = await runPlan(planOfSeed(of));
+  return { of, violations, counts, excused, simulatedMs };
 }
 
 export const createCrew = (program: string, jobs: number): Crew => ({

@@ -59,7 +59,10 @@ async function runOne(options: Extract<SimulatorOptions, { mode: 'one' }>): Prom
   const onLine = (line: string): void => {
     lines.push(line);
   };
-  const { violations, counts, simulatedMs } = await runPlan(plan, isTraced ? { onLine } : {});
+  const { violations, counts, excused, simulatedMs } = await runPlan(
+    plan,
+    isTraced ? { onLine } : {},
+  );
   const [first] = violations;
   const code = first === undefined ? 0 : 1;
   if (first !== undefined && keepIn !== null && story.keptAs !== null) {
@@ -69,14 +72,20 @@ async function runOne(options: Extract<SimulatorOptions, { mode: 'one' }>): Prom
   }
   if (!isText) {
     const trace = isTraced ? { trace: lines } : {};
-    return print(`${JSON.stringify({ plan, violations, counts, simulatedMs, ...trace })}\n`, code);
+    return print(
+      `${JSON.stringify({ plan, violations, counts, excusedMs: excused, simulatedMs, ...trace })}\n`,
+      code,
+    );
   }
   const told = isTraced ? [traceHead, ...lines] : violations.map(violationLine);
   const end =
     first === undefined
       ? `no promise was broken in ${String(simulatedMs / 1000)} s`
       : `broken: ${brokenRule(first.checker)}`;
-  return print(`${[...told, '', end].join('\n')}\n`, code);
+  const overlaps = Object.entries(excused).map(
+    ([name, forMs]) => `the exception ${name} covered an overlap of ${(forMs / 1000).toFixed(1)} s`,
+  );
+  return print(`${[...told, '', ...overlaps, end].join('\n')}\n`, code);
 }
 
 function storyOf(what: ThemedSeed | string): Story {

@@ -1,6 +1,12 @@
 /** What many seeds came to, for people and as JSON. */
 import type { SeedReport } from './crew.ts';
 import { seedText } from '../themed-seed.ts';
+import {
+  addExcused,
+  emptyExceptionTable,
+  exceptionLines,
+  type ExceptionTable,
+} from './exception-table.ts';
 import { keepCommand } from './keep.ts';
 import { seedOption } from './story.ts';
 import type { DirectedReport } from './directed.ts';
@@ -20,6 +26,8 @@ export interface Summary {
   processorMs: number;
   wallMs: number;
   readonly counts: Record<string, number>;
+  /** Of the seeds, with and without a theme. */
+  readonly exceptions: ExceptionTable;
   readonly broken: SeedReport[];
 }
 
@@ -36,6 +44,7 @@ export const emptySummary = (from: number): Summary => ({
   processorMs: 0,
   wallMs: 0,
   counts: {},
+  exceptions: emptyExceptionTable(),
   broken: [],
 });
 
@@ -45,6 +54,7 @@ export function addReport(summary: Summary, report: SeedReport): void {
   summary.simulatedMs += report.simulatedMs;
   for (const [what, count] of Object.entries(report.counts))
     summary.counts[what] = (summary.counts[what] ?? 0) + count;
+  addExcused(summary.exceptions, report.excused);
   if (report.violations.length > 0) summary.broken.push(report);
 }
 
@@ -74,6 +84,7 @@ export function summaryText(summary: Summary): string {
     `speed: ${hoursPerMinute(summary).toFixed(0)} simulated hours per minute and processor`,
     `processor time: ${(processorMs / 60_000).toFixed(1)} minutes, directed plans included`,
     `seen: ${sorted.map(([what, count]) => `${what} ${String(count)}`).join(', ')}`,
+    ...exceptionLines(summary.exceptions),
     ...violationsText(summary),
     '',
   ].join('\n');
@@ -112,6 +123,7 @@ export const summaryJson = (summary: Summary): string =>
     processorSecs: summary.processorMs / 1000,
     hoursPerMinutePerCore: hoursPerMinute(summary),
     counts: summary.counts,
+    exceptions: Object.fromEntries(summary.exceptions),
     directedPlans: summary.directed.played,
     brokenPlans: summary.directed.broken.map(({ story, violations }) => ({
       plan: story.name,

@@ -1,0 +1,76 @@
+/** The exceptions `busy-pacemaker` and `unacknowledged-change`: why a Pacemaker site stops later than the ring expects. */
+import type { Observation } from '../observation.ts';
+import { isStopChange, leastQuorum, type PlanItem } from '../plan.ts';
+import type { CheckScene } from './checker.ts';
+import type { ServiceRun } from './service-runs.ts';
+
+export interface PacemakerDelays {
+  readonly observe: (seen: Observation) => void;
+  /** For how long a busy cluster has delayed the stop of the run so far. */
+  readonly busyMs: (run: ServiceRun) => number;
+  /** The stops of the run became longer or impossible, and a fault kept a quorum from acknowledging that. */
+  readonly isUnacknowledged: (run: ServiceRun) => boolean;
+}
+
+/** A busy cluster is asked again this late, and checks dates once a second. */
+const LATE_MS = 1500;
+/** The daemon notices a change of the configuration and announces it within this time. */
+const NOTICE_MS = 5000;
+
+interface BusySpan {
+  readonly host: string;
+  readonly fromMs: number;
+  untilMs: number;
+}
+
+interface StopChange {
+  readonly atMs: number;
+  /** Another fault was in force before a quorum had acknowledged the change. */
+  isHindered: boolean;
+  /** By ticket: the members that have acknowledged a heartbeat since the daemon could know. */
+  readonly acks: Map<string, Set<string>>;
+}
+
+export function createPacemakerDelays({ plan, hosts, nowMs }: CheckScene): PacemakerDelays {
+  const sites = new Set(hosts.flatMap(({ name, isPacemaker }) => (isPacemaker ? name : [])));
+  const spans = new Map<PlanItem, BusySpan>();
+  const changes = new Map<string, StopChange>();
+  const quorum = leastQuorum(plan);
+  let faults = 0;
+  const onFault = ({ item, isOver }: Extract<Observation, { kind: 'fault' }>): void => {
+    if (isStopChange(item)) {
+      if (sites.has(item.host) && !isOver)
+        changes.set(item.host, { atMs: nowMs(), isHindered: faults > 0, acks: new Map() });
+      return;
+    }
+    faults += isOver ? -1 : 1;
+    for (const change of changes.values()) change.isHindered ||= nowMs() < change.atMs + NOTICE_MS;
+    if (item.kind !== 'cluster-trouble' || item.trouble === 'refuses') return;
+    const span = spans.get(item) ?? { host: item.host, fromMs: nowMs(), untilMs: Infinity };
+    if (isOver) span.untilMs = nowMs() + LATE_MS;
+    spans.set(item, span);
+  };
+  const onAck = ({ host, from, message }: Extract<Observation, { kind: 'arrived' }>): void => {
+    const change = changes.get(host);
+    if (change === undefined || nowMs() < change.atMs + NOTICE_MS) return;
+    if (message.command !== 'ack' || message.request !== 'heartbeat') return;
+    change.acks.set(message.ticket, (change.acks.get(message.ticket) ?? new Set()).add(from));
+  };
+  return {
+    observe: (seen) => {
+      if (seen.kind === 'fault') onFault(seen);
+      else if (seen.kind === 'arrived') onAck(seen);
+    },
+    busyMs: ({ site, stop }) => {
+      const atMs = stop?.beganAtMs ?? nowMs();
+      const inForce = [...spans.values()].filter(
+        ({ host, fromMs, untilMs }) => host === site.name && fromMs <= atMs && atMs <= untilMs,
+      );
+      return Math.max(0, ...inForce.map(({ fromMs }) => atMs - fromMs));
+    },
+    isUnacknowledged: ({ site, ticket }) => {
+      const change = changes.get(site.name);
+      return change?.isHindered === true && 1 + (change.acks.get(ticket)?.size ?? 0) < quorum;
+    },
+  };
+}

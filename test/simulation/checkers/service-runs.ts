@@ -1,0 +1,66 @@
+/** Records each run of a service at a site, from its start until it has stopped, and whom the site had heard before. */
+import type { RingMessage } from '../../../core/ring/wire/message.ts';
+import type { Observation } from '../observation.ts';
+import type { CheckScene, ObservedHost } from './checker.ts';
+
+export interface ServiceRun {
+  readonly site: ObservedHost;
+  readonly ticket: string;
+  readonly startedAtMs: number;
+  /** For how long each other site had been silent when the daemon told its cluster to start; absent: always. */
+  readonly silentMs: ReadonlyMap<string, number>;
+  /** null: the stop has not begun. */
+  stop: { readonly beganAtMs: number; readonly timeoutMs: number } | null;
+}
+
+export interface ServiceRuns {
+  readonly observe: (seen: Observation) => void;
+  /** The runs that have not ended, oldest first; also those on a suspended machine. */
+  readonly of: (ticket: string) => readonly ServiceRun[];
+}
+
+export function createServiceRuns({ hosts, nowMs }: CheckScene): ServiceRuns {
+  const sites = new Map(hosts.filter(({ isSite }) => isSite).map((site) => [site.name, site]));
+  const runs = new Map<string, readonly ServiceRun[]>();
+  const sentAtMs = new WeakMap<RingMessage, number>();
+  /** By receiver and ticket: when each site sent the newest message that has arrived. */
+  const heard = new Map<string, Map<string, number>>();
+  const silences = new Map<string, ReadonlyMap<string, number>>();
+  const of = (ticket: string): readonly ServiceRun[] => runs.get(ticket) ?? [];
+  const onArrival = ({ host, from, message }: Extract<Observation, { kind: 'arrived' }>): void => {
+    if (!sites.has(from) || sites.get(host)?.isServing() !== true) return;
+    const key = `${host} ${message.ticket}`;
+    const senders = heard.get(key) ?? new Map<string, number>();
+    senders.set(from, Math.max(senders.get(from) ?? 0, sentAtMs.get(message) ?? 0));
+    heard.set(key, senders);
+  };
+  const onResource = ({
+    host,
+    ticket,
+    state,
+  }: Extract<Observation, { kind: 'resource' }>): void => {
+    const site = sites.get(host);
+    if (site === undefined) return;
+    const others = of(ticket).filter((run) => run.site !== site);
+    const own = of(ticket).find((run) => run.site === site);
+    if (state === 'stopped') runs.set(ticket, others);
+    else if (state === 'running') {
+      const silentMs = silences.get(`${host} ${ticket}`) ?? new Map<string, number>();
+      runs.set(ticket, [...others, { site, ticket, startedAtMs: nowMs(), silentMs, stop: null }]);
+    } else if (own !== undefined)
+      own.stop = { beganAtMs: nowMs(), timeoutMs: site.stopTimeoutMs() };
+  };
+  return {
+    of,
+    observe: (seen) => {
+      if (seen.kind === 'sent' && sites.has(seen.host)) sentAtMs.set(seen.message, nowMs());
+      else if (seen.kind === 'arrived') onArrival(seen);
+      else if (seen.kind === 'resource') onResource(seen);
+      else if (seen.kind === 'granting') {
+        const key = `${seen.host} ${seen.ticket}`;
+        const senders = [...(heard.get(key) ?? [])];
+        silences.set(key, new Map(senders.map(([from, atMs]) => [from, nowMs() - atMs])));
+      }
+    },
+  };
+}
