@@ -1,10 +1,14 @@
-/** Logs members that are lost or back, by the reports that members request from each other anyway. */
+/**
+ * Logs members that are lost or back, and tickets that have lost their holder, by the reports that members request from
+ * each other anyway.
+ */
 import type { Member } from '../../ring/member/model.ts';
 import type { Clock, Log } from '../../ring/member/ports.ts';
 import type { ReportsDocument } from '../../ring/view/member-report.ts';
 import { ringState } from '../../ring/view/readiness.ts';
 import { newRingWatch, watchRing } from '../../ring/view/ring-watch.ts';
 import { ringDocument } from '../../ring/view/ring-view.ts';
+import { unheldEvent, unheldTickets } from '../../ring/view/unheld-tickets.ts';
 import { heartbeatMs } from './peer-reports.ts';
 
 export interface MemberWatchOptions {
@@ -22,6 +26,7 @@ export function watchMembers(
   reports: () => ReportsDocument,
 ): () => void {
   let watch = newRingWatch;
+  let unheld: ReadonlySet<string> = new Set();
   let timer: NodeJS.Timeout;
   const lookLater = (): void => {
     timer = setTimeout(look, heartbeatMs(member)).unref();
@@ -29,11 +34,15 @@ export function watchMembers(
   const look = (): void => {
     const moment = { now: clock.now(), epochMs: clock.epochMs() };
     const { config, formatTime } = member.setup;
-    const ring = ringState({ config, ring: ringDocument(member, moment), reports: reports() });
+    const sight = { config, ring: ringDocument(member, moment), reports: reports() };
+    const ring = ringState(sight);
     const delayMs = HEARTBEATS * heartbeatMs(member);
     const found = watchRing(watch, ring, moment, { delayMs, formatTime });
     ({ watch } = found);
     for (const event of found.events) log.write(event);
+    const before = unheld;
+    unheld = unheldTickets(sight, ring);
+    for (const ticket of unheld) if (!before.has(ticket)) log.write(unheldEvent(ticket));
     lookLater();
   };
   lookLater();

@@ -4,6 +4,17 @@
  */
 import type { LogEvent } from '../../base/log-event.ts';
 import { FREEZE, isHeldAfter, type HistoryDraft, type HistoryRecord } from './record.ts';
+import {
+  heldBy,
+  isLossKnown,
+  isUnbroken,
+  standingIn,
+  termIn,
+  textIn,
+  type Held,
+  type Observed,
+  type Standing,
+} from './standing.ts';
 
 /** What is known of a ticket from earlier events, and needed to understand the next one. */
 export interface TicketView {
@@ -26,16 +37,6 @@ interface Election {
   readonly candidate: string | null;
 }
 
-interface Held {
-  readonly kind: 'held';
-  readonly site: string;
-  /** The last term in which the site held the ticket; null: unknown. */
-  readonly term: number | null;
-}
-
-type Standing =
-  { readonly kind: 'unknown' } | Held | { readonly kind: 'lost' } | { readonly kind: 'revoked' };
-
 type Ending = Pick<HistoryDraft, 'by' | 'why'> & { readonly event: 'release' | 'loss' };
 
 /** A request of an operator that is not finished. */
@@ -53,15 +54,6 @@ interface Announced {
   readonly by: string;
   /** The request comes from the same address. */
   readonly client: string | null;
-}
-
-export interface Observed {
-  readonly event: LogEvent;
-  readonly timeEpochMs: number;
-  /** Address of the client whose request is being handled; null: none. */
-  readonly client: string | null;
-  /** Address of this member. */
-  readonly self: string;
 }
 
 export interface Observation {
@@ -83,7 +75,7 @@ export function viewAfter(view: TicketView, record: HistoryRecord): TicketView {
   const isHeld = isHeldAfter(record);
   if (isHeld === null) return view;
   if (isHeld && record.site !== null)
-    return { ...view, standing: { kind: 'held', site: record.site, term: record.term } };
+    return { ...view, standing: heldBy(record.site, record.term, null) };
   return { ...view, standing: { kind: record.event === 'revoke' ? 'revoked' : 'lost' } };
 }
 
@@ -93,6 +85,8 @@ export function observe(view: TicketView, observed: Observed): Observation {
   switch (event) {
     case 'state':
       return onState(view, observed);
+    case 'ticket-unheld':
+      return onUnheld(view, observed);
     case 'voted':
       return only({ ...view, election: electionIn(fields, textIn(fields, 'candidate')) });
     case 'change-asked':
@@ -241,20 +235,27 @@ function onSecondGrant(view: TicketView, observed: Observed): Observation {
   return { view, drafts: [{ ...draft, by: 'operator', isForced: true, why }] };
 }
 
-const isSameStanding = (one: Standing, other: Standing): boolean =>
-  one.kind === 'held' && other.kind === 'held' ? one.site === other.site : one.kind === other.kind;
+/** The other members have confirmed that the last holder has lost the ticket. */
+function onUnheld(view: TicketView, observed: Observed): Observation {
+  const { standing } = view;
+  if (standing.kind !== 'held') return only(view);
+  return {
+    view: { ...view, standing: { kind: 'lost' }, ending: null },
+    drafts: [lossOf(view, observed, standing)],
+  };
+}
 
 function onState(view: TicketView, observed: Observed): Observation {
   const { fields } = observed.event;
   const isOwn = textIn(fields, 'reason') !== null;
   const election = isOwn ? electionIn(fields, observed.self) : view.election;
   const known = { ...view, election };
-  const next = standingIn(known, observed);
+  const next = standingIn(view.standing, observed);
   const { standing } = view;
-  const isSame = isSameStanding(next, standing);
-  if (isSame && next.kind === 'held' && next.term !== null)
-    return only({ ...known, standing: next });
-  if (isSame || next.kind === 'unknown') return only(known);
+  if (standing.kind === 'held' && next.kind === 'held' && isUnbroken(standing, next))
+    return onStillHeld(known, observed, standing, next);
+  if (next.kind === 'unknown' || (next.kind === standing.kind && next.kind !== 'held'))
+    return only(known);
   const settled = { ...newTicketView, standing: next };
   switch (next.kind) {
     case 'held': {
@@ -274,38 +275,42 @@ function onState(view: TicketView, observed: Observed): Observation {
       const draft = { ...draftOf(observed, 'revoke', site), by };
       return { view: { ...settled, ask }, drafts: [draft] };
     }
-    case 'lost': {
-      // Keep request and reason: the election of the next holder may have begun already.
-      if (standing.kind !== 'held') return only(known);
-      return {
-        view: { ...settled, ask: known.ask, election },
-        drafts: [lossOf(known, observed, standing)],
-      };
-    }
+    case 'lost':
+      return standing.kind === 'held' ? onNoHolder(known, observed, standing) : only(known);
   }
+}
+
+function onStillHeld(view: TicketView, observed: Observed, before: Held, now: Held): Observation {
+  const { site } = now;
+  const standing = heldBy(site, now.term ?? before.term, now.token ?? before.token);
+  const kept = { ...view, standing };
+  // An operator may have asked for the ticket here while its holder was not heard.
+  const isRefused = before.unheardEpochMs !== null && isBeaten(kept, site);
+  return isRefused ? onFailure(kept, observed, `${site} still holds the ticket`) : only(kept);
+}
+
+function onNoHolder(view: TicketView, observed: Observed, held: Held): Observation {
+  if (!isLossKnown(held, observed)) {
+    const unheardEpochMs = held.unheardEpochMs ?? observed.timeEpochMs;
+    return only({ ...view, standing: { ...held, unheardEpochMs } });
+  }
+  // Keep request and reason: the election of the next holder may have begun already.
+  const { ask, election } = view;
+  return {
+    view: { ...newTicketView, standing: { kind: 'lost' }, ask, election },
+    drafts: [lossOf(view, observed, held)],
+  };
 }
 
 /** A grant that was requested here has failed if another site got the ticket. */
 function beaten(view: TicketView, observed: Observed, site: string): readonly HistoryDraft[] {
-  const { ask } = view;
-  const isBeaten = ask?.change === 'grant' && ask.isBegun && ask.site !== site;
-  return isBeaten ? onFailure(view, observed, `${site} got the ticket first`).drafts : [];
+  return isBeaten(view, site)
+    ? onFailure(view, observed, `${site} got the ticket first`).drafts
+    : [];
 }
 
-/** As in `booth list`, `none` means revoked, and `NONE` unknown. */
-function standingIn(view: TicketView, { event: { fields }, self }: Observed): Standing {
-  if (fields['isHeldHere'] === true) return { kind: 'held', site: self, term: termIn(fields) };
-  const leader = textIn(fields, 'leader');
-  const state = textIn(fields, 'state');
-  if (leader === 'none') return { kind: 'revoked' };
-  const wasHere = view.standing.kind === 'held' && view.standing.site === self;
-  // The member has just started and has not heard from the others yet.
-  const isJustStarted = fields['before'] === 'init' && textIn(fields, 'why') === '';
-  if (leader === 'NONE' && (state === 'init' || isJustStarted) && !wasHere)
-    return { kind: 'unknown' };
-  const isElsewhere = leader !== null && leader !== 'NONE' && leader !== self;
-  return isElsewhere ? { kind: 'held', site: leader, term: termIn(fields) } : { kind: 'lost' };
-}
+const isBeaten = ({ ask }: TicketView, site: string): boolean =>
+  ask?.change === 'grant' && ask.isBegun && ask.site !== site;
 
 function grantOf(view: TicketView, observed: Observed, site: string): HistoryDraft {
   const draft = draftOf(observed, 'grant', site);
@@ -333,7 +338,8 @@ function causeOf(
   return standing.kind === 'unknown' && reason === 'none' ? 'ring' : 'failover';
 }
 
-function lossOf({ ending }: TicketView, observed: Observed, { site, term }: Held): HistoryDraft {
+function lossOf({ ending }: TicketView, observed: Observed, held: Held): HistoryDraft {
+  const { site, term, unheardEpochMs } = held;
   // The term of the lease, not that of an election that has begun since.
   const draft = { ...draftOf(observed, 'loss', site), term };
   if (site === observed.self) {
@@ -345,6 +351,7 @@ function lossOf({ ending }: TicketView, observed: Observed, { site, term }: Held
   if (observed.event.fields['isLate'] === true) return draft;
   return {
     ...draft,
+    timeEpochMs: unheardEpochMs ?? draft.timeEpochMs,
     by: 'expiry',
     why: `no renewal from ${site} arrived here before its lease expired`,
   };
@@ -381,15 +388,4 @@ function askerOf({ announced }: TicketView, { client }: Observed): string {
 function reasonIn({ message, fields }: LogEvent): string {
   const prefix = `${textIn(fields, 'ticket') ?? ''}: `;
   return message.startsWith(prefix) ? message.slice(prefix.length) : message;
-}
-
-/** The term in which the ticket is held. If this member learned of it late, its own term is a different one. */
-function termIn(fields: LogEvent['fields']): number | null {
-  const term = fields[fields['isLate'] === true ? 'heldTerm' : 'term'];
-  return typeof term === 'number' ? term : null;
-}
-
-function textIn(fields: LogEvent['fields'], name: string): string | null {
-  const value = fields[name];
-  return typeof value === 'string' ? value : null;
 }

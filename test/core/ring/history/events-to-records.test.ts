@@ -41,6 +41,8 @@ const elected = state({ state: 'leader', leader: HERE, isHeldHere: false });
 const notKnown = state({ state: 'follower', leader: 'NONE', why: 'x' });
 const revoked = state({ state: 'init', leader: 'none', why: 'revoked by an operator' });
 const follows = (leader: string): Heard => state({ state: 'follower', leader, why: 'x' });
+const withToken = (token: number): Heard => state({ state: 'follower', leader: THERE, token });
+const standsInVain = state({ state: 'candidate', leader: 'NONE', reason: 'ticket-lost' });
 const justStarted = state({ before: 'init', state: 'follower', leader: 'NONE', why: '' });
 const asked: Heard = ['grant-requested', { isForced: false }];
 const overHttp = (change: string, outcome: string | null): Heard => [
@@ -135,10 +137,16 @@ const cases: readonly Case[] = [
       follows(THERE),
     ],
     [
-      `loss ${THERE} expiry done`,
+      'loss 192.0.2.3 expiry done',
       `grant ${THERE} failover done`,
       `grant - operator at ${CLIENT} failed`,
     ],
+    [record('grant', '192.0.2.3')],
+  ],
+  [
+    'an operator wants it here, where nobody hears that, and the holder keeps it',
+    [notKnown, asked, follows(THERE), notKnown, follows(THERE)],
+    [`grant - operator at ${CLIENT} failed`],
     [record('grant', THERE)],
   ],
   [
@@ -186,6 +194,33 @@ const cases: readonly Case[] = [
     [['rival-leader'], follows(THERE)],
     [`loss ${HERE} ring done`, `grant ${THERE} failover done`],
     [record('grant', HERE)],
+  ],
+  [
+    'this member is cut off, and the holder has kept its lease',
+    [withToken(2), notKnown, standsInVain, notKnown, withToken(2)],
+    [`grant ${THERE} ring done`],
+  ],
+  [
+    'this member is cut off, and the holder names no token',
+    [notKnown, standsInVain, follows(THERE)],
+    [],
+    [record('grant', THERE)],
+  ],
+  [
+    'this member is cut off, and the holder has lost the ticket and won it again',
+    [withToken(2), notKnown, follows(THERE), withToken(4)],
+    [`grant ${THERE} ring done`, `loss ${THERE} expiry done`, `grant ${THERE} failover done`],
+  ],
+  [
+    'the holder dies, and no site takes over',
+    [notKnown, ['ticket-unheld'], standsInVain, ['ticket-unheld']],
+    [`loss ${THERE} expiry done`],
+    [record('grant', THERE)],
+  ],
+  [
+    'the holder restarts, and confirms its lease in a new term',
+    [withToken(2), state({ state: 'follower', leader: THERE, term: 3, token: 2 })],
+    [`grant ${THERE} ring done`],
   ],
   ['a restart changes nothing', [justStarted, follows(THERE)], [], [record('grant', THERE)]],
   ['a restart inside the lease changes nothing', [held], [], [record('grant', HERE)]],
@@ -264,7 +299,7 @@ describe('the history of a ticket', () => {
   });
 
   it('has a loss in the term it was held in, though the next election has begun', () => {
-    const next = { state: 'candidate', before: 'follower', leader: 'NONE', why: 'x', term: 5 };
+    const next = { state: 'leader', before: 'candidate', leader: HERE, why: 'x', term: 5 };
     const event = {
       level: 'info',
       event: 'state',

@@ -1,0 +1,52 @@
+/**
+ * Finds the tickets that certainly have no holder. A member that hears no renewal cannot tell that alone: it may be the
+ * one that is cut off.
+ */
+import type { LogEvent } from '../../base/log-event.ts';
+import type { TicketConfig } from '../config/model.ts';
+import { leaseSpanMs } from '../ticket/lease-times.ts';
+import { ticketIn } from './member-report.ts';
+import type { RingSight, SeenMember } from './reachability.ts';
+import type { RingState } from './readiness.ts';
+
+/** The names of the tickets whose last lease has expired without a successor. */
+export function unheldTickets({ config, ring }: RingSight, state: RingState): ReadonlySet<string> {
+  const unknown = new Set(
+    ring.tickets
+      .filter((one) => one.state === 'unknown' && one.term > 0)
+      .filter(({ abstainsMs, frozen }) => abstainsMs === null && frozen === undefined)
+      .map(({ ticket }) => ticket),
+  );
+  const sites = state.seen.filter(({ member, isSelf }) => member.role === 'site' && !isSelf);
+  const unheld = config.tickets
+    .filter(({ name, mode }) => mode === 'automatic' && unknown.has(name))
+    .filter((ticket) =>
+      sites.every((site) => deniesHolding(site, ticket) || hasNoQuorum(site, ticket, state)),
+    );
+  return new Set(unheld.map(({ name }) => name));
+}
+
+export const unheldEvent = (ticket: string): LogEvent => ({
+  level: 'warning',
+  event: 'ticket-unheld',
+  message: `${ticket}: the other members confirm that no site holds the ticket`,
+  fields: { ticket },
+});
+
+/** A report that is older than a lease may be from before the site got the ticket. */
+const deniesHolding = ({ report, told }: SeenMember, ticket: TicketConfig): boolean =>
+  told?.problem === null &&
+  (told.agoMs ?? Infinity) < leaseSpanMs(ticket) &&
+  ticketIn(report, ticket.name)?.isHeldHere === false;
+
+/** So many members have not heard the site during the same lease that the others are no quorum. */
+function hasNoQuorum(site: SeenMember, ticket: TicketConfig, { seen, quorum }: RingState): boolean {
+  // This member knows no holder, so it has acknowledged no renewal for at least `expire`.
+  const ownMs = Math.max(ticket.expireMs, site.heardAgoMs ?? 0);
+  const witnesses = seen.filter(({ isSelf, report, told }) => {
+    if (isSelf) return true;
+    const theirMs = report?.heard.find(({ address }) => address === site.address)?.agoMs ?? 0;
+    return Math.min(theirMs, ownMs - (told?.agoMs ?? Infinity)) > leaseSpanMs(ticket);
+  });
+  return seen.length - witnesses.length < quorum;
+}
