@@ -69,6 +69,11 @@ export const MovePlanDocument = Type.Object(
     obstacles: Type.Array(Type.Object({ code: Type.String(), message: Type.String() }), {
       description: 'reasons why the move would not start; empty: it would start',
     }),
+    waits: Type.Optional(
+      Type.Array(Type.String(), {
+        description: 'what the move would wait for before it stops anything',
+      }),
+    ),
     stops: Type.Array(Type.String(), { description: 'resources that run now and would stop' }),
     starts: Type.Array(Type.String(), {
       description: 'resources that would start at the new site',
@@ -81,7 +86,10 @@ export const MovePlanDocument = Type.Object(
     warnings: Type.Optional(
       Type.Array(Type.String(), { description: 'what may go wrong at the new site later' }),
     ),
-    gapMs: Type.Number({ description: 'least downtime in ms: acquire-after of the ticket' }),
+    gapMs: Type.Number({
+      description:
+        'least downtime in ms: 0, or acquire-after of the ticket if the sites cannot confirm the stop to each other',
+    }),
     command: Type.Optional(Type.String({ description: 'the command that does the same' })),
   },
   { title: 'MovePlan' },

@@ -58,7 +58,13 @@ const ChangePart = ({ plan: { change, site, stops, starts } }: { plan: ChangePla
     <Part what="Starts" at={site} ids={starts} />
   );
 
-const doubtsOf = ({ to, lacking, warnings = [] }: MovePlanDocument): readonly string[] => [
+const doubtsOf = ({
+  to,
+  lacking,
+  warnings = [],
+  waits = [],
+}: MovePlanDocument): readonly string[] => [
+  ...waits.map((text) => `waits first, while the service keeps running: ${text}`),
   ...(lacking.length === 0 ? [] : [`not tied to the ticket at ${to}: ${lacking.join(', ')}`]),
   ...warnings,
 ];

@@ -13,7 +13,9 @@ export const moveDocument = ({ order, stage, steps, returning }: MoveState): Ope
   from: order.from,
   user: order.user,
   startedEpochMs: order.startedEpochMs,
-  ...(returning === null ? { untilEpochMs: order.startedEpochMs + order.timeoutMs } : {}),
+  ...(returning === null
+    ? { untilEpochMs: (steps[0]?.endedEpochMs ?? order.startedEpochMs) + order.timeoutMs }
+    : {}),
   state: stage.kind === 'ended' ? 'ended' : 'under-way',
   outcome: stage.kind === 'ended' ? stage.outcome : null,
   message: stage.kind === 'ended' ? stage.message : null,

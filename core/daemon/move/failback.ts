@@ -76,7 +76,8 @@ function watchTicket(
   let isReturning = false;
   const bringBack = async (): Promise<void> => {
     const plan = await moves.plan({ ticket, site: home });
-    if (!plan.ok || plan.value.obstacles.length > 0 || isExcluded(member, ticket)) {
+    const isReady = plan.ok && [...plan.value.obstacles, ...(plan.value.waits ?? [])].length === 0;
+    if (!isReady || isExcluded(member, ticket)) {
       watch = unsettled(watch, moment().now);
       return;
     }

@@ -11,6 +11,8 @@ import type {
   SiteRequest,
 } from '../../ring/move/model.ts';
 import { sendHome } from '../../ring/move/return-home.ts';
+import { canVote } from '../../ring/move/voters.ts';
+import { quorumOf } from '../../ring/ticket/quorum.ts';
 import { stepMove } from '../../ring/move/step.ts';
 import type { Decision } from '../../ring/move/progress.ts';
 import { shownRevoke } from '../../ring/ticket/state.ts';
@@ -93,9 +95,9 @@ export function runMove(first: MoveState, ports: MovePorts): MoveRun {
   };
 }
 
-/** Observes both sites, and who holds the ticket as far as this member knows. */
+/** Observes both sites, the other voters if the move needs them, and who holds the ticket as far as this member knows. */
 export async function observeMove(
-  { order }: Pick<MoveState, 'order'>,
+  { order, stage }: Pick<MoveState, 'order' | 'stage'>,
   { member, moment, observe }: Pick<MovePorts, 'member' | 'moment' | 'observe'>,
 ): Promise<Omit<Sight, 'answer'>> {
   const seen = (address: string) => {
@@ -104,10 +106,20 @@ export async function observeMove(
     return { kind: 'silent', reason: 'it is no longer a member of the ring' } as const;
   };
   const [from, to] = await Promise.all([seen(order.from), seen(order.to)]);
+  const { members } = member.setup.config;
+  const config = member.tickets.get(order.ticket)?.config;
+  const quorum = config?.mode === 'manual' ? 0 : quorumOf(members);
+  const needsOthers = stage.kind === 'check' && [from, to].filter(canVote).length < quorum;
+  const others = await Promise.all(
+    (needsOthers ? members : [])
+      .map(({ address }) => address.text)
+      .filter((address) => address !== order.from && address !== order.to)
+      .map(async (address) => ({ address, seen: await seen(address) })),
+  );
   const { now, epochMs } = moment();
-  const timing = member.tickets.get(order.ticket)?.config ?? { expireMs: 0, acquireAfterMs: 0 };
+  const timing = config ?? { expireMs: 0, acquireAfterMs: 0 };
   const holder = holderOf(member, order.ticket, moment());
-  return { nowMs: now, epochMs, timing, holder, from, to };
+  return { nowMs: now, epochMs, timing, holder, from, to, quorum, others };
 }
 
 const memberAt = (member: Member, address: string): RingMember | null =>

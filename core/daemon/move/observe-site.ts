@@ -39,6 +39,10 @@ export function siteObserver(here: Here, ask: RingReports['ask']): ObserveSite {
     }
     const found = asked.value.tickets.find((one) => one.ticket === ticket);
     if (found !== undefined) return { kind: 'report', ticket: found };
+    // An arbitrator reports only the tickets for which it does not vote.
+    if (site.role === 'arbitrator' && !asked.value.isJournalUsable)
+      return { kind: 'silent', reason: 'it cannot write its journal' };
+    if (site.role === 'arbitrator') return { kind: 'mute', reason: 'it is an arbitrator' };
     return { kind: 'silent', reason: 'the ticket is not configured there' };
   };
 }

@@ -58,7 +58,7 @@ function notHeld(ticket: string, kind: 'nobody' | 'unknown'): Problem {
   return problem('move-not-held', message);
 }
 
-/** The first site in booth.conf that can take the ticket; sites with an incomplete plan come last. */
+/** The first site in booth.conf that can take the ticket; sites that need a wait, or with an incomplete plan, come last. */
 async function chooseTarget(
   sight: MoveSight,
   order: Omit<MoveOrder, 'to'>,
@@ -73,7 +73,8 @@ async function chooseTarget(
     })),
   );
   const ready = plans.filter(({ plan }) => plan.obstacles.length === 0);
-  const best = ready.find(({ plan }) => plan.unknown.length === 0) ?? ready[0];
+  const prompt = ready.filter(({ plan }) => plan.waits.length === 0);
+  const best = prompt.find(({ plan }) => plan.unknown.length === 0) ?? prompt[0] ?? ready[0];
   if (best !== undefined) return ok({ ...order, to: best.to });
   const reasons = plans.map(({ to, plan }) => `${to}: ${obstacleText(plan.obstacles)}`).join('; ');
   const message = `no other site can take ${order.ticket}${reasons === '' ? '' : ` (${reasons})`}`;
@@ -81,11 +82,11 @@ async function chooseTarget(
 }
 
 const planOf = async (sight: MoveSight, order: MoveOrder): Promise<MovePlan> =>
-  planMove(order, await observeMove({ order }, sight));
+  planMove(order, await observeMove({ order, stage: { kind: 'check' } }, sight));
 
 /** What the move would do at both sites. */
 export async function planDocument(sight: MoveSight, order: MoveOrder): Promise<MovePlanDocument> {
-  const { obstacles, stops, starts, lacking, unknown, warnings, gapMs } = await planOf(
+  const { obstacles, waits, stops, starts, lacking, unknown, warnings, gapMs } = await planOf(
     sight,
     order,
   );
@@ -96,6 +97,7 @@ export async function planDocument(sight: MoveSight, order: MoveOrder): Promise<
     gapMs,
     command: `geo booth ticket move ${order.ticket} ${order.to}`,
     obstacles: [...obstacles],
+    waits: [...waits],
     stops: [...stops],
     starts: [...starts],
     lacking: [...lacking],

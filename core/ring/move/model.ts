@@ -71,7 +71,7 @@ export interface MoveState {
   readonly order: MoveOrder;
   readonly stage: Stage;
   readonly steps: readonly MoveStep[];
-  /** By the clock of `Sight`, like all moments here that end in `Ms`. */
+  /** When the time limit began: anew after the check. By the clock of `Sight`, like all moments here that end in `Ms`. */
   readonly sinceMs: number;
   readonly stageSinceMs: number;
   /** null: the ticket is on its way to the target. */
@@ -126,6 +126,10 @@ export interface Sight {
   readonly holder: HolderSight;
   readonly from: SiteSight;
   readonly to: SiteSight;
+  /** The votes that a grant needs; 0: none, because the ticket is manual. */
+  readonly quorum: number;
+  /** The other members. They are observed only before the move begins, and only if the two sites are no quorum. */
+  readonly others: readonly { readonly address: string; readonly seen: SiteSight }[];
   /** The answer to the request in `asked`, given to one step only; null: none since the last step. */
   readonly answer: Answer | null;
 }

@@ -1,6 +1,7 @@
 /** Plans a move: what stops and starts at both sites, and which obstacles prevent the move. */
 import {
   furtherReason,
+  isUnseen,
   isUp,
   type Obstacle,
   type SiteTicketReport,
@@ -9,10 +10,13 @@ import { untiedHere } from '../view/tied-resources.ts';
 import { untriedHandler } from '../view/untried-handler.ts';
 import { UNMANAGED } from '../view/status-headline.ts';
 import type { MoveOrder, Sight, SiteSight } from './model.ts';
+import { TEMPORARY, waitsOf } from './voters.ts';
 
 export interface MovePlan {
   /** Empty: the move can begin. */
   readonly obstacles: readonly Obstacle[];
+  /** What the move waits for before it stops anything. */
+  readonly waits: readonly string[];
   /** Resources that run at home and will stop, in the order of the configuration. */
   readonly stops: readonly string[];
   /** Resources that will run at the target. */
@@ -23,7 +27,7 @@ export interface MovePlan {
   readonly unknown: readonly string[];
   /** What may go wrong after the move, at the target. */
   readonly warnings: readonly string[];
-  /** The shortest time without running resources: `acquire-after`. */
+  /** The shortest time without running resources: `acquire-after`, unless home confirms that they have stopped. */
   readonly gapMs: number;
 }
 
@@ -77,12 +81,13 @@ export function stopsFirst(seen: SiteSight): string | null {
   return running.map(({ resource, reason }) => named(resource, reason)).join(', ');
 }
 
-type Seen = Pick<Sight, 'holder' | 'from' | 'to' | 'timing'>;
+type Seen = Pick<Sight, 'holder' | 'from' | 'to' | 'timing' | 'quorum' | 'others'>;
 
 export function planMove(order: MoveOrder, seen: Seen): MovePlan {
   const { from, to } = seen;
   return {
     obstacles: obstaclesOf(order, seen),
+    waits: waitsOf(order, seen),
     stops: from.kind === 'report' ? from.ticket.resources.filter(isRunning).map(idOf) : [],
     starts: startsAt(from, to),
     lacking: untiedHere(tiedAt(to), tiedAt(from)),
@@ -90,9 +95,16 @@ export function planMove(order: MoveOrder, seen: Seen): MovePlan {
       (text) => text !== '',
     ),
     warnings: to.kind === 'report' ? (to.ticket.warnings ?? []).map(({ message }) => message) : [],
-    gapMs: seen.timing.acquireAfterMs,
+    gapMs: isStopConfirmed(seen) ? 0 : seen.timing.acquireAfterMs,
   };
 }
+
+/** Home can tell the ring that everything has stopped, and the target understands that. */
+const isStopConfirmed = ({ from, to }: Seen): boolean =>
+  [from, to].every(
+    (site) =>
+      site.kind === 'report' && site.ticket.declaresStops === true && !isUnseen(site.ticket),
+  );
 
 const tiedAt = (site: SiteSight): readonly string[] =>
   site.kind === 'report' ? site.ticket.resources.map(idOf) : [];
@@ -123,6 +135,7 @@ const finalCodes: ReadonlySet<string> = new Set([
   'holder-changed',
   'holder-silent',
   'target-silent',
+  'held-twice',
   UNMANAGED,
 ]);
 
@@ -151,12 +164,16 @@ function obstaclesOf(order: MoveOrder, { holder, from, to }: Seen): readonly Obs
   if (to.kind === 'silent') {
     found.push({ code: 'target-silent', message: `${order.to} does not answer: ${to.reason}` });
   }
+  if ([from, to].every((site) => site.kind === 'report' && site.ticket.manualTerm !== undefined)) {
+    const message = `${order.ticket} is held twice, by ${order.from} and ${order.to}; revoke it at the site that must stop: geo booth ticket revoke ${order.ticket} SITE`;
+    found.push({ code: 'held-twice', message });
+  }
   found.push(...unmanagedAt(order.from, from));
   if (to.kind !== 'report' || order.isForced) return found;
   found.push(...harshLoss(order, from, to.ticket));
   const hasWork = from.kind === 'report' && from.ticket.resources.length > 0;
   const isFor = ({ code }: Obstacle): boolean =>
-    (hasWork || code !== NOTHING_TIED) && code !== NOT_BY_ITSELF;
+    (hasWork || code !== NOTHING_TIED) && code !== NOT_BY_ITSELF && !TEMPORARY.includes(code);
   return [...found, ...to.ticket.obstacles.filter(isFor).map((one) => withRemedy(one, order.to))];
 }
 

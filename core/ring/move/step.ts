@@ -107,13 +107,21 @@ function withAnswer(state: MoveState, answer: Answer): MoveState {
   return { ...state, asked: null, revokes: known, isInStandby: state.isInStandby && !isOver };
 }
 
+/** Waits, while the service still runs, until the ring could grant the ticket to the target at once. */
 function check(state: MoveState, sight: Sight): Decision {
-  const { obstacles } = planMove(state.order, sight);
+  const { obstacles, waits } = planMove(state.order, sight);
   const { holder, from, to } = sight;
   if (obstacles.length > 0 || holder.kind !== 'site') {
     return end(state, sight, 'stayed', obstacleText(obstacles));
   }
-  const begun = { ...state, heldTerm: holder.term, expected: expectedAt(from, to) };
+  const told = setStepMessage(
+    state,
+    waits.length === 0 ? '' : `waiting, because ${waits.join('; ')}`,
+  );
+  if (waits.length > 0) return isOverdue(told, sight) ? tooLong(told, sight) : stay(told);
+  // A long wait must not leave the move too little time once the service has stopped.
+  const sinceMs = sight.nowMs;
+  const begun = { ...told, sinceMs, heldTerm: holder.term, expected: expectedAt(from, to) };
   return ask(begun, firstRequest(from), 'from', sight);
 }
 

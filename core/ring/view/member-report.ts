@@ -83,6 +83,15 @@ const Standby = Type.Object({
 export const SiteTicketReport = Type.Object({
   ticket: Type.String({ maxLength: 63 }),
   isHeldHere: Type.Boolean(),
+  manualTerm: Type.Optional(
+    Type.Integer({ description: 'of a manual ticket that this site holds: the term of its grant' }),
+  ),
+  declaresStops: Type.Optional(
+    Type.Boolean({
+      description:
+        'true: this site tells the ring when its resources have stopped, and acts on that from others',
+    }),
+  ),
   resources: Type.Array(UnderTicket, {
     maxItems: 1000,
     description: 'resources tied to the ticket at this site, in the order of the configuration',

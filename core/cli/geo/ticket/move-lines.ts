@@ -17,12 +17,13 @@ export function endedStepLine(ticket: string, step: MoveStepDocument): string {
 /** The output of `--dry-run`: what the move would do, and what prevents it. */
 export function planLines(plan: MovePlanDocument): readonly string[] {
   const { ticket, from, to, obstacles, stops, starts, lacking, unknown, gapMs } = plan;
-  const { warnings = [] } = plan;
+  const { warnings = [], waits = [] } = plan;
   const named = (ids: readonly string[], none: string): string =>
     ids.length === 0 ? none : ids.join(', ');
   const isKnown = (site: string): boolean => !unknown.some((text) => text.startsWith(`${site}: `));
   return [
     `${ticket}: from ${from} to ${to}`,
+    ...waits.map((text) => `  waits first, while the service keeps running: ${text}`),
     ...(isKnown(from) ? [`  stops at ${from}: ${named(stops, 'no resources')}`] : []),
     ...(isKnown(to) ? [`  starts at ${to}: ${named(starts, 'no resources')}`] : []),
     ...(lacking.length === 0 ? [] : [`  not tied to the ticket at ${to}: ${lacking.join(', ')}`]),

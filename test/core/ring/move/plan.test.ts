@@ -17,6 +17,8 @@ test('what the target has not tied to the ticket is named, and in nobody’s way
     to: siteWith('stopped', 'web'),
     holder: { kind: 'site', address: 'A', term: 1 },
     timing: { expireMs: 10_000, acquireAfterMs: 0 },
+    quorum: 2,
+    others: [],
   });
   expect(plan).toMatchObject({ stops: ['web', 'other'], starts: ['web'], lacking: ['other'] });
   expect(plan.obstacles).toEqual([]);
@@ -30,6 +32,8 @@ test('a handler that was not tried at the target is named, with what allows it',
     to: ticket === null ? to : { kind: 'report', ticket },
     holder: { kind: 'site', address: 'A', term: 1 },
     timing: { expireMs: 10_000, acquireAfterMs: 0 },
+    quorum: 2,
+    others: [],
   });
   expect(obstacles).toEqual([]);
   expect(unknown).toEqual([
@@ -46,6 +50,8 @@ test('what may go wrong at the target later is told, and in nobody’s way', () 
     to: to.kind === 'report' ? { ...to, ticket: { ...to.ticket, warnings } } : to,
     holder: { kind: 'site', address: 'A', term: 1 },
     timing: { expireMs: 10_000, acquireAfterMs: 0 },
+    quorum: 2,
+    others: [],
   });
   expect(plan).toMatchObject({ obstacles: [], warnings: ['web may need 60s to stop'] });
 });
@@ -63,6 +69,8 @@ test('what home neither stops nor may leave running keeps the ticket there, what
       to: siteWith('stopped', 'web'),
       holder: { kind: 'site', address: 'A', term: 1 },
       timing: { expireMs: 10_000, acquireAfterMs: 0 },
+      quorum: 2,
+      others: [],
     } as const;
     return planMove({ ...order, isForced: true }, seen).obstacles;
   };
@@ -80,4 +88,21 @@ test('sites without a name in common call theirs as they like', () => {
   expect(untiedHere([], ['web'])).toEqual([]);
   expect(untiedHere(['web'], [])).toEqual([]);
   expect(untiedHere(['web', 'ip-b'], ['web', 'ip-a'])).toEqual(['ip-a']);
+});
+
+test('acquire-after is downtime only where the stop cannot be confirmed', () => {
+  const declaring = (site: SiteSight): SiteSight =>
+    site.kind === 'report' ? { ...site, ticket: { ...site.ticket, declaresStops: true } } : site;
+  const gapMs = (from: SiteSight): number =>
+    planMove(order, {
+      from,
+      to: declaring(siteWith('stopped', 'web')),
+      holder: { kind: 'site', address: 'A', term: 1 },
+      timing: { expireMs: 10_000, acquireAfterMs: 30_000 },
+      quorum: 2,
+      others: [],
+    }).gapMs;
+  expect(gapMs(declaring(siteWith('started', 'web')))).toBe(0);
+  expect(gapMs(siteWith('started', 'web'))).toBe(30_000);
+  expect(gapMs({ kind: 'mute', reason: 'a booth daemon' })).toBe(30_000);
 });

@@ -87,6 +87,8 @@ export class PlayedRing {
   nowMs = 1000;
   holder: Side | 'C' | null = 'from';
   term = 5;
+  quorum = 2;
+  others: Sight['others'] = [];
   readonly sites: Record<Side, PlayedSite> = { from: newSite('started'), to: newSite('stopped') };
   readonly asked: string[] = [];
   state: MoveState = newMove(order, this.nowMs);
@@ -107,6 +109,8 @@ export class PlayedRing {
           : { kind: 'site', address: address[this.holder], term: this.term },
       from: this.seen('from'),
       to: this.seen('to'),
+      quorum: this.quorum,
+      others: this.others,
       answer: this.answer,
     };
   }

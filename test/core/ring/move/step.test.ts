@@ -26,6 +26,52 @@ function expectEnd(ring: PlayedRing, outcome: MoveOutcome, holder: Holder): void
   expect(ring.state.steps.every(({ endedEpochMs }) => endedEpochMs !== null)).toBe(true);
 }
 
+describe('a move to a site that cannot get the ticket yet', () => {
+  const abstaining = { code: 'abstaining', message: 'it does not vote for 50 s' };
+  const stepFor = (ring: PlayedRing, ms: number): void => {
+    for (const end = ring.nowMs + ms; ring.nowMs < end;) ring.step();
+  };
+
+  test.each(['abstaining', 'cluster-unread'])('waits while the service runs: %s', (code) => {
+    const ring = new PlayedRing();
+    ring.sites.to.obstacles = [{ ...abstaining, code }];
+    expect(planMove(order, ring.sight())).toMatchObject({
+      obstacles: [],
+      waits: ['B is not ready: it does not vote for 50 s'],
+    });
+    // What is left of the time limit would be too short for the move itself.
+    stepFor(ring, order.timeoutMs - 1000);
+    expect(ring.asked).toEqual([]);
+    expect(ring.state.steps.at(-1)?.message).toContain('B is not ready');
+    ring.sites.to.obstacles = [];
+    expectEnd(ring, 'succeeded', 'to');
+  });
+
+  test('gives up without stopping anything', () => {
+    const ring = new PlayedRing();
+    ring.sites.to.obstacles = [abstaining];
+    expectEnd(ring, 'stayed', 'from');
+    expect(ring.asked).toEqual([]);
+  });
+
+  test('waits for the third vote in a ring of five', () => {
+    const ring = new PlayedRing();
+    const down = { address: 'D', seen: { kind: 'silent', reason: 'no connection' } } as const;
+    const ticket = { ticket: 't', isHeldHere: false, resources: [], waitingFor: [] };
+    const third = (...obstacles: (typeof abstaining)[]) =>
+      ({ address: 'C', seen: { kind: 'report', ticket: { ...ticket, obstacles } } }) as const;
+    ring.quorum = 3;
+    ring.others = [third(abstaining), down];
+    stepFor(ring, 5000);
+    expect(ring.asked).toEqual([]);
+    expect(ring.state.steps.at(-1)?.message).toContain(
+      'only 2 members can vote for B, 3 are needed',
+    );
+    ring.others = [third(), down];
+    expectEnd(ring, 'succeeded', 'to');
+  });
+});
+
 describe('a move', () => {
   test('asks for one thing after the other, and only for what is there to be asked for', () => {
     const ring = new PlayedRing();
