@@ -159,7 +159,7 @@ function headline(ring: News['ring']) {
   const others = tickets.filter(({ verdict }) => verdict?.state !== 'up' || urgency(verdict) > 0);
   const worst = Math.max(0, ...others.map(({ verdict }) => urgency(verdict)));
   const tone = ['', 'warning', 'error'][worst];
-  if (ring.spare < 0) return { text: 'No quorum', tone: 'error' };
+  if (ring.spare < 0 && ring.needsQuorum !== false) return { text: 'No quorum', tone: 'error' };
   const [only = tickets[0]] = others;
   if (only === undefined) return { text: 'No tickets are configured', tone };
   const findings = ring.findings.filter(({ ticket }) => ticket === only.ticket);

@@ -32,6 +32,7 @@ export function wordsOf(ticket: Readiness['tickets'][number], findings: Findings
   if (state === 'starting' && isMoving(findings)) return { mark: '◆', word: 'moving' };
   if (state === 'unknown' && standing === 'holder-silent' && standbySites.length > 0)
     return { mark: '▲', word: 'failing over' };
+  if (standing === 'held-twice') return { mark: '▲', word: 'held twice' };
   if (state === 'up' && verdict?.weight === 'error') return { mark: '▲', word: 'in danger' };
   return stateWords[state];
 }

@@ -23,8 +23,8 @@ setup sites 2001:db8::1 192.0.2.1 192.0.2.2
 ! setup
 ! setup sites
 ! setup sites 192.0.2.1
-! setup sites 192.0.2.1 192.0.2.2
-! setup sites 192.0.2.1 192.0.2.2 --force
+! setup sites 192.0.2.1 192.0.2.2 192.0.2.3 192.0.2.4
+! setup sites 192.0.2.1 192.0.2.2 192.0.2.3 192.0.2.4 --force
 ! setup sites 192.0.2.1 192.0.2.2 arbitrators 192.0.2.2
 ! setup sites 192.0.2.1 sites 192.0.2.2 192.0.2.3
 ! setup site 192.0.2.1 192.0.2.2 192.0.2.3

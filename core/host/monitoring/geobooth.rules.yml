@@ -10,7 +10,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Two sites hold ticket {{ $labels.ticket }}'
-          description: 'Its service may run twice and damage its data. Perhaps operators have granted it to both. On both sites, type "geo booth ticket explain {{ $labels.ticket }}", which names the sites and what to type next.'
+          description: 'Its service may run twice and damage its data. Perhaps operators have granted it to both. On both sites, type "geo booth ticket explain {{ $labels.ticket }}", which names the sites. Then stop it at one of them: "geo booth ticket revoke {{ $labels.ticket }} SITE".'
 
       # While a site asks for votes, the ticket is now unheld, now in an election.
       - alert: TicketUnheld
@@ -21,8 +21,9 @@ groups:
           summary: 'No site holds ticket {{ $labels.ticket }}'
           description: 'Its service is down. {{ $labels.instance }} has seen no holder for 1 minute, and no site has taken over. On any member, "geo booth ticket explain {{ $labels.ticket }}" says why, and what to type.'
 
+      # Manual tickets need no quorum. Only automatic tickets have the setting expire.
       - alert: NoQuorum
-        expr: geobooth_spare_members < 0
+        expr: geobooth_spare_members < 0 and on (ring, instance) geobooth_ticket_expire_seconds
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -31,7 +32,7 @@ groups:
 
       # A ring of one or two members never has a spare one.
       - alert: NoSpareMember
-        expr: geobooth_spare_members == 0 and geobooth_members > 2
+        expr: geobooth_spare_members == 0 and geobooth_members > 2 and on (ring, instance) geobooth_ticket_expire_seconds
         for: 15m
         labels: { severity: warning }
         annotations:

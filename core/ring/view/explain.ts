@@ -14,7 +14,7 @@ import {
 import { isTrouble, type Standing, type Trouble } from './named-state.ts';
 import { isRefused } from './own-fault.ts';
 import { mayRunText } from './without-quorum.ts';
-import { ringState, type RingState } from './readiness.ts';
+import { ringState, withoutVotes, type RingState } from './readiness.ts';
 import { contactAgoMs, runsTwice, type RingSight, type SeenMember } from './reachability.ts';
 import { ringMap } from './ring-map.ts';
 import { spanText } from './span-text.ts';
@@ -31,7 +31,7 @@ export function explainTicket(
 ): Explanation | null {
   const ticket = sight.ring.tickets.find((one) => one.ticket === name);
   if (ticket === undefined) return null;
-  const ring = ringState(sight);
+  const ring = ringFor(ringState(sight), ticket);
   const { server, takenEpochMs } = sight.ring;
   const { about, next, findings } = ticketState(ring, ticket, { origin: since, takenEpochMs });
   const { leaseLeftMs } = ticket;
@@ -46,6 +46,9 @@ export function explainTicket(
     next,
   };
 }
+
+const ringFor = (ring: RingState, ticket: TicketDocument): RingState =>
+  ticket.mode === 'manual' ? withoutVotes(ring, ticket) : ring;
 
 /** Empty: no holder, or it does not tell. */
 function resourcesAt({ seen }: RingState, { ticket, leader }: TicketDocument) {
@@ -68,7 +71,10 @@ export function readiness(
   const ring = ringState(sight);
   const { server, takenEpochMs } = sight.ring;
   const tickets = sight.ring.tickets.map((ticket) =>
-    ticketState(ring, ticket, { origin: origins.get(ticket.ticket) ?? null, takenEpochMs }),
+    ticketState(ringFor(ring, ticket), ticket, {
+      origin: origins.get(ticket.ticket) ?? null,
+      takenEpochMs,
+    }),
   );
   const absent = ring.seen.filter((one) => !ring.present.includes(one));
   return {
@@ -76,6 +82,7 @@ export function readiness(
     takenEpochMs,
     quorum: ring.quorum,
     spare: ring.spare,
+    needsQuorum: ring.needsQuorum,
     members: ring.seen.length,
     present: ring.present.length,
     absent: absent.map(({ address }) => address),
@@ -128,14 +135,14 @@ const mayBeOutdated: ReadonlySet<Trouble> = new Set([
   'being-moved',
 ]);
 
-/** What has to be checked with new reports before it is shown: some findings, and services that start or stop. */
+/** What has to be checked with new reports before it is shown: some findings, tickets that are held twice, and services that start or stop. */
 export function doubtsIn(sight: RingSight): readonly string[] {
   const { findings, tickets } = readiness(sight);
   return [
     ...findings.flatMap(({ state, message }) => (mayBeOutdated.has(state) ? [message] : [])),
-    ...tickets.flatMap(({ ticket, verdict }) =>
-      verdict?.state === 'starting' || verdict?.state === 'stopping'
-        ? [`${ticket}: ${verdict.state}`]
+    ...tickets.flatMap(({ ticket, verdict, standing }) =>
+      verdict?.state === 'starting' || verdict?.state === 'stopping' || standing === 'held-twice'
+        ? [`${ticket}: ${verdict?.state ?? standing}`]
         : [],
     ),
   ];
@@ -195,6 +202,7 @@ function ticketState(
       ticket,
       about,
       standby,
+      seen: ring.seen,
       cutOff: ring.cutOff,
       findings: [...ring.findings, ...findings],
     }),

@@ -160,6 +160,9 @@ export const Readiness = Type.Object(
       description:
         'how many more members may be lost while tickets are still renewed; below 0: too many are lost already',
     }),
+    needsQuorum: Type.Optional(
+      Type.Boolean({ description: 'false: all tickets are manual, and work without a quorum' }),
+    ),
     absent: addresses,
     peers: Type.Array(
       Type.Object({

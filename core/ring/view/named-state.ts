@@ -51,7 +51,7 @@ export type Standing = keyof typeof standings;
 export const troubles = {
   'no-quorum': {
     weight: 'error',
-    means: 'too few members can vote: no ticket can be granted or renewed',
+    means: 'too few members can vote: no automatic ticket can be granted or renewed',
   },
   'no-spare-member': { weight: 'warning', means: 'the loss of 1 more member stops all tickets' },
   'even-members': {

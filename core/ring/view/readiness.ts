@@ -4,7 +4,8 @@ import { cutOffFrom, type CutOff } from './without-quorum.ts';
 import type { MemberReport } from './member-report.ts';
 import { changeText } from './members-change.ts';
 import { finding, type Finding } from './explanation.ts';
-import { isTrouble } from './named-state.ts';
+import { isTrouble, type Trouble } from './named-state.ts';
+import type { TicketDocument } from './ring-documents.ts';
 import {
   isRefused,
   otherKeyFindings,
@@ -32,6 +33,8 @@ export interface RingState {
   readonly quorum: number;
   readonly present: readonly SeenMember[];
   readonly spare: number;
+  /** False: all tickets are manual, and work without a quorum. */
+  readonly needsQuorum: boolean;
   /** Why the others refuse the messages of this host; null: they do not, or they are to blame. */
   readonly ownFault: OwnFault | null;
   /** Why this member cannot know who holds a ticket; null: it can. */
@@ -54,8 +57,11 @@ export function ringState(sight: RingSight): RingState {
   const spare = Math.min(voters.length - quorum, Math.max(0, proven.length - quorum));
   const ownFault = ownFaultIn(seen);
   const blameless = ownFault?.against ?? [];
+  const { tickets } = sight.ring;
+  const needsQuorum = tickets.length === 0 || tickets.some(({ mode }) => mode === 'automatic');
   return {
     seen,
+    needsQuorum,
     quorum,
     present: voters,
     spare,
@@ -63,7 +69,7 @@ export function ringState(sight: RingSight): RingState {
     cutOff: cutOffFrom({ seen, present: voters, quorum, ownFault }, sight.ring.takenEpochMs),
     findings: [
       ...(ownFault === null ? [] : [ownFaultFinding(ownFault, sight)]),
-      ...quorumFindings(seen, voters, quorum),
+      ...(needsQuorum ? quorumFindings(seen, voters, quorum) : []),
       ...otherKeyFindings(seen, ownFault, sight),
       ...seen.flatMap((one) => (blameless.includes(one) ? [] : memberFindings(sight, one))),
       ...oneWayFindings(sight, seen),
@@ -71,6 +77,16 @@ export function ringState(sight: RingSight): RingState {
     ],
   };
 }
+
+/** The ring as it matters to a manual ticket, which needs no quorum. */
+export const withoutVotes = (ring: RingState, { state }: TicketDocument): RingState => ({
+  ...ring,
+  spare: Math.max(0, ring.spare),
+  cutOff: state === 'unknown' || ring.ownFault !== null ? ring.cutOff : null,
+  findings: ring.findings.filter((one) => !ABOUT_QUORUM.includes(one.state)),
+});
+
+const ABOUT_QUORUM: readonly Trouble[] = ['no-quorum', 'no-spare-member', 'even-members'];
 
 /** What a member that is not among `present` has done `since` a time. */
 export function lossText(one: SeenMember): string {

@@ -8,7 +8,7 @@ import type { Moment } from '../member/model.ts';
 import { lossText, type RingState } from './readiness.ts';
 import { ownFaultText } from './own-fault.ts';
 import { contactAgoMs, type SeenMember } from './reachability.ts';
-import { toleranceText } from './tolerance.ts';
+import { NO_QUORUM_NEEDED, toleranceText } from './tolerance.ts';
 
 export interface RingWatch {
   /** By address. */
@@ -54,9 +54,12 @@ export function watchRing(
   const tolerated = seen.length - ring.quorum;
   const watch = {
     members: new Map(seen.map(({ one, next }) => [one.address, next])),
-    noQuorumSinceEpochMs: lostSince[tolerated] ?? null,
+    noQuorumSinceEpochMs: ring.needsQuorum ? (lostSince[tolerated] ?? null) : null,
   };
-  const told = { spare: tolerated - lostSince.length, formatTime: options.formatTime };
+  const spare = tolerated - lostSince.length;
+  const withQuorum = spare < 0 ? 'this host reaches no quorum' : toleranceText(spare);
+  const tolerance = ring.needsQuorum ? withQuorum : NO_QUORUM_NEEDED;
+  const told = { spare, tolerance, formatTime: options.formatTime };
   const members = seen.flatMap(({ one, last, next }) =>
     // This member logs by itself why it does not vote.
     one.isSelf || last.isBlameless || next.isBlameless
@@ -86,19 +89,20 @@ function follow(
 interface Told extends Pick<WatchOptions, 'formatTime'> {
   /** How many more members may be lost; below 0: this host reaches no quorum. */
   readonly spare: number;
+  /** What that means for the tickets. */
+  readonly tolerance: string;
 }
 
 function memberEvent(
   one: SeenMember,
   before: number | null,
   now: number | null,
-  { spare, formatTime }: Told,
+  { spare, tolerance, formatTime }: Told,
 ): readonly LogEvent[] {
   const sinceEpochMs = now ?? before;
   if (sinceEpochMs === null || (before === null) === (now === null)) return [];
   const { address: member } = one;
   const since = formatTime(sinceEpochMs);
-  const tolerance = spare < 0 ? 'this host reaches no quorum' : toleranceText(spare);
   const fields = { member, sinceEpochMs, spare };
   if (now === null) {
     const message = `${member} is back; it was lost at ${since}; ${tolerance}`;
@@ -125,6 +129,6 @@ function quorumEvent(
   }
   const reached = `it reaches ${String(quorum + spare)} of ${String(members.size)} members, itself included, and needs ${String(quorum)}`;
   const why = ownFault === null ? reached : ownFaultText(ownFault);
-  const message = `this host has had no quorum since ${since}: ${why}; it can neither keep nor take a ticket, but another site may`;
+  const message = `this host has had no quorum since ${since}: ${why}; it can neither keep nor take an automatic ticket, but another site may`;
   return [{ level: 'error', event: 'quorum-lost', message, fields }];
 }

@@ -41,7 +41,7 @@ export function verdictOf(facts: VerdictFacts): Verdict {
     return verdict(
       'up',
       'error',
-      `up at ${String(ticket.claims.length)} sites: ${ticket.claims.join(' and ')}`,
+      `HELD TWICE: granted to ${ticket.claims.toSorted().join(' and ')}, so the service may run at each; revoke it at the site that must stop`,
     );
   }
   const move = moveOf(facts);
@@ -58,7 +58,7 @@ export function verdictOf(facts: VerdictFacts): Verdict {
     const end = ticket.leaseLeftMs === null ? '' : ` in ${spanText(ticket.leaseLeftMs)}`;
     const successor =
       ticket.mode === 'manual'
-        ? 'no other site takes it by itself'
+        ? manualTakeoverText(facts, holder)
         : facts.standby.length === 0
           ? 'no other site is ready to take it'
           : `${facts.standby.join(' or ')} takes it when its lease ends${end}`;
@@ -66,6 +66,15 @@ export function verdictOf(facts: VerdictFacts): Verdict {
     return unknown(`${holder.address} held it${silence}; ${successor}`, '');
   }
   return heldByNobody(facts);
+}
+
+/** The command is part of the text, and no next step: only an operator can know that the holder is down. */
+function manualTakeoverText({ ticket, standby }: VerdictFacts, { address }: SeenMember): string {
+  const [site] = standby;
+  const automatic = 'no site takes a manual ticket automatically';
+  return site === undefined
+    ? automatic
+    : `${automatic}; only if nothing runs at ${address}: geo booth ticket grant ${ticket.ticket} ${site} --force`;
 }
 
 const verdict = (state: VerdictState, weight: Weight, text: string): Verdict => ({
@@ -124,8 +133,10 @@ const ageText = ({ told, isSelf }: SeenMember): string =>
     : `, as of ${spanText(told.agoMs)} ago`;
 
 /** While the holder has the ticket, no site takes it by itself, even if the service is down there. */
-function successorText({ standby, ring, holder }: VerdictFacts, isDown: boolean): string {
+function successorText({ ticket, standby, ring, holder }: VerdictFacts, isDown: boolean): string {
   const sites = standby.join(' or ');
+  if (standby.length > 0 && ticket.mode === 'manual' && !isDown)
+    return `no automatic failover (manual ticket); ${sites} can take it`;
   if (standby.length > 0) return isDown ? `${sites} can take it` : `next: ${sites} (ready)`;
   const others = ring.seen.filter((one) => one.member.role === 'site' && one !== holder);
   return others.length === 0 ? 'there is no other site' : 'no other site is ready';
@@ -194,7 +205,16 @@ function heldByNobody(facts: VerdictFacts): Verdict {
   const left = stillRunning(facts);
   if (left !== null) return verdict('stopping', 'warning', left);
   if (standing === 'revoked') {
-    return verdict('nobody', 'notice', `nobody holds it: ${revokeText(facts)}`);
+    const silent = ring.seen.filter(({ member, isThere }) => member.role === 'site' && !isThere);
+    const names = silent.map(({ address }) => address).join(' or ');
+    // A manual ticket can be granted without a word to this member.
+    return facts.ticket.mode === 'manual' && silent.length > 0
+      ? verdict(
+          'nobody',
+          'warning',
+          `no holder is known here: ${revokeText(facts)}; unknown whether ${names} holds it, which does not answer`,
+        )
+      : verdict('nobody', 'notice', `nobody holds it: ${revokeText(facts)}`);
   }
   if (standing === 'never-granted') {
     return verdict('nobody', 'notice', 'nobody holds it: it has never been granted');

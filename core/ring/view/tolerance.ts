@@ -1,3 +1,6 @@
+/** In place of the tolerance, in a ring that has only manual tickets. */
+export const NO_QUORUM_NEEDED = 'manual tickets need no quorum';
+
 /** Says how many more members may fail; `spare` is at least 0. */
 export const toleranceText = (spare: number): string =>
   spare === 0

@@ -16,7 +16,7 @@ const fileCommands: readonly Command[] = [
     name: 'booth setup',
     takes:
       'sites <address> <address>... [arbitrators <address>...] [tickets <ticket> [<option>=<value>...]...]',
-    does: 'create a configuration and a key for a ring; it needs an odd number of members',
+    does: 'create a configuration and a key for a ring; automatic failover needs an odd number of members',
     flags: [...fileFlags, '--force'],
     example: 'booth setup sites 192.0.2.11 192.0.2.12 arbitrators 192.0.2.13',
     run: async (...call) => (await setup()).boothSetup(...call),

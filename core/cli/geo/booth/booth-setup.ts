@@ -33,7 +33,7 @@ import { ringWords, showDiff, tell, type Terminal, tellErrors } from '../../term
 /**
  * Writes both files or neither.
  *
- * Differs from pcs: reports what booth would refuse, and keeps copies of replaced files.
+ * Differs from pcs: accepts two sites without an arbitrator, reports what booth would refuse, and keeps copies of replaced files.
  */
 export async function boothSetup(call: Call, terminal: Terminal): Promise<ExitCode> {
   const keywords = ['sites', 'arbitrators', 'tickets'];

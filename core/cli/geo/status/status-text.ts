@@ -106,8 +106,8 @@ function memberLines({ ring, readiness }: ShownStatus, paint: Paint): readonly s
   if (ring === null) return [];
   const head = `Ring ${ring.name} as ${ring.server} sees it`;
   if (readiness === null) return [folded(`${head}:`, 2), ...ring.peers.map(heardLine)];
-  const { spare, peers, absent } = readiness;
-  const tone = spare > 0 ? 'good' : spare === 0 ? 'warning' : 'error';
+  const { spare, peers, absent, needsQuorum = true } = readiness;
+  const tone = spare > 0 || !needsQuorum ? 'good' : spare === 0 ? 'warning' : 'error';
   const column = columnAfter(
     peers.map(({ address }) => address),
     2,

@@ -1,7 +1,7 @@
 /** Formats the explanation of a ticket and the readiness of its ring as text. */
 import { stepText } from '../../../ring/view/headline-without-daemon.ts';
 import type { Explanation, Finding, Readiness } from '../../../ring/view/explanation.ts';
-import { toleranceText } from '../../../ring/view/tolerance.ts';
+import { NO_QUORUM_NEEDED, toleranceText } from '../../../ring/view/tolerance.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { folded, foldedCommand } from '../../terminal/wrap-lines.ts';
 import { printable } from '../../terminal/terminal.ts';
@@ -96,11 +96,14 @@ function peerLine({
 }
 
 /** How many members can vote, and the loss of how many more the ring tolerates. */
-export function marginText({ members, present, spare, quorum, peers }: Readiness): string {
+export function marginText(ready: Readiness): string {
+  const { members, present, spare, quorum, peers, needsQuorum = true } = ready;
+  if (!needsQuorum)
+    return `${String(present)} of ${String(members)} members take part; ${NO_QUORUM_NEEDED}`;
   const assumed = peers.filter(({ isAssumed }) => isAssumed === true);
   const head = `${String(present - assumed.length)} of ${String(members)} members can vote`;
   if (spare < 0)
-    return `${head}, ${String(quorum)} are needed: this host can neither take nor renew a ticket`;
+    return `${head}, ${String(quorum)} are needed: this host can neither take nor renew an automatic ticket`;
   if (assumed.length > 0) {
     const unknown = assumed.map(({ address }) => address).join(' and ');
     return `${head}; unknown: ${unknown} (a booth daemon only answers sites that hold or request a ticket)`;

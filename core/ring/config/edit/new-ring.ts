@@ -1,5 +1,5 @@
 /** Makes a new booth.conf with sites, arbitrators, key and tickets, like `pcs booth setup`. */
-import { problem, type Problem } from '../../../base/problem.ts';
+import { problem, warning, type Problem } from '../../../base/problem.ts';
 import { excerpt } from '../excerpt.ts';
 import type { ResolveHostName } from '../members.ts';
 import { judgeEdit, type ConfigEdit } from './check-edit.ts';
@@ -51,7 +51,11 @@ function ringFindings({ sites, arbitrators, authFile }: NewRing): readonly Probl
     const message = `a ring needs at least 2 sites, found ${sites.length}: ${sites.map(excerpt).join(', ')}`;
     findings.push(problem('booth-lack-of-sites', message));
   }
-  if (peers.length % 2 === 0) {
+  if (sites.length === 2 && arbitrators.length === 0) {
+    const message =
+      'two sites without an arbitrator cannot fail over automatically, and an automatic ticket stops when either site is lost; give each ticket mode=manual, or add an arbitrator';
+    findings.push(warning('booth-no-arbitrator', message));
+  } else if (peers.length % 2 === 0) {
     const message = `the number of sites and arbitrators must be odd, found ${peers.length}: add or remove an arbitrator`;
     findings.push(problem('booth-even-peers-num', message));
   }

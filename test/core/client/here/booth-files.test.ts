@@ -142,7 +142,7 @@ describe('geo booth setup', () => {
     [`setup ${MEMBERS} tickets expire=60`, 'name a ticket before "expire=60"'],
     [`setup ${MEMBERS} tickets a expires=60`, '[config-unknown-key]'],
     ['setup sites 192.0.2.1 192.0.2.2 999.1.1.1', 'use --force to override'],
-    ['setup sites 192.0.2.1 192.0.2.2', '[booth-even-peers-num]'],
+    ['setup sites 192.0.2.1 192.0.2.2 192.0.2.3 192.0.2.4', '[booth-even-peers-num]'],
     [`setup ${MEMBERS} --booth-key k`, 'belong together'],
     [`setup ${MEMBERS} --booth-key k --booth-conf ./k`, 'they must be two files'],
     [`setup ${MEMBERS} --booth-key k --booth-conf c -c d`, 'both name a configuration'],

@@ -81,6 +81,14 @@ const cases: Readonly<Record<string, readonly Row[]>> = {
   NoQuorum: [
     ['no quorum for 2 min', spare(2 * MIN, -1), 3],
     ['no quorum for 45 s', spare(45, -1), 0],
+    [
+      'only manual tickets',
+      atAll((member) => [
+        [series('spare_members', member), () => -1],
+        [series('ticket_expire_seconds', member, ticket), () => null],
+      ]),
+      0,
+    ],
   ],
   NoSpareMember: [
     ['no spare member for 20 min', spare(20 * MIN, 0), 3],

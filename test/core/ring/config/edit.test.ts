@@ -252,7 +252,7 @@ describe('a ring is made', () => {
 
   test.each([
     ['192.0.2.1', '192.0.2.2 192.0.2.3', ['booth-lack-of-sites']],
-    ['192.0.2.1 192.0.2.2', '', ['booth-even-peers-num']],
+    ['192.0.2.1 192.0.2.2', '192.0.2.3 192.0.2.4', ['booth-even-peers-num']],
     ['192.0.2.1 192.0.2.2', '192.0.2.1', ['booth-address-duplication', '+config-member-repeated']],
     [
       '192.0.2.1',
@@ -284,7 +284,16 @@ describe('a ring is made', () => {
 
   test('force is for what booth asks, not for what makes no majority', () => {
     expect(outcome(ring('999.1.1.1 known.test', 'x', true))).toContain('site = 999.1.1.1\n');
-    expect(outcome(ring('192.0.2.1 192.0.2.2', '', true))).toEqual(['booth-even-peers-num']);
+    expect(outcome(ring('192.0.2.1 192.0.2.2', '192.0.2.3 192.0.2.4', true))).toEqual([
+      'booth-even-peers-num',
+    ]);
+  });
+
+  test('two sites need no arbitrator, but are warned', () => {
+    expect(ring('192.0.2.1 192.0.2.2', '')).toMatchObject({
+      ok: true,
+      value: { warnings: [{ code: 'booth-no-arbitrator', severity: 'warning' }] },
+    });
   });
 
   test('a path of the key that booth cannot hold is told', () => {

@@ -275,7 +275,7 @@ test('a booth daemon that answers no election is not there; without one it is no
     return [ring.spare, marginText(ring)];
   };
   const lost =
-    '1 of 3 members can vote, 2 are needed: this host can neither take nor renew a ticket';
+    '1 of 3 members can vote, 2 are needed: this host can neither take nor renew an automatic ticket';
   expect(margin(60_000, 2)).toEqual([-1, lost]);
   for (const failed of [0, 2])
     expect(margin(5000, failed)).toEqual([
@@ -410,9 +410,15 @@ test('what to type next', () => {
   // Somebody may have revoked it on purpose a moment ago.
   expect(explain(standingRows.revoked[0]).next).toBeNull();
   expect(explain(obstacle('resource-failed')).next).toEqual({ member: at2, command: 'geo x' });
-  expect(explain(standingRows['held-twice'][0]).next?.command).toBe(
-    'geo booth ticket revoke db 192.0.2.12',
-  );
+  const revoked = (...terms: readonly number[]): string | undefined => {
+    const members = Object.fromEntries(
+      terms.map((manualTerm, at) => [at + 1, { ticket: { manualTerm } }]),
+    );
+    return explain({ ...standingRows['held-twice'][0], members }).next?.command;
+  };
+  expect(revoked(1, 2)).toBe('geo booth ticket revoke db 192.0.2.11');
+  expect(revoked(3, 2)).toBe('geo booth ticket revoke db 192.0.2.12');
+  expect([revoked(2), revoked(2, 2)]).toEqual(Array(2).fill('geo booth ticket revoke db SITE'));
 });
 
 test('while a revoked service still stops, how long a takeover would wait is not told', () => {

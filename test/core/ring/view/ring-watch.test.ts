@@ -43,7 +43,7 @@ test('a host that reaches nobody says so, and does not speak for the others', ()
   ]);
   expect(lines[0]).toMatch(/; this host reaches no quorum$/);
   expect(lines[2]).toBe(
-    '3 quorum-lost: this host has had no quorum since second -27: it reaches 1 of 3 members, itself included, and needs 2; it can neither keep nor take a ticket, but another site may',
+    '3 quorum-lost: this host has had no quorum since second -27: it reaches 1 of 3 members, itself included, and needs 2; it can neither keep nor take an automatic ticket, but another site may',
   );
 });
 
