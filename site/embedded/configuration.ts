@@ -1,5 +1,8 @@
 /** Applies a changed configuration to the running cluster, and forgets failures when an operator cleans up. */
 import { forOneHost } from '../../core/cluster/scheduler/host-cib.ts';
+import { settingsOf } from '../../core/cluster/scheduler/cluster/settings.ts';
+import { membersOf } from '../../core/cluster/scheduler/host-primitives.ts';
+import type { Dependent } from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
 import { versionText } from '../../core/cluster/cib/version.ts';
 import { adoptConfiguration } from '../../core/cluster/cib/adopt.ts';
 import { withFailuresCleared } from '../../core/cluster/cib/fail-count.ts';
@@ -8,14 +11,19 @@ import { nodeStateOf } from '../../core/cluster/cib/query.ts';
 import type { NodeReference } from '../../core/cluster/cib/patch-node.ts';
 import { readCib } from '../../core/cluster/cib/read/read.ts';
 import type { RuleMoment } from '../../core/cluster/cib/read/reading.ts';
-import type { XmlElement } from '../../core/cluster/xml/element.ts';
+import type { Cib } from '../../core/cluster/cib/model.ts';
+import { type XmlElement, childNamed, withChildReplaced } from '../../core/cluster/xml/element.ts';
 import { updateUnreliableGrants } from './unreliable-grants.ts';
 import { rereadResource } from './record-operations.ts';
-import { indexOf } from './state.ts';
+import { undeclaredTickets } from './declared-stops.ts';
+import { type EmbeddedState, type Index, type WaitingChange, indexOf } from './state.ts';
 import { type Turn, changeDocument, changeStatus, emit, log, markDrains } from './turn.ts';
 import type { Moment } from './contract.ts';
 
-/** Adopts the configuration from a document that somebody else wrote; the status section stays as it is. */
+/**
+ * Adopts the configuration from a document that somebody else wrote; the status section stays as it is. The change is saved
+ * at once. If it lengthens the stops of a held ticket, it takes effect only when a quorum has acknowledged that.
+ */
 export function adoptForeign(turn: Turn, foreign: XmlElement): void {
   const { state, moment } = turn;
   const adoption = adoptConfiguration(state.document, foreign, moment.epochMs);
@@ -27,18 +35,86 @@ export function adoptForeign(turn: Turn, foreign: XmlElement): void {
   if (adoption.kind !== 'adopted') return;
   changeDocument(turn, adoption.root);
   turn.isWriteUrgent = true;
-  rereadAll(turn);
-  const { cib } = turn.state;
+  const model = readModel(turn, adoption.root);
+  const { stopLimits } = model.index;
+  const tickets = undeclaredTickets(state, stopLimits);
+  const inForce = state.waitingChange?.inForce ?? childNamed(state.document, 'configuration');
+  if (tickets.length === 0 || inForce === null) return putInForce(turn, model);
+  turn.state = { ...turn.state, waitingChange: { inForce, stopLimits } };
+  const message = `cluster configuration ${versionText(model.cib.version)} takes effect when a quorum has acknowledged its stops for ticket ${tickets.join(', ')}`;
+  log(turn, 'info', 'configuration-waits', { message, fields: { tickets } });
+}
+
+/** Puts the waiting change in force if no ticket holds it back any longer; returns whether it has. */
+export function applyWaitingChange(turn: Turn): boolean {
+  const { state } = turn;
+  if (state.waitingChange === null || holdingBack(state).length > 0) return false;
+  putInForce(turn, readModel(turn, state.document));
+  return true;
+}
+
+/** The tickets for which the waiting change waits. */
+export const holdingBack = (state: EmbeddedState): readonly string[] =>
+  state.waitingChange === null ? [] : undeclaredTickets(state, state.waitingChange.stopLimits);
+
+/** The document with the configuration that is in force. */
+export function withConfigurationInForce(
+  document: XmlElement,
+  waitingChange: WaitingChange | null,
+): XmlElement {
+  const saved = childNamed(document, 'configuration');
+  return waitingChange === null || saved === null
+    ? document
+    : withChildReplaced(document, saved, waitingChange.inForce);
+}
+
+function putInForce(turn: Turn, model: Model): void {
+  turn.state = { ...turn.state, waitingChange: null };
+  useModel(turn, model);
   emit(turn, { kind: 'change', change: { kind: 'configuration' } });
-  const message = `cluster configuration ${versionText(cib.version)} is now in force`;
+  const message = `cluster configuration ${versionText(model.cib.version)} is now in force`;
   log(turn, 'info', 'configuration-changed', { message });
 }
 
-/** Reads the whole document again, as it was replaced, or a rule in it has a new result. */
+/** Reads the whole document again, as a rule in it has a new result, or a removed resource has stopped. */
 export function rereadAll(turn: Turn): void {
+  const { document, waitingChange } = turn.state;
+  useModel(turn, readModel(turn, withConfigurationInForce(document, waitingChange)));
+}
+
+interface Model {
+  readonly cib: Cib;
+  readonly index: Index;
+}
+
+function readModel({ state, moment }: Turn, document: XmlElement): Model {
+  const cib = forOneHost(readCib(document, ruleMomentOf(state.node, moment)).cib);
+  return { cib, index: indexOf(cib, state.node, removedButActive(state, cib)) };
+}
+
+/** Resources of tickets that this configuration no longer has. They count for their tickets until they have stopped. */
+function removedButActive(state: EmbeddedState, cib: Cib): EmbeddedState['dependents'] {
+  if (!settingsOf(cib, 0).isStoppingOrphans) return new Map();
+  const configured = new Set(membersOf(cib).map(({ primitive }) => primitive.id));
+  const isLeft = ({ primitive: { id } }: Dependent): boolean =>
+    !configured.has(id) && state.startedAs.has(id);
+  return new Map(
+    [...state.dependents].map(([ticket, lists]) => [
+      ticket,
+      lists.map((list) => list.filter(isLeft)).filter((list) => list.length > 0),
+    ]),
+  );
+}
+
+function useModel(turn: Turn, { cib, index }: Model): void {
   const { state, moment } = turn;
-  const cib = forOneHost(readCib(state.document, ruleMomentOf(state.node, moment)).cib);
-  const index = indexOf(cib);
+  // Resources that were unmanaged may begin to stop only now, so their time starts now.
+  const drains = [...state.drains].map(([ticket, draining]) =>
+    state.stopLimits.get(ticket)?.cannotStop === undefined ||
+    index.stopLimits.get(ticket)?.cannotStop !== undefined
+      ? ([ticket, draining] as const)
+      : ([ticket, { ...draining, sinceAt: moment.now }] as const),
+  );
   const recurring = [...state.recurring].filter(([, { resource }]) => index.members.has(resource));
   turn.state = {
     ...state,
@@ -46,6 +122,7 @@ export function rereadAll(turn: Turn): void {
     ...index,
     basis: state.basis + 1,
     recurring: new Map(recurring),
+    drains: new Map(drains),
   };
   turn.isPlanStale = true;
   turn.staleDrains = 'all';

@@ -113,12 +113,21 @@ export type GuardWord =
       /** The daemon is stopping the resources itself; if it dies, the guard continues at once. */
       readonly isDraining: boolean;
       /** Lists of stop operations: lists run in parallel, each in its order; null: unchanged. */
-      readonly stops: readonly (readonly AgentOperation[])[] | null;
+      readonly stops: readonly (readonly GuardStop[])[] | null;
     }
   /** No resource of the ticket runs any more. */
   | { readonly kind: 'clear'; readonly word: number; readonly ticket: string }
   /** The daemon shuts down; a guard with nothing left to stop ends too. */
   | { readonly kind: 'farewell'; readonly word: number };
+
+/** The stop of one resource. */
+export interface GuardStop extends AgentOperation {
+  /**
+   * Runs first; the stop follows whatever its result. It is no entry of the list, because a guard of an older release, which
+   * ignores this field, would fence the host if it failed.
+   */
+  readonly demote?: AgentOperation;
+}
 
 /** The time at which an input is handled. */
 export interface Moment {

@@ -39,8 +39,20 @@ export function updateDrains(turn: Turn): void {
       noteDrained(turn, ticket, lost);
     }
   }
-  turn.state = { ...turn.state, drains };
+  turn.state = { ...turn.state, drains, grants: withoutEndedDeclarations(state.grants, drains) };
 }
+
+/** Other sites stop relying on the stops of a revoked ticket once it is drained. */
+const withoutEndedDeclarations = (
+  grants: EmbeddedState['grants'],
+  drains: EmbeddedState['drains'],
+): EmbeddedState['grants'] =>
+  new Map(
+    [...grants].map(([ticket, grant]) => [
+      ticket,
+      grant.granted || drains.has(ticket) ? grant : { ...grant, declaredStopMs: null },
+    ]),
+  );
 
 /** The scheduler counts a resource as demoted after a failed demote. It may still be promoted, so it must stop. */
 const withFailedDemotes = (scene: Scene, chains: Chains, before: Draining | undefined): Chains =>

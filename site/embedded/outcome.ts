@@ -11,6 +11,7 @@ import { alertAttribute } from './alert.ts';
 import { rereadAll } from './configuration.ts';
 import { fenceCalls } from './fence-device.ts';
 import { fenceForFailure } from './fencing.ts';
+import { noteInterrupted } from './interrupt.ts';
 import { recordOutcome, rereadResource } from './record-operations.ts';
 import type { EmbeddedState, Underway } from './state.ts';
 import { type Turn, changeStatus, emit, log, markDrains } from './turn.ts';
@@ -22,8 +23,7 @@ export function noteOutcome(turn: Turn, callId: number, outcome: OperationOutcom
   const rest = new Map(turn.state.underWay);
   rest.delete(callId);
   turn.state = { ...turn.state, underWay: rest };
-  // The monitor was cancelled for a stop, so it has no result.
-  if (outcome.status === 'cancelled') return;
+  if (outcome.status === 'cancelled') return noteInterrupted(turn, underWay);
   noteAttributes(turn, underWay.resource, outcome.attributes ?? []);
   if (isCalledOff(turn.state, underWay)) return;
   // The result of a notification has no effect and is not recorded.
@@ -138,7 +138,8 @@ function forgetStopped(turn: Turn, resource: string): void {
   turn.state = { ...turn.state, startedAs };
   if (turn.state.members.has(resource)) return;
   changeStatus(turn, withoutResourceHistory(turn.state.document, turn.state.node, resource));
-  rereadResource(turn, resource);
+  if (turn.state.ticketsByResource.has(resource)) rereadAll(turn);
+  else rereadResource(turn, resource);
 }
 
 function noteRole(

@@ -4,11 +4,9 @@
  * seconds ahead again and again, up to a limit. Once they have stopped, it clears the entry.
  */
 import { type Instant, after, earlier, earliest, later } from '../../core/base/instant.ts';
-import type { AgentOperation } from '../../core/cluster/transition/operation.ts';
 import type { GuardWord } from './contract.ts';
-import { operationOf } from './operations.ts';
+import { guardStopsOf, guardedLists, takeOverAt } from './guard-stops.ts';
 import { type PendingStops, type EmbeddedState, isHeldNow } from './state.ts';
-import { stoppedBy } from './told-stops.ts';
 import { GUARD_GRACE_MS } from './unguarded.ts';
 import { type Turn, emit } from './turn.ts';
 
@@ -37,14 +35,18 @@ export function updatePendingStops(turn: Turn): void {
       if (known === undefined) continue;
       words.push({ kind: 'clear', word: (word += 1), ticket });
       pendingStops.delete(ticket);
-    } else if (isNews(state, known, wanted)) {
-      const isListNew = known === undefined || known.basis !== state.basis;
-      const { actAt, isDraining } = wanted;
-      const stops = isListNew ? stopsOf(state, ticket) : null;
-      words.push({ kind: 'owe', word: (word += 1), ticket, actAt, isDraining, stops });
-      const listWord = isListNew ? word : known.listWord;
-      pendingStops.set(ticket, { ...wanted, listWord, basis: state.basis });
+      continue;
     }
+    const lists = guardedLists(state, ticket);
+    const listed = lists.flatMap((list) => list.map(({ primitive }) => primitive.id)).join(' ');
+    const isListNew = known?.basis !== state.basis || known.listed !== listed;
+    // The lists of an earlier daemon are replaced only together with their time.
+    if (!isNews(known, wanted) && (!isListNew || known?.basis === null)) continue;
+    const { actAt, isDraining } = wanted;
+    const stops = isListNew ? guardStopsOf(state, lists) : null;
+    words.push({ kind: 'owe', word: (word += 1), ticket, actAt, isDraining, stops });
+    const listWord = isListNew ? word : known.listWord;
+    pendingStops.set(ticket, { ...wanted, listWord, listed, basis: state.basis });
   }
   if (words.length === 0) return;
   turn.state = { ...state, guard: { ...state.guard, lastWord: word, pendingStops } };
@@ -106,28 +108,22 @@ function wantedFor(state: EmbeddedState, ticket: string, now: Instant): Wanted |
     return { actAt: grant.stopAt, isDraining: false, limitAt: null };
   }
   const draining = state.drains.get(ticket);
-  if (draining === undefined || known === undefined) return null;
-  const limitAt = known.limitAt ?? stoppedBy(state, ticket, draining);
+  const isReliedOn =
+    known !== undefined || (state.grants.get(ticket)?.declaredStopMs ?? null) !== null;
+  if (draining === undefined || !isReliedOn || guardedLists(state, ticket).length === 0)
+    return null;
+  const limitAt = takeOverAt(state, ticket, draining);
   const signAt = earlier(after(now, DRAIN_PATIENCE_MS), limitAt);
-  return { actAt: later(known.actAt, signAt), isDraining: true, limitAt };
+  return { actAt: later(known?.actAt ?? signAt, signAt), isDraining: true, limitAt };
 }
 
-/** Whether the guard must be told. While resources are being stopped, small shifts of the time are not sent. */
-function isNews(state: EmbeddedState, known: PendingStops | undefined, wanted: Wanted): boolean {
-  if (known === undefined || known.isDraining !== wanted.isDraining) return true;
-  if (known.basis !== null && known.basis !== state.basis) return true;
+/** Whether the guard must be told another time. While resources are being stopped, small shifts are not sent. */
+function isNews(known: PendingStops | undefined, wanted: Wanted): boolean {
+  if (known?.isDraining !== wanted.isDraining || known.limitAt !== wanted.limitAt) return true;
   if (!wanted.isDraining) return wanted.actAt !== known.actAt;
   const isLast = wanted.actAt === wanted.limitAt && wanted.actAt > known.actAt;
   return isLast || wanted.actAt - known.actAt >= DRAIN_SIGN_MS;
 }
-
-/** Stop operations for all resources of the ticket; each list begins with the resource that started last. */
-const stopsOf = (state: EmbeddedState, ticket: string): readonly (readonly AgentOperation[])[] =>
-  (state.dependents.get(ticket) ?? []).map((chain) =>
-    chain
-      .toReversed()
-      .map((member) => operationOf(state, member, { operation: 'stop', intervalMs: 0 })),
-  );
 
 /** Differs from every `EmbeddedState.basis`, so that the lists are sent again. */
 const UNTOLD = -1;
@@ -140,5 +136,6 @@ const inherited = (now: Instant): PendingStops => ({
   isDraining: false,
   limitAt: null,
   listWord: UNHEARD,
+  listed: '',
   basis: null,
 });

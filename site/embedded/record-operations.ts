@@ -46,6 +46,21 @@ export function recordOutcome(turn: Turn, underWay: Underway, outcome: Operation
   rereadResource(turn, underWay.resource);
 }
 
+/** Records a cancelled operation as successful, without an alert, so that the scheduler undoes it. */
+export function recordAsDone(turn: Turn, underWay: Underway): void {
+  const { state, moment } = turn;
+  const recorded = withResult(state, state.document, underWay, {
+    callId: underWay.callId,
+    returnCode: expectedReturnCode(underWay),
+    status: OP_STATUS.done,
+    changedEpochMs: moment.epochMs,
+    execMs: Math.max(0, Math.round(moment.epochMs - underWay.begunEpochMs)),
+    exitReason: '',
+  });
+  changeStatus(turn, recorded);
+  rereadResource(turn, underWay.resource);
+}
+
 /**
  * The CIB for `geo`, with running operations as pending, as Pacemaker records them. They are not stored: a daemon that
  * starts would take them for running.

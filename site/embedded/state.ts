@@ -9,6 +9,9 @@ import {
   type Dependent,
   ticketDependents,
 } from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
+import { whyCannotStop } from '../../core/cluster/scheduler/ticket-loss/cannot-stop.ts';
+import { longestStopMs } from '../../core/cluster/scheduler/ticket-loss/longest-stop.ts';
+import { hostCib } from '../../core/cluster/scheduler/host-cib.ts';
 import type { TicketDoubt } from '../../core/cluster/scheduler/ticket-doubt.ts';
 import { type Member, membersOf } from '../../core/cluster/scheduler/host-primitives.ts';
 import type { Action } from '../../core/cluster/scheduler/host-plan.ts';
@@ -24,8 +27,10 @@ export interface EmbeddedState {
   /** Identifies this run of the daemon in transition keys. */
   readonly run: string;
   readonly document: XmlElement;
-  /** The model of `document`; both always agree. */
+  /** The model of `document`; while a change waits, with the configuration that is still in force. */
   readonly cib: Cib;
+  /** Null: the configuration of `document` is in force. */
+  readonly waitingChange: WaitingChange | null;
   /** Renewals that are not in `document` yet, by ticket. */
   readonly renewals: ReadonlyMap<string, TicketChange>;
   /** Every configured primitive with its group, by id, in the order of the configuration. */
@@ -34,6 +39,8 @@ export interface EmbeddedState {
   readonly ticketsByResource: ReadonlyMap<string, readonly string[]>;
   /** The resources that the loss of a ticket stops, for every ticket with a constraint. */
   readonly dependents: ReadonlyMap<string, readonly (readonly Dependent[])[]>;
+  /** What the configuration in force says about the stops of each ticket in `dependents`. */
+  readonly stopLimits: ReadonlyMap<string, StopLimit>;
   /** Counts the changes that require new lists of stops for the guard. */
   readonly basis: number;
   /** What the ring knows of the stops of each ticket. */
@@ -88,9 +95,17 @@ export interface Underway extends InFlight {
   readonly timeoutMs: number;
 }
 
+export type StopLimit = Pick<TicketStops, 'longestMs' | 'cannotStop'>;
+
+/** A configuration that is saved, but waits until a quorum has acknowledged its longer stops. */
+export interface WaitingChange {
+  /** The `configuration` element that stays in force. */
+  readonly inForce: XmlElement;
+  /** The limits of the saved configuration. */
+  readonly stopLimits: ReadonlyMap<string, StopLimit>;
+}
+
 export interface ToldStops {
-  /** `EmbeddedState.basis` when the timeouts were added up. */
-  readonly basis: number;
   /** The tickets of the ring. */
   readonly watched: ReadonlySet<string>;
   readonly byTicket: ReadonlyMap<string, TicketStops>;
@@ -101,6 +116,11 @@ export interface Grant {
   /** The resources begin to stop then unless the ring renews the lease; null: no lease. */
   readonly stopAt: Instant | null;
   readonly term: number;
+  /**
+   * The time for the stops that a quorum has acknowledged, or the shortest one reported since. It outlasts a revoke, as the
+   * resources stop after that. Null: no other site relies on the stops.
+   */
+  readonly declaredStopMs: number | null;
   /** Revision of the document in which `granted` last changed; 0: unchanged since the start. */
   readonly revision: number;
 }
@@ -183,7 +203,9 @@ export interface PendingStops {
   readonly listWord: number;
   /** `EmbeddedState.basis` when the lists were made; null: an earlier daemon has sent them. */
   readonly basis: number | null;
-  /** While the daemon stops the resources: after this time it no longer moves `actAt`. */
+  /** The ids of the resources in those lists. */
+  readonly listed: string;
+  /** While the daemon stops the resources: it does not move `actAt` beyond this time. */
   readonly limitAt: Instant | null;
 }
 
@@ -196,14 +218,21 @@ export interface Shutdown {
   readonly isDone: boolean;
 }
 
-/** Lookup tables, made once for each configuration. */
+export type Index = Pick<
+  EmbeddedState,
+  'members' | 'dependents' | 'ticketsByResource' | 'stopLimits'
+>;
+
+/** Lookup tables, made once for each configuration; `removed`: further dependents, which it no longer has. */
 export function indexOf(
   cib: Cib,
-): Pick<EmbeddedState, 'members' | 'dependents' | 'ticketsByResource'> {
+  node: NodeReference,
+  removed: Index['dependents'] = new Map(),
+): Index {
   const dependents = new Map<string, readonly (readonly Dependent[])[]>();
   const ticketsByResource = new Map<string, readonly string[]>();
-  for (const ticket of new Set(cib.constraints.map((constraint) => constraint.ticket))) {
-    const chains = ticketDependents(cib, ticket);
+  for (const ticket of new Set([...cib.constraints.map((one) => one.ticket), ...removed.keys()])) {
+    const chains = [...ticketDependents(cib, ticket), ...(removed.get(ticket) ?? [])];
     if (chains.length > 0) dependents.set(ticket, chains);
     for (const { primitive } of chains.flat()) {
       const known = ticketsByResource.get(primitive.id) ?? [];
@@ -211,7 +240,17 @@ export function indexOf(
     }
   }
   const members = membersOf(cib).map((member) => [member.primitive.id, member] as const);
-  return { members: new Map(members), dependents, ticketsByResource };
+  const here = hostCib(cib, { node: node.name, inFlight: [] });
+  const stopLimits = new Map(
+    [...dependents].map(([ticket, lists]) => [ticket, limitOf(here, lists)]),
+  );
+  return { members: new Map(members), dependents, ticketsByResource, stopLimits };
+}
+
+function limitOf(cib: Cib, lists: readonly (readonly Dependent[])[]): StopLimit {
+  const longestMs = longestStopMs(cib, lists);
+  const cannotStop = whyCannotStop(cib, lists.flat());
+  return cannotStop === null ? { longestMs } : { longestMs, cannotStop };
 }
 
 /** The context for the scheduler at this time. */

@@ -21,7 +21,13 @@ import {
   tellWrittenGrants,
   withdrawUnwrittenGrants,
 } from './store-tickets.ts';
-import { adoptForeign, cleanUp, rereadAll, ruleMomentOf } from './configuration.ts';
+import {
+  adoptForeign,
+  applyWaitingChange,
+  cleanUp,
+  rereadAll,
+  ruleMomentOf,
+} from './configuration.ts';
 import type { EmbeddedEffect, EmbeddedInput, Moment } from './contract.ts';
 import { askForWrite, noteWritten } from './disk.ts';
 import { nextLeaseExpiryAt, updateUnreliableGrants } from './unreliable-grants.ts';
@@ -42,6 +48,7 @@ import {
   noteGuardFenceFailed,
 } from './fencing.ts';
 import { advanceLeaving, beginLeaving, nextLeavingAt } from './host-shutdown.ts';
+import { interruptForLoss } from './interrupt.ts';
 import { noReportYet, emitReport } from './report.ts';
 import {
   beginShutdown,
@@ -50,7 +57,7 @@ import {
   nextStopWithoutGuardAt,
 } from './shutdown.ts';
 import { noteOutcome } from './outcome.ts';
-import { noStopsTold, tellStops, watchTickets } from './told-stops.ts';
+import { tellStops, watchTickets } from './told-stops.ts';
 import { type EmbeddedState, indexOf } from './state.ts';
 import { forgetTicket, setStandby } from './ticket-commands.ts';
 import { type Turn, beginTurn, changeStatus, log } from './turn.ts';
@@ -87,10 +94,11 @@ export function startEmbedded(start: EmbeddedStart, moment: Moment): StepResult 
       run: start.run,
       document: start.document,
       cib,
+      waitingChange: null,
       renewals: new Map(),
-      ...indexOf(cib),
+      ...indexOf(cib, start.node),
       basis: 0,
-      toldStops: noStopsTold,
+      toldStops: { watched: new Set(), byTicket: new Map() },
       walk: beginWalk({ resources: [], actions: [], expired: [], recheckAtEpochS: null }),
       transition: 0,
       underWay: new Map(),
@@ -233,13 +241,13 @@ function warnOfOtherNode(turn: Turn): void {
 function settle(turn: Turn): StepResult {
   updateUnreliableGrants(turn);
   stopAllWithoutGuard(turn);
-  fenceForTickets(turn);
-  replan(turn);
-  updateDrains(turn);
+  updatePlan(turn);
+  if (applyWaitingChange(turn)) updatePlan(turn);
   updateStartUp(turn);
   tellStops(turn);
   updatePendingStops(turn);
   giveUpUnguarded(turn);
+  interruptForLoss(turn);
   advance(turn);
   advanceFencing(turn);
   advanceLeaving(turn);
@@ -247,6 +255,12 @@ function settle(turn: Turn): StepResult {
   finishShutdown(turn);
   askForWrite(turn);
   return { state: turn.state, effects: turn.effects };
+}
+
+function updatePlan(turn: Turn): void {
+  fenceForTickets(turn);
+  replan(turn);
+  updateDrains(turn);
 }
 
 /** Makes a new plan if a failure has expired or a date in a rule has passed. */

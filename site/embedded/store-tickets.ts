@@ -14,6 +14,7 @@ import {
 } from '../../core/ring/member/geo-attributes.ts';
 import type { TicketCommit } from '../../core/ring/member/ports.ts';
 import { alertTicket } from './alert.ts';
+import { neededMs } from './declared-stops.ts';
 import { awaitDisk } from './disk.ts';
 import { refusalWhileLeaving } from './host-shutdown.ts';
 import { updateUnreliableGrants } from './unreliable-grants.ts';
@@ -45,6 +46,7 @@ export function commitTickets(turn: Turn, request: number, asked: readonly Ticke
       granted: change.granted,
       stopAt: change.granted ? (change.stopAt ?? change.leaseUntil) : null,
       term: change.term,
+      declaredStopMs: change.granted ? declaredIn(turn, change) : (known?.declaredStopMs ?? null),
       revision,
     });
   }
@@ -60,6 +62,13 @@ export function commitTickets(turn: Turn, request: number, asked: readonly Ticke
     })),
     settled,
   });
+}
+
+/** If shorter stops were reported after the ring began this renewal, its next renewal declares those. */
+function declaredIn({ state }: Turn, { ticket, declaredStopMs }: TicketCommit): number | null {
+  if (declaredStopMs === undefined) return null;
+  const told = state.toldStops.byTicket.get(ticket);
+  return Math.min(declaredStopMs, told === undefined ? 0 : neededMs(told));
 }
 
 /** Stores a geo attribute, or begins or ends standby for a move; answers the request when that is on disk. */

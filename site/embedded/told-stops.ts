@@ -1,86 +1,80 @@
 /**
- * Tells the ring how long the resources of a ticket may take to stop (R19), and which still run after the ticket was lost:
- * a site that an operator grants it to waits for them.
+ * Reports to the ring how long the resources of each ticket may take to stop, and which still run after the ticket was
+ * lost. The site that takes the ticket over waits for them.
  */
 import { type Instant, after } from '../../core/base/instant.ts';
 import { areNodesInStandby } from '../../core/cluster/scheduler/in-standby.ts';
-import { longestStopMs } from '../../core/cluster/scheduler/ticket-loss/longest-stop.ts';
 import type { TicketStops } from '../../core/ring/member/ports.ts';
 import type { StopsUnderWay } from '../../core/ring/ticket/turn.ts';
+import { configuredLimit, limitsInForce, neededMs } from './declared-stops.ts';
 import { undrained } from './drain-reason.ts';
-import type { Draining, EmbeddedState, ToldStops } from './state.ts';
+import type { Draining, EmbeddedState, StopLimit } from './state.ts';
 import { type Turn, emit } from './turn.ts';
 
-/** Added to the stop timeouts before a stop counts as hanging. */
+/** Added to the timeouts before a stop counts as hanging. */
 const SLACK_MS = 2000;
-
-/** Differs from every `EmbeddedState.basis`. */
-const NOT_CALCULATED = -1;
-
-/** No ticket has been reported yet. */
-export const noStopsTold: ToldStops = {
-  basis: NOT_CALCULATED,
-  watched: new Set(),
-  byTicket: new Map(),
-};
 
 /** When everything has stopped, or something hangs. */
 export const stoppedBy = (state: EmbeddedState, ticket: string, { sinceAt }: Draining): Instant =>
-  after(sinceAt, (state.toldStops.byTicket.get(ticket)?.longestMs ?? 0) + SLACK_MS);
+  after(sinceAt, configuredLimit(state, ticket).longestMs + SLACK_MS);
 
 /** Adds the ring's tickets to those that are reported: the ring also waits for a report on a ticket without resources. */
 export function watchTickets(turn: Turn, tickets: readonly string[]): void {
   const { toldStops } = turn.state;
   const watched = new Set([...toldStops.watched, ...tickets]);
-  turn.state = { ...turn.state, toldStops: { ...toldStops, watched, basis: NOT_CALCULATED } };
+  turn.state = { ...turn.state, toldStops: { ...toldStops, watched } };
 }
 
 /** Reports each ticket whose stops have changed, or were not reported yet. */
 export function tellStops(turn: Turn): void {
   const { state } = turn;
-  const { basis, drains, toldStops } = state;
-  const byTicket = new Map(toldStops.byTicket);
-  const current = toldStops.basis === basis ? toldStops.byTicket : calculateStops(state);
-  for (const [ticket, { longestMs, isIdle }] of current) {
-    const calm = { longestMs, isIdle };
+  const { drains, toldStops, stopLimits, waitingChange } = state;
+  const inForce = limitsInForce(state);
+  const isIdle = areNodesInStandby(state.cib);
+  const lists = [toldStops.watched, toldStops.byTicket, stopLimits, waitingChange?.stopLimits];
+  for (const ticket of new Set(lists.flatMap((list) => [...(list?.keys() ?? [])]))) {
     const draining = drains.get(ticket);
-    const stops =
-      draining === undefined
-        ? calm
-        : { ...calm, stopping: underWay(state, draining, calm.longestMs) };
-    if (isSame(byTicket.get(ticket), stops)) continue;
-    byTicket.set(ticket, stops);
-    emit(turn, { kind: 'change', change: { kind: 'stops', ticket, stops } });
+    const stops: TicketStops = {
+      ...longerOf(inForce(ticket), waitingChange?.stopLimits.get(ticket)),
+      isIdle,
+      ...(draining === undefined ? {} : { stopping: underWay(state, ticket, draining) }),
+    };
+    if (!isSame(toldStops.byTicket.get(ticket), stops)) tell(turn, ticket, stops);
   }
-  turn.state = { ...state, toldStops: { ...toldStops, basis, byTicket } };
 }
 
-function calculateStops(state: EmbeddedState): ReadonlyMap<string, TicketStops> {
-  const { cib, dependents, toldStops } = state;
-  const isIdle = areNodesInStandby(cib);
-  const tickets = new Set([
-    ...toldStops.watched,
-    ...toldStops.byTicket.keys(),
-    ...dependents.keys(),
-  ]);
-  return new Map(
-    [...tickets].map((ticket) => [
-      ticket,
-      { longestMs: longestStopMs(cib, dependents.get(ticket) ?? []), isIdle },
-    ]),
-  );
+/** The ring declares each report. So after a shorter one, a longer time needs a new acknowledgement. */
+function tell(turn: Turn, ticket: string, stops: TicketStops): void {
+  const { toldStops, grants } = turn.state;
+  const grant = grants.get(ticket);
+  const declaredStopMs = neededMs(stops);
+  const isShorter = grant !== undefined && declaredStopMs < (grant.declaredStopMs ?? 0);
+  turn.state = {
+    ...turn.state,
+    toldStops: { ...toldStops, byTicket: new Map(toldStops.byTicket).set(ticket, stops) },
+    grants: isShorter ? new Map(grants).set(ticket, { ...grant, declaredStopMs }) : grants,
+  };
+  emit(turn, { kind: 'change', change: { kind: 'stops', ticket, stops } });
 }
 
-function underWay(state: EmbeddedState, draining: Draining, longestMs: number): StopsUnderWay {
+/** While a change waits, either configuration may be in force when the ticket is lost. */
+function longerOf(inForce: StopLimit, waiting: StopLimit = inForce): StopLimit {
+  const longestMs = Math.max(inForce.longestMs, waiting.longestMs);
+  const cannotStop = inForce.cannotStop ?? waiting.cannotStop;
+  return cannotStop === undefined ? { longestMs } : { longestMs, cannotStop };
+}
+
+function underWay(state: EmbeddedState, ticket: string, draining: Draining): StopsUnderWay {
   const stuck = undrained(state, draining.waitingFor).find(({ isBlocked }) => isBlocked);
   return {
-    until: after(draining.sinceAt, longestMs + SLACK_MS),
+    until: stoppedBy(state, ticket, draining),
     failure: stuck === undefined ? null : `${stuck.resource}: ${stuck.reason}`,
   };
 }
 
 const isSame = (one: TicketStops | undefined, other: TicketStops): boolean =>
   one?.longestMs === other.longestMs &&
+  one.cannotStop === other.cannotStop &&
   one.isIdle === other.isIdle &&
   one.stopping?.until === other.stopping?.until &&
   one.stopping?.failure === other.stopping?.failure;

@@ -1,10 +1,12 @@
 /**
  * Finds grants that no resource may be started under (R8, R14): `unconfirmed` if the grant was only found in the CIB at
- * start, is not on disk yet, or the guard has not confirmed its deadline; `lapsed` if the lease was not renewed in time. A lapsed
+ * start, is not on disk yet, the guard has not confirmed its deadline, or no quorum has acknowledged its stops;
+ * `lapsed` if the lease was not renewed in time. A lapsed
  * ticket counts as lost even if the ring has not revoked it, because this daemon may have been paused.
  */
 import { type Instant, after, earliest } from '../../core/base/instant.ts';
 import type { TicketDoubt } from '../../core/cluster/scheduler/ticket-doubt.ts';
+import { isAheadOfQuorum } from './declared-stops.ts';
 import type { EmbeddedState } from './state.ts';
 import { type Turn, log } from './turn.ts';
 
@@ -53,6 +55,7 @@ function doubtAbout(state: EmbeddedState, ticket: string, now: Instant): TicketD
   if (at !== null && at <= now) return 'lapsed';
   const grant = state.grants.get(ticket);
   if (grant === undefined || grant.revision > state.disk.writtenRevision) return 'unconfirmed';
+  if (isAheadOfQuorum(state, ticket)) return 'unconfirmed';
   if (grant.stopAt === null || !state.guard.isWanted) return null;
   const pending = state.guard.pendingStops.get(ticket);
   const isHeard =

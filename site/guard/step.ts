@@ -3,8 +3,7 @@
  * itself is site/guard/run-guard.ts.
  */
 import { type Instant, after, earliest } from '../../core/base/instant.ts';
-import type { AgentOperation } from '../../core/cluster/transition/operation.ts';
-import type { GuardWord } from '../embedded/contract.ts';
+import type { GuardStop, GuardWord } from '../embedded/contract.ts';
 
 export interface GuardMemory {
   readonly pending: ReadonlyMap<string, PendingTicket>;
@@ -17,7 +16,7 @@ export interface GuardMemory {
 export interface PendingTicket {
   readonly actAt: Instant;
   readonly isDraining: boolean;
-  readonly stops: readonly (readonly AgentOperation[])[];
+  readonly stops: readonly (readonly GuardStop[])[];
   /**
    * `acting`: the stops run. `overdue`: they take longer than they may. `acted` and `failed` are final, until the
    * daemon sends another deadline.
@@ -140,7 +139,9 @@ export const isSafe = (memory: GuardMemory, now: Instant): boolean =>
 
 /** Lists run in parallel, the stops of one list one after the other. */
 const overdueAt = ({ actAt, stops }: PendingTicket): Instant => {
-  const spans = stops.map((list) => list.reduce((sumMs, { timeoutMs }) => sumMs + timeoutMs, 0));
+  const spans = stops.map((list) =>
+    list.reduce((sumMs, { timeoutMs, demote }) => sumMs + timeoutMs + (demote?.timeoutMs ?? 0), 0),
+  );
   return after(actAt, Math.max(0, ...spans) + STOP_SLACK_MS);
 };
 

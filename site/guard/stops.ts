@@ -1,21 +1,25 @@
 /** Stops the resources of a ticket on behalf of the guard, and runs the self-fence command if a stop fails. */
 import type { AgentOperation, OperationOutcome } from '../../core/cluster/transition/operation.ts';
+import type { GuardStop } from '../embedded/contract.ts';
 import type { GuardReport } from './protocol.ts';
 import type { AgentFolders } from '../io/agent/agent-folders.ts';
-import { type OperationRecords, endNotedOperations } from '../io/agent/operation-record.ts';
+import {
+  type AdoptedOperation,
+  type OperationRecords,
+  INTERRUPT_GRACE_MS,
+  adoptOperations,
+  endNotedOperations,
+} from '../io/agent/operation-record.ts';
 import { runOperation } from '../io/agent/run-operation.ts';
 import { runSelfFence, type Fencing, type SelfFence } from '../io/fence/self-fence-command.ts';
 
 export interface GuardStops extends Fencing {
-  readonly stops: readonly (readonly AgentOperation[])[];
+  readonly stops: readonly (readonly GuardStop[])[];
   readonly folders: AgentFolders;
   readonly records: OperationRecords;
   /** Time since the end of the lease, when called; null: the lease has not ended. */
   readonly sinceLeaseEndMs: () => number | null;
 }
-
-/** Time between TERM and KILL for operations of the dead daemon that would disturb the stops. */
-const IN_THE_WAY_GRACE_MS = 500;
 
 export interface GuardStopped {
   readonly report: GuardReport;
@@ -23,14 +27,27 @@ export interface GuardStopped {
   readonly fence: SelfFence | null;
 }
 
-/** Runs the lists in parallel. After a failed stop the rest of its list is still stopped. */
+const isDown = (action: string): boolean => action === 'stop' || action === 'demote';
+
+/**
+ * Runs the lists in parallel. After a failed stop the rest of its list is still stopped. A stop or demote that the daemon
+ * has begun may finish, as there is no time to run it twice; its other operations are ended.
+ */
 export async function runGuardStops(work: GuardStops): Promise<GuardStopped> {
   const resources = new Set(work.stops.flat().map(({ resource }) => resource));
-  const ended = await endNotedOperations(work.records, IN_THE_WAY_GRACE_MS, ({ resource }) =>
-    resources.has(resource),
+  const begun = adoptOperations(
+    work.records,
+    ({ resource, action }) => resources.has(resource) && isDown(action),
+  );
+  const ended = await endNotedOperations(
+    work.records,
+    INTERRUPT_GRACE_MS,
+    ({ resource, action }) => resources.has(resource) && !isDown(action),
   );
   for (const { resource, action } of ended) work.log(`ended a running ${action} of ${resource}`);
-  const failed = (await Promise.all(work.stops.map((list) => stopInOrder(work, list)))).flat();
+  const failed = (
+    await Promise.all(work.stops.map((list) => stopInOrder(work, list, begun)))
+  ).flat();
   const fence = failed.length > 0 ? runSelfFence(work, failed) : null;
   const report = {
     ticket: work.ticket,
@@ -45,19 +62,35 @@ export async function runGuardStops(work: GuardStops): Promise<GuardStopped> {
 
 async function stopInOrder(
   work: GuardStops,
-  list: readonly AgentOperation[],
+  list: readonly GuardStop[],
+  begun: readonly AdoptedOperation[],
 ): Promise<readonly string[]> {
   const failed: string[] = [];
-  for (const operation of list) {
-    if (!(await stopOne(work, operation))) failed.push(operation.resource);
+  for (const { demote, ...stop } of list) {
+    const running = begun.find(({ resource }) => resource === stop.resource);
+    if (running !== undefined) {
+      work.log(`waiting for the running ${running.action} of ${stop.resource}`);
+      await running.finish((running.action === 'demote' ? (demote ?? stop) : stop).timeoutMs);
+    }
+    if (demote !== undefined && running === undefined) await demoteOne(work, demote);
+    // Only the daemon could read the result of its stop, so the stop is repeated. On a stopped resource it has nothing to do.
+    if (!(await stopOne(work, stop))) failed.push(stop.resource);
   }
   return failed;
+}
+
+/** A failure is only logged: the resource may not run at all, and the stop decides. */
+async function demoteOne(work: GuardStops, operation: AgentOperation): Promise<void> {
+  await nextTurn();
+  const { status, returnCode } = await run(work.folders, operation);
+  if (status === 'done' && returnCode === 0) return;
+  work.log(`demote of ${operation.resource} failed with code ${returnCode}; stopping it`);
 }
 
 /** How often a stop is tried. */
 const STOP_ATTEMPTS = 2;
 
-/** All attempts share one timeout, because the other site does not wait longer than that (`acquire-after`). */
+/** All attempts share one timeout, because the other site does not wait longer than that. */
 async function stopOne(work: GuardStops, operation: AgentOperation): Promise<boolean> {
   let leftMs = operation.timeoutMs;
   for (let attempt = 1; attempt <= STOP_ATTEMPTS && leftMs > 0; attempt += 1) {

@@ -16,6 +16,7 @@ import type { Clock, CommitOutcome, Log } from '../../core/ring/member/ports.ts'
 import { actionsLeft } from '../../core/cluster/transition/walk-plan.ts';
 import type { ClusterChange, SiteCluster } from '../cluster/port.ts';
 import type { ClusterSnapshot } from '../cluster/ticket-report.ts';
+import { holdingBack, withConfigurationInForce } from '../embedded/configuration.ts';
 import type { EmbeddedEffect, EmbeddedInput, Moment } from '../embedded/contract.ts';
 import { drainOf } from '../embedded/drain.ts';
 import { documentNow } from '../embedded/record-operations.ts';
@@ -29,6 +30,7 @@ import type { AgentFolders } from './agent/agent-folders.ts';
 import { type AgentRuns, agentRuns } from './agent/agent-runs.ts';
 import { answerRequest, type Changeable } from './cib/cib-changes.ts';
 import { type CibFile, openCibFile } from './cib/cib-file.ts';
+import { nextConfiguration } from './cib/next-configuration.ts';
 import { fenceHost } from './fence/fence-this-host.ts';
 import { type GuardLink, linkGuard, takeGuardReports } from '../guard/link.ts';
 import type { GuardParent } from '../guard/parent.ts';
@@ -155,6 +157,9 @@ export async function runEmbedded(
 const changeable = (run: Run): Changeable => ({
   document: () => run.state.document,
   documentNow: () => documentNow(run.state),
+  documentInForce: () => withConfigurationInForce(documentNow(run.state), run.state.waitingChange),
+  holdingBack: () => holdingBack(run.state),
+  nextConfiguration: (limitMs) => nextConfiguration(run.listeners, limitMs),
   report: () => reportOf(run.state),
   resources: () => new Set(run.state.members.keys()),
   ticketUse: (ticket) => ticketUse(run.state, ticket, run.options.clock.epochMs()),

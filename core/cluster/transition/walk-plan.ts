@@ -89,8 +89,11 @@ export const isStopAhead = (walk: Walk, resource: string): boolean =>
     ({ kind, key, resource: id }) => kind === 'stop' && id === resource && !walk.done.has(key),
   );
 
-/** True for actions that take a resource down; they must never wait for other resources (R13). */
-const isDown = ({ kind }: Action): boolean => kind === 'stop' || kind === 'demote';
+/** True for actions that take a resource down, with their notifications; they must never wait for other resources (R13). */
+export function isDown({ kind, notice }: Action): boolean {
+  const operation = notice?.notify?.operation ?? kind;
+  return operation === 'stop' || operation === 'demote';
+}
 
 const keyOf = ({ resource, operation, intervalMs }: InFlight): string =>
   operationKey(resource, operation, intervalMs);

@@ -5,6 +5,7 @@
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
+import { uptime } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { signalGroup } from '../../../core/host/process-group.ts';
@@ -81,6 +82,37 @@ export async function endNotedOperations(
   const removals = left.map(({ pid }) => forgetLater(join(folder, `${pid}.json`)));
   await Promise.race([Promise.all(removals), sleep(REMOVAL_MS)]);
   return alive;
+}
+
+/** Time between TERM and KILL for an operation that delays a stop. Other sites allow no time for it, so it is short. */
+export const INTERRUPT_GRACE_MS = 50;
+
+/** A running operation of another process. */
+export interface AdoptedOperation extends EndedOperation {
+  /** Resolves when the operation has ended; kills it once it has run for `timeoutMs`. */
+  finish(timeoutMs: number): Promise<void>;
+}
+
+/** The unit of process start times in /proc, on every architecture that Node supports. */
+const TICK_MS = 10;
+
+/** Takes over the running operations that `isMeant` selects. Their records are deleted, so that no new daemon ends them. */
+export function adoptOperations(
+  { folder }: OperationRecords,
+  isMeant: (operation: EndedOperation) => boolean,
+): readonly AdoptedOperation[] {
+  const recorded = readRecords(folder).filter(isMeant);
+  for (const { pid } of recorded) void forgetLater(join(folder, `${pid}.json`));
+  return recorded.filter(isAlive).map((one) => ({
+    resource: one.resource,
+    action: one.action,
+    finish: async (timeoutMs) => {
+      const ageMs = Math.max(0, uptime() * 1000 - Number(one.startedTicks) * TICK_MS);
+      const deadline = performance.now() + timeoutMs - ageMs;
+      while (isAlive(one) && performance.now() < deadline) await sleep(20);
+      if (isAlive(one)) signalGroup(one.pid, 'SIGKILL');
+    },
+  }));
 }
 
 /** Time between TERM and KILL for operations that a dead daemon has left running. */

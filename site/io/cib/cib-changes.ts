@@ -1,5 +1,5 @@
 /** Answers requests of `geo` to change the running cluster, or refuses them if the cluster has changed meanwhile. */
-import { problem, type Problem, type Result } from '../../../core/base/problem.ts';
+import { problem, warning, type Problem, type Result } from '../../../core/base/problem.ts';
 import { readCib } from '../../../core/cluster/cib/read/read.ts';
 import { forOneHost } from '../../../core/cluster/scheduler/host-cib.ts';
 import { longestStops } from '../../../core/cluster/scheduler/ticket-loss/longest-stop.ts';
@@ -26,10 +26,16 @@ import type { TicketUse } from '../../embedded/ticket-commands.ts';
 
 /** The part of the cluster that requests need. */
 export interface Changeable {
-  /** The CIB that is in force. */
+  /** The CIB as it is saved; a change of its configuration may still wait for a quorum. */
   document(): XmlElement;
   /** The same with running operations. */
   documentNow(): XmlElement;
+  /** The same with the configuration that is in force. */
+  documentInForce(): XmlElement;
+  /** The tickets for which the saved configuration waits; empty: it is in force. */
+  holdingBack(): readonly string[];
+  /** Resolves when the next configuration takes effect, or after this time. */
+  nextConfiguration(limitMs: number): Promise<void>;
   /** Lost tickets and fencing, which the CIB does not contain. */
   report(): ClusterReport;
   /** Ids of all primitives. */
@@ -62,14 +68,17 @@ export async function answerRequest(cluster: Changeable, request: CibRequest): P
       return written(cluster);
     }
     case 'pending': {
-      const steps = cluster.pending().map(stepText);
+      const steps = [
+        ...cluster.holdingBack().map((ticket) => `wait for a quorum of ticket ${ticket}`),
+        ...cluster.pending().map(stepText),
+      ];
       // The client reads the result from the file next.
       if (steps.length === 0) await cluster.write();
       return { kind: 'pending', steps };
     }
     case 'look': {
       const nowEpochS = Math.floor(cluster.nowEpochMs() / 1000);
-      const { cib } = readCib(cluster.documentNow(), momentHere(nowEpochS));
+      const { cib } = readCib(cluster.documentInForce(), momentHere(nowEpochS));
       const resources = explainedResources(cib, nowEpochS);
       return {
         kind: 'seen',
@@ -133,24 +142,38 @@ async function configure(
   if (adoption.kind === 'refused') return refused(adoption.problems);
   if (adoption.kind === 'unchanged') return { kind: 'done', problems: [] };
   cluster.give({ kind: 'configuration', foreign });
-  if (!isInForce(cluster, foreign)) {
+  if (!isSaved(cluster, foreign)) {
     const message =
       'nothing was changed: the daemon is shutting down; repeat the command once it runs again';
     return refused([problem('cib-request', message)]);
   }
-  const stored = await written(cluster);
-  return { ...stored, problems: [...adoption.problems, ...stored.problems] };
+  const waits = await untilInForce(cluster);
+  const stored = await written(cluster, waits.length === 0 ? 'in force' : 'accepted');
+  return { ...stored, problems: [...adoption.problems, ...waits, ...stored.problems] };
 }
 
-const isInForce = (cluster: Changeable, wanted: XmlElement): boolean =>
+/** A quorum usually answers within milliseconds; `geo` waits 30 s for the daemon. */
+const QUORUM_PATIENCE_MS = 10_000;
+
+/** Waits for the saved configuration to take effect, and returns a warning if it has not. */
+async function untilInForce(cluster: Changeable): Promise<readonly Problem[]> {
+  if (cluster.holdingBack().length > 0) await cluster.nextConfiguration(QUORUM_PATIENCE_MS);
+  const tickets = cluster.holdingBack();
+  if (tickets.length === 0) return [];
+  const message = `the change is accepted, but not in force yet: with it, the resources of ticket ${tickets.join(', ')} would stop later or not at all, and no quorum has acknowledged that. The change takes effect when a quorum answers, or after this site has lost the ticket and stopped its resources. To see which members answer: geo status`;
+  return [warning('configuration-waits', message)];
+}
+
+const isSaved = (cluster: Changeable, wanted: XmlElement): boolean =>
   adoptConfiguration(cluster.document(), wanted, cluster.nowEpochMs()).kind === 'unchanged';
 
 /** A change stays in force even if the disk fails: the client gets a warning, and the cluster writes again later. */
 async function written(
   cluster: Changeable,
+  stage: 'in force' | 'accepted' = 'in force',
 ): Promise<Extract<CibAnswer, { readonly kind: 'done' }>> {
   const stored = await cluster.write();
   if (stored.ok) return { kind: 'done', problems: [] };
-  const message = `the change is in force, but not on disk yet: ${stored.error.message}; the daemon keeps trying to write it`;
+  const message = `the change is ${stage}, but not on disk yet: ${stored.error.message}; the daemon keeps trying to write it`;
   return { kind: 'done', problems: [{ ...stored.error, message }] };
 }

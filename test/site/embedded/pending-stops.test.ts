@@ -107,7 +107,7 @@ describe('the guard (R14)', () => {
     commit(host, 'T', true, leaseOf(host, 2000));
     host.words.length = 0;
     commit(host, 'T', false);
-    expect(told(host)).toEqual(['owe T in 3000 draining: ']);
+    expect(told(host)).toEqual(['owe T in 3000 draining: ', 'owe T in 3000 draining: ip']);
     host.words.length = 0;
     pass(host, 2500);
     expect(host.words.map((word) => word.kind)).toEqual(['owe', 'owe']);
@@ -116,14 +116,16 @@ describe('the guard (R14)', () => {
     expect(told(host)).toEqual(['clear T']);
   });
 
-  it('hears no more signs once stopping has taken longer than it may', () => {
-    const host = guarded({ hanging: ['stop httpd'] });
+  it.each([
+    ['httpd', 20_000],
+    ['ip', 42_000],
+  ])('takes over from a stop of %s that hangs after %i ms, in time for the rest', (id, afterMs) => {
+    const host = guarded({ hanging: [`stop ${id}`] });
     commit(host, 'T', true, leaseOf(host, 2000));
     const lostAt = host.now;
     commit(host, 'T', false);
     pass(host, 120_000);
-    const last = host.words.at(-1);
-    expect(last?.kind === 'owe' ? last.actAt - lostAt : null).toBe(42_000);
+    expect(host.words.at(-1)).toMatchObject({ kind: 'owe', actAt: after(lostAt, afterMs) });
   });
 
   it('is not owed anything for a ticket without a lease', () => {
@@ -193,7 +195,7 @@ describe('the guard (R14)', () => {
   it('of an earlier daemon is cleared of what has been let go of, or is not known any more', () => {
     const host = boot(site(), { isGuarded: true, running: ['ip'], hanging: ['stop ip'] });
     give(host, { kind: 'guard-there', owed: ['T', 'gone'] });
-    expect(told(host)).toEqual(['owe T in 3000 draining: httpd,ip', 'clear gone']);
+    expect(told(host)).toEqual(['owe T in 3000 draining: ip', 'clear gone']);
     finish(host, 'stop ip');
     expect(told(host).at(-1)).toBe('clear T');
   });

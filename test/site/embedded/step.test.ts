@@ -73,12 +73,10 @@ describe('a ticket', () => {
     expect(drainOf(host.state, 'T', 0)).toMatchObject({ isDrained: false, waitingFor: ['ip'] });
   });
 
-  it('lost while a resource starts: the start ends, then all that started is stopped', () => {
+  it('lost while a resource starts: the start is cancelled, then all that started is stopped', () => {
     const host = boot(gated(), { hanging: ['start httpd'] });
     commit(host, 'T', true);
     commit(host, 'T', false);
-    expect(host.calls).toEqual(['start ip', 'start httpd']);
-    finish(host, 'start httpd');
     expect(host.calls).toEqual(['start ip', 'start httpd', 'stop httpd', 'stop ip']);
     expect(drainOf(host.state, 'T', 0)).toEqual({ isDrained: true });
   });

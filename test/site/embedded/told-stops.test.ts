@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
+import { after } from '../../../core/base/instant.ts';
 import type { XmlElement } from '../../../core/cluster/xml/element.ts';
 import type { TicketStops } from '../../../core/ring/member/ports.ts';
 import { cibDocument } from '../../core/cluster/cib/cib-text.ts';
-import { type Host, boot, commit, finish, finishWrites, give } from './host.ts';
+import { type Host, boot, commit, finish, finishWrites, give, pass } from './host.ts';
 
 const web = (): XmlElement =>
   cibDocument({
@@ -67,5 +68,39 @@ describe('the stops that the ring is told', () => {
     commit(host, 'T', true);
     commit(host, 'T', false);
     expect(reported(host).at(-1)?.stopping?.failure).toMatch(/^db: .*cleanup db$/);
+  });
+});
+
+describe('the declared time is enough', () => {
+  it('for a promotion under way, which is cancelled and undone', () => {
+    const host = boot(database(), { hanging: ['promote db'] });
+    commit(host, 'T', true);
+    commit(host, 'T', false);
+    expect(host.calls).toEqual(['start db', 'promote db', 'demote db']);
+    expect(reported(host).at(-1)?.stopping).toBeUndefined();
+  });
+
+  it('for a start under way, which is cancelled without counting as a failure', () => {
+    const host = boot(web(), { hanging: ['start web'] });
+    commit(host, 'T', true);
+    commit(host, 'T', false);
+    host.hanging.clear();
+    commit(host, 'T', true);
+    expect(host.calls).toEqual(['start web', 'stop web', 'start web']);
+  });
+
+  it('for the guard, which demotes and stops with the same timeouts', () => {
+    const host = boot(database(), { isGuarded: true, hanging: ['demote db'] });
+    give(host, { kind: 'guard-there', owed: [] });
+    commit(host, 'T', true, { leaseUntil: after(host.now, 1000) });
+    const demote = { action: 'demote', timeoutMs: 20_000 };
+    expect(host.words[0]).toMatchObject({
+      stops: [[{ action: 'stop', timeoutMs: 20_000, demote }]],
+    });
+    expect(reported(host).at(-1)?.longestMs).toBe(40_000);
+    const lostAt = host.now;
+    commit(host, 'T', false);
+    pass(host, 60_000);
+    expect(host.words.at(-1)).toMatchObject({ actAt: after(lostAt, 20_000) });
   });
 });

@@ -82,6 +82,24 @@ const reach = (opened: EmbeddedCluster, ...expected: readonly string[]): Promise
   });
 
 describe('geo and the running cluster', () => {
+  test('maintenance mode is answered when a quorum has acknowledged it', async () => {
+    const running = await start();
+    await line(`resource create web ocf:geobooth:dummy ${state('web')}`);
+    await line('constraint ticket add T web loss-policy=stop');
+    const renew = (declaredStopMs: number) =>
+      commit(running, { ...grantOf('T', 600_000), declaredStopMs });
+    await renew(600_000);
+    const answer = line('property set maintenance-mode=true');
+    await waitUntil('it is saved', () => stored().includes('maintenance-mode'));
+    expect(running.snapshot().cib.properties.has('maintenance-mode')).toBe(false);
+    await renew(Infinity);
+    expect(await answer).toMatchObject({
+      code: 0,
+      text: expect.not.stringContaining('not in force'),
+    });
+    expect(running.snapshot().cib.properties.get('maintenance-mode')).toBe('true');
+  });
+
   test('a service is made, tied to its ticket, follows it, and goes', async () => {
     const opened = await start();
     for (const words of [
@@ -115,7 +133,7 @@ describe('geo and the running cluster', () => {
     const impatient = await line(`${create} --wait=300ms`);
     expect(impatient).toMatchObject({
       code: 1,
-      text: expect.stringMatching(/in force, .* not idle after 0\.3 s; still to do: .*start web/),
+      text: expect.stringMatching(/is made, .* not idle after 0\.3 s; still to do: .*start web/),
     });
     expect(roles(opened)).toEqual(['web starting']);
     expect((await line('resource status')).text).toContain('\t Starting alpha');

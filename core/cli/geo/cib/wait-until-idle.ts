@@ -74,6 +74,6 @@ function shownSteps(steps: readonly string[]): string {
 }
 
 function unsettled(timeoutMs: number, steps: readonly string[]): Problem {
-  const message = `the change is in force, but the cluster is not idle after ${timeoutMs / 1000} s; still to do: ${shownSteps(steps)}; "geo status --full" shows the progress`;
+  const message = `the change is made, but the cluster is not idle after ${timeoutMs / 1000} s; still to do: ${shownSteps(steps)}; "geo status --full" shows the progress`;
   return problem('cluster-not-settled', message);
 }

@@ -19,6 +19,9 @@ function cluster(over: Partial<Changeable> = {}): Changeable & { readonly cleane
     cleaned,
     document: () => root,
     documentNow: () => root,
+    documentInForce: () => root,
+    holdingBack: () => [],
+    nextConfiguration: () => Promise.resolve(),
     report: () => emptyReport,
     resources: () => new Set(['web']),
     ticketUse: () => 'free',
@@ -42,6 +45,17 @@ test('a change is in force and on disk, and the same again is none', async () =>
   const again = await answerRequest(one, { ...request, base: '0.2' });
   expect(again).toEqual({ kind: 'done', problems: [] });
   expect(formatXml(one.document())).toContain('epoch="2"');
+});
+
+test('a change that no quorum acknowledges is answered with a warning, and stays pending', async () => {
+  const one = cluster({ holdingBack: () => ['T'] });
+  const message = expect.stringMatching(/not in force yet: .* ticket T /);
+  expect(await answerRequest(one, request)).toMatchObject({
+    kind: 'done',
+    problems: [{ code: 'configuration-waits', message }],
+  });
+  const steps = ['wait for a quorum of ticket T'];
+  expect(await answerRequest(one, { kind: 'pending' })).toEqual({ kind: 'pending', steps });
 });
 
 test('a disk that fails is told: the change is in force all the same', async () => {
