@@ -3,15 +3,15 @@
  * failover, changed for the package of a release and back while a ticket is held, and removed at the holder. Then a ring
  * whose hosts got that release by hand, as its README said, is upgraded.
  */
-import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { cpSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { HostName } from '../interop/chapter/hosts.ts';
 import { tellStory, type Story } from '../interop/chapter/story.ts';
 import { ring, unitFile, wayBack } from '../interop/chapter/typed-pages.ts';
 import { runOrThrow } from '../support/run-command.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
+import { buildRelease } from '../released/build-release.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { boot, type Container } from './container.ts';
 import { freshHosts, names, systemOf, type FreshHosts } from './hosts.ts';
@@ -26,19 +26,6 @@ let folder: TemporaryDirectory;
 const place = (name: string): string => join(folder.path, name);
 const install = (file: string): string =>
   `DEBIAN_FRONTEND=noninteractive apt-get install --yes --allow-downgrades /srv/${file}`;
-
-/** The programs of the release, built from its commit once. */
-async function buildRelease(): Promise<string> {
-  const sources = resolve('node_modules/.cache/geobooth-released', RELEASED);
-  if (existsSync(sources)) return join(sources, 'dist');
-  const making = `${sources}.new`;
-  mkdirSync(making, { recursive: true });
-  const archive = execFileSync('git', ['archive', RELEASED], { maxBuffer: 1 << 28 });
-  execFileSync('tar', ['x', '-C', making], { input: archive });
-  await runOrThrow('npm', ['run', 'set-up'], { cwd: making, timeoutMs: STORY_MS });
-  renameSync(making, sources);
-  return join(sources, 'dist');
-}
 
 /** Makes a package in `given`, and gives its name there. */
 async function makePackage(name: string, words: readonly string[], env = {}): Promise<string> {
@@ -59,7 +46,7 @@ beforeAll(async () => {
   folder = await makeTemporaryDirectory('hosts');
   mkdirSync(place('given'));
   const programs = join(place('given'), 'released');
-  cpSync(await buildRelease(), programs, { recursive: true });
+  cpSync(await buildRelease(RELEASED), programs, { recursive: true });
   cpSync('core/host/units', join(programs, 'units'), { recursive: true });
   writeFileSync(join(programs, 'licenses-of-modules.txt'), '');
   const env = { GEOBOOTH_DIST: programs, SOURCE_DATE_EPOCH: '1700000000' };

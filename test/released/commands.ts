@@ -15,6 +15,7 @@ type Ask = (lines: readonly Line[]) => Promise<readonly Answer[]>;
 /** Completion knows the words, level by level; help says what each command takes. */
 export async function commandsOf(ask: Ask): Promise<readonly CommandRow[]> {
   const rows = new Map<string, CommandRow>();
+  const seen = new Set<string>();
   let level: readonly string[] = [''];
   while (level.length > 0) {
     const next = await ask(level.map((name) => ['geo', '__complete', ...wordsOf(name), '']));
@@ -23,8 +24,9 @@ export async function commandsOf(ask: Ask): Promise<readonly CommandRow[]> {
     );
     const helps = await ask(names.map((name) => ['geo', ...wordsOf(name), '--help']));
     const texts = helps.map(({ out }) => out);
-    // A word that is no command but an argument shows the help of what is in front of it.
-    level = names.filter((_, index) => !rows.has(texts[index] ?? ''));
+    // An argument shows the help of the command or group in front of it. Completing it further would never end.
+    level = names.filter((_, index) => !seen.has(texts[index] ?? ''));
+    for (const text of texts) seen.add(text);
     for (const [index, name] of names.entries()) {
       const text = texts[index] ?? '';
       const row = readHelp(name, text);

@@ -35,6 +35,10 @@ const values: Readonly<Record<string, string>> = {
   '--lifetime': '30d',
   '--token': 'token',
   '--fingerprint': 'AA',
+  '--stop': '90s',
+  '--stay': '10m',
+  '--target': '60s',
+  '--at': '03:00',
 };
 
 /** Which files a command works on, and how it answers: the lines without further options show these. */

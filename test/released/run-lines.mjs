@@ -1,5 +1,5 @@
 // Runs many command lines of built programs one after the other in this one process, which takes a tenth of the time
-// that as many processes take: on standard input { folder, files, lines }, on standard output what became of each line.
+// that as many processes take: on standard input { folder, files, lines }, on descriptor 3 a line of JSON for each answer.
 import fs from 'node:fs';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 import { dirname, join } from 'node:path';
@@ -8,7 +8,7 @@ import vm from 'node:vm';
 const { folder, files, lines, place = '.' } = JSON.parse(fs.readFileSync(0, 'utf8'));
 const require = createRequire(import.meta.url);
 const { writeSync } = fs;
-const outcomes = [];
+let answered = 0;
 let said = { 1: '', 2: '' };
 
 /** Programs write with this, so that a reader that is slow loses nothing. */
@@ -68,13 +68,16 @@ function restoreFiles() {
 
 let isRunning = false;
 function nextLine() {
-  if (isRunning) outcomes.push({ exit: process.exitCode ?? 0, out: said[1], err: said[2] });
-  const line = lines[outcomes.length];
+  if (isRunning) {
+    const answer = { exit: process.exitCode ?? 0, out: said[1], err: said[2] };
+    writeSync(3, `${JSON.stringify(answer)}\n`);
+    answered += 1;
+  }
+  const line = lines[answered];
   process.exitCode = undefined;
   isRunning = line !== undefined;
   if (!isRunning) {
     process.off('beforeExit', nextLine);
-    writeSync(3, JSON.stringify(outcomes));
     return;
   }
   said = { 1: '', 2: '' };

@@ -29,6 +29,7 @@ export interface LineRun {
   readonly dist: string;
   readonly lines: readonly Line[];
   readonly sandbox: Sandbox;
+  /** For each line, so that a timeout names the line that hangs. Default: 120 s. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -47,7 +48,7 @@ const confinedTo = (folder: string): readonly string[] => [
 
 /** One after the other, in one process. */
 export function runLines(run: LineRun): Promise<readonly Answer[]> {
-  const { dist, lines, sandbox, timeoutMs = 280_000 } = run;
+  const { dist, lines, sandbox, timeoutMs = 120_000 } = run;
   const { folder } = sandbox;
   const path = `${join(folder, 'bin')}:${process.env['PATH'] ?? ''}`;
   const named = lines.map(([program = '', ...words]) => [join(dist, program), ...words]);
@@ -55,19 +56,27 @@ export function runLines(run: LineRun): Promise<readonly Answer[]> {
     const child = spawn(process.execPath, [...confinedTo(folder), runner], {
       stdio: ['pipe', 'pipe', 'pipe', 'pipe'],
       env: { ...process.env, NO_COLOR: '1', NODE_NO_WARNINGS: '1', HOME: folder, PATH: path },
-      timeout: timeoutMs,
-      killSignal: 'SIGKILL',
     });
     const parts: Buffer[] = [];
     const complaints: Buffer[] = [];
-    child.stdio[3]?.on('data', (part: Buffer) => parts.push(part));
+    const limit = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
+    child.stdio[3]?.on('data', (part: Buffer) => {
+      parts.push(part);
+      limit.refresh();
+    });
     child.stderr.on('data', (part: Buffer) => complaints.push(part));
     child.on('error', reject);
     child.on('close', (code, signal) => {
       const text = Buffer.concat(parts).toString('utf8').replaceAll(`${folder}/`, './');
       const said = Buffer.concat(complaints).toString('utf8').slice(-2000);
-      if (text !== '') resolve(JSON.parse(text) as readonly Answer[]);
-      else reject(new Error(`no answers (${String(signal ?? code)}): ${said}`));
+      clearTimeout(limit);
+      const answers = text.split('\n').slice(0, -1);
+      const open = lines[answers.length]?.join(' ');
+      if (open === undefined) return resolve(answers.map((answer) => JSON.parse(answer) as Answer));
+      const what = child.killed
+        ? `still running after ${String(timeoutMs)} ms`
+        : `ended without an answer (${String(signal ?? code)})`;
+      reject(new Error(`${what}: ${open}\n${said}`));
     });
     child.stdin.end(JSON.stringify({ ...sandbox, lines: named }));
   });

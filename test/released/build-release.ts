@@ -1,0 +1,45 @@
+/** Builds the programs of a release from its commit, for tests that run them beside today's programs. */
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { noHurry, runOrThrow } from '../support/run-command.ts';
+
+const root = join(import.meta.dirname, '..', '..');
+const cache = join(root, 'node_modules', '.cache', 'geobooth-released');
+
+const lockIn = (folder: string): string => readFileSync(join(folder, 'package-lock.json'), 'utf8');
+
+/** Returns the folder of the programs. They are built once for each clone. */
+export async function buildRelease(commit: string): Promise<string> {
+  const sources = join(cache, commit);
+  if (existsSync(sources)) return join(sources, 'dist');
+  mkdirSync(cache, { recursive: true });
+  const making = mkdtempSync(`${sources}.new-`);
+  try {
+    const options = { ...noHurry, cwd: making, env: { GEOBOOTH_DIST: 'dist' } };
+    await runOrThrow(
+      'git',
+      ['-C', root, 'archive', '-o', join(making, 'sources.tar'), commit],
+      options,
+    );
+    await runOrThrow('tar', ['xf', 'sources.tar'], options);
+    if (lockIn(making) === lockIn(root))
+      symlinkSync(join(root, 'node_modules'), join(making, 'node_modules'));
+    else await runOrThrow('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund'], options);
+    await runOrThrow(process.execPath, ['esbuild.config.mjs'], options);
+    // The link leads to a folder that contains it, which would send recursive searches in circles.
+    for (const name of ['node_modules', 'sources.tar'])
+      rmSync(join(making, name), { recursive: true });
+    if (!existsSync(sources)) renameSync(making, sources);
+  } finally {
+    rmSync(making, { recursive: true, force: true });
+  }
+  return join(sources, 'dist');
+}
