@@ -4,19 +4,16 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 // Node reads these at each start, a third of its processor time, and tests start thousands. None asks a host outside.
 delete process.env['NODE_EXTRA_CA_CERTS'];
 
-/** Who only was not there in time, or not below a bound, is looked at once more, and the report says so. */
-const onceMoreIfLate = {
+/**
+ * A test runs a second time after a timeout, which a busy machine can cause, and never after a failed assertion.
+ * The condition matches only at the start of the message, because an assertion may quote a log that mentions a timeout.
+ * Helpers that append a timeline keep the name of the error in front.
+ */
+export const retryAfterTimeout = {
   count: 1,
   condition:
-    /waited \d+ ms for |still running after |Test timed out in |expected -?[\d.]+ to be less than /,
+    /^(?:Error: )*(?:waited \d+ ms for |still running after \d+ ms|(?:Test|Hook) timed out in )/,
 };
-
-/**
- * Real daemons, tools and clusters on a machine that others keep busy disturb each other in more ways than
- * tests foresee: they are looked at once more whatever it was. Only a broken promise (two sites at once) is
- * a failure the first time; rings under faults (chaos) and simulated ones are for finding those.
- */
-const onceMoreUnlessPromiseBroken = { count: 1, condition: /^(?![\s\S]*promise broken)/ };
 
 /** Tests of one folder run as one project, so that each can be run and reported by its name. */
 const project = (
@@ -30,7 +27,7 @@ const project = (
     include,
     testTimeout,
     hookTimeout: testTimeout,
-    retry: onceMoreIfLate,
+    retry: retryAfterTimeout,
     ...(groupOrder === undefined ? {} : { sequence: { groupOrder } }),
     ...rest,
   },
@@ -41,7 +38,6 @@ interface Apart {
   readonly groupOrder?: number;
   readonly maxWorkers?: number;
   readonly exclude?: string[];
-  readonly retry?: typeof onceMoreIfLate;
   readonly maxConcurrency?: number;
   readonly isolate?: boolean;
 }
@@ -55,6 +51,7 @@ const sharedModules: Apart = { isolate: false };
 /** Files that take minutes, the longest first. Begun as the last one, each would keep the other workers waiting. */
 const longest = [
   ...['interop/pacemaker/', 'interop/chapter/', 'processes/move.', 'processes/flood.'],
+  ...['processes/handover.', 'processes/upgrade.'],
   ...['processes/page.', 'processes/dead-man.', 'processes/control-plane.', 'processes/crash.'],
 ];
 
@@ -98,14 +95,10 @@ export default defineConfig({
     projects: [
       project('tidy', ['test/tidy.test.ts'], 30_000),
       project('core', ['test/core/**/*.test.ts'], 30_000, sharedModules),
-      project('site', ['test/site/**/*.test.ts'], 30_000, {
-        ...sharedModules,
-        // Guards and daemons run in them.
-        retry: onceMoreUnlessPromiseBroken,
-      }),
+      project('site', ['test/site/**/*.test.ts'], 30_000, sharedModules),
       project('scenarios', ['test/scenarios/**/*.test.ts'], 30_000, sharedModules),
       project('simulation', ['test/simulation/**/*.test.ts'], 120_000, sharedModules),
-      // 40 s of processor time, which may take minutes where others keep the processors busy.
+      // About a minute of processor time for each release, which may take minutes where others keep the processors busy.
       project('released', ['test/released/*.test.ts'], 300_000),
       project('fuzz', ['test/fuzz/**/*.test.ts'], 120_000),
       project('judged', [judged], 240_000),
@@ -113,7 +106,6 @@ export default defineConfig({
       project('processes', ['test/processes/**/*.test.ts'], 120_000, {
         groupOrder: 1,
         maxWorkers: WAITING,
-        retry: onceMoreUnlessPromiseBroken,
         exclude: [chaosRings, soak, pictures],
       }),
       // What a package does on hosts of its own; with fresh systems by `npm run test:packages`.
@@ -129,14 +121,12 @@ export default defineConfig({
       project('interop', ['test/interop/**/*.test.ts'], 240_000, {
         groupOrder: 1,
         maxWorkers: WAITING,
-        retry: onceMoreUnlessPromiseBroken,
         exclude: [mixedRings, judged],
       }),
       // Debian's daemons lose leases of 10 s where others keep the machine busy: by themselves.
       project('rings', [mixedRings], 240_000, {
         groupOrder: 2,
         maxWorkers: 1,
-        retry: onceMoreUnlessPromiseBroken,
       }),
       // `npm run chaos`, minutes of it: leases of 2 s want a machine that does little else.
       ...(process.env['GEOBOOTH_CHAOS'] === undefined

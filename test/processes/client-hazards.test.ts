@@ -96,11 +96,11 @@ describeWith(['linux', 'geobooth-build'], 'a site whose clients misbehave', () =
       if (one % 2 === 0) connection.socket.write(half);
       connections.push(connection);
     }
-    const begunAtMs = performance.now();
     expect(finalResult(await ask(ring, 1, { command: 'list', from: ring.idOf(1) }))).toBe(
       'success',
     );
-    expect(performance.now() - begunAtMs).toBeLessThan(2000);
+    // The answer did not have to wait until the idle connections timed out.
+    expect(connections.at(-1)?.socket.readyState).toBe('open');
     const lease = JSON.stringify(site.record()['lease']);
     await waitUntil('a renewal', () => JSON.stringify(site.record()['lease']) !== lease);
     // The oldest had to go: there are never more than 256 of them.

@@ -107,10 +107,12 @@ describeWith(['linux', 'geobooth-build'], 'the dead man (R14)', () => {
   story('guard killed', { network: '127.0.93', ...long, ...inFolder }, async (dead) => {
     const first = dead.guard();
     expect(parentOf(dead.holder().pid)).toBe(first);
-    const killedAtMs = Date.now();
+    const seen = dead.holder().log().length;
     dead.signalGuard('SIGKILL');
-    const gone = await dead.holder().waitForEvent('guard-gone');
-    expect(Date.parse(String(gone['time'])) - killedAtMs).toBeLessThan(1000);
+    await dead.holder().waitForEvent('guard-gone');
+    // The closed connection shows it at once. No timeout has to report the guard as hanging first.
+    const since = dead.holder().log().slice(seen);
+    expect(since.find(({ event }) => event?.startsWith('guard-'))?.event).toBe('guard-gone');
     await dead.holder().waitForEvent('guard-back');
     expect(dead.guard()).not.toBe(first);
     expect(doings(dead, 1)).toEqual(started);

@@ -23,10 +23,11 @@ describeWith(['linux', 'geobooth-build'], 'the forecast of a ring', () => {
       const { slowestMs = 0 } = tickets[0]?.now.failoverMs ?? {};
       // Right after a renewal the lease is longest: that is the slowest of the simulated failovers.
       await ring.untilRenewed();
-      const sinceMs = performance.now();
+      const sinceMs = Date.now();
       await ring.killDaemon();
       await ring.untilRunning(2);
-      const tookMs = performance.now() - sinceMs;
+      // Up to the first start: the forecast leaves out how long agents take on this machine.
+      const tookMs = (ring.ledger(2)[0]?.atMs ?? NaN) - sinceMs;
       expect(tookMs / slowestMs).toBeGreaterThan(0.8);
       expect(tookMs / slowestMs).toBeLessThan(1.2);
     } finally {
