@@ -115,6 +115,7 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
   const { bootId } = options;
   const epochMs = ports.clock.epochMs();
   member.shown = { ...member.shown, ...runShown({ ...recollection, bootId, epochMs }) };
+  member.hasCluster = ports.cluster?.onStops !== undefined;
   rememberLists(loop);
   loop.capacity.tell();
   react(loop, (moment) => startMember(member, moment, recollection));

@@ -173,7 +173,13 @@ function breakTicket(
     const times = { since: NEVER, givesUpAt: NEVER };
     slot.state = {
       ...slot.state,
-      grantRequest: { ...asked, ...times, isForced: false, isWaitingForCommit: false },
+      grantRequest: {
+        ...asked,
+        ...times,
+        isForced: false,
+        isHandedOver: false,
+        isWaitingForCommit: false,
+      },
       revokeRequest: { ...asked, tellMoreAt: null },
     };
     // Whatever arrives has the member look at what is due.

@@ -8,7 +8,7 @@ import type { Failback, TicketPreference } from '../../ring/config/preferred-sit
 import type { Moves } from '../http/world.ts';
 import type { Member, Moment } from '../../ring/member/model.ts';
 import type { Log } from '../../ring/member/ports.ts';
-import { excludedBecause } from '../../ring/ticket/takeover-times.ts';
+import { excludedBecause } from '../../ring/ticket/election-times.ts';
 import {
   isDue,
   leaveIt,

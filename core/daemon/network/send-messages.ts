@@ -2,6 +2,7 @@
 import type { MemberEffect } from '../../ring/member/effect.ts';
 import type { Member } from '../../ring/member/model.ts';
 import type { MemberPorts } from '../../ring/member/ports.ts';
+import { messageFor } from '../../ring/member/handover-on-wire.ts';
 import { keysTo } from '../../ring/member/key-rotation.ts';
 import { encodeAnswer, encodeRingMessage } from '../../ring/wire/encode.ts';
 import type { ClientAnswer, SentAt } from '../../ring/wire/message.ts';
@@ -22,8 +23,9 @@ export function sendMessage(
   for (const to of effect.to) {
     const peer = speaker.member.peers.get(to);
     if (peer === undefined) continue;
+    const message = messageFor(peer, effect.message);
     for (const key of keysTo(speaker.member, to, ports.clock.now()))
-      ports.datagrams.send(peer.member, encodeRingMessage(effect.message, stamp(speaker), key));
+      ports.datagrams.send(peer.member, encodeRingMessage(message, stamp(speaker), key));
     peer.sent += 1;
     if (effect.isResend) peer.resends += 1;
   }

@@ -1,4 +1,4 @@
-/** Reads and writes `attr-prereq = auto|manual NAME eq|ne VALUE`. */
+/** Reads, writes and evaluates `attr-prereq = auto|manual NAME eq|ne VALUE`. */
 import { err, ok, type Result } from '../../base/problem.ts';
 import type { Refusal } from './duration.ts';
 import { excerpt } from './excerpt.ts';
@@ -42,3 +42,17 @@ export const printPrerequisite = (prerequisite: AttributePrerequisite): string =
 
 const refuse = (message: string): Result<never, Refusal> =>
   err({ code: 'config-prerequisite-invalid', message });
+
+/** The first condition of `attr-prereq` for that kind of grant that is not met; null: all are met. */
+export function unmetPrerequisite(
+  prerequisites: readonly AttributePrerequisite[],
+  grantType: AttributePrerequisite['grantType'],
+  attributes: Pick<ReadonlyMap<string, string>, 'get'>,
+): AttributePrerequisite | null {
+  const isMet = ({ attribute, operator, value }: AttributePrerequisite): boolean =>
+    (attributes.get(attribute) === value) === (operator === 'eq');
+  return prerequisites.find((one) => one.grantType === grantType && !isMet(one)) ?? null;
+}
+
+export const describePrerequisite = (unmet: AttributePrerequisite): string =>
+  `attr-prereq ${unmet.grantType} ${unmet.attribute} ${unmet.operator} ${unmet.value}`;

@@ -2,6 +2,7 @@
 import { type Instant, msBetween } from '../../base/instant.ts';
 import type { MemberId } from '../../base/address.ts';
 import type { RingMember, TicketConfig } from '../config/model.ts';
+import { isAtGate, waitAtGate } from '../ticket/gate.ts';
 import { type TicketState, isShownRevoked, manualHolder, shownHolder } from '../ticket/state.ts';
 import { type Peer, refusalCounts } from './peer.ts';
 
@@ -40,7 +41,7 @@ function ticketLine({ config, state }: ListedTicket, view: ListView): string {
   const head = `ticket: ${config.name}, leader: `;
   if (leader === null) return `${head}${isShownRevoked(state) ? 'none' : 'NONE'}${mode}`;
   const expires = isManual ? 'INF' : leaseEndText(state, view);
-  return `${head}${addressOf(leader, view)}, expires: ${expires}${pendingText(state, view)}${mode}`;
+  return `${head}${addressOf(leader, view)}, expires: ${expires}${pendingText({ config, state }, view)}${mode}`;
 }
 
 /** The holder to show. Like booth, that includes an elected leader that waits for its first acks. */
@@ -62,15 +63,20 @@ function leaseEndText(state: TicketState, view: ListView): string {
   return timeText(shownHolder(state, view)?.until ?? view.now, view);
 }
 
-function pendingText(state: TicketState, view: ListView): string {
-  const until = pendingUntil(state, view.now);
+function pendingText(ticket: ListedTicket, view: ListView): string {
+  const until = pendingUntil(ticket, view);
   return until === null ? '' : ` (commit pending until ${timeText(until, view)})`;
 }
 
-/** Until when the commit of a grant is delayed; null: it is not, or another member leads. */
-export function pendingUntil({ role, commit }: TicketState, now: Instant): Instant | null {
-  const isPending = role === 'leader' && commit.wanted !== 'granted';
-  return isPending && commit.notBefore !== null && commit.notBefore > now ? commit.notBefore : null;
+/** Until when this site waits at the gate; null: it does not. A wait without an end is shown as lasting for the lease. */
+export function pendingUntil(
+  { config, state }: ListedTicket,
+  { self, members, now }: Pick<ListView, 'self' | 'members' | 'now'>,
+): Instant | null {
+  const wait = isAtGate(state)
+    ? waitAtGate(state, { config, self: { id: self }, members, now })
+    : null;
+  return wait === null ? null : (wait.until ?? state.lease?.until ?? null);
 }
 
 /** Rounded to the nearest second. */

@@ -10,6 +10,8 @@ import {
   type Vote,
   durableOf,
 } from '../ticket/state.ts';
+import { fieldsOf, numberOf } from './entry-values.ts';
+import { gateOfRelease, readGate, readSpan, writeGate, writeSpan } from './gate-entry.ts';
 import { readLists, writeLists } from './member-list-entry.ts';
 import type { MemberLists } from './member-list.ts';
 import type { Member } from './model.ts';
@@ -41,8 +43,10 @@ export const ticketEntry = (ticket: string, record: DurableTicket): JournalEntry
   vote: record.vote === null ? null : { ...record.vote },
   holder: { ...record.holder },
   promise: record.promise === null ? null : { ...record.promise },
-  lease: record.lease === null ? null : { ...record.lease },
-  drainUntil: record.drainUntil,
+  lease: record.lease === null ? null : { ...record.lease, stopMs: writeSpan(record.lease.stopMs) },
+  gate: writeGate(record.gate),
+  // Earlier releases ignore the gate, and refuse an entry without this field.
+  drainUntil: null,
   abstainUntil: record.abstainUntil,
   // Release 0.1.0 does not read this field: there a frozen ticket abstains, and then takes part.
   ...(record.frozen === null ? {} : { frozen: { ...record.frozen } }),
@@ -109,7 +113,9 @@ function readRecord(entry: JournalEntry): DurableTicket | null {
   if (lease === undefined || drainUntil === undefined || abstainUntil === undefined) return null;
   const flags = readFlags(entry);
   if (frozen === undefined || flags === null) return null;
-  return { term, holder, vote, promise, lease, drainUntil, abstainUntil, frozen, ...flags };
+  const gate =
+    'gate' in entry ? readGate(entry['gate'] ?? null) : gateOfRelease(promise, drainUntil);
+  return gate && { term, holder, vote, promise, lease, gate, abstainUntil, frozen, ...flags };
 }
 
 /** Absent where they are false. */
@@ -149,7 +155,10 @@ function readLease(value: JsonValue): Lease | null {
   const [term, until] = [numberOf(fields?.['term']), numberOf(fields?.['until'])];
   if (term === null || until === null) return null;
   const stopAt = numberOf(fields?.['stopAt']);
-  const lease = { term, until: instantOf(until) };
+  // Earlier releases stored neither field. Their stops take at least as long as they began before the end of the lease.
+  const since = numberOf(fields?.['since']) ?? term;
+  const stopMs = readSpan(fields?.['stopMs']) ?? until - (stopAt ?? until);
+  const lease = { term, since, stopMs, until: instantOf(until) };
   return stopAt === null ? lease : { ...lease, stopAt: instantOf(stopAt) };
 }
 
@@ -181,11 +190,3 @@ function readHolder(value: JsonValue | undefined): Holder | null {
       return null;
   }
 }
-
-const fieldsOf = (value: JsonValue | undefined): JournalEntry | null =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? (value as JournalEntry)
-    : null;
-
-const numberOf = (value: JsonValue | undefined): number | null =>
-  typeof value === 'number' && Number.isFinite(value) ? value : null;

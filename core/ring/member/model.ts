@@ -111,6 +111,8 @@ export interface Member {
   revokeCostMs: number | null;
   /** What the cluster here says about the stops of each ticket. */
   readonly stops: Map<string, TicketStops>;
+  /** False: no cluster reports stops here, so nothing runs under any ticket. */
+  hasCluster: boolean;
   /** Why the health checks of this host let it take no ticket; null: they do, or there are none. */
   unfit: string | null;
   /** What this member shows of itself in each message. */
@@ -158,6 +160,7 @@ export function createMember(setup: MemberSetup, known: MemberLists | null = nul
     commitMarginMs: COMMIT_MARGIN_MS_INITIAL,
     revokeCostMs: null,
     stops: new Map(),
+    hasCluster: false,
     unfit: null,
     shown: { list: UNSURE_LIST, otherList: 0, start: 0, run: 0 },
     nextRequest: 1,

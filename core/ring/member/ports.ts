@@ -8,9 +8,9 @@ import type { JsonValue, LogEvent } from '../../base/log-event.ts';
 import type { Problem, Result } from '../../base/problem.ts';
 import type { Random } from '../../base/random.ts';
 import type { RingMember, TicketHandler } from '../config/model.ts';
-import type { StopsUnderWay } from '../ticket/turn.ts';
+import type { TicketStops } from '../ticket/turn.ts';
 
-export type { JsonValue, LogEvent };
+export type { JsonValue, LogEvent, TicketStops };
 
 export interface Clock {
   /** The boot clock: never steps, counts suspend. */
@@ -72,18 +72,6 @@ export interface ClusterPort {
    * commit is answered. Absent: nothing runs under the tickets.
    */
   onStops?(listener: (ticket: string, stops: TicketStops) => void): void;
-}
-
-/** What a cluster says about the stops of all resources under a ticket. */
-export interface TicketStops {
-  /** They end within this time, or something hangs: the timeouts of the longest chain of demotes and stops. */
-  readonly longestMs: number;
-  /** Why the loss of the ticket would leave resources running, such as maintenance mode; absent: it would stop them. */
-  readonly cannotStop?: string;
-  /** All nodes are in standby, so that nothing would run under the ticket. */
-  readonly isIdle: boolean;
-  /** Present while resources still run although the site has lost the ticket. */
-  readonly stopping?: StopsUnderWay;
 }
 
 export interface ClusterTicket {

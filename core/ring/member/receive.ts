@@ -3,6 +3,7 @@ import { type OpenedDatagram, openDatagram } from '../wire/decode-datagram.ts';
 import { judgeFreshness } from '../wire/replay-protection.ts';
 import { msOfValidFor } from '../wire/valid-for.ts';
 import type { MemberEffect } from './effect.ts';
+import { handoverWithout } from './handover-on-wire.ts';
 import { noteLists } from './member-list-change.ts';
 import type { Member, Moment } from './model.ts';
 import { reasonAgainst, refuse } from './refused-packets.ts';
@@ -72,11 +73,14 @@ function deliver(
   message: OpenedDatagram['message'],
 ): readonly MemberEffect[] {
   const { config } = member.setup;
-  const { ticket, validFor, leaseUnit, ...rest } = message;
+  const { ticket, validFor, leaseUnit, handover, ...rest } = message;
+  const slot = member.tickets.get(ticket);
+  if (slot === undefined) return [];
   // Members may use different units during a change of booth.conf; a promise must not become too short (R2).
   const validForMs = msOfValidFor(validFor, leaseUnit ?? config.leaseUnit);
+  const fields = { validForMs, ...rest };
   return stepTicket(member, moment, ticket, {
     kind: 'message',
-    message: { validForMs, ...rest },
+    message: { handover: handover ?? handoverWithout(member, slot, fields), ...fields },
   });
 }

@@ -9,7 +9,7 @@ import type { RingConfig, TicketConfig } from '../config/model.ts';
 import { withoutLostHolder } from '../ticket/freeze-on-assertion.ts';
 import { COMMIT_MARGIN_MAX } from '../ticket/lease-times.ts';
 import { durableOf } from '../ticket/state.ts';
-import { mayBeGranted } from '../ticket/commit-to-cluster.ts';
+import { mayBeGranted } from '../ticket/state.ts';
 import type { AuthKey } from '../wire/authentication.ts';
 import type { MemberEffect } from './effect.ts';
 import { changeLists } from './member-list-change.ts';

@@ -1,6 +1,7 @@
 /** Runs the state machine of a ticket with the time, the configuration and the peers of this member. */
 import { earliest, type Instant } from '../../base/instant.ts';
 import type { SomeMembers, TicketContext } from '../ticket/turn.ts';
+import { handoverOf } from '../ticket/gate.ts';
 import type { TicketInput } from '../ticket/input.ts';
 import { COMMIT_MARGIN_MAX } from '../ticket/lease-times.ts';
 import { step } from '../ticket/step.ts';
@@ -58,7 +59,7 @@ export function noteStops(
 ): readonly MemberEffect[] {
   const before = member.stops.get(name);
   member.stops.set(name, stops);
-  const isRenewed = before?.longestMs !== stops.longestMs;
+  const isRenewed = before?.longestMs !== stops.longestMs || before.cannotStop !== stops.cannotStop;
   return stepTicket(member, moment, name, { kind: isRenewed ? 'reconfigured' : 'wake' });
 }
 
@@ -96,11 +97,15 @@ export function stepTicket(
 ): readonly MemberEffect[] {
   const slot = member.tickets.get(name);
   if (slot === undefined) return [];
-  const result = step(slot.state, input, contextOf(member, moment, slot));
+  const context = contextOf(member, moment, slot);
+  const result = step(slot.state, input, context);
   slot.state = result.state;
   member.firstWakeAt = earliest([member.firstWakeAt, result.wakeAt]);
   slot.wakeAt = result.wakeAt;
-  return result.effects.flatMap((effect) => translate({ member, moment, slot }, effect));
+  const isSending =
+    slot.config.mode === 'automatic' && result.effects.some(({ kind }) => kind === 'send');
+  const handover = isSending ? handoverOf(result.state, context) : null;
+  return result.effects.flatMap((effect) => translate({ member, moment, slot }, effect, handover));
 }
 
 /** Most steps ask about no peer, so no set is made. */
@@ -113,7 +118,6 @@ const peersWith = ({ peers }: Member, isOne: (peer: Peer) => boolean): SomeMembe
 
 function contextOf(member: Member, { now, epochMs }: Moment, slot: TicketSlot): TicketContext {
   const { setup, counted } = member;
-  const stops = member.stops.get(slot.config.name);
   return {
     now,
     epochMs,
@@ -128,17 +132,20 @@ function contextOf(member: Member, { now, epochMs }: Moment, slot: TicketSlot): 
     ),
     markedPeers: peersWith(member, ({ isMarked }) => isMarked),
     isJournalUsable: member.journalFailure === null,
-    stopTellers: peersWith(member, ({ shown }) => shown !== null),
     attributes: { get: (name) => slot.attributes.get(name)?.value },
     commitMarginMs: Math.min(marginOf(member), slot.config.expireMs * COMMIT_MARGIN_MAX),
     remindedTickets: slot.state.silent === null ? 0 : remindedTickets(member),
     ticketCount: member.tickets.size,
-    longestStopMs: stops?.longestMs ?? 0,
-    isIdle: stops?.isIdle === true,
-    stopping: stops?.stopping ?? null,
+    stops: stopsOf(member, slot.config.name),
     unfit: member.unfit,
   };
 }
+
+const NOTHING_TO_STOP: TicketStops = { longestMs: 0, isIdle: false };
+
+/** null: the cluster has not reported them yet. */
+export const stopsOf = ({ stops, hasCluster }: Member, ticket: string): TicketStops | null =>
+  stops.get(ticket) ?? (hasCluster ? null : NOTHING_TO_STOP);
 
 const remindedTickets = ({ tickets }: Member): number =>
   [...tickets.values()].filter(({ state }) => state.silent !== null).length;

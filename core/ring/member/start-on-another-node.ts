@@ -44,7 +44,7 @@ export function recollectElsewhere(
         ...forgotten,
         term,
         holder: { kind: 'member', id: self.id, term, isReleased: false },
-        lease: { term, until },
+        lease: { term, since: stored.term ?? term, stopMs: 0, until },
         promise: { to: self.id, term, until, spanMs },
       },
     ];

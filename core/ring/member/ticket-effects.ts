@@ -1,8 +1,11 @@
 /** Adds names, units and the sender to the effects of a ticket, so that the daemon can carry them out. */
 import { type Instant, msBetween } from '../../base/instant.ts';
 import { type CommitEffect, OWNER_NOBODY, type TicketEffect } from '../ticket/effect.ts';
+import { waitAtGate } from '../ticket/gate.ts';
+import type { Handover } from '../wire/handover.ts';
 import { validForOfMs } from '../wire/valid-for.ts';
 import type { MemberEffect } from './effect.ts';
+import { withFieldsForReleases } from './handover-on-wire.ts';
 import type { Member, Moment, TicketSlot } from './model.ts';
 import type { HandlerRun } from './ports.ts';
 import { refuse } from './refused-packets.ts';
@@ -13,15 +16,22 @@ export interface Translation {
   readonly slot: TicketSlot;
 }
 
-/** Translates one effect of a ticket. */
-export function translate(scene: Translation, effect: TicketEffect): readonly MemberEffect[] {
+/** Translates one effect of a ticket. `handover`: the block for its messages; null: they have none. */
+export function translate(
+  scene: Translation,
+  effect: TicketEffect,
+  handover: Handover | null = null,
+): readonly MemberEffect[] {
   const { member, slot } = scene;
   const ticket = slot.config.name;
   switch (effect.kind) {
     case 'persist':
       return [{ kind: 'persist', ticket, record: effect.record }];
     case 'send': {
-      const { validForMs, ...message } = effect.message;
+      const { validForMs, ...message } =
+        handover === null
+          ? effect.message
+          : withFieldsForReleases(scene, effect.to, effect.message, handover);
       const { config, self } = member.setup;
       const validFor = validForOfMs(validForMs, config.leaseUnit);
       const { leaseUnit } = config;
@@ -33,6 +43,7 @@ export function translate(scene: Translation, effect: TicketEffect): readonly Me
         isMarked: true,
         leaseUnit,
         shown,
+        handover: handover ?? undefined,
         // Last, as with keys after a spread Node 20 leaves 700 bytes of old garbage each time.
         ...message,
       };
@@ -81,6 +92,7 @@ function commitOf({ member, moment, slot }: Translation, commit: CommitEffect): 
       configName: member.setup.config.name,
       leaseUntil: commit.leaseUntil,
       ...(commit.stopAt === null ? {} : { stopAt: commit.stopAt }),
+      ...(commit.stopMs === null ? {} : { declaredStopMs: commit.stopMs }),
     },
   };
 }
@@ -107,7 +119,7 @@ export function handlerRun(
     BOOTH_CONF_PATH: config.path,
     BOOTH_TICKET_EXPIRES: String(Math.round(expiresMs / 1000)),
     // Before a site has the ticket its term is not known yet.
-    ...(lease === null ? {} : { BOOTH_TICKET_TERM: String(lease.term) }),
+    ...(lease === null ? {} : { BOOTH_TICKET_TERM: String(lease.since) }),
   };
   return { ticket: name, handler, environment };
 }
@@ -123,7 +135,13 @@ function answerTicketRequest(
   const { state, config } = slot;
   const held = state.lease?.until ?? state.promise?.until ?? moment.now;
   // A client that waits for the stops of another site is told how long these may take.
-  const until = reason === 'step-down' ? (state.commit.notBefore ?? held) : held;
+  const scene = {
+    config,
+    now: moment.now,
+    self: member.setup.self,
+    members: member.counted.members,
+  };
+  const until = reason === 'step-down' ? (waitAtGate(state, scene)?.until ?? held) : held;
   const leftMs = Math.max(0, msBetween(moment.now, until));
   return [
     {

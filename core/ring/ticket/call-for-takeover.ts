@@ -6,7 +6,7 @@
 import { type Instant, after, later } from '../../base/instant.ts';
 import { dropOwnPlans } from './follower.ts';
 import type { PeerMessage } from './input.ts';
-import { planFailover } from './replan-failover.ts';
+import { planFailover } from './election-times.ts';
 import { type TicketState, liveHolder } from './state.ts';
 import {
   type TicketContext,

@@ -3,14 +3,13 @@
  * to the newest commit counts. A failed commit is logged and repeated, never reported as success (R16).
  * Arbitrators have no cluster.
  */
-import { type Instant, after, later } from '../../base/instant.ts';
-import { isSite, type Turn, answerWith, change, tell } from './turn.ts';
+import { type Instant, after } from '../../base/instant.ts';
+import { isSite, nameOf, type Turn, answerWith, change, tell } from './turn.ts';
 import { OWNER_NOBODY, OWNER_UNKNOWN } from './effect.ts';
+import { isAtGate, passGate, waitAtGate } from './gate.ts';
 import type { CommittedInput } from './input.ts';
-import type { TicketState } from './state.ts';
-import { otherStopsEnd } from './wait-for-stops.ts';
+import { mayBeGranted } from './state.ts';
 import { stopsAt } from './stop-in-time.ts';
-import { drainHere } from './takeover-times.ts';
 
 const RETRY_MS_MIN = 200;
 const RETRY_MS_STEP = 500;
@@ -22,27 +21,20 @@ const REVOKE_MS_MAX = 2000;
 /** Revokes the ticket in the cluster at once, without waiting for the journal. */
 export function commitRevoke(turn: Turn): void {
   if (!isSite(turn.context)) return;
-  const { commit, grantRequest } = turn.state;
-  // R10: an operator's grant that is still open waits for unreachable sites even if this site has to stand again.
-  const notBefore = grantRequest === null ? null : commit.notBefore;
-  change(turn, { commit: { ...commit, notBefore, isPendingTold: false } });
+  change(turn, { commit: { ...turn.state.commit, isPendingTold: false } });
   startCommit(turn, 'revoked', ownerAttribute(turn));
 }
 
-/** The cluster may still run resources under the ticket. */
-export const mayBeGranted = ({ commit }: TicketState): boolean =>
-  commit.stored !== 'revoked' || (commit.wanted === 'granted' && commit.isInFlight);
-
-/** Commits the grant if a quorum supports it and all waits are over (R9, R10). */
+/** Commits the grant if a quorum supports it and the gate is open (R9, R10). */
 export function tryCommitGrant(turn: Turn): void {
   const { state, context } = turn;
   const { commit } = state;
   if (!isSite(context) || state.isSteppingDown || state.revokeRequest !== null) return;
   if (state.role !== 'leader' || !hasQuorumBehind(turn)) return;
+  if (context.config.mode === 'automatic' && !passGate(turn)) return tellPending(turn);
   if (commit.wanted === 'granted' && (commit.isInFlight || commit.stored === 'granted')) return;
-  if (commit.retryAt !== null && commit.retryAt > context.now) return;
-  if (commit.notBefore !== null && commit.notBefore > context.now) tellPending(turn);
-  else startCommit(turn, 'granted', context.self.id);
+  if (commit.retryAt === null || commit.retryAt <= context.now)
+    startCommit(turn, 'granted', context.self.id);
 }
 
 /**
@@ -115,27 +107,6 @@ export function tellUnstoredRevoke(turn: Turn, why = 'has not stored that for 2 
   });
 }
 
-/** Delays the commit of a grant at least until that moment. */
-export function delayCommit(turn: Turn, until: Instant | null): void {
-  if (until === null || until <= turn.context.now) return;
-  const { commit } = turn.state;
-  const notBefore = commit.notBefore === null ? until : later(commit.notBefore, until);
-  change(turn, { commit: { ...commit, notBefore } });
-}
-
-/** All sites have answered: now only resources at other sites may need time to stop. */
-export function liftUnreachableDelay(turn: Turn): void {
-  const { commit } = turn.state;
-  if (commit.notBefore === null) return;
-  const drained = drainHere(turn.state, turn.context.now);
-  // A longer delay belongs to an operator's grant without force; a failover does not wait for stops.
-  const isAsked = drained === null || commit.notBefore > drained;
-  const stopped = isAsked ? otherStopsEnd(turn.state) : null;
-  const notBefore =
-    drained === null || stopped === null ? (stopped ?? drained) : later(stopped, drained);
-  if (notBefore !== commit.notBefore) change(turn, { commit: { ...commit, notBefore } });
-}
-
 function ownerAttribute({ state, context }: Turn): number {
   switch (state.holder.kind) {
     case 'nobody':
@@ -162,9 +133,7 @@ function startCommit(turn: Turn, wanted: 'granted' | 'revoked', owner: number): 
   const sequence = commit.sequence + 1;
   const isKept = commit.stored === wanted;
   const leaseUntil = wanted === 'granted' ? (lease?.until ?? null) : null;
-  // While a holder stands again in a higher term, that term may still go to another site: what runs
-  // here must not get its number as a fencing token.
-  const term = wanted === 'granted' && lease !== null ? lease.term : turn.state.term;
+  const held = wanted === 'granted' ? lease : null;
   change(turn, {
     commit: {
       ...commit,
@@ -187,9 +156,10 @@ function startCommit(turn: Turn, wanted: 'granted' | 'revoked', owner: number): 
     sequence,
     granted: wanted === 'granted',
     owner,
-    term,
+    term: held?.since ?? turn.state.term,
     leaseUntil,
-    stopAt: wanted === 'granted' && lease !== null ? stopsAt(lease) : null,
+    stopAt: held === null ? null : stopsAt(held),
+    stopMs: held?.stopMs ?? null,
   });
 }
 
@@ -200,20 +170,31 @@ function confirmationDue({ state: { commit }, context }: Turn): Instant | null {
 }
 
 function tellPending(turn: Turn): void {
-  const { grantRequest, commit, stops } = turn.state;
-  const { now, config } = turn.context;
-  // Its client is told of each answer of the sites that still stop resources.
-  if (stops.others.length > 0) return;
+  const { state, context } = turn;
+  const { grantRequest, commit } = state;
+  const { now, config } = context;
+  const wait = isAtGate(state) ? waitAtGate(state, context) : null;
+  if (wait === null) return;
+  // The other site will report the end of its stops, so the client keeps waiting for the outcome.
+  if (grantRequest !== null && wait.by?.state === 'stopping')
+    return answerWith(turn, grantRequest.id, {
+      result: 'more',
+      isFinal: false,
+      reason: 'step-down',
+    });
   // All sites usually answer at once; a client hears of the wait only if it lasts.
   const isWorthTelling = grantRequest === null || now - grantRequest.since >= config.timeoutMs;
   if (commit.isPendingTold || !isWorthTelling) return;
   change(turn, { commit: { ...commit, isPendingTold: true } });
-  const leftMs = (commit.notBefore ?? now) - now;
-  const left = (leftMs / 1000).toFixed(1);
+  const leftMs = wait.until === null ? null : Math.round(wait.until - now);
+  const latest = leftMs === null ? '' : `in ${(leftMs / 1000).toFixed(1)} s, or `;
+  const site = wait.by === null ? null : nameOf(context, wait.by.site);
+  const event =
+    site === null ? 'every site has answered' : `${site} reports that its resources have stopped`;
   tell(turn, 'info', {
     event: 'commit-delayed',
-    message: `this site won the election; its cluster gets the grant in ${left} s, or as soon as every site has answered`,
-    fields: { leftMs: Math.round(leftMs) },
+    message: `this site won the election; its cluster gets the grant ${latest}as soon as ${event}`,
+    fields: { leftMs, site },
   });
   if (grantRequest !== null) {
     const isFinal = !grantRequest.isWaitingForCommit;

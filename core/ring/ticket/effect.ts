@@ -51,6 +51,8 @@ export interface CommitEffect {
   readonly leaseUntil: Instant | null;
   /** Of a lease: when the resources begin to stop unless another commit moves that on (R19). */
   readonly stopAt: Instant | null;
+  /** Of a lease: the stop time that a quorum has acknowledged. */
+  readonly stopMs: number | null;
 }
 
 /** A message to be sent; sender, ticket name, unit and mark are filled in by the member. */

@@ -8,14 +8,18 @@
  */
 import { type Instant, after, earliest, later } from '../../base/instant.ts';
 import type { MemberId } from '../../base/address.ts';
-import type { Reason } from '../wire/message.ts';
+import { describePrerequisite, unmetPrerequisite } from '../config/attr-prereq.ts';
+import type { AnswerReason, Reason } from '../wire/message.ts';
 import {
   isSite,
+  isSiteId,
   isWholeRingMarked,
   nameOf,
   peersOf,
+  type TicketContext,
   type Turn,
   answer,
+  answerWith,
   broadcast,
   change,
   compose,
@@ -23,25 +27,18 @@ import {
   send,
   tell,
 } from './turn.ts';
-import { isQuorum } from './quorum.ts';
+import { isQuorum, meetsEveryQuorum } from './quorum.ts';
 import type { PeerMessage } from './input.ts';
 import { mustNotHelp } from './lost-journal.ts';
-import { bindingPromise } from './lease-times.ts';
-import type { Election, Refusal, TicketState } from './state.ts';
+import { bindingPromise, unreachableMs } from './lease-times.ts';
+import { type Election, type Refusal, type TicketState, mayBeGranted } from './state.ts';
+import type { Declaration } from './declarations.ts';
 import { startRound } from './round.ts';
 import { dropOwnPromise } from './lease-expiry.ts';
-import { commitRevoke, delayCommit, mayBeGranted } from './commit-to-cluster.ts';
+import { commitRevoke } from './commit-to-cluster.ts';
+import { assumeLease, assumedOverrunMs, lastLedTerm, pausedBy } from './gate.ts';
 import { reasonText } from './reason-text.ts';
-import {
-  drainAsTold,
-  drainHere,
-  drainMoment,
-  excludedBecause,
-  jitterMs,
-  waitAsTold,
-  describePrerequisite,
-  unmetPrerequisite,
-} from './takeover-times.ts';
+import { excludedBecause, jitterMs, planFailover } from './election-times.ts';
 
 /** A booth leader may count its lease up to 1 s longer than its followers do. */
 const STRICT_MARGIN_MS = 1000;
@@ -102,10 +99,11 @@ function findObstacle(turn: Turn, reason: Reason): Obstacle | null {
   const binding = bindingPromise(state, context.self.id, now);
   if (binding !== null) return { retryAt: binding.until, message: null };
   if (state.handler !== null) return { retryAt: soon, message: null };
-  if (reason !== 'admin' && state.lease === null && mustNotHelp(turn, context.self.id))
-    return { retryAt: soon, message: null };
-  // A holder that restarts within its lease goes on.
-  const excluded = reason === 'admin' || state.lease !== null ? null : excludedBecause(context);
+  // Neither an operator's grant nor a holder that restarts within its lease takes anything over.
+  if (reason === 'admin' || state.lease !== null) return null;
+  if (mustNotHelp(turn, context.self.id)) return { retryAt: soon, message: null };
+  const excluded =
+    context.stops === null ? 'this site has not read its cluster yet' : excludedBecause(context);
   if (excluded !== null) return { retryAt: soon, message: `no election: ${excluded}` };
   if (reason !== 'ticket-lost' && reason !== 'step-down') return null;
   const unmet = unmetPrerequisite(config.prerequisites, 'auto', context.attributes);
@@ -133,7 +131,7 @@ function startElection(turn: Turn, reason: Reason): void {
       startedAt: now,
       endsAt,
       resendAt: after(now, Math.ceil(config.timeoutMs / 2)),
-      votes: [{ voter: self.id, candidate: self.id }],
+      votes: [{ voter: self.id, candidate: self.id, isSure: !state.isUnconfirmed }],
       refusals: [],
       revokedTerm: null,
     },
@@ -167,13 +165,9 @@ export function countVote(turn: Turn, message: PeerMessage): void {
   }
   if (message.term !== election.term) return;
   if (election.votes.some(({ voter }) => voter === message.from)) return;
-  const votes = [...election.votes, { voter: message.from, candidate: message.leader }];
+  const { isSure } = message.handover;
+  const votes = [...election.votes, { voter: message.from, candidate: message.leader, isSure }];
   if (message.leader !== turn.context.self.id) change(turn, { isTermContested: true });
-  else if (message.isMarked) {
-    // The voter says how long the last holder may still be stopping its resources (R9).
-    const waitMs = waitAsTold(message, turn.context);
-    change(turn, { drainUntil: drainAsTold(turn.state, waitMs, turn.context) });
-  }
   change(turn, { election: { ...election, votes } });
   evaluateElection(turn);
 }
@@ -199,9 +193,56 @@ export function evaluateElection(turn: Turn): void {
   const missing = unheard(turn, election);
   const isOver = election.endsAt <= context.now;
   const isWon = isQuorum(context, mine);
-  if (isWon && (missing.length === 0 || isOver || isWholeRingMarked(context))) winElection(turn);
+  const isComplete = missing.length === 0 || isOver;
+  const objection = isWon ? findObjection(turn, election, missing) : null;
+  if (objection !== null) {
+    // A later answer may remove the objection.
+    if (isComplete) yieldToObjection(turn, objection);
+  } else if (isWon && (isComplete || isWholeRingMarked(context))) winElection(turn);
   else if (isOver || !isQuorum(context, [...mine, ...missing]))
     loseElection(turn, null, 'no quorum of votes');
+}
+
+interface Objection {
+  readonly reason: AnswerReason;
+  readonly text: string;
+}
+
+/** Why a site with enough votes does not take the ticket: nobody knows when it could start the service (R9). */
+function findObjection(
+  { state, context }: Turn,
+  { votes }: Election,
+  missing: readonly MemberId[],
+): Objection | null {
+  if (state.lease !== null || state.grantRequest?.isForced === true) return null;
+  const blocking = pausedBy(state, context);
+  if (blocking !== undefined) return { reason: 'step-down', text: pauseText(blocking, context) };
+  const silent = missing.find((id) => isSiteId(context, id));
+  const sure = votes.flatMap(({ voter, isSure }) => (isSure ? voter : []));
+  // The members of a new ring have no journals either. Its first grant only waits for silent sites (R10).
+  const wasHeld = state.holder.kind !== 'unknown' || lastLedTerm(state.gate, context.self.id) > 0;
+  if (silent === undefined || !wasHeld || meetsEveryQuorum(context, sure)) return null;
+  const text = `${nameOf(context, silent)} does not answer, and too many members have lost their journals to know how long its resources may run; ${FORCE_ADVICE}`;
+  return { reason: 'ticket-lost', text };
+}
+
+const FORCE_ADVICE = 'when you know that they have stopped, grant the ticket with --force';
+
+export const pauseText = ({ site, overrunMs }: Declaration, context: TicketContext): string =>
+  overrunMs === Infinity
+    ? `${nameOf(context, site)} cannot stop the resources of the ticket (maintenance mode, unmanaged or blocked); ${FORCE_ADVICE}`
+    : `resources of the ticket do not stop at ${nameOf(context, site)}; see "geo status" there`;
+
+/** An operator's grant fails. A failover is tried again, because the other members may have heard more by then. */
+function yieldToObjection(turn: Turn, { reason, text }: Objection): void {
+  const { grantRequest } = turn.state;
+  change(turn, { grantRequest: null });
+  loseElection(turn, null, text);
+  if (grantRequest === null) return;
+  tell(turn, 'warning', { event: 'grant-given-up', message: `grant failed: ${text}` });
+  answerWith(turn, grantRequest.id, { result: 'failed', isFinal: true, reason });
+  change(turn, { role: 'init' });
+  planFailover(turn);
 }
 
 /**
@@ -267,22 +308,20 @@ function winElection(turn: Turn): void {
   const { election, grantRequest } = state;
   if (election === null) return;
   const { config, now, self } = context;
-  const drained = drainMoment(state, self.id, context);
   const term = election.term;
   change(turn, {
     role: 'leader',
     election: null,
     heard: null,
-    stops: { ...state.stops, others: [] },
     plannedElection: null,
-    drainUntil: drained,
     // `holder` changes only when a quorum has acked: until then the winner holds nothing.
     promise: { to: self.id, term, until: after(now, config.expireMs), spanMs: config.expireMs },
     nextRenewalAt: null,
     grantRequest: grantRequest === null ? null : { ...grantRequest, electedTerm: term },
   });
-  // After a restart a lease can exist without a stored grant: its commit was delayed, and still has to wait.
-  if (state.commit.stored !== 'granted') delayCommit(turn, drainHere(turn.state, now));
+  // R10: an unreachable site may hold the ticket without this member knowing.
+  const leaseMs = unreachableMs(context) - assumedOverrunMs(state.gate, context);
+  if (grantRequest !== null) assumeLease(turn, after(grantRequest.since, leaseMs));
   turn.why = 'a quorum voted for it';
   persist(turn);
   startRound(turn, 'heartbeat');
@@ -290,6 +329,8 @@ function winElection(turn: Turn): void {
 
 /** Uses the present term again if no other member has voted in it, else the next one. */
 function nextTerm(state: TicketState, self: MemberId): number {
+  const ledTerm = lastLedTerm(state.gate, null);
+  if (ledTerm >= state.term) return ledTerm + 1;
   const closedTerm = state.holder.kind === 'unknown' ? 0 : state.holder.term;
   const isMine = state.vote?.term === state.term && state.vote.candidate === self;
   return isMine && !state.isTermContested && state.term > closedTerm ? state.term : state.term + 1;

@@ -32,8 +32,7 @@ import { giveUpGrant } from './grant.ts';
 import { askHolder } from './lost-journal.ts';
 import { dropOwnPromise, loseLeadership } from './lease-expiry.ts';
 import { commitFollowing } from './commit-to-cluster.ts';
-import { tellStops } from './wait-for-stops.ts';
-import { drainMoment, electionAfterLoss } from './takeover-times.ts';
+import { electionAfterLoss } from './election-times.ts';
 
 /** HEARTBEAT or UPDATE of an automatic ticket. */
 export function onLeaderMessage(turn: Turn, message: PeerMessage): void {
@@ -66,8 +65,8 @@ function judgeLeader(turn: Turn, message: PeerMessage): void {
     return;
   }
   // A geobooth leader stands again in a higher term (R11); a booth leader cannot, so it is followed.
-  if (message.term < state.term && message.isMarked) {
-    // This member was cut off and has stood in vain. The holder needs a new term first, but it is known from now on.
+  if (message.term < state.term && message.isMarked && !hasStoodInVain(turn, message)) {
+    // This member has voted in a later term. The holder needs a new term first, but it is known from now on.
     hearOf(turn, message);
     reject(turn, message, 'term-outdated');
     return;
@@ -77,6 +76,17 @@ function judgeLeader(turn: Turn, message: PeerMessage): void {
   if (context.isJournalUsable) follow(turn, message, spanMs);
   else hearOf(turn, message);
 }
+
+/**
+ * This member was cut off, and the only term after that of its holder is one in which it stood for election itself. It can
+ * withdraw that vote, so the holder needs no new election.
+ */
+const hasStoodInVain = ({ state, context }: Turn, { from, term }: PeerMessage): boolean =>
+  state.holder.kind === 'member' &&
+  state.holder.id === from &&
+  state.holder.term === term &&
+  state.term === term + 1 &&
+  state.vote?.candidate === context.self.id;
 
 /** Shows the sender as the holder without promising it anything, so nothing has to be on disk (R3). */
 function hearOf(turn: Turn, { from, term, validForMs }: PeerMessage): void {
@@ -102,8 +112,8 @@ function onRivalLeader(turn: Turn, message: PeerMessage): void {
   judgeLeader(turn, message);
 }
 
-export function yieldTo(turn: Turn, leader: MemberId, term: number): void {
-  const rival = nameOf(turn.context, leader);
+export function yieldTo(turn: Turn, leader: MemberId | null, term: number): void {
+  const rival = leader === null ? 'another site' : nameOf(turn.context, leader);
   turn.why = `${rival} holds it in the higher term ${String(term)}`;
   tell(turn, 'error', {
     event: 'rival-leader',
@@ -129,7 +139,6 @@ function follow(turn: Turn, message: PeerMessage, spanMs: number): void {
     until: after(now, spanMs),
     spanMs,
   });
-  const drainUntil = drainMoment(state, message.from, context);
   dropOwnPlans(turn);
   const isVoteNewer = state.vote === null || state.vote.term < message.term;
   if (isVoteNewer) turn.late = { term: message.term };
@@ -141,19 +150,13 @@ function follow(turn: Turn, message: PeerMessage, spanMs: number): void {
     vote: isVoteNewer ? { term: message.term, candidate: message.from } : state.vote,
     holder: { kind: 'member', id: message.from, term: message.term, isReleased: false },
     promise,
-    drainUntil,
-    alone: null,
-    stops: { ...state.stops, mutedUntil: null },
     election: null,
     failedElections: 0,
     round: null,
     heard: null,
     plannedElection:
       self.role === 'site'
-        ? {
-            at: electionAfterLoss(state, promise.until, context),
-            reason: 'ticket-lost',
-          }
+        ? { at: electionAfterLoss(promise.until, context), reason: 'ticket-lost' }
         : null,
   });
   if (turn.why === '') turn.why = 'this member has acknowledged its lease';
@@ -177,7 +180,6 @@ function acknowledge(turn: Turn, message: PeerMessage): void {
       leader: message.from,
       term: message.term,
       validForMs: config.expireMs,
-      ...(message.isMarked ? tellStops(turn) : {}),
     }),
   );
   askHolder(turn, message);

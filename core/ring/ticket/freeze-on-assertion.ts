@@ -31,8 +31,9 @@ import {
   durableOf,
   initialDurable,
   initialState,
+  mayBeGranted,
 } from './state.ts';
-import { commitRevoke, mayBeGranted, recordOutcome } from './commit-to-cluster.ts';
+import { commitRevoke, recordOutcome } from './commit-to-cluster.ts';
 import { tellChange } from './log-change.ts';
 import { runDue } from './timers.ts';
 

@@ -2,12 +2,22 @@
  * A holder gives the ticket away, because its handler failed or its cluster cannot store the grant. It
  * revokes in its cluster first, and tells the ring only when that is stored and the resources have stopped (R5).
  */
-import { after } from '../../base/instant.ts';
-import { isSite, nameOf, type Turn, change, forgetHeard, persist, tell } from './turn.ts';
+import { type Instant, after } from '../../base/instant.ts';
+import {
+  type TicketContext,
+  isSite,
+  nameOf,
+  type Turn,
+  change,
+  forgetHeard,
+  persist,
+  tell,
+} from './turn.ts';
 import type { PeerMessage } from './input.ts';
 import { startRound } from './round.ts';
 import { commitRevoke } from './commit-to-cluster.ts';
-import { drainEnd, electionAfterSilence, jitterMs } from './takeover-times.ts';
+import { electionAfterLoss, jitterMs } from './election-times.ts';
+import type { TicketState } from './state.ts';
 
 /** Starts to give the ticket away. */
 export function beginStepDown(turn: Turn, why: string): void {
@@ -25,11 +35,20 @@ export function beginStepDown(turn: Turn, why: string): void {
   if (!isSite(context)) finishStepDown(turn);
 }
 
+/** When all resources have stopped; null: not yet. If they never do, the ticket is lost at the end of the lease. */
+export function releaseAt(
+  { isSteppingDown, commit }: TicketState,
+  { now, config, stops }: TicketContext,
+): Instant | null {
+  if (!isSteppingDown || commit.stored !== 'revoked' || commit.isInFlight) return null;
+  return config.mode === 'manual' || (stops !== null && stops.stopping === undefined) ? now : null;
+}
+
 /** Tells the other members that another site can take the ticket. */
 export function finishStepDown(turn: Turn): void {
   const { state, context } = turn;
   const { now, config, self } = context;
-  const retryAt = electionAfterSilence(now, context, config.expireMs);
+  const retryAt = electionAfterLoss(now, context, config.expireMs);
   change(turn, {
     role: 'follower',
     isSteppingDown: false,
@@ -37,7 +56,6 @@ export function finishStepDown(turn: Turn): void {
     nextRenewalAt: null,
     lease: null,
     promise: null,
-    drainUntil: drainEnd(state, now, config),
     holder: { kind: 'member', id: self.id, term: state.term, isReleased: true },
     // The other sites come first; this one stands again only if none of them has taken the ticket.
     plannedElection: config.mode === 'manual' ? null : { at: retryAt, reason: 'reacquire' },
@@ -62,7 +80,6 @@ export function onStepDown(turn: Turn, message: PeerMessage): void {
   change(turn, {
     holder: { ...holder, isReleased: true },
     promise: null,
-    drainUntil: drainEnd(state, now, config),
     plannedElection:
       isSite(context) && config.mode === 'automatic'
         ? { at: after(now, jitterMs(context)), reason: 'step-down' }

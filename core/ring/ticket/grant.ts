@@ -1,5 +1,6 @@
 /** Grants that an operator asks for: checks, waits and the answers to the client (R10, R17). */
 import { type Instant, after } from '../../base/instant.ts';
+import { describePrerequisite, unmetPrerequisite } from '../config/attr-prereq.ts';
 import {
   type TicketContext,
   isSite,
@@ -14,13 +15,13 @@ import {
 } from './turn.ts';
 import { abandonElection, standForElection } from './election.ts';
 import type { TicketInput } from './input.ts';
-import { planFailover } from './replan-failover.ts';
+import { planFailover } from './election-times.ts';
 import { giveUpLeadership } from './leader-renewal.ts';
-import { leftMs } from './lease-times.ts';
+import { leftMs, unreachableMs } from './lease-times.ts';
 import { grantManual } from './manual.ts';
 import { type TicketState, liveHolder, manualHolder } from './state.ts';
-import { delayCommit } from './commit-to-cluster.ts';
-import { describePrerequisite, unmetPrerequisite, unreachableMs } from './takeover-times.ts';
+import { tryCommitGrant } from './commit-to-cluster.ts';
+import { isAtGate } from './gate.ts';
 
 /** A grant without a quorum fails after this many times the wait that it has anyway. */
 const PATIENCE = 2;
@@ -37,7 +38,8 @@ export function onGrantRequest(
     refuseAloud(turn, WITHOUT_JOURNAL);
     return failGrant(turn, request);
   }
-  const refusal = refuseGrant(turn, isForced);
+  const isOverride = isForced && isAtGate(state);
+  const refusal = isOverride ? null : refuseGrant(turn, isForced);
   if (refusal !== null) return answer(turn, request, refusal, true);
   if (typeof input.full === 'string') {
     refuseAloud(turn, input.full);
@@ -46,34 +48,37 @@ export function onGrantRequest(
   // Without a quorum this site stands for election again and again: the grant takes the place of that.
   if (state.election !== null) abandonElection(turn);
   const { now, config } = context;
-  const waitMs = unreachableMs(context, isHandedOver);
-  const patienceMs = PATIENCE * waitMs + 10 * config.timeoutMs;
+  // The force completes a grant that waits at the gate.
+  if (state.grantRequest !== null) answer(turn, state.grantRequest.id, 'pending', true);
+  const patienceMs = PATIENCE * unreachableMs(context) + 10 * config.timeoutMs;
   change(turn, {
     grantRequest: {
       id: request,
       isForced,
+      isHandedOver,
       isWaitingForCommit,
       since: now,
       givesUpAt: after(now, patienceMs),
-      electedTerm: null,
+      electedTerm: isOverride ? state.term : null,
     },
-    commit: { ...state.commit, notBefore: null, isPendingTold: false },
-    ...(isHandedOver ? { stops: { ...state.stops, mutedUntil: null } } : {}),
+    commit: { ...state.commit, isPendingTold: false },
     failedElections: 0,
   });
-  // R10: an unreachable site may hold the ticket without this member knowing.
-  if (!isForced && config.mode === 'automatic') delayCommit(turn, after(now, waitMs));
   tell(turn, isForced ? 'warning' : 'info', {
     event: 'grant-requested',
     message: grantText(isForced),
     fields: { isForced },
   });
   if (config.mode === 'automatic' || config.handler !== null) answer(turn, request, 'more', false);
-  if (config.handler === null) acquire(turn);
-  else {
-    change(turn, { handler: { purpose: 'grant', reason: 'admin', startedAt: now } });
-    turn.effects.push({ kind: 'run-handler', leaseUntil: null });
-  }
+  if (isOverride) tryCommitGrant(turn);
+  else askHandler(turn);
+}
+
+function askHandler(turn: Turn): void {
+  const { config, now } = turn.context;
+  if (config.handler === null) return acquire(turn);
+  change(turn, { handler: { purpose: 'grant', reason: 'admin', startedAt: now } });
+  turn.effects.push({ kind: 'run-handler', leaseUntil: null });
 }
 
 /** Starts to acquire the ticket, after the handler succeeded. */
@@ -214,5 +219,5 @@ const refuseAloud = (turn: Turn, message: string): void => {
 
 const grantText = (isForced: boolean): string =>
   isForced
-    ? 'an operator grants the ticket to this site by force, without waiting for unreachable sites'
+    ? 'an operator grants the ticket to this site by force, without waiting for other sites'
     : 'an operator grants the ticket to this site';

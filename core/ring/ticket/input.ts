@@ -1,5 +1,6 @@
 /** The inputs of a ticket's state machine: messages, requests, outcomes and the passing of time. */
 import type { MemberId } from '../../base/address.ts';
+import type { Handover } from '../wire/handover.ts';
 import type { Reason, ResultCode, RingCommand } from '../wire/message.ts';
 import type { DurableTicket } from './state.ts';
 
@@ -91,4 +92,5 @@ export interface PeerMessage {
   readonly term: number;
   readonly validForMs: number;
   readonly isMarked: boolean;
+  readonly handover: Handover;
 }

@@ -10,13 +10,13 @@ import { isQuorum } from './quorum.ts';
 import type { PeerMessage } from './input.ts';
 import { leaseEnd, nextRenewal, surrenderAt, valuesOfRound } from './lease-times.ts';
 import { dropOwnPromise } from './lease-expiry.ts';
-import { isStopHanging, settleRevoke, withdrawGrant } from './revoke.ts';
+import { settleRevoke } from './revoke.ts';
 import { noteBackers } from './backers.ts';
-import { noteOtherStops, tellWaitForStops } from './wait-for-stops.ts';
-import { haveAllSitesAcked, isEveryoneIn, needsUpdates, recordAck, startRound } from './round.ts';
-import { liftUnreachableDelay, refreshCommit, tryCommitGrant } from './commit-to-cluster.ts';
+import { neededStopMs } from './gate.ts';
+import { isEveryoneIn, needsUpdates, recordAck, startRound } from './round.ts';
+import { refreshCommit, tryCommitGrant } from './commit-to-cluster.ts';
 import { stopBefore } from './stop-in-time.ts';
-import { jitterMs } from './takeover-times.ts';
+import { jitterMs } from './election-times.ts';
 
 /** A manual ticket has no lease; its holder repeats its claim this often. */
 const MANUAL_RENEWAL_MS = 60_000;
@@ -39,13 +39,18 @@ export function renew(turn: Turn): void {
 }
 
 /**
- * After a reload of booth.conf a leader renews at once, so that its lease soon has the new length.
- * Heartbeats that are under way finish first.
+ * After a reload of booth.conf, or a change of the stop time, a leader renews at once, so that a quorum soon knows the new
+ * values. A heartbeat that is under way finishes first, unless it has declared another stop time.
  */
 export function renewUnderNewValues(turn: Turn): void {
-  const { role, nextRenewalAt } = turn.state;
-  if (role === 'leader' && nextRenewalAt !== null)
-    change(turn, { nextRenewalAt: turn.context.now });
+  const { role, nextRenewalAt, round, lease } = turn.state;
+  const stopMs = neededStopMs(turn.state, turn.context);
+  // A shorter time replaces the acknowledged one at every member that hears of it.
+  if (lease !== null && stopMs < lease.stopMs) change(turn, { lease: { ...lease, stopMs } });
+  if (role !== 'leader') return;
+  if (nextRenewalAt !== null) change(turn, { nextRenewalAt: turn.context.now });
+  else if (round?.command === 'heartbeat' && !round.isCounted && round.stopMs !== stopMs)
+    sendHeartbeat(turn);
 }
 
 /** Sends a new heartbeat. If a quorum acks it, the lease counts from now (R1, R3). */
@@ -65,27 +70,22 @@ export function onAck(turn: Turn, message: PeerMessage): void {
   const { state, context } = turn;
   if (state.role !== 'leader') return;
   if (message.term !== state.term || message.leader !== context.self.id) return;
-  const isNews = noteOtherStops(turn, message);
   const verdict = recordAck(turn, message);
-  if (verdict === 'ignored' && !isNews) return;
+  if (verdict === 'ignored') return;
   if (verdict === 'quorum') onQuorum(turn);
   noteBackers(turn);
-  if (isStopHanging(turn)) return withdrawGrant(turn);
   const { round } = turn.state;
   if (round === null || round.command === 'revoke' || round.command === 'vote-for') return;
-  if (haveAllSitesAcked(turn, round)) liftUnreachableDelay(turn);
-  tryCommitGrant(turn);
-  if (isNews) tellWaitForStops(turn);
   if (isEveryoneIn(turn, round)) change(turn, { round: { ...round, resendsLeft: 0 } });
 }
 
-/** In a ring of one member its own ack is the quorum. */
+/** The round counts without an ack: the ring has one member, or the ticket is manual. */
 export function countAlone(turn: Turn): void {
   const { round } = turn.state;
   if (round === null) return;
-  change(turn, { round: { ...round, isCounted: true, resendsLeft: 0 } });
+  const resendsLeft = isEveryoneIn(turn, round) ? 0 : round.resendsLeft;
+  change(turn, { round: { ...round, isCounted: true, resendsLeft } });
   if (turn.state.role !== 'leader') return settleRevoke(turn);
-  liftUnreachableDelay(turn);
   onQuorum(turn);
   tryCommitGrant(turn);
 }
@@ -111,9 +111,10 @@ function onQuorum(turn: Turn): void {
     sendHeartbeat(turn);
     return;
   }
-  const stopAt = stopBefore({ sentAt: round.sentAt, until }, config, turn.context.longestStopMs);
+  const { stopMs, sentAt } = round;
+  const stopAt = stopBefore({ sentAt, until }, config, turn.context.stops?.longestMs ?? stopMs);
   change(turn, {
-    lease: { term, until, stopAt },
+    lease: { term, since: lease?.since ?? term, stopMs, until, stopAt },
     holder: { kind: 'member', id: self.id, term, isReleased: false },
     failedElections: 0,
     ...(lease === null ? { backers: [], silent: null } : {}),

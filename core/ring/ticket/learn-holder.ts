@@ -4,7 +4,7 @@ import { isSite, isSiteId, nameOf, type Turn, change, persist } from './turn.ts'
 import type { PeerMessage } from './input.ts';
 import { bindingPromise, isAbstaining, promiseSpanMs } from './lease-times.ts';
 import { type TicketPromise, liveHolder } from './state.ts';
-import { electionAfterSilence } from './takeover-times.ts';
+import { electionAfterLoss } from './election-times.ts';
 
 /** Believes the holder that a message names, unless this member knows as much already or is named itself. */
 export function learnHolder(turn: Turn, message: PeerMessage): void {
@@ -22,7 +22,7 @@ export function learnHolder(turn: Turn, message: PeerMessage): void {
   const until = after(now, spanMs);
   if (isFirstHand && prolongPromise(turn, { to: leader, until, spanMs })) return;
   if (isNewsOld(turn, message)) return;
-  const at = electionAfterSilence(until, context);
+  const at = electionAfterLoss(until, context);
   turn.late = { term: isFirstHand ? message.term : null };
   turn.why = `${nameOf(context, message.from)} says so`;
   change(turn, {
@@ -51,7 +51,7 @@ function prolongPromise(
   if (promise.until >= given.until) return true;
   const { plannedElection } = state;
   const isTooSoon = plannedElection !== null && plannedElection.at < given.until;
-  const at = electionAfterSilence(given.until, context);
+  const at = electionAfterLoss(given.until, context);
   change(turn, {
     promise: { ...promise, until: given.until, spanMs: given.spanMs },
     plannedElection: isTooSoon ? { ...plannedElection, at } : plannedElection,

@@ -5,8 +5,9 @@
 import type { Reason } from '../wire/message.ts';
 import { isSite, type Turn, change, failGrant, persist, tell } from './turn.ts';
 import { surrenderAt } from './lease-times.ts';
-import { commitRevoke, mayBeGranted } from './commit-to-cluster.ts';
-import { drainEnd, electionAfterLoss, promiseEnd } from './takeover-times.ts';
+import { commitRevoke } from './commit-to-cluster.ts';
+import { electionAfterLoss, promiseEnd } from './election-times.ts';
+import { mayBeGranted } from './state.ts';
 
 /**
  * R6: revokes an expiring lease in time. Each step runs this first, so a daemon that was paused for
@@ -30,9 +31,6 @@ export function surrenderExpiredLease(turn: Turn): void {
   loseLeadership(turn);
   planAfterLoss(turn, isHandlerRunning ? 'local-fail' : 'reacquire');
   dropOwnPromise(turn);
-  // R9: a site that gets the vote of this one must wait for the resources that began to stop here before the end.
-  if (turn.state.promise === null)
-    change(turn, { drainUntil: drainEnd(turn.state, lease.stopAt ?? now, turn.context.config) });
   persist(turn);
 }
 
@@ -69,7 +67,7 @@ export function endOwnPromise(turn: Turn): void {
   const { state, context } = turn;
   if (state.role === 'leader' || state.lease !== null || state.promise?.to !== context.self.id)
     return;
-  change(turn, { promise: null, drainUntil: drainEnd(state, context.now, context.config) });
+  change(turn, { promise: null });
   persist(turn);
 }
 
@@ -96,6 +94,6 @@ export function loseLeadership(turn: Turn): void {
 export function planAfterLoss(turn: Turn, reason: Reason): void {
   const { state, context } = turn;
   if (!isSite(context) || context.config.mode !== 'automatic') return;
-  const at = electionAfterLoss(state, promiseEnd(state, context.now), context);
+  const at = electionAfterLoss(promiseEnd(state, context.now), context);
   change(turn, { plannedElection: { at, reason } });
 }

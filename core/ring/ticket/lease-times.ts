@@ -59,6 +59,10 @@ export const valuesOfRound = (
 export const abstentionEnd = (startedAt: Instant, config: TicketConfig): Instant =>
   after(startedAt, config.expireMs);
 
+/** R10: for so long a site that cannot be reached may hold the ticket, and then stop resources like those of this site. */
+export const unreachableMs = ({ config, stops }: Pick<TicketContext, 'config' | 'stops'>): number =>
+  config.expireMs + Math.max(config.acquireAfterMs, stops?.longestMs ?? 0);
+
 /** R7: the member may have forgotten a promise that still lives, so it neither votes nor acks. */
 export const isAbstaining = ({ abstainUntil }: DurableTicket, now: Instant): boolean =>
   abstainUntil !== null && abstainUntil > now;

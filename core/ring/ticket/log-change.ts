@@ -1,6 +1,7 @@
 /** Writes one log line for each change that people care about: who holds the ticket, or who tries to get it, and why. */
 import { type TicketContext, nameOf, type Turn, tell } from './turn.ts';
 import { QUIET_AFTER_FAILURES } from './election.ts';
+import { declarationOf } from './declarations.ts';
 import { leftMs } from './lease-times.ts';
 import { type TicketState, isShownRevoked, shownHolder } from './state.ts';
 
@@ -22,6 +23,7 @@ export function tellChange(turn: Turn, before: TicketState): void {
       term,
       leader: leaderText(state, context),
       leftMs: left,
+      token: tokenShown(state, context),
       isHeldHere: isHeldHere(state, context),
       isReleased: state.holder.kind === 'member' && state.holder.isReleased,
       reason: state.election?.reason ?? null,
@@ -58,6 +60,13 @@ function isSameToPeople({ state, context }: Turn, before: TicketState): boolean 
 
 const termShown = (state: TicketState, { now, self }: TicketContext): number =>
   shownHolder(state, { now, self: self.id })?.term ?? state.term;
+
+/** The fencing token of the holder that is shown; null: unknown. */
+function tokenShown(state: TicketState, { now, self }: TicketContext): number | null {
+  const shown = shownHolder(state, { now, self: self.id });
+  const declared = shown === null ? undefined : declarationOf(state.gate, shown.id);
+  return state.lease?.since ?? (declared?.state === 'held' ? declared.token : null);
+}
 
 /** Without a quorum a site stands for election again and again: the log must stay readable for a week. */
 const isVainElection = ({ role, failedElections }: TicketState): boolean =>

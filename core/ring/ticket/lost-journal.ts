@@ -1,6 +1,6 @@
 /**
- * After a lost journal a member may have forgotten that an operator revoked the ticket. Its vote could bring the
- * ticket back, and the word of the candidate is not enough, because a candidate may have missed the revoke. So
+ * After a lost journal a member may have forgotten that an operator revoked the ticket, or how long the service of the
+ * last holder may run (R9). The word of the candidate is not enough, because a candidate may have missed the same. So
  * the member helps no site to take the ticket over until the last state of the ticket is confirmed (R15):
  *
  * * by the holder, while its lease runs: then nobody has revoked the ticket;
@@ -25,7 +25,7 @@ import {
   send,
   tell,
 } from './turn.ts';
-import { quorumOf } from './quorum.ts';
+import { meetsEveryQuorum } from './quorum.ts';
 
 const REPEAT_MS = 1000;
 /** In an answer to STATUS: its sender does not know the last state of the ticket. */
@@ -58,12 +58,13 @@ export function mustNotHelp(turn: Turn, site: MemberId): boolean {
     event: 'takeover-refused',
     message: `${name} wants to take the ticket over, but ${unknownText}; it helps when enough other members say that it was not, or when an operator grants the ticket: ${grantCommand(context.config.name, name)}`,
   });
-  ask(
-    turn,
-    peersOf(context).map(({ id }) => id),
-    site,
-  );
+  askEveryone(turn, site);
   return true;
+}
+
+export function askEveryone(turn: Turn, wantedBy: MemberId | null): void {
+  const peers = peersOf(turn.context).map(({ id }) => id);
+  ask(turn, peers, wantedBy);
 }
 
 export const unknownText =
@@ -130,10 +131,7 @@ export function hearLastState(turn: Turn, message: PeerMessage): void {
   const knownBy = [...lastState.knownBy, from];
   change(turn, { lastState: { ...lastState, knownBy } });
   // A quorum acknowledges each revoke, maybe with this member. Without `knownBy` there is none: one of them knows.
-  const mayAllHaveMissed = turn.context.lists.some(
-    (list) => list.filter((id) => !knownBy.includes(id)).length >= quorumOf(list),
-  );
-  if (!mayAllHaveMissed) confirm(turn);
+  if (meetsEveryQuorum(turn.context, knownBy)) confirm(turn);
 }
 
 function confirm(turn: Turn): void {

@@ -4,10 +4,10 @@
  */
 import { isSiteId, nameOf, type Turn, change, compose, persist, send, tell } from './turn.ts';
 import type { PeerMessage } from './input.ts';
-import { startRound } from './round.ts';
+import { sendRound, startRound } from './round.ts';
 import { commitFollowing } from './commit-to-cluster.ts';
 
-/** Claims the ticket; the site commits the grant when a quorum has acknowledged the claim. */
+/** Claims the ticket. The site commits the grant when the round counts, for which it needs no quorum. */
 export function grantManual(turn: Turn): void {
   const { state, context } = turn;
   const term = state.term + 1;
@@ -38,14 +38,14 @@ export function onManualClaim(turn: Turn, message: PeerMessage): void {
   const isNewClaim = !state.claims.includes(message.from);
   change(turn, { claims: withClaim(state.claims, message.from) });
   if (state.role === 'leader') {
-    // An operator has forced that grant: without this ack a ring of two sites has no majority for it.
     acknowledgeClaim(turn, message);
-    if (isNewClaim)
-      tell(turn, 'error', {
-        event: 'granted-twice',
-        message: `this manual ticket is also granted to ${nameOf(context, message.from)}; revoke it at one of the two sites`,
-        fields: { site: nameOf(context, message.from) },
-      });
+    if (!isNewClaim) return;
+    repeatClaim(turn, message.from);
+    tell(turn, 'error', {
+      event: 'granted-twice',
+      message: `this manual ticket is also granted to ${nameOf(context, message.from)}; revoke it at one of the two sites`,
+      fields: { site: nameOf(context, message.from) },
+    });
     return;
   }
   const { holder } = state;
@@ -63,6 +63,12 @@ export function onManualClaim(turn: Turn, message: PeerMessage): void {
   commitFollowing(turn);
   persist(turn);
   acknowledgeClaim(turn, message);
+}
+
+/** Lets another site that claims the ticket know that it is held twice: that site may have been away, or restarted. */
+export function repeatClaim(turn: Turn, site: PeerMessage['from']): void {
+  const { role, claims } = turn.state;
+  if (role === 'leader' && claims.includes(site)) sendRound(turn, [site]);
 }
 
 function acknowledgeClaim(turn: Turn, message: PeerMessage): void {

@@ -5,7 +5,6 @@
  */
 import { loseElection } from './election.ts';
 import type { RingChangedInput } from './input.ts';
-import { drainAfterAbstention } from './takeover-times.ts';
 import { type Turn, change, persist } from './turn.ts';
 
 export function onRingChanged(turn: Turn, { highestTerm, revokedTerm }: RingChangedInput): void {
@@ -13,7 +12,7 @@ export function onRingChanged(turn: Turn, { highestTerm, revokedTerm }: RingChan
   // The holder has a quorum of both lists behind it, and knows all of this.
   if (role === 'leader' || lease !== null) return;
   if (election !== null) loseElection(turn, highestTerm, 'the members of the ring have changed');
-  const { state, context } = turn;
+  const { state } = turn;
   const isRevoked =
     revokedTerm !== null && (holder.kind === 'unknown' || holder.term <= revokedTerm);
   const reason = state.plannedElection?.reason ?? plannedElection?.reason;
@@ -21,7 +20,6 @@ export function onRingChanged(turn: Turn, { highestTerm, revokedTerm }: RingChan
     term: Math.max(state.term, highestTerm),
     // Somebody may have been elected in that very term.
     isTermContested: state.isTermContested || highestTerm >= state.term,
-    drainUntil: drainAfterAbstention(state, context),
     ...(isRevoked ? { holder: { kind: 'nobody', term: revokedTerm } } : {}),
     ...(isRevoked && reason !== 'admin' ? { plannedElection: null } : {}),
   });

@@ -5,6 +5,7 @@
  */
 import { after, earlier } from '../../base/instant.ts';
 import { isRightHere, yieldTo } from './follower.ts';
+import { lastLedTerm } from './gate.ts';
 import type { PeerMessage, RefusedClaim } from './input.ts';
 import { sendHeartbeat } from './leader-renewal.ts';
 import { termOfRight } from './lease-times.ts';
@@ -29,6 +30,16 @@ export function doubtLease(turn: Turn, why: string): void {
   }
   // The acks that are on their way may be older than the doubt.
   if (role === 'leader' && isJournalUsable) sendHeartbeat(turn);
+}
+
+/** Another site has led since the lease here began, so that lease was broken: this host must have been suspended. */
+export function heedLaterHolder(turn: Turn): void {
+  const { gate, lease, term } = turn.state;
+  const ledTerm = lastLedTerm(gate, turn.context.self.id);
+  if (!isRightHere(turn) || ledTerm <= (lease?.since ?? term)) return;
+  yieldTo(turn, gate.declarations.find((one) => one.term === ledTerm)?.site ?? null, ledTerm);
+  planAfterLoss(turn, 'reacquire');
+  persist(turn);
 }
 
 /** A revoke in a later term may be that of a site which held the ticket while this host was suspended. */

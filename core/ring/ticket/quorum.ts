@@ -7,3 +7,7 @@ export const quorumOf = (members: readonly unknown[]): number => Math.floor(memb
 
 export const isQuorum = ({ lists }: TicketContext, ids: readonly MemberId[]): boolean =>
   lists.every((list) => list.filter((id) => ids.includes(id)).length >= quorumOf(list));
+
+/** No quorum exists without one of these members, so together they know whatever a quorum has acknowledged. */
+export const meetsEveryQuorum = ({ lists }: TicketContext, ids: readonly MemberId[]): boolean =>
+  lists.every((list) => list.filter((id) => !ids.includes(id)).length < quorumOf(list));

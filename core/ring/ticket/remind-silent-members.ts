@@ -27,7 +27,7 @@ export const remindAt = ({ role, round, silent }: TicketState) =>
 /** The members that have not acked a claim within `timeout` are reminded from now on; false: it is no claim. */
 export function remindFromNowOn(turn: Turn): boolean {
   const { round, silent } = turn.state;
-  if (!isCountedClaim(round) || turn.context.config.mode === 'manual') return false;
+  if (!isCountedClaim(round)) return false;
   const { now } = turn.context;
   const since = silent?.since ?? now;
   change(turn, {

@@ -19,14 +19,14 @@ import {
   send,
   tell,
 } from './turn.ts';
-import { abandonElection, loseElection } from './election.ts';
-import { planFailover } from './replan-failover.ts';
+import { abandonElection, loseElection, pauseText } from './election.ts';
+import { planFailover } from './election-times.ts';
 import type { PeerMessage } from './input.ts';
 import { bindingPromise, isAbstaining, isOutsider } from './lease-times.ts';
 import { isEveryoneIn, recordAck, startRound } from './round.ts';
 import { type RevokeRequest, isShownRevoked } from './state.ts';
 import { commitFollowing, commitRevoke } from './commit-to-cluster.ts';
-import { aloneAfterRevoke, drainEnd, mutedStopsEnd } from './takeover-times.ts';
+import { isAtGate, pausedBy } from './gate.ts';
 
 /** A client wants the ticket revoked. */
 export function onRevokeRequest(turn: Turn, request: number): void {
@@ -98,8 +98,6 @@ export function finishRevoke(turn: Turn): void {
     role: 'init',
     lease: null,
     promise: null,
-    drainUntil: drainEnd(state, context.now, context.config),
-    alone: aloneAfterRevoke(state, revokedTerm, context),
     nextRenewalAt: null,
     plannedElection: null,
     election: null,
@@ -204,8 +202,6 @@ function recordRevoke(turn: Turn, message: PeerMessage): void {
     isTermContested: true,
     holder: { kind: 'nobody', term: message.term },
     promise: state.promise?.to === message.from ? null : state.promise,
-    drainUntil: drainEnd(state, context.now, context.config),
-    stops: { ...state.stops, mutedUntil: mutedStopsEnd(message, context) },
     claims: state.claims.filter((id) => id !== message.from),
     heard: null,
   });
@@ -230,23 +226,19 @@ function acknowledge(turn: Turn, message: PeerMessage): void {
   );
 }
 
-/** An operator's grant waits for a resource of another site that does not stop. */
-export const isStopHanging = ({ state }: Turn): boolean =>
-  state.grantRequest?.isForced === false &&
-  state.commit.wanted !== 'granted' &&
-  state.stops.others.some(({ hasFailed }) => hasFailed);
-
-/** Ends that grant. Other members know this site as the holder already, so the ticket is revoked in the ring. */
-export function withdrawGrant(turn: Turn): void {
-  const { grantRequest, stops } = turn.state;
-  if (grantRequest === null) return;
-  const sites = stops.others.flatMap(({ site, hasFailed }) =>
-    hasFailed ? nameOf(turn.context, site) : [],
-  );
+/**
+ * Ends an operator's grant that waits at the gate for a site which does not stop its resources. Other members know this site
+ * as the holder already, so the ticket is revoked in the ring.
+ */
+export function withdrawBlockedGrant(turn: Turn): void {
+  const { state, context } = turn;
+  const { grantRequest } = state;
+  const blocking = isAtGate(state) ? pausedBy(state, context) : undefined;
+  if (grantRequest === null || blocking === undefined) return;
   tell(turn, 'warning', {
     event: 'grant-given-up',
-    message: `grant failed: resources of the ticket do not stop at ${sites.join(', ')}; see "geo status" there`,
-    fields: { sites },
+    message: `grant failed: ${pauseText(blocking, context)}`,
+    fields: { sites: [nameOf(context, blocking.site)] },
   });
   const { id, electedTerm } = grantRequest;
   const tellMoreAt = after(turn.context.now, turn.context.config.timeoutMs);

@@ -15,6 +15,7 @@ import {
   freshNonce,
   send,
 } from './turn.ts';
+import { neededStopMs } from './gate.ts';
 import { isQuorum } from './quorum.ts';
 import type { PeerMessage } from './input.ts';
 import type { OutgoingMessage } from './effect.ts';
@@ -36,6 +37,7 @@ export function startRound(
       sentAt: now,
       resendAt: after(now, config.timeoutMs),
       resendsLeft: config.retries,
+      stopMs: neededStopMs(turn.state, turn.context),
       acked: [self.id],
       isCounted: false,
     },
@@ -96,10 +98,6 @@ export const missingFrom = (turn: Turn, round: Round): readonly MemberId[] =>
 
 export const isEveryoneIn = (turn: Turn, round: Round): boolean =>
   missingFrom(turn, round).length === 0;
-
-/** All sites have acked this round, not only a quorum of members. */
-export const haveAllSitesAcked = (turn: Turn, round: Round): boolean =>
-  turn.context.members.every(({ role, id }) => role !== 'site' || round.acked.includes(id));
 
 /** Booth daemons need an UPDATE after each renewal: only then do their sites write their CIB. */
 export const needsUpdates = (turn: Turn): boolean => !isWholeRingMarked(turn.context);

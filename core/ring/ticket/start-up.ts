@@ -22,18 +22,14 @@ import {
   tell,
 } from './turn.ts';
 import type { PeerMessage, StartInput } from './input.ts';
-import { isForgetful } from './lost-journal.ts';
+import { askEveryone, isForgetful } from './lost-journal.ts';
 import { abstentionEnd, surrenderAt } from './lease-times.ts';
 import { startRound } from './round.ts';
 import { BACKING } from './backers.ts';
-import { type DurableTicket, type StartUp, liveHolder } from './state.ts';
-import { commitRevoke, refreshCommit, delayCommit } from './commit-to-cluster.ts';
-import {
-  drainAfterAbstention,
-  electionAfterSilence,
-  promiseEnd,
-  unreachableMs,
-} from './takeover-times.ts';
+import { type DurableTicket, type StartUp, countedAnew, liveHolder } from './state.ts';
+import { commitRevoke, refreshCommit } from './commit-to-cluster.ts';
+import { electionAfterLoss, promiseEnd } from './election-times.ts';
+import { assumeLease } from './gate.ts';
 
 /** Booth sends STATUS once; a lost answer would cost a member without journal a whole lease. */
 const QUESTION_REPEAT_MS = 1000;
@@ -118,26 +114,20 @@ function endAbstention(turn: Turn, abstainUntil: Instant, isProven: boolean): vo
   const { plannedElection } = state;
   change(turn, {
     abstainUntil: null,
-    drainUntil: drainAfterAbstention(turn.state, context),
     // An election that waited for the end of the abstention starts now.
     plannedElection:
       plannedElection?.at === abstainUntil ? { ...plannedElection, at: now } : plannedElection,
   });
+  // A lease that this member has forgotten may have ended only now.
+  if (!isProven) assumeLease(turn, now);
   persist(turn);
+  if (state.isUnconfirmed && state.holder.kind === 'nobody') askEveryone(turn, null);
 }
 
 function restore(turn: Turn, durable: DurableTicket, isSameBoot: boolean): void {
-  change(turn, durable);
-  const { now } = turn.context;
-  if (isSameBoot) return;
-  if (durable.abstainUntil !== null) abstain(turn, 'lost');
-  // R7: instants of before the reboot are invalid: promises start again at full length, leases are over.
-  const { promise, drainUntil } = durable;
-  change(turn, {
-    lease: null,
-    promise: promise === null ? null : { ...promise, until: after(now, promise.spanMs) },
-    drainUntil: drainUntil === null ? null : after(now, turn.context.config.acquireAfterMs),
-  });
+  // R7: instants of before the reboot are invalid.
+  change(turn, isSameBoot ? durable : countedAnew(durable, turn.context.now));
+  if (!isSameBoot && durable.abstainUntil !== null) abstain(turn, 'lost');
 }
 
 /** `old`: the journal is whole, but may be that of a backup. */
@@ -185,21 +175,11 @@ function judgeStoredGrant(turn: Turn, input: StartInput): void {
     keepOwnWord(turn);
     commitRevoke(turn);
   } else change(turn, { commit: { ...turn.state.commit, stored: 'revoked' } });
-  if (isLeaseLive(turn) || isOwnTicket(turn)) waitAgain(turn);
 }
 
 /** The last process may have sent the cluster a grant that it still stores. The journal of a backup does not know of it. */
 const mayGrantBeUnderWay = (turn: Turn, { isSameBoot }: StartInput): boolean =>
   !isSameBoot || turn.state.abstainUntil !== null || isOwnWordLive(turn);
-
-/**
- * R9, R10: a grant whose commit was delayed when the process ended waits again for the full time. Acks
- * from all sites end the wait early.
- */
-function waitAgain(turn: Turn): void {
-  delayCommit(turn, after(turn.context.now, unreachableMs(turn.context)));
-  delayCommit(turn, turn.state.drainUntil);
-}
 
 /** Promises the ticket to this member itself, so that it helps no other site before the revoke is stored (R5, R8). */
 function keepOwnWord(turn: Turn): void {
@@ -254,7 +234,7 @@ function planFromMemory(turn: Turn): void {
     change(turn, { plannedElection: { at: now, reason: 'reacquire' } });
     return;
   }
-  const at = electionAfterSilence(promiseEnd(state, now), context, config.timeoutMs);
+  const at = electionAfterLoss(promiseEnd(state, now), context, config.timeoutMs);
   change(turn, { plannedElection: { at, reason: isOwn ? 'reacquire' : 'ticket-lost' } });
 }
 

@@ -4,12 +4,12 @@
  * `DurableTicket` is the part that must survive a crash (R3, R4, R7, R15), the rest is what the member is
  * doing now. Promises keep two sites from holding the ticket at the same time: a site has a lease only
  * while a quorum has promised to support no other site, and each promise is on disk before the ack that
- * tells it leaves. Terms number the elections, and are the fencing token of workloads.
+ * tells it leaves. Terms number the elections.
  */
 import { type Instant, after } from '../../base/instant.ts';
 import type { MemberId } from '../../base/address.ts';
 import type { Reason } from '../wire/message.ts';
-import { type KnownStops, noKnownStops } from './known-stops.ts';
+import { type Gate, gateAfterBoot } from './declarations.ts';
 
 export interface DurableTicket {
   /** Highest term this member has taken part in; only grows (R11). */
@@ -24,8 +24,7 @@ export interface DurableTicket {
   readonly promise: TicketPromise | null;
   /** The right of this member to hold the ticket: from the acks of a quorum until the loss (R1). */
   readonly lease: Lease | null;
-  /** Until then the last holder may still be stopping its resources, so this site commits no grant (R9). */
-  readonly drainUntil: Instant | null;
+  readonly gate: Gate;
   /** Until then this member neither votes nor acks: it may have forgotten a promise (R7). */
   readonly abstainUntil: Instant | null;
   /** Set when an assertion about this ticket failed; only an operator clears it (`freeze-on-assertion.ts`). */
@@ -80,6 +79,10 @@ export interface TicketPromise {
 
 export interface Lease {
   readonly term: number;
+  /** The term in which the lease began. It is the fencing token, and stays the same when the holder is elected again. */
+  readonly since: number;
+  /** The stop time that the quorum has acknowledged; Infinity: it knows that this site cannot stop. */
+  readonly stopMs: number;
   readonly until: Instant;
   /** The resources begin to stop then unless the lease is renewed (R19); absent: at its end. */
   readonly stopAt?: Instant;
@@ -115,15 +118,12 @@ export interface TicketState extends DurableTicket {
   readonly revokeRequest: RevokeRequest | null;
   /** Elections lost or postponed in a row; the wait before the next one grows with them. */
   readonly failedElections: number;
-  /** After a revoke here: until then no other site can have started resources (R9). */
-  readonly alone: { readonly until: Instant; readonly term: number } | null;
   /** This holder is giving the ticket away, and waits until its cluster has stored the revoke. */
   readonly isSteppingDown: boolean;
   /** Another member has voted or stood in the present term, so the next election needs a new term. */
   readonly isTermContested: boolean;
   /** Booth daemons repeat the vote request for an operator's grant without its reason; this recognises it. */
   readonly lastAdminRequest: { readonly from: MemberId; readonly term: number } | null;
-  readonly stops: KnownStops;
   /** Manual tickets: all sites that have claimed the ticket since the last revoke. */
   readonly claims: readonly MemberId[];
   /**
@@ -186,6 +186,8 @@ export interface Election {
 export interface CastVote {
   readonly voter: MemberId;
   readonly candidate: MemberId;
+  /** False: the voter may have forgotten a declaration. */
+  readonly isSure: boolean;
 }
 
 export interface Refusal {
@@ -207,6 +209,8 @@ export interface Round {
   readonly sentAt: Instant;
   readonly resendAt: Instant;
   readonly resendsLeft: number;
+  /** The stop time that a heartbeat declares. */
+  readonly stopMs: number;
   readonly acked: readonly MemberId[];
   /** A quorum has acked, and the leader has reacted to it. */
   readonly isCounted: boolean;
@@ -233,8 +237,6 @@ export interface CommitState {
   readonly isRevokeOverdue: boolean;
   /** The cluster cannot store the revoke, but all resources have stopped; logged as well. */
   readonly hasStopped: boolean;
-  /** The commit of a grant waits until then (R9, R10). */
-  readonly notBefore: Instant | null;
   /** The waiting client has been told that the commit is delayed. */
   readonly isPendingTold: boolean;
   /** Owner as last written: a site without the ticket writes only when the holder changes. */
@@ -253,6 +255,8 @@ export interface HandlerState {
 export interface GrantRequest {
   readonly id: number;
   readonly isForced: boolean;
+  /** The grant ends a move, which has seen that the last holder has stopped everything. */
+  readonly isHandedOver: boolean;
   /** `-C`: the client waits for the commit; otherwise it stops waiting when the commit is delayed. */
   readonly isWaitingForCommit: boolean;
   readonly since: Instant;
@@ -276,7 +280,7 @@ export const initialDurable: DurableTicket = {
   holder: { kind: 'unknown' },
   promise: null,
   lease: null,
-  drainUntil: null,
+  gate: { declarations: [], clearedTerm: 0, unnamedUntil: null },
   abstainUntil: null,
   frozen: null,
   isManual: false,
@@ -306,7 +310,6 @@ export const initialState: TicketState = {
     revokeDueAt: null,
     isRevokeOverdue: false,
     hasStopped: false,
-    notBefore: null,
     isPendingTold: false,
     storedOwner: null,
     leaseUntil: null,
@@ -316,11 +319,9 @@ export const initialState: TicketState = {
   grantRequest: null,
   revokeRequest: null,
   failedElections: 0,
-  alone: null,
   isSteppingDown: false,
   isTermContested: true,
   lastAdminRequest: null,
-  stops: noKnownStops,
   claims: [],
   heard: null,
   lastState: null,
@@ -333,17 +334,14 @@ export const durableOf = (state: TicketState): DurableTicket => ({
   holder: state.holder,
   promise: state.promise,
   lease: state.lease,
-  drainUntil: state.drainUntil,
+  gate: state.gate,
   abstainUntil: state.abstainUntil,
   frozen: state.frozen,
   isManual: state.isManual,
   isUnconfirmed: state.isUnconfirmed,
 });
 
-/**
- * A record written before this host booted. Its instants say nothing any more: promises are good
- * for their whole length again, leases are over (R7).
- */
+/** A record written before this host booted: leases have ended, and all other times start again (R7). */
 export const countedAnew = (record: DurableTicket, now: Instant): DurableTicket => ({
   ...record,
   lease: null,
@@ -351,9 +349,13 @@ export const countedAnew = (record: DurableTicket, now: Instant): DurableTicket 
     record.promise === null
       ? null
       : { ...record.promise, until: after(now, record.promise.spanMs) },
-  drainUntil: null,
+  gate: gateAfterBoot(record.gate, now),
   abstainUntil: null,
 });
+
+/** The cluster may still run resources under the ticket. */
+export const mayBeGranted = ({ commit }: TicketState): boolean =>
+  commit.stored !== 'revoked' || (commit.wanted === 'granted' && commit.isInFlight);
 
 /** The site that holds or is just acquiring the ticket, while its lease may still run; else null. */
 export function liveHolder(state: TicketState, now: Instant): MemberId | null {

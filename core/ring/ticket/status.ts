@@ -5,6 +5,7 @@ import type { PeerMessage } from './input.ts';
 import { hearLastState, sureness } from './lost-journal.ts';
 import { learnHolder } from './learn-holder.ts';
 import { leftMs } from './lease-times.ts';
+import { repeatClaim } from './manual.ts';
 import { isOwnWordLive, question, recordAnswer, settleStartUp } from './start-up.ts';
 import { type TicketState, liveHolder } from './state.ts';
 import { type Turn, change, compose, persist, send } from './turn.ts';
@@ -38,6 +39,7 @@ export function onStatus(turn: Turn, message: PeerMessage): void {
       validForMs: leftOrTermsMs,
     }),
   );
+  repeatClaim(turn, message.from);
   // The asking member has just started, so it may have missed the question of this one.
   const { startUp } = state;
   if (startUp !== null && !startUp.answered.includes(message.from))

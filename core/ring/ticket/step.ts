@@ -7,11 +7,18 @@
 import { type Instant, msBetween } from '../../base/instant.ts';
 import { unreachable } from '../../base/assert.ts';
 import { type TicketContext, MAX_TERM_JUMP, type Turn, answer, change, newTurn } from './turn.ts';
-import { doubtLease, heedLaterRevoke, heedNamedHolder, onRefusedClaim } from './prove-lease.ts';
+import {
+  doubtLease,
+  heedLaterHolder,
+  heedLaterRevoke,
+  heedNamedHolder,
+  onRefusedClaim,
+} from './prove-lease.ts';
 import type { TicketEffect } from './effect.ts';
 import { countRefusal, countVote, loseElection } from './election.ts';
 import { onLeaderMessage } from './follower.ts';
 import { freeze, runFrozen, thaw } from './freeze-on-assertion.ts';
+import { declare, hearHandover, pausedBy } from './gate.ts';
 import { onGrantRequest, onHandlerForElection } from './grant.ts';
 import type { CommittedInput, PeerMessage, TicketInput } from './input.ts';
 import { onAck, onHeartbeatRefused, renewUnderNewValues, sendHeartbeat } from './leader-renewal.ts';
@@ -20,13 +27,19 @@ import { assertSound } from './invariants.ts';
 import { learnHolder } from './learn-holder.ts';
 import { onManualClaim } from './manual.ts';
 import { onOutdated } from './missed-revoke.ts';
-import { finishRevoke, onRevokeAck, onRevokeRequest, onRevoked } from './revoke.ts';
+import {
+  finishRevoke,
+  onRevokeAck,
+  onRevokeRequest,
+  onRevoked,
+  withdrawBlockedGrant,
+} from './revoke.ts';
 import { start } from './start-up.ts';
 import { onMyIndex, onStatus } from './status.ts';
 import { onRingChanged } from './member-list-handover.ts';
 import type { DurableTicket, TicketState } from './state.ts';
 import { beginStepDown, onStepDown } from './give-away.ts';
-import { recordOutcome, refreshCommit } from './commit-to-cluster.ts';
+import { recordOutcome, refreshCommit, tryCommitGrant } from './commit-to-cluster.ts';
 import { tellChange } from './log-change.ts';
 import { runDue, wakeAt } from './timers.ts';
 import { onVoteRequest } from './vote.ts';
@@ -71,6 +84,7 @@ function run(state: TicketState, input: TicketInput, context: TicketContext): Tu
   surrenderExpiredLease(turn);
   react(turn, input);
   runDue(turn);
+  declare(turn);
   tellChange(turn, state);
   assertSound(wordBefore(state, input), turn.state, context);
   return turn;
@@ -118,8 +132,29 @@ function onMessage(turn: Turn, message: PeerMessage): void {
     turn.effects.push({ kind: 'refused', from: message.from, reason: 'term-jump' });
     return;
   }
+  const isAutomatic = turn.context.config.mode === 'automatic';
+  if (isAutomatic) onHandover(turn, message);
   heedNamedHolder(turn, message);
   heedLaterRevoke(turn, message);
+  dispatch(turn, message);
+  // Only acks and the declarations of other sites can open the gate.
+  if (message.command !== 'ack' && message.command !== 'my-index') return;
+  tryCommitGrant(turn);
+  withdrawBlockedGrant(turn);
+}
+
+function onHandover(turn: Turn, message: PeerMessage): void {
+  const { state, context } = turn;
+  hearHandover(turn, message);
+  heedLaterHolder(turn);
+  const { plannedElection, failedElections } = turn.state;
+  if (plannedElection === null || failedElections === 0) return;
+  // A failover that was paused continues at once.
+  if (pausedBy(state, context) !== undefined && pausedBy(turn.state, context) === undefined)
+    change(turn, { plannedElection: { ...plannedElection, at: context.now } });
+}
+
+function dispatch(turn: Turn, message: PeerMessage): void {
   switch (message.command) {
     case 'status':
       return onStatus(turn, message);

@@ -70,57 +70,14 @@ export type Timing = Pick<
 >;
 
 /**
- * How long another site waits after a lease that nobody renewed, before it starts the resources. Where booth.conf does not
- * say it: for as long as they may need beyond the lease, but at most as long as the lease. The resources of the other site
- * are taken for those here.
+ * How long after the promises behind a lease its resources may still run, on any clock. An explicit `acquire-after`
+ * replaces that, unless the site cannot stop at all.
  */
-export function failoverWaitMs(config: Timing, longestStopMs: number): number {
-  if (config.isAcquireAfterSet) return config.acquireAfterMs;
-  const neededMs = Math.max(0, missingMsOf(config, longestStopMs)) / (1 - MAX_DRIFT);
-  return Math.min(config.expireMs, wholeSeconds(neededMs));
+export function overrunMs(config: Timing, stopMs: number): number {
+  if (config.isAcquireAfterSet && stopMs !== Infinity) return config.acquireAfterMs;
+  return Math.ceil(beyondLeaseMs(config, stopMs) / (1 - MAX_DRIFT) / 1000) * 1000;
 }
 
-/** What would give the stops enough time: one of the two. */
-export interface MissingTime {
-  /** For so long resources may run at two sites. */
-  readonly missingMs: number;
-  readonly acquireAfterMs: number;
-  /** null: no value would do. */
-  readonly expireMs: number | null;
-}
-
-/** null: stops of this length have ended when another site may start the resources. */
-export function missingTime(config: Timing, longestStopMs: number): MissingTime | null {
-  const missingMs = missingMsOf(config, longestStopMs);
-  if (missingMs <= 0) return null;
-  const acquireAfterMs = wholeSeconds(config.acquireAfterMs + missingMs / (1 - MAX_DRIFT));
-  return { missingMs, acquireAfterMs, expireMs: sufficientExpireMs(config, longestStopMs) };
-}
-
-/** The slowest clock counts the lease, the fastest one `acquire-after`. */
-function missingMsOf(config: Timing, longestStopMs: number): number {
-  if (longestStopMs === 0) return 0;
-  const leftMs = Math.max(0, config.expireMs * (1 - MAX_DRIFT) - triedMs(config));
-  return Math.ceil(longestStopMs - leftMs - config.acquireAfterMs * (1 - MAX_DRIFT));
-}
-
-const EXPIRE_MS_MAX = 86_400_000;
-
-/** The shortest `expire` that would do. A `renewal-freq` of half the lease is the default, and grows with it. */
-function sufficientExpireMs(config: Timing, longestStopMs: number): number | null {
-  const isHalf = config.renewalMs === Math.floor(config.expireMs / 2);
-  const isEnough = (expireMs: number): boolean => {
-    const renewalMs = isHalf ? Math.floor(expireMs / 2) : config.renewalMs;
-    return missingMsOf({ ...config, expireMs, renewalMs }, longestStopMs) <= 0;
-  };
-  if (!isEnough(EXPIRE_MS_MAX)) return null;
-  let [short, long] = [config.expireMs, EXPIRE_MS_MAX];
-  while (long - short > 1000) {
-    const middle = wholeSeconds((short + long) / 2);
-    if (isEnough(middle)) long = middle;
-    else short = middle;
-  }
-  return wholeSeconds(long);
-}
-
-const wholeSeconds = (ms: number): number => Math.ceil(ms / 1000) * 1000;
+/** The part of the stops that does not fit between the last retry of a renewal and the end of the lease. */
+export const beyondLeaseMs = (config: Timing, stopMs: number): number =>
+  Math.max(0, Math.ceil(stopMs - Math.max(0, config.expireMs * (1 - MAX_DRIFT) - triedMs(config))));

@@ -10,17 +10,17 @@ import { evaluateElection, resendVoteRequest, standForElection } from './electio
 import { giveUpGrant, grantEndsAt } from './grant.ts';
 import { countAlone, giveUpLeadership, renew, sendHeartbeat } from './leader-renewal.ts';
 import { askHolderAgain } from './lost-journal.ts';
-import { renewalSpanMs, surrenderAt } from './lease-times.ts';
+import { surrenderAt } from './lease-times.ts';
 import { stopBeforeTheEnd, surrenderExpiredLease } from './lease-expiry.ts';
 import { remindAt, remindFromNowOn, remindSilent } from './remind-silent-members.ts';
-import { askStopsAt, tellStopsAgain, tellStopsAt } from './wait-for-stops.ts';
+import { askAtGateAt, declare, declareAgainAt } from './gate.ts';
 import { settleRevoke } from './revoke.ts';
 import { resendRound } from './round.ts';
 import { repeatQuestion, settleStartUp } from './start-up.ts';
-import type { Round, TicketState } from './state.ts';
-import { finishStepDown } from './give-away.ts';
+import type { TicketState } from './state.ts';
+import { finishStepDown, releaseAt } from './give-away.ts';
 import { beginStopAt, renewalDueAt } from './stop-in-time.ts';
-import { electionDueAt, releaseAt } from './takeover-times.ts';
+import { electionDueAt } from './election-times.ts';
 import { retryCommit, tellUnstoredRevoke, tryCommitGrant } from './commit-to-cluster.ts';
 
 interface Deadline {
@@ -68,32 +68,14 @@ const allDeadlines: readonly Deadline[] = [
     },
   },
   { at: callAt, run: callSites },
-  { at: tellStopsAt, run: tellStopsAgain },
-  { at: askStopsAt, run: sendHeartbeat },
+  { at: askAtGateAt, run: sendHeartbeat },
   { at: renewalDueAt, run: renew },
-  {
-    at: ({ round }, context) => (isAloneWith(round, context) ? (round?.sentAt ?? null) : null),
-    run: countAlone,
-  },
+  { at: countAloneAt, run: countAlone },
   { at: roundDeadline, run: repeatRound },
   { at: remindAt, run: remindSilent },
-  {
-    at: ({ role, commit }) =>
-      role === 'leader' && commit.wanted !== 'granted' ? commit.notBefore : null,
-    run: (turn) => {
-      change(turn, { commit: { ...turn.state.commit, notBefore: null } });
-      // This host may have stood still while it waited: an old lease has to be confirmed before anything starts.
-      if (isLeaseOld(turn)) sendHeartbeat(turn);
-      else tryCommitGrant(turn);
-    },
-  },
   { at: ({ revokeRequest }) => revokeRequest?.tellMoreAt ?? null, run: tellWaitingRevoke },
+  { at: declareAgainAt, run: declare },
 ];
-
-const isLeaseOld = ({ state: { lease, nextRenewalAt }, context: { now, config } }: Turn): boolean =>
-  lease !== null &&
-  nextRenewalAt !== null &&
-  after(nextRenewalAt, config.timeoutMs - renewalSpanMs(config)) < now;
 
 const deadlinesOf = ({ frozen }: TicketState): readonly Deadline[] =>
   frozen === null ? allDeadlines : clusterDeadlines;
@@ -118,9 +100,19 @@ function roundDeadline({ round }: TicketState): Instant | null {
   return round.resendsLeft > 0 || !round.isCounted ? round.resendAt : null;
 }
 
-/** The only member of a ring has no ack to wait for. */
-const isAloneWith = (round: Round | null, context: TicketContext): boolean =>
-  round !== null && !round.isCounted && isQuorum(context, round.acked);
+/**
+ * The only member of a ring has no ack to wait for. A manual ticket needs no quorum, because two sites have none when one of
+ * them is lost: the others get `timeout` to answer, unless the operator forces the grant.
+ */
+function countAloneAt(
+  { round, grantRequest }: TicketState,
+  context: TicketContext,
+): Instant | null {
+  if (round === null || round.isCounted) return null;
+  if (isQuorum(context, round.acked)) return round.sentAt;
+  if (context.config.mode === 'automatic' || !context.isJournalUsable) return null;
+  return after(round.sentAt, grantRequest?.isForced === true ? 0 : context.config.timeoutMs);
+}
 
 /** Repeats a round to the members that have not acked it; a heartbeat without a quorum starts again (R1). */
 function repeatRound(turn: Turn): void {
@@ -130,11 +122,10 @@ function repeatRound(turn: Turn): void {
     return;
   }
   const { round, role, lease, grantRequest, revokeRequest } = turn.state;
-  const { config } = turn.context;
   if (round === null) return;
   if (round.command === 'heartbeat' && role === 'leader' && !round.isCounted) {
     // With a revoke under way this site must stay leader, so that it can revoke this term in the ring.
-    const isForNothing = lease === null && revokeRequest === null && config.mode === 'automatic';
+    const isForNothing = lease === null && revokeRequest === null;
     if (isForNothing) return giveUpLeadership(turn);
     if (grantRequest !== null) answer(turn, grantRequest.id, 'more', false);
     sendHeartbeat(turn);

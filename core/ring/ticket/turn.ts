@@ -138,8 +138,6 @@ export interface TicketContext {
   readonly markedPeers: SomeMembers;
   /** False while the journal cannot be written: no vote, no ack, no lease (R3). */
   readonly isJournalUsable: boolean;
-  /** Peers that say whether they still stop resources: neither booth nor release 0.1.0 does. */
-  readonly stopTellers: SomeMembers;
   /** Geo attributes of this ticket at this site, for prerequisites. */
   readonly attributes: Pick<ReadonlyMap<string, string>, 'get'>;
   /** The revoke of an expiring lease starts this much earlier, so that the cluster has stored it in time (R6). */
@@ -148,14 +146,22 @@ export interface TicketContext {
   readonly remindedTickets: number;
   /** All tickets that this member has. */
   readonly ticketCount: number;
-  /** How long the cluster here may need at most to stop everything under the ticket (R19). */
-  readonly longestStopMs: number;
-  /** The cluster here would run nothing under the ticket, because all its nodes are in standby. */
-  readonly isIdle: boolean;
+  /** null: the cluster here has not been read yet. */
+  readonly stops: TicketStops | null;
   /** Why the health checks of this host let it take no ticket by itself; null: they do. */
   readonly unfit: string | null;
-  /** What this site has lost the ticket for, but not stopped yet; null: nothing runs under it. */
-  readonly stopping: StopsUnderWay | null;
+}
+
+/** What a cluster says about the stops of all resources under a ticket. */
+export interface TicketStops {
+  /** They end within this time, or something hangs: the timeouts of the longest chain of demotes and stops. */
+  readonly longestMs: number;
+  /** Why the loss of the ticket would leave resources running, such as maintenance mode; absent: it would stop them. */
+  readonly cannotStop?: string;
+  /** All nodes are in standby, so that nothing would run under the ticket. */
+  readonly isIdle: boolean;
+  /** Present while resources still run although the site has lost the ticket. */
+  readonly stopping?: StopsUnderWay;
 }
 
 /** Resources of a lost ticket that are being stopped. */

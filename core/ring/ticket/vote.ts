@@ -17,12 +17,11 @@ import {
   tell,
 } from './turn.ts';
 import { abandonElection } from './election.ts';
-import { planFailover } from './replan-failover.ts';
+import { planFailover } from './election-times.ts';
 import type { PeerMessage } from './input.ts';
 import { mustNotHelp } from './lost-journal.ts';
 import { bindingPromise, isAbstaining, leftMs, isOutsider } from './lease-times.ts';
 import { loseLeadership } from './lease-expiry.ts';
-import { waitToTell } from './takeover-times.ts';
 
 /** A candidate tries again this soon if the reason for the refusal may end at any moment. */
 const ASK_AGAIN_MS = 1000;
@@ -80,7 +79,6 @@ function vote(turn: Turn, message: PeerMessage): void {
       options: message.options,
       leader: turn.state.vote?.candidate ?? message.from,
       term: message.term,
-      ...(message.isMarked ? waitToTell(turn.state, message, context) : {}),
     }),
   );
 }

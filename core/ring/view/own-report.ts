@@ -8,12 +8,9 @@ import { twinsText } from '../member/duplicate-member.ts';
 import { unfreezeCommand } from '../ticket/freeze-on-assertion.ts';
 import { grantCommand, helplessSite, unknownText } from '../ticket/lost-journal.ts';
 import { isAbstaining, leftMs } from '../ticket/lease-times.ts';
-import { mayBeGranted } from '../ticket/commit-to-cluster.ts';
-import {
-  describePrerequisite,
-  excludedBecause,
-  unmetPrerequisite,
-} from '../ticket/takeover-times.ts';
+import { mayBeGranted } from '../ticket/state.ts';
+import { describePrerequisite, unmetPrerequisite } from '../config/attr-prereq.ts';
+import { excludedBecause } from '../ticket/election-times.ts';
 import { keyFingerprint } from '../wire/authentication.ts';
 import { PROTOCOL } from '../wire/byte-layout.ts';
 import type {

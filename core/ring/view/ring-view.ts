@@ -39,7 +39,7 @@ export function ticketDocument(member: Member, slot: TicketSlot, moment: Moment)
   const { self } = member.setup;
   const leader = shownLeader(slot, { self: self.id, now });
   const shown = shownHolder(state, { self: self.id, now });
-  const pending = pendingUntil(state, now);
+  const pending = pendingUntil(slot, { self: self.id, members: member.counted.members, now });
   const isKnown = leader !== null || isShownRevoked(state);
   return {
     ticket: config.name,

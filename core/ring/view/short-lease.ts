@@ -4,14 +4,15 @@
  */
 import { formatSpan } from '../config/duration.ts';
 import type { TicketConfig } from '../config/model.ts';
-import { failoverWaitMs, missingTime } from '../ticket/stop-in-time.ts';
+import { overrunMs } from '../ticket/stop-in-time.ts';
+import { missingTime } from './missing-time.ts';
 import type { Obstacle } from './member-report.ts';
 
 /** `longestStopMs`: for the resources at one site; null: they have enough time. */
 export function shortLease(config: TicketConfig, longestStopMs: number): Obstacle | null {
   const needed = config.mode === 'manual' ? null : missingTime(config, longestStopMs);
   if (needed === null) return null;
-  const waitMs = failoverWaitMs(config, longestStopMs);
+  const waitMs = overrunMs(config, longestStopMs);
   const missing = missingTime({ ...config, acquireAfterMs: waitMs }, longestStopMs);
   if (missing === null) {
     const remedy =

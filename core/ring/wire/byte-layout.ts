@@ -51,12 +51,14 @@ export const MAX_REQUEST_BYTES = 1024;
 /** The largest answer that a client reads. booth has no limit; a list of 1000 tickets has about 80 kB. */
 export const MAX_ANSWER_BYTES = 4 * 1024 * 1024;
 
-/** Bits of `opts`. The last two exist only in geobooth; booth ignores them. */
+/** Bits of `opts`. The last three exist only in geobooth; booth ignores them. */
 export const OPT_AUTHENTICATED = 0x1;
 export const OPT_ATTRIBUTE = 0x4;
 export const OPT_MARKED = 0x100;
 /** In marked messages: the lease is in milliseconds, even if the receiver's configuration has seconds. */
 export const OPT_MILLISECONDS = 0x200;
+/** In marked messages: the block of `handover.ts` follows the ticket payload. */
+export const OPT_HANDOVER = 0x400;
 
 /** Bits of `options` in client requests (2.8). */
 export const OPTION_IMMEDIATE = 0x1;

@@ -81,7 +81,12 @@ function readResult(covered: Uint8Array, header: Header): Result<ClientAnswer, R
   if (result === null) return err('unknown-code');
   const reason = reasons.nameOf(header.reason);
   const why =
-    reason === 'local-fail' || reason === 'step-down' || reason === 'admin' ? { reason } : {};
+    reason === 'local-fail' ||
+    reason === 'step-down' ||
+    reason === 'ticket-lost' ||
+    reason === 'admin'
+      ? { reason }
+      : {};
   if (covered.length < TICKET_MESSAGE_BYTES) return ok({ form: 'header', result, ...why });
   const ticket = readTicketName(covered, TICKET.name);
   if (ticket === null) return err('bad-ticket-name');

@@ -6,11 +6,13 @@ import { NO_MEMBER_ON_WIRE, type MemberId } from '../../base/address.ts';
 import { err, ok, type Result } from '../../base/problem.ts';
 import { verify, type AuthKey } from './authentication.ts';
 import { reasons, resultCodes, ringCommands } from './codes.ts';
+import { readHandover } from './handover.ts';
 import { judgeMagicAndVersion, leaderOf, readHeader, type Header } from './header.ts';
 import {
   HEADER_BYTES,
   MAX_REQUEST_BYTES,
   OPT_ATTRIBUTE,
+  OPT_HANDOVER,
   OPT_MARKED,
   OPT_MILLISECONDS,
   SHOWN,
@@ -129,6 +131,9 @@ function readRingMessage(bytes: Uint8Array, header: Header): Result<RingMessage,
   }
   const ticket = readTicketName(bytes, TICKET.name);
   if (ticket === null || ticket === '') return refuse('bad-ticket-name');
+  const hasHandover = (header.opts & OPT_MARKED) !== 0 && (header.opts & OPT_HANDOVER) !== 0;
+  const handover = hasHandover ? readHandover(bytes) : undefined;
+  if (handover === null) return refuse('too-short');
   const view = viewOf(bytes);
   return ok({
     from,
@@ -143,6 +148,7 @@ function readRingMessage(bytes: Uint8Array, header: Header): Result<RingMessage,
     validFor: view.getUint32(TICKET.validFor),
     ...readMark(header.opts),
     shown: (header.opts & OPT_MARKED) === 0 ? null : readShown(bytes),
+    ...(handover === undefined ? {} : { handover }),
   });
 }
 

@@ -6,6 +6,7 @@ import { NO_MEMBER_ON_WIRE, type MemberId } from '../../base/address.ts';
 import { unreachable } from '../../base/assert.ts';
 import { sign, type AuthKey } from './authentication.ts';
 import { answerCommands, clientCommands, reasons, resultCodes, ringCommands } from './codes.ts';
+import { handoverBytes, writeHandover } from './handover.ts';
 import { writeHeader } from './header.ts';
 import {
   ATTRIBUTE,
@@ -17,6 +18,7 @@ import {
   OPTION_WAIT,
   OPTION_WAIT_FOR_COMMIT,
   OPT_AUTHENTICATED,
+  OPT_HANDOVER,
   OPT_MARKED,
   OPT_MILLISECONDS,
   SHOWN,
@@ -60,7 +62,7 @@ export interface Sender {
   readonly key: AuthKey | null;
 }
 
-/** Makes a datagram of 124 bytes, or of 152 with a key. The ticket name must have at most 63 bytes. */
+/** Makes a datagram of 124 bytes, or of 152 with a key, plus its handover block. The ticket name must have at most 63 bytes. */
 export function encodeRingMessage(
   message: RingMessage,
   sentAt: SentAt,
@@ -75,8 +77,11 @@ export function encodeRingMessage(
     result: resultCodes.codeOf(message.result),
     marks: marksOf(message),
   };
-  return assemble(TICKET_MESSAGE_BYTES, content, { sentAt, key }, (bytes) => {
+  const { handover } = message;
+  const sizeBytes = TICKET_MESSAGE_BYTES + (handover === undefined ? 0 : handoverBytes(handover));
+  return assemble(sizeBytes, content, { sentAt, key }, (bytes) => {
     writeTicket(bytes, message);
+    if (handover !== undefined) writeHandover(bytes, handover);
     if (message.shown !== null) writeShown(bytes, message.shown);
   });
 }
@@ -91,8 +96,12 @@ function writeShown(bytes: Uint8Array, { list, otherList, start, run }: Shown): 
   view.setUint32(SHOWN.run, run);
 }
 
-const marksOf = ({ isMarked, leaseUnit }: RingMessage): number =>
-  (isMarked ? OPT_MARKED : 0) | (isMarked && leaseUnit === 'ms' ? OPT_MILLISECONDS : 0);
+const marksOf = ({ isMarked, leaseUnit, handover }: RingMessage): number =>
+  isMarked
+    ? OPT_MARKED |
+      (leaseUnit === 'ms' ? OPT_MILLISECONDS : 0) |
+      (handover === undefined ? 0 : OPT_HANDOVER)
+    : 0;
 
 /**
  * Makes a client's request. Names and values must fit their fields (`fitsName`, `fitsValue`).

@@ -2,6 +2,7 @@
  * The types of booth's messages. Only the decoders and encoders handle their bytes.
  */
 import type { MemberId } from '../../base/address.ts';
+import type { Handover } from './handover.ts';
 import type { LeaseUnit } from './valid-for.ts';
 
 /** Messages between members, over UDP. */
@@ -84,6 +85,8 @@ export interface RingMessage {
   readonly leaseUnit: LeaseUnit | null;
   /** null: the sender does not run this release, or the ticket's name leaves no room for it. */
   readonly shown: Shown | null;
+  /** Absent: the ticket is manual, or the sender or the receiver runs booth, or the sender runs an earlier release. */
+  readonly handover?: Handover | undefined;
 }
 
 /** What a member shows of itself in each message, behind the ticket's name, where booth reads nothing. */
@@ -143,10 +146,11 @@ export type ClientRequest =
 
 /**
  * More about why a request failed or waits. `local-fail`: the member cannot write its journal; `step-down`: another site
- * has not stopped its resources; `admin`: the site can hold no more tickets. Only geobooth sends this, in a field that
- * booth's clients ignore.
+ * has not stopped its resources, or cannot stop them; `ticket-lost`: a silent site may still run them, and the members that
+ * knew for how long have lost their journals; `admin`: the site can hold no more tickets. Only geobooth sends this, in a
+ * field that booth's clients ignore.
  */
-export type AnswerReason = Extract<Reason, 'local-fail' | 'step-down' | 'admin'>;
+export type AnswerReason = Extract<Reason, 'local-fail' | 'step-down' | 'ticket-lost' | 'admin'>;
 
 /** An answer to a client. Section 2.5 says which form answers which request. */
 export type ClientAnswer =

@@ -29,7 +29,7 @@ test.each([
   ],
   [
     'a lease of a term to come',
-    [voted(3, one, { lease: { term: 4, until: instantOf(9) } })],
+    [voted(3, one, { lease: { term: 4, since: 4, stopMs: 0, until: instantOf(9) } })],
     'word of term 4 in term 3',
   ],
 ])('%s is found', (_what, states, told) => {

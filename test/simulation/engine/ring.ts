@@ -218,9 +218,7 @@ export function createRing(options: RingOptions): Ring {
     return {
       time: hostTime,
       isIdle: plan.isIdle === true,
-      longestStops: new Map(
-        longestMs === 0 ? [] : config.tickets.map((one) => [one.name, longestMs]),
-      ),
+      longestStops: new Map(config.tickets.map((one) => [one.name, longestMs])),
       resources: createResources({
         time: hostTime,
         settings: () => hostOf().service,

@@ -7,7 +7,8 @@ import type { Here } from '../../../client/here/here.ts';
 import type { ExpiryDelay } from '../../../cluster/scheduler/ticket-loss/expiry-delay.ts';
 import { formatSpan } from '../../../ring/config/duration.ts';
 import type { TicketConfig } from '../../../ring/config/model.ts';
-import { failoverWaitMs, missingTime, type Timing } from '../../../ring/ticket/stop-in-time.ts';
+import { overrunMs, type Timing } from '../../../ring/ticket/stop-in-time.ts';
+import { missingTime } from '../../../ring/view/missing-time.ts';
 import type { ClusterState } from './shown-status.ts';
 
 /** None for an embedded cluster, or where `dead-man = off`: there nothing stops the resources, which is said elsewhere. */
@@ -45,7 +46,7 @@ export function lateFor(
     const neededMs = lateMs + Math.ceil((missing?.missingMs ?? 0) / 1000) * 1000;
     return { ...ticket, neededMs };
   });
-  const short = needed.filter((ticket) => failoverWaitMs(ticket, ticket.stopsMs) < ticket.neededMs);
+  const short = needed.filter((ticket) => overrunMs(ticket, ticket.stopsMs) < ticket.neededMs);
   if (short.length === 0) return [];
   const starts = `${resource ?? 'a resource'} starts (up to ${formatSpan(startMs)})`;
   const why =

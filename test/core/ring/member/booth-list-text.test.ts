@@ -53,8 +53,8 @@ function stateOf(line: string, view: ListView): TicketState {
     role: isHere ? 'leader' : 'follower',
     holder: { kind: 'member', id, term: 1, isReleased: false },
     promise: until === null ? null : { to: id, term: 1, until, spanMs: 1 },
-    lease: until === null || !isHere ? null : { term: 1, until },
-    commit: { ...initialState.commit, notBefore: pending === undefined ? null : at(pending) },
+    lease: until === null || !isHere ? null : { term: 1, since: 1, stopMs: 0, until },
+    gate: { ...initialState.gate, unnamedUntil: pending === undefined ? null : at(pending) },
     claims: [],
   };
 }

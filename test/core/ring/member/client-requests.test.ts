@@ -221,13 +221,13 @@ describe('faults of booth (9.3)', () => {
     desk.ask(
       desk.requestBytes({ ...first, options: { ...plain, isImmediate: false } } as ClientRequest),
     );
-    const { notBefore } = desk.member.tickets.get('db')?.state.commit ?? { notBefore: null };
-    expect(notBefore).not.toBeNull();
+    const waiting = desk.member.tickets.get('db')?.state.grantRequest;
+    expect(waiting).toMatchObject({ isForced: false });
     const effects = desk.ask(desk.requestBytes(first, -1));
     expect(effects.filter(({ kind }) => kind === 'answer')).toMatchObject([
       { connection: 2, isFinal: true, answer: { result: 'failed' } },
     ]);
-    expect(desk.member.tickets.get('db')?.state.commit.notBefore).toBe(notBefore);
+    expect(desk.member.tickets.get('db')?.state.grantRequest).toBe(waiting);
     expect([...desk.member.requests.values()]).toEqual([{ connection: 1, ticket: 'db' }]);
   });
 

@@ -161,7 +161,7 @@ export const leading = (id: MemberId, until: Instant) =>
     vote: { term: 3, candidate: id },
     holder: { kind: 'member', id, term: 3, isReleased: false },
     promise: { to: id, term: 3, until, spanMs: 100_000 },
-    lease: { term: 3, until },
+    lease: { term: 3, since: 3, stopMs: 0, until },
   }) as const satisfies Partial<TicketState>;
 
 /** What a member shows in the given start and run. */
@@ -178,7 +178,7 @@ export function ackFrom(desk: Desk, from: string, start: number, run: number) {
   const { now } = desk.moment();
   const options = now % 2 ** 32;
   const sent = { command: 'heartbeat', term: 0, nonce: options, sentAt: now } as const;
-  const rest = { resendAt: now, resendsLeft: 0, acked: [], isCounted: true };
+  const rest = { resendAt: now, resendsLeft: 0, stopMs: 0, acked: [], isCounted: true };
   slot.state = { ...slot.state, round: { ...sent, ...rest } };
   const ack = { command: 'ack', request: 'heartbeat', options } as const;
   return desk.hear(desk.bytes(from, { ...ack, shown: shownIn(desk, start, run) }));

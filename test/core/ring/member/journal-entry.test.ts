@@ -16,6 +16,7 @@ const id = fc.nat(0x7fff_ffff).map(memberIdOf);
 const instant = fc
   .double({ min: 0, max: 1e12, noNaN: true, noDefaultInfinity: true })
   .map(instantOf);
+const span = fc.oneof(fc.nat(1e7), fc.constant(Infinity));
 const holder: fc.Arbitrary<Holder> = fc.oneof(
   fc.constant({ kind: 'unknown' } as const),
   fc.record({ kind: fc.constant('nobody' as const), term }),
@@ -27,9 +28,28 @@ const records: fc.Arbitrary<DurableTicket> = fc.record({
   holder,
   promise: fc.option(fc.record({ to: id, term, until: instant, spanMs: fc.nat(1e7) })),
   lease: fc.option(
-    fc.record({ term, until: instant, stopAt: instant }, { requiredKeys: ['term', 'until'] }),
+    fc.record(
+      { term, since: term, stopMs: span, until: instant, stopAt: instant },
+      { requiredKeys: ['term', 'since', 'stopMs', 'until'] },
+    ),
   ),
-  drainUntil: fc.option(instant),
+  gate: fc.record({
+    declarations: fc.array(
+      fc.record({
+        site: id,
+        term,
+        serial: term,
+        state: fc.constantFrom('held', 'stuck', 'stopped', 'assumed'),
+        token: term,
+        overrunMs: span,
+        until: instant,
+        spanMs: fc.nat(1e7),
+      }),
+      { maxLength: 3 },
+    ),
+    clearedTerm: term,
+    unnamedUntil: fc.option(instant),
+  }),
   abstainUntil: fc.option(instant),
   frozen: fc.option(fc.record({ sinceEpochMs: fc.nat(1e12), why: fc.string() })),
   isManual: fc.boolean(),
@@ -58,8 +78,8 @@ test('what was written comes back from the disk, the last record of each ticket'
       const remembered = remember(onDisk(entries), 'boot-1');
       expect(remembered?.tickets).toEqual(
         new Map([
-          ['a', JSON.parse(JSON.stringify(newer))],
-          ['b', JSON.parse(JSON.stringify(other))],
+          ['a', newer],
+          ['b', other],
         ]),
       );
       expect(remembered?.isSameBoot).toBe(true);
@@ -111,8 +131,23 @@ const full = ticketEntry('a', {
   vote: { term: 3, candidate: memberIdOf(5) },
   holder: { kind: 'member', id: memberIdOf(5), term: 3, isReleased: false },
   promise: { to: memberIdOf(5), term: 3, until: instantOf(9), spanMs: 10 },
-  lease: { term: 3, until: instantOf(8) },
-  drainUntil: instantOf(7),
+  lease: { term: 3, since: 3, stopMs: 0, until: instantOf(8) },
+  gate: {
+    declarations: [
+      {
+        site: memberIdOf(5),
+        term: 3,
+        serial: 2,
+        state: 'held',
+        token: 3,
+        overrunMs: Infinity,
+        until: instantOf(9),
+        spanMs: 10,
+      },
+    ],
+    clearedTerm: 3,
+    unnamedUntil: instantOf(7),
+  },
   abstainUntil: instantOf(6),
   frozen: { sinceEpochMs: 5, why: 'the term never falls' },
   isManual: true,
@@ -134,7 +169,7 @@ test('an entry of release 0.1.0 is whole', () => {
 
 test.each(
   Object.keys(full).flatMap((field) => [
-    ...(field in newer ? [] : [missing(field)]),
+    ...(field in newer || field === 'gate' ? [] : [missing(field)]),
     [`${field} of a wrong type`, { ...full, [field]: [1] }],
     [`${field} with nothing in it`, { ...full, [field]: {} }],
   ]),
@@ -151,6 +186,8 @@ test.each([
   ['promise', { to: 5, term: 3, until: 9 }],
   ['lease', { term: 3 }],
   ['drainUntil', 'soon'],
+  ['gate', null],
+  ['gate', { declarations: [{ site: 5 }], clearedTerm: 0, unnamedUntil: null }],
 ] as const)('a damaged %s is damage of the whole: %j', (field, value) => {
   expect(remember([boot, { ...full, [field]: value }], 'boot-1')).toBeNull();
 });
@@ -174,4 +211,16 @@ test('any JSON as entries: an answer, never an exception', () => {
       },
     ),
   );
+});
+
+test('an entry of an earlier release has its promise as an assumed lease', () => {
+  const [, rest] = missing('gate');
+  const old = { ...rest, lease: { term: 3, until: 8, stopAt: 5 }, drainUntil: 7 };
+  expect(remember([boot, old], 'boot-1')?.tickets.get('a')).toMatchObject({
+    lease: { term: 3, since: 3, stopMs: 3, until: 8, stopAt: 5 },
+    gate: {
+      declarations: [{ site: 5, term: 3, state: 'assumed', until: 9, spanMs: 10 }],
+      unnamedUntil: 7,
+    },
+  });
 });

@@ -7,6 +7,7 @@ import type { RefusalReason } from '../../../../core/ring/wire/message.ts';
 import { refusalCounts } from '../../../../core/ring/member/peer.ts';
 import { keyOf } from '../wire/keys.ts';
 import { openDesk, sentOf, ticketOf, type Desk } from './desk.ts';
+import { messageFor } from '../../../../core/ring/member/handover-on-wire.ts';
 import { encodeRingMessage } from '../../../../core/ring/wire/encode.ts';
 
 const heartbeat = (desk: Desk, leader = 'B', term = 1) =>
@@ -215,7 +216,20 @@ test('what is sent carries the sender, the mark and the unit of the ring', () =>
     leaseUnit: 's',
     validFor: 10,
   });
-  expect(ack === undefined ? 0 : encodeRingMessage(ack, { secs: 1, usecs: 0 }, null)).toHaveLength(
-    124,
+});
+
+test.each([
+  ['booth gets messages of its own length', false, 124],
+  ['geobooth gets the declarations of both sites', true, 124 + 16 + 2 * 28],
+])('%s', (_title, isMarked, length) => {
+  const desk = openDesk();
+  const acks = sentOf(desk.hear(desk.bytes('B', { ...heartbeat(desk), isMarked }))).flatMap(
+    (ack) => {
+      const peer = desk.member.peers.get(desk.id('B'));
+      return peer === undefined || ack.command !== 'ack' ? [] : [messageFor(peer, ack)];
+    },
   );
+  expect(acks.map((ack) => encodeRingMessage(ack, { secs: 1, usecs: 0 }, null).length)).toEqual([
+    length,
+  ]);
 });

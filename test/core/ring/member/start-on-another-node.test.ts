@@ -53,7 +53,7 @@ describe('the lease of the cluster', () => {
     expect(recollect(stored())).toMatchObject({
       term: 7,
       holder: { kind: 'member', id: self.id, term: 7 },
-      lease: { term: 7, until },
+      lease: { term: 7, since: 7, stopMs: 0, until },
       promise: { to: self.id, until },
     });
   });
@@ -78,7 +78,7 @@ test('what the journal here says of the holder is out of date, its votes and pro
   const until = instantOf(moment.now + 5000);
   const promise = { to: memberIdOf(other.id), term: 3, until, spanMs: 40_000 };
   const vote = { term: 3, candidate: memberIdOf(other.id) };
-  const lease = { term: 2, until };
+  const lease = { term: 2, since: 2, stopMs: 0, until };
   const held = { kind: 'member', id: self.id, term: 2, isReleased: false } as const;
   const known = { term: 3, promise, vote, lease, holder: held };
   expect(recollect(null, known)).toMatchObject({

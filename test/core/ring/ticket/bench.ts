@@ -8,7 +8,11 @@ import { instantOf } from '../../../../core/base/instant.ts';
 import { seededRandom } from '../../../../core/base/random.ts';
 import type { MemberRole } from '../../../../core/base/role.ts';
 import type { RingMember, TicketConfig } from '../../../../core/ring/config/model.ts';
-import type { StopsUnderWay, TicketContext } from '../../../../core/ring/ticket/turn.ts';
+import type {
+  StopsUnderWay,
+  TicketContext,
+  TicketStops,
+} from '../../../../core/ring/ticket/turn.ts';
 import type {
   CommitEffect,
   OutgoingMessage,
@@ -21,6 +25,10 @@ import {
   durableOf,
   initialState,
 } from '../../../../core/ring/ticket/state.ts';
+import type { Handover } from '../../../../core/ring/wire/handover.ts';
+import { declarationOf } from '../../../../core/ring/ticket/declarations.ts';
+import { assumedOverrunMs, waitAtGate } from '../../../../core/ring/ticket/gate.ts';
+import { impliedHandover } from '../../../../core/ring/wire/undeclared.ts';
 import { step } from '../../../../core/ring/ticket/step.ts';
 
 export const memberAt = (role: MemberRole, host: number): RingMember => {
@@ -59,6 +67,8 @@ export interface BenchOptions {
   readonly isIdle?: boolean;
   readonly unfit?: string;
   readonly longestStopMs?: number;
+  /** The cluster has not reported its stops yet. */
+  readonly isUnread?: boolean;
 }
 
 export interface Bench {
@@ -74,11 +84,20 @@ export interface Bench {
   readonly breakJournal: (isUsable: boolean) => void;
   /** The cluster says that resources are being stopped; null: all have stopped. */
   readonly tellStops: (stopping: StopsUnderWay | null) => readonly TicketEffect[];
+  /** The configuration of the cluster has changed. */
+  readonly changeStops: (part: Partial<TicketStops>) => readonly TicketEffect[];
   readonly nowMs: () => number;
   readonly context: () => TicketContext;
   /** As a fault of the program would. */
   readonly replace: (state: TicketState) => void;
 }
+
+export const noHandover: Handover = {
+  statements: [],
+  clearedTerm: 0,
+  unnamedLeftMs: null,
+  isSure: true,
+};
 
 type HeardPart = Pick<PeerMessage, 'command'> & Partial<PeerMessage>;
 
@@ -89,7 +108,8 @@ export function bench(options: BenchOptions = {}): Bench {
   const random = seededRandom(7);
   let nowMs = 1_000_000;
   let isJournalUsable = true;
-  let stopping: StopsUnderWay | null = null;
+  const calm = { longestMs: options.longestStopMs ?? 0, isIdle: options.isIdle ?? false };
+  let stops: TicketStops | null = options.isUnread === true ? null : calm;
   let state = initialState;
   let effects: readonly TicketEffect[] = [];
   let wakeAt: number | null = null;
@@ -104,15 +124,12 @@ export function bench(options: BenchOptions = {}): Bench {
     outsiders: new Set(),
     markedPeers: new Set(members.map(({ id }) => id).filter((id) => !unmarked.has(id))),
     isJournalUsable,
-    stopTellers: new Set(members.map(({ id }) => id).filter((id) => !unmarked.has(id))),
     attributes: options.attributes ?? new Map(),
     commitMarginMs: options.commitMarginMs ?? 100,
     remindedTickets: 1,
     ticketCount: 1,
-    isIdle: options.isIdle ?? false,
     unfit: options.unfit ?? null,
-    longestStopMs: options.longestStopMs ?? 0,
-    stopping,
+    stops,
   });
   const give = (input: TicketInput): readonly TicketEffect[] => {
     const result = step(state, input, context());
@@ -125,22 +142,30 @@ export function bench(options: BenchOptions = {}): Bench {
     state: () => state,
     effects: () => effects,
     give,
-    hear: (from, part) =>
-      give({
-        kind: 'message',
-        message: {
-          from: from.id,
-          request: null,
-          options: 0,
-          reason: 'none',
-          result: 'success',
-          leader: null,
-          term: 0,
-          validForMs: 0,
-          isMarked: !unmarked.has(from.id),
-          ...part,
-        },
-      }),
+    hear: (from, part) => {
+      const fields = {
+        from: from.id,
+        request: null,
+        options: 0,
+        reason: 'none',
+        result: 'success',
+        leader: null,
+        term: 0,
+        validForMs: 0,
+        isMarked: !unmarked.has(from.id),
+        ...part,
+      } as const;
+      const { config } = context();
+      const handover = fields.isMarked
+        ? noHandover
+        : impliedHandover(fields, declarationOf(state.gate, from.id), {
+            ...config,
+            reportsStops: false,
+            stopMs: Math.max(config.acquireAfterMs, calm.longestMs),
+            overrunMs: assumedOverrunMs(state.gate, { config }),
+          });
+      return give({ kind: 'message', message: { handover, ...fields } });
+    },
     wait: (spanMs) => {
       const untilMs = nowMs + spanMs;
       const seen: TicketEffect[] = [];
@@ -157,8 +182,12 @@ export function bench(options: BenchOptions = {}): Bench {
       nowMs += spanMs;
     },
     tellStops: (told) => {
-      stopping = told;
+      stops = told === null ? calm : { ...calm, stopping: told };
       return give({ kind: 'wake' });
+    },
+    changeStops: (part) => {
+      stops = { ...calm, ...part };
+      return give({ kind: 'reconfigured' });
     },
     breakJournal: (isUsable) => {
       isJournalUsable = isUsable;
@@ -185,6 +214,9 @@ export function startFresh(
     cluster: cluster ?? { granted: false, owner: null, term: null },
   });
 }
+
+/** When the gate opens at the latest; undefined: it is open. */
+export const gateOpensAt = (on: Bench) => waitAtGate(on.state(), on.context())?.until;
 
 export const sent = (effects: readonly TicketEffect[], command?: string): OutgoingMessage[] =>
   effects.flatMap((effect) =>

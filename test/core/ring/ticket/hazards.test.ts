@@ -16,6 +16,7 @@ import {
   sent,
   startFresh,
   voteFor,
+  gateOpensAt,
 } from './bench.ts';
 
 const forced = { kind: 'grant', request: 1, isForced: true, isWaitingForCommit: true } as const;
@@ -259,13 +260,13 @@ describe('faults of booth (9.3)', () => {
     const on = bench();
     startFresh(on);
     on.give({ ...forced, isForced: false });
-    const { notBefore } = on.state().commit;
+    const opensAt = on.nowMs() + D_MS;
     voteFor(on, C);
     ackRound(on, [C]);
-    expect(on.state().commit.notBefore).toBe(notBefore);
+    expect(gateOpensAt(on)).toBe(opensAt);
     expect(commits(on.effects())).toEqual([]);
-    on.give({ ...forced, request: 2 });
+    on.give({ ...forced, isForced: false, request: 2 });
     expect(answers(on.effects())).toEqual(['overgrant']);
-    expect(on.state().commit.notBefore).toBe(notBefore);
+    expect(gateOpensAt(on)).toBe(opensAt);
   });
 });

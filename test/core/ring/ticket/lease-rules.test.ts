@@ -14,7 +14,7 @@ import {
   confirm,
   D_MS,
   granted,
-  heartbeat,
+  gateOpensAt,
   isBefore,
   sent,
   startFresh,
@@ -228,20 +228,6 @@ describe('R9 commit after quorum', () => {
     expect(on.state().election?.startedAt).toBeGreaterThanOrEqual(promisedUntil + 3000);
   });
 
-  test('R9 a candidate that did not know the holder is told by its voters how long to wait', () => {
-    const on = bench({ config: { acquireAfterMs: 3000 } });
-    startFresh(on);
-    on.give({ kind: 'grant', request: 1, isForced: true, isWaitingForCommit: true });
-    const term = on.state().term;
-    for (const peer of [B, C])
-      on.hear(peer, { command: 'vote-for', leader: A.id, term, validForMs: 2000 });
-    expect(commits(ackRound(on, [B, C]))).toEqual([]);
-    expect(commits(on.wait(1999))).toEqual([]);
-    // This host may have stood still meanwhile: its lease is confirmed first.
-    expect(commits(on.wait(2))).toEqual([]);
-    expect(commits(ackRound(on, [B, C]))).toMatchObject([{ granted: true }]);
-  });
-
   /** Held, and revoked by an operator; the others still count what stops here. */
   function revokedHere(): Bench {
     const on = granted({ config: { acquireAfterMs: 3000 } });
@@ -270,17 +256,6 @@ describe('R9 commit after quorum', () => {
     expect(grantAgain(on)).toHaveLength(1);
   });
 
-  test.each([true, false])('R9 it waits when somebody else may be stopping, too', (isHeard) => {
-    const on = revokedHere();
-    const { term } = on.state();
-    // Its heartbeats may have got lost: its term is known from the end of its leadership.
-    if (isHeard) on.hear(B, heartbeat(B, term + 1));
-    on.hear(B, { command: 'revoke', options: 7, term: term + 1, reason: 'admin' });
-    expect(on.state().holder).toEqual({ kind: 'nobody', term: term + 1 });
-    expect(grantAgain(on)).toEqual([]);
-    expect(commits(on.wait(4000))).toMatchObject([{ granted: true }]);
-  });
-
   test('R9 a restart inside the lease does not shorten the wait for the grant', () => {
     const config = { acquireAfterMs: 3000 };
     const before = bench({ config });
@@ -292,16 +267,7 @@ describe('R9 commit after quorum', () => {
     startFresh(on, durableOf(before.state()));
     voteFor(on, C);
     expect(commits(ackRound(on, [C])).filter((commit) => commit.granted)).toEqual([]);
-    expect(on.state().commit.notBefore).toBe(on.nowMs() + D_MS + 3000);
-  });
-
-  test('R9 a voter that follows a dead holder says how long its resources may still run', () => {
-    const on = bench({ self: C, config: { acquireAfterMs: 3000 } });
-    startFresh(on);
-    on.hear(B, { command: 'heartbeat', leader: B.id, term: 1, validForMs: D_MS });
-    on.wait(D_MS + 1000);
-    const vote = on.hear(A, { command: 'req-vote', leader: A.id, term: 2, options: 2 });
-    expect(sent(vote, 'vote-for')).toMatchObject([{ leader: A.id, validForMs: 2000 }]);
+    expect(gateOpensAt(on)).toBe(on.nowMs() + D_MS + 3000);
   });
 });
 
@@ -312,7 +278,7 @@ describe('R10 first grant with unreachable sites', () => {
     on.give({ kind: 'grant', request: 1, isForced: false, isWaitingForCommit: true });
     voteFor(on, C);
     expect(commits(ackRound(on, [C]))).toEqual([]);
-    expect(on.state().commit.notBefore).toBe(on.nowMs() + D_MS + 2000);
+    expect(gateOpensAt(on)).toBe(on.nowMs() + D_MS + 2000);
     // A late vote of the other site is no answer of it to the heartbeat (9.2.17).
     expect(commits(voteFor(on, B))).toEqual([]);
     expect(commits(on.hear(B, { command: 'my-index', request: 'status', term: 0 }))).toEqual([]);
@@ -320,14 +286,16 @@ describe('R10 first grant with unreachable sites', () => {
   });
 
   test.each([
-    [false, 30_000],
-    [true, 0],
-  ])('R10 a move that has seen the stops (%s) waits for none of them', (isHandedOver, stopsMs) => {
+    [false, D_MS + 30_000],
+    [true, undefined],
+  ])('R10 only a move (%s) does not wait for a lease and its stops', (isHandedOver, waitMs) => {
     const on = bench({ longestStopMs: 30_000 });
     startFresh(on);
     const grant = { kind: 'grant', request: 1, isForced: false, isWaitingForCommit: true } as const;
     on.give({ ...grant, isHandedOver });
-    expect(on.state().commit.notBefore).toBe(on.nowMs() + D_MS + stopsMs);
+    voteFor(on, C);
+    expect(commits(ackRound(on, [C]))).toHaveLength(isHandedOver ? 1 : 0);
+    expect(gateOpensAt(on)).toBe(waitMs && on.nowMs() + waitMs);
   });
 
   test('R10 --force skips the wait, and is refused while the holder lives', () => {
@@ -417,14 +385,10 @@ describe('R9 a ticket that is given away', () => {
     expect(sent(on.tellStops(null))[0]).toMatchObject({ command: 'vote-for', leader: null });
   });
 
-  test('R9 acquire-after counts for the stops', () => {
-    const on = begin(2000);
-    const coveredMs = 2000 * (1 - MAX_DRIFT);
-    confirm(on);
-    expect(sent(on.wait(2999 - coveredMs))).toEqual([]);
-    expect(sent(on.wait(1))[0]).toMatchObject({ command: 'vote-for', leader: null });
-    const covered = begin(10_000);
-    expect(sent(confirm(covered))[0]).toMatchObject({ command: 'vote-for', leader: null });
+  test('R9 acquire-after does not replace the end of the stops', () => {
+    const on = begin(10_000);
+    expect(sent(confirm(on))).toEqual([]);
+    expect(sent(on.tellStops(null))[0]).toMatchObject({ command: 'vote-for', leader: null });
   });
 
   test('R9 a stop that hangs keeps the ticket until its lease ends', () => {

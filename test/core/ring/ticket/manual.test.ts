@@ -48,8 +48,8 @@ test('a grant needs no votes; it is committed, without an end, when a majority h
 
 test('it is never lost: the claim is repeated every minute, the cluster written again', () => {
   const on = held();
-  const effects = on.wait(59_000);
-  expect(sent(effects, 'vote-for')).toEqual([]);
+  ackRound(on, [B, C]);
+  expect(sent(on.wait(59_000))).toEqual([]);
   on.wait(1000);
   expect(sent(on.effects(), 'heartbeat')).toMatchObject([{ leader: A.id, validForMs: 0 }]);
   ackRound(on, [C]);
@@ -75,20 +75,42 @@ test('held elsewhere it is refused, unless forced; granted here already it is a 
   expect(answers(on.effects())).toEqual(['success']);
 });
 
-test('while no majority answers, the client is told so after all repetitions of the claim', () => {
+test.each([
+  ['after timeout', false, ticketConfig.timeoutMs],
+  ['at once by force', true, 0],
+])('without a quorum the grant is committed %s', (_title, isForced, waitMs) => {
   const on = open();
-  on.give(grant(1));
-  expect(answers(on.wait(ticketConfig.timeoutMs * (ticketConfig.retries + 2)))).toEqual(['more']);
-  ackRound(on, [B]);
+  const effects = [on.give({ ...grant(1), isForced }), on.wait(Math.max(0, waitMs - 1))].flat();
+  expect(commits(effects)).toHaveLength(isForced ? 1 : 0);
+  on.wait(1);
+  expect(answers(confirm(on))).toEqual(['success']);
+});
+
+test('without a quorum the holder can revoke and grant again, and keeps repeating its claim', () => {
+  const on = held();
+  on.give({ kind: 'revoke', request: 2 });
   confirm(on);
-  expect(answers(on.effects())).toEqual(['success']);
+  expect(answers(on.wait(ticketConfig.timeoutMs))).toContain('success');
+  on.give(grant(3));
+  expect(commits(on.wait(ticketConfig.timeoutMs))).toMatchObject([{ granted: true }]);
+  on.wait(30_000);
+  expect(sent(on.wait(ticketConfig.timeoutMs), 'heartbeat')).not.toEqual([]);
+});
+
+test('a holder that restarts is reminded of the second claim', () => {
+  const on = held();
+  on.hear(B, claim(B, 2));
+  expect(sent(on.hear(B, { command: 'status' }), 'heartbeat')).toMatchObject([{ leader: A.id }]);
 });
 
 test('a second claim is told loudly, and does not make the holder give way', () => {
   const on = held();
   on.hear(B, claim(B, 2));
   expect(on.state()).toMatchObject({ role: 'leader', claims: [A.id, B.id] });
-  expect(sent(on.effects())).toMatchObject([{ command: 'ack', leader: B.id, term: 2 }]);
+  expect(sent(on.effects())).toMatchObject([
+    { command: 'ack', leader: B.id, term: 2 },
+    { command: 'heartbeat', leader: A.id },
+  ]);
   expect(on.effects()).toContainEqual(
     expect.objectContaining({
       event: expect.objectContaining({ event: 'granted-twice', level: 'error' }),

@@ -5,12 +5,11 @@ import { D_MS, bench, following, granted, startFresh } from './bench.ts';
 const news = (highestTerm: number, revokedTerm: number | null) =>
   ({ kind: 'ring-changed', highestTerm, revokedTerm }) as const;
 
-test('it stands above the terms that others know, and waits for resources it does not know of', () => {
-  const on = bench({ config: { acquireAfterMs: 5000 } });
+test('it stands above the terms that others know', () => {
+  const on = bench();
   startFresh(on);
   on.give(news(7, null));
   expect(on.state()).toMatchObject({ term: 7, isTermContested: true });
-  expect(on.state().drainUntil).toBe(on.nowMs() + 5000);
 });
 
 test('a revoke that it has missed ends its plan to take the ticket over', () => {

@@ -19,7 +19,7 @@ import {
 } from '../../../../core/ring/ticket/state.ts';
 import { step } from '../../../../core/ring/ticket/step.ts';
 import type { RingCommand } from '../../../../core/ring/wire/message.ts';
-import { A, B, C, ticketConfig } from './bench.ts';
+import { A, B, C, ticketConfig, noHandover } from './bench.ts';
 
 const members: readonly RingMember[] = [A, B, C];
 const commands = [
@@ -70,6 +70,24 @@ const term = fc.oneof(
   { weight: 1, arbitrary: fc.nat(0xffff_ffff) },
 );
 const anyMember = fc.constantFrom(B.id, C.id, A.id);
+const leftMs = fc.integer({ min: -20_000, max: 20_000 });
+const handovers = fc.record({
+  statements: fc.uniqueArray(
+    fc.record({
+      site: anyMember,
+      term,
+      serial: fc.nat(3),
+      state: fc.constantFrom('unknown', 'held', 'stopping', 'stuck', 'stopped', 'assumed'),
+      token: term,
+      overrunMs: fc.constantFrom(0, 3000, Infinity),
+      leftMs,
+    }),
+    { selector: ({ site }) => site },
+  ),
+  clearedTerm: term,
+  unnamedLeftMs: fc.option(leftMs),
+  isSure: fc.boolean(),
+});
 const messages: fc.Arbitrary<DrawnMessage> = fc.record({
   from: fc.constantFrom(B.id, C.id),
   command: fc.constantFrom(...commands),
@@ -81,6 +99,7 @@ const messages: fc.Arbitrary<DrawnMessage> = fc.record({
   term,
   validForMs: fc.oneof(fc.nat(12_000), fc.nat(0xffff_ffff)),
   isMarked: fc.boolean(),
+  handover: fc.oneof({ weight: 3, arbitrary: fc.constant(noHandover) }, handovers),
 });
 
 const events: fc.Arbitrary<Event> = fc.oneof(
@@ -193,11 +212,8 @@ class Run {
       commitMarginMs: 100,
       remindedTickets: 1,
       ticketCount: 1,
-      isIdle: false,
       unfit: null,
-      longestStopMs: 0,
-      stopping: null,
-      stopTellers: new Set(),
+      stops: { longestMs: 0, isIdle: false },
     };
   }
 
@@ -301,6 +317,7 @@ class Run {
         term: election?.term ?? this.state.term,
         validForMs: 0,
         isMarked: true,
+        handover: noHandover,
       },
     });
   }

@@ -2,12 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { after, instantOf } from '../../../../core/base/instant.ts';
 import { leaseEnd } from '../../../../core/ring/ticket/lease-times.ts';
-import {
-  beginStopAt,
-  failoverWaitMs,
-  missingTime,
-  type Timing,
-} from '../../../../core/ring/ticket/stop-in-time.ts';
+import { beginStopAt, overrunMs, type Timing } from '../../../../core/ring/ticket/stop-in-time.ts';
+import { missingTime } from '../../../../core/ring/view/missing-time.ts';
 
 const timing = (expireS: number, acquireAfterS = 0, renewalS = expireS / 2): Timing => ({
   expireMs: expireS * 1000,
@@ -51,10 +47,10 @@ describe('stops that do not fit', () => {
 test.each([
   ['stops that fit need no wait', timing(60), 12, 0],
   ['a wait for what they need beyond the lease', timing(60), 40, 33],
-  ['never longer than the lease', timing(60), 600, 60],
+  ['however long that is', timing(60), 600, 696],
 ])('without acquire-after: %s', (_title, config, stopS, waitS) => {
-  expect(failoverWaitMs({ ...config, isAcquireAfterSet: false }, stopS * 1000)).toBe(waitS * 1000);
-  expect(failoverWaitMs(config, stopS * 1000)).toBe(0);
+  expect(overrunMs({ ...config, isAcquireAfterSet: false }, stopS * 1000)).toBe(waitS * 1000);
+  expect(overrunMs(config, stopS * 1000)).toBe(0);
 });
 
 test.each([
@@ -62,6 +58,12 @@ test.each([
   ['but not before the next renewal has failed', 38_500, 38_000],
 ])('a slow cluster is told to stop %s', (_title, stopMs, beginMs) => {
   const sentAt = instantOf(0);
-  const lease = { term: 1, until: leaseEnd(sentAt, timing(60)), stopAt: after(sentAt, stopMs) };
+  const lease = {
+    term: 1,
+    since: 1,
+    stopMs: 0,
+    until: leaseEnd(sentAt, timing(60)),
+    stopAt: after(sentAt, stopMs),
+  };
   expect(beginStopAt(lease, timing(60), 2000)).toBe(beginMs);
 });

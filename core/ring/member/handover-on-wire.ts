@@ -1,0 +1,63 @@
+/** Gives each message its handover block, and gives the ticket one for each message of a member that sends none. */
+import type { MemberId } from '../../base/address.ts';
+import type { OutgoingMessage } from '../ticket/effect.ts';
+import { declarationOf } from '../ticket/declarations.ts';
+import { assumedOverrunMs } from '../ticket/gate.ts';
+import type { PeerMessage } from '../ticket/input.ts';
+import { promiseSpanMs } from '../ticket/lease-times.ts';
+import type { Handover } from '../wire/handover.ts';
+import type { RingMessage } from '../wire/message.ts';
+import { type Assumptions, fieldsForReleases, impliedHandover } from '../wire/undeclared.ts';
+import type { Member, TicketSlot } from './model.ts';
+import { type Peer, hasSpoken } from './peer.ts';
+
+function assumptionsOf(
+  { peers, stops }: Member,
+  { state, config }: TicketSlot,
+  id: MemberId,
+): Assumptions {
+  const { expireMs, acquireAfterMs, name } = config;
+  return {
+    reportsStops: (peers.get(id)?.shown ?? null) !== null,
+    expireMs,
+    acquireAfterMs,
+    stopMs: Math.max(acquireAfterMs, stops.get(name)?.longestMs ?? 0),
+    overrunMs: assumedOverrunMs(state.gate, { config }),
+  };
+}
+
+export function handoverWithout(
+  member: Member,
+  slot: TicketSlot,
+  message: Omit<PeerMessage, 'handover'>,
+): Handover {
+  const isAbsurd = promiseSpanMs(message.validForMs, slot.config) === null;
+  return impliedHandover(
+    isAbsurd ? { ...message, validForMs: slot.config.expireMs } : message,
+    declarationOf(slot.state.gate, message.from),
+    assumptionsOf(member, slot, message.from),
+  );
+}
+
+/** A vote or an ack also says in its own fields what earlier releases expect there. */
+export function withFieldsForReleases(
+  { member, slot }: { readonly member: Member; readonly slot: TicketSlot },
+  [to]: readonly MemberId[],
+  message: OutgoingMessage,
+  handover: Handover,
+): OutgoingMessage {
+  if (message.request === null || to === undefined || member.peers.get(to)?.isMarked !== true)
+    return message;
+  const { id: self, role } = member.setup.self;
+  const sender = { self, isSite: role === 'site', ...assumptionsOf(member, slot, to) };
+  return { ...message, ...fieldsForReleases(message, handover, sender) };
+}
+
+/**
+ * booth gets messages of its own length. A peer that was never heard gets the block with a heartbeat, because its ack would
+ * count; booth ignores those bytes.
+ */
+export function messageFor(peer: Peer, message: RingMessage): RingMessage {
+  if (peer.isMarked || (message.command === 'heartbeat' && !hasSpoken(peer))) return message;
+  return { ...message, handover: undefined };
+}

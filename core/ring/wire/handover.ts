@@ -1,0 +1,108 @@
+/**
+ * The block that geobooth members append to their messages: what the sender knows about where the service of the ticket
+ * may still run (`ticket/gate.ts`). booth and earlier releases ignore everything after the ticket payload.
+ */
+import { type MemberId, memberIdOf } from '../../base/address.ts';
+import { TICKET_MESSAGE_BYTES, viewOf } from './byte-layout.ts';
+
+/**
+ * What a site says of its service. `stuck`: a stop has failed or is overdue. `unknown`: the site has not read its cluster
+ * yet. `assumed`: the site declares nothing, because it runs booth or an earlier release.
+ */
+export type ServiceState = (typeof STATES)[number];
+
+/** The position is the number on the wire. */
+const STATES = ['unknown', 'held', 'stopping', 'stuck', 'stopped', 'assumed'] as const;
+
+export const serviceStateOf = (name: unknown): ServiceState | null =>
+  STATES.find((state) => state === name) ?? null;
+
+/** One statement of a site about its service. Of two statements the one with the higher (term, serial) counts. */
+export interface Statement {
+  readonly site: MemberId;
+  /** The last term in which the site has led. */
+  readonly term: number;
+  readonly serial: number;
+  readonly state: ServiceState;
+  /** The fencing token of the site in that term; 0: unknown. */
+  readonly token: number;
+  /** How long after the end of a lease the service may still run there; Infinity: the site cannot stop it. */
+  readonly overrunMs: number;
+}
+
+export interface Handover {
+  /** `leftMs`: until the service has stopped there; if `assumed`, until the lease ends. It may be negative. */
+  readonly statements: readonly (Statement & { readonly leftMs: number })[];
+  /** A holder has started the service in this term, so statements of earlier terms have no effect. */
+  readonly clearedTerm: number;
+  /** Until the end of a lease whose holder the sender cannot name; null: there is none. */
+  readonly unnamedLeftMs: number | null;
+  /** False: the sender may have forgotten a statement. */
+  readonly isSure: boolean;
+}
+
+/** Offsets from the end of the ticket payload. Every field has 32 bits. */
+const HEAD = { flags: 0, clearedTerm: 4, unnamedLeftMs: 8, count: 12 } as const;
+const HEAD_BYTES = 16;
+const ROW = { site: 0, term: 4, serial: 8, state: 12, token: 16, overrun: 20, left: 24 } as const;
+const ROW_BYTES = 28;
+const [FLAG_SURE, FLAG_UNNAMED] = [0x1, 0x2];
+/** About 25 days. An overrun of this length stands for Infinity. */
+const SPAN_MS_MAX = 0x7fff_ffff;
+/** As many as fit into the largest datagram. */
+export const STATEMENTS_MAX = 30;
+
+export const handoverBytes = ({ statements }: Handover): number =>
+  HEAD_BYTES + statements.length * ROW_BYTES;
+
+const spanOnWire = (ms: number): number =>
+  Math.max(-SPAN_MS_MAX, Math.min(SPAN_MS_MAX, Math.round(ms)));
+
+export function writeHandover(bytes: Uint8Array, handover: Handover): void {
+  const view = viewOf(bytes.subarray(TICKET_MESSAGE_BYTES));
+  const { statements, clearedTerm, unnamedLeftMs, isSure } = handover;
+  view.setUint32(
+    HEAD.flags,
+    (isSure ? FLAG_SURE : 0) | (unnamedLeftMs === null ? 0 : FLAG_UNNAMED),
+  );
+  view.setUint32(HEAD.clearedTerm, clearedTerm);
+  view.setInt32(HEAD.unnamedLeftMs, spanOnWire(unnamedLeftMs ?? 0));
+  view.setUint32(HEAD.count, statements.length);
+  statements.forEach((one, index) => {
+    const at = HEAD_BYTES + index * ROW_BYTES;
+    view.setUint32(at + ROW.site, one.site);
+    view.setUint32(at + ROW.term, one.term);
+    view.setUint32(at + ROW.serial, one.serial);
+    view.setUint32(at + ROW.state, STATES.indexOf(one.state));
+    view.setUint32(at + ROW.token, one.token);
+    view.setUint32(at + ROW.overrun, spanOnWire(one.overrunMs));
+    view.setInt32(at + ROW.left, spanOnWire(one.leftMs));
+  });
+}
+
+/** null: the datagram is too short for the block that it announces. Later releases may add bytes after it. */
+export function readHandover(bytes: Uint8Array): Handover | null {
+  const view = viewOf(bytes.subarray(TICKET_MESSAGE_BYTES));
+  if (view.byteLength < HEAD_BYTES) return null;
+  const count = view.getUint32(HEAD.count);
+  if (count > STATEMENTS_MAX || view.byteLength < HEAD_BYTES + count * ROW_BYTES) return null;
+  const flags = view.getUint32(HEAD.flags);
+  return {
+    statements: Array.from({ length: count }, (_, index) => {
+      const at = HEAD_BYTES + index * ROW_BYTES;
+      const overrunMs = view.getUint32(at + ROW.overrun);
+      return {
+        site: memberIdOf(view.getUint32(at + ROW.site)),
+        term: view.getUint32(at + ROW.term),
+        serial: view.getUint32(at + ROW.serial),
+        state: STATES[view.getUint32(at + ROW.state)] ?? 'unknown',
+        token: view.getUint32(at + ROW.token),
+        overrunMs: overrunMs >= SPAN_MS_MAX ? Infinity : overrunMs,
+        leftMs: view.getInt32(at + ROW.left),
+      };
+    }),
+    clearedTerm: view.getUint32(HEAD.clearedTerm),
+    unnamedLeftMs: (flags & FLAG_UNNAMED) === 0 ? null : view.getInt32(HEAD.unnamedLeftMs),
+    isSure: (flags & FLAG_SURE) !== 0,
+  };
+}
