@@ -6,7 +6,7 @@
 import { type Instant, after } from '../../base/instant.ts';
 import { isSite, nameOf, type Turn, answerWith, change, tell } from './turn.ts';
 import { OWNER_NOBODY, OWNER_UNKNOWN } from './effect.ts';
-import { isAtGate, passGate, waitAtGate } from './gate.ts';
+import { type GateWait, isAtGate, passGate, waitAtGate } from './gate.ts';
 import type { CommittedInput } from './input.ts';
 import { mayBeGranted } from './state.ts';
 import { stopsAt } from './stop-in-time.ts';
@@ -174,33 +174,34 @@ function tellPending(turn: Turn): void {
   const { grantRequest, commit } = state;
   const { now, config } = context;
   const wait = isAtGate(state) ? waitAtGate(state, context) : null;
-  if (wait === null) return;
+  if (wait === null && (context.stops !== null || commit.wanted === 'granted')) return;
   // The other site will report the end of its stops, so the client keeps waiting for the outcome.
-  if (grantRequest !== null && wait.by?.state === 'stopping')
-    return answerWith(turn, grantRequest.id, {
-      result: 'more',
-      isFinal: false,
-      reason: 'step-down',
-    });
+  const more = { result: 'more', isFinal: false, reason: 'step-down' } as const;
+  if (grantRequest !== null && wait?.by?.state === 'stopping')
+    return answerWith(turn, grantRequest.id, more);
   // All sites usually answer at once; a client hears of the wait only if it lasts.
   const isWorthTelling = grantRequest === null || now - grantRequest.since >= config.timeoutMs;
   if (commit.isPendingTold || !isWorthTelling) return;
   change(turn, { commit: { ...commit, isPendingTold: true } });
-  const leftMs = wait.until === null ? null : Math.round(wait.until - now);
-  const latest = leftMs === null ? '' : `in ${(leftMs / 1000).toFixed(1)} s, or `;
-  const site = wait.by === null ? null : nameOf(context, wait.by.site);
-  const event =
-    site === null ? 'every site has answered' : `${site} reports that its resources have stopped`;
+  const leftMs = Math.round((wait?.until ?? now) - now);
   tell(turn, 'info', {
     event: 'commit-delayed',
-    message: `this site won the election; its cluster gets the grant ${latest}as soon as ${event}`,
-    fields: { leftMs, site },
+    message: `this site won the election; its cluster gets the grant ${whenText(wait, context)}`,
+    fields: { leftMs },
   });
   if (grantRequest !== null) {
     const isFinal = !grantRequest.isWaitingForCommit;
     // The reason makes the answer carry the wait, where it would carry the lease.
     answerWith(turn, grantRequest.id, { result: 'pending', isFinal, reason: 'step-down' });
   }
+}
+
+function whenText(wait: GateWait | null, context: Turn['context']): string {
+  if (wait === null) return 'as soon as it can be read';
+  const latest =
+    wait.until === null ? '' : `in ${((wait.until - context.now) / 1000).toFixed(1)} s, or `;
+  if (wait.by === null) return `${latest}as soon as every site has answered`;
+  return `${latest}as soon as ${nameOf(context, wait.by.site)} reports that its resources have stopped`;
 }
 
 function recordFailure(turn: Turn, failure: string, hasStopped: boolean): void {

@@ -91,8 +91,8 @@ function ownState({ state, context }: Turn, known: Declaration | undefined): Ser
   const stopping = context.stops?.stopping;
   if (stopping !== undefined)
     return stopping.failure === null && stopping.until > context.now ? 'stopping' : 'stuck';
-  // This site has not led since it said so.
-  if (known?.state === 'stopped') return 'stopped';
+  // This site has not led since it said so, unless its journal is an old one.
+  if (known?.state === 'stopped' && state.abstainUntil === null) return 'stopped';
   if (context.stops === null) return 'unknown';
   return mayBeGranted(state) && !state.commit.hasStopped ? 'stopping' : 'stopped';
 }
@@ -164,10 +164,18 @@ function replacement(
   const known = declarationOf(state.gate, told.site);
   const order = newerBy(told, known);
   const heard = { until: after(context.now, leftMs), spanMs: Math.max(0, leftMs), ...told };
+  if (told.site === context.self.id) {
+    if (order < 0 || (order === 0 && known !== undefined && isSameContent(known, told)))
+      return null;
+    // This site has forgotten that declaration. It continues above its number, with what it knows itself.
+    return {
+      ...heard,
+      serial: told.serial + 1,
+      state: known?.state ?? 'unknown',
+      until: context.now,
+    };
+  }
   if (known === undefined || order !== 0) return order > 0 ? heard : null;
-  // This site has lost its journal and used a number twice, so it outbids both declarations.
-  if (told.site === context.self.id)
-    return isSameContent(known, told) ? null : { ...known, serial: known.serial + 1 };
   // A renewal keeps the number. Times that a leader passes on are ignored, or each echo would add its delay.
   const isRenewal = told.site === from || request !== null || state.isUnconfirmed;
   const isLonger = known.state === 'stopped' || heard.until > known.until;

@@ -21,7 +21,7 @@ import type { TicketState } from './state.ts';
 
 /** Starts to give the ticket away. */
 export function beginStepDown(turn: Turn, why: string): void {
-  const { state, context } = turn;
+  const { state } = turn;
   if (state.role !== 'leader' || state.isSteppingDown) return;
   turn.why = `this site gives the ticket away, ${why}`;
   tell(turn, 'warning', {
@@ -31,8 +31,6 @@ export function beginStepDown(turn: Turn, why: string): void {
   });
   change(turn, { isSteppingDown: true, nextRenewalAt: null });
   commitRevoke(turn);
-  // Only a site has a commit to wait for.
-  if (!isSite(context)) finishStepDown(turn);
 }
 
 /** When all resources have stopped; null: not yet. If they never do, the ticket is lost at the end of the lease. */
