@@ -1,6 +1,8 @@
 /** Explains why a resource of a lost ticket has not stopped yet. */
 import type { UndrainedResource } from '../../core/cluster/cib/cluster-report.ts';
 import type { ResourcePlan } from '../../core/cluster/scheduler/host-plan.ts';
+import { hostCib } from '../../core/cluster/scheduler/host-cib.ts';
+import { whyUnmanaged } from '../../core/cluster/scheduler/ticket-loss/cannot-stop.ts';
 import type { EmbeddedState, Underway } from './state.ts';
 
 /** The reason for each of the resources, in the same order. */
@@ -13,11 +15,15 @@ export function undrained(
   return resources.map((resource) => {
     const plan = plans.get(resource) ?? null;
     const isBlocked = plan === null || plan.isBlocked || !plan.isManaged;
-    return { resource, reason: reasonOf(underWay.get(resource) ?? null, plan), isBlocked };
+    return { resource, reason: reasonOf(state, underWay.get(resource) ?? null, plan), isBlocked };
   });
 }
 
-function reasonOf(underWay: Underway | null, plan: ResourcePlan | null): string {
+function reasonOf(
+  state: EmbeddedState,
+  underWay: Underway | null,
+  plan: ResourcePlan | null,
+): string {
   if (underWay !== null && underWay.intervalMs === 0) {
     const since = new Date(underWay.begunEpochMs).toISOString();
     const limit = `${underWay.timeoutMs / 1000} s`;
@@ -27,6 +33,14 @@ function reasonOf(underWay: Underway | null, plan: ResourcePlan | null): string 
   if (plan === null) return 'it is no longer configured';
   if (plan.isBlocked)
     return `${plan.reason}; it is not tried again until you run: geo resource cleanup ${plan.resource}`;
-  if (!plan.isManaged) return `it is not managed: ${plan.reason}`;
+  if (!plan.isManaged)
+    return `it is not managed: ${unmanagedBy(state, plan.resource) ?? plan.reason}`;
   return plan.now === 'unknown' ? 'its state is still unknown' : 'it is waiting to be stopped';
+}
+
+/** The setting that makes the cluster leave the resource alone; null: there is none. */
+function unmanagedBy({ cib, node, members }: EmbeddedState, resource: string): string | null {
+  const member = members.get(resource);
+  if (member === undefined) return null;
+  return whyUnmanaged(hostCib(cib, { node: node.name, inFlight: [] }), member);
 }

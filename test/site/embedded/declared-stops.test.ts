@@ -163,6 +163,9 @@ describe('once a quorum knows that the site cannot stop, the guard', () => {
     pass(host, 60_000);
     commit(host, 'T', false);
     expect([host.calls, guarded(host)]).toEqual([[], null]);
+    expect(reported(host)?.stopping?.failure).toBe(
+      'ip: it is not managed: the cluster is in maintenance mode',
+    );
     change(host, {});
     expect([host.calls, guarded(host)]).toEqual([['stop ip'], ['ip']]);
     expect(reported(host)?.stopping).toEqual({ until: after(host.now, 22_000), failure: null });
