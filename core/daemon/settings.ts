@@ -33,6 +33,7 @@ import type { ReadyReport } from './process/daemonize.ts';
 import type { StandIn } from './process/stand-in.ts';
 import type { StartDaemon } from './process/daemon-process.ts';
 import type { Clock, ClusterPort, Log } from '../ring/member/ports.ts';
+import type { SharedMemory } from './site-memory.ts';
 
 /** Command line of a daemon; null or false: not given. */
 export interface DaemonArguments {
@@ -201,9 +202,7 @@ export interface OpenedCluster {
 }
 
 /** Tells whether this host has the site's latest journal: the host where the daemon ran last (R7). */
-export interface Seat {
-  /** False: the daemon ran on another host since, or perhaps did, so this journal may lack promises. */
-  readonly isOwn: boolean;
+export interface Seat extends SharedMemory {
   /** Call when the journal is complete: the next start trusts the journal of this host. Never rejects. */
   readonly keep: () => Promise<void>;
   /** Calls when another host of the site has started the daemon: this one must take part no more. */

@@ -20,6 +20,8 @@ import { startMember } from './start-member.ts';
 export const STEP_MS = 5000;
 /** A site without a guard has to stop its resources itself before the daemon ends (R14). */
 const CLUSTER_STEP_MS = 60_000;
+/** A Pacemaker site stores its memory, perhaps after another write that hangs. */
+const MEMBER_STEP_MS = 10_000;
 /** At most five reports a second, however many members request one. */
 const REPORT_GAP_MS = 200;
 
@@ -74,11 +76,8 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   const known = { memory: memory.value, cluster, servesSince };
   const started = await startMember({ settings, ...known, ports });
   if (!started.ok) return started;
-  const running = started.value;
-  closeLater('member', () => {
-    running.stop();
-    return Promise.resolve();
-  });
+  const { running, close } = started.value;
+  closeLater('member', close, MEMBER_STEP_MS);
   requests.passTo(running, history);
   const onChange = (changed: DaemonSettings): void => {
     follow(changed);

@@ -1,13 +1,13 @@
 /** Starts the member with what journal, cluster and stored keys remember. */
 import { randomBytes } from 'node:crypto';
 import type { Instant } from '../base/instant.ts';
-import { type Problem, err, ok, type Result } from '../base/problem.ts';
+import { type Problem, err, ok, type Result, warning } from '../base/problem.ts';
 import { seededRandom } from '../base/random.ts';
 import { bootId } from '../host/boot-clock.ts';
 import { localTimeText } from '../host/local-time.ts';
 import { modeObstacles } from '../ring/member/mode-change.ts';
+import type { Recollection } from '../ring/member/model.ts';
 import type { ClusterTicket, Log, MemberPorts } from '../ring/member/ports.ts';
-import { recollectElsewhere } from '../ring/member/start-on-another-node.ts';
 import { listsAtStart } from './journal/accepted-members.ts';
 import { logProblem, logWarning } from './daemon-log.ts';
 import { formerKeyAtStart, maintainKeyFiles } from './reload/former-key.ts';
@@ -16,6 +16,7 @@ import { keepRevokeCost, readRevokeCost } from './journal/revoke-cost.ts';
 import type { Memory } from './journal/restore-state.ts';
 import type { OpenedCluster, DaemonSettings } from './settings.ts';
 import { runMember, type RunningMember } from './run-member.ts';
+import { keepSiteMemory, type MemoryKeeper, recallSite } from './site-memory.ts';
 
 export interface MemberStart {
   readonly settings: DaemonSettings;
@@ -26,11 +27,17 @@ export interface MemberStart {
   readonly ports: Omit<MemberPorts, 'random' | 'journal' | 'cluster'>;
 }
 
+export interface StartedMember {
+  readonly running: RunningMember;
+  /** Stops the member, and leaves its memory to the next daemon of the site. Never rejects. */
+  readonly close: () => Promise<void>;
+}
+
 /**
  * Refused while a ticket may be held in another mode than that of booth.conf, or if that has other members than may
  * follow those of the last start (R18).
  */
-export async function startMember(start: MemberStart): Promise<Result<RunningMember, Problem>> {
+export async function startMember(start: MemberStart): Promise<Result<StartedMember, Problem>> {
   const { settings, memory, cluster, servesSince, ports } = start;
   const { config, self, key, stateDir } = settings;
   const { clock, log } = ports;
@@ -40,16 +47,13 @@ export async function startMember(start: MemberStart): Promise<Result<RunningMem
     // Pacemaker notices that the daemon has ended here, and systemd does not start it again.
     process.kill(process.pid, 'SIGTERM');
   });
-  const known = { ...memory.recollection, cluster: await loadTickets(settings, cluster, log) };
-  // The daemon may have run on another host of the site since (R7).
-  const isElsewhere = cluster?.seat?.isOwn === false;
-  const moment = { now: clock.now(), epochMs: clock.epochMs() };
-  const recalled = isElsewhere ? recollectElsewhere(known, settings, moment) : known;
+  const recalled = await recall(start);
   const lists = await listsAtStart(recalled.lists, { stateDir, members: config.members }, log);
   if (!lists.ok) return lists;
   // Members of an earlier list may know what this one has missed.
-  const isMemoryComplete = recalled.isMemoryComplete && lists.value === recalled.lists;
-  const recollection = { ...recalled, lists: lists.value, isMemoryComplete };
+  const doubted = { isMemoryComplete: false, provenTickets: new Set<string>() };
+  const recollection =
+    lists.value === recalled.lists ? recalled : { ...recalled, ...doubted, lists: lists.value };
   const [obstacle, ...others] = modeObstacles(settings, recollection, clock.now());
   for (const found of others) logProblem(log, found);
   if (obstacle !== undefined) return err(obstacle);
@@ -67,19 +71,55 @@ export async function startMember(start: MemberStart): Promise<Result<RunningMem
     revokeCostMs: cluster === null ? null : readRevokeCost(stateDir),
   };
   const journal = withoutHangs(memory.journal, defer);
+  const seat = cluster?.seat;
+  const keeper = seat === undefined ? null : keepSiteMemory(seat, journal, { clock, defer });
   const allPorts = {
     ...ports,
     random: newRandom(),
-    journal,
+    journal: keeper?.journal ?? journal,
     cluster: cluster?.port ?? null,
     keepRevokeCost: (costMs: number): void => keepRevokeCost(stateDir, costMs),
   };
   running = runMember({ setup, ports: allPorts, bootId: bootId(), defer }, recollection);
   memory.keepFrom(running.snapshot);
-  memory.declareComplete(() => void cluster?.seat?.keep());
+  memory.declareComplete(() => void seat?.keep());
   maintainKeyFiles(stateDir, running.member, clock);
-  return ok(running);
+  return ok(closable(running, keeper, log));
 }
+
+/** The daemon may have run on another host of the site since (R7). */
+async function recall({ settings, memory, cluster, ports }: MemberStart): Promise<Recollection> {
+  const { clock, log } = ports;
+  const known = { ...memory.recollection, cluster: await loadTickets(settings, cluster, log) };
+  const { config, self } = settings;
+  return new Promise((resolve) => {
+    if (cluster?.seat === undefined) resolve(known);
+    else recallSite(cluster.seat, known, { config, self, clock }, resolve);
+  });
+}
+
+const closable = (
+  running: RunningMember,
+  keeper: MemoryKeeper | null,
+  log: Log,
+): StartedMember => ({
+  running,
+  close: () =>
+    new Promise((resolve) => {
+      running.stop();
+      if (keeper === null) return resolve();
+      keeper.handOver(running.snapshot(), (failure) => {
+        if (failure !== null) logWarning(log, notHandedOver(failure));
+        resolve();
+      });
+    }),
+});
+
+const notHandedOver = ({ message }: Problem): Problem =>
+  warning(
+    'memory-not-stored',
+    `the cluster did not store the votes and promises of this site: ${message}; if the daemon starts on another node next, it may abstain from votes for a while`,
+  );
 
 const newRandom = () => seededRandom(randomBytes(4).readUInt32LE());
 

@@ -11,6 +11,8 @@ import type { ToolExit } from './crm-ticket-arguments.ts';
 export type PacemakerInput =
   /** Finds out whether the daemon last ran on this host (seat.ts). The effect `settle-seat` answers. */
   | ({ readonly kind: 'take-seat'; readonly request: number } & SeatClaim)
+  /** Stores a text for the next daemon of this site (site-memory.ts). The effect `settle-memory` answers. */
+  | { readonly kind: 'store-memory'; readonly request: number; readonly text: string }
   /** Reads what the cluster knows of these tickets; `settle-load` answers with the same `request`. */
   | { readonly kind: 'load'; readonly request: number; readonly tickets: readonly string[] }
   /** `settle-commit` answers with the same `request`, once for each ticket. */
@@ -54,9 +56,12 @@ export type PacemakerEffect =
       readonly request: number;
       /** True: no other host has run the daemon since this one. */
       readonly isOwn: boolean;
+      /** The last text that the previous daemon has stored; null: none. */
+      readonly memory: string | null;
       /** The cluster has not accepted the new token: the daemon must not serve. */
       readonly failure: Problem | null;
     }
+  | { readonly kind: 'settle-memory'; readonly request: number; readonly failure: Problem | null }
   /** Another host of this site has started the daemon: nothing may be written from here any more. */
   | { readonly kind: 'seat-lost' }
   | {

@@ -3,6 +3,7 @@
  * daemon gives it real tools and clocks (`site/io/pacemaker/run-pacemaker.ts`), the simulator virtual ones.
  */
 import { after } from '../../core/base/instant.ts';
+import type { Problem } from '../../core/base/problem.ts';
 import type { Clock, ClusterPort, Log } from '../../core/ring/member/ports.ts';
 import type { PacemakerEffect, PacemakerInput, SeatClaim, ToolCall } from './contract.ts';
 import type { ToolExit } from './crm-ticket-arguments.ts';
@@ -22,6 +23,7 @@ export interface PacemakerWorld {
 export interface PacemakerDriver {
   readonly port: Required<Omit<ClusterPort, 'onGivingUp' | 'onStops'>>;
   readonly takeSeat: (claim: SeatClaim, done: (taken: SeatTaken) => void) => void;
+  readonly storeMemory: (text: string, done: (failure: Problem | null) => void) => void;
   /** Calls when another host of this site has started the daemon; from then on the site does nothing. */
   readonly onSeatLost: (call: () => void) => void;
   /** The configuration of the cluster has changed. */
@@ -84,12 +86,7 @@ export function drivePacemaker(world: PacemakerWorld, start: PacemakerState): Pa
   };
   return {
     port: portOf(ask, give),
-    takeSeat: (claim, done) => {
-      ask({ kind: 'take-seat', ...claim }, (answer) => {
-        if (answer.kind === 'settle-seat') done(answer);
-        return false;
-      });
-    },
+    ...seatRequestsOf(ask),
     onSeatLost: (call) => {
       onSeatLost = call;
     },
@@ -140,10 +137,24 @@ function gatheredCommits({ clock, defer }: PacemakerWorld, wake: () => void): Ga
   };
 }
 
-const portOf = (
-  ask: (input: Asking, take: (answer: Answer) => boolean) => void,
-  give: (input: PacemakerInput) => void,
-): PacemakerDriver['port'] => ({
+type Ask = (input: Asking, take: (answer: Answer) => boolean) => void;
+
+const seatRequestsOf = (ask: Ask): Pick<PacemakerDriver, 'takeSeat' | 'storeMemory'> => ({
+  takeSeat: (claim, done) => {
+    ask({ kind: 'take-seat', ...claim }, (answer) => {
+      if (answer.kind === 'settle-seat') done(answer);
+      return false;
+    });
+  },
+  storeMemory: (text, done) => {
+    ask({ kind: 'store-memory', text }, (answer) => {
+      if (answer.kind === 'settle-memory') done(answer.failure);
+      return false;
+    });
+  },
+});
+
+const portOf = (ask: Ask, give: (input: PacemakerInput) => void): PacemakerDriver['port'] => ({
   load: (tickets, done) => {
     ask({ kind: 'load', tickets }, (answer) => {
       if (answer.kind === 'settle-load') done(answer.loaded);

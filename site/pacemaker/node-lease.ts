@@ -34,16 +34,15 @@ const NODES = '/cib/status/node_state[@in_ccm]';
 const REFERENCES = '/cib/status/node_state/transient_attributes/instance_attributes';
 const DATES = '/cib/status/instance_attributes';
 
+/** Finds the ends of all leases. */
+export const leaseEndsPath = `${DATES}/rule/date_expression[starts-with(@id,'${LEASE_END}')]`;
+
 /** Queries the leases, and the nodes, each followed by its references. */
 export const leasesArguments: readonly string[] = [
   '--query',
   '--no-children',
   '--xpath',
-  [
-    NODES,
-    `${REFERENCES}[starts-with(@id-ref,'${LEASE_END}')]`,
-    `${DATES}/rule/date_expression[starts-with(@id,'${LEASE_END}')]`,
-  ].join('|'),
+  [NODES, `${REFERENCES}[starts-with(@id-ref,'${LEASE_END}')]`, leaseEndsPath].join('|'),
 ];
 
 export function readLeases(exit: ToolExit): Result<NodeLeases, Problem> {

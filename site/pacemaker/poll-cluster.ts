@@ -12,6 +12,7 @@ import {
   writeArguments,
   writeText,
   type Removal,
+  type StoredTickets,
 } from './cibadmin-tickets.ts';
 import {
   queryArguments,
@@ -23,7 +24,14 @@ import { changedThere, changeText, type ExternalChange } from './external-change
 import { isToolMissing, whyNotEnforced } from './lease-enforcement.ts';
 import { areRulesInForce, leaseEndOf, needsRules, outdatedRules } from './lease-ends.ts';
 import { datedRules, leftRules } from './lease-rule.ts';
-import { isDatedSo, leasesArguments, missingReferences, type NodeLeases } from './node-lease.ts';
+import {
+  isDatedSo,
+  leaseEndsPath,
+  leasesArguments,
+  missingReferences,
+  readLeases,
+  type NodeLeases,
+} from './node-lease.ts';
 import {
   type Load,
   type PacemakerState,
@@ -62,7 +70,11 @@ export const isLooking = (state: PacemakerState): boolean =>
 
 function look(turn: Turn, load: Load | null): void {
   turn.state.lookAt = after(turn.moment.now, turn.state.lookEveryMs);
-  run(turn, { kind: 'look', load }, lookArguments(turn.state));
+  run(
+    turn,
+    { kind: 'look', load },
+    lookArguments(turn.state, load === null ? [] : [leaseEndsPath]),
+  );
 }
 
 const parsedBefore = <Found>(
@@ -90,8 +102,8 @@ export function endLook(turn: Turn, load: Load | null, exit: ToolExit, callId: n
   state.looked = { text: exit.stdout, found: stored.value };
   state.stored = stored.value;
   compare(turn, callId);
-  const { constraints, tickets } = stored.value;
-  settleLoad(turn, load, ok({ tickets: withRuleEnds(tickets, datedRules(constraints)) }));
+  const { constraints } = stored.value;
+  if (load !== null) settleLoad(turn, load, ok({ tickets: withDates(stored.value, exit) }));
   if (!hasLeaseRules(constraints) && ruledTickets(turn, callId).length === 0) return;
   if (state.isStatusGuarded) repairLeases(turn, datedRules(constraints), callId);
   else run(turn, { kind: 'leases', since: callId }, leasesArguments);
@@ -110,18 +122,30 @@ export function endQuery(turn: Turn, load: Load | null, exit: ToolExit, callId: 
   settleLoad(turn, load, found);
 }
 
-/** Where rules contain the date, a renewal writes nothing else, so they know the newest end of a lease. */
-const withRuleEnds = (
-  tickets: TicketsInCluster['tickets'],
-  { ends }: NodeLeases,
-): TicketsInCluster['tickets'] =>
-  new Map(
+/**
+ * Adds the dates at which the cluster stops the resources. Where rules contain the date, a renewal writes nothing else, so
+ * they also know the newest end of a lease.
+ */
+function withDates(
+  { tickets, constraints, byLease }: StoredTickets,
+  exit: ToolExit,
+): TicketsInCluster['tickets'] {
+  const inRules = datedRules(constraints).ends;
+  const inStatus = readLeases(exit);
+  return new Map(
     [...tickets].map(([name, ticket]) => {
-      const ruleEndSecs = (ends.get(leaseAttributeOf(name)) ?? 0) / 1000;
-      const expiresEpochSecs = Math.max(ticket.expiresEpochSecs ?? 0, ruleEndSecs);
-      return [name, ruleEndSecs > 0 ? { ...ticket, expiresEpochSecs } : ticket];
+      const id = leaseAttributeOf(name);
+      const ruleEndMs = inRules.get(id) ?? 0;
+      // A date may be left over after its rules were deleted.
+      const isRuled = hasLeaseRules(byLease.get(id) ?? element('constraints'));
+      const statusEndMs = isRuled && inStatus.ok ? (inStatus.value.ends.get(id) ?? 0) : 0;
+      const stopAtEpochMs = Math.max(ruleEndMs, statusEndMs);
+      const expiresEpochSecs = Math.max(ticket.expiresEpochSecs ?? 0, ruleEndMs / 1000);
+      const renewed = ruleEndMs > 0 ? { ...ticket, expiresEpochSecs } : ticket;
+      return [name, stopAtEpochMs > 0 ? { ...renewed, stopAtEpochMs } : renewed];
     }),
   );
+}
 
 function settleLoad(
   { state }: Turn,

@@ -18,11 +18,11 @@ import { type Turn, log, run } from './turn.ts';
 const PATIENCE_MS = 10_000;
 const AGAIN_MS = 500;
 /** A cibadmin that takes longer is killed while there is time for another try. */
-const HANGING_MS = 4000;
+export const HANGING_MS = 4000;
 
 export function takeSeat(turn: Turn, claim: Pick<Seat, 'request' | keyof SeatClaim>): void {
   const limitAt = after(turn.moment.now, PATIENCE_MS);
-  const unknown = { isOwn: false, replaced: null } as const;
+  const unknown = { isOwn: false, replaced: null, memory: null } as const;
   ask(turn, { ...claim, ...unknown, stage: 'version', limitAt, againAt: null });
 }
 
@@ -35,23 +35,37 @@ export function askAgainIfDue(turn: Turn): void {
 
 function ask(turn: Turn, seat: Seat): void {
   turn.state.seat = { ...seat, againAt: null };
-  const id = idOf(seat);
   // Only early calls are cut short: a slow cluster gets the rest of the time for its answer.
   const isHurried = msBetween(turn.moment.now, seat.limitAt) > 2 * HANGING_MS;
   const limit = isHurried ? { timeoutMs: HANGING_MS } : {};
   const task = { kind: 'seat' } as const;
   if (seat.stage === 'version') run(turn, task, ['--version']);
-  else if (seat.stage === 'find') run(turn, task, ['--query', '--xpath', pathOf(seat)], limit);
-  else run(turn, task, writeArguments, { ...limit, input: seatText(id, seat.token) });
+  else if (seat.stage === 'find') run(turn, task, findArguments(seat), limit);
+  else
+    run(turn, task, writeArguments, {
+      ...limit,
+      input: propertyText(seat, idOf(seat), seat.token),
+    });
 }
 
 const idOf = ({ ring }: Seat): string => `geobooth-seat-${ring}`;
-const pathOf = (seat: Seat): string => `//nvpair[@id='${idOf(seat)}']`;
+export const memoryIdOf = ({ ring }: Seat): string => `geobooth-memory-${ring}`;
+const pathOf = (id: string): string => `//nvpair[@id='${id}']`;
 
-/** Arguments that query the tickets, and the seat with them. */
-export function lookArguments({ seat }: PacemakerState): readonly string[] {
+const findArguments = (seat: Seat): readonly string[] => [
+  '--query',
+  '--xpath',
+  [idOf(seat), memoryIdOf(seat)].map(pathOf).join('|'),
+];
+
+/** Arguments that query the tickets, the seat, and what the other paths find. */
+export function lookArguments(
+  { seat }: PacemakerState,
+  others: readonly string[],
+): readonly string[] {
   const [verb = '', option = '', paths = ''] = readArguments;
-  return seat === null ? readArguments : [verb, option, `${paths}|${pathOf(seat)}`];
+  const seats = seat === null ? [] : [pathOf(idOf(seat))];
+  return [verb, option, [paths, ...seats, ...others].join('|')];
 }
 
 /** True if another host has taken the seat. Just after the start, this host's copy of the CIB may have the old token. */
@@ -67,9 +81,10 @@ export function isSeatLost(turn: Turn, found: string | null): boolean {
   return true;
 }
 
-function seatText(id: string, token: string): string {
-  const pair = element('nvpair', { id, name: id, value: token });
-  const set = element('cluster_property_set', { id: `${id}-set` }, [pair]);
+/** Standard input for `writeArguments` that stores a property in the set of the seat. */
+export function propertyText(seat: Seat, id: string, value: string): string {
+  const pair = element('nvpair', { id, name: id, value });
+  const set = element('cluster_property_set', { id: `${idOf(seat)}-set` }, [pair]);
   return writeXml(
     element('cib', {}, [element('configuration', {}, [element('crm_config', {}, [set])])]),
   );
@@ -94,15 +109,17 @@ export function continueSeat(turn: Turn, seat: Seat, exit: ToolExit): void {
   if (seat.stage === 'find') {
     const theirs = /\bvalue="([0-9a-f-]{36})"/.exec(exit.stdout)?.[1] ?? null;
     const isOwn = theirs !== null && seat.kept.includes(theirs);
-    return ask(turn, { ...seat, stage: 'store', isOwn, replaced: theirs });
+    const [, writer, text = null] = /\bvalue="([0-9a-f-]{36}):([\w-]+)"/.exec(exit.stdout) ?? [];
+    const memory = writer === theirs ? text : null;
+    return ask(turn, { ...seat, stage: 'store', isOwn, replaced: theirs, memory });
   }
   settle(turn, seat, exit.code === 0 ? null : failureOf('cibadmin --modify', exit));
 }
 
 function settle(turn: Turn, seat: Seat, failure: Problem | null): void {
-  turn.state.seat = { ...seat, stage: 'taken' };
-  const { request, isOwn } = seat;
-  turn.effects.push({ kind: 'settle-seat', request, isOwn, failure });
+  turn.state.seat = { ...seat, stage: 'taken', memory: null };
+  const { request, isOwn, memory } = seat;
+  turn.effects.push({ kind: 'settle-seat', request, isOwn, memory, failure });
 }
 
 /** Logs the version of Pacemaker, and returns whether it holds an election after writes into its status section. */

@@ -6,7 +6,12 @@ import {
   ticketDependents,
 } from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
 import { instancesIn } from '../../core/cluster/scheduler/instances.ts';
-import { membersOf, spareParts } from '../../core/cluster/scheduler/host-primitives.ts';
+import { linksOf } from '../../core/cluster/scheduler/ticket-loss/links.ts';
+import {
+  type Member,
+  membersOf,
+  spareParts,
+} from '../../core/cluster/scheduler/host-primitives.ts';
 import { readRun } from '../../core/cluster/scheduler/plan-cluster.ts';
 import { isActive, statesIn } from '../../core/cluster/scheduler/resource-state.ts';
 import { type Scene, stateOf, ticketsOf } from '../../core/cluster/scheduler/host-state.ts';
@@ -20,7 +25,8 @@ export function snapshotOfCib(cib: Cib, basis: string, nowEpochS: number): Clust
   const states = statesIn(run);
   const instances = instancesIn(run);
   const reasons = whyStopped(cib, { nowEpochS });
-  const resources = membersOf(cib).map((member): ResourceSnapshot => {
+  const members = membersOf(cib);
+  const resources = members.map((member): ResourceSnapshot => {
     const { id } = member.primitive;
     return {
       id,
@@ -30,9 +36,13 @@ export function snapshotOfCib(cib: Cib, basis: string, nowEpochS: number): Clust
       instances: instances.get(withoutNumber(id)) ?? [],
     };
   });
-  // Dependent resources stop first: once all resources tied to a ticket have stopped, nothing runs under it.
+  // Dependents are costly to find. They are needed only while a tied resource runs, or a follower outlives its base.
   const active = new Set(
     resources.flatMap(({ role, tickets }) => (role === 'stopped' ? [] : tickets)),
+  );
+  const runs = (member: Member): boolean => isActive(stateOf({ states }, member).role);
+  const hasStragglers = linksOf(cib, members).some(
+    ({ base, follower }) => runs(follower) && !runs(base),
   );
   const spare = spareParts(cib, (id) => isActive(states.get(id)?.role ?? 'unknown'));
   return {
@@ -40,7 +50,8 @@ export function snapshotOfCib(cib: Cib, basis: string, nowEpochS: number): Clust
     basis,
     nowEpochS,
     resources: resources.filter(({ id, isFailed }) => isFailed || !spare.has(id)),
-    drained: (ticket) => (active.has(ticket) ? drainOf(cib, ticket, states) : { isDrained: true }),
+    drained: (ticket) =>
+      hasStragglers || active.has(ticket) ? drainOf(cib, ticket, states) : { isDrained: true },
     obstacles: isHalted(run) ? [halted] : [],
   };
 }

@@ -69,6 +69,8 @@ export interface Write extends TicketWrite {
 
 export type Task =
   | { readonly kind: 'seat' }
+  /** Stores the text for the next daemon. */
+  | { readonly kind: 'memory'; readonly request: number }
   /** Reads the tickets and constraints; `load` is the request that waits for them. */
   | { readonly kind: 'look'; readonly load: Load | null }
   /** Reads the leases after a look, which was the call `since`. */
@@ -118,6 +120,8 @@ export interface Seat extends SeatClaim {
   readonly isOwn: boolean;
   /** The token that was in the cluster before; null: none. */
   readonly replaced: string | null;
+  /** What the daemon with that token has stored for the next one; null: nothing. */
+  readonly memory: string | null;
   /** The cluster must have accepted the token by then. */
   readonly limitAt: Instant;
   /** When the cluster is asked again; null: it is being asked. */

@@ -24,6 +24,7 @@ import {
 import { readLeases } from './node-lease.ts';
 import { startQueue } from './queue.ts';
 import { askAgainIfDue, continueSeat, takeSeat } from './seat.ts';
+import { endStoreMemory, storeMemory } from './site-memory.ts';
 import { type PacemakerState, isUnderWay } from './state.ts';
 import { type Turn, beginTurn } from './turn.ts';
 import { commitTicket, continueWrite, nextWriteAt, startWrites } from './write-tickets.ts';
@@ -66,7 +67,9 @@ export function stepPacemaker(
   moment: Moment,
 ): StepResult {
   const turn = beginTurn(state, moment);
-  for (const input of inputs) if (!isSeatGone(turn.state)) take(turn, input);
+  // A daemon that has lost its seat ends, and must not wait for an answer then.
+  for (const input of inputs)
+    if (!isSeatGone(turn.state) || input.kind === 'store-memory') take(turn, input);
   if (isSeatGone(turn.state)) return { state: turn.state, effects: turn.effects };
   if (turn.lookedBy !== null) compare(turn, turn.lookedBy);
   startWrites(turn);
@@ -98,6 +101,8 @@ function take(turn: Turn, input: PacemakerInput): void {
   switch (input.kind) {
     case 'take-seat':
       return takeSeat(turn, input);
+    case 'store-memory':
+      return storeMemory(turn, input);
     case 'load':
       return loadTickets(turn, input);
     case 'commit':
@@ -131,6 +136,8 @@ function endTool(turn: Turn, callId: number, exit: ToolExit): void {
       return;
     case 'seat':
       return state.seat === null ? undefined : continueSeat(turn, state.seat, exit);
+    case 'memory':
+      return endStoreMemory(turn, task.request, exit);
     case 'look':
       return endLook(turn, task.load, exit, callId);
     case 'query':

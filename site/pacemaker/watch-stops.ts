@@ -44,6 +44,11 @@ export interface StopsWatch {
   readonly port: ClusterPort;
   /** The configuration of the cluster has changed. */
   readonly pollSoon: () => void;
+  /** Reads the cluster once, for tickets that are held here; a ticket is absent if it does not answer. */
+  readonly readStops: (
+    tickets: readonly string[],
+    done: (stops: ReadonlyMap<string, TicketStops>) => void,
+  ) => void;
   readonly close: () => void;
 }
 
@@ -108,12 +113,23 @@ export function watchStops(driver: Watch['driver'], world: StopsWorld): StopsWat
       watch.allAt = world.now();
       planPoll(watch);
     },
+    readStops: (tickets, done) => {
+      world.report(tickets, (reports) => done(stopsOfHeld(reports, world.now())));
+    },
     close: () => {
       watch.listener = null;
       watch.cancelTimer();
     },
   };
 }
+
+const stopsOfHeld = (reports: Reports, now: Instant): ReadonlyMap<string, TicketStops> =>
+  new Map(
+    [...reports].flatMap(([ticket, report]) => {
+      const seen = stopsIn(report, null, { now, phase: 'granted' });
+      return seen === null ? [] : [[ticket, seen.stops]];
+    }),
+  );
 
 /** A ticket that returns to the ring is reported again, like a new one. */
 function noteLoaded(watch: Watch, ticket: string): void {

@@ -152,8 +152,8 @@ export type Fault = { readonly forMs: number } & (
       readonly ticket: string;
       readonly change: '-r' | '-C';
     }
-  /** The daemon of a Pacemaker site ends, and starts on the other node. */
-  | { readonly kind: 'other-node'; readonly host: string }
+  /** The daemon of a Pacemaker site crashes, or is stopped if `isPlanned`, and starts on the other node. */
+  | { readonly kind: 'other-node'; readonly host: string; readonly isPlanned?: boolean }
   /** Every stop that ends at the site meanwhile fails, and the service runs on until an operator cleans up. */
   | { readonly kind: 'failing-stops'; readonly host: string }
   /** The site's cluster is in maintenance mode: it starts and stops nothing. */

@@ -6,6 +6,8 @@ import {
   STATE_DIR,
   continueProcess,
   endDaemon,
+  expectMemory,
+  handOver,
   hand,
   startDaemon,
   stopProcess,
@@ -84,7 +86,7 @@ function strikeHost(ring: Ring, fault: HostFault): () => void {
     case 'stop-timeout':
       return changeService(host, fault);
     case 'other-node':
-      return moveDaemon(ring, host);
+      return moveDaemon(ring, host, fault.isPlanned === true);
     case 'wall-step': {
       // The dates of a Pacemaker cluster are as right as the clocks of its nodes.
       if (host.pacemaker !== null) return () => undefined;
@@ -118,9 +120,10 @@ function followSlews(ring: Ring, host: Host): void {
 }
 
 function changeService(
-  { service, cluster }: Host,
+  { service, cluster, pacemaker }: Host,
   fault: Extract<HostFault, { kind: 'failing-stops' | 'maintenance' | 'stop-timeout' }>,
 ): () => void {
+  pacemaker?.noteConfiguration();
   if (fault.kind === 'stop-timeout') {
     service.stopMs = fault.stopMs;
     service.stopTimeoutMs = fault.stopTimeoutMs;
@@ -130,6 +133,7 @@ function changeService(
   service[count] += 1;
   return () => {
     service[count] -= 1;
+    pacemaker?.noteConfiguration();
     cluster?.resources.catchUp();
   };
 }
@@ -251,7 +255,8 @@ function repairLater(ring: Ring, host: Host): void {
 }
 
 /** Each node has a memory and a boot clock of its own; the wall clocks agree. */
-function moveDaemon(ring: Ring, host: Host): () => void {
+function moveDaemon(ring: Ring, host: Host, isPlanned: boolean): () => void {
+  if (isPlanned) handOver(host);
   const restart = takeDown(ring, host, { tornRate: 1, why: 'moved to another node' });
   return () => {
     const { disk, bootId, clock, otherNode } = host;
@@ -260,7 +265,8 @@ function moveDaemon(ring: Ring, host: Host): () => void {
     host.bootId = otherNode.bootId;
     const bootedAtMs = clock.bootedAtMs - otherNode.aheadMs / clock.rate;
     host.clock = { ...clock, bootedAtMs, planners: new Set() };
-    ring.observe({ kind: 'forgot', host: host.name });
+    if (isPlanned) expectMemory(host);
+    else ring.observe({ kind: 'forgot', host: host.name });
     restart();
   };
 }

@@ -59,6 +59,8 @@ export interface Recollection {
   readonly isSameBoot: boolean;
   /** False: part of the journal was lost (R7). */
   readonly isMemoryComplete: boolean;
+  /** Tickets of which nothing that binds this member was lost even so; absent: none. */
+  readonly provenTickets?: ReadonlySet<string>;
   /** Number of the last start that the journal remembers; 0: none. */
   readonly lastStart: number;
   /** Whom this member counted on; null: not known, from release 0.1.0 or without a journal. */

@@ -80,6 +80,8 @@ export interface ClusterTicket {
   /** As stored: a member id, 0 unknown, -1 nobody; null when absent or no number. */
   readonly owner: number | null;
   readonly expiresEpochSecs: number | null;
+  /** When the cluster stops the resources by itself, on the wall clock; absent: it has no such date. */
+  readonly stopAtEpochMs?: number;
   readonly term: number | null;
   /** Geo attributes: everything the cluster stores that is not a field above. */
   readonly attributes: ReadonlyMap<string, string>;

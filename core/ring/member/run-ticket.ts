@@ -36,7 +36,13 @@ export function startTicket(
   member: Member,
   moment: Moment,
   name: string,
-  { tickets, isSameBoot, isMemoryComplete, cluster }: Omit<Recollection, 'lastStart' | 'lists'>,
+  {
+    tickets,
+    isSameBoot,
+    isMemoryComplete,
+    provenTickets,
+    cluster,
+  }: Omit<Recollection, 'lastStart' | 'lists'>,
 ): readonly MemberEffect[] {
   const stored = cluster?.get(name) ?? null;
   for (const [attribute, value] of stored?.attributes ?? [])
@@ -45,7 +51,7 @@ export function startTicket(
     kind: 'start',
     durable: tickets.get(name) ?? null,
     isSameBoot,
-    isMemoryComplete,
+    isMemoryComplete: isMemoryComplete || provenTickets?.has(name) === true,
     cluster: stored,
   });
 }

@@ -65,7 +65,7 @@ export function runPacemaker(options: PacemakerOptions): PacemakerCluster {
     port: stops.port,
     shortcomings: () => shortcomings(driver.state()),
     changedThere: () => contradictions(driver.state()),
-    takeSeat: (of) => takeSeat(driver, of, log),
+    takeSeat: (of) => takeSeat({ ...driver, readStops: stops.readStops }, of, log),
     close: () => {
       watcher?.close();
       stops.close();
@@ -100,7 +100,7 @@ interface SeatOptions {
 }
 
 function takeSeat(
-  driver: PacemakerDriver,
+  driver: PacemakerDriver & Pick<Seat, 'readStops'>,
   { stateDir, ring }: SeatOptions,
   log: Log,
 ): Promise<Result<Seat, Problem>> {
@@ -116,9 +116,10 @@ function takeSeat(
     }
   };
   return new Promise((resolve) => {
-    driver.takeSeat({ ring, token, kept }, ({ isOwn, failure }) => {
-      const { onSeatLost: onLost } = driver;
-      if (failure === null) return resolve(ok({ isOwn, keep: () => keep(), onLost }));
+    driver.takeSeat({ ring, token, kept }, ({ isOwn, memory, failure }) => {
+      const { onSeatLost: onLost, storeMemory: store, readStops } = driver;
+      const shared = { isOwn, memory, store, readStops };
+      if (failure === null) return resolve(ok({ ...shared, keep: () => keep(), onLost }));
       // The cluster may have stored the new token all the same, and this host still has the current memory.
       const noted = isOwn ? keep([token, ...kept].slice(0, TOKENS_MAX)) : Promise.resolve();
       void noted.then(() => {

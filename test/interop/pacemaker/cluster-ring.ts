@@ -4,7 +4,13 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { startMember, stateDirectoryOf, waitUntilServing } from '../../lab/members.ts';
+import {
+  type Member,
+  type ProgramKind,
+  startMember,
+  stateDirectoryOf,
+  waitUntilServing,
+} from '../../lab/members.ts';
 import { powerChanges, startPacemakerSite, type PacemakerSite } from '../../lab/pacemaker-site.ts';
 import { printRing } from '../../lab/ring-configuration.ts';
 import { createLab, type Lab, type LabHost } from '../../lab/ring-lab.ts';
@@ -26,6 +32,8 @@ export interface TiedTicket {
   readonly expireSeconds: number;
   readonly acquireAfterSeconds: number;
   readonly resources: readonly string[];
+  /** How long each of them takes to stop; default: 0. */
+  readonly stopSeconds?: number;
 }
 
 export interface ClusterRing {
@@ -33,6 +41,8 @@ export interface ClusterRing {
   readonly one: RingSite;
   readonly two: RingSite;
   readonly arbitrator: LabHost;
+  /** Stops the daemon of the arbitrator, and starts one of that kind; null: none. */
+  runArbitrator(kind: ProgramKind | null): Promise<void>;
   /** Runs a program at a host; a failure is an error. */
   say(host: LabHost, ...words: readonly [string, ...string[]]): Promise<string>;
   /** The node of a site where all of the group runs. */
@@ -40,6 +50,8 @@ export interface ClusterRing {
   untilStopped(site: RingSite, ticket: TiedTicket): Promise<unknown>;
   /** The node of a site whose daemon answers at its address. */
   untilServing(site: RingSite): Promise<LabHost>;
+  /** Has Pacemaker move the booth group of a site to that node. */
+  moveDaemon(site: RingSite, to: LabHost): Promise<void>;
   /** The site holds the ticket, and the end of its lease is moved on. */
   untilRenewed(site: RingSite, ticket: TiedTicket): Promise<void>;
   /** All runs of the resources under a ticket, by host. */
@@ -90,7 +102,13 @@ async function startRing(lab: Lab, tickets: readonly TiedTicket[]): Promise<Clus
   const plan = { kind: 'geobooth', host: arbitrator, configuration, role: 'arbitrator' } as const;
   const member = await startMember(plan);
   await waitUntilServing(member);
-  const ring = ringOn({ lab, one, two, arbitrator });
+  let current: Member | null = member;
+  const runArbitrator: ClusterRing['runArbitrator'] = async (kind) => {
+    await current?.process.stop();
+    current = kind === null ? null : await startMember({ ...plan, kind });
+    if (current !== null) await waitUntilServing(current);
+  };
+  const ring = ringOn({ lab, one, two, arbitrator, runArbitrator });
   // Whoever has no memory yet refuses to vote.
   const logs = [
     () => member.log(),
@@ -125,8 +143,11 @@ async function startSite(
   return { ...site, address };
 }
 
-const logOf = (node: LabHost): string =>
-  readFileSync(join(stateDirectoryOf(node), 'daemon.log'), 'utf8');
+const logPathOf = (node: LabHost): string => join(stateDirectoryOf(node), 'daemon.log');
+
+/** Empty if the daemon has never run on that node. */
+export const logOf = (node: LabHost): string =>
+  existsSync(logPathOf(node)) ? readFileSync(logPathOf(node), 'utf8') : '';
 
 function ringOf(tickets: readonly TiedTicket[]): string {
   const timings = { expireSeconds: 60, timeoutSeconds: 1, retries: 3 };
@@ -168,7 +189,11 @@ const groupId = ({ name }: TiedTicket): string => `under-${name}`;
 const tiedGroup = (ticket: TiedTicket): string => {
   const members = ticket.resources.map((id) => {
     const state = `${PLACE}/${id}.state`;
-    const parameters = { state, ledger: `${PLACE}/ledger.log`, stop_seconds: '0' };
+    const parameters = {
+      state,
+      ledger: `${PLACE}/ledger.log`,
+      stop_seconds: String(ticket.stopSeconds ?? 0),
+    };
     return primitive(id, 'test:ledger', parameters, '10s');
   });
   return `<group id="${groupId(ticket)}">${members.join('')}</group>`;
@@ -196,7 +221,7 @@ async function runsAt(host: LabHost): Promise<readonly ResourceRun[]> {
   });
 }
 
-type RingHosts = Pick<ClusterRing, 'lab' | 'one' | 'two' | 'arbitrator'>;
+type RingHosts = Pick<ClusterRing, 'lab' | 'one' | 'two' | 'arbitrator' | 'runArbitrator'>;
 
 function ringOn(hosts: RingHosts): ClusterRing {
   const { one, two } = hosts;
@@ -214,9 +239,15 @@ function ringOn(hosts: RingHosts): ClusterRing {
     if (found === undefined) throw new Error(`${site.name} has no node "${name}"`);
     return found;
   };
-  return {
+  const ring: ClusterRing = {
     ...hosts,
     runs,
+    moveDaemon: async (site, to) => {
+      await ring.say(to, 'crm_resource', '--move', '-r', BOOTH_GROUP, '--node', to.name);
+      await ring.say(to, 'crm_resource', '--wait');
+      await ring.say(to, 'crm_resource', '--clear', '-r', BOOTH_GROUP);
+      expect((await ring.untilServing(site)).name).toBe(to.name);
+    },
     say: async (host, program, ...args) => {
       const { code, stdout, stderr } = await host.exec(program, args, { timeoutMs: 180_000 });
       expect(code, `${program} ${args.join(' ')}: ${stderr}${stdout}`).toBe(0);
@@ -282,6 +313,7 @@ function ringOn(hosts: RingHosts): ClusterRing {
       }
     },
   };
+  return ring;
 }
 
 async function evidenceOf({ one, two }: ClusterRing): Promise<string> {

@@ -7,14 +7,7 @@ import { cutPower } from '../../lab/pacemaker-site.ts';
 import type { LabHost } from '../../lab/ring-lab.ts';
 import { describeWith, distDirectory } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import {
-  BOOTH_GROUP,
-  onClusterRing,
-  SERVICE,
-  type ClusterRing,
-  type RingSite,
-  type TiedTicket,
-} from './cluster-ring.ts';
+import { onClusterRing, SERVICE, type ClusterRing, type TiedTicket } from './cluster-ring.ts';
 import { fencing, moveUnfenced } from './unfenced-move.ts';
 
 /**
@@ -50,22 +43,6 @@ async function staysThrough(ring: ClusterRing, step: () => Promise<unknown>): Pr
 const killDaemon = (ring: ClusterRing, node: LabHost): Promise<unknown> =>
   ring.say(node, 'pkill', '-KILL', '-f', 'boothd.*/etc/booth/booth.conf');
 
-/** How often a daemon there has begun without a memory of its promises. */
-async function abstentions(node: LabHost): Promise<number> {
-  const log = join(stateDirectoryOf(node), 'daemon.log');
-  return Number((await node.exec('grep', ['-c', '"abstaining"', log])).stdout);
-}
-
-/** Its journal stays behind (R7), and what it held is taken over from the cluster (R8). */
-async function moveDaemon(ring: ClusterRing, site: RingSite, to: LabHost): Promise<void> {
-  const before = await abstentions(to);
-  await ring.say(to, 'crm_resource', '--move', '-r', BOOTH_GROUP, '--node', to.name);
-  await ring.say(to, 'crm_resource', '--wait');
-  await ring.say(to, 'crm_resource', '--clear', '-r', BOOTH_GROUP);
-  expect((await ring.untilServing(site)).name).toBe(to.name);
-  await waitUntil('it to abstain', async () => (await abstentions(to)) > before);
-}
-
 async function surviveInside(ring: ClusterRing): Promise<void> {
   const { one, say, arbitrator } = ring;
   await say(arbitrator, booth, 'grant', '-w', '-C', '-s', one.address, lasting.name);
@@ -73,7 +50,7 @@ async function surviveInside(ring: ClusterRing): Promise<void> {
   const other = one.nodes.find((node) => node !== place) ?? place;
   const first = await ring.untilServing(one);
   await staysThrough(ring, () => killDaemon(ring, first));
-  await staysThrough(ring, () => moveDaemon(ring, one, first === place ? other : place));
+  await staysThrough(ring, () => ring.moveDaemon(one, first === place ? other : place));
 
   await cutPower(place);
   expect((await ring.untilRunning(one, lasting)).name).toBe(other.name);

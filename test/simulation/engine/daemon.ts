@@ -7,6 +7,7 @@ import type { DurableJournal } from '../../../core/daemon/journal/journal.ts';
 import { withoutHangs } from '../../../core/daemon/journal/journal-hang.ts';
 import { openJournal } from '../../../core/daemon/journal/open-journal.ts';
 import { type RunningMember, runMember } from '../../../core/daemon/run-member.ts';
+import { keepSiteMemory, type MemoryKeeper, recallSite } from '../../../core/daemon/site-memory.ts';
 import type { Recollection } from '../../../core/ring/member/model.ts';
 import type {
   Clock,
@@ -19,7 +20,6 @@ import type {
 } from '../../../core/ring/member/ports.ts';
 import { remember } from '../../../core/ring/member/journal-entry.ts';
 import { listProblem } from '../../../core/ring/member/member-list.ts';
-import { recollectElsewhere } from '../../../core/ring/member/start-on-another-node.ts';
 import type { Due } from './events.ts';
 import { type Host, HEALTHY_HANDLER_MS, bootMs, momentOf, reach, wallMs, worst } from './host.ts';
 import type { Seat } from './pacemaker-cluster.ts';
@@ -57,6 +57,20 @@ export function endDaemon(ring: Ring, host: Host, tornRate: number, why: string)
   host.disk.loseProcess(tornRate);
   ring.observe({ kind: 'process', host: host.name, what: 'ended', why });
 }
+
+const keepers = new WeakMap<RunningMember, MemoryKeeper>();
+/** Sites whose daemon was moved as planned, until the journal of the new node is complete. */
+const moved = new WeakSet<Host>();
+
+/** What the daemon of a Pacemaker site does on SIGTERM. Its tool goes on after the end of the process. */
+export function handOver({ running, paused, isSuspended }: Host): void {
+  if (running === null || paused !== null || isSuspended) return;
+  running.stop();
+  keepers.get(running)?.handOver(running.snapshot(), () => undefined);
+}
+
+/** The checkers excuse nothing for the next start, unless the memory does not arrive. */
+export const expectMemory = (host: Host): void => void moved.add(host);
 
 export function stopProcess(ring: Ring, host: Host): void {
   host.pauses += 1;
@@ -150,23 +164,34 @@ async function bringUp(ring: Ring, host: Host): Promise<void> {
   takeSeat(host, (seat) => {
     if (seat === null) return refuse('its cluster does not answer');
     loadCluster(host, port, (cluster) => {
-      const known = { ...recollection, cluster };
-      const now = { now: clock.now(), epochMs: clock.epochMs() };
-      const setup = { config: host.config, self: host.member };
-      const memory = seat.isOwn ? known : recollectElsewhere(known, setup, now);
-      const running = runDaemon(ring, host, { journal, recollection: memory, port });
-      snapshot = running.snapshot;
-      journal.declareComplete((failure) => {
-        if (failure === null) seat.keep();
+      const setup = { config: host.config, self: host.member, clock };
+      recallSite(seat, { ...recollection, cluster }, setup, (memory) => {
+        if (moved.has(host) && !memory.isMemoryComplete)
+          ring.observe({ kind: 'forgot', host: host.name });
+        const running = runDaemon(ring, host, { journal, recollection: memory, port, seat });
+        snapshot = running.snapshot;
+        journal.declareComplete((failure) => {
+          if (failure !== null) return;
+          seat.keep();
+          moved.delete(host);
+        });
+        ring.isSettling = true;
       });
-      ring.isSettling = true;
     });
   });
 }
 
+const onlyNode: Seat = {
+  isOwn: true,
+  memory: null,
+  keep: () => undefined,
+  store: () => undefined,
+  readStops: () => undefined,
+};
+
 /** Only the daemon of a Pacemaker site can run on several nodes. */
 function takeSeat({ pacemaker }: Host, done: (seat: Seat | null) => void): void {
-  if (pacemaker === null) done({ isOwn: true, keep: () => undefined });
+  if (pacemaker === null) done(onlyNode);
   else pacemaker.takeSeat(done);
 }
 
@@ -189,8 +214,10 @@ function runDaemon(
   host: Host,
   {
     recollection,
-    ...ports
+    seat,
+    ...given
   }: {
+    readonly seat: Seat;
     readonly journal: DurableJournal;
     readonly recollection: Recollection;
     readonly port: ClusterPort | null;
@@ -201,6 +228,10 @@ function runDaemon(
   const random = stream(seed, `member ${name} ${String(run)}`);
   host.configInForce = config;
   ring.observe({ kind: 'process', host: name, what: 'started', why: '' });
+  const ports = portsOf(ring, host, given);
+  const defer = (afterMs: number, call: () => void): void => void later(ring, host, afterMs, call);
+  const world = { clock: ports.clock, defer };
+  const keeper = seat === onlyNode ? null : keepSiteMemory(seat, ports.journal, world);
   const running = runMember(
     {
       setup: {
@@ -210,14 +241,13 @@ function runDaemon(
         random,
         formatTime: (epochMs) => new Date(epochMs).toISOString().slice(0, 19).replace('T', ' '),
       },
-      ports: portsOf(ring, host, ports),
+      ports: { ...ports, journal: keeper?.journal ?? ports.journal },
       bootId: host.bootId,
-      defer: (afterMs, call) => {
-        later(ring, host, afterMs, call);
-      },
+      defer,
     },
     recollection,
   );
+  if (keeper !== null) keepers.set(running, keeper);
   // A start may end in a crash of its own making.
   if (host.run === run) host.running = running;
   return running;

@@ -3,6 +3,7 @@
  * in the order in which they reach it. What runs under a ticket follows the CIB: it needs the grant, and the node
  * attribute that ends with the lease.
  */
+import type { SharedMemory } from '../../../core/daemon/site-memory.ts';
 import type { ClusterPort, ClusterTicket } from '../../../core/ring/member/ports.ts';
 import type { ClusterTicketReport } from '../../../core/ring/view/member-report.ts';
 import type { ToolCall } from '../../../site/pacemaker/contract.ts';
@@ -29,6 +30,8 @@ import {
 export interface PacemakerCluster extends SiteCluster {
   /** For the daemon whose port was made last; null: the cluster does not answer. */
   readonly takeSeat: (done: (seat: Seat | null) => void) => void;
+  /** The settings of the service have changed, which Pacemaker writes to the folder that the daemon watches. */
+  readonly noteConfiguration: () => void;
   /** Somebody changes a ticket with `crm_ticket -t`. */
   readonly byHand: (ticket: string, change: string) => void;
   /** Somebody does what the daemon says about such changes. */
@@ -37,9 +40,7 @@ export interface PacemakerCluster extends SiteCluster {
   readonly isUnguarded: (ticket: string) => boolean;
 }
 
-export interface Seat {
-  /** False: the daemon may have run on another node since it ran on this one. */
-  readonly isOwn: boolean;
+export interface Seat extends SharedMemory {
   /** The memory of this node is complete from now on. */
   readonly keep: () => void;
 }
@@ -124,12 +125,15 @@ export function createPacemakerCluster(scene: PacemakerScene): PacemakerCluster 
       const token = `00000000-0000-0000-0000-${String(tokens).padStart(12, '0')}`;
       const kept = seats.get(disk) ?? [];
       const claim = { ring: 'sim', kept, token };
-      driver?.takeSeat(claim, ({ isOwn, failure }) => {
+      if (driver === null || stops === null) return;
+      const shared = { store: driver.storeMemory, readStops: stops.readStops };
+      driver.takeSeat(claim, ({ isOwn, memory, failure }) => {
         const keep = (): void => void seats.set(disk, [token]);
         if (failure !== null && isOwn) seats.set(disk, [token, ...kept]);
-        done(failure === null ? { isOwn, keep } : null);
+        done(failure === null ? { ...shared, isOwn, memory, keep } : null);
       });
     },
+    noteConfiguration: () => stops?.pollSoon(),
     byHand,
     repair: () => {
       for (const [, { next = '' }] of driver === null ? [] : contradictions(driver.state()))
@@ -178,22 +182,23 @@ function stopsWorld(
   };
 }
 
-/** What the shipped watcher adds to the timeouts, which `longestStops` of the scene includes. */
-const ADDED_MS = 2000;
-
 /** One resource, named like its ticket. */
 function reportOn(
-  { resources, longestStops, isIdle }: PacemakerScene,
+  { resources, host, isIdle }: PacemakerScene,
   ticket: string,
   stored: ClusterTicket | undefined,
 ): ClusterTicketReport {
   const now = resources.state(ticket);
+  const { stopTimeoutMs, maintenances } = host().service;
+  const failed = { state: 'failed', isFinal: true, reason: 'its stop has failed' } as const;
+  const sound = { state: now === 'running' ? 'started' : now, reason: '' } as const;
   const isWaitedFor = stored?.granted !== true && now !== 'stopped';
   return {
-    resources: [{ id: ticket, state: now === 'running' ? 'started' : now, reason: '' }],
+    resources: [{ id: ticket, ...(resources.hasFailed(ticket) ? failed : sound) }],
     waitingFor: isWaitedFor ? [{ resource: ticket, reason: '' }] : [],
     obstacles: [],
-    longestStopMs: Math.max(0, (longestStops.get(ticket) ?? 0) - ADDED_MS),
+    longestStopMs: stopTimeoutMs,
+    ...(maintenances > 0 ? { cannotStop: 'the cluster is in maintenance mode' } : {}),
     isIdle,
   };
 }

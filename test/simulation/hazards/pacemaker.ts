@@ -45,7 +45,7 @@ function drawTrouble(
   movable: string | undefined,
 ): PlanItem {
   if (movable !== undefined && chance(random, 0.3))
-    return { ...what, kind: 'other-node', host: movable };
+    return { ...what, kind: 'other-node', host: movable, isPlanned: what.atMs % 2 === 0 };
   if (chance(random, 0.3)) return { ...what, kind: 'cluster-trouble', trouble: 'refuses' };
   const change = pick(random, ['-r', '-C'] as const);
   return { ...what, kind: 'by-hand', ticket: pick(random, tickets).name, change };

@@ -66,6 +66,37 @@ export const pacemakerScenarios: readonly Scenario[] = [
     }),
   },
   {
+    name: 'pacemaker-daemons-move-without-the-arbitrator',
+    story:
+      'The arbitrator is down. The daemon of the holder A is moved to its other node, then crashes and starts on the first ' +
+      'one. Then the daemon of B is moved. The service never stops.',
+    plan: planOf({
+      hosts,
+      items: [
+        grant('A'),
+        { atMs: 10_000, kind: 'kill', host: 'C', tornRate: 1, forMs: 5 * LEASE_MS },
+        { atMs: 20_000, kind: 'other-node', host: 'A', isPlanned: true, forMs: 3000 },
+        { atMs: 100_000, kind: 'other-node', host: 'A', forMs: 3000 },
+        { atMs: 180_000, kind: 'other-node', host: 'B', isPlanned: true, forMs: 3000 },
+      ],
+    }),
+  },
+  {
+    name: 'pacemaker-daemon-moves-while-cut-off',
+    story:
+      'The holder A needs 15 s to stop, and is cut off. Its daemon is moved, then crashes and starts on the first node ' +
+      'again. Its stop still begins in time.',
+    plan: planOf({
+      hosts: hosts.map((one) => (one.role === 'site' ? { ...one, stopMs: 15_000 } : one)),
+      items: [
+        grant('A'),
+        cut('A', 'BC', 35_000, 3 * LEASE_MS),
+        { atMs: 40_000, kind: 'other-node', host: 'A', isPlanned: true, forMs: 2000 },
+        { atMs: 50_000, kind: 'other-node', host: 'A', forMs: 2000 },
+      ],
+    }),
+  },
+  {
     name: 'pacemaker-changed-by-hand',
     story:
       "Somebody revokes the ticket in the holder's cluster and later does what the daemon says about it; then the " +

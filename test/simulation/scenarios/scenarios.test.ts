@@ -21,6 +21,11 @@ test('a reboot of the arbitrator beside a dead site stops nothing', async () => 
   expect(counts['runs']).toBe(1);
 });
 
+test('daemons of Pacemaker sites that move beside a dead arbitrator stop nothing', async () => {
+  const { plan } = scenarioNamed('pacemaker-daemons-move-without-the-arbitrator');
+  expect((await runPlan(plan)).counts['runs']).toBe(1);
+});
+
 test('another site runs the service before a host that shuts down is back, and keeps it', async () => {
   const lines: string[] = [];
   await runPlan(scenarioNamed('host-shuts-down').plan, { onLine: (line) => lines.push(line) });

@@ -18,7 +18,10 @@ function operation(resource: string, last: Last): string {
     transition-key="${key}" transition-magic="${state}:${String(code)};${key}" call-id="7" rc-code="${String(code)}" op-status="${state}" interval="0"/>`;
 }
 
-function snapshot(nodes: Readonly<Record<string, Readonly<Record<string, Last>> | 'gone'>>) {
+function snapshot(
+  nodes: Readonly<Record<string, Readonly<Record<string, Last>> | 'gone'>>,
+  tied = 'g',
+) {
   const names = Object.keys(nodes);
   const states = Object.entries(nodes).map(([name, records], index) => {
     const isGone = records === 'gone';
@@ -35,7 +38,7 @@ function snapshot(nodes: Readonly<Record<string, Readonly<Record<string, Last>> 
     <nodes>${names.map((name, index) => `<node id="${String(index)}" uname="${name}"/>`).join('')}</nodes>
     <resources><group id="g"><primitive id="a" class="ocf" provider="pacemaker" type="Dummy"/>
       <primitive id="b" class="ocf" provider="pacemaker" type="Dummy"/></group></resources>
-    <constraints><rsc_ticket id="t" rsc="g" ticket="T" loss-policy="stop"/></constraints></configuration>
+    <constraints><rsc_ticket id="t" rsc="${tied}" ticket="T" loss-policy="stop"/></constraints></configuration>
     <status>${states.join('')}<tickets><ticket_state id="T" granted="false"/></tickets></status></cib>`;
   const read = readXml(text, 'test');
   if (!read.ok) throw new Error(read.error.message);
@@ -60,4 +63,9 @@ test.each([
 test('what is being started does not run yet', () => {
   const { resources } = snapshot({ n1: { a: 'start', b: 'starting' }, n2: nothing });
   expect(resources.map(({ role }) => role)).toEqual(['started', 'starting']);
+});
+
+test('a resource that only follows a tied one is waited for after that one has stopped', () => {
+  const drain = snapshot({ n1: { a: 'stop', b: 'start' }, n2: nothing }, 'a').drained('T');
+  expect(drain).toMatchObject({ isDrained: false, waitingFor: ['b'] });
 });

@@ -338,3 +338,54 @@ test('a daemon whose seat another host has taken writes nothing more, and says s
   expect(site.cib.ticket('a')?.granted).toBe(true);
   expect(site.events.filter(({ event }) => event === 'seat-lost')).toHaveLength(1);
 });
+
+describe('the memory that a daemon leaves in the cluster', () => {
+  const tokenOf = (digit: number): string => `${String(digit).repeat(8)}-${'0'.repeat(27)}`;
+  /** Starts a daemon, which stores `text` if there is one. Returns the memory that it has found. */
+  function start(site: ReturnType<typeof virtualSite>, digit: number, text?: string): unknown {
+    let found: unknown = 'no answer';
+    const claim = { ring: 'booth', kept: [], token: tokenOf(digit) };
+    site.driver.takeSeat(claim, ({ memory }) => (found = memory));
+    site.pass(100);
+    if (text !== undefined) site.driver.storeMemory(text, () => undefined);
+    site.pass(100);
+    return found;
+  }
+
+  test('reaches the next daemon, but none after one that has stored nothing', () => {
+    const site = virtualSite();
+    expect(start(site, 1, 'first')).toBeNull();
+    expect(start(site, 2)).toBe('first');
+    expect(start(site, 3)).toBeNull();
+  });
+
+  test('is reported as not stored if the cluster does not answer', () => {
+    const site = virtualSite();
+    start(site, 1);
+    site.behave = () => 'hangs';
+    let failure: unknown = null;
+    site.driver.storeMemory('text', (found) => (failure = found?.message));
+    site.pass(4100);
+    expect(failure).toContain('no answer within 4 s');
+  });
+});
+
+test('a daemon that starts learns when the cluster stops the resources', () => {
+  const site = virtualSite();
+  const input = `<cib><configuration><constraints><rsc_ticket id="tie" ticket="a" rsc="web"/></constraints></configuration></cib>`;
+  site.cib.answer({ tool: 'cibadmin', args: ['--modify', '--xml-pipe'], input });
+  site.port.load(['a'], () => undefined);
+  site.pass(100);
+  site.commit({
+    ...site.change('a'),
+    stopAt: site.change('a', true, 20_000).leaseUntil ?? site.now(),
+  });
+  site.pass(1000);
+  let stopAtEpochMs: unknown = null;
+  site.port.load(
+    ['a'],
+    (found) => (stopAtEpochMs = found.ok && found.value.get('a')?.stopAtEpochMs),
+  );
+  site.pass(100);
+  expect(stopAtEpochMs).toBe(1_800_000_021_000);
+});
