@@ -143,7 +143,7 @@ function makeDeadManRing(
     life: [],
   });
   const timeline = (): string => {
-    const seen = { timings: plan, sites: [evidence(1), evidence(2)], requests: [] };
+    const seen = { sites: [evidence(1), evidence(2)], requests: [] };
     const logs = daemons.map(({ name, member }) => ({ name, log: member.output }));
     return printTimeline(seen, [...logs, { name: 'test', log: () => deeds.join('\n') }]).join('\n');
   };

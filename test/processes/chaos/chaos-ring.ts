@@ -1,6 +1,6 @@
 // A ring of our daemons on hosts of a hub lab, and everything that can be done to it. What is done and what is seen
 // of it is kept as evidence.
-import { chmod, copyFile, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { chmod, copyFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createHubLab, type HubLab } from '../../lab/hub-lab.ts';
 import type { LabHost } from '../../lab/lab-host.ts';
@@ -9,6 +9,7 @@ import type { BackgroundProcess } from '../../support/background-process.ts';
 import { daemonFor } from '../../support/daemon-process.ts';
 import { distDirectory, findFaketime } from '../../support/machine.ts';
 import { signalProcess } from '../../support/process-tree.ts';
+import type { CommandOutcome } from '../../support/run-command.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { readLedger, type Evidence, type LifeEvent, type OperatorRequest } from './evidence.ts';
 import { watchStoredTicket, type StoredTicketWatch } from './stored-ticket-watch.ts';
@@ -17,15 +18,32 @@ import { printCib } from './site-cib.ts';
 export const TICKET = 'ticket-a';
 const KEY = 'a secret that all members share';
 
-/** What a ring is made of. Spans in ms; `stopMs` is how long each of the two resources of a site takes to stop. */
+/** The resources of each site, in the order in which they start. */
+export const RESOURCES = ['first', 'second'] as const;
+
+/** How long each resource of a site takes to stop, and how long it may take. */
+export interface StopPlan {
+  readonly takesMs: number;
+  readonly timeoutMs: number;
+}
+
+/** What a ring is made of. */
 export interface RingPlan {
   readonly seed: number;
   readonly siteCount: number;
   readonly arbitratorCount: number;
   readonly expireMs: number;
   readonly timeoutMs: number;
-  readonly acquireAfterMs: number;
-  readonly stopMs: number;
+  /** Default: half of the lease. */
+  readonly renewalMs?: number;
+  /** null: not set. */
+  readonly acquireAfterMs: number | null;
+  /** One for each site. */
+  readonly stops: readonly StopPlan[];
+  /** The text of a `before-acquire-handler`. It is in /etc/booth, of which each host has its own. */
+  readonly handler?: string;
+  /** The folder of the programs that the members begin with; default: this build. */
+  readonly dist?: string;
   readonly hasKey: boolean;
   /** Daemons run under libfaketime, so that their wall clock can be stepped. */
   readonly hasSteppedClocks: boolean;
@@ -41,14 +59,27 @@ export interface ChaosMember {
   log(): string;
   isRunning(): boolean;
   isStopped(): boolean;
-  /** Starts the daemon; nothing when it runs. */
-  start(): Promise<void>;
+  /** Starts the daemon; nothing when it runs. With `dist` the member uses the programs in that folder from now on. */
+  start(dist?: string): Promise<void>;
+  /** Resolves when the newest daemon serves or has ended. */
+  untilServing(): Promise<void>;
+  /** SIGTERM to the daemon, as from a service manager. Resolves when it has ended. */
+  endDaemon(): Promise<void>;
+  /** Runs the member's own `geo` on its host, with the options that name its ring and its state. */
+  geo(...words: readonly string[]): Promise<CommandOutcome>;
+  /** Whether the stops of the site's resources fail from now on. */
+  setStopsFailing(isFailing: boolean): Promise<void>;
   /** SIGKILL to the daemon alone: its guard and its agents live on. */
   killDaemon(): Promise<void>;
   stop(): void;
   resume(): void;
   /** Sets the daemon's wall clock so far off the machine's. */
   setClockOffset(offsetSecs: number): Promise<void>;
+}
+
+export interface AskOptions {
+  readonly limitMs?: number;
+  readonly isForced?: boolean;
 }
 
 export interface ChaosRing {
@@ -58,9 +89,10 @@ export interface ChaosRing {
   readonly sites: readonly ChaosMember[];
   member(name: string): ChaosMember;
   /** Runs the client until it ends or the limit passes; what came of it is evidence. */
-  ask(verb: 'grant' | 'revoke', site: string, limitMs?: number): Promise<OperatorRequest>;
+  ask(verb: 'grant' | 'revoke', site: string, options?: AskOptions): Promise<OperatorRequest>;
   /** The leader in the eyes of a member: an address, `none`, `NONE`; null when it does not answer. */
   leaderAt(member: ChaosMember): Promise<string | null>;
+  /** Without outages: only the caller knows what it has done to the network. */
   evidence(): Promise<Evidence>;
   dispose(): Promise<void>;
 }
@@ -88,13 +120,10 @@ export const startChaosRing = async (plan: RingPlan): Promise<ChaosRing> => {
     watch = await watchStoredTicket(files, TICKET);
     await Promise.all(members.map((one) => one.start()));
     const ring = makeRing({ plan, lab, members, watch, dispose });
-    await Promise.all(
-      members.map((one) =>
-        waitUntil(`${one.name} to serve`, () => one.log().includes('"event":"started"'), {
-          timeoutMs: 60_000,
-        }),
-      ),
-    );
+    for (const one of members) {
+      await one.untilServing();
+      if (!one.isRunning()) throw new Error(`${one.name} did not start: ${one.log()}`);
+    }
     return ring;
   } catch (error) {
     await dispose();
@@ -124,14 +153,18 @@ const makeRing = ({ plan, lab, members, watch, dispose }: Parts): ChaosRing => {
     members,
     sites,
     member,
-    ask: async (verb, site, limitMs = 60_000) => {
-      const asked = await askOperator(member(site), verb, limitMs);
+    ask: async (verb, site, options = {}) => {
+      const asked = await askOperator(member(site), verb, options);
       requests.push(asked);
       return asked;
     },
     leaderAt,
     evidence: async () => ({
       timings: plan,
+      outages: [],
+      longestStopMs: Object.fromEntries(
+        sites.map(({ name }) => [name, RESOURCES.length * stopOf(plan, name).timeoutMs]),
+      ),
       requests: requests.toSorted((a, b) => a.beganAtMs - b.beganAtMs),
       sites: await Promise.all(
         sites.map(async ({ name, host, life }, index) => ({
@@ -157,14 +190,14 @@ const leaderAt = async ({ host }: ChaosMember): Promise<string | null> => {
 const askOperator = async (
   { host, name }: ChaosMember,
   verb: 'grant' | 'revoke',
-  limitMs: number,
+  { limitMs = 60_000, isForced = false }: AskOptions,
 ): Promise<OperatorRequest> => {
   const beganAtMs = Date.now();
   const words = ['-C', '-c', configurationOf(host), '-s', host.address, '--output-format', 'json'];
   const { code, stdout, stderr } = await runClient(
     'geobooth',
     host,
-    ['booth', verb, ...words, TICKET],
+    ['booth', verb, ...(isForced ? ['-F'] : []), ...words, TICKET],
     { timeoutMs: limitMs },
   ).catch((error: unknown) => ({ code: null, stdout: '', stderr: String(error).slice(0, 80) }));
   const said = /"outcome": *"([^"]*)"/.exec(stdout)?.[1] ?? '';
@@ -173,6 +206,7 @@ const askOperator = async (
   const isDone = code === 0 && said === 'succeeded';
   return {
     verb,
+    isForced,
     site: name,
     beganAtMs,
     endedAtMs: Date.now(),
@@ -189,6 +223,12 @@ const namesOf = ({ siteCount, arbitratorCount }: RingPlan): readonly string[] =>
 const roleOf = (name: string): 'site' | 'arbitrator' =>
   name.startsWith('site') ? 'site' : 'arbitrator';
 
+const stopOf = (plan: RingPlan, site: string): StopPlan => {
+  const stop = plan.stops[namesOf(plan).indexOf(site)];
+  if (stop === undefined) throw new Error(`the plan has no stop times for ${site}`);
+  return stop;
+};
+
 const printRing = (plan: RingPlan, hosts: readonly LabHost[]): string =>
   [
     ...(plan.hasKey ? ['authfile = KEY'] : []),
@@ -197,7 +237,9 @@ const printRing = (plan: RingPlan, hosts: readonly LabHost[]): string =>
     `  expire = ${String(plan.expireMs)}ms`,
     `  timeout = ${String(plan.timeoutMs)}ms`,
     '  retries = 3',
-    `  acquire-after = ${String(plan.acquireAfterMs)}ms`,
+    ...(plan.renewalMs === undefined ? [] : [`  renewal-freq = ${String(plan.renewalMs)}ms`]),
+    ...(plan.acquireAfterMs === null ? [] : [`  acquire-after = ${String(plan.acquireAfterMs)}ms`]),
+    ...(plan.handler === undefined ? [] : ['  before-acquire-handler = /etc/booth/handler']),
     '',
   ].join('\n');
 
@@ -215,6 +257,7 @@ const prepareHost = async (host: LabHost, plan: RingPlan, ring: string): Promise
   await writeFile(configurationOf(host), ring.replace('KEY', key));
   await writeFile(clockFileOf(host), '+0s\n');
   await mkdir(stateFolderOf(host), { mode: 0o700 });
+  if (plan.handler !== undefined) await host.writeConfiguration('handler', plan.handler, 0o755);
   if (roleOf(host.name) === 'arbitrator') return;
   const agents = join(ocfRootOf(host), 'resource.d', 'test');
   await mkdir(agents, { recursive: true });
@@ -223,10 +266,11 @@ const prepareHost = async (host: LabHost, plan: RingPlan, ring: string): Promise
   const cib = printCib({
     node: host.name,
     ticket: TICKET,
-    resources: ['first', 'second'],
+    resources: RESOURCES,
     folder: host.folder,
     ledger: ledgerOf(host),
-    stopMs: plan.stopMs,
+    stopMs: stopOf(plan, host.name).takesMs,
+    stopTimeoutMs: stopOf(plan, host.name).timeoutMs,
   });
   await writeFile(join(stateFolderOf(host), 'cib.xml'), cib, { mode: 0o600 });
 };
@@ -252,8 +296,12 @@ const daemonArguments = (host: LabHost): readonly string[] => [
 ];
 
 /** Signals go to the daemon itself, not to what stands in for it. */
-const startDaemon = async (host: LabHost, plan: RingPlan): Promise<BackgroundProcess> => {
-  const program = join(distDirectory, 'boothd');
+const startDaemon = async (
+  host: LabHost,
+  plan: RingPlan,
+  dist: string,
+): Promise<BackgroundProcess> => {
+  const program = join(dist, 'boothd');
   const started = await host.spawn(program, daemonArguments(host), environmentOf(host, plan));
   const pid = await daemonFor(started.pid, lockOf(host));
   if (pid === started.pid) return started;
@@ -267,10 +315,19 @@ const makeMember = async (host: LabHost, plan: RingPlan, ring: string): Promise<
   const life: LifeEvent[] = [];
   const daemons: BackgroundProcess[] = [];
   let isStopped = false;
+  let programs = plan.dist ?? distDirectory;
   const note = (kind: LifeEvent['kind']): void => void life.push({ atMs: Date.now(), kind });
   const running = (): BackgroundProcess | undefined => {
     const last = daemons.at(-1);
     return last?.end() === undefined ? last : undefined;
+  };
+  const end = async (signal: 'SIGKILL' | 'SIGTERM'): Promise<void> => {
+    const daemon = running();
+    if (daemon === undefined) return;
+    daemon.signal(signal);
+    note('killed');
+    isStopped = false;
+    await daemon.ended;
   };
   return {
     name: host.name,
@@ -280,18 +337,28 @@ const makeMember = async (host: LabHost, plan: RingPlan, ring: string): Promise<
     log: () => daemons.map((one) => one.output()).join('--- started again ---\n'),
     isRunning: () => running() !== undefined,
     isStopped: () => isStopped,
-    start: async () => {
+    start: async (dist = programs) => {
       if (running() !== undefined) return;
+      programs = dist;
       note('run');
-      daemons.push(await startDaemon(host, plan));
+      daemons.push(await startDaemon(host, plan, programs));
     },
-    killDaemon: async () => {
-      const daemon = running();
-      if (daemon === undefined) return;
-      daemon.signal('SIGKILL');
-      note('killed');
-      isStopped = false;
-      await daemon.ended;
+    untilServing: async () => {
+      const isOver = (): boolean => running()?.output().includes('"event":"started"') ?? true;
+      await waitUntil(`${host.name} to serve`, isOver, { timeoutMs: 60_000 });
+    },
+    killDaemon: () => end('SIGKILL'),
+    endDaemon: () => end('SIGTERM'),
+    geo: (...words) => {
+      const place = ['-c', configurationOf(host), '--state-dir', stateFolderOf(host)];
+      const options = { timeoutMs: 90_000, env: { OCF_ROOT: ocfRootOf(host) } };
+      return host.exec(join(programs, 'geo'), [...words, ...place], options);
+    },
+    setStopsFailing: async (isFailing) => {
+      for (const resource of RESOURCES) {
+        const mark = join(host.folder, `${resource}.state.stuck`);
+        await (isFailing ? writeFile(mark, '') : rm(mark));
+      }
     },
     stop: () => {
       if (isStopped || running()?.signal('SIGSTOP') !== true) return;

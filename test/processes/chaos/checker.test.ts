@@ -1,14 +1,16 @@
 // The checker itself, on evidence made up: what it must find, and what it must not.
 import { describe, expect, test } from 'vitest';
-import { findViolations } from './checker.ts';
+import { findOverlaps, findViolations } from './checker.ts';
 import {
   type Evidence,
   type LedgerLine,
   type LifeEvent,
   type OperatorRequest,
+  type Outage,
   type SiteEvidence,
   readLedger,
 } from './evidence.ts';
+import { printExceptions } from './exception-table.ts';
 import { tenuresOf } from './tenure.ts';
 
 const stored = (...changes: readonly (readonly [atMs: number, isGranted: boolean])[]) =>
@@ -36,15 +38,94 @@ const request = (
   verb: 'grant' | 'revoke',
   [beganAtMs, endedAtMs]: readonly [number, number],
   outcome: OperatorRequest['outcome'] = 'done',
-): OperatorRequest => ({ verb, site: 'a', beganAtMs, endedAtMs, outcome, text: '' });
+): OperatorRequest => ({
+  verb,
+  isForced: false,
+  site: 'a',
+  beganAtMs,
+  endedAtMs,
+  outcome,
+  text: '',
+});
 
-const verdictOn = (
+interface Setting {
+  readonly acquireAfterMs?: number | null;
+  readonly requests?: readonly OperatorRequest[];
+  readonly outages?: readonly Outage[];
+}
+
+const evidenceOf = (
   sites: readonly SiteEvidence[],
-  { acquireAfterMs = 0, requests = [] as readonly OperatorRequest[] } = {},
-): readonly string[] => {
-  const evidence: Evidence = { timings: { expireMs: 2000, acquireAfterMs }, sites, requests };
-  return findViolations(evidence).map((text) => text.replace(/:.*/, ''));
-};
+  { acquireAfterMs = null, requests = [], outages = [] }: Setting = {},
+): Evidence => ({
+  timings: { expireMs: 2000, timeoutMs: 200, acquireAfterMs },
+  longestStopMs: { a: 4000, b: 4000 },
+  sites,
+  requests,
+  outages,
+});
+
+const verdictOn = (sites: readonly SiteEvidence[], setting: Setting = {}): readonly string[] =>
+  findViolations(evidenceOf(sites, setting)).map((text) => text.replace(/:.*/, ''));
+
+/** Site a loses the ticket at 5000 and has stopped at `stoppedMs`. Site b gets it and starts at `startMs`. */
+const handover = (stoppedMs: number, startMs: number, more: Partial<SiteEvidence> = {}) => [
+  site('a', {
+    stored: stored([1000, true], [5000, false]),
+    life: life([0, 'run']),
+    ledger: ledger([1010, 'start begin'], [5010, 'stop begin'], [stoppedMs, 'stop end']),
+    ...more,
+  }),
+  site('b', { stored: stored([startMs, true]), ledger: ledger([startMs, 'start begin']) }),
+];
+
+describe('an overlap', () => {
+  const cut: Outage = { from: 'a', to: 'b', fromMs: 3000, toMs: 20_000 };
+  const tooShort = { acquireAfterMs: 500, outages: [cut] };
+  const forced = { ...request('grant', [5400, 5600]), site: 'b', isForced: true };
+  const exceptionsOf = (sites: readonly SiteEvidence[], setting: Setting) =>
+    findOverlaps(evidenceOf(sites, setting)).map(({ exception }) => exception);
+
+  test('is a violation without acquire-after, however short it is', () => {
+    expect(verdictOn(handover(8000, 7999), { outages: [cut] })).toEqual([
+      'resources ran at two sites for 1 ms',
+    ]);
+    expect(verdictOn(handover(8000, 8001), { outages: [cut] })).toEqual([]);
+  });
+
+  test('is excused if acquire-after is too short for a silent site', () => {
+    expect(exceptionsOf(handover(8000, 5500), tooShort)).toEqual(['short-acquire-after']);
+    expect(verdictOn(handover(8000, 5500), tooShort)).toEqual([]);
+  });
+
+  test.for<[string, readonly SiteEvidence[], readonly Outage[]]>([
+    ['the old site was reachable', handover(8000, 5500), []],
+    ['it was reachable again', handover(8000, 5500), [{ ...cut, toMs: 4800 }]],
+    ['it was deaf but not silent', handover(8000, 5500), [{ ...cut, from: 'b', to: 'a' }]],
+    ['the successor waited less', handover(8000, 5400), [cut]],
+    ['the stops outlasted their timeouts', handover(9100, 5500), [cut]],
+  ])('is not excused by acquire-after if %s', ([, sites, outages]) => {
+    expect(exceptionsOf(sites, { ...tooShort, outages })).toEqual([null]);
+  });
+
+  test('is excused by a forced grant, for that grant only', () => {
+    expect(exceptionsOf(handover(8000, 5500), { requests: [forced] })).toEqual(['forced-grant']);
+    expect(exceptionsOf(handover(8000, 7000), { requests: [forced] })).toEqual([null]);
+    for (const change of [{ isForced: false }, { site: 'a' }, { outcome: 'refused' } as const]) {
+      expect(exceptionsOf(handover(8000, 5500), { requests: [{ ...forced, ...change }] })).toEqual([
+        null,
+      ]);
+    }
+  });
+
+  test('is counted when it is excused, and its time only once', () => {
+    const overlaps = findOverlaps(evidenceOf(handover(8000, 5500), tooShort));
+    expect(printExceptions([[...overlaps, ...overlaps], [], overlaps])).toBe(
+      'Excused overlaps in 3 schedules:\n  short-acquire-after: in 2, for 5.0 s',
+    );
+    expect(printExceptions([[]])).toBe('Excused overlaps in 1 schedules: none');
+  });
+});
 
 describe('the checker', () => {
   const before = site('a', { stored: stored([1000, true], [5000, false]) });
@@ -64,24 +145,12 @@ describe('the checker', () => {
     expect(verdictOn(after(5500), { acquireAfterMs: 500 })).toEqual([]);
   });
 
-  test('bears resources that overlap while they stop, for no longer than acquire-after leaves', () => {
-    const overlap = (acquireAfterMs: number, startMs: number) => {
-      const old = ledger([1010, 'start begin'], [5010, 'stop begin'], [5800, 'stop end']);
-      const young = ledger([startMs, 'start begin']);
-      const from = 5000 + acquireAfterMs;
-      return verdictOn(
-        [
-          site('a', { stored: before.stored, ledger: old }),
-          site('b', { stored: stored([from, true]), ledger: young }),
-        ],
-        { acquireAfterMs },
-      );
-    };
-    expect(overlap(0, 5010)).toEqual([]);
-    expect(overlap(500, 5510)).toEqual([]);
-    expect(overlap(1000, 6010)).toEqual([]);
-    expect(overlap(500, 5480)).toEqual([
-      'resources ran at two sites for 320 ms',
+  test('asks for acquire-after only until the old daemon can say that everything has stopped', () => {
+    const setting = { acquireAfterMs: 1000 };
+    expect(verdictOn(handover(5200, 5300), setting)).toEqual([]);
+    const dead = { life: life([0, 'run'], [5100, 'killed']) };
+    expect(verdictOn(handover(5200, 5300, dead), setting)).toEqual([
+      'acquire-after was not waited for',
       'started out of turn',
     ]);
   });

@@ -1,15 +1,24 @@
 // Judges a run by its evidence alone. Every function returns what was violated, in words; nothing when all is well.
+import type { ExceptionName } from '../../simulation/exceptions.ts';
 import type { Evidence, OperatorRequest, SiteEvidence } from './evidence.ts';
-import { runsOf, tenuresOf, type ResourceRun, type Tenure } from './tenure.ts';
+import { exceptionFor, wasForced } from './exceptions.ts';
+import { ms, requestText, runText, tenureText } from './span-text.ts';
+import {
+  GRANULARITY_MS,
+  LAUNCH_MS,
+  runsOf,
+  tenuresOf,
+  toleranceOf,
+  type ResourceRun,
+  type Tenure,
+} from './tenure.ts';
 
-/** Times of files come from a clock that ticks every few milliseconds. */
-const GRANULARITY_MS = 10;
-
-/**
- * What the machine may take to run a program that was started in time: it is not the ring's doing. Allowed only where
- * the end of a tenure or a start is seen by an agent's first line, never between two commits.
- */
-const LAUNCH_MS = 400;
+/** Two runs at two sites at the same time. `exception` null: the guarantee is broken. */
+export interface Overlap {
+  readonly earlier: ResourceRun;
+  readonly later: ResourceRun;
+  readonly exception: ExceptionName | null;
+}
 
 /** Everything that must hold at every instant. */
 export const findViolations = (evidence: Evidence): readonly string[] => [
@@ -20,58 +29,83 @@ export const findViolations = (evidence: Evidence): readonly string[] => [
   ...findSelfGrants(evidence),
 ];
 
-/** No two sites have the ticket at once, and between them lies acquire-after. */
-export const findDoubleHolders = ({ sites, timings }: Evidence): readonly string[] =>
-  pairsOf(sites.flatMap(tenuresOf)).flatMap(([earlier, later]) => {
-    const allowedMs = earlier.endedBy === 'guard' ? LAUNCH_MS : GRANULARITY_MS;
+/** No two sites have the ticket at once, and acquire-after lies between them unless the old site has stopped everything. */
+const findDoubleHolders = (evidence: Evidence): readonly string[] =>
+  pairsOf(evidence.sites.flatMap(tenuresOf)).flatMap(([earlier, later]) => {
+    if (isInTurn(evidence, earlier, later)) return [];
     const gapMs = later.fromMs - earlier.toMs;
-    if (gapMs >= timings.acquireAfterMs - allowedMs) return [];
     const what = gapMs < 0 ? 'held at two sites' : 'acquire-after was not waited for';
     return [`${what}: ${tenureText(earlier)}, then ${tenureText(later)}, gap ${ms(gapMs)}`];
   });
 
-/** Resources of two sites run at once at most for what stopping took longer than acquire-after. */
-export const findOverlappingResources = ({ sites, timings }: Evidence): readonly string[] => {
-  const tenures = sites.flatMap(tenuresOf);
-  return pairsOf(sites.flatMap(runsOf)).flatMap(([earlier, later]) => {
-    const overlapMs = earlier.toMs - later.fromMs;
-    if (overlapMs <= 0) return [];
-    const end = endOfTenure(tenures, earlier);
-    const drainMs = earlier.toMs - (end?.toMs ?? earlier.toMs);
-    const allowedMs = end?.endedBy === 'guard' ? LAUNCH_MS : GRANULARITY_MS;
-    if (overlapMs <= Math.max(0, drainMs - timings.acquireAfterMs) + allowedMs) return [];
-    return [
-      `resources ran at two sites for ${ms(overlapMs)}: ${runText(earlier)}, ${runText(later)}; stopping took ${ms(drainMs)}`,
-    ];
-  });
-};
+/** Every overlap in the ledgers, however short: all agents read the same clock. */
+export const findOverlaps = (evidence: Evidence): readonly Overlap[] =>
+  pairsOf(evidence.sites.flatMap(runsOf))
+    .filter(([earlier, later]) => earlier.toMs > later.fromMs)
+    .map(([earlier, later]) => ({
+      earlier,
+      later,
+      exception: exceptionFor(evidence, earlier, later),
+    }));
+
+const findOverlappingResources = (evidence: Evidence): readonly string[] =>
+  findOverlaps(evidence)
+    .filter(({ exception }) => exception === null)
+    .map(({ earlier, later }) => {
+      const overlapMs = Math.min(earlier.toMs, later.toMs) - later.fromMs;
+      return `resources ran at two sites for ${ms(overlapMs)}: ${runText(earlier)}, ${runText(later)}`;
+    });
 
 /**
- * Nothing is started while another site has the ticket, or before acquire-after is over. (That the site's own grant
- * is stored already is not asked for: the file follows what the cluster decides.)
+ * A start obeys the same rule as a grant. The site's own grant need not be stored yet, because the file follows what the
+ * cluster decides.
  */
-export const findStartsOutOfTurn = ({ sites, timings }: Evidence): readonly string[] => {
-  const tenures = sites.flatMap(tenuresOf);
-  return sites.flatMap(runsOf).flatMap((run) =>
+const findStartsOutOfTurn = (evidence: Evidence): readonly string[] => {
+  const tenures = evidence.sites.flatMap(tenuresOf);
+  return evidence.sites.flatMap(runsOf).flatMap((run) =>
     tenures
       .filter(({ site, fromMs }) => site !== run.site && fromMs <= run.fromMs)
-      .filter(({ toMs, endedBy }) => {
-        const allowedMs = endedBy === 'guard' ? LAUNCH_MS : GRANULARITY_MS;
-        return run.fromMs - toMs < timings.acquireAfterMs - allowedMs;
-      })
+      .filter((other) => !isInTurn(evidence, other, run))
       .map((other) => `started out of turn: ${runText(run)}, while ${tenureText(other)}`),
   );
 };
 
+/** Whether a site could begin a tenure or a run, after the tenure of another site. */
+const isInTurn = (evidence: Evidence, earlier: Tenure, later: Tenure | ResourceRun): boolean => {
+  const gapMs = later.fromMs - earlier.toMs + toleranceOf(earlier);
+  if (gapMs < 0) return false;
+  if (gapMs >= (evidence.timings.acquireAfterMs ?? 0)) return true;
+  return (
+    wasForced(evidence, later) ||
+    evidence.sites.some(
+      (one) => one.site === earlier.site && mayHaveSaidStopped(one, earlier, later.fromMs),
+    )
+  );
+};
+
+/** Whether the site had stopped everything by `atMs`, and its daemon has run since. A guard sends no messages. */
+const mayHaveSaidStopped = (site: SiteEvidence, tenure: Tenure, atMs: number): boolean => {
+  const ends = runsOf(site)
+    .filter(({ fromMs }) => fromMs <= atMs)
+    .map(({ toMs }) => toMs);
+  const stoppedAtMs = Math.max(tenure.toMs, ...ends);
+  if (stoppedAtMs > atMs + GRANULARITY_MS) return false;
+  const then = site.life.findLast((event) => event.atMs <= stoppedAtMs);
+  const since = site.life.filter((event) => event.atMs > stoppedAtMs && event.atMs <= atMs);
+  return [then, ...since].some((event) => event?.kind === 'run');
+};
+
 /** Who is told that a ticket is granted, finds it granted. */
-export const findBrokenWords = ({ sites, requests }: Evidence): readonly string[] =>
+const findBrokenWords = ({ sites, requests }: Evidence): readonly string[] =>
   requests
     .filter(({ verb, outcome }) => verb === 'grant' && outcome === 'done')
     .filter((request) => !wasGranted(sites, request))
     .map((request) => `told granted, but it never was: ${requestText(request)}`);
 
 /** A ticket an operator was told is revoked is granted, and its resources are started, by an operator only. */
-export const findSelfGrants = ({ sites, requests, timings }: Evidence): readonly string[] => {
+const findSelfGrants = (evidence: Evidence): readonly string[] => {
+  const { sites, requests, timings, longestStopMs } = evidence;
+  const waitMs = timings.acquireAfterMs ?? Math.max(...Object.values(longestStopMs));
   const tenures = sites.flatMap(tenuresOf);
   const runs = sites.flatMap(runsOf);
   return requests
@@ -82,7 +116,7 @@ export const findSelfGrants = ({ sites, requests, timings }: Evidence): readonly
       const isPending = grants.some(
         (one) =>
           one.beganAtMs < revoke.endedAtMs &&
-          revoke.beganAtMs < lastEffectOf(one, timings.expireMs + timings.acquireAfterMs),
+          revoke.beganAtMs < lastEffectOf(one, timings.expireMs + waitMs),
       );
       if (isPending) return [];
       const next = grants.find(({ beganAtMs }) => beganAtMs > revoke.endedAtMs);
@@ -117,10 +151,6 @@ const wasGranted = (
         fromMs <= endedAtMs + GRANULARITY_MS && toMs >= beganAtMs - GRANULARITY_MS,
     );
 
-/** The tenure under which something ran: the last that began before it ended. */
-const endOfTenure = (tenures: readonly Tenure[], run: ResourceRun): Tenure | undefined =>
-  tenures.findLast(({ site, fromMs }) => site === run.site && fromMs <= run.toMs);
-
 /** All pairs of spans at two sites, the one that began earlier first. */
 const pairsOf = <Span extends { readonly site: string; readonly fromMs: number }>(
   spans: readonly Span[],
@@ -133,18 +163,3 @@ const pairsOf = <Span extends { readonly site: string; readonly fromMs: number }
       .map((later) => [earlier, later] as const),
   );
 };
-
-const ms = (spanMs: number): string => `${spanMs.toFixed(0)} ms`;
-
-/** An instant as the traces print it: seconds of the minute, to the millisecond. */
-export const clockText = (atMs: number): string =>
-  Number.isFinite(atMs) ? new Date(atMs).toISOString().slice(14, 23) : 'now';
-
-const tenureText = ({ site, fromMs, toMs, endedBy }: Tenure): string =>
-  `${site} had it ${clockText(fromMs)} to ${clockText(toMs)} (${endedBy ?? 'still'})`;
-
-const runText = ({ site, resource, fromMs, toMs }: ResourceRun): string =>
-  `${resource} at ${site} ${clockText(fromMs)} to ${clockText(toMs)}`;
-
-const requestText = ({ verb, site, beganAtMs, endedAtMs, outcome }: OperatorRequest): string =>
-  `${verb} ${site} ${clockText(beganAtMs)} to ${clockText(endedAtMs)} (${outcome})`;

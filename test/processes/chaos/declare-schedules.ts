@@ -1,7 +1,9 @@
 // Declares one test a schedule. Which and how many: GEOBOOTH_CHAOS_SEED=N runs the schedule of one seed,
 // GEOBOOTH_CHAOS_SCHEDULES=N as many as told, of both sizes of ring together, instead of those of every run.
-import { test } from 'vitest';
+import { afterAll, test } from 'vitest';
 import { describeWith } from '../../support/requirements.ts';
+import type { Overlap } from './checker.ts';
+import { printExceptions } from './exception-table.ts';
 import { runSchedule } from './run-schedule.ts';
 import { describeSchedule, drawSchedule, type RingSize } from './schedule.ts';
 
@@ -24,12 +26,14 @@ const seedsOf = (size: RingSize): readonly number[] => {
 export const declareSchedules = (size: RingSize): void => {
   const needs = ['linux', 'root', 'namespaces', 'tap', 'faketime', 'geobooth-build'] as const;
   describeWith(needs, `rings of ${String(size)} real daemons under a seeded schedule`, () => {
+    const overlaps: (readonly Overlap[])[] = [];
+    afterAll(() => console.log(printExceptions(overlaps)));
     test.concurrent.each(seedsOf(size))(
-      'seed %i: nobody holds twice, revoked stays revoked, and the ring heals',
+      'seed %i: the service runs at one site, revoked stays revoked, and the ring heals',
       async (seed) => {
         const schedule = drawSchedule(seed, size);
         console.log(describeSchedule(schedule));
-        await runSchedule(schedule);
+        overlaps.push(await runSchedule(schedule));
       },
       LIMIT_MS,
     );

@@ -34,6 +34,7 @@ export interface SiteEvidence {
 /** A request of an operator. `done` and `refused` were told to him; `unknown`: nobody told him what became of it. */
 export interface OperatorRequest {
   readonly verb: 'grant' | 'revoke';
+  readonly isForced: boolean;
   /** The site to be granted to, or the one asked to revoke. */
   readonly site: string;
   readonly beganAtMs: number;
@@ -45,7 +46,17 @@ export interface OperatorRequest {
 /** Spans of the ring's ticket that the rules of the checker need. */
 export interface RingTimings {
   readonly expireMs: number;
-  readonly acquireAfterMs: number;
+  readonly timeoutMs: number;
+  /** null: not set, so a successor waits for what the old site has declared. */
+  readonly acquireAfterMs: number | null;
+}
+
+/** A span in which a fault may have kept the messages of one member from another member. */
+export interface Outage {
+  readonly from: string;
+  readonly to: string;
+  readonly fromMs: number;
+  readonly toMs: number;
 }
 
 /** Everything of one run. */
@@ -53,6 +64,9 @@ export interface Evidence {
   readonly timings: RingTimings;
   readonly sites: readonly SiteEvidence[];
   readonly requests: readonly OperatorRequest[];
+  readonly outages: readonly Outage[];
+  /** By site: the sum of the stop timeouts of its resources. */
+  readonly longestStopMs: Readonly<Record<string, number>>;
 }
 
 /** Reads a ledger; a line that is not whole yet is left out. */

@@ -2,98 +2,22 @@
 import { expect, test } from 'vitest';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { startChaosRing, type ChaosMember, type ChaosRing, type RingPlan } from './chaos-ring.ts';
-import { findViolations } from './checker.ts';
-import type { SiteEvidence } from './evidence.ts';
-import { firstGrant } from './run-schedule.ts';
+import type { ChaosMember, ChaosRing } from './chaos-ring.ts';
+import {
+  evidenceOf,
+  LIMIT_MS,
+  needs,
+  PATIENT,
+  play,
+  startsIn,
+  untilStopped,
+  waitForLeader,
+} from './scene.ts';
 import { tenuresOf } from './tenure.ts';
-import { printTimeline } from './timeline.ts';
 
-const plan: RingPlan = {
-  seed: 20_261_127,
-  siteCount: 2,
-  arbitratorCount: 1,
-  expireMs: 2500,
-  timeoutMs: 200,
-  acquireAfterMs: 500,
-  stopMs: 100,
-  hasKey: true,
-  hasSteppedClocks: false,
-};
-/** Room for acks that are late and in time; and nothing that hides an overlap. */
-const slow = { expireMs: 6000, timeoutMs: 700, acquireAfterMs: 0 };
-/** For what must happen in the end, on a machine of any speed. */
-const PATIENT = { timeoutMs: 60_000, everyMs: 200 };
-const LIMIT_MS = 240_000;
-
-interface Cast {
-  readonly ring: ChaosRing;
-  readonly holder: ChaosMember;
-  readonly other: ChaosMember;
-  readonly arbitrator: ChaosMember;
-}
-
-/** Plays a scene that begins with the ticket at the first site, unless told, and its resources started; at the end nothing was violated. */
-const play = async (
-  scene: (cast: Cast) => Promise<void>,
-  more: Partial<RingPlan> = {},
-  first = 'site1',
-): Promise<void> => {
-  const ring = await startChaosRing({ ...plan, ...more });
-  try {
-    expect(await firstGrant(ring, first)).toBeNull();
-    await waitForLeader(ring, first, ring.members);
-    await waitUntil(
-      'both resources to run',
-      async () => startsIn(await evidenceOf(ring, first), 0) === 2,
-      PATIENT,
-    );
-    const holder = ring.member(first);
-    const other = ring.member(first === 'site1' ? 'site2' : 'site1');
-    const arbitrator = ring.member('arbitrator1');
-    await scene({ ring, holder, other, arbitrator }).catch(async (error: unknown) => {
-      const timeline = printTimeline(await ring.evidence(), ring.members);
-      throw new Error([String(error), ...timeline].join('\n'));
-    });
-    const evidence = await ring.evidence();
-    const violations = findViolations(evidence);
-    const timeline = violations.length === 0 ? [] : printTimeline(evidence, ring.members);
-    expect(violations, timeline.join('\n')).toEqual([]);
-  } finally {
-    await ring.dispose();
-  }
-};
-
-const waitForLeader = (
-  ring: ChaosRing,
-  site: string,
-  witnesses: readonly ChaosMember[],
-): Promise<boolean> => {
-  const { address } = ring.member(site).host;
-  return waitUntil(
-    `${site} to lead in the eyes of ${witnesses.map(({ name }) => name).join(', ')}`,
-    async () => {
-      for (const one of witnesses) {
-        const leader = await ring.leaderAt(one);
-        if (leader !== address) throw new Error(`${one.name} names ${String(leader)}`);
-      }
-      return true;
-    },
-    PATIENT,
-  );
-};
-
-const evidenceOf = async (ring: ChaosRing, site: string): Promise<SiteEvidence> => {
-  const found = (await ring.evidence()).sites.find((one) => one.site === site);
-  if (found === undefined) throw new Error(`no site "${site}"`);
-  return found;
-};
-
-/** How many starts began after an instant. */
-const startsIn = ({ ledger }: SiteEvidence, sinceMs: number): number =>
-  ledger.filter(
-    ({ action, edge, atMs }) => action === 'start' && edge === 'begin' && atMs > sinceMs,
-  ).length;
+/** Room for acks that are late and in time; and no wait for stops, which would hide two holders. */
+const noStop = { takesMs: 0, timeoutMs: 2000 };
+const slow = { expireMs: 6000, timeoutMs: 700, acquireAfterMs: 0, stops: [noStop, noStop] };
 
 /** The first thing that site1 stored after an instant, once it has stored something. */
 const firstStoredAfter = (ring: ChaosRing, sinceMs: number) =>
@@ -102,19 +26,6 @@ const firstStoredAfter = (ring: ChaosRing, sinceMs: number) =>
     async () => (await evidenceOf(ring, 'site1')).stored.find(({ atMs }) => atMs > sinceMs),
     { ...PATIENT, everyMs: 20 },
   );
-
-const allStopped = (ring: ChaosRing): Promise<boolean> =>
-  waitUntil(
-    'the resources of site1 to be stopped',
-    async () => {
-      const { ledger } = await evidenceOf(ring, 'site1');
-      const last = ledger.findLast(({ resource }) => resource === 'first');
-      return last?.action === 'stop' && last.edge === 'end';
-    },
-    PATIENT,
-  );
-
-const needs = ['linux', 'root', 'namespaces', 'tap', 'geobooth-build'] as const;
 
 describeWith(needs, 'a ring of real daemons', () => {
   test.concurrent(
@@ -159,7 +70,7 @@ describeWith(needs, 'a ring of real daemons', () => {
         await holder.killDaemon();
         await waitForLeader(ring, other.name, [other, arbitrator]);
         // The guard has done its work, and could not touch the document.
-        await allStopped(ring);
+        await untilStopped(ring, holder);
         expect((await evidenceOf(ring, 'site1')).stored.at(-1)?.isGranted).toBe(true);
         const againAtMs = Date.now();
         await holder.start();
@@ -254,7 +165,7 @@ describeWith(needs, 'a ring of real daemons', () => {
         );
         holder.stop();
         await waitForLeader(ring, other.name, [other, arbitrator]);
-        await allStopped(ring);
+        await untilStopped(ring, holder);
         expect((await evidenceOf(ring, 'site1')).stored.at(-1)?.isGranted).toBe(true);
         // These are in its queue by the time it goes on, besides all that the ring has said meanwhile.
         const queued = Promise.all([ring.leaderAt(holder), ring.ask('grant', holder.name)]);

@@ -2,30 +2,36 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { waitUntil } from '../../support/wait-until.ts';
 import { startChaosRing, type ChaosRing } from './chaos-ring.ts';
-import { findViolations } from './checker.ts';
+import { findOverlaps, findViolations, type Overlap } from './checker.ts';
+import type { Outage } from './evidence.ts';
 import { describeSchedule, type Fault, type Schedule } from './schedule.ts';
 import { printTimeline } from './timeline.ts';
 
-/** After healing a ticket has a holder within its lease and acquire-after; this is what the machine may add. */
+/** After healing a ticket has a holder within its lease and the wait for stops; this is what the machine may add. */
 const MACHINE_MS = 60_000;
 
-/** Runs it to the end. Rejects with the schedule, all violations and the timeline when anything is not as promised. */
-export const runSchedule = async (schedule: Schedule): Promise<void> => {
+/** The default of `maxtimeskew`. */
+const MAX_TIME_SKEW_SECS = 600;
+
+/** Runs it to the end and returns the excused overlaps. Rejects with the schedule, all violations and the timeline when anything is not as promised. */
+export const runSchedule = async (schedule: Schedule): Promise<readonly Overlap[]> => {
   const ring = await startChaosRing(schedule.ring);
   const problems: string[] = [];
+  const outages: Outage[] = [];
   try {
     const first = await firstGrant(ring, schedule.firstHolder);
     if (first !== null) problems.push(first);
-    await doAll(ring, schedule);
+    await doAll(ring, schedule, outages);
     await healAll(ring);
     problems.push(...(await findDeadness(ring)));
   } catch (error) {
     problems.push(error instanceof Error ? error.message : String(error));
   }
   try {
-    const evidence = await ring.evidence();
-    problems.push(...findViolations(evidence));
-    if (problems.length === 0) return;
+    const evidence = { ...(await ring.evidence()), outages };
+    // Violations come first, because a failure that begins with a timeout is retried.
+    problems.unshift(...findViolations(evidence));
+    if (problems.length === 0) return findOverlaps(evidence);
     const timeline = printTimeline(evidence, ring.members);
     throw new Error([...problems, describeSchedule(schedule), ...timeline].join('\n'));
   } finally {
@@ -51,39 +57,83 @@ export const firstGrant = async (ring: ChaosRing, site: string): Promise<string 
 };
 
 /** Does everything at its time, and resolves when the last of it is over. */
-const doAll = async (ring: ChaosRing, { planned, untilMs }: Schedule): Promise<void> => {
-  const overlaps = makeOverlaps(ring);
+const doAll = async (
+  ring: ChaosRing,
+  { planned, untilMs }: Schedule,
+  outages: Outage[],
+): Promise<void> => {
+  const cuts = makeCuts(ring);
   const end = new AbortController();
   const timer = setTimeout(() => end.abort(), untilMs);
   await Promise.all(
     planned.map(async ({ atMs, fault }) => {
       await sleep(atMs);
-      await doFault(ring, overlaps, fault, end.signal);
+      const fromMs = Date.now();
+      await doFault(ring, cuts, fault, end.signal);
+      const toMs = Date.now();
+      outages.push(...silencedBy(ring, fault).map(([from, to]) => ({ from, to, fromMs, toMs })));
     }),
   );
   clearTimeout(timer);
 };
 
 /** How many faults that are under way hold a direction of a link cut, or a member down. */
-interface Overlaps {
+interface Cuts {
   cut(from: string, to: string, isCut: boolean): void;
 }
 
-const makeOverlaps = (ring: ChaosRing): Overlaps => {
-  const cuts = new Map<string, number>();
+const makeCuts = (ring: ChaosRing): Cuts => {
+  const counts = new Map<string, number>();
   return {
     cut: (from, to, isCut) => {
       const key = `${from} ${to}`;
-      const count = (cuts.get(key) ?? 0) + (isCut ? 1 : -1);
-      cuts.set(key, count);
+      const count = (counts.get(key) ?? 0) + (isCut ? 1 : -1);
+      counts.set(key, count);
       ring.lab.setLink(from, to, { isCut: count > 0 });
     },
   };
 };
 
+type Direction = readonly [from: string, to: string];
+
+const directionsBetween = (
+  senders: readonly string[],
+  receivers: readonly string[],
+): readonly Direction[] => senders.flatMap((from) => receivers.map((to) => [from, to] as const));
+
+/** The directions in which messages may be lost, late or refused while the fault lasts. */
+const silencedBy = ({ members, plan }: ChaosRing, fault: Fault): readonly Direction[] => {
+  const all = members.map(({ name }) => name);
+  const around = (member: string): readonly Direction[] => [
+    ...directionsBetween([member], all),
+    ...directionsBetween(all, [member]),
+  ];
+  switch (fault.kind) {
+    case 'kill':
+    case 'pause':
+      return around(fault.member);
+    case 'clock':
+      return plan.hasKey && Math.abs(fault.offsetSecs) > MAX_TIME_SKEW_SECS
+        ? around(fault.member)
+        : [];
+    case 'cut':
+      return [
+        ...directionsBetween(fault.from, fault.to),
+        ...(fault.isBothWays ? directionsBetween(fault.to, fault.from) : []),
+      ];
+    case 'weather': {
+      const { lossShare = 0, holdShare = 0, delayMs = [0, 0] } = fault.conditions;
+      return lossShare + holdShare + delayMs[1] > 0 ? directionsBetween(all, all) : [];
+    }
+    case 'grant':
+    case 'revoke':
+      return [];
+  }
+};
+
 const doFault = async (
   ring: ChaosRing,
-  overlaps: Overlaps,
+  cuts: Cuts,
   fault: Fault,
   end: AbortSignal,
 ): Promise<void> => {
@@ -93,17 +143,17 @@ const doFault = async (
     case 'kill':
       await ring.member(fault.member).killDaemon();
       await lasting();
-      return ring.member(fault.member).start();
+      await ring.member(fault.member).start();
+      return ring.member(fault.member).untilServing();
     case 'pause':
       ring.member(fault.member).stop();
       await lasting();
       return ring.member(fault.member).resume();
     case 'cut': {
-      const directions = fault.from.flatMap((from) => fault.to.map((to) => [from, to] as const));
-      const turned = fault.isBothWays ? directions.map(([a, b]) => [b, a] as const) : [];
-      for (const [from, to] of [...directions, ...turned]) overlaps.cut(from, to, true);
+      const directions = silencedBy(ring, fault);
+      for (const [from, to] of directions) cuts.cut(from, to, true);
       await lasting();
-      for (const [from, to] of [...directions, ...turned]) overlaps.cut(from, to, false);
+      for (const [from, to] of directions) cuts.cut(from, to, false);
       return;
     }
     case 'weather':
@@ -121,7 +171,7 @@ const doFault = async (
       return ring.member(fault.member).setClockOffset(0);
     case 'grant':
     case 'revoke':
-      await ring.ask(fault.kind, fault.site, fault.forMs);
+      await ring.ask(fault.kind, fault.site, { limitMs: fault.forMs });
   }
 };
 
@@ -152,7 +202,7 @@ const findDeadness = async (ring: ChaosRing): Promise<readonly string[]> => {
   if (agreed.startsWith('10.')) return [];
   const [site] = ring.sites;
   if (site === undefined) return [];
-  const { outcome, text } = await ring.ask('grant', site.name, MACHINE_MS);
+  const { outcome, text } = await ring.ask('grant', site.name, { limitMs: MACHINE_MS });
   if (outcome !== 'done') return [`a healed ring did not grant: ${outcome}, ${text}`];
   await waitForAgreement(ring, false);
   return [];

@@ -2,7 +2,7 @@
 // the processes of a run interleave is up to the machine; the schedule and the draws of each link are not.
 import { seededRandom, type Random } from '../../../core/base/random.ts';
 import type { LinkConditions } from '../../lab/frame-hub.ts';
-import type { RingPlan } from './chaos-ring.ts';
+import type { RingPlan, StopPlan } from './chaos-ring.ts';
 
 /** One thing that is done; what lasts ends after `forMs`, what is restarted comes back then. */
 export type Fault =
@@ -48,6 +48,12 @@ export interface Schedule {
 export type RingSize = 3 | 5;
 
 const FAULTY_MS = 9000;
+/** The slowest stops take longer than the timeouts of the quickest, so a successor must not wait for its own stop time. */
+const STOPS: readonly StopPlan[] = [
+  { takesMs: 0, timeoutMs: 2000 },
+  { takesMs: 150, timeoutMs: 2000 },
+  { takesMs: 3000, timeoutMs: 5000 },
+];
 const kinds = ['kill', 'pause', 'cut', 'weather', 'clock', 'operator'] as const;
 type Kind = (typeof kinds)[number];
 
@@ -90,8 +96,8 @@ const drawRing = (
     arbitratorCount,
     expireMs: oneOf(random, [2000, 2500, 3000]),
     timeoutMs: oneOf(random, [120, 200]),
-    acquireAfterMs: oneOf(random, [0, 500, 1000]),
-    stopMs: oneOf(random, [0, 50, 150]),
+    acquireAfterMs: oneOf(random, [null, null, null, 0, 500, 1000]),
+    stops: Array.from({ length: size - arbitratorCount }, () => oneOf(random, STOPS)),
     hasKey: random.next() < 0.75,
     hasSteppedClocks,
   };
@@ -176,7 +182,7 @@ const oneOf = <T>(random: Random, choices: readonly T[]): T => {
 /** One line a fault, for people. */
 export const describeSchedule = ({ seed, ring, firstHolder, planned }: Schedule): string =>
   [
-    `seed ${String(seed)}: ${String(ring.siteCount)} sites, ${String(ring.arbitratorCount)} arbitrators, expire ${String(ring.expireMs)} ms, timeout ${String(ring.timeoutMs)} ms, acquire-after ${String(ring.acquireAfterMs)} ms, stops ${String(ring.stopMs)} ms, ${ring.hasKey ? 'with' : 'without'} key, first at ${firstHolder}`,
+    `seed ${String(seed)}: ${String(ring.siteCount)} sites, ${String(ring.arbitratorCount)} arbitrators, expire ${String(ring.expireMs)} ms, timeout ${String(ring.timeoutMs)} ms, acquire-after ${ring.acquireAfterMs === null ? 'not set' : `${String(ring.acquireAfterMs)} ms`}, stops ${ring.stops.map(({ takesMs }) => takesMs).join('/')} ms, ${ring.hasKey ? 'with' : 'without'} key, first at ${firstHolder}`,
     ...planned.map(
       ({ atMs, fault }) => `  ${String(atMs).padStart(5)} ms  ${describeFault(fault)}`,
     ),

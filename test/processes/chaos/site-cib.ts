@@ -9,6 +9,8 @@ export interface SiteCibPlan {
   readonly folder: string;
   readonly ledger: string;
   readonly stopMs: number;
+  /** Of each stop; default: 20 s. */
+  readonly stopTimeoutMs?: number;
   /** Default: `stop`. */
   readonly lossPolicy?: 'stop' | 'freeze';
 }
@@ -37,5 +39,5 @@ const primitive = (id: string, plan: Omit<SiteCibPlan, 'node'>): string => {
     <instance_attributes id="${id}-p">${pairs.join('')}</instance_attributes>
     <operations><op id="${id}-m" name="monitor" interval="2s" timeout="20s"/>
       <op id="${id}-s" name="start" interval="0" timeout="20s"/>
-      <op id="${id}-t" name="stop" interval="0" timeout="20s"/></operations></primitive>`;
+      <op id="${id}-t" name="stop" interval="0" timeout="${String((plan.stopTimeoutMs ?? 20_000) / 1000)}s"/></operations></primitive>`;
 };

@@ -1,6 +1,16 @@
 // From the evidence of one site: when it had the ticket, and when what depends on it ran.
 import type { LedgerLine, SiteEvidence } from './evidence.ts';
 
+/** Times of files come from a clock that ticks every few milliseconds. */
+export const GRANULARITY_MS = 10;
+
+/** How long the machine may take from a decision to the first line of the agent that carries it out. */
+export const LAUNCH_MS = 400;
+
+/** By how much the end of a tenure may be seen late. This is an error of measurement: it never excuses an overlap of runs. */
+export const toleranceOf = ({ endedBy }: Tenure): number =>
+  endedBy === 'guard' ? LAUNCH_MS : GRANULARITY_MS;
+
 /**
  * A span in which a site had the ticket: from the commit of the grant to that of the revoke, or to the first stop that
  * follows from it, because the disk may take its time. Where the daemon is dead

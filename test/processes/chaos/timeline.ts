@@ -1,6 +1,6 @@
 // What happened, in order, for people who look into a failure.
 import type { ChaosMember } from './chaos-ring.ts';
-import { clockText } from './checker.ts';
+import { clockText } from './span-text.ts';
 import type { Evidence } from './evidence.ts';
 
 interface Entry {
@@ -10,7 +10,7 @@ interface Entry {
 
 /** One line an event: what was done, what was stored, what agents did, and what daemons logged. */
 export const printTimeline = (
-  evidence: Evidence,
+  evidence: Pick<Evidence, 'sites' | 'requests'>,
   members: readonly Pick<ChaosMember, 'name' | 'log'>[],
 ): readonly string[] => {
   const seen = evidence.sites.flatMap(({ site, stored, life, ledger }): readonly Entry[] => [
