@@ -26,7 +26,7 @@ import type {
   MemberPorts,
   TicketCommit,
 } from '../ring/member/ports.ts';
-import { marginAfterCommit } from '../ring/ticket/commit-margin.ts';
+import { marginAfterCommit } from '../ring/member/commit-margin.ts';
 import { onDatagram } from '../ring/member/receive.ts';
 import { bootEntry, ticketEntries, ticketEntry } from '../ring/member/journal-entry.ts';
 import { reloadObstacles, type NewConfiguration } from '../ring/member/reload.ts';

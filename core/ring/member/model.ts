@@ -12,7 +12,7 @@ import type { AuthKey } from '../wire/authentication.ts';
 import { type FreshnessMemory, emptyFreshness } from '../wire/replay-protection.ts';
 import type { RefusalReason, Shown } from '../wire/message.ts';
 import type { GeoAttribute } from './geo-attributes.ts';
-import { COMMIT_MARGIN_MS_INITIAL } from '../ticket/commit-margin.ts';
+import { COMMIT_MARGIN_MS_INITIAL } from './commit-margin.ts';
 import {
   UNSURE_LIST,
   countedFrom,

@@ -19,6 +19,8 @@ export interface Peer {
   readonly freshness: FreshnessMemory;
   /** Its last authentic packet carried the mark of geobooth, so it keeps R1 and R2. */
   isMarked: boolean;
+  /** Its last ack had no handover block: it runs booth or an earlier release, which never pause a failover. */
+  ignoresDeclarations: boolean;
   /** It has asked for a report since its last packet; only geobooth does that. */
   hasAskedForReport: boolean;
   /** Its last authentic packet was signed with the present key; counts while a new one is rolled out. */
@@ -56,6 +58,7 @@ export const newPeer = (member: RingMember): Peer => ({
   refused: new Map(),
   freshness: emptyFreshness(),
   isMarked: false,
+  ignoresDeclarations: false,
   hasAskedForReport: false,
   hasNewKey: false,
   shown: null,

@@ -75,7 +75,10 @@ function deliver(
   const { config } = member.setup;
   const { ticket, validFor, leaseUnit, handover, ...rest } = message;
   const slot = member.tickets.get(ticket);
-  if (slot === undefined) return [];
+  const peer = member.peers.get(message.from);
+  if (slot === undefined || peer === undefined) return [];
+  if (message.command === 'ack' && slot.config.mode === 'automatic')
+    peer.ignoresDeclarations = handover === undefined;
   // Members may use different units during a change of booth.conf; a promise must not become too short (R2).
   const validForMs = msOfValidFor(validFor, leaseUnit ?? config.leaseUnit);
   const fields = { validForMs, ...rest };

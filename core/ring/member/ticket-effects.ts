@@ -79,6 +79,10 @@ function commitOf({ member, moment, slot }: Translation, commit: CommitEffect): 
   const promise = commit.owner === OWNER_NOBODY ? null : slot.state.promise;
   const until = commit.leaseUntil ?? promise?.until ?? moment.now;
   const expiresMs = moment.epochMs + msBetween(moment.now, until);
+  // Another site may take over then, so the guard must stop the resources even in maintenance mode.
+  const isPauseIgnored =
+    commit.stopMs === Infinity &&
+    [...member.peers.values()].some((peer) => peer.ignoresDeclarations);
   return {
     kind: 'commit',
     ticket,
@@ -92,7 +96,7 @@ function commitOf({ member, moment, slot }: Translation, commit: CommitEffect): 
       configName: member.setup.config.name,
       leaseUntil: commit.leaseUntil,
       ...(commit.stopAt === null ? {} : { stopAt: commit.stopAt }),
-      ...(commit.stopMs === null ? {} : { declaredStopMs: commit.stopMs }),
+      ...(commit.stopMs === null || isPauseIgnored ? {} : { declaredStopMs: commit.stopMs }),
     },
   };
 }

@@ -37,7 +37,7 @@ import { startRound } from './round.ts';
 import { dropOwnPromise } from './lease-expiry.ts';
 import { commitRevoke } from './commit-to-cluster.ts';
 import { assumeLease, assumedOverrunMs, lastLedTerm, pausedBy } from './gate.ts';
-import { reasonText } from './reason-text.ts';
+import { REASON_TEXTS } from './reason-text.ts';
 import { excludedBecause, jitterMs, planFailover } from './election-times.ts';
 
 /** A booth leader may count its lease up to 1 s longer than its followers do. */
@@ -137,7 +137,7 @@ function startElection(turn: Turn, reason: Reason): void {
     },
     round: null,
   });
-  turn.why = reasonText(reason);
+  turn.why = REASON_TEXTS[reason];
   persist(turn);
   broadcast(turn, voteRequest(turn, reason));
   evaluateElection(turn);

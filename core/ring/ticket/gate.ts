@@ -11,12 +11,8 @@
 import type { MemberId } from '../../base/address.ts';
 import { type Instant, after, earlier, later, msBetween } from '../../base/instant.ts';
 import type { RingMember } from '../config/model.ts';
-import {
-  type Handover,
-  STATEMENTS_MAX,
-  type ServiceState,
-  type Statement,
-} from '../wire/handover.ts';
+import type { Handover, ServiceState, Statement } from '../wire/handover.ts';
+import { STATEMENTS_MAX } from '../wire/byte-layout.ts';
 import { MAX_DRIFT } from './clock-drift.ts';
 import { type Declaration, type Gate, declarationOf } from './declarations.ts';
 import type { PeerMessage } from './input.ts';
@@ -52,7 +48,7 @@ export function declare(turn: Turn): void {
   if (!isSite(context) || config.mode === 'manual') return;
   const known = declarationOf(state.gate, self.id);
   const next = ownStatement(turn, known);
-  const isNew = known === undefined || !isSameContent(known, next);
+  const isNew = !isSameContent(known, next);
   if (!isNew && (declareAgainAt(state, context) ?? Infinity) > now) return;
   const serial = next.serial + (isNew ? 1 : 0);
   keep(turn, [{ ...next, serial, until: after(now, config.timeoutMs), spanMs: 0 }]);
@@ -97,8 +93,8 @@ function ownState({ state, context }: Turn, known: Declaration | undefined): Ser
   return mayBeGranted(state) && !state.commit.hasStopped ? 'stopping' : 'stopped';
 }
 
-const isSameContent = (a: Statement, b: Statement): boolean =>
-  a.term === b.term && a.state === b.state && a.token === b.token && a.overrunMs === b.overrunMs;
+const isSameContent = (a: Statement | undefined, b: Statement): boolean =>
+  a?.term === b.term && a.state === b.state && a.token === b.token && a.overrunMs === b.overrunMs;
 
 /** What this member tells others with each message. */
 export function handoverOf(state: TicketState, context: TicketContext): Handover {
@@ -165,15 +161,10 @@ function replacement(
   const order = newerBy(told, known);
   const heard = { until: after(context.now, leftMs), spanMs: Math.max(0, leftMs), ...told };
   if (told.site === context.self.id) {
-    if (order < 0 || (order === 0 && known !== undefined && isSameContent(known, told)))
-      return null;
-    // This site has forgotten that declaration. It continues above its number, with what it knows itself.
-    return {
-      ...heard,
-      serial: told.serial + 1,
-      state: known?.state ?? 'unknown',
-      until: context.now,
-    };
+    if (order < 0 || (order === 0 && isSameContent(known, told))) return null;
+    // This site continues above the number that it has forgotten, with what it knows itself.
+    const own = { serial: told.serial + 1, state: known?.state ?? 'unknown', until: context.now };
+    return { ...heard, ...own };
   }
   if (known === undefined || order !== 0) return order > 0 ? heard : null;
   // A renewal keeps the number. Times that a leader passes on are ignored, or each echo would add its delay.
@@ -206,13 +197,10 @@ export function assumeLease(turn: Turn, until: Instant): void {
 }
 
 /** A site that declares nothing is assumed to need as long as the slowest site that does. */
-export const assumedOverrunMs = (
-  { declarations }: Gate,
-  { config }: Pick<Scene, 'config'>,
-): number =>
-  config.isAcquireAfterSet
-    ? config.acquireAfterMs
-    : Math.max(0, ...declarations.map((one) => one.overrunMs).filter(Number.isFinite));
+export function assumedOverrunMs(gate: Gate, { config }: Pick<Scene, 'config'>): number {
+  if (config.isAcquireAfterSet) return config.acquireAfterMs;
+  return Math.max(0, ...gate.declarations.map((one) => one.overrunMs).filter(Number.isFinite));
+}
 
 /** When the service has stopped at that site; -Infinity: there is nothing to wait for. */
 function endOf(one: Declaration, { gate, grantRequest }: TicketState, scene: Scene): number {
@@ -220,9 +208,8 @@ function endOf(one: Declaration, { gate, grantRequest }: TicketState, scene: Sce
     return -Infinity;
   if (one.state !== 'assumed') return one.overrunMs === Infinity ? Infinity : one.until;
   // A move has watched the stops of a site that cannot report them itself.
-  return grantRequest?.isHandedOver === true
-    ? -Infinity
-    : one.until + assumedOverrunMs(gate, scene);
+  if (grantRequest?.isHandedOver === true) return -Infinity;
+  return one.until + assumedOverrunMs(gate, scene);
 }
 
 const unnamedEnd = (gate: Gate, scene: Scene): number =>
@@ -242,10 +229,8 @@ export function waitAtGate(state: TicketState, scene: Scene): GateWait | null {
   const hasAnswered = ({ role, id }: RingMember): boolean =>
     role !== 'site' || round?.acked.includes(id) === true;
   const isKnown = grantRequest?.isHandedOver === true || scene.members.every(hasAnswered);
-  let [end, by]: [number, Declaration | null] = [
-    isKnown ? -Infinity : unnamedEnd(gate, scene),
-    null,
-  ];
+  let end = isKnown ? -Infinity : unnamedEnd(gate, scene);
+  let by: Declaration | null = null;
   for (const one of gate.declarations)
     if (endOf(one, state, scene) >= end) [end, by] = [endOf(one, state, scene), one];
   if (end <= scene.now) return null;
@@ -262,10 +247,8 @@ export const pausedBy = (state: TicketState, scene: Scene): Declaration | undefi
 /** This site holds the ticket and wants to start the service, but has not passed the gate with this lease. */
 export function isAtGate(state: TicketState): boolean {
   const { role, lease, gate, commit, isSteppingDown, revokeRequest } = state;
-  const isWanted = role === 'leader' && !isSteppingDown && revokeRequest === null;
-  return (
-    isWanted && lease !== null && gate.clearedTerm < lease.since && commit.wanted !== 'granted'
-  );
+  if (role !== 'leader' || isSteppingDown || revokeRequest !== null) return false;
+  return lease !== null && gate.clearedTerm < lease.since && commit.wanted !== 'granted';
 }
 
 /** True: the holder may run the service. It passes the gate once for each unbroken lease, just after a quorum has answered. */

@@ -45,7 +45,7 @@ export function stopBeforeTheEnd(turn: Turn): void {
   const leftMs = Math.round(lease.until - now);
   tell(turn, 'warning', {
     event: 'lease-running-out',
-    message: `no quorum renews the lease of this site: stopping the resources now, because another site may start them in ${(leftMs / 1000).toFixed(1)} s`,
+    message: `no quorum renews the lease of this site: revoking the ticket in the cluster now, so that its resources can stop before the lease ends in ${(leftMs / 1000).toFixed(1)} s`,
     fields: { leftMs, term: lease.term },
   });
   change(turn, { lease: { ...lease, stopAt: now } });

@@ -16,6 +16,7 @@ const EXPIRE_FACTOR_MAX = 100;
 
 /** At most this part of `expire` is kept free at the end of a lease for a slow cluster to revoke (R6). */
 export const COMMIT_MARGIN_MAX = 1 / 4;
+export const COMMIT_MARGIN_MS_MIN = 100;
 
 /** R1: counted from the first send of the round, never from its acks. */
 export const leaseEnd = (roundSentAt: Instant, config: Pick<TicketConfig, 'expireMs'>): Instant =>

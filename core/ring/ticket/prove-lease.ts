@@ -1,12 +1,12 @@
 /**
  * A holder that has reason to doubt its lease proves it: it renews at once, and keeps the ticket only if a quorum
- * acknowledges that within `timeout`. The reasons: this host stood still (`member/suspend-detection.ts`), or another member
- * names a newer holder or a later revoke. A healthy holder pays one more renewal, at most one a `timeout`.
+ * acknowledges that within `timeout`. The reasons: this host stood still (`member/suspend-detection.ts`), or a newer holder's
+ * message was refused because of its time. A healthy holder pays one more renewal, at most one a `timeout`.
  */
 import { after, earlier } from '../../base/instant.ts';
 import { isRightHere, yieldTo } from './follower.ts';
 import { lastLedTerm } from './gate.ts';
-import type { PeerMessage, RefusedClaim } from './input.ts';
+import type { RefusedClaim } from './input.ts';
 import { sendHeartbeat } from './leader-renewal.ts';
 import { termOfRight } from './lease-times.ts';
 import { planAfterLoss } from './lease-expiry.ts';
@@ -40,25 +40,6 @@ export function heedLaterHolder(turn: Turn): void {
   yieldTo(turn, gate.declarations.find((one) => one.term === ledTerm)?.site ?? null, ledTerm);
   planAfterLoss(turn, 'reacquire');
   persist(turn);
-}
-
-/** A revoke in a later term may be that of a site which held the ticket while this host was suspended. */
-export function heedLaterRevoke(turn: Turn, message: PeerMessage): void {
-  const { from, command, result, term, isMarked } = message;
-  const isRevoke =
-    command === 'revoke' || (command === 'rejected' && result === 'you-are-outdated');
-  if (!isMarked || !isRevoke || term <= termOfRight(turn.state)) return;
-  doubtLease(turn, `${nameOf(turn.context, from)} knows of a later revoke`);
-}
-
-/** Only a live promise names a leader in these messages, and the term excludes one that was there before. */
-export function heedNamedHolder(turn: Turn, message: PeerMessage): void {
-  const { from, command, leader, term, isMarked } = message;
-  if (!isMarked || leader === null || leader === turn.context.self.id) return;
-  if (command !== 'my-index' && command !== 'rejected' && command !== 'status') return;
-  if (term <= termOfRight(turn.state) || !isSiteId(turn.context, leader)) return;
-  const { context } = turn;
-  doubtLease(turn, `${nameOf(context, from)} has acknowledged ${nameOf(context, leader)} since`);
 }
 
 /**

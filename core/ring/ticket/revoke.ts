@@ -230,7 +230,7 @@ function acknowledge(turn: Turn, message: PeerMessage): void {
  * Ends an operator's grant that waits at the gate for a site which does not stop its resources. Other members know this site
  * as the holder already, so the ticket is revoked in the ring.
  */
-export function withdrawBlockedGrant(turn: Turn): void {
+export function withdrawGrant(turn: Turn): void {
   const { state, context } = turn;
   const { grantRequest } = state;
   const blocking = isAtGate(state) ? pausedBy(state, context) : undefined;

@@ -7,13 +7,7 @@
 import { type Instant, msBetween } from '../../base/instant.ts';
 import { unreachable } from '../../base/assert.ts';
 import { type TicketContext, MAX_TERM_JUMP, type Turn, answer, change, newTurn } from './turn.ts';
-import {
-  doubtLease,
-  heedLaterHolder,
-  heedLaterRevoke,
-  heedNamedHolder,
-  onRefusedClaim,
-} from './prove-lease.ts';
+import { doubtLease, heedLaterHolder, onRefusedClaim } from './prove-lease.ts';
 import type { TicketEffect } from './effect.ts';
 import { countRefusal, countVote, loseElection } from './election.ts';
 import { onLeaderMessage } from './follower.ts';
@@ -27,13 +21,7 @@ import { assertSound } from './invariants.ts';
 import { learnHolder } from './learn-holder.ts';
 import { onManualClaim } from './manual.ts';
 import { onOutdated } from './missed-revoke.ts';
-import {
-  finishRevoke,
-  onRevokeAck,
-  onRevokeRequest,
-  onRevoked,
-  withdrawBlockedGrant,
-} from './revoke.ts';
+import { finishRevoke, onRevokeAck, onRevokeRequest, onRevoked, withdrawGrant } from './revoke.ts';
 import { start } from './start-up.ts';
 import { onMyIndex, onStatus } from './status.ts';
 import { onRingChanged } from './member-list-handover.ts';
@@ -132,15 +120,12 @@ function onMessage(turn: Turn, message: PeerMessage): void {
     turn.effects.push({ kind: 'refused', from: message.from, reason: 'term-jump' });
     return;
   }
-  const isAutomatic = turn.context.config.mode === 'automatic';
-  if (isAutomatic) onHandover(turn, message);
-  heedNamedHolder(turn, message);
-  heedLaterRevoke(turn, message);
+  if (turn.context.config.mode === 'automatic') onHandover(turn, message);
   dispatch(turn, message);
   // Only acks and the declarations of other sites can open the gate.
   if (message.command !== 'ack' && message.command !== 'my-index') return;
   tryCommitGrant(turn);
-  withdrawBlockedGrant(turn);
+  withdrawGrant(turn);
 }
 
 function onHandover(turn: Turn, message: PeerMessage): void {

@@ -1,11 +1,10 @@
 /**
  * Calculates when a holder that cannot renew its lease begins to stop what runs under the ticket, so that everything has
- * stopped when another site may start it (R19), and how much time is missing where that is impossible.
+ * stopped when another site may start it (R19), and by how much the stops may overrun that.
  */
 import { type Instant, after, earlier, later } from '../../base/instant.ts';
 import type { TicketConfig } from '../config/model.ts';
-import { leaseSpanMs, renewalSpanMs, surrenderAt } from './lease-times.ts';
-import { COMMIT_MARGIN_MS_MIN } from './commit-margin.ts';
+import { COMMIT_MARGIN_MS_MIN, leaseSpanMs, renewalSpanMs, surrenderAt } from './lease-times.ts';
 import type { Lease, TicketState } from './state.ts';
 import { type TicketContext } from './turn.ts';
 import { MAX_DRIFT } from './clock-drift.ts';

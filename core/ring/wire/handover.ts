@@ -3,7 +3,7 @@
  * may still run (`ticket/gate.ts`). booth and earlier releases ignore everything after the ticket payload.
  */
 import { type MemberId, memberIdOf } from '../../base/address.ts';
-import { TICKET_MESSAGE_BYTES, viewOf } from './byte-layout.ts';
+import { STATEMENTS_MAX, TICKET_MESSAGE_BYTES, viewOf } from './byte-layout.ts';
 
 /**
  * What a site says of its service. `stuck`: a stop has failed or is overdue. `unknown`: the site has not read its cluster
@@ -49,8 +49,6 @@ const ROW_BYTES = 28;
 const [FLAG_SURE, FLAG_UNNAMED] = [0x1, 0x2];
 /** About 25 days. An overrun of this length stands for Infinity. */
 const SPAN_MS_MAX = 0x7fff_ffff;
-/** As many as fit into the largest datagram. */
-export const STATEMENTS_MAX = 30;
 
 export const handoverBytes = ({ statements }: Handover): number =>
   HEAD_BYTES + statements.length * ROW_BYTES;

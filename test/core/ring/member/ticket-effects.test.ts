@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { after } from '../../../../core/base/instant.ts';
 import { stepTicket } from '../../../../core/ring/member/run-ticket.ts';
-import { handlerRun } from '../../../../core/ring/member/ticket-effects.ts';
+import { handlerRun, translate } from '../../../../core/ring/member/ticket-effects.ts';
 import { ringConfig } from '../../../simulation/ring-config.ts';
 import { leading, openDesk } from './desk.ts';
 
@@ -31,4 +31,20 @@ test('a revoked ticket has expired in the cluster, although its lease had not', 
   expect(effects.filter(({ kind }) => kind === 'commit')).toMatchObject([
     { change: { granted: false, expiresEpochSecs: Math.round(moment().epochMs / 1000) } },
   ]);
+});
+
+test.each([
+  ['every member would pause a failover', false, Infinity],
+  ['a member would take the ticket over', true, undefined],
+])('whether a cluster that cannot stop may rely on a pause: %s', (_title, ignores, declared) => {
+  const { member, moment, id } = openDesk();
+  const slot = member.tickets.get('db');
+  const peer = member.peers.get(id('B'));
+  if (slot === undefined || peer === undefined) throw new Error('the ring has a ticket and a peer');
+  peer.ignoresDeclarations = ignores;
+  const { now } = moment();
+  const lease = { leaseUntil: now, stopAt: now, stopMs: Infinity };
+  const commit = { kind: 'commit', sequence: 1, granted: true, owner: id('A'), term: 3 } as const;
+  const [effect] = translate({ member, moment: moment(), slot }, { ...commit, ...lease });
+  expect(effect?.kind === 'commit' && effect.change.declaredStopMs).toBe(declared);
 });

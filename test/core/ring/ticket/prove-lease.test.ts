@@ -1,10 +1,9 @@
 /** R16: a holder that has reason to doubt its lease proves it, and loses nothing by that if a quorum is there. */
 import { expect, test } from 'vitest';
-import { type Bench, B, C, ackRound, bench, commits, granted, sent, startFresh } from './bench.ts';
+import { type Bench, C, ackRound, bench, commits, granted, sent, startFresh } from './bench.ts';
 
 const leftMs = (on: Bench): number => (on.state().lease?.until ?? 0) - on.nowMs();
 const stoodStill = { kind: 'stood-still', stoodMs: 30_000 } as const;
-const named = { command: 'rejected', request: 'heartbeat', result: 'term-still-valid' } as const;
 
 test('a quorum that acknowledges it in time gives it a whole lease again', () => {
   const on = granted();
@@ -35,25 +34,6 @@ test('at most one proof a timeout', () => {
   expect(on.give(stoodStill)).toEqual([]);
   on.wait(1000);
   expect(sent(on.give(stoodStill), 'heartbeat')).toHaveLength(1);
-});
-
-test('a member that has acknowledged another site since is a reason, one of an older term is none', () => {
-  const on = granted();
-  on.hear(C, { ...named, leader: B.id, term: 1, validForMs: 5000 });
-  expect(leftMs(on)).toBeGreaterThan(8000);
-  on.hear(C, { ...named, leader: B.id, term: 2, validForMs: 5000 });
-  expect(leftMs(on)).toBe(1100);
-});
-
-test.each([
-  { command: 'revoke' },
-  { command: 'rejected', request: 'req-vote', result: 'you-are-outdated' },
-] as const)('a revoke in a later term is a reason, one of the own term is none: %o', (told) => {
-  const on = granted();
-  on.hear(C, { ...told, term: 1 });
-  expect(leftMs(on)).toBeGreaterThan(8000);
-  on.hear(C, { ...told, term: 2 });
-  expect(leftMs(on)).toBe(1100);
 });
 
 test('a site without the ticket has nothing to prove', () => {

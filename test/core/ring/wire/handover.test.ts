@@ -4,12 +4,13 @@ import { describe, expect, test } from 'vitest';
 import { memberIdOf } from '../../../../core/base/address.ts';
 import {
   MAX_REQUEST_BYTES,
+  STATEMENTS_MAX,
   TRAILER_BYTES,
   viewOf,
 } from '../../../../core/ring/wire/byte-layout.ts';
 import { decodeDatagram } from '../../../../core/ring/wire/decode-datagram.ts';
 import { encodeRingMessage } from '../../../../core/ring/wire/encode.ts';
-import { type Handover, STATEMENTS_MAX } from '../../../../core/ring/wire/handover.ts';
+import type { Handover } from '../../../../core/ring/wire/handover.ts';
 import { fieldsForReleases, impliedHandover } from '../../../../core/ring/wire/undeclared.ts';
 
 const [A, B, C] = [memberIdOf(11), memberIdOf(12), memberIdOf(13)];
