@@ -73,6 +73,8 @@ export function reactToAnswer(
   if (answer.result === 'redirect') return reactToRedirect(asked, answer.leader);
   if (answer.reason === 'local-fail') return failedChange(withoutJournal(asked));
   if (answer.reason === 'step-down') return failedChange(withoutStop(asked));
+  if (answer.reason === 'ticket-lost' && answer.result === 'failed')
+    return failedChange(withoutMemory(asked));
   if (answer.reason === 'admin' && answer.result === 'failed')
     return failedChange(withoutRoom(asked));
   if (answer.result === 'overgrant') return failedChange(heldText(asked, answer));
@@ -149,7 +151,13 @@ function heldText({ ticket }: AskedChange, { holder, site }: HeardAnswer): strin
 }
 
 const withoutStop = ({ ticket }: AskedChange): string =>
-  `grant of ticket "${ticket}" failed: another site has lost the ticket, but its resources do not stop there; "geo booth ticket explain ${ticket}" names them; stop them, or use -F to start them here nevertheless`;
+  `grant of ticket "${ticket}" failed: another site has lost the ticket, but its resources do not stop there (a failed stop, maintenance mode or an unmanaged resource); "geo booth ticket explain ${ticket}" names the site; ${FORCE_ADVICE}`;
+
+const withoutMemory = ({ ticket }: AskedChange): string =>
+  `grant of ticket "${ticket}" failed: another site does not answer, and too many members have lost their journals to know how long its resources may run; ${FORCE_ADVICE}`;
+
+const FORCE_ADVICE =
+  'make sure that they have stopped, then repeat the grant with -F (geo: --force)';
 
 const withoutRoom = ({ ticket }: AskedChange): string =>
   `grant of ticket "${ticket}" refused: the site holds as many tickets as its cluster can revoke within one lease; grant it to another site, or raise expire in booth.conf`;

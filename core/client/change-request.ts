@@ -4,7 +4,7 @@
  *
  * Differs from booth: waiting has a limit. Without `-w`, a site that falls silent after it accepted the
  * request ends the command as "not decided"; with `-w`, the client waits as long as a lease and its
- * acquire-after can last.
+ * acquire-after can last, plus any wait that the site announces.
  */
 import type { MemberId } from '../base/address.ts';
 import type { Problem, Result } from '../base/problem.ts';
@@ -79,13 +79,16 @@ async function converse(
 ): Promise<Exclude<ChangeReaction, { kind: 'wait' }>> {
   const asked: AskedChange = { ...question, ...question.options };
   const limits = silenceLimits(question, talk.config);
+  // The wait for the stops of another site can be much longer than the settings of the ticket suggest.
+  let announcedMs = 0;
   for (let interimAnswers = 0; ; interimAnswers += 1) {
-    const limitMs = interimAnswers === 0 ? limits.firstMs : limits.laterMs;
+    const limitMs = interimAnswers === 0 ? limits.firstMs : limits.laterMs + announcedMs;
     const answer = await talk.conversation.next(limitMs);
     if (!answer.ok) return failureOf(answer.error, asked, interimAnswers);
     const heard = readAnswer(answer, talk);
     const reaction = reactToAnswer(asked, heard, { interimAnswers });
     if (reaction.kind !== 'wait') return reaction;
+    if (question.requestTimeoutMs === null) announcedMs = reaction.leftMs ?? 0;
     comment(reaction.comment, reaction.leftMs);
   }
 }

@@ -30,9 +30,11 @@ export function wordsOf(ticket: Readiness['tickets'][number], findings: Findings
   const { verdict, standing, standbySites } = ticket;
   const state = verdict?.state ?? 'unknown';
   if (state === 'starting' && isMoving(findings)) return { mark: '◆', word: 'moving' };
+  if (state === 'unknown' && findings.some((one) => one.state === 'failover-paused'))
+    return { mark: '▲', word: 'not failing over' };
   if (state === 'unknown' && standing === 'holder-silent' && standbySites.length > 0)
     return { mark: '▲', word: 'failing over' };
-  if (standing === 'held-twice') return { mark: '▲', word: 'held twice' };
+  if (standing === 'held-twice' && state === 'up') return { mark: '▲', word: 'held twice' };
   if (state === 'up' && verdict?.weight === 'error') return { mark: '▲', word: 'in danger' };
   return stateWords[state];
 }

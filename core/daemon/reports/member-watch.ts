@@ -1,5 +1,5 @@
 /**
- * Logs members that are lost or back, and tickets that have lost their holder, by the reports that members request from
+ * Logs members that are lost or back, and tickets that have no holder or two, by the reports that members request from
  * each other anyway.
  */
 import type { Member } from '../../ring/member/model.ts';
@@ -8,7 +8,7 @@ import type { ReportsDocument } from '../../ring/view/member-report.ts';
 import { ringState } from '../../ring/view/readiness.ts';
 import { newRingWatch, watchRing } from '../../ring/view/ring-watch.ts';
 import { ringDocument } from '../../ring/view/ring-view.ts';
-import { unheldEvent, unheldTickets } from '../../ring/view/unheld-tickets.ts';
+import { watchTickets, type TicketWatch } from '../../ring/view/ticket-watch.ts';
 import { heartbeatMs } from './peer-reports.ts';
 
 export interface MemberWatchOptions {
@@ -26,7 +26,7 @@ export function watchMembers(
   reports: () => ReportsDocument,
 ): () => void {
   let watch = newRingWatch;
-  let unheld: ReadonlySet<string> = new Set();
+  let tickets: TicketWatch = new Map();
   let timer: NodeJS.Timeout;
   const lookLater = (): void => {
     timer = setTimeout(look, heartbeatMs(member)).unref();
@@ -39,10 +39,9 @@ export function watchMembers(
     const delayMs = HEARTBEATS * heartbeatMs(member);
     const found = watchRing(watch, ring, moment, { delayMs, formatTime });
     ({ watch } = found);
-    for (const event of found.events) log.write(event);
-    const before = unheld;
-    unheld = unheldTickets(sight, ring);
-    for (const ticket of unheld) if (!before.has(ticket)) log.write(unheldEvent(ticket));
+    const ofTickets = watchTickets(tickets, sight, ring);
+    tickets = ofTickets.watch;
+    for (const event of [...found.events, ...ofTickets.events]) log.write(event);
     lookLater();
   };
   lookLater();

@@ -149,12 +149,16 @@ const table = {
     inDefaults: 'ignored',
     help: 'how often the lease is renewed; by default half of expire',
   },
+  // Differs from booth: without `acquire-after`, a new holder waits for as long as the stops of the last holder may take beyond
+  // its lease; booth does not wait. So booth's own acceptance tests `failover`, `split_leader` and `split_edge` pass only with
+  // `acquire-after = 0`. No value skips the wait for a site that still runs the resources or cannot stop them.
+
   'acquire-after': {
     scope: 'ticket',
     value: { kind: 'span', minMs: 0, defaultMs: null },
     repeated: 'replaces',
     inDefaults: 'ignored',
-    help: 'extra wait after a lease has expired, before another site may start the resources; by default what their stops need beyond the lease, at most expire',
+    help: 'how long another site waits after the lease of a silent holder before it starts the resources; by default what the stops of that holder need beyond the lease; no wait follows a confirmed stop',
   },
   'before-acquire-handler': {
     scope: 'ticket',
@@ -175,7 +179,7 @@ const table = {
     value: { kind: 'words', words: ['automatic', 'manual'], byDefault: 'automatic' },
     repeated: 'replaces',
     inDefaults: 'inherited',
-    help: 'manual: only operators grant and revoke the ticket, without lease and election',
+    help: 'manual: only operators grant and revoke the ticket, without lease, election and quorum',
   },
   weights: {
     scope: 'ticket',

@@ -8,6 +8,7 @@ import {
   heldBy,
   isLossKnown,
   isUnbroken,
+  reasonIn,
   standingIn,
   termIn,
   textIn,
@@ -28,6 +29,8 @@ export interface TicketView {
   readonly ending: Ending | null;
   /** The last failed request. Its repetition with the same result is not recorded again. */
   readonly lastFailure: string | null;
+  /** A record says already that this manual ticket is held twice. */
+  readonly isHeldTwice: boolean;
 }
 
 interface Election {
@@ -68,6 +71,7 @@ export const newTicketView: TicketView = {
   election: { reason: 'none', candidate: null },
   ending: null,
   lastFailure: null,
+  isHeldTwice: false,
 };
 
 /** Applies an old record, so that after a restart the view continues where the history ended. */
@@ -118,6 +122,10 @@ export function observe(view: TicketView, observed: Observed): Observation {
       return onMoved(view, observed, 'drill');
     case 'revoke-not-stored':
       return onUnstoredRevoke(view, observed);
+    case 'held-once':
+      return only({ ...view, isHeldTwice: false });
+    case 'held-twice':
+      return view.isHeldTwice ? only(view) : onSecondGrant(view, observed);
     case 'granted-twice':
       return onSecondGrant(view, observed);
     default:
@@ -232,7 +240,8 @@ function onUnstoredRevoke(view: TicketView, observed: Observed): Observation {
 function onSecondGrant(view: TicketView, observed: Observed): Observation {
   const draft = draftOf(observed, 'grant', textIn(observed.event.fields, 'site'));
   const why = reasonIn(observed.event);
-  return { view, drafts: [{ ...draft, by: 'operator', isForced: true, why }] };
+  const drafts = [{ ...draft, by: 'operator', isForced: true, why }];
+  return { view: { ...view, isHeldTwice: true }, drafts };
 }
 
 /** The other members have confirmed that the last holder has lost the ticket. */
@@ -259,7 +268,7 @@ function onState(view: TicketView, observed: Observed): Observation {
   const settled = { ...newTicketView, standing: next };
   switch (next.kind) {
     case 'held': {
-      const before = standing.kind === 'held' ? [lossOf(known, observed, standing)] : [];
+      const before = lossBeforeGrant(known, observed);
       const grant = grantOf(known, observed, next.site);
       // The grant that failed here names the site that was faster.
       return {
@@ -279,6 +288,12 @@ function onState(view: TicketView, observed: Observed): Observation {
       return standing.kind === 'held' ? onNoHolder(known, observed, standing) : only(known);
   }
 }
+
+/** A manual ticket has no lease to lose: its last holder keeps it until an operator revokes it there. */
+const lossBeforeGrant = (view: TicketView, observed: Observed): readonly HistoryDraft[] =>
+  view.standing.kind === 'held' && observed.event.fields['mode'] !== 'manual'
+    ? [lossOf(view, observed, view.standing)]
+    : [];
 
 function onStillHeld(view: TicketView, observed: Observed, before: Held, now: Held): Observation {
   const { site } = now;
@@ -382,10 +397,4 @@ const waitingAsk = ({ ask }: TicketView): Ask | null => (ask?.isBegun === false 
 function askerOf({ announced }: TicketView, { client }: Observed): string {
   if (announced !== null && announced.client === client) return announced.by;
   return client === null ? 'operator' : `operator at ${client}`;
-}
-
-/** The message without the ticket name, because the record has the name in a field. */
-function reasonIn({ message, fields }: LogEvent): string {
-  const prefix = `${textIn(fields, 'ticket') ?? ''}: `;
-  return message.startsWith(prefix) ? message.slice(prefix.length) : message;
 }

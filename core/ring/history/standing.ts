@@ -1,4 +1,4 @@
-/** Reads from a log event which site holds a ticket, as far as this member knows. */
+/** Reads the log events of a ticket: which site holds it as far as this member knows, in which term, and why. */
 import type { LogEvent } from '../../base/log-event.ts';
 
 export interface Observed {
@@ -68,4 +68,10 @@ export function termIn(fields: LogEvent['fields']): number | null {
 export function textIn(fields: LogEvent['fields'], name: string): string | null {
   const value = fields[name];
   return typeof value === 'string' ? value : null;
+}
+
+/** The message without the ticket name, because the record has the name in a field. */
+export function reasonIn({ message, fields }: LogEvent): string {
+  const prefix = `${textIn(fields, 'ticket') ?? ''}: `;
+  return message.startsWith(prefix) ? message.slice(prefix.length) : message;
 }

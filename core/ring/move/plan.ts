@@ -10,7 +10,7 @@ import { untiedHere } from '../view/tied-resources.ts';
 import { untriedHandler } from '../view/untried-handler.ts';
 import { UNMANAGED } from '../view/status-headline.ts';
 import type { MoveOrder, Sight, SiteSight } from './model.ts';
-import { TEMPORARY, waitsOf } from './voters.ts';
+import { isTemporary, waitsOf } from './voters.ts';
 
 export interface MovePlan {
   /** Empty: the move can begin. */
@@ -173,8 +173,9 @@ function obstaclesOf(order: MoveOrder, { holder, from, to }: Seen): readonly Obs
   found.push(...harshLoss(order, from, to.ticket));
   const hasWork = from.kind === 'report' && from.ticket.resources.length > 0;
   const isFor = ({ code }: Obstacle): boolean =>
-    (hasWork || code !== NOTHING_TIED) && code !== NOT_BY_ITSELF && !TEMPORARY.includes(code);
-  return [...found, ...to.ticket.obstacles.filter(isFor).map((one) => withRemedy(one, order.to))];
+    (hasWork || code !== NOTHING_TIED) && code !== NOT_BY_ITSELF;
+  const lasting = to.ticket.obstacles.filter((one, _, all) => isFor(one) && !isTemporary(one, all));
+  return [...found, ...lasting.map((one) => withRemedy(one, order.to))];
 }
 
 /** What home neither stops nor may leave running: it would run at two sites. */

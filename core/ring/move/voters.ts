@@ -2,10 +2,12 @@
  * Finds out whether the ring could grant a ticket to the target of a move right now. If it could not, the move waits
  * while the service still runs.
  */
+import { waitCause } from '../view/gate-text.ts';
+import type { Obstacle } from '../view/member-report.ts';
 import type { MoveOrder, Sight, SiteSight } from './model.ts';
 
 /** Obstacles that a member overcomes without an operator, soon after its start. */
-export const TEMPORARY: readonly string[] = ['abstaining', 'cluster-unread'];
+const TEMPORARY: readonly string[] = ['abstaining', 'cluster-unread'];
 /** Obstacles with which a member does not vote. */
 const NOT_VOTING: readonly string[] = ['abstaining', 'journal-unusable', 'ticket-frozen'];
 
@@ -14,7 +16,11 @@ type Seen = Pick<Sight, 'from' | 'to' | 'others' | 'quorum'>;
 /** What the move has to wait for before it stops anything; empty: nothing. */
 export function waitsOf(order: MoveOrder, seen: Seen): readonly string[] {
   const { from, to, others, quorum } = seen;
-  const atTarget = reasonsIn(to, TEMPORARY).map((reason) => `${order.to} is not ready: ${reason}`);
+  const startWait = to.kind === 'report' ? to.ticket.startWait : undefined;
+  const atTarget = [
+    ...reasonsIn(to, TEMPORARY).map((reason) => `${order.to} is not ready: ${reason}`),
+    ...(startWait === undefined ? [] : [waitCause(startWait)]),
+  ];
   // A site that does not answer is an obstacle, not a reason to wait.
   if (atTarget.length > 0 || to.kind === 'silent' || from.kind === 'silent') return atTarget;
   const members = [{ address: order.from, seen: from }, ...others];
@@ -26,6 +32,12 @@ export function waitsOf(order: MoveOrder, seen: Seen): readonly string[] {
     `only ${String(voters)} members can vote for ${order.to}, ${String(quorum)} are needed (${reasons})`,
   ];
 }
+
+/** Whether the move waits for the end of this obstacle. A cluster that has only just started may fail to answer. */
+export const isTemporary = ({ code }: Obstacle, all: readonly Obstacle[]): boolean =>
+  TEMPORARY.includes(code) ||
+  (['cluster-unseen', 'cluster-slow'].includes(code) &&
+    all.some((one) => one.code === 'cluster-unread'));
 
 /** A booth daemon that answers also votes. */
 export const canVote = (seen: SiteSight): boolean =>

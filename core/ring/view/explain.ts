@@ -11,6 +11,7 @@ import {
   type Origin,
   type Readiness,
 } from './explanation.ts';
+import { overrunText, PAUSED, pauseText, startWaitText, waitAt } from './gate-text.ts';
 import { isTrouble, type Standing, type Trouble } from './named-state.ts';
 import { isRefused } from './own-fault.ts';
 import { mayRunText } from './without-quorum.ts';
@@ -183,6 +184,7 @@ function ticketState(
     ),
     ...atArbitrators,
     ...unevenlyTied(sites, ticket.ticket),
+    ...pauseFindings(ticket, ring.seen, standby),
     ...noStandby(sites, holder, standby),
     ...movesOf(ring.seen, ticket.ticket),
   ]);
@@ -192,7 +194,7 @@ function ticketState(
     standing,
     verdict,
     holder: ticket.leader,
-    summary: summaryOf(ticket, standing, { standby, hasQuorum, stopping, ring }),
+    summary: summaryOf(ticket, standing, { standby, hasQuorum, stopping, ring, holder }),
     ...unknownSince(standing, ring),
     standbySites: hasQuorum ? [...standby] : [],
   };
@@ -208,6 +210,17 @@ function ticketState(
     }),
     findings,
   };
+}
+
+function pauseFindings(
+  ticket: TicketDocument,
+  seen: readonly SeenMember[],
+  standby: readonly string[],
+): readonly Finding[] {
+  const text = pauseText({ ticket, seen, standby });
+  return text === null
+    ? []
+    : [finding('failover-paused', ticket.pause?.site ?? null, `${PAUSED}: ${text}`)];
 }
 
 /** To repeat a stop that has failed does not help a host that is to be switched off. */
@@ -239,7 +252,8 @@ function standingOf(
   if (ticket.frozen !== undefined) return 'frozen';
   if (ticket.claims.length > 1) return 'held-twice';
   if (ticket.state === 'granted') {
-    if (ticket.commitPendingMs !== null) return 'commit-pending';
+    if (ticket.commitPendingMs !== null || waitAt(holder, ticket) !== undefined)
+      return 'commit-pending';
     return holder?.isThere === false ? 'holder-silent' : 'held';
   }
   if (cutOff !== null) return 'holder-silent';
@@ -259,10 +273,11 @@ interface Successors {
   /** Sites that have lost the ticket and still stop its resources. */
   readonly stopping: readonly string[];
   readonly ring: RingState;
+  readonly holder: SeenMember | null;
 }
 
 function summaryOf(ticket: TicketDocument, standing: Standing, successors: Successors): string {
-  const { ticket: name, leader, leaseLeftMs, commitPendingMs, claims, mode } = ticket;
+  const { ticket: name, leader, leaseLeftMs, claims, mode } = ticket;
   const { hasQuorum, stopping, ring } = successors;
   const { cutOff } = ring;
   const holder = leader ?? 'nobody';
@@ -273,7 +288,7 @@ function summaryOf(ticket: TicketDocument, standing: Standing, successors: Succe
         ? `${name} is granted manually to ${holder}, until an operator revokes it`
         : `${name} is held by ${holder}; the lease expires in ${left} unless it is renewed${cutOff === null ? '' : `, which needs a quorum: ${cutOff.text}`}`;
     case 'commit-pending':
-      return `${name} was won by ${holder}; its resources start there in ${spanText(commitPendingMs ?? 0)}, after the previous holder has had time to stop them`;
+      return `${name} was won by ${holder}; ${pendingText(ticket, successors.holder)}`;
     case 'holder-silent':
       if (cutOff !== null) {
         const where =
@@ -282,7 +297,7 @@ function summaryOf(ticket: TicketDocument, standing: Standing, successors: Succe
       }
       return mode === 'manual'
         ? `${name} is granted manually to ${holder}, which is unreachable; no other site takes over automatically`
-        : `${name} was last held by ${holder}, which is unreachable; its lease expires in ${left} at the latest, then ${successorText(successors)}`;
+        : `${name} was last held by ${holder}, which is unreachable; its lease expires in ${left} at the latest, then ${successorText(ticket, successors)}`;
     case 'frozen':
       return `${name} is frozen at this member, so its holder is unknown here; to see it, ask another member`;
     case 'held-twice':
@@ -300,11 +315,22 @@ function summaryOf(ticket: TicketDocument, standing: Standing, successors: Succe
   }
 }
 
-function successorText({ standby, hasQuorum }: Successors): string {
+function pendingText(ticket: TicketDocument, holder: SeenMember | null): string {
+  const wait = waitAt(holder, ticket);
+  return holder === null || wait === undefined
+    ? `its resources start there in ${spanText(ticket.commitPendingMs ?? 0)}, after the previous holder has had time to stop them`
+    : `the service ${startWaitText(holder, ticket.ticket, wait)}`;
+}
+
+function successorText(
+  { pause, overrunMs }: TicketDocument,
+  { standby, hasQuorum }: Successors,
+): string {
+  if (pause !== undefined) return `no site takes over, because ${PAUSED}`;
   if (!hasQuorum) return 'no site can take over without a quorum';
   return standby.length === 0
     ? 'no other site is ready to take over'
-    : `${standby.join(' or ')} takes over`;
+    : `${standby.join(' or ')} takes over${overrunText(overrunMs)}`;
 }
 
 /** What keeps a site from taking or running the ticket, as the site itself reports it. */

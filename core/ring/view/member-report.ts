@@ -80,6 +80,28 @@ const Standby = Type.Object({
   }),
 });
 
+const StartWait = Type.Object(
+  {
+    site: orNull(
+      Type.String({
+        maxLength: 1000,
+        description: 'where the service may still run; null: at any site that does not answer',
+      }),
+    ),
+    cause: Type.Enum(['stopping', 'stuck', 'unread', 'silent', 'undeclared']),
+    leftMs: orNull(
+      Type.Number({
+        description: 'until the wait ends if that site says nothing more; null: it does not end',
+      }),
+    ),
+  },
+  {
+    description:
+      'what this site waits for before it starts the service; if another site holds the ticket, what a move would wait for',
+  },
+);
+export type StartWait = Static<typeof StartWait>;
+
 export const SiteTicketReport = Type.Object({
   ticket: Type.String({ maxLength: 63 }),
   isHeldHere: Type.Boolean(),
@@ -120,6 +142,13 @@ export const SiteTicketReport = Type.Object({
     }),
   ),
   standby: Type.Optional(Standby),
+  cannotStop: Type.Optional(
+    Type.String({
+      maxLength: 1000,
+      description: 'why the loss of the ticket would leave its resources running',
+    }),
+  ),
+  startWait: Type.Optional(StartWait),
 });
 export type SiteTicketReport = Static<typeof SiteTicketReport>;
 

@@ -169,7 +169,7 @@ export const troubles = {
   'stops-too-long': {
     weight: 'warning',
     means:
-      'resources of a site may need longer to stop than the lease leaves them: a failover waits for that, or starts them too early',
+      'resources of a site may need longer to stop than the lease leaves them: a failover waits for that, or starts them too early if `acquire-after` is too short',
   },
   'revoke-not-stored': {
     weight: 'error',
@@ -216,6 +216,16 @@ export const troubles = {
   },
   'cluster-slow': { weight: 'warning', means: 'the cluster takes too long to report its state' },
   'cluster-unseen': { weight: 'warning', means: 'the cluster does not report its state' },
+  'cluster-unread': {
+    weight: 'notice',
+    means:
+      'the daemon of a site has not read its cluster yet: it starts nothing, and a move to it waits',
+  },
+  'failover-paused': {
+    weight: 'warning',
+    means:
+      'a site cannot stop the resources of the ticket, or has failed to: no other site takes the ticket unless an operator forces a grant',
+  },
   'being-moved': { weight: 'notice', means: 'the ticket is being moved to another site' },
   'no-standby-site': { weight: 'error', means: 'no other site could take over' },
   'other-obstacle': {

@@ -1,7 +1,7 @@
 /** Chooses the one command that an operator should type next for a ticket, and where. */
 import type { CutOff } from './without-quorum.ts';
 import type { Explanation, Finding, Readiness } from './explanation.ts';
-import { ticketIn } from './member-report.ts';
+import { revokeSurplus, silentClaims } from './double-grant.ts';
 import type { SeenMember } from './reachability.ts';
 import type { TicketDocument } from './ring-documents.ts';
 import { FENCED, STUCK } from './status-headline.ts';
@@ -24,10 +24,12 @@ export interface StepFacts {
  * a remedy. It never suggests to grant a revoked ticket: somebody may have revoked it on purpose a moment ago.
  */
 export function nextStep(facts: StepFacts): Step {
-  const { ticket, about, findings, cutOff } = facts;
+  const { ticket, about, findings, seen, cutOff } = facts;
   const { ticket: name } = ticket;
-  if (about.standing === 'held-twice')
-    return { member: null, command: `geo booth ticket revoke ${name} ${earlierHolder(facts)}` };
+  if (about.standing === 'held-twice') {
+    const isPossible = silentClaims(ticket, seen).length === 0;
+    return isPossible ? { member: null, command: revokeSurplus(ticket, seen) } : null;
+  }
   // What still runs there may run twice.
   const fenced = findings.find(({ state, next }) => state === FENCED && next !== null);
   if (fenced !== undefined) return remedyIn([fenced]);
@@ -40,20 +42,6 @@ export function nextStep(facts: StepFacts): Step {
     return { member: cutOff.better, command: `geo booth ticket explain ${name}` };
   }
   return firstGrant(facts) ?? moveAway(facts) ?? remedyIn(findings);
-}
-
-/**
- * The site whose grant of a manual ticket is the older one, or a placeholder if that is unknown. Both holders must name
- * the same site: an operator who followed the advice of each would otherwise stop the service everywhere.
- */
-function earlierHolder({ ticket: { ticket, claims, leader, role }, seen }: StepFacts): string {
-  // A member that does not hold the ticket follows the newest grant.
-  if (role !== 'leader') return claims.find((claim) => claim !== leader) ?? 'SITE';
-  const holders = seen.filter(({ address }) => claims.includes(address));
-  const terms = holders.flatMap(({ report }) => ticketIn(report, ticket)?.manualTerm ?? []);
-  const oldest = holders.filter((_, index) => terms[index] === Math.min(...terms));
-  const isKnown = terms.length === holders.length && oldest.length < holders.length;
-  return (isKnown ? oldest[0]?.address : undefined) ?? 'SITE';
 }
 
 function firstGrant({ ticket, about, standby, findings }: StepFacts): Step {

@@ -4,6 +4,7 @@ import { writtenRecord, type HistoryRecord } from '../history/record.ts';
 import { capacityOf, fullBecause } from '../member/capacity.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { isGeobooth } from '../member/peer.ts';
+import { stopsOf } from '../member/run-ticket.ts';
 import { twinsText } from '../member/duplicate-member.ts';
 import { unfreezeCommand } from '../ticket/freeze-on-assertion.ts';
 import { grantCommand, helplessSite, unknownText } from '../ticket/lost-journal.ts';
@@ -20,6 +21,7 @@ import type {
   Obstacle,
   SiteTicketReport,
 } from './member-report.ts';
+import { startWaitOf } from './gate-view.ts';
 import { changeUnderWay } from './members-change.ts';
 import { isHeldHere } from './ring-view.ts';
 import { shortLease } from './short-lease.ts';
@@ -75,7 +77,7 @@ export function memberReport(member: Member, moment: Moment, around: Surrounding
 
 /** An arbitrator reports only the tickets for which it does not vote. */
 const isStoppedHere = ({ state }: TicketSlot, { now }: Moment): boolean =>
-  state.frozen !== null || helplessSite(state, now) !== null;
+  state.frozen !== null || isAbstaining(state, now) || helplessSite(state, now) !== null;
 
 const twinsHeard = ({ peers }: Member): readonly Obstacle[] =>
   [...peers.values()]
@@ -162,6 +164,7 @@ function ticketReport(
   return {
     ticket: name,
     isHeldHere: isHeld,
+    ...handoverReport(member, moment, slot),
     resources: resources.slice(0, RESOURCES_MAX),
     waitingFor: isHeld ? [] : waitingFor.slice(0, RESOURCES_MAX),
     ...(isStopping ? { longestStopMs } : {}),
@@ -169,6 +172,28 @@ function ticketReport(
     ...(short === null ? {} : { warnings: [short] }),
     ...(isHeld || unasked === undefined ? {} : { unaskedHandler: unasked.slice(0, MESSAGE_MAX) }),
     ...(standby === undefined ? {} : { standby }),
+  };
+}
+
+/** What others need to know to explain or plan a change of the holder. */
+function handoverReport(
+  member: Member,
+  moment: Moment,
+  slot: TicketSlot,
+): Pick<SiteTicketReport, 'manualTerm' | 'declaresStops' | 'cannotStop' | 'startWait'> {
+  const { state, config } = slot;
+  if (member.setup.self.role !== 'site') return {};
+  if (config.mode === 'manual') {
+    const { role, holder } = state;
+    const isHolder = role === 'leader' && holder.kind === 'member';
+    return { declaresStops: true, ...(isHolder ? { manualTerm: holder.term } : {}) };
+  }
+  const cannotStop = member.stops.get(config.name)?.cannotStop?.slice(0, MESSAGE_MAX);
+  const startWait = startWaitOf(member, slot, moment);
+  return {
+    declaresStops: true,
+    ...(cannotStop === undefined ? {} : { cannotStop }),
+    ...(startWait === null ? {} : { startWait }),
   };
 }
 
@@ -243,7 +268,17 @@ function ownObstacles(member: Member, { now }: Moment, slot: TicketSlot): readon
   const abstaining = isAbstaining(state, now)
     ? [{ code: 'abstaining', message: abstainingText(seconds) }]
     : [];
-  return [...journal, ...abstaining, ...revokeUnknown(member, now, slot), ...left, ...unmet];
+  const message = 'this site has not read its cluster yet, and starts nothing before that';
+  const isUnread = self.role === 'site' && stopsOf(member, config.name) === null;
+  const unread = isUnread ? [{ code: 'cluster-unread', message }] : [];
+  return [
+    ...journal,
+    ...abstaining,
+    ...unread,
+    ...revokeUnknown(member, now, slot),
+    ...left,
+    ...unmet,
+  ];
 }
 
 function revokeUnknown(
@@ -255,7 +290,7 @@ function revokeUnknown(
   const site = setup.config.members.find((one) => one.id === id)?.address.text;
   if (site === undefined) return [];
   const next = grantCommand(name, site);
-  const message = `${unknownText}: no site takes ${name} over; unless somebody revoked it on purpose, grant it: ${next}`;
+  const message = `${unknownText}: no site takes ${name} over; unless somebody revoked it on purpose, grant it: ${next}; if the last holder does not answer, make sure that nothing runs there, and add --force`;
   return [{ code: 'revoke-unknown', message, next }];
 }
 

@@ -27,6 +27,21 @@ export const TicketDocument = Type.Object(
     term: count,
     leaseLeftMs: orNull(spanMs),
     commitPendingMs: orNull(spanMs),
+    pause: Type.Optional(
+      Type.Object(
+        { site: Type.String(), cause: Type.Enum(['cannot-stop', 'stuck']) },
+        {
+          description:
+            'automatic failover is paused, because this site cannot stop the service or has failed to',
+        },
+      ),
+    ),
+    overrunMs: Type.Optional(
+      Type.Number({
+        description:
+          'how long a failover waits after the lease for the stops of the holder; absent: 0',
+      }),
+    ),
     abstainsMs: orNull(spanMs),
     frozen: Type.Optional(
       Type.Object(

@@ -3,6 +3,7 @@ import { msBetween } from '../../base/instant.ts';
 import type { MemberId } from '../../base/address.ts';
 import { pendingUntil, shownLeader } from '../member/booth-list-text.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
+import { failoverOf } from './gate-view.ts';
 import { changeUnderWay } from './members-change.ts';
 import { isGeobooth, refusalCounts, type Peer } from '../member/peer.ts';
 import { unfreezeCommand } from '../ticket/freeze-on-assertion.ts';
@@ -52,6 +53,7 @@ export function ticketDocument(member: Member, slot: TicketSlot, moment: Moment)
     leaseLeftMs:
       leader === null || config.mode === 'manual' ? null : leftMs(shown?.until ?? null, now),
     commitPendingMs: pending === null ? null : msBetween(now, pending),
+    ...failoverOf(member, slot, moment),
     ...absenceOf(slot, moment),
     failedElections: isStanding(member, slot, moment) ? state.failedElections : 0,
     claims: config.mode === 'manual' ? state.claims.map((id) => addressOf(member, id)) : [],

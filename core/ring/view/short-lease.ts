@@ -1,6 +1,6 @@
 /**
  * Warns of a ticket whose resources may need more time to stop than the lease leaves them (R19): another site waits for
- * that, or starts them too early.
+ * that, or starts them too early if `acquire-after` is too short.
  */
 import { formatSpan } from '../config/duration.ts';
 import type { TicketConfig } from '../config/model.ts';
@@ -13,16 +13,15 @@ export function shortLease(config: TicketConfig, longestStopMs: number): Obstacl
   const needed = config.mode === 'manual' ? null : missingTime(config, longestStopMs);
   if (needed === null) return null;
   const waitMs = overrunMs(config, longestStopMs);
-  const missing = missingTime({ ...config, acquireAfterMs: waitMs }, longestStopMs);
-  if (missing === null) {
+  if (!config.isAcquireAfterSet) {
     const remedy =
       needed.expireMs === null ? '' : `: expire = ${formatSpan(needed.expireMs)} avoids that`;
-    const message = `a failover of ${config.name} waits ${formatSpan(waitMs)} after the end of the lease, because its resources may need ${formatSpan(longestStopMs)} to stop${remedy}`;
+    const message = `if this site is lost, a failover of ${config.name} waits ${formatSpan(waitMs)} after the end of the lease, because its resources may need ${formatSpan(longestStopMs)} to stop${remedy}`;
     return { code: 'stops-too-long', message };
   }
-  const { missingMs, acquireAfterMs, expireMs } = missing;
+  const { missingMs, acquireAfterMs, expireMs } = needed;
   const shortMs = Math.ceil(missingMs / 1000) * 1000;
   const longer = expireMs === null ? '' : ` or expire = ${formatSpan(expireMs)}`;
-  const message = `the resources of ${config.name} may need ${formatSpan(longestStopMs)} to stop, and another site may start them up to ${formatSpan(shortMs)} before that: set acquire-after = ${formatSpan(acquireAfterMs)}${longer}`;
+  const message = `acquire-after is too short: the resources of ${config.name} may need ${formatSpan(longestStopMs)} to stop, and another site may start them up to ${formatSpan(shortMs)} before that; remove acquire-after, or set acquire-after = ${formatSpan(acquireAfterMs)}${longer}`;
   return { code: 'stops-too-long', message };
 }

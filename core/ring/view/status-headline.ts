@@ -3,6 +3,8 @@
  * over. Every surface shows this text. What another member may know better is called unknown.
  */
 import { mayRunText } from './without-quorum.ts';
+import { forcedGrant, overrunText, PAUSED, pauseText, startWaitText, waitAt } from './gate-text.ts';
+import { silentClaims } from './double-grant.ts';
 import type { Origin, Verdict, VerdictState } from './explanation.ts';
 import {
   furtherReason,
@@ -37,13 +39,7 @@ export function verdictOf(facts: VerdictFacts): Verdict {
   if (standing === 'frozen') {
     return unknown('this host takes no part in the ticket, because an internal check failed');
   }
-  if (standing === 'held-twice') {
-    return verdict(
-      'up',
-      'error',
-      `HELD TWICE: granted to ${ticket.claims.toSorted().join(' and ')}, so the service may run at each; revoke it at the site that must stop`,
-    );
-  }
+  if (standing === 'held-twice') return heldTwice(facts);
   const move = moveOf(facts);
   if (move !== null) {
     // Without what the step waits for, which may be many resources.
@@ -53,19 +49,48 @@ export function verdictOf(facts: VerdictFacts): Verdict {
   }
   const isHeard = holder?.isThere === true && (ring.ownFault === null || !isRefused(holder));
   if (isHeard) return atHolder(facts, holder);
-  if (ring.cutOff !== null) return unknown(`${ring.cutOff.text}; ${mayRunText(ring, ticket)}`);
-  if (holder !== null) {
-    const end = ticket.leaseLeftMs === null ? '' : ` in ${spanText(ticket.leaseLeftMs)}`;
-    const successor =
-      ticket.mode === 'manual'
-        ? manualTakeoverText(facts, holder)
-        : facts.standby.length === 0
-          ? 'no other site is ready to take it'
-          : `${facts.standby.join(' or ')} takes it when its lease ends${end}`;
-    const silence = hasNoDaemon(holder) ? ', but no daemon answers there' : ' and does not answer';
-    return unknown(`${holder.address} held it${silence}; ${successor}`, '');
+  const pause = pauseOf(facts);
+  if (ring.cutOff !== null) {
+    const paused = pause === null ? '' : `${PAUSED}, as last heard; `;
+    return unknown(`${paused}${ring.cutOff.text}; ${mayRunText(ring, ticket)}`);
   }
-  return heldByNobody(facts);
+  return holder === null ? heldByNobody(facts) : atSilentHolder(facts, holder);
+}
+
+function heldTwice(facts: VerdictFacts): Verdict {
+  const { ticket, ring, holder } = facts;
+  const silent = silentClaims(ticket, ring.seen);
+  if (holder?.isThere !== true || silent.length < ticket.claims.length - 1) {
+    const sites = ticket.claims.toSorted().join(' and ');
+    const text = `HELD TWICE: granted to ${sites}, so the service may run at each; revoke it at the site that must stop`;
+    return verdict('up', 'error', text);
+  }
+  const { state, weight, text } = serviceAt(
+    holder.address,
+    ticketIn(holder.report, ticket.ticket),
+    facts,
+  );
+  const warning = `also granted to ${silent.join(' and ')}, which does not answer and runs the service whenever it is up; as soon as it answers: geo booth ticket revoke ${ticket.ticket} ${silent[0] ?? ''}`;
+  return verdict(state, weight === 'error' ? weight : 'warning', `${text}; ${warning}`);
+}
+
+const pauseOf = ({ ticket, ring, standby }: VerdictFacts): string | null =>
+  pauseText({ ticket, seen: ring.seen, standby });
+
+function atSilentHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
+  const { ticket } = facts;
+  const pause = pauseOf(facts);
+  if (pause !== null) return unknown(`${PAUSED}: ${pause}`, '');
+
+  const end = ticket.leaseLeftMs === null ? '' : ` in ${spanText(ticket.leaseLeftMs)}`;
+  const successor =
+    ticket.mode === 'manual'
+      ? manualTakeoverText(facts, holder)
+      : facts.standby.length === 0
+        ? 'no other site is ready to take it'
+        : `${facts.standby.join(' or ')} takes it when its lease ends${end}${overrunText(ticket.overrunMs)}`;
+  const silence = hasNoDaemon(holder) ? ', but no daemon answers there' : ' and does not answer';
+  return unknown(`${holder.address} held it${silence}; ${successor}`, '');
 }
 
 /** The command is part of the text, and no next step: only an operator can know that the holder is down. */
@@ -74,7 +99,7 @@ function manualTakeoverText({ ticket, standby }: VerdictFacts, { address }: Seen
   const automatic = 'no site takes a manual ticket automatically';
   return site === undefined
     ? automatic
-    : `${automatic}; only if nothing runs at ${address}: geo booth ticket grant ${ticket.ticket} ${site} --force`;
+    : `${automatic}; only if nothing runs at ${address}: ${forcedGrant(ticket.ticket, site)}`;
 }
 
 const verdict = (state: VerdictState, weight: Weight, text: string): Verdict => ({
@@ -89,9 +114,14 @@ function atHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
   const { ticket, ring } = facts;
   const { address, report, isGeobooth } = holder;
   const found = ticketIn(report, ticket.ticket);
+  const wait = waitAt(holder, ticket);
+  if (wait !== undefined) {
+    const weight = wait.leftMs === null || wait.cause === 'stuck' ? 'error' : 'notice';
+    return verdict('starting', weight, startWaitText(holder, ticket.ticket, wait));
+  }
   const { state, weight, text: service } = serviceAt(address, found, facts);
   const text = state === 'up' ? `${service}${ageText(holder)}` : service;
-  const twice = leftElsewhere(ring, ticket.ticket, holder);
+  const twice = found?.isHeldHere === false ? null : leftElsewhere(ring, ticket.ticket, holder);
   if (twice !== null) return verdict(state, 'error', twiceText(twice, text));
   if (isRefused(holder)) {
     const text = `held by ${address}, whose messages this host refuses: unknown what runs there`;
@@ -99,6 +129,24 @@ function atHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
   }
   if (found === undefined && !isGeobooth) {
     return verdict('up', 'notice', `held by ${address}, which runs booth: unknown what runs there`);
+  }
+  return withOutlook(facts, found, { state, weight, text });
+}
+
+/** Adds to the state of the service what would happen to it next. */
+function withOutlook(
+  facts: VerdictFacts,
+  found: SiteTicketReport | undefined,
+  { state, weight, text }: Verdict,
+): Verdict {
+  const { ticket, ring } = facts;
+  const pause = pauseOf(facts);
+  if (pause !== null) {
+    const isGrave = weight === 'error' || ring.spare < 0;
+    // The pause must fit on the first line of the output.
+    const [where = '', ...more] = text.split(': ');
+    const detail = more.length === 0 ? '' : `${more.join(': ')}; `;
+    return verdict(state, isGrave ? 'error' : 'warning', `${where}; ${PAUSED}: ${detail}${pause}`);
   }
   if (ring.spare < 0 && ticket.mode === 'automatic')
     return unrenewed(facts, found, { state, text });
@@ -168,7 +216,7 @@ function serviceAt(
       running.length === 0 ? (['down', 'DOWN'] as const) : (['partly', 'PARTLY DOWN'] as const);
     return verdict(state, 'error', `${word} at ${address}: ${wrong.id} ${wrong.wrong ?? ''}`);
   }
-  if (left.length === 0) return upAt(address, found, takenEpochMs);
+  if (left.length === 0) return upAt(address, found, { ticket, takenEpochMs });
   const names = left.map(({ id, isUnpromoted }) =>
     isUnpromoted === true ? `${id} is not promoted` : id,
   );
@@ -186,13 +234,19 @@ const unmanagedText = ({ obstacles }: SiteTicketReport, resources: readonly Reso
   obstacles.find(({ code }) => code === UNMANAGED)?.message ??
   `nothing starts or stops ${resources.map(({ id }) => id).join(', ')}`;
 
-function upAt(address: string, found: SiteTicketReport, takenEpochMs: number): Verdict {
+function upAt(
+  address: string,
+  found: SiteTicketReport,
+  { ticket, takenEpochMs }: Pick<VerdictFacts, 'ticket' | 'takenEpochMs'>,
+): Verdict {
   const { resources } = found;
   const starts = resources.flatMap(({ sinceEpochMs }) => sinceEpochMs ?? []);
   const isKnown = starts.length === resources.length;
   const span = isKnown ? ` for ${spanText(Math.max(0, takenEpochMs - Math.max(...starts)))}` : '';
   const unmanaged = resources.filter(({ isUnmanaged }) => isUnmanaged);
-  if (unmanaged.length === 0) return verdict('up', 'good', `up at ${address}${span}`);
+  // The text of a pause names the cause.
+  if (unmanaged.length === 0 || ticket.pause?.site === address)
+    return verdict('up', 'good', `up at ${address}${span}`);
   const text = `up at ${address}${span}, but ${unmanagedText(found, unmanaged)}`;
   return verdict('up', 'warning', text);
 }
@@ -203,7 +257,9 @@ const quorumText = ({ present, seen, quorum }: RingState): string =>
 function heldByNobody(facts: VerdictFacts): Verdict {
   const { standing, ring, standby } = facts;
   const left = stillRunning(facts);
+  const pause = pauseOf(facts);
   if (left !== null) return verdict('stopping', 'warning', left);
+  if (pause !== null) return unknown(`${PAUSED}: ${pause}`, '');
   if (standing === 'revoked') {
     const silent = ring.seen.filter(({ member, isThere }) => member.role === 'site' && !isThere);
     const names = silent.map(({ address }) => address).join(' or ');
@@ -297,7 +353,9 @@ function stillRunning(facts: VerdictFacts): string | null {
   const left = `${address}: ${cause}${ids} may still run`;
   if (isStuck) {
     const fence = isFenced ? ', and switch that host off by hand unless its fencing does' : '';
-    return `NOT STOPPED at ${left}${reason}; do not grant it${fence}`;
+    const isPaused = ticket.pause?.cause === 'cannot-stop' && origin?.event !== 'revoke';
+    const head = isPaused ? `${address}, ${PAUSED}: ${ids} may still run` : left;
+    return `NOT STOPPED at ${head}${reason}; do not grant it${fence}`;
   }
   // The loss may not be recorded yet.
   const isRecorded = origin !== null && origin.event !== 'grant';

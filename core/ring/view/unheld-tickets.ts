@@ -2,7 +2,6 @@
  * Finds the tickets that certainly have no holder. A member that hears no renewal cannot tell that alone: it may be the
  * one that is cut off.
  */
-import type { LogEvent } from '../../base/log-event.ts';
 import type { TicketConfig } from '../config/model.ts';
 import { leaseSpanMs } from '../ticket/lease-times.ts';
 import { ticketIn } from './member-report.ts';
@@ -25,13 +24,6 @@ export function unheldTickets({ config, ring }: RingSight, state: RingState): Re
     );
   return new Set(unheld.map(({ name }) => name));
 }
-
-export const unheldEvent = (ticket: string): LogEvent => ({
-  level: 'warning',
-  event: 'ticket-unheld',
-  message: `${ticket}: the other members confirm that no site holds the ticket`,
-  fields: { ticket },
-});
 
 /** A report that is older than a lease may be from before the site got the ticket. */
 const deniesHolding = ({ report, told }: SeenMember, ticket: TicketConfig): boolean =>

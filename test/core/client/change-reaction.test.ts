@@ -30,6 +30,16 @@ describe('a client that waits for the outcome of a grant', () => {
     });
   });
 
+  test.each([
+    ['step-down', /maintenance mode.*--force/],
+    ['ticket-lost', /lost their journals.*--force/],
+  ] as const)('a grant that fails for %s says how to override that', (reason, text) => {
+    const failed = { result: 'failed', leader: null, reason } as const;
+    expect(reactToAnswer(asked, failed, { interimAnswers: 1 })).toMatchObject({
+      comment: expect.stringMatching(text) as unknown,
+    });
+  });
+
   test('who waits for the cluster is told how long at most, unless booth answers', () => {
     const waiting = { ...asked, isWaiting: true, isWaitingForCommit: true };
     const pending = { result: 'pending', leader: null, leftMs: 47_200 } as const;

@@ -32,6 +32,11 @@ export const laterTicket = linesOf(
   hostNames,
 );
 
+/** What is typed to set up two sites, when the holder is lost, and when it returns. */
+export const twoSites = sectionOf('core/manual/setting-up.md', 'Two sites without an arbitrator')
+  .split('\n### ')
+  .map((text) => linesOf(text, hostNames));
+
 export const removal = linesOf(sectionOf('core/manual/tickets.md', 'Removing a ticket'), hostNames);
 
 /** What is typed to be paged, section by section, and the files that the page shows. */

@@ -9,10 +9,11 @@ import type { SiteTicketReport } from '../../../core/ring/view/member-report.ts'
 import { namesIn, troubles, type Trouble } from '../../../core/ring/view/named-state.ts';
 import { memberReport, type Surroundings } from '../../../core/ring/view/own-report.ts';
 import type { RingSight } from '../../../core/ring/view/reachability.ts';
+import { ticketDocuments } from '../../../core/ring/view/ring-view.ts';
 import { assert } from '../../../core/base/assert.ts';
 import { after } from '../../../core/base/instant.ts';
 import { err, ok } from '../../../core/base/problem.ts';
-import { stepTicket } from '../../../core/ring/member/run-ticket.ts';
+import { noteStops, stepTicket } from '../../../core/ring/member/run-ticket.ts';
 import type { XmlElement } from '../../../core/cluster/xml/element.ts';
 import type { ClusterSnapshot } from '../../../site/cluster/ticket-report.ts';
 import { snapshotOf as snapshotOfHost } from '../../../site/embedded/snapshot.ts';
@@ -192,6 +193,17 @@ const grantedThere = (
   return daemon({ recollection }, { changedThere }, happens);
 };
 
+/** The holder's cluster goes into maintenance mode. */
+function pausedHolder(): SightPlan {
+  const desk = openDesk({});
+  const { member, moment } = desk;
+  hold(desk);
+  const stops = { longestMs: 0, isIdle: false, cannotStop: 'the cluster is in maintenance mode' };
+  noteStops(member, moment(), TICKET, stops);
+  const [ticket = {}] = ticketDocuments(member, moment());
+  return { ticket };
+}
+
 /** A site whose booth.conf has one arbitrator more than at its last start. */
 function changingMembers(): SightPlan {
   const config = ringConfig(2, 1, lines);
@@ -291,6 +303,8 @@ const rows: Readonly<Record<Trouble, Row>> = {
     at2,
   ],
   'still-stopping': [() => site({ history: { web: 'start monitor' } }), at2],
+  'cluster-unread': [() => daemon({}, {}, ({ member }) => void (member.hasCluster = true)), at2],
+  'failover-paused': [pausedHolder, '192.0.2.11'],
   'stops-too-long': [() => daemon({}, {}, needLongStops), at2],
   'revoke-not-stored': [
     () =>

@@ -83,7 +83,9 @@ function ticketText(
       (address) => `  ${address} is lost: the resources stop, as no quorum is left`,
     ),
     ...(now.neededMembers.length === 0 ? ['  any other member is lost: nothing stops'] : []),
-    ...(risk === null ? [] : [`  risk: ${risk.message}`]),
+    ...(risk === null
+      ? []
+      : [`  ${config?.isAcquireAfterSet === true ? 'risk' : 'note'}: ${risk.message}`]),
     ...(better === null ? [] : [adviceText(better)]),
   ];
   return lines.map((line) => `${line}\n`).join('');

@@ -257,6 +257,20 @@ const cases: readonly Case[] = [
     [`grant ${THERE} operator done forced`],
   ],
   [
+    'a manual ticket is forced here, and its last holder returns with it, twice',
+    [
+      state({ state: 'leader', leader: HERE, isHeldHere: true, mode: 'manual' }),
+      ...[['granted-twice', { site: THERE }] as const, ['held-twice', { site: HERE }] as const],
+      ...[['held-once'] as const, ['held-twice', { site: HERE }] as const],
+    ],
+    [
+      `grant ${HERE} operator done`,
+      `grant ${THERE} operator done forced`,
+      `grant ${HERE} operator done forced`,
+    ],
+    [record('grant', THERE)],
+  ],
+  [
     'a move has a record at its end, besides those of its steps',
     [
       ['move-begun', { user: 'alice', to: THERE }],

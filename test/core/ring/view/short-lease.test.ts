@@ -14,12 +14,17 @@ test.each([
   [
     short,
     60_000,
-    'a failover of db waits 56s after the end of the lease, because its resources may need 60s to stop: expire = 198s avoids that',
+    'if this site is lost, a failover of db waits 56s after the end of the lease, because its resources may need 60s to stop: expire = 198s avoids that',
   ],
   [
     [...short, 'acquire-after = 0'],
     60_000,
-    'the resources of db may need 60s to stop, and another site may start them up to 48s before that: set acquire-after = 56s or expire = 198s',
+    'acquire-after is too short: the resources of db may need 60s to stop, and another site may start them up to 48s before that; remove acquire-after, or set acquire-after = 56s or expire = 198s',
+  ],
+  [
+    short,
+    600_000,
+    'if this site is lost, a failover of db waits 696s after the end of the lease, because its resources may need 600s to stop: expire = 1763s avoids that',
   ],
   [[...short, 'acquire-after = 56'], 60_000, undefined],
   [[...short, 'mode = manual'], 60_000, undefined],

@@ -360,6 +360,62 @@ test.each(rows)('%s', (_, plan, text, next) => {
   expect(member === null ? command : `on ${member}: ${command ?? ''}`).toBe(next);
 });
 
+const force = `geo booth ticket grant db ${one} --force`;
+const pause = { site: two, cause: 'cannot-stop' } as const;
+const cannotStop = 'the cluster is in maintenance mode';
+const wayOut = `only if ${two} is lost and nothing runs there: ${force}`;
+const waiting = (cause: 'silent' | 'stopping' | 'stuck'): SightPlan => ({
+  ticket: { isHeldHere: false, commitPendingMs: 40_000 },
+  members: {
+    1: { ticket: { isHeldHere: false, startWait: { site: two, cause, leftMs: 40_000 } } },
+    2: {
+      ticket: { waitingFor: [hanging], resources: [{ ...web, state: 'failed', isFinal: true }] },
+    },
+  },
+});
+
+test.each<readonly [string, SightPlan, string]>([
+  [
+    'the holder is in maintenance mode',
+    {
+      ticket: { ...elsewhere, pause },
+      members: { 2: { ticket: { isHeldHere: true, resources: up, cannotStop } } },
+    },
+    `up at ${two} for 3 days; automatic failover is paused: ${two} cannot stop the service (${cannotStop}); ${wayOut}`,
+  ],
+  ...[elsewhere, { ...unheld, state: 'unknown' } as const].map(
+    (ticket): readonly [string, SightPlan, string] => [
+      `it is silent too, and its lease ${ticket.leader === null ? 'has expired' : 'still runs'}`,
+      { ticket: { ...ticket, pause }, members: { 2: { ...silent, ticket: { cannotStop } } } },
+      `unknown: automatic failover is paused: ${two} cannot stop the service (${cannotStop}) and does not answer; ${wayOut}`,
+    ],
+  ),
+  [
+    'a silent holder needs long to stop',
+    { ticket: { ...elsewhere, overrunMs: 50_000 }, members: { 2: silent } },
+    `unknown: ${two} held it and does not answer; ${one} takes it when its lease ends in 20 s, and starts the service up to 50 s later`,
+  ],
+  [
+    'the new holder waits for a silent site',
+    waiting('silent'),
+    `starts at ${one} in 40 s at the latest: ${two} has not confirmed that the service has stopped there`,
+  ],
+  [
+    'the new holder waits for a stop',
+    waiting('stopping'),
+    `starts at ${one} when ${two} has stopped: ${two} is still stopping the service`,
+  ],
+  [
+    'the new holder waits for a stop that has failed',
+    waiting('stuck'),
+    `starts at ${one} when ${two} has stopped: ${two} has failed to stop the service; only if nothing runs there: ${force}`,
+  ],
+])('%s', (_, plan, text) => {
+  const [found] = readiness(sightOf(plan)).tickets;
+  expect(found?.verdict?.text).toBe(text);
+  expect(found?.next?.command ?? '').not.toContain('--force');
+});
+
 test('a revoke that is not recorded yet has begun now, not at the grant before it', () => {
   const grant = { ...revoke, event: 'grant' };
   const members = { 2: { ticket: { longestStopMs: 40_000, waitingFor: [hanging] } } };

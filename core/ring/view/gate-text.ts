@@ -1,0 +1,76 @@
+/** Says why automatic failover is paused, and why a site does not start the service yet. */
+import { ticketIn, type StartWait } from './member-report.ts';
+import type { SeenMember } from './reachability.ts';
+import type { TicketDocument } from './ring-documents.ts';
+import { spanText } from './span-text.ts';
+
+export const PAUSED = 'automatic failover is paused';
+
+export interface PauseFacts {
+  readonly ticket: TicketDocument;
+  readonly seen: readonly SeenMember[];
+  /** Sites that are ready to take the ticket. */
+  readonly standby: readonly string[];
+}
+
+/**
+ * The cause of a pause and the way out; null: failover is not paused. The command is part of the text, and never the
+ * next step, because only an operator can know that the service has stopped.
+ */
+export function pauseText({ ticket, seen, standby }: PauseFacts): string | null {
+  if (ticket.pause === undefined) return null;
+  const { site, cause } = ticket.pause;
+  const there = seen.find(({ address }) => address === site);
+  const reason = ticketIn(there?.report, ticket.ticket)?.cannotStop;
+  const what =
+    cause === 'stuck'
+      ? 'has failed to stop the service'
+      : `cannot stop the service (${reason ?? 'maintenance mode, or an unmanaged or blocked resource'})`;
+  const silence = there?.isThere === true ? '' : ' and does not answer';
+  const target = standby.find((address) => address !== site) ?? 'SITE';
+  return `${site} ${what}${silence}; only if ${site} is lost and nothing runs there: ${forcedGrant(ticket.ticket, target)}`;
+}
+
+export const forcedGrant = (ticket: string, site: string): string =>
+  `geo booth ticket grant ${ticket} ${site} --force`;
+
+const causes: Readonly<Record<StartWait['cause'], string>> = {
+  stopping: 'is still stopping the service',
+  stuck: 'has failed to stop the service',
+  unread: 'has not read its cluster yet and may still run the service',
+  silent: 'has not confirmed that the service has stopped there',
+  undeclared: 'cannot confirm that the service has stopped there',
+};
+
+/** `192.0.2.1 is still stopping the service`. */
+export const waitCause = ({ site, cause }: StartWait): string =>
+  site === null
+    ? 'a site that does not answer may still run the service'
+    : `${site} ${causes[cause]}`;
+
+/** When the holder starts, and why not now. A site that keeps reporting puts the end off, so no time is promised then. */
+export function startWaitText(holder: SeenMember, ticket: string, wait: StartWait): string {
+  const { address, told } = holder;
+  const { site, cause, leftMs } = wait;
+  const isTimed = leftMs !== null && (cause === 'silent' || cause === 'undeclared');
+  if (isTimed) {
+    const span = spanText(Math.max(0, leftMs - (told?.agoMs ?? 0)));
+    return `starts at ${address} in ${span} at the latest: ${waitCause(wait)}`;
+  }
+  const head = `starts at ${address} when ${site ?? 'the last holder'} has stopped: ${waitCause(wait)}`;
+  return leftMs === null || cause === 'stuck'
+    ? `${head}; only if nothing runs there: ${forcedGrant(ticket, address)}`
+    : head;
+}
+
+/** What the holder waits for; undefined: nothing, or unknown. */
+export function waitAt(
+  holder: SeenMember | null,
+  { ticket }: TicketDocument,
+): StartWait | undefined {
+  return holder?.isThere === true ? ticketIn(holder.report, ticket)?.startWait : undefined;
+}
+
+/** Follows "takes over". */
+export const overrunText = (overrunMs: number | undefined): string =>
+  overrunMs === undefined ? '' : `, and starts the service up to ${spanText(overrunMs)} later`;
