@@ -12,26 +12,40 @@ export interface CommandRow {
 
 type Ask = (lines: readonly Line[]) => Promise<readonly Answer[]>;
 
+/** Words behind `geo` whose completions are asked for next. */
+interface Lead {
+  readonly name: string;
+  /** What could be typed in place of its last word. */
+  readonly siblings: readonly string[];
+  /** False: its help is that of a shorter name. It is an argument, or a word like `set` in `resource defaults set`. */
+  readonly isNew: boolean;
+}
+
 /** Completion knows the words, level by level; help says what each command takes. */
 export async function commandsOf(ask: Ask): Promise<readonly CommandRow[]> {
   const rows = new Map<string, CommandRow>();
   const seen = new Set<string>();
-  let level: readonly string[] = [''];
+  let level: readonly Lead[] = [{ name: '', siblings: [], isNew: true }];
   while (level.length > 0) {
-    const next = await ask(level.map((name) => ['geo', '__complete', ...wordsOf(name), '']));
-    const names = next.flatMap(({ out }, index) =>
-      suggested(out).map((word) => [...wordsOf(level[index] ?? ''), word].join(' ')),
-    );
-    const helps = await ask(names.map((name) => ['geo', ...wordsOf(name), '--help']));
-    const texts = helps.map(({ out }) => out);
-    // An argument shows the help of the command or group in front of it. Completing it further would never end.
-    level = names.filter((_, index) => !seen.has(texts[index] ?? ''));
-    for (const text of texts) seen.add(text);
-    for (const [index, name] of names.entries()) {
-      const text = texts[index] ?? '';
+    const next = await ask(level.map(({ name }) => ['geo', '__complete', ...wordsOf(name), '']));
+    const found = level.flatMap((parent, index) => {
+      const siblings = suggested(next[index]?.out ?? '');
+      // A list of arguments, such as the names of properties, can be completed without end.
+      const isList = !parent.isNew && siblings.every((word) => parent.siblings.includes(word));
+      const names = isList ? [] : siblings.map((word) => [...wordsOf(parent.name), word].join(' '));
+      return names.map((name) => ({ name, siblings, parent }));
+    });
+    const helps = await ask(found.map(({ name }) => ['geo', ...wordsOf(name), '--help']));
+    const leads = found.map((one, index) => {
+      const text = helps[index]?.out ?? '';
+      return { ...one, text, isNew: !seen.has(text) };
+    });
+    for (const { name, text } of leads) {
       const row = readHelp(name, text);
-      if (row !== null) rows.set(text, row);
+      if (row !== null && !rows.has(text)) rows.set(text, row);
+      seen.add(text);
     }
+    level = leads.filter(({ isNew, parent }) => isNew || parent.isNew);
   }
   return [...rows.values()];
 }
@@ -54,7 +68,7 @@ function readHelp(name: string, text: string): CommandRow | null {
   if (!usage.startsWith(`geo ${name} `)) return null;
   const takes = usage.slice(`geo ${name} `.length).replace('[options] ', '').trim();
   if (takes === '<command>' || takes === '[command]') return null;
-  const others = paragraph(text, 'The same:').replaceAll('geo ', '').split(', ');
+  const others = paragraph(text, '(?:Also|The same):').replaceAll('geo ', '').split(', ');
   const options = text.matchAll(/^ {2}(-[^ ,]+(?:, --[^ ]+)?)(?: <([^>]+)>)?(?: |$)/gm);
   return {
     names: [name, ...others.filter((other) => other !== '')],
