@@ -153,6 +153,7 @@ const list: ScenarioStep = {
       await waitForLeader(ring, ticket, ring.address(site));
     }
     for (const name of hostNames) {
+      const askedAt = Date.now();
       const text = await sameFromAllClients(ring, ['booth', 'list', '-s', ring.address(name)]);
       for (const { ticket, expires, leader } of readList(text)) {
         if (ticket === neverGranted) {
@@ -160,9 +161,10 @@ const list: ScenarioStep = {
           continue;
         }
         expect(expires).toMatch(/^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d$/);
-        const leftMs = new Date(expires ?? '').getTime() - Date.now();
-        expect(leftMs, `${ticket} at ${name}`).toBeGreaterThan(0);
-        expect(leftMs, `${ticket} at ${name}`).toBeLessThan(expireMs + 1_000);
+        // The member answered at some time between `askedAt` and now, and the list shows whole seconds.
+        const endsAt = new Date(expires ?? '').getTime();
+        expect(endsAt, `${ticket} at ${name}`).toBeGreaterThan(askedAt - 1_000);
+        expect(endsAt, `${ticket} at ${name}`).toBeLessThan(Date.now() + expireMs + 1_000);
       }
     }
   },
