@@ -17,7 +17,7 @@ import {
 import { existsSync, rmSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 
-/** Program name → source file. Guard, demo, bench, simulator and fuzzer are built beside, but are no bin entries. */
+/** Program name → source file. Guard, demo, bench, simulator, explorer and fuzzer are built beside, but are no bin entries. */
 const programs = {
   geo: 'core/cli/geo/geo.ts',
   boothd: 'core/cli/booth/boothd.ts',
@@ -32,6 +32,7 @@ const programs = {
   demo: 'test/demo/main.ts',
   bench: 'test/bench/main.ts',
   sim: 'test/simulation/program/main.ts',
+  explore: 'test/simulation/explore/main.ts',
   fuzz: 'test/fuzz/main.ts',
 };
 

@@ -6,7 +6,7 @@ import { gzipSync } from 'node:zlib';
 /** Programs find their code, agents and Node beside them; no program elsewhere uses this Node. */
 export const HOME = '/usr/libexec/geobooth';
 /** Built beside the programs, for developers only. */
-const tools = ['demo', 'bench', 'sim', 'fuzz'];
+const tools = ['demo', 'bench', 'sim', 'explore', 'fuzz'];
 const modulesText = 'licenses-of-modules.txt';
 
 const filesIn = (folder) =>

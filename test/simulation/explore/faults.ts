@@ -1,0 +1,163 @@
+/** The faults and the operator's actions that a schedule may contain. Each counts as one fault, a repair too. */
+import { NAMES, type Name, SITES, STOP_MS, type Site, otherSite } from './bounds.ts';
+import type { Cluster, ClusterChange } from './cluster.ts';
+import { isActive, withExcuse } from './oracle.ts';
+import type { StartKind } from './starts.ts';
+import { keyedEvent } from './transitions.ts';
+import { CUTS, type Cut, type World, give, grantEvent } from './world.ts';
+
+export type FaultKind =
+  | StartKind
+  | Exclude<ClusterChange, 'repair'>
+  | 'cut'
+  | 'drop'
+  | 'suspend'
+  | 'grant'
+  | 'force'
+  | 'revoke'
+  | 'move';
+
+export interface Fault {
+  readonly kind: FaultKind;
+  readonly text: string;
+  readonly isPossible: (world: World) => boolean;
+  readonly strike: (world: World) => void;
+}
+
+const isQuiet = ({ queue }: World): boolean => queue.length === 0;
+const isAwake = (world: World, name: Name): boolean => isQuiet(world) && world.suspended !== name;
+
+const drop: Fault = {
+  kind: 'drop',
+  text: 'the next message is lost',
+  isPossible: (world) => !isQuiet(world),
+  strike: ({ queue }) => void queue.shift(),
+};
+
+function cutText(cut: Cut): string {
+  if (cut === 'none') return 'the network heals';
+  return cut.length === 1 ? `only ${cut} is isolated` : `only the link ${cut} is cut`;
+}
+
+const cutOf = (cut: Cut): Fault => ({
+  kind: 'cut',
+  text: cutText(cut),
+  isPossible: (world) => isQuiet(world) && world.cut !== cut,
+  strike: (world) => {
+    world.cut = cut;
+  },
+});
+
+const START_TEXTS: Readonly<Record<StartKind, string>> = {
+  restart: 'restarts',
+  reboot: 'reboots',
+  'lost-journal': 'reboots without its journal',
+  'slow-look': 'restarts, and is slow to read its cluster',
+  'node-move': 'moves its daemon to another node',
+  'node-crash': 'crashes, and its daemon starts on another node',
+};
+
+function startOf(name: Name, how: StartKind): Fault {
+  const event = keyedEvent({ kind: 'start', how });
+  return {
+    kind: how,
+    text: `${name} ${START_TEXTS[how]}`,
+    isPossible: (world) => isAwake(world, name),
+    strike: (world) => give(world, name, event),
+  };
+}
+
+function changeOf(
+  site: Site,
+  change: ClusterChange,
+  text: string,
+  isPossible: (cluster: Cluster) => boolean,
+): Fault {
+  const event = keyedEvent({ kind: 'change', change });
+  return {
+    kind: change === 'repair' ? 'failing-stop' : change,
+    text: `${site}: ${text}`,
+    isPossible: (world) => {
+      const { cluster } = world.hosts[site].host;
+      return isAwake(world, site) && cluster !== null && isPossible(cluster);
+    },
+    strike: (world) => give(world, site, event),
+  };
+}
+
+const changesOf = (site: Site): readonly Fault[] => [
+  changeOf(site, 'maintenance', 'maintenance on', ({ wanted }) => !wanted.isInMaintenance),
+  changeOf(site, 'maintenance', 'maintenance off', ({ wanted }) => wanted.isInMaintenance),
+  changeOf(site, 'longer-stop', 'longer stop', ({ wanted }) => wanted.stopMs === STOP_MS[site]),
+  changeOf(site, 'failing-stop', 'the stop will fail', ({ service }) => service === 'stopping'),
+  changeOf(site, 'repair', 'the failed stop is repaired', ({ service }) => service === 'failed'),
+];
+
+const suspensionsOf = (site: Site): readonly Fault[] => [
+  {
+    kind: 'suspend',
+    text: `${site} is suspended`,
+    isPossible: (world) => isQuiet(world) && world.suspended === null,
+    strike: (world) => {
+      const { host } = world.hosts[site];
+      world.suspended = site;
+      if (isActive(host) || host.cluster?.stored.granted === true)
+        world.ledger = withExcuse(world.ledger, site, 'suspended-machine');
+    },
+  },
+  {
+    kind: 'suspend',
+    text: `${site} is resumed`,
+    isPossible: (world) => isQuiet(world) && world.suspended === site,
+    strike: (world) => {
+      world.suspended = null;
+    },
+  },
+];
+
+const REVOKE = keyedEvent({ kind: 'request', input: { kind: 'revoke', request: 2 } });
+const [GRANT, FORCE] = [grantEvent('plain'), grantEvent('forced')];
+
+function requestsOf(site: Site): readonly Fault[] {
+  const isPossible = (world: World): boolean => isAwake(world, site);
+  const request = (kind: FaultKind, text: string, event: typeof GRANT): Fault => ({
+    kind,
+    text,
+    isPossible,
+    strike: (world) => give(world, site, event),
+  });
+  return [
+    request('grant', `grant at ${site}`, GRANT),
+    request('force', `forced grant at ${site}`, FORCE),
+    request('revoke', `revoke at ${site}`, REVOKE),
+    {
+      kind: 'move',
+      text: `move from ${site} to ${otherSite(site)}`,
+      isPossible: (world) => isPossible(world) && world.hosts[site].host.ticket.lease !== null,
+      strike: (world) => {
+        world.movingTo = otherSite(site);
+        give(world, site, REVOKE);
+      },
+    },
+  ];
+}
+
+export const ALL_FAULTS: readonly Fault[] = [
+  ...CUTS.map(cutOf),
+  drop,
+  ...NAMES.flatMap((name) => [
+    startOf(name, 'restart'),
+    startOf(name, 'reboot'),
+    startOf(name, 'lost-journal'),
+  ]),
+  ...SITES.flatMap((site) => [
+    startOf(site, 'slow-look'),
+    startOf(site, 'node-move'),
+    startOf(site, 'node-crash'),
+    ...changesOf(site),
+    ...suspensionsOf(site),
+    ...requestsOf(site),
+  ]),
+];
+
+export const ALL_KINDS: readonly FaultKind[] = [...new Set(ALL_FAULTS.map(({ kind }) => kind))];

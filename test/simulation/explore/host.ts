@@ -1,0 +1,250 @@
+/**
+ * One member as a pure function: the shipped `step`, with its journal and its cluster. Each host has its own clock, because
+ * messages carry only spans of time.
+ */
+import { type Instant, after, earliest, instantOf } from '../../../core/base/instant.ts';
+import { COMMIT_MARGIN_MS_INITIAL } from '../../../core/ring/ticket/commit-margin.ts';
+import { declarationOf } from '../../../core/ring/ticket/declarations.ts';
+import type { CommitEffect, TicketEffect } from '../../../core/ring/ticket/effect.ts';
+import { assumedOverrunMs, handoverOf } from '../../../core/ring/ticket/gate.ts';
+import type { PeerMessage, TicketInput } from '../../../core/ring/ticket/input.ts';
+import {
+  type DurableTicket,
+  type TicketState,
+  initialState,
+} from '../../../core/ring/ticket/state.ts';
+import { step } from '../../../core/ring/ticket/step.ts';
+import type { TicketContext, TicketStops } from '../../../core/ring/ticket/turn.ts';
+import type { Handover } from '../../../core/ring/wire/handover.ts';
+import { impliedHandover } from '../../../core/ring/wire/undeclared.ts';
+import { msOfValidFor, validForOfMs } from '../../../core/ring/wire/valid-for.ts';
+import { MEMBERS, type Name, RING, SLOW_LOOK_MS, STOP_MS, TICKET, nameOfId } from './bounds.ts';
+import {
+  type Cluster,
+  type ClusterChange,
+  changed,
+  clusterDueAt,
+  newCluster,
+  settled,
+  stopsOf,
+} from './cluster.ts';
+import { CLOCK_START_MS } from './fingerprint.ts';
+import { agedNonces, nonceOf } from './nonces.ts';
+import { type StartKind, startInput } from './starts.ts';
+
+export interface Host {
+  readonly name: Name;
+  readonly now: Instant;
+  readonly ticket: TicketState;
+  readonly wakeAt: Instant | null;
+  readonly journal: DurableTicket | null;
+  readonly startedAt: Instant;
+  /** Peers that the daemon has heard since its start. Only these are known to run geobooth. */
+  readonly heard: readonly Name[];
+  /** How many nonces the daemon has drawn at this instant. */
+  readonly drawn: number;
+  /** null at the arbitrator. */
+  readonly cluster: Cluster | null;
+  /** The last report of the cluster; null: it has not been read. */
+  readonly stops: TicketStops | null;
+  /** When a slow first look at the cluster ends. */
+  readonly readAt: Instant | null;
+}
+
+export type Datagram = Omit<PeerMessage, 'handover'> & { readonly handover: Handover | null };
+
+export type HostEvent =
+  | { readonly kind: 'elapse'; readonly spanMs: number }
+  | { readonly kind: 'receive'; readonly datagram: Datagram }
+  | { readonly kind: 'start'; readonly how: StartKind }
+  | { readonly kind: 'request'; readonly input: TicketInput }
+  | { readonly kind: 'change'; readonly change: ClusterChange };
+
+export interface Reaction {
+  readonly host: Host;
+  readonly sent: readonly { readonly to: Name; readonly datagram: Datagram }[];
+  /** The last grant that the cluster has stored; null: none. */
+  readonly grant: { readonly token: number; readonly isForced: boolean } | null;
+  /** The journal or the cluster has changed. */
+  readonly isNews: boolean;
+}
+
+interface Work {
+  host: Host;
+  readonly sent: Reaction['sent'][number][];
+  grant: Reaction['grant'];
+  isNews: boolean;
+}
+
+export const newHost = (name: Name): Host => ({
+  name,
+  now: instantOf(CLOCK_START_MS),
+  ticket: initialState,
+  wakeAt: null,
+  journal: null,
+  startedAt: instantOf(CLOCK_START_MS),
+  heard: [],
+  drawn: 0,
+  cluster: name === 'X' ? null : newCluster(STOP_MS[name]),
+  stops: null,
+  readAt: null,
+});
+
+export const hostDueAt = ({ wakeAt, readAt, cluster, now }: Host): Instant | null =>
+  earliest([wakeAt, readAt, cluster === null ? null : clusterDueAt(cluster, now)]);
+
+export function react(host: Host, event: HostEvent): Reaction {
+  const work: Work = { host, sent: [], grant: null, isNews: false };
+  switch (event.kind) {
+    case 'elapse':
+      elapse(work, event.spanMs);
+      break;
+    case 'receive':
+      receive(work, event.datagram);
+      break;
+    case 'start':
+      start(work, event.how);
+      break;
+    case 'request':
+      give(work, event.input);
+      break;
+    case 'change':
+      if (host.cluster !== null) runCluster(work, changed(host.cluster, event.change));
+  }
+  return work;
+}
+
+function update(work: Work, part: Partial<Host>): void {
+  work.host = { ...work.host, ...part };
+}
+
+function elapse(work: Work, spanMs: number): void {
+  const { ticket, readAt, cluster } = work.host;
+  const now = after(work.host.now, spanMs);
+  const isRead = readAt === null || readAt <= now;
+  update(work, {
+    now,
+    ticket: agedNonces(ticket, spanMs),
+    drawn: 0,
+    readAt: isRead ? null : readAt,
+  });
+  if (cluster !== null) runCluster(work, cluster);
+  if ((work.host.wakeAt ?? Infinity) <= now) give(work, { kind: 'wake' });
+}
+
+function start(work: Work, how: StartKind): void {
+  const { now, cluster } = work.host;
+  const input = startInput(work.host, how);
+  update(work, {
+    ticket: initialState,
+    startedAt: now,
+    heard: [],
+    stops: cluster === null ? { longestMs: 0, isIdle: false } : null,
+    readAt: how === 'slow-look' ? after(now, SLOW_LOOK_MS) : null,
+  });
+  give(work, input);
+  if (work.host.cluster !== null) runCluster(work, work.host.cluster);
+}
+
+function receive(work: Work, datagram: Datagram): void {
+  const { heard, ticket, stops } = work.host;
+  const from = nameOfId(datagram.from);
+  if (!heard.includes(from)) update(work, { heard: [...heard, from] });
+  const handover =
+    datagram.handover ??
+    impliedHandover(datagram, declarationOf(ticket.gate, datagram.from), {
+      ...TICKET,
+      reportsStops: true,
+      stopMs: stops?.longestMs ?? 0,
+      overrunMs: assumedOverrunMs(ticket.gate, { config: TICKET }),
+    });
+  give(work, { kind: 'message', message: { ...datagram, handover } });
+}
+
+/** Lets the cluster act, and gives its report to the ticket as `noteStops` does. */
+function runCluster(work: Work, cluster: Cluster): void {
+  const { now, stops: before, readAt } = work.host;
+  const next = settled(cluster, now);
+  work.isNews ||= next.service !== work.host.cluster?.service;
+  update(work, { cluster: next });
+  if (readAt !== null) return;
+  const stops = stopsOf(next, now);
+  const isRenewed = before?.longestMs !== stops.longestMs || before.cannotStop !== stops.cannotStop;
+  if (!isRenewed && before.stopping?.until === stops.stopping?.until) return;
+  work.isNews = true;
+  update(work, { stops });
+  give(work, { kind: isRenewed ? 'reconfigured' : 'wake' });
+}
+
+function give(work: Work, input: TicketInput): void {
+  const context = contextOf(work);
+  const { state, effects, wakeAt } = step(work.host.ticket, input, context);
+  update(work, { ticket: state, wakeAt });
+  for (const effect of effects) {
+    if (effect.kind === 'send') send(work, effect, handoverOf(state, context));
+    if (effect.kind !== 'persist') continue;
+    work.isNews = true;
+    update(work, { journal: effect.record });
+  }
+  // The cluster gets only the newest commit of a step.
+  const commit = effects.findLast((effect) => effect.kind === 'commit');
+  if (commit !== undefined) store(work, commit);
+}
+
+function store(work: Work, { kind: _kind, sequence, ...stored }: CommitEffect): void {
+  const { cluster, ticket } = work.host;
+  if (cluster === null) return;
+  work.isNews = true;
+  if (stored.granted) {
+    const isForced = work.grant?.isForced === true || ticket.grantRequest?.isForced === true;
+    work.grant = { token: stored.term, isForced };
+  }
+  runCluster(work, { ...cluster, stored });
+  give(work, { kind: 'committed', sequence, failure: null });
+}
+
+function send(
+  work: Work,
+  { to: ids, message }: Extract<TicketEffect, { kind: 'send' }>,
+  block: Handover,
+): void {
+  const { name, heard } = work.host;
+  const validForMs = msOfValidFor(validForOfMs(message.validForMs, RING.leaseUnit), RING.leaseUnit);
+  for (const to of ids.map(nameOfId)) {
+    // As in `messageFor`: a peer that was never heard may run booth.
+    const handover = heard.includes(to) || message.command === 'heartbeat' ? block : null;
+    const datagram = { from: MEMBERS[name].id, isMarked: true, handover, ...message, validForMs };
+    work.sent.push({ to, datagram });
+  }
+}
+
+const LISTS = [RING.members.map(({ id }) => id)];
+const [NOBODY, NO_ATTRIBUTES] = [new Set<number>(), new Map<string, string>()];
+/** A holder of so many tickets reminds a silent member once a second. The usual ten times would multiply the states. */
+const REMINDED_TICKETS = 200;
+
+function contextOf(work: Work): TicketContext {
+  const { name, now, heard, stops } = work.host;
+  const nextU32 = (): number => {
+    update(work, { drawn: work.host.drawn + 1 });
+    return nonceOf(work.host.drawn);
+  };
+  return {
+    now,
+    epochMs: 0,
+    random: { next: () => 0, nextU32 },
+    config: TICKET,
+    self: MEMBERS[name],
+    members: RING.members,
+    lists: LISTS,
+    outsiders: NOBODY,
+    markedPeers: { has: (id) => heard.includes(nameOfId(id)) },
+    isJournalUsable: true,
+    attributes: NO_ATTRIBUTES,
+    commitMarginMs: COMMIT_MARGIN_MS_INITIAL,
+    remindedTickets: REMINDED_TICKETS,
+    ticketCount: 1,
+    stops,
+    unfit: null,
+  };
+}

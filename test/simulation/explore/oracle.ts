@@ -1,0 +1,103 @@
+/** Decides whether a state breaks the guarantee, and which exception covers an overlap. */
+import type { ExceptionName } from '../exceptions.ts';
+import { MEMBERS, NAMES, type Name, SITES, type Site, otherSite } from './bounds.ts';
+import { isGranted } from './cluster.ts';
+import type { Host, HostEvent } from './host.ts';
+import type { KeyedHost, Transition } from './transitions.ts';
+
+/** What the oracle remembers of a schedule. */
+export interface Ledger {
+  /** The site that got the last grant, and its fencing token. */
+  readonly holder: Site | null;
+  readonly token: number;
+  readonly isTokenStale: boolean;
+  /** Why the service at each site may overlap with that of the other one. */
+  readonly excuses: Readonly<Record<Site, readonly ExceptionName[]>>;
+}
+
+export const emptyLedger: Ledger = {
+  holder: null,
+  token: 0,
+  isTokenStale: false,
+  excuses: { A: [], B: [] },
+};
+
+export const withExcuse = (ledger: Ledger, site: Site, name: ExceptionName): Ledger =>
+  ledger.excuses[site].includes(name)
+    ? ledger
+    : { ...ledger, excuses: { ...ledger.excuses, [site]: [...ledger.excuses[site], name] } };
+
+/** Updates the ledger after a transition at a site. `other` is the other site. */
+export function recorded(
+  before: Ledger,
+  site: Site,
+  { event, transition, other }: { event: HostEvent; transition: Transition; other: Host },
+): Ledger {
+  const ledger = withoutEndedExcuses(before, site, event, transition);
+  const { grant } = transition;
+  // A machine that was suspended may write its old grant again.
+  if (grant === null || ledger.excuses[site].includes('suspended-machine')) return ledger;
+  const { token, isForced } = grant;
+  const isSame = ledger.holder === site && token === ledger.token;
+  const next = isSame
+    ? ledger
+    : { ...ledger, holder: site, token, isTokenStale: token <= ledger.token };
+  const isSkipped = isForced && isActive(other) && !hasGrant(other);
+  return isSkipped ? withExcuse(next, otherSite(site), 'forced-grant') : next;
+}
+
+function withoutEndedExcuses(
+  ledger: Ledger,
+  site: Site,
+  event: HostEvent,
+  { next: { host }, isRenewed }: Transition,
+): Ledger {
+  const excuses = ledger.excuses[site];
+  if (excuses.length === 0) return ledger;
+  const isHeld = hasGrant(host);
+  const lasts = (name: ExceptionName): boolean => {
+    if (name === 'failed-stop') return host.cluster?.service === 'failed';
+    if (name === 'forced-grant') return isActive(host) && !isHeld;
+    return isHeld ? !isRenewed && !namesLaterHolder(event, host) : isActive(host);
+  };
+  if (excuses.every(lasts)) return ledger;
+  return { ...ledger, excuses: { ...ledger.excuses, [site]: excuses.filter(lasts) } };
+}
+
+/** The message shows that another site has led since the grant here began. */
+function namesLaterHolder(event: HostEvent, { name, cluster }: Host): boolean {
+  const statements = event.kind === 'receive' ? (event.datagram.handover?.statements ?? []) : [];
+  return statements.some(
+    ({ site, term }) => site !== MEMBERS[name].id && term > (cluster?.stored.term ?? 0),
+  );
+}
+
+const hasGrant = ({ cluster, now }: Host): boolean => cluster !== null && isGranted(cluster, now);
+
+export const isActive = ({ cluster }: Host): boolean =>
+  cluster !== null && cluster.service !== 'stopped';
+
+export type Verdict =
+  | { readonly kind: 'violation'; readonly text: string }
+  | { readonly kind: 'excused'; readonly exception: ExceptionName };
+
+interface Scene {
+  readonly hosts: Readonly<Record<Name, KeyedHost>>;
+  readonly ledger: Ledger;
+  readonly suspended: Site | null;
+}
+
+/** null: all is well. */
+export function judge({ hosts, ledger, suspended }: Scene): Verdict | null {
+  const { A, B, X } = hosts;
+  if ((A.host.ticket.frozen ?? B.host.ticket.frozen ?? X.host.ticket.frozen) !== null) {
+    const reasons = NAMES.flatMap((name) => hosts[name].host.ticket.frozen?.why ?? []);
+    return { kind: 'violation', text: `an assertion froze the ticket: ${reasons.join(', ')}` };
+  }
+  if (ledger.isTokenStale) return { kind: 'violation', text: 'the token has not grown' };
+  if (suspended !== null || !isActive(A.host) || !isActive(B.host)) return null;
+  const [exception] = SITES.flatMap((site) => ledger.excuses[site]);
+  return exception === undefined
+    ? { kind: 'violation', text: 'the service runs at both sites' }
+    : { kind: 'excused', exception };
+}
