@@ -3,7 +3,7 @@
  * messages carry only spans of time.
  */
 import { type Instant, after, earliest, instantOf } from '../../../core/base/instant.ts';
-import { COMMIT_MARGIN_MS_INITIAL } from '../../../core/ring/ticket/commit-margin.ts';
+import { COMMIT_MARGIN_MS_INITIAL } from '../../../core/ring/member/commit-margin.ts';
 import { declarationOf } from '../../../core/ring/ticket/declarations.ts';
 import type { CommitEffect, TicketEffect } from '../../../core/ring/ticket/effect.ts';
 import { assumedOverrunMs, handoverOf } from '../../../core/ring/ticket/gate.ts';
