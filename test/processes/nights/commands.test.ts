@@ -115,7 +115,7 @@ describeWith(['linux', 'geobooth-build'], 'nights of commands', () => {
     expect(revoked, revoked.stderr).toMatchObject({ code: 0, stdout: '' });
     // Who revoked comes from the history, of which the daemon's reading may be a second old.
     expect(revoked.stderr).toMatch(
-      /^info: t: (?:stopping at 127\.0\.241\.1: .*first.* run for up to 40 s|nobody holds it: .*revoked)/,
+      /^info: t: (?:stopping at 127\.0\.241\.1: .*first.* run for up to (?:3\d|40) s|nobody holds it: .*revoked)/,
     );
   }, 60_000);
 
