@@ -55,7 +55,7 @@ export function startWaitText(holder: SeenMember, ticket: string, wait: StartWai
   const isTimed = leftMs !== null && (cause === 'silent' || cause === 'undeclared');
   if (isTimed) {
     const span = spanText(Math.max(0, leftMs - (told?.agoMs ?? 0)));
-    return `starts at ${address} in ${span} at the latest: ${waitCause(wait)}`;
+    return `starts at ${address} in ${span} at the latest; ${waitCause(wait)}`;
   }
   const head = `starts at ${address} when ${site ?? 'the last holder'} has stopped: ${waitCause(wait)}`;
   return leftMs === null || cause === 'stuck'

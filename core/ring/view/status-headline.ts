@@ -120,9 +120,9 @@ function atHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
     return verdict('starting', weight, startWaitText(holder, ticket.ticket, wait));
   }
   const { state, weight, text: service } = serviceAt(address, found, facts);
-  const text = state === 'up' ? `${service}${ageText(holder)}` : service;
+  const age = state === 'up' ? ageText(holder) : '';
   const twice = found?.isHeldHere === false ? null : leftElsewhere(ring, ticket.ticket, holder);
-  if (twice !== null) return verdict(state, 'error', twiceText(twice, text));
+  if (twice !== null) return verdict(state, 'error', twiceText(twice, `${service}${age}`));
   if (isRefused(holder)) {
     const text = `held by ${address}, whose messages this host refuses: unknown what runs there`;
     return verdict('up', 'warning', text);
@@ -130,23 +130,29 @@ function atHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
   if (found === undefined && !isGeobooth) {
     return verdict('up', 'notice', `held by ${address}, which runs booth: unknown what runs there`);
   }
-  return withOutlook(facts, found, { state, weight, text });
+  return withOutlook(facts, found, { state, weight, text: service }, age);
 }
 
 /** Adds to the state of the service what would happen to it next. */
 function withOutlook(
   facts: VerdictFacts,
   found: SiteTicketReport | undefined,
-  { state, weight, text }: Verdict,
+  { state, weight, text: service }: Verdict,
+  age: string,
 ): Verdict {
   const { ticket, ring } = facts;
+  const text = `${service}${age}`;
   const pause = pauseOf(facts);
   if (pause !== null) {
     const isGrave = weight === 'error' || ring.spare < 0;
     // The pause must fit on the first line of the output.
-    const [where = '', ...more] = text.split(': ');
+    const [where = '', ...more] = service.split(': ');
     const detail = more.length === 0 ? '' : `${more.join(': ')}; `;
-    return verdict(state, isGrave ? 'error' : 'warning', `${where}; ${PAUSED}: ${detail}${pause}`);
+    return verdict(
+      state,
+      isGrave ? 'error' : 'warning',
+      `${where}; ${PAUSED}${age}: ${detail}${pause}`,
+    );
   }
   if (ring.spare < 0 && ticket.mode === 'automatic')
     return unrenewed(facts, found, { state, text });
@@ -244,9 +250,9 @@ function upAt(
   const isKnown = starts.length === resources.length;
   const span = isKnown ? ` for ${spanText(Math.max(0, takenEpochMs - Math.max(...starts)))}` : '';
   const unmanaged = resources.filter(({ isUnmanaged }) => isUnmanaged);
-  // The text of a pause names the cause.
-  if (unmanaged.length === 0 || ticket.pause?.site === address)
-    return verdict('up', 'good', `up at ${address}${span}`);
+  // The text of a pause follows. It names the cause, and needs the room on the first line.
+  if (ticket.pause !== undefined) return verdict('up', 'good', `up at ${address}`);
+  if (unmanaged.length === 0) return verdict('up', 'good', `up at ${address}${span}`);
   const text = `up at ${address}${span}, but ${unmanagedText(found, unmanaged)}`;
   return verdict('up', 'warning', text);
 }

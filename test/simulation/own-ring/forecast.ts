@@ -85,7 +85,7 @@ async function failoverMs(request: ForecastRequest, seed: number): Promise<numbe
   stage.lay('down', { ...UNTIL_LIFTED, kind: 'power-loss', host: holder, draw: 0 });
   const sinceMs = stage.nowMs();
   const hasTaken = (): boolean => [...running].some((host) => host !== holder);
-  await stage.run(3 * (expireMs + acquireAfterMs) + request.stopMs + 60_000, hasTaken);
+  await stage.run(3 * (expireMs + acquireAfterMs) + 2 * request.stopMs + 60_000, hasTaken);
   return hasTaken() ? stage.nowMs() - sinceMs : null;
 }
 

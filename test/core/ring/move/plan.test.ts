@@ -90,6 +90,20 @@ test('sites without a name in common call theirs as they like', () => {
   expect(untiedHere(['web', 'ip-b'], ['web', 'ip-a'])).toEqual(['ip-a']);
 });
 
+test('a third site that still stops the service is waited for before anything stops', () => {
+  const to = siteWith('stopped', 'web');
+  const startWait = { site: 'C', cause: 'stopping', leftMs: 9000 } as const;
+  const plan = planMove(order, {
+    from: siteWith('started', 'web'),
+    to: to.kind === 'report' ? { ...to, ticket: { ...to.ticket, startWait } } : to,
+    holder: { kind: 'site', address: 'A', term: 1 },
+    timing: { expireMs: 10_000, acquireAfterMs: 0 },
+    quorum: 2,
+    others: [],
+  });
+  expect(plan).toMatchObject({ obstacles: [], waits: ['C is still stopping the service'] });
+});
+
 test('acquire-after is downtime only where the stop cannot be confirmed', () => {
   const declaring = (site: SiteSight): SiteSight =>
     site.kind === 'report' ? { ...site, ticket: { ...site.ticket, declaresStops: true } } : site;

@@ -381,7 +381,7 @@ test.each<readonly [string, SightPlan, string]>([
       ticket: { ...elsewhere, pause },
       members: { 2: { ticket: { isHeldHere: true, resources: up, cannotStop } } },
     },
-    `up at ${two} for 3 days; automatic failover is paused: ${two} cannot stop the service (${cannotStop}); ${wayOut}`,
+    `up at ${two}; automatic failover is paused: ${two} cannot stop the service (${cannotStop}); ${wayOut}`,
   ],
   ...[elsewhere, { ...unheld, state: 'unknown' } as const].map(
     (ticket): readonly [string, SightPlan, string] => [
@@ -398,7 +398,7 @@ test.each<readonly [string, SightPlan, string]>([
   [
     'the new holder waits for a silent site',
     waiting('silent'),
-    `starts at ${one} in 40 s at the latest: ${two} has not confirmed that the service has stopped there`,
+    `starts at ${one} in 40 s at the latest; ${two} has not confirmed that the service has stopped there`,
   ],
   [
     'the new holder waits for a stop',
