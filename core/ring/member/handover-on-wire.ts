@@ -16,10 +16,11 @@ function assumptionsOf(
   { state, config }: TicketSlot,
   id: MemberId,
 ): Assumptions {
-  const { expireMs, acquireAfterMs, name } = config;
+  const { expireMs, timeoutMs, acquireAfterMs, name } = config;
   return {
     reportsStops: (peers.get(id)?.shown ?? null) !== null,
     expireMs,
+    timeoutMs,
     acquireAfterMs,
     stopMs: Math.max(acquireAfterMs, stops.get(name)?.longestMs ?? 0),
     overrunMs: assumedOverrunMs(state.gate, { config }),
@@ -49,7 +50,8 @@ export function withFieldsForReleases(
   if (message.request === null || to === undefined || member.peers.get(to)?.isMarked !== true)
     return message;
   const { id: self, role } = member.setup.self;
-  const sender = { self, isSite: role === 'site', ...assumptionsOf(member, slot, to) };
+  const isRevoked = slot.state.holder.kind === 'nobody';
+  const sender = { self, isSite: role === 'site', isRevoked, ...assumptionsOf(member, slot, to) };
   return { ...message, ...fieldsForReleases(message, handover, sender) };
 }
 

@@ -155,9 +155,9 @@ function readLease(value: JsonValue): Lease | null {
   const [term, until] = [numberOf(fields?.['term']), numberOf(fields?.['until'])];
   if (term === null || until === null) return null;
   const stopAt = numberOf(fields?.['stopAt']);
-  // Earlier releases stored neither field. Their stops take at least as long as they began before the end of the lease.
+  // Earlier releases stored neither field. An unknown stop time is unbounded until the cluster has been read.
   const since = numberOf(fields?.['since']) ?? term;
-  const stopMs = readSpan(fields?.['stopMs']) ?? until - (stopAt ?? until);
+  const stopMs = readSpan(fields?.['stopMs']) ?? Infinity;
   const lease = { term, since, stopMs, until: instantOf(until) };
   return stopAt === null ? lease : { ...lease, stopAt: instantOf(stopAt) };
 }

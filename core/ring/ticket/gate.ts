@@ -69,8 +69,8 @@ function ownStatement(turn: Turn, known: Declaration | undefined): Statement {
   const { state: ticket, context } = turn;
   const state = ownState(turn, known);
   const isLeader = ticket.role === 'leader';
-  // Another holder may have started meanwhile. The next one has to wait for this site nevertheless.
-  const effectiveTerm = state === 'stopped' ? 0 : ticket.gate.clearedTerm;
+  // A service that is seen running counts for the next holder, even if another one has started meanwhile.
+  const effectiveTerm = context.stops?.stopping === undefined ? 0 : ticket.gate.clearedTerm;
   const neededMs = overrunMs(context.config, neededStopMs(ticket, context));
   return {
     site: context.self.id,
@@ -143,9 +143,11 @@ export function hearHandover(turn: Turn, message: PeerMessage): void {
     change(turn, { gate: { ...turn.state.gate, clearedTerm: handover.clearedTerm } });
   if (handover.unnamedLeftMs !== null && (command === 'vote-for' || command === 'ack'))
     assumeLease(turn, after(context.now, handover.unnamedLeftMs));
-  // A mere renewal is written with the promise that it asks for.
-  const isNews = heard.some((one) => newerBy(one, declarationOf(gate, one.site)) > 0);
-  if (isNews && context.isJournalUsable) persist(turn);
+  // A renewal is written with its promise. A failed stop has no other bound than its last repetition.
+  const isNews = (one: Declaration): boolean =>
+    newerBy(one, declarationOf(gate, one.site)) > 0 ||
+    (one.state === 'stuck' && heard.includes(one));
+  if (turn.state.gate.declarations.some(isNews) && context.isJournalUsable) persist(turn);
 }
 
 const newerBy = (told: Statement, known: Statement | undefined): number =>

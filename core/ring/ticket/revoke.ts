@@ -234,7 +234,7 @@ export function withdrawGrant(turn: Turn): void {
   const { state, context } = turn;
   const { grantRequest } = state;
   const blocking = isAtGate(state) ? pausedBy(state, context) : undefined;
-  if (grantRequest === null || blocking === undefined) return;
+  if (grantRequest?.isForced !== false || blocking === undefined) return;
   tell(turn, 'warning', {
     event: 'grant-given-up',
     message: `grant failed: ${pauseText(blocking, context)}`,

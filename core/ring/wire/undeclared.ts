@@ -3,7 +3,7 @@
  * 0eebd09a. The last one reports stops and waits in fields that votes and acks do not need otherwise.
  */
 import type { MemberId } from '../../base/address.ts';
-import type { Handover, ServiceState, Statement } from './handover.ts';
+import type { Handover, Statement } from './handover.ts';
 import type { Reason, RingMessage } from './message.ts';
 
 type Fields = Pick<RingMessage, 'command' | 'request' | 'reason' | 'leader' | 'term'> & {
@@ -15,6 +15,7 @@ export interface Assumptions {
   /** The peer runs 0eebd09a or a later release. */
   readonly reportsStops: boolean;
   readonly expireMs: number;
+  readonly timeoutMs: number;
   readonly acquireAfterMs: number;
   /** How long all stops of such a site may take. */
   readonly stopMs: number;
@@ -47,30 +48,35 @@ export function impliedHandover(
 function impliedStatement(
   message: Received,
   known: Statement | undefined,
-  { reportsStops, expireMs, acquireAfterMs, stopMs, overrunMs }: Assumptions,
+  assumed: Assumptions,
 ): Handover['statements'][number] | null {
-  const { from: site, command, request, reason, leader, term, validForMs, isMarked } = message;
+  const { from: site, command, request, leader, term, validForMs, isMarked } = message;
+  const { expireMs, acquireAfterMs, stopMs, overrunMs } = assumed;
   const lease = { site, term, serial: 0, state: 'assumed', token: 0, overrunMs: 0 } as const;
-  const leftMs = Math.max(validForMs, expireMs);
   if (command === 'heartbeat' || command === 'update')
-    return leader === site ? { ...lease, leftMs } : null;
+    return leader === site ? { ...lease, leftMs: Math.max(validForMs, expireMs) } : null;
   const ended = (waitMs: number) => ({ ...lease, serial: 1, leftMs: waitMs - overrunMs });
   // booth may announce a revoke before its cluster has stored it.
   if (command === 'revoke') return ended((isMarked ? 0 : expireMs) + stopMs);
   if (command === 'vote-for' && leader === null) return ended(acquireAfterMs);
-  return command === 'ack' && request !== 'revoke' && reportsStops
-    ? { ...lease, ...reported(reason, known), leftMs }
-    : null;
+  const isAck = command === 'ack' && request !== 'revoke' && isMarked;
+  const stops = isAck ? reportedStops(message, known, assumed) : null;
+  return stops && { ...lease, ...stops };
 }
 
-/** The state in an ack of 0eebd09a. That release numbers nothing, so its ack counts as newer than what is known. */
-function reported(
-  reason: Reason,
+/** What an ack of 0eebd09a says. That release numbers nothing, so its ack counts as newer than what is known. */
+function reportedStops(
+  { reason, validForMs }: Received,
   known: Statement | undefined,
-): Pick<Statement, 'term' | 'serial' | 'state'> {
+  { reportsStops, timeoutMs }: Assumptions,
+): Omit<Handover['statements'][number], 'site' | 'token' | 'overrunMs'> | null {
   const state = reason === STOPPING ? 'stopping' : reason === STUCK ? 'stuck' : 'stopped';
+  // A long ticket name hides the release of a peer, until it reports a stop.
+  const hasReported = known?.state === 'stopping' || known?.state === 'stuck';
+  if (state === 'stopped' && !reportsStops && !hasReported) return null;
   const serial = (known?.serial ?? 0) + (known?.state === state ? 0 : 1);
-  return { term: known?.term ?? 0, serial, state };
+  // Only another ack can correct it, so it must not prevent the next heartbeat for long.
+  return { term: known?.term ?? 0, serial, state, leftMs: Math.max(validForMs, 2 * timeoutMs) };
 }
 
 function impliedLease(
@@ -81,36 +87,47 @@ function impliedLease(
   return validForMs - (reason === LEASE_ENDED ? expireMs : overrunMs);
 }
 
+/** The member that answers. */
+export interface Answering extends Assumptions {
+  readonly self: MemberId;
+  readonly isSite: boolean;
+  readonly isRevoked: boolean;
+}
+
 /** The fields of a vote or an ack for a geobooth peer that may not read the block. */
 export function fieldsForReleases(
   { command, request, leader }: Fields,
-  { statements, clearedTerm, unnamedLeftMs }: Handover,
-  { self, isSite, ...assumed }: Assumptions & { readonly self: MemberId; readonly isSite: boolean },
+  handover: Handover,
+  sender: Answering,
 ): Partial<Pick<Fields, 'reason' | 'validForMs'>> {
-  const running = statements.filter(
-    ({ site, state, term }) => site !== leader && state !== 'stopped' && term >= clearedTerm,
+  const statements = handover.statements.filter(
+    ({ site, state, term }) =>
+      site !== leader && state !== 'stopped' && term >= handover.clearedTerm,
   );
-  if (command === 'ack' && request !== 'revoke') {
-    const own = running.find(({ site }) => site === self);
-    if (own === undefined) return {};
-    const isStuck = own.state === 'stuck' || own.overrunMs === Infinity;
-    return { reason: isStuck ? STUCK : STOPPING, validForMs: wholeSeconds(assumed.stopMs) };
-  }
-  if (command !== 'vote-for' || leader === null) return {};
-  const longest = (isCounted: (state: ServiceState) => boolean): number =>
-    Math.max(...running.flatMap(({ state, leftMs }) => (isCounted(state) ? leftMs : [])));
-  const leaseMs = Math.max(
-    longest((state) => state === 'assumed'),
-    unnamedLeftMs ?? -Infinity,
+  // After a revoke the candidate learns of stops from acks. No ack would shorten a wait that a vote has set.
+  if (command === 'vote-for' && leader !== null)
+    return sender.isRevoked ? {} : waitInVote({ ...handover, statements }, sender);
+  const own = statements.find(({ site }) => site === sender.self);
+  if (command !== 'ack' || request === 'revoke' || own === undefined) return {};
+  const isStuck = own.state === 'stuck' || own.overrunMs === Infinity;
+  return { reason: isStuck ? STUCK : STOPPING, validForMs: wholeSeconds(sender.stopMs) };
+}
+
+function waitInVote(
+  { statements, unnamedLeftMs }: Handover,
+  { isSite, reportsStops, expireMs, acquireAfterMs, overrunMs }: Answering,
+): Partial<Pick<Fields, 'reason' | 'validForMs'>> {
+  const leases = statements.filter(({ state, serial }) => state === 'assumed' && serial === 0);
+  const leaseMs = Math.max(unnamedLeftMs ?? -Infinity, ...leases.map(({ leftMs }) => leftMs));
+  // A member votes only after the end of the last lease, so at most the overrun is left.
+  const waitsMs = statements.map((one) =>
+    one.state === 'assumed' ? one.leftMs + overrunMs : Math.min(one.leftMs, one.overrunMs),
   );
-  const waitMs = Math.max(
-    longest((state) => state !== 'assumed'),
-    leaseMs + assumed.overrunMs,
-  );
+  const waitMs = Math.max(leaseMs + overrunMs, ...waitsMs);
   // An arbitrator may not know how long stops take, so it leaves that to the candidate.
-  const isLeftOpen = !isSite && assumed.reportsStops && waitMs <= leaseMs + assumed.acquireAfterMs;
-  return isLeftOpen && leaseMs + assumed.expireMs > 0
-    ? { reason: LEASE_ENDED, validForMs: wholeSeconds(leaseMs + assumed.expireMs) }
+  const isLeftOpen = !isSite && reportsStops && waitMs <= leaseMs + acquireAfterMs;
+  return isLeftOpen && leaseMs + expireMs > 0
+    ? { reason: LEASE_ENDED, validForMs: wholeSeconds(leaseMs + expireMs) }
     : { validForMs: wholeSeconds(waitMs) };
 }
 

@@ -217,7 +217,7 @@ test('an entry of an earlier release has its promise as an assumed lease', () =>
   const [, rest] = missing('gate');
   const old = { ...rest, lease: { term: 3, until: 8, stopAt: 5 }, drainUntil: 7 };
   expect(remember([boot, old], 'boot-1')?.tickets.get('a')).toMatchObject({
-    lease: { term: 3, since: 3, stopMs: 3, until: 8, stopAt: 5 },
+    lease: { term: 3, since: 3, stopMs: Infinity, until: 8, stopAt: 5 },
     gate: {
       declarations: [{ site: 5, term: 3, state: 'assumed', until: 9, spanMs: 10 }],
       unnamedUntil: 7,

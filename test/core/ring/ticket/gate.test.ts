@@ -22,6 +22,7 @@ import {
   gateOpensAt,
   granted,
   heartbeat,
+  memberAt,
   noHandover,
   sent,
   startFresh,
@@ -173,6 +174,17 @@ describe('a member that acknowledges', () => {
     expect(told(on, B)).toMatchObject({ leftMs: 29_000 });
   });
 
+  test('writes each repetition of a failed stop, and nothing about a removed site', () => {
+    const on = bench({ self: C });
+    startFresh(on);
+    const isWritten = (handover: Handover) =>
+      notice(on, B, handover).some(({ kind }) => kind === 'persist');
+    isWritten(ofB({ state: 'stuck' }));
+    on.wait(1000);
+    expect(isWritten(ofB({ state: 'stuck' }))).toBe(true);
+    expect(isWritten(ofB({ site: memberAt('site', 99).id, state: 'stopped' }))).toBe(false);
+  });
+
   test('keeps the newest declaration, in whatever order they arrive', () => {
     const on = bench({ self: C });
     startFresh(on);
@@ -297,6 +309,14 @@ describe('the grant of an operator', () => {
     expect(grants(effects)).toHaveLength(1);
   });
 
+  test('a force that arrives during a heartbeat is not withdrawn for a failed stop', () => {
+    const on = besideStops();
+    on.wait(1000);
+    on.give({ ...forced, request: 2 });
+    notice(on, B, ofB({ serial: 2, state: 'stuck' }));
+    expect(grants(ackRound(on, [C]))).toHaveLength(1);
+  });
+
   test('fails while failover is paused; a force ends the pause for every member', () => {
     const on = afterLoss(heldByB(Infinity));
     on.give(grant);
@@ -373,6 +393,15 @@ describe('a site without the ticket', () => {
     const durable = durableOf(before.state());
     on.give({ kind: 'start', durable, isSameBoot, isMemoryComplete: true, cluster: revoked });
     expect(told(on, A)).toMatchObject({ state });
+  });
+
+  test('keeps later holders waiting only if it has seen its service run', () => {
+    const on = bench({ isUnread: true });
+    startFresh(on);
+    notice(on, B, ofB({ term: 4 }, { clearedTerm: 4 }));
+    expect(told(on, A)).toMatchObject({ state: 'unknown', term: 0 });
+    on.tellStops({ until: instantOf(on.nowMs() + 2500), failure: 'web' });
+    expect(told(on, A)).toMatchObject({ state: 'stuck', term: 4 });
   });
 
   test('replaces a declaration that it has forgotten', () => {

@@ -73,6 +73,8 @@ test.each([1, 0xffff_ffff])('a block that announces %d rows and has none is refu
 const assumed = {
   reportsStops: true,
   expireMs: 10_000,
+  timeoutMs: 1000,
+  isRevoked: false,
   acquireAfterMs: 0,
   stopMs: 8000,
   overrunMs: 3000,
@@ -92,7 +94,11 @@ describe('a message without a block', () => {
     ['a step-down', { command: 'vote-for', leader: null }, { serial: 1, leftMs: -3000 }],
     ['an ack', {}, { term: 2, serial: 6, state: 'stopped' }],
     ['an ack during a stop', { reason: 'step-down' }, { term: 2, serial: 5, state: 'stopping' }],
-    ['an ack after a failed stop', { reason: 'local-fail' }, { serial: 6, state: 'stuck' }],
+    [
+      'an ack after a failed stop',
+      { reason: 'local-fail' },
+      { serial: 6, state: 'stuck', leftMs: 2000 },
+    ],
   ] as const)('%s', (_title, part, statement) => {
     expect(impliedHandover({ ...fields, ...part }, known, assumed).statements).toMatchObject([
       statement,
@@ -100,8 +106,22 @@ describe('a message without a block', () => {
   });
 
   test('an ack of booth or 213be57 says nothing about stops', () => {
-    expect(impliedHandover(fields, known, { ...assumed, reportsStops: false })).toEqual(none);
+    expect(impliedHandover(fields, undefined, { ...assumed, reportsStops: false })).toEqual(none);
   });
+
+  test.each([
+    ['local-fail', 'stuck'],
+    ['none', 'stopped'],
+  ] as const)(
+    'a peer of unknown release is believed once it reports a stop: %s',
+    (reason, state) => {
+      const implied = impliedHandover({ ...fields, reason }, known, {
+        ...assumed,
+        reportsStops: false,
+      });
+      expect(implied.statements).toMatchObject([{ state }]);
+    },
+  );
 
   test.each([
     ['a wait', { validForMs: 5000 }, 2000],
@@ -131,16 +151,19 @@ describe('an earlier release reads', () => {
   });
 
   test.each([
-    [{}, { validForMs: 5000 }],
+    [{ state: 'held', overrunMs: 9000 }, { validForMs: 5000 }],
+    [{ leftMs: 600_000, overrunMs: 2000 }, { validForMs: 2000 }],
+    [{ state: 'assumed', leftMs: 0 }, { validForMs: 0 }],
     [{ state: 'stopped' }, { validForMs: 0 }],
     [{ site: A }, { validForMs: 0 }],
     [
-      { state: 'assumed', leftMs: -1000 },
+      { state: 'assumed', serial: 0, leftMs: -1000 },
       { reason: 'ticket-lost', validForMs: 9000 },
     ],
   ] as const)('the wait in the vote of an arbitrator: %o', (part, expected) => {
     const vote = { ...fields, command: 'vote-for', request: 'req-vote' } as const;
     const sender = { ...assumed, overrunMs: 0, self: C, isSite: false };
     expect(fieldsForReleases(vote, about(part), sender)).toEqual(expected);
+    expect(fieldsForReleases(vote, about(part), { ...sender, isRevoked: true })).toEqual({});
   });
 });
