@@ -66,10 +66,10 @@ export const pacemakerScenarios: readonly Scenario[] = [
     }),
   },
   {
-    name: 'pacemaker-daemons-move-without-the-arbitrator',
+    name: 'pacemaker-holder-moves-without-the-arbitrator',
     story:
       'The arbitrator is down. The daemon of the holder A is moved to its other node, then crashes and starts on the first ' +
-      'one. Then the daemon of B is moved. The service never stops.',
+      'one. The service never stops.',
     plan: planOf({
       hosts,
       items: [
@@ -77,22 +77,35 @@ export const pacemakerScenarios: readonly Scenario[] = [
         { atMs: 10_000, kind: 'kill', host: 'C', tornRate: 1, forMs: 5 * LEASE_MS },
         { atMs: 20_000, kind: 'other-node', host: 'A', isPlanned: true, forMs: 3000 },
         { atMs: 100_000, kind: 'other-node', host: 'A', forMs: 3000 },
-        { atMs: 180_000, kind: 'other-node', host: 'B', isPlanned: true, forMs: 3000 },
+      ],
+    }),
+  },
+  {
+    name: 'pacemaker-successor-moves-before-a-failover',
+    story:
+      'The daemon of the holder A is dead, and that of B is moved to its other node. B takes over when the lease has expired.',
+    plan: planOf({
+      hosts,
+      items: [
+        grant('A'),
+        { atMs: 35_000, kind: 'kill', host: 'A', tornRate: 1, forMs: 5 * LEASE_MS },
+        { atMs: 80_000, kind: 'other-node', host: 'B', isPlanned: true, forMs: 3000 },
       ],
     }),
   },
   {
     name: 'pacemaker-daemon-moves-while-cut-off',
     story:
-      'The holder A needs 15 s to stop, and is cut off. Its daemon is moved, then crashes and starts on the first node ' +
+      'The holder A needs 25 s to stop, and is cut off. Its daemon is moved, then crashes and starts on the first node ' +
       'again. Its stop still begins in time.',
     plan: planOf({
-      hosts: hosts.map((one) => (one.role === 'site' ? { ...one, stopMs: 15_000 } : one)),
+      hosts: hosts.map((one) => (one.role === 'site' ? { ...one, stopMs: 25_000 } : one)),
+      ticket: { renewalMs: 10_000 },
       items: [
         grant('A'),
         cut('A', 'BC', 35_000, 3 * LEASE_MS),
-        { atMs: 40_000, kind: 'other-node', host: 'A', isPlanned: true, forMs: 2000 },
-        { atMs: 50_000, kind: 'other-node', host: 'A', forMs: 2000 },
+        { atMs: 36_000, kind: 'other-node', host: 'A', isPlanned: true, forMs: 2000 },
+        { atMs: 40_000, kind: 'other-node', host: 'A', forMs: 2000 },
       ],
     }),
   },

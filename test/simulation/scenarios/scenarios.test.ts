@@ -21,9 +21,17 @@ test('a reboot of the arbitrator beside a dead site stops nothing', async () => 
   expect(counts['runs']).toBe(1);
 });
 
-test('daemons of Pacemaker sites that move beside a dead arbitrator stop nothing', async () => {
-  const { plan } = scenarioNamed('pacemaker-daemons-move-without-the-arbitrator');
+test('the daemon of a Pacemaker holder that moves beside a dead arbitrator stops nothing', async () => {
+  const { plan } = scenarioNamed('pacemaker-holder-moves-without-the-arbitrator');
   expect((await runPlan(plan)).counts['runs']).toBe(1);
+});
+
+test('a Pacemaker holder whose daemon moves while it is cut off has stopped before the next site starts', async () => {
+  const lines: string[] = [];
+  const { plan } = scenarioNamed('pacemaker-daemon-moves-while-cut-off');
+  await runPlan(plan, { onLine: (line) => lines.push(line) });
+  const states = lines.flatMap((line) => /RESOURCES (\w+)/.exec(line)?.[1] ?? []);
+  expect(states).toEqual(['running', 'stopping', 'stopped', 'running']);
 });
 
 test('another site runs the service before a host that shuts down is back, and keeps it', async () => {
@@ -45,6 +53,7 @@ test('another site runs the service before a host that shuts down is back, and k
 test.each([
   ['standby-site-stands-back', 'C', 145],
   ['standby-site-is-the-last', 'B', 225],
+  ['pacemaker-successor-moves-before-a-failover', 'B', 105],
 ] as const)('%s: %s runs the service in time', async (name, site, untilS) => {
   const lines: string[] = [];
   await runPlan(scenarioNamed(name).plan, { onLine: (line) => lines.push(line) });
