@@ -68,12 +68,14 @@ function noteAttributes(turn: Turn, resource: string, said: readonly NodeAttribu
   turn.isPlanStale = true;
 }
 
-function noteSuccess(turn: Turn, { action, operation, resource }: Underway): void {
+function noteSuccess(turn: Turn, { action, operation, resource, transition }: Underway): void {
   const { state } = turn;
   if (action !== null) turn.state = { ...state, walk: withDone(state.walk, action.key) };
   if (operation === 'start') noteRole(turn, { resource, from: 'starting', to: 'started' }, '');
   if (operation === 'promote') noteRole(turn, { resource, from: 'started', to: 'promoted' }, '');
   if (operation === 'demote') noteRole(turn, { resource, from: 'promoted', to: 'started' }, '');
+  // A plan that was made during the demote saw a promoted resource, so it lacks the promote that may be due again.
+  if (operation === 'demote' && transition !== state.transition) turn.isPlanStale = true;
   if (operation === 'stop') {
     noteRole(turn, { resource, from: 'stopping', to: 'stopped' }, '');
     forgetStopped(turn, resource);

@@ -400,6 +400,15 @@ describe('a promotable clone under a ticket for its promoted role', () => {
       status: `<tickets>${state}</tickets>`,
     });
 
+  it('is promoted again if the ticket returns during its demote', () => {
+    const host = boot(site('<ticket_state id="T" granted="false"/>'), { hanging: ['demote pg'] });
+    commit(host, 'T', true);
+    commit(host, 'T', false);
+    commit(host, 'T', true);
+    finish(host, 'demote pg');
+    expect([...host.promoted]).toEqual(['pg']);
+  });
+
   it('runs unpromoted without it, is promoted with it, and demoted when it is lost', () => {
     const host = boot(site('<ticket_state id="T" granted="false"/>'));
     expect(host.calls).toEqual(['start pg']);
