@@ -1,12 +1,21 @@
 /** Draws a seed's plan: ring, timings, clocks, and what will befall it (swarm testing). */
 import type { Random } from '../../core/base/random.ts';
+import { MAX_DRIFT } from '../../core/ring/ticket/clock-drift.ts';
 import { drawAct, drawGrant, sitesOf } from './draw-acts.ts';
 import { withHangUps, withRollout, withTakeOut } from './draw-extras.ts';
 import { drawFault, faultKinds, type FaultKind } from './draw-faults.ts';
 import { recipeNames, recipes, type RecipeName } from './draw-recipe.ts';
+import { drawRoutine, isRoutineSeed } from './draw-routine.ts';
 import { withHazards } from './hazards/all.ts';
 import { between, chance, pick, skewed, some, stream } from './engine/streams.ts';
-import type { HostPlan, Plan, PlanItem, TicketPlan, TicketValues } from './plan.ts';
+import {
+  type HostPlan,
+  longestStopMsOf,
+  type Plan,
+  type PlanItem,
+  type TicketPlan,
+  type TicketValues,
+} from './plan.ts';
 
 /** Bounds the time that a seed with short leases takes. */
 const BURSTS_MAX = 40;
@@ -19,8 +28,7 @@ export function drawPlan(seed: number): Plan {
   const random = stream(seed, 'plan');
   const tickets = drawTickets(random);
   const hosts = drawHosts(random, tickets);
-  const endsAtMs = HOUR_MS;
-  const faultsUntilMs = endsAtMs - Math.max(...tickets.map(healingMs));
+  const faultsUntilMs = HOUR_MS - Math.max(...tickets.map(healingMs));
   // A slow way, but one on which an election still comes to an end.
   const drawnOutMs = Math.min(
     ...tickets.map((one) => Math.min(one.expireMs / 40, one.timeoutMs / 5)),
@@ -35,19 +43,24 @@ export function drawPlan(seed: number): Plan {
   const drawn = { seed, hosts, tickets, items, untilMs };
   const rolledOut = withRollout({ ...drawn, items: withHangUps(drawn) });
   const takenOut = withTakeOut({ ...drawn, items: rolledOut });
-  return {
-    seed,
-    faultKinds: kinds,
-    recipes: shapes,
-    tickets,
-    hasKey,
-    latencyMs,
-    journalBytes,
-    faultsUntilMs,
-    endsAtMs,
-    ...withHazards({ ...drawn, items: takenOut }),
-  };
+  const common = { seed, tickets, hasKey, latencyMs, journalBytes, faultsUntilMs };
+  if (isRoutineSeed(seed))
+    return {
+      ...common,
+      faultKinds: [],
+      recipes: [],
+      endsAtMs: HOUR_MS,
+      isRoutine: true,
+      ...drawRoutine(drawn),
+    };
+  const hazardous = withHazards({ ...drawn, items: takenOut });
+  const endsAtMs = HOUR_MS + lastStopsMs(hazardous);
+  return { ...common, faultKinds: kinds, recipes: shapes, endsAtMs, ...hazardous };
 }
+
+/** The wait for stops has no limit: a stop that the last fault has caused comes on top of the time for healing. */
+export const lastStopsMs = (plan: Pick<Plan, 'hosts' | 'items'>): number =>
+  Math.ceil(longestStopMsOf(plan) / (1 - MAX_DRIFT));
 
 /**
  * How long after the last fault a ticket that was held must have a holder again: an abstention or

@@ -17,6 +17,8 @@ import { forge } from './strangers.ts';
 
 /** An operator who is sent on more often than this gives up. */
 const REDIRECTS_MAX = 3;
+/** A planned move checks this often whether the service has stopped. */
+const MOVE_POLL_MS = 50;
 
 interface Question extends Asked {
   readonly askedAtMs: number;
@@ -26,6 +28,8 @@ interface Question extends Asked {
   readonly redirects: number;
   /** Where to grant it after this revoke. */
   readonly moveTo: string | null;
+  /** Part of a planned move, whose grant follows when the service has stopped. */
+  readonly isPlanned: boolean;
   /** null: the client waits for its answer. */
   readonly hangsUpAfterMs: number | null;
 }
@@ -95,7 +99,15 @@ export function createOperators(ring: Ring): Operators {
       if (holder !== undefined)
         askSoon({ ...question, host: holder.name, redirects: redirects + 1 });
     } else if (answer?.form === 'ticket' && answer.result === 'success' && moveTo !== null)
-      askSoon({ ...question, host: moveTo, verb: 'grant', moveTo: null, redirects: 0 });
+      grantAfter(question, moveTo);
+  };
+  const grantAfter = (revoke: Question, moveTo: string): void => {
+    const state = hostOf(ring, revoke.host).cluster?.resources.state(revoke.ticket);
+    if (!revoke.isPlanned || state === 'stopped')
+      return askSoon({ ...revoke, host: moveTo, verb: 'grant', moveTo: null, redirects: 0 });
+    ring.time.after(MOVE_POLL_MS, () => {
+      grantAfter(revoke, moveTo);
+    });
   };
   const askSoon = (question: Question): void => {
     ring.time.after(1, () => {
@@ -104,7 +116,8 @@ export function createOperators(ring: Ring): Operators {
   };
   const ask = (wanted: Omit<Question, 'request' | 'askedAtMs'>): void => {
     const { host, ticket, verb, isForced, isWaiting, isWaitingForCommit, hangsUpAfterMs } = wanted;
-    const options = { isImmediate: isForced, isWaiting, isWaitingForCommit };
+    const isHandedOver = wanted.isPlanned && verb === 'grant';
+    const options = { isImmediate: isForced, isWaiting, isWaitingForCommit, isHandedOver };
     const command = verb === 'grant' ? 'grant' : 'revoke-request';
     const from = hostOf(ring, host).member.id;
     const client = clients.send(host, { command, from, ticket, options });
@@ -202,9 +215,15 @@ const askedOf = ({ host, ticket, verb, isForced, request }: Asked): Asked => ({
 function questionOf(act: Extract<OperatorAct, { kind: 'grant' | 'revoke' | 'move' }>) {
   const { host, ticket } = act;
   const patience = { isWaiting: true, isWaitingForCommit: true };
-  const plain = { host, ticket, isForced: false, ...patience, moveTo: null };
+  const plain = { host, ticket, isForced: false, ...patience, moveTo: null, isPlanned: false };
   if (act.kind === 'move')
-    return { ...plain, verb: 'revoke', moveTo: act.to, hangsUpAfterMs: null } as const;
+    return {
+      ...plain,
+      verb: 'revoke',
+      moveTo: act.to,
+      isPlanned: act.isPlanned === true,
+      hangsUpAfterMs: null,
+    } as const;
   const hangsUpAfterMs = act.hangsUpAfterMs ?? null;
   if (act.kind === 'revoke') return { ...plain, verb: 'revoke', hangsUpAfterMs } as const;
   const { isForced, isWaitingForCommit, isImpatient = false } = act;

@@ -22,6 +22,8 @@ export interface Plan {
   readonly faultsUntilMs: number;
   /** By then everything must have come to rest. */
   readonly endsAtMs: number;
+  /** It has only routine operations, which must cost no downtime. */
+  readonly isRoutine?: boolean;
   readonly items: readonly PlanItem[];
 }
 
@@ -40,6 +42,10 @@ export interface HostPlan {
   readonly stopMs: number;
   /** What the cluster's configuration allows them for that; absent: as long as they take. */
   readonly stopTimeoutMs?: number;
+  /** The resources of an embedded site are promotable, with this loss policy; absent: they are plain ones. */
+  readonly lossPolicy?: 'demote' | 'stop';
+  /** How long the first look of a daemon at its Pacemaker cluster takes; absent: no longer than any other. */
+  readonly firstLookMs?: number;
   /** All nodes of its cluster are in standby, as far as the ring is told; needs a `stopMs`. */
   readonly isIdle?: boolean;
   /** The site runs that version of Pacemaker; absent: the embedded cluster. */
@@ -64,6 +70,15 @@ export function toldStopMs(plan: HostPlan): number {
     ? plannedMs
     : plannedMs + PACEMAKER_LATE_MS;
 }
+
+/** The longest time that any site's stops take or declare in the course of the plan. */
+export const longestStopMsOf = ({ hosts, items }: Pick<Plan, 'hosts' | 'items'>): number =>
+  Math.max(
+    ...hosts.map((host) => Math.max(host.stopMs, toldStopMs(host))),
+    ...items.map((item) =>
+      item.kind === 'stop-timeout' ? item.stopTimeoutMs + PACEMAKER_LATE_MS : 0,
+    ),
+  );
 
 /** What booth.conf says of a ticket's timing. */
 export interface TicketValues {
@@ -230,6 +245,8 @@ export type OperatorAct =
       readonly host: string;
       readonly ticket: string;
       readonly to: string;
+      /** As `geo move` does it: the grant follows when the service has stopped, and says so. */
+      readonly isPlanned?: boolean;
     }
   /** A message in the name of `host` that it never sent; only directed plans have it. */
   | {

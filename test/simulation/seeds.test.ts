@@ -40,6 +40,7 @@ const partsOf = ({ hosts, tickets, ...rest }: Plan): string[] =>
 const parts = new Set(
   [
     ...kept.map(planOfSeed),
+    ...Array.from({ length: 200 }, (_, seed) => drawPlan(seed)),
     ...allHazards.flatMap((hazard) => seedsWith(hazard, 0, 5)).map((seed) => drawPlan(seed)),
   ].flatMap(partsOf),
 );
@@ -74,8 +75,12 @@ test(`${String(SEEDS)} seeds of faults break no promise`, { timeout: 300_000 }, 
     expect(seen.get(what) ?? 0, what).toBeGreaterThan(5);
   // Restarts with another booth.conf; most members reload it.
   expect(seen.get('reconfigure') ?? 0).toBeGreaterThan(0);
-  for (const what of ['by-hand', 'cluster-trouble', 'other-node'])
+  for (const what of [
+    ...['by-hand', 'cluster-trouble', 'other-node', 'failing-stops', 'maintenance', 'stop-timeout'],
+    ...['routine operations', 'planned moves', 'recoveries beside a silent member'],
+  ])
     expect(seen.get(what) ?? 0, what).toBeGreaterThan(0);
+  expect(seen.get('routine plans given up')).toBeUndefined();
 });
 
 const SEEDS_OF_EACH = 3;

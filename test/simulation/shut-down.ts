@@ -15,9 +15,6 @@ export function shutDown(ring: Ring, { cluster }: Host, takeDown: () => () => vo
   cluster?.resources.setShuttingDown(true);
   const stops = held.map((ticket) => cluster?.resources.stoppedAtMs(ticket) ?? 0);
   const stoppedAtMs = Math.max(time.nowMs(), ...stops) + 1;
-  time.at(stoppedAtMs, () => {
-    cluster?.giveUp(held);
-  });
   time.at(stoppedAtMs + TAKEN_MS, () => {
     boot = takeDown();
   });

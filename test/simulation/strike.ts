@@ -120,20 +120,23 @@ function followSlews(ring: Ring, host: Host): void {
 }
 
 function changeService(
-  { service, cluster, pacemaker }: Host,
+  { service, cluster, pacemaker, embedded }: Host,
   fault: Extract<HostFault, { kind: 'failing-stops' | 'maintenance' | 'stop-timeout' }>,
 ): () => void {
   pacemaker?.noteConfiguration();
   if (fault.kind === 'stop-timeout') {
     service.stopMs = fault.stopMs;
     service.stopTimeoutMs = fault.stopTimeoutMs;
+    embedded?.reconfigure();
     return () => undefined;
   }
   const count = fault.kind === 'maintenance' ? 'maintenances' : 'stopFaults';
   service[count] += 1;
+  embedded?.reconfigure();
   return () => {
     service[count] -= 1;
     pacemaker?.noteConfiguration();
+    embedded?.reconfigure();
     cluster?.resources.catchUp();
   };
 }
@@ -234,7 +237,10 @@ function restore(ring: Ring, host: Host, isBooted: boolean): () => void {
     const restart = takeDown(ring, host, { tornRate: 1, why: 'its disk is put back' });
     host.disk.putBack(backup);
     ring.observe({ kind: 'forgot', host: host.name });
-    if (isBooted) boot(ring, host);
+    if (isBooted) {
+      host.embedded?.powerOff();
+      boot(ring, host);
+    }
     restart();
   };
 }
@@ -324,7 +330,7 @@ function takeOverFile(ring: Ring, host: Host): () => void {
   return () => undefined;
 }
 
-/** The machine restarts with it; its site's cluster goes on, on other nodes. */
+/** The machine restarts with it; a Pacemaker cluster goes on, on other nodes. */
 function takeHostDown(
   ring: Ring,
   host: Host,
@@ -347,6 +353,7 @@ function takeHostDown(
       break;
   }
   if (fault.kind === 'forget' || fault.kind === 'damage') return restart;
+  host.embedded?.powerOff();
   return () => {
     boot(ring, host);
     restart();

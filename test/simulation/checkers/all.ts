@@ -16,10 +16,12 @@ import { needlessTerms } from './needless-terms.ts';
 import { promises } from './promises.ts';
 import { quorumFirst } from './quorum-first.ts';
 import { readySitesFirst } from './ready-sites-first.ts';
+import { recovery } from './recovery.ts';
 import { refusedWhileHeld } from './refused-while-held.ts';
 import { releasedTerms } from './released-terms.ts';
 import { restarts } from './restarts.ts';
 import { revoked } from './revoked.ts';
+import { routineWork } from './routine-work.ts';
 import { swiftElections } from './swift-elections.ts';
 import { termsAndVotes } from './terms-and-votes.ts';
 import { told } from './told.ts';
@@ -32,6 +34,8 @@ export const allCheckers: readonly CheckerKind[] = [
   grantTerms,
   needlessTerms,
   needlessStops,
+  routineWork,
+  recovery,
   releasedTerms,
   restarts,
   leaseEnd,

@@ -5,7 +5,7 @@
 import type { Asked, Observation } from '../observation.ts';
 import { createArrivals } from './arrivals.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
-import { toldStopMs } from '../plan.ts';
+import { longestStopMsOf } from '../plan.ts';
 import { driftOf } from './drift.ts';
 import { patienceMsOf } from './patience.ts';
 
@@ -23,8 +23,7 @@ export const answers: CheckerKind = {
     const open = new Map<number, Open>();
     const arrivals = createArrivals(nowMs);
     const automatic = new Set(automaticTickets(plan).map(({ name }) => name));
-    const stopsMs = plan.hosts.map((host) => Math.max(host.stopMs, toldStopMs(host)));
-    const longestStopMs = Math.max(...stopsMs) * (1 + driftOf(plan));
+    const longestStopMs = longestStopMsOf(plan) * (1 + driftOf(plan));
     /** What it was asked meanwhile, and what came in, is looked at all at once. */
     const isAnyPaused = plan.items.some(({ kind }) => kind === 'pause' || kind === 'suspend');
     const textOf = ({ request, verb, ticket }: Asked): string =>

@@ -141,5 +141,9 @@ const observed = (host: Host): ObservedHost => ({
   busyUntilMs: (ticket) => host.cluster?.freeAtMs(ticket) ?? 0,
 });
 
+/** The service runs there by the daemon's will, not because maintenance mode keeps the cluster from obeying a revoke. */
+export const runsByGrant = (host: ObservedHost, ticket: string): boolean =>
+  host.resource(ticket) === 'running' && !host.isInMaintenance();
+
 export const automaticTickets = ({ tickets }: Plan): TicketPlan[] =>
   tickets.filter(({ mode }) => mode === 'automatic');

@@ -21,7 +21,7 @@ const violationText = (old: ServiceRun, next: ServiceRun, nowMs: number): string
 export const mutualExclusion: CheckerKind = {
   name: 'mutual-exclusion',
   create: (scene) => {
-    const { plan, nowMs, after, report, excuse, measure } = scene;
+    const { plan, nowMs, after, report, excuse } = scene;
     const runs = createServiceRuns(scene);
     const excuses = createExcuses(scene, runs);
     const reported = new WeakSet<ServiceRun>();
@@ -34,9 +34,7 @@ export const mutualExclusion: CheckerKind = {
       if (exception !== null) return [exception];
       if (reported.has(next)) return [];
       reported.add(next);
-      // Until the gate is there, a start beside a stop that no exception covers is only counted.
-      if ((old.stop ?? next.stop) !== null) measure('known-gap', 1);
-      else report(violationText(old, next, nowMs()));
+      report(violationText(old, next, nowMs()));
       return [];
     };
     const judgeTicket = (ticket: string): readonly ExceptionName[] => {

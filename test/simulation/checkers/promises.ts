@@ -6,7 +6,7 @@
 import type { MemberId } from '../../../core/base/address.ts';
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
 import { createArrivals } from './arrivals.ts';
-import { automaticTickets, type CheckerKind, type ObservedHost } from './checker.ts';
+import { automaticTickets, runsByGrant, type CheckerKind, type ObservedHost } from './checker.ts';
 import { driftOf } from './drift.ts';
 import { createUnenforcedLeases } from './unenforced-leases.ts';
 
@@ -45,9 +45,9 @@ export const promises: CheckerKind = {
       return true;
     };
     const isRunning = (id: number, ticket: string): boolean =>
-      byId.get(id)?.resource(ticket) === 'running';
+      hosts.some((host) => host.memberId === id && runsByGrant(host, ticket));
     const isGuardedRun = (host: ObservedHost, ticket: string): boolean =>
-      host.resource(ticket) === 'running' && !unenforced.wasUnenforced(host, ticket, nowMs());
+      runsByGrant(host, ticket) && !unenforced.wasUnenforced(host, ticket, nowMs());
     /** `host` is about to help `to`. */
     const judge = (host: string, to: MemberId, { ticket, command, term }: RingMessage): void => {
       const before = promised.get(`${host} ${ticket}`);

@@ -4,7 +4,7 @@
  */
 import type { MemberId } from '../../../core/base/address.ts';
 import { createArrivals } from './arrivals.ts';
-import { automaticTickets, type CheckerKind } from './checker.ts';
+import { automaticTickets, runsByGrant, type CheckerKind } from './checker.ts';
 import { driftOf } from './drift.ts';
 
 interface Acked {
@@ -36,7 +36,7 @@ export const refusedWhileHeld: CheckerKind = {
       if (before === undefined || before.atMs > askedAtMs) return;
       const holder = byId.get(before.to);
       if (nowMs() - before.atMs >= before.spanMs * (1 - drift) || holder?.name === host) return;
-      if (holder?.resource(ticket) === 'running')
+      if (holder !== undefined && runsByGrant(holder, ticket))
         report(`${host} goes for ${ticket}, which ${holder.name} holds, instead of refusing`);
     };
     return {

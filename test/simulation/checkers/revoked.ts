@@ -4,7 +4,7 @@
  * and fall to another site. Lost journals are no excuse; a resumed machine has one until it can know.
  */
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
-import { automaticTickets, type CheckerKind } from './checker.ts';
+import { automaticTickets, runsByGrant, type CheckerKind } from './checker.ts';
 import { createOperatorBook } from './operator-book.ts';
 import { createSuspensions } from './suspended.ts';
 
@@ -26,14 +26,15 @@ export const revoked: CheckerKind = {
         );
     };
     const suspensions = createSuspensions(scene, (name, ticket) => {
-      if (hosts.find((host) => host.name === name)?.resource(ticket) === 'running')
+      if (hosts.some((host) => host.name === name && runsByGrant(host, ticket)))
         judge(ticket, name);
     });
     const book = createOperatorBook(nowMs, {
       revoked: (ticket) => {
         revokedAtMs.set(ticket, nowMs());
         asked.delete(ticket);
-        for (const host of hosts) if (host.resource(ticket) === 'running') judge(ticket, host.name);
+        // Maintenance mode keeps a service running after its revoke; the gate must then stay shut.
+        for (const host of hosts) if (runsByGrant(host, ticket)) judge(ticket, host.name);
       },
       granting: (ticket, host) => {
         asked.set(ticket, (asked.get(ticket) ?? new Set()).add(host));

@@ -1,10 +1,11 @@
 /**
  * R12: nobody waits for the dead. In a ring whose members have all been heard, a candidate that a
- * quorum has voted for leads at once, whoever else does not answer.
+ * quorum has voted for leads at once, whoever else does not answer, unless failover may be paused.
  */
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
 import { driftOf } from './drift.ts';
+import { createPauses } from './pauses.ts';
 
 interface Candidacy {
   readonly term: number;
@@ -24,7 +25,8 @@ const answersOrQuestions: ReadonlySet<string> = new Set(['status', 'my-index', '
 
 export const swiftElections: CheckerKind = {
   name: 'swift-elections',
-  create: ({ plan, nowMs, after, hosts, report }) => {
+  create: (scene) => {
+    const { plan, nowMs, after, hosts, report } = scene;
     const drift = driftOf(plan);
     const timeoutsMs = new Map(
       automaticTickets(plan).map(({ name, timeoutMs }) => [name, timeoutMs * (1 - drift)]),
@@ -45,6 +47,7 @@ export const swiftElections: CheckerKind = {
       const sinceMs = nowMs() - (excusedAtMs.get(name) ?? -Infinity);
       return host !== undefined && host.isServing() && !host.isAiling() && sinceMs > EXCUSE_MS;
     };
+    const pauses = createPauses(scene);
     const isInTime = ({ sinceMs }: Candidacy, ticket: string): boolean =>
       nowMs() - sinceMs < (timeoutsMs.get(ticket) ?? 0);
     const win = (name: string, ticket: string, candidacy: Candidacy): void => {
@@ -53,7 +56,7 @@ export const swiftElections: CheckerKind = {
       if (boundMs === 0 || candidacy.isWon || !isEverybodyHeard) return;
       candidacy.isWon = true;
       after(boundMs, () => {
-        if (!candidacy.isOver && isHealthy(name))
+        if (!candidacy.isOver && isHealthy(name) && !pauses.mayBePaused(ticket))
           report(
             `${name} does not lead ${ticket} ${String(boundMs)} ms after a quorum voted for it in term ${String(candidacy.term)}`,
           );
@@ -97,6 +100,7 @@ export const swiftElections: CheckerKind = {
     if (plan.items.some(({ kind }) => late.has(kind))) return { observe: () => undefined };
     return {
       observe: (seen) => {
+        pauses.observe(seen);
         if (seen.kind === 'sent') onSent(seen.host, seen.message);
         else if (seen.kind === 'arrived') onArrived(seen.host, seen.from, seen.message);
         else if (seen.kind === 'fault' && 'host' in seen.item) {

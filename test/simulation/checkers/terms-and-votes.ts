@@ -28,6 +28,8 @@ export const termsAndVotes: CheckerKind = {
     const { plan, nowMs, hosts, report } = scene;
     const sites = new Set(hosts.filter(({ isSite }) => isSite).map(({ memberId }) => memberId));
     const terms = new Map<string, number>();
+    /** The last term of a member, if it has stood for election in it, and has neither led nor followed. */
+    const unled = new Map<string, number>();
     const votes = new Map<string, Vote>();
     /** Votes of before a loss of memory: what is left of a damaged journal may still have them. */
     const earlier = new Map<string, Vote>();
@@ -58,8 +60,13 @@ export const termsAndVotes: CheckerKind = {
     const noteTerm = (host: string, { ticket, term, command }: RingMessage): void => {
       const key = `${host} ${ticket}`;
       const before = terms.get(key) ?? 0;
+      // A member that only asked for votes in the next term withdraws that, and follows its holder again.
+      const isWithdrawn = term === before - 1 && unled.get(key) === before;
+      if (command === 'req-vote' && term > before) unled.set(key, term);
+      else if (command !== 'req-vote' && command !== 'vote-for' && term >= before)
+        unled.delete(key);
       // An ack waits for the disk, and the process may have stood still meanwhile.
-      if (term < before && !(command === 'ack' && isAnyPaused))
+      if (term < before && !(command === 'ack' && (isAnyPaused || isWithdrawn)))
         report(
           `${host} goes back from term ${String(before)} to ${String(term)} of ${ticket} with ${command}`,
         );

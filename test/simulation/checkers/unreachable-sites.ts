@@ -1,6 +1,6 @@
 /**
  * R10: an operator's grant is not committed before every other site has said something since, or
- * the longest lease that an unreachable one may have is over. `--force` skips that.
+ * the longest lease that an unreachable one may have is over. `--force` skips that, and so does a planned move.
  */
 import type { Asked, Observation } from '../observation.ts';
 import { isAlwaysMember, valuesIn } from '../plan.ts';
@@ -22,6 +22,8 @@ interface Asking {
 export const unreachableSites: CheckerKind = {
   name: 'unreachable-sites',
   create: ({ plan, nowMs, hosts, report }) => {
+    // All grants after the first one of such a plan are planned moves.
+    if (plan.isRoutine === true) return { observe: () => undefined };
     const drift = driftOf(plan);
     const waitsMs = new Map(
       // A reload does not change a wait that has begun: it may be that of any values in the plan.
@@ -48,7 +50,8 @@ export const unreachableSites: CheckerKind = {
     };
     const onAsked = ({ host, ticket, isForced, request }: Asked): void => {
       const key = `${host} ${ticket}`;
-      if (asking.get(key)?.isOver === false) return;
+      // A forced grant takes over one that waits.
+      if (asking.get(key)?.isOver === false && !isForced) return;
       const unheard = new Set(sites.filter((name) => name !== host && !isForced));
       const fresh = { isUnderWay: false, hasLed: false, isOver: false };
       asking.set(key, { atMs: nowMs(), unheard, request, ...fresh });
@@ -89,6 +92,8 @@ export const unreachableSites: CheckerKind = {
         switch (seen.kind) {
           case 'asked':
             if (seen.verb === 'grant') onAsked(seen);
+            // It calls off the grant, even if it fails. What follows is a failover.
+            else asking.delete(`${seen.host} ${seen.ticket}`);
             break;
           case 'arrived':
             asking.get(`${seen.host} ${seen.message.ticket}`)?.unheard.delete(seen.from);

@@ -21,14 +21,21 @@ import type {
 import { remember } from '../../../core/ring/member/journal-entry.ts';
 import { listProblem } from '../../../core/ring/member/member-list.ts';
 import type { Due } from './events.ts';
-import { type Host, HEALTHY_HANDLER_MS, bootMs, momentOf, reach, wallMs, worst } from './host.ts';
+import {
+  type Host,
+  HEALTHY_HANDLER_MS,
+  ROUNDING_MS,
+  bootMs,
+  momentOf,
+  reach,
+  wallMs,
+  worst,
+} from './host.ts';
 import type { Seat } from './pacemaker-cluster.ts';
 import type { Ring } from './ring.ts';
 import { stream } from './streams.ts';
 
 export const STATE_DIR = '/var/lib/geobooth/sim';
-/** More than the arithmetic of a clock's rate loses, so that no alarm comes too early for ever. */
-const ROUNDING_MS = 1e-5;
 /** systemd starts a daemon again that ended by itself. */
 const RESTART_MS = 1000;
 
@@ -56,6 +63,7 @@ export function endDaemon(ring: Ring, host: Host, tornRate: number, why: string)
   host.run += 1;
   host.disk.loseProcess(tornRate);
   ring.observe({ kind: 'process', host: host.name, what: 'ended', why });
+  host.embedded?.noteDaemonEnded();
 }
 
 const keepers = new WeakMap<RunningMember, MemoryKeeper>();

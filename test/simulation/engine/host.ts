@@ -3,6 +3,7 @@ import type { Instant } from '../../../core/base/instant.ts';
 import type { RingConfig, RingMember } from '../../../core/ring/config/model.ts';
 import type { RunningMember } from '../../../core/daemon/run-member.ts';
 import type { Disk } from './disk.ts';
+import type { EmbeddedCluster } from './embedded/cluster.ts';
 import type { HostTime } from './host-time.ts';
 import type { ClusterTrouble, PacemakerCluster } from './pacemaker-cluster.ts';
 import type { SiteCluster } from './site-cluster.ts';
@@ -19,6 +20,8 @@ export interface Host {
   readonly cluster: SiteCluster | null;
   /** The same cluster, if it is one of Pacemaker. */
   readonly pacemaker: PacemakerCluster | null;
+  /** The same cluster, if it is an embedded one. */
+  readonly embedded: EmbeddedCluster | null;
   readonly service: ServiceSettings;
   /** Where the daemon of a Pacemaker site can run instead. */
   otherNode: OtherNode;
@@ -57,6 +60,10 @@ export interface ServiceSettings {
   maintenances: number;
   /** Faults that make stops fail. */
   stopFaults: number;
+  /** That of a promotable resource; null: the resource is a plain one, and stops. */
+  readonly lossPolicy: 'demote' | 'stop' | null;
+  /** How long a daemon that starts needs for its first look at the resources of a Pacemaker cluster. */
+  readonly firstLookMs: number;
 }
 
 export interface OtherNode {
@@ -90,6 +97,9 @@ export interface Ailment {
   readonly handlerMs?: number;
   readonly trouble?: ClusterTrouble;
 }
+
+/** More than the arithmetic of a clock's rate loses, so that no alarm comes too early for ever. */
+export const ROUNDING_MS = 1e-5;
 
 export const HEALTHY_FSYNC_MS = 1;
 export const HEALTHY_COMMIT_MS = 2;

@@ -98,9 +98,7 @@ export function createPacemakerCluster(scene: PacemakerScene): PacemakerCluster 
     stored,
     resources,
     freeAtMs: tools.freeAtMs,
-    giveUp: () => undefined,
     // Pacemaker announces no stop: the daemon polls.
-    tellStops: () => undefined,
     grantByHand: (ticket) => {
       byHand(ticket, '-g');
     },
@@ -155,6 +153,7 @@ function stopsWorld(
   stored: ReadonlyMap<string, ClusterTicket>,
 ): StopsWorld {
   const { time } = scene;
+  let { firstLookMs } = scene.host().service;
   const after: StopsWorld['after'] = (ms, call) => {
     let isCancelled = false;
     const due = time.after(ms, () => {
@@ -176,7 +175,8 @@ function stopsWorld(
         return void after(Math.min(commitMs, REPORT_MS_MAX), () => done(new Map()));
       time.after(commitMs * SENT, () => {
         const reports = new Map(tickets.map((one) => [one, reportOn(scene, one, stored.get(one))]));
-        after(commitMs * (1 - SENT) + PLANNING_MS, () => done(reports));
+        after(commitMs * (1 - SENT) + Math.max(PLANNING_MS, firstLookMs), () => done(reports));
+        firstLookMs = 0;
       });
     },
   };

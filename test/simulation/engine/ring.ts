@@ -9,9 +9,10 @@ import type { AuthKey } from '../../../core/ring/wire/authentication.ts';
 import { decodeDatagram } from '../../../core/ring/wire/decode-datagram.ts';
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
 import type { Observe } from '../observation.ts';
-import { type HostPlan, plannedStopMs, toldStopMs } from '../plan.ts';
+import { type HostPlan, plannedStopMs } from '../plan.ts';
 import { withMembers } from '../plan-config.ts';
 import { createDisk, type Disk } from './disk.ts';
+import { createEmbeddedCluster } from './embedded/cluster.ts';
 import { type TrueTime, createTrueTime } from './events.ts';
 import {
   type Host,
@@ -24,8 +25,8 @@ import {
 import { type HostTime, createHostTime } from './host-time.ts';
 import { type Links, createLinks } from './links.ts';
 import { createPacemakerCluster } from './pacemaker-cluster.ts';
-import { createResources } from './resources.ts';
-import { type ClusterScene, createSiteCluster } from './site-cluster.ts';
+import { createResources, type ResourceState } from './resources.ts';
+import type { ClusterScene } from './site-cluster.ts';
 
 export interface RingOptions {
   readonly config: RingConfig;
@@ -152,13 +153,21 @@ export function createRing(options: RingOptions): Ring {
     const own =
       plan.ring === undefined ? config : withMembers(config, { ...config, hosts }, plan.ring);
     const scene = clusterScene(() => host, plan, hostTime);
+    const tickets = config.tickets.map((ticket) => ticket.name);
+    const onChange = (ticket: string, state: ResourceState, why: string): void => {
+      observe({ kind: 'resource', host: name, ticket, state, why });
+    };
+    const embedded =
+      member.role === 'site' && plan.pacemaker === undefined
+        ? createEmbeddedCluster({ ...scene, tickets, host: () => host, onChange })
+        : null;
     const pacemaker =
       plan.pacemaker === undefined
         ? null
         : createPacemakerCluster({
             ...scene,
             version: plan.pacemaker,
-            tickets: config.tickets.map((ticket) => ticket.name),
+            tickets,
             host: () => host,
           });
     const host: Host = {
@@ -167,13 +176,16 @@ export function createRing(options: RingOptions): Ring {
       config: own,
       configInForce: own,
       disk: newDisk(() => host),
-      cluster: pacemaker ?? (member.role === 'site' ? createSiteCluster(scene) : null),
+      cluster: pacemaker ?? embedded,
+      embedded,
       pacemaker,
       service: {
         stopMs: plan.stopMs,
         stopTimeoutMs: plannedStopMs(plan),
         maintenances: 0,
         stopFaults: 0,
+        lossPolicy: plan.lossPolicy ?? null,
+        firstLookMs: plan.firstLookMs ?? 0,
       },
       otherNode: { disk: newDisk(() => host), bootId: 'boot-1 elsewhere', aheadMs: 1_000_000 },
       clock: {
@@ -214,17 +226,14 @@ export function createRing(options: RingOptions): Ring {
 
   function clusterScene(hostOf: () => Host, plan: HostPlan, hostTime: HostTime): ClusterScene {
     const { name } = plan;
-    const longestMs = toldStopMs(plan);
     return {
       time: hostTime,
       isIdle: plan.isIdle === true,
-      longestStops: new Map(config.tickets.map((one) => [one.name, longestMs])),
       resources: createResources({
         time: hostTime,
         settings: () => hostOf().service,
         onChange: (ticket, state, why) => {
           observe({ kind: 'resource', host: name, ticket, state, why });
-          hostOf().cluster?.tellStops(ticket);
         },
       }),
       health: (ticket) => ({

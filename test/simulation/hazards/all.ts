@@ -1,12 +1,19 @@
 /** The hazards that drawn plans may have. */
 import type { Random } from '../../../core/base/random.ts';
+import { isRoutineSeed } from '../draw-routine.ts';
 import { chance, stream } from '../engine/streams.ts';
 import { backups } from './backups.ts';
+import { failingStops } from './failing-stops.ts';
+import { firstLooks } from './first-looks.ts';
 import type { DrawnPlan, Hazard } from './hazard.ts';
+import { maintenance } from './maintenance.ts';
 import { members } from './members.ts';
+import { nodeChanges } from './node-changes.ts';
 import { pacemaker } from './pacemaker.ts';
+import { promotion } from './promotion.ts';
 import { shutdowns } from './shutdowns.ts';
 import { slews } from './slews.ts';
+import { stopTimes } from './stop-times.ts';
 import { stops } from './stops.ts';
 import { suspensions } from './suspensions.ts';
 
@@ -18,6 +25,12 @@ export const allHazards: readonly Hazard[] = [
   suspensions,
   stops,
   members,
+  stopTimes,
+  promotion,
+  failingStops,
+  maintenance,
+  firstLooks,
+  nodeChanges,
 ];
 
 /** The random stream of the hazard in that seed; null: the seed does not have it. */
@@ -30,7 +43,7 @@ function streamOf({ name, share }: Hazard, seed: number): Random | null {
 export function seedsWith(hazard: Hazard, from: number, count: number): readonly number[] {
   const found: number[] = [];
   for (let seed = from; found.length < count; seed += 1)
-    if (streamOf(hazard, seed) !== null) found.push(seed);
+    if (streamOf(hazard, seed) !== null && !isRoutineSeed(seed)) found.push(seed);
   return found;
 }
 

@@ -21,6 +21,10 @@ const sentences: Readonly<Record<string, string>> = {
   'needless-terms': 'a message of an older term changes nothing (R11)',
   'released-terms': 'who gave the ticket away leads no more in that term (R5)',
   'needless-stops': 'what runs stops only where its lease is not renewed (R19)',
+  'routine-work':
+    'routine work neither stops the service nor changes its token, and a planned move waits for nothing but the stop',
+  recovery:
+    'after a fault the service is back within the lease, the declared overrun and an election',
   'ready-sites-first':
     'a site in standby takes no lost ticket while another one could run its service (R12)',
   restarts: 'a daemon that is back within its lease takes over what runs as it is (R8, R14)',

@@ -6,7 +6,7 @@
 import type { Random } from '../../../core/base/random.ts';
 import { drawAct } from '../draw-acts.ts';
 import { drawFault, faultKinds, type FaultKind } from '../draw-faults.ts';
-import { RATE_SPREAD, healingMs } from '../draw-plan.ts';
+import { RATE_SPREAD, healingMs, lastStopsMs } from '../draw-plan.ts';
 import { between, chance, pick, stream } from '../engine/streams.ts';
 import { valuesIn, type HostPlan, type Plan, type PlanItem } from '../plan.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
@@ -45,7 +45,10 @@ export function drawThemed({ name, plan }: Scenario, seed: number): Plan {
   const items = [...story, ...drawOthers(random, { ...themed, items: story })]
     .filter(({ atMs }) => atMs < faultsUntilMs)
     .sort((a, b) => a.atMs - b.atMs);
-  const endsAtMs = faultsUntilMs + Math.max(...healingTimesMs({ ...themed, items }));
+  const endsAtMs =
+    faultsUntilMs +
+    Math.max(...healingTimesMs({ ...themed, items })) +
+    lastStopsMs({ hosts, items });
   return { ...themed, items, endsAtMs };
 }
 

@@ -1,0 +1,133 @@
+/**
+ * After a fault the service is back within the lease, the overrun that its sites declare, and an election. This is demanded
+ * whenever a healthy quorum with a site is left and all other members are silent, unless failover may be paused.
+ */
+import { MAX_DRIFT } from '../../../core/ring/ticket/clock-drift.ts';
+import type { RingMessage } from '../../../core/ring/wire/message.ts';
+import { type PlanItem, type TicketValues, valuesIn } from '../plan.ts';
+import { automaticTickets, type CheckerKind, type ObservedHost } from './checker.ts';
+import { driftOf } from './drift.ts';
+import { createOperatorBook } from './operator-book.ts';
+import { createPauses } from './pauses.ts';
+
+/** The random wait before an election, the rounding of spans to seconds, and the writes of a Pacemaker site. */
+const SLACK_MS = 5000;
+
+/** What a site declares: `acquire-after`, or else the part of its stops that does not fit into the lease. */
+function overrunMs(values: TicketValues, stopMs: number): number {
+  if (values.acquireAfterMs > 0) return values.acquireAfterMs;
+  const triedMs = values.renewalMs + (values.retries + 1) * values.timeoutMs;
+  const fittingMs = Math.max(0, values.expireMs * (1 - MAX_DRIFT) - triedMs);
+  return Math.max(0, stopMs - fittingMs) / (1 - MAX_DRIFT);
+}
+
+/** An election that was under way fails first, and the next one succeeds. */
+const boundMs = (values: TicketValues, stopMs: number): number =>
+  values.expireMs + overrunMs(values, stopMs) + 2 * (values.retries + 1) * values.timeoutMs;
+
+/** These only make a member silent; a cut is judged by its sides. */
+const SILENCING: ReadonlySet<PlanItem['kind']> = new Set([
+  'kill',
+  'reboot',
+  'power-loss',
+  'pause',
+  'suspend',
+  'cut',
+]);
+
+/** With these the operator changes who may take over, or must grant the ticket again. */
+const needsOperator = (item: PlanItem): boolean =>
+  item.kind === 'members' ||
+  item.kind === 'break-ticket' ||
+  item.kind === 'forge' ||
+  item.kind === 'copy' ||
+  (item.kind === 'reload' && item.values === null);
+
+const isOfLease = ({ command, request }: RingMessage): boolean =>
+  command === 'heartbeat' || (command === 'ack' && request === 'heartbeat');
+
+export const recovery: CheckerKind = {
+  name: 'recovery',
+  create: (scene) => {
+    const { plan, nowMs, after, hosts, report, measure } = scene;
+    if (plan.items.some(needsOperator) || plan.hosts.some(({ isIdle }) => isIdle === true))
+      return { observe: () => undefined };
+    const members = hosts.filter((_, index) => plan.hosts[index]?.isAbsent !== true);
+    const tickets = automaticTickets(plan).filter(({ prerequisite }) => prerequisite === null);
+    const book = createOperatorBook(nowMs, {});
+    const faults = new Set<PlanItem>();
+    const lookMs = Math.max(...plan.hosts.map(({ firstLookMs = 0 }) => firstLookMs));
+    /** A site that has not heard of a holder since the last revoke does not take the ticket over (R15). */
+    const informed = new Map(tickets.map(({ name }) => [name, new Set<string>()]));
+    let longestStopMs = 0;
+    let changes = 0;
+    const pauses = createPauses(scene);
+    /** The members that serve and reach each other; null: the faults in force leave no such clear picture. */
+    const healthyOnes = (): readonly ObservedHost[] | null => {
+      if (![...faults].every(({ kind }) => SILENCING.has(kind))) return null;
+      const cuts = [...faults].filter((item) => item.kind === 'cut');
+      const serving = members.filter((host) => host.isServing());
+      const isCut = (from: string, to: string): boolean =>
+        cuts.some(
+          (cut) =>
+            (cut.from.includes(from) && cut.to.includes(to)) ||
+            (!cut.isOneWay && cut.from.includes(to) && cut.to.includes(from)),
+        );
+      const sides = serving.map(({ name }) =>
+        serving.filter((other) => !isCut(name, other.name) || !isCut(other.name, name)),
+      );
+      const side = sides.find(({ length }) => length > members.length / 2);
+      const isClosed = side?.every(({ name }) =>
+        serving.every((other) =>
+          side.includes(other)
+            ? other.name === name || !isCut(name, other.name)
+            : isCut(name, other.name) && isCut(other.name, name),
+        ),
+      );
+      return isClosed === true ? (side ?? null) : null;
+    };
+    const judge = (ticket: string, waitedMs: number): void => {
+      const healthy = healthyOnes();
+      const knows = ({ name, isSite }: ObservedHost): boolean =>
+        isSite && informed.get(ticket)?.has(name) === true;
+      if (healthy?.some(knows) !== true || book.belief(ticket) !== 'held') return;
+      const isWhole = healthy.length === members.length;
+      if (!isWhole && pauses.mayBePaused(ticket)) return;
+      if (!isWhole) measure('recoveries beside a silent member', 1);
+      if (healthy.some((host) => host.resource(ticket) !== 'stopped')) return;
+      report(
+        `${ticket} runs at none of ${healthy.map(({ name }) => name).join(', ')} ${String(Math.round(waitedMs))} ms after the last fault, although they are a healthy quorum`,
+      );
+    };
+    const noteChange = (): void => {
+      changes += 1;
+      const change = changes;
+      for (const site of hosts)
+        longestStopMs = Math.max(longestStopMs, site.stopTimeoutMs() + site.stopDelayMs);
+      for (const { name } of tickets) {
+        const bounds = valuesIn(plan, name).map((values) => boundMs(values, longestStopMs));
+        const waitMs = Math.max(...bounds) * (1 + driftOf(plan)) + SLACK_MS + lookMs;
+        after(waitMs, () => {
+          if (changes === change) judge(name, waitMs);
+        });
+      }
+    };
+    return {
+      observe: (seen) => {
+        book.observe(seen);
+        if (seen.kind === 'asked' && seen.verb === 'revoke') informed.get(seen.ticket)?.clear();
+        if (seen.kind === 'sent' && isOfLease(seen.message))
+          informed.get(seen.message.ticket)?.add(seen.host);
+        if (seen.kind === 'fault' && seen.isOver) faults.delete(seen.item);
+        else if (seen.kind === 'fault') faults.add(seen.item);
+        pauses.observe(seen);
+        // The stop of a silent site delays nothing, but a site that is heard keeps the gate shut until it has stopped.
+        const isHeardStop =
+          seen.kind === 'resource' &&
+          seen.state === 'stopped' &&
+          healthyOnes()?.some(({ name }) => name === seen.host) !== false;
+        if (isHeardStop || ['fault', 'process', 'asked'].includes(seen.kind)) noteChange();
+      },
+    };
+  },
+};

@@ -1,0 +1,145 @@
+/**
+ * The services of an embedded site, as their resource agents show them to the daemon and the guard. A service that was
+ * told to demote or stop goes on with that when its agent is killed, and a second agent waits for the same end.
+ */
+import {
+  type AgentOperation,
+  OCF,
+  type OperationOutcome,
+} from '../../../../core/cluster/transition/operation.ts';
+import type { TrueTime } from '../events.ts';
+import type { ServiceSettings } from '../host.ts';
+import type { ResourceState } from '../resources.ts';
+import { resourceOf, stepsOf, ticketOf } from './site-document.ts';
+
+export interface Agents {
+  /** `done` is never called within this call. */
+  readonly run: (operation: AgentOperation, done: (outcome: OperationOutcome) => void) => void;
+  readonly state: (ticket: string) => ResourceState;
+  /** A demote or stop has failed or timed out, and the service has not stopped since. */
+  readonly hasFailed: (ticket: string) => boolean;
+  /** The site holds the ticket, so a service whose stop has failed counts as running again. */
+  readonly noteGranted: (ticket: string) => void;
+  /** Somebody starts the service without the cluster. */
+  readonly startByHand: (ticket: string) => void;
+  /** The machine is off, and every service with it. */
+  readonly powerOff: () => void;
+}
+
+export interface AgentsScene {
+  readonly time: TrueTime;
+  readonly settings: () => ServiceSettings;
+  readonly onChange: (ticket: string, state: ResourceState, why: string) => void;
+  /** A demote or stop has ended, whether or not an agent still waits for it. */
+  readonly onLowered: (ticket: string) => void;
+}
+
+type Role = 'stopped' | 'started' | 'promoted';
+
+interface Service {
+  readonly ticket: string;
+  role: Role;
+  state: ResourceState;
+  hasFailed: boolean;
+  /** Who waits for the demote or stop that is under way; null: none is. */
+  waiting: ((hasSucceeded: boolean) => void)[] | null;
+}
+
+const MONITOR_CODES = { stopped: OCF.notRunning, started: OCF.success, promoted: OCF.promoted };
+
+export function createAgents({ time, settings, onChange, onLowered }: AgentsScene): Agents {
+  const services = new Map<string, Service>();
+  const serviceOf = (ticket: string): Service => {
+    const found = services.get(ticket);
+    if (found !== undefined) return found;
+    const fresh = { role: 'stopped', state: 'stopped', hasFailed: false, waiting: null } as const;
+    const service: Service = { ticket, ...fresh };
+    services.set(ticket, service);
+    return service;
+  };
+  const become = (service: Service, state: ResourceState, why: string): void => {
+    if (service.state === state) return;
+    service.state = state;
+    if (state !== 'stopping') service.hasFailed = false;
+    onChange(service.ticket, state, why);
+  };
+  /** With `loss-policy=demote` an unpromoted instance may run at every site. */
+  const needsTicket = (role: Role): boolean =>
+    settings().lossPolicy === 'demote' ? role === 'promoted' : role !== 'stopped';
+  const raise = (service: Service, role: Role): void => {
+    if (service.role !== 'promoted') service.role = role;
+    if (needsTicket(role)) become(service, 'running', role);
+  };
+  /** Demotes a promoted service, and stops one that is only started. */
+  const lower = (service: Service, done: (hasSucceeded: boolean) => void): void => {
+    const waiting = [done];
+    service.waiting = waiting;
+    const to = service.role === 'promoted' ? 'started' : 'stopped';
+    if (needsTicket(service.role))
+      become(service, 'stopping', to === 'started' ? 'demote' : 'stop');
+    time.after(Math.floor(settings().stopMs / stepsOf(settings())), () => {
+      if (service.waiting !== waiting) return;
+      service.waiting = null;
+      const hasSucceeded = settings().stopFaults === 0;
+      if (hasSucceeded) service.role = to;
+      else service.hasFailed = true;
+      if (!needsTicket(service.role)) become(service, 'stopped', 'its stop is done');
+      if (hasSucceeded) onLowered(service.ticket);
+      for (const call of waiting) call(hasSucceeded);
+    });
+  };
+  const act = (service: Service, action: string, end: (code: number) => void): void => {
+    const goOn = (hasSucceeded: boolean): void => {
+      if (hasSucceeded) act(service, action, end);
+      else end(OCF.generic);
+    };
+    if (action === 'monitor') return end(MONITOR_CODES[service.role]);
+    if (service.waiting !== null) return void service.waiting.push(goOn);
+    if (action === 'start' || action === 'promote')
+      raise(service, action === 'start' ? 'started' : 'promoted');
+    const isAbove = action === 'stop' ? service.role !== 'stopped' : service.role === 'promoted';
+    if ((action === 'stop' || action === 'demote') && isAbove) lower(service, goOn);
+    else end(OCF.success);
+  };
+  return {
+    run: ({ resource, action, timeoutMs }, done) => {
+      const service = serviceOf(ticketOf(resource));
+      let isOver = false;
+      const end = (status: OperationOutcome['status'], returnCode: number): void => {
+        if (isOver) return;
+        isOver = true;
+        if (status === 'timeout' && service.state === 'stopping') service.hasFailed = true;
+        const score = { name: `master-${resourceOf(service.ticket)}`, value: '100' };
+        const attributes = settings().lossPolicy === null ? [] : [score];
+        const outcome = { status, returnCode, exitReason: '', output: '', execMs: 0, attributes };
+        time.after(0, () => {
+          done(outcome);
+        });
+      };
+      act(service, action, (code) => {
+        end('done', code);
+      });
+      if (service.waiting !== null)
+        time.after(timeoutMs, () => {
+          end('timeout', OCF.generic);
+        });
+    },
+    state: (ticket) => serviceOf(ticket).state,
+    hasFailed: (ticket) => serviceOf(ticket).hasFailed,
+    noteGranted: (ticket) => {
+      const service = serviceOf(ticket);
+      if (service.hasFailed && service.waiting === null && needsTicket(service.role))
+        become(service, 'running', 'granted after a failed stop');
+    },
+    startByHand: (ticket) => {
+      raise(serviceOf(ticket), settings().lossPolicy === null ? 'started' : 'promoted');
+    },
+    powerOff: () => {
+      for (const service of services.values()) {
+        service.role = 'stopped';
+        service.waiting = null;
+        become(service, 'stopped', 'the machine is off');
+      }
+    },
+  };
+}

@@ -1,0 +1,170 @@
+/**
+ * An embedded site: the shipped steps of the cluster and of the guard, over virtual agents and a virtual `cib.xml`. The
+ * services, the guard and the file outlive the daemon.
+ */
+import { assert } from '../../../../core/base/assert.ts';
+import { problem } from '../../../../core/base/problem.ts';
+import { adoptConfiguration } from '../../../../core/cluster/cib/adopt.ts';
+import { withTickets } from '../../../../core/cluster/cib/patch-ticket.ts';
+import type { XmlElement } from '../../../../core/cluster/xml/element.ts';
+import type { TicketCommit } from '../../../../core/ring/member/ports.ts';
+import type { Due } from '../events.ts';
+import { HEALTHY_FSYNC_MS, hasAilment, type Host, wallMs, worst } from '../host.ts';
+import type { ResourceState, TrueMoment } from '../resources.ts';
+import type { ClusterScene, SiteCluster } from '../site-cluster.ts';
+import { createAgents } from './agents.ts';
+import { type EmbeddedRun, type Machine, runEmbedded } from './daemon-run.ts';
+import { createGuard } from './guard.ts';
+import { embeddedPort } from './port.ts';
+import { resourceOf, siteDocument } from './site-document.ts';
+
+export interface EmbeddedCluster extends SiteCluster {
+  readonly noteDaemonEnded: () => void;
+  /** The machine is off: its services and its guard are gone. */
+  readonly powerOff: () => void;
+  /** An operator has changed the stop timeouts or maintenance mode in the settings of the host. */
+  readonly reconfigure: () => void;
+}
+
+export interface EmbeddedScene extends Pick<
+  ClusterScene,
+  'time' | 'health' | 'isIdle' | 'onWrite'
+> {
+  readonly tickets: readonly string[];
+  readonly host: () => Host;
+  readonly onChange: (ticket: string, state: ResourceState, why: string) => void;
+}
+
+/** A recurring monitor, or an operator's cleanup, finds out after this time that a service has stopped. */
+const PROBE_AFTER_MS = 2000;
+
+const diskFailure = problem('cib-file-write', 'cib.xml cannot be written');
+
+export function createEmbeddedCluster(scene: EmbeddedScene): EmbeddedCluster {
+  const { time, tickets, host, onChange } = scene;
+  const stored = new Map<string, { readonly granted: boolean }>();
+  const stopMoments = new Map<string, TrueMoment>();
+  const lastRequests = new Map<string, Due>();
+  let run: EmbeddedRun | null = null;
+  let isShuttingDown = false;
+  const probe = (ticket: string): void =>
+    run?.send({ kind: 'cleanup', resource: resourceOf(ticket) });
+  const isAwaited = (ticket: string): boolean =>
+    [...(run?.state().underWay.values() ?? [])].some(({ resource }) =>
+      resource.startsWith(resourceOf(ticket)),
+    );
+  const onLowered = (ticket: string): void => {
+    if (!isAwaited(ticket)) time.after(PROBE_AFTER_MS, () => probe(ticket));
+  };
+  const agents = createAgents({ time, settings: () => host().service, onChange, onLowered });
+  const guard = createGuard(host, agents);
+  const file = createCibFile(scene);
+  const machine: Machine = { time, agents, guard, write: file.write };
+  const stopsAtMs = (ticket: string): number | null => stopMoments.get(ticket)?.() ?? null;
+  return {
+    stored,
+    resources: {
+      state: agents.state,
+      hasFailed: agents.hasFailed,
+      stoppedAtMs: (ticket) =>
+        agents.state(ticket) === 'stopped' ? null : time.nowMs() + host().service.stopMs,
+      guardedUntilMs: stopsAtMs,
+      stopsAtMs,
+      planGuards: guard.look,
+      catchUp: () => {
+        for (const ticket of tickets) probe(ticket);
+      },
+      setShuttingDown: (isNow) => {
+        isShuttingDown = isNow;
+        if (!isNow) return;
+        guard.noteHostStopping();
+        run?.send({ kind: 'leave' });
+      },
+    },
+    freeAtMs: (ticket) => Math.max(lastRequests.get(ticket)?.atMs ?? 0, file.freeAtMs()),
+    grantByHand: (ticket) => {
+      file.grant(ticket);
+      stored.set(ticket, { granted: true });
+      agents.startByHand(ticket);
+    },
+    port: (daemon) => {
+      run = runEmbedded(machine, daemon, file.read());
+      if (isShuttingDown) run.send({ kind: 'leave' });
+      // What the last daemon had not written yet is lost.
+      for (const [ticket, { isGranted }] of run.state().cib.tickets)
+        stored.set(ticket, { granted: isGranted });
+      const onStored = (change: TicketCommit): void => {
+        const { ticket, granted, leaseUntil, stopAt } = change;
+        const wasGranted = stored.get(ticket)?.granted === true;
+        stored.set(ticket, { granted });
+        if (leaseUntil === null) stopMoments.delete(ticket);
+        else stopMoments.set(ticket, daemon.momentOf(stopAt ?? leaseUntil));
+        scene.onWrite(change, wasGranted);
+        if (granted && (stopsAtMs(ticket) ?? Infinity) > time.nowMs()) agents.noteGranted(ticket);
+      };
+      const isInstant = (): boolean => host().service.stopTimeoutMs === 0;
+      return embeddedPort({ ...scene, lastRequests, isInstant, onStored }, daemon, run);
+    },
+    noteDaemonEnded: () => {
+      run = null;
+      lastRequests.clear();
+      file.dropWrites();
+      guard.attend(null);
+    },
+    powerOff: () => {
+      guard.powerOff();
+      agents.powerOff();
+    },
+    reconfigure: () =>
+      run?.send({ kind: 'configuration', foreign: siteDocument(tickets, host().service) }),
+  };
+}
+
+interface CibFile {
+  /** With the configuration that the operator has made last. */
+  readonly read: () => XmlElement;
+  readonly write: Machine['write'];
+  readonly grant: (ticket: string) => void;
+  readonly dropWrites: () => void;
+  readonly freeAtMs: () => number;
+}
+
+/** It is on the disk of the journal, and has the same faults. */
+function createCibFile({ time, tickets, host }: EmbeddedScene): CibFile {
+  let onDisk: XmlElement | null = null;
+  let lastWrite: Due | null = null;
+  let drops = 0;
+  const epochMs = (): number => Math.floor(wallMs(host(), time.nowMs()));
+  const freeAtMs = (): number => lastWrite?.atMs ?? 0;
+  const read = (): XmlElement => {
+    const configured = siteDocument(tickets, host().service);
+    if (onDisk === null) return configured;
+    const adoption = adoptConfiguration(onDisk, configured, epochMs());
+    assert(adoption.kind !== 'refused', 'the CIB of a simulated site has no errors');
+    return adoption.kind === 'adopted' ? adoption.root : onDisk;
+  };
+  return {
+    read,
+    freeAtMs,
+    write: (document, done) => {
+      const before = drops;
+      // The time of a healthy write is part of that of a healthy commit.
+      const slowMs = worst(host(), 'fsyncMs', HEALTHY_FSYNC_MS) - HEALTHY_FSYNC_MS;
+      lastWrite = time.at(Math.max(freeAtMs(), time.nowMs() + slowMs), () => {
+        if (drops !== before) return;
+        const isFailing = hasAilment(host(), 'isDiskFull') || hasAilment(host(), 'isDiskFailing');
+        if (!isFailing) onDisk = document;
+        done(isFailing ? diskFailure : null);
+      });
+    },
+    grant: (ticket) => {
+      const changed = withTickets(read(), [{ ticket, attributes: { granted: 'true' } }], epochMs());
+      assert(changed.ok, 'a ticket can be granted in the CIB');
+      onDisk = changed.value;
+    },
+    dropWrites: () => {
+      drops += 1;
+      lastWrite = null;
+    },
+  };
+}
