@@ -1,8 +1,8 @@
 /**
  * What a machine does that stood still, its clocks too: it runs on under a lease that has ended elsewhere, until it
- * hears of that. It is excused from the resume to `timeout` after the first message that can tell it: one of a newer
- * term, or those of two members, whose clocks have gone on. A stop that
- * the suspension has delayed is excused until it ends.
+ * hears of that. It is excused from the resume to `timeout` after the first message that can tell it: one that knows of
+ * a later holder, or those of two members, whose clocks have gone on. A stop that the suspension has delayed is
+ * excused until it ends.
  */
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
 import type { Observation } from '../observation.ts';
@@ -85,8 +85,10 @@ export function createSuspensions(
       if (found === undefined) continue;
       found.heard.add(from);
       const term = grants.get(key)?.term ?? Infinity;
+      const isPassedOn = (message.handover?.clearedTerm ?? 0) > term;
       const isNewer =
-        message.ticket === name && message.term > term && isNews(message, site.memberId);
+        message.ticket === name &&
+        (isPassedOn || (message.term > term && isNews(message, site.memberId)));
       const isLeap = isTimely && found.heard.size >= Math.min(WITNESSES, hosts.length - 1);
       if (isNewer || isLeap) tell(host, name, found);
     }

@@ -18,7 +18,7 @@ export interface Agents {
   readonly state: (ticket: string) => ResourceState;
   /** A demote or stop has failed or timed out, and the service has not stopped since. */
   readonly hasFailed: (ticket: string) => boolean;
-  /** The site holds the ticket, so a service whose stop has failed counts as running again. */
+  /** The site holds the ticket, so a service counts as running again once its failed stop has been cleaned up. */
   readonly noteGranted: (ticket: string) => void;
   /** Somebody starts the service without the cluster. */
   readonly startByHand: (ticket: string) => void;
@@ -41,6 +41,8 @@ interface Service {
   role: Role;
   state: ResourceState;
   hasFailed: boolean;
+  /** The cluster has probed it since its last demote or stop, and so no longer blocks it. */
+  isProbed: boolean;
   /** Who waits for the demote or stop that is under way; null: none is. */
   waiting: ((hasSucceeded: boolean) => void)[] | null;
 }
@@ -53,7 +55,7 @@ export function createAgents({ time, settings, onChange, onLowered }: AgentsScen
     const found = services.get(ticket);
     if (found !== undefined) return found;
     const fresh = { role: 'stopped', state: 'stopped', hasFailed: false, waiting: null } as const;
-    const service: Service = { ticket, ...fresh };
+    const service: Service = { ticket, isProbed: false, ...fresh };
     services.set(ticket, service);
     return service;
   };
@@ -80,6 +82,7 @@ export function createAgents({ time, settings, onChange, onLowered }: AgentsScen
     time.after(Math.floor(settings().stopMs / stepsOf(settings())), () => {
       if (service.waiting !== waiting) return;
       service.waiting = null;
+      service.isProbed = false;
       const hasSucceeded = settings().stopFaults === 0;
       if (hasSucceeded) service.role = to;
       else service.hasFailed = true;
@@ -93,6 +96,7 @@ export function createAgents({ time, settings, onChange, onLowered }: AgentsScen
       if (hasSucceeded) act(service, action, end);
       else end(OCF.generic);
     };
+    service.isProbed ||= action === 'monitor';
     if (action === 'monitor') return end(MONITOR_CODES[service.role]);
     if (service.waiting !== null) return void service.waiting.push(goOn);
     if (action === 'start' || action === 'promote')
@@ -128,7 +132,7 @@ export function createAgents({ time, settings, onChange, onLowered }: AgentsScen
     hasFailed: (ticket) => serviceOf(ticket).hasFailed,
     noteGranted: (ticket) => {
       const service = serviceOf(ticket);
-      if (service.hasFailed && service.waiting === null && needsTicket(service.role))
+      if (service.isProbed && service.waiting === null && needsTicket(service.role))
         become(service, 'running', 'granted after a failed stop');
     },
     startByHand: (ticket) => {
