@@ -14,10 +14,10 @@ import {
   type TiedTicket,
 } from './cluster-ring.ts';
 
-/** Its stop timeout of 60 s fits into the lease, so the stop begins about 45 s after the last renewal. */
+/** Its stop timeout of 60 s fits into the lease, and leaves 3 minutes for moves without a renewal. */
 const ticket: TiedTicket = {
   name: 'db',
-  expireSeconds: 110,
+  expireSeconds: 300,
   acquireAfterSeconds: 0,
   resources: ['web'],
   stopSeconds: 15,
