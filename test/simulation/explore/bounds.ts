@@ -34,5 +34,7 @@ export const STOP_MS: Readonly<Record<Site, number>> = { A: 14_000, B: 3000 };
 export const LONGER_STOP_BY_MS = 5000;
 /** How long a daemon that starts slowly has not read its cluster. */
 export const SLOW_LOOK_MS = 8000;
+/** While nothing changes, a fault may strike this often, because times run out meanwhile. */
+export const QUIET_MS = 10_000;
 /** A schedule ends this long after its last fault, unless it reaches a known state before. */
 export const HORIZON_MS = 60_000;

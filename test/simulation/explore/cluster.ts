@@ -72,6 +72,9 @@ function withEndedStop(cluster: Cluster, now: Instant): Cluster {
 const neededMs = ({ stopMs, isInMaintenance }: Settings): number =>
   isInMaintenance ? Infinity : stopMs;
 
+export const isChangeWaiting = ({ wanted, inForce }: Cluster): boolean =>
+  neededMs(wanted) > neededMs(inForce);
+
 function withSettings(cluster: Cluster, now: Instant): Cluster {
   const { stored, service, inForce, wanted } = cluster;
   const idleMs = service === 'stopped' ? Infinity : 0;

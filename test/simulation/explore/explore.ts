@@ -4,9 +4,9 @@
  */
 import type { ExceptionName } from '../exceptions.ts';
 import { HORIZON_MS } from './bounds.ts';
-import { ALL_FAULTS, type Fault, type FaultKind } from './faults.ts';
+import { ALL_FAULTS, type Fault, type FaultKind, strike } from './faults.ts';
 import { judge } from './oracle.ts';
-import { type Schedule, replay } from './replay.ts';
+import { type Replay, type Schedule, replay } from './replay.ts';
 import { remembered } from './transitions.ts';
 import { type Visited, newVisited, visit } from './visited.ts';
 import { type World, advance, copyOf, firstWorld, keyOf } from './world.ts';
@@ -15,6 +15,10 @@ export interface Search {
   readonly faults: number;
   /** Absent: all. */
   readonly kinds?: readonly FaultKind[];
+  /** Only these faults, by their texts and in this order, each at every moment. That reaches much deeper. */
+  readonly script?: readonly string[];
+  /** Plays only this share of the schedules with the most faults, so that several processes can split them. From 1. */
+  readonly part?: { readonly index: number; readonly of: number };
   /** Ends the search at the first violation. */
   readonly isFirstEnough?: boolean;
 }
@@ -26,13 +30,12 @@ export interface Level {
   readonly schedules: number;
 }
 
-export interface Violation {
+/** The story is that of the first schedule with these faults. */
+export interface Violation extends Replay {
   readonly text: string;
   readonly faults: readonly string[];
   /** How many schedules have these faults in this order, and this outcome. */
   readonly count: number;
-  /** What happens in the first of them. */
-  readonly story: readonly string[];
 }
 
 export interface Findings {
@@ -51,7 +54,8 @@ interface Branch {
 }
 
 interface Progress {
-  readonly visited: Visited;
+  readonly watcher: Watcher | null;
+  visited: Visited;
   readonly excused: Partial<Record<ExceptionName, number>>;
   readonly violations: Map<string, Violation>;
   schedules: number;
@@ -59,9 +63,16 @@ interface Progress {
   branches: Branch[] | null;
 }
 
-export function explore(search: Search, onLevel?: (level: Level) => void): Findings {
-  const faults = ALL_FAULTS.filter(({ kind }) => search.kinds?.includes(kind) ?? true);
+export interface Watcher {
+  readonly onLevel: (level: Level) => void;
+  /** Called after each state in which the next faults have been tried. */
+  readonly onBranch: (done: number, of: number) => void;
+  readonly onViolation: (violation: Violation) => void;
+}
+
+export function explore(search: Search, watcher: Watcher | null = null): Findings {
   const progress: Progress = {
+    watcher,
     visited: newVisited(),
     excused: {},
     violations: new Map(),
@@ -71,23 +82,41 @@ export function explore(search: Search, onLevel?: (level: Level) => void): Findi
   const isDone = (): boolean => search.isFirstEnough === true && progress.violations.size > 0;
   const levels: Level[] = [];
   for (let count = 0; count <= search.faults && !isDone(); count += 1) {
-    const branches = progress.branches ?? [];
+    const branches = partOf(progress.branches ?? [], count === search.faults ? search : {});
     progress.branches = count < search.faults ? [] : null;
+    // In a script, a known state has other faults ahead of it than before.
+    if (search.script !== undefined) progress.visited = newVisited();
+    const faults = count === 0 ? [] : faultsAt(search, count - 1);
     if (count === 0) play(progress, firstWorld(remembered()), []);
-    for (const branch of branches) if (!isDone()) strikeEach(progress, branch, faults);
+    branches.forEach((branch, index) => {
+      if (!isDone()) strikeEach(progress, branch, faults);
+      watcher?.onBranch(index + 1, branches.length);
+    });
     const level = { faults: count, states: progress.visited.count, schedules: progress.schedules };
     levels.push(level);
-    onLevel?.(level);
+    watcher?.onLevel(level);
   }
   return { levels, excused: progress.excused, violations: [...progress.violations.values()] };
 }
+
+/** Neighbours stay together, because they lead to the same states. */
+function partOf(branches: readonly Branch[], { part }: Pick<Search, 'part'>): readonly Branch[] {
+  if (part === undefined) return branches;
+  const size = Math.ceil(branches.length / part.of);
+  return branches.slice((part.index - 1) * size, part.index * size);
+}
+
+const faultsAt = ({ kinds, script }: Search, index: number): readonly Fault[] =>
+  ALL_FAULTS.filter(
+    ({ kind, text }) => (kinds?.includes(kind) ?? true) && (script?.[index] ?? text) === text,
+  );
 
 function strikeEach(progress: Progress, branch: Branch, faults: readonly Fault[]): void {
   const before = keyOf(branch.world);
   for (const fault of faults) {
     if (!fault.isPossible(branch.world)) continue;
     const world = copyOf(branch.world);
-    fault.strike(world);
+    strike(world, fault);
     // A refused request changes nothing.
     if (keyOf(world) !== before)
       play(progress, world, [...branch.schedule, { advances: branch.advances, fault }]);
@@ -102,7 +131,6 @@ function play(progress: Progress, world: World, schedule: Schedule): void {
   const endMs = world.elapsedMs + HORIZON_MS;
   let exception: ExceptionName | null = null;
   progress.schedules += 1;
-  world.isNews = true;
   for (let advances = 0; world.elapsedMs <= endMs; advances += 1) {
     const verdict = judge(world);
     if (verdict?.kind === 'violation' || advances > ADVANCES_MAX) {
@@ -110,7 +138,8 @@ function play(progress: Progress, world: World, schedule: Schedule): void {
       return report(progress, text, schedule, advances);
     }
     exception ??= verdict?.exception ?? null;
-    if (isKnown(progress, { world, schedule, advances }, endMs) || !advance(world)) break;
+    if (isKnown(progress, { world, schedule, advances }, endMs)) break;
+    advance(world);
   }
   if (exception !== null) progress.excused[exception] = (progress.excused[exception] ?? 0) + 1;
 }
@@ -120,7 +149,6 @@ function isKnown({ visited, branches }: Progress, branch: Branch, endMs: number)
   const { world } = branch;
   const isQuiet = world.queue.length === 0;
   if (isQuiet ? !world.isNews : branches === null) return false;
-  if (isQuiet) world.isNews = false;
   const answer = visit(visited, keyOf(world), Math.floor((endMs - world.elapsedMs) / 1000));
   if (answer === 'new') branches?.push({ ...branch, world: copyOf(world) });
   return answer === 'known';
@@ -130,6 +158,7 @@ function report(progress: Progress, text: string, schedule: Schedule, advances: 
   const faults = schedule.map(({ fault }) => fault.text);
   const name = [text, ...faults].join();
   const known = progress.violations.get(name);
-  const story = known?.story ?? replay(schedule, advances);
-  progress.violations.set(name, { text, faults, count: (known?.count ?? 0) + 1, story });
+  const first = known ?? { text, faults, count: 0, ...replay(schedule, advances) };
+  progress.violations.set(name, { ...first, count: first.count + 1 });
+  if (known === undefined) progress.watcher?.onViolation(first);
 }

@@ -1,6 +1,6 @@
 /** The faults and the operator's actions that a schedule may contain. Each counts as one fault, a repair too. */
 import { NAMES, type Name, SITES, STOP_MS, type Site, otherSite } from './bounds.ts';
-import type { Cluster, ClusterChange } from './cluster.ts';
+import { type Cluster, type ClusterChange, isChangeWaiting } from './cluster.ts';
 import { isActive, withExcuse } from './oracle.ts';
 import type { StartKind } from './starts.ts';
 import { keyedEvent } from './transitions.ts';
@@ -22,6 +22,12 @@ export interface Fault {
   readonly text: string;
   readonly isPossible: (world: World) => boolean;
   readonly strike: (world: World) => void;
+}
+
+/** The next fault may strike at the same instant. */
+export function strike(world: World, fault: Fault): void {
+  fault.strike(world);
+  world.isNews = true;
 }
 
 const isQuiet = ({ queue }: World): boolean => queue.length === 0;
@@ -63,7 +69,13 @@ function startOf(name: Name, how: StartKind): Fault {
     kind: how,
     text: `${name} ${START_TEXTS[how]}`,
     isPossible: (world) => isAwake(world, name),
-    strike: (world) => give(world, name, event),
+    strike: (world) => {
+      const { cluster } = world.hosts[name].host;
+      // Only a Pacemaker site has nodes. It holds no change back, and the new daemon takes the change for acknowledged.
+      if (how === 'node-crash' && name !== 'X' && cluster !== null && isChangeWaiting(cluster))
+        world.ledger = withExcuse(world.ledger, name, 'unacknowledged-change');
+      give(world, name, event);
+    },
   };
 }
 

@@ -29,7 +29,7 @@ import {
   stopsOf,
 } from './cluster.ts';
 import { CLOCK_START_MS } from './fingerprint.ts';
-import { agedNonces, nonceOf } from './nonces.ts';
+import { aged, nonceOf } from './ageing.ts';
 import { type StartKind, startInput } from './starts.ts';
 
 export interface Host {
@@ -38,7 +38,8 @@ export interface Host {
   readonly ticket: TicketState;
   readonly wakeAt: Instant | null;
   readonly journal: DurableTicket | null;
-  readonly startedAt: Instant;
+  /** When the daemon started, while the grant in the cluster is still that of the daemon before it; else null. */
+  readonly startedAt: Instant | null;
   /** Peers that the daemon has heard since its start. Only these are known to run geobooth. */
   readonly heard: readonly Name[];
   /** How many nonces the daemon has drawn at this instant. */
@@ -70,7 +71,8 @@ export interface Reaction {
 }
 
 interface Work {
-  host: Host;
+  /** A copy, which `update` changes in place. */
+  readonly host: Host;
   readonly sent: Reaction['sent'][number][];
   grant: Reaction['grant'];
   isNews: boolean;
@@ -82,7 +84,7 @@ export const newHost = (name: Name): Host => ({
   ticket: initialState,
   wakeAt: null,
   journal: null,
-  startedAt: instantOf(CLOCK_START_MS),
+  startedAt: null,
   heard: [],
   drawn: 0,
   cluster: name === 'X' ? null : newCluster(STOP_MS[name]),
@@ -94,7 +96,7 @@ export const hostDueAt = ({ wakeAt, readAt, cluster, now }: Host): Instant | nul
   earliest([wakeAt, readAt, cluster === null ? null : clusterDueAt(cluster, now)]);
 
 export function react(host: Host, event: HostEvent): Reaction {
-  const work: Work = { host, sent: [], grant: null, isNews: false };
+  const work: Work = { host: { ...host }, sent: [], grant: null, isNews: false };
   switch (event.kind) {
     case 'elapse':
       elapse(work, event.spanMs);
@@ -115,20 +117,21 @@ export function react(host: Host, event: HostEvent): Reaction {
 }
 
 function update(work: Work, part: Partial<Host>): void {
-  work.host = { ...work.host, ...part };
+  Object.assign(work.host, part);
 }
 
 function elapse(work: Work, spanMs: number): void {
   const { ticket, readAt, cluster } = work.host;
   const now = after(work.host.now, spanMs);
+  const isDue = (hostDueAt(work.host) ?? Infinity) <= now;
   const isRead = readAt === null || readAt <= now;
   update(work, {
     now,
-    ticket: agedNonces(ticket, spanMs),
+    ticket: aged(ticket, spanMs),
     drawn: 0,
     readAt: isRead ? null : readAt,
   });
-  if (cluster !== null) runCluster(work, cluster);
+  if (cluster !== null && isDue) runCluster(work, cluster);
   if ((work.host.wakeAt ?? Infinity) <= now) give(work, { kind: 'wake' });
 }
 
@@ -137,7 +140,7 @@ function start(work: Work, how: StartKind): void {
   const input = startInput(work.host, how);
   update(work, {
     ticket: initialState,
-    startedAt: now,
+    startedAt: cluster?.stored.granted === true ? now : null,
     heard: [],
     stops: cluster === null ? { longestMs: 0, isIdle: false } : null,
     readAt: how === 'slow-look' ? after(now, SLOW_LOOK_MS) : null,
@@ -199,6 +202,8 @@ function store(work: Work, { kind: _kind, sequence, ...stored }: CommitEffect): 
     const isForced = work.grant?.isForced === true || ticket.grantRequest?.isForced === true;
     work.grant = { token: stored.term, isForced };
   }
+  if ((stored.leaseUntil ?? Infinity) > (cluster.stored.leaseUntil ?? 0))
+    update(work, { startedAt: null });
   runCluster(work, { ...cluster, stored });
   give(work, { kind: 'committed', sequence, failure: null });
 }

@@ -1,12 +1,12 @@
 // The program behind `npm run explore`.
 import { parseArgs } from 'node:util';
-import { type Search, explore } from './explore.ts';
+import { type Search, type Watcher, explore } from './explore.ts';
 import { ALL_KINDS, type FaultKind } from './faults.ts';
-import { boundsText, findingsText, levelText } from './report.ts';
+import { boundsText, findingsText, levelText, violationText } from './report.ts';
 
 const usage = `\
 Usage:
-  npm run explore [-- --faults N] [--kinds KIND,...]
+  npm run explore [-- --faults N] [--kinds KIND,...] [--part I/N]
 
 Plays every schedule with up to N faults against the ticket's state machine.
 It checks that the service never runs at two sites, that no assertion fails,
@@ -15,6 +15,7 @@ and that the fencing token grows.
 Options:
   --faults N        default: 2
   --kinds KIND,...  only these kinds of fault; default: ${ALL_KINDS.join(',')}
+  --part I/N        only the I-th of N parts; run each part on its own processor
   -h, --help        this help
 
 Exit codes:
@@ -31,6 +32,12 @@ function kindOf(word: string): FaultKind {
   return kind;
 }
 
+function partIn(text: string): NonNullable<Search['part']> {
+  const [index = 0, of = 0] = /^(\d+)\/(\d+)$/.exec(text)?.slice(1).map(Number) ?? [];
+  if (index < 1 || index > of) throw new Error(`--part must be like 1/2 or 2/2, got "${text}"`);
+  return { index, of };
+}
+
 function readSearch(args: string[]): Search | 'help' | Error {
   try {
     const { values } = parseArgs({
@@ -38,6 +45,7 @@ function readSearch(args: string[]): Search | 'help' | Error {
       options: {
         faults: { type: 'string', default: '2' },
         kinds: { type: 'string' },
+        part: { type: 'string' },
         help: { type: 'boolean', short: 'h', default: false },
       },
     });
@@ -47,11 +55,24 @@ function readSearch(args: string[]): Search | 'help' | Error {
     return {
       faults: Number(values.faults),
       kinds: values.kinds?.split(',').map(kindOf) ?? ALL_KINDS,
+      ...(values.part === undefined ? {} : { part: partIn(values.part) }),
     };
   } catch (thrown) {
     return thrown instanceof Error ? thrown : new Error(String(thrown));
   }
 }
+
+const spent = (): string => `${(process.cpuUsage().user / 1e6).toFixed(0)} s of processor time`;
+const BRANCHES_PER_LINE = 5000;
+
+const watcher: Watcher = {
+  onLevel: (level) => process.stdout.write(`${levelText(level)}, ${spent()}\n`),
+  onBranch: (done, of) => {
+    if (done % BRANCHES_PER_LINE === 0)
+      process.stderr.write(`  ${((100 * done) / of).toFixed(0)} %, ${spent()}\n`);
+  },
+  onViolation: (violation) => process.stdout.write(violationText(violation)),
+};
 
 function main(args: string[]): number {
   const search = readSearch(args);
@@ -64,10 +85,7 @@ function main(args: string[]): number {
     return EXIT_USAGE;
   }
   process.stdout.write(`${boundsText(search)}\n`);
-  const findings = explore(search, (level) => {
-    const spent = (process.cpuUsage().user / 1e6).toFixed(0);
-    process.stdout.write(`${levelText(level)}, ${spent} s of processor time\n`);
-  });
+  const findings = explore(search, watcher);
   process.stdout.write(findingsText(findings));
   return findings.violations.length === 0 ? 0 : 1;
 }

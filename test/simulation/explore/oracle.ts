@@ -57,6 +57,7 @@ function withoutEndedExcuses(
   const isHeld = hasGrant(host);
   const lasts = (name: ExceptionName): boolean => {
     if (name === 'failed-stop') return host.cluster?.service === 'failed';
+    if (name === 'unacknowledged-change') return isActive(host) && !isRenewed;
     if (name === 'forced-grant') return isActive(host) && !isHeld;
     return isHeld ? !isRenewed && !namesLaterHolder(event, host) : isActive(host);
   };

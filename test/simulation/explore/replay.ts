@@ -1,7 +1,7 @@
 /** Plays one schedule again, calling `step` for every event, and describes it line by line. */
 import type { Statement } from '../../../core/ring/wire/handover.ts';
 import { nameOfId } from './bounds.ts';
-import type { Fault } from './faults.ts';
+import { type Fault, strike } from './faults.ts';
 import type { Datagram, Host } from './host.ts';
 import { judge } from './oracle.ts';
 import { type Transitions, computed } from './transitions.ts';
@@ -10,7 +10,13 @@ import { type World, advance, firstWorld } from './world.ts';
 /** Each fault strikes after that many calls of `advance` since the fault before it. */
 export type Schedule = readonly { readonly advances: number; readonly fault: Fault }[];
 
-export function replay(schedule: Schedule, lastAdvances: number): readonly string[] {
+export interface Replay {
+  readonly story: readonly string[];
+  /** The oracle sees a violation at its end. */
+  readonly isReproduced: boolean;
+}
+
+export function replay(schedule: Schedule, lastAdvances: number): Replay {
   const lines: string[] = [];
   const write = (text: string): void => {
     lines.push(`${(world.elapsedMs / 1000).toFixed(3).padStart(8)} s  ${text}`);
@@ -32,7 +38,7 @@ export function replay(schedule: Schedule, lastAdvances: number): readonly strin
     const lost =
       next?.event.kind === 'receive' ? `: ${messageText(next.event.datagram)} to ${next.to}` : '';
     write(`FAULT ${fault.text}${lost}`);
-    fault.strike(world);
+    strike(world, fault);
   }
   pass(lastAdvances);
   const verdict = judge(world);
@@ -41,7 +47,7 @@ export function replay(schedule: Schedule, lastAdvances: number): readonly strin
       ? `VIOLATION ${verdict.text}`
       : 'the oracle sees no violation here: the messages never end, or fingerprint.ts merges states that differ',
   );
-  return lines;
+  return { story: lines, isReproduced: verdict?.kind === 'violation' };
 }
 
 function hostText({ name, ticket, cluster }: Host): string {

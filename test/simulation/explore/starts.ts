@@ -22,7 +22,7 @@ export type StartKind =
 interface Before {
   readonly name: Name;
   readonly now: Instant;
-  readonly startedAt: Instant;
+  readonly startedAt: Instant | null;
   readonly ticket: TicketState;
   readonly journal: DurableTicket | null;
   readonly cluster: Cluster | null;
@@ -71,7 +71,7 @@ function onOtherNode(before: Before, cluster: Cluster, hasStopped: boolean): Sta
     tickets: new Map(hasStopped ? [[TICKET.name, durableOf(ticket)]] : []),
     lists: listsAfter(null, RING.members),
     lastStart: 1,
-    startedEpochMs: epochOf(startedAt),
+    startedEpochMs: startedAt === null ? 0 : epochOf(startedAt),
     stopped: hasStopped ? moment : null,
   };
   const stops = new Map(granted ? [[TICKET.name, stopsOf(cluster, now)]] : []);

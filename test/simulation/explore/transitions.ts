@@ -3,7 +3,7 @@
  * this saves most calls of `step` and most fingerprints.
  */
 import { msBetween } from '../../../core/base/instant.ts';
-import type { Name } from './bounds.ts';
+import { NAMES, type Name } from './bounds.ts';
 import { fingerprint, paired } from './fingerprint.ts';
 import { type Host, type HostEvent, type Reaction, hostDueAt, react } from './host.ts';
 
@@ -12,6 +12,13 @@ export interface KeyedHost {
   readonly host: Host;
   /** Until its next timer; Infinity: it has none. */
   readonly dueInMs: number;
+  /** The remembered transitions from this state, as a linked list. */
+  known: Link | null;
+}
+
+interface Link extends Transition {
+  readonly eventKey: number;
+  readonly rest: Link | null;
 }
 
 export interface KeyedEvent {
@@ -38,7 +45,7 @@ export const keyedEvent = (event: HostEvent): KeyedEvent => ({ key: fingerprint(
 export function keyedHost(host: Host): KeyedHost {
   const dueAt = hostDueAt(host);
   const dueInMs = dueAt === null ? Infinity : msBetween(host.now, dueAt);
-  return { key: fingerprint(host, host.now), host, dueInMs };
+  return { key: fingerprint(host, host.now), host, dueInMs, known: null };
 }
 
 /** Calls `step` every time. */
@@ -49,7 +56,7 @@ export const computed: Transitions = ({ host }, { event }) => {
     next: keyedHost(next),
     sent: sent.map(({ to, datagram }) => {
       const { key, event: received } = keyedEvent({ kind: 'receive', datagram });
-      return { key, event: received, from: host.name, to };
+      return { key: paired(key, NAMES.indexOf(to)), event: received, from: host.name, to };
     }),
     grant,
     isNews,
@@ -57,32 +64,42 @@ export const computed: Transitions = ({ host }, { event }) => {
   };
 };
 
-/** This bounds the memory to about 1 GB. */
-const REMEMBERED_MAX = 600_000;
+/** This bounds the memory to about 2 GB. */
+const REMEMBERED_MAX = 1_500_000;
 
 export function remembered(): Transitions {
-  const transitions = new Map<number, Transition>();
   const hosts = new Map<number, KeyedHost>();
   const deliveries = new Map<number, Delivery>();
+  /** The host of each remembered transition. */
+  let sources: KeyedHost[] = [];
   return (from, event) => {
-    const key = paired(from.key, event.key);
-    const known = transitions.get(key);
-    if (known !== undefined) return known;
-    if (transitions.size >= REMEMBERED_MAX)
-      for (const table of [transitions, hosts, deliveries]) table.clear();
-    const made = computed(from, event);
-    const transition = {
-      ...made,
-      next: shared(hosts, made.next.key, made.next),
-      sent: made.sent.map((one) => shared(deliveries, paired(one.key, fingerprint(one.to)), one)),
+    for (let link = from.known; link !== null; link = link.rest)
+      if (link.eventKey === event.key) return link;
+    if (sources.length >= REMEMBERED_MAX) {
+      for (const source of sources) source.known = null;
+      sources = [];
+      hosts.clear();
+      deliveries.clear();
+    }
+    const { next, sent, grant, isNews, isRenewed } = computed(from, event);
+    sources.push(from);
+    from.known = {
+      eventKey: event.key,
+      rest: from.known,
+      next: shared(hosts, next),
+      sent: sent.map((one) => shared(deliveries, one)),
+      grant,
+      isNews,
+      isRenewed,
     };
-    transitions.set(key, transition);
-    return transition;
+    return from.known;
   };
 }
 
-function shared<T>(table: Map<number, T>, key: number, value: T): T {
-  const known = table.get(key);
-  if (known === undefined) table.set(key, value);
-  return known ?? value;
+/** The table uses only 30 bits of the key, because V8 is much faster with small integers. */
+function shared<T extends { readonly key: number }>(table: Map<number, T>, value: T): T {
+  const known = table.get(value.key & 0x3fff_ffff);
+  if (known?.key === value.key) return known;
+  table.set(value.key & 0x3fff_ffff, value);
+  return value;
 }

@@ -2,7 +2,7 @@
  * The three hosts and the network between them. Without a fault it has one future: messages arrive at once and in order,
  * and time passes only when none is on its way.
  */
-import { NAMES, type Name, SITES, type Site, otherSite } from './bounds.ts';
+import { NAMES, type Name, QUIET_MS, SITES, type Site, otherSite } from './bounds.ts';
 import { fingerprint, paired } from './fingerprint.ts';
 import { newHost } from './host.ts';
 import { type Ledger, emptyLedger, isActive, recorded, withExcuse } from './oracle.ts';
@@ -29,8 +29,10 @@ export interface World {
   movingTo: Site | null;
   ledger: Ledger;
   elapsedMs: number;
-  /** A journal or a cluster has changed since the search last looked. */
+  /** A fault may strike at this instant: a journal or a cluster has changed, or nothing has for `QUIET_MS`. */
   isNews: boolean;
+  /** The last such instant before this one. */
+  newsMs: number;
 }
 
 export const copyOf = (world: World): World => ({
@@ -67,12 +69,13 @@ export function firstWorld(transitions: Transitions): World {
     ledger: emptyLedger,
     elapsedMs: 0,
     isNews: true,
+    newsMs: 0,
   };
   for (const name of NAMES) give(world, name, keyedEvent({ kind: 'start', how: 'lost-journal' }));
   while (world.queue.length > 0) advance(world);
   give(world, 'A', grantEvent('plain'));
-  while (world.elapsedMs < WARM_UP_MS || world.queue.length > 0) if (!advance(world)) break;
-  return { ...world, elapsedMs: 0 };
+  while (world.elapsedMs < WARM_UP_MS || world.queue.length > 0) advance(world);
+  return { ...world, elapsedMs: 0, newsMs: 0 };
 }
 
 export function give(world: World, name: Name, keyed: KeyedEvent): void {
@@ -94,27 +97,28 @@ export function isDeliverable({ cut, suspended }: World, { from, to }: Delivery)
 
 const HANDED_OVER = grantEvent('handed-over');
 
-/** Delivers one message, or continues a move, or lets time pass until the next timer. False: nothing will ever happen. */
-export function advance(world: World): boolean {
+/** Delivers one message, or continues a move, or lets time pass until the next timer. */
+export function advance(world: World): void {
   const { hosts, suspended, movingTo } = world;
   const delivery = world.queue.shift();
   if (delivery !== undefined) give(world, delivery.to, delivery);
   else if (movingTo !== null && suspended === null && isDrained(hosts[otherSite(movingTo)])) {
     world.movingTo = null;
     give(world, movingTo, HANDED_OVER);
-  } else return elapse(world);
-  return true;
+  } else elapse(world);
 }
 
 const isDrained = ({ host }: KeyedHost): boolean =>
   !isActive(host) && host.ticket.revokeRequest === null;
 
-function elapse(world: World): boolean {
+function elapse(world: World): void {
   const { hosts, suspended } = world;
-  let spanMs = Infinity;
+  if (world.isNews) world.newsMs = world.elapsedMs;
+  world.isNews = false;
+  let spanMs = world.newsMs + QUIET_MS - world.elapsedMs;
   for (const name of NAMES) if (name !== suspended) spanMs = Math.min(spanMs, hosts[name].dueInMs);
-  if (spanMs === Infinity) return false;
   world.elapsedMs += spanMs;
+  world.isNews ||= world.elapsedMs === world.newsMs + QUIET_MS;
   const event: KeyedEvent = { key: spanMs, event: { kind: 'elapse', spanMs } };
   for (const name of NAMES) if (name !== suspended) give(world, name, event);
   for (const site of SITES) {
@@ -122,7 +126,6 @@ function elapse(world: World): boolean {
     if (isUnreachable && hosts[site].host.cluster?.service === 'failed')
       world.ledger = withExcuse(world.ledger, site, 'failed-stop');
   }
-  return true;
 }
 
 const ledgerKeys = new WeakMap<Ledger, number>();
@@ -133,6 +136,6 @@ export function keyOf({ hosts, queue, cut, suspended, movingTo, ledger }: World)
   ledgerKeys.set(ledger, ledgerKey);
   let key = paired(ledgerKey, CUTS.indexOf(cut) * 9 + siteCode(suspended) * 3 + siteCode(movingTo));
   for (const name of NAMES) key = paired(key, hosts[name].key);
-  for (const one of queue) key = paired(paired(key, one.key), NAMES.indexOf(one.to));
+  for (const one of queue) key = paired(key, one.key);
   return key;
 }

@@ -1,6 +1,7 @@
 /** Every mutant, those that matter most first. */
 import { claimMutants } from './claims.ts';
 import { clientMutants } from './clients.ts';
+import { gateMutants } from './gate.ts';
 import { grantMutants } from './grants.ts';
 import { historyMutants } from './history.ts';
 import { leaseMutants } from './leases.ts';
@@ -14,6 +15,7 @@ import { voteMutants } from './votes.ts';
 
 export const allMutants: readonly Mutant[] = [
   ...leaseMutants,
+  ...gateMutants,
   ...voteMutants,
   ...grantMutants,
   ...quorumMutants,

@@ -45,8 +45,8 @@ const claims: readonly (readonly [rule: string, claim: string, ...changes: Chang
     'a live promise is not given to another member',
     [
       'start-up',
-      'change(turn, durable);',
-      'change(turn, { ...durable, promise: durable.promise && { ...durable.promise, to: turn.context.self.id } });',
+      'isSameBoot ? durable :',
+      'isSameBoot ? { ...durable, promise: durable.promise && { ...durable.promise, to: turn.context.self.id } } :',
     ],
   ],
   [
@@ -54,8 +54,8 @@ const claims: readonly (readonly [rule: string, claim: string, ...changes: Chang
     'a live promise is never shortened',
     [
       'start-up',
-      'change(turn, durable);',
-      'change(turn, { ...durable, promise: durable.promise && { ...durable.promise, until: turn.context.now } });',
+      'isSameBoot ? durable :',
+      'isSameBoot ? { ...durable, promise: durable.promise && { ...durable.promise, until: turn.context.now } } :',
     ],
   ],
   [
@@ -149,7 +149,7 @@ const claims: readonly (readonly [rule: string, claim: string, ...changes: Chang
   [
     'R11',
     'no lease is of a term above the own one',
-    ['leader-renewal', 'lease: { term, until,', 'lease: { term: term + 1, until,'],
+    ['leader-renewal', 'lease: { term, since:', 'lease: { term: term + 1, since:'],
   ],
   [
     'R9',

@@ -78,9 +78,14 @@ export const grantMutants: readonly Mutant[] = [
     recreates: 'the next site begins when the lease ends, without acquire-after',
     edits: [
       {
-        file: 'core/ring/ticket/takeover-times.ts',
-        find: 'const drained = after(endedAt, acquireAfterMs);',
-        replace: 'const drained = endedAt;',
+        file: 'core/ring/ticket/stop-in-time.ts',
+        find: 'stopMs !== Infinity) return config.acquireAfterMs;',
+        replace: 'stopMs !== Infinity) return 0;',
+      },
+      {
+        file: 'core/ring/ticket/election-times.ts',
+        find: 'context.config.acquireAfterMs + extraMs',
+        replace: 'extraMs',
       },
     ],
     scenarios: ['failover-behind-the-drain', 'asked-early-while-the-last-one-stops'],
@@ -92,10 +97,9 @@ export const grantMutants: readonly Mutant[] = [
     recreates: 'a revoked ticket is granted elsewhere while its resources still stop',
     edits: [
       {
-        file: 'core/ring/ticket/commit-to-cluster.ts',
-        find: 'const stopped = isAsked ? otherStopsEnd(turn.state) : null;',
-        replace:
-          'const stopped = isAsked && commit.sequence < 0 ? otherStopsEnd(turn.state) : null;',
+        file: 'core/ring/ticket/gate.ts',
+        find: "one.state === 'stopped' || one.term <",
+        replace: "one.state === 'stopped' || one.state === 'stopping' || one.term <",
       },
     ],
     scenarios: ['granted-while-the-last-one-stops'],
@@ -120,8 +124,8 @@ export const grantMutants: readonly Mutant[] = [
       },
       {
         file: 'core/ring/ticket/election.ts',
-        find: 'import { commitRevoke, delayCommit, mayBeGranted }',
-        replace: 'import { commitRevoke, delayCommit, mayBeGranted, tryCommitGrant }',
+        find: 'import { commitRevoke }',
+        replace: 'import { commitRevoke, tryCommitGrant }',
       },
     ],
     scenarios: ['holder-killed', 'elected-and-not-acked'],
@@ -149,14 +153,9 @@ export const grantMutants: readonly Mutant[] = [
     recreates: 'a voter whose candidate vanished stands for the ticket itself, revoked or not',
     edits: [
       {
-        file: 'core/ring/ticket/replan-failover.ts',
+        file: 'core/ring/ticket/election-times.ts',
         find: "if (state.holder.kind !== 'member' || !isSite(context) || config.mode === 'manual') return;",
         replace: "if (!isSite(context) || config.mode === 'manual') return;",
-      },
-      {
-        file: 'core/ring/ticket/replan-failover.ts',
-        find: 'state.holder.id === self.id',
-        replace: "state.holder.kind === 'member' && state.holder.id === self.id",
       },
       {
         file: 'core/ring/ticket/vote.ts',
@@ -185,9 +184,9 @@ export const grantMutants: readonly Mutant[] = [
     recreates: 'a resumed machine runs on under its old lease, although it hears of a later revoke',
     edits: [
       {
-        file: 'core/ring/ticket/step.ts',
-        find: '  heedLaterRevoke(turn, message);\n',
-        replace: '',
+        file: 'core/ring/ticket/prove-lease.ts',
+        find: 'if (!isRightHere(turn) || ledTerm <= (lease?.since ?? term)) return;',
+        replace: 'if (ledTerm >= 0) return;',
       },
     ],
     scenarios: ['revoked-while-it-was-suspended'],
@@ -233,7 +232,7 @@ export const grantMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/election.ts',
-        find: "if (reason !== 'admin' && state.lease === null && mustNotHelp(turn, context.self.id))",
+        find: 'if (mustNotHelp(turn, context.self.id))',
         replace: 'if (context.now < 0 && mustNotHelp(turn, context.self.id))',
       },
     ],
@@ -249,8 +248,8 @@ export const grantMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/lost-journal.ts',
-        find: 'if (!mayAllHaveMissed) confirm(turn);',
-        replace: 'if (!mayAllHaveMissed || knownBy.length > 0) confirm(turn);',
+        find: 'if (meetsEveryQuorum(turn.context, knownBy)) confirm(turn);',
+        replace: 'if (knownBy.length > 0) confirm(turn);',
       },
     ],
     scenarios: ['revoked-and-forgotten'],
@@ -324,10 +323,9 @@ export const grantMutants: readonly Mutant[] = [
     recreates: 'a first grant is committed without waiting for sites that do not answer',
     edits: [
       {
-        file: 'core/ring/ticket/grant.ts',
-        find: "if (!isForced && config.mode === 'automatic') delayCommit(turn, after(now, waitMs));",
-        replace:
-          "if (isForced && config.mode === 'automatic') delayCommit(turn, after(now, waitMs));",
+        file: 'core/ring/ticket/gate.ts',
+        find: 'isKnown ? -Infinity : unnamedEnd(gate, scene)',
+        replace: '-Infinity',
       },
     ],
     scenarios: ['unreachable-site'],

@@ -3,6 +3,8 @@ import { parentPort } from 'node:worker_threads';
 import { allCheckers } from '../checkers/all.ts';
 import { assertions } from '../checkers/assertions.ts';
 import type { CheckerKind, Violation } from '../checkers/checker.ts';
+import { type Search, explore } from '../explore/explore.ts';
+import { violationTitle } from '../explore/report.ts';
 import type { Plan } from '../plan.ts';
 import { runPlan } from '../run-seed.ts';
 import { scenarioNamed } from '../scenarios/all.ts';
@@ -13,6 +15,8 @@ export interface Hunt {
   readonly scenarios: readonly string[];
   readonly theme: string | null;
   readonly seeds: number;
+  /** null: the simulator hunts it, not the explorer. */
+  readonly search: Search | null;
   /** Every seed is run, to see how many catch it; else up to the first that does. */
   readonly areAllRun: boolean;
   /** null: all. */
@@ -32,6 +36,7 @@ export interface Catches {
 }
 
 export interface Catch {
+  /** Of the explorer: the number of faults. */
   readonly seed: number;
   readonly violation: Violation;
   /** The last lines of the trace; none unless asked for. */
@@ -41,7 +46,8 @@ export interface Catch {
 const TRACE_LINES_MAX = 120;
 
 async function hunt(asked: Hunt): Promise<Catches> {
-  const { theme, seeds, areAllRun, scenarios } = asked;
+  const { theme, seeds, search, areAllRun, scenarios } = asked;
+  if (search !== null) return huntWithExplorer(search, asked.isTraced);
   let first: Catch | null = null;
   let count = 0;
   for (let seed = 0; seed < seeds && (areAllRun || first === null); seed += 1) {
@@ -53,6 +59,15 @@ async function hunt(asked: Hunt): Promise<Catches> {
   const missed: string[] = [];
   for (const name of scenarios) if ((await seeNamed(name, asked)) === null) missed.push(name);
   return { first, count, missed };
+}
+
+function huntWithExplorer(search: Search, isTraced: boolean): Catches {
+  const { violations } = explore({ ...search, isFirstEnough: true });
+  const found = violations.find(({ isReproduced }) => isReproduced);
+  if (found === undefined) return { first: null, count: 0, missed: [] };
+  const violation = { atMs: 0, checker: 'explorer', text: violationTitle(found) };
+  const trace = isTraced ? found.story : [];
+  return { first: { seed: found.faults.length, violation, trace }, count: 1, missed: [] };
 }
 
 type Seen = Omit<Catch, 'seed'> | null;

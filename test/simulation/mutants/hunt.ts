@@ -59,7 +59,8 @@ export async function huntMutant(mutant: Mutant, places: HuntPlaces): Promise<Hu
 const huntOf = (mutant: Mutant, { isTraced, upTo }: HuntPlaces): Hunt => ({
   scenarios: mutant.scenarios ?? [],
   theme: mutant.theme ?? null,
-  seeds: upTo ?? mutant.seeds,
+  seeds: mutant.seeds === undefined ? 0 : (upTo ?? mutant.seeds),
+  search: mutant.search ?? null,
   areAllRun: upTo !== null,
   checkers: mutant.checkers ?? null,
   claim: mutant.claim ?? null,

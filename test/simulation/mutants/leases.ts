@@ -194,9 +194,9 @@ export const leaseMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/leader-renewal.ts',
-        find: 'lease: { term, until, stopAt },',
+        find: 'stopMs, until, stopAt },',
         replace:
-          'lease: { term, until, stopAt: after(stopAt, Math.min(until - stopAt, turn.context.commitMarginMs)) },',
+          'stopMs, until, stopAt: after(stopAt, Math.min(until - stopAt, turn.context.commitMarginMs)) },',
       },
     ],
     scenarios: ['dead-beside-a-slow-cluster'],
@@ -229,8 +229,13 @@ export const leaseMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/stop-in-time.ts',
-        find: 'if (config.isAcquireAfterSet) return config.acquireAfterMs;',
-        replace: 'if (longestStopMs >= 0) return config.acquireAfterMs;',
+        find: 'if (config.isAcquireAfterSet && stopMs !== Infinity) return',
+        replace: 'if (stopMs !== Infinity) return',
+      },
+      {
+        file: 'core/ring/ticket/gate.ts',
+        find: 'if (lease === null) return renewedMs;',
+        replace: 'return renewedMs;',
       },
     ],
     scenarios: ['long-stops-of-a-lost-holder'],
@@ -244,9 +249,9 @@ export const leaseMutants: readonly Mutant[] = [
       'an arbitrator votes for a site that was cut off, and does not tell it how long the lease of the last holder was renewed',
     edits: [
       {
-        file: 'core/ring/ticket/takeover-times.ts',
-        find: 'longestMs > validForMs ?',
-        replace: 'longestMs < 0 ?',
+        file: 'core/ring/ticket/gate.ts',
+        find: 'statements: declarations.map((one) => {',
+        replace: 'statements: declarations.filter((one) => one.site === self.id).map((one) => {',
       },
     ],
     scenarios: ['back-as-the-holder-dies'],

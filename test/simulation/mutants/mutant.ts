@@ -2,6 +2,7 @@
  * What a mutant is: the sources with one promise broken on purpose, as an edit of their text. The
  * sources know nothing of it; a mutant exists only in the program that its run is bundled into.
  */
+import type { Search } from '../explore/explore.ts';
 
 /** `find` stands in the file exactly once, or the mutant is out of date and its run fails. */
 export interface Edit {
@@ -11,7 +12,21 @@ export interface Edit {
   readonly replace: string;
 }
 
-export interface Mutant {
+export type Mutant = Fault & (CaughtBySeeds | CaughtByExplorer);
+
+interface CaughtBySeeds {
+  /** Caught within so many seeds, from 0: of its theme, or else without one. */
+  readonly seeds: number;
+  readonly search?: never;
+}
+
+interface CaughtByExplorer {
+  /** The explorer finds a violation within these bounds. */
+  readonly search: Search;
+  readonly seeds?: never;
+}
+
+interface Fault {
   /** Kebab case; names it on the command line. */
   readonly name: string;
   /** The rule that it breaks (`core/README.md`). */
@@ -20,8 +35,6 @@ export interface Mutant {
   readonly recreates: string;
   /** More than one where a second rule would cover for the broken one; said in `recreates`. */
   readonly edits: readonly Edit[];
-  /** Caught within so many seeds, from 0: of its theme, or else without one. */
-  readonly seeds: number;
   /** Where seeds without a theme rarely bring about what it takes: the directed plan they are drawn around. */
   readonly theme?: string;
   /** Directed plans in each of which it is caught as well. */

@@ -30,6 +30,7 @@ describe('mutants', () => {
     expect(new Set(names).size).toBe(names.length);
     for (const { name, seeds } of allMutants) {
       expect(name).toMatch(/^[a-z0-9-]+$/);
+      if (seeds === undefined) continue;
       expect(seeds, name).toBeGreaterThan(0);
       expect(seeds, name).toBeLessThanOrEqual(MOST_SEEDS);
     }

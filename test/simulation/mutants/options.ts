@@ -21,7 +21,8 @@ Usage:
 Breaks the sources on purpose, one promise at a time, and shows which checker
 of the simulator sees it, and at which seed. Each states within how many seeds
 it is caught, of which theme if of any; and it is caught in every directed plan
-that it names. In the end come the faults that booth was seen to have, row by row.
+that it names. The explorer hunts the mutants of the gate (--only gate-).
+In the end come the faults that booth was seen to have, row by row.
 
 Options:
   --only NAME,...  only these mutants; a rule, the number of a fault of booth's, or part

@@ -142,8 +142,8 @@ export const quorumMutants: readonly Mutant[] = [
       },
       {
         file: 'core/ring/ticket/start-up.ts',
-        find: "  if (durable.abstainUntil !== null) abstain(turn, 'lost');\n",
-        replace: '  if (durable.abstainUntil !== null) change(turn, { abstainUntil: null });\n',
+        find: "  if (!isSameBoot && durable.abstainUntil !== null) abstain(turn, 'lost');\n",
+        replace: '',
       },
       {
         file: 'core/ring/ticket/start-up.ts',
@@ -245,12 +245,18 @@ export const quorumMutants: readonly Mutant[] = [
   {
     name: 'given-away-while-it-runs',
     rule: 'R5',
-    recreates: 'a holder that steps down tells the ring before its cluster has revoked the ticket',
+    recreates:
+      'a holder that steps down tells the ring before its cluster has revoked the ticket, and the gate ignores that it is stopping',
     edits: [
       {
         file: 'core/ring/ticket/give-away.ts',
-        find: '  if (!isSite(context)) finishStepDown(turn);',
-        replace: '  if (isSite(context)) finishStepDown(turn);',
+        find: '  commitRevoke(turn);\n',
+        replace: '  commitRevoke(turn);\n  finishStepDown(turn);\n',
+      },
+      {
+        file: 'core/ring/ticket/gate.ts',
+        find: "one.state === 'stopped' || one.term <",
+        replace: "one.state === 'stopped' || one.state === 'stopping' || one.term <",
       },
     ],
     scenarios: ['step-down-at-a-slow-cluster'],
@@ -258,31 +264,20 @@ export const quorumMutants: readonly Mutant[] = [
     theme: 'step-down-at-a-slow-cluster',
   },
   {
-    name: 'no-drain-behind-a-step-down',
-    rule: 'R9',
-    recreates: 'a ticket that was given away is taken at once, what ran under it still stopping',
-    edits: [
-      {
-        file: 'core/ring/ticket/give-away.ts',
-        find: '    promise: null,\n    drainUntil: drainEnd(state, now, config),\n    plannedElection:',
-        replace: '    promise: null,\n    drainUntil: null,\n    plannedElection:',
-      },
-    ],
-    scenarios: ['step-down-behind-the-drain'],
-    seeds: 10,
-    theme: 'step-down-behind-the-drain',
-    checkers: ['mutual-exclusion'],
-  },
-  {
     name: 'given-away-before-it-stopped',
     rule: 'R9',
     recreates:
-      'a holder tells the ring that it gives the ticket away while its resources still stop',
+      'a holder tells the ring that it gives the ticket away while its resources still stop, and the gate ignores that',
     edits: [
       {
-        file: 'core/ring/ticket/takeover-times.ts',
-        find: "if (stopping === null || config.mode === 'manual') return now;",
-        replace: 'if (stopping === null || now > 0) return now;',
+        file: 'core/ring/ticket/give-away.ts',
+        find: '(stops !== null && stops.stopping === undefined)',
+        replace: 'stops !== null',
+      },
+      {
+        file: 'core/ring/ticket/gate.ts',
+        find: "one.state === 'stopped' || one.term <",
+        replace: "one.state === 'stopped' || one.state === 'stopping' || one.term <",
       },
     ],
     scenarios: ['given-away-while-it-stops'],

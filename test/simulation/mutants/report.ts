@@ -7,7 +7,7 @@ import type { HuntReport } from './hunt.ts';
 export const isCaught = ({ mutant, catches }: HuntReport): boolean =>
   catches !== null &&
   catches.first !== null &&
-  catches.first.seed < mutant.seeds &&
+  catches.first.seed < (mutant.seeds ?? Infinity) &&
   catches.missed.length === 0;
 
 const RULE_WIDTH = 6;
@@ -22,6 +22,10 @@ export function reportLine(report: HuntReport): string {
   const took = `${(tookMs / 1000).toFixed(1)} s`;
   if (catches === null) return `${head}NOT RUN: ${failure ?? 'for no reason known'}`;
   const { first, missed } = catches;
+  if (mutant.search !== undefined)
+    return first === null
+      ? `${head}SURVIVED the explorer with ${String(mutant.search.faults)} faults, ${took}`
+      : `${head}${`faults: ${String(first.seed)}`.padEnd(SEEDS_WIDTH)} ${'explorer'.padEnd(CHECKER_WIDTH)} ${took}, ${first.violation.text}`;
   const unseen = missed.length === 0 ? '' : `, SURVIVED the plans ${missed.join(', ')}`;
   const theme = hunt.theme === null ? '' : `, theme ${hunt.theme}`;
   if (first === null)
@@ -46,7 +50,7 @@ export function summaryLine(reports: readonly HuntReport[], wallMs: number): str
   const lost = reports.filter((report) => !isCaught(report)).map(({ mutant }) => mutant.name);
   const rest = lost.length === 0 ? '' : `; not caught as they state: ${lost.join(', ')}`;
   const plans = reports.reduce((sum, { hunt }) => sum + hunt.scenarios.length, 0);
-  return `${String(caught)} of ${String(reports.length)} mutants caught within the seeds they state, and in their ${String(plans)} directed plans, in ${(wallMs / 1000).toFixed(0)} s${rest}\n`;
+  return `${String(caught)} of ${String(reports.length)} mutants caught within the seeds or faults they state, and in their ${String(plans)} directed plans, in ${(wallMs / 1000).toFixed(0)} s${rest}\n`;
 }
 
 const ROW_WIDTH = 7;
@@ -70,11 +74,12 @@ export function reportJson(reports: readonly HuntReport[], wallMs: number): stri
       rule: mutant.rule,
       recreates: mutant.recreates,
       theme: hunt.theme,
-      statedSeeds: mutant.seeds,
+      statedSeeds: mutant.seeds ?? null,
+      statedFaults: mutant.search?.faults ?? null,
       seeds: hunt.seeds,
       scenarios: hunt.scenarios,
       isCaught: isCaught(report),
-      seed: first?.seed ?? null,
+      seed: hunt.search === null ? (first?.seed ?? null) : null,
       caughtBySeeds: catches?.count ?? null,
       missedScenarios: catches?.missed ?? null,
       checker: first?.violation.checker ?? null,

@@ -8,12 +8,12 @@ export const singleLineMutants: readonly Mutant[] = [
     recreates: 'a site in standby takes a lost ticket before one that could run the service',
     edits: [
       {
-        file: 'core/ring/ticket/takeover-times.ts',
+        file: 'core/ring/ticket/election-times.ts',
         find: 'const turns = isIdle',
         replace: 'const turns = false',
       },
       {
-        file: 'core/ring/ticket/takeover-times.ts',
+        file: 'core/ring/ticket/election-times.ts',
         find: '(isIdle ? config.expireMs : 0)',
         replace: '0',
       },
@@ -109,8 +109,9 @@ export const singleLineMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/start-up.ts',
-        find: '  if (isLeaseLive(turn) || isOwnTicket(turn)) waitAgain(turn);\n',
-        replace: '',
+        find: 'isSameBoot ? durable : countedAnew',
+        replace:
+          'isSameBoot ? { ...durable, gate: { ...durable.gate, unnamedUntil: null } } : countedAnew',
       },
     ],
     scenarios: ['waits-over-a-restart'],
@@ -149,8 +150,8 @@ export const singleLineMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/manual.ts',
-        find: '    acknowledgeClaim(turn, message);\n    if (isNewClaim)',
-        replace: '    if (isNewClaim)',
+        find: '    acknowledgeClaim(turn, message);\n    if (!isNewClaim)',
+        replace: '    if (!isNewClaim)',
       },
     ],
     scenarios: ['forced-at-the-second-site'],

@@ -51,8 +51,8 @@ export const voteMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/start-up.ts',
-        find: 'change(turn, durable);\n',
-        replace: 'change(turn, { ...durable, vote: null });\n',
+        find: 'isSameBoot ? durable : countedAnew',
+        replace: 'isSameBoot ? { ...durable, vote: null } : countedAnew',
       },
     ],
     seeds: 10,
@@ -120,22 +120,6 @@ export const voteMutants: readonly Mutant[] = [
         file: 'core/ring/ticket/vote.ts',
         find: 'Math.max(promisedMs, ASK_AGAIN_MS)',
         replace: 'leftMs(state.abstainUntil, context.now)',
-      },
-    ],
-    scenarios: ['granted-at-the-start'],
-    seeds: 10,
-    theme: 'granted-at-the-start',
-  },
-  {
-    name: 'own-word-is-a-drain',
-    rule: 'R7',
-    recreates:
-      'the word to oneself until the cluster has answered is taken for a holder whose resources may be stopping',
-    edits: [
-      {
-        file: 'core/ring/ticket/takeover-times.ts',
-        find: 'const known = drainMoment(state, context.self.id, context);',
-        replace: 'const known = state.promise?.until ?? null;',
       },
     ],
     scenarios: ['granted-at-the-start'],
@@ -290,8 +274,8 @@ export const voteMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/follower.ts',
-        find: 'if (message.term < state.term && message.isMarked) {',
-        replace: 'if (message.term < 0 && message.isMarked) {',
+        find: 'if (message.term < state.term && message.isMarked &&',
+        replace: 'if (message.term < 0 && message.isMarked &&',
       },
     ],
     scenarios: ['heartbeat-of-an-older-term'],
@@ -320,8 +304,8 @@ export const voteMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/election.ts',
-        find: 'if (isWon && (missing.length === 0 || isOver || isWholeRingMarked(context)))',
-        replace: 'if (isWon && (missing.length === 0 || isOver))',
+        find: 'isWon && (isComplete || isWholeRingMarked(context))',
+        replace: 'isWon && isComplete',
       },
     ],
     scenarios: ['dead-arbitrator'],
