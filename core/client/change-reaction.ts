@@ -88,7 +88,7 @@ function reactToInterim(
 ): ChangeReaction {
   const count = progress.interimAnswers + 1;
   if (reason === 'step-down' && (asked.isWaiting || count < MAX_INTERIM_ANSWERS)) {
-    const comment = `waiting until the resources have stopped at the other site, ${atMost(leftMs)} ...`;
+    const comment = `waiting until the resources have stopped at the other site, ${atMost(leftMs)} if it falls silent ...`;
     return { kind: 'wait', comment, leftMs };
   }
   // The interim answer has no field for the reason, for example that the cluster cannot store a revoke.

@@ -21,7 +21,7 @@ const REVOKE_MS_MAX = 2000;
 /** Revokes the ticket in the cluster at once, without waiting for the journal. */
 export function commitRevoke(turn: Turn): void {
   if (!isSite(turn.context)) return;
-  change(turn, { commit: { ...turn.state.commit, isPendingTold: false } });
+  change(turn, { commit: { ...turn.state.commit, pendingToldAt: null } });
   startCommit(turn, 'revoked', ownerAttribute(turn));
 }
 
@@ -175,14 +175,12 @@ function tellPending(turn: Turn): void {
   const { now, config } = context;
   const wait = isAtGate(state) ? waitAtGate(state, context) : null;
   if (wait === null && (context.stops !== null || commit.wanted === 'granted')) return;
-  // The other site will report the end of its stops, so the client keeps waiting for the outcome.
-  const more = { result: 'more', isFinal: false, reason: 'step-down' } as const;
   if (grantRequest !== null && wait?.by?.state === 'stopping')
-    return answerWith(turn, grantRequest.id, more);
+    return tellStops(turn, grantRequest.id);
   // All sites usually answer at once; a client hears of the wait only if it lasts.
   const isWorthTelling = grantRequest === null || now - grantRequest.since >= config.timeoutMs;
-  if (commit.isPendingTold || !isWorthTelling) return;
-  change(turn, { commit: { ...commit, isPendingTold: true } });
+  if (commit.pendingToldAt !== null || !isWorthTelling) return;
+  change(turn, { commit: { ...commit, pendingToldAt: now } });
   const leftMs = Math.round((wait?.until ?? now) - now);
   tell(turn, 'info', {
     event: 'commit-delayed',
@@ -194,6 +192,14 @@ function tellPending(turn: Turn): void {
     // The reason makes the answer carry the wait, where it would carry the lease.
     answerWith(turn, grantRequest.id, { result: 'pending', isFinal, reason: 'step-down' });
   }
+}
+
+/** The client keeps waiting. It counts these answers, so it gets one for each heartbeat. */
+function tellStops(turn: Turn, request: number): void {
+  const { commit, round } = turn.state;
+  if (round === null || (commit.pendingToldAt ?? -Infinity) >= round.sentAt) return;
+  change(turn, { commit: { ...commit, pendingToldAt: turn.context.now } });
+  answerWith(turn, request, { result: 'more', isFinal: false, reason: 'step-down' });
 }
 
 function whenText(wait: GateWait | null, context: Turn['context']): string {

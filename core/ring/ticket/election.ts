@@ -194,11 +194,13 @@ export function evaluateElection(turn: Turn): void {
   const isOver = election.endsAt <= context.now;
   const isWon = isQuorum(context, mine);
   const isComplete = missing.length === 0 || isOver;
+  // The last holder of a move has revoked the ticket, so no lease of booth is left to wait for.
+  const isSwift = isWholeRingMarked(context) || turn.state.grantRequest?.isHandedOver === true;
   const objection = isWon ? findObjection(turn, election, missing) : null;
   if (objection !== null) {
     // A later answer may remove the objection.
     if (isComplete) yieldToObjection(turn, objection);
-  } else if (isWon && (isComplete || isWholeRingMarked(context))) winElection(turn);
+  } else if (isWon && (isComplete || isSwift)) winElection(turn);
   else if (isOver || !isQuorum(context, [...mine, ...missing]))
     loseElection(turn, null, 'no quorum of votes');
 }

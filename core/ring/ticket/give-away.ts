@@ -19,7 +19,6 @@ import { commitRevoke } from './commit-to-cluster.ts';
 import { electionAfterLoss, jitterMs } from './election-times.ts';
 import type { TicketState } from './state.ts';
 
-/** Starts to give the ticket away. */
 export function beginStepDown(turn: Turn, why: string): void {
   const { state } = turn;
   if (state.role !== 'leader' || state.isSteppingDown) return;

@@ -61,7 +61,7 @@ export function onGrantRequest(
       givesUpAt: after(now, patienceMs),
       electedTerm: isOverride ? state.term : null,
     },
-    commit: { ...state.commit, isPendingTold: false },
+    commit: { ...state.commit, pendingToldAt: null },
     failedElections: 0,
   });
   tell(turn, isForced ? 'warning' : 'info', {
@@ -81,8 +81,7 @@ function askHandler(turn: Turn): void {
   turn.effects.push({ kind: 'run-handler', leaseUntil: null });
 }
 
-/** Starts to acquire the ticket, after the handler succeeded. */
-export function acquire(turn: Turn): void {
+function acquire(turn: Turn): void {
   if (turn.context.config.mode === 'manual') grantManual(turn);
   else standForElection(turn, 'admin');
 }

@@ -22,7 +22,6 @@ import type { OutgoingMessage } from './effect.ts';
 import { leaseEnd, valuesOfRound } from './lease-times.ts';
 import type { Round } from './state.ts';
 
-/** Starts a round now and sends it to every peer. */
 export function startRound(
   turn: Turn,
   command: Round['command'],

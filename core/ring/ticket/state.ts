@@ -237,8 +237,8 @@ export interface CommitState {
   readonly isRevokeOverdue: boolean;
   /** The cluster cannot store the revoke, but all resources have stopped; logged as well. */
   readonly hasStopped: boolean;
-  /** The waiting client has been told that the commit is delayed. */
-  readonly isPendingTold: boolean;
+  /** When the waiting client was last told that the commit is delayed; null: not yet. */
+  readonly pendingToldAt: Instant | null;
   /** Owner as last written: a site without the ticket writes only when the holder changes. */
   readonly storedOwner: number | null;
   /** End of the lease as last written with a grant. */
@@ -310,7 +310,7 @@ export const initialState: TicketState = {
     revokeDueAt: null,
     isRevokeOverdue: false,
     hasStopped: false,
-    isPendingTold: false,
+    pendingToldAt: null,
     storedOwner: null,
     leaseUntil: null,
   },

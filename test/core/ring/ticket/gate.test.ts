@@ -274,9 +274,14 @@ describe('a failover', () => {
 describe('the grant of an operator', () => {
   test('waits for the stops of the old site and for nothing else, and tells its client', () => {
     const on = besideStops(grant, { config: { acquireAfterMs: 60_000 } });
-    expect(on.effects()).toContainEqual(
-      expect.objectContaining({ kind: 'answer', result: 'more', reason: 'step-down' }),
-    );
+    const effects = [
+      on.wait(1000),
+      ackRound(on, [C, B]),
+      notice(on, B, ofB({ state: 'stopping' })),
+    ].flat();
+    expect(effects.filter(({ kind }) => kind === 'answer')).toMatchObject([
+      { result: 'more', reason: 'step-down' },
+    ]);
     expect(on.state().commit.wanted).toBe('revoked');
     expect(grants(notice(on, B, ofB({ serial: 2, state: 'stopped' })))).toHaveLength(1);
   });
@@ -296,6 +301,13 @@ describe('the grant of an operator', () => {
       expect.objectContaining({ kind: 'answer', result: 'failed', reason: 'step-down' }),
     );
     expect(on.state().holder.kind).toBe('nobody');
+  });
+
+  test('of a move does not wait for the votes of members that it has never heard', () => {
+    const on = bench({ unmarked: [C] });
+    startFresh(on);
+    on.give({ ...grant, isHandedOver: true });
+    expect(sent(voteFor(on, B), 'heartbeat')).toHaveLength(1);
   });
 
   test('does not wait by force', () => {
