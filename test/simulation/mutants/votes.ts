@@ -304,7 +304,7 @@ export const voteMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/election.ts',
-        find: 'isWon && (isComplete || isWholeRingMarked(context))',
+        find: 'isWon && (isComplete || isSwift)',
         replace: 'isWon && isComplete',
       },
     ],
