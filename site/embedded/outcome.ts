@@ -5,7 +5,7 @@ import { nodeStateOf, operationDefault } from '../../core/cluster/cib/query.ts';
 import { isExpected } from '../../core/cluster/transition/judge-outcome.ts';
 import type { NodeAttribute, OperationOutcome } from '../../core/cluster/transition/operation.ts';
 import { withMonitor } from '../../core/cluster/transition/recurring.ts';
-import { withDone } from '../../core/cluster/transition/walk-plan.ts';
+import { isStopAhead, withDone } from '../../core/cluster/transition/walk-plan.ts';
 import type { Role } from '../../core/cluster/scheduler/resource-state.ts';
 import { alertAttribute } from './alert.ts';
 import { rereadAll } from './configuration.ts';
@@ -76,6 +76,8 @@ function noteSuccess(turn: Turn, { action, operation, resource, transition }: Un
   if (operation === 'demote') noteRole(turn, { resource, from: 'promoted', to: 'started' }, '');
   // A plan that was made during the demote saw a promoted resource, so it lacks the promote that may be due again.
   if (operation === 'demote' && transition !== state.transition) turn.isPlanStale = true;
+  // A plan that was made during the start may restart the resource, and this start must not count as that one.
+  if (operation === 'start' && isStopAhead(state.walk, resource)) turn.isPlanStale = true;
   if (operation === 'stop') {
     noteRole(turn, { resource, from: 'stopping', to: 'stopped' }, '');
     forgetStopped(turn, resource);

@@ -400,6 +400,15 @@ describe('a promotable clone under a ticket for its promoted role', () => {
       status: `<tickets>${state}</tickets>`,
     });
 
+  it('runs after a cleanup during its start', () => {
+    const host = boot(site('<ticket_state id="T" granted="false"/>'), { hanging: ['start ip'] });
+    commit(host, 'T', true);
+    give(host, { kind: 'cleanup', resource: 'ip' });
+    finish(host, 'start ip');
+    expect(host.running).toContain('ip');
+    expect(host.calls).not.toContain('stop ip');
+  });
+
   it('is promoted again if the ticket returns during its demote', () => {
     const host = boot(site('<ticket_state id="T" granted="false"/>'), { hanging: ['demote pg'] });
     commit(host, 'T', true);
