@@ -82,7 +82,8 @@ describeWith(['linux', 'geobooth-build'], 'the history of a ring', () => {
       name: 'history',
       network: '127.0.207',
       key: 'a shared secret of the ring',
-      ticket: ['expire = 8', 'renewal-freq = 3', 'timeout = 500ms', 'retries = 3'],
+      // A restarted site stands for election after `timeout`, and must have heard the arbitrator by then.
+      ticket: ['expire = 20', 'renewal-freq = 9', 'timeout = 2', 'retries = 3'],
     });
     members = [...(await ring.startAll())];
   }, 60_000);
