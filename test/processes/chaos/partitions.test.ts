@@ -10,6 +10,7 @@ import {
   PATIENT,
   play,
   startsIn,
+  untilRunning,
   untilStopped,
   waitForLeader,
 } from './scene.ts';
@@ -46,8 +47,10 @@ describeWith(needs, 'a ring of real daemons', () => {
           await arbitrator.start();
           // It has promised the far side not to vote for this one, and must still know.
           await waitForLeader(ring, near.name, [near, arbitrator]);
+          // A leader is shown while it still waits for the stops of the far side.
+          await untilRunning(ring, near);
         }
-        // A leader is shown before its grant is stored.
+        // The first start can come before the grant is stored.
         await waitUntil(
           'a tenure for each flip, besides the first',
           async () => {
