@@ -66,7 +66,7 @@ test('no revoke at the end of the lease: the site, the moment, and the cut that 
   expect(told).toContain("VIOLATION (lease-end): A still has db granted at its lease's end");
   expect(told).toMatch(/ {2}0: 1\.000 grant host=A/);
   expect(told).toMatch(/FAULT .*cut from=A to=B\+C/);
-  expect(told).toMatch(/RESOURCES stopping: the guard: its lease is over/);
+  expect(told).toContain('its lease was neither renewed nor revoked in time');
 });
 
 test('no abstention: the word that was forgotten, and how, long before the end of the trace', async () => {
