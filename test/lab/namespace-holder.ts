@@ -20,7 +20,9 @@ export const holdNamespaces = async (
   flags: readonly string[],
   args: readonly string[],
 ): Promise<NamespaceHolder> => {
-  const child = spawn('unshare', [...flags, '--fork', '--kill-child=KILL', 'bash', ...args], {
+  // Its input is a socket, for which bash would read the .bashrc of this machine.
+  const shell = ['bash', '--norc', ...args];
+  const child = spawn('unshare', [...flags, '--fork', '--kill-child=KILL', ...shell], {
     stdio: ['pipe', 'pipe', 'pipe'],
   });
   const wrapperPid = child.pid;
