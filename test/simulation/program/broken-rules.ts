@@ -1,7 +1,7 @@
 /** What each checker stands for, in a sentence, for a reader of its violation. */
 const sentences: Readonly<Record<string, string>> = {
   'mutual-exclusion':
-    'the promise itself: the service of a ticket never runs at two sites, outside the exceptions of the manual',
+    'the promise itself: the service of a ticket never runs at two sites, outside the exceptions of the manual (R1 to R9)',
   promises:
     'who has acked a holder helps nobody else before that promise is over, nor while the ticket runs at home (R2, R5, R7, R8)',
   'lease-end':
@@ -22,9 +22,9 @@ const sentences: Readonly<Record<string, string>> = {
   'released-terms': 'who gave the ticket away leads no more in that term (R5)',
   'needless-stops': 'what runs stops only where its lease is not renewed (R19)',
   'routine-work':
-    'routine work neither stops the service nor changes its token, and a planned move waits for nothing but the stop',
+    'routine work neither stops the service nor changes its token, and a planned move waits for nothing but the stop (R8, R9)',
   recovery:
-    'after a fault the service is back within the lease, the declared overrun and an election',
+    'after a fault the service is back within the lease, the declared overrun and an election (R9, R12)',
   'ready-sites-first':
     'a site in standby takes no lost ticket while another one could run its service (R12)',
   restarts: 'a daemon that is back within its lease takes over what runs as it is (R8, R14)',
