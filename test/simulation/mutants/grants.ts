@@ -39,23 +39,6 @@ export const grantMutants: readonly Mutant[] = [
     checkers: ['restarts'],
   },
   {
-    name: 'grant-older-than-the-backup',
-    rule: 'R8',
-    recreates:
-      'after a boot the cluster is believed that the ticket is not granted, while it still stores a grant that the journal of a backup does not know of',
-    edits: [
-      {
-        file: 'core/ring/ticket/start-up.ts',
-        find: '!isSameBoot || turn.state.abstainUntil !== null',
-        replace: 'turn.state.abstainUntil !== null',
-      },
-    ],
-    scenarios: ['backup-older-than-a-grant-on-its-way'],
-    seeds: 10,
-    theme: 'backup-older-than-a-grant-on-its-way',
-    checkers: ['lease-end'],
-  },
-  {
     name: 'grant-beside-a-holder-that-is-heard',
     rule: 'R10',
     recreates:
@@ -75,7 +58,8 @@ export const grantMutants: readonly Mutant[] = [
   {
     name: 'no-drain',
     rule: 'R9',
-    recreates: 'the next site begins when the lease ends, without acquire-after',
+    recreates:
+      'the next site begins when the lease ends, without acquire-after, although the last one begins to stop only then and says so',
     edits: [
       {
         file: 'core/ring/ticket/stop-in-time.ts',
@@ -87,9 +71,20 @@ export const grantMutants: readonly Mutant[] = [
         find: 'context.config.acquireAfterMs + extraMs',
         replace: 'extraMs',
       },
+      {
+        file: 'core/ring/ticket/gate.ts',
+        find: "one.state === 'stopped' || one.term <",
+        replace: "one.state === 'stopped' || one.state === 'stopping' || one.term <",
+      },
+      {
+        file: 'core/ring/ticket/stop-in-time.ts',
+        find: 'return earlier(until, later(failedAt, after(until, -longestStopMs)));',
+        replace: 'return until;',
+      },
     ],
     scenarios: ['failover-behind-the-drain', 'asked-early-while-the-last-one-stops'],
-    seeds: 5,
+    seeds: 10,
+    theme: 'failover-behind-the-drain',
   },
   {
     name: 'granted-into-a-running-stop',
@@ -126,6 +121,11 @@ export const grantMutants: readonly Mutant[] = [
         file: 'core/ring/ticket/election.ts',
         find: 'import { commitRevoke }',
         replace: 'import { commitRevoke, tryCommitGrant }',
+      },
+      {
+        file: 'core/ring/ticket/gate.ts',
+        find: 'if (lease === null) return false;',
+        replace: 'if (lease === null) return true;',
       },
     ],
     scenarios: ['holder-killed', 'elected-and-not-acked'],
@@ -268,7 +268,8 @@ export const grantMutants: readonly Mutant[] = [
       },
     ],
     scenarios: ['rival-in-a-higher-term'],
-    seeds: 5,
+    seeds: 10,
+    theme: 'rival-in-a-higher-term',
   },
   {
     name: 'helped-and-not-followed',
@@ -359,7 +360,7 @@ export const grantMutants: readonly Mutant[] = [
         file: 'core/ring/ticket/commit-to-cluster.ts',
         find: "    answerWith(turn, grantRequest.id, { result: 'pending', isFinal, reason: 'step-down' });",
         replace:
-          "    answerWith(turn, grantRequest.id, { result: 'pending', isFinal, reason: 'step-down' });\n    if (isFinal) change(turn, { commit: { ...turn.state.commit, notBefore: null } });",
+          "    answerWith(turn, grantRequest.id, { result: 'pending', isFinal, reason: 'step-down' });\n    if (isFinal) change(turn, { gate: { ...turn.state.gate, unnamedUntil: null } });",
       },
     ],
     scenarios: ['unreachable-site-and-no-wait'],

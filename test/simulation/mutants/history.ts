@@ -107,7 +107,7 @@ export const historyMutants: readonly Mutant[] = [
         file: 'core/ring/ticket/grant.ts',
         find: 'if (refusal !== null) return answer(turn, request, refusal, true);',
         replace:
-          'if (refusal !== null) {\n    change(turn, { commit: { ...state.commit, notBefore: null } });\n    return answer(turn, request, refusal, true);\n  }',
+          'if (refusal !== null) {\n    change(turn, { gate: { ...state.gate, unnamedUntil: null }, grantRequest: state.grantRequest && { ...state.grantRequest, since: -1e9 } });\n    return answer(turn, request, refusal, true);\n  }',
       },
     ],
     scenarios: ['unreachable-site-asked-twice'],
@@ -125,7 +125,7 @@ export const historyMutants: readonly Mutant[] = [
         file: 'core/ring/ticket/election.ts',
         find: "  if (grantRequest !== null) answer(turn, grantRequest.id, 'more', false);\n  if (election.reason === 'admin' && grantRequest === null) return;",
         replace:
-          "  if (grantRequest !== null) {\n    answer(turn, grantRequest.id, 'more', false);\n    change(turn, { commit: { ...turn.state.commit, notBefore: null } });\n  }\n  if (election.reason === 'admin' && grantRequest === null) return;",
+          "  if (grantRequest !== null) {\n    answer(turn, grantRequest.id, 'more', false);\n    change(turn, { gate: { ...turn.state.gate, unnamedUntil: null }, grantRequest: { ...grantRequest, since: -1e9 } });\n  }\n  if (election.reason === 'admin' && grantRequest === null) return;",
       },
     ],
     scenarios: ['grant-finds-nobody-first'],
@@ -167,7 +167,7 @@ export const historyMutants: readonly Mutant[] = [
         file: 'core/ring/ticket/grant.ts',
         find: 'if (refusal !== null) return answer(turn, request, refusal, true);',
         replace:
-          'if (refusal !== null) {\n    change(turn, { commit: { ...state.commit, notBefore: null } });\n    return answer(turn, request, refusal, true);\n  }',
+          'if (refusal !== null) {\n    change(turn, { gate: { ...state.gate, unnamedUntil: null }, grantRequest: state.grantRequest && { ...state.grantRequest, since: -1e9 } });\n    return answer(turn, request, refusal, true);\n  }',
       },
     ],
     scenarios: ['client-hangs-up'],

@@ -70,7 +70,7 @@ export const leaseMutants: readonly Mutant[] = [
     rule: 'R2',
     recreates:
       'a heartbeat carries what is left of the old lease, and followers promise no more than it ' +
-      'says (a promise is never shorter than their own D here, so that goes as well)',
+      'says (a promise is never shorter than their own D here, so that goes as well); so does the declaration',
     edits: [
       {
         file: 'core/ring/ticket/round.ts',
@@ -84,6 +84,11 @@ export const leaseMutants: readonly Mutant[] = [
         find: 'Math.max(validForMs, config.expireMs)',
         replace: 'validForMs',
       },
+      {
+        file: 'core/ring/ticket/gate.ts',
+        find: 'msBetween(now, promise.until) + beyondMs',
+        replace: 'msBetween(now, lease?.until ?? promise.until) + beyondMs',
+      },
     ],
     seeds: 5,
     checkers: ['mutual-exclusion'],
@@ -93,12 +98,18 @@ export const leaseMutants: readonly Mutant[] = [
     rule: 'R2',
     recreates:
       'a follower promises what its own booth.conf says, though the heartbeat says more: the ' +
-      "leader's booth.conf is newer",
+      "leader's booth.conf is newer; and its gate waits no longer",
     edits: [
       {
         file: 'core/ring/ticket/lease-times.ts',
         find: 'Math.max(validForMs, config.expireMs)',
         replace: 'Math.max(0, config.expireMs)',
+      },
+      {
+        file: 'core/ring/ticket/gate.ts',
+        find: 'until: after(context.now, leftMs),',
+        replace:
+          'until: after(context.now, Math.min(leftMs, context.config.expireMs + told.overrunMs)),',
       },
     ],
     scenarios: ['longer-lease-at-the-holder-first'],
@@ -109,12 +120,17 @@ export const leaseMutants: readonly Mutant[] = [
   {
     name: 'lease-cut-to-whole-seconds',
     rule: 'R2',
-    recreates: '9.2.14: a follower waits for the whole seconds of a lease only',
+    recreates: '9.2.14: a follower waits for the whole seconds of a lease only, also at the gate',
     edits: [
       {
         file: 'core/ring/ticket/lease-times.ts',
         find: 'Math.max(validForMs, config.expireMs)',
         replace: '1000 * Math.floor(Math.max(validForMs, config.expireMs) / 1000)',
+      },
+      {
+        file: 'core/ring/ticket/gate.ts',
+        find: 'until: after(context.now, leftMs),',
+        replace: 'until: after(context.now, 1000 * Math.floor(leftMs / 1000)),',
       },
     ],
     scenarios: ['lease-not-in-whole-seconds'],
@@ -379,8 +395,8 @@ export const leaseMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/commit-to-cluster.ts',
-        find: "const leaseUntil = wanted === 'granted' ? (lease?.until ?? null) : null;",
-        replace: "const leaseUntil = wanted === 'granted' && lease === null ? null : null;",
+        find: '    leaseUntil,\n    stopAt: held === null ? null : stopsAt(held),',
+        replace: '    leaseUntil: null,\n    stopAt: null,',
       },
     ],
     scenarios: ['holder-killed'],

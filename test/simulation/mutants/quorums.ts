@@ -9,8 +9,8 @@ export const quorumMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/quorum.ts',
-        find: 'Math.floor(members.length / 2) + 1',
-        replace: 'Math.ceil(members.length / 2)',
+        find: '.length >= quorumOf(list));',
+        replace: '.length >= list.length / 2);',
       },
     ],
     scenarios: ['halves-of-four'],
@@ -123,6 +123,11 @@ export const quorumMutants: readonly Mutant[] = [
         file: 'core/ring/ticket/quorum.ts',
         find: 'list.filter((id) => ids.includes(id)).length >=',
         replace: 'ids.filter((id) => list.includes(id)).length >=',
+      },
+      {
+        file: 'core/ring/ticket/election.ts',
+        find: '|| meetsEveryQuorum(context, sure)) return null;',
+        replace: '|| isQuorum(context, sure)) return null;',
       },
     ],
     scenarios: ['voted-twice-by-one'],

@@ -6,12 +6,22 @@ export const reloadMutants: readonly Mutant[] = [
     name: 'reload-ends-promises',
     rule: 'R5',
     recreates:
-      'a renewal under a shorter expire ends what was promised under the longer one (ours)',
+      'a renewal under a shorter expire ends what was promised and declared under the longer one (ours)',
     edits: [
       {
         file: 'core/ring/ticket/lease-times.ts',
         find: 'if (given?.to !== anew.to || given.until <= anew.until) return anew;',
         replace: 'if (given !== anew) return anew;',
+      },
+      {
+        file: 'core/ring/ticket/gate.ts',
+        find: 'if (lease === null) return renewedMs;',
+        replace: 'return renewedMs;',
+      },
+      {
+        file: 'core/ring/ticket/gate.ts',
+        find: 'heard.until > known.until;',
+        replace: 'true;',
       },
     ],
     scenarios: ['reload-of-a-shorter-lease'],

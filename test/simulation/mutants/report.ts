@@ -75,7 +75,7 @@ export function reportJson(reports: readonly HuntReport[], wallMs: number): stri
       recreates: mutant.recreates,
       theme: hunt.theme,
       statedSeeds: mutant.seeds ?? null,
-      statedFaults: mutant.search?.faults ?? null,
+      search: hunt.search,
       seeds: hunt.seeds,
       scenarios: hunt.scenarios,
       isCaught: isCaught(report),

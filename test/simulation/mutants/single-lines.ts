@@ -143,20 +143,4 @@ export const singleLineMutants: readonly Mutant[] = [
     theme: 'nobody-for-long',
     checkers: ['answers'],
   },
-  {
-    name: 'rival-claim-ignored',
-    rule: 'R17',
-    recreates: 'a manual ticket that is forced at the second of two sites is never granted there',
-    edits: [
-      {
-        file: 'core/ring/ticket/manual.ts',
-        find: '    acknowledgeClaim(turn, message);\n    if (!isNewClaim)',
-        replace: '    if (!isNewClaim)',
-      },
-    ],
-    scenarios: ['forced-at-the-second-site'],
-    seeds: 5,
-    theme: 'forced-at-the-second-site',
-    checkers: ['answers'],
-  },
 ];

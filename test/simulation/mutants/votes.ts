@@ -1,6 +1,21 @@
 /** Mutants of elections and of what is remembered of them: R3, R4, R7, R9, R11. */
 import type { Mutant } from './mutant.ts';
 
+/** The invariants read the vote that must be there. Without it they throw, even with assertions off. */
+const withoutInvariants = {
+  file: 'core/ring/ticket/step.ts',
+  find: '  assertSound(wordBefore(state, input), turn.state, context);\n',
+  replace: '',
+};
+
+/** The gate would still keep the sites apart after a forged step-down. Alone, this edit does no harm. */
+const stepDownOpensTheGate = {
+  file: 'core/ring/ticket/give-away.ts',
+  find: '    holder: { ...holder, isReleased: true },\n',
+  replace:
+    '    holder: { ...holder, isReleased: true },\n    gate: { ...state.gate, declarations: [] },\n',
+};
+
 export const voteMutants: readonly Mutant[] = [
   {
     name: 'ack-before-fsync',
@@ -54,8 +69,12 @@ export const voteMutants: readonly Mutant[] = [
         find: 'isSameBoot ? durable : countedAnew',
         replace: 'isSameBoot ? { ...durable, vote: null } : countedAnew',
       },
+      withoutInvariants,
     ],
+    scenarios: ['voted-and-restarted'],
     seeds: 10,
+    theme: 'voted-and-restarted',
+    checkers: ['terms-and-votes'],
   },
   {
     name: 'following-is-no-vote',
@@ -84,10 +103,12 @@ export const voteMutants: readonly Mutant[] = [
         replace:
           'if (input.durable !== null && isSite(context)) restore(turn, input.durable, input.isSameBoot);',
       },
+      withoutInvariants,
     ],
     scenarios: ['flip-over-a-restart'],
     seeds: 10,
     theme: 'flip-over-a-restart',
+    checkers: ['promises', 'mutual-exclusion'],
   },
   {
     name: 'no-memory-no-abstention',
@@ -279,7 +300,8 @@ export const voteMutants: readonly Mutant[] = [
       },
     ],
     scenarios: ['heartbeat-of-an-older-term'],
-    seeds: 5,
+    seeds: 10,
+    theme: 'heartbeat-of-an-older-term',
   },
   {
     name: 'wild-terms-are-taken',
@@ -322,6 +344,7 @@ export const voteMutants: readonly Mutant[] = [
         find: 'const mac = key === null ? ok(null) :',
         replace: 'const mac = key === null || bytes.length === TICKET_MESSAGE_BYTES ? ok(null) :',
       },
+      stepDownOpensTheGate,
     ],
     scenarios: ['forged-without-a-key'],
     seeds: 5,
@@ -337,6 +360,7 @@ export const voteMutants: readonly Mutant[] = [
         find: "!== HASH_ID_SHA1) return err('bad-hash-id');",
         replace: "!== HASH_ID_SHA1) return ok('');",
       },
+      stepDownOpensTheGate,
     ],
     scenarios: ['forged-with-an-unknown-hash'],
     seeds: 5,
@@ -352,6 +376,7 @@ export const voteMutants: readonly Mutant[] = [
         find: "if (!isGenuine || view.getUint32(trailerOffset + TRAILER.padding) !== 0) return err('bad-mac');",
         replace: "if (!isGenuine && isGenuine) return err('bad-mac');",
       },
+      stepDownOpensTheGate,
     ],
     scenarios: ['forged-with-another-key'],
     seeds: 10,

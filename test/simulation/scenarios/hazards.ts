@@ -96,7 +96,7 @@ export const hazardScenarios: readonly Scenario[] = [
         grant('A'),
         cut('A', 'B', 4000, 10_000),
         revoke('A', 5000),
-        { atMs: 6000, kind: 'damage', host: 'A', draw: 1900, forMs: 10_000 },
+        { atMs: 6000, kind: 'damage', host: 'A', draw: 5000, forMs: 10_000 },
       ],
     }),
   },

@@ -109,6 +109,21 @@ export const quorumScenarios: readonly Scenario[] = [
     }),
   },
   {
+    name: 'voted-and-restarted',
+    story:
+      'C alone votes for A, and restarts. B, which has not heard of A, asks in the same term: C has its vote in its journal.',
+    plan: planOf({
+      hosts: ringOfFive,
+      items: [
+        cut('A', 'BDE', KNOWN_AT_MS, LEASE_MS),
+        grant('A', 2000),
+        cut('A', 'C', 2100, LEASE_MS),
+        at(5000, { kind: 'kill', host: 'C', tornRate: 0, forMs: 500 }),
+        grant('B', 5520),
+      ],
+    }),
+  },
+  {
     name: 'cluster-keeps-it',
     story:
       "The ticket is revoked, and A's cluster does not take that for a while: nobody is told that it is revoked " +
