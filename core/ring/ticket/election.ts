@@ -185,7 +185,7 @@ export function countRefusal(turn: Turn, message: PeerMessage): void {
 
 /** Ends the election as soon as it is certainly won or lost. */
 export function evaluateElection(turn: Turn): void {
-  const { election } = turn.state;
+  const { election, lease, grantRequest } = turn.state;
   if (election === null) return;
   const { context } = turn;
   const votes = election.votes.filter(({ candidate }) => candidate === context.self.id);
@@ -194,8 +194,9 @@ export function evaluateElection(turn: Turn): void {
   const isOver = election.endsAt <= context.now;
   const isWon = isQuorum(context, mine);
   const isComplete = missing.length === 0 || isOver;
-  // The last holder of a move has revoked the ticket, so no lease of booth is left to wait for.
-  const isSwift = isWholeRingMarked(context) || turn.state.grantRequest?.isHandedOver === true;
+  // No lease of booth is left to wait for if this site has the lease, or the last holder of a move has revoked the ticket.
+  const isSwift =
+    isWholeRingMarked(context) || lease !== null || grantRequest?.isHandedOver === true;
   const objection = isWon ? findObjection(turn, election, missing) : null;
   if (objection !== null) {
     // A later answer may remove the objection.

@@ -426,9 +426,9 @@ describe('a site without the ticket', () => {
 });
 
 describe('the fencing token', () => {
-  test('stays the same when the holder restarts and is elected again', () => {
+  test('stays the same when the holder restarts and is elected again, without a member that is down', () => {
     const before = granted();
-    const on = bench();
+    const on = bench({ unmarked: [B] });
     on.pause(100);
     startFresh(on, durableOf(before.state()), { granted: true, owner: A.id, term: 1 });
     confirm(on);
