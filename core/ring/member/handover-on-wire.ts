@@ -55,11 +55,19 @@ export function withFieldsForReleases(
   return { ...message, ...fieldsForReleases(message, handover, sender) };
 }
 
-/**
- * booth gets messages of its own length. A peer that was never heard gets the block with a heartbeat, because its ack would
- * count; booth ignores those bytes.
- */
+/** The gate depends on the block of a heartbeat, whose ack counts, and of a former holder that may still run the service. */
+export const isBlockNeeded = ({
+  command,
+  from,
+  handover,
+}: Pick<RingMessage, 'command' | 'from' | 'handover'>): boolean =>
+  command === 'heartbeat' ||
+  (handover?.statements ?? []).some(
+    ({ site, term, state }) => site === from && term > 0 && state !== 'held' && state !== 'stopped',
+  );
+
+/** booth gets messages of its own length. A peer that was never heard gets the block where it is needed; booth ignores those bytes. */
 export function messageFor(peer: Peer, message: RingMessage): RingMessage {
-  if (peer.isMarked || (message.command === 'heartbeat' && !hasSpoken(peer))) return message;
+  if (peer.isMarked || (!hasSpoken(peer) && isBlockNeeded(message))) return message;
   return { ...message, handover: undefined };
 }

@@ -2,6 +2,7 @@
  * One member as a pure function: the shipped `step`, with its journal and its cluster. Each host has its own clock, because
  * messages carry only spans of time.
  */
+import { isBlockNeeded } from '../../../core/ring/member/handover-on-wire.ts';
 import { type Instant, after, earliest, instantOf } from '../../../core/base/instant.ts';
 import { COMMIT_MARGIN_MS_INITIAL } from '../../../core/ring/member/commit-margin.ts';
 import { declarationOf } from '../../../core/ring/ticket/declarations.ts';
@@ -215,10 +216,12 @@ function send(
 ): void {
   const { name, heard } = work.host;
   const validForMs = msOfValidFor(validForOfMs(message.validForMs, RING.leaseUnit), RING.leaseUnit);
+  const from = MEMBERS[name].id;
+  const isNeeded = isBlockNeeded({ command: message.command, from, handover: block });
   for (const to of ids.map(nameOfId)) {
     // As in `messageFor`: a peer that was never heard may run booth.
-    const handover = heard.includes(to) || message.command === 'heartbeat' ? block : null;
-    const datagram = { from: MEMBERS[name].id, isMarked: true, handover, ...message, validForMs };
+    const handover = heard.includes(to) || isNeeded ? block : null;
+    const datagram = { from, isMarked: true, handover, ...message, validForMs };
     work.sent.push({ to, datagram });
   }
 }
