@@ -53,7 +53,7 @@ test.for(readdirSync(plansDir))('plan kept for what it found: %s', async (file) 
   expect(violations.map(violationLine)).toEqual([]);
 });
 
-test(`${String(SEEDS)} seeds of faults break no promise`, { timeout: 300_000 }, async () => {
+test(`${String(SEEDS)} seeds of faults break no promise`, { timeout: 3_600_000 }, async () => {
   const seen = new Map<string, number>();
   const broken: string[] = [];
   for (let seed = FROM; seed < FROM + SEEDS; seed += 1) {

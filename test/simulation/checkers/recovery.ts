@@ -61,6 +61,8 @@ export const recovery: CheckerKind = {
     const informed = new Map(tickets.map(({ name }) => [name, new Set<string>()]));
     let longestStopMs = 0;
     let changes = 0;
+    /** Bad weather is over only when the last datagram that it delayed has arrived. */
+    const delayed = new WeakSet<RingMessage>();
     const pauses = createPauses(scene);
     /** The members that serve and reach each other; null: the faults in force leave no such clear picture. */
     const healthyOnes = (): readonly ObservedHost[] | null => {
@@ -121,6 +123,9 @@ export const recovery: CheckerKind = {
         if (seen.kind === 'fault' && seen.isOver) faults.delete(seen.item);
         else if (seen.kind === 'fault') faults.add(seen.item);
         pauses.observe(seen);
+        if (seen.kind === 'sent' && [...faults].some(({ kind }) => kind === 'weather'))
+          delayed.add(seen.message);
+        if (seen.kind === 'arrived' && delayed.has(seen.message)) noteChange();
         // The stop of a silent site delays nothing, but a site that is heard keeps the gate shut until it has stopped.
         const isHeardStop =
           seen.kind === 'resource' &&
