@@ -76,8 +76,9 @@ function noteSuccess(turn: Turn, { action, operation, resource, transition }: Un
   if (operation === 'demote') noteRole(turn, { resource, from: 'promoted', to: 'started' }, '');
   // A plan that was made during the demote saw a promoted resource, so it lacks the promote that may be due again.
   if (operation === 'demote' && transition !== state.transition) turn.isPlanStale = true;
-  // A plan that was made during the start may restart the resource, and this start must not count as that one.
-  if (operation === 'start' && isStopAhead(state.walk, resource)) turn.isPlanStale = true;
+  // A plan that was made during a start or promote may restart the resource, and this operation must not count as part of that.
+  const isRaised = operation === 'start' || operation === 'promote';
+  if (isRaised && isStopAhead(state.walk, resource)) turn.isPlanStale = true;
   if (operation === 'stop') {
     noteRole(turn, { resource, from: 'stopping', to: 'stopped' }, '');
     forgetStopped(turn, resource);

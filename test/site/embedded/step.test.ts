@@ -409,6 +409,15 @@ describe('a promotable clone under a ticket for its promoted role', () => {
     expect(host.calls).not.toContain('stop ip');
   });
 
+  it('stays promoted after a cleanup during its promote', () => {
+    const host = boot(site('<ticket_state id="T" granted="false"/>'), { hanging: ['promote pg'] });
+    commit(host, 'T', true);
+    give(host, { kind: 'cleanup', resource: 'pg' });
+    finish(host, 'promote pg');
+    expect([...host.promoted]).toEqual(['pg']);
+    expect(host.calls).not.toContain('demote pg');
+  });
+
   it('is promoted again if the ticket returns during its demote', () => {
     const host = boot(site('<ticket_state id="T" granted="false"/>'), { hanging: ['demote pg'] });
     commit(host, 'T', true);
