@@ -49,6 +49,8 @@ export interface TicketState {
   readonly isInRing: boolean;
   /** The newest confirmed grant or renewal; null: this site does not hold the ticket. */
   readonly held: TicketCommit | null;
+  /** The ring's last change. The cluster may have it although its write has failed, so `held` must not be restored over it. */
+  readonly newest: TicketCommit | null;
   /** The newest change that is not being written yet. */
   readonly waiting: Write | null;
   /** The last call that had begun when the ticket was last written: answers to it and to older ones are outdated. */
@@ -131,6 +133,7 @@ export interface Seat extends SeatClaim {
 const unknownTicket: TicketState = {
   isInRing: true,
   held: null,
+  newest: null,
   waiting: null,
   writtenBy: 0,
   isGone: false,

@@ -75,6 +75,7 @@ export function commitTicket(turn: Turn, change: TicketCommit, request: number |
   const isNewGrant = granted && isDecided && !isGrantedThere(turn.state, ticket);
   changeTicket(turn, ticket, {
     held,
+    newest: change,
     waiting: { change, isDecided, isNewGrant, request },
     isGone: isGone && !granted,
     // The ring has revoked it as well: nobody should be told any more to grant it there.
@@ -84,13 +85,13 @@ export function commitTicket(turn: Turn, change: TicketCommit, request: number |
 
 /** Writes a held ticket and its lease rules again; grants it only if the cluster `isForgotten` about it. */
 export function storeAgain(turn: Turn, ticket: string, isForgotten: boolean): void {
-  const { held, waiting } = ticketIn(turn.state, ticket);
+  const { held, newest, waiting } = ticketIn(turn.state, ticket);
   if (held === null || waiting !== null) return;
   if (isForgotten) {
     logForgotten(turn, ticket);
     changeTicket(turn, ticket, { held: null });
   }
-  commitTicket(turn, held, null);
+  commitTicket(turn, newest ?? held, null);
 }
 
 function logForgotten(turn: Turn, ticket: string): void {

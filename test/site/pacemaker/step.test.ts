@@ -10,6 +10,9 @@ const answer = (code: number | null, detail = '', stdout = ''): Behaviour => ({
   stdout,
 });
 
+const TIED_TO_A =
+  '<cib><configuration><constraints><rsc_ticket id="c" rsc="db" ticket="a"/></constraints></configuration></cib>';
+
 /** Without cibadmin each ticket behaves as its name says. */
 function byName({ tool, args: [, ticket = '', verb] }: ToolCall): Behaviour {
   if (tool === 'cibadmin') return missing;
@@ -291,6 +294,26 @@ test('one by crm_ticket has no more time than that, and the end that is stored a
   site.pass(15_100);
   expect(site.outcomes.get('a')).toMatch(/^crm_ticket .* no answer within 15 s$/);
   expect(site.driver.state().tickets.get('a')?.held).toBe(renewed);
+});
+
+test('the end of a renewal is not taken back if its write only seemed to fail', () => {
+  const site = virtualSite();
+  site.cib.answer({ tool: 'cibadmin', args: ['--modify', '--xml-pipe'], input: TIED_TO_A });
+  site.driver.takeSeat({ ring: 'booth', kept: [], token: 'new' }, () => undefined);
+  site.port.load(['a'], () => undefined);
+  site.pass(100);
+  site.commit(site.change('a', true, 60_000));
+  site.pass(30_500);
+  const firstEndMs = site.cib.leaseEndMs('a') ?? NaN;
+  site.behave = (call) => {
+    site.behave = () => 10;
+    site.cib.answer(call);
+    return answer(null, 'the connection is gone');
+  };
+  site.commit(site.change('a', true, 60_000));
+  site.pass(25_000);
+  expect(site.outcomes.get('a')).toContain('the connection is gone');
+  expect(site.cib.leaseEndMs('a')).toBeGreaterThan(firstEndMs + 25_000);
 });
 
 test('a tool that hangs once leaves time to take the seat, within what Pacemaker gives a start', () => {
