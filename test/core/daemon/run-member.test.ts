@@ -83,10 +83,14 @@ describe('R3', () => {
     rig.flush();
     rig.sent.length = 0;
     rig.hear({ from: B, command: 'heartbeat', leader: B, term: 1, options: 7 });
-    expect(rig.appends).toHaveLength(1);
-    expect(rig.appends[0]?.entries).toMatchObject([
+    // The first append has what is new about the holder. The journal writes both in one frame.
+    const [declared, promised, ...more] = rig.appends;
+    expect(more).toEqual([]);
+    expect(promised?.entries).toMatchObject([
       { kind: 'ticket', ticket: 'db', term: 1, promise: { to: B, term: 1 } },
     ]);
+    rig.appends.shift();
+    declared?.done(null);
     expect(rig.sent).toEqual([]);
     rig.flush();
     expect(rig.sent).toMatchObject([{ command: 'ack', leader: B }]);
