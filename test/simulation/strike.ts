@@ -77,7 +77,8 @@ function strikeHost(ring: Ring, fault: HostFault): () => void {
     case 'cluster-trouble':
       return ail(host, { trouble: fault.trouble });
     case 'by-hand':
-      host.pacemaker?.byHand(fault.ticket, fault.change);
+      // Nobody can type on a machine that stands still.
+      if (!host.isSuspended) host.pacemaker?.byHand(fault.ticket, fault.change);
       return () => {
         repairLater(ring, host);
       };
@@ -254,7 +255,7 @@ function boot(ring: Ring, host: Host): void {
 
 /** Somebody reads what the daemon says, again and again: it takes a while to notice a change. */
 function repairLater(ring: Ring, host: Host): void {
-  host.pacemaker?.repair();
+  if (!host.isSuspended) host.pacemaker?.repair();
   ring.time.after(REPAIR_EVERY_MS, () => {
     repairLater(ring, host);
   });
