@@ -185,6 +185,9 @@ function firedQuery(alert: string): string {
   return `count by (ring) (count_over_time(${firing}[${String(END_S)}s]))`;
 }
 
+/** promtool plays virtual time, and takes minutes for it on a busy machine. */
+const PLAY_MS = 1_200_000;
+
 /** Each story is that of a ring of its own, in one Prometheus. */
 async function expectFired(
   stories: readonly Row[],
@@ -206,7 +209,7 @@ async function expectFired(
   const all = { rule_files: [rules], evaluation_interval: '30s', tests: [play] };
   writeFileSync(file, JSON.stringify(all));
   const { code, stdout, stderr } = await runCommand('promtool', ['test', 'rules', file], {
-    timeoutMs: 120_000,
+    timeoutMs: PLAY_MS,
   });
   await folder.remove();
   expect(code, stdout + stderr).toBe(0);
@@ -223,7 +226,7 @@ describeWith(['promtool'], 'alerts', () => {
   test('each fires in its cases, and none in any other, nor when a ring does what it is for', async () => {
     const quiet = Object.entries(normal).map(([what, story]): Row => [what, story, 0]);
     await expectFired([...Object.values(cases).flat(), ...quiet], cases);
-  }, 120_000);
+  }, PLAY_MS);
 
   test('without any metrics, one says so', () =>
     expectFired([], { MetricsMissing: [['', new Map(), 1]] }));
