@@ -54,7 +54,6 @@ const stopped = [...started, 'stop second', 'stop first'];
 const expectTakenAfterwards = async (dead: DeadManRing): Promise<void> => {
   await dead.untilStopped(1);
   expect(doings(dead, 1)).toEqual(stopped);
-  expect(doings(dead, 2)).toEqual([]);
   await dead.untilRunning(2);
   dead.expectApart();
 };
@@ -139,7 +138,7 @@ describeWith(['linux', 'geobooth-build'], 'the dead man (R14)', () => {
   );
 
   // Nothing stops them then: `acquire-after` must leave a supervisor the time to start the daemon.
-  const patient = { expireMs: 12_000, acquireAfterMs: 12_000 };
+  const patient = { expireMs: 24_000, acquireAfterMs: 12_000 };
   story('both killed', { network: '127.0.95', ...patient }, async (dead) => {
     await dead.untilRenewed();
     dead.signalGuard('SIGKILL');

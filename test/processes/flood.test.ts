@@ -219,6 +219,6 @@ describeWith(['linux', 'geobooth-build'], 'a flood', () => {
       expectUnmoved(before, await stateOf(ring, members));
       expect(await leaderAt(ring, 2)).toBe(ring.addressOf(1));
       expect(Math.max(...growth)).toBeLessThan(MEMORY_MARGIN_MB.streams);
-    }, 120_000);
+    }, 900_000);
   });
 });

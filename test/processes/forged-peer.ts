@@ -17,6 +17,7 @@ import { openPeer, sentNow, type RawPeer } from './raw-client.ts';
 interface Question {
   readonly ticket?: string;
   readonly mayBeBound?: boolean;
+  readonly isMarked?: boolean;
 }
 
 export interface ForgedPeer {
@@ -92,12 +93,12 @@ export async function playMember(ring: Ring, member: number): Promise<ForgedPeer
         if (reply !== null && to !== undefined) void say(to, reply);
       });
     },
-    settle: async (to, { ticket = TICKET, mayBeBound = false } = {}) => {
+    settle: async (to, { ticket = TICKET, mayBeBound = false, isMarked = true } = {}) => {
       nonce += 1;
       const own = nonce;
       const numbers = mayBeBound ? [own, 0] : [own];
       const before = heard().length;
-      await say(to, { command: 'status', options: own, ticket });
+      await say(to, { command: 'status', options: own, ticket, isMarked });
       return waitUntil(
         `${to} to answer`,
         () =>

@@ -177,7 +177,9 @@ describeWith(['linux', 'geobooth-build'], 'the history of a ring', () => {
     const after = await history(2, TICKET, '--output-format', 'json');
     expect(after.code, after.stderr).toBe(0);
     const { events, faults } = JSON.parse(after.stdout) as Record<string, readonly unknown[]>;
-    expect(events?.slice(0, before.length)).toEqual(before);
+    // Who asked may be learned later, from another member.
+    const known = before.map((event) => ({ ...event, by: expect.anything() }));
+    expect(events?.slice(0, before.length)).toEqual(known);
     expect(faults).toEqual([]);
   }, 60_000);
 });

@@ -76,7 +76,8 @@ interface Receiver {
 async function answersToDatagram({ ring, played }: Receiver, bytes: Uint8Array): Promise<Buffer[]> {
   const before = played.peer.received().length;
   await played.peer.send(ring.addressOf(1), bytes);
-  await played.settle(ring.addressOf(1), { ticket: 'ticket-web' });
+  // Unmarked, because a member that is taken for geobooth gets longer messages.
+  await played.settle(ring.addressOf(1), { ticket: 'ticket-web', isMarked: false });
   return played.peer.received().slice(before, -1);
 }
 
