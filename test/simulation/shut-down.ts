@@ -5,10 +5,16 @@ import type { Ring } from './engine/ring.ts';
 /** The daemon waits this long for another site to take what it has given away. */
 export const TAKEN_MS = 2000;
 
-/** `takeDown` ends the machine and returns what boots it; the fault must last until then. */
+/** `takeDown` ends the machine and returns what boots it. If the stops outlast the fault, the machine boots as soon as it is off. */
 export function shutDown(ring: Ring, { cluster }: Host, takeDown: () => () => void): () => void {
   const { time } = ring;
-  let boot = (): void => undefined;
+  let boot: (() => void) | null = null;
+  let isOver = false;
+  const bootIfDue = (): void => {
+    if (boot === null || !isOver) return;
+    cluster?.resources.setShuttingDown(false);
+    boot();
+  };
   const held = [...(cluster?.stored ?? [])].flatMap(([ticket, { granted }]) =>
     granted ? [ticket] : [],
   );
@@ -17,9 +23,10 @@ export function shutDown(ring: Ring, { cluster }: Host, takeDown: () => () => vo
   const stoppedAtMs = Math.max(time.nowMs(), ...stops) + 1;
   time.at(stoppedAtMs + TAKEN_MS, () => {
     boot = takeDown();
+    bootIfDue();
   });
   return () => {
-    cluster?.resources.setShuttingDown(false);
-    boot();
+    isOver = true;
+    bootIfDue();
   };
 }
