@@ -5,6 +5,7 @@ import { startChaosRing, type ChaosRing } from './chaos-ring.ts';
 import { findOverlaps, findViolations, type Overlap } from './checker.ts';
 import type { Outage } from './evidence.ts';
 import { describeSchedule, type Fault, type Schedule } from './schedule.ts';
+import { runsOf } from './tenure.ts';
 import { printTimeline } from './timeline.ts';
 
 /** After healing a ticket has a holder within its lease and the wait for stops; this is what the machine may add. */
@@ -24,6 +25,7 @@ export const runSchedule = async (schedule: Schedule): Promise<readonly Overlap[
     await doAll(ring, schedule, outages);
     await healAll(ring);
     problems.push(...(await findDeadness(ring)));
+    await waitForStops(ring);
   } catch (error) {
     problems.push(error instanceof Error ? error.message : String(error));
   }
@@ -207,6 +209,17 @@ const findDeadness = async (ring: ChaosRing): Promise<readonly string[]> => {
   await waitForAgreement(ring, false);
   return [];
 };
+
+/** Only the end of a stop shows whether it kept to its timeout, and so whether an exception covers its overlap. */
+const waitForStops = (ring: ChaosRing): Promise<unknown> =>
+  waitUntil(
+    'resources to run at one site at most',
+    async () => {
+      const { sites } = await ring.evidence();
+      return sites.filter((site) => runsOf(site).some(({ toMs }) => toMs === Infinity)).length <= 1;
+    },
+    { timeoutMs: MACHINE_MS, everyMs: 400 },
+  );
 
 const waitForAgreement = (ring: ChaosRing, mayBeNowhere: boolean): Promise<string> =>
   waitUntil(
