@@ -4,6 +4,7 @@
  */
 import { MAX_DRIFT } from '../../../core/ring/ticket/clock-drift.ts';
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
+import type { Observation } from '../observation.ts';
 import { type PlanItem, type TicketValues, valuesIn } from '../plan.ts';
 import { automaticTickets, type CheckerKind, type ObservedHost } from './checker.ts';
 import { driftOf } from './drift.ts';
@@ -61,7 +62,6 @@ export const recovery: CheckerKind = {
     const informed = new Map(tickets.map(({ name }) => [name, new Set<string>()]));
     let longestStopMs = 0;
     let changes = 0;
-    /** Bad weather is over only when the last datagram that it delayed has arrived. */
     const delayed = new WeakSet<RingMessage>();
     const pauses = createPauses(scene);
     /** The members that serve and reach each other; null: the faults in force leave no such clear picture. */
@@ -114,6 +114,12 @@ export const recovery: CheckerKind = {
         });
       }
     };
+    /** Bad weather is over only when the last datagram that it delayed has arrived. */
+    const noteDelay = (seen: Observation): void => {
+      if (seen.kind === 'sent' && [...faults].some(({ kind }) => kind === 'weather'))
+        delayed.add(seen.message);
+      if (seen.kind === 'arrived' && delayed.has(seen.message)) noteChange();
+    };
     return {
       observe: (seen) => {
         book.observe(seen);
@@ -123,9 +129,7 @@ export const recovery: CheckerKind = {
         if (seen.kind === 'fault' && seen.isOver) faults.delete(seen.item);
         else if (seen.kind === 'fault') faults.add(seen.item);
         pauses.observe(seen);
-        if (seen.kind === 'sent' && [...faults].some(({ kind }) => kind === 'weather'))
-          delayed.add(seen.message);
-        if (seen.kind === 'arrived' && delayed.has(seen.message)) noteChange();
+        noteDelay(seen);
         // The stop of a silent site delays nothing, but a site that is heard keeps the gate shut until it has stopped.
         const isHeardStop =
           seen.kind === 'resource' &&

@@ -223,10 +223,14 @@ describeWith(['promtool'], 'alerts', () => {
       expect(new Set(rows.map(([, , times]) => times > 0)), alert).toEqual(new Set([true, false]));
   });
 
-  test('each fires in its cases, and none in any other, nor when a ring does what it is for', async () => {
-    const quiet = Object.entries(normal).map(([what, story]): Row => [what, story, 0]);
-    await expectFired([...Object.values(cases).flat(), ...quiet], cases);
-  }, PLAY_MS);
+  test(
+    'each fires in its cases, and none in any other, nor when a ring does what it is for',
+    async () => {
+      const quiet = Object.entries(normal).map(([what, story]): Row => [what, story, 0]);
+      await expectFired([...Object.values(cases).flat(), ...quiet], cases);
+    },
+    PLAY_MS,
+  );
 
   test('without any metrics, one says so', () =>
     expectFired([], { MetricsMissing: [['', new Map(), 1]] }));
