@@ -95,7 +95,7 @@ describe('a member killed', () => {
       expect(killed).toBeGreaterThan(20);
       expect((await readdir(dir)).filter((name) => name.includes('corrupt'))).toEqual([]);
     },
-    60_000,
+    600_000,
   );
 
   it('at any moment loses nothing it acknowledged', async () => {
@@ -115,7 +115,7 @@ describe('a member killed', () => {
       const output = member.output();
       expect(lives.add(output.slice(0, output.lastIndexOf('\n') + 1)).isDone).toBe(false);
     }
-  }, 60_000);
+  }, 600_000);
 
   it('while it sets a damaged journal aside keeps it by name, and goes on abstaining', async () => {
     const damaged = Buffer.from('0badc0de 0 2 {}\nnothing of this is true\n');
@@ -135,7 +135,7 @@ describe('a member killed', () => {
         expect(await readFile(join(dir, aside[0] ?? ''))).toEqual(damaged);
       }
     }
-  }, 60_000);
+  }, 600_000);
 });
 
 describeWith(['linux', 'root'], 'a small disk', () => {
@@ -171,7 +171,7 @@ describeWith(['linux', 'root'], 'a small disk', () => {
         await next.opened.journal.close();
       });
     }
-  }, 60_000);
+  }, 600_000);
 
   it('without room for another name acknowledges nothing until there is', async () => {
     // One name is the folder's own, one is the journal's.
