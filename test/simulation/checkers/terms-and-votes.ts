@@ -5,6 +5,7 @@
  * without its reason.
  */
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
+import type { Observation } from '../observation.ts';
 import type { CheckerKind } from './checker.ts';
 import { createForgottenVotes, type Vote } from './forgotten-votes.ts';
 
@@ -28,7 +29,7 @@ export const termsAndVotes: CheckerKind = {
     const { plan, nowMs, hosts, report } = scene;
     const sites = new Set(hosts.filter(({ isSite }) => isSite).map(({ memberId }) => memberId));
     const terms = new Map<string, number>();
-    /** The last term of a member, if it has stood for election in it, and has neither led nor followed. */
+    /** The last term of a member, if it has stood for election in it, and has neither held the ticket nor followed. */
     const unled = new Map<string, number>();
     const votes = new Map<string, Vote>();
     /** Votes of before a loss of memory: what is left of a damaged journal may still have them. */
@@ -63,8 +64,7 @@ export const termsAndVotes: CheckerKind = {
       // A member that only asked for votes in the next term withdraws that, and follows its holder again.
       const isWithdrawn = term === before - 1 && unled.get(key) === before;
       if (command === 'req-vote' && term > before) unled.set(key, term);
-      else if (command !== 'req-vote' && command !== 'vote-for' && term >= before)
-        unled.delete(key);
+      else if ((command === 'ack' || command === 'update') && term >= before) unled.delete(key);
       // An ack waits for the disk, and the process may have stood still meanwhile.
       if (term < before && !(command === 'ack' && (isAnyPaused || isWithdrawn)))
         report(
@@ -117,12 +117,19 @@ export const termsAndVotes: CheckerKind = {
       if (command === 'rejected' && (request === 'heartbeat' || request === 'update'))
         judgeRefusal(host, to, message);
     };
+    /** A won election is also in vain until a quorum has acknowledged it. */
+    const noteHolder = (seen: Observation): void => {
+      if (seen.kind !== 'logged') return;
+      const { ticket, state, isHeldHere } = seen.event.fields;
+      if (state === 'leader' && isHeldHere === true) unled.delete(`${seen.host} ${String(ticket)}`);
+    };
     return {
       observe: (seen) => {
         if (seen.kind === 'fault' && BOOTS.has(seen.item.kind) && 'host' in seen.item)
           bootedAtMs.set(seen.item.host, nowMs());
         if (seen.kind === 'forgot') forgotten.keep(seen.host, votes);
         forgotten.observe(seen);
+        noteHolder(seen);
         if (seen.kind === 'sent') judge(seen.host, seen.to, seen.message);
         if (seen.kind !== 'forgot') return;
         for (const key of [...terms.keys()]) if (key.startsWith(`${seen.host} `)) terms.delete(key);
