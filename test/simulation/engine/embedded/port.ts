@@ -52,7 +52,8 @@ export function embeddedPort(
     // A new grant takes effect when it is on disk, everything else at once.
     const isNew = granted && !isGranted(ticket);
     if (!isNew) onStored(change);
-    const declared = change.declaredStopMs === 0 && scene.isInstant() ? { declaredStopMs: INSTANT_MS } : {};
+    const declared =
+      change.declaredStopMs === 0 && scene.isInstant() ? { declaredStopMs: INSTANT_MS } : {};
     run.commit({ ...change, ...declared }, (outcomes) => {
       if (isNew && isGranted(ticket) && outcomes.every((one) => one.failure === null))
         onStored(change);
