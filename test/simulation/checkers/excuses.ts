@@ -21,7 +21,7 @@ export interface Excuses {
   readonly find: (old: ServiceRun, next: ServiceRun) => ExceptionName | null;
 }
 
-/** How much earlier than necessary a cluster is told to stop, so that it has stored that in time. */
+/** The holder revokes the ticket this much early, so that its cluster stores the revoke in time. */
 const MARGIN_MS = 200;
 
 /** How long the resources of a silent site have to stop, from the last retry of its renewal. */

@@ -114,7 +114,7 @@ export const recovery: CheckerKind = {
         });
       }
     };
-    /** Bad weather is over only when the last datagram that it delayed has arrived. */
+    /** A network fault ends only when the last datagram that it delayed has arrived. */
     const noteDelay = (seen: Observation): void => {
       if (seen.kind === 'sent' && [...faults].some(({ kind }) => kind === 'weather'))
         delayed.add(seen.message);

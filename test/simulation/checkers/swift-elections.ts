@@ -1,6 +1,6 @@
 /**
  * R12: nobody waits for the dead. In a ring whose members have all been heard, a candidate that a
- * quorum has voted for leads at once, whoever else does not answer, unless failover may be paused.
+ * quorum has voted for leads at once, even if other members do not answer, unless failover may be paused.
  */
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';

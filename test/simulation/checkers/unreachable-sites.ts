@@ -1,6 +1,6 @@
 /**
  * R10: an operator's grant is not committed before every other site has said something since, or
- * the longest lease that an unreachable one may have is over. `--force` skips that, and so does a planned move.
+ * the longest lease that an unreachable one may have has expired. `--force` skips that, and so does a planned move.
  */
 import type { Asked, Observation } from '../observation.ts';
 import { isAlwaysMember, valuesIn } from '../plan.ts';

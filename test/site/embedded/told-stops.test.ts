@@ -25,7 +25,7 @@ const reported = (host: Host, ticket = 'T'): readonly TicketStops[] =>
     change.kind === 'stops' && change.ticket === ticket ? [change.stops] : [],
   );
 
-describe('the stops that the ring is told', () => {
+describe('the stop times reported to the ring', () => {
   it('cover a ticket without resources, once', () => {
     const host = boot(web());
     give(host, { kind: 'watch', tickets: ['T', 'bare'] });
