@@ -124,7 +124,7 @@ export interface Moves {
   /** null: there is none, or it ended too long ago. */
   readonly find: (id: string) => OperationDocument | null;
   /** Returns the ticket to its former site; an ended move stays as it is. null: unknown move. */
-  readonly cancel: (id: string, user: string) => OperationDocument | null;
+  readonly cancel: (id: string, reason: string) => OperationDocument | null;
 }
 
 export interface WantedDrill extends DrillRequest {

@@ -57,7 +57,7 @@ export function runDrill(first: DrillState, ports: DrillPorts): DrillRun {
       const { request } = decision;
       state = decision.state;
       if (state.stage.kind !== before.kind) await ports.keep();
-      if (request?.kind === 'call-off') moves.cancel(request.move, state.order.user);
+      if (request?.kind === 'call-off') moves.cancel(request.move, request.reason);
       if (request?.kind === 'move') {
         state = withDrillAnswer(state, await askForMove(request.to), moment().now);
         await ports.keep();

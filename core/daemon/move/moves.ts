@@ -52,10 +52,10 @@ export async function ringMoves(world: MoveWorld): Promise<Moves> {
       const run = book.runs.get(id);
       return run === undefined ? null : moveDocument(run.state());
     },
-    cancel: (id, user) => {
+    cancel: (id, reason) => {
       const run = book.runs.get(id);
       if (run === undefined) return null;
-      run.cancel(`cancelled by ${user}`);
+      run.cancel(reason);
       return moveDocument(run.state());
     },
   };

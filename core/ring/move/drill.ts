@@ -70,7 +70,7 @@ export interface DrillDecision {
   /** Send it only after the state is on disk; null: no request. */
   readonly request:
     | { readonly kind: 'move'; readonly to: string }
-    | { readonly kind: 'call-off'; readonly move: string }
+    | { readonly kind: 'call-off'; readonly move: string; readonly reason: string }
     | null;
 }
 
@@ -166,8 +166,8 @@ function goThere(state: DrillState, id: string | null, sight: DrillSight): Drill
   if (move === null) return findTicket(state, holder, sight);
   if (move.outcome === null) {
     const isTold = move.steps.some(({ hasFailed }) => hasFailed);
-    const request = callOff === null || id === null || isTold ? null : callOffOf(id);
-    return { state, request };
+    if (callOff === null || id === null || isTold) return keep(state);
+    return { state, request: { kind: 'call-off', move: id, reason: callOff } };
   }
   const told = { ...state, steps: [...state.steps, ...move.steps] };
   if (move.outcome !== 'succeeded') return endAs(told, move.outcome, move.message);
@@ -178,8 +178,6 @@ function goThere(state: DrillState, id: string | null, sight: DrillSight): Drill
     steps: [...arrived.steps, stayStep(order, sight.epochMs)],
   });
 }
-
-const callOffOf = (move: string) => ({ kind: 'call-off', move }) as const;
 
 /** The daemon was restarted, and the move there has ended since, or never began. */
 function findTicket(state: DrillState, holder: HolderSight, sight: DrillSight): DrillDecision {

@@ -39,7 +39,7 @@ export function addMoveRoutes(app: RoutedApp, { changes, moves, drills, moment }
     handler: (request, reply) => {
       const { id } = request.params;
       const user = userOf(request);
-      const cancelled = moves.cancel(id, user) ?? drills.cancel(id, user);
+      const cancelled = moves.cancel(id, `cancelled by ${user}`) ?? drills.cancel(id, user);
       if (cancelled !== null) return reply.send(cancelled);
       if (changes.find(id) === null) return sendUnknownOperation(reply);
       const message = 'only a move or a drill can be cancelled; to undo a grant, revoke the ticket';

@@ -56,7 +56,11 @@ class PlayedDrill {
     this.state = state;
     this.nowMs += STEP_MS;
     if (state.stage.kind !== before) this.asked.push(state.stage.kind);
-    if (request?.kind === 'call-off' && this.move !== null) this.move.isCalledOff = true;
+    if (request?.kind === 'call-off' && this.move !== null) {
+      // The move's history names this reason, which need not be a user's wish.
+      expect(request.reason).toBe(state.callOff);
+      this.move.isCalledOff = true;
+    }
     if (request?.kind !== 'move') return;
     this.refusals -= 1;
     if (this.refusals >= 0) {
