@@ -26,7 +26,8 @@ const project = (
     name,
     include,
     testTimeout,
-    hookTimeout: testTimeout,
+    // Hooks only prepare and clean up. `--testTimeout` does not reach them, so they need room on a busy machine.
+    hookTimeout: 600_000,
     retry: retryAfterTimeout,
     ...(groupOrder === undefined ? {} : { sequence: { groupOrder } }),
     ...rest,
