@@ -71,7 +71,7 @@ export interface MoveState {
   readonly order: MoveOrder;
   readonly stage: Stage;
   readonly steps: readonly MoveStep[];
-  /** When the time limit began: anew after the check. By the clock of `Sight`, like all moments here that end in `Ms`. */
+  /** Start of the time limit, which restarts after the check. All times here that end in `Ms` use the clock of `Sight`. */
   readonly sinceMs: number;
   readonly stageSinceMs: number;
   /** null: the ticket is on its way to the target. */

@@ -68,7 +68,7 @@ export const excludedBecause = ({
     ? 'failover-sites in NAME.local.conf leaves this site out'
     : unfit;
 
-/** When the promise of this member has ended, whoever has it. */
+/** When this member's promise ends, whichever site it was given to. */
 export const promiseEnd = ({ promise }: TicketState, now: Instant): Instant =>
   promise === null ? now : later(promise.until, now);
 
