@@ -114,11 +114,13 @@ export const recovery: CheckerKind = {
         });
       }
     };
-    /** A network fault ends only when the last datagram that it delayed has arrived. */
+    /** The wait for a silent site counts from its last message, which a network fault may have delayed. */
     const noteDelay = (seen: Observation): void => {
       if (seen.kind === 'sent' && [...faults].some(({ kind }) => kind === 'weather'))
         delayed.add(seen.message);
-      if (seen.kind === 'arrived' && delayed.has(seen.message)) noteChange();
+      if (seen.kind !== 'arrived' || !delayed.has(seen.message)) return;
+      const isOfSite = hosts.some(({ name, isSite }) => isSite && name === seen.from);
+      if (isOfSite && healthyOnes()?.some(({ name }) => name === seen.from) !== true) noteChange();
     };
     return {
       observe: (seen) => {
