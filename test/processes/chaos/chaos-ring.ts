@@ -193,13 +193,15 @@ const askOperator = async (
   { limitMs = 60_000, isForced = false }: AskOptions,
 ): Promise<OperatorRequest> => {
   const beganAtMs = Date.now();
-  const words = ['-C', '-c', configurationOf(host), '-s', host.address, '--output-format', 'json'];
+  const flags = verb === 'revoke' ? ['-w'] : ['-C', ...(isForced ? ['-F'] : [])];
+  const words = ['-c', configurationOf(host), '-s', host.address, '--output-format', 'json'];
   const { code, stdout, stderr } = await runClient(
     'geobooth',
     host,
-    ['booth', verb, ...(isForced ? ['-F'] : []), ...words, TICKET],
+    ['booth', verb, ...flags, ...words, TICKET],
     { timeoutMs: limitMs },
   ).catch((error: unknown) => ({ code: null, stdout: '', stderr: String(error).slice(0, 80) }));
+  if (stderr.includes('[usage]')) throw new Error(`booth ${verb} refused its arguments: ${stderr}`);
   const said = /"outcome": *"([^"]*)"/.exec(stdout)?.[1] ?? '';
   const isOpen = /is open/.test(stdout + stderr) || (code !== 0 && code !== 1);
   // That nobody held it is the answer of one member, which may know less than the ring.
