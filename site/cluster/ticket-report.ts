@@ -103,7 +103,7 @@ export function ticketReport(
     standby: {
       isOn: state?.isStandby === true,
       running: tied
-        .filter(({ id, role }) => isHolding(role, holds.get(id)?.isOnlyPromoted === true))
+        .filter((one) => isHolding(one, holds.get(one.id)?.isOnlyPromoted === true))
         .map(({ id, reason }) => ({ resource: id, reason: cut(reason) }))
         .reverse()
         .slice(0, RESOURCES_MAX),

@@ -1,10 +1,7 @@
 /** Tracks which lost tickets still have running resources. A revoke is answered without waiting for them (R13). */
 import { after, earlier, msBetween } from '../../core/base/instant.ts';
 import type { TicketDrain } from '../../core/cluster/cib/cluster-report.ts';
-import {
-  type Dependent,
-  stillActive,
-} from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
+import { stillActive } from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
 import { type Scene, sceneOf, stateOf } from '../../core/cluster/scheduler/host-state.ts';
 import { isActive } from '../../core/cluster/scheduler/resource-state.ts';
 import type { Drain } from '../cluster/port.ts';
@@ -27,7 +24,7 @@ export function updateDrains(turn: Turn): void {
     const before = state.drains.get(ticket);
     drains.delete(ticket);
     if (chains.length === 0 || isHeldNow(state, ticket)) continue;
-    const waitingFor = stillActive(scene, withFailedDemotes(scene, chains, before));
+    const waitingFor = stillActive(scene, chains);
     const sinceAt = before?.sinceAt ?? moment.now;
     const lost = before ?? lossOf(state, ticket, moment);
     const wasActive = before?.wasActive === true || isUnfinished(state, ticket);
@@ -53,18 +50,6 @@ const withoutEndedDeclarations = (
       grant.granted || drains.has(ticket) ? grant : { ...grant, declaredStopMs: null },
     ]),
   );
-
-/** The scheduler counts a resource as demoted after a failed demote. It may still be promoted, so it must stop. */
-const withFailedDemotes = (scene: Scene, chains: Chains, before: Draining | undefined): Chains =>
-  chains.map((chain) =>
-    chain.map((member) =>
-      stateOf(scene, member).isFailed && before?.waitingFor.includes(member.primitive.id) === true
-        ? { ...member, isOnlyPromoted: false }
-        : member,
-    ),
-  );
-
-type Chains = readonly (readonly Dependent[])[];
 
 /** The previous daemon saw the loss of the ticket, but not the end of its resources. */
 const isUnfinished = ({ losses }: EmbeddedState, ticket: string): boolean =>

@@ -180,10 +180,10 @@ function activeUnder(
   const scene = sceneOf(state.cib, scheduleContextOf(state, epochMs));
   return [...state.members.values()].find((member) => {
     const ids = idsOf(member);
-    const is = stateOf(scene, member).role;
+    const is = stateOf(scene, member);
     return targets.some(
       ({ resource, role }) =>
-        ids.includes(resource) && (role === 'Promoted' ? mayBePromoted(is) : isActive(is)),
+        ids.includes(resource) && (role === 'Promoted' ? mayBePromoted(is) : isActive(is.role)),
     );
   })?.primitive.id;
 }

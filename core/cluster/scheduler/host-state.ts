@@ -43,7 +43,13 @@ export function seenIn(cib: Cib, nowEpochS: number): Run {
   return readRun(isAlone ? hostCib(cib, { node: only.name, inFlight: [] }) : cib, { nowEpochS });
 }
 
-const unseen: ResourceState = { role: 'unknown', isFailed: false, isBlocked: false, node: null };
+const unseen: ResourceState = {
+  role: 'unknown',
+  isFailed: false,
+  isBlocked: false,
+  isRoleInDoubt: false,
+  node: null,
+};
 
 /** The state of a resource; unknown if nothing is recorded of it. */
 export const stateOf = ({ states }: Pick<Scene, 'states'>, { primitive }: Member): ResourceState =>

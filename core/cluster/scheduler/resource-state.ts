@@ -26,6 +26,8 @@ export interface ResourceState {
   readonly isFailed: boolean;
   /** The cluster does not touch it until an operator runs `geo resource cleanup`. */
   readonly isBlocked: boolean;
+  /** Some instance may be promoted, although `role` may not say so: its demote, stop or probe has failed. */
+  readonly isRoleInDoubt: boolean;
   /** Where it runs; null: nowhere. */
   readonly node: string | null;
 }
@@ -33,14 +35,14 @@ export interface ResourceState {
 /** True when the resource runs, or may have to be stopped. */
 export const isActive = (role: Role): boolean => role !== 'unknown' && role !== 'stopped';
 
-export const mayBePromoted = (role: Role): boolean =>
-  role === 'promoted' || role === 'promoting' || role === 'demoting';
+export const mayBePromoted = ({ role, isRoleInDoubt }: ResourceState): boolean =>
+  isRoleInDoubt || role === 'promoted' || role === 'promoting' || role === 'demoting';
 
 /** Whether the resource may still do what the loss of its ticket ends: run, or only be promoted. */
-export const isHolding = (role: Role, isOnlyPromoted: boolean): boolean =>
+export const isHolding = (state: ResourceState, isOnlyPromoted: boolean): boolean =>
   isOnlyPromoted
-    ? mayBePromoted(role) || role === 'stopping' || role === 'unknown'
-    : role !== 'stopped';
+    ? mayBePromoted(state) || state.role === 'stopping' || state.role === 'unknown'
+    : state.role !== 'stopped';
 
 /** The id in the operation history: instances of an anonymous clone have no number in it. */
 export const resourceIdOf = (rsc: PrimitiveRsc): string =>
@@ -66,9 +68,11 @@ export function statesIn(
     const node = runningOn[0]?.name ?? null;
     const seen = roleOf(rsc, isWholeSeen);
     const role = seen === 'unknown' && unstarted.has(rsc) ? 'stopped' : seen;
-    const state = { role, isFailed, isBlocked, node };
     const known = states.get(id);
-    if (known === undefined || importance(state) < importance(known)) states.set(id, state);
+    const isRoleInDoubt = rsc.isRoleInDoubt || known?.isRoleInDoubt === true;
+    const state = { role, isFailed, isBlocked, isRoleInDoubt, node };
+    const isFirst = known === undefined || importance(state) < importance(known);
+    states.set(id, isFirst ? state : { ...known, isRoleInDoubt });
   }
   return states;
 }

@@ -69,6 +69,12 @@ describe('the stop times reported to the ring', () => {
     commit(host, 'T', false);
     expect(reported(host).at(-1)?.stopping?.failure).toMatch(/^db: .*cleanup db$/);
   });
+
+  it('name that resource again when the ticket has returned and is lost once more', () => {
+    const host = boot(database(), { answers: { 'demote db': 1, 'stop db': 1 } });
+    for (const isGranted of [true, false, true, false]) commit(host, 'T', isGranted);
+    expect(reported(host).at(-1)?.stopping?.failure).toMatch(/^db: .*cleanup db$/);
+  });
 });
 
 describe('the declared time is enough', () => {

@@ -127,6 +127,7 @@ type PrimitiveState = Pick<
   | 'isFailed'
   | 'needsStop'
   | 'isFailureIgnored'
+  | 'isRoleInDoubt'
   | 'isReloading'
   | 'leftOn'
   | 'isImplicit'
@@ -160,6 +161,7 @@ export const buildPrimitive = (
   isFailed: false,
   needsStop: false,
   isFailureIgnored: false,
+  isRoleInDoubt: false,
   isReloading: false,
   leftOn: [],
   isImplicit: false,

@@ -99,6 +99,8 @@ export interface PrimitiveRsc extends Common {
   /** It must be stopped to recover from its failure. */
   needsStop: boolean;
   isFailureIgnored: boolean;
+  /** It counts as unpromoted after a failure that does not prove this. */
+  isRoleInDoubt: boolean;
   /** Its changed parameters need only a reload, no restart. */
   isReloading: boolean;
   /** Old nodes of live migrations, where it must still be stopped. */

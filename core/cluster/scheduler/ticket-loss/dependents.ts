@@ -136,5 +136,5 @@ export const stillActive = (
 ): readonly string[] =>
   dependents
     .flatMap((members) => members.toReversed())
-    .filter((member) => isHolding(stateOf(scene, member).role, member.isOnlyPromoted))
+    .filter((member) => isHolding(stateOf(scene, member), member.isOnlyPromoted))
     .map(({ primitive }) => primitive.id);
