@@ -69,30 +69,23 @@ async function measureOne(context: PartContext, kind: BenchRing['kind']): Promis
     atOnce: 1,
   } as const;
   await runProbe(site1, grant, PROBE_LIMIT_MS);
-  await waitUntil(
-    'the holder to renew',
-    async () => (await callsThatHold(site1, ticket)).length >= 2,
+  // The holder dies before its first renewal, which geobooth would not write to this cluster without `cibadmin`.
+  const granted = await waitUntil(
+    `the holder of ${kind} to be granted the ticket`,
+    async () => (await grantsAt(site1, ticket))[0],
     { timeoutMs: expireMs, everyMs: 20 },
   );
   await ring.member('site1').process.kill();
-  const lastRenewal = (await callsThatHold(site1, ticket)).at(-1);
   const takeOver = await waitUntil(
     `the other site of ${kind} to be granted the ticket`,
-    async () => (await callsThatHold(site2, ticket))[0],
+    async () => (await grantsAt(site2, ticket))[0],
     { timeoutMs: FAILOVER_LIMIT_MS, everyMs: 50 },
   );
-  // A renewal is told to the cluster as soon as a quorum stands behind it, which is when its lease began.
-  return takeOver.beganAt - ((lastRenewal?.beganAt ?? Number.NaN) + expireMs);
+  // A grant is written as soon as a quorum has acknowledged it, which is when its lease began.
+  return takeOver.beganAt - (granted.beganAt + expireMs);
 }
 
-/** Grants and renewals: of what is granted already the latter may only store the new end. */
-const callsThatHold = async (host: LabHost, ticket: string): Promise<readonly TicketCall[]> => {
+const grantsAt = async (host: LabHost, ticket: string): Promise<readonly TicketCall[]> => {
   const calls = await readTicketCalls(host.clusterFolder);
-  return calls.filter(
-    (call) =>
-      ticketOf(call) === ticket &&
-      call.code === 0 &&
-      changeOf(call) !== 'revoke' &&
-      call.args.includes('expires'),
-  );
+  return calls.filter((call) => ticketOf(call) === ticket && changeOf(call) === 'grant');
 };
