@@ -47,6 +47,12 @@ interface Service {
   waiting: ((hasSucceeded: boolean) => void)[] | null;
 }
 
+interface Agent {
+  readonly end: (code: number) => void;
+  /** It has timed out while it waited for a stop, so it starts nothing afterwards. */
+  readonly isKilled: () => boolean;
+}
+
 const MONITOR_CODES = { stopped: OCF.notRunning, started: OCF.success, promoted: OCF.promoted };
 
 export function createAgents({ time, settings, onChange, onLowered }: AgentsScene): Agents {
@@ -91,15 +97,16 @@ export function createAgents({ time, settings, onChange, onLowered }: AgentsScen
       for (const call of waiting) call(hasSucceeded);
     });
   };
-  const act = (service: Service, action: string, end: (code: number) => void): void => {
+  const act = (service: Service, action: string, agent: Agent): void => {
+    const { end, isKilled } = agent;
     const goOn = (hasSucceeded: boolean): void => {
-      if (hasSucceeded) act(service, action, end);
+      if (hasSucceeded) act(service, action, agent);
       else end(OCF.generic);
     };
     service.isProbed ||= action === 'monitor';
     if (action === 'monitor') return end(MONITOR_CODES[service.role]);
     if (service.waiting !== null) return void service.waiting.push(goOn);
-    if (action === 'start' || action === 'promote')
+    if ((action === 'start' || action === 'promote') && !isKilled())
       raise(service, action === 'start' ? 'started' : 'promoted');
     const isAbove = action === 'stop' ? service.role !== 'stopped' : service.role === 'promoted';
     if ((action === 'stop' || action === 'demote') && isAbove) lower(service, goOn);
@@ -120,9 +127,7 @@ export function createAgents({ time, settings, onChange, onLowered }: AgentsScen
           done(outcome);
         });
       };
-      act(service, action, (code) => {
-        end('done', code);
-      });
+      act(service, action, { end: (code) => end('done', code), isKilled: () => isOver });
       if (service.waiting !== null)
         time.after(timeoutMs, () => {
           end('timeout', OCF.generic);
