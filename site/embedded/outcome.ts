@@ -68,14 +68,15 @@ function noteAttributes(turn: Turn, resource: string, said: readonly NodeAttribu
   turn.isPlanStale = true;
 }
 
-function noteSuccess(turn: Turn, { action, operation, resource, transition }: Underway): void {
+function noteSuccess(turn: Turn, { action, operation, resource, member }: Underway): void {
   const { state } = turn;
   if (action !== null) turn.state = { ...state, walk: withDone(state.walk, action.key) };
   if (operation === 'start') noteRole(turn, { resource, from: 'starting', to: 'started' }, '');
   if (operation === 'promote') noteRole(turn, { resource, from: 'started', to: 'promoted' }, '');
   if (operation === 'demote') noteRole(turn, { resource, from: 'promoted', to: 'started' }, '');
-  // A plan that was made during the demote saw a promoted resource, so it lacks the promote that may be due again.
-  if (operation === 'demote' && transition !== state.transition) turn.isPlanStale = true;
+  // The plan may lack a promote that is due now: it was made during the demote, or it recovers from a failed promote.
+  const isUnpromoted = operation === 'start' || operation === 'demote';
+  if (isUnpromoted && member.clone?.clone.isPromotable === true) turn.isPlanStale = true;
   // A plan that was made during a start or promote may restart the resource, and this operation must not count as part of that.
   const isRaised = operation === 'start' || operation === 'promote';
   if (isRaised && isStopAhead(state.walk, resource)) turn.isPlanStale = true;
