@@ -1,5 +1,9 @@
 /** Reports on a ticket at this site: its resources, and what would keep the site from running them. */
-import type { ClusterTicketReport, Obstacle } from '../../core/ring/view/member-report.ts';
+import type {
+  ClusterTicketReport,
+  Obstacle,
+  ResourcePlaces,
+} from '../../core/ring/view/member-report.ts';
 import type { HeldBack } from '../../core/cluster/cib/cluster-report.ts';
 import { effectText, hasFailed, lastFailed } from '../../core/cluster/cib/failed-operation.ts';
 import { membersOf } from '../../core/cluster/scheduler/host-primitives.ts';
@@ -25,6 +29,8 @@ export interface ClusterSnapshot {
   readonly nowEpochS: number;
   readonly resources: readonly ResourceSnapshot[];
   readonly drained: (ticket: string) => Drain;
+  /** Absent at an embedded site, which sees every operation end. */
+  readonly places?: (ticket: string) => ResourcePlaces;
   /** Reasons why this site can run no ticket at all. */
   readonly obstacles: readonly Obstacle[];
 }
@@ -92,6 +98,7 @@ export function ticketReport(
   return {
     resources,
     waitingFor: isGranted ? [] : waitedFor(snapshot, ticket),
+    ...(snapshot.places === undefined ? {} : { places: snapshot.places(ticket) }),
     obstacles: [
       ...snapshot.obstacles,
       ...(tied.length === 0 ? [untied(ticket)] : []),

@@ -138,7 +138,16 @@ export const ruleMomentOf = (node: NodeReference, { epochMs, offsetS }: Moment):
 
 /** Forgets the history and failures of a resource, so that it is probed again and no longer blocked. */
 export function cleanUp(turn: Turn, resource: string): void {
-  const { node, document, cib, recurring } = turn.state;
+  const { node, document, cib, recurring, drains, walk } = turn.state;
+  // A blocked resource is stopped again only now, so its time starts now.
+  const isBlocked = walk.transition.resources.some(
+    (one) => one.resource === resource && one.isBlocked,
+  );
+  const restarted = [...drains].map(([ticket, draining]) =>
+    isBlocked && draining.waitingFor.includes(resource)
+      ? ([ticket, { ...draining, sinceAt: turn.moment.now }] as const)
+      : ([ticket, draining] as const),
+  );
   const at = { node, state: nodeStateOf(cib, node.name) };
   const forgotten = withoutResourceHistory(document, node, resource);
   changeStatus(turn, withFailuresCleared(forgotten, at, resource));
@@ -146,6 +155,7 @@ export function cleanUp(turn: Turn, resource: string): void {
   turn.state = {
     ...turn.state,
     recurring: new Map([...recurring].filter(([, one]) => one.resource !== resource)),
+    drains: new Map(restarted),
   };
   turn.isPlanStale = true;
   markDrains(turn, resource);

@@ -3,7 +3,11 @@ import { operationKey, withoutResourceHistory } from '../../core/cluster/cib/pat
 import { withTransientAttribute } from '../../core/cluster/cib/patch-node.ts';
 import { nodeStateOf, operationDefault } from '../../core/cluster/cib/query.ts';
 import { isExpected } from '../../core/cluster/transition/judge-outcome.ts';
-import type { NodeAttribute, OperationOutcome } from '../../core/cluster/transition/operation.ts';
+import {
+  type NodeAttribute,
+  OCF,
+  type OperationOutcome,
+} from '../../core/cluster/transition/operation.ts';
 import { withMonitor } from '../../core/cluster/transition/recurring.ts';
 import { isStopAhead, withDone } from '../../core/cluster/transition/walk-plan.ts';
 import type { Role } from '../../core/cluster/scheduler/resource-state.ts';
@@ -86,17 +90,24 @@ function noteSuccess(turn: Turn, { action, operation, resource, member }: Underw
   }
 }
 
+const FOUND_ROLES: ReadonlyMap<number, Role> = new Map([
+  [OCF.success, 'started'],
+  [OCF.promoted, 'promoted'],
+]);
+
 /** Handles an unexpected result. A probe that finds the resource running is not a failure. */
 function noteSurprise(turn: Turn, underWay: Underway, outcome: OperationOutcome): void {
   turn.isPlanStale = true;
   const { resource, operation, intervalMs, member } = underWay;
   const isProbe = operation === 'monitor' && intervalMs === 0;
-  if (isProbe && outcome.status === 'done' && outcome.returnCode === 0) {
+  const role = FOUND_ROLES.get(outcome.returnCode);
+  // Also after a failed probe the resource may run, and has to be stopped if it is deleted.
+  if (isProbe && outcome.status !== 'not-installed' && !turn.state.startedAs.has(resource)) {
     const startedAs = new Map([...turn.state.startedAs, [resource, member]]);
     turn.state = { ...turn.state, startedAs };
-    noteRole(turn, { resource, from: 'unknown', to: 'started' }, 'found running');
-    return;
   }
+  if (isProbe && outcome.status === 'done' && role !== undefined)
+    return noteRole(turn, { resource, from: 'unknown', to: role }, 'found running');
   const reason = failureReason(underWay, outcome);
   if (onFailOf(turn, underWay) === 'fence') fenceForFailure(turn, resource, operation);
   emit(turn, { kind: 'change', change: { kind: 'failure', resource, reason } });

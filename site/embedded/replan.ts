@@ -1,6 +1,6 @@
 /** Makes a new plan when the state has changed, and starts the operations that can run now. */
 import { withFailuresCleared } from '../../core/cluster/cib/fail-count.ts';
-import { nodeStateOf } from '../../core/cluster/cib/query.ts';
+import { historyOf, nodeStateOf } from '../../core/cluster/cib/query.ts';
 import type { Cib } from '../../core/cluster/cib/model.ts';
 import { withoutLastFailure, withoutOperation } from '../../core/cluster/cib/patch-history.ts';
 import type { Action, Transition } from '../../core/cluster/scheduler/host-plan.ts';
@@ -20,6 +20,8 @@ import {
 } from '../../core/cluster/transition/walk-plan.ts';
 import { parallelLimit, withUrgentProbesFirst, withoutStarts } from './start-up.ts';
 import type { ClusterChange } from '../cluster/port.ts';
+import { OCF } from '../../core/cluster/transition/operation.ts';
+import { cleanUp } from './configuration.ts';
 import { rereadResource } from './record-operations.ts';
 import { operationOf } from './operations.ts';
 import { type EmbeddedState, type Underway, scheduleContextOf } from './state.ts';
@@ -73,6 +75,7 @@ export function advance(turn: Turn): void {
     if (member === undefined) giveUpOrphan(turn, action);
     else runAction(turn, action, member);
   }
+  probeDeleted(turn);
   if (turn.state.shutdown === null) runDueMonitors(turn);
 }
 
@@ -180,7 +183,25 @@ function forgetFailures(turn: Turn, resources: readonly string[]): void {
     turn.state.document,
   );
   changeStatus(turn, forgotten);
-  for (const resource of resources) rereadResource(turn, resource);
+  for (const resource of resources) {
+    rereadResource(turn, resource);
+    // An expired failure says nothing about the state, so only a probe can show that the resource has stopped.
+    const last = historyOf(cib, node.name, resource)?.operations.findLast(
+      (one) => one.intervalMs === 0,
+    );
+    const isDown = last?.operation === 'stop' || last?.operation === 'demote';
+    if (isDown && last.returnCode !== OCF.success) cleanUp(turn, resource);
+  }
+}
+
+/** The scheduler probes only configured resources. A deleted one needs a probe after a cleanup, too. */
+function probeDeleted(turn: Turn): void {
+  const { startedAs, members, cib, node, underWay } = turn.state;
+  for (const [resource, member] of startedAs) {
+    if (members.has(resource) || historyOf(cib, node.name, resource) !== null) continue;
+    if (![...underWay.values()].some((one) => one.resource === resource))
+      launch(turn, member, { operation: 'monitor', intervalMs: 0, isPromoted: false }, null);
+  }
 }
 
 function announceChange(turn: Turn, change: Extract<ClusterChange, { kind: 'resource' }>): void {

@@ -152,6 +152,7 @@ export function stepEmbedded(
 ): StepResult {
   const turn = beginTurn(state, moment);
   updateUnreliableGrants(turn);
+  recheck(turn);
   take(turn, input);
   return settle(turn);
 }
@@ -218,7 +219,7 @@ function take(turn: Turn, input: EmbeddedInput): void {
     case 'ticket-forget':
       return forgetTicket(turn, input.ticket);
     case 'wake':
-      return recheck(turn);
+      return;
     case 'leave':
       return beginLeaving(turn);
     case 'stop':
@@ -274,7 +275,7 @@ function recheck(turn: Turn): void {
 /** The guard has stopped resources behind the cluster's back, so they are probed again. */
 function noteGuardActed(turn: Turn, ticket: string, detail: string): void {
   log(turn, 'error', 'guard-acted', {
-    message: `the guard stopped the resources of ticket ${ticket}: ${detail}`,
+    message: `the guard took over the stops of ticket ${ticket}: ${detail}`,
     fields: { ticket },
   });
   for (const member of (turn.state.dependents.get(ticket) ?? []).flat()) {

@@ -4,6 +4,7 @@
  */
 import { type Instant, after } from '../../core/base/instant.ts';
 import { areNodesInStandby } from '../../core/cluster/scheduler/in-standby.ts';
+import { actionsLeft, isDown } from '../../core/cluster/transition/walk-plan.ts';
 import type { TicketStops } from '../../core/ring/member/ports.ts';
 import type { StopsUnderWay } from '../../core/ring/ticket/turn.ts';
 import { configuredLimit, limitsInForce, neededMs } from './declared-stops.ts';
@@ -34,14 +35,23 @@ export function tellStops(turn: Turn): void {
   const lists = [toldStops.watched, toldStops.byTicket, stopLimits, waitingChange?.stopLimits];
   for (const ticket of new Set(lists.flatMap((list) => [...(list?.keys() ?? [])]))) {
     const draining = drains.get(ticket);
+    const limit = longerOf(inForce(ticket), waitingChange?.stopLimits.get(ticket));
+    const toldMs = toldStops.byTicket.get(ticket)?.longestMs ?? 0;
+    // A stop keeps the timeout with which its resource was started, or with which it began.
+    const isKept = toldMs > limit.longestMs && isGoingDown(state, ticket);
     const stops: TicketStops = {
-      ...longerOf(inForce(ticket), waitingChange?.stopLimits.get(ticket)),
+      ...(isKept ? { ...limit, longestMs: toldMs } : limit),
       isIdle,
       ...(draining === undefined ? {} : { stopping: underWay(state, ticket, draining) }),
     };
     if (!isSame(toldStops.byTicket.get(ticket), stops)) tell(turn, ticket, stops);
   }
 }
+
+const isGoingDown = ({ walk, ticketsByResource }: EmbeddedState, ticket: string): boolean =>
+  actionsLeft(walk).some(
+    (action) => isDown(action) && ticketsByResource.get(action.resource)?.includes(ticket) === true,
+  );
 
 /** The ring declares each report. So after a shorter one, a longer time needs a new acknowledgement. */
 function tell(turn: Turn, ticket: string, stops: TicketStops): void {

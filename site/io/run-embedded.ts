@@ -161,7 +161,7 @@ const changeable = (run: Run): Changeable => ({
   holdingBack: () => holdingBack(run.state),
   nextConfiguration: (limitMs) => nextConfiguration(run.listeners, limitMs),
   report: () => reportOf(run.state),
-  resources: () => new Set(run.state.members.keys()),
+  resources: () => new Set([...run.state.members.keys(), ...run.state.startedAs.keys()]),
   ticketUse: (ticket) => ticketUse(run.state, ticket, run.options.clock.epochMs()),
   nowEpochMs: () => run.options.clock.epochMs(),
   pending: () => actionsLeft(run.state.walk),

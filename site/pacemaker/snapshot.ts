@@ -18,6 +18,7 @@ import { type Scene, stateOf, ticketsOf } from '../../core/cluster/scheduler/hos
 import { whyStopped } from '../../core/cluster/scheduler/explain/why-stopped.ts';
 import type { Drain } from '../cluster/port.ts';
 import type { ClusterSnapshot, ResourceSnapshot } from '../cluster/ticket-report.ts';
+import { placesIn } from './places.ts';
 
 /** `basis` is the text of the CIB: equal texts give equal plans. */
 export function snapshotOfCib(cib: Cib, basis: string, nowEpochS: number): ClusterSnapshot {
@@ -52,6 +53,7 @@ export function snapshotOfCib(cib: Cib, basis: string, nowEpochS: number): Clust
     resources: resources.filter(({ id, isFailed }) => isFailed || !spare.has(id)),
     drained: (ticket) =>
       hasStragglers || active.has(ticket) ? drainOf(cib, ticket, states) : { isDrained: true },
+    places: placesIn(run),
     obstacles: isHalted(run) ? [halted] : [],
   };
 }

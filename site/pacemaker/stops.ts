@@ -24,8 +24,10 @@ const stoppedBy = (longestMs: number, now: Instant): Instant =>
 /** What one poll of the cluster has shown about a ticket. */
 export interface SeenStops {
   readonly stops: TicketStops;
-  /** The resources that ran when their state was last known. */
+  /** The resources, each with its node, that ran when their state there was last known. */
   readonly running: readonly string[];
+  /** Until then a resource may have run before the first poll, and was not probed since; null: all were. */
+  readonly unprobedUntil: Instant | null;
 }
 
 /**
@@ -44,24 +46,41 @@ export function stopsIn(
   if (longestStopMs === undefined) return null;
   const longestMs = longestStopMs === 0 ? 0 : longestStopMs + LATE_MS;
   const calm = { longestMs, isIdle, ...(cannotStop === undefined ? {} : { cannotStop }) };
-  // A state is unknown while a node joins. That neither begins a stop nor ends one.
-  const running = resources.flatMap(({ id, state }) =>
-    (state === 'unknown' ? before?.running.includes(id) === true : state !== 'stopped') ? id : [],
-  );
+  const running = stillRunning(report, before);
   const isProbed = resources.every(({ state }) => state !== 'unknown');
-  const left = waitingFor.filter(({ resource }) => isProbed || running.includes(resource));
-  if (phase === 'granted' || (phase === 'revoked' && left.length === 0))
-    return { stops: calm, running };
-  const until = before?.stops.stopping?.until ?? stoppedBy(longestMs, now);
-  return { stops: { ...calm, stopping: { until, failure: failureIn(report, left) } }, running };
+  const firstUntil = before === null ? stoppedBy(longestMs, now) : before.unprobedUntil;
+  const unprobedUntil = isProbed ? null : firstUntil;
+  // Later on a state is also unknown while a node joins, and that begins no stop.
+  const isAwaited = waitingFor.length > 0 && (isProbed || now < (unprobedUntil ?? now));
+  if (phase === 'granted' || (phase === 'revoked' && !isAwaited && running.length === 0))
+    return { stops: calm, running, unprobedUntil };
+  return { stops: whileStopping(calm, before?.stops, { report, now }), running, unprobedUntil };
+}
+
+/** A resource that ran on a node has stopped only when that node says so, or is down. */
+function stillRunning(
+  { places }: ClusterTicketReport,
+  before: SeenStops | null,
+): readonly string[] {
+  const uncertain = new Set(places?.uncertain);
+  const unproven = before?.running.filter((place) => uncertain.has(place)) ?? [];
+  return [...new Set([...(places?.active ?? []), ...unproven])];
+}
+
+/** A stop keeps the timeout with which it began, also if the resource is changed or deleted meanwhile. */
+function whileStopping(
+  calm: TicketStops,
+  before: TicketStops | undefined,
+  { report, now }: { readonly report: ClusterTicketReport; readonly now: Instant },
+): TicketStops {
+  const longestMs = Math.max(calm.longestMs, before?.stopping === undefined ? 0 : before.longestMs);
+  const until = before?.stopping?.until ?? stoppedBy(longestMs, now);
+  return { ...calm, longestMs, stopping: { until, failure: failureIn(report) } };
 }
 
 /** Why the cluster will not stop the resources that are left; null: it still may, if need be by fencing. */
-function failureIn(
-  { resources, cannotStop }: ClusterTicketReport,
-  left: ClusterTicketReport['waitingFor'],
-): string | null {
-  const ids = left.map(({ resource }) => resource);
+function failureIn({ resources, waitingFor, cannotStop }: ClusterTicketReport): string | null {
+  const ids = waitingFor.map(({ resource }) => resource);
   const blocked = resources.find(
     ({ id, state, isFinal }) => isFinal === true && state === 'failed' && ids.includes(id),
   );

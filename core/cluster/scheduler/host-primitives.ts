@@ -2,6 +2,7 @@
 import { parseBoolean } from '../cib/value.ts';
 import { agentSubject, defaultFor } from '../cib/options.ts';
 import type { Bundle, Cib, Clone, Group, Options, Primitive } from '../cib/model.ts';
+import { isConnection } from '../cib/read/resources.ts';
 import { addressesOf, containersOf, insideOf } from './cluster/bundle.ts';
 import { cloneSettings } from './cluster/clone-settings.ts';
 
@@ -60,17 +61,16 @@ function chainOfBundle(bundle: Bundle): Chain {
   return { members, isOrdered: true, isCollocated: true };
 }
 
-/** The parts of bundles that need not run, because the same part of another replica does. */
+/** The parts of bundles and the instances of clones that need not run, because one of their kind does on some node. */
 export function spareParts(cib: Cib, isUp: (id: string) => boolean): ReadonlySet<string> {
-  const parts = cib.bundles.flatMap((bundle) => chainOfBundle(bundle).members);
-  const up = new Set(
-    parts.flatMap(({ primitive, inBundle }) => (isUp(primitive.id) ? [inBundle?.kind] : [])),
-  );
-  return new Set(
-    parts.flatMap(({ primitive: { id }, inBundle }) =>
-      up.has(inBundle?.kind) && !isUp(id) ? id : [],
-    ),
-  );
+  const isSpread = nodeCount(cib) > 1;
+  const kindOf = (member: Member): string | undefined =>
+    member.inBundle?.kind ??
+    (isSpread && member.clone?.isUnique === true ? idsOf(member)[0] : undefined);
+  const parts = membersOf(cib).filter((member) => kindOf(member) !== undefined);
+  const up = new Set(parts.filter(({ primitive }) => isUp(primitive.id)).map(kindOf));
+  const spare = parts.filter((member) => up.has(kindOf(member)) && !isUp(member.primitive.id));
+  return new Set(spare.map(({ primitive }) => primitive.id));
 }
 
 export const membersOf = (cib: Cib): readonly Member[] =>
@@ -96,11 +96,28 @@ function chainOf(resource: Primitive | Group, clone: CloneInstance | null): Chai
   };
 }
 
-/** One instance, or for a globally unique clone as many as may run on one node. */
+/** One instance, or for a globally unique clone as many as may run on all nodes. */
 function instancesOf(cib: Cib, clone: Clone): readonly CloneInstance[] {
-  const { isUnique, max, nodeMax } = cloneSettings(cib, clone, 1);
-  const count = Math.min(max, nodeMax);
+  const { isUnique } = cloneSettings(cib, clone, 1);
+  const nodes = isUnique ? nodeCount(cib) : 1;
+  const { max, nodeMax } = cloneSettings(cib, clone, nodes);
+  const count = Math.min(max, nodes * nodeMax);
   return Array.from({ length: count }, (_, number) => ({ clone, number, isUnique }));
+}
+
+/** The remote or guest node that the resource provides; null: none. */
+export const nodeProvidedBy = (primitive: Primitive): string | null =>
+  isConnection(primitive) ? primitive.id : (primitive.metaAttributes.get('remote-node') ?? null);
+
+/** The number of nodes, with the remote and guest nodes that only a resource names. */
+export function nodeCount(cib: Cib): number {
+  if (cib.isOneHost === true) return 1;
+  const provided = cib.resources.flatMap((resource) =>
+    resource.kind === 'clone'
+      ? []
+      : chainOf(resource, null).members.flatMap(({ primitive }) => nodeProvidedBy(primitive) ?? []),
+  );
+  return Math.max(1, new Set([...cib.nodes.map(({ name }) => name), ...provided]).size);
 }
 
 /** The ids that a constraint may use for the member: its own without a number, its group's, its clone's. */

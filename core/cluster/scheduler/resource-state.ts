@@ -64,17 +64,22 @@ export function statesIn(
   const states = new Map<string, ResourceState>();
   for (const rsc of all) {
     const id = idOf(rsc);
-    const { isFailed, isBlocked, runningOn } = rsc;
-    const node = runningOn[0]?.name ?? null;
-    const seen = roleOf(rsc, isWholeSeen);
-    const role = seen === 'unknown' && unstarted.has(rsc) ? 'stopped' : seen;
+    const seen = instanceState(rsc, isWholeSeen);
+    const role = seen.role === 'unknown' && unstarted.has(rsc) ? 'stopped' : seen.role;
     const known = states.get(id);
     const isRoleInDoubt = rsc.isRoleInDoubt || known?.isRoleInDoubt === true;
-    const state = { role, isFailed, isBlocked, isRoleInDoubt, node };
+    const state = { ...seen, role, isRoleInDoubt };
     const isFirst = known === undefined || importance(state) < importance(known);
     states.set(id, isFirst ? state : { ...known, isRoleInDoubt });
   }
   return states;
+}
+
+/** `isWholeSeen`: every node has reported its resources. */
+export function instanceState(rsc: PrimitiveRsc, isWholeSeen: boolean): ResourceState {
+  const { isFailed, isBlocked, isRoleInDoubt, runningOn } = rsc;
+  const node = runningOn[0]?.name ?? null;
+  return { role: roleOf(rsc, isWholeSeen), isFailed, isBlocked, isRoleInDoubt, node };
 }
 
 /** The most important has 0. Of two that run, the sound one counts; of two that do not, the failed one. */
@@ -86,6 +91,8 @@ const changes: ReadonlyMap<string, Role> = new Map([
   ['stop', 'stopping'],
   ['promote', 'promoting'],
   ['demote', 'demoting'],
+  ['migrate_to', 'started'],
+  ['migrate_from', 'started'],
 ]);
 
 function roleOf({ pending, runningOn, role, knownOn }: PrimitiveRsc, isWholeSeen: boolean): Role {

@@ -170,6 +170,14 @@ const MoveUnderWay = Type.Object({
 });
 export type MoveUnderWay = Static<typeof MoveUnderWay>;
 
+/** Each entry names one resource on one node of a Pacemaker cluster. */
+export interface ResourcePlaces {
+  /** It does there what the loss of the ticket has to end. */
+  readonly active: readonly string[];
+  /** It has no valid record there, or is deleted and still runs there. */
+  readonly uncertain: readonly string[];
+}
+
 /** The part of the report that comes from the site's cluster. */
 export type ClusterTicketReport = Pick<
   SiteTicketReport,
@@ -181,6 +189,7 @@ export type ClusterTicketReport = Pick<
   readonly cannotStop?: string;
   /** All nodes are in standby. */
   readonly isIdle?: boolean;
+  readonly places?: ResourcePlaces;
 };
 
 export const Capacity = orNull(

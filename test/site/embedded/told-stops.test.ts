@@ -20,6 +20,16 @@ const database = (): XmlElement =>
     nodes: `<node id="1" uname="alpha"><instance_attributes id="i"><nvpair id="s" name="master-db" value="10"/></instance_attributes></node>`,
   });
 
+const service = (id: string, inside = ''): string =>
+  `<primitive id="${id}" class="ocf" provider="geobooth" type="dummy">${inside}</primitive>`;
+const stopTimeout = (seconds: number): string =>
+  `<operations><op id="stop" name="stop" interval="0" timeout="${String(seconds)}s"/></operations>`;
+const tied = (resources: string, more = ''): XmlElement =>
+  cibDocument({
+    resources,
+    constraints: `<rsc_ticket id="c" ticket="T" rsc="web" loss-policy="stop"/>${more}`,
+  });
+
 const reported = (host: Host, ticket = 'T'): readonly TicketStops[] =>
   host.changes.flatMap((change) =>
     change.kind === 'stops' && change.ticket === ticket ? [change.stops] : [],
@@ -77,7 +87,73 @@ describe('the stop times reported to the ring', () => {
   });
 });
 
+describe('a site does not report that everything has stopped', () => {
+  const expiring = `<meta_attributes id="f"><nvpair id="ft" name="failure-timeout" value="60s"/></meta_attributes>`;
+
+  it('when the failure of a stop expires, but tries the stop again', () => {
+    const host = boot(tied(service('web', expiring)), { answers: { 'stop web': 1 } });
+    commit(host, 'T', true);
+    host.changes.length = 0;
+    commit(host, 'T', false);
+    pass(host, 70_000);
+    expect(reported(host).filter(({ stopping }) => stopping === undefined)).toEqual([]);
+    host.answers.clear();
+    pass(host, 60_000);
+    expect([...host.running]).toEqual([]);
+    expect(reported(host).at(-1)?.stopping).toBeUndefined();
+  });
+
+  it('before it has stopped a deleted resource that it had found promoted', () => {
+    const first = boot(database());
+    commit(first, 'T', true);
+    const host = boot(first.state.document, { running: ['db'], promoted: ['db'] });
+    commit(host, 'T', true);
+    give(host, { kind: 'configuration', foreign: cibDocument({}) });
+    expect(host.calls).toEqual(['demote db', 'stop db']);
+    expect(host.logs.map(({ event }) => event)).not.toContain('operation-failed');
+  });
+
+  it('before a probe shows that the guard has stopped a deleted resource', () => {
+    const host = boot(web(), { answers: { 'stop web': 1 } });
+    for (const isGranted of [true, false]) commit(host, 'T', isGranted);
+    give(host, { kind: 'configuration', foreign: cibDocument({}) });
+    give(host, { kind: 'guard-acted', ticket: 'T', detail: '' });
+    expect(reported(host).at(-1)?.stopping).toBeDefined();
+    host.running.clear();
+    give(host, { kind: 'guard-acted', ticket: 'T', detail: '' });
+    expect(reported(host).at(-1)?.stopping).toBeUndefined();
+  });
+});
+
 describe('the declared time is enough', () => {
+  it('for a stop that began before its timeout was lowered', () => {
+    const host = boot(tied(service('web', stopTimeout(600))), { hanging: ['stop web'] });
+    for (const isGranted of [true, false]) commit(host, 'T', isGranted);
+    give(host, { kind: 'configuration', foreign: tied(service('web', stopTimeout(30))) });
+    expect(reported(host).at(-1)?.longestMs).toBe(600_000);
+    finish(host, 'stop web');
+    expect(reported(host).at(-1)?.longestMs).toBe(30_000);
+  });
+
+  it('for a stop that an optional order puts after one of another ticket', () => {
+    const more = `<rsc_ticket id="u" ticket="U" rsc="slow"/><rsc_order id="o" first="web" then="slow" kind="Optional"/>`;
+    const host = boot(tied(service('web') + service('slow', stopTimeout(600)), more));
+    expect(reported(host).at(-1)?.longestMs).toBe(620_000);
+    expect(reported(host, 'U').at(-1)?.longestMs).toBe(600_000);
+  });
+
+  it('for the stop after a cleanup, which starts the time again', () => {
+    const host = boot(web(), { answers: { 'stop web': 1 } });
+    for (const isGranted of [true, false]) commit(host, 'T', isGranted);
+    pass(host, 100_000);
+    host.hanging.add('stop web');
+    give(host, { kind: 'cleanup', resource: 'web' });
+    expect(reported(host).at(-1)?.stopping).toEqual({
+      until: after(host.now, 22_000),
+      failure: null,
+    });
+  });
+
   it('for a promotion under way, which is cancelled and undone', () => {
     const host = boot(database(), { hanging: ['promote db'] });
     commit(host, 'T', true);

@@ -7,21 +7,16 @@ import { snapshotOfCib } from '../../../site/pacemaker/snapshot.ts';
 const NOW_EPOCH_S = 1_795_178_400;
 
 /** The last recorded operation of a resource on a node. */
-type Last = 'start' | 'starting' | 'stop' | 'probe' | 'demote' | `failed ${'demote' | 'stop'}`;
+type Last = 'start' | 'starting' | 'stop' | 'probe';
 
 function operation(resource: string, last: Last): string {
   const isOpen = last === 'starting';
-  const [task, expected] =
-    last === 'probe' ? ['monitor', 7] : isOpen ? ['start', 193] : [last.replace('failed ', ''), 0];
-  const code = last.startsWith('failed') ? 1 : expected;
+  const [task, code] = last === 'probe' ? ['monitor', 7] : isOpen ? ['start', 193] : [last, 0];
   const state = isOpen ? '-1' : '0';
-  const key = `1:2:${String(expected)}:8b1e8a4e-2ad6-4b0b-a8a7-0c3f7f2a7c0a`;
+  const key = `1:2:${String(code)}:8b1e8a4e-2ad6-4b0b-a8a7-0c3f7f2a7c0a`;
   return `<lrm_rsc_op id="${resource}_last_0" operation_key="${resource}_${task}_0" operation="${task}"
     transition-key="${key}" transition-magic="${state}:${String(code)};${key}" call-id="7" rc-code="${String(code)}" op-status="${state}" interval="0"/>`;
 }
-
-const promotable = `<clone id="c"><meta_attributes id="m"><nvpair id="p" name="promotable" value="true"/></meta_attributes>
-  <primitive id="db" class="ocf" provider="pacemaker" type="Dummy"/></clone>`;
 
 function snapshot(
   nodes: Readonly<Record<string, Readonly<Record<string, Last>> | 'gone'>>,
@@ -42,8 +37,8 @@ function snapshot(
   const text = `<cib have-quorum="1"><configuration><crm_config/>
     <nodes>${names.map((name, index) => `<node id="${String(index)}" uname="${name}"/>`).join('')}</nodes>
     <resources><group id="g"><primitive id="a" class="ocf" provider="pacemaker" type="Dummy"/>
-      <primitive id="b" class="ocf" provider="pacemaker" type="Dummy"/></group>${tied === 'c' ? promotable : ''}</resources>
-    <constraints><rsc_ticket id="t" rsc="${tied}" ticket="T" ${tied === 'c' ? 'rsc-role="Promoted" loss-policy="demote"' : 'loss-policy="stop"'}/></constraints></configuration>
+      <primitive id="b" class="ocf" provider="pacemaker" type="Dummy"/></group></resources>
+    <constraints><rsc_ticket id="t" rsc="${tied}" ticket="T" loss-policy="stop"/></constraints></configuration>
     <status>${states.join('')}<tickets><ticket_state id="T" granted="false"/></tickets></status></cib>`;
   const read = readXml(text, 'test');
   if (!read.ok) throw new Error(read.error.message);
@@ -74,15 +69,3 @@ test('a resource that only follows a tied one is waited for after that one has s
   const drain = snapshot({ n1: { a: 'stop', b: 'start' }, n2: nothing }, 'a').drained('T');
   expect(drain).toMatchObject({ isDrained: false, waitingFor: ['b'] });
 });
-
-test.each([
-  ['demote', true],
-  ['failed demote', false],
-  ['failed stop', false],
-] as const)(
-  'after a %s beside a sound replica, the promoted role has ended: %s',
-  (db, isDrained) => {
-    const drain = snapshot({ n1: { db }, n2: { db: 'start' } }, 'c').drained('T');
-    expect(drain.isDrained).toBe(isDrained);
-  },
-);

@@ -28,6 +28,10 @@ function watched(prepare: (site: ReturnType<typeof virtualSite>) => void = () =>
     return {
       resources: [{ id: 'web', reason: '', ...cluster.web }],
       waitingFor: isLeft ? [{ resource: 'web', reason: '' }] : [],
+      places: {
+        active: ['stopped', 'unknown'].includes(cluster.web.state) ? [] : ['web on n1'],
+        uncertain: cluster.web.state === 'unknown' ? ['web on n1'] : [],
+      },
       obstacles: [],
       longestStopMs: 20_000,
       ...cluster.more,
@@ -158,10 +162,20 @@ test.each([
   expect(heard.findLast((one) => one !== 'answered')).toMatchObject({ stopping: { failure } });
 });
 
-test('an unknown state neither begins a stop nor ends one', () => {
+test('a resource that was not probed since the start of the daemon gets the time of a stop', () => {
+  const { cluster, heard, pass } = watched();
+  cluster.web = { state: 'unknown' };
+  pass(20_000);
+  expect(heard).toEqual([stopping]);
+  pass(5000);
+  expect(heard).toEqual([stopping, calm]);
+});
+
+test('later on an unknown state neither begins a stop nor ends one', () => {
   const fresh = watched();
+  fresh.pass(1000);
   fresh.cluster.web = { state: 'unknown' };
-  fresh.pass(5000);
+  fresh.pass(70_000);
   expect(fresh.heard).toEqual([calm]);
   const { cluster, heard, commit, pass } = holding();
   commit(false);

@@ -32,14 +32,17 @@ export async function resourceCleanup(call: Call, terminal: Terminal): Promise<E
   const source = await openSource(call);
   if (!source.ok) return tellErrors(terminal, source.error);
   const { root, path, isPacemaker } = source.value;
-  const unknown = call.words.filter((id) => primitivesOf(root, id).length === 0);
+  const unconfigured = call.words.filter((id) => primitivesOf(root, id).length === 0);
+  // A deleted resource whose stop has failed keeps its history, and blocks its ticket.
+  const deleted = unconfigured.filter((id) => hasHistory(root, id));
+  const unknown = unconfigured.filter((id) => !deleted.includes(id));
   if (unknown.length > 0) {
     return tellErrors(
       terminal,
       unknown.map((id) => problem('edit-unknown', unknownResource(id))),
     );
   }
-  const resources = primitiveIds(root, call.words);
+  const resources = [...primitiveIds(root, call.words), ...deleted];
   if (isPacemaker === true) return cleanupPacemaker(call, terminal, resources);
   const answer = await askCib(dirname(path), { kind: 'cleanup', resources });
   if (!answer.ok) return tellErrors(terminal, [answer.error]);
@@ -113,6 +116,9 @@ export async function failcountShow(call: Call, terminal: Terminal): Promise<Exi
     json: ({ root }) => ({ failcounts: countsIn(root, call.words) }),
   });
 }
+
+const hasHistory = (root: XmlElement, id: string): boolean =>
+  readCib(root).cib.nodeStates.some(({ history }) => history.some((one) => one.resource === id));
 
 function countsIn(root: XmlElement, words: readonly string[]): readonly Count[] {
   const { nodeStates } = readCib(root).cib;

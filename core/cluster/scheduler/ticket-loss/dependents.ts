@@ -23,7 +23,19 @@ export type Effect = 'demotes' | 'stops';
  * The resources that the ticket's constraints name, and all resources that need them. They are returned as independent
  * lists, each in start order. Resources that loss-policy `freeze` leaves running are left out.
  */
-export function ticketDependents(cib: Cib, ticket: string): readonly (readonly Dependent[])[] {
+export function ticketDependents(cib: Cib, ticket: string): Lists {
+  const known = searched.get(cib) ?? new Map<string, Lists>();
+  const lists = known.get(ticket) ?? findDependents(cib, ticket);
+  searched.set(cib, known.set(ticket, lists));
+  return lists;
+}
+
+type Lists = readonly (readonly Dependent[])[];
+
+/** A search reads the whole configuration, and one report needs its result several times. */
+const searched = new WeakMap<Cib, Map<string, Lists>>();
+
+function findDependents(cib: Cib, ticket: string): Lists {
   const members = membersOf(cib);
   const effects = new Map<Member, Effect>();
   for (const member of members) {

@@ -47,11 +47,31 @@ export function linksOf(cib: Cib, members: readonly Member[]): readonly Link[] {
 /** Every order of stops or demotes between these members, also of constraints that make nothing stop. */
 export function stopOrdersOf(cib: Cib, members: readonly Member[]): readonly StopOrder[] {
   const named = namesOf(members);
-  return cib.orders.flatMap(({ first, then, isSymmetrical }) => {
-    const [firsts, thens] = [first.resources.flatMap(named), then.resources.flatMap(named)];
-    if (isDown(first.action) && isDown(then.action)) return pairs(thens, firsts, {});
-    return isSymmetrical && isUp(first.action) && isUp(then.action) ? pairs(firsts, thens, {}) : [];
-  });
+  return cib.orders
+    .flatMap(stopSequence)
+    .flatMap(({ before, after }) => pairs(after.flatMap(named), before.flatMap(named), {}));
+}
+
+/** The ids of the resources that an order stops or demotes before one of these. */
+export const stoppedBefore = (cib: Cib, ids: ReadonlySet<string>): readonly string[] =>
+  cib.orders
+    .flatMap(stopSequence)
+    .flatMap(({ before, after }) => (after.some((id) => ids.has(id)) ? before : []));
+
+interface StopSequence {
+  readonly before: readonly string[];
+  readonly after: readonly string[];
+}
+
+function stopSequence({
+  first,
+  then,
+  isSymmetrical,
+}: Cib['orders'][number]): readonly StopSequence[] {
+  if (isDown(first.action) && isDown(then.action))
+    return [{ before: first.resources, after: then.resources }];
+  const isReversed = isSymmetrical && isUp(first.action) && isUp(then.action);
+  return isReversed ? [{ before: then.resources, after: first.resources }] : [];
 }
 
 /** Looks members up by any id that a constraint may use for them. */

@@ -1,16 +1,46 @@
 /** Calculates how long a cluster may need to stop all resources that the loss of a ticket stops (R19). */
 import type { Cib } from '../../cib/model.ts';
-import { operationTimeoutMs, primitivesOf } from '../../cib/query.ts';
-import { isConnection } from '../../cib/read/resources.ts';
+import { nodeStateOf, operationTimeoutMs } from '../../cib/query.ts';
 import { cloneSettings } from '../cluster/clone-settings.ts';
+import { isProbe, RC } from '../history/outcome.ts';
+import { idsOf, membersOf, nodeCount, nodeProvidedBy } from '../host-primitives.ts';
 import { type Dependent, ticketDependents } from './dependents.ts';
+import { stoppedBefore } from './links.ts';
 
 /** The timeouts of the longest list, whose resources stop one after the other; `lists`: from `ticketDependents`. */
 export const longestStopMs = (cib: Cib, lists: readonly (readonly Dependent[])[]): number =>
-  Math.max(
-    0,
-    ...lists.map((list) => list.reduce((sumMs, member) => sumMs + downMs(cib, member, list), 0)),
+  Math.max(0, ...lists.map((list) => listMs(cib, withEarlierStops(cib, list))));
+
+const listMs = (cib: Cib, list: readonly Dependent[]): number =>
+  list.reduce((sumMs, member) => sumMs + downMs(cib, member, list) + insideMs(cib, member), 0);
+
+/** A site loses all its tickets at once. An order that ties nothing to a ticket can still make their lists wait for each other. */
+function withEarlierStops(cib: Cib, list: readonly Dependent[]): readonly Dependent[] {
+  const own = new Set(list.flatMap(idsOf));
+  const earlier = new Set(stoppedBefore(cib, own).filter((id) => !own.has(id)));
+  if (earlier.size === 0) return list;
+  const more = ticketsIn(cib)
+    .flatMap((ticket) => ticketDependents(cib, ticket))
+    .filter((other) => other.some((member) => idsOf(member).some((id) => earlier.has(id))));
+  const all = new Map([...more.flat(), ...list].map((one) => [one.primitive.id, one]));
+  return all.size === list.length ? list : withEarlierStops(cib, [...all.values()]);
+}
+
+/** What runs on a guest or remote node stops before the connection to that node, and the connection before its machine. */
+function insideMs(cib: Cib, { primitive }: Dependent): number {
+  const node = nodeProvidedBy(primitive);
+  if (node === null) return 0;
+  const active = (nodeStateOf(cib, node)?.history ?? []).flatMap(({ resource, operations }) =>
+    operations.every((one) => isProbe(one) && one.returnCode === RC.notRunning) ? [] : resource,
   );
+  const inside = membersOf(cib)
+    .filter((member) => active.includes(member.primitive.id))
+    .map((member) => ({ ...member, isOnlyPromoted: false, isTied: false }));
+  const stop = { name: 'stop', intervalMs: 0 };
+  const connectionMs =
+    node === primitive.id ? 0 : operationTimeoutMs(cib, { ...primitive, operations: [] }, stop);
+  return inside.reduce((sumMs, member) => sumMs + downMs(cib, member, inside), connectionMs);
+}
 
 /**
  * The timeouts of all operations that take one member of a list down. The stop counts even if the loss only demotes the
@@ -42,25 +72,20 @@ function notificationsOf(cib: Cib, { clone, isTied }: Dependent): number {
 function turnsOf(cib: Cib, { clone, inBundle }: Dependent, list: readonly Dependent[]): number {
   if (inBundle !== undefined || clone === null) return inBundle?.count ?? 1;
   if (!cloneSettings(cib, clone.clone, 1).isOrdered) return 1;
-  const nodes = cib.isOneHost === true ? 1 : Math.max(1, nodeCount(cib));
+  const nodes = nodeCount(cib);
   const { max, nodeMax } = cloneSettings(cib, clone.clone, nodes);
   const listed = list.flatMap((one) => (one.clone?.clone === clone.clone ? one.clone.number : []));
   return Math.ceil(Math.min(max, nodes * nodeMax) / new Set(listed).size);
 }
 
-/** With the remote and guest nodes that only a resource names. */
-const nodeCount = (cib: Cib): number =>
-  new Set([
-    ...cib.nodes.map(({ name }) => name),
-    ...primitivesOf(cib).flatMap(({ primitive }) =>
-      isConnection(primitive) ? primitive.id : (primitive.metaAttributes.get('remote-node') ?? []),
-    ),
-  ]).size;
+const ticketsIn = (cib: Cib): readonly string[] => [
+  ...new Set(cib.constraints.map(({ ticket }) => ticket)),
+];
 
 /** The same for every ticket whose loss stops resources. */
 export const longestStops = (cib: Cib): Readonly<Record<string, number>> =>
   Object.fromEntries(
-    [...new Set(cib.constraints.map(({ ticket }) => ticket))].flatMap((ticket) => {
+    ticketsIn(cib).flatMap((ticket) => {
       const lists = ticketDependents(cib, ticket);
       return lists.length === 0 ? [] : [[ticket, longestStopMs(cib, lists)] as const];
     }),
