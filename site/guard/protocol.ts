@@ -66,7 +66,7 @@ export const operationsPath = (stateDir: string): string => join(stateDir, 'oper
 export function reportText(report: GuardReport): string {
   const stopped = report.stopped.length === 0 ? 'nothing' : report.stopped.join(', ');
   const failed = report.failed.length === 0 ? '' : `, could not stop ${report.failed.join(', ')}`;
-  const took = report.tookMs === null ? '' : `, ${report.tookMs} ms after the lease expired`;
+  const took = report.tookMs === null ? '' : `, ${report.tookMs} ms after the stops were due`;
   const fence = report.isFenced ? ', ran the self-fence command' : '';
   return `stopped ${stopped}${failed}${fence} at ${new Date(report.atEpochMs).toISOString()}${took}`;
 }

@@ -255,7 +255,8 @@ function look(guard: Guard): void {
 async function act(guard: Guard, ticket: string): Promise<void> {
   const pending = guard.memory.pending.get(ticket);
   if (pending === undefined || guard.folders === null) return;
-  const cause = guard.memory.isAttended ? 'did not report in time' : 'has ended';
+  const late = pending.isDraining ? 'has not stopped them in time' : 'did not report in time';
+  const cause = guard.memory.isAttended ? late : 'has ended';
   log(`ticket ${ticket}: stopping its resources, as the daemon ${cause}`);
   const { report, fence } = await runGuardStops({
     ticket,

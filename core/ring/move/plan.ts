@@ -136,6 +136,7 @@ const finalCodes: ReadonlySet<string> = new Set([
   'holder-silent',
   'target-silent',
   'held-twice',
+  'holder-blocked',
   UNMANAGED,
 ]);
 
@@ -170,7 +171,7 @@ function obstaclesOf(order: MoveOrder, { holder, from, to }: Seen): readonly Obs
   }
   found.push(...unmanagedAt(order.from, from));
   if (to.kind !== 'report' || order.isForced) return found;
-  found.push(...harshLoss(order, from, to.ticket));
+  found.push(...blockedAt(order.from, from), ...harshLoss(order, from, to.ticket));
   const hasWork = from.kind === 'report' && from.ticket.resources.length > 0;
   const isFor = ({ code }: Obstacle): boolean =>
     (hasWork || code !== NOTHING_TIED) && code !== NOT_BY_ITSELF;
@@ -186,6 +187,13 @@ function unmanagedAt(home: string, from: SiteSight): readonly Obstacle[] {
   return [...obstacles, ...warnings]
     .filter(({ code }) => code === UNMANAGED)
     .map((one) => withRemedy(one, home));
+}
+
+/** A move would stop the other resources, fail at this one, and start them again. */
+function blockedAt(home: string, from: SiteSight): readonly Obstacle[] {
+  const blocked = from.kind === 'report' ? unstoppable(from.ticket) : '';
+  const message = `${home} cannot stop ${blocked}; fix that, then run on ${home}: geo resource cleanup`;
+  return blocked === '' ? [] : [{ code: 'holder-blocked', message }];
 }
 
 function withRemedy(obstacle: Obstacle, site: string): Obstacle {

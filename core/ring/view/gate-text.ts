@@ -27,6 +27,9 @@ export function pauseText({ ticket, seen, standby }: PauseFacts): string | null 
       ? 'has failed to stop the service'
       : `cannot stop the service (${reason ?? 'maintenance mode, or an unmanaged or blocked resource'})`;
   const silence = there?.isThere === true ? '' : ' and does not answer';
+  // Another site has been given the ticket by force already.
+  if (ticket.leader !== null && ticket.leader !== site)
+    return `${site} ${what}${silence}, so the service may still run there`;
   const target = standby.find((address) => address !== site) ?? 'SITE';
   return `${site} ${what}${silence}; only if ${site} is lost and nothing runs there: ${forcedGrant(ticket.ticket, target)}`;
 }

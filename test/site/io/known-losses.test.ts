@@ -30,7 +30,7 @@ it.each([
 
 it('a line of the log says how long the guard took', () => {
   expect(reportText(report())).toBe(
-    'stopped web, ip at 2027-01-15T08:00:10.000Z, 2500 ms after the lease expired',
+    'stopped web, ip at 2027-01-15T08:00:10.000Z, 2500 ms after the stops were due',
   );
   expect(reportText(report({ tookMs: null, failed: ['ip'], stopped: [] }))).toBe(
     'stopped nothing, could not stop ip at 2027-01-15T08:00:10.000Z',

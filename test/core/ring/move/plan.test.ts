@@ -120,3 +120,27 @@ test('acquire-after is downtime only where the stop cannot be confirmed', () => 
   expect(gapMs(siteWith('started', 'web'))).toBe(30_000);
   expect(gapMs({ kind: 'mute', reason: 'a booth daemon' })).toBe(30_000);
 });
+
+test('a resource that is blocked at the holder prevents the move before anything stops', () => {
+  const resources = [{ id: 'db', state: 'failed', reason: '', isFinal: true } as const];
+  const standby = { isOn: false, running: [{ resource: 'db', reason: '' }], harsh: [] };
+  const ticket = {
+    ticket: 't',
+    isHeldHere: true,
+    waitingFor: [],
+    obstacles: [],
+    resources,
+    standby,
+  };
+  const { obstacles } = planMove(order, {
+    from: { kind: 'report', ticket },
+    to: siteWith('stopped', 'db'),
+    holder: { kind: 'site', address: 'A', term: 1 },
+    timing: { expireMs: 10_000, acquireAfterMs: 0 },
+    quorum: 2,
+    others: [],
+  });
+  expect(obstacleText(obstacles)).toBe(
+    'A cannot stop db; fix that, then run on A: geo resource cleanup',
+  );
+});

@@ -391,6 +391,17 @@ test.each<readonly [string, SightPlan, string]>([
     ],
   ),
   [
+    'another site has been given the ticket by force',
+    {
+      ticket: { pause },
+      members: {
+        1: { ticket: { isHeldHere: true, resources: up } },
+        2: { ...silent, ticket: { cannotStop } },
+      },
+    },
+    `up at ${one}; automatic failover is paused: ${two} cannot stop the service (${cannotStop}) and does not answer, so the service may still run there`,
+  ],
+  [
     'a silent holder needs long to stop',
     { ticket: { ...elsewhere, overrunMs: 50_000 }, members: { 2: silent } },
     `unknown: ${two} held it and does not answer; ${one} takes it when its lease ends in 20 s, and starts the service up to 50 s later`,
