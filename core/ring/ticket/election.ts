@@ -41,7 +41,7 @@ import { REASON_TEXTS } from './reason-text.ts';
 import { excludedBecause, jitterMs, planFailover } from './election-times.ts';
 
 /** A booth leader may count its lease up to 1 s longer than its followers do. */
-const STRICT_MARGIN_MS = 1000;
+export const STRICT_MARGIN_MS = 1000;
 const RETRY_MS_MIN = 100;
 /** Without a quorum the wait between elections doubles, up to 8 times the first one. */
 const BACK_OFF_DOUBLINGS_MAX = 4;

@@ -135,8 +135,9 @@ export function hearHandover(turn: Turn, message: PeerMessage): void {
   const { from, command, handover } = message;
   const { gate } = state;
   const isPlausible = (term: number): boolean => term - state.term <= MAX_TERM_JUMP;
+  const mayDeclare = isSiteId(context, from) || declarationOf(gate, from) !== undefined;
   const heard = handover.statements
-    .filter(({ site, term }) => isPlausible(term) && (site !== from || isSiteId(context, from)))
+    .filter(({ site, term }) => isPlausible(term) && (site !== from || mayDeclare))
     .flatMap((told) => replacement(turn, message, told) ?? []);
   keep(turn, heard);
   if (handover.clearedTerm > gate.clearedTerm && isPlausible(handover.clearedTerm))
@@ -228,8 +229,12 @@ export interface GateWait {
 /** What this site would have to wait for before it starts the service; null: nothing. */
 export function waitAtGate(state: TicketState, scene: Scene): GateWait | null {
   const { gate, round, grantRequest } = state;
+  // A site that still stops has only answered when it knows of the last start: before, its declaration has no effect.
+  const isOutdated = ({ state: said, term }: Declaration): boolean =>
+    (said === 'stopping' || said === 'stuck') && term < gate.clearedTerm;
+  const unaware = gate.declarations.filter(isOutdated).map(({ site }) => site);
   const hasAnswered = ({ role, id }: RingMember): boolean =>
-    role !== 'site' || round?.acked.includes(id) === true;
+    role !== 'site' || (round?.acked.includes(id) === true && !unaware.includes(id));
   const isKnown = grantRequest?.isHandedOver === true || scene.members.every(hasAnswered);
   let end = isKnown ? -Infinity : unnamedEnd(gate, scene);
   let by: Declaration | null = null;

@@ -16,7 +16,7 @@ import {
   send,
   tell,
 } from './turn.ts';
-import { abandonElection } from './election.ts';
+import { STRICT_MARGIN_MS, abandonElection } from './election.ts';
 import { planFailover } from './election-times.ts';
 import type { PeerMessage } from './input.ts';
 import { mustNotHelp } from './lost-journal.ts';
@@ -28,7 +28,8 @@ const ASK_AGAIN_MS = 1000;
 
 export function onVoteRequest(turn: Turn, message: PeerMessage): void {
   const { state, context } = turn;
-  if (!isSiteId(context, message.from)) return refuse(turn, message);
+  if (!isSiteId(context, message.from))
+    return void turn.effects.push({ kind: 'refused', from: message.from, reason: 'not-a-site' });
   if (message.term < state.term) return reject(turn, message, 'term-outdated', 0);
   noteAdminRequest(turn, message);
   if (!context.isJournalUsable) return;
@@ -91,17 +92,15 @@ function assertFreeToVote({ state, context: { now } }: Turn, message: PeerMessag
   assert(binding === null, 'no vote is given against a live promise');
 }
 
-/** Ends the own election in favour of the other candidate, and plans the next one for later. */
+/** Ends the own election in favour of the other candidate, and plans the next one for after the longest that it may take. */
 function standBack(turn: Turn): void {
   const { election, plannedElection, grantRequest } = turn.state;
   const { now, config } = turn.context;
   const reason = election?.reason ?? plannedElection?.reason ?? null;
   if (election !== null && grantRequest !== null) answer(turn, grantRequest.id, 'more', false);
   abandonElection(turn);
-  change(turn, {
-    isTermContested: true,
-    plannedElection: reason === null ? null : { at: after(now, 2 * config.timeoutMs), reason },
-  });
+  const at = after(now, 2 * config.timeoutMs + Math.min(config.timeoutMs, STRICT_MARGIN_MS));
+  change(turn, { isTermContested: true, plannedElection: reason === null ? null : { at, reason } });
   if (reason === null) planFailover(turn);
 }
 
@@ -157,8 +156,4 @@ function reject(
       validForMs,
     }),
   );
-}
-
-function refuse(turn: Turn, message: PeerMessage): void {
-  turn.effects.push({ kind: 'refused', from: message.from, reason: 'not-a-site' });
 }
