@@ -85,7 +85,7 @@ function strikeHost(ring: Ring, fault: HostFault): () => void {
     case 'failing-stops':
     case 'maintenance':
     case 'stop-timeout':
-      return changeService(host, fault);
+      return changeService(ring, host, fault);
     case 'other-node':
       return moveDaemon(ring, host, fault.isPlanned === true);
     case 'wall-step': {
@@ -121,9 +121,11 @@ function followSlews(ring: Ring, host: Host): void {
 }
 
 function changeService(
-  { service, cluster, pacemaker, embedded }: Host,
+  ring: Ring,
+  host: Host,
   fault: Extract<HostFault, { kind: 'failing-stops' | 'maintenance' | 'stop-timeout' }>,
 ): () => void {
+  const { service, cluster, pacemaker, embedded } = host;
   pacemaker?.noteConfiguration();
   if (fault.kind === 'stop-timeout') {
     service.stopMs = fault.stopMs;
@@ -134,12 +136,15 @@ function changeService(
   const count = fault.kind === 'maintenance' ? 'maintenances' : 'stopFaults';
   service[count] += 1;
   embedded?.reconfigure();
-  return () => {
+  const end = (): void => {
+    // An operator changes an embedded cluster through its daemon, and has to wait while that is stopped.
+    if (embedded !== null && host.paused !== null) return void ring.time.after(100, end);
     service[count] -= 1;
     pacemaker?.noteConfiguration();
     embedded?.reconfigure();
     cluster?.resources.catchUp();
   };
+  return end;
 }
 
 const only = (ticket: string | null): Ailment => (ticket === null ? {} : { ticket });

@@ -40,11 +40,12 @@ export function createExcuses(scene: CheckScene, runs: ServiceRuns): Excuses {
   const unenforced = createUnenforcedLeases(scene);
   const delays = createPacemakerDelays(scene);
   const journals = createLostJournals(scene);
-  /** A site that still runs the service says so every `timeout`, and each message counts for at least a lease. */
+  /** A site that still runs the service says so every `timeout`. Each message counts for a lease, from its first try. */
   const wasSilent = ({ site, ticket }: ServiceRun, { silentMs }: ServiceRun): boolean =>
     valuesIn(plan, ticket).some(
-      ({ expireMs, timeoutMs }) =>
-        (silentMs.get(site.name) ?? Infinity) >= expireMs * (1 - drift) - timeoutMs * (1 + drift),
+      ({ expireMs, timeoutMs, retries }) =>
+        (silentMs.get(site.name) ?? Infinity) >=
+        expireMs * (1 - drift) - (retries + 1) * timeoutMs * (1 + drift),
     );
   const hasFailed = ({ site, ticket, stop }: ServiceRun): boolean =>
     stop !== null && (site.hasStopFailed(ticket) || nowMs() > stop.beganAtMs + stop.timeoutMs);

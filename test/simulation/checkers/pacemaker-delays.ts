@@ -27,6 +27,8 @@ interface StopChange {
   readonly atMs: number;
   /** Another fault was in force before a quorum had acknowledged the change. */
   isHindered: boolean;
+  /** The site has sent a heartbeat since; before that, every ack is a late one. */
+  isAnnounced: boolean;
   /** By ticket: the members that have acknowledged a heartbeat since the daemon could know. */
   readonly acks: Map<string, Set<string>>;
 }
@@ -40,7 +42,12 @@ export function createPacemakerDelays({ plan, hosts, nowMs }: CheckScene): Pacem
   const onFault = ({ item, isOver }: Extract<Observation, { kind: 'fault' }>): void => {
     if (isStopChange(item)) {
       if (sites.has(item.host) && !isOver)
-        changes.set(item.host, { atMs: nowMs(), isHindered: faults > 0, acks: new Map() });
+        changes.set(item.host, {
+          atMs: nowMs(),
+          isHindered: faults > 0,
+          isAnnounced: false,
+          acks: new Map(),
+        });
       return;
     }
     faults += isOver ? -1 : 1;
@@ -52,7 +59,7 @@ export function createPacemakerDelays({ plan, hosts, nowMs }: CheckScene): Pacem
   };
   const onAck = ({ host, from, message }: Extract<Observation, { kind: 'arrived' }>): void => {
     const change = changes.get(host);
-    if (change === undefined || nowMs() < change.atMs + NOTICE_MS) return;
+    if (change?.isAnnounced !== true || nowMs() < change.atMs + NOTICE_MS) return;
     if (message.command !== 'ack' || message.request !== 'heartbeat') return;
     change.acks.set(message.ticket, (change.acks.get(message.ticket) ?? new Set()).add(from));
   };
@@ -60,6 +67,10 @@ export function createPacemakerDelays({ plan, hosts, nowMs }: CheckScene): Pacem
     observe: (seen) => {
       if (seen.kind === 'fault') onFault(seen);
       else if (seen.kind === 'arrived') onAck(seen);
+      else if (seen.kind === 'sent' && seen.message.command === 'heartbeat') {
+        const change = changes.get(seen.host);
+        if (change !== undefined) change.isAnnounced = true;
+      }
     },
     busyMs: ({ site, stop }) => {
       const atMs = stop?.beganAtMs ?? nowMs();

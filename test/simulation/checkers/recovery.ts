@@ -114,6 +114,17 @@ export const recovery: CheckerKind = {
         });
       }
     };
+    /** A cluster is slow until the writes that it has taken meanwhile have ended. */
+    const endFault = (item: PlanItem): void => {
+      const slow = hosts.filter(({ name }) => item.kind === 'slow-commits' && item.host === name);
+      const ends = slow.flatMap((host) => tickets.map(({ name }) => host.busyUntilMs(name)));
+      const leftMs = Math.max(...ends) - nowMs();
+      if (leftMs <= 0) return void faults.delete(item);
+      after(leftMs, () => {
+        faults.delete(item);
+        noteChange();
+      });
+    };
     /** The wait for a silent site counts from its last message, which a network fault may have delayed. */
     const noteDelay = (seen: Observation): void => {
       if (seen.kind === 'sent' && [...faults].some(({ kind }) => kind === 'weather'))
@@ -128,7 +139,7 @@ export const recovery: CheckerKind = {
         if (seen.kind === 'asked' && seen.verb === 'revoke') informed.get(seen.ticket)?.clear();
         if (seen.kind === 'sent' && isOfLease(seen.message))
           informed.get(seen.message.ticket)?.add(seen.host);
-        if (seen.kind === 'fault' && seen.isOver) faults.delete(seen.item);
+        if (seen.kind === 'fault' && seen.isOver) endFault(seen.item);
         else if (seen.kind === 'fault') faults.add(seen.item);
         pauses.observe(seen);
         noteDelay(seen);

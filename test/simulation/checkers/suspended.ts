@@ -140,7 +140,7 @@ export function createSuspensions(
   };
 }
 
-/** It names another holder, or is a revoke. Who asks for votes, or has given one, knows of no other holder yet. */
+/** It names another holder, or is a revoke. Votes and their requests name no holder yet, and a status request only asks. */
 const isNews = ({ command, leader }: RingMessage, self: number): boolean =>
   command === 'revoke' ||
-  (leader !== null && leader !== self && command !== 'req-vote' && command !== 'vote-for');
+  (leader !== null && leader !== self && !['req-vote', 'vote-for', 'status'].includes(command));

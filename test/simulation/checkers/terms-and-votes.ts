@@ -34,6 +34,7 @@ export const termsAndVotes: CheckerKind = {
     const votes = new Map<string, Vote>();
     /** Votes of before a loss of memory: what is left of a damaged journal may still have them. */
     const earlier = new Map<string, Vote>();
+    const revoked = new Set<string>();
     const forgotten = createForgottenVotes(scene);
     const nameOf = (id: number): string =>
       hosts.find(({ memberId }) => memberId === id)?.name ?? String(id);
@@ -92,6 +93,8 @@ export const termsAndVotes: CheckerKind = {
       const { ticket, term, result, leader } = message;
       // R18: members that have another list since may know too little of that leader's.
       if (result !== 'term-still-valid' || leader !== null || isRingChanging) return;
+      // A late heartbeat of a holder whose ticket was revoked since deserves no ack.
+      if (revoked.has(`${ticket} ${String(term)}`)) return;
       // It is refused for a later term, in which nobody has asked this member.
       if ((terms.get(`${to} ${ticket}`) ?? 0) > term) return;
       const vote = votes.get(`${host} ${ticket} ${String(term)}`);
@@ -106,6 +109,7 @@ export const termsAndVotes: CheckerKind = {
       const { command, leader, from, request, ticket } = message;
       if (manual.has(ticket)) return;
       if (BINDING.has(command)) noteTerm(host, message);
+      if (command === 'revoke') revoked.add(`${ticket} ${String(message.term)}`);
       judgeForm(host, message);
       // Who leads a term has voted for itself in it (R4, R16).
       if (command === 'req-vote' || command === 'heartbeat' || command === 'update')

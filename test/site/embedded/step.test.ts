@@ -544,14 +544,6 @@ describe('a clone that asks for notifications', () => {
     expect(host.calls).toEqual(['demote pg', 'notify pg']);
   });
 
-  it('is promoted again after the recovery from a failed promote', () => {
-    const host = boot(site(true), { answers: { 'promote pg': 1 }, hanging: ['stop pg'] });
-    commit(host, 'T', true);
-    host.answers.clear();
-    finish(host, 'stop pg');
-    expect(viewOf(host, 'pg')).toMatchObject({ role: 'promoted', isFailed: false });
-  });
-
   it('goes on whatever the agent answers', () => {
     const host = boot(site(true), { answers: { 'notify pg': 1 } });
     commit(host, 'T', true);

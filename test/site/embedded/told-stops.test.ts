@@ -186,3 +186,11 @@ describe('the declared time is enough', () => {
     expect(host.words.at(-1)).toMatchObject({ actAt: after(lostAt, 20_000) });
   });
 });
+
+it('a resource is promoted again after the recovery from a failed promote', () => {
+  const host = boot(database(), { answers: { 'promote db': 1 }, hanging: ['stop db'] });
+  commit(host, 'T', true);
+  host.answers.clear();
+  finish(host, 'stop db');
+  expect(host.calls.slice(-3)).toEqual(['stop db', 'start db', 'promote db']);
+});

@@ -273,7 +273,7 @@ function settle(walk: Walk): void {
     loseWith(walk);
   }
   if (walk.role > rsc.role) rsc.role = walk.role;
-  if (isActive && leavesRoleInDoubt(walk)) rsc.isRoleInDoubt = true;
+  noteDoubtfulRole(walk);
   // Fencing will clear all failures on the node.
   if (node.isUnclean) walk.onFail = 'ignore';
   if (walk.hasLeft) rsc.leftOn.push(node);
@@ -291,10 +291,11 @@ function settle(walk: Walk): void {
 }
 
 /** A failed stop counts too, because it replaces the record of a failed demote. */
-const leavesRoleInDoubt = ({ lastFailure, onFail }: Walk): boolean =>
-  lastFailure !== null &&
-  onFail !== 'ignore' &&
-  (lastFailure.operation === 'demote' || lastFailure.operation === 'stop' || isProbe(lastFailure));
+function noteDoubtfulRole({ rsc, role, lastFailure, onFail }: Walk): void {
+  if (lastFailure === null || onFail === 'ignore' || !isActiveRole(role)) return;
+  const { operation } = lastFailure;
+  rsc.isRoleInDoubt ||= operation === 'demote' || operation === 'stop' || isProbe(lastFailure);
+}
 
 /** Has a lost node fenced on which the resource may still run. A guest node's machine is restarted even without fencing. */
 function loseWith({ run, rsc, node }: Walk): void {

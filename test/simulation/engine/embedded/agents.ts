@@ -13,8 +13,11 @@ import type { ResourceState } from '../resources.ts';
 import { resourceOf, stepsOf, ticketOf } from './site-document.ts';
 
 export interface Agents {
-  /** `done` is never called within this call. */
-  readonly run: (operation: AgentOperation, done: (outcome: OperationOutcome) => void) => void;
+  /** `done` is never called within this call. Returns what cancels the agent. */
+  readonly run: (
+    operation: AgentOperation,
+    done: (outcome: OperationOutcome) => void,
+  ) => () => void;
   readonly state: (ticket: string) => ResourceState;
   /** A demote or stop has failed or timed out, and the service has not stopped since. */
   readonly hasFailed: (ticket: string) => boolean;
@@ -49,7 +52,7 @@ interface Service {
 
 interface Agent {
   readonly end: (code: number) => void;
-  /** It has timed out while it waited for a stop, so it starts nothing afterwards. */
+  /** It has timed out or was cancelled while it waited for a stop, so it starts nothing afterwards. */
   readonly isKilled: () => boolean;
 }
 
@@ -132,6 +135,7 @@ export function createAgents({ time, settings, onChange, onLowered }: AgentsScen
         time.after(timeoutMs, () => {
           end('timeout', OCF.generic);
         });
+      return () => end('cancelled', OCF.generic);
     },
     state: (ticket) => serviceOf(ticket).state,
     hasFailed: (ticket) => serviceOf(ticket).hasFailed,

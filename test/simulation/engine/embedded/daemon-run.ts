@@ -57,6 +57,7 @@ export function runEmbedded(
   const commits = new Map<number, (outcomes: readonly CommitOutcome[]) => void>();
   const attributes = new Map<number, (failure: Problem | null) => void>();
   const listeners: EmbeddedRun['listeners'] = { stops: () => undefined, givingUp: () => undefined };
+  const cancels = new Map<number, () => void>();
   let requests = 0;
   const moment = (): Moment => ({ now: clock.now(), epochMs: Math.floor(clock.epochMs()) });
   const later = (call: () => void): void =>
@@ -79,6 +80,13 @@ export function runEmbedded(
     for (const effect of result.effects) execute(effect);
     clock.setAlarm(nextWakeAt(state, moment()), wake);
   };
+  const runAgent = ({ callId, operation }: Extract<EmbeddedEffect, { kind: 'run' }>): void => {
+    const cancel = agents.run(operation, (outcome) => {
+      cancels.delete(callId);
+      send({ kind: 'operation-ended', callId, outcome });
+    });
+    cancels.set(callId, cancel);
+  };
   const execute = (effect: EmbeddedEffect): void => {
     switch (effect.kind) {
       case 'write':
@@ -86,9 +94,9 @@ export function runEmbedded(
           send({ kind: 'written', revision: effect.revision, failure });
         });
       case 'run':
-        return agents.run(effect.operation, (outcome) => {
-          send({ kind: 'operation-ended', callId: effect.callId, outcome });
-        });
+        return runAgent(effect);
+      case 'cancel':
+        return cancels.get(effect.callId)?.();
       case 'tell-guard':
         return guard.hear(effect.words);
       case 'settle-commit':
@@ -108,7 +116,7 @@ export function runEmbedded(
         // Traces show what went wrong in the cluster, but scenarios record the ring's own messages only.
         if (effect.event.level !== 'info') log.write({ ...effect.event, level: 'debug' });
         return;
-      // The site has no monitors to cancel, no fencing and no alert agents, and nobody reads its reports.
+      // The site has no fencing and no alert agents, and nobody reads its reports.
       default:
     }
   };

@@ -57,7 +57,7 @@ export function createGuard(host: () => Host, agents: Agents): Guard {
     const runInOrder = ([first, ...rest]: readonly AgentOperation[], isStopped: boolean): void => {
       if (boot !== boots) return;
       if (first !== undefined)
-        return agents.run(first, ({ status, returnCode }) => {
+        return void agents.run(first, ({ status, returnCode }) => {
           runInOrder(rest, status === 'done' && returnCode === 0);
         });
       memory = afterActing(memory, ticket, { actedFor: pending.actAt, isStopped });
