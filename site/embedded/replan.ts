@@ -4,6 +4,8 @@ import { historyOf, nodeStateOf } from '../../core/cluster/cib/query.ts';
 import type { Cib } from '../../core/cluster/cib/model.ts';
 import { withoutLastFailure, withoutOperation } from '../../core/cluster/cib/patch-history.ts';
 import type { Action, Transition } from '../../core/cluster/scheduler/host-plan.ts';
+import { failureTimeoutS } from '../../core/cluster/scheduler/history/fail-counts.ts';
+import { sceneOf } from '../../core/cluster/scheduler/host-state.ts';
 import { schedule } from '../../core/cluster/scheduler/plan-host.ts';
 import type { Member } from '../../core/cluster/scheduler/host-primitives.ts';
 import {
@@ -182,16 +184,25 @@ function forgetFailures(turn: Turn, resources: readonly string[]): void {
       withFailuresCleared(withoutLastFailure(document, node, resource), at, resource),
     turn.state.document,
   );
+  const unproven = resources.filter((resource) => hasExpiredStop(turn, resource));
   changeStatus(turn, forgotten);
-  for (const resource of resources) {
-    rereadResource(turn, resource);
-    // An expired failure says nothing about the state, so only a probe can show that the resource has stopped.
-    const last = historyOf(cib, node.name, resource)?.operations.findLast(
-      (one) => one.intervalMs === 0,
-    );
-    const isDown = last?.operation === 'stop' || last?.operation === 'demote';
-    if (isDown && last.returnCode !== OCF.success) cleanUp(turn, resource);
-  }
+  for (const resource of resources) rereadResource(turn, resource);
+  for (const resource of unproven) cleanUp(turn, resource);
+}
+
+/**
+ * The scheduler ignores a failed stop or demote after `failure-timeout`, so only a probe can show the state. Failures are
+ * also forgotten when a resource is changed or deleted; a new try would then be repeated without any pause.
+ */
+function hasExpiredStop({ state, moment }: Turn, resource: string): boolean {
+  const operations = historyOf(state.cib, state.node.name, resource)?.operations;
+  const last = operations?.findLast(({ intervalMs }) => intervalMs === 0);
+  const isDown = last?.operation === 'stop' || last?.operation === 'demote';
+  if (!isDown || last.returnCode === OCF.success) return false;
+  const { run, resources } = sceneOf(state.cib, scheduleContextOf(state, moment.epochMs));
+  const rsc = resources.get(resource);
+  const timeoutS = rsc === undefined ? 0 : failureTimeoutS(run, rsc);
+  return timeoutS > 0 && (last.lastChangeEpochS ?? 0) + timeoutS <= run.nowEpochS;
 }
 
 /** The scheduler probes only configured resources. A deleted one needs a probe after a cleanup, too. */
