@@ -35,6 +35,7 @@ export async function observe(
   asked: { readonly lines: readonly string[]; readonly requests: readonly string[] },
 ): Promise<Observed> {
   await untilReported(ring, dist);
+  await untilStarted(ring, dist);
   const own = (line: string): Line =>
     line.replaceAll('@api-port@', String(ring.ports.api)).split(' ');
   // Lines before it have stopped and started what it restarts.
@@ -87,6 +88,19 @@ const untilReported = (ring: OpenedRing, dist: string): Promise<boolean> => {
     async () =>
       (await answersTo(ring, dist, lines)).every(
         ({ out }) => out.includes('"version": "') && !out.includes('"version": null'),
+      ),
+    { timeoutMs: 120_000, everyMs: 500 },
+  );
+};
+
+/** `geo simulate` reads `cib.xml`, which gets the results of probes and starts with a delay. */
+const untilStarted = (ring: OpenedRing, dist: string): Promise<boolean> => {
+  const line = 'geo simulate -c ./ring.conf --ticket-revoke ticket-a --output-format json';
+  return waitUntil(
+    'cib.xml to show the resources of ticket-a as running',
+    async () =>
+      (await answersTo(ring, dist, [line.split(' ')])).every(
+        ({ out }) => out.includes('"from": "') && !out.includes('"from": null'),
       ),
     { timeoutMs: 120_000, everyMs: 500 },
   );
