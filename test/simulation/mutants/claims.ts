@@ -221,8 +221,9 @@ const editOf = ([file, find, replace]: Change): Edit => ({
   replace,
 });
 
-/** What it takes to lose a memory and be asked for a vote is rare in seeds drawn freely. */
+/** What these mutants need is rare in seeds drawn freely: a lost memory, or a voter in a later term than the holder. */
 const themes: Readonly<Record<string, string>> = {
+  'a lease rests on the own promise': 'halves-of-four',
   'a leader has all its memory': 'asked-without-memory',
   'a member that may have forgotten a promise does not vote': 'asked-without-memory',
 };
