@@ -5,6 +5,13 @@ import type { SiteSight } from '../../../../core/ring/move/model.ts';
 import { obstacleText, planMove } from '../../../../core/ring/move/plan.ts';
 import { order } from './played-ring.ts';
 
+const ring = {
+  holder: { kind: 'site', address: 'A', term: 1 },
+  timing: { expireMs: 10_000, acquireAfterMs: 0 },
+  quorum: 2,
+  others: [],
+} as const;
+
 const siteWith = (state: 'started' | 'stopped', ...ids: readonly string[]): SiteSight => {
   const resources = ids.map((id) => ({ id, state, reason: '' }));
   const ticket = { ticket: 't', isHeldHere: state === 'started', waitingFor: [], obstacles: [] };
@@ -15,10 +22,7 @@ test('what the target has not tied to the ticket is named, and in nobody’s way
   const plan = planMove(order, {
     from: siteWith('started', 'web', 'other'),
     to: siteWith('stopped', 'web'),
-    holder: { kind: 'site', address: 'A', term: 1 },
-    timing: { expireMs: 10_000, acquireAfterMs: 0 },
-    quorum: 2,
-    others: [],
+    ...ring,
   });
   expect(plan).toMatchObject({ stops: ['web', 'other'], starts: ['web'], lacking: ['other'] });
   expect(plan.obstacles).toEqual([]);
@@ -30,10 +34,7 @@ test('a handler that was not tried at the target is named, with what allows it',
   const { unknown, obstacles } = planMove(order, {
     from: siteWith('started', 'web'),
     to: ticket === null ? to : { kind: 'report', ticket },
-    holder: { kind: 'site', address: 'A', term: 1 },
-    timing: { expireMs: 10_000, acquireAfterMs: 0 },
-    quorum: 2,
-    others: [],
+    ...ring,
   });
   expect(obstacles).toEqual([]);
   expect(unknown).toEqual([
@@ -48,10 +49,7 @@ test('what may go wrong at the target later is told, and in nobody’s way', () 
   const plan = planMove(order, {
     from: siteWith('started', 'web'),
     to: to.kind === 'report' ? { ...to, ticket: { ...to.ticket, warnings } } : to,
-    holder: { kind: 'site', address: 'A', term: 1 },
-    timing: { expireMs: 10_000, acquireAfterMs: 0 },
-    quorum: 2,
-    others: [],
+    ...ring,
   });
   expect(plan).toMatchObject({ obstacles: [], warnings: ['web may need 60s to stop'] });
 });
@@ -67,10 +65,7 @@ test('what home neither stops nor may leave running keeps the ticket there, what
     const seen = {
       from: { kind: 'report', ticket },
       to: siteWith('stopped', 'web'),
-      holder: { kind: 'site', address: 'A', term: 1 },
-      timing: { expireMs: 10_000, acquireAfterMs: 0 },
-      quorum: 2,
-      others: [],
+      ...ring,
     } as const;
     return planMove({ ...order, isForced: true }, seen).obstacles;
   };
@@ -96,10 +91,7 @@ test('a third site that still stops the service is waited for before anything st
   const plan = planMove(order, {
     from: siteWith('started', 'web'),
     to: to.kind === 'report' ? { ...to, ticket: { ...to.ticket, startWait } } : to,
-    holder: { kind: 'site', address: 'A', term: 1 },
-    timing: { expireMs: 10_000, acquireAfterMs: 0 },
-    quorum: 2,
-    others: [],
+    ...ring,
   });
   expect(plan).toMatchObject({ obstacles: [], waits: ['C is still stopping the service'] });
 });
@@ -135,10 +127,7 @@ test('a resource that is blocked at the holder prevents the move before anything
   const { obstacles } = planMove(order, {
     from: { kind: 'report', ticket },
     to: siteWith('stopped', 'db'),
-    holder: { kind: 'site', address: 'A', term: 1 },
-    timing: { expireMs: 10_000, acquireAfterMs: 0 },
-    quorum: 2,
-    others: [],
+    ...ring,
   });
   expect(obstacleText(obstacles)).toBe(
     'A cannot stop db; fix that, then run on A: geo resource cleanup',
