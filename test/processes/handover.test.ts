@@ -25,6 +25,8 @@ vi.setConfig({ maxConcurrency: 3, testTimeout: LIMIT_MS });
 
 const stop = { takesMs: 0, timeoutMs: 2000 };
 const lease = { expireMs: 5000, renewalMs: 1250, timeoutMs: 300, stops: [stop, stop] };
+/** Stops only after 4 s without a renewal. With `lease`, a busy machine that delays one renewal by 1.2 s stops the service. */
+const patientLease = { ...lease, expireMs: 8000, timeoutMs: 1000 };
 /** Leaves a daemon time to start again on a busy machine before its guard stops the service. */
 const longLease = { ...lease, expireMs: 60_000 };
 
@@ -162,7 +164,7 @@ describeWith(needs, 'the service keeps running with the same fencing token', () 
     () =>
       play(
         routine(async ({ ring, holder, other, arbitrator }) => {
-          const { expireMs, renewalMs } = lease;
+          const { expireMs, renewalMs } = patientLease;
           for (const member of [other, arbitrator]) {
             await member.host.cutOff();
             await untilRenewed(ring, holder, (2 * expireMs) / renewalMs);
@@ -171,7 +173,7 @@ describeWith(needs, 'the service keeps running with the same fencing token', () 
             await untilRenewed(ring, holder);
           }
         }),
-        lease,
+        patientLease,
       ),
   );
 

@@ -99,8 +99,8 @@ const untilStarted = (ring: OpenedRing, dist: string): Promise<boolean> => {
   return waitUntil(
     'cib.xml to show the resources of ticket-a as running',
     async () =>
-      (await answersTo(ring, dist, [line.split(' ')])).every(
-        ({ out }) => out.includes('"from": "') && !out.includes('"from": null'),
+      (await answersTo(ring, dist, [line.split(' ')])).every(({ out }) =>
+        out.includes('"from": "'),
       ),
     { timeoutMs: 120_000, everyMs: 500 },
   );

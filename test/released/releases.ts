@@ -22,12 +22,22 @@ export const entriesOf = (release: string, name: 'lines' | 'ring'): readonly Ent
     documents: readOf(release, name === 'lines' ? 'documents.txt' : 'ring-documents.txt'),
   });
 
+/**
+ * Fields that the releases declare as nullable, but that were never null while they were recorded. `geo simulate` has no `from`
+ * and no `reason` for a start, which it shows while the interrupted move of the stored ring is being finished.
+ */
+const NULL_AT_TIMES: Readonly<Record<string, readonly string[]>> = {
+  'geo simulate': ['from', 'reason'],
+};
+
 /** What a script would trip over; one text for each line that has changed. */
 export function lossesIn(released: readonly Entry[], today: readonly Facts[]): readonly string[] {
   const nullable = nullableIn(released.flatMap(({ document }) => document ?? []));
   return released.flatMap((entry, index) => {
     const now = today[index];
-    const found = now === undefined ? ['not asked'] : lossesOf(entry, now, nullable);
+    const more = NULL_AT_TIMES[entry.line.slice(0, 2).join(' ')] ?? [];
+    const found =
+      now === undefined ? ['not asked'] : lossesOf(entry, now, new Set([...nullable, ...more]));
     return found.length === 0 ? [] : [`${entry.line.join(' ')}: ${found.join('; ')}`];
   });
 }

@@ -40,8 +40,10 @@ import { assumeLease, assumedOverrunMs, lastLedTerm, pausedBy } from './gate.ts'
 import { REASON_TEXTS } from './reason-text.ts';
 import { excludedBecause, jitterMs, planFailover } from './election-times.ts';
 
-/** A booth leader may count its lease up to 1 s longer than its followers do. */
-export const STRICT_MARGIN_MS = 1000;
+/** An election beside booth takes longer, because a booth leader may count its lease up to 1 s longer than its followers do. */
+export const longestElectionMs = ({ timeoutMs }: TicketContext['config']): number =>
+  timeoutMs + Math.min(timeoutMs, 1000);
+
 const RETRY_MS_MIN = 100;
 /** Without a quorum the wait between elections doubles, up to 8 times the first one. */
 const BACK_OFF_DOUBLINGS_MAX = 4;
@@ -117,8 +119,7 @@ function startElection(turn: Turn, reason: Reason): void {
   const { state, context } = turn;
   const { now, config, self } = context;
   const term = nextTerm(state, self.id);
-  const extraMs = isWholeRingMarked(context) ? 0 : STRICT_MARGIN_MS;
-  const endsAt = after(now, config.timeoutMs + Math.min(extraMs, config.timeoutMs));
+  const spanMs = isWholeRingMarked(context) ? config.timeoutMs : longestElectionMs(config);
   change(turn, {
     role: 'candidate',
     term,
@@ -129,7 +130,7 @@ function startElection(turn: Turn, reason: Reason): void {
       term,
       reason,
       startedAt: now,
-      endsAt,
+      endsAt: after(now, spanMs),
       resendAt: after(now, Math.ceil(config.timeoutMs / 2)),
       votes: [{ voter: self.id, candidate: self.id, isSure: !state.isUnconfirmed }],
       refusals: [],

@@ -207,8 +207,10 @@ export function assumedOverrunMs(gate: Gate, { config }: Pick<Scene, 'config'>):
 
 /** When the service has stopped at that site; -Infinity: there is nothing to wait for. */
 function endOf(one: Declaration, { gate, grantRequest }: TicketState, scene: Scene): number {
-  if (one.site === scene.self.id || one.state === 'stopped' || one.term < gate.clearedTerm)
-    return -Infinity;
+  if (one.site === scene.self.id || one.state === 'stopped') return -Infinity;
+  // A later start has waited for this declaration, or was forced past it. Only a site that says it still stops may have outlasted that.
+  if (one.term < gate.clearedTerm)
+    return one.state === 'stopping' || one.state === 'stuck' ? one.until : -Infinity;
   if (one.state !== 'assumed') return one.overrunMs === Infinity ? Infinity : one.until;
   // A move has watched the stops of a site that cannot report them itself.
   if (grantRequest?.isHandedOver === true) return -Infinity;
@@ -229,12 +231,8 @@ export interface GateWait {
 /** What this site would have to wait for before it starts the service; null: nothing. */
 export function waitAtGate(state: TicketState, scene: Scene): GateWait | null {
   const { gate, round, grantRequest } = state;
-  // A site that still stops has only answered when it knows of the last start: before, its declaration has no effect.
-  const isOutdated = ({ state: said, term }: Declaration): boolean =>
-    (said === 'stopping' || said === 'stuck') && term < gate.clearedTerm;
-  const unaware = gate.declarations.filter(isOutdated).map(({ site }) => site);
   const hasAnswered = ({ role, id }: RingMember): boolean =>
-    role !== 'site' || (round?.acked.includes(id) === true && !unaware.includes(id));
+    role !== 'site' || round?.acked.includes(id) === true;
   const isKnown = grantRequest?.isHandedOver === true || scene.members.every(hasAnswered);
   let end = isKnown ? -Infinity : unnamedEnd(gate, scene);
   let by: Declaration | null = null;

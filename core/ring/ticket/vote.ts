@@ -16,7 +16,7 @@ import {
   send,
   tell,
 } from './turn.ts';
-import { STRICT_MARGIN_MS, abandonElection } from './election.ts';
+import { abandonElection, longestElectionMs } from './election.ts';
 import { planFailover } from './election-times.ts';
 import type { PeerMessage } from './input.ts';
 import { mustNotHelp } from './lost-journal.ts';
@@ -99,7 +99,7 @@ function standBack(turn: Turn): void {
   const reason = election?.reason ?? plannedElection?.reason ?? null;
   if (election !== null && grantRequest !== null) answer(turn, grantRequest.id, 'more', false);
   abandonElection(turn);
-  const at = after(now, 2 * config.timeoutMs + Math.min(config.timeoutMs, STRICT_MARGIN_MS));
+  const at = after(now, longestElectionMs(config) + config.timeoutMs);
   change(turn, { isTermContested: true, plannedElection: reason === null ? null : { at, reason } });
   if (reason === null) planFailover(turn);
 }

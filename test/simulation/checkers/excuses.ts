@@ -43,9 +43,8 @@ export function createExcuses(scene: CheckScene, runs: ServiceRuns): Excuses {
   /** A site that still runs the service says so every `timeout`. Each message counts for a lease, from its first try. */
   const wasSilent = ({ site, ticket }: ServiceRun, { silentMs }: ServiceRun): boolean =>
     valuesIn(plan, ticket).some(
-      ({ expireMs, timeoutMs, retries }) =>
-        (silentMs.get(site.name) ?? Infinity) >=
-        expireMs * (1 - drift) - (retries + 1) * timeoutMs * (1 + drift),
+      ({ expireMs, timeoutMs }) =>
+        (silentMs.get(site.name) ?? Infinity) >= expireMs * (1 - drift) - timeoutMs * (1 + drift),
     );
   const hasFailed = ({ site, ticket, stop }: ServiceRun): boolean =>
     stop !== null && (site.hasStopFailed(ticket) || nowMs() > stop.beganAtMs + stop.timeoutMs);

@@ -23,6 +23,17 @@ export function createServiceRuns({ hosts, nowMs }: CheckScene): ServiceRuns {
   const sites = new Map(hosts.filter(({ isSite }) => isSite).map((site) => [site.name, site]));
   const runs = new Map<string, readonly ServiceRun[]>();
   const sentAtMs = new WeakMap<RingMessage, number>();
+  /** By sender and ticket: the newest heartbeat. Its repetitions keep the number, and count from the first try, as the lease does. */
+  const rounds = new Map<string, { readonly nonce: number; readonly sentAtMs: number }>();
+  const onSent = ({ host, message }: Extract<Observation, { kind: 'sent' }>): void => {
+    if (message.command !== 'heartbeat') return void sentAtMs.set(message, nowMs());
+    const key = `${host} ${message.ticket}`;
+    const last = rounds.get(key);
+    const round =
+      last?.nonce === message.options ? last : { nonce: message.options, sentAtMs: nowMs() };
+    rounds.set(key, round);
+    sentAtMs.set(message, round.sentAtMs);
+  };
   /** By receiver and ticket: when each site sent the newest message that has arrived. */
   const heard = new Map<string, Map<string, number>>();
   const silences = new Map<string, ReadonlyMap<string, number>>();
@@ -53,7 +64,7 @@ export function createServiceRuns({ hosts, nowMs }: CheckScene): ServiceRuns {
   return {
     of,
     observe: (seen) => {
-      if (seen.kind === 'sent' && sites.has(seen.host)) sentAtMs.set(seen.message, nowMs());
+      if (seen.kind === 'sent' && sites.has(seen.host)) onSent(seen);
       else if (seen.kind === 'arrived') onArrival(seen);
       else if (seen.kind === 'resource') onResource(seen);
       else if (seen.kind === 'granting') {

@@ -15,7 +15,7 @@ const within = (faults: number, ...kinds: FaultKind[]): Search => ({ faults, kin
 const along = (...script: string[]): Search => ({ faults: script.length, script });
 
 const HEARD_UNTIL = 'const heard = { until: after(context.now, leftMs),';
-const NO_WAIT = "one.state === 'stopped' || one.term < gate.clearedTerm";
+const NO_WAIT = "one.site === scene.self.id || one.state === 'stopped'";
 
 const mutants: readonly (Pick<Mutant, 'name' | 'recreates' | 'edits'> & { search: Search })[] = [
   {
@@ -57,7 +57,7 @@ const mutants: readonly (Pick<Mutant, 'name' | 'recreates' | 'edits'> & { search
   {
     name: 'gate-clears-its-own-term',
     recreates: 'a holder that starts the service also cancels its own declaration',
-    edits: [edit('gate', NO_WAIT, "one.state === 'stopped' || one.term <= gate.clearedTerm")],
+    edits: [edit('gate', 'one.term < gate.clearedTerm', 'one.term <= gate.clearedTerm')],
     search: within(1, 'cut'),
   },
   {
