@@ -27,7 +27,7 @@ const programs = {
   'geobooth-site': 'site/main.ts',
   'geobooth-guard': 'site/guard/main.ts',
   'geobooth-look': 'site/look.ts',
-  'geobooth-forecast': 'test/simulation/own-ring/main.ts',
+  'geobooth-forecast': 'site/simulation/main.ts',
   'geobooth-arbitrator': 'arbitrator/main.ts',
   demo: 'test/demo/main.ts',
   bench: 'test/bench/main.ts',
@@ -292,7 +292,7 @@ for (const file of ['page.html', 'page.css', 'icon.svg'])
 const writer = join(outDir, 'manual-writer.js');
 await build({
   ...settings,
-  entryPoints: ['core/cli/geo/command/write-manual-pages.ts'],
+  entryPoints: ['core/cli/geo/manual/write-manual-pages.ts'],
   outfile: writer,
 });
 const written = spawnSync(process.execPath, [writer, join(outDir, 'man')], { timeout: 60_000 });
@@ -311,7 +311,12 @@ const line = `\n${'-'.repeat(72)}\n\n`;
 await writeFile(join(outDir, 'licenses-of-modules.txt'), (await Promise.all(licences)).join(line));
 await writeFile(join(outDir, 'package.json'), '{ "type": "commonjs" }\n');
 // Links to files become files.
-for (const source of ['site/agents', 'site/agent-tools', 'site/handlers', 'core/host/alerts']) {
+for (const source of [
+  'site/agents',
+  'site/agent-tools',
+  'site/handlers',
+  'core/packaging/alerts',
+]) {
   const folder = basename(source);
   if (!existsSync(source)) continue;
   await mkdir(join(outDir, folder), { recursive: true });
@@ -322,7 +327,7 @@ for (const source of ['site/agents', 'site/agent-tools', 'site/handlers', 'core/
   }
 }
 for (const folder of ['units', 'monitoring'])
-  await cp(join('core/host', folder), join(outDir, folder), { recursive: true });
+  await cp(join('core/packaging', folder), join(outDir, folder), { recursive: true });
 // Two renames: programs that are started meanwhile, a guard for instance, are there.
 const old = `${target}.old-${process.pid}`;
 if (existsSync(target)) await rename(target, old);

@@ -26,8 +26,10 @@ const code = tracked.filter((path) => /\.m?tsx?$/.test(path));
 interface ImportBorders {
   readonly pure: readonly string[];
   readonly imports: Readonly<Record<string, readonly string[]>>;
+  /** The entries of `core/cli/geo`, lowest first. */
+  readonly geoLayers: readonly string[];
 }
-const { pure, imports } = JSON.parse(read('test/import-borders.json')) as ImportBorders;
+const { pure, imports, geoLayers } = JSON.parse(read('test/import-borders.json')) as ImportBorders;
 
 const isIn = (path: string, place: string): boolean =>
   path === place || path.startsWith(`${place}/`);
@@ -68,6 +70,22 @@ describe('imports', () => {
         .filter((target) => ![room, ...allowed].some((folder) => isIn(target, folder)))
         .map((target) => `${path} imports ${target}`);
     });
+    expect(wrong).toEqual([]);
+  });
+
+  test('the folders of geo import only folders below them', () => {
+    const layerOf = (path: string): number => geoLayers.indexOf(path.split('/')[3] ?? '');
+    const isOfGeo = (path: string): boolean => isIn(path, 'core/cli/geo');
+    const wrong = sources
+      .filter(isOfGeo)
+      .flatMap((path) =>
+        (graph.get(path) ?? [])
+          .filter(
+            (target) =>
+              isOfGeo(target) && !(layerOf(target) >= 0 && layerOf(target) <= layerOf(path)),
+          )
+          .map((target) => `${path} imports ${target}`),
+      );
     expect(wrong).toEqual([]);
   });
 
@@ -122,7 +140,7 @@ describe('the tree', () => {
     const allowed = new Set(
       (
         'package.json package-lock.json tsconfig.json oxlint.config.mjs esbuild.config.mjs ' +
-        'vitest.config.mts README.md CHANGELOG.md LICENSE core site arbitrator test'
+        'vitest.config.mts README.md CHANGELOG.md LICENSE core site arbitrator docs test'
       ).split(' '),
     );
     expect([...top].filter((name) => !name.startsWith('.') && !allowed.has(name))).toEqual([]);
@@ -215,7 +233,7 @@ describe('pages', () => {
 
   test('the README links to every page of the manual', () => {
     const linked = linksOf('README.md').map(({ path }) => path);
-    const manual = pages.filter((page) => page.startsWith('core/manual/'));
+    const manual = pages.filter((page) => page.startsWith('docs/'));
     expect(manual.length).toBeGreaterThan(5);
     expect(manual.filter((page) => !linked.includes(page))).toEqual([]);
   });

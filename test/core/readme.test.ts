@@ -1,6 +1,6 @@
 /**
  * The manual says what the programs do. Tables that exist in the sources are compared with the
- * pages of core/manual, byte for byte; run with UPDATE=1 to write them anew. What the pages say in
+ * pages of docs, byte for byte; run with UPDATE=1 to write them anew. What the pages say in
  * their own words is compared by the names they must have.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { standings, troubles } from '../../core/ring/view/named-state.ts';
 import { routes } from '../../core/api/routes.ts';
-import { boothCommands } from '../../core/cli/geo/booth/booth-commands.ts';
+import { boothCommands } from '../../core/cli/geo/commands/booth-commands.ts';
 import { geo as geoTable } from '../../core/cli/geo/geo-program.ts';
 import { exitCodeTable } from '../../core/client/exit-code.ts';
 import { keywordMarkdown } from '../../core/ring/config/keyword-help.ts';
@@ -24,7 +24,7 @@ const filesBelow = (folder: string): readonly string[] =>
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name).slice(root.length + 1));
 
-const pages = filesBelow('core/manual');
+const pages = filesBelow('docs');
 
 const sources = ['core', 'site', 'arbitrator']
   .flatMap(filesBelow)
@@ -146,7 +146,7 @@ function pageWith(name: string): { readonly page: string; readonly cut: readonly
       return { page, cut: [before + beginOf(name), inside, endOf(name) + after] };
     }
   }
-  throw new Error(`no page of core/manual has a table "${name}"`);
+  throw new Error(`no page of docs has a table "${name}"`);
 }
 
 describe('tables that the sources have too', () => {
@@ -173,7 +173,7 @@ describe('tables that the sources have too', () => {
 function section(heading: string): string {
   const parts = pages.flatMap((page) => read(page).split(/^##? /m));
   const found = parts.find((part) => part.startsWith(`${heading}\n`));
-  if (found === undefined) throw new Error(`no page of core/manual has a section "${heading}"`);
+  if (found === undefined) throw new Error(`no page of docs has a section "${heading}"`);
   return found;
 }
 

@@ -32,7 +32,7 @@ async function makePackage(name: string, words: readonly string[], env = {}): Pr
   const options = { env: { ...env, GEOBOOTH_PACKAGES: place(name) }, timeoutMs: STORY_MS };
   await runOrThrow(
     process.execPath,
-    ['core/host/package/build.mjs', 'deb', 'amd64', ...words],
+    ['core/packaging/package/build.mjs', 'deb', 'amd64', ...words],
     options,
   );
   const file = readdirSync(place(name)).find((each) => each.endsWith('.deb')) ?? '';
@@ -47,7 +47,7 @@ beforeAll(async () => {
   mkdirSync(place('given'));
   const programs = join(place('given'), 'released');
   cpSync(await buildRelease(RELEASED), programs, { recursive: true });
-  cpSync('core/host/units', join(programs, 'units'), { recursive: true });
+  cpSync('core/packaging/units', join(programs, 'units'), { recursive: true });
   writeFileSync(join(programs, 'licenses-of-modules.txt'), '');
   const env = { GEOBOOTH_DIST: programs, SOURCE_DATE_EPOCH: '1700000000' };
   released = await makePackage('old', ['--quick'], env);

@@ -31,9 +31,13 @@ describeWith(needs, 'the package on a host with booth', () => {
     const env = { GEOBOOTH_PACKAGES: join(folder.path, 'packages') };
     mkdirSync(env.GEOBOOTH_PACKAGES);
     const arch = process.arch === 'x64' ? 'amd64' : 'arm64';
-    await runOrThrow(process.execPath, ['core/host/package/build.mjs', '--quick', 'deb', arch], {
-      env,
-    });
+    await runOrThrow(
+      process.execPath,
+      ['core/packaging/package/build.mjs', '--quick', 'deb', arch],
+      {
+        env,
+      },
+    );
     lab = await createLab({ hosts: [{ name: 'alpha', address: '192.0.2.1' }] });
     await say(copies);
     const name = readdirSync(env.GEOBOOTH_PACKAGES).find((each) => each.endsWith('.deb')) ?? '';

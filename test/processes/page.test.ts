@@ -202,7 +202,7 @@ describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
   });
 
   test('behind nginx as in the manual, under a path of its own', async () => {
-    const manual = readFileSync('core/manual/page.md', 'utf8');
+    const manual = readFileSync('docs/page.md', 'utf8');
     const [block = ''] = /location [^}]*\}/.exec(manual) ?? [];
     const location = block.replace('/ring/', '/a/b/').replace('192.0.2.11', address(2));
     const { folder } = ring.ring;

@@ -13,9 +13,9 @@
  */
 import { assert } from '../../core/base/assert.ts';
 import type { ClientRequest } from '../../core/ring/wire/message.ts';
-import type { Fault } from '../simulation/plan.ts';
-import { ringConfig } from '../simulation/ring-config.ts';
-import { downName, openStage, UNTIL_LIFTED, type Stage } from '../simulation/stage.ts';
+import type { Fault } from '../../site/simulation/plan.ts';
+import { ringConfig } from '../../site/simulation/ring-config.ts';
+import { downName, openStage, UNTIL_LIFTED, type Stage } from '../../site/simulation/stage.ts';
 
 /** The scenario with every expected part replaced by what happens now. */
 export async function playScenario(text: string): Promise<string> {

@@ -1,7 +1,7 @@
 /** A member that was cut off knows within one `timeout` of its return who holds the ticket, at 30 % loss too. */
 import { expect, test } from 'vitest';
 import type { CheckerKind } from './checkers/checker.ts';
-import type { PlanItem } from './plan.ts';
+import type { PlanItem } from '../../site/simulation/plan.ts';
 import { runPlan } from './run-seed.ts';
 import { LEASE_MS, cut, grant, planOf } from './scenarios/plan-of.ts';
 

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { type Random, seededRandom } from '../../core/base/random.ts';
 import { violationLine } from './checkers/checker.ts';
-import { between, chance, pick } from './engine/streams.ts';
-import type { Plan, PlanItem } from './plan.ts';
+import { between, chance, pick } from '../../site/simulation/engine/streams.ts';
+import type { Plan, PlanItem } from '../../site/simulation/plan.ts';
 import { runPlan } from './run-seed.ts';
 import { cut, grant, host, planOf } from './scenarios/plan-of.ts';
 

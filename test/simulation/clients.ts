@@ -8,10 +8,10 @@ import { decodeAnswer } from '../../core/ring/wire/decode-answer.ts';
 import { encodeRequest } from '../../core/ring/wire/encode.ts';
 import type { ClientAnswer, ClientRequest } from '../../core/ring/wire/message.ts';
 import { nextSentAt } from '../../core/ring/wire/sent-at.ts';
-import { hand } from './engine/daemon.ts';
-import { wallMs } from './engine/host.ts';
-import type { Ring } from './engine/ring.ts';
-import { hostOf } from './strike.ts';
+import { hand } from '../../site/simulation/engine/daemon.ts';
+import { wallMs } from '../../site/simulation/engine/host.ts';
+import type { Ring } from '../../site/simulation/engine/ring.ts';
+import { hostOf } from '../../site/simulation/strike.ts';
 
 export interface Client {
   /** Also names the request. */

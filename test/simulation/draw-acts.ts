@@ -1,7 +1,7 @@
 /** Draws what operators ask for. */
 import type { Random } from '../../core/base/random.ts';
-import { chance, pick } from './engine/streams.ts';
-import type { HostPlan, TicketPlan } from './plan.ts';
+import { chance, pick } from '../../site/simulation/engine/streams.ts';
+import type { HostPlan, TicketPlan } from '../../site/simulation/plan.ts';
 
 export interface ActScope {
   readonly tickets: readonly TicketPlan[];

@@ -3,7 +3,7 @@
  * what it would be without: clients that hang up, and booth.confs that are rolled out.
  */
 import type { Random } from '../../core/base/random.ts';
-import { between, chance, pick, skewed, stream } from './engine/streams.ts';
+import { between, chance, pick, skewed, stream } from '../../site/simulation/engine/streams.ts';
 import type { DrawnPlan } from './hazards/hazard.ts';
 import {
   HOLDER,
@@ -12,7 +12,7 @@ import {
   type PlanItem,
   type TicketPlan,
   type TicketValues,
-} from './plan.ts';
+} from '../../site/simulation/plan.ts';
 
 /** In half of all seeds some of the clients close their connections early. */
 export function withHangUps({ seed, tickets, items }: DrawnPlan): PlanItem[] {

@@ -1,8 +1,8 @@
 /** Draws one fault of a kind: whom it strikes, how badly, for how long. */
 import type { Random } from '../../core/base/random.ts';
 import { unreachable } from '../../core/base/assert.ts';
-import { between, chance, pick, skewed, some } from './engine/streams.ts';
-import type { Fault, HostPlan, TicketPlan } from './plan.ts';
+import { between, chance, pick, skewed, some } from '../../site/simulation/engine/streams.ts';
+import type { Fault, HostPlan, TicketPlan } from '../../site/simulation/plan.ts';
 
 /** What strikes out of the blue; others are drawn on top of the plan, as in `hazards/`. */
 export const faultKinds = [

@@ -7,7 +7,14 @@ import { drawFault, faultKinds, type FaultKind } from './draw-faults.ts';
 import { recipeNames, recipes, type RecipeName } from './draw-recipe.ts';
 import { drawRoutine, isRoutineSeed } from './draw-routine.ts';
 import { withHazards } from './hazards/all.ts';
-import { between, chance, pick, skewed, some, stream } from './engine/streams.ts';
+import {
+  between,
+  chance,
+  pick,
+  skewed,
+  some,
+  stream,
+} from '../../site/simulation/engine/streams.ts';
 import {
   type HostPlan,
   longestStopMsOf,
@@ -15,7 +22,7 @@ import {
   type PlanItem,
   type TicketPlan,
   type TicketValues,
-} from './plan.ts';
+} from '../../site/simulation/plan.ts';
 
 /** Bounds the time that a seed with short leases takes. */
 const BURSTS_MAX = 40;

@@ -3,8 +3,8 @@
  * alone rarely brings about. Each is drawn from a handful of shapes, with its own lengths.
  */
 import type { Random } from '../../core/base/random.ts';
-import { between, chance, pick } from './engine/streams.ts';
-import { HOLDER, OTHERS, type Fault, type PlanItem } from './plan.ts';
+import { between, chance, pick } from '../../site/simulation/engine/streams.ts';
+import { HOLDER, OTHERS, type Fault, type PlanItem } from '../../site/simulation/plan.ts';
 
 export interface RecipeScope {
   /** All hosts. */

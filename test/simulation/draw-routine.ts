@@ -3,12 +3,12 @@
  * as long as a quorum is left. None of them may stop the service, except for a planned move.
  */
 import type { Random } from '../../core/base/random.ts';
-import { between, chance, pick, skewed, stream } from './engine/streams.ts';
+import { between, chance, pick, skewed, stream } from '../../site/simulation/engine/streams.ts';
 import { firstLooks } from './hazards/first-looks.ts';
 import type { DrawnPlan } from './hazards/hazard.ts';
 import { pacemaker } from './hazards/pacemaker.ts';
 import { promotion } from './hazards/promotion.ts';
-import type { HostPlan, PlanItem, TicketPlan } from './plan.ts';
+import type { HostPlan, PlanItem, TicketPlan } from '../../site/simulation/plan.ts';
 
 const SHARE = 0.15;
 const OPERATIONS_MAX = 25;

@@ -3,7 +3,7 @@
  * the same, whatever becomes of the drawing.
  */
 import { readFileSync } from 'node:fs';
-import type { Plan } from './plan.ts';
+import type { Plan } from '../../site/simulation/plan.ts';
 
 export interface KeptPlan extends Plan {
   /** The promise it broke, and how. */

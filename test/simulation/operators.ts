@@ -8,11 +8,11 @@ import { reactToAnswer } from '../../core/client/change-reaction.ts';
 import { UNFREEZE } from '../../core/ring/member/geo-attributes.ts';
 import type { ClientAnswer } from '../../core/ring/wire/message.ts';
 import { createClients, type ClientAnswered } from './clients.ts';
-import { hand } from './engine/daemon.ts';
-import type { Ring } from './engine/ring.ts';
-import type { Asked } from './observation.ts';
-import type { OperatorAct } from './plan.ts';
-import { hostOf } from './strike.ts';
+import { hand } from '../../site/simulation/engine/daemon.ts';
+import type { Ring } from '../../site/simulation/engine/ring.ts';
+import type { Asked } from '../../site/simulation/observation.ts';
+import type { OperatorAct } from '../../site/simulation/plan.ts';
+import { hostOf } from '../../site/simulation/strike.ts';
 import { forge } from './strangers.ts';
 
 /** An operator who is sent on more often than this gives up. */

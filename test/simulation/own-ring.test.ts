@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { forecast, quickTicket } from './own-ring/forecast.ts';
-import { ringConfig } from './ring-config.ts';
+import { forecast, quickTicket } from '../../site/simulation/forecast.ts';
+import { ringConfig } from '../../site/simulation/ring-config.ts';
 
 const lines = ['expire = 30', 'timeout = 2', 'retries = 3'];
 

@@ -7,15 +7,15 @@ import { assert } from '../../core/base/assert.ts';
 import { allCheckers } from './checkers/all.ts';
 import { checkScene, violationLine, type CheckerKind, type Violation } from './checkers/checker.ts';
 import { drawPlan } from './draw-plan.ts';
-import { hand, startDaemon } from './engine/daemon.ts';
-import { createRing, runUntil, type Ring } from './engine/ring.ts';
+import { hand, startDaemon } from '../../site/simulation/engine/daemon.ts';
+import { createRing, runUntil, type Ring } from '../../site/simulation/engine/ring.ts';
 import type { ExceptionName } from './exceptions.ts';
-import type { Observation } from './observation.ts';
+import type { Observation } from '../../site/simulation/observation.ts';
 import { createOperators } from './operators.ts';
-import { configOfPlan } from './plan-config.ts';
-import { isFault, type Plan, type PlanItem } from './plan.ts';
+import { configOfPlan } from '../../site/simulation/plan-config.ts';
+import { isFault, type Plan, type PlanItem } from '../../site/simulation/plan.ts';
 import { standingLines } from './standing.ts';
-import { aim, strike } from './strike.ts';
+import { aim, strike } from '../../site/simulation/strike.ts';
 import { kindOfLine, traceLine, type LineKind } from './trace.ts';
 
 export interface SeedOptions {

@@ -10,7 +10,7 @@ import { faultKinds } from './draw-faults.ts';
 import { drawPlan } from './draw-plan.ts';
 import { allHazards, seedsWith } from './hazards/all.ts';
 import { readKeptPlan } from './kept-plan.ts';
-import type { Plan } from './plan.ts';
+import type { Plan } from '../../site/simulation/plan.ts';
 import { runPlan, runSeed } from './run-seed.ts';
 import { allScenarios } from './scenarios/all.ts';
 import { planOfSeed, seedText } from './themed-seed.ts';

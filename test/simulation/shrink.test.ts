@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Plan, PlanItem } from './plan.ts';
+import type { Plan, PlanItem } from '../../site/simulation/plan.ts';
 import { drawPlan } from './draw-plan.ts';
 import { planWith, shrink } from './shrink.ts';
 

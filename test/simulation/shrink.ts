@@ -2,7 +2,7 @@
  * From a plan that breaks a promise to the fewest items that still do (delta debugging). What
  * other items draw does not change when one is left out, so a shorter plan is the same story.
  */
-import type { Plan } from './plan.ts';
+import type { Plan } from '../../site/simulation/plan.ts';
 
 export interface Shrunk {
   /** Places in `plan.items` of what is left. */

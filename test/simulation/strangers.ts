@@ -6,10 +6,10 @@ import { TRAILER, TRAILER_BYTES, viewOf } from '../../core/ring/wire/byte-layout
 import type { RingMessage } from '../../core/ring/wire/message.ts';
 import { nextSentAt } from '../../core/ring/wire/sent-at.ts';
 import { validForOfMs } from '../../core/ring/wire/valid-for.ts';
-import { wallMs } from './engine/host.ts';
-import type { Ring } from './engine/ring.ts';
-import type { OperatorAct } from './plan.ts';
-import { hostOf } from './strike.ts';
+import { wallMs } from '../../site/simulation/engine/host.ts';
+import type { Ring } from '../../site/simulation/engine/ring.ts';
+import type { OperatorAct } from '../../site/simulation/plan.ts';
+import { hostOf } from '../../site/simulation/strike.ts';
 
 type Forged = Extract<OperatorAct, { kind: 'forge' }>;
 

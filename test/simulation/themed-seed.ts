@@ -1,6 +1,6 @@
 /** What a seed stands for: a plan drawn freely, or around a directed plan. */
 import { drawPlan } from './draw-plan.ts';
-import type { Plan } from './plan.ts';
+import type { Plan } from '../../site/simulation/plan.ts';
 import { allScenarios, scenarioNamed } from './scenarios/all.ts';
 import { drawThemed } from './themes/draw-theme.ts';
 

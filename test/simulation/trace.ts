@@ -5,9 +5,9 @@
 import { unreachable } from '../../core/base/assert.ts';
 import type { RingMessage } from '../../core/ring/wire/message.ts';
 import { msOfValidFor } from '../../core/ring/wire/valid-for.ts';
-import type { Ring } from './engine/ring.ts';
-import type { Observation } from './observation.ts';
-import { describeItem } from './plan.ts';
+import type { Ring } from '../../site/simulation/engine/ring.ts';
+import type { Observation } from '../../site/simulation/observation.ts';
+import { describeItem } from '../../site/simulation/plan.ts';
 import { at, leaseText, nameOfMember, promiseText } from './standing.ts';
 
 const STATES = { init: 'Init', follower: 'Fllw', candidate: 'Cndi', leader: 'Lead' } as const;

@@ -2,20 +2,20 @@
 import { runLine } from '../terminal/run-program.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { Command, Program } from '../terminal/command.ts';
-import { boothCommands } from './booth/booth-commands.ts';
-import { constraintCommands } from './constraint/constraint-commands.ts';
-import { hostCommands } from './host/host-commands.ts';
-import { resourceCommands } from './resource/resource-commands.ts';
-import { resourceShowCommands } from './resource/resource-show-commands.ts';
+import { boothCommands } from './commands/booth-commands.ts';
+import { constraintCommands } from './commands/constraint-commands.ts';
+import { hostCommands } from './commands/host-commands.ts';
+import { resourceCommands } from './commands/resource-commands.ts';
+import { resourceShowCommands } from './commands/resource-show-commands.ts';
 import {
   alertCommands,
   clusterCibCommands,
   nodeCommands,
   propertyCommands,
   tagCommands,
-} from './settings/settings-commands.ts';
-import { statusCommands } from './status/status-commands.ts';
-import { stonithCommands } from './stonith/stonith-commands.ts';
+} from './commands/settings-commands.ts';
+import { statusCommands } from './commands/status-commands.ts';
+import { stonithCommands } from './commands/stonith-commands.ts';
 
 /** All of them, in the order of the help. */
 const commands: readonly Command[] = [
@@ -37,7 +37,7 @@ const commands: readonly Command[] = [
     does: 'print the completion script for bash, zsh or fish',
     flags: ['--output-format'],
     example: 'completion fish | source',
-    run: async (...call) => (await import('./command/completion.ts')).completionScript(...call),
+    run: async (...call) => (await import('./completion/completion.ts')).completionScript(...call),
   },
 ];
 
@@ -45,7 +45,7 @@ export const geo: Program = {
   name: 'geo',
   does: 'Manages the tickets of a ring of sites, and the resources that follow them.',
   commands,
-  replaced: async () => (await import('./command/unsupported-commands.ts')).unsupportedCommands,
+  replaced: async () => (await import('./translate/unsupported-commands.ts')).unsupportedCommands,
   nouns: {
     booth: 'the ring: its configuration, tickets and daemons',
     resource: 'create, change and show resources',
@@ -70,6 +70,6 @@ const COMPLETE = '__complete';
 /** Runs a line of geo. */
 export async function geoProgram(argv: readonly string[], terminal: Terminal): Promise<number> {
   if (argv[0] !== COMPLETE) return runLine(geo, argv, terminal);
-  const { completeWords } = await import('./command/complete-words.ts');
+  const { completeWords } = await import('./completion/complete-words.ts');
   return completeWords(geo, argv.slice(1), terminal);
 }

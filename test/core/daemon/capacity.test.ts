@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { problem } from '../../../core/base/problem.ts';
 import { capacityOf, capacityWarning, marginOf } from '../../../core/ring/member/capacity.ts';
 import type { ClientOptions } from '../../../core/ring/wire/message.ts';
-import { configOfRoles } from '../../simulation/ring-config.ts';
+import { configOfRoles } from '../../../site/simulation/ring-config.ts';
 import { openRig, type Rig } from './manual-ports.ts';
 
 const names = Array.from({ length: 50 }, (_, index) => `t${String(index)}`);

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { assert } from '../../../core/base/assert.ts';
 import type { RingConfig } from '../../../core/ring/config/model.ts';
 import type { ClientRequest } from '../../../core/ring/wire/message.ts';
-import { ringConfig } from '../../simulation/ring-config.ts';
+import { ringConfig } from '../../../site/simulation/ring-config.ts';
 import { diskFull, openRig, type Rig } from './manual-ports.ts';
 
 const timing = ['expire = 10', 'timeout = 1', 'retries = 3'];

@@ -7,7 +7,7 @@ import { bootEntry, ticketEntry } from '../../../core/ring/member/journal-entry.
 import { listsAfter } from '../../../core/ring/member/member-list.ts';
 import type { Recollection } from '../../../core/ring/member/model.ts';
 import { initialDurable } from '../../../core/ring/ticket/state.ts';
-import { ringConfig } from '../../simulation/ring-config.ts';
+import { ringConfig } from '../../../site/simulation/ring-config.ts';
 
 const config = ringConfig(2, 1, []);
 const self = config.members[0] ?? expect.unreachable('there are two sites');

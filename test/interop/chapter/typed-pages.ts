@@ -25,28 +25,23 @@ export const [ring = [], wayBack = []] = sectionOf('README.md', 'A ring of three
   .map((text) => linesOf(text, hostNames));
 
 /** What is typed on all hosts, in a clone of the sources. */
-export const installation = blockIn(sectionOf('core/manual/installing.md', 'npm')).join('\n');
+export const installation = blockIn(sectionOf('docs/installing.md', 'npm')).join('\n');
 
-export const laterTicket = linesOf(
-  sectionOf('core/manual/setting-up.md', 'The first host'),
-  hostNames,
-);
+export const laterTicket = linesOf(sectionOf('docs/setting-up.md', 'The first host'), hostNames);
 
 /** What is typed to set up two sites, when the holder is lost, and when it returns. */
-export const twoSites = sectionOf('core/manual/setting-up.md', 'Two sites without an arbitrator')
+export const twoSites = sectionOf('docs/setting-up.md', 'Two sites without an arbitrator')
   .split('\n### ')
   .map((text) => linesOf(text, hostNames));
 
-export const removal = linesOf(sectionOf('core/manual/tickets.md', 'Removing a ticket'), hostNames);
+export const removal = linesOf(sectionOf('docs/tickets.md', 'Removing a ticket'), hostNames);
 
 /** What is typed to be paged, section by section, and the files that the page shows. */
 export const monitoring = ['Metrics', 'Alerts', 'Without a token'].map((title) =>
-  linesOf(sectionOf('core/manual/monitoring.md', title), [...hostNames, 'monitor']),
+  linesOf(sectionOf('docs/monitoring.md', title), [...hostNames, 'monitor']),
 );
 export const [prometheusYml = '', alertmanagerYml = ''] = [
-  ...readFileSync(join(root, 'core/manual/monitoring.md'), 'utf8').matchAll(
-    /^```yaml\n([^]*?)^```$/gm,
-  ),
+  ...readFileSync(join(root, 'docs/monitoring.md'), 'utf8').matchAll(/^```yaml\n([^]*?)^```$/gm),
 ].map(([, text = '']) => text);
 
 /** `# HOST, HOST` names the hosts on which the next lines are typed. */
@@ -65,4 +60,4 @@ function linesOf<Name extends string>(
 
 /** A unit as it is installed. */
 export const unitFile = (name: 'booth@.service' | 'geobooth-host.service'): string =>
-  readFileSync(join(root, 'core/host/units', name), 'utf8');
+  readFileSync(join(root, 'core/packaging/units', name), 'utf8');

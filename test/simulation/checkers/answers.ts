@@ -2,10 +2,10 @@
  * R17: a request has one final answer, and none after it; and it has one in time, unless the daemon that
  * was asked ended first. Whoever follows another site has told its own operators by then.
  */
-import type { Asked, Observation } from '../observation.ts';
+import type { Asked, Observation } from '../../../site/simulation/observation.ts';
 import { createArrivals } from './arrivals.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
-import { longestStopMsOf } from '../plan.ts';
+import { longestStopMsOf } from '../../../site/simulation/plan.ts';
 import { driftOf } from './drift.ts';
 import { patienceMsOf } from './patience.ts';
 

@@ -3,7 +3,7 @@
  * when the ack is repeated because stops have ended.
  */
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
-import type { Observation } from '../observation.ts';
+import type { Observation } from '../../../site/simulation/observation.ts';
 
 export interface Arrivals {
   readonly observe: (seen: Observation) => void;

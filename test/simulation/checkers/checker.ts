@@ -4,14 +4,14 @@
  */
 import { assert } from '../../../core/base/assert.ts';
 import { journalPath } from '../../../core/daemon/journal/journal.ts';
-import { STATE_DIR } from '../engine/daemon.ts';
-import type { Host } from '../engine/host.ts';
-import type { ResourceState } from '../engine/resources.ts';
-import type { Ring } from '../engine/ring.ts';
-import type { Observation } from '../observation.ts';
+import { STATE_DIR } from '../../../site/simulation/engine/daemon.ts';
+import type { Host } from '../../../site/simulation/engine/host.ts';
+import type { ResourceState } from '../../../site/simulation/engine/resources.ts';
+import type { Ring } from '../../../site/simulation/engine/ring.ts';
+import type { Observation } from '../../../site/simulation/observation.ts';
 import type { TicketConfig } from '../../../core/ring/config/model.ts';
 import type { ExceptionName } from '../exceptions.ts';
-import { PACEMAKER_LATE_MS, type Plan, type TicketPlan } from '../plan.ts';
+import { PACEMAKER_LATE_MS, type Plan, type TicketPlan } from '../../../site/simulation/plan.ts';
 
 export interface Violation {
   readonly atMs: number;

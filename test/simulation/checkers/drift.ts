@@ -1,5 +1,5 @@
 /** The clocks by which members count differ from true time, by as much as the plan says. */
-import type { Plan } from '../plan.ts';
+import type { Plan } from '../../../site/simulation/plan.ts';
 
 const LEAST = 0.01;
 

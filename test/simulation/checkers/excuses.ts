@@ -4,8 +4,8 @@
  * applies those four exceptions.
  */
 import type { ExceptionName } from '../exceptions.ts';
-import type { Observation } from '../observation.ts';
-import { type TicketValues, valuesIn } from '../plan.ts';
+import type { Observation } from '../../../site/simulation/observation.ts';
+import { type TicketValues, valuesIn } from '../../../site/simulation/plan.ts';
 import type { CheckScene } from './checker.ts';
 import { driftOf } from './drift.ts';
 import { createForcedGrants } from './forced-grants.ts';

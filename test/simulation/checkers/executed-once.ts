@@ -4,7 +4,7 @@
  * there, and revokes in the ring only while a revoke is, or a grant that it calls off.
  */
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
-import type { Asked } from '../observation.ts';
+import type { Asked } from '../../../site/simulation/observation.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
 import { patienceMsOf } from './patience.ts';
 

@@ -2,7 +2,7 @@
  * The exception `forced-grant`: finds the runs of a service that an operator's force did not wait for. A forced request
  * that was refused skips nothing, and neither does a forced grant once it has been stored.
  */
-import type { Asked, Observation } from '../observation.ts';
+import type { Asked, Observation } from '../../../site/simulation/observation.ts';
 
 /** A run of a service. */
 interface Run {

@@ -2,7 +2,7 @@
  * R7: a member that lost its memory has given votes that others know of. Whoever told it of a term, while it
  * asked them all, may have had its vote in it: nobody else gets one there.
  */
-import type { Observation } from '../observation.ts';
+import type { Observation } from '../../../site/simulation/observation.ts';
 import type { CheckScene } from './checker.ts';
 import { driftOf } from './drift.ts';
 

@@ -3,7 +3,7 @@
  * that workloads can tell by the term who is the newer holder. A grant that a slow cluster writes
  * when its lease is long over starts nothing.
  */
-import type { Observation } from '../observation.ts';
+import type { Observation } from '../../../site/simulation/observation.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
 import { createSuspensions } from './suspended.ts';
 import { createUnenforcedLeases } from './unenforced-leases.ts';

@@ -3,8 +3,8 @@
  * (`healingMs`), every member names it, no other cluster has it granted still (R16), nobody stands for what
  * was revoked (R15), and no daemon ever ended by itself.
  */
-import type { Observation } from '../observation.ts';
-import { isLeaving, type PlanItem } from '../plan.ts';
+import type { Observation } from '../../../site/simulation/observation.ts';
+import { isLeaving, type PlanItem } from '../../../site/simulation/plan.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
 import { createOperatorBook } from './operator-book.ts';
 

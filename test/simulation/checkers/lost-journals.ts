@@ -1,6 +1,6 @@
 /** The exception `lost-journal`: the three cases in which the ring cannot replace what a member has forgotten. */
-import type { Observation } from '../observation.ts';
-import { isStopChange, valuesIn } from '../plan.ts';
+import type { Observation } from '../../../site/simulation/observation.ts';
+import { isStopChange, valuesIn } from '../../../site/simulation/plan.ts';
 import type { CheckScene } from './checker.ts';
 import type { ServiceRun } from './service-runs.ts';
 

@@ -2,7 +2,7 @@
  * R19: what runs under a ticket stops early only where its lease is not renewed. In a ring that nothing has troubled for
  * two leases, and that nobody has asked for anything, nothing stops.
  */
-import { valuesIn } from '../plan.ts';
+import { valuesIn } from '../../../site/simulation/plan.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
 
 export const needlessStops: CheckerKind = {

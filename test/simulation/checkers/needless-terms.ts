@@ -3,7 +3,7 @@
  * nothing since that could close it, stands in the same one again.
  */
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
-import type { Observation } from '../observation.ts';
+import type { Observation } from '../../../site/simulation/observation.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
 
 interface Candidacy {

@@ -2,7 +2,7 @@
  * What the operators of a ring, comparing notes, know for certain of each ticket: it is held, it is
  * revoked, or neither because something is under way or ended without a clear word.
  */
-import type { Observation } from '../observation.ts';
+import type { Observation } from '../../../site/simulation/observation.ts';
 
 export type Belief = 'held' | 'revoked' | null;
 

@@ -1,7 +1,7 @@
 /** The checkers of overlaps and downtime excuse what the manual excuses, and report the rest. */
 import { expect, test } from 'vitest';
-import type { Observation } from '../observation.ts';
-import type { Plan, PlanItem } from '../plan.ts';
+import type { Observation } from '../../../site/simulation/observation.ts';
+import type { Plan, PlanItem } from '../../../site/simulation/plan.ts';
 import { runPlan } from '../run-seed.ts';
 import { cut, grant, LEASE_MS, planOf, revoke, ringOfThree } from '../scenarios/plan-of.ts';
 import type { CheckerKind } from './checker.ts';

@@ -1,6 +1,6 @@
 /** The exceptions `busy-pacemaker` and `unacknowledged-change`: why a Pacemaker site stops later than the ring expects. */
-import type { Observation } from '../observation.ts';
-import { isStopChange, leastQuorum, type PlanItem } from '../plan.ts';
+import type { Observation } from '../../../site/simulation/observation.ts';
+import { isStopChange, leastQuorum, type PlanItem } from '../../../site/simulation/plan.ts';
 import type { CheckScene } from './checker.ts';
 import type { ServiceRun } from './service-runs.ts';
 

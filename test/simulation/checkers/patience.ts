@@ -1,6 +1,11 @@
 /** For how long a grant is tried that finds no quorum, and that its client perhaps does not wait for. */
 import { driftOf } from './drift.ts';
-import { longestStopMsOf, valuesIn, type Plan, type TicketValues } from '../plan.ts';
+import {
+  longestStopMsOf,
+  valuesIn,
+  type Plan,
+  type TicketValues,
+} from '../../../site/simulation/plan.ts';
 
 /** So many times what it waits anyway, for sites that cannot be reached. */
 const PATIENCE = 2;

@@ -2,8 +2,8 @@
  * Says when the ring may refuse to take a ticket over without an operator: a site has declared that it cannot stop the
  * service, or a member has lost its journal and so what the sites had declared.
  */
-import type { Observation } from '../observation.ts';
-import { valuesIn } from '../plan.ts';
+import type { Observation } from '../../../site/simulation/observation.ts';
+import { valuesIn } from '../../../site/simulation/plan.ts';
 import type { CheckScene, ObservedHost } from './checker.ts';
 
 export interface Pauses {

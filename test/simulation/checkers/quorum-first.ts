@@ -5,7 +5,7 @@
  * that was. Each member counts once, however often it is heard.
  */
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
-import { leastQuorum } from '../plan.ts';
+import { leastQuorum } from '../../../site/simulation/plan.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
 
 /** Whom a site has heard of each thing it asked for. */

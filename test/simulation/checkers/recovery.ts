@@ -4,8 +4,8 @@
  */
 import { MAX_DRIFT } from '../../../core/ring/ticket/clock-drift.ts';
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
-import type { Observation } from '../observation.ts';
-import { type PlanItem, type TicketValues, valuesIn } from '../plan.ts';
+import type { Observation } from '../../../site/simulation/observation.ts';
+import { type PlanItem, type TicketValues, valuesIn } from '../../../site/simulation/plan.ts';
 import { automaticTickets, type CheckerKind, type ObservedHost } from './checker.ts';
 import { driftOf } from './drift.ts';
 import { createOperatorBook } from './operator-book.ts';

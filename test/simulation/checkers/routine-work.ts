@@ -2,8 +2,8 @@
  * Routine work costs no downtime. In a plan with only routine operations the service never stops and keeps its fencing
  * token, and a planned move starts it within a few round trips after the old site has stopped it.
  */
-import type { Observation } from '../observation.ts';
-import type { PlanItem } from '../plan.ts';
+import type { Observation } from '../../../site/simulation/observation.ts';
+import type { PlanItem } from '../../../site/simulation/plan.ts';
 import type { CheckerKind } from './checker.ts';
 
 /** Asking the sites, the election and its heartbeat, with room for one more exchange. */

@@ -1,6 +1,6 @@
 /** Records each run of a service at a site, from its start until it has stopped, and whom the site had heard before. */
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
-import type { Observation } from '../observation.ts';
+import type { Observation } from '../../../site/simulation/observation.ts';
 import type { CheckScene, ObservedHost } from './checker.ts';
 
 export interface ServiceRun {

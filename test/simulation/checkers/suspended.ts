@@ -5,8 +5,8 @@
  * excused until it ends.
  */
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
-import type { Observation } from '../observation.ts';
-import { type PlanItem, valuesIn } from '../plan.ts';
+import type { Observation } from '../../../site/simulation/observation.ts';
+import { type PlanItem, valuesIn } from '../../../site/simulation/plan.ts';
 import type { CheckScene } from './checker.ts';
 
 export interface Suspensions {

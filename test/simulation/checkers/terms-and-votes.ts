@@ -5,7 +5,7 @@
  * without its reason.
  */
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
-import type { Observation } from '../observation.ts';
+import type { Observation } from '../../../site/simulation/observation.ts';
 import type { CheckerKind } from './checker.ts';
 import { createForgottenVotes, type Vote } from './forgotten-votes.ts';
 

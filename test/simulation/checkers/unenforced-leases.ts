@@ -2,8 +2,8 @@
  * The exception `lease-not-enforced`: a Pacemaker cluster has a ticket granted without lease rules, and its daemon is dead
  * or cannot revoke. The cluster then runs what it was last told to run.
  */
-import type { Observation } from '../observation.ts';
-import { valuesIn } from '../plan.ts';
+import type { Observation } from '../../../site/simulation/observation.ts';
+import { valuesIn } from '../../../site/simulation/plan.ts';
 import type { CheckScene, ObservedHost } from './checker.ts';
 
 export interface UnenforcedLeases {

@@ -2,8 +2,8 @@
  * R10: an operator's grant is not committed before every other site has said something since, or
  * the longest lease that an unreachable one may have has expired. `--force` skips that, and so does a planned move.
  */
-import type { Asked, Observation } from '../observation.ts';
-import { isAlwaysMember, valuesIn } from '../plan.ts';
+import type { Asked, Observation } from '../../../site/simulation/observation.ts';
+import { isAlwaysMember, valuesIn } from '../../../site/simulation/plan.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
 import { driftOf } from './drift.ts';
 

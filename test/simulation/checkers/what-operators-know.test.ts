@@ -1,7 +1,7 @@
 /** Whom a promise is not given to, and what is known to be held: what checkers look away from, and when. */
 import { expect, test } from 'vitest';
 import type { ResultCode } from '../../../core/ring/wire/message.ts';
-import type { Asked, Observation } from '../observation.ts';
+import type { Asked, Observation } from '../../../site/simulation/observation.ts';
 import { createForcedGrants } from './forced-grants.ts';
 import { createOperatorBook } from './operator-book.ts';
 

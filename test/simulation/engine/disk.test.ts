@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { seededRandom } from '../../../core/base/random.ts';
-import { createDisk } from './disk.ts';
-import { createTrueTime } from './events.ts';
+import { createDisk } from '../../../site/simulation/engine/disk.ts';
+import { createTrueTime } from '../../../site/simulation/engine/events.ts';
 
 test('an fsync that the power cut off brings back nothing of before', async () => {
   const time = createTrueTime();

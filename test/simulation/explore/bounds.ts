@@ -1,7 +1,7 @@
 /** The ring that is explored, and the limits of the search. `test/README.md` repeats them. */
 import { assert } from '../../../core/base/assert.ts';
 import type { RingMember, TicketConfig } from '../../../core/ring/config/model.ts';
-import { ringConfig } from '../ring-config.ts';
+import { ringConfig } from '../../../site/simulation/ring-config.ts';
 
 export const TICKET_LINES = ['expire = 10', 'timeout = 1', 'retries = 3', 'renewal-freq = 5'];
 export const RING = ringConfig(2, 1, TICKET_LINES);

@@ -1,7 +1,7 @@
 /** The hazards that drawn plans may have. */
 import type { Random } from '../../../core/base/random.ts';
 import { isRoutineSeed } from '../draw-routine.ts';
-import { chance, stream } from '../engine/streams.ts';
+import { chance, stream } from '../../../site/simulation/engine/streams.ts';
 import { backups } from './backups.ts';
 import { failingStops } from './failing-stops.ts';
 import { firstLooks } from './first-looks.ts';

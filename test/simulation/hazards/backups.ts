@@ -2,8 +2,8 @@
  * A host whose disk is put back to an earlier state: it has forgotten what it promised since. Only a minority
  * of the ring may forget anything (R7).
  */
-import { between, chance, pick } from '../engine/streams.ts';
-import { isForgetting, type PlanItem } from '../plan.ts';
+import { between, chance, pick } from '../../../site/simulation/engine/streams.ts';
+import { isForgetting, type PlanItem } from '../../../site/simulation/plan.ts';
 import type { Hazard } from './hazard.ts';
 
 export const backups: Hazard = {

@@ -1,6 +1,6 @@
 /** Stops that fail at a site without fencing: the service runs on there until an operator has cleaned up. */
-import { between } from '../engine/streams.ts';
-import { HOLDER } from '../plan.ts';
+import { between } from '../../../site/simulation/engine/streams.ts';
+import { HOLDER } from '../../../site/simulation/plan.ts';
 import type { Hazard } from './hazard.ts';
 import { drawEpisodes, drawLossOfHolder } from './loss-of-holder.ts';
 

@@ -1,5 +1,5 @@
 /** Pacemaker sites whose daemon needs seconds to learn what runs, and which restart it while they stop a service. */
-import { between, skewed } from '../engine/streams.ts';
+import { between, skewed } from '../../../site/simulation/engine/streams.ts';
 import type { Hazard } from './hazard.ts';
 import { drawEpisodes, drawLossOfHolder } from './loss-of-holder.ts';
 

@@ -3,7 +3,7 @@
  * the plan is what it is without. A new one is a file here and its line in `all.ts`.
  */
 import type { Random } from '../../../core/base/random.ts';
-import type { HostPlan, PlanItem, TicketPlan } from '../plan.ts';
+import type { HostPlan, PlanItem, TicketPlan } from '../../../site/simulation/plan.ts';
 
 export interface Hazard {
   /** Also that of its random stream: another name gives other plans. */

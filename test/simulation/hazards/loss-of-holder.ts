@@ -1,8 +1,8 @@
 /** The ways in which a holder comes to stop its service; hazards of stops add one to make themselves felt. */
 import type { Random } from '../../../core/base/random.ts';
 import { sitesOf } from '../draw-acts.ts';
-import { between, pick } from '../engine/streams.ts';
-import { HOLDER, OTHERS, type PlanItem } from '../plan.ts';
+import { between, pick } from '../../../site/simulation/engine/streams.ts';
+import { HOLDER, OTHERS, type PlanItem } from '../../../site/simulation/plan.ts';
 import type { DrawnPlan } from './hazard.ts';
 
 /** The holder is cut off, its daemon dies or hangs, or an operator moves the ticket. */

@@ -1,7 +1,7 @@
 /** Maintenance mode, mostly at the holder: its cluster stops nothing, also when the site loses the ticket meanwhile. */
 import { sitesOf } from '../draw-acts.ts';
-import { between, chance, pick, skewed } from '../engine/streams.ts';
-import { HOLDER } from '../plan.ts';
+import { between, chance, pick, skewed } from '../../../site/simulation/engine/streams.ts';
+import { HOLDER } from '../../../site/simulation/plan.ts';
 import type { Hazard } from './hazard.ts';
 import { drawEpisodes, drawLossOfHolder } from './loss-of-holder.ts';
 

@@ -3,8 +3,8 @@
  * comes, in any order and at any pace, and sometimes the old one again. No member loses its journal meanwhile (R18).
  */
 import type { Random } from '../../../core/base/random.ts';
-import { between, chance, pick, skewed } from '../engine/streams.ts';
-import { isForgetting, type HostPlan, type PlanItem } from '../plan.ts';
+import { between, chance, pick, skewed } from '../../../site/simulation/engine/streams.ts';
+import { isForgetting, type HostPlan, type PlanItem } from '../../../site/simulation/plan.ts';
 import type { Hazard } from './hazard.ts';
 
 export const members: Hazard = {

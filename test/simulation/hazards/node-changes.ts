@@ -1,6 +1,6 @@
 /** Daemons of Pacemaker sites that move to another node, at any number of sites, mostly while the ticket changes hands. */
-import { between, pick, skewed } from '../engine/streams.ts';
-import { isForgetting, type PlanItem } from '../plan.ts';
+import { between, pick, skewed } from '../../../site/simulation/engine/streams.ts';
+import { isForgetting, type PlanItem } from '../../../site/simulation/plan.ts';
 import type { Hazard } from './hazard.ts';
 import { drawEpisodes, drawLossOfHolder } from './loss-of-holder.ts';
 

@@ -3,8 +3,8 @@
  * its controller, sees dates late, is changed by hand, and moves the daemon to another node.
  */
 import type { Random } from '../../../core/base/random.ts';
-import { between, chance, pick, skewed, some } from '../engine/streams.ts';
-import { isForgetting, type HostPlan, type PlanItem } from '../plan.ts';
+import { between, chance, pick, skewed, some } from '../../../site/simulation/engine/streams.ts';
+import { isForgetting, type HostPlan, type PlanItem } from '../../../site/simulation/plan.ts';
 import type { DrawnPlan, Hazard } from './hazard.ts';
 
 /** The manual asks for leases of at least 20 s there. */

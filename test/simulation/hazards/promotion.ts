@@ -1,5 +1,5 @@
 /** Promotable resources at embedded sites: the loss of the ticket demotes them, or demotes and stops them. */
-import { pick } from '../engine/streams.ts';
+import { pick } from '../../../site/simulation/engine/streams.ts';
 import type { Hazard } from './hazard.ts';
 
 export const promotion: Hazard = {

@@ -1,7 +1,7 @@
 /** Hosts that are shut down in order, mostly the holder's: it stops what runs there, and gives the tickets away. */
-import { between, chance, pick } from '../engine/streams.ts';
-import { HOLDER } from '../plan.ts';
-import { TAKEN_MS } from '../shut-down.ts';
+import { between, chance, pick } from '../../../site/simulation/engine/streams.ts';
+import { HOLDER } from '../../../site/simulation/plan.ts';
+import { TAKEN_MS } from '../../../site/simulation/shut-down.ts';
 import type { Hazard } from './hazard.ts';
 
 export const shutdowns: Hazard = {

@@ -3,8 +3,8 @@
  * Often the holder's is the slow one, and the holder is cut off meanwhile.
  */
 import type { Random } from '../../../core/base/random.ts';
-import { between, chance, pick } from '../engine/streams.ts';
-import { HOLDER, OTHERS, type PlanItem } from '../plan.ts';
+import { between, chance, pick } from '../../../site/simulation/engine/streams.ts';
+import { HOLDER, OTHERS, type PlanItem } from '../../../site/simulation/plan.ts';
 import type { Hazard } from './hazard.ts';
 
 /** What chrony allows itself by default (`maxslewrate`). */

@@ -1,6 +1,6 @@
 /** Sites whose stops take very different times, and operators who change those times and their timeouts. */
-import { between, chance, pick, skewed } from '../engine/streams.ts';
-import { HOLDER } from '../plan.ts';
+import { between, chance, pick, skewed } from '../../../site/simulation/engine/streams.ts';
+import { HOLDER } from '../../../site/simulation/plan.ts';
 import type { Hazard } from './hazard.ts';
 import { drawEpisodes, drawLossOfHolder } from './loss-of-holder.ts';
 

@@ -1,5 +1,5 @@
 /** Stop timeouts that differ from what stops really take: mostly longer, sometimes shorter than a stop. */
-import { between, chance } from '../engine/streams.ts';
+import { between, chance } from '../../../site/simulation/engine/streams.ts';
 import type { Hazard } from './hazard.ts';
 
 export const stops: Hazard = {

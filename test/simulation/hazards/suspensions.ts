@@ -1,6 +1,6 @@
 /** Virtual machines that are suspended and resumed, mostly that of the holder: their clocks stand still with them. */
-import { between, chance, skewed } from '../engine/streams.ts';
-import { HOLDER } from '../plan.ts';
+import { between, chance, skewed } from '../../../site/simulation/engine/streams.ts';
+import { HOLDER } from '../../../site/simulation/plan.ts';
 import type { Hazard } from './hazard.ts';
 
 export const suspensions: Hazard = {

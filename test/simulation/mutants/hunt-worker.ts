@@ -5,7 +5,7 @@ import { assertions } from '../checkers/assertions.ts';
 import type { CheckerKind, Violation } from '../checkers/checker.ts';
 import { type Search, explore } from '../explore/explore.ts';
 import { violationTitle } from '../explore/report.ts';
-import type { Plan } from '../plan.ts';
+import type { Plan } from '../../../site/simulation/plan.ts';
 import { runPlan } from '../run-seed.ts';
 import { scenarioNamed } from '../scenarios/all.ts';
 import { playScene, sceneNamed, type Scene } from '../scenarios/scenes.ts';

@@ -1,6 +1,6 @@
 /** A plan as a person reads it, and a broken one told by the fewest faults that break it. */
 import { violationLine, type Violation } from '../checkers/checker.ts';
-import { describeItem } from '../plan.ts';
+import { describeItem } from '../../../site/simulation/plan.ts';
 import { runPlan } from '../run-seed.ts';
 import { planWith, shrink } from '../shrink.ts';
 import { traceHead } from '../trace.ts';

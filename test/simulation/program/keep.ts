@@ -4,7 +4,7 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } fr
 import { dirname, join } from 'node:path';
 import type { Violation } from '../checkers/checker.ts';
 import { keptPlanText } from '../kept-plan.ts';
-import type { Plan } from '../plan.ts';
+import type { Plan } from '../../../site/simulation/plan.ts';
 
 /** Beside the file with the seeds. */
 const PLANS_DIR = 'kept-plans';

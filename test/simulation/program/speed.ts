@@ -1,5 +1,5 @@
 /** How fast the simulator is where nothing happens: three members, one ticket, booth's defaults. */
-import type { Plan } from '../plan.ts';
+import type { Plan } from '../../../site/simulation/plan.ts';
 import { runPlan } from '../run-seed.ts';
 import { profileOf, type ProfileLine } from './profile.ts';
 

@@ -1,6 +1,6 @@
 /** A plan that can be run again by name: that of a seed, or a directed one. */
 import { readKeptPlan } from '../kept-plan.ts';
-import type { Plan } from '../plan.ts';
+import type { Plan } from '../../../site/simulation/plan.ts';
 import { scenarioNamed } from '../scenarios/all.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
 import { planOfSeed, seedText, type ThemedSeed } from '../themed-seed.ts';

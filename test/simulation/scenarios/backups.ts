@@ -1,6 +1,6 @@
 /** Directed plans around a memory that went back: an arbitrator is started from an older state of its disk. */
 import { LEASE_MS, cut, grant, planOf, revoke } from './plan-of.ts';
-import type { PlanItem } from '../plan.ts';
+import type { PlanItem } from '../../../site/simulation/plan.ts';
 import type { Scenario } from './scenario.ts';
 
 /** B takes the ticket then, long after the backup. */

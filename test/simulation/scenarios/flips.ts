@@ -2,7 +2,7 @@
  * Directed plans in which a voter hears only the holder, and then only the other site: whatever
  * becomes of the voter between, its promise to the holder binds.
  */
-import type { Fault, PlanItem } from '../plan.ts';
+import type { Fault, PlanItem } from '../../../site/simulation/plan.ts';
 import { LEASE_MS, cut, grant, planOf } from './plan-of.ts';
 import type { Scenario } from './scenario.ts';
 

@@ -1,5 +1,5 @@
 /** Directed plans around an assertion that fails: one member drops out of one ticket, and comes back. */
-import type { PlanItem } from '../plan.ts';
+import type { PlanItem } from '../../../site/simulation/plan.ts';
 import { LEASE_MS, cut, grant, planOf } from './plan-of.ts';
 import type { Scenario } from './scenario.ts';
 

@@ -2,7 +2,7 @@
  * Directed plans after booth's faults 9.2, where no other file has them: what made booth
  * hold a ticket twice, or at a site that nobody had asked for.
  */
-import type { ForgedMessage, PlanItem } from '../plan.ts';
+import type { ForgedMessage, PlanItem } from '../../../site/simulation/plan.ts';
 import {
   GRANTED_AT_MS,
   LEASE_MS,

@@ -1,5 +1,5 @@
 /** Directed plans around a revoke, or a holder, that a member without its journal cannot know of (R15). */
-import type { PlanItem } from '../plan.ts';
+import type { PlanItem } from '../../../site/simulation/plan.ts';
 import { LEASE_MS, cut, grant, host, mute, planOf, revoke } from './plan-of.ts';
 import type { Scenario } from './scenario.ts';
 

@@ -1,5 +1,5 @@
 /** Directed plans in which the members of the ring change while the ticket is held (R18). */
-import type { HostPlan, PlanItem } from '../plan.ts';
+import type { HostPlan, PlanItem } from '../../../site/simulation/plan.ts';
 import { LEASE_MS, cut, grant, host, planOf, revoke } from './plan-of.ts';
 import type { Scenario } from './scenario.ts';
 

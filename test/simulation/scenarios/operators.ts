@@ -1,5 +1,5 @@
 /** Directed plans around what operators ask for: revokes that not everybody hears, grants in trouble. */
-import type { PlanItem } from '../plan.ts';
+import type { PlanItem } from '../../../site/simulation/plan.ts';
 import { LEASE_MS, cut, grant, host, planOf, revoke } from './plan-of.ts';
 import type { Scenario } from './scenario.ts';
 

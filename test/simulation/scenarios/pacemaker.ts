@@ -1,6 +1,6 @@
 /** Directed plans around sites that run Pacemaker: what ends with the lease there, who changes it, and where the daemon runs. */
 import { LEASE_MS, cut, grant, host, planOf } from './plan-of.ts';
-import type { PlanItem } from '../plan.ts';
+import type { PlanItem } from '../../../site/simulation/plan.ts';
 import type { Scenario } from './scenario.ts';
 
 const hosts = [

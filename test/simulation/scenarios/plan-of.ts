@@ -1,5 +1,5 @@
 /** A small ring in good order, for directed plans: sites A and B, arbitrator C, the ticket db. */
-import type { HostPlan, Plan, PlanItem, TicketPlan } from '../plan.ts';
+import type { HostPlan, Plan, PlanItem, TicketPlan } from '../../../site/simulation/plan.ts';
 
 export const LEASE_MS = 60_000;
 /** The first grant is asked for then; renewals follow every half lease. */

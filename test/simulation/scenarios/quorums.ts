@@ -1,5 +1,5 @@
 /** Directed plans around who counts: each member once, more than half of all, and only with its memory. */
-import type { Fault, PlanItem } from '../plan.ts';
+import type { Fault, PlanItem } from '../../../site/simulation/plan.ts';
 import { LEASE_MS, cut, grant, host, planOf, revoke, slowLinks } from './plan-of.ts';
 import type { Scenario } from './scenario.ts';
 

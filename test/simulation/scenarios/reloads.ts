@@ -1,5 +1,5 @@
 /** Directed plans in which members take over another booth.conf while they run. */
-import type { PlanItem, TicketValues } from '../plan.ts';
+import type { PlanItem, TicketValues } from '../../../site/simulation/plan.ts';
 import {
   GRANTED_AT_MS,
   LEASE_MS,

@@ -1,5 +1,5 @@
 /** Directed plans around elections, step-downs, strangers and what is wanted of a ring in trouble. */
-import type { Fault, PlanItem } from '../plan.ts';
+import type { Fault, PlanItem } from '../../../site/simulation/plan.ts';
 import { LEASE_MS, cut, grant, host, planOf, revoke, ringOfThree, slowLinks } from './plan-of.ts';
 import type { Scenario } from './scenario.ts';
 

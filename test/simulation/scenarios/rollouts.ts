@@ -1,5 +1,5 @@
 /** Directed plans in which another booth.conf is rolled out while the ticket is held. */
-import type { PlanItem, TicketValues } from '../plan.ts';
+import type { PlanItem, TicketValues } from '../../../site/simulation/plan.ts';
 import { LEASE_MS, cut, grant, planOf } from './plan-of.ts';
 import type { Scenario } from './scenario.ts';
 

@@ -1,5 +1,5 @@
 /** A directed plan: the story that random seeds tell too rarely. */
-import type { Plan } from '../plan.ts';
+import type { Plan } from '../../../site/simulation/plan.ts';
 
 export interface Scenario {
   /** Kebab case. */

@@ -10,7 +10,7 @@ import { modeObstacles } from '../../../core/ring/member/mode-change.ts';
 import { initialDurable } from '../../../core/ring/ticket/state.ts';
 import { cibDocument } from '../../core/cluster/cib/cib-text.ts';
 import { boot, commit, finish, give, pass } from '../../site/embedded/host.ts';
-import { ringConfig } from '../ring-config.ts';
+import { ringConfig } from '../../../site/simulation/ring-config.ts';
 import { atDoor, comesTrue, requestBytes, type Door } from './door.ts';
 
 export interface Scene {

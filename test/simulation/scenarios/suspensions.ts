@@ -1,5 +1,5 @@
 /** Directed plans around virtual machines that are suspended: their clocks stand still with them. */
-import type { PlanItem } from '../plan.ts';
+import type { PlanItem } from '../../../site/simulation/plan.ts';
 import { GRANTED_AT_MS, LEASE_MS, cut, grant, mute, planOf } from './plan-of.ts';
 import type { Scenario } from './scenario.ts';
 

@@ -1,6 +1,6 @@
 /** What every seed of a theme has in common with its directed plan, and what not. */
 import { expect, test } from 'vitest';
-import { isForgetting, type Plan } from '../plan.ts';
+import { isForgetting, type Plan } from '../../../site/simulation/plan.ts';
 import { allScenarios, scenarioNamed } from '../scenarios/all.ts';
 import { seedsFrom } from '../themed-seed.ts';
 import { drawThemed } from './draw-theme.ts';

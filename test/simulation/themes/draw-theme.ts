@@ -7,8 +7,13 @@ import type { Random } from '../../../core/base/random.ts';
 import { drawAct } from '../draw-acts.ts';
 import { drawFault, faultKinds, type FaultKind } from '../draw-faults.ts';
 import { RATE_SPREAD, healingMs, lastStopsMs } from '../draw-plan.ts';
-import { between, chance, pick, stream } from '../engine/streams.ts';
-import { valuesIn, type HostPlan, type Plan, type PlanItem } from '../plan.ts';
+import { between, chance, pick, stream } from '../../../site/simulation/engine/streams.ts';
+import {
+  valuesIn,
+  type HostPlan,
+  type Plan,
+  type PlanItem,
+} from '../../../site/simulation/plan.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
 import { drawCast, recastHosts, recastItem } from './recast.ts';
 import { pacedValues, retimed, type Timing } from './retime.ts';

@@ -1,7 +1,12 @@
 /** A directed plan played by other members: who was A is B now, and two may play one arbitrator. */
 import type { Random } from '../../../core/base/random.ts';
-import { chance } from '../engine/streams.ts';
-import { isForgetting, type HostPlan, type Plan, type PlanItem } from '../plan.ts';
+import { chance } from '../../../site/simulation/engine/streams.ts';
+import {
+  isForgetting,
+  type HostPlan,
+  type Plan,
+  type PlanItem,
+} from '../../../site/simulation/plan.ts';
 
 /** Whom each member of the directed plan is played by. */
 export type Cast = ReadonlyMap<string, readonly string[]>;

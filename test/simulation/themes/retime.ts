@@ -1,7 +1,7 @@
 /** A directed plan at another pace, and not to the millisecond. */
 import type { Random } from '../../../core/base/random.ts';
-import { between } from '../engine/streams.ts';
-import type { PlanItem, TicketValues } from '../plan.ts';
+import { between } from '../../../site/simulation/engine/streams.ts';
+import type { PlanItem, TicketValues } from '../../../site/simulation/plan.ts';
 
 export interface Timing {
   /** All spans and moments are so many times as long. */

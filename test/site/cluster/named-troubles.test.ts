@@ -34,7 +34,7 @@ import {
   type DeskOptions,
 } from '../../core/ring/member/desk.ts';
 import { cibOf, type Site } from '../../core/cluster/scheduler/site.ts';
-import { ringConfig } from '../../simulation/ring-config.ts';
+import { ringConfig } from '../../../site/simulation/ring-config.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { boot, commit, give, type Host, type HostOptions } from '../embedded/host.ts';

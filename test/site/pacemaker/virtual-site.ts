@@ -6,8 +6,8 @@ import type { ToolCall } from '../../../site/pacemaker/contract.ts';
 import type { ToolExit } from '../../../site/pacemaker/crm-ticket-arguments.ts';
 import { drivePacemaker } from '../../../site/pacemaker/drive.ts';
 import { startPacemaker } from '../../../site/pacemaker/step.ts';
-import { type Due, createTrueTime } from '../../simulation/engine/events.ts';
-import { virtualCib } from '../../support/virtual-cib.ts';
+import { type Due, createTrueTime } from '../../../site/simulation/engine/events.ts';
+import { virtualCib } from '../../../site/simulation/engine/virtual-cib.ts';
 
 const EPOCH_MS = 1_800_000_000_000;
 const TOOL_MS = 10;

@@ -4,15 +4,15 @@ import { chooseBooth } from '../../../cluster/cib/edit/booth-resources.ts';
 import { idOf, startFindings } from '../../../cluster/cib/edit/document.ts';
 import { clusterOf } from '../../../client/here/member-and-key.ts';
 import type { Call } from '../../terminal/command.ts';
-import { unitOf, unitState, type UnitJob } from './booth-unit.ts';
-import { runJob } from './control-service.ts';
+import { unitOf, unitState, type UnitJob } from '../service/booth-unit.ts';
+import { runJob } from '../service/control-service.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { openPacemaker } from '../cib/pacemaker-cib.ts';
 import { askTool } from '../../terminal/system-tool.ts';
 import { tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
-import { afterDaemon } from '../status/stopping-text.ts';
-import { instanceOf } from '../resource/booth-resource.ts';
-import { startObstacles } from './check.ts';
+import { afterDaemon } from '../fetch/stopping-text.ts';
+import { instanceOf } from '../service/booth-resource.ts';
+import { startObstacles } from '../config/check.ts';
 
 const job =
   (what: UnitJob) =>

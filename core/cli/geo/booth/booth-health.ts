@@ -26,7 +26,7 @@ const impediments: ReadonlySet<Trouble> = new Set([
 
 /** Exit code 0: the daemon works; 5: something hinders it; 1: it fails; 7: it is not running. */
 export async function boothHealth(call: Call, terminal: Terminal): Promise<ExitCode> {
-  const { ringReadiness } = await import('./ring-from-http.ts');
+  const { ringReadiness } = await import('../fetch/ring-from-http.ts');
   const ready = await ringReadiness(call);
   if (!ready.ok) {
     if ((await call.here.daemonPid()) !== null) return tellErrors(terminal, ready.error);

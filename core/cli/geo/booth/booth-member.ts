@@ -26,7 +26,7 @@ import { whileWaiting, type Waiting } from '../../terminal/progress.ts';
 import { printJson, ringWords, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { inviteOne } from '../join/invite.ts';
 import { heldIn } from '../ticket/move.ts';
-import { RELOAD_MS } from './booth-reload.ts';
+import { RELOAD_MS } from '../config/booth-reload.ts';
 
 const ASK_MS = 10_000;
 const LOOK_MS = 1000;

@@ -6,7 +6,7 @@ import { parseStatusLine } from '../../../client/daemon-status-line.ts';
 import { parseTicketList } from '../../../client/ticket-list.ts';
 import { printAnswerText, printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { askRing, type RingAnswers } from './ring-answers.ts';
+import { askRing, type RingAnswers } from '../fetch/ring-answers.ts';
 import type { Call } from '../../terminal/command.ts';
 
 /**
@@ -31,7 +31,7 @@ export async function boothStatus(call: Call, terminal: Terminal): Promise<ExitC
   // A booth daemon has no readiness, which is an error only if --full asked for it.
   if (!readiness.ok) return isFull ? tellErrors(terminal, readiness.error) : exitCode.success;
   if (isText) {
-    const { readinessLines, troubleLines } = await import('../ticket/explanation-text.ts');
+    const { readinessLines, troubleLines } = await import('../text/explanation-text.ts');
     const lines = isFull ? readinessLines(readiness.value) : troubleLines(readiness.value);
     if (lines.length > 0) printAnswerText(terminal, `READINESS:\n${lines.join('\n')}\n\n`);
   }
@@ -39,7 +39,7 @@ export async function boothStatus(call: Call, terminal: Terminal): Promise<ExitC
 }
 
 async function askReadiness(call: Call): Promise<Result<Readiness, readonly Problem[]>> {
-  const { ringReadiness } = await import('./ring-from-http.ts');
+  const { ringReadiness } = await import('../fetch/ring-from-http.ts');
   return ringReadiness(call);
 }
 

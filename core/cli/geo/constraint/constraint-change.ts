@@ -29,7 +29,7 @@ import { changeCib } from '../cib/change-cib.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { constraintShow } from './constraint-show.ts';
-import { noteUnknownTickets } from '../ticket/unknown-tickets.ts';
+import { noteUnknownTickets } from '../cib/unknown-tickets.ts';
 
 /** The words before the first `NAME=VALUE`, and the rest. */
 function plainAndPairs(words: readonly string[]): readonly [string[], string[]] {

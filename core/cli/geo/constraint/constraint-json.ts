@@ -3,7 +3,7 @@ import { constraintsOf, hasSets } from '../../../cluster/cib/edit/constraint.ts'
 import { idOf } from '../../../cluster/cib/edit/document.ts';
 import { type XmlElement, attribute, childrenNamed } from '../../../cluster/xml/element.ts';
 import type { ConstraintKind } from './constraint-lines.ts';
-import { ruleJson } from './rule-json.ts';
+import { ruleJson } from '../rule/rule-json.ts';
 import { flag } from '../resource/resource-json.ts';
 
 /** Has all keys; kinds that were not asked for are empty. */

@@ -13,7 +13,7 @@ import {
 import { negated } from '../../../cluster/cib/edit/score.ts';
 import { readPairs } from '../../terminal/options.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
-import { readRule } from './rule-words.ts';
+import { readRule } from '../rule/rule-words.ts';
 import { changeCib } from '../cib/change-cib.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';
 import type { Terminal } from '../../terminal/terminal.ts';

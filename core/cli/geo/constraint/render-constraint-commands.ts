@@ -7,9 +7,9 @@ import {
   childElements,
   childrenNamed,
 } from '../../../cluster/xml/element.ts';
-import { shellWord, type CommandPieces } from '../resource/command-lines.ts';
+import { shellWord, type CommandPieces } from '../cib/command-lines.ts';
 import type { ConstraintKind } from './constraint-lines.ts';
-import { expressionText } from './rule-lines.ts';
+import { expressionText } from '../rule/rule-lines.ts';
 
 export const constraintCommandsOf = (
   root: XmlElement,

@@ -7,13 +7,13 @@ import { clusterOf, readKey, whoAmI } from '../../../client/here/member-and-key.
 import { folded } from '../../terminal/wrap-lines.ts';
 import { printable, printJson, type Terminal } from '../../terminal/terminal.ts';
 import { clockCorrectionCheck } from './clock-correction.ts';
-import { findCluster } from '../status/cluster-state.ts';
+import { findCluster } from '../fetch/cluster-state.ts';
 import { bad, good, ofProblem, type Diagnosis } from './diagnosis.ts';
 import { eventChecks, historyCheck, hostChecks } from './host-checks.ts';
 import { lateStops } from '../status/late-stops.ts';
 import { ringChecks } from './ring-checks.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { ringReadiness } from '../booth/ring-from-http.ts';
+import { ringReadiness } from '../fetch/ring-from-http.ts';
 import type { Call } from '../../terminal/command.ts';
 
 /** Exit code 0: no problems; 5: warnings; 1: errors. */

@@ -9,8 +9,8 @@ import type { Here } from '../../../client/here/here.ts';
 import { clusterOf } from '../../../client/here/member-and-key.ts';
 import { configNameOf } from '../../../ring/config/config-name.ts';
 import type { RingMember } from '../../../ring/config/model.ts';
-import { runUnitJob, unitOf, unitState } from '../booth/booth-unit.ts';
-import { bootLine, runJob } from '../booth/control-service.ts';
+import { runUnitJob, unitOf, unitState } from '../service/booth-unit.ts';
+import { bootLine, runJob } from '../service/control-service.ts';
 import { tell, type Terminal } from '../../terminal/terminal.ts';
 
 const HOST_UNIT = 'geobooth-host.service';

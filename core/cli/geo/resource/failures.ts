@@ -13,7 +13,7 @@ import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { changeCib } from '../cib/change-cib.ts';
 import { openSource } from '../cib/cib-source.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { indented, textOfLines } from '../cib/indented.ts';
+import { indented, textOfLines } from '../text/indented.ts';
 import { changeAnswer } from '../cib/write-cib.ts';
 import { showCib } from '../cib/show-cib.ts';
 import { askTool } from '../../terminal/system-tool.ts';

@@ -2,13 +2,11 @@
 import { deleteResources } from '../../../cluster/cib/edit/delete-resource.ts';
 import { enableResources, manageResources, setMeta } from '../../../cluster/cib/edit/meta.ts';
 import { addOperation, removeOperation } from '../../../cluster/cib/edit/operation.ts';
-import { setUtilization } from '../../../cluster/cib/edit/utilization.ts';
 import { readPairs } from '../../terminal/options.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { changeCib, type Change } from '../cib/change-cib.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { utilizationShow } from './resource-show.ts';
 
 /** Sets meta attributes of a resource of any kind. */
 export async function resourceMeta(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -19,15 +17,6 @@ export async function resourceMeta(call: Call, terminal: Terminal): Promise<Exit
   const values = readPairs(rest);
   if (!values.ok) return misused(call, terminal, values.error);
   return changeCib(call, terminal, (root) => setMeta(root, id, values.value));
-}
-
-/** Sets how much capacity a resource needs on its node; without `NAME=VALUE` words, shows it. */
-export async function resourceUtilization(call: Call, terminal: Terminal): Promise<ExitCode> {
-  const [id, ...rest] = call.words;
-  if (id === undefined || rest.length === 0) return utilizationShow(call, terminal);
-  const values = readPairs(rest);
-  if (!values.ok) return misused(call, terminal, values.error);
-  return changeCib(call, terminal, (root) => setUtilization(root, id, values.value));
 }
 
 /** A command that takes at least one resource. */

@@ -2,7 +2,7 @@
 import { type AgentName, agentNameText } from '../../../cluster/cib/agent-metadata.ts';
 import { createResource } from '../../../cluster/cib/edit/create-resource.ts';
 import { agentOf, updateResource } from '../../../cluster/cib/edit/update-resource.ts';
-import { agentFacts, findAgent } from './agent-catalog.ts';
+import { agentFacts, findAgent } from '../agent/agent-catalog.ts';
 import { readPairs, splitAt, wordsBehind } from '../../terminal/options.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { readOperations, readParameters, readResourceWords } from './resource-words.ts';

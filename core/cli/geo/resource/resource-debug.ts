@@ -9,7 +9,7 @@ import { readCib } from '../../../cluster/cib/read/read.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { openSource } from '../cib/cib-source.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';
-import { shellWord } from './command-lines.ts';
+import { shellWord } from '../cib/command-lines.ts';
 import { type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { momentHere } from '../../../host/named-time.ts';
 

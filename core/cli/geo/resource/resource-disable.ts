@@ -12,7 +12,7 @@ import { changeCib } from '../cib/change-cib.ts';
 import { openSource } from '../cib/cib-source.ts';
 import { printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { renderSimulation } from '../simulate/simulation-text.ts';
+import { renderSimulation } from '../text/simulation-text.ts';
 import { momentHere } from '../../../host/named-time.ts';
 
 /** `geo resource disable|safe-disable`. */

@@ -8,7 +8,7 @@ import {
   childrenNamed,
 } from '../../../cluster/xml/element.ts';
 import { parseBoolean } from '../../../cluster/cib/value.ts';
-import { ruleJson } from '../constraint/rule-json.ts';
+import { ruleJson } from '../rule/rule-json.ts';
 
 interface Found {
   readonly primitives: object[];

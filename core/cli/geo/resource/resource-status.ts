@@ -10,7 +10,7 @@ import { valueIn } from '../../../cluster/cib/edit/name-values.ts';
 import { readCib } from '../../../cluster/cib/read/read.ts';
 import { type XmlElement, childElements } from '../../../cluster/xml/element.ts';
 import { resourcesOf, type ShownResource } from '../../../cluster/scheduler/shown-resources.ts';
-import { indented } from '../cib/indented.ts';
+import { indented } from '../text/indented.ts';
 import { bundlesIn, type ShownBundle } from './bundle-status.ts';
 
 export interface ShownState {

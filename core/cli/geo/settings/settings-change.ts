@@ -18,12 +18,12 @@ import {
 import { setProperties, unsetProperties } from '../../../cluster/cib/edit/property.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { readPairs, splitAt, wordsBehind, type Sections } from '../../terminal/options.ts';
-import { readRule } from '../constraint/rule-words.ts';
+import { readRule } from '../rule/rule-words.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { parseBoolean } from '../../../cluster/cib/value.ts';
 import { changeCib } from '../cib/change-cib.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { runningHere } from '../status/stopping-text.ts';
+import { runningHere } from '../fetch/stopping-text.ts';
 import { tell, type Terminal } from '../../terminal/terminal.ts';
 
 export async function propertySet(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -47,7 +47,7 @@ export const propertyUnset = async (call: Call, terminal: Terminal): Promise<Exi
 /** Nothing for a file, which may be for another site. */
 async function tellOwnAddress(call: Call, terminal: Terminal): Promise<void> {
   if (call.flags.has('-f')) return;
-  const { warnOfOwnAddress } = await import('../resource/booth-resource.ts');
+  const { warnOfOwnAddress } = await import('../service/booth-resource.ts');
   await warnOfOwnAddress(call, terminal);
 }
 

@@ -17,7 +17,7 @@ import { shortLease } from '../../../ring/view/short-lease.ts';
 import type { Call } from '../../terminal/command.ts';
 import { askTool } from '../../terminal/system-tool.ts';
 import { printAnswerText, printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';
-import { findCluster } from '../status/cluster-state.ts';
+import { findCluster } from '../fetch/cluster-state.ts';
 
 const RUNS = 100;
 const TIMEOUT_MS = 600_000;

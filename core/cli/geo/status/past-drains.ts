@@ -3,7 +3,7 @@ import type { TicketDrain } from '../../../cluster/cib/cluster-report.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import type { Origin, Readiness } from '../../../ring/view/explanation.ts';
 import { folded } from '../../terminal/wrap-lines.ts';
-import type { ClusterState } from './shown-status.ts';
+import type { ClusterState } from '../fetch/shown-status.ts';
 
 type Tickets = readonly Pick<Readiness['tickets'][number], 'ticket' | 'since'>[];
 

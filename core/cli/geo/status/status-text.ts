@@ -5,12 +5,12 @@ import { localTimeText } from '../../../host/local-time.ts';
 import { stepText } from '../../../ring/view/headline-without-daemon.ts';
 import { spanText } from '../../../ring/view/span-text.ts';
 import { folded, foldedCommand } from '../../terminal/wrap-lines.ts';
-import { marginText } from '../ticket/explanation-text.ts';
-import type { Paint } from './colours.ts';
+import { marginText } from '../text/explanation-text.ts';
+import type { Paint } from '../text/colours.ts';
 import { pastDrains } from './past-drains.ts';
-import { oneLine, problemLines } from './problem-lines.ts';
+import { oneLine, problemLines } from '../text/problem-lines.ts';
 import type { ShownResource } from '../../../cluster/scheduler/shown-resources.ts';
-import type { ClusterState, ShownRing, ShownStatus, TicketVerdict } from './shown-status.ts';
+import type { ClusterState, ShownRing, ShownStatus, TicketVerdict } from '../fetch/shown-status.ts';
 
 /** The whole output. */
 export const renderStatus = (status: ShownStatus, paint: Paint): string =>

@@ -11,12 +11,12 @@ import {
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { awayLines, awayTickets, type AwayTicket } from '../ticket/away-lines.ts';
 import type { ClusterDetails } from './cluster-details.ts';
-import { findCluster, ticketsTied } from './cluster-state.ts';
-import { askToldRing, ringReadiness } from '../booth/ring-from-http.ts';
-import type { ClusterState, ShownRing, ShownStatus } from './shown-status.ts';
+import { findCluster, ticketsTied } from '../fetch/cluster-state.ts';
+import { askToldRing, ringReadiness } from '../fetch/ring-from-http.ts';
+import type { ClusterState, ShownRing, ShownStatus } from '../fetch/shown-status.ts';
 import { ticketVerdicts, type Unexplained } from './whom-to-ask.ts';
 import { findStoppedListener } from '../../../host/socket-holder.ts';
-import { unknownTickets } from '../ticket/unknown-tickets.ts';
+import { unknownTickets } from '../cib/unknown-tickets.ts';
 import type { Call } from '../../terminal/command.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { accessSync, constants, existsSync } from 'node:fs';
@@ -87,7 +87,7 @@ async function askOwnRing(call: Call): Promise<Result<ShownRing, readonly Proble
   if (!ring.ok) return ring;
   const told = mayOpen(localSocketIn(call.here.stateDir)) ? await askToldRing(call) : null;
   if (told !== null && (told.ok || told.error.some(isSilent))) return told;
-  const { askListedRing } = await import('../booth/ring-from-lists.ts');
+  const { askListedRing } = await import('../fetch/ring-from-lists.ts');
   return askListedRing(call);
 }
 
@@ -133,7 +133,7 @@ async function show(
     return;
   }
   const { renderStatus } = await import('./status-text.ts');
-  const { coloured, plain } = await import('./colours.ts');
+  const { coloured, plain } = await import('../text/colours.ts');
   terminal.out(renderStatus(shown, isColoured(terminal) ? coloured : plain));
   if (away.length > 0) terminal.out(`\n${printable(away.map(awayLines).join(''))}`);
 }

@@ -15,7 +15,7 @@ import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { changeCib } from '../cib/change-cib.ts';
 import { openSource } from '../cib/cib-source.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { textOfLines } from '../cib/indented.ts';
+import { textOfLines } from '../text/indented.ts';
 import { fencingLines } from './fencing-lines.ts';
 import { showCib } from '../cib/show-cib.ts';
 import { type Terminal, tellErrors } from '../../terminal/terminal.ts';

@@ -18,8 +18,8 @@ import { lockFolderOf } from '../../../host/lock-file.ts';
 import { askTool } from '../../terminal/system-tool.ts';
 import { changeAnswer, writeCibFile } from '../cib/write-cib.ts';
 import type { ShownResource } from '../../../cluster/scheduler/shown-resources.ts';
-import { runningHere } from '../status/stopping-text.ts';
-import { instanceOf } from '../resource/booth-resource.ts';
+import { runningHere } from '../fetch/stopping-text.ts';
+import { instanceOf } from '../service/booth-resource.ts';
 
 export const ticketStandby = (call: Call, terminal: Terminal): Promise<ExitCode> =>
   changeOne('standby', call, terminal);

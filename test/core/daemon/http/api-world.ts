@@ -18,7 +18,7 @@ import { nodeFiles } from '../../../../core/host/node-files.ts';
 import { distDirectory } from '../../../support/machine.ts';
 import { openRig, type Rig } from '../manual-ports.ts';
 import { newTally } from '../../../../core/ring/metrics/tally.ts';
-import { ringConfig } from '../../../simulation/ring-config.ts';
+import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 
 export interface PlayedWorld {
   readonly api: ApiWorld;

@@ -27,7 +27,7 @@ import type { MemberSetup } from '../../../../core/ring/member/model.ts';
 import type { Clock, MemberPorts } from '../../../../core/ring/member/ports.ts';
 import { durableOf, initialState } from '../../../../core/ring/ticket/state.ts';
 import { encodeRequest, encodeRingMessage } from '../../../../core/ring/wire/encode.ts';
-import { readConfig } from '../../../simulation/ring-config.ts';
+import { readConfig } from '../../../../site/simulation/ring-config.ts';
 import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { diskFull } from '../manual-ports.ts';

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { acceptMembers, listsAtStart } from '../../../../core/daemon/journal/accepted-members.ts';
 import { listsAfter } from '../../../../core/ring/member/member-list.ts';
 import type { LogEvent } from '../../../../core/ring/member/ports.ts';
-import { ringConfig } from '../../../simulation/ring-config.ts';
+import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const { members: all } = ringConfig(5, 0, []);

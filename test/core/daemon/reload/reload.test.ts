@@ -19,7 +19,7 @@ import { assert } from '../../../../core/base/assert.ts';
 import { instantOf } from '../../../../core/base/instant.ts';
 import type { LogEvent } from '../../../../core/base/log-event.ts';
 import { type Problem, ok } from '../../../../core/base/problem.ts';
-import { activateEverywhere } from '../../../../core/cli/geo/booth/activate-config.ts';
+import { activateEverywhere } from '../../../../core/cli/geo/config/activate-config.ts';
 import { formerKeyAtStart } from '../../../../core/daemon/reload/former-key.ts';
 import { reloading, type Reloading } from '../../../../core/daemon/reload/reload.ts';
 import { readSettings } from '../../../../core/cli/booth/daemon-arguments.ts';

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { onAttributeStored } from '../../../../core/ring/member/client-requests.ts';
 import { ASKED_FOR, MOVE_MARK } from '../../../../core/ring/member/geo-attributes.ts';
 import type { ClientRequest } from '../../../../core/ring/wire/message.ts';
-import { ringConfig } from '../../../simulation/ring-config.ts';
+import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 import { keyOf } from '../wire/keys.ts';
 import { openDesk, resultsOf, ticketOf, type Desk } from './desk.ts';
 

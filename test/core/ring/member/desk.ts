@@ -24,7 +24,7 @@ import type {
   RingMessage,
   Shown,
 } from '../../../../core/ring/wire/message.ts';
-import { ringConfig } from '../../../simulation/ring-config.ts';
+import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 import { keyOf } from '../wire/keys.ts';
 
 export const key = keyOf('a secret of the desk');

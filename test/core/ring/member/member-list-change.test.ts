@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { listDigest, listsAfter } from '../../../../core/ring/member/member-list.ts';
 import { CONFIRM_MEMBER } from '../../../../core/ring/member/geo-attributes.ts';
 import { ringDocument } from '../../../../core/ring/view/ring-view.ts';
-import { ringConfig } from '../../../simulation/ring-config.ts';
+import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 import { openDesk, resultsOf, sentOf, type Desk } from './desk.ts';
 
 const config = ringConfig(2, 2, ['expire = 10', 'timeout = 1', 'retries = 3']);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { instantOf } from '../../../../core/base/instant.ts';
 import { modeObstacles } from '../../../../core/ring/member/mode-change.ts';
 import { type DurableTicket, initialDurable } from '../../../../core/ring/ticket/state.ts';
-import { ringConfig } from '../../../simulation/ring-config.ts';
+import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 
 const timing = ['expire = 100', 'timeout = 1', 'retries = 3'];
 const config = {

@@ -11,7 +11,7 @@ import {
 } from '../../../../core/ring/member/reload.ts';
 import { keyToAsk, keysTo } from '../../../../core/ring/member/key-rotation.ts';
 import { durableOf, initialState, type TicketState } from '../../../../core/ring/ticket/state.ts';
-import { configOfRoles } from '../../../simulation/ring-config.ts';
+import { configOfRoles } from '../../../../site/simulation/ring-config.ts';
 import { keyOf } from '../wire/keys.ts';
 import { key, leading, openDesk, sentOf, type Desk } from './desk.ts';
 

@@ -11,7 +11,7 @@ import {
   type SiteMemory,
 } from '../../../../core/ring/member/start-on-another-node.ts';
 import { initialDurable, type DurableTicket } from '../../../../core/ring/ticket/state.ts';
-import { ringConfig } from '../../../simulation/ring-config.ts';
+import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 
 const config = ringConfig(2, 1, ['expire = 60', 'timeout = 1']);
 const TICKET = 'db';

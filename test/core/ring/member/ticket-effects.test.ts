@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { after } from '../../../../core/base/instant.ts';
 import { stepTicket } from '../../../../core/ring/member/run-ticket.ts';
 import { handlerRun, translate } from '../../../../core/ring/member/ticket-effects.ts';
-import { ringConfig } from '../../../simulation/ring-config.ts';
+import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 import { leading, openDesk } from './desk.ts';
 
 test('a handler gets the term when the site renews the ticket, not before the site has it', () => {

@@ -9,8 +9,8 @@ import { namesIn, standings, type Standing } from '../../../../core/ring/view/na
 import { ticketDocument } from '../../../../core/ring/view/ring-view.ts';
 import { stepTicket } from '../../../../core/ring/member/run-ticket.ts';
 import type { RingMessage } from '../../../../core/ring/wire/message.ts';
-import { marginText } from '../../../../core/cli/geo/ticket/explanation-text.ts';
-import { ringConfig } from '../../../simulation/ring-config.ts';
+import { marginText } from '../../../../core/cli/geo/text/explanation-text.ts';
+import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 import { breakTicket, openDesk, type Desk } from '../member/desk.ts';
 import { questionsWhileDiffering, seenAfterGrant } from '../../daemon/http/two-members.ts';
 import { sightOf, TICKET, unreachable, type SightPlan } from './sight.ts';

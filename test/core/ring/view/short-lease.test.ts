@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { shortLease } from '../../../../core/ring/view/short-lease.ts';
-import { ringConfig } from '../../../simulation/ring-config.ts';
+import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 import { assert } from '../../../../core/base/assert.ts';
 
 const ticketWith = (...lines: readonly string[]) => {

@@ -6,7 +6,7 @@ import type {
   SiteTicketReport,
 } from '../../../../core/ring/view/member-report.ts';
 import type { RingSight } from '../../../../core/ring/view/reachability.ts';
-import { ringConfig } from '../../../simulation/ring-config.ts';
+import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 
 export const TICKET = 'db';
 const NOW = 1_795_178_304_693;

@@ -7,7 +7,7 @@ import { readLine, readPairs } from '../../../../../core/cli/terminal/options.ts
 import { hereOf } from '../../../../../core/cli/terminal/run-program.ts';
 import { moveAmongNodes } from '../../../../../core/cli/geo/resource/node-move.ts';
 import { geo as geoTable, geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
-import { readRule } from '../../../../../core/cli/geo/constraint/rule-words.ts';
+import { readRule } from '../../../../../core/cli/geo/rule/rule-words.ts';
 import { readXml } from '../../../../../core/cluster/xml/read.ts';
 import { withoutFormatting } from '../../../../../core/cluster/xml/element.ts';
 

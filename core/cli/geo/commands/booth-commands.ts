@@ -1,0 +1,263 @@
+/** Defines the commands `geo booth …`, which manage the configuration, the tickets and the daemon of a ring. */
+import { exitCode } from '../../../client/exit-code.ts';
+import type { FlagName } from '../../terminal/options.ts';
+import { editFlags, ringFlags, type Command } from '../../terminal/command.ts';
+import { askFlags, fileFlags, ticketCommands } from './ticket-commands.ts';
+import { joinCommands } from './join-commands.ts';
+
+const setup = () => import('../config/booth-setup.ts');
+const editing = () => import('../config/booth-edit.ts');
+const resources = () => import('../service/booth-resource.ts');
+const destroying = () => import('../config/booth-destroy.ts');
+const daemon = () => import('../booth/booth-daemon.ts');
+const peerFlags: readonly FlagName[] = ['--known-hosts', '--self', '--request-timeout'];
+const fileCommands: readonly Command[] = [
+  {
+    name: 'booth setup',
+    takes:
+      'sites <address> <address>... [arbitrators <address>...] [tickets <ticket> [<option>=<value>...]...]',
+    does: 'create a configuration and a key for a ring; automatic failover needs an odd number of members',
+    flags: [...fileFlags, '--force'],
+    example: 'booth setup sites 192.0.2.11 192.0.2.12 arbitrators 192.0.2.13',
+    run: async (...call) => (await setup()).boothSetup(...call),
+  },
+  {
+    name: 'booth destroy',
+    takes: '',
+    does: 'delete the configuration, the key beside it, and the backups of both, unless they are in use',
+    flags: [...ringFlags, '--state-dir', '--force', '--output-format'],
+    example: 'booth destroy',
+    run: async (...call) => (await destroying()).boothDestroy(...call),
+  },
+  {
+    name: 'booth config',
+    takes: '[<node>]',
+    does: 'print the configuration of this host, or of a host trusted with "geo host auth"',
+    flags: [...ringFlags, '--output-format', ...peerFlags],
+    example: 'booth config 192.0.2.12',
+    run: async (...call) => (await import('../config/booth-config.ts')).boothConfig(...call),
+  },
+  {
+    name: 'booth enable-authfile',
+    takes: '',
+    does: 'set "enable-authfile = yes", which only patched builds of booth need, and check the key',
+    flags: fileFlags,
+    example: 'booth enable-authfile',
+    run: async (...call) => (await editing()).authFileEnable(...call),
+  },
+  {
+    name: 'booth enable-authfile-clean|booth clean-enable-authfile',
+    takes: '',
+    does: 'remove enable-authfile, which only patched builds of booth accept',
+    flags: fileFlags,
+    example: 'booth enable-authfile-clean',
+    run: async (...call) => (await editing()).authFileClean(...call),
+  },
+];
+
+const resourceCommands: readonly Command[] = [
+  {
+    name: 'booth create ip',
+    takes: '<address>',
+    does: 'let the cluster of this site run its booth address and the daemon',
+    flags: editFlags,
+    example: 'booth create ip 192.0.2.11',
+    run: async (...call) => (await resources()).boothCreate(...call),
+  },
+  {
+    name: 'booth remove|booth delete',
+    takes: '',
+    does: 'remove from the cluster the resources that "geo booth create ip" created',
+    flags: [...editFlags, '--no-stop', '--future'],
+    example: 'booth remove',
+    run: async (...call) => (await resources()).boothRemove(...call),
+  },
+];
+
+/** Commands that use HTTPS between hosts that trust each other. */
+const remoteCommands: readonly Command[] = [
+  {
+    name: 'booth pull',
+    takes: '<node>',
+    does: 'copy the configuration of another host to this host, if it is valid; also the key, if the token allows it',
+    flags: [...ringFlags, '--output-format', '--force', '--state-dir', ...peerFlags],
+    example: 'booth pull 192.0.2.12',
+    run: async (...call) => (await import('../config/pull-and-sync.ts')).pullConfig(...call),
+  },
+  {
+    name: 'booth sync',
+    takes: '',
+    does: 'send the configuration and key of this host to all other members, and to the other nodes of its Pacemaker cluster; with --activate they also become active, on all members or on none',
+    flags: [
+      ...ringFlags,
+      '--booth-conf',
+      '--booth-key',
+      '--output-format',
+      '--activate',
+      '--skip-offline',
+      '--force',
+      '--state-dir',
+      ...peerFlags,
+    ],
+    example: 'booth sync --activate',
+    exits: [exitCode.partly],
+    run: async (...call) => (await import('../config/pull-and-sync.ts')).syncConfig(...call),
+  },
+];
+
+const memberFlags: readonly FlagName[] = [
+  ...ringFlags,
+  '--state-dir',
+  '--self',
+  '--known-hosts',
+  '--force',
+  '--output-format',
+];
+/** Change the members of a running ring. */
+const memberCommands: readonly Command[] = [
+  {
+    name: 'booth member add',
+    takes: 'site|arbitrator <address>',
+    does: 'add a member to the running ring, on all members, and wait until the change has ended',
+    flags: memberFlags,
+    example: 'booth member add arbitrator 192.0.2.14',
+    run: async (...call) => (await import('../booth/booth-member.ts')).changeMembers(...call),
+  },
+  {
+    name: 'booth member remove',
+    takes: '<address>',
+    does: 'remove a member from the running ring, on all members, and wait until the change has ended',
+    flags: memberFlags,
+    example: 'booth member remove 192.0.2.13',
+    run: async (...call) => (await import('../booth/booth-member.ts')).changeMembers(...call),
+  },
+  {
+    name: 'booth member replace',
+    takes: '<address> <new address>',
+    does: 'replace a member of the running ring, on all members, and wait until the change has ended',
+    flags: memberFlags,
+    example: 'booth member replace 192.0.2.13 192.0.2.14',
+    run: async (...call) => (await import('../booth/booth-member.ts')).changeMembers(...call),
+  },
+  {
+    name: 'booth member confirm',
+    takes: '<address> <reason>',
+    does: 'end the wait of a change for a member that is gone for good, or that runs booth with the new configuration',
+    flags: askFlags,
+    example: 'booth member confirm 192.0.2.13 "its host is gone"',
+    run: async (...call) => (await import('../booth/confirm-member.ts')).confirmMember(...call),
+  },
+  {
+    name: 'booth member accept',
+    takes: '<reason>',
+    does: 'let the daemon of this host start although too many members changed at once; only if no daemon runs with an earlier list',
+    flags: [...ringFlags, '--state-dir', '--output-format'],
+    example: 'booth member accept "all hosts of the old ring are gone"',
+    run: async (...call) =>
+      (await import('../booth/confirm-member.ts')).acceptPresentMembers(...call),
+  },
+];
+
+const daemonCommands: readonly Command[] = [
+  {
+    name: 'booth reload',
+    takes: '',
+    does: 'load a changed configuration or key into the running daemon of this host; after an error it keeps the old ones',
+    flags: [...ringFlags, '--dry-run', '--output-format', '--request-timeout', '--state-dir'],
+    example: 'booth reload',
+    run: async (...call) => (await import('../config/booth-reload.ts')).reloadConfig(...call),
+  },
+  {
+    name: 'booth status|status booth',
+    takes: '',
+    does: 'print tickets, peers, the daemon and the worst problems of the ring; with --full all problems',
+    flags: [...askFlags, '--full', '--state-dir'],
+    example: 'booth status --output-format json',
+    run: async (...call) => (await import('../booth/booth-status.ts')).boothStatus(...call),
+  },
+  {
+    name: 'booth health',
+    takes: '',
+    does: 'check the daemon of this host, for scripts and monitoring',
+    flags: [...ringFlags, '--output-format', '--request-timeout', '--state-dir'],
+    example: 'booth health',
+    exits: [exitCode.attention, exitCode.notRunning],
+    run: async (...call) => (await import('../booth/booth-health.ts')).boothHealth(...call),
+  },
+  {
+    name: 'booth history',
+    takes: '[<ticket>]',
+    does: 'print when which site got or lost a ticket, who asked for it, and why',
+    flags: [
+      '--site',
+      '--since',
+      '--limit',
+      '--output-format',
+      '--node',
+      '--known-hosts',
+      ...ringFlags,
+      '--state-dir',
+      '--request-timeout',
+    ],
+    formats: ['text', 'json', 'csv'],
+    example: 'booth history ticket-a --since 7d --output-format csv',
+    run: async (...call) => (await import('../history/booth-history.ts')).boothHistory(...call),
+  },
+];
+
+const unitFlags = [...ringFlags, '--output-format'] as const;
+
+const unitCommands: readonly Command[] = [
+  {
+    name: 'booth start',
+    takes: '',
+    does: 'start the daemon of this host (systemd unit booth@NAME)',
+    flags: unitFlags,
+    example: 'booth start',
+    run: async (...call) => (await daemon()).boothStart(...call),
+  },
+  {
+    name: 'booth stop',
+    takes: '',
+    does: 'stop the daemon of this host (systemd unit booth@NAME)',
+    flags: unitFlags,
+    example: 'booth stop',
+    run: async (...call) => (await daemon()).boothStop(...call),
+  },
+  {
+    name: 'booth enable',
+    takes: '',
+    does: 'start the daemon when this host boots (systemd unit booth@NAME)',
+    flags: unitFlags,
+    example: 'booth enable',
+    run: async (...call) => (await daemon()).boothEnable(...call),
+  },
+  {
+    name: 'booth disable',
+    takes: '',
+    does: 'do not start the daemon when this host boots (systemd unit booth@NAME)',
+    flags: unitFlags,
+    example: 'booth disable',
+    run: async (...call) => (await daemon()).boothDisable(...call),
+  },
+  {
+    name: 'booth restart',
+    takes: '',
+    does: 'restart the daemon of this host, through Pacemaker if Pacemaker runs it',
+    flags: [...ringFlags, '--state-dir', '--force', '--output-format'],
+    example: 'booth restart',
+    run: async (...call) => (await daemon()).boothRestart(...call),
+  },
+];
+
+/** All commands, in the order of the help. */
+export const boothCommands: readonly Command[] = [
+  ...fileCommands,
+  ...ticketCommands,
+  ...joinCommands,
+  ...remoteCommands,
+  ...memberCommands,
+  ...resourceCommands,
+  ...unitCommands,
+  ...daemonCommands,
+];

@@ -1,0 +1,31 @@
+/** Defines `geo booth invite` and `geo booth join`, by which a host becomes a member of a ring that is set up. */
+import { ringFlags, type Command } from '../../terminal/command.ts';
+import type { FlagName } from '../../terminal/options.ts';
+
+const flags: readonly FlagName[] = [
+  ...ringFlags,
+  '--state-dir',
+  '--self',
+  '--known-hosts',
+  '--output-format',
+  '--request-timeout',
+];
+
+export const joinCommands: readonly Command[] = [
+  {
+    name: 'booth invite',
+    takes: '<member>...',
+    does: 'print the line with which the host of a member joins the ring: it works once, for 1 h; starts the daemon of this host',
+    flags,
+    example: 'booth invite 192.0.2.12 192.0.2.13',
+    run: async (...call) => (await import('../join/invite.ts')).inviteMembers(...call),
+  },
+  {
+    name: 'booth join',
+    takes: '[<invitation>]',
+    does: 'make this host the member that was invited: check clock and ports, fetch configuration and key, start the daemon; without an invitation it asks for it',
+    flags: [...flags, '--force'],
+    example: 'booth join',
+    run: async (...call) => (await import('../join/join.ts')).joinRing(...call),
+  },
+];

@@ -1,0 +1,97 @@
+/** Defines the commands of geo that show and check the ring and the cluster of this host. */
+import { exitCode } from '../../../client/exit-code.ts';
+import { ringFlags, type Command } from '../../terminal/command.ts';
+import type { FlagName } from '../../terminal/options.ts';
+
+const askFlags: readonly FlagName[] = [
+  ...ringFlags,
+  '--output-format',
+  '--self',
+  '--request-timeout',
+  '--state-dir',
+];
+
+export const statusCommands: readonly Command[] = [
+  {
+    name: 'status',
+    takes: '',
+    does: 'show the ring and the cluster of this host',
+    flags: [...askFlags, '--node', '--known-hosts', '--full', '--watch', '-f'],
+    example: 'status',
+    run: async (call, terminal) => {
+      const show = call.flags.has('-f')
+        ? (await import('../status/status-in-file.ts')).statusInFile
+        : (await import('../status/status.ts')).status;
+      if (!call.flags.has('--watch')) return show(call, terminal);
+      return (await import('../status/watch-status.ts')).watchStatus(call, terminal, show);
+    },
+  },
+  {
+    name: 'ui',
+    takes: '',
+    does: 'print a link to the web page of this member; it logs in once, within 5 minutes',
+    flags: [...ringFlags, '--output-format', '--state-dir', '--right', '--user'],
+    example: 'ui --right operate',
+    run: async (...call) => (await import('../status/open-page.ts')).openPage(...call),
+  },
+  {
+    name: 'check',
+    takes: '',
+    does: 'check a configuration',
+    flags: [...ringFlags, '--output-format'],
+    example: 'check -c ./booth.conf',
+    run: async (...call) => (await import('../config/check.ts')).check(...call),
+  },
+  {
+    name: 'doctor',
+    takes: '',
+    does: 'check files, daemon, members, clocks and tickets, and say what to do',
+    flags: askFlags,
+    example: 'doctor',
+    exits: [exitCode.attention],
+    run: async (...call) => (await import('../doctor/doctor.ts')).doctor(...call),
+  },
+  {
+    name: 'report',
+    takes: '[<file>]',
+    does: 'write a support bundle of this member, without secrets',
+    flags: askFlags,
+    example: 'report ./report.tar.gz',
+    run: async (...call) => (await import('../report/report.ts')).supportReport(...call),
+  },
+  {
+    name: 'metrics',
+    takes: '',
+    does: "print the metrics of this member, for Prometheus or the node exporter's textfile collector",
+    flags: [...ringFlags, '--state-dir', '--request-timeout', '--output'],
+    example: 'metrics --output /var/lib/prometheus/node-exporter/geobooth.prom',
+    run: async (...call) => (await import('../status/metrics.ts')).printMetrics(...call),
+  },
+  {
+    name: 'simulate',
+    takes: '',
+    does: 'show what a cluster would do, and why, without doing it',
+    flags: [
+      ...ringFlags,
+      '--output-format',
+      '--state-dir',
+      '--cib',
+      '--ticket-grant',
+      '--ticket-revoke',
+      '--ticket-standby',
+      '--ticket-activate',
+      '--node-down',
+      '--now',
+    ],
+    example: 'simulate --ticket-revoke ticket-a',
+    run: async (...call) => (await import('../simulate/simulate.ts')).simulateCluster(...call),
+  },
+  {
+    name: 'simulate ring',
+    takes: '',
+    does: 'show what the ring of a booth.conf does when it loses members, how long a failover takes, and which expire would be better',
+    flags: [...ringFlags, '--stop', '--output-format', '--state-dir'],
+    example: 'simulate ring --stop 90s',
+    run: async (...call) => (await import('../simulate/simulate-ring.ts')).simulateRing(...call),
+  },
+];

@@ -1,0 +1,68 @@
+/** Asks a daemon over HTTP how the ring is: the one of this host, or the one named by `--node`. */
+import { Readiness } from '../../../ring/view/explanation.ts';
+import type { RingDocument, TicketDocument } from '../../../ring/view/ring-documents.ts';
+import { type Problem, err, ok, type Result } from '../../../base/problem.ts';
+import { localTimeText } from '../../../host/local-time.ts';
+import { askApi } from '../../../client/ask-api.ts';
+import { askRing } from '../../../client/ask-ring.ts';
+import type { ShownRing } from './shown-status.ts';
+import type { Call } from '../../terminal/command.ts';
+import { selectedPeer } from '../../terminal/selected-peer.ts';
+
+const ASK_MS = 10_000;
+
+/** Which members can vote, and which problems the ring has. */
+export async function ringReadiness(
+  call: Pick<Call, 'flags' | 'here'>,
+): Promise<Result<Readiness, readonly Problem[]>> {
+  const peer = await selectedPeer(call);
+  if (!peer.ok) return err([peer.error]);
+  const question = { method: 'GET', path: '/readiness', timeoutMs: ASK_MS } as const;
+  const answer = await askApi(peer.value, { ...question, answer: Readiness });
+  return answer.ok ? ok(answer.value) : err(answer.error.problems);
+}
+
+/** Resolves with the ring in the form that `geo status` shows, with local times. */
+export async function askToldRing(call: Call): Promise<Result<ShownRing, readonly Problem[]>> {
+  const peer = await selectedPeer(call);
+  if (!peer.ok) return err([peer.error]);
+  const asked = await askRing(peer.value, call.requestTimeoutMs ?? undefined);
+  if (!asked.ok) return asked;
+  // Only JSON tells it, and finding out may start a process.
+  const isAskedFor = call.format === 'json' && !call.flags.has('--node');
+  const holdsUsualLock = !isAskedFor || (await call.here.daemonPid()) !== null;
+  return ok({ ...shownRing(asked.value), holdsUsualLock });
+}
+
+function shownRing({
+  name,
+  server,
+  takenEpochMs,
+  tickets,
+  members,
+}: RingDocument): Omit<ShownRing, 'holdsUsualLock'> {
+  const timeOf = (spanMs: number | null): string | null =>
+    spanMs === null ? null : localTimeText(Math.round((takenEpochMs + spanMs) / 1000) * 1000);
+  const shownTicket = ({ ticket, state, leader, mode, ...left }: TicketDocument) => ({
+    ticket,
+    state,
+    leader,
+    expires: state === 'granted' ? timeOf(left.leaseLeftMs) : null,
+    commitPendingUntil: timeOf(left.commitPendingMs),
+    mode,
+  });
+  return {
+    name,
+    server,
+    tickets: tickets.map(shownTicket),
+    warnings: tickets
+      .filter(({ claims }) => claims.length > 1)
+      .map(({ ticket, claims }) => ({ ticket, sites: claims })),
+    peers: members.flatMap(({ role, address, heard }) => {
+      if (heard === null) return [];
+      const { agoMs, sent, received } = heard;
+      const lastReceived = localTimeText(agoMs === null ? 0 : takenEpochMs - agoMs);
+      return [{ role, address, lastReceived, sent, received }];
+    }),
+  };
+}

@@ -1,0 +1,70 @@
+/**
+ * Runs `geo booth history`. The local history is read from the state directory, so that it is available
+ * when the daemon is down; with `--node` another member is asked.
+ */
+import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
+import { chooseRecords, LIMIT_MAX, type HistoryChoice } from '../../../ring/history/record.ts';
+import type { WholeHistory } from '../../../ring/history/verify-files.ts';
+import { readHistory } from '../../../daemon/history/read-history.ts';
+import { nodeFiles } from '../../../host/node-files.ts';
+import { type Call, misusedBecause } from '../../terminal/command.ts';
+import { printAnswerText, printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';
+import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
+import { addressOfSite } from '../ticket/ticket-and-site.ts';
+import { historyCsv, historyLines } from './history-text.ts';
+import { epochSNamed, TIME_FORM } from '../../../host/named-time.ts';
+
+const LIMIT = 100;
+
+/** Prints the chosen events. A damaged history is an error, reported with file and line. */
+export async function boothHistory(call: Call, terminal: Terminal): Promise<ExitCode> {
+  const [ticket = null, surplus] = call.words;
+  if (surplus !== undefined) return misusedBecause(call, terminal, 'name at most one ticket');
+  const site = call.flags.get('--site');
+  const choice = readChoice(call, {
+    ticket,
+    site: site === undefined ? null : await addressOfSite(site),
+  });
+  if (!choice.ok) return tellErrors(terminal, [choice.error]);
+  const found = await findHistory(call, choice.value);
+  if (!found.ok) return tellErrors(terminal, found.error);
+  const { records, faults } = found.value;
+  if (call.format === 'json') printJson(terminal, { events: records, faults });
+  else if (call.format === 'csv') terminal.out(historyCsv(records));
+  else printAnswerText(terminal, historyLines(records));
+  return faults.length === 0 ? exitCode.success : tellErrors(terminal, faults);
+}
+
+async function findHistory(
+  call: Call,
+  choice: HistoryChoice,
+): Promise<Result<WholeHistory, readonly Problem[]>> {
+  if (call.flags.has('--node')) {
+    const { askRemoteHistory } = await import('../fetch/remote-history.ts');
+    return askRemoteHistory(call, choice);
+  }
+  const whole = await readHistory(nodeFiles, call.here.stateDir);
+  if (!whole.ok) return err([whole.error]);
+  const { bytes, isStateDirTold } = call.here;
+  // Without booth.conf the state folder is a guess, and an empty one says nothing of the ring.
+  if (!bytes.ok && !isStateDirTold && whole.value.records.length === 0) return err([bytes.error]);
+  return ok({ ...whole.value, records: chooseRecords(whole.value.records, choice) });
+}
+
+function readChoice(
+  { flags }: Call,
+  about: Pick<HistoryChoice, 'ticket' | 'site'>,
+): Result<HistoryChoice, Problem> {
+  const since = flags.get('--since');
+  const sinceEpochS = since === undefined ? null : epochSNamed(since);
+  const sinceEpochMs = sinceEpochS === null ? null : sinceEpochS * 1000;
+  if (since !== undefined && sinceEpochMs === null) {
+    const message = `--since must be ${TIME_FORM}, got "${since}"`;
+    return err(problem('usage', message));
+  }
+  const limit = Number(flags.get('--limit') ?? LIMIT);
+  if (Number.isInteger(limit) && limit >= 1 && limit <= LIMIT_MAX)
+    return ok({ ...about, sinceEpochMs, limit });
+  const message = `--limit must be a number from 1 to ${String(LIMIT_MAX)}, got "${flags.get('--limit') ?? ''}"`;
+  return err(problem('usage', message));
+}

@@ -1,0 +1,145 @@
+// npm run package [-- deb|rpm] [-- amd64|arm64]: builds the packages that install geobooth with a Node of its own.
+// A list of places (contents.mjs) becomes a tree, and each format packs that tree. Two builds are byte-identical.
+import { execFileSync, spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { contents } from './contents.mjs';
+import { deb } from './deb.mjs';
+import { rpm } from './rpm.mjs';
+
+process.chdir(join(import.meta.dirname, '../../..'));
+const { version: nodeVersion, sha256 } = JSON.parse(
+  readFileSync('core/packaging/package/node.json', 'utf8'),
+);
+const formats = { deb, rpm };
+const machines = { amd64: 'x64', arm64: 'arm64' };
+const only = process.argv.slice(2).filter((word) => !word.startsWith('-'));
+const chosen = (all) =>
+  Object.keys(all).filter((name) => !only.some((word) => word in all) || only.includes(name));
+const unknown = only.filter((word) => !(word in formats) && !(word in machines));
+if (unknown.length > 0) fail(`unknown: ${unknown.join(' ')}; use deb, rpm, amd64, arm64`);
+/** For tests: what is built already, with the Node that runs this, and not compressed. */
+const isQuick = process.argv.includes('--quick');
+
+process.umask(0o022);
+const out = resolve(process.env.GEOBOOTH_PACKAGES ?? 'dist-packages');
+const work = join(out, 'work');
+const epoch = process.env.SOURCE_DATE_EPOCH ?? run('git', ['log', '-1', '--format=%ct']).trim();
+process.env.SOURCE_DATE_EPOCH = epoch;
+const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
+const stamp = new Date(epoch * 1000).toISOString().replaceAll(/\D/g, '').slice(0, 12);
+
+for (const arch of chosen(machines)) {
+  const { dist, node, licence } = isQuick ? usual() : build(arch);
+  for (const format of chosen(formats)) {
+    const tree = join(work, `${format}-${arch}`);
+    const about = { arch, tree, out, isQuick, epoch, version: `${version}+${stamp}` };
+    const runProgram = (name, args) => run(process.execPath, [join(dist, name), ...args]);
+    const { texts, pack } = formats[format];
+    const listed = contents({ dist, node, licence, run: runProgram, format, texts: texts(about) });
+    const sizeBytes = plant(tree, listed);
+    const place = pack(about, { places: listed.map(([name]) => name), sizeBytes, run });
+    say(`${place}: ${(statSync(place).size / 1e6).toFixed(1)} MB`);
+  }
+}
+
+function usual() {
+  return {
+    dist: resolve(process.env.GEOBOOTH_DIST ?? 'dist'),
+    node: process.execPath,
+    licence: 'LICENSE',
+  };
+}
+
+/** Programs with code caches of the Node that comes with them. */
+function build(arch) {
+  const { node, licence } = fetchNode(machines[arch]);
+  const dist = join(work, `dist-${arch}`);
+  const emulator = machines[arch] === process.arch ? '' : emulatorOf(arch);
+  const environment = { GEOBOOTH_DIST: dist, GEOBOOTH_NODE: `${emulator}${node}` };
+  say(`building the programs for ${arch}`);
+  run(process.execPath, ['esbuild.config.mjs'], { env: { ...process.env, ...environment } });
+  return { dist, node, licence };
+}
+
+/** Makes the tree; gives the bytes in it. */
+function plant(tree, listed) {
+  let sizeBytes = 0;
+  rmSync(tree, { recursive: true, force: true });
+  for (const [place, { from, text, link, mode }] of listed) {
+    const path = join(tree, place);
+    mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
+    if (link !== undefined) symlinkSync(link, path);
+    else if (from !== undefined) copyFileSync(from, path);
+    else writeFileSync(path, text);
+    if (mode !== undefined) chmodSync(path, mode);
+    sizeBytes += lstatSync(path).size;
+  }
+  return sizeBytes;
+}
+
+/** The program of Node's release, as a package of npm has it; its checksum must be the one that is written down. */
+function fetchNode(machine) {
+  const folder = resolve('node_modules/.cache/geobooth-node', `${nodeVersion}-${machine}`);
+  const [node, licence] = ['node', 'LICENSE'].map((name) => join(folder, name));
+  if (!existsSync(node)) {
+    mkdirSync(folder, { recursive: true });
+    say(`fetching Node ${nodeVersion} for ${machine}`);
+    const name = `node-linux-${machine}@${nodeVersion}`;
+    const archive = run('npm', ['pack', '--silent', '--pack-destination', folder, name]).trim();
+    run('tar', ['xzf', join(folder, archive), '-C', folder, 'package/bin/node', 'package/LICENSE']);
+    renameSync(join(folder, 'package/LICENSE'), licence);
+    renameSync(join(folder, 'package/bin/node'), node);
+    rmSync(join(folder, archive));
+  }
+  const found = createHash('sha256').update(readFileSync(node)).digest('hex');
+  if (found !== sha256[machine])
+    fail(
+      `${node} has SHA-256 ${found}, but core/packaging/package/node.json names ${sha256[machine]}: delete it, and do not use it`,
+    );
+  return { node, licence };
+}
+
+/** Code caches are made by the Node that uses them. */
+function emulatorOf(arch) {
+  const [program, libraries] =
+    arch === 'arm64'
+      ? ['qemu-aarch64-static', '/usr/aarch64-linux-gnu']
+      : ['qemu-x86_64-static', '/usr/x86_64-linux-gnu'];
+  if (spawnSync(program, ['--version']).status !== 0 || !existsSync(libraries))
+    fail(
+      `${arch} needs an emulator here: apt-get install qemu-user-static libstdc++6-${arch}-cross`,
+    );
+  return `${program} -L ${libraries} `;
+}
+
+function run(command, args, options = {}) {
+  return execFileSync(command, args, {
+    encoding: 'utf8',
+    maxBuffer: 1 << 26,
+    stdio: ['ignore', 'pipe', 'inherit'],
+    ...options,
+  });
+}
+
+function say(message) {
+  console.error(`package: ${message}`);
+}
+
+function fail(message) {
+  say(message);
+  process.exit(1);
+}

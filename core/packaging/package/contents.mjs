@@ -1,0 +1,91 @@
+// What the packages install, for both formats: each place with its file, link or text.
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+
+/** Programs find their code, agents and Node beside them; no program elsewhere uses this Node. */
+export const HOME = '/usr/libexec/geobooth';
+/** Built beside the programs, for developers only. */
+const tools = ['demo', 'bench', 'sim', 'explore', 'fuzz'];
+const modulesText = 'licenses-of-modules.txt';
+
+const filesIn = (folder) =>
+  readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name).slice(folder.length + 1))
+    .sort();
+
+/** `dist`: a build; `run`: runs a program of it, and gives its output; `texts`: what a format has of its own. */
+export function contents({ dist, node, licence, run, format, texts }) {
+  const isDeb = format === 'deb';
+  const places = new Map(Object.entries(texts).map(([place, text]) => [place, { text }]));
+  const file = (place, from) => places.set(place, { from });
+  const link = (place, to) => places.set(place, { link: to });
+
+  file(`${HOME}/node`, node);
+  file(`${HOME}/package-event`, 'core/packaging/package/package-event.sh');
+  for (const name of filesIn(dist)) {
+    const [folder] = name.split('/');
+    if ([...tools, modulesText].includes(folder)) continue;
+    const text = () => readFileSync(join(dist, name));
+    if (folder === 'units') file(`/usr/lib/systemd/system/${name.slice(6)}`, join(dist, name));
+    else if (folder === 'man')
+      places.set(`/usr/share/${name}.gz`, { text: gzipSync(text(), { level: 9 }) });
+    else places.set(`${HOME}/${name}`, { text: withOwnNode(text(), name), mode: modeOf(name) });
+  }
+  for (const name of ['geo', 'boothd', 'booth', 'geostore', 'booth-keygen'])
+    link(`/usr/sbin/${name}`, `../libexec/geobooth/${name}`);
+
+  link('/usr/lib/ocf/resource.d/geobooth', '../../../libexec/geobooth/agents');
+  // Debian has this agent in a package of its own, which stays; elsewhere it goes with booth's.
+  if (!isDeb) link('/usr/lib/ocf/resource.d/pacemaker/booth-site', '../geobooth/booth-site');
+  link('/usr/share/booth/service-runnable', '../../libexec/geobooth/handlers/service-runnable');
+  link('/usr/share/geobooth/alerts', '../../libexec/geobooth/alerts');
+  link('/usr/share/geobooth/monitoring', '../../libexec/geobooth/monitoring');
+  // Firewalls that were opened for booth stay open.
+  places.set('/usr/lib/firewalld/services/booth.xml', { text: firewallService('booth', [9929]) });
+  const ports = [9929, 19929];
+  places.set('/usr/lib/firewalld/services/geobooth.xml', {
+    text: firewallService('geobooth', ports),
+  });
+  const completions = {
+    bash: '/usr/share/bash-completion/completions/geo',
+    zsh: `/usr/share/zsh/${isDeb ? 'vendor-completions' : 'site-functions'}/_geo`,
+    fish: '/usr/share/fish/vendor_completions.d/geo.fish',
+  };
+  for (const [shell, place] of Object.entries(completions))
+    places.set(place, { text: run('geo', ['completion', shell]) });
+  places.set('/usr/share/doc/geobooth/copyright', { text: copyright });
+  places.set('/usr/share/doc/geobooth/others.gz', {
+    text: gzipSync(Buffer.concat([readFileSync(join(dist, modulesText)), readFileSync(licence)]), {
+      level: 9,
+    }),
+  });
+  return [...places].sort(([a], [b]) => (a < b ? -1 : 1));
+}
+
+const modeOf = (name) =>
+  /^(?:[\w-]+|(?:agents|agent-tools|alerts|handlers)\/.*)$/.test(name) ? 0o755 : 0o644;
+
+/** The host may have no Node, or an older one. What is only loaded by programs needs no first line. */
+const withOwnNode = (text, name) => {
+  const usual = '#!/usr/bin/env node\n';
+  if (text.subarray(0, usual.length).toString('latin1') !== usual) return text;
+  const first = name.endsWith('.cjs') ? '' : `#!${HOME}/node\n`;
+  return Buffer.concat([Buffer.from(first), text.subarray(usual.length)]);
+};
+
+const firewallService = (name, [ring, ...http]) => `<?xml version="1.0" encoding="utf-8"?>
+<service>
+  <short>${name}</short>
+  <description>Members of a ring of ${name} decide over this port which site holds a ticket.</description>
+  <port protocol="udp" port="${ring}"/>
+${[ring, ...http].map((port) => `  <port protocol="tcp" port="${port}"/>\n`).join('')}</service>
+`;
+
+const copyright = `Copyright: the authors of geobooth.
+License: Apache License, Version 2.0; on Debian in /usr/share/common-licenses/Apache-2.0,
+elsewhere at https://www.apache.org/licenses/LICENSE-2.0.
+
+The programs contain modules of others, and Node.js comes with them: others.gz has their licenses.
+`;

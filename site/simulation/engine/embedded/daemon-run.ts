@@ -1,0 +1,149 @@
+/** The embedded cluster inside one run of a daemon: its shipped step function, driven as `site/io/run-embedded.ts` drives it. */
+import type { Problem } from '../../../../core/base/problem.ts';
+import type { XmlElement } from '../../../../core/cluster/xml/element.ts';
+import type {
+  CommitOutcome,
+  TicketCommit,
+  TicketStops,
+} from '../../../../core/ring/member/ports.ts';
+import type { EmbeddedEffect, EmbeddedInput, Moment } from '../../../embedded/contract.ts';
+import type { EmbeddedState } from '../../../embedded/state.ts';
+import {
+  type StepResult,
+  nextWakeAt,
+  startEmbedded,
+  stepEmbedded,
+} from '../../../embedded/step.ts';
+import type { TrueTime } from '../events.ts';
+import type { ClusterDaemon } from '../site-cluster.ts';
+import type { Agents } from './agents.ts';
+import type { Guard } from './guard.ts';
+import { NODE } from './site-document.ts';
+
+/** What outlives the daemon. */
+export interface Machine {
+  readonly time: TrueTime;
+  readonly agents: Agents;
+  readonly guard: Guard;
+  /** Writes `cib.xml`; writes end in order. */
+  readonly write: (document: XmlElement, done: (failure: Problem | null) => void) => void;
+}
+
+type AttributeChange = Omit<Extract<EmbeddedInput, { kind: 'attribute' }>, 'kind' | 'request'>;
+
+export interface EmbeddedRun {
+  readonly state: () => EmbeddedState;
+  /** Only from within the daemon's process. */
+  readonly give: (input: EmbeddedInput) => void;
+  /** From outside: the input waits while the process is stopped. */
+  readonly send: (input: EmbeddedInput) => void;
+  /** `done` runs at the moment of the answer, before any agent that the same step starts. */
+  readonly commit: (change: TicketCommit, done: (all: readonly CommitOutcome[]) => void) => void;
+  readonly setAttribute: (change: AttributeChange, done: (failure: Problem | null) => void) => void;
+  /** Calls back in a later turn of the daemon, in order. */
+  readonly later: (call: () => void) => void;
+  readonly listeners: {
+    stops: (ticket: string, stops: TicketStops) => void;
+    givingUp: (tickets: readonly string[], reason: string) => void;
+  };
+}
+
+export function runEmbedded(
+  machine: Machine,
+  { clock, log, reply }: ClusterDaemon,
+  document: XmlElement,
+): EmbeddedRun {
+  const { time, agents, guard } = machine;
+  const commits = new Map<number, (outcomes: readonly CommitOutcome[]) => void>();
+  const attributes = new Map<number, (failure: Problem | null) => void>();
+  const listeners: EmbeddedRun['listeners'] = { stops: () => undefined, givingUp: () => undefined };
+  const cancels = new Map<number, () => void>();
+  let requests = 0;
+  const moment = (): Moment => ({ now: clock.now(), epochMs: Math.floor(clock.epochMs()) });
+  const later = (call: () => void): void =>
+    void time.after(0, () => {
+      reply(call);
+    });
+  const give = (input: EmbeddedInput): void => {
+    perform(stepEmbedded(state, input, moment()));
+  };
+  const send = (input: EmbeddedInput): void => {
+    later(() => {
+      give(input);
+    });
+  };
+  const wake = (): void => {
+    give({ kind: 'wake' });
+  };
+  const perform = (result: StepResult): void => {
+    state = result.state;
+    for (const effect of result.effects) execute(effect);
+    clock.setAlarm(nextWakeAt(state, moment()), wake);
+  };
+  const runAgent = ({ callId, operation }: Extract<EmbeddedEffect, { kind: 'run' }>): void => {
+    const cancel = agents.run(operation, (outcome) => {
+      cancels.delete(callId);
+      send({ kind: 'operation-ended', callId, outcome });
+    });
+    cancels.set(callId, cancel);
+  };
+  const execute = (effect: EmbeddedEffect): void => {
+    switch (effect.kind) {
+      case 'write':
+        return machine.write(effect.document, (failure) => {
+          send({ kind: 'written', revision: effect.revision, failure });
+        });
+      case 'run':
+        return runAgent(effect);
+      case 'cancel':
+        return cancels.get(effect.callId)?.();
+      case 'tell-guard':
+        return guard.hear(effect.words);
+      case 'settle-commit':
+        return answer(commits, effect.request, effect.outcomes);
+      case 'settle-attribute':
+        return answer(attributes, effect.request, effect.failure);
+      case 'change':
+        return later(() => {
+          if (effect.change.kind === 'stops')
+            listeners.stops(effect.change.ticket, effect.change.stops);
+        });
+      case 'give-up':
+        return later(() => {
+          listeners.givingUp(effect.tickets, effect.reason);
+        });
+      case 'log':
+        // Traces show what went wrong in the cluster, but scenarios record the ring's own messages only.
+        if (effect.event.level !== 'info') log.write({ ...effect.event, level: 'debug' });
+        return;
+      // The site has no fencing and no alert agents, and nobody reads its reports.
+      default:
+    }
+  };
+  const first = startEmbedded({ document, node: NODE, run: 'sim', isGuarded: true }, moment());
+  let { state } = first;
+  perform(first);
+  guard.attend(send);
+  return {
+    state: () => state,
+    give,
+    send,
+    later,
+    listeners,
+    commit: (change, done) => {
+      requests += 1;
+      commits.set(requests, done);
+      give({ kind: 'commit', request: requests, changes: [change] });
+    },
+    setAttribute: (change, done) => {
+      requests += 1;
+      attributes.set(requests, done);
+      give({ kind: 'attribute', request: requests, ...change });
+    },
+  };
+}
+
+function answer<T>(waiting: Map<number, (value: T) => void>, request: number, value: T): void {
+  waiting.get(request)?.(value);
+  waiting.delete(request);
+}

@@ -1,0 +1,98 @@
+/** The guard of an embedded site: its shipped step function, driven as `site/guard/run-guard.ts` drives it. */
+import { instantOf } from '../../../../core/base/instant.ts';
+import type { AgentOperation } from '../../../../core/cluster/transition/operation.ts';
+import type { EmbeddedInput, GuardWord } from '../../../embedded/contract.ts';
+import {
+  afterActing,
+  afterAttendance,
+  afterWord,
+  emptyMemory,
+  isObsolete,
+  nextActAt,
+  takeDue,
+  takeOverdue,
+} from '../../../guard/step.ts';
+import type { Due } from '../events.ts';
+import { bootMs, type Host, ROUNDING_MS, trueMsOf } from '../host.ts';
+import type { Agents } from './agents.ts';
+
+export interface Guard {
+  /** A daemon connects, and gets the messages of the guard from now on; null: it has ended. */
+  readonly attend: (say: ((input: EmbeddedInput) => void) | null) => void;
+  readonly hear: (words: readonly GuardWord[]) => void;
+  readonly noteHostStopping: () => void;
+  /** Acts on what is due, and plans the rest by the host's clock as it runs now. */
+  readonly look: () => void;
+  readonly powerOff: () => void;
+}
+
+export function createGuard(host: () => Host, agents: Agents): Guard {
+  let memory = emptyMemory;
+  let say: ((input: EmbeddedInput) => void) | null = null;
+  let alarm: Due | null = null;
+  let boots = 0;
+  const look = (): void => {
+    const { time, isSuspended } = host();
+    if (isSuspended) return;
+    const now = instantOf(bootMs(host(), time.nowMs()));
+    const taken = takeDue(memory, now);
+    // The site has no fencing, so an overdue stop has no consequence.
+    memory = takeOverdue(taken.memory, now).memory;
+    for (const ticket of taken.due) act(ticket);
+    if (isObsolete(memory)) memory = { ...emptyMemory, isHostStopping: memory.isHostStopping };
+    const nextAt = nextActAt(memory);
+    const atMs = nextAt === null ? Infinity : trueMsOf(host(), nextAt) + ROUNDING_MS;
+    if (atMs >= (alarm?.atMs ?? Infinity)) return;
+    if (alarm !== null) time.cancel(alarm);
+    alarm = time.at(atMs, () => {
+      alarm = null;
+      look();
+    });
+  };
+  const act = (ticket: string): void => {
+    const pending = memory.pending.get(ticket);
+    if (pending === undefined) return;
+    const boot = boots;
+    // A ticket has one resource here, and so at most one list. Its stop decides, whatever became of its demote.
+    const runInOrder = ([first, ...rest]: readonly AgentOperation[], isStopped: boolean): void => {
+      if (boot !== boots) return;
+      if (first !== undefined)
+        return void agents.run(first, ({ status, returnCode }) => {
+          runInOrder(rest, status === 'done' && returnCode === 0);
+        });
+      memory = afterActing(memory, ticket, { actedFor: pending.actAt, isStopped });
+      look();
+      say?.({ kind: 'guard-acted', ticket, detail: isStopped ? 'stopped' : 'a stop failed' });
+    };
+    const operations = pending.stops
+      .flat()
+      .flatMap(({ demote, ...stop }) => [demote ?? [], stop].flat());
+    runInOrder(operations, true);
+  };
+  return {
+    attend: (listener) => {
+      say = listener;
+      const owed = [...memory.pending].flatMap(([name, { phase }]) =>
+        phase === 'acted' ? [] : name,
+      );
+      memory = afterAttendance(memory, listener !== null);
+      say?.({ kind: 'guard-there', owed });
+      look();
+    },
+    hear: (words) => {
+      memory = words.reduce(afterWord, memory);
+      look();
+      const last = words.at(-1);
+      if (last !== undefined) say?.({ kind: 'guard-heard', word: last.word });
+    },
+    noteHostStopping: () => {
+      memory = { ...memory, isHostStopping: true };
+      look();
+    },
+    look,
+    powerOff: () => {
+      memory = emptyMemory;
+      boots += 1;
+    },
+  };
+}
