@@ -169,7 +169,7 @@ export const FILE_BYTES_MAX = 1024 * 1024;
 
 const NEWLINE = 10;
 
-/** Reports lines that are too long. */
+/** Splits the file at newlines. Warns of lines that are too long or contain a carriage return. */
 export function* linesOf(bytes: Uint8Array, report: Report): Generator<Line> {
   let number = 1;
   for (let start = 0; start < bytes.length; number += 1) {
@@ -181,10 +181,21 @@ export function* linesOf(bytes: Uint8Array, report: Report): Generator<Line> {
     }
     for (let from = start; from < end; from += LINE_BYTES_MAX) {
       const piece = bytes.subarray(from, Math.min(end, from + LINE_BYTES_MAX));
-      yield { number, offset: from - start, text: String.fromCharCode(...piece) };
+      const line = { number, offset: from - start, text: String.fromCharCode(...piece) };
+      reportCarriageReturn(line, report);
+      yield line;
     }
     start = end + 1;
   }
+}
+
+/** An editor may show the text after a carriage return as a new line, but booth does not read it as one. */
+function reportCarriageReturn({ number, offset, text }: Line, report: Report): void {
+  const at = text.indexOf('\r', skipBlanks(text, 0));
+  if (at === -1 || at >= endOfText(text)) return;
+  const message =
+    'a carriage return does not end a line, so the text after it belongs to this line: save the file with Unix line endings';
+  report.warn('config-carriage-return', message, { line: number, column: offset + at + 1 });
 }
 
 /** Refuses files that are too large or not text. Returns the bytes without a byte-order mark; null after an error. */

@@ -12,6 +12,7 @@ export const configCodes = {
   'config-not-utf8': 'A value is not UTF-8. Differs from booth: booth accepts any bytes.',
   'config-line-too-long':
     'The line is longer than 1023 bytes, and booth reads the rest as a new line.',
+  'config-carriage-return': 'A carriage return without a newline does not end a line.',
   'config-no-key':
     'The line does not start with a key. A line is `key = value`, `# comment` or empty.',
   'config-no-equals': 'The `=` after the key is missing.',

@@ -31,6 +31,12 @@ test('a byte-order mark is skipped, and a comment behind a value is told', () =>
   expect(problems).toMatchObject([{ code: 'config-hash-in-value', severity: 'warning' }]);
 });
 
+test('a carriage return that hides a setting in a comment is reported', () => {
+  expect(parse('# this host\rcluster = none\r').problems).toMatchObject([
+    { code: 'config-carriage-return', severity: 'warning', where: { line: 1, column: 12 } },
+  ]);
+});
+
 test('all problems are found at once', () => {
   const { settings, problems } = parse(
     'cluser = none\nsite = 10.0.0.1\ncluster = corosync\nstate-dir = here\nlisten = 10.0.0.1:9929\nself = ""\nx\nzzz=1\nself=10.0.0.1',
