@@ -103,10 +103,12 @@ function addPrerequisite(context: TicketContext, statement: Statement): void {
   }
 }
 
+/** True for a valid value of `mode`. pcs writes `auto` for `automatic`. */
+export const isMode = (word: string): boolean => /^(?:auto|automatic|manual)$/i.test(word);
+
 function setMode({ values, report }: TicketContext, { value, valueAt }: Statement): void {
-  const word = value.toLowerCase();
-  values.mode = word === 'manual' ? 'manual' : 'automatic';
-  if (word !== 'manual' && word !== 'automatic' && word !== 'auto') {
+  values.mode = value.toLowerCase() === 'manual' ? 'manual' : 'automatic';
+  if (!isMode(value)) {
     const message = `mode ${excerpt(value)} is unknown and means automatic: write mode = manual or mode = automatic`;
     report.warn('config-mode-unknown', message, valueAt);
   }

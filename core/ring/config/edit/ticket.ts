@@ -5,6 +5,7 @@ import { isKeyword, isTicketKey, keywordNames } from '../keywords-and-defaults.t
 import { nearest } from '../../../base/spelling.ts';
 import { judgeEdit, type ConfigEdit } from './check-edit.ts';
 import { endedLines, joinLines, newLines, readLines, writtenValue, type FileLine } from './text.ts';
+import { isMode } from '../ticket-settings.ts';
 
 export interface ConfigBytes {
   readonly path: string;
@@ -91,8 +92,6 @@ function nameFindings(name: string, lines: readonly FileLine[]): readonly Proble
   return [problem('booth-ticket-duplicate', message)];
 }
 
-const modes = ['auto', 'manual'];
-
 function optionFindings(name: string, value: string, isForced: boolean): readonly Problem[] {
   const known = keywordNames.filter(isTicketKey);
   if (isKeyword(name) && !isTicketKey(name)) {
@@ -116,8 +115,8 @@ function optionFindings(name: string, value: string, isForced: boolean): readonl
   } else if (writtenValue(value) === null) {
     const message = `${name}: ${excerpt(value)} cannot be written to booth.conf: a value is one line and cannot mix ' and "`;
     findings.push(problem('invalid-option-value', message));
-  } else if (name === 'mode' && !modes.includes(value.toLowerCase())) {
-    const message = `mode must be ${modes.join(' or ')}, found ${excerpt(value)}`;
+  } else if (name === 'mode' && !isMode(value)) {
+    const message = `mode must be automatic or manual, found ${excerpt(value)}`;
     findings.push(unlessForced(problem('invalid-option-value', message), isForced));
   }
   return findings;

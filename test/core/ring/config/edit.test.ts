@@ -77,6 +77,7 @@ describe('a ticket is added', () => {
       ['T'],
       'ticket = "T"\n',
     ],
+    ['with mode=automatic', RING, ['T', 'mode=automatic'], 'ticket = "T"\n  mode = automatic\n'],
     ['to an empty file with only a warning', '', ['T'], 'ticket = "T"\n'],
   ])('%s', (_, before, words, added) => {
     expect(outcome(add(before, words))).toBe(before + added);
@@ -102,7 +103,7 @@ describe('a ticket is added', () => {
     [['T', 'expire= \t'], ['invalid-option-value']],
     [['T', 'weights=1\nsite = 6'], ['invalid-option-value']],
     [['T', `attr-prereq="a' b`], ['invalid-option-value']],
-    [['T', 'mode=automatic'], ['+invalid-option-value']],
+    [['T', 'mode=automatically'], ['+invalid-option-value']],
     [['T', 'expire=60'], ['+config-retry-rule']],
     [['T', 'expire=abc'], ['+config-duration-invalid']],
     [['T', 'expire=0'], ['+config-duration-range']],
