@@ -71,13 +71,13 @@ export function addTicketConstraint(
   return conclude(findings, withSectionChild(root, 'constraints', constraint));
 }
 
-/** booth and pcs accept only letters, digits and `-`. */
+/** Accepts every name that booth.conf allows. */
 function checkTicketName(ticket: string, findings: Findings): void {
-  if (/^[A-Za-z0-9-]{1,63}$/.test(ticket)) return;
+  if (/^[A-Za-z0-9/-]{1,63}$/.test(ticket)) return;
   refuse(
     findings,
     'edit-value',
-    `"${ticket}" is not a ticket name, expected 1 to 63 letters, digits or "-"; "geo booth config" lists the tickets`,
+    `"${ticket}" is not a ticket name, expected 1 to 63 letters, digits, "-" or "/"; "geo booth config" lists the tickets`,
   );
 }
 

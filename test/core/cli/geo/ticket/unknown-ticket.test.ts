@@ -42,6 +42,8 @@ afterAll(() => folder.remove());
 test.each([
   ['constraint ticket add apachetiket a', ['apachetiket']],
   ['constraint ticket add apacheticket a', []],
+  ['constraint ticket add db/eu a', ['db/eu']],
+  ['constraint ticket set a b setoptions ticket=db/eu', ['db/eu']],
   ['constraint ticket set a b setoptions ticket=apachetiket', ['apachetiket']],
   ['constraint ticket set a b setoptions ticket=dbticket', []],
 ])('%s', async (line, unknown) => {
