@@ -16,6 +16,7 @@ import {
   parseInteger,
   parseMetaScore,
   SCORE_FORM,
+  parseAmount,
 } from './value.ts';
 
 export const BAD_VALUE = 'cib-invalid-value';
@@ -28,6 +29,9 @@ export const badValuesIn = (root: XmlElement): readonly Problem[] =>
     ...childrenNamed(configuration, 'nodes')
       .flatMap((section) => descendantsNamed(section, 'nvpair'))
       .flatMap(badNodeSwitch),
+    ...descendantsNamed(configuration, 'utilization')
+      .flatMap((block) => childrenNamed(block, 'nvpair'))
+      .flatMap(badAmount),
     ...descendantsNamed(configuration, 'date_expression').flatMap(badDates),
     ...descendantsNamed(configuration, 'op').flatMap((op) => [
       ...badOperation(op),
@@ -66,6 +70,13 @@ function badNodeSwitch(pair: XmlElement): readonly Problem[] {
   const [name, value] = [attribute(pair, 'name') ?? '', attribute(pair, 'value') ?? ''];
   const isBad = ['standby', 'maintenance'].includes(name) && parseBoolean(value) === null;
   return isBad ? [doubtful(pair, `${name}=${value}`, 'counts as false: write true or false')] : [];
+}
+
+function badAmount(pair: XmlElement): readonly Problem[] {
+  const [name, value] = [attribute(pair, 'name') ?? '', attribute(pair, 'value') ?? ''];
+  if (unset.test(value) || parseInteger(value) !== null) return [];
+  const why = `counts as ${parseAmount(value)}: write a whole number without a unit`;
+  return [doubtful(pair, `${name}=${value}`, why)];
 }
 
 function badDefault(pair: XmlElement): readonly Problem[] {

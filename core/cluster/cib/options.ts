@@ -3,7 +3,7 @@ import { attribute, childrenNamed, type XmlElement } from '../xml/element.ts';
 import type { Defaults, Options, OptionsByNode, Rule, Utilization, Primitive } from './model.ts';
 import { type RuleCluster, type RuleNode, nodeAttribute } from './node-attribute.ts';
 import { rankOf } from './precedence.ts';
-import { parseInteger, parseScore, SCORE_FORM } from './value.ts';
+import { parseScore, SCORE_FORM, parseAmount } from './value.ts';
 import { readRule } from './read/rule.ts';
 import { type Reading, named } from './read/reading.ts';
 import {
@@ -38,7 +38,7 @@ export const readUtilization = (owners: readonly XmlElement[], reading: Reading)
     owners
       .toReversed()
       .flatMap((owner) => [...readOptions(owner, 'utilization', reading)])
-      .map(([name, value]) => [name, parseInteger(value) ?? 0]),
+      .map(([name, value]) => [name, parseAmount(value)]),
   );
 
 /** The instance attributes of a resource; when rules make them depend on the node, also those of every node. */

@@ -8,6 +8,10 @@ export function parseInteger(text: string | null): number | null {
   return Number.isSafeInteger(value) ? value : null;
 }
 
+/** A utilization value. Pacemaker reads the leading digits, so `12 GB` is 12. Without digits it is 0. */
+export const parseAmount = (text: string): number =>
+  parseInteger(/^\s*[-+]?\d+/.exec(text)?.[0] ?? null) ?? 0;
+
 /** The largest score, which Pacemaker writes as `INFINITY`. */
 export const SCORE_INFINITY = 1_000_000;
 

@@ -109,6 +109,13 @@ test.each([
   expect(newFindings(plain, root)).toMatchObject([{ severity: 'warning', message }]);
 });
 
+test('a utilization with a unit counts as its number, with a warning', () => {
+  const resources = `<primitive id="a" class="systemd" type="x"><utilization id="u"><nvpair id="p" name="memory" value="12 GB"/></utilization></primitive>`;
+  const { cib, problems } = checkCib(cibDocument({ resources }));
+  expect(cib.resources).toMatchObject([{ utilization: new Map([['memory', 12]]) }]);
+  expect(problems).toMatchObject([{ code: 'cib-doubtful-value', severity: 'warning' }]);
+});
+
 test('an invalid default that stands already refuses no new operation', () => {
   const added = withDefault('1d', '<op id="o" name="monitor" interval="10s"/>');
   expect(newFindings(withDefault('1d'), added)).toEqual([]);
