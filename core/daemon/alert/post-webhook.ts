@@ -1,5 +1,5 @@
 /**
- * Sends one message to a webhook. The build puts this module into its own file (`webhook.cjs`), so that
+ * Sends one message to a webhook. The build puts this module into a separate file, so that
  * the HTTP client is loaded only when there is an event to send.
  */
 import { Agent, request } from 'undici';

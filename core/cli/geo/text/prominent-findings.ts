@@ -1,6 +1,5 @@
 /** Selects the findings that every status shows on lines of their own. */
 import type { Finding } from '../../../ring/view/explanation.ts';
-import { printable } from '../../terminal/terminal.ts';
 
 const loud: readonly Finding['state'][] = [
   'lease-not-enforced',
@@ -14,7 +13,3 @@ const loud: readonly Finding['state'][] = [
 
 /** True if two sites may run the same resources, or none may: such a finding must not be overlooked. */
 export const isProminent = ({ state }: Finding): boolean => loud.includes(state);
-
-/** `192.0.2.1: dead-man = off: …`. */
-export const prominentText = ({ member, message }: Finding): string =>
-  printable(member === null ? message : `${member}: ${message}`);
