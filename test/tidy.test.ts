@@ -73,6 +73,12 @@ describe('imports', () => {
     expect(wrong).toEqual([]);
   });
 
+  test('nothing outside the simulator imports it', () => {
+    const isSimulator = (path: string): boolean => isIn(path, 'site/simulation');
+    const users = sources.filter((path) => graph.get(path)?.some(isSimulator));
+    expect(users.filter((path) => !isSimulator(path))).toEqual([]);
+  });
+
   test('the folders of geo import only folders below them', () => {
     const layerOf = (path: string): number => geoLayers.indexOf(path.split('/')[3] ?? '');
     const isOfGeo = (path: string): boolean => isIn(path, 'core/cli/geo');

@@ -4,7 +4,7 @@
  * they were; a plan can be printed, shortened and run again.
  */
 import type { RingMessage } from '../../core/ring/wire/message.ts';
-import type { ClusterTrouble } from './engine/pacemaker-cluster.ts';
+import type { ClusterTrouble } from './engine/ailments.ts';
 
 export interface Plan {
   readonly seed: number;

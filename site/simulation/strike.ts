@@ -2,6 +2,7 @@
 import { assert, unreachable } from '../../core/base/assert.ts';
 import { seededRandom } from '../../core/base/random.ts';
 import { journalPath } from '../../core/daemon/journal/journal.ts';
+import type { Ailment } from './engine/ailments.ts';
 import {
   STATE_DIR,
   continueProcess,
@@ -12,7 +13,7 @@ import {
   startDaemon,
   stopProcess,
 } from './engine/daemon.ts';
-import { setClockRate, stopClocks, type Ailment, type Host } from './engine/host.ts';
+import { setClockRate, stopClocks, type Host } from './engine/host.ts';
 import type { Ring } from './engine/ring.ts';
 import { withMembers, withTicket, withValues } from './plan-config.ts';
 import { HOLDER, OTHERS, type Fault } from './plan.ts';

@@ -9,7 +9,7 @@ import { encodeRequest } from '../../core/ring/wire/encode.ts';
 import type { ClientAnswer, ClientRequest } from '../../core/ring/wire/message.ts';
 import { nextSentAt } from '../../core/ring/wire/sent-at.ts';
 import { hand } from '../../site/simulation/engine/daemon.ts';
-import { wallMs } from '../../site/simulation/engine/host.ts';
+import { wallMs } from '../../site/simulation/engine/host-clock.ts';
 import type { Ring } from '../../site/simulation/engine/ring.ts';
 import { hostOf } from '../../site/simulation/strike.ts';
 

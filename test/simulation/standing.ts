@@ -5,7 +5,8 @@
  */
 import type { Instant } from '../../core/base/instant.ts';
 import type { TicketState } from '../../core/ring/ticket/state.ts';
-import { trueMsOf, type Host } from '../../site/simulation/engine/host.ts';
+import { trueMsOf } from '../../site/simulation/engine/host-clock.ts';
+import type { Host } from '../../site/simulation/engine/host.ts';
 import type { Ring } from '../../site/simulation/engine/ring.ts';
 
 /** A line a host for every ticket. */

@@ -6,7 +6,7 @@ import { TRAILER, TRAILER_BYTES, viewOf } from '../../core/ring/wire/byte-layout
 import type { RingMessage } from '../../core/ring/wire/message.ts';
 import { nextSentAt } from '../../core/ring/wire/sent-at.ts';
 import { validForOfMs } from '../../core/ring/wire/valid-for.ts';
-import { wallMs } from '../../site/simulation/engine/host.ts';
+import { wallMs } from '../../site/simulation/engine/host-clock.ts';
 import type { Ring } from '../../site/simulation/engine/ring.ts';
 import type { OperatorAct } from '../../site/simulation/plan.ts';
 import { hostOf } from '../../site/simulation/strike.ts';

@@ -1,11 +1,10 @@
 /**
- * A host's disk: files whose content is at once what reads see, and durable only when an fsync
- * has taken its time. A dead process leaves what it wrote, perhaps half of its last write; lost
- * power leaves what was fsynced, and of the rest what the disk happened to have, torn or full of
- * holes, under old names or new ones.
+ * A host's disk under virtual time. Reads see a write at once, but it is durable only after an fsync has completed.
+ * A process that dies may leave part of its last write. `crash-model.ts` decides what survives a power failure.
  */
 import type { Random } from '../../../core/base/random.ts';
 import type { Files, WritableFile } from '../../../core/host/files.ts';
+import { createDirectory, type Directory, failure, torn } from './crash-model.ts';
 import type { TrueTime } from './events.ts';
 
 /** How the disk is at the moment. */
@@ -52,163 +51,128 @@ interface Inode {
   syncedLength: number;
   /** Where the last write began. */
   lastWriteAt: number;
-  /** An fsync failed: what it should have kept never reaches the disk, whatever a later one says. */
+  /** An fsync has failed. Its data never reaches the disk, even if a later fsync succeeds. */
   isBroken: boolean;
 }
 
-type Names = Map<string, Inode>;
+interface Drive extends DiskScene {
+  /** Replaced by a power failure, a restore or a wipe. */
+  directory: Directory<Inode>;
+}
 
-const failure = (code: string): Error => Object.assign(new Error(code), { code });
+type Reply = (call: () => void) => void;
 
 export function createDisk(scene: DiskScene): Disk {
-  let seen: Names = new Map();
-  let durable: Names = new Map();
-  /** Changes of names since the folder was last fsynced, oldest first. */
-  let unsynced: ((names: Names) => void)[] = [];
-  /** What the power took with it does not come back with an fsync that was under way. */
-  let powerLosses = 0;
-  let folderSyncs = 0;
-  let lastFolderSync = 0;
-  const change = (apply: (names: Names) => void): void => {
-    apply(seen);
-    unsynced.push(apply);
+  const drive: Drive = { ...scene, directory: createDirectory([]) };
+  const files = (): ReadonlyMap<string, Inode> => drive.directory.files;
+  const replace = (contents: readonly (readonly [string, Uint8Array])[]): void => {
+    drive.directory = createDirectory(contents.map(([path, bytes]) => [path, inodeOf(bytes)]));
   };
-  const settleWith = (names: Names): void => {
-    seen = names;
-    durable = new Map(names);
-    unsynced = [];
-    powerLosses += 1;
-  };
-  const fail = (code: string): Promise<never> => {
-    scene.onSettled();
-    return Promise.reject(failure(code));
-  };
-  const done = <T>(value: T): Promise<T> => {
-    scene.onSettled();
-    return Promise.resolve(value);
-  };
-  /** Takes as long as the disk needs, which goes on working while its process is stopped. */
-  const flush = (
-    reply: (call: () => void) => void,
-    keep: () => void,
-    lose?: () => void,
-  ): Promise<void> =>
-    new Promise((resolve, reject) => {
-      const { isFailing, fsyncMs } = scene.health();
-      const lossesBefore = powerLosses;
-      scene.time.after(fsyncMs, () => {
-        if (powerLosses !== lossesBefore) return;
-        if (isFailing) lose?.();
-        else keep();
-        reply(() => {
-          scene.onSettled();
-          if (isFailing) reject(failure('EIO'));
-          else resolve();
-        });
-      });
-    });
-  const handle = (inode: Inode, reply: (call: () => void) => void): WritableFile => ({
-    append: (bytes) => {
-      const { isFull, isFailing } = scene.health();
-      if (isFailing) return fail('EIO');
-      write(inode, isFull ? bytes.subarray(0, bytes.length >> 1) : bytes);
-      return isFull ? fail('ENOSPC') : done(undefined);
-    },
-    sync: () => {
-      const upTo = inode.length;
-      const keep = (): void => {
-        if (!inode.isBroken) inode.syncedLength = Math.max(inode.syncedLength, upTo);
-      };
-      return flush(reply, keep, () => {
-        inode.isBroken = true;
-      });
-    },
-    close: () => done(undefined),
-  });
-  const open = (reply: (call: () => void) => void): Files => ({
-    exists: (path) => done(seen.has(path)),
-    makeDirectory: () => done(undefined),
-    read: (path) => done(contentOf(seen.get(path))),
-    create: (path) => {
-      if (scene.health().isFailing) return fail('EIO');
-      const inode: Inode = {
-        bytes: new Uint8Array(1024),
-        length: 0,
-        syncedLength: 0,
-        lastWriteAt: 0,
-        isBroken: false,
-      };
-      change((names) => names.set(path, inode));
-      return done(handle(inode, reply));
-    },
-    rename: (from, to) => {
-      const inode = seen.get(from);
-      if (inode === undefined) return fail('ENOENT');
-      if (scene.health().isFailing) return fail('EIO');
-      change((names) => {
-        names.delete(from);
-        names.set(to, inode);
-      });
-      return done(undefined);
-    },
-    remove: (path) => {
-      change((names) => names.delete(path));
-      return done(undefined);
-    },
-    syncDirectory: () => {
-      const [names, count] = [new Map(seen), unsynced.length];
-      const number = (folderSyncs += 1);
-      return flush(reply, () => {
-        // A quicker fsync that began later has kept more.
-        if (number < lastFolderSync) return;
-        lastFolderSync = number;
-        durable = names;
-        unsynced = unsynced.slice(count);
-      });
-    },
-  });
   return {
-    open,
+    open: (reply) => openFiles(drive, reply),
     loseProcess: (tornRate) => {
-      for (const inode of seen.values()) {
+      for (const inode of files().values()) {
         const from = Math.max(inode.syncedLength, inode.lastWriteAt);
         inode.length = from + Math.floor((inode.length - from) * tornRate);
       }
     },
     losePower: (random) => {
-      const names = new Map(durable);
-      const kept = Math.floor(random.next() * (unsynced.length + 1));
-      for (const apply of unsynced.slice(0, kept)) apply(names);
-      settleWith(new Map([...names].map(([path, inode]) => [path, torn(inode, random)])));
+      const tear = ({ bytes, length, syncedLength }: Inode): Uint8Array =>
+        torn(bytes.subarray(0, length), syncedLength, random);
+      replace(drive.directory.afterPowerLoss(random).map(([path, inode]) => [path, tear(inode)]));
     },
     copy: () =>
-      new Map([...seen].map(([path, inode]) => [path, inode.bytes.slice(0, inode.length)])),
-    putBack: (backup) => {
-      const file = (bytes: Uint8Array): Inode => ({
-        bytes: bytes.slice(),
-        length: bytes.length,
-        syncedLength: bytes.length,
-        lastWriteAt: bytes.length,
-        isBroken: false,
-      });
-      settleWith(new Map([...backup].map(([path, bytes]) => [path, file(bytes)])));
-    },
-    wipe: () => {
-      settleWith(new Map());
-    },
+      new Map([...files()].map(([path, inode]) => [path, inode.bytes.slice(0, inode.length)])),
+    putBack: (backup) => replace([...backup].map(([path, bytes]) => [path, bytes.slice()])),
+    wipe: () => replace([]),
     damage: (path, at) => {
-      const inode = seen.get(path);
+      const inode = files().get(path);
       if (inode === undefined || inode.length === 0) return false;
       const index = at % inode.length;
       inode.bytes[index] = (inode.bytes[index] ?? 0) ^ 0x01;
       return true;
     },
     durableContent: (path) => {
-      const inode = durable.get(path);
+      const inode = drive.directory.durable().get(path);
       return inode === undefined ? null : inode.bytes.subarray(0, inode.syncedLength);
     },
-    content: (path) => contentOf(seen.get(path)),
+    content: (path) => contentOf(files().get(path)),
   };
+}
+
+function openFiles(drive: Drive, reply: Reply): Files {
+  return {
+    exists: (path) => done(drive, drive.directory.files.has(path)),
+    makeDirectory: () => done(drive, undefined),
+    read: (path) => done(drive, contentOf(drive.directory.files.get(path))),
+    create: (path) => {
+      if (drive.health().isFailing) return fail(drive, 'EIO');
+      const inode = inodeOf(new Uint8Array(1024), 0);
+      drive.directory.create(path, inode);
+      return done(drive, openFile(drive, inode, reply));
+    },
+    rename: (from, to) => {
+      if (!drive.directory.files.has(from)) return fail(drive, 'ENOENT');
+      if (drive.health().isFailing) return fail(drive, 'EIO');
+      return done(drive, drive.directory.rename(from, to));
+    },
+    remove: (path) => done(drive, drive.directory.remove(path)),
+    syncDirectory: () => flush(drive, reply, drive.directory.beginSync()),
+  };
+}
+
+function openFile(drive: Drive, inode: Inode, reply: Reply): WritableFile {
+  return {
+    append: (bytes) => {
+      const { isFull, isFailing } = drive.health();
+      if (isFailing) return fail(drive, 'EIO');
+      write(inode, isFull ? bytes.subarray(0, bytes.length >> 1) : bytes);
+      return isFull ? fail(drive, 'ENOSPC') : done(drive, undefined);
+    },
+    sync: () => {
+      const upTo = inode.length;
+      const keep = (): void => {
+        if (!inode.isBroken) inode.syncedLength = Math.max(inode.syncedLength, upTo);
+      };
+      return flush(drive, reply, keep, () => {
+        inode.isBroken = true;
+      });
+    },
+    close: () => done(drive, undefined),
+  };
+}
+
+function fail(drive: Drive, code: string): Promise<never> {
+  drive.onSettled();
+  return Promise.reject(failure(code));
+}
+
+function done<T>(drive: Drive, value: T): Promise<T> {
+  drive.onSettled();
+  return Promise.resolve(value);
+}
+
+/** An fsync. It continues while the process is stopped, and never completes after a power failure. */
+function flush(drive: Drive, reply: Reply, keep: () => void, lose?: () => void): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const { isFailing, fsyncMs } = drive.health();
+    const { directory } = drive;
+    drive.time.after(fsyncMs, () => {
+      if (drive.directory !== directory) return;
+      if (isFailing) lose?.();
+      else keep();
+      reply(() => {
+        drive.onSettled();
+        if (isFailing) reject(failure('EIO'));
+        else resolve();
+      });
+    });
+  });
+}
+
+/** A file whose first `length` bytes are on disk. */
+function inodeOf(bytes: Uint8Array, length: number = bytes.length): Inode {
+  return { bytes, length, syncedLength: length, lastWriteAt: length, isBroken: false };
 }
 
 const contentOf = (inode: Inode | undefined): Uint8Array | null =>
@@ -224,18 +188,4 @@ function write(inode: Inode, bytes: Uint8Array): void {
   inode.bytes.set(bytes, inode.length);
   inode.lastWriteAt = inode.length;
   inode.length = length;
-}
-
-const SECTOR_BYTES = 512;
-
-/** What was not fsynced: a part of it from the start, perhaps with a sector of zeros. */
-function torn({ bytes, length, syncedLength }: Inode, random: Random): Inode {
-  const keptLength = syncedLength + Math.floor(random.next() * (length - syncedLength + 1));
-  const kept = bytes.slice(0, keptLength);
-  if (random.next() < 0.5) {
-    const sector = Math.floor(random.next() * (keptLength / SECTOR_BYTES + 1)) * SECTOR_BYTES;
-    kept.fill(0, Math.max(syncedLength, sector), sector + SECTOR_BYTES);
-  }
-  const whole = { length: keptLength, syncedLength: keptLength, lastWriteAt: keptLength };
-  return { bytes: kept, ...whole, isBroken: false };
 }

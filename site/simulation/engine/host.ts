@@ -1,11 +1,13 @@
-/** One host of the ring: what survives its daemon, the daemon while it runs, and what ails both. */
-import type { Instant } from '../../../core/base/instant.ts';
+/** One host of the ring: its persistent state, its daemon and its current faults. */
 import type { RingConfig, RingMember } from '../../../core/ring/config/model.ts';
 import type { RunningMember } from '../../../core/daemon/run-member.ts';
+import type { Ailment } from './ailments.ts';
 import type { Disk } from './disk.ts';
 import type { EmbeddedCluster } from './embedded/cluster.ts';
+import { bootMs, type HostClock } from './host-clock.ts';
 import type { HostTime } from './host-time.ts';
-import type { ClusterTrouble, PacemakerCluster } from './pacemaker-cluster.ts';
+import type { PacemakerCluster } from './pacemaker-cluster.ts';
+import type { ServiceSettings } from './resources.ts';
 import type { SiteCluster } from './site-cluster.ts';
 
 export interface Host {
@@ -50,112 +52,12 @@ export interface Host {
   pauses: number;
 }
 
-/** How the resources of a site behave now, and how its cluster is configured for them. */
-export interface ServiceSettings {
-  /** How long the demotes and stops under a ticket take. */
-  stopMs: number;
-  /** What the configuration allows them. */
-  stopTimeoutMs: number;
-  /** Faults that keep the cluster in maintenance mode. */
-  maintenances: number;
-  /** Faults that make stops fail. */
-  stopFaults: number;
-  /** That of a promotable resource; null: the resource is a plain one, and stops. */
-  readonly lossPolicy: 'demote' | 'stop' | null;
-  /** How long a daemon that starts needs for its first look at the resources of a Pacemaker cluster. */
-  readonly firstLookMs: number;
-}
-
 export interface OtherNode {
   readonly disk: Disk;
   readonly bootId: string;
   /** What its boot clock shows more than that of the node on which the daemon runs. */
   readonly aheadMs: number;
 }
-
-export interface HostClock {
-  /** Milliseconds of this host's clocks per true millisecond. */
-  rate: number;
-  /** True time at which the boot clock showed 0. */
-  bootedAtMs: number;
-  /** What the wall clock shows too much, in milliseconds. */
-  wallOffsetMs: number;
-  /** Plans anew what waits for a moment of this clock, when its rate has changed. */
-  readonly planners: Set<() => void>;
-}
-
-/** One trouble of a host; absent parts are healthy. */
-export interface Ailment {
-  readonly fsyncMs?: number;
-  readonly isDiskFull?: boolean;
-  readonly isDiskFailing?: boolean;
-  readonly commitMs?: number;
-  readonly commitFailure?: 'before' | 'after';
-  /** Commits of that ticket only. */
-  readonly ticket?: string;
-  readonly handlerCode?: number;
-  readonly handlerMs?: number;
-  readonly trouble?: ClusterTrouble;
-}
-
-/** More than the arithmetic of a clock's rate loses, so that no alarm comes too early for ever. */
-export const ROUNDING_MS = 1e-5;
-
-export const HEALTHY_FSYNC_MS = 1;
-export const HEALTHY_COMMIT_MS = 2;
-export const HEALTHY_HANDLER_MS = 5;
-
-/** The worst of a number that its ailments say, else what is healthy. */
-export function worst(
-  host: Host,
-  field: 'fsyncMs' | 'commitMs' | 'handlerMs' | 'handlerCode',
-  healthy: number,
-  ticket?: string,
-): number {
-  let found = healthy;
-  for (const ailment of host.ailments) {
-    if (ailment.ticket !== undefined && ailment.ticket !== ticket) continue;
-    found = Math.max(found, ailment[field] ?? healthy);
-  }
-  return found;
-}
-
-export function commitFailure(host: Host, ticket: string): 'none' | 'before' | 'after' {
-  for (const ailment of host.ailments) {
-    if (ailment.commitFailure === undefined) continue;
-    if (ailment.ticket === undefined || ailment.ticket === ticket) return ailment.commitFailure;
-  }
-  return 'none';
-}
-
-export const hasAilment = (host: Host, field: 'isDiskFull' | 'isDiskFailing'): boolean =>
-  host.ailments.size > 0 && [...host.ailments].some((ailment) => ailment[field] === true);
-
-export const troubleOf = ({ ailments }: Host): ClusterTrouble | null =>
-  [...ailments].find(({ trouble }) => trouble !== undefined)?.trouble ?? null;
-
-/** What the wall clocks show when the simulation begins. */
-export const EPOCH_MS = Date.UTC(2026, 10, 20, 12, 0, 0);
-
-/** What the wall clock of the host shows. */
-export const wallMs = ({ clock }: Host, trueMs: number): number =>
-  EPOCH_MS + trueMs * clock.rate + clock.wallOffsetMs;
-
-/** When it shows that, in true time. */
-export const trueMsOfWall = ({ clock }: Host, epochMs: number): number =>
-  (epochMs - clock.wallOffsetMs - EPOCH_MS) / clock.rate;
-
-export const bootMs = ({ clock }: Pick<Host, 'clock'>, trueMs: number): number =>
-  (trueMs - clock.bootedAtMs) * clock.rate;
-
-export const trueMsOf = ({ clock }: Pick<Host, 'clock'>, at: Instant): number =>
-  at / clock.rate + clock.bootedAtMs;
-
-/** When that clock shows that moment, in true time; asked again after its rate has changed. */
-export const momentOf =
-  ({ clock }: Pick<Host, 'clock'>, at: Instant) =>
-  (): number =>
-    trueMsOf({ clock }, at);
 
 /** From now on the host's clocks run at that rate; neither steps. */
 export function setClockRate(host: Host, nowMs: number, rate: number): void {

@@ -4,23 +4,26 @@
  * attribute that ends with the lease.
  */
 import type { SharedMemory } from '../../../core/daemon/site-memory.ts';
-import type { ClusterPort, ClusterTicket } from '../../../core/ring/member/ports.ts';
+import type { ClusterPort, ClusterTicket, TicketCommit } from '../../../core/ring/member/ports.ts';
 import type { ClusterTicketReport } from '../../../core/ring/view/member-report.ts';
 import type { ToolCall } from '../../pacemaker/contract.ts';
 import type { ToolExit } from '../../pacemaker/crm-ticket-arguments.ts';
 import { drivePacemaker, type PacemakerDriver } from '../../pacemaker/drive.ts';
 import { contradictions, startPacemaker } from '../../pacemaker/step.ts';
 import { type StopsWatch, type StopsWorld, watchStops } from '../../pacemaker/watch-stops.ts';
-import { virtualCib } from './virtual-cib.ts';
+import { troubleOf } from './ailments.ts';
+import { trueMsOfWall } from './host-clock.ts';
+import type { Resources } from './resources.ts';
+import { virtualCib, type VirtualCib } from './virtual-cib.ts';
 import type { PacemakerVersion } from '../plan.ts';
 import type { Disk } from './disk.ts';
 import type { Due } from './events.ts';
-import { type Host, troubleOf, trueMsOfWall } from './host.ts';
-import {
-  type ClusterDaemon,
-  type ClusterHealth,
-  type ClusterScene,
-  type SiteCluster,
+import type {
+  ClusterDaemon,
+  ClusterHealth,
+  ClusterScene,
+  SiteCluster,
+  ClusterHost,
 } from './site-cluster.ts';
 
 export interface PacemakerCluster extends SiteCluster {
@@ -44,14 +47,8 @@ export interface Seat extends SharedMemory {
 export interface PacemakerScene extends ClusterScene {
   readonly version: PacemakerVersion;
   readonly tickets: readonly string[];
-  readonly host: () => Host;
+  readonly host: () => ClusterHost;
 }
-
-/**
- * `refuses`: it takes no lease rules. `no-controller`: an election goes on, so nothing is written, and no date is seen.
- * `busy`: no date is seen before a long start has ended.
- */
-export type ClusterTrouble = 'refuses' | 'no-controller' | 'busy';
 
 /** Pacemaker acts on a date at most this late, unless it is busy. */
 const LATE_MS = 1000;
@@ -66,21 +63,7 @@ export function createPacemakerCluster(scene: PacemakerScene): PacemakerCluster 
   const cib = virtualCib(tickets, scene.version);
   const stored = new Map<string, ClusterTicket>();
   const resources = followDates(scene, cib, stored);
-  /** Has everything follow what the tool has changed. */
-  const change = (call: Pick<ToolCall, 'tool' | 'args' | 'input'>, isByHand: boolean): ToolExit => {
-    const before = tickets.map(cib.textOf);
-    const exit = cib.answer(call);
-    for (const [index, ticket] of tickets.entries()) {
-      if (cib.textOf(ticket) === before[index]) continue;
-      const wasGranted = stored.get(ticket)?.granted === true;
-      const found = cib.ticket(ticket);
-      if (found === null) stored.delete(ticket);
-      else stored.set(ticket, found);
-      if (found !== null && !isByHand) scene.onWrite(writtenAs(ticket, found), wasGranted);
-      resources.follow(ticket);
-    }
-    return exit;
-  };
+  const change = followChanges(scene, cib, stored, resources);
   const tools = createTools(scene, (call) => change(call, false));
   const byHand = (...args: readonly string[]): void => {
     change({ tool: 'crm_ticket', args: ['-t', ...args], input: '' }, true);
@@ -134,6 +117,30 @@ export function createPacemakerCluster(scene: PacemakerScene): PacemakerCluster 
         byHand(...next.replace('--grant', '-g').replace('--revoke', '-r').split(' ').slice(2));
     },
     isUnguarded: (ticket) => cib.leaseEndMs(ticket) === null,
+  };
+}
+
+/** Applies a tool call to the CIB, then updates the stored tickets and their resources. */
+function followChanges(
+  scene: PacemakerScene,
+  cib: VirtualCib,
+  stored: Map<string, ClusterTicket>,
+  resources: LeasedResources,
+): (call: Pick<ToolCall, 'tool' | 'args' | 'input'>, isByHand: boolean) => ToolExit {
+  const { tickets } = scene;
+  return (call, isByHand) => {
+    const before = tickets.map(cib.textOf);
+    const exit = cib.answer(call);
+    for (const [index, ticket] of tickets.entries()) {
+      if (cib.textOf(ticket) === before[index]) continue;
+      const wasGranted = stored.get(ticket)?.granted === true;
+      const found = cib.ticket(ticket);
+      if (found === null) stored.delete(ticket);
+      else stored.set(ticket, found);
+      if (found !== null && !isByHand) scene.onWrite(writtenAs(ticket, found), wasGranted);
+      resources.follow(ticket);
+    }
+    return exit;
   };
 }
 
@@ -199,7 +206,7 @@ function reportOn(
   };
 }
 
-const writtenAs = (ticket: string, found: ClusterTicket) => ({
+const writtenAs = (ticket: string, found: ClusterTicket): TicketCommit => ({
   ticket,
   granted: found.granted,
   owner: found.owner ?? 0,
@@ -209,12 +216,17 @@ const writtenAs = (ticket: string, found: ClusterTicket) => ({
   leaseUntil: null,
 });
 
+interface LeasedResources extends Resources {
+  /** Starts or stops the ticket's resources according to the CIB. */
+  readonly follow: (ticket: string) => void;
+}
+
 /** Resources that run while their ticket is granted and the date of its lease has not come. */
 function followDates(
   { time, resources, tickets, host }: PacemakerScene,
-  cib: ReturnType<typeof virtualCib>,
+  cib: VirtualCib,
   stored: ReadonlyMap<string, ClusterTicket>,
-) {
+): LeasedResources {
   const timers = new Map<string, Due>();
   /** When the cluster sees the date, in true time; null: no rules end the lease. */
   const seenAtMs = (ticket: string): number | null => {
@@ -255,7 +267,7 @@ function followDates(
       const { granted = false, expiresEpochSecs = null } = stored.get(ticket) ?? {};
       const endMs = cib.leaseEndMs(ticket);
       if (!granted || expiresEpochSecs === null || endMs === null) return null;
-      // After the clock was set, and by the renewals of newer versions, only the date of the rules is written anew.
+      // After the clock was set, and by the renewals of newer versions, only the date of the rules is rewritten.
       const ends = [expiresEpochSecs * 1000 + ROUNDING_MS, endMs + EARLY_MS + ROUNDING_DOWN_MS];
       return trueMsOfWall(host(), Math.max(...ends));
     },
@@ -272,17 +284,27 @@ const AGAIN_MS = 600;
 
 const failed = (code: number | null, detail: string): ToolExit => ({ code, stdout: '', detail });
 
-/** `cibadmin` writes many tickets at once, so what ails one ails all. */
+/** `cibadmin` writes many tickets at once, so a fault of one ticket affects all of them. */
 const worstOf = (all: readonly ClusterHealth[]): ClusterHealth => ({
   commitMs: Math.max(TOOL_MS, ...all.map(({ commitMs }) => commitMs)),
   failure: all.map(({ failure }) => failure).find((failure) => failure !== 'none') ?? 'none',
 });
 
-/** Tools that run beside the daemon: its end does not end them. */
+interface Tools {
+  readonly freeAtMs: () => number;
+  /** Returns a function that cancels the call. */
+  readonly run: (
+    daemon: ClusterDaemon,
+    call: ToolCall,
+    done: (exit: ToolExit) => void,
+  ) => () => void;
+}
+
+/** Tools are separate processes, so they keep running after the daemon has ended. */
 function createTools(
   { time, tickets, health, host }: PacemakerScene,
   change: (call: ToolCall) => ToolExit,
-) {
+): Tools {
   let lastWrite: Due | null = null;
   let lastAnswerMs = 0;
   const writtenAtMs = (): number => lastWrite?.atMs ?? 0;
@@ -295,7 +317,7 @@ function createTools(
   };
   return {
     freeAtMs: () => Math.max(writtenAtMs(), lastAnswerMs),
-    run: ({ reply }: ClusterDaemon, call: ToolCall, done: (exit: ToolExit) => void) => {
+    run: ({ reply }, call, done) => {
       const { commitMs, failure } = worstOf(tickets.map(health));
       const longestMs = Math.min(commitMs, call.timeoutMs + AGAIN_MS);
       lastAnswerMs = Math.max(lastAnswerMs, time.nowMs() + longestMs);

@@ -3,12 +3,27 @@
  * time to stop when the grant is taken away or the lease that came with it ends (R14: the guard).
  */
 import type { Due, TrueTime } from './events.ts';
-import type { ServiceSettings } from './host.ts';
 
 export type ResourceState = 'stopped' | 'running' | 'stopping';
 
 /** A moment of a host's clock in true time, which moves when the rate of that clock changes. */
 export type TrueMoment = () => number;
+
+/** How the resources of a site behave now, and how its cluster is configured for them. */
+export interface ServiceSettings {
+  /** How long the demotes and stops under a ticket take. */
+  stopMs: number;
+  /** What the configuration allows them. */
+  stopTimeoutMs: number;
+  /** Faults that keep the cluster in maintenance mode. */
+  maintenances: number;
+  /** Faults that make stops fail. */
+  stopFaults: number;
+  /** That of a promotable resource; null: the resource is a plain one, and stops. */
+  readonly lossPolicy: 'demote' | 'stop' | null;
+  /** How long a daemon that starts needs for its first check of the resources of a Pacemaker cluster. */
+  readonly firstLookMs: number;
+}
 
 export interface Resources {
   readonly state: (ticket: string) => ResourceState;
@@ -38,6 +53,7 @@ export interface ResourcesScene {
 }
 
 interface Run {
+  readonly ticket: string;
   state: ResourceState;
   stoppedAtMs: number | null;
   guardedUntil: TrueMoment | null;
@@ -46,13 +62,14 @@ interface Run {
   hasFailed: boolean;
 }
 
-export function createResources({ time, settings, onChange }: ResourcesScene): Resources {
+export function createResources(scene: ResourcesScene): Resources {
   const runs = new Map<string, Run>();
   let isShuttingDown = false;
   const runOf = (ticket: string): Run => {
     const found = runs.get(ticket);
     if (found !== undefined) return found;
     const run: Run = {
+      ticket,
       state: 'stopped',
       stoppedAtMs: null,
       guardedUntil: null,
@@ -63,54 +80,15 @@ export function createResources({ time, settings, onChange }: ResourcesScene): R
     runs.set(ticket, run);
     return run;
   };
-  const become = (ticket: string, run: Run, state: ResourceState, why: string): void => {
-    if (run.state === state) return;
-    run.state = state;
-    onChange(ticket, state, why);
-  };
-  const beginStop = (ticket: string, run: Run, why: string): void => {
-    run.isWanted = false;
-    if (run.state === 'running' && settings().maintenances === 0) runStop(ticket, run, why);
-  };
-  const runStop = (ticket: string, run: Run, why: string): void => {
-    const endsAtMs = time.nowMs() + settings().stopMs;
-    run.stoppedAtMs = endsAtMs;
-    become(ticket, run, 'stopping', why);
-    time.at(endsAtMs, () => {
-      // Granted again meanwhile: it runs on, or stops anew.
-      if (run.stoppedAtMs !== endsAtMs) return;
-      run.stoppedAtMs = null;
-      run.hasFailed = settings().stopFaults > 0;
-      if (!run.hasFailed) become(ticket, run, 'stopped', 'its stop is done');
-    });
-  };
-  const start = (ticket: string, run: Run): void => {
-    run.isWanted = true;
-    if (settings().maintenances > 0) return;
-    run.stoppedAtMs = null;
-    run.hasFailed = false;
-    become(ticket, run, 'running', 'granted');
-  };
-  const endGuard = (run: Run): void => {
-    if (run.guard !== null) time.cancel(run.guard);
-    run.guard = null;
-  };
-  const planGuard = (ticket: string, run: Run): void => {
-    endGuard(run);
-    if (run.guardedUntil === null) return;
-    run.guard = time.at(run.guardedUntil(), () => {
-      beginStop(ticket, run, 'the guard: its lease is over');
-    });
-  };
   return {
     state: (ticket) => runOf(ticket).state,
     stoppedAtMs: (ticket) => runOf(ticket).stoppedAtMs,
     hasFailed: (ticket) => runOf(ticket).hasFailed,
     catchUp: () => {
-      for (const [ticket, run] of runs) {
-        if (run.isWanted) start(ticket, run);
-        else if (run.hasFailed && run.stoppedAtMs === null) runStop(ticket, run, 'cleaned up');
-        else beginStop(ticket, run, 'maintenance mode has ended');
+      for (const run of runs.values()) {
+        if (run.isWanted) start(scene, run);
+        else if (run.hasFailed && run.stoppedAtMs === null) runStop(scene, run, 'cleaned up');
+        else beginStop(scene, run, 'maintenance mode has ended');
       }
     },
     guardedUntilMs: (ticket) => runOf(ticket).guardedUntil?.() ?? null,
@@ -118,26 +96,72 @@ export function createResources({ time, settings, onChange }: ResourcesScene): R
     grant: (ticket, until) => {
       const run = runOf(ticket);
       run.guardedUntil = until;
-      endGuard(run);
+      endGuard(scene, run);
       // A write that took longer than its lease starts nothing.
-      if (until !== null && until() <= time.nowMs())
-        return beginStop(ticket, run, 'its lease is over');
+      if (until !== null && until() <= scene.time.nowMs())
+        return beginStop(scene, run, 'its lease is over');
       if (isShuttingDown) return;
-      start(ticket, run);
-      planGuard(ticket, run);
+      start(scene, run);
+      planGuard(scene, run);
     },
     revoke: (ticket) => {
       const run = runOf(ticket);
       run.guardedUntil = null;
-      endGuard(run);
-      beginStop(ticket, run, 'revoked');
+      endGuard(scene, run);
+      beginStop(scene, run, 'revoked');
     },
     setShuttingDown: (isNow) => {
       isShuttingDown = isNow;
-      if (isNow) for (const [ticket, run] of runs) beginStop(ticket, run, 'its host shuts down');
+      if (isNow) for (const run of runs.values()) beginStop(scene, run, 'its host shuts down');
     },
     planGuards: () => {
-      for (const [ticket, run] of runs) if (run.guard !== null) planGuard(ticket, run);
+      for (const run of runs.values()) if (run.guard !== null) planGuard(scene, run);
     },
   };
+}
+
+function become({ onChange }: ResourcesScene, run: Run, state: ResourceState, why: string): void {
+  if (run.state === state) return;
+  run.state = state;
+  onChange(run.ticket, state, why);
+}
+
+function start(scene: ResourcesScene, run: Run): void {
+  run.isWanted = true;
+  if (scene.settings().maintenances > 0) return;
+  run.stoppedAtMs = null;
+  run.hasFailed = false;
+  become(scene, run, 'running', 'granted');
+}
+
+function beginStop(scene: ResourcesScene, run: Run, why: string): void {
+  run.isWanted = false;
+  if (run.state === 'running' && scene.settings().maintenances === 0) runStop(scene, run, why);
+}
+
+function runStop(scene: ResourcesScene, run: Run, why: string): void {
+  const { time, settings } = scene;
+  const endsAtMs = time.nowMs() + settings().stopMs;
+  run.stoppedAtMs = endsAtMs;
+  become(scene, run, 'stopping', why);
+  time.at(endsAtMs, () => {
+    // The ticket was granted again in the meantime, so this stop is obsolete.
+    if (run.stoppedAtMs !== endsAtMs) return;
+    run.stoppedAtMs = null;
+    run.hasFailed = settings().stopFaults > 0;
+    if (!run.hasFailed) become(scene, run, 'stopped', 'its stop is done');
+  });
+}
+
+function endGuard({ time }: ResourcesScene, run: Run): void {
+  if (run.guard !== null) time.cancel(run.guard);
+  run.guard = null;
+}
+
+function planGuard(scene: ResourcesScene, run: Run): void {
+  endGuard(scene, run);
+  if (run.guardedUntil === null) return;
+  run.guard = scene.time.at(run.guardedUntil(), () => {
+    beginStop(scene, run, 'the guard: its lease is over');
+  });
 }

@@ -9,24 +9,11 @@ import type { AuthKey } from '../../../core/ring/wire/authentication.ts';
 import { decodeDatagram } from '../../../core/ring/wire/decode-datagram.ts';
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
 import type { Observe } from '../observation.ts';
-import { type HostPlan, plannedStopMs } from '../plan.ts';
-import { withMembers } from '../plan-config.ts';
-import { createDisk, type Disk } from './disk.ts';
-import { createEmbeddedCluster } from './embedded/cluster.ts';
+import type { HostPlan } from '../plan.ts';
+import { createHost, type HostWorld } from './create-host.ts';
 import { type TrueTime, createTrueTime } from './events.ts';
-import {
-  type Host,
-  HEALTHY_COMMIT_MS,
-  HEALTHY_FSYNC_MS,
-  commitFailure,
-  hasAilment,
-  worst,
-} from './host.ts';
-import { type HostTime, createHostTime } from './host-time.ts';
+import type { Host } from './host.ts';
 import { type Links, createLinks } from './links.ts';
-import { createPacemakerCluster } from './pacemaker-cluster.ts';
-import { createResources, type ResourceState } from './resources.ts';
-import type { ClusterScene } from './site-cluster.ts';
 
 export interface RingOptions {
   readonly config: RingConfig;
@@ -87,16 +74,7 @@ export function createRing(options: RingOptions): Ring {
   const nameOf = new Map<MemberId, string>(
     config.members.map(({ id }, index) => [id, options.hosts[index]?.name ?? '']),
   );
-  // What the checkers and the receiver see of a datagram is decoded once.
-  const decoded = new WeakMap<Uint8Array, RingMessage>();
-  const messageOf = (bytes: Uint8Array): RingMessage => {
-    const known = decoded.get(bytes);
-    if (known !== undefined) return known;
-    const datagram = decodeDatagram(bytes);
-    assert(datagram.ok, 'members send well-formed datagrams');
-    decoded.set(bytes, datagram.value.message);
-    return datagram.value.message;
-  };
+  const messageOf = cachingDecoder();
   const links = createLinks({
     time,
     seed,
@@ -116,14 +94,18 @@ export function createRing(options: RingOptions): Ring {
       observe({ kind: 'lost', host: to, from, message: messageOf(bytes) });
     },
   });
-  /** By the link on which they are heard. */
+  const onSettled = (): void => {
+    ring.isSettling = true;
+  };
+  const world: HostWorld = { config, hosts: options.hosts, time, observe, onSettled };
+  /** Copied hosts, by the link that reaches them. */
   const copies = new Map<string, Host>();
   const ring: Ring = {
     copyHost: (name, hearing) => {
       const index = options.hosts.findIndex((plan) => plan.name === name);
       const [plan, original] = [options.hosts[index], ring.hosts.get(name)];
       assert(plan !== undefined && original !== undefined, `there is a host ${name}`);
-      const copy = newHost(index, { ...plan, name: `${name}2`, uptimeMs: -time.nowMs() });
+      const copy = createHost(world, index, { ...plan, name: `${name}2`, uptimeMs: -time.nowMs() });
       copy.disk.putBack(original.disk.copy());
       copy.bootId = `${original.bootId} copy`;
       for (const from of hearing) copies.set(`${from}>${name}`, copy);
@@ -134,7 +116,7 @@ export function createRing(options: RingOptions): Ring {
     },
     options,
     time,
-    hosts: new Map(options.hosts.map((plan, index) => [plan.name, newHost(index, plan)])),
+    hosts: new Map(options.hosts.map((plan, index) => [plan.name, createHost(world, index, plan)])),
     links,
     observe,
     isSettling: false,
@@ -143,106 +125,17 @@ export function createRing(options: RingOptions): Ring {
     onAnswer: () => undefined,
   };
   return ring;
+}
 
-  function newHost(index: number, plan: HostPlan): Host {
-    const { name } = plan;
-    const hostTime = createHostTime(time);
-    const member = config.members[index];
-    assert(member !== undefined, 'there is a host for every member');
-    const hosts = options.hosts.map((one) => one.name);
-    const own =
-      plan.ring === undefined ? config : withMembers(config, { ...config, hosts }, plan.ring);
-    const scene = clusterScene(() => host, plan, hostTime);
-    const tickets = config.tickets.map((ticket) => ticket.name);
-    const onChange = (ticket: string, state: ResourceState, why: string): void => {
-      observe({ kind: 'resource', host: name, ticket, state, why });
-    };
-    const embedded =
-      member.role === 'site' && plan.pacemaker === undefined
-        ? createEmbeddedCluster({ ...scene, tickets, host: () => host, onChange })
-        : null;
-    const pacemaker =
-      plan.pacemaker === undefined
-        ? null
-        : createPacemakerCluster({
-            ...scene,
-            version: plan.pacemaker,
-            tickets,
-            host: () => host,
-          });
-    const host: Host = {
-      name,
-      member,
-      config: own,
-      configInForce: own,
-      disk: newDisk(() => host),
-      cluster: pacemaker ?? embedded,
-      embedded,
-      pacemaker,
-      service: {
-        stopMs: plan.stopMs,
-        stopTimeoutMs: plannedStopMs(plan),
-        maintenances: 0,
-        stopFaults: 0,
-        lossPolicy: plan.lossPolicy ?? null,
-        firstLookMs: plan.firstLookMs ?? 0,
-      },
-      otherNode: { disk: newDisk(() => host), bootId: 'boot-1 elsewhere', aheadMs: 1_000_000 },
-      clock: {
-        rate: plan.clockRate,
-        bootedAtMs: -plan.uptimeMs,
-        wallOffsetMs: plan.wallOffsetMs,
-        planners: new Set(),
-      },
-      slews: new Set(),
-      time: hostTime,
-      isSuspended: false,
-      ailments: new Set(),
-      running: null,
-      isUp: false,
-      run: 0,
-      bootId: 'boot-1',
-      bootNotes: new Map(),
-      paused: null,
-      downs: plan.isAbsent === true ? 1 : 0,
-      pauses: 0,
-    };
-    return host;
-  }
-
-  function newDisk(hostOf: () => Host): Disk {
-    return createDisk({
-      time,
-      health: () => ({
-        fsyncMs: worst(hostOf(), 'fsyncMs', HEALTHY_FSYNC_MS),
-        isFull: hasAilment(hostOf(), 'isDiskFull'),
-        isFailing: hasAilment(hostOf(), 'isDiskFailing'),
-      }),
-      onSettled: () => {
-        ring.isSettling = true;
-      },
-    });
-  }
-
-  function clusterScene(hostOf: () => Host, plan: HostPlan, hostTime: HostTime): ClusterScene {
-    const { name } = plan;
-    return {
-      time: hostTime,
-      isIdle: plan.isIdle === true,
-      resources: createResources({
-        time: hostTime,
-        settings: () => hostOf().service,
-        onChange: (ticket, state, why) => {
-          observe({ kind: 'resource', host: name, ticket, state, why });
-        },
-      }),
-      health: (ticket) => ({
-        commitMs: worst(hostOf(), 'commitMs', HEALTHY_COMMIT_MS, ticket),
-        failure: commitFailure(hostOf(), ticket),
-      }),
-      onWrite: (change, wasGranted) => {
-        observe({ kind: 'written', host: name, ticket: change.ticket, change, wasGranted });
-      },
-    };
-  }
+/** Decodes each datagram once, although it is observed when it is sent and when it arrives. */
+function cachingDecoder(): (bytes: Uint8Array) => RingMessage {
+  const decoded = new WeakMap<Uint8Array, RingMessage>();
+  return (bytes) => {
+    const known = decoded.get(bytes);
+    if (known !== undefined) return known;
+    const datagram = decodeDatagram(bytes);
+    assert(datagram.ok, 'members send well-formed datagrams');
+    decoded.set(bytes, datagram.value.message);
+    return datagram.value.message;
+  };
 }

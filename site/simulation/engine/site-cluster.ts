@@ -1,14 +1,25 @@
 /** What the simulator needs of a site's cluster, whether it is embedded or runs Pacemaker. */
 import type { Instant } from '../../../core/base/instant.ts';
 import type { Clock, ClusterPort, Log, TicketCommit } from '../../../core/ring/member/ports.ts';
+import type { AilingHost } from './ailments.ts';
+import type { Disk } from './disk.ts';
 import type { TrueTime } from './events.ts';
-import type { Resources, TrueMoment } from './resources.ts';
+import type { ClockedHost } from './host-clock.ts';
+import type { Resources, TrueMoment, ServiceSettings } from './resources.ts';
 
 /** How the cluster is at the moment. */
 export interface ClusterHealth {
   readonly commitMs: number;
   /** `before`: nothing is written. `after`: written, and yet reported as failed. */
   readonly failure: 'none' | 'before' | 'after';
+}
+
+/** The part of its host that a cluster can see. */
+export interface ClusterHost extends AilingHost, ClockedHost {
+  readonly service: ServiceSettings;
+  readonly disk: Disk;
+  readonly time: TrueTime;
+  readonly isSuspended: boolean;
 }
 
 export interface SiteCluster {

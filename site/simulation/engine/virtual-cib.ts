@@ -15,14 +15,7 @@ import {
   ticketOf,
   type ToolExit,
 } from '../../pacemaker/crm-ticket-arguments.ts';
-import { select } from './xpath.ts';
-
-/** An element that can be changed in place. */
-export interface CibNode {
-  readonly name: string;
-  readonly attributes: Map<string, string>;
-  children: CibNode[];
-}
+import { select, type CibNode } from './xpath.ts';
 
 export interface VirtualCib {
   readonly root: CibNode;

@@ -1,5 +1,11 @@
 /** As much of XPath as geobooth asks Pacemaker's tools: paths with conditions on attributes, and unions of them. */
-import type { CibNode } from './virtual-cib.ts';
+
+/** An element that can be changed in place. */
+export interface CibNode {
+  readonly name: string;
+  readonly attributes: Map<string, string>;
+  children: CibNode[];
+}
 
 type Test = (node: CibNode, root: CibNode) => boolean;
 interface Step {

@@ -1,8 +1,8 @@
-// Files in memory that a test can stop at any operation, and then lose power: what was not fsynced
-// may be gone, torn or full of holes; names not yet made durable may be the old or the new ones.
-// What an fsync failed for is gone for good, though a later one on the same file succeeds.
+// Files in memory that a test can fail or stop at any operation. A power failure follows the simulator's crash model.
+// The data of a failed fsync is lost permanently, even if a later fsync of the same file succeeds.
 import type { Files, WritableFile } from '../../../core/host/files.ts';
 import type { Random } from '../../../core/base/random.ts';
+import { createDirectory, failure, torn } from '../../../site/simulation/engine/crash-model.ts';
 
 interface Inode {
   /** What reads see. */
@@ -34,14 +34,9 @@ export interface MemoryFiles extends Files {
   readonly loseProcess: () => MemoryFiles;
 }
 
-type Names = Map<string, Inode>;
-
-export const failure = (code: string): Error => Object.assign(new Error(code), { code });
-
-export function memoryFiles(seen: Names = new Map()): MemoryFiles {
-  /** Renames, creations and removals since the directory was last fsynced, oldest first. */
-  let unsynced: ((names: Names) => void)[] = [];
-  let durable: Names = new Map(seen);
+export function memoryFiles(initial: readonly (readonly [string, Inode])[] = []): MemoryFiles {
+  const directory = createDirectory(initial);
+  const seen = directory.files;
   let count = 0;
 
   const begin = async (operation: FileOperation): Promise<void> => {
@@ -50,10 +45,6 @@ export function memoryFiles(seen: Names = new Map()): MemoryFiles {
     files.onOperation(operation, count);
   };
   const end = (operation: FileOperation): void => files.onOutcome(operation, count);
-  const change = (apply: (names: Names) => void): void => {
-    apply(seen);
-    unsynced.push(apply);
-  };
   const usedBytes = (): number =>
     [...seen.values()].reduce((sum, { bytes }) => sum + bytes.length, 0);
 
@@ -102,54 +93,39 @@ export function memoryFiles(seen: Names = new Map()): MemoryFiles {
     create: async (path) => {
       await begin('create');
       const inode: Inode = { bytes: new Uint8Array(0), syncedBytes: 0, dropped: [] };
-      change((names) => names.set(path, inode));
+      directory.create(path, inode);
       end('create');
       return handle(inode);
     },
     rename: async (from, to) => {
       await begin('rename');
-      const inode = seen.get(from);
-      if (inode === undefined) throw failure('ENOENT');
-      change((names) => {
-        names.delete(from);
-        names.set(to, inode);
-      });
+      if (!seen.has(from)) throw failure('ENOENT');
+      directory.rename(from, to);
       end('rename');
     },
     remove: async (path) => {
       await begin('remove');
-      change((names) => names.delete(path));
+      directory.remove(path);
       end('remove');
     },
     syncDirectory: async () => {
       await begin('syncDirectory');
-      durable = new Map(seen);
-      unsynced = [];
+      directory.beginSync()();
       end('syncDirectory');
     },
-    losePower: (random) => {
-      const names: Names = new Map(durable);
-      const kept = Math.floor(random.next() * (unsynced.length + 1));
-      for (const apply of unsynced.slice(0, kept)) apply(names);
-      return memoryFiles(new Map([...names].map(([path, inode]) => [path, torn(inode, random)])));
-    },
-    loseProcess: () =>
-      memoryFiles(new Map([...seen].map(([path, { bytes }]) => [path, whole(bytes)]))),
+    losePower: (random) =>
+      memoryFiles(
+        directory.afterPowerLoss(random).map(([path, inode]) => [path, tear(inode, random)]),
+      ),
+    loseProcess: () => memoryFiles([...seen].map(([path, { bytes }]) => [path, whole(bytes)])),
   };
   return files;
 }
 
 const whole = (bytes: Uint8Array): Inode => ({ bytes, syncedBytes: bytes.length, dropped: [] });
 
-/** What was not fsynced: a part of it from the start, perhaps with a hole of zeros. */
-function torn({ bytes, syncedBytes, dropped }: Inode, random: Random): Inode {
-  const unsyncedBytes = bytes.length - syncedBytes;
-  const kept = bytes.slice(0, syncedBytes + Math.floor(random.next() * (unsyncedBytes + 1)));
-  if (random.next() < 0.5) {
-    // A hole is as long as a sector, and begins where one does or where the file ended before.
-    const hole = Math.floor(random.next() * (kept.length / 512 + 1)) * 512;
-    kept.fill(0, Math.max(syncedBytes, hole), hole + 512);
-  }
+function tear({ bytes, syncedBytes, dropped }: Inode, random: Random): Inode {
+  const kept = torn(bytes, syncedBytes, random);
   for (const { from, to } of dropped) kept.fill(0, from, to);
   return whole(kept);
 }

@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { instantOf } from '../../../core/base/instant.ts';
+import { bootMs, momentOf, wallMs } from '../../../site/simulation/engine/host-clock.ts';
 import { calmPlan } from '../program/speed.ts';
 import { configOfPlan } from '../../../site/simulation/plan-config.ts';
-import { bootMs, momentOf, setClockRate, wallMs } from '../../../site/simulation/engine/host.ts';
+import { setClockRate } from '../../../site/simulation/engine/host.ts';
 import { createRing } from '../../../site/simulation/engine/ring.ts';
 
 test('a clock that is corrected shows no step, and what waits for it comes earlier or later', () => {

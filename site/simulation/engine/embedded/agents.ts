@@ -1,6 +1,6 @@
 /**
  * The services of an embedded site, as their resource agents show them to the daemon and the guard. A service that was
- * told to demote or stop goes on with that when its agent is killed, and a second agent waits for the same end.
+ * asked to demote or stop continues to do so when its agent is killed, and a second agent waits for the same end.
  */
 import {
   type AgentOperation,
@@ -8,8 +8,7 @@ import {
   type OperationOutcome,
 } from '../../../../core/cluster/transition/operation.ts';
 import type { TrueTime } from '../events.ts';
-import type { ServiceSettings } from '../host.ts';
-import type { ResourceState } from '../resources.ts';
+import type { ResourceState, ServiceSettings } from '../resources.ts';
 import { resourceOf, stepsOf, ticketOf } from './site-document.ts';
 
 export interface Agents {
@@ -58,7 +57,8 @@ interface Agent {
 
 const MONITOR_CODES = { stopped: OCF.notRunning, started: OCF.success, promoted: OCF.promoted };
 
-export function createAgents({ time, settings, onChange, onLowered }: AgentsScene): Agents {
+export function createAgents(scene: AgentsScene): Agents {
+  const { time, settings } = scene;
   const services = new Map<string, Service>();
   const serviceOf = (ticket: string): Service => {
     const found = services.get(ticket);
@@ -67,53 +67,6 @@ export function createAgents({ time, settings, onChange, onLowered }: AgentsScen
     const service: Service = { ticket, isProbed: false, ...fresh };
     services.set(ticket, service);
     return service;
-  };
-  const become = (service: Service, state: ResourceState, why: string): void => {
-    if (service.state === state) return;
-    service.state = state;
-    if (state !== 'stopping') service.hasFailed = false;
-    onChange(service.ticket, state, why);
-  };
-  /** With `loss-policy=demote` an unpromoted instance may run at every site. */
-  const needsTicket = (role: Role): boolean =>
-    settings().lossPolicy === 'demote' ? role === 'promoted' : role !== 'stopped';
-  const raise = (service: Service, role: Role): void => {
-    if (service.role !== 'promoted') service.role = role;
-    if (needsTicket(role)) become(service, 'running', role);
-  };
-  /** Demotes a promoted service, and stops one that is only started. */
-  const lower = (service: Service, done: (hasSucceeded: boolean) => void): void => {
-    const waiting = [done];
-    service.waiting = waiting;
-    const to = service.role === 'promoted' ? 'started' : 'stopped';
-    if (needsTicket(service.role))
-      become(service, 'stopping', to === 'started' ? 'demote' : 'stop');
-    time.after(Math.floor(settings().stopMs / stepsOf(settings())), () => {
-      if (service.waiting !== waiting) return;
-      service.waiting = null;
-      service.isProbed = false;
-      const hasSucceeded = settings().stopFaults === 0;
-      if (hasSucceeded) service.role = to;
-      else service.hasFailed = true;
-      if (!needsTicket(service.role)) become(service, 'stopped', 'its stop is done');
-      if (hasSucceeded) onLowered(service.ticket);
-      for (const call of waiting) call(hasSucceeded);
-    });
-  };
-  const act = (service: Service, action: string, agent: Agent): void => {
-    const { end, isKilled } = agent;
-    const goOn = (hasSucceeded: boolean): void => {
-      if (hasSucceeded) act(service, action, agent);
-      else end(OCF.generic);
-    };
-    service.isProbed ||= action === 'monitor';
-    if (action === 'monitor') return end(MONITOR_CODES[service.role]);
-    if (service.waiting !== null) return void service.waiting.push(goOn);
-    if ((action === 'start' || action === 'promote') && !isKilled())
-      raise(service, action === 'start' ? 'started' : 'promoted');
-    const isAbove = action === 'stop' ? service.role !== 'stopped' : service.role === 'promoted';
-    if ((action === 'stop' || action === 'demote') && isAbove) lower(service, goOn);
-    else end(OCF.success);
   };
   return {
     run: ({ resource, action, timeoutMs }, done) => {
@@ -130,7 +83,7 @@ export function createAgents({ time, settings, onChange, onLowered }: AgentsScen
           done(outcome);
         });
       };
-      act(service, action, { end: (code) => end('done', code), isKilled: () => isOver });
+      act(scene, service, action, { end: (code) => end('done', code), isKilled: () => isOver });
       if (service.waiting !== null)
         time.after(timeoutMs, () => {
           end('timeout', OCF.generic);
@@ -141,18 +94,72 @@ export function createAgents({ time, settings, onChange, onLowered }: AgentsScen
     hasFailed: (ticket) => serviceOf(ticket).hasFailed,
     noteGranted: (ticket) => {
       const service = serviceOf(ticket);
-      if (service.isProbed && service.waiting === null && needsTicket(service.role))
-        become(service, 'running', 'granted after a failed stop');
+      if (service.isProbed && service.waiting === null && needsTicket(scene, service.role))
+        become(scene, service, 'running', 'granted after a failed stop');
     },
     startByHand: (ticket) => {
-      raise(serviceOf(ticket), settings().lossPolicy === null ? 'started' : 'promoted');
+      raise(scene, serviceOf(ticket), settings().lossPolicy === null ? 'started' : 'promoted');
     },
     powerOff: () => {
       for (const service of services.values()) {
         service.role = 'stopped';
         service.waiting = null;
-        become(service, 'stopped', 'the machine is off');
+        become(scene, service, 'stopped', 'the machine is off');
       }
     },
   };
+}
+
+function become(scene: AgentsScene, service: Service, state: ResourceState, why: string): void {
+  if (service.state === state) return;
+  service.state = state;
+  if (state !== 'stopping') service.hasFailed = false;
+  scene.onChange(service.ticket, state, why);
+}
+
+/** With `loss-policy=demote` an unpromoted instance may run at every site. */
+function needsTicket({ settings }: AgentsScene, role: Role): boolean {
+  return settings().lossPolicy === 'demote' ? role === 'promoted' : role !== 'stopped';
+}
+
+function raise(scene: AgentsScene, service: Service, role: Role): void {
+  if (service.role !== 'promoted') service.role = role;
+  if (needsTicket(scene, role)) become(scene, service, 'running', role);
+}
+
+/** Demotes a promoted service, and stops one that is only started. */
+function lower(scene: AgentsScene, service: Service, done: (hasSucceeded: boolean) => void): void {
+  const { time, settings, onLowered } = scene;
+  const waiting = [done];
+  service.waiting = waiting;
+  const to = service.role === 'promoted' ? 'started' : 'stopped';
+  if (needsTicket(scene, service.role))
+    become(scene, service, 'stopping', to === 'started' ? 'demote' : 'stop');
+  time.after(Math.floor(settings().stopMs / stepsOf(settings())), () => {
+    if (service.waiting !== waiting) return;
+    service.waiting = null;
+    service.isProbed = false;
+    const hasSucceeded = settings().stopFaults === 0;
+    if (hasSucceeded) service.role = to;
+    else service.hasFailed = true;
+    if (!needsTicket(scene, service.role)) become(scene, service, 'stopped', 'its stop is done');
+    if (hasSucceeded) onLowered(service.ticket);
+    for (const call of waiting) call(hasSucceeded);
+  });
+}
+
+function act(scene: AgentsScene, service: Service, action: string, agent: Agent): void {
+  const { end, isKilled } = agent;
+  const goOn = (hasSucceeded: boolean): void => {
+    if (hasSucceeded) act(scene, service, action, agent);
+    else end(OCF.generic);
+  };
+  service.isProbed ||= action === 'monitor';
+  if (action === 'monitor') return end(MONITOR_CODES[service.role]);
+  if (service.waiting !== null) return void service.waiting.push(goOn);
+  if ((action === 'start' || action === 'promote') && !isKilled())
+    raise(scene, service, action === 'start' ? 'started' : 'promoted');
+  const isAbove = action === 'stop' ? service.role !== 'stopped' : service.role === 'promoted';
+  if ((action === 'stop' || action === 'demote') && isAbove) lower(scene, service, goOn);
+  else end(OCF.success);
 }

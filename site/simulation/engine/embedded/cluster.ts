@@ -8,10 +8,11 @@ import { adoptConfiguration } from '../../../../core/cluster/cib/adopt.ts';
 import { withTickets } from '../../../../core/cluster/cib/patch-ticket.ts';
 import type { XmlElement } from '../../../../core/cluster/xml/element.ts';
 import type { TicketCommit } from '../../../../core/ring/member/ports.ts';
+import { HEALTHY_FSYNC_MS, hasAilment, worst } from '../ailments.ts';
 import type { Due } from '../events.ts';
-import { HEALTHY_FSYNC_MS, hasAilment, type Host, wallMs, worst } from '../host.ts';
+import { wallMs } from '../host-clock.ts';
 import type { ResourceState, TrueMoment } from '../resources.ts';
-import type { ClusterScene, SiteCluster } from '../site-cluster.ts';
+import type { ClusterScene, SiteCluster, ClusterHost, ClusterDaemon } from '../site-cluster.ts';
 import { createAgents } from './agents.ts';
 import { type EmbeddedRun, type Machine, runEmbedded } from './daemon-run.ts';
 import { createGuard } from './guard.ts';
@@ -31,7 +32,7 @@ export interface EmbeddedScene extends Pick<
   'time' | 'health' | 'isIdle' | 'onWrite'
 > {
   readonly tickets: readonly string[];
-  readonly host: () => Host;
+  readonly host: () => ClusterHost;
   readonly onChange: (ticket: string, state: ResourceState, why: string) => void;
 }
 
@@ -42,25 +43,19 @@ const diskFailure = problem('cib-file-write', 'cib.xml cannot be written');
 
 export function createEmbeddedCluster(scene: EmbeddedScene): EmbeddedCluster {
   const { time, tickets, host, onChange } = scene;
-  const stored = new Map<string, { readonly granted: boolean }>();
-  const stopMoments = new Map<string, TrueMoment>();
+  const { stored, stopsAtMs, store } = createTicketStore(scene);
   const lastRequests = new Map<string, Due>();
   let run: EmbeddedRun | null = null;
   let isShuttingDown = false;
   const probe = (ticket: string): void =>
     run?.send({ kind: 'cleanup', resource: resourceOf(ticket) });
-  const isAwaited = (ticket: string): boolean =>
-    [...(run?.state().underWay.values() ?? [])].some(({ resource }) =>
-      resource.startsWith(resourceOf(ticket)),
-    );
   const onLowered = (ticket: string): void => {
-    if (!isAwaited(ticket)) time.after(PROBE_AFTER_MS, () => probe(ticket));
+    if (!isAwaited(run, ticket)) time.after(PROBE_AFTER_MS, () => probe(ticket));
   };
   const agents = createAgents({ time, settings: () => host().service, onChange, onLowered });
   const guard = createGuard(host, agents);
   const file = createCibFile(scene);
   const machine: Machine = { time, agents, guard, write: file.write };
-  const stopsAtMs = (ticket: string): number | null => stopMoments.get(ticket)?.() ?? null;
   return {
     stored,
     resources: {
@@ -94,12 +89,8 @@ export function createEmbeddedCluster(scene: EmbeddedScene): EmbeddedCluster {
       for (const [ticket, { isGranted }] of run.state().cib.tickets)
         stored.set(ticket, { granted: isGranted });
       const onStored = (change: TicketCommit): void => {
-        const { ticket, granted, leaseUntil, stopAt } = change;
-        const wasGranted = stored.get(ticket)?.granted === true;
-        stored.set(ticket, { granted });
-        if (leaseUntil === null) stopMoments.delete(ticket);
-        else stopMoments.set(ticket, daemon.momentOf(stopAt ?? leaseUntil));
-        scene.onWrite(change, wasGranted);
+        const { ticket, granted } = change;
+        store(change, daemon);
         if (granted && (stopsAtMs(ticket) ?? Infinity) > time.nowMs()) agents.noteGranted(ticket);
       };
       const isInstant = (): boolean => host().service.stopTimeoutMs === 0;
@@ -117,6 +108,37 @@ export function createEmbeddedCluster(scene: EmbeddedScene): EmbeddedCluster {
     },
     reconfigure: () =>
       run?.send({ kind: 'configuration', foreign: siteDocument(tickets, host().service) }),
+  };
+}
+
+/** Whether the daemon waits for an agent of the ticket's resource. */
+const isAwaited = (run: EmbeddedRun | null, ticket: string): boolean =>
+  [...(run?.state().underWay.values() ?? [])].some(({ resource }) =>
+    resource.startsWith(resourceOf(ticket)),
+  );
+
+/** The tickets as they are in effect in the cluster, for the checkers. */
+interface TicketStore {
+  readonly stored: Map<string, { readonly granted: boolean }>;
+  /** The true time at which the guard stops the ticket's resources; null without a lease. */
+  readonly stopsAtMs: (ticket: string) => number | null;
+  readonly store: (change: TicketCommit, daemon: ClusterDaemon) => void;
+}
+
+function createTicketStore(scene: EmbeddedScene): TicketStore {
+  const stored: TicketStore['stored'] = new Map();
+  const stopMoments = new Map<string, TrueMoment>();
+  return {
+    stored,
+    stopsAtMs: (ticket) => stopMoments.get(ticket)?.() ?? null,
+    store: (change, daemon) => {
+      const { ticket, granted, leaseUntil, stopAt } = change;
+      const wasGranted = stored.get(ticket)?.granted === true;
+      stored.set(ticket, { granted });
+      if (leaseUntil === null) stopMoments.delete(ticket);
+      else stopMoments.set(ticket, daemon.momentOf(stopAt ?? leaseUntil));
+      scene.onWrite(change, wasGranted);
+    },
   };
 }
 

@@ -53,11 +53,10 @@ export function runEmbedded(
   { clock, log, reply }: ClusterDaemon,
   document: XmlElement,
 ): EmbeddedRun {
-  const { time, agents, guard } = machine;
-  const commits = new Map<number, (outcomes: readonly CommitOutcome[]) => void>();
-  const attributes = new Map<number, (failure: Problem | null) => void>();
+  const { time, guard } = machine;
+  const commits: Recipients['commits'] = new Map();
+  const attributes: Recipients['attributes'] = new Map();
   const listeners: EmbeddedRun['listeners'] = { stops: () => undefined, givingUp: () => undefined };
-  const cancels = new Map<number, () => void>();
   let requests = 0;
   const moment = (): Moment => ({ now: clock.now(), epochMs: Math.floor(clock.epochMs()) });
   const later = (call: () => void): void =>
@@ -80,6 +79,44 @@ export function runEmbedded(
     for (const effect of result.effects) execute(effect);
     clock.setAlarm(nextWakeAt(state, moment()), wake);
   };
+  const execute = createExecutor(machine, { commits, attributes, listeners, send, later, log });
+  const first = startEmbedded({ document, node: NODE, run: 'sim', isGuarded: true }, moment());
+  let { state } = first;
+  perform(first);
+  guard.attend(send);
+  return {
+    state: () => state,
+    give,
+    send,
+    later,
+    listeners,
+    commit: (change, done) => {
+      requests += 1;
+      commits.set(requests, done);
+      give({ kind: 'commit', request: requests, changes: [change] });
+    },
+    setAttribute: (change, done) => {
+      requests += 1;
+      attributes.set(requests, done);
+      give({ kind: 'attribute', request: requests, ...change });
+    },
+  };
+}
+
+/** Where the results of effects go. The maps hold the open requests by number. */
+interface Recipients extends Pick<EmbeddedRun, 'send' | 'later' | 'listeners'> {
+  readonly commits: Map<number, (outcomes: readonly CommitOutcome[]) => void>;
+  readonly attributes: Map<number, (failure: Problem | null) => void>;
+  readonly log: ClusterDaemon['log'];
+}
+
+/** Returns the function that carries out the effects of a step on the machine. */
+function createExecutor(
+  machine: Machine,
+  { commits, attributes, listeners, send, later, log }: Recipients,
+): (effect: EmbeddedEffect) => void {
+  const { agents, guard } = machine;
+  const cancels = new Map<number, () => void>();
   const runAgent = ({ callId, operation }: Extract<EmbeddedEffect, { kind: 'run' }>): void => {
     const cancel = agents.run(operation, (outcome) => {
       cancels.delete(callId);
@@ -87,7 +124,7 @@ export function runEmbedded(
     });
     cancels.set(callId, cancel);
   };
-  const execute = (effect: EmbeddedEffect): void => {
+  return (effect) => {
     switch (effect.kind) {
       case 'write':
         return machine.write(effect.document, (failure) => {
@@ -119,27 +156,6 @@ export function runEmbedded(
       // The site has no fencing and no alert agents, and nobody reads its reports.
       default:
     }
-  };
-  const first = startEmbedded({ document, node: NODE, run: 'sim', isGuarded: true }, moment());
-  let { state } = first;
-  perform(first);
-  guard.attend(send);
-  return {
-    state: () => state,
-    give,
-    send,
-    later,
-    listeners,
-    commit: (change, done) => {
-      requests += 1;
-      commits.set(requests, done);
-      give({ kind: 'commit', request: requests, changes: [change] });
-    },
-    setAttribute: (change, done) => {
-      requests += 1;
-      attributes.set(requests, done);
-      give({ kind: 'attribute', request: requests, ...change });
-    },
   };
 }
 

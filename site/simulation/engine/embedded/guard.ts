@@ -13,7 +13,8 @@ import {
   takeOverdue,
 } from '../../../guard/step.ts';
 import type { Due } from '../events.ts';
-import { bootMs, type Host, ROUNDING_MS, trueMsOf } from '../host.ts';
+import { bootMs, ROUNDING_MS, trueMsOf } from '../host-clock.ts';
+import type { ClusterHost } from '../site-cluster.ts';
 import type { Agents } from './agents.ts';
 
 export interface Guard {
@@ -26,7 +27,7 @@ export interface Guard {
   readonly powerOff: () => void;
 }
 
-export function createGuard(host: () => Host, agents: Agents): Guard {
+export function createGuard(host: () => ClusterHost, agents: Agents): Guard {
   let memory = emptyMemory;
   let say: ((input: EmbeddedInput) => void) | null = null;
   let alarm: Due | null = null;

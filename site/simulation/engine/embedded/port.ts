@@ -32,7 +32,7 @@ export function embeddedPort(
   daemon: ClusterDaemon,
   run: EmbeddedRun,
 ): ClusterPort {
-  const { time, health, lastRequests, isIdle, onStored } = scene;
+  const { time, health, lastRequests, isIdle } = scene;
   const inTurn = (ticket: string, call: () => void): void => {
     const freeAtMs = lastRequests.get(ticket)?.atMs ?? 0;
     const atMs = Math.max(freeAtMs, time.nowMs() + health(ticket).commitMs);
@@ -42,25 +42,6 @@ export function embeddedPort(
         daemon.reply(call);
       }),
     );
-  };
-  const isGranted = (ticket: string): boolean =>
-    run.state().cib.tickets.get(ticket)?.isGranted === true;
-  const commit = (change: TicketCommit, done: (all: readonly CommitOutcome[]) => void): void => {
-    const { ticket, granted } = change;
-    const { failure } = health(ticket);
-    if (failure === 'before') return done([{ ticket, failure: down }]);
-    // A new grant takes effect when it is on disk, everything else at once.
-    const isNew = granted && !isGranted(ticket);
-    if (!isNew) onStored(change);
-    const declared =
-      change.declaredStopMs === 0 && scene.isInstant() ? { declaredStopMs: INSTANT_MS } : {};
-    run.commit({ ...change, ...declared }, (outcomes) => {
-      if (isNew && isGranted(ticket) && outcomes.every((one) => one.failure === null))
-        onStored(change);
-      run.later(() => {
-        done(failure === 'after' ? [{ ticket, failure: down }] : outcomes);
-      });
-    });
   };
   const follow = (tickets: readonly string[]): void => {
     run.give({ kind: 'watch', tickets });
@@ -80,7 +61,7 @@ export function embeddedPort(
     commit: (changes, done) => {
       for (const change of changes)
         inTurn(change.ticket, () => {
-          commit(change, done);
+          commit(scene, run, change, done);
         });
     },
     setAttribute: (change, done) => {
@@ -107,4 +88,30 @@ export function embeddedPort(
       });
     },
   };
+}
+
+function commit(
+  scene: PortScene,
+  run: EmbeddedRun,
+  change: TicketCommit,
+  done: (all: readonly CommitOutcome[]) => void,
+): void {
+  const { health, onStored } = scene;
+  const isGranted = (ticket: string): boolean =>
+    run.state().cib.tickets.get(ticket)?.isGranted === true;
+  const { ticket, granted } = change;
+  const { failure } = health(ticket);
+  if (failure === 'before') return done([{ ticket, failure: down }]);
+  // A new grant takes effect when it is on disk, everything else at once.
+  const isNew = granted && !isGranted(ticket);
+  if (!isNew) onStored(change);
+  const declared =
+    change.declaredStopMs === 0 && scene.isInstant() ? { declaredStopMs: INSTANT_MS } : {};
+  run.commit({ ...change, ...declared }, (outcomes) => {
+    if (isNew && isGranted(ticket) && outcomes.every((one) => one.failure === null))
+      onStored(change);
+    run.later(() => {
+      done(failure === 'after' ? [{ ticket, failure: down }] : outcomes);
+    });
+  });
 }

@@ -2,7 +2,7 @@
 import { assert } from '../../../../core/base/assert.ts';
 import { type XmlElement, withoutFormatting } from '../../../../core/cluster/xml/element.ts';
 import { readXml } from '../../../../core/cluster/xml/read.ts';
-import type { ServiceSettings } from '../host.ts';
+import type { ServiceSettings } from '../resources.ts';
 
 export const NODE = { id: '1', name: 'node' } as const;
 

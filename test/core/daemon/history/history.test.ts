@@ -4,8 +4,9 @@ import { seededRandom } from '../../../../core/base/random.ts';
 import type { HistoryDraft, HistoryRecord } from '../../../../core/ring/history/record.ts';
 import { keepHistory, WAITING_MAX } from '../../../../core/daemon/history/background-writer.ts';
 import { HISTORY_FILES_MAX, readHistory } from '../../../../core/daemon/history/read-history.ts';
+import { failure } from '../../../../site/simulation/engine/crash-model.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
-import { failure, memoryFiles, type MemoryFiles } from '../../host/memory-files.ts';
+import { memoryFiles, type MemoryFiles } from '../../host/memory-files.ts';
 
 const DIR = '/state';
 

@@ -5,14 +5,10 @@ import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../../../../core/base/random.ts';
 import type { Files } from '../../../../core/host/files.ts';
 import { openJournal } from '../../../../core/daemon/journal/open-journal.ts';
+import { failure } from '../../../../site/simulation/engine/crash-model.ts';
 import { asideIn, liveOn, noPast, workIn, type LifeOptions, type Past } from './journal-life.ts';
 import { openSession, settle, type Session } from './journal-session.ts';
-import {
-  failure,
-  memoryFiles,
-  type FileOperation,
-  type MemoryFiles,
-} from '../../host/memory-files.ts';
+import { memoryFiles, type FileOperation, type MemoryFiles } from '../../host/memory-files.ts';
 
 const PATH = '/state/journal';
 const ASIDE = `${PATH}.corrupt-1700000000000`;

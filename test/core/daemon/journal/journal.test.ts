@@ -8,7 +8,8 @@ import {
   encodeHeader,
 } from '../../../../core/daemon/journal/journal-format.ts';
 import { openJournal } from '../../../../core/daemon/journal/open-journal.ts';
-import { failure, memoryFiles, type MemoryFiles } from '../../host/memory-files.ts';
+import { failure } from '../../../../site/simulation/engine/crash-model.ts';
+import { memoryFiles, type MemoryFiles } from '../../host/memory-files.ts';
 import { openSession, settle, type Session } from './journal-session.ts';
 
 const PATH = '/state/journal';
