@@ -1,5 +1,5 @@
-// Builds the programs in dist/, each of one CommonJS text: that starts twice as fast as a tree of
-// modules, and works through a symlink from anywhere.
+// Builds the programs in dist/. Each is one CommonJS file, which starts twice as fast as a tree of modules
+// and works through a symlink.
 import { build } from 'esbuild';
 import { spawnSync } from 'node:child_process';
 import {
@@ -7,7 +7,6 @@ import {
   copyFile,
   cp,
   mkdir,
-  mkdtemp,
   readdir,
   readFile,
   rename,
@@ -15,7 +14,7 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { existsSync, rmSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve } from 'node:path';
+import { basename, join, relative, resolve } from 'node:path';
 
 /** Program name → source file. Guard, demo, bench, simulator, explorer and fuzzer are built beside, but are no bin entries. */
 const programs = {
@@ -37,27 +36,12 @@ const programs = {
 };
 
 const { version } = JSON.parse(await readFile('package.json', 'utf8'));
-const entryPoints = Object.entries(programs)
-  .filter(([, source]) => existsSync(source))
-  .map(([name, source]) => ({ in: source, out: name }));
+const entryPoints = Object.entries(programs).map(([name, source]) => ({ in: source, out: name }));
 
-/**
- * A bundle has no `import.meta.dirname`. What the bench takes from the lab runs from this repository
- * only, so it is told its source's folder.
- */
-const labFolders = {
-  name: 'lab-folders',
-  setup: (building) => {
-    building.onLoad(
-      { filter: /[\\/]test[\\/](lab|support)[\\/][^\\/]+\.ts$/ },
-      async ({ path }) => {
-        const text = await readFile(path, 'utf8');
-        const contents = text.replaceAll('import.meta.dirname', JSON.stringify(dirname(path)));
-        return { contents, loader: 'ts' };
-      },
-    );
-  },
-};
+/** These programs can become a daemon. Without the option, V8 keeps up to 48 MB for garbage that it has not collected yet. */
+const daemons = ['boothd', 'booth', 'geobooth-site', 'geobooth-arbitrator'];
+const firstLineOf = (name) =>
+  daemons.includes(name) ? '#!/usr/bin/env -S node --max-semi-space-size=1' : '#!/usr/bin/env node';
 
 /** Joined first, as behind a dynamic import each of its many modules would stay in memory, used or not. */
 const joinedTypebox = {
@@ -116,117 +100,6 @@ const partsText = (file) =>
     .join()}};
   module.exports = (part) => parts[part]();`;
 
-/**
- * What a run calls that shall start fast; its compiled functions go with the programs. Reading,
- * parsing and compiling anew what never changes is a third of the time such a command takes.
- */
-const usualRuns = (ring, folder) => [
-  ['geo', '--help'],
-  ['geo', 'status', '-c', ring, '--state-dir', folder],
-  ['booth', 'list', '-c', ring, '-s', '127.0.0.1'],
-  ['boothd', 'list', '-c', ring, '-s', '127.0.0.1'],
-  ['geostore', 'list', '-c', ring, '-s', '127.0.0.1', 'ticket'],
-  // Daemons have loaded everything when they find no place for their state, and end.
-  ['geobooth-site', '-S', '-c', ring, '--state-dir', '/dev/null/state', '--self', '127.0.0.1'],
-  [
-    'geobooth-arbitrator',
-    '-S',
-    '-c',
-    ring,
-    '--state-dir',
-    '/dev/null/state',
-    '--self',
-    '127.0.0.3',
-  ],
-];
-
-/** Nobody listens there: a usual run ends with a refused connection. */
-const deadRing = (key) =>
-  `port = 1\nauthfile = ${key}\nsite = 127.0.0.1\nsite = 127.0.0.2\narbitrator = 127.0.0.3\nticket = "ticket"\n`;
-
-/** What runs the programs later: this Node, or the one of a package, with an emulator before it where needed. */
-const [nodeProgram, ...nodeWords] = (process.env.GEOBOOTH_NODE ?? process.execPath).split(' ');
-const runNode = (args) =>
-  spawnSync(nodeProgram, [...nodeWords, ...args], {
-    stdio: ['ignore', 'pipe', 'ignore'],
-    timeout: 120_000,
-  }).stdout;
-
-/** Otherwise the order in V8's tables changes with each run, and two builds differ. */
-const SAME_EACH_TIME = ['--hash-seed=1', '--random-seed=1', '--single-threaded'];
-/** Where a cache has the hash of V8's flags. V8 refuses other flags than its own, though they concern no compiled function. */
-const [FLAGS_AT, FLAGS_END] = [12, 16];
-
-/**
- * Puts a short start in place of each program, which runs its text with V8's code cache. Node's own cache
- * (`module.enableCompileCache`) has a folder for each user, so a package cannot bring it, and Node 20 has none.
- */
-async function addCodeCaches(names) {
-  const code = join(outDir, 'code');
-  await mkdir(code);
-  for (const name of names) {
-    const text = (await readFile(join(outDir, name), 'utf8')).replace(/^#!.*\n/, '');
-    if (/[^\0-\x7f]/.test(text))
-      throw new Error(`${name}: write \\u for what is not ASCII: it doubles the text in memory`);
-    await writeFile(join(code, `${name}.txt`), wrapped(text), 'latin1');
-    await writeFile(join(code, `${name}.cache`), '');
-    await writeFile(join(outDir, name), starter(name, KEEP_CACHE));
-  }
-  const folder = await mkdtemp(join(outDir, 'warm-'));
-  const ring = join(folder, 'ring.conf');
-  const key = resolve(folder, 'ring.key');
-  await writeFile(key, 'for no ring', { mode: 0o600 });
-  await writeFile(ring, deadRing(key));
-  for (const [name, ...args] of usualRuns(ring, folder))
-    runNode([...SAME_EACH_TIME, join(outDir, name), ...args]);
-  for (const [file, parts] of partsOf) {
-    const load = [...parts].map((part) => `file('${part}');`).join(' ');
-    if (file !== 'geo-commands.cjs')
-      runNode([
-        ...SAME_EACH_TIME,
-        '-e',
-        `const file = require('${resolve(outDir, file)}'); ${load}`,
-      ]);
-  }
-  await rm(folder, { recursive: true });
-  for (const name of names) await writeFile(join(outDir, name), starter(name));
-}
-
-const wrapped = (text) => `(function(exports,require,module,__filename,__dirname){${text}\n})`;
-
-/**
- * Another Node than the build's refuses the cache, and compiles the text as ever. Both files pass through memory that is
- * not from `malloc`: once glibc has freed a block of 1.5 MB, it keeps 3 MB of unused memory for each thread.
- */
-const starter = (name, before = '') => `#!/usr/bin/env node
-'use strict';
-const { closeSync, fstatSync, openSync, readSync } = require('node:fs');
-const { Script } = require('node:vm');
-const code = \`\${__dirname}/code/${name}\`;
-const withBytes = (path, use) => {
-  const file = openSync(path);
-  const { size } = fstatSync(file);
-  const bytes = Buffer.from(new ArrayBuffer(size, { maxByteLength: size }), 0, size);
-  for (let at = 0, count = 1; at < size && count > 0; at += count) count = readSync(file, bytes, at, size - at);
-  closeSync(file);
-  const made = use(bytes);
-  bytes.buffer.resize(0);
-  return made;
-};
-const text = withBytes(\`\${code}.txt\`, (bytes) => bytes.toString('latin1'));
-const program = withBytes(\`\${code}.cache\`, (cachedData) => {
-  new Script('').createCachedData().copy(cachedData, ${FLAGS_AT}, ${FLAGS_AT}, ${FLAGS_END});
-  return new Script(text, { filename: '${name}', cachedData });
-});
-${before}program.runInThisContext()(exports, require, module, __filename, __dirname);
-`;
-
-/** A later run adds what it has compiled. */
-const KEEP_CACHE = `process.on('exit', () => {
-  require('node:fs').writeFileSync(\`\${code}.cache\`, program.createCachedData());
-});
-`;
-
 // Built beside and swapped in at the end: a failed build leaves the programs that were there.
 const target = process.env.GEOBOOTH_DIST ?? 'dist';
 const outDir = `${target}.new-${process.pid}`;
@@ -237,10 +110,14 @@ const settings = {
   platform: 'node',
   target: 'node20',
   format: 'cjs',
-  plugins: [labFolders, joinedTypebox, loadedLater(null)],
-  // A program that comes with its code cache can only require.
+  plugins: [joinedTypebox, loadedLater(null)],
+  // `require` is synchronous, and faster than starting the loader of ES modules.
   supported: { 'dynamic-import': false },
-  define: { GEOBOOTH_VERSION: JSON.stringify(version) },
+  define: {
+    GEOBOOTH_VERSION: JSON.stringify(version),
+    // CommonJS has no `import.meta`. Only the demo and the bench use it, to find the scripts of the lab.
+    'import.meta.dirname': JSON.stringify(resolve('test/lab')),
+  },
   // Less to read and parse at every start; names stay, so that stack traces do.
   minifySyntax: true,
   minifyWhitespace: true,
@@ -259,20 +136,18 @@ noteModules(
     ...settings,
     entryPoints,
     outdir: outDir,
-    outExtension: { '.js': '.js' },
-    banner: { js: '#!/usr/bin/env node' },
   }),
 );
 for (const { out } of entryPoints) {
-  await rename(join(outDir, `${out}.js`), join(outDir, out));
-  await chmod(join(outDir, out), 0o755);
+  const text = await readFile(join(outDir, `${out}.js`), 'utf8');
+  await writeFile(join(outDir, out), `${firstLineOf(out)}\n${text}`, { mode: 0o755 });
+  await rm(join(outDir, `${out}.js`));
 }
 for (const file of partsOf.keys()) {
-  const plugins = [labFolders, loadedLater(file)];
+  const plugins = [loadedLater(file)];
   const stdin = { contents: partsText(file), resolveDir: '.', sourcefile: file };
   noteModules(await build({ ...settings, plugins, stdin, outfile: join(outDir, file) }));
 }
-await addCodeCaches([...new Set(usualRuns('', '').map(([name]) => name)), ...partsOf.keys()]);
 const pageBuild = await build({
   entryPoints: { page: 'core/page/app.tsx' },
   outdir: join(outDir, 'page'),

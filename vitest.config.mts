@@ -51,6 +51,7 @@ const sharedModules: Apart = { isolate: false };
 
 /** Files that take minutes, the longest first. Begun as the last one, each would keep the other workers waiting. */
 const longest = [
+  'simulation/seeds.',
   ...['interop/pacemaker/', 'interop/chapter/', 'processes/move.', 'processes/flood.'],
   ...['processes/handover.', 'processes/upgrade.'],
   ...['processes/page.', 'processes/dead-man.', 'processes/control-plane.', 'processes/crash.'],
@@ -71,9 +72,13 @@ const WAITING = 4;
 
 /** Rings with Debian's daemons in them. */
 const mixedRings = 'test/interop/ring-mixes*.test.ts';
-/** Documents that Pacemaker's programs judge: no daemon runs, and nothing waits. */
+/** Documents that Pacemaker's programs judge. No daemon runs, and nothing waits. */
 const judged = 'test/interop/{scheduler-oracle,cib-schema,cib-faults,bundle-under-ticket}.test.ts';
-/** A ring at work for minutes. */
+/** Compares the CIBs that geo and pcs write. */
+const equalToPcs = 'test/core/cli/geo/pcs/equality.test.ts';
+/** Replays every seed that has ever failed, which takes minutes. */
+const keptSeeds = 'test/simulation/seeds.test.ts';
+/** Runs a ring under load for minutes. */
 const soak = 'test/processes/soak.test.ts';
 /** Takes pictures for people. */
 const pictures = 'test/processes/page-pictures.test.ts';
@@ -94,15 +99,24 @@ export default defineConfig({
       reporter: ['text-summary', 'html'],
     },
     projects: [
+      // `npm test`
       project('tidy', ['test/tidy.test.ts'], 30_000),
-      project('core', ['test/core/**/*.test.ts'], 30_000, sharedModules),
+      project('core', ['test/core/**/*.test.ts'], 30_000, {
+        ...sharedModules,
+        exclude: [equalToPcs],
+      }),
       project('site', ['test/site/**/*.test.ts'], 30_000, sharedModules),
       project('scenarios', ['test/scenarios/**/*.test.ts'], 30_000, sharedModules),
-      project('simulation', ['test/simulation/**/*.test.ts'], 120_000, sharedModules),
+      project('simulation', ['test/simulation/**/*.test.ts'], 120_000, {
+        ...sharedModules,
+        exclude: [keptSeeds],
+      }),
+      project('fuzz', ['test/fuzz/**/*.test.ts'], 120_000),
+      // `npm run test:system`. Tests that only compute come first, so that they do not disturb those with real leases.
+      project('seeds', [keptSeeds], 600_000),
+      project('judged', [judged, equalToPcs], 600_000),
       // About a minute of processor time for each release, which may take minutes where others keep the processors busy.
       project('released', ['test/released/*.test.ts'], 300_000),
-      project('fuzz', ['test/fuzz/**/*.test.ts'], 120_000),
-      project('judged', [judged], 240_000),
       // They share neither addresses nor files.
       project('processes', ['test/processes/**/*.test.ts'], 120_000, {
         groupOrder: 1,

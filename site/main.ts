@@ -9,7 +9,6 @@ import { runDaemon } from '../core/cli/booth/run-daemon.ts';
 import type { Clock, Log } from '../core/ring/member/ports.ts';
 import { bootClock } from '../core/host/boot-clock.ts';
 import { makeFolder } from '../core/host/atomic-file.ts';
-import { allowOptimizing } from '../core/host/small-heap.ts';
 import { redirectFormerSocket } from './io/cib/former-socket.ts';
 import { takeGuardParent } from './guard/parent.ts';
 import { faultOfSocketPath, isGuardThere } from './guard/socket.ts';
@@ -90,7 +89,6 @@ async function openEmbedded(
   { stateDir, local, config }: DaemonSettings,
   { clock, log }: { readonly clock: Clock; readonly log: Log },
 ): Promise<Result<OpenedCluster, Problem>> {
-  allowOptimizing();
   const { runEmbedded } = await import('./io/run-embedded.ts');
   const { clusterReports } = await import('./io/cluster-report.ts');
   const opened = await runEmbedded({

@@ -117,26 +117,27 @@ describe('imports', () => {
 
   test('what is imported exists, and what is a package is declared', () => {
     const manifest = JSON.parse(read('package.json')) as {
-      devDependencies: Record<string, string>;
+      dependencies: Record<string, string>;
     };
     const missing = sources.flatMap((path) => [
       ...(graph.get(path) ?? []).filter((target) => !tracked.includes(target)),
       ...importsOf(path)
         .outside.filter((name) => !name.startsWith('node:'))
         .map(packageOf)
-        .filter((name) => !(name in manifest.devDependencies))
+        .filter((name) => !(name in manifest.dependencies))
         .map((name) => `${path} imports ${name}`),
     ]);
     expect(missing).toEqual([]);
-    const tools = (
-      '@fastify/swagger @types/node @vitest/coverage-v8 axe-core esbuild fast-check oxlint ' +
-      'oxlint-tsgolint playwright-core prettier typescript vitest'
-    ).split(' ');
     const used = new Set(sources.flatMap((path) => importsOf(path).outside.map(packageOf)));
-    const declared = Object.keys(manifest.devDependencies);
-    expect(declared.filter((name) => !used.has(name) && !tools.includes(name))).toEqual([]);
-    // The build puts them into the programs, so that an installation needs no network.
-    expect(manifest).not.toHaveProperty('dependencies');
+    expect(Object.keys(manifest.dependencies).filter((name) => !used.has(name))).toEqual([]);
+  });
+
+  test('nothing that ships is built from test/', () => {
+    const { files } = JSON.parse(read('package.json')) as { files: string[] };
+    const fromTests = [...read('esbuild.config.mjs').matchAll(/^ {2}'?([\w-]+)'?: 'test\//gm)];
+    expect(fromTests.map(([, name]) => `!dist/${name}`).sort()).toEqual(
+      files.filter((one) => one.startsWith('!')).sort(),
+    );
   });
 });
 
@@ -197,6 +198,15 @@ const anchorsOf = (path: string): readonly string[] =>
   );
 
 describe('tests', () => {
+  test('every project of vitest is run by a script', () => {
+    const projects = [...read('vitest.config.mts').matchAll(/\bproject\(\s*'(\w+)'/g)];
+    const left = projects
+      .map(([, name]) => name)
+      .filter((name) => !read('package.json').includes(`--project ${name}`));
+    expect(projects.length).toBeGreaterThan(10);
+    expect(left).toEqual(['pictures']);
+  });
+
   test('no two files use one network: they may run at the same time', () => {
     const users = new Map<string, string[]>();
     for (const path of tracked.filter((name) => /^test\/.*\.test\.ts$/.test(name)))

@@ -2,6 +2,7 @@
  * Reads and checks the messages between pcs and pcsd about booth: requests are forms,
  * answers are JSON or text. Used by our server, and by `geo` as a client of a real pcsd.
  */
+import { parseCookie } from 'cookie';
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { Check } from 'typebox/schema';
@@ -113,7 +114,7 @@ export function credentialIn({ url, headers, socket }: Asking): Credential | nul
  * after `pcs host auth --token FILE` it is the content of the file as base64.
  */
 export function readCookie(header: string | undefined): Credential | null {
-  const [, value] = /(?:^|;) *token=([A-Za-z0-9_.=%/+-]{1,400}) *(?:;|$)/.exec(header ?? '') ?? [];
+  const value = parseCookie(header ?? '')['token'];
   return value === undefined
     ? null
     : (readSecret(value) ?? readSecret(Buffer.from(value, 'base64').toString('latin1')));

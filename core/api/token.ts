@@ -3,6 +3,7 @@
  * enough because the secret has 256 random bits. The token that an operator copies to another host
  * names the certificate of its daemon, so that the secret is never sent to another server.
  */
+import { parseCookie } from 'cookie';
 import { createHash, timingSafeEqual } from 'node:crypto';
 import type { Purpose, Right } from './caller-rights.ts';
 
@@ -62,10 +63,12 @@ export function readBearer(header: string | undefined): Credential | null {
 export const sessionCookie = (port: number | undefined): string => `geobooth-${String(port ?? 0)}`;
 
 /** The credential of a session of the web page; null: there is none for this port. */
-export function readSession(cookies: string | undefined, port: number | undefined) {
-  const name = `${sessionCookie(port)}=`;
-  const found = (cookies ?? '').split(/; */).find((cookie) => cookie.startsWith(name));
-  return found === undefined ? null : readCredential(found.slice(name.length));
+export function readSession(
+  cookies: string | undefined,
+  port: number | undefined,
+): Credential | null {
+  const found = parseCookie(cookies ?? '')[sessionCookie(port)];
+  return found === undefined ? null : readCredential(found);
 }
 
 /** The credential as sent in a request. */

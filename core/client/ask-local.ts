@@ -1,9 +1,7 @@
-/**
- * Sends one HTTP request to the daemon of this host, over its unix socket. Most commands of `geo` begin with that, and
- * loading an HTTP client takes longer than the rest of them. HTTP 1.0 needs none: the answer ends with the connection.
- */
-import { connect, type Socket } from 'node:net';
+/** Sends one HTTP request to the daemon of this host over its unix socket. `node:http` loads much faster than undici. */
+import { type ClientRequest, request } from 'node:http';
 import { type Problem, err, ok, type Result } from '../base/problem.ts';
+import { errnoCode } from '../host/errno.ts';
 import { unlessStopped } from './stopped-daemon.ts';
 
 export interface Exchange {
@@ -30,8 +28,10 @@ export async function askLocal(
   question: Exchange,
   bytesMax: number,
 ): Promise<Result<Answered, LocalFailure>> {
-  const socket = connect(socketPath, () => socket.write(textOf(question)));
-  const answer = answerFrom(socket, question.timeoutMs, bytesMax).then(
+  const { method, path, body, timeoutMs } = question;
+  const headers = { ...question.headers, 'content-length': Buffer.byteLength(body ?? '') };
+  const sent = request({ socketPath, method, path, headers, agent: false }).end(body ?? '');
+  const answer = answerTo(sent, timeoutMs, bytesMax).then(
     (answered): Result<Answered, LocalFailure> => ok(answered),
     (thrown: unknown): Result<Answered, LocalFailure> => err({ kind: 'failed', thrown }),
   );
@@ -42,45 +42,30 @@ export async function askLocal(
       found,
     }));
   } finally {
-    // Open, it would keep the process from ending.
-    socket.destroy();
+    // An open connection would keep the process from ending.
+    sent.destroy();
   }
 }
 
-const answerFrom = (socket: Socket, timeoutMs: number, bytesMax: number): Promise<Answered> =>
+const answerTo = (sent: ClientRequest, timeoutMs: number, bytesMax: number): Promise<Answered> =>
   new Promise((resolve, reject) => {
-    const timer = setTimeout(() => {
-      const late = new Error(`timeout after ${timeoutMs / 1000} s`);
-      socket.destroy(Object.assign(late, { name: 'TimeoutError' }));
-    }, timeoutMs);
-    const parts: Buffer[] = [];
-    let sizeBytes = 0;
-    socket.on('data', (part: Buffer) => {
-      parts.push(part);
-      sizeBytes += part.length;
-      if (sizeBytes > bytesMax) socket.destroy(new Error('its answer is too long'));
+    const late = Object.assign(new Error(`timeout after ${timeoutMs / 1000} s`), {
+      name: 'TimeoutError',
     });
-    socket.on('error', reject).on('close', () => {
-      clearTimeout(timer);
-      const answer = readAnswer(Buffer.concat(parts));
-      if (answer === null) reject(new Error('it has ended before its answer'));
-      else resolve(answer);
+    const timer = setTimeout(() => reject(late), timeoutMs);
+    const cutOff = (): void => reject(new Error('it closed the connection before it had answered'));
+    sent.on('close', () => clearTimeout(timer));
+    sent.on('error', (thrown) => (errnoCode(thrown) === 'ECONNRESET' ? cutOff() : reject(thrown)));
+    sent.on('response', (response) => {
+      const parts: Buffer[] = [];
+      let sizeBytes = 0;
+      response.on('data', (part: Buffer) => {
+        parts.push(part);
+        sizeBytes += part.length;
+        if (sizeBytes > bytesMax) reject(new Error('its answer is too long'));
+      });
+      response.on('error', cutOff).on('end', () => {
+        resolve({ status: response.statusCode ?? 0, text: Buffer.concat(parts).toString('utf8') });
+      });
     });
   });
-
-function textOf({ method, path, headers, body }: Exchange): string {
-  const all = { host: 'localhost', ...headers, 'content-length': Buffer.byteLength(body ?? '') };
-  const lines = Object.entries(all).map(([name, value]) => `${name}: ${value}\r\n`);
-  return `${method} ${path} HTTP/1.0\r\n${lines.join('')}\r\n${body ?? ''}`;
-}
-
-/** null: it is not complete. */
-function readAnswer(bytes: Buffer): Answered | null {
-  const end = bytes.indexOf('\r\n\r\n');
-  const head = bytes.toString('latin1', 0, end);
-  const status = /^HTTP\/1\.\d (\d{3}) /.exec(head)?.[1];
-  const sizeBytes = /^content-length: *(\d+)/im.exec(head)?.[1];
-  const body = bytes.subarray(end + 4);
-  if (end < 0 || status === undefined || body.length < Number(sizeBytes ?? 0)) return null;
-  return { status: Number(status), text: body.toString('utf8') };
-}

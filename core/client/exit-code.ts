@@ -27,63 +27,66 @@ interface ExitCodeRow {
   readonly code: ExitCode;
   readonly meaning: string;
   readonly programs: readonly ProgramName[];
+  /** The last words of the commands that can return the code; empty: all commands. */
+  readonly commands: readonly string[];
 }
 
-/** One row per meaning; the table in the manual has the same rows. */
-export const exitCodeTable: readonly ExitCodeRow[] = [
-  {
-    code: exitCode.success,
-    meaning:
-      'done; also: granted, but not stored in the cluster yet; revoked, although nobody held it',
-    programs: ['geo', 'boothd', 'booth', 'geostore', 'booth-keygen'],
-  },
-  {
-    code: exitCode.failure,
-    meaning: 'refused, failed, no connection, no access, wrong usage or configuration',
-    programs: ['geo', 'boothd', 'booth', 'geostore', 'booth-keygen'],
-  },
-  {
-    code: exitCode.unknownSite,
-    meaning:
-      'list, peers, get: -s names no configured member, or the member gave no definite answer',
-    programs: ['boothd', 'booth', 'geostore'],
-  },
-  {
-    code: exitCode.undecided,
-    meaning: 'grant, revoke, move: accepted, but the outcome is not known yet; see "booth list"',
-    programs: ['geo', 'boothd', 'booth'],
-  },
-  {
-    code: exitCode.undecided,
-    meaning: 'booth ticket held: unknown, because the daemon does not answer',
-    programs: ['geo'],
-  },
-  {
-    code: exitCode.partly,
-    meaning: 'host auth, booth sync, site drain: partly done, partly failed',
-    programs: ['geo'],
-  },
-  {
-    code: exitCode.attention,
-    meaning:
-      'doctor: warnings, but no errors; booth health: the daemon works, but something else does not; booth drill: the service was away for longer than the target',
-    programs: ['geo'],
-  },
-  {
-    code: exitCode.notRunning,
-    meaning: 'status: the daemon is not running here',
-    programs: ['boothd', 'booth'],
-  },
-  {
-    code: exitCode.notRunning,
-    meaning: 'booth health: the daemon is not running here',
-    programs: ['geo'],
-  },
+const all: readonly ProgramName[] = ['geo', 'boothd', 'booth', 'geostore', 'booth-keygen'];
+const booth: readonly ProgramName[] = ['boothd', 'booth'];
+
+const rows: readonly (readonly [ExitCode, readonly ProgramName[], readonly string[], string])[] = [
+  [exitCode.success, all, [], 'success'],
+  [
+    exitCode.success,
+    ['geo', ...booth],
+    ['grant'],
+    'also if the cluster has not stored the grant yet',
+  ],
+  [exitCode.success, ['geo', ...booth], ['revoke'], 'also if no site held the ticket'],
+  [exitCode.failure, all, [], 'refused or failed; the reason is on stderr'],
+  [
+    exitCode.unknownSite,
+    [...booth, 'geostore'],
+    ['list', 'peers', 'get'],
+    '-s names no configured member, or the member gave no definite answer',
+  ],
+  [
+    exitCode.undecided,
+    ['geo', ...booth],
+    ['grant', 'revoke', 'ticket move', 'drill'],
+    'accepted, but the outcome is not known yet; see "booth list"',
+  ],
+  [exitCode.undecided, ['geo'], ['ticket held'], 'unknown, because the daemon does not answer'],
+  [
+    exitCode.partly,
+    ['geo'],
+    ['host auth', 'booth sync', 'site drain'],
+    'partly done, partly failed',
+  ],
+  [exitCode.attention, ['geo'], ['doctor'], 'warnings, but no errors'],
+  [exitCode.attention, ['geo'], ['booth health'], 'the daemon works, but something else does not'],
+  [exitCode.attention, ['geo'], ['drill'], 'the downtime exceeded the target'],
+  [exitCode.notRunning, booth, ['status'], 'the daemon is not running on this host'],
+  [exitCode.notRunning, ['geo'], ['booth health'], 'the daemon is not running on this host'],
 ];
 
-/** The rows of one program, as lines of its help. */
-export const renderExitCodes = (program: ProgramName): string =>
-  exitCodeTable
-    .filter((row) => row.programs.includes(program))
-    .map((row) => `  ${row.code}  ${row.meaning}\n`)
-    .join('');
+/** One row for each meaning. The help and the manual are generated from it. */
+export const exitCodeTable: readonly ExitCodeRow[] = rows.map(
+  ([code, programs, commands, meaning]) => ({ code, programs, commands, meaning }),
+);
+
+/** `grant, revoke: accepted, but …` */
+export const meaningWithCommands = ({ commands, meaning }: ExitCodeRow): string =>
+  commands.length === 0 ? meaning : `${commands.join(', ')}: ${meaning}`;
+
+/** The exit codes of a command as lines of its help; null: those of the whole program. */
+export function exitCodeLines(program: ProgramName, command: string | null): readonly string[] {
+  const applies = ({ programs, commands }: ExitCodeRow): boolean =>
+    programs.includes(program) &&
+    (command === null ||
+      commands.length === 0 ||
+      commands.some((end) => ` ${command}`.endsWith(` ${end}`)));
+  return exitCodeTable
+    .filter(applies)
+    .map((row) => `  ${row.code}  ${command === null ? meaningWithCommands(row) : row.meaning}`);
+}

@@ -2,7 +2,6 @@
 import { problem } from '../base/problem.ts';
 import { showAsDaemon } from '../host/process-line.ts';
 import { systemdService } from '../host/systemd-notify.ts';
-import { collectGarbage, keepHeapTight, optimizeWhenBusy } from '../host/small-heap.ts';
 import { installShutdown, processSignals, runSteps, type ShutdownStep } from '../host/shutdown.ts';
 import { daemonEvents } from './daemon-events.ts';
 import { logStart, logTickets } from './daemon-log.ts';
@@ -24,9 +23,6 @@ export async function serve(
   { report, standIn }: Origin,
 ): Promise<number> {
   showAsDaemon(lineOf(settings));
-  if (role.role === 'arbitrator' || settings.local.cluster !== 'embedded') keepHeapTight(role.role);
-  collectGarbage();
-  optimizeWhenBusy(role.role);
   const events = daemonEvents(settings, report !== null);
   const { log } = events;
   const messages = standIn?.messages ?? null;

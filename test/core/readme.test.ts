@@ -10,7 +10,7 @@ import { standings, troubles } from '../../core/ring/view/named-state.ts';
 import { routes } from '../../core/api/routes.ts';
 import { boothCommands } from '../../core/cli/geo/commands/booth-commands.ts';
 import { geo as geoTable } from '../../core/cli/geo/geo-program.ts';
-import { exitCodeTable } from '../../core/client/exit-code.ts';
+import { exitCodeTable, meaningWithCommands } from '../../core/client/exit-code.ts';
 import { keywordMarkdown } from '../../core/ring/config/keyword-help.ts';
 import { localKeys } from '../../core/ring/config/local-config.ts';
 import { configCodes } from '../../core/ring/config/problem-codes.ts';
@@ -103,10 +103,10 @@ const generated: Readonly<Record<string, () => string>> = {
   'exit-codes': () =>
     table(
       ['code', 'meaning', 'programs'],
-      exitCodeTable.map(({ code, meaning, programs }) => [
-        String(code),
-        meaning,
-        programs.map((name) => `\`${name}\``).join(' '),
+      exitCodeTable.map((row) => [
+        String(row.code),
+        meaningWithCommands(row),
+        row.programs.map((name) => `\`${name}\``).join(' '),
       ]),
     ),
   'problem-codes': () =>

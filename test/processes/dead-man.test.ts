@@ -188,14 +188,7 @@ describeWith(['linux', 'root', 'namespaces', 'geobooth-build'], 'the dead man (R
 /** A copy of the programs that a site needs; the daemon in it. */
 function privatePrograms(folder: string): string {
   const programs = join(folder, 'dist');
-  for (const name of [
-    'boothd',
-    'geobooth-site',
-    'code',
-    'geobooth-guard',
-    'agents',
-    'package.json',
-  ])
+  for (const name of ['boothd', 'geobooth-site', 'geobooth-guard', 'agents', 'package.json'])
     cpSync(join(distDirectory, name), join(programs, name), { recursive: true });
   return join(programs, 'boothd');
 }

@@ -1,6 +1,6 @@
 /**
  * The promises over drawn rings and faults: every seed and plan that has found something, and some that are
- * always the same. Others with every commit run beside the tests (`.ci/run`).
+ * always the same. `.ci/run` also draws new seeds for every change of the sources.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,4 @@
 /** Defines the commands of booth and boothd, which are one program with two names. */
-import { exitCode } from '../../client/exit-code.ts';
 import type { Command, Program } from '../terminal/command.ts';
 import type { FlagName } from '../terminal/options.ts';
 import { daemonFlags } from './daemon-flags.ts';
@@ -26,7 +25,6 @@ const commands: readonly Command[] = [
     flags: clientFlags,
     ignores,
     example: 'list',
-    exits: [exitCode.unknownSite],
     run: async (...call) => (await asking()).printList('list')(...call),
   },
   {
@@ -36,7 +34,6 @@ const commands: readonly Command[] = [
     flags: clientFlags,
     ignores,
     example: 'peers',
-    exits: [exitCode.unknownSite],
     run: async (...call) => (await asking()).printList('peers')(...call),
   },
   {
@@ -47,7 +44,6 @@ const commands: readonly Command[] = [
     alsoTakes: ['--force'],
     ignores,
     example: 'grant -w -s 192.0.2.12 ticket-a',
-    exits: [exitCode.undecided],
     run: async (...call) => (await asking()).changeCommand('grant')(...call),
   },
   {
@@ -57,7 +53,6 @@ const commands: readonly Command[] = [
     flags: [...clientFlags, '-t', '-w'],
     ignores,
     example: 'revoke ticket-a',
-    exits: [exitCode.undecided],
     run: async (...call) => (await asking()).changeCommand('revoke')(...call),
   },
   {
@@ -67,7 +62,6 @@ const commands: readonly Command[] = [
     flags: ['--config', '--self', '--output-format', '-l', '-S', '-D'],
     ignores: ['--request-timeout'],
     example: 'status',
-    exits: [exitCode.notRunning],
     run: async (...call) => (await import('./daemon-status.ts')).daemonStatus(...call),
   },
   {

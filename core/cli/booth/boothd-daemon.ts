@@ -9,7 +9,6 @@ import { dirname, join } from 'node:path';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import type { MemberRole } from '../../base/role.ts';
 import type { DaemonSettings } from '../../daemon/settings.ts';
-import { keepHeapSmall } from '../../host/small-heap.ts';
 import { readSettings } from './daemon-arguments.ts';
 import type { Call } from '../terminal/command.ts';
 import { tellErrorsPlainly, type Terminal } from '../terminal/terminal.ts';
@@ -23,7 +22,6 @@ interface DaemonProgram {
 export async function launchDaemon({ argv, verb }: Call, terminal: Terminal): Promise<number> {
   const line = [...argv];
   line.splice(line.indexOf(verb[0] ?? ''), 1);
-  keepHeapSmall();
   const settings = await readSettings(line, null);
   if (!settings.ok) return tellErrorsPlainly(terminal, settings.error);
   const program = loadProgram(settings.value.self.role);

@@ -7,7 +7,8 @@
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import type { MemberRole } from '../../base/role.ts';
 import { settingsFor, type DaemonArguments, type DaemonSettings } from '../../daemon/settings.ts';
-import { readLine, valuesOf, type FlagName, type Flags } from '../terminal/options.ts';
+import { valuesOf, type FlagName, type Flags } from '../terminal/options.ts';
+import { readLine } from '../terminal/read-line.ts';
 import { daemonFlags } from './daemon-flags.ts';
 
 /** `help`, `version`: print a text instead of starting a daemon. */

@@ -1,5 +1,4 @@
 /** Defines the commands of geostore, which sets and reads attributes of tickets. */
-import { exitCode } from '../../client/exit-code.ts';
 import type { Command, Program } from '../terminal/command.ts';
 import type { FlagName } from '../terminal/options.ts';
 import { clientFlags } from './booth-commands.ts';
@@ -27,7 +26,6 @@ const commands: readonly Command[] = [
     flags,
     ignores,
     example: 'get -t ticket-a replication',
-    exits: [exitCode.unknownSite],
     run: async (...call) => (await attributes()).runAttributeCommand('get')(...call),
   },
   {
@@ -46,7 +44,6 @@ const commands: readonly Command[] = [
     flags,
     ignores,
     example: 'list -t ticket-a --output-format json',
-    exits: [exitCode.unknownSite],
     run: async (...call) => (await attributes()).runAttributeCommand('list')(...call),
   },
 ];

@@ -1,5 +1,5 @@
 /** The help of booth-keygen, which has no commands. */
-import { renderExitCodes } from '../../client/exit-code.ts';
+import { exitCodeLines } from '../../client/exit-code.ts';
 
 export const keygenHelp = (): string => `\
 Usage:
@@ -10,7 +10,8 @@ absolute path [default /etc/booth/authkey] and must not exist yet. Copy FILE to
 every member, and write into booth.conf: authfile = FILE
 
 Exit codes:
-${renderExitCodes('booth-keygen')}
+${exitCodeLines('booth-keygen', null).join('\n')}
+
 Examples:
   booth-keygen
   booth-keygen /etc/booth/booth.key

@@ -4,8 +4,7 @@ import type { MemberRole } from '../../base/role.ts';
 import { takeReadyReport } from '../../daemon/process/daemonize.ts';
 import { takeStandIn } from '../../daemon/process/stand-in.ts';
 import type { StartDaemon } from '../../daemon/process/daemon-process.ts';
-import { keepHeapSmall } from '../../host/small-heap.ts';
-import { commandHelp } from '../terminal/help.ts';
+import { commandHelp } from '../terminal/command-tree.ts';
 import { boothdProgram } from './booth-commands.ts';
 import { readDaemonLine, readSettings } from './daemon-arguments.ts';
 import { version } from '../../base/version.ts';
@@ -34,7 +33,6 @@ export async function runDaemon(
     process.stdout.write(textAsked(request.value, role.role));
     return 0;
   }
-  keepHeapSmall();
   const settings = known === undefined ? await readSettings(argv, role.role) : ok(known);
   if (!settings.ok) return refuseToStart(report, settings.error);
   if (report === null && standIn === null) {

@@ -25,8 +25,6 @@ export interface Command {
   readonly example: string;
   /** Values of `--output-format`; default: text and json. */
   readonly formats?: readonly string[];
-  /** Exit codes other than 0 and 1. */
-  readonly exits?: readonly ExitCode[];
   /** Resolves with the exit code of the process. */
   readonly run: (call: Call, terminal: Terminal) => Promise<number>;
 }

@@ -1,11 +1,6 @@
-/**
- * Defines the options of geo, booth, boothd and geostore, and parses their command lines. Options
- * may stand anywhere between the words, as in pcs and booth.
- */
-import { parseArgs, type ParseArgsConfig } from 'node:util';
+/** Defines the options of geo, booth, boothd and geostore, and reads their values. */
+import { Option } from 'commander';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
-import { nearest } from '../../base/spelling.ts';
-import { storableText } from '../../cluster/xml/characters.ts';
 
 interface OptionFacts {
   /** Name of the value in the help; null: the option has no value. */
@@ -13,8 +8,8 @@ interface OptionFacts {
   readonly help: string;
   /** Second spelling. */
   readonly also?: string;
-  /** `optional`: the value must follow `=`; `rest`: the value is the rest of the command line. */
-  readonly takes?: 'optional' | 'rest';
+  /** The value may be left out, and must therefore follow `=`. */
+  readonly isValueOptional?: true;
 }
 
 const optionTable = {
@@ -24,12 +19,12 @@ const optionTable = {
   '--wait': {
     value: 'SECONDS',
     help: 'wait until the cluster is idle; --wait=SECONDS: for at most SECONDS',
-    takes: 'optional',
+    isValueOptional: true,
   },
   '--watch': {
     value: 'SECONDS',
-    help: 'draw the status anew every 2 seconds, or every SECONDS (--watch=SECONDS), until Ctrl-C',
-    takes: 'optional',
+    help: 'refresh the status every 2 seconds, or every SECONDS (--watch=SECONDS), until Ctrl-C',
+    isValueOptional: true,
   },
   '--full': { value: null, help: 'also show ids and details' },
   '--output-format': {
@@ -74,7 +69,7 @@ const optionTable = {
   '--no-stop': { value: null, help: 'do not stop the resources first' },
   '--future': { value: null, help: 'no effect: --force never implies --no-stop' },
   '--no-expire-check': { value: null, help: 'do not check whether a rule has expired' },
-  '--activate': { value: null, help: 'make the configuration active, on all members or on none' },
+  '--activate': { value: null, help: 'activate the configuration on all members, or on none' },
   '--skip-offline': { value: null, help: 'skip unreachable members' },
   '--known-hosts': { value: 'FILE', help: 'file of trusted hosts' },
   '--to': {
@@ -87,15 +82,15 @@ const optionTable = {
   },
   '--stop': {
     value: 'TIME',
-    help: 'how long the resources may take to stop, like 90s; default: as the cluster here is configured',
+    help: 'how long the resources may take to stop, like 90s; default: the timeouts in the cluster of this site',
   },
   '--stay': { value: 'TIME', help: 'how long the ticket stays there, like 90s; default: 5m' },
   '--target': {
     value: 'TIME',
-    help: 'the longest time without the service, on each way, that is in order, like 60s',
+    help: 'maximum acceptable downtime per move, like 60s',
   },
   '--at': { value: 'TIME', help: 'begin at TIME: 03:00, or a time like 2026-11-27T03:00' },
-  '--cancel': { value: null, help: 'call off the drill of the ticket, which goes home' },
+  '--cancel': { value: null, help: 'cancel the drill and move the ticket back' },
   '--node': { value: 'NODE', help: 'ask the daemon on NODE, a host trusted with "geo host auth"' },
   '--since': {
     value: 'TIME',
@@ -178,7 +173,6 @@ const optionTable = {
   '--self-fence': {
     value: 'COMMAND...',
     help: 'command that fences this host if resources do not stop; must be the last option',
-    takes: 'rest',
   },
   '--help': { value: null, help: 'print this help', also: '-h' },
   '--version': { value: null, help: 'print the version', also: '-V' },
@@ -188,7 +182,7 @@ export type FlagName = keyof typeof optionTable;
 
 export const flagFacts = (name: FlagName): OptionFacts => optionTable[name];
 
-const flagNames = Object.keys(optionTable).filter((name): name is FlagName =>
+export const flagNames = Object.keys(optionTable).filter((name): name is FlagName =>
   Object.hasOwn(optionTable, name),
 );
 
@@ -199,9 +193,12 @@ export const flagSpellings = (name: FlagName): readonly string[] => {
   return spellings.sort((a, b) => a.length - b.length);
 };
 
-const nameOfSpelling: ReadonlyMap<string, FlagName> = new Map(
-  flagNames.flatMap((name) => flagSpellings(name).map((spelling) => [spelling, name])),
-);
+/** The option as commander parses it and shows it in the help. */
+export function optionOf(name: FlagName): Option {
+  const { value, help } = flagFacts(name);
+  const placeholder = value === null ? '' : ` <${value.toLowerCase()}>`;
+  return new Option(`${flagSpellings(name).join(', ')}${placeholder}`, help);
+}
 
 /** The options given, with their values; the last value counts, and an option without value has ''. */
 export type Flags = ReadonlyMap<FlagName, string>;
@@ -211,89 +208,6 @@ export interface Line {
   readonly flags: Flags;
   /** Every option given, in order, repetitions included. */
   readonly given: readonly { readonly name: FlagName; readonly value: string }[];
-}
-
-/** `--config` → `config`, `-F` → `F`, as `parseArgs` expects names. */
-const bare = (spelling: string): string => spelling.replace(/^-+/, '');
-
-const spellings: NonNullable<ParseArgsConfig['options']> = Object.fromEntries(
-  flagNames.flatMap((name) => {
-    const { value, takes } = flagFacts(name);
-    const type = value === null || takes === 'optional' ? 'boolean' : 'string';
-    const [short = ''] = flagSpellings(name).filter((one) => /^-[^-]$/.test(one));
-    const long = flagSpellings(name).filter((one) => one.startsWith('--'));
-    return (long.length === 0 ? [name] : long).map((one, index) => [
-      bare(one),
-      index === 0 && short !== '' ? { type, short: bare(short) } : { type },
-    ]);
-  }),
-);
-
-/** One letter is similar to every other, so it suggests nothing. */
-const isLong = (spelling: string): boolean => spelling.startsWith('--');
-
-/** Scores such as `-INFINITY` are words, not options. */
-const isScore = (word: string): boolean => /^-(?:inf|infinity|[0-9]+)$/i.test(word);
-/** Hides scores from `parseArgs`; an argument of a process can never contain this character. */
-const SCORE = '\0';
-
-/** Parses a command line; fails at the first option that is unknown or lacks its value. */
-export function readLine(argv: readonly string[]): Result<Line, Problem> {
-  const unwritable = argv.find((word) => storableText(word).includes('\uFFFD'));
-  if (unwritable !== undefined) {
-    const message = `${JSON.stringify(unwritable)} has control characters or is not UTF-8`;
-    return err(problem('usage', message));
-  }
-  const args = argv.map((word) => (isScore(word) ? `${SCORE}${word}` : word));
-  const written = (text: string): string => (text.startsWith(SCORE) ? text.slice(1) : text);
-  const { tokens } = parseArgs({
-    args,
-    options: spellings,
-    strict: false,
-    allowPositionals: true,
-    tokens: true,
-  });
-  const words: string[] = [];
-  const given: { name: FlagName; value: string }[] = [];
-  for (const token of tokens) {
-    if (token.kind === 'positional') words.push(written(token.value));
-    if (token.kind !== 'option') continue;
-    const option = readOption(token.rawName, token.value, token.inlineValue === true);
-    if (!option.ok) return option;
-    const { name } = option.value;
-    if (flagFacts(name).takes === 'rest') {
-      // readOption has checked the first word of the value.
-      const rest = argv.slice(token.index + (token.inlineValue === true ? 1 : 2));
-      given.push(option.value, ...rest.map((value) => ({ name, value })));
-      break;
-    }
-    given.push({ name, value: written(option.value.value) });
-  }
-  return ok({ words, flags: new Map(given.map(({ name, value }) => [name, value])), given });
-}
-
-function readOption(
-  spelling: string,
-  value: string | undefined,
-  isAttached: boolean,
-): Result<{ readonly name: FlagName; readonly value: string }, Problem> {
-  const refuse = (message: string) => err(problem('usage', message));
-  const name = nameOfSpelling.get(spelling);
-  if (name === undefined) {
-    if (spelling === '--clone') return refuse('write clone instead of --clone');
-    const meant = nearest(spelling, [...nameOfSpelling.keys()].filter(isLong));
-    const hint = meant === null ? '' : `: did you mean ${meant}?`;
-    return refuse(`unknown option '${spelling}'${hint}`);
-  }
-  const facts = flagFacts(name);
-  if (facts.value === null || facts.takes === 'optional') {
-    const isTooMuch = isAttached && facts.takes !== 'optional';
-    return isTooMuch
-      ? refuse(`option '${spelling}' takes no value, got "${value ?? ''}"`)
-      : ok({ name, value: value ?? '' });
-  }
-  if (value === undefined) return refuse(`option '${spelling}' needs a value: ${facts.value}`);
-  return ok({ name, value });
 }
 
 /** All values of an option that may be repeated. */

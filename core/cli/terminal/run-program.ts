@@ -8,11 +8,19 @@ import { configPath } from '../../client/here/config-file.ts';
 import { resolveHere, type Here } from '../../client/here/here.ts';
 import { exitCode, type ExitCode } from '../../client/exit-code.ts';
 import { isJsonWanted, wrongFormat, type Terminal, tellErrorsAs } from './terminal.ts';
-import { type Call, type Command, type Program, misused, misusedBecause } from './command.ts';
-import { commandHelp, listHelp, programHelp } from './help.ts';
+import { type Call, type Program, misused, misusedBecause } from './command.ts';
+import {
+  type Found,
+  commandHelp,
+  commandsIn,
+  follow,
+  groupHelp,
+  programHelp,
+} from './command-tree.ts';
 import { withJsonReport } from './json-report.ts';
 import { likelyCommands } from './likely-command.ts';
-import { readLine, type Flags, type Line, readRequestTimeout } from './options.ts';
+import { type Flags, type Line, readRequestTimeout } from './options.ts';
+import { readLine } from './read-line.ts';
 
 /** Resolves with the exit code of the process. */
 export async function runLine(
@@ -31,24 +39,20 @@ export async function runLine(
     return exitCode.success;
   }
   if (first === undefined) return helpOfProgram(program, isHelp, terminal);
-  const found = findCommand(program, words);
+  const { path, found } = follow(program, words);
   const isGroup = words.length === 1 && Object.hasOwn(program.nouns, first);
   const isWhole = found?.verb.length === words.length || line.value.flags.has('--help');
   if (found === null || (isHelp && (isGroup || !isWhole))) {
-    return listCommands(program, { words, isHelp }, terminal);
+    return listCommands(program, { words, path, isHelp }, terminal);
   }
   if (isHelp) {
     terminal.out(commandHelp(program, found.command));
     return exitCode.success;
   }
-  const own = { ...line.value, words: words.slice(found.verb.length) };
-  return run({ ...found, ...own }, { program, argv }, terminal);
+  return run({ ...line.value, ...found }, { program, argv }, terminal);
 }
 
 const emptyLine: Omit<Line, 'words'> = { flags: new Map(), given: [] };
-
-/** A command found by its name; its arguments and options are not checked yet. */
-type Found = Pick<Call, 'command' | 'verb'>;
 
 async function run(
   line: Found & Line,
@@ -138,7 +142,7 @@ function withoutHelp(
   { words, flags }: Line,
 ): { readonly words: readonly string[]; readonly isHelp: boolean } {
   if (words[0] === 'help') return { words: words.slice(1), isHelp: true };
-  const isLast = words.at(-1) === 'help' && findCommand(program, words) === null;
+  const isLast = words.at(-1) === 'help' && follow(program, words).found === null;
   return isLast
     ? { words: words.slice(0, -1), isHelp: true }
     : { words, isHelp: flags.has('--help') };
@@ -166,36 +170,18 @@ async function findInstead(
   program: Program,
   argv: readonly string[],
   words: readonly string[],
-): Promise<(Found & Pick<Line, 'words'>) | null> {
+): Promise<Found | null> {
   if (words.length === 0 || argv.some((word) => word === '-h' || word === '--help')) return null;
-  const offered = findCommand(program, words);
+  const offered = follow(program, words).found;
   const isWhole = offered?.verb.length === words.length;
-  // The words behind a command that takes some are its own.
+  // If the command takes arguments, the remaining words are its arguments.
   if (program.replaced === undefined || isWhole || (offered?.command.takes ?? '') !== '')
     return null;
-  const found = findCommand({ commands: [await program.replaced()], nouns: {} }, words);
+  const { found } = follow({ commands: [await program.replaced()], nouns: {} }, words);
   if (found === null || found.verb.length <= (offered?.verb.length ?? 0)) return null;
   const rest = [...argv];
   for (const word of found.verb) rest.splice(rest.indexOf(word), 1);
   return { ...found, words: rest };
-}
-
-/** Finds the command with the longest name that the line begins with. */
-function findCommand(
-  { commands, nouns }: Pick<Program, 'commands' | 'nouns'>,
-  words: readonly string[],
-): Found | null {
-  let best: Found | null = null;
-  for (const command of commands) {
-    for (const name of command.name.split('|')) {
-      const verb = name.split(' ');
-      const isIt = Object.hasOwn(nouns, name)
-        ? words.length === 1 && words[0] === name
-        : verb.every((word, index) => words[index] === word);
-      if (isIt && verb.length > (best?.verb.length ?? 0)) best = { command, verb };
-    }
-  }
-  return best;
 }
 
 /** Without any command, pcs prints the help as an error on stderr, and booth prints it on stdout. */
@@ -209,31 +195,30 @@ function helpOfProgram(program: Program, isHelp: boolean, terminal: Terminal): E
 /** Lists the commands of a group: on stdout if help was requested, else as an error. Suggests a command for an unknown word. */
 function listCommands(
   program: Program,
-  { words, isHelp }: { readonly words: readonly string[]; readonly isHelp: boolean },
+  {
+    words,
+    path,
+    isHelp,
+  }: Record<'words' | 'path', readonly string[]> & { readonly isHelp: boolean },
   terminal: Terminal,
 ): ExitCode {
-  let known = words.length;
-  const below = (): readonly Command[] =>
-    program.commands.filter(({ name }) =>
-      name.split('|').some((one) => `${one} `.startsWith(`${words.slice(0, known).join(' ')} `)),
-    );
-  while (known > 0 && below().length === 0) known -= 1;
-  const found = below();
-  const [only, ...others] = found;
+  const [only, ...others] = commandsIn(program, path);
   if (isHelp && only !== undefined && others.length === 0) {
-    terminal.out(commandHelp(program, only));
+    terminal.out(commandHelp(program, only[1]));
     return exitCode.success;
   }
-  const seeList = `"${[program.name, 'help', ...words.slice(0, known)].join(' ')}" lists the commands`;
-  const unknown = words[known];
+  const seeList = `"${[program.name, 'help', ...path].join(' ')}" lists the commands`;
+  const unknown = words[path.length];
   if (unknown !== undefined) {
-    const likely = likelyCommands(program, words, known).map((name) => `"${program.name} ${name}"`);
+    const likely = likelyCommands(program, words, path.length).map(
+      (name) => `"${program.name} ${name}"`,
+    );
     const next = likely.length === 0 ? seeList : `did you mean ${likely.join(' or ')}?`;
     return tellErrorsAs(program, terminal, [
       problem('usage', `unknown command '${unknown}': ${next}`),
     ]);
   }
-  const text = listHelp(program, words, found);
+  const text = groupHelp(program, path);
   if (isHelp) {
     terminal.out(text);
     return exitCode.success;

@@ -1,6 +1,6 @@
 // npm run package [-- deb|rpm] [-- amd64|arm64]: builds the packages that install geobooth with a Node of its own.
 // A list of places (contents.mjs) becomes a tree, and each format packs that tree. Two builds are byte-identical.
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
   chmodSync,
@@ -31,11 +31,12 @@ const chosen = (all) =>
   Object.keys(all).filter((name) => !only.some((word) => word in all) || only.includes(name));
 const unknown = only.filter((word) => !(word in formats) && !(word in machines));
 if (unknown.length > 0) fail(`unknown: ${unknown.join(' ')}; use deb, rpm, amd64, arm64`);
-/** For tests: what is built already, with the Node that runs this, and not compressed. */
+/** For tests: packs the Node that runs this script, without compression. */
 const isQuick = process.argv.includes('--quick');
 
 process.umask(0o022);
 const out = resolve(process.env.GEOBOOTH_PACKAGES ?? 'dist-packages');
+const dist = resolve(process.env.GEOBOOTH_DIST ?? 'dist');
 const work = join(out, 'work');
 const epoch = process.env.SOURCE_DATE_EPOCH ?? run('git', ['log', '-1', '--format=%ct']).trim();
 process.env.SOURCE_DATE_EPOCH = epoch;
@@ -43,7 +44,9 @@ const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
 const stamp = new Date(epoch * 1000).toISOString().replaceAll(/\D/g, '').slice(0, 12);
 
 for (const arch of chosen(machines)) {
-  const { dist, node, licence } = isQuick ? usual() : build(arch);
+  const { node, licence } = isQuick
+    ? { node: process.execPath, licence: 'LICENSE' }
+    : fetchNode(machines[arch]);
   for (const format of chosen(formats)) {
     const tree = join(work, `${format}-${arch}`);
     const about = { arch, tree, out, isQuick, epoch, version: `${version}+${stamp}` };
@@ -54,25 +57,6 @@ for (const arch of chosen(machines)) {
     const place = pack(about, { places: listed.map(([name]) => name), sizeBytes, run });
     say(`${place}: ${(statSync(place).size / 1e6).toFixed(1)} MB`);
   }
-}
-
-function usual() {
-  return {
-    dist: resolve(process.env.GEOBOOTH_DIST ?? 'dist'),
-    node: process.execPath,
-    licence: 'LICENSE',
-  };
-}
-
-/** Programs with code caches of the Node that comes with them. */
-function build(arch) {
-  const { node, licence } = fetchNode(machines[arch]);
-  const dist = join(work, `dist-${arch}`);
-  const emulator = machines[arch] === process.arch ? '' : emulatorOf(arch);
-  const environment = { GEOBOOTH_DIST: dist, GEOBOOTH_NODE: `${emulator}${node}` };
-  say(`building the programs for ${arch}`);
-  run(process.execPath, ['esbuild.config.mjs'], { env: { ...process.env, ...environment } });
-  return { dist, node, licence };
 }
 
 /** Makes the tree; gives the bytes in it. */
@@ -111,19 +95,6 @@ function fetchNode(machine) {
       `${node} has SHA-256 ${found}, but core/packaging/package/node.json names ${sha256[machine]}: delete it, and do not use it`,
     );
   return { node, licence };
-}
-
-/** Code caches are made by the Node that uses them. */
-function emulatorOf(arch) {
-  const [program, libraries] =
-    arch === 'arm64'
-      ? ['qemu-aarch64-static', '/usr/aarch64-linux-gnu']
-      : ['qemu-x86_64-static', '/usr/x86_64-linux-gnu'];
-  if (spawnSync(program, ['--version']).status !== 0 || !existsSync(libraries))
-    fail(
-      `${arch} needs an emulator here: apt-get install qemu-user-static libstdc++6-${arch}-cross`,
-    );
-  return `${program} -L ${libraries} `;
 }
 
 function run(command, args, options = {}) {

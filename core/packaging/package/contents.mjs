@@ -31,7 +31,7 @@ export function contents({ dist, node, licence, run, format, texts }) {
     if (folder === 'units') file(`/usr/lib/systemd/system/${name.slice(6)}`, join(dist, name));
     else if (folder === 'man')
       places.set(`/usr/share/${name}.gz`, { text: gzipSync(text(), { level: 9 }) });
-    else places.set(`${HOME}/${name}`, { text: withOwnNode(text(), name), mode: modeOf(name) });
+    else places.set(`${HOME}/${name}`, { text: withOwnNode(text()), mode: modeOf(name) });
   }
   for (const name of ['geo', 'boothd', 'booth', 'geostore', 'booth-keygen'])
     link(`/usr/sbin/${name}`, `../libexec/geobooth/${name}`);
@@ -67,13 +67,12 @@ export function contents({ dist, node, licence, run, format, texts }) {
 const modeOf = (name) =>
   /^(?:[\w-]+|(?:agents|agent-tools|alerts|handlers)\/.*)$/.test(name) ? 0o755 : 0o644;
 
-/** The host may have no Node, or an older one. What is only loaded by programs needs no first line. */
-const withOwnNode = (text, name) => {
-  const usual = '#!/usr/bin/env node\n';
-  if (text.subarray(0, usual.length).toString('latin1') !== usual) return text;
-  const first = name.endsWith('.cjs') ? '' : `#!${HOME}/node\n`;
-  return Buffer.concat([Buffer.from(first), text.subarray(usual.length)]);
-};
+/** The host may have no Node, or an older one. Node's option in the first line stays. */
+const withOwnNode = (text) =>
+  Buffer.from(
+    text.toString('latin1').replace(/^#!\/usr\/bin\/env (?:-S )?node/, `#!${HOME}/node`),
+    'latin1',
+  );
 
 const firewallService = (name, [ring, ...http]) => `<?xml version="1.0" encoding="utf-8"?>
 <service>

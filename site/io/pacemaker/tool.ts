@@ -1,14 +1,11 @@
 /** Runs a tool of Pacemaker, and says how it ended in the terms of `site/pacemaker`. */
 import { type ProgramEnd, runBounded } from '../../../core/host/bounded-program.ts';
 import { systemErrorText } from '../../../core/host/errno.ts';
-import { allowOptimizing } from '../../../core/host/small-heap.ts';
 import type { ToolExit } from '../../pacemaker/crm-ticket-arguments.ts';
 
 const OUTPUT_CHARACTERS_MAX = 1 << 20;
 const DETAIL_CHARACTERS_MAX = 2000;
 const ANSWER_CHARACTERS_SHOWN = 200;
-/** About 25 resources, or 250 tickets. From here on, optimized code saves more time than it takes to compile. */
-const LARGE_CHARACTERS = 32 << 10;
 
 /** One run of a tool, which leaves nothing running. */
 export interface ToolRun {
@@ -27,10 +24,7 @@ export function startTool(run: ToolRun, done: (exit: ToolExit) => void): () => v
   const how = { environment: process.env, graceMs: 0, isFrequent: true, outputCharactersMax };
   let isCancelled = false;
   const running = runBounded({ file, ...call, ...how }, (end) => {
-    if (isCancelled) return;
-    const exit = exitOf(run, end);
-    if (exit.stdout.length > LARGE_CHARACTERS) allowOptimizing();
-    done(exit);
+    if (!isCancelled) done(exitOf(run, end));
   });
   return () => {
     isCancelled = true;

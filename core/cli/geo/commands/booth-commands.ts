@@ -1,5 +1,4 @@
 /** Defines the commands `geo booth …`, which manage the configuration, the tickets and the daemon of a ring. */
-import { exitCode } from '../../../client/exit-code.ts';
 import type { FlagName } from '../../terminal/options.ts';
 import { editFlags, ringFlags, type Command } from '../../terminal/command.ts';
 import { askFlags, fileFlags, ticketCommands } from './ticket-commands.ts';
@@ -100,7 +99,6 @@ const remoteCommands: readonly Command[] = [
       ...peerFlags,
     ],
     example: 'booth sync --activate',
-    exits: [exitCode.partly],
     run: async (...call) => (await import('../config/pull-and-sync.ts')).syncConfig(...call),
   },
 ];
@@ -181,7 +179,6 @@ const daemonCommands: readonly Command[] = [
     does: 'check the daemon of this host, for scripts and monitoring',
     flags: [...ringFlags, '--output-format', '--request-timeout', '--state-dir'],
     example: 'booth health',
-    exits: [exitCode.attention, exitCode.notRunning],
     run: async (...call) => (await import('../booth/booth-health.ts')).boothHealth(...call),
   },
   {

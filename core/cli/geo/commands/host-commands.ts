@@ -1,5 +1,4 @@
 /** Defines the commands `geo host …` and `geo token …`, by which hosts trust each other. */
-import { exitCode } from '../../../client/exit-code.ts';
 import { ringFlags, type Command } from '../../terminal/command.ts';
 
 export const hostCommands: readonly Command[] = [
@@ -17,7 +16,6 @@ export const hostCommands: readonly Command[] = [
       '--password',
     ],
     example: 'host auth site-b addr=192.0.2.12:19929',
-    exits: [exitCode.partly],
     run: async (...call) => (await import('../host/host-auth.ts')).hostAuth(...call),
   },
   {

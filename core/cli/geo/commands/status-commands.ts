@@ -1,5 +1,4 @@
 /** Defines the commands of geo that show and check the ring and the cluster of this host. */
-import { exitCode } from '../../../client/exit-code.ts';
 import { ringFlags, type Command } from '../../terminal/command.ts';
 import type { FlagName } from '../../terminal/options.ts';
 
@@ -48,7 +47,6 @@ export const statusCommands: readonly Command[] = [
     does: 'check files, daemon, members, clocks and tickets, and say what to do',
     flags: askFlags,
     example: 'doctor',
-    exits: [exitCode.attention],
     run: async (...call) => (await import('../doctor/doctor.ts')).doctor(...call),
   },
   {

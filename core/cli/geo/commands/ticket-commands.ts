@@ -1,5 +1,4 @@
 /** Defines the commands `geo booth ticket …` and `geo booth site drain`. */
-import { exitCode } from '../../../client/exit-code.ts';
 import { ringFlags, siteFlags, type Command } from '../../terminal/command.ts';
 import type { FlagName } from '../../terminal/options.ts';
 
@@ -84,7 +83,6 @@ export const ticketCommands: readonly Command[] = [
     flags: [...askFlags, '--force', '--state-dir'],
     alsoTakes: [...siteFlags, '-F', '-w'],
     example: 'booth ticket grant ticket-a 192.0.2.12',
-    exits: [exitCode.undecided],
     run: async (...call) => (await asking()).changeCommand('grant')(...call),
   },
   {
@@ -94,7 +92,6 @@ export const ticketCommands: readonly Command[] = [
     flags: [...askFlags, '--state-dir'],
     alsoTakes: [...siteFlags, '-w'],
     example: 'booth ticket revoke ticket-a',
-    exits: [exitCode.undecided],
     run: async (...call) => (await asking()).changeCommand('revoke')(...call),
   },
   {
@@ -104,7 +101,6 @@ export const ticketCommands: readonly Command[] = [
     flags: moveFlags,
     alsoTakes: [...siteFlags, '-F'],
     example: 'booth ticket move ticket-a 192.0.2.12',
-    exits: [exitCode.undecided],
     run: async (...call) => (await import('../ticket/move.ts')).moveTicket(...call),
   },
   {
@@ -124,7 +120,6 @@ export const ticketCommands: readonly Command[] = [
     ],
     alsoTakes: siteFlags,
     example: 'booth drill ticket-a --stay 10m --target 60s',
-    exits: [exitCode.undecided, exitCode.attention],
     run: async (...call) => (await import('../ticket/drill.ts')).drillTicket(...call),
   },
   {
@@ -134,7 +129,6 @@ export const ticketCommands: readonly Command[] = [
     flags: [...moveFlags, '--to'],
     alsoTakes: ['-F'],
     example: 'booth site drain 192.0.2.11',
-    exits: [exitCode.partly],
     run: async (...call) => (await import('../ticket/move.ts')).drainSite(...call),
   },
   {
@@ -159,7 +153,6 @@ export const ticketCommands: readonly Command[] = [
     does: 'tell whether this site holds a ticket, for scripts and keepalived; exit code 0: yes, 1: no, 3: unknown',
     flags: [...ringFlags, '--state-dir', '--output-format', '--request-timeout'],
     example: 'booth ticket held ticket-a',
-    exits: [exitCode.undecided],
     run: async (...call) => (await import('../ticket/ticket-held.ts')).ticketHeld(...call),
   },
   {

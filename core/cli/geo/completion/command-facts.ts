@@ -1,5 +1,4 @@
 /** Lists the commands of geo with their options, for completion and the manual pages. */
-import type { ExitCode } from '../../../client/exit-code.ts';
 import type { Command, Program } from '../../terminal/command.ts';
 import { flagFacts, flagSpellings } from '../../terminal/options.ts';
 
@@ -12,8 +11,6 @@ export interface CommandFacts {
   readonly options: readonly OptionFacts[];
   /** Whole command lines. */
   readonly examples: readonly string[];
-  /** Exit codes besides 0 and 1. */
-  readonly exits: readonly ExitCode[];
 }
 
 export interface OptionFacts {
@@ -38,6 +35,5 @@ function factsOfRow(command: Command): CommandFacts {
       return { spellings: flagSpellings(name), value: value?.toLowerCase() ?? null, help };
     }),
     examples: [`geo ${command.example}`],
-    exits: command.exits ?? [],
   };
 }

@@ -2,7 +2,8 @@
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { printable, type Terminal } from '../../terminal/terminal.ts';
 import type { Program } from '../../terminal/command.ts';
-import { readLine, type Flags } from '../../terminal/options.ts';
+import { type Flags } from '../../terminal/options.ts';
+import { readLine } from '../../terminal/read-line.ts';
 import { hereOf } from '../../terminal/run-program.ts';
 import { allCommands } from './command-facts.ts';
 import { completeLine } from './complete-line.ts';

@@ -2,12 +2,12 @@
 import { keywordHelp } from '../../../ring/config/keyword-help.ts';
 import { localKeys } from '../../../ring/config/local-config.ts';
 import { allCommands, type CommandFacts, type OptionFacts } from '../completion/command-facts.ts';
-import { exitCodeTable, type ProgramName } from '../../../client/exit-code.ts';
+import { exitCodeTable, meaningWithCommands, type ProgramName } from '../../../client/exit-code.ts';
 import { boothProgram } from '../../booth/booth-commands.ts';
 import { geostoreProgram } from '../../booth/geostore-commands.ts';
 import { keygenHelp } from '../../booth/keygen-help.ts';
 import type { Program } from '../../terminal/command.ts';
-import { programHelp } from '../../terminal/help.ts';
+import { programHelp } from '../../terminal/command-tree.ts';
 import { item, literal, page, roff, type Section } from './roff.ts';
 
 /** Text by file name (`geo-booth.8`). */
@@ -92,7 +92,7 @@ function commandLines({ names, takes, does, options, examples }: CommandFacts): 
     ...literal(`geo ${name} ${takes}`),
     '.PP',
     roff(sentence(does)),
-    ...(others.length === 0 ? [] : ['.PP', roff(`The same: geo ${others.join(', geo ')}`)]),
+    ...(others.length === 0 ? [] : ['.PP', roff(`Aliases: geo ${others.join(', geo ')}`)]),
     ...options.flatMap(optionItem),
     ...(examples.length === 0 ? [] : ['.PP', 'Examples:', ...literal(examples.join('\n'))]),
   ];
@@ -107,7 +107,7 @@ const exitSection = (program: ProgramName): Section => ({
   title: 'Exit status',
   lines: exitCodeTable
     .filter(({ programs }) => programs.includes(program))
-    .flatMap(({ code, meaning }) => item(String(code), meaning)),
+    .flatMap((row) => item(String(row.code), meaningWithCommands(row))),
 });
 
 const seeAlso = (pages: readonly string[]): Section => ({

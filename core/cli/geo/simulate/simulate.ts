@@ -30,11 +30,9 @@ import type { Call } from '../../terminal/command.ts';
 import { valuesOf } from '../../terminal/options.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { epochSNamed, momentHere, TIME_FORM } from '../../../host/named-time.ts';
-import { collectEarlier } from '../../../host/small-heap.ts';
 
 /** Exits with 1 if the CIB is unreadable or invalid, or if a node is unknown. */
 export async function simulateCluster(call: Call, terminal: Terminal): Promise<ExitCode> {
-  collectEarlier();
   const file = call.flags.get('--cib');
   const read = file === undefined ? await readOwnCib(call.here) : readCibFile(file);
   if (file === undefined) tellErrors(terminal, call.here.clusterDoubts);

@@ -1,6 +1,7 @@
 /** Serves the web page, and the sessions of those who log in to it. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { stringifySetCookie } from 'cookie';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { routes } from '../../../api/routes.ts';
 import { credentialText, sessionCookie } from '../../../api/token.ts';
@@ -106,14 +107,16 @@ function addSessionRoutes(app: RoutedApp, world: ApiWorld): void {
   });
 }
 
-/** Without a path, browsers send the cookie to all that is beside this address, also behind a proxy. */
+/** Without a path, browsers send the cookie to every address in the same folder, also behind a proxy. */
 function setSession(
   { socket }: FastifyRequest,
   reply: FastifyReply,
   value: string,
   seconds: number,
 ): void {
-  const name = sessionCookie(socket.localPort);
-  const limits = `Max-Age=${String(seconds)}; HttpOnly; Secure; SameSite=Strict`;
-  reply.header('set-cookie', `${name}=${value}; ${limits}`);
+  const limits = { maxAge: seconds, httpOnly: true, secure: true, sameSite: 'strict' } as const;
+  reply.header(
+    'set-cookie',
+    stringifySetCookie({ name: sessionCookie(socket.localPort), value, ...limits }),
+  );
 }

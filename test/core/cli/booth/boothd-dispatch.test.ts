@@ -19,7 +19,7 @@ exports.main = async (argv) => {
 `;
 
 const copyPrograms = (to: string, names: readonly string[]): void => {
-  for (const name of [...names, 'code', 'package.json'])
+  for (const name of [...names, 'package.json'])
     cpSync(join(distDirectory, name), join(to, name), { recursive: true });
 };
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { readLine, valuesOf } from '../../../../core/cli/terminal/options.ts';
+import { valuesOf } from '../../../../core/cli/terminal/options.ts';
+import { readLine } from '../../../../core/cli/terminal/read-line.ts';
 
 describe('a command line', () => {
   test.each([

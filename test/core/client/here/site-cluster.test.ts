@@ -17,6 +17,7 @@ const look = `
 import { geoProgram } from './geo/geo-program.ts';
 import { resolveHere } from '../client/here/here.ts';
 import { readSettings } from './booth/daemon-arguments.ts';
+void (async () => {
 const [config, self] = process.argv.slice(2);
 const { cluster } = resolveHere({ configPath: config, self: null, stateDir: null });
 const daemon = await readSettings(['-c', config, '--self', self], null);
@@ -26,13 +27,14 @@ const terminal = { out: () => undefined, err: (text) => void told.push(text) };
 await geoProgram(['resource', 'config', '-c', config], terminal);
 const isTold = told.join('').includes('[cluster-doubtful]');
 const codes = warnings.map(({ severity, code }) => severity + ' ' + code);
-console.log(cluster.ok ? cluster.value.kind : cluster.error.code, local.cluster, ...codes, isTold ? 'told' : '');`;
+console.log(cluster.ok ? cluster.value.kind : cluster.error.code, local.cluster, ...codes, isTold ? 'told' : '');
+})();`;
 
 describeWith(['linux', 'root', 'namespaces'], 'on a node of a Pacemaker cluster', () => {
   let folder: TemporaryDirectory;
   const at = (name: string): string => join(folder.path, name);
   const clusters = async (self: string, before: readonly string[] = []): Promise<string> => {
-    const node = ['env', ...before, process.execPath, at('look.mjs'), at('ring.conf'), self];
+    const node = ['env', ...before, process.execPath, at('look.cjs'), at('ring.conf'), self];
     const args = ['--mount', 'sh', '-c', asNode, ...node];
     const { stdout, stderr } = await runCommand('unshare', args, { timeoutMs: 60_000 });
     return (stdout === '' ? stderr : stdout).trim();
@@ -41,7 +43,7 @@ describeWith(['linux', 'root', 'namespaces'], 'on a node of a Pacemaker cluster'
   beforeAll(async () => {
     folder = await makeTemporaryDirectory('site-cluster');
     const stdin = { contents: look, resolveDir };
-    const output = { format: 'esm', platform: 'node', outfile: at('look.mjs') } as const;
+    const output = { format: 'cjs', platform: 'node', outfile: at('look.cjs') } as const;
     await build({ stdin, bundle: true, logLevel: 'warning', ...output });
     writeFileSync(at('ring.conf'), 'site = 192.0.2.1\nsite = 192.0.2.2\narbitrator = 192.0.2.3\n');
     writeFileSync(at('ring.local.conf'), `state-dir = ${at('state')}\n`);

@@ -3,7 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { readLine, readPairs } from '../../../../../core/cli/terminal/options.ts';
+import { readPairs } from '../../../../../core/cli/terminal/options.ts';
+import { readLine } from '../../../../../core/cli/terminal/read-line.ts';
 import { hereOf } from '../../../../../core/cli/terminal/run-program.ts';
 import { moveAmongNodes } from '../../../../../core/cli/geo/resource/node-move.ts';
 import { geo as geoTable, geoProgram } from '../../../../../core/cli/geo/geo-program.ts';

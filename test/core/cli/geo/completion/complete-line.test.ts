@@ -12,7 +12,6 @@ const command = (name: string, takes: string): CommandFacts => ({
     { spellings: ['--full'], value: null, help: 'more' },
   ],
   examples: [],
-  exits: [],
 });
 
 const commands = [
