@@ -2,24 +2,22 @@
 // with sites that drive a cluster through crm_ticket, whichever kind they are.
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
-import { daemonLine, startMember, type Member, type ProgramKind } from '../lab/members.ts';
+import { daemonLine, type Member, type ProgramKind, waitUntilVoting } from '../lab/members.ts';
 import { startPacemakerSite } from '../lab/pacemaker-site.ts';
-import { printRing, type RingTimings } from '../lab/ring-configuration.ts';
+import type { RingTimings } from '../lab/ring-configuration.ts';
 import { createLab, type Lab, type LabHost } from '../lab/ring-lab.ts';
+import {
+  addressOf,
+  configureRing,
+  type HostName,
+  memberPlan,
+  standardHosts,
+  startMembers,
+} from '../lab/standard-ring.ts';
 import { unmetRequirements } from '../support/machine.ts';
-import { waitUntil } from '../support/wait-until.ts';
 import { writeInstantCluster } from './instant-cluster.ts';
 import type { PartContext } from './part.ts';
 import { runProbe } from './probe.ts';
-
-export type HostName = 'site1' | 'site2' | 'arbitrator';
-
-export const addressOf: Readonly<Record<HostName, string>> = {
-  site1: '10.77.0.1',
-  site2: '10.77.0.2',
-  arbitrator: '10.77.0.3',
-};
-const hostNames: readonly HostName[] = ['site1', 'site2', 'arbitrator'];
 
 /** How the reference is named in the report. */
 export const stockBooth = "Debian's booth";
@@ -52,30 +50,21 @@ export interface BenchRingPlan {
 }
 
 /** Hosts with configuration and key, nothing started; they go when the part ends. */
-export async function prepareLab(
+async function prepareLab(
   context: PartContext,
   plan: Omit<BenchRingPlan, 'kind'>,
 ): Promise<{ readonly lab: Lab; readonly tickets: readonly string[] }> {
   const lab = await createLab({
-    hosts: hostNames.map((name) => ({
-      name,
-      address: addressOf[name],
-      isClusterNode: plan.cluster === 'pacemaker' && name !== 'arbitrator',
+    hosts: standardHosts.map((host) => ({
+      ...host,
+      isClusterNode: plan.cluster === 'pacemaker' && host.name !== 'arbitrator',
     })),
   });
   context.onEnd(() => lab.dispose());
   const tickets = Array.from({ length: plan.ticketCount }, (_, index) => `ticket-${String(index)}`);
-  const text = printRing({
-    sites: [addressOf.site1, addressOf.site2],
-    arbitrators: [addressOf.arbitrator],
-    tickets,
-    timings: plan.timings,
-    authfile: '/etc/booth/booth.key',
-  });
   const key = `${randomBytes(24).toString('base64')}\n`;
+  await configureRing(lab, { tickets, timings: plan.timings }, key);
   for (const host of lab.hosts) {
-    await host.writeConfiguration('booth.conf', text);
-    await host.writeConfiguration('booth.key', key, 0o600);
     if (plan.cluster === 'instant')
       await writeInstantCluster(
         join(host.folder, 'programs', 'crm_ticket'),
@@ -94,39 +83,11 @@ export async function startBenchRing(
 ): Promise<BenchRing> {
   const { kind, timings } = plan;
   const { lab, tickets } = await prepareLab(context, plan);
-  const started = hostNames.map(async (name): Promise<[HostName, Member]> => {
-    const role = name === 'arbitrator' ? 'arbitrator' : 'site';
-    const configuration = '/etc/booth/booth.conf';
-    return [name, await startMember({ kind, host: lab.host(name), configuration, role })];
-  });
-  const members = new Map(await Promise.all(started));
-  const member = (name: HostName): Member => {
-    const found = members.get(name);
-    if (found === undefined) throw new Error(`no member at ${name}`);
-    return found;
-  };
-  const addresses = hostNames.map((name) => addressOf[name]);
+  const members = await startMembers(lab, () => kind);
+  const addresses = Object.values(addressOf);
   await runProbe(lab.host('site1'), { kind: 'serving', addresses }, 90_000);
-  const voteLimitMs = timings.expireSeconds * 1010 + 10_000;
-  await Promise.all(
-    hostNames.map((name) => untilVoting(member(name), tickets.length, voteLimitMs)),
-  );
-  const host = (name: HostName): LabHost => lab.host(name);
-  const daemon = daemonLine({
-    kind,
-    host: host('site1'),
-    role: 'site',
-    configuration: '/etc/booth/booth.conf',
-  });
-  return { kind, tickets, daemon, member, host };
+  const votes = { ticketCount: tickets.length, expireMs: timings.expireSeconds * 1000 };
+  await Promise.all(Object.values(members).map((member) => waitUntilVoting(member, votes)));
+  const daemon = daemonLine(memberPlan(lab, 'site1', kind));
+  return { kind, tickets, daemon, member: (name) => members[name], host: (name) => lab.host(name) };
 }
-
-/** Geobooth's members start without state here, and log when they take part in votes for a ticket. */
-const untilVoting = async (member: Member, count: number, timeoutMs: number): Promise<void> => {
-  if (member.kind === 'c') return;
-  await waitUntil(
-    `${member.host.name} to vote`,
-    () => member.log().split('abstention-ended').length > count,
-    { timeoutMs, everyMs: 100 },
-  );
-};

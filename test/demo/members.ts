@@ -1,31 +1,25 @@
 // Starts, stops and kills the members of the ring, and runs the client programs that query them.
-import { spawn, type ChildProcess } from 'node:child_process';
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { assert } from '../../core/base/assert.ts';
 import { bootClock, bootId } from '../../core/host/boot-clock.ts';
 import { journalPath } from '../../core/daemon/journal/journal.ts';
 import { readJournal } from '../../core/daemon/journal/journal-format.ts';
 import { remember } from '../../core/ring/member/journal-entry.ts';
 import { parseTicketList, type ListedTicket } from '../../core/client/ticket-list.ts';
+import { describeEnd } from '../support/background-process.ts';
+import { type Daemon, daemonArguments, startDaemon, untilServing } from '../support/ring-daemon.ts';
 import { runCommand, type CommandOutcome } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { lastLines } from './log-lines.ts';
 import { isAlive, killAll, markOf, processesOf, type OwnProcess } from './own-processes.ts';
 import { programPath, ticket, type DemoRing, type MemberKey, type PlannedMember } from './plan.ts';
 
-/** How a daemon ended, for messages; null while it runs. */
-type Ending = string | null;
-
-interface Running {
-  readonly child: ChildProcess;
-  ending: Ending;
-}
-
 export interface Members {
   /** Starts the daemon as an administrator would; does not wait until it serves. */
-  start(key: MemberKey): void;
+  start(key: MemberKey): Promise<void>;
   /** Waits until the member answers `booth list`; fails at once if its daemon has ended. */
-  untilServing(key: MemberKey): Promise<ListedTicket>;
+  untilServing(key: MemberKey): Promise<void>;
   /** The ticket in the member's answer to `booth list`. */
   list(key: MemberKey): Promise<ListedTicket>;
   /** Sends SIGTERM and waits for the end. */
@@ -45,7 +39,7 @@ const STOPPING_MS = 15_000;
 
 /** Starts no daemon yet. */
 export function openMembers(ring: DemoRing): Members {
-  const running = new Map<MemberKey, Running>();
+  const running = new Map<MemberKey, Daemon>();
   const everSeen = new Map<string, OwnProcess>();
   let isEnded = false;
   const note = (): void => {
@@ -54,37 +48,31 @@ export function openMembers(ring: DemoRing): Members {
     }
   };
   const list = (key: MemberKey): Promise<ListedTicket> => listTicket(ring, ring.members[key]);
+  const daemonOf = (key: MemberKey): Daemon => {
+    const daemon = running.get(key);
+    assert(daemon !== undefined, `${key} was started`);
+    return daemon;
+  };
   return {
-    start: (key) => {
+    start: async (key) => {
       if (isEnded) throw new Error('the demo is ending');
-      running.set(key, startDaemon(ring, ring.members[key]));
+      running.set(key, await startMember(ring, ring.members[key]));
     },
     list,
     untilServing: async (key) => {
-      const plan = ring.members[key];
-      const found = await waitUntil(
-        `${plan.title} to answer booth list`,
-        async () => {
-          const ending = running.get(key)?.ending ?? null;
-          return ending === null ? { listed: await list(key) } : { ending };
-        },
-        { timeoutMs: SERVING_MS, everyMs: 50 },
+      // The demo prints the logs separately, so the error does not repeat them.
+      const daemon = { ...daemonOf(key), output: () => '' };
+      await untilServing(daemon, () => list(key), { timeoutMs: SERVING_MS, everyMs: 50 }).finally(
+        note,
       );
-      note();
-      if (found.listed !== undefined) return found.listed;
-      throw new Error(`the daemon of ${plan.title} ended: ${String(found.ending)}`);
     },
     stop: async (key) => {
-      const daemon = running.get(key);
+      const { name, signal, end } = daemonOf(key);
       note();
-      daemon?.child.kill('SIGTERM');
-      const { title } = ring.members[key];
-      const ending = await waitUntil(
-        `the daemon of ${title} to end after SIGTERM`,
-        () => daemon?.ending ?? null,
-        { timeoutMs: STOPPING_MS, everyMs: 20 },
-      );
-      if (ending !== 'exit code 0') throw new Error(`the daemon of ${title} ended with ${ending}`);
+      signal('SIGTERM');
+      const wait = { timeoutMs: STOPPING_MS, everyMs: 20 };
+      const ending = await waitUntil(`${name} to end after SIGTERM`, end, wait);
+      if (ending.code !== 0) throw new Error(`${name} ended with ${describeEnd(ending)}`);
     },
     cutPower: async (key) => {
       note();
@@ -102,35 +90,23 @@ export function openMembers(ring: DemoRing): Members {
   };
 }
 
-/** The daemon gets a process group of its own, so that a Ctrl-C at the terminal reaches only the demo. */
-function startDaemon(ring: DemoRing, plan: PlannedMember): Running {
-  const log = openSync(plan.logFile, 'a', 0o600);
-  const child = spawn(programPath('boothd'), daemonArguments(ring, plan), {
-    detached: true,
-    stdio: ['ignore', log, log],
-    env: { ...process.env, HA_RSCTMP: join(plan.folder, 'runtime'), ...markOf(plan.folder) },
+function startMember(ring: DemoRing, plan: PlannedMember): Promise<Daemon> {
+  const { address, stateDirectory: stateDir, folder, logFile } = plan;
+  const place = {
+    config: ring.configuration,
+    address,
+    stateDir,
+    lockPath: join(folder, 'booth.pid'),
+  };
+  const cluster = plan.role === 'site' ? 'embedded' : 'none';
+  return startDaemon({
+    name: `the daemon of ${plan.title}`,
+    command: [programPath('boothd'), ...daemonArguments(place), '--cluster', cluster],
+    env: { HA_RSCTMP: join(folder, 'runtime'), ...markOf(folder) },
+    logFile,
+    isDetached: true,
   });
-  closeSync(log);
-  const running: Running = { child, ending: null };
-  child.once('error', (error) => {
-    running.ending = `cannot be started: ${error.message}`;
-  });
-  child.once('exit', (code, signal) => {
-    running.ending = signal ?? `exit code ${String(code)}`;
-  });
-  return running;
 }
-
-export const daemonArguments = (ring: DemoRing, plan: PlannedMember): readonly string[] => [
-  'daemon',
-  '-S',
-  ...['-c', ring.configuration],
-  ...['--self', plan.address],
-  ...['--state-dir', plan.stateDirectory],
-  ...['-l', join(plan.folder, 'booth.pid')],
-  ...['--cluster', plan.role === 'site' ? 'embedded' : 'none'],
-  ...['--log-format', 'json'],
-];
 
 /** Runs a client program; on failure throws with its error output. */
 export async function runClient(
@@ -145,8 +121,9 @@ export async function runClient(
     env: markOf(ring.folder),
   });
   if (outcome.code === 0) return outcome;
-  const how = outcome.signal ?? `exit code ${String(outcome.code)}`;
-  throw new Error(`${program} ${args.join(' ')}: ${how}: ${outcome.stderr.trim()}`);
+  throw new Error(
+    `${program} ${args.join(' ')}: ${describeEnd(outcome)}: ${outcome.stderr.trim()}`,
+  );
 }
 
 async function listTicket(ring: DemoRing, plan: PlannedMember): Promise<ListedTicket> {

@@ -120,7 +120,7 @@ async function startRing(scene: Scene): Promise<string> {
   const { ring, members, narrator } = scene;
   const startedAt = performance.now();
   const keys = Object.values(ring.members).map(({ key }) => key);
-  for (const key of keys) members.start(key);
+  for (const key of keys) await members.start(key);
   narrator.waitFor(() => 'waiting until all three members answer');
   await Promise.all(keys.map((key) => members.untilServing(key)));
   narrator.waitFor(() => 'waiting until all three members vote');
@@ -202,7 +202,7 @@ async function rejoin(scene: Scene): Promise<string> {
   // A power failure empties /run, but not the state directory.
   await rm(runDirectory, { recursive: true, force: true });
   await mkdir(runDirectory);
-  members.start('site-1');
+  await members.start('site-1');
   narrator.waitFor(() => 'waiting for site 1 to answer and to follow site 2');
   await members.untilServing('site-1');
   await untilHeldBy(scene, 'site-2', ['site-1', 'site-2', 'arbitrator']);

@@ -2,14 +2,14 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { Explanation } from '../../core/ring/view/explanation.ts';
-import { startMember, stateDirectoryOf, waitUntilServing, type Member } from '../lab/members.ts';
-import { printRing } from '../lab/ring-configuration.ts';
+import { stateDirectoryOf, waitUntilServing, type Member } from '../lab/members.ts';
 import { createLab, type Lab } from '../lab/ring-lab.ts';
+import { addressOf, configureRing, standardHosts, startMembers } from '../lab/standard-ring.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { timings } from './mixed-ring.ts';
 
-const [site1, site2, arbitrator] = ['10.77.0.1', '10.77.0.2', '10.77.0.3'] as const;
+const { site2, arbitrator } = addressOf;
 const needs = ['linux', 'root', 'namespaces', 'nft', 'debian-booth', 'geobooth-build'] as const;
 
 describeWith(needs, 'booth daemons as geobooth sees them', () => {
@@ -17,27 +17,10 @@ describeWith(needs, 'booth daemons as geobooth sees them', () => {
   let members: readonly Member[] = [];
 
   beforeAll(async () => {
-    lab = await createLab({
-      hosts: [
-        { name: 'site1', address: site1 },
-        { name: 'site2', address: site2 },
-        { name: 'arbitrator', address: arbitrator },
-      ],
-    });
-    const text = printRing({
-      sites: [site1, site2],
-      arbitrators: [arbitrator],
-      tickets: ['first'],
-      timings,
-      authfile: null,
-    });
-    members = await Promise.all(
-      lab.hosts.map(async (host) => {
-        const configuration = await host.writeConfiguration('booth.conf', text);
-        const kind = host.name === 'site1' ? 'geobooth' : 'c';
-        const role = host.name === 'arbitrator' ? 'arbitrator' : 'site';
-        return startMember({ kind, host, configuration, role });
-      }),
+    lab = await createLab({ hosts: standardHosts });
+    await configureRing(lab, { tickets: ['first'], timings }, null);
+    members = Object.values(
+      await startMembers(lab, (name) => (name === 'site1' ? 'geobooth' : 'c')),
     );
     await Promise.all(members.map(waitUntilServing));
   }, 120_000);

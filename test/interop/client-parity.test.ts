@@ -2,16 +2,15 @@
 // the same on standard output and exit with the same code. Where geobooth differs on purpose the table says so.
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { runClient, startMember, waitUntilServing, type ClientProgram } from '../lab/members.ts';
+import { runClient, waitUntilServing, type ClientProgram } from '../lab/members.ts';
 import { printRing } from '../lab/ring-configuration.ts';
 import { createLab, type Lab } from '../lab/ring-lab.ts';
+import { addressOf, standardHosts, startMembers } from '../lab/standard-ring.ts';
 import type { CommandOutcome } from '../support/run-command.ts';
 import { describeWith } from '../support/requirements.ts';
 import { timings } from './mixed-ring.ts';
 
-const site1 = '10.77.0.1';
-const site2 = '10.77.0.2';
-const arbitrator = '10.77.0.3';
+const { site1, site2, arbitrator } = addressOf;
 /** Configured, but no daemon runs there. */
 const absent = '10.77.0.4';
 const stranger = '192.0.2.1';
@@ -116,12 +115,6 @@ const cases: readonly ParityCase[] = [
   },
 ];
 
-const hosts = [
-  { name: 'site1', address: site1 },
-  { name: 'site2', address: site2 },
-  { name: 'arbitrator', address: arbitrator },
-];
-
 const startRingOfC = async (lab: Lab): Promise<void> => {
   const key = randomBytes(32).toString('base64');
   for (const host of lab.hosts) {
@@ -138,16 +131,7 @@ const startRingOfC = async (lab: Lab): Promise<void> => {
     await host.writeConfiguration('wrong-key.conf', print('/etc/booth/wrong.key'));
     await host.writeConfiguration('wrong.key', `not ${key}`, 0o600);
   }
-  const members = await Promise.all(
-    lab.hosts.map((host) =>
-      startMember({
-        kind: 'c',
-        host,
-        configuration: '/etc/booth/booth.conf',
-        role: host.name === 'arbitrator' ? 'arbitrator' : 'site',
-      }),
-    ),
-  );
+  const members = Object.values(await startMembers(lab, () => 'c'));
   await Promise.all(members.map((member) => waitUntilServing(member)));
 };
 
@@ -166,7 +150,7 @@ describeWith(
     };
 
     beforeAll(async () => {
-      lab = await createLab({ hosts });
+      lab = await createLab({ hosts: standardHosts });
       await startRingOfC(lab);
       const preparations: readonly (readonly [ClientProgram, ...string[]])[] = [
         ['booth', 'grant', '-F', '-w', 'first'],

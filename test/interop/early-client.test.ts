@@ -4,8 +4,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { readList, runClient, startMember, type ProgramKind } from '../lab/members.ts';
-import { printRing } from '../lab/ring-configuration.ts';
 import { createLab, type Lab } from '../lab/ring-lab.ts';
+import { configureRing, memberPlan } from '../lab/standard-ring.ts';
 import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { timings } from './mixed-ring.ts';
@@ -28,18 +28,9 @@ describeWith(
       it(`is answered by a ${kind} daemon whose cluster is slow`, async () => {
         lab = await createLab({ hosts: [{ name: 'site1', address: '10.77.0.1' }] });
         const host = lab.host('site1');
-        const configuration = await host.writeConfiguration(
-          'booth.conf',
-          printRing({
-            sites: ['10.77.0.1', '10.77.0.2'],
-            arbitrators: ['10.77.0.3'],
-            tickets: ['first'],
-            timings,
-            authfile: null,
-          }),
-        );
+        await configureRing(lab, { tickets: ['first'], timings }, null);
         await writeFile(join(host.clusterFolder, 'delay'), String(clusterDelayMs / 1000));
-        const member = await startMember({ kind, host, configuration, role: 'site' });
+        const member = await startMember(memberPlan(lab, 'site1', kind));
         // Refused connections answer at once; the first that is taken must be answered too.
         const listed = await waitUntil(
           'a connection that is taken',

@@ -12,12 +12,21 @@ import {
   type Member,
   type ProgramKind,
 } from '../lab/members.ts';
-import { printRing, type RingTimings } from '../lab/ring-configuration.ts';
+import type { RingTimings } from '../lab/ring-configuration.ts';
 import { createLab, type Lab, type LabHost } from '../lab/ring-lab.ts';
+import {
+  addressOf,
+  configureRing,
+  type HostName,
+  hostNames,
+  memberPlan,
+  standardHosts,
+  startMembers,
+} from '../lab/standard-ring.ts';
 import type { CommandOutcome } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
 
-/** What stands in the authfile: nothing, text with a line end (not part of the key), or bytes (all part of it). */
+/** The content of the authfile: nothing, text with a line end (not part of the key), or bytes (all part of it). */
 export type KeyKind = 'none' | 'text' | 'binary';
 
 /** Who runs what in a ring, and which clients talk to it. */
@@ -30,12 +39,9 @@ export interface Mix {
   readonly key: KeyKind;
 }
 
-/** Names of the hosts. */
-export type HostName = 'site1' | 'site2' | 'arbitrator';
 /** Names of the hosts that hold tickets. */
 export type SiteName = Exclude<HostName, 'arbitrator'>;
 
-export const hostNames: readonly HostName[] = ['site1', 'site2', 'arbitrator'];
 export const siteNames: readonly SiteName[] = ['site1', 'site2'];
 
 /** timeout × (retries + 1) must stay below half of expire: 4 s < 5 s. */
@@ -43,18 +49,12 @@ export const timings: RingTimings = { expireSeconds: 10, timeoutSeconds: 1, retr
 export const expireMs = timings.expireSeconds * 1000;
 export const timeoutMs = timings.timeoutSeconds * 1000;
 
-const addresses: Readonly<Record<HostName, string>> = {
-  site1: '10.77.0.1',
-  site2: '10.77.0.2',
-  arbitrator: '10.77.0.3',
-};
-
 /** Site that does not have the given name. */
 export const otherSite = (site: SiteName): SiteName => (site === 'site1' ? 'site2' : 'site1');
 
-/** Id of a member as it stands in the cluster's `owner`: CRC-32 of the binary address without its highest bit. */
+/** Id of a member as it appears in the cluster's `owner`: CRC-32 of the binary address without its highest bit. */
 export const memberIdOf = (host: HostName): string =>
-  String(crc32(Uint8Array.from(addresses[host].split('.').map(Number))) & 0x7fffffff);
+  String(crc32(Uint8Array.from(addressOf[host].split('.').map(Number))) & 0x7fffffff);
 
 /** A ticket that lives for the whole scenario at a site, moves when the site is cut off, and is revoked at the end. */
 export const longLived = (site: SiteName): string => `long-lived-${site}`;
@@ -100,35 +100,12 @@ const ticketsOf = (mix: Mix): readonly string[] => [
   neverGranted,
 ];
 
-const startMemberOf = (mix: Mix, lab: Lab, name: HostName): Promise<Member> =>
-  startMember({
-    kind: mix[name],
-    host: lab.host(name),
-    configuration: '/etc/booth/booth.conf',
-    role: name === 'arbitrator' ? 'arbitrator' : 'site',
-  });
-
-const writeConfigurations = async (
-  mix: Mix,
-  lab: Lab,
-  tickets: readonly string[],
-): Promise<void> => {
-  const text = printRing({
-    sites: siteNames.map((site) => addresses[site]),
-    arbitrators: [addresses.arbitrator],
-    tickets,
-    timings,
-    authfile: mix.key === 'none' ? null : '/etc/booth/booth.key',
-  });
+const keyOf = (kind: KeyKind): string | Uint8Array | null => {
+  if (kind === 'none') return null;
   // A key that begins with NUL switches C booth's authentication off, so the first byte is fixed.
-  const keyText = ` ${randomBytes(24).toString('base64')}\n`;
-  const keyBytes = Uint8Array.from([0x8f, ...randomBytes(62), 0x0a]);
-  for (const host of lab.hosts) {
-    await host.writeConfiguration('booth.conf', text);
-    if (mix.key !== 'none') {
-      await host.writeConfiguration('booth.key', mix.key === 'text' ? keyText : keyBytes, 0o600);
-    }
-  }
+  return kind === 'text'
+    ? ` ${randomBytes(24).toString('base64')}\n`
+    : Uint8Array.from([0x8f, ...randomBytes(62), 0x0a]);
 };
 
 const indent = (text: string): string => text.replaceAll(/^/gm, '    ');
@@ -136,19 +113,15 @@ const indent = (text: string): string => text.replaceAll(/^/gm, '    ');
 const makeRing = (
   mix: Mix,
   lab: Lab,
-  members: Map<HostName, Member>,
+  members: Record<HostName, Member>,
   tickets: readonly string[],
 ): MixedRing => {
   const host = (name: HostName): LabHost => lab.host(name);
-  const member = (name: HostName): Member => {
-    const found = members.get(name);
-    if (found === undefined) throw new Error(`no member at ${name}`);
-    return found;
-  };
+  const member = (name: HostName): Member => members[name];
   const run: MixedRing['run'] = (client, at, command) =>
     runClient(client, host(at), command, { timeoutMs: clientLimitMs });
   const list = async (at: HostName): Promise<readonly ListedTicket[]> => {
-    const outcome = await run('c', at, ['booth', 'list', '-s', addresses[at]]);
+    const outcome = await run('c', at, ['booth', 'list', '-s', addressOf[at]]);
     if (outcome.code !== 0) throw new Error(`booth list at ${at}: ${outcome.stderr}`);
     return readList(outcome.stdout);
   };
@@ -158,14 +131,13 @@ const makeRing = (
     mix,
     lab,
     tickets,
-    address: (name) => addresses[name],
+    address: (name) => addressOf[name],
     member,
     host,
     crashAndRestart: async (name) => {
       await member(name).process.kill();
-      const restarted = await startMemberOf(mix, lab, name);
-      members.set(name, restarted);
-      return restarted;
+      members[name] = await startMember(memberPlan(lab, name, mix[name]));
+      return members[name];
     },
     run,
     list,
@@ -189,17 +161,11 @@ const makeRing = (
 
 /** Makes the hosts, writes the configuration, starts the three daemons. */
 export const startRing = async (mix: Mix): Promise<MixedRing> => {
-  const lab = await createLab({
-    hosts: hostNames.map((name) => ({ name, address: addresses[name] })),
-  });
+  const lab = await createLab({ hosts: standardHosts });
   try {
     const tickets = ticketsOf(mix);
-    await writeConfigurations(mix, lab, tickets);
-    const started = hostNames.map(async (name): Promise<[HostName, Member]> => [
-      name,
-      await startMemberOf(mix, lab, name),
-    ]);
-    return makeRing(mix, lab, new Map(await Promise.all(started)), tickets);
+    await configureRing(lab, { tickets, timings }, keyOf(mix.key));
+    return makeRing(mix, lab, await startMembers(lab, (name) => mix[name]), tickets);
   } catch (error) {
     await lab.dispose();
     throw error;

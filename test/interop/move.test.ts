@@ -2,11 +2,11 @@
 import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { stateDirectoryOf, waitUntilServing, waitUntilVoting } from '../lab/members.ts';
+import { hostNames } from '../lab/standard-ring.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { runCommand } from '../support/run-command.ts';
 import {
   expireMs,
-  hostNames,
   longLived,
   startRing,
   waitForGranted,

@@ -1,14 +1,9 @@
 // A new key for a ring in which one member is Debian's boothd, which reads its key at the start and knows no other.
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { HostName } from '../lab/standard-ring.ts';
 import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import {
-  longLived,
-  startRing,
-  waitForLeader,
-  type HostName,
-  type MixedRing,
-} from './mixed-ring.ts';
+import { longLived, startRing, waitForLeader, type MixedRing } from './mixed-ring.ts';
 
 const LONG = { timeoutMs: 90_000 };
 

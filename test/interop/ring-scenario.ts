@@ -10,11 +10,11 @@ import {
   ticketOf,
 } from '../lab/cluster-shim.ts';
 import { readList, waitUntilServing, waitUntilVoting, type ProgramKind } from '../lab/members.ts';
+import { hostNames } from '../lab/standard-ring.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import {
   expireMs,
   grantedBy,
-  hostNames,
   longLived,
   memberIdOf,
   neverGranted,

@@ -1,7 +1,7 @@
 // Runs members of a ring and their clients, either Debian's booth or geobooth.
 import { join } from 'node:path';
-import type { BackgroundProcess } from '../support/background-process.ts';
 import { distDirectory } from '../support/machine.ts';
+import { type Daemon, startDaemon, untilServing } from '../support/ring-daemon.ts';
 import type { CommandOptions, CommandOutcome } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import type { LabHost } from './ring-lab.ts';
@@ -16,7 +16,7 @@ export type ClientProgram = 'booth' | 'geostore';
 export interface Member {
   readonly kind: ProgramKind;
   readonly host: LabHost;
-  readonly process: BackgroundProcess;
+  readonly process: Daemon;
   /** All it logged so far. */
   log(): string;
 }
@@ -56,8 +56,8 @@ export const daemonLine = ({
 /** Starts a daemon in the foreground of its host; does not wait until it serves. */
 export const startMember = async (plan: MemberPlan): Promise<Member> => {
   const { kind, host } = plan;
-  const [program, ...args] = daemonLine(plan);
-  const process = await host.spawn(program, args);
+  const name = `the member at ${host.name}`;
+  const process = await startDaemon({ name, host, command: daemonLine(plan) });
   return { kind, host, process, log: () => process.output() };
 };
 
@@ -70,24 +70,12 @@ export const runClient = (
 ): Promise<CommandOutcome> => host.exec(programPath(kind, program), args, options);
 
 /** Waits until the member answers `booth list` of its own kind; fails at once, with its log, when it has ended. */
-export const waitUntilServing = async (member: Member): Promise<void> => {
-  const { host, kind, process } = member;
-  await waitUntil(
-    `the member at ${host.name} to answer booth list`,
-    async () => {
-      const end = process.end();
-      if (end !== undefined) return { end };
-      const { code } = await runClient(kind, host, ['booth', 'list', '-s', host.address]);
-      return code === 0 ? { end } : null;
-    },
+export const waitUntilServing = ({ host, kind, process }: Member): Promise<void> =>
+  untilServing(
+    process,
+    async () => (await runClient(kind, host, ['booth', 'list', '-s', host.address])).code === 0,
     { timeoutMs: 20_000, everyMs: 250 },
-  ).then(({ end }) => {
-    if (end === undefined) return;
-    throw new Error(
-      `the member at ${host.name} ended (${String(end.code ?? end.signal)}):\n${member.log().slice(-2000)}`,
-    );
-  });
-};
+  );
 
 /**
  * Waits until the member votes on all its tickets. Daemons of booth do so at once. A geobooth member that starts
@@ -98,8 +86,11 @@ export const waitUntilVoting = async (
   { ticketCount, expireMs }: { readonly ticketCount: number; readonly expireMs: number },
 ): Promise<void> => {
   if (member.kind === 'c') return;
-  const everyTicket = new RegExp(`(?:abstention-ended[^]*){${String(ticketCount)}}`);
-  await member.process.waitForOutput(everyTicket, { timeoutMs: expireMs * 1.01 + 10_000 });
+  await waitUntil(
+    `${member.process.name} to vote`,
+    () => member.log().split('abstention-ended').length > ticketCount,
+    { timeoutMs: expireMs * 1.01 + 10_000, everyMs: 100 },
+  );
 };
 
 /** A line of `booth list`. `leader` is an address, `none` (revoked) or `NONE` (unknown). */

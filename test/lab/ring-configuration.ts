@@ -1,4 +1,5 @@
 // booth.conf of a test ring, as an administrator would write it.
+import { printConfiguration } from '../support/ring-daemon.ts';
 
 /** Timings of all tickets of a ring, in whole seconds (a fraction would change the unit on the wire). */
 export interface RingTimings {
@@ -21,19 +22,22 @@ export interface RingPlan {
 
 /** Text of the configuration. */
 export const printRing = ({ sites, arbitrators, tickets, timings, authfile }: RingPlan): string =>
-  [
-    'transport = UDP',
-    'port = 9929',
-    ...(authfile === null ? [] : [`authfile = ${authfile}`]),
-    ...arbitrators.map((address) => `arbitrator = ${address}`),
-    ...sites.map((address) => `site = ${address}`),
-    'ticket = "__defaults__"',
-    `  expire = ${String(timings.expireSeconds)}`,
-    ...(timings.renewalSeconds === undefined
-      ? []
-      : [`  renewal-freq = ${String(timings.renewalSeconds)}`]),
-    `  timeout = ${String(timings.timeoutSeconds)}`,
-    `  retries = ${String(timings.retries)}`,
-    ...tickets.map((ticket) => `ticket = "${ticket}"`),
-    '',
-  ].join('\n');
+  'transport = UDP\n' +
+  printConfiguration({
+    port: 9929,
+    authfile,
+    members: [
+      ...arbitrators.map((address) => ['arbitrator', address] as const),
+      ...sites.map((address) => ['site', address] as const),
+    ],
+    tickets: [
+      'ticket = "__defaults__"',
+      `  expire = ${String(timings.expireSeconds)}`,
+      ...(timings.renewalSeconds === undefined
+        ? []
+        : [`  renewal-freq = ${String(timings.renewalSeconds)}`]),
+      `  timeout = ${String(timings.timeoutSeconds)}`,
+      `  retries = ${String(timings.retries)}`,
+      ...tickets.map((ticket) => `ticket = "${ticket}"`),
+    ],
+  });

@@ -19,16 +19,11 @@ const ticketLines = (name: string): string =>
 
 describeWith(['linux', 'geobooth-build'], 'one configuration at all members', () => {
   let ring: Ring;
-  const members = new Map<number, MemberProcess>();
   /** What every file has before its tickets. */
   let head = '';
   let first = '';
 
-  const member = (index: number): MemberProcess => {
-    const found = members.get(index);
-    if (found === undefined) throw new Error('there is no such member');
-    return found;
-  };
+  const member = (index: number): MemberProcess => ring.member(index);
   const folderOf = (index: number): string => join(ring.folder, `host-${String(index)}`);
   const configOf = (index: number): string => join(folderOf(index), 'ring.conf');
   const keyOf = (index: number): string => join(folderOf(index), 'ring.key');
@@ -36,7 +31,7 @@ describeWith(['linux', 'geobooth-build'], 'one configuration at all members', ()
   const start = async (index: number): Promise<void> => {
     const inFolder = ['/bin/sh', '-c', 'cd "$0" && exec "$@"', folderOf(index)];
     const command = [...inFolder, join(distDirectory, 'boothd')];
-    members.set(index, await ring.start(index, { arguments: ['-c', configOf(index)], command }));
+    await ring.start(index, { arguments: ['-c', configOf(index)], command });
   };
   const geo = (words: readonly string[], input = ''): Promise<CommandOutcome> =>
     runCommand(join(distDirectory, 'geo'), words, { ...LONG, input, cwd: folderOf(1) });

@@ -16,16 +16,11 @@ const NETWORK = '127.0.190';
 
 describeWith(['linux', 'geobooth-build'], 'the HTTP interface', () => {
   let ring: Ring;
-  let members: readonly MemberProcess[];
   let knownHosts: string;
   /** Everything secret that the tests have seen. */
   const secrets: string[] = [];
 
-  const member = (index: number): MemberProcess => {
-    const found = members[index - 1];
-    if (found === undefined) throw new Error('there is no such member');
-    return found;
-  };
+  const member = (index: number): MemberProcess => ring.member(index);
   const https = (index: number): Place => ({ host: ring.addressOf(index), port: API_PORT });
   const ask = (index: number, question: Question) => askHttp(https(index), question);
   const local = (index: number, question: Question) =>
@@ -53,7 +48,7 @@ describeWith(['linux', 'geobooth-build'], 'the HTTP interface', () => {
       key: 'a shared secret of the ring',
       ticket: ['expire = 10', 'timeout = 1', 'retries = 3'],
     });
-    members = await ring.startAll();
+    await ring.startAll();
     knownHosts = join(ring.folder, 'known-hosts.json');
   }, 60_000);
   afterAll(() => ring.close());
@@ -183,7 +178,7 @@ describeWith(['linux', 'geobooth-build'], 'the HTTP interface', () => {
     const { location = '' } = begun.headers;
     const look = () => ask(1, { path: location, token });
     expect((await look()).body).toMatchObject({ state: 'under-way' });
-    members = [member(1), await ring.start(2), member(3)];
+    await ring.start(2);
     await waitUntil(
       'the grant to end',
       async () => JSON.stringify((await look()).body).includes('"outcome":"succeeded"'),
@@ -333,7 +328,7 @@ describeWith(['linux', 'geobooth-build'], 'the HTTP interface', () => {
     expect(alone).toMatchObject({ code: 1 });
     expect(alone.stderr).toContain('nothing was sent: no daemon answers on another member');
     expect(alone.stderr).not.toContain('--skip-offline');
-    members = [member(1), ...(await Promise.all([ring.start(2), ring.start(3)]))];
+    await Promise.all([ring.start(2), ring.start(3)]);
 
     await geo(['host', 'deauth', ring.addressOf(3), ...known]);
     const some = await sync();
@@ -373,7 +368,7 @@ describeWith(['linux', 'geobooth-build'], 'the HTTP interface', () => {
     expect(await config()).toMatchObject({ code: 0 });
     await member(2).stop();
     rmSync(join(member(2).stateDir, 'api-identity.pem'));
-    members = [member(1), await ring.start(2), member(3)];
+    await ring.start(2);
     const refused = await config();
     expect(refused).toMatchObject({ code: 1, stdout: '' });
     expect(refused.stderr).toContain('a different certificate than the trusted one');
@@ -411,7 +406,6 @@ describeWith(['linux', 'geobooth-build'], 'the HTTP interface', () => {
     await member(3).stop();
     writeFileSync(join(stateDir, 'api-tokens.json'), '{');
     const again = await ring.start(3);
-    members = [member(1), member(2), again];
     expect((await again.waitForEvent('api-tokens')).message).toContain('HTTPS is off');
     expect(await local(3, { path: '/ring' })).toMatchObject({ status: 200 });
     await expect(ask(3, { path: '/livez' })).rejects.toThrow('ECONNREFUSED');
@@ -420,6 +414,7 @@ describeWith(['linux', 'geobooth-build'], 'the HTTP interface', () => {
 
   test('no secret is in any log, nor anywhere but where it belongs', () => {
     expect(secrets.length).toBeGreaterThan(10);
+    const members = [1, 2, 3].map(member);
     const logs = members.map((one) => one.output()).join('\n');
     expect(logs).toContain('token-made');
     for (const secret of [...secrets, 'a shared secret of the ring'])

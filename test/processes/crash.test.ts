@@ -8,8 +8,9 @@ import { afterEach, expect, test } from 'vitest';
 import { seededRandom } from '../../core/base/random.ts';
 import { bootClock } from '../../core/host/boot-clock.ts';
 import { describeWith } from '../support/requirements.ts';
+import type { LogLine } from '../support/ring-daemon.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { makeRing, type LogLine, type MemberProcess, type Ring } from './member-process.ts';
+import { makeRing, type MemberProcess, type Ring } from './member-process.ts';
 import { ask, finalResult, grantOf, leaderAt, revokeOf, waitForLeader } from './raw-client.ts';
 
 const SEED = 4711;

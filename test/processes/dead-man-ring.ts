@@ -3,7 +3,7 @@
  * ledger agents. What becomes of the group at either site is in their ledgers, by the clock that
  * both share, and is judged by these alone.
  */
-import { chmodSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
@@ -12,17 +12,10 @@ import { guardsServing } from '../../site/guard/process.ts';
 import { signalProcess } from '../support/process-tree.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { readLedger, type LedgerLine, type SiteEvidence } from './chaos/evidence.ts';
-import { printCib } from './chaos/site-cib.ts';
+import { installLedgerSite } from './chaos/site-cib.ts';
 import { runsOf } from './chaos/tenure.ts';
 import { printTimeline } from './chaos/timeline.ts';
-import {
-  hasMemory,
-  makeRing,
-  stateDirOf,
-  TICKET,
-  type MemberProcess,
-  type Ring,
-} from './member-process.ts';
+import { hasMemory, makeRing, TICKET, type MemberProcess, type Ring } from './member-process.ts';
 import { ask, finalResult, grantOf } from './raw-client.ts';
 
 export type SiteNumber = 1 | 2;
@@ -120,9 +113,7 @@ function makeDeadManRing(
     daemons.push({ name: memberName(member), member: started });
     return started;
   };
-  const daemonOf = (member: number): MemberProcess =>
-    daemons.findLast(({ name }) => name === memberName(member))?.member ??
-    expect.unreachable(`${memberName(member)} was started`);
+  const daemonOf = ring.member;
   const holder = (): MemberProcess => daemonOf(1);
   const ledger = (site: SiteNumber): readonly LedgerLine[] => readLedger(ledgerText(ring, site));
   const until = (site: SiteNumber, action: LedgerLine['action']) =>
@@ -134,7 +125,7 @@ function makeDeadManRing(
       },
       WAIT,
     );
-  const guards = (site: SiteNumber): readonly number[] => guardsServing(stateDir(ring, site));
+  const guards = (site: SiteNumber): readonly number[] => guardsServing(ring.stateDirOf(site));
   const guard = (): number => guards(1)[0] ?? expect.unreachable('site 1 has a guard');
   const evidence = (site: SiteNumber): SiteEvidence => ({
     site: siteName(site),
@@ -224,8 +215,6 @@ function leaseUntil(member: MemberProcess): number {
 
 const siteName = (site: number): string => `site ${String(site)}`;
 const memberName = (member: number): string => (member <= 2 ? siteName(member) : 'arbitrator');
-const stateDir = (ring: Ring, site: number): string =>
-  stateDirOf({ folder: ring.folder, address: ring.addressOf(site) });
 const siteFolder = (ring: Ring, site: number): string => join(ring.folder, `site-${String(site)}`);
 const ledgerPath = (ring: Ring, site: number): string => join(siteFolder(ring, site), 'ledger');
 
@@ -247,23 +236,11 @@ function siteOptions(
   { command, stopMs = 0, lossPolicy = 'stop' }: DeadManPlan,
 ) {
   const folder = siteFolder(ring, site);
-  const agents = join(folder, 'ocf', 'resource.d', 'test');
-  const place = { folder: ring.folder, stateDir: stateDir(ring, site), cib: join(folder, 'cib') };
-  if (mkdirSync(agents, { recursive: true }) !== undefined) {
-    copyFileSync(join(import.meta.dirname, 'chaos', 'ledger-agent'), join(agents, 'ledger'));
-    chmodSync(join(agents, 'ledger'), 0o755);
-    const cib = printCib({
-      node: hostname(),
-      ticket: TICKET,
-      resources,
-      folder,
-      ledger: ledgerPath(ring, site),
-      stopMs,
-      lossPolicy,
-    });
-    writeFileSync(place.cib, cib);
-    mkdirSync(place.stateDir, { mode: 0o700 });
-    writeFileSync(join(place.stateDir, 'cib.xml'), cib, { mode: 0o600 });
+  const place = { folder: ring.folder, stateDir: ring.stateDirOf(site), cib: join(folder, 'cib') };
+  if (!existsSync(folder)) {
+    const group = { ticket: TICKET, resources, folder, ledger: ledgerPath(ring, site) };
+    installLedgerSite({ ...group, node: hostname(), stopMs, lossPolicy }, place.stateDir);
+    copyFileSync(join(place.stateDir, 'cib.xml'), place.cib);
   }
   return {
     env: { OCF_ROOT: join(folder, 'ocf'), HA_RSCTMP: join(folder, 'runtime') },

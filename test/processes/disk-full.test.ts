@@ -8,18 +8,11 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startProcess, type BackgroundProcess } from '../support/background-process.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
+import { readLog } from '../support/ring-daemon.ts';
 import { runCommand } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { askHttp, localPlace } from './http-client.ts';
-import {
-  hasMemory,
-  lockPathOf,
-  makeRing,
-  readLog,
-  TICKET,
-  type MemberProcess,
-  type Ring,
-} from './member-process.ts';
+import { hasMemory, makeRing, TICKET, type MemberProcess, type Ring } from './member-process.ts';
 import { ask, finalResult, grantOf, leaderAt, revokeOf, waitForLeader } from './raw-client.ts';
 
 /** Mounts a disk of 256 KiB on the first argument, then becomes the program that follows. */
@@ -63,7 +56,7 @@ describeWith(['linux', 'root', 'namespaces', 'geobooth-build'], 'with a full dis
       ...[join(distDirectory, 'boothd'), ...daemon],
     ]);
     others = await Promise.all([ring.start(1), ring.start(3)]);
-    const lock = lockPathOf({ folder: ring.folder, address: ring.addressOf(2) });
+    const lock = ring.lockPathOf(2);
     await waitUntil('the member on the small disk to run', () =>
       readFileSync(lock, 'utf8').includes('booth_state=started'),
     );

@@ -3,10 +3,10 @@ import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Diagnosis } from '../../core/cli/geo/doctor/diagnosis.ts';
-import { describeWith, distDirectory } from '../support/requirements.ts';
+import { describeWith } from '../support/requirements.ts';
 import { runCommand } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { makeRing, stateDirOf, type MemberProcess, type Ring } from './member-process.ts';
+import { makeRing, type MemberProcess, type Ring } from './member-process.ts';
 
 const KEY = 'a shared secret of the ring';
 const PASSWORD = 'hunter2 & "more"';
@@ -26,13 +26,8 @@ describeWith(['linux', 'geobooth-build'], 'geo doctor and geo report', () => {
   }, 120_000);
   afterAll(() => ring.close());
 
-  const stateDir = () => stateDirOf({ folder: ring.folder, address: ring.addressOf(1) });
-  const geo = (...words: readonly string[]) =>
-    runCommand(
-      join(distDirectory, 'geo'),
-      [...words, '-c', ring.config, '--state-dir', stateDir()],
-      { timeoutMs: 60_000 },
-    );
+  const stateDir = () => ring.stateDirOf(1);
+  const geo = (...words: readonly string[]) => ring.geo(1, ...words);
   const self = () => ['--self', ring.addressOf(1)];
   const examine = async () => {
     const { code, stdout } = await geo('doctor', ...self(), '--output-format', 'json');

@@ -1,14 +1,12 @@
 /** What `geo` says of a real ring with embedded clusters while one thing after another goes wrong. */
 import { appendFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Explanation } from '../../core/ring/view/explanation.ts';
 import type { Trouble } from '../../core/ring/view/named-state.ts';
-import { describeWith, distDirectory } from '../support/requirements.ts';
-import { runCommand } from '../support/run-command.ts';
+import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { startDeadManRing, type DeadManRing } from './dead-man-ring.ts';
-import { stateDirOf, TICKET } from './member-process.ts';
+import { TICKET } from './member-process.ts';
 
 const WAIT = { timeoutMs: 60_000, everyMs: 500 };
 
@@ -26,15 +24,7 @@ describeWith(['linux', 'geobooth-build'], 'geo booth ticket explain', () => {
   }, 120_000);
   afterAll(() => dead.close());
 
-  const geo = (index: number, ...words: readonly string[]) => {
-    const { ring } = dead;
-    const stateDir = stateDirOf({ folder: ring.folder, address: ring.addressOf(index) });
-    return runCommand(
-      join(distDirectory, 'geo'),
-      [...words, '-c', ring.config, '--state-dir', stateDir],
-      { timeoutMs: 60_000 },
-    );
-  };
+  const geo = (member: number, ...words: readonly string[]) => dead.ring.geo(member, ...words);
   const explain = async (index: number): Promise<Explanation> => {
     const words = ['booth', 'ticket', 'explain', TICKET, '--output-format', 'json'];
     const { code, stdout, stderr } = await geo(index, ...words);

@@ -11,7 +11,7 @@ import type { RingMessage } from '../../core/ring/wire/message.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { idOfAddress, stateDirOf, TICKET, type Ring } from './member-process.ts';
+import { idOfAddress, TICKET, type Ring } from './member-process.ts';
 import { openPeer, sentNow, type RawPeer } from './raw-client.ts';
 
 interface Question {
@@ -126,7 +126,7 @@ export const blankJournal = (tickets: readonly string[] = [TICKET]): Buffer =>
 /** Gives members that memory before their first start. */
 export function giveMemory(ring: Ring, members: readonly number[]): void {
   for (const member of members) {
-    const stateDir = stateDirOf({ folder: ring.folder, address: ring.addressOf(member) });
+    const stateDir = ring.stateDirOf(member);
     mkdirSync(stateDir, { mode: 0o700 });
     writeFileSync(join(stateDir, 'journal'), blankJournal());
   }

@@ -17,9 +17,10 @@ import { startProcess, type BackgroundProcess } from '../support/background-proc
 import { commandLineOf, daemonFor, isRunning } from '../support/daemon-process.ts';
 import { parentOf, signalProcess } from '../support/process-tree.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
+import { readLog } from '../support/ring-daemon.ts';
 import { runCommand } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { makeRing, readLog, type Ring } from './member-process.ts';
+import { makeRing, type Ring } from './member-process.ts';
 
 const boothd = join(distDirectory, 'boothd');
 const WAIT = { timeoutMs: 20_000, everyMs: 10 };

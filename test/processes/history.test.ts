@@ -21,12 +21,7 @@ interface Event {
 
 describeWith(['linux', 'geobooth-build'], 'the history of a ring', () => {
   let ring: Ring;
-  let members: MemberProcess[];
-  const member = (index: number): MemberProcess => {
-    const found = members[index - 1];
-    if (found === undefined) throw new Error('there is no such member');
-    return found;
-  };
+  const member = (index: number): MemberProcess => ring.member(index);
   const geo = (...words: readonly string[]): Promise<CommandOutcome> =>
     runCommand(join(distDirectory, 'geo'), words, { timeoutMs: 60_000 });
   const history = (index: number, ...words: readonly string[]) =>
@@ -85,7 +80,7 @@ describeWith(['linux', 'geobooth-build'], 'the history of a ring', () => {
       // A restarted site stands for election after `timeout`, and must have heard the arbitrator by then.
       ticket: ['expire = 20', 'renewal-freq = 9', 'timeout = 2', 'retries = 3'],
     });
-    members = [...(await ring.startAll())];
+    await ring.startAll();
   }, 60_000);
   afterAll(() => ring.close());
 
@@ -103,7 +98,7 @@ describeWith(['linux', 'geobooth-build'], 'the history of a ring', () => {
     // While the new holder is silent, only the arbitrator can say who has the ticket, and it does not say the term.
     member(2).signal('SIGSTOP');
     try {
-      members[0] = await ring.start(1);
+      await ring.start(1);
       await recorded('grant', 2, [1]);
     } finally {
       member(2).signal('SIGCONT');
@@ -155,7 +150,7 @@ describeWith(['linux', 'geobooth-build'], 'the history of a ring', () => {
     const broken = await history(3);
     expect(broken.code).toBe(1);
     expect(broken.stderr).toMatch(/history:\d+: the history is damaged after event \d+/);
-    members[2] = await ring.start(3);
+    await ring.start(3);
     await member(3).waitForEvent('history-broken');
     expect((await change('grant', 1)).code).toBe(0);
     await recorded('grant', 1, [3]);
@@ -170,7 +165,7 @@ describeWith(['linux', 'geobooth-build'], 'the history of a ring', () => {
     const before = await eventsAt(2);
     await member(2).kill();
     appendFileSync(path, readFileSync(path, 'utf8').slice(-100, -30));
-    members[1] = await ring.start(2);
+    await ring.start(2);
     await member(2).waitForEvent('history-torn');
     expect((await change('revoke', 1)).code).toBe(0);
     await recorded('revoke', 1, [2]);

@@ -10,7 +10,7 @@ import { runCommand } from '../support/run-command.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { giveMemory } from './forged-peer.ts';
-import { makeRing, stateDirOf, type MemberProcess, type Ring } from './member-process.ts';
+import { makeRing, type MemberProcess, type Ring } from './member-process.ts';
 import { ask, finalResult, grantOf, leaderAt } from './raw-client.ts';
 
 const network = '127.0.42';
@@ -41,7 +41,7 @@ describeWith(['linux', 'geobooth-build'], 'a member that starts', () => {
   /** A member of its own for each test, so that they do not see each other's files. */
   const startOn = async (journal: string | Buffer): Promise<MemberProcess> => {
     next += 1;
-    const stateDir = stateDirOf({ folder: ring.folder, address: ring.addressOf(next) });
+    const stateDir = ring.stateDirOf(next);
     mkdirSync(stateDir, { mode: 0o700 });
     writeFileSync(join(stateDir, 'journal'), journal);
     return ring.start(next);
@@ -115,7 +115,7 @@ describeWith(['linux', 'geobooth-build'], 'a ring that needs the vote of a damag
   test('has it again when the longest promise it may have forgotten is over', async () => {
     // Site 2 is never there, so that nobody can prove to the arbitrator that it promised nothing.
     giveMemory(ring, [1]);
-    const stateDir = stateDirOf({ folder: ring.folder, address: ring.addressOf(3) });
+    const stateDir = ring.stateDirOf(3);
     mkdirSync(stateDir, { mode: 0o700 });
     writeFileSync(join(stateDir, 'journal'), `${header(1)}${frame(2, '[]')}`);
     const startedMs = Date.now();

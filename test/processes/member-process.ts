@@ -3,32 +3,29 @@
  * state directory and a lock file of its own. Everything started here is ended by `close`.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { createSocket } from 'node:dgram';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { assert } from '../../core/base/assert.ts';
 import { parseAddress, memberIdOfAddress, type MemberId } from '../../core/base/address.ts';
 import { readJournal } from '../../core/daemon/journal/journal-format.ts';
 import { loadKey, type AuthKey } from '../../core/ring/wire/authentication.ts';
-import { startProcess, type BackgroundProcess } from '../support/background-process.ts';
-import { daemonFor } from '../support/daemon-process.ts';
+import { freePort } from '../support/free-port.ts';
 import { distDirectory } from '../support/requirements.ts';
+import {
+  type Daemon,
+  daemonArguments,
+  type LogLine,
+  printConfiguration,
+  startDaemon,
+  untilServing,
+  writeKey,
+} from '../support/ring-daemon.ts';
+import { runCommand, type CommandOutcome } from '../support/run-command.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
-import { waitUntil, type WaitOptions } from '../support/wait-until.ts';
 
-/** One line of a daemon's log. */
-export type LogLine = Readonly<Record<string, unknown>> & {
-  readonly event?: string;
-  readonly message?: string;
-};
-
-export interface MemberProcess extends BackgroundProcess {
+export interface MemberProcess extends Daemon {
   readonly address: string;
   readonly stateDir: string;
   readonly lockPath: string;
-  /** Every whole line so far; what is no JSON is a line with only `text`. */
-  log(): readonly LogLine[];
-  waitForEvent(event: string, options?: WaitOptions): Promise<LogLine>;
   /** The newest journal record of the ticket. */
   record(ticket?: string): Readonly<Record<string, unknown>>;
 }
@@ -61,6 +58,12 @@ export interface Ring {
   readonly addresses: readonly string[];
   addressOf(member: number): string;
   idOf(member: number): MemberId;
+  stateDirOf(member: number): string;
+  lockPathOf(member: number): string;
+  /** The daemon that `start` has started last for the member. */
+  member(member: number): MemberProcess;
+  /** Runs `geo` with the ring's configuration and the member's state directory. */
+  geo(member: number, ...words: readonly string[]): Promise<CommandOutcome>;
   /** The command line of a daemon, for members started in another way. */
   argumentsOf(member: number): readonly string[];
   /** Starts member 1, 2, 3 …, and waits until its lock file says that it runs. */
@@ -73,24 +76,6 @@ export interface Ring {
 
 export const TICKET = 't';
 
-/** A port that is free for UDP and TCP on this address. */
-export async function freePort(address: string): Promise<number> {
-  const udp = createSocket('udp4');
-  await new Promise<void>((resolve, reject) => {
-    udp.once('error', reject);
-    udp.bind(0, address, resolve);
-  });
-  const { port } = udp.address();
-  const tcp = createServer();
-  await new Promise<void>((resolve, reject) => {
-    tcp.once('error', reject);
-    tcp.listen(port, address, resolve);
-  });
-  await new Promise<void>((resolve) => udp.close(resolve));
-  await new Promise((resolve) => tcp.close(resolve));
-  return port;
-}
-
 export const idOfAddress = (text: string): MemberId => {
   const address = parseAddress(text);
   assert(address !== null, `${text} is an address`);
@@ -101,32 +86,38 @@ export const idOfAddress = (text: string): MemberId => {
 export async function makeRing(options: RingOptions): Promise<Ring> {
   const { network, sites = 2, arbitrators = 1 } = options;
   const folder = await makeTemporaryDirectory(options.name);
-  const port = await freePort(`${network}.1`);
   const addresses = Array.from(
     { length: sites + arbitrators },
     (_, index) => `${network}.${String(index + 1)}`,
   );
+  const port = await freePort(addresses);
   const config = join(folder.path, 'ring.conf');
-  const lines = [
-    `port = ${String(port)}`,
-    ...(options.key === null ? [] : [`authfile = ${writeKey(folder.path, options.key)}`]),
-    ...addresses.map((address, index) => `${index < sites ? 'site' : 'arbitrator'} = ${address}`),
-    `ticket = "${TICKET}"`,
-    ...(options.ticket ?? ['expire = 6', 'timeout = 1', 'retries = 3']),
-  ];
-  writeFileSync(config, `${lines.join('\n')}\n`);
-  const running = new Set<MemberProcess>();
+  const text = printConfiguration({
+    port,
+    authfile: options.key === null ? null : writeKey(join(folder.path, 'authkey'), options.key),
+    members: addresses.map((address, index) => [index < sites ? 'site' : 'arbitrator', address]),
+    tickets: [
+      `ticket = "${TICKET}"`,
+      ...(options.ticket ?? ['expire = 6', 'timeout = 1', 'retries = 3']),
+    ],
+  });
+  writeFileSync(config, text);
+  const daemons: MemberProcess[] = [];
   const addressOf = (member: number): string => {
     const address = addresses[member - 1];
     assert(address !== undefined, `member ${String(member)} is configured`);
     return address;
   };
-  const argumentsOf = (member: number) =>
-    daemonArguments({ config, address: addressOf(member), folder: folder.path });
+  const placeOf = (member: number) => placeIn(folder.path, addressOf(member));
+  const argumentsOf = (member: number) => [
+    ...daemonArguments({ ...placeOf(member), config }),
+    '--cluster',
+    'none',
+  ];
   const start = async (member: number, more: StartOptions = {}): Promise<MemberProcess> => {
     const args = [...argumentsOf(member), ...(more.arguments ?? [])];
     const started = await startMember(addressOf(member), folder.path, args, more);
-    running.add(started);
+    daemons.push(started);
     await waitForStart(started);
     return started;
   };
@@ -138,7 +129,18 @@ export async function makeRing(options: RingOptions): Promise<Ring> {
     addresses,
     addressOf,
     idOf: (member) => idOfAddress(addressOf(member)),
+    stateDirOf: (member) => placeOf(member).stateDir,
+    lockPathOf: (member) => placeOf(member).lockPath,
     argumentsOf,
+    member: (member) => {
+      const found = daemons.findLast(({ address }) => address === addressOf(member));
+      assert(found !== undefined, `member ${String(member)} was started`);
+      return found;
+    },
+    geo: (member, ...words) => {
+      const place = ['-c', config, '--state-dir', placeOf(member).stateDir];
+      return runCommand(join(distDirectory, 'geo'), [...words, ...place], { timeoutMs: 60_000 });
+    },
     start,
     startAll: async () => {
       const members = await Promise.all(addresses.map((_, index) => start(index + 1)));
@@ -146,29 +148,17 @@ export async function makeRing(options: RingOptions): Promise<Ring> {
       return members;
     },
     close: async () => {
-      await Promise.all([...running].map((member) => member.kill()));
+      await Promise.all(daemons.map((member) => member.kill()));
       await folder.remove();
     },
   };
 }
 
-interface Place {
-  readonly config: string;
-  readonly address: string;
-  readonly folder: string;
-}
-
-export const stateDirOf = ({ folder, address }: Omit<Place, 'config'>): string =>
-  join(folder, `state-${address}`);
-export const lockPathOf = ({ folder, address }: Omit<Place, 'config'>): string =>
-  join(folder, `lock-${address}.pid`);
-
-/** `boothd daemon` in the foreground, without a cluster. */
-export const daemonArguments = (place: Place): readonly string[] => [
-  ...['daemon', '-S', '-c', place.config, '--self', place.address],
-  ...['--state-dir', stateDirOf(place), '-l', lockPathOf(place)],
-  ...['--cluster', 'none', '--log-format', 'json'],
-];
+const placeIn = (folder: string, address: string) => ({
+  address,
+  stateDir: join(folder, `state-${address}`),
+  lockPath: join(folder, `lock-${address}.pid`),
+});
 
 /** Starts a daemon and does not wait for it to serve. */
 export async function startMember(
@@ -177,52 +167,26 @@ export async function startMember(
   args: readonly string[],
   { env = {}, command = [join(distDirectory, 'boothd')] }: Omit<StartOptions, 'arguments'> = {},
 ): Promise<MemberProcess> {
-  const place = { folder, address };
+  const place = placeIn(folder, address);
   mkdirSync(folder, { recursive: true });
-  const [program = '', ...before] = command;
   const isGuarded = args.lastIndexOf('embedded') > args.lastIndexOf('none');
-  const process = await startProcess(program, [...before, ...args], {
+  const daemon = await startDaemon({
+    name: address,
+    command: [...command, ...args],
     env,
-    // Signals are meant for the daemon itself, not for what stands in for it.
-    ...(isGuarded ? { resolvePid: (pid) => daemonFor(pid, lockPathOf(place)) } : {}),
+    ...(isGuarded ? { guardedLock: place.lockPath } : {}),
   });
-  const log = (): readonly LogLine[] => readLog(process.output());
-  const stateDir = stateDirOf(place);
-  return {
-    ...process,
-    address,
-    stateDir,
-    lockPath: lockPathOf(place),
-    log,
-    waitForEvent: (event, options) =>
-      waitUntil(
-        `${address} to log ${event}`,
-        () => {
-          const found = log().findLast((line) => line.event === event);
-          if (found !== undefined) return found;
-          throw new Error(process.output().slice(-2000));
-        },
-        options,
-      ),
-    record: (ticket = TICKET) => newestRecord(stateDir, ticket),
-  };
+  return { ...daemon, ...place, record: (ticket = TICKET) => newestRecord(place.stateDir, ticket) };
 }
 
-/** Waits until the daemon serves; an earlier end is an error with its words. */
-export const waitForStart = (member: MemberProcess): Promise<true> =>
-  waitUntil(
-    `${member.address} to run`,
-    () => {
-      const end = member.end();
-      if (end !== undefined) throw new Error(`ended: ${member.output()}`);
-      return readFileSync(member.lockPath, 'utf8').includes(
-        `booth_pid=${String(member.pid)} booth_state=started`,
-      );
-    },
-    { timeoutMs: 60_000, everyMs: 20 },
-  );
+/** Waits until the lock file reports that this daemon has started. */
+export function waitForStart(member: MemberProcess): Promise<void> {
+  const mark = `booth_pid=${String(member.pid)} booth_state=started`;
+  const isMarked = (): boolean => readFileSync(member.lockPath, 'utf8').includes(mark);
+  return untilServing(member, isMarked, { timeoutMs: 60_000, everyMs: 20 });
+}
 
-/** Waits until a member without memory has been told by all others that it may vote (R7). */
+/** Waits until a member without memory has heard from all others and may vote (R7). */
 export const hasMemory = (member: MemberProcess): Promise<LogLine> =>
   member.waitForEvent('abstention-ended', { timeoutMs: 20_000, everyMs: 20 });
 
@@ -232,28 +196,6 @@ export function newestRecord(stateDir: string, ticket: string): Readonly<Record<
   const found = entries.findLast((entry) => entry['ticket'] === ticket);
   assert(found !== undefined, `the journal in ${stateDir} knows ${ticket}`);
   return found;
-}
-
-/** The lines of a JSON log. */
-export function readLog(text: string): readonly LogLine[] {
-  const whole = text.slice(0, text.lastIndexOf('\n') + 1);
-  return whole
-    .split('\n')
-    .filter((line) => line !== '')
-    .map((line) => {
-      try {
-        const parsed: LogLine = JSON.parse(line);
-        return parsed;
-      } catch {
-        return { text: line };
-      }
-    });
-}
-
-function writeKey(folder: string, key: string): string {
-  const path = join(folder, 'authkey');
-  writeFileSync(path, key, { mode: 0o600 });
-  return path;
 }
 
 /** A key of these characters. */

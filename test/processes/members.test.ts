@@ -25,12 +25,7 @@ const FIRST = [1, 2, 3] as const;
 
 describeWith(['linux', 'geobooth-build'], 'a ring whose members change', () => {
   let ring: Ring;
-  const members = new Map<number, MemberProcess>();
-  const member = (index: number): MemberProcess => {
-    const found = members.get(index);
-    if (found === undefined) throw new Error('there is no such member');
-    return found;
-  };
+  const member = (index: number): MemberProcess => ring.member(index);
   const folderOf = (index: number): string => join(ring.folder, `host-${String(index)}`);
   const configOf = (index: number): string => join(folderOf(index), 'ring.conf');
   /** The ring with these members; 1 and 2 are sites. */
@@ -53,7 +48,7 @@ describeWith(['linux', 'geobooth-build'], 'a ring whose members change', () => {
   ];
   const start = async (index: number): Promise<void> => {
     const options = { arguments: ['-c', configOf(index)], command: command(index) };
-    members.set(index, await ring.start(index, options));
+    await ring.start(index, options);
   };
   const known = (): readonly string[] => ['--known-hosts', join(ring.folder, 'known-hosts.json')];
   const run = (program: string, words: readonly string[], input = ''): Promise<CommandOutcome> =>

@@ -21,7 +21,7 @@ import {
 } from '../core/ring/wire/vectors.ts';
 import { blankJournal, playMember, type ForgedPeer } from './forged-peer.ts';
 import { essence, newTranslator } from './live-probes.ts';
-import { makeRing, stateDirOf, type MemberProcess, type Ring } from './member-process.ts';
+import { makeRing, type MemberProcess, type Ring } from './member-process.ts';
 import { ask, exchange, finalResult } from './raw-client.ts';
 
 const tickets = ['ticket-web', 'ticket-short', 'ticket-step', 'ticket-attr', 'ticket-man'];
@@ -136,7 +136,7 @@ describeWith(['linux', 'geobooth-build'], `probes on the wire${unlessAbsent}`, (
             [...lines, ...others].join('\n'),
           ),
         );
-        const stateDir = stateDirOf({ folder: ring.folder, address: ring.addressOf(1) });
+        const stateDir = ring.stateDirOf(1);
         mkdirSync(stateDir, { mode: 0o700 });
         writeFileSync(join(stateDir, 'journal'), blankJournal(tickets));
         const played = await playMember({ ...ring, key }, 2);

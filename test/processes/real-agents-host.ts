@@ -4,11 +4,17 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createLab, type LabHost } from '../lab/ring-lab.ts';
 import { apacheConfig } from '../support/apache-config.ts';
-import type { BackgroundProcess } from '../support/background-process.ts';
+import {
+  type LogLine,
+  type Daemon,
+  daemonArguments,
+  isStarted,
+  startDaemon,
+  untilServing,
+} from '../support/ring-daemon.ts';
 import type { CommandOutcome } from '../support/run-command.ts';
 import { distDirectory } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { readLog, type LogLine } from './member-process.ts';
 import { askSurfacesAt, type Surfaces } from './nights/surfaces.ts';
 
 export const ADDRESS = '10.77.0.50';
@@ -52,20 +58,22 @@ export async function makeAgentsHost(content?: (folder: string) => Content): Pro
   const host = lab.host('alpha');
   const place = (name: string): string => join(host.folder, name);
   const files = writeFiles(host.folder, content);
-  let daemon: BackgroundProcess | null = null;
-  const startDaemon = async (): Promise<void> => {
-    const boothd = join(distDirectory, 'boothd');
-    const args = ['daemon', '-S', '-c', files.config, '--log-format', 'json'];
-    const started = await host.spawn(boothd, [...args, '-l', place('lock')]);
-    daemon = started;
-    await waitUntil('the daemon to serve', () => isServing(place('lock')) || ended(started), WAIT);
+  let daemon: Daemon | null = null;
+  const start = async (): Promise<void> => {
+    const lockPath = place('lock');
+    const command = [
+      join(distDirectory, 'boothd'),
+      ...daemonArguments({ config: files.config, lockPath }),
+    ];
+    daemon = await startDaemon({ name: 'the daemon', host, command });
+    await untilServing(daemon, () => isStarted(lockPath), WAIT);
   };
-  const log = (): readonly LogLine[] => readLog(daemon?.output() ?? '');
+  const log = (): readonly LogLine[] => daemon?.log() ?? [];
   return {
     host,
     www: files.www,
     dummyState: files.dummyState,
-    startDaemon,
+    startDaemon: start,
     killDaemon: async () => {
       daemon?.signal('SIGKILL');
       await daemon?.ended;
@@ -117,19 +125,6 @@ export const resourceText = ({ event = '', resource }: LogLine): string =>
   event.startsWith('resource-') && typeof resource === 'string'
     ? `${resource} ${event.slice('resource-'.length)}`
     : '';
-
-function ended(daemon: BackgroundProcess): never | false {
-  if (daemon.end() !== undefined) throw new Error(`the daemon ended: ${daemon.output()}`);
-  return false;
-}
-
-function isServing(lock: string): boolean {
-  try {
-    return readFileSync(lock, 'utf8').includes('booth_state=started');
-  } catch {
-    return false;
-  }
-}
 
 function pidIn(file: string): number | null {
   try {

@@ -22,15 +22,10 @@ const ticketLines = (name: string, expire = EXPIRE_S): string =>
 
 describeWith(['linux', 'geobooth-build'], 'a ring that reloads', () => {
   let ring: Ring;
-  const members = new Map<number, MemberProcess>();
   /** Without tickets. */
   let head = '';
 
-  const member = (index: number): MemberProcess => {
-    const found = members.get(index);
-    if (found === undefined) throw new Error('there is no such member');
-    return found;
-  };
+  const member = (index: number): MemberProcess => ring.member(index);
   const folderOf = (index: number): string => join(ring.folder, `host-${String(index)}`);
   const configOf = (index: number): string => join(folderOf(index), 'ring.conf');
   const write = (index: number, text: string): void => {
@@ -41,7 +36,7 @@ describeWith(['linux', 'geobooth-build'], 'a ring that reloads', () => {
     writeFileSync(join(folderOf(index), 'ring.key'), key, { mode: 0o600 });
   };
   const start = async (index: number): Promise<void> => {
-    members.set(index, await ring.start(index, { arguments: ['-c', configOf(index)] }));
+    await ring.start(index, { arguments: ['-c', configOf(index)] });
   };
   const geo = (index: number, words: readonly string[]): Promise<CommandOutcome> => {
     const { stateDir } = member(index);

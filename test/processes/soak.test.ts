@@ -10,7 +10,7 @@ import { seededRandom } from '../../core/base/random.ts';
 import type { ClientRequest } from '../../core/ring/wire/message.ts';
 import { describeWith } from '../support/requirements.ts';
 import { startDeadManRing, type DeadManRing } from './dead-man-ring.ts';
-import { stateDirOf, TICKET } from './member-process.ts';
+import { TICKET } from './member-process.ts';
 import { growthOf, medianOf, sizeOf, type ProcessSize } from './process-size.ts';
 import {
   answersIn,
@@ -178,8 +178,8 @@ async function soak(dead: DeadManRing): Promise<void> {
     const descriptors = sizes.map((size) => size.descriptors);
     expect(growthOf(descriptors), `descriptors of ${name}`).toBeLessThan(DESCRIPTORS_GROWTH_MAX);
   }
-  for (const address of dead.ring.addresses) {
-    const journal = join(stateDirOf({ folder: dead.ring.folder, address }), 'journal');
+  for (const index of dead.ring.addresses.keys()) {
+    const journal = join(dead.ring.stateDirOf(index + 1), 'journal');
     expect(existsSync(journal) && statSync(journal).size).toBeLessThan(JOURNAL_BYTES_MAX);
   }
   expect(counts.moves).toBeGreaterThan(minutes * 5);

@@ -6,9 +6,9 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { startProcess } from '../support/background-process.ts';
+import { freePort } from '../support/free-port.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { runCommand } from '../support/run-command.ts';
-import { freePort } from './member-process.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
 import { waitUntil } from '../support/wait-until.ts';
 

@@ -2,8 +2,9 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { LogLine } from '../support/ring-daemon.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { freePorts, members, ringIn, type LogLine, type Ring } from './ring.ts';
+import { freePorts, members, ringIn, type Ring } from './ring.ts';
 import { installState } from './state.ts';
 
 export interface OpenedRing extends Ring {

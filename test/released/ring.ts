@@ -1,11 +1,15 @@
 /** A ring of two sites and an arbitrator on this machine, of files that a release has left or that are written here. */
-import { spawn, type ChildProcess } from 'node:child_process';
-import { createSocket } from 'node:dgram';
-import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
-import { createServer } from 'node:net';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { killTree } from '../support/process-tree.ts';
-import { waitUntil } from '../support/wait-until.ts';
+import { freePort } from '../support/free-port.ts';
+import {
+  type Daemon,
+  daemonArguments,
+  isStarted,
+  type LogLine,
+  startDaemon,
+  untilServing,
+} from '../support/ring-daemon.ts';
 
 /** Site, site, arbitrator; each has the folder of its number. */
 export const members = [1, 2, 3] as const;
@@ -27,98 +31,48 @@ export interface Ring {
   readonly ports: Ports;
   /** Starts a member and waits until it serves. */
   readonly start: (member: MemberNumber) => Promise<void>;
-  /** Ends it in order, or, with its guard, at once. */
-  readonly stop: (member: MemberNumber) => Promise<void>;
+  /** Kills the daemon and its guard. */
   readonly kill: (member: MemberNumber) => void;
   readonly log: (member: MemberNumber) => readonly LogLine[];
   /** Kills what still runs. */
   readonly close: () => void;
 }
 
-export type LogLine = Readonly<Record<string, unknown>>;
-
 /** Free for UDP and TCP at all members. */
 export async function freePorts(): Promise<Ports> {
-  const taken: number[] = [];
-  while (taken.length < 3) {
-    const port = 20_000 + Math.floor(Math.random() * 10_000);
-    const isFree = await Promise.all(members.map((member) => canListen(addressOf(member), port)));
-    if (!taken.includes(port) && isFree.every((one) => one)) taken.push(port);
-  }
-  const [ring = 0, api = 0, hook = 0] = taken;
-  return { ring, api, hook };
+  const addresses = members.map(addressOf);
+  const ring = await freePort(addresses);
+  const api = await freePort(addresses, [ring]);
+  return { ring, api, hook: await freePort(addresses, [ring, api]) };
 }
-
-async function canListen(address: string, port: number): Promise<boolean> {
-  const server = createServer();
-  const socket = createSocket('udp4');
-  try {
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject);
-      server.listen({ host: address, port, exclusive: true }, resolve);
-    });
-    await new Promise<void>((resolve, reject) => {
-      socket.once('error', reject);
-      socket.bind({ address, port, exclusive: true }, resolve);
-    });
-    return true;
-  } catch {
-    return false;
-  } finally {
-    server.close();
-    socket.close();
-  }
-}
-
-const isServing = (lock: string): boolean =>
-  existsSync(lock) && readFileSync(lock, 'utf8').includes('booth_state=started');
 
 /** The daemons of `dist` for the members in `folder`; none runs yet. */
 export function ringIn(folder: string, dist: string, ports: Ports): Ring {
-  const running = new Map<MemberNumber, ChildProcess>();
+  const running = new Map<MemberNumber, Daemon>();
   const pathOf = (member: MemberNumber, name: string): string => join(folder, String(member), name);
-  const kill = (member: MemberNumber): void => {
-    const child = running.get(member);
-    if (child?.pid !== undefined && child.exitCode === null) killTree(child.pid);
-    running.delete(member);
-  };
+  const kill = (member: MemberNumber): void => void running.get(member)?.kill();
   return {
     folder,
     ports,
     start: async (member) => {
-      const output = openSync(pathOf(member, 'log'), 'a');
-      const files = ['-c', pathOf(member, 'ring.conf'), '-l', pathOf(member, 'lock')];
-      const args = ['daemon', '-S', ...files, '--log-format', 'json'];
-      const child = spawn(join(dist, 'boothd'), args, {
+      const [config, lockPath] = [pathOf(member, 'ring.conf'), pathOf(member, 'lock')];
+      const daemon = await startDaemon({
+        name: `member ${String(member)}`,
+        command: [join(dist, 'boothd'), ...daemonArguments({ config, lockPath })],
         cwd: join(folder, String(member)),
-        stdio: ['ignore', output, output],
+        logFile: pathOf(member, 'log'),
       });
-      closeSync(output);
-      running.set(member, child);
-      await waitUntil(
-        `member ${String(member)} to serve`,
-        () => {
-          const log = readFileSync(pathOf(member, 'log'), 'utf8');
-          if (child.exitCode !== null) throw new Error(`it has ended: ${log.slice(-2000)}`);
-          return isServing(pathOf(member, 'lock')) && existsSync(pathOf(member, 'state/api.sock'));
-        },
-        { timeoutMs: 120_000, everyMs: 20 },
-      );
-    },
-    stop: async (member) => {
-      const child = running.get(member);
-      if (child === undefined) return;
-      const ended = new Promise((resolve) => child.once('exit', resolve));
-      child.kill('SIGTERM');
-      await ended;
-      kill(member);
+      running.set(member, daemon);
+      const isServing = (): boolean =>
+        isStarted(lockPath) && existsSync(pathOf(member, 'state/api.sock'));
+      await untilServing(daemon, isServing, { timeoutMs: 120_000, everyMs: 20 });
     },
     kill,
     log: (member) =>
-      readFileSync(pathOf(member, 'log'), 'utf8')
-        .split('\n')
-        .filter((line) => line.startsWith('{') && line.endsWith('}'))
-        .map((line) => JSON.parse(line) as LogLine),
+      running
+        .get(member)
+        ?.log()
+        .filter((line) => line.event !== undefined) ?? [],
     close: () => members.forEach(kill),
   };
 }

@@ -1,5 +1,6 @@
 // A program that goes on running while a test does other things: its output, its end, and its certain death.
 import { spawn } from 'node:child_process';
+import { closeSync, openSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isStopped, killTree, signalProcess } from './process-tree.ts';
 import { waitUntil, type WaitOptions } from './wait-until.ts';
@@ -28,31 +29,39 @@ export interface BackgroundProcess {
 export interface BackgroundOptions {
   readonly env?: Readonly<Record<string, string>>;
   readonly cwd?: string;
+  /** The output is appended to this file, and `output` returns the whole file. */
+  readonly logFile?: string;
+  /** Gives the program its own process group, so that Ctrl-C at the terminal does not reach it. */
+  readonly isDetached?: boolean;
   readonly resolvePid?: (wrapperPid: number) => Promise<number>;
 }
 
 const outputLimitChars = 4 << 20;
 
-const describeEnd = ({ code, signal }: ProcessEnd): string =>
+export const describeEnd = ({ code, signal }: ProcessEnd): string =>
   signal === null ? `exit code ${String(code)}` : signal;
 
 /** Starts a program and resolves when it has a pid; rejects when it cannot be started. */
 export const startProcess = async (
   program: string,
   args: readonly string[],
-  { env = {}, cwd, resolvePid }: BackgroundOptions = {},
+  { env = {}, cwd, logFile, isDetached = false, resolvePid }: BackgroundOptions = {},
 ): Promise<BackgroundProcess> => {
+  const target = logFile === undefined ? 'pipe' : openSync(logFile, 'a', 0o600);
   const child = spawn(program, args, {
-    stdio: ['ignore', 'pipe', 'pipe'],
+    stdio: ['ignore', target, target],
     env: { ...process.env, ...env },
-    ...(cwd === undefined ? {} : { cwd }),
+    cwd,
+    detached: isDetached,
   });
-  let text = '';
+  if (target !== 'pipe') closeSync(target);
+  let piped = '';
   const append = (chunk: Buffer): void => {
-    text = (text + chunk.toString('utf8')).slice(-outputLimitChars);
+    piped = (piped + chunk.toString('utf8')).slice(-outputLimitChars);
   };
-  child.stdout.on('data', append);
-  child.stderr.on('data', append);
+  child.stdout?.on('data', append);
+  child.stderr?.on('data', append);
+  const output = (): string => (logFile === undefined ? piped : readFileSync(logFile, 'utf8'));
   let seenEnd: ProcessEnd | undefined;
   const ended = new Promise<ProcessEnd>((resolve) => {
     child.on('exit', (code, signal) => {
@@ -78,7 +87,7 @@ export const startProcess = async (
   return {
     pid,
     ended,
-    output: () => text,
+    output,
     end: () => seenEnd,
     signal: (signal) => {
       const isSent = seenEnd === undefined && signalProcess(pid, signal);
@@ -91,10 +100,10 @@ export const startProcess = async (
       waitUntil(
         `${program} to print ${String(pattern)}`,
         () => {
-          const match = pattern.exec(text);
+          const match = pattern.exec(output());
           if (match !== null) return match;
           const state = seenEnd === undefined ? 'running' : `ended: ${describeEnd(seenEnd)}`;
-          throw new Error(`${state}, printed:\n${text.slice(-2000)}`);
+          throw new Error(`${state}, printed:\n${output().slice(-2000)}`);
         },
         options,
       ),

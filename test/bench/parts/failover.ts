@@ -2,12 +2,12 @@
 // the grant in the other site's cluster. Rings of both kinds run side by side.
 import { readTicketCalls, changeOf, ticketOf, type TicketCall } from '../../lab/cluster-shim.ts';
 import type { LabHost } from '../../lab/ring-lab.ts';
+import { addressOf } from '../../lab/standard-ring.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { quantile } from '../measure.ts';
 import type { Part, PartContext } from '../part.ts';
 import { runProbe } from '../probe.ts';
 import {
-  addressOf,
   availableKinds,
   missingReference,
   startBenchRing,

@@ -1,6 +1,7 @@
 // What a ring costs its hosts and how long its operators wait, with 1, 100 and 1,000 tickets that site 1 holds. One ring runs
 // after the other: with 1,000 tickets, the programs that Debian's booth starts need more than one processor.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { addressOf } from '../../lab/standard-ring.ts';
 import { measureFloor, RENEWAL_SECONDS, SETTLING_MS, type Count } from '../floor.ts';
 import { goalNote, type Load, type RowName } from '../goals.ts';
 import { compareMedians, type Measure } from '../measure.ts';
@@ -9,7 +10,6 @@ import { unmetRequirements } from '../../support/machine.ts';
 import { runProbe } from '../probe.ts';
 import { readProcessUsage } from '../process-usage.ts';
 import {
-  addressOf,
   availableKinds,
   missingReference,
   startBenchRing,

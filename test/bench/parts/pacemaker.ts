@@ -3,11 +3,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Member } from '../../lab/members.ts';
 import type { LabHost } from '../../lab/ring-lab.ts';
+import { addressOf } from '../../lab/standard-ring.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { quantile } from '../measure.ts';
 import type { Part } from '../part.ts';
 import { runProbe } from '../probe.ts';
-import { addressOf, startBenchRing, type BenchRing } from '../ring.ts';
+import { startBenchRing, type BenchRing } from '../ring.ts';
 
 const timings = { expireSeconds: 60, renewalSeconds: 15, timeoutSeconds: 2, retries: 3 };
 const LIMIT_MS = 90_000;

@@ -1,10 +1,11 @@
 // What a calm site costs its host when its Pacemaker cluster has many resources. Other members ask it every 10 s what runs.
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LabHost } from '../../lab/ring-lab.ts';
+import { addressOf } from '../../lab/standard-ring.ts';
 import type { Part } from '../part.ts';
 import { runProbe } from '../probe.ts';
 import { readProcessUsage } from '../process-usage.ts';
-import { addressOf, startBenchRing } from '../ring.ts';
+import { startBenchRing } from '../ring.ts';
 
 /** The defaults of booth.conf. */
 const timings = { expireSeconds: 600, timeoutSeconds: 5, retries: 10 };

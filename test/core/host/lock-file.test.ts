@@ -10,12 +10,12 @@ import {
   type LockContent,
 } from '../../../core/host/lock-file.ts';
 import { startProcess, type BackgroundProcess } from '../../support/background-process.ts';
+import { bundleProgram } from '../../support/bundle-program.ts';
 import { runOrThrow } from '../../support/run-command.ts';
 import {
   makeTemporaryDirectory,
   type TemporaryDirectory,
 } from '../../support/temporary-directory.ts';
-import { bundleProgram } from './bundled.ts';
 
 const content: LockContent = {
   state: 'starting',
@@ -66,6 +66,7 @@ const startHolder = async (): Promise<BackgroundProcess> => {
        const child = spawn('sleep', ['60'], { stdio: 'ignore', detached: true });
        console.log('holding, child ' + child.pid + '.');
      });`,
+    import.meta.dirname,
     program,
   );
   const holder = await startProcess(process.execPath, [program]);

@@ -6,11 +6,11 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { LogEvent } from '../../../core/base/log-event.ts';
 import { logDestination } from '../../../core/host/log-destination.ts';
 import { createLogger, plainLine, type LoggerOptions } from '../../../core/host/logger.ts';
+import { bundleProgram } from '../../support/bundle-program.ts';
 import {
   makeTemporaryDirectory,
   type TemporaryDirectory,
 } from '../../support/temporary-directory.ts';
-import { bundleProgram } from './bundled.ts';
 
 const granted: LogEvent = {
   level: 'info',
@@ -143,7 +143,7 @@ describe('where the log goes', () => {
 
   const startTalker = async (): Promise<ChildProcess> => {
     const program = join(folder.path, 'talker.js');
-    await bundleProgram(talker, program);
+    await bundleProgram(talker, import.meta.dirname, program);
     return spawn(process.execPath, [program], { stdio: ['pipe', 'pipe', 'inherit', 'pipe'] });
   };
 

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { installShutdown, type Shutdown, type ShutdownStep } from '../../../core/host/shutdown.ts';
 import type { LogEvent } from '../../../core/base/log-event.ts';
 import { startProcess } from '../../support/background-process.ts';
+import { bundleProgram } from '../../support/bundle-program.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
-import { bundleProgram } from './bundled.ts';
 
 const installed: Shutdown[] = [];
 afterEach(() => {
@@ -92,6 +92,7 @@ describe('a program that gets signals', () => {
        });
        setInterval(() => {}, 1000);
        console.log('up');`,
+      import.meta.dirname,
       program,
     );
     const running = await startProcess(process.execPath, [program]);

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { crc32 } from '../../../core/base/address.ts';
 import { seededRandom } from '../../../core/base/random.ts';
 import type { Remote } from '../../../core/daemon/network/udp.ts';
-import { freePort } from '../../core/host/free-port.ts';
+import { freePort } from '../../support/free-port.ts';
 import { runOrThrow } from '../../support/run-command.ts';
 import { bytesOfText, hold, type FuzzTarget } from '../target.ts';
 import { converse } from './conversation.ts';

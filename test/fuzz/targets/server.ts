@@ -6,7 +6,7 @@ import { openTcpServer, type TcpServer } from '../../../core/daemon/network/tcp-
 import type { Remote } from '../../../core/daemon/network/udp.ts';
 import { encodeAnswer } from '../../../core/ring/wire/encode.ts';
 import { feed, requestStream } from '../../../core/ring/wire/stream.ts';
-import { freePort } from '../../core/host/free-port.ts';
+import { freePort } from '../../support/free-port.ts';
 import { hold, type FuzzTarget } from '../target.ts';
 import { converse, WAIT_MS } from './conversation.ts';
 import { asMessage } from './messages.ts';

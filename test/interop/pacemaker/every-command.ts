@@ -6,8 +6,8 @@ import { changesCib } from '../../../core/cli/terminal/command.ts';
 import { geo as geoTable } from '../../../core/cli/geo/geo-program.ts';
 import { unsupportedCommands } from '../../../core/cli/geo/translate/unsupported-commands.ts';
 import { accountLines } from '../../core/cli/geo/command/account-lines.ts';
-import { bundleProgram } from '../../core/host/bundled.ts';
 import type { LabHost } from '../../lab/ring-lab.ts';
+import { bundleProgram } from '../../support/bundle-program.ts';
 
 export interface Said {
   readonly line: string;
@@ -44,7 +44,7 @@ export async function sayAll(host: LabHost, lines: readonly string[]): Promise<r
 
 /** Resolves with the configuration that `accountLines` are about, in a file; nothing in it is started. */
 export async function prepare(host: LabHost): Promise<string> {
-  await bundleProgram(program, programOf(host));
+  await bundleProgram(program, import.meta.dirname, programOf(host));
   const base = readFileSync(join(import.meta.dirname, '../../core/cli/geo/pcs/base.xml'), 'utf8');
   const still = '<nvpair id="still" name="maintenance-mode" value="true"/>';
   const path = join(host.folder, 'base.xml');

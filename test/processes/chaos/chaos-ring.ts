@@ -1,19 +1,23 @@
 // A ring of our daemons on hosts of a hub lab, and everything that can be done to it. What is done and what is seen
 // of it is kept as evidence.
-import { chmod, copyFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createHubLab, type HubLab } from '../../lab/hub-lab.ts';
 import type { LabHost } from '../../lab/lab-host.ts';
-import { runClient } from '../../lab/members.ts';
-import type { BackgroundProcess } from '../../support/background-process.ts';
-import { daemonFor } from '../../support/daemon-process.ts';
+import { runClient, stateDirectoryOf } from '../../lab/members.ts';
 import { distDirectory, findFaketime } from '../../support/machine.ts';
-import { signalProcess } from '../../support/process-tree.ts';
+import {
+  type Daemon,
+  daemonArguments,
+  printConfiguration,
+  startDaemon,
+  writeKey,
+} from '../../support/ring-daemon.ts';
 import type { CommandOutcome } from '../../support/run-command.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { readLedger, type Evidence, type LifeEvent, type OperatorRequest } from './evidence.ts';
 import { watchStoredTicket, type StoredTicketWatch } from './stored-ticket-watch.ts';
-import { printCib } from './site-cib.ts';
+import { installLedgerSite } from './site-cib.ts';
 
 export const TICKET = 'ticket-a';
 const KEY = 'a secret that all members share';
@@ -113,10 +117,9 @@ export const startChaosRing = async (plan: RingPlan): Promise<ChaosRing> => {
     }
   };
   try {
-    const text = printRing(plan, lab.hosts);
-    const members = await Promise.all(lab.hosts.map((host) => makeMember(host, plan, text)));
+    const members = await Promise.all(lab.hosts.map((host) => makeMember(host, plan, lab.hosts)));
     const sites = members.filter(({ role }) => role === 'site');
-    const files = sites.map(({ host }) => join(stateFolderOf(host), 'cib.xml'));
+    const files = sites.map(({ host }) => join(stateDirectoryOf(host), 'cib.xml'));
     watch = await watchStoredTicket(files, TICKET);
     await Promise.all(members.map((one) => one.start()));
     const ring = makeRing({ plan, lab, members, watch, dispose });
@@ -231,41 +234,38 @@ const stopOf = (plan: RingPlan, site: string): StopPlan => {
   return stop;
 };
 
-const printRing = (plan: RingPlan, hosts: readonly LabHost[]): string =>
-  [
-    ...(plan.hasKey ? ['authfile = KEY'] : []),
-    ...hosts.map(({ name, address }) => `${roleOf(name)} = ${address}`),
-    `ticket = "${TICKET}"`,
-    `  expire = ${String(plan.expireMs)}ms`,
-    `  timeout = ${String(plan.timeoutMs)}ms`,
-    '  retries = 3',
-    ...(plan.renewalMs === undefined ? [] : [`  renewal-freq = ${String(plan.renewalMs)}ms`]),
-    ...(plan.acquireAfterMs === null ? [] : [`  acquire-after = ${String(plan.acquireAfterMs)}ms`]),
-    ...(plan.handler === undefined ? [] : ['  before-acquire-handler = /etc/booth/handler']),
-    '',
-  ].join('\n');
+const ticketLines = (plan: RingPlan): readonly string[] => [
+  `ticket = "${TICKET}"`,
+  `  expire = ${String(plan.expireMs)}ms`,
+  `  timeout = ${String(plan.timeoutMs)}ms`,
+  '  retries = 3',
+  ...(plan.renewalMs === undefined ? [] : [`  renewal-freq = ${String(plan.renewalMs)}ms`]),
+  ...(plan.acquireAfterMs === null ? [] : [`  acquire-after = ${String(plan.acquireAfterMs)}ms`]),
+  ...(plan.handler === undefined ? [] : ['  before-acquire-handler = /etc/booth/handler']),
+];
 
-const stateFolderOf = (host: LabHost): string => join(host.folder, 'state');
 const configurationOf = (host: LabHost): string => join(host.folder, 'ring.conf');
 const ledgerOf = (host: LabHost): string => join(host.folder, 'ledger');
 const clockFileOf = (host: LabHost): string => join(host.folder, 'clock');
-const lockOf = (host: LabHost): string => join(host.folder, 'lock');
 const ocfRootOf = (host: LabHost): string => join(host.folder, 'ocf');
 
 /** Writes all files of a member. */
-const prepareHost = async (host: LabHost, plan: RingPlan, ring: string): Promise<void> => {
-  const key = join(host.folder, 'ring.key');
-  await writeFile(key, KEY, { mode: 0o600 });
-  await writeFile(configurationOf(host), ring.replace('KEY', key));
+const prepareHost = async (
+  host: LabHost,
+  plan: RingPlan,
+  hosts: readonly LabHost[],
+): Promise<void> => {
+  const key = writeKey(join(host.folder, 'ring.key'), KEY);
+  const text = printConfiguration({
+    authfile: plan.hasKey ? key : null,
+    members: hosts.map(({ name, address }) => [roleOf(name), address]),
+    tickets: ticketLines(plan),
+  });
+  await writeFile(configurationOf(host), text);
   await writeFile(clockFileOf(host), '+0s\n');
-  await mkdir(stateFolderOf(host), { mode: 0o700 });
   if (plan.handler !== undefined) await host.writeConfiguration('handler', plan.handler, 0o755);
-  if (roleOf(host.name) === 'arbitrator') return;
-  const agents = join(ocfRootOf(host), 'resource.d', 'test');
-  await mkdir(agents, { recursive: true });
-  await copyFile(join(import.meta.dirname, 'ledger-agent'), join(agents, 'ledger'));
-  await chmod(join(agents, 'ledger'), 0o755);
-  const cib = printCib({
+  if (roleOf(host.name) === 'arbitrator') return mkdir(stateDirectoryOf(host), { mode: 0o700 });
+  const site = {
     node: host.name,
     ticket: TICKET,
     resources: RESOURCES,
@@ -273,8 +273,8 @@ const prepareHost = async (host: LabHost, plan: RingPlan, ring: string): Promise
     ledger: ledgerOf(host),
     stopMs: stopOf(plan, host.name).takesMs,
     stopTimeoutMs: stopOf(plan, host.name).timeoutMs,
-  });
-  await writeFile(join(stateFolderOf(host), 'cib.xml'), cib, { mode: 0o600 });
+  };
+  installLedgerSite(site, stateDirectoryOf(host));
 };
 
 const environmentOf = (host: LabHost, plan: RingPlan): Readonly<Record<string, string>> => ({
@@ -291,35 +291,37 @@ const environmentOf = (host: LabHost, plan: RingPlan): Readonly<Record<string, s
     : {}),
 });
 
-const daemonArguments = (host: LabHost): readonly string[] => [
-  ...['daemon', '-S', '-c', configurationOf(host), '--self', host.address],
-  ...['--state-dir', stateFolderOf(host), '-l', lockOf(host)],
-  ...['--log-format', 'json'],
-];
-
-/** Signals go to the daemon itself, not to what stands in for it. */
-const startDaemon = async (
-  host: LabHost,
-  plan: RingPlan,
-  dist: string,
-): Promise<BackgroundProcess> => {
-  const program = join(dist, 'boothd');
-  const started = await host.spawn(program, daemonArguments(host), environmentOf(host, plan));
-  const pid = await daemonFor(started.pid, lockOf(host));
-  if (pid === started.pid) return started;
-  const signal = (name: NodeJS.Signals): boolean =>
-    started.end() === undefined && signalProcess(pid, name);
-  return { ...started, pid, signal };
+const startOn = (host: LabHost, plan: RingPlan, dist: string): Promise<Daemon> => {
+  const { name, address } = host;
+  const lockPath = join(host.folder, 'lock');
+  const place = {
+    config: configurationOf(host),
+    address,
+    stateDir: stateDirectoryOf(host),
+    lockPath,
+  };
+  const command = [join(dist, 'boothd'), ...daemonArguments(place)];
+  return startDaemon({
+    name,
+    host,
+    command,
+    env: environmentOf(host, plan),
+    guardedLock: lockPath,
+  });
 };
 
-const makeMember = async (host: LabHost, plan: RingPlan, ring: string): Promise<ChaosMember> => {
-  await prepareHost(host, plan, ring);
+const makeMember = async (
+  host: LabHost,
+  plan: RingPlan,
+  hosts: readonly LabHost[],
+): Promise<ChaosMember> => {
+  await prepareHost(host, plan, hosts);
   const life: LifeEvent[] = [];
-  const daemons: BackgroundProcess[] = [];
+  const daemons: Daemon[] = [];
   let isStopped = false;
   let programs = plan.dist ?? distDirectory;
   const note = (kind: LifeEvent['kind']): void => void life.push({ atMs: Date.now(), kind });
-  const running = (): BackgroundProcess | undefined => {
+  const running = (): Daemon | undefined => {
     const last = daemons.at(-1);
     return last?.end() === undefined ? last : undefined;
   };
@@ -343,7 +345,7 @@ const makeMember = async (host: LabHost, plan: RingPlan, ring: string): Promise<
       if (running() !== undefined) return;
       programs = dist;
       note('run');
-      daemons.push(await startDaemon(host, plan, programs));
+      daemons.push(await startOn(host, plan, programs));
     },
     untilServing: async () => {
       const isOver = (): boolean => running()?.output().includes('"event":"started"') ?? true;
@@ -352,7 +354,7 @@ const makeMember = async (host: LabHost, plan: RingPlan, ring: string): Promise<
     killDaemon: () => end('SIGKILL'),
     endDaemon: () => end('SIGTERM'),
     geo: (...words) => {
-      const place = ['-c', configurationOf(host), '--state-dir', stateFolderOf(host)];
+      const place = ['-c', configurationOf(host), '--state-dir', stateDirectoryOf(host)];
       const options = { timeoutMs: 90_000, env: { OCF_ROOT: ocfRootOf(host) } };
       return host.exec(join(programs, 'geo'), [...words, ...place], options);
     },

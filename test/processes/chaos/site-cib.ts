@@ -1,4 +1,6 @@
 // The configuration of a site's embedded cluster: a group of ledger agents under the ticket.
+import { chmodSync, copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 
 export interface SiteCibPlan {
   readonly node: string;
@@ -25,6 +27,16 @@ export const printCib = (plan: SiteCibPlan): string =>
   `<cib admin_epoch="0" epoch="5" num_updates="0" validate-with="pacemaker-3.9"><configuration><crm_config/>
   <nodes><node id="1" uname="${plan.node}"/></nodes>
   ${printGroup(plan)}</configuration><status/></cib>`;
+
+/** Installs the ledger agent below `plan.folder/ocf`, and the site's cib.xml in a new state directory. */
+export function installLedgerSite(plan: SiteCibPlan, stateDir: string): void {
+  const agents = join(plan.folder, 'ocf', 'resource.d', 'test');
+  mkdirSync(agents, { recursive: true });
+  copyFileSync(join(import.meta.dirname, 'ledger-agent'), join(agents, 'ledger'));
+  chmodSync(join(agents, 'ledger'), 0o755);
+  mkdirSync(stateDir, { mode: 0o700 });
+  writeFileSync(join(stateDir, 'cib.xml'), printCib(plan), { mode: 0o600 });
+}
 
 const primitive = (id: string, plan: Omit<SiteCibPlan, 'node'>): string => {
   const parameters = {

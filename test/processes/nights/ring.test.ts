@@ -14,26 +14,17 @@ import { waitUntil } from '../../support/wait-until.ts';
 
 describeWith(['linux', 'geobooth-build'], 'nights of a ring', () => {
   let ring: Ring;
-  let members: MemberProcess[];
   let webhook: Server;
   /** `EVENT at MEMBER`, as the webhook got them. */
   const posted: string[] = [];
-  const member = (index: number): MemberProcess => {
-    const found = members[index - 1];
-    if (found === undefined) throw new Error('there is no such member');
-    return found;
-  };
+  const member = (index: number): MemberProcess => ring.member(index);
   const place = (name: string): string => join(ring.folder, name);
   const historyOf = async (index: number): Promise<string> => {
     const words = ['booth', 'history', '--state-dir', member(index).stateDir];
     return (await runCommand(join(distDirectory, 'geo'), words)).stdout;
   };
 
-  const geo = (index: number, ...words: readonly string[]) =>
-    runCommand(join(distDirectory, 'geo'), [
-      ...words,
-      ...['-c', ring.config, '--state-dir', member(index).stateDir],
-    ]);
+  const geo = (member: number, ...words: readonly string[]) => ring.geo(member, ...words);
 
   beforeAll(async () => {
     ring = await makeRing({
@@ -59,7 +50,7 @@ describeWith(['linux', 'geobooth-build'], 'nights of a ring', () => {
     const url = `http://127.0.0.1:${String((webhook.address() as AddressInfo).port)}/`;
     const tellers = `event-agent = ${place('tell')}\nwebhook = ${url}\n`;
     writeFileSync(place('ring.local.conf'), tellers);
-    members = await Promise.all([
+    const members = await Promise.all([
       ring.start(1),
       ring.start(2, { arguments: ['--cluster', 'embedded'] }),
       ring.start(3),
@@ -90,7 +81,7 @@ describeWith(['linux', 'geobooth-build'], 'nights of a ring', () => {
       list: 'it answers in the words of booth',
       history: 'it was asked for the ticket only',
     });
-    members[3] = await ring.start(4);
+    await ring.start(4);
     await member(1).waitForEvent('member-back', { timeoutMs: 30_000 });
     await waitUntil('the program to be told', () => {
       const told = existsSync(place('told')) ? readFileSync(place('told'), 'utf8') : '';
@@ -153,7 +144,7 @@ describeWith(['linux', 'geobooth-build'], 'nights of a ring', () => {
     // Site 1 is dead already.
     await member(4).kill();
     await member(2).waitForEvent('quorum-lost', { timeoutMs: 30_000 });
-    members[3] = await ring.start(4);
+    await ring.start(4);
     await member(2).waitForEvent('quorum-back', { timeoutMs: 30_000 });
     const events = ['quorum-lost', 'quorum-back'];
     await waitUntil('the program and the webhook to be told', () => {

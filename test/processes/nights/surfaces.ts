@@ -11,7 +11,7 @@ import { distDirectory } from '../../support/requirements.ts';
 import { runCommand } from '../../support/run-command.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { askHttp, localPlace } from '../http-client.ts';
-import { stateDirOf, TICKET, type Ring } from '../member-process.ts';
+import { TICKET, type Ring } from '../member-process.ts';
 
 export interface Answer {
   readonly code: number | null;
@@ -53,11 +53,11 @@ interface Said {
 
 /** `member`: its number in the ring, from 1. */
 export function askSurfaces(ring: Ring, member: number, ticket = TICKET): Promise<Surfaces> {
-  const { folder, config } = ring;
+  const { config } = ring;
   const address = ring.addressOf(member);
   const run = (program: string, words: readonly string[]) =>
     runCommand(program, words, { timeoutMs: 60_000 });
-  return askSurfacesAt({ config, stateDir: stateDirOf({ folder, address }), address, run }, ticket);
+  return askSurfacesAt({ config, stateDir: ring.stateDirOf(member), address, run }, ticket);
 }
 
 /** Not all surfaces at once: on a busy machine the daemon would not answer in time. */
@@ -115,15 +115,11 @@ export function expectTold(surfaces: Surfaces, cause: RegExp, silent: Silent = {
 }
 
 /** Waits, without a program, until a member's verdict on the ticket is as expected; then its surfaces can be asked. */
-export const untilVerdict = (
-  { folder, addressOf }: Ring,
-  member: number,
-  expected: RegExp,
-): Promise<string> =>
+export const untilVerdict = (ring: Ring, member: number, expected: RegExp): Promise<string> =>
   waitUntil(
-    `${addressOf(member)} to say ${String(expected)}`,
+    `${ring.addressOf(member)} to say ${String(expected)}`,
     async () => {
-      const place = localPlace(stateDirOf({ folder, address: addressOf(member) }));
+      const place = localPlace(ring.stateDirOf(member));
       const { text } = await askHttp(place, { path: `/tickets/${TICKET}/explain` });
       const said = parsed<Explanation>(text)?.verdict?.text ?? text;
       if (expected.test(said)) return said;

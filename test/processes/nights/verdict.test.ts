@@ -4,11 +4,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { describeWith, distDirectory } from '../../support/requirements.ts';
-import { runCommand } from '../../support/run-command.ts';
+import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { startDeadManRing, type DeadManRing } from '../dead-man-ring.ts';
-import { stateDirOf, TICKET } from '../member-process.ts';
+import { TICKET } from '../member-process.ts';
 import { askSurfaces, expectTold, untilVerdict } from './surfaces.ts';
 
 /** The program is missing, which only the shell says: the agent just ends with "not configured". */
@@ -39,11 +38,7 @@ describeWith(['linux', 'geobooth-build'], 'nights of a service', () => {
   }, 60_000);
   afterAll(() => dead.close());
 
-  const geo = (member: number, ...words: readonly string[]) => {
-    const stateDir = stateDirOf({ folder: dead.ring.folder, address: address(member) });
-    const place = ['-c', dead.ring.config, '--state-dir', stateDir];
-    return runCommand(join(distDirectory, 'geo'), [...words, ...place], { timeoutMs: 60_000 });
-  };
+  const geo = (member: number, ...words: readonly string[]) => dead.ring.geo(member, ...words);
 
   test('all is well: every surface names the same holder and the next site', async () => {
     const expected = /up at 127\.0\.221\.1 for \d.*; next: 127\.0\.221\.2 \(ready\)$/;

@@ -6,7 +6,7 @@ import {
   type TcpServer,
 } from '../../../core/daemon/network/tcp-server.ts';
 import { HEADER, MAGIC, VERSION } from '../../../core/ring/wire/byte-layout.ts';
-import { freePort } from '../../core/host/free-port.ts';
+import { freePort } from '../../support/free-port.ts';
 
 const ADDRESS = '127.0.0.9';
 const REQUEST_BYTES = 124;

@@ -1,21 +1,10 @@
-// Programs for tests that need a process of their own.
-import { build } from 'esbuild';
+// Programs of a site, for tests that need a separate process.
 import { join } from 'node:path';
+import { bundleProgram } from '../../support/bundle-program.ts';
 
-/** Bundles a module into a program for Node; returns its path. */
-export async function bundle(folder: string, name: string, source: string): Promise<string> {
-  const outfile = join(folder, `${name}.cjs`);
-  await build({
-    stdin: { contents: source, resolveDir: import.meta.dirname, loader: 'ts' },
-    bundle: true,
-    platform: 'node',
-    format: 'cjs',
-    define: { 'import.meta.dirname': JSON.stringify(import.meta.dirname) },
-    outfile,
-    logLevel: 'error',
-  });
-  return outfile;
-}
+/** Bundles a module of this folder into `folder`, and returns the path of the program. */
+export const bundle = (folder: string, name: string, source: string): Promise<string> =>
+  bundleProgram(source, import.meta.dirname, join(folder, `${name}.cjs`));
 
 /** The guard as a program. */
 export const bundleGuard = (folder: string): Promise<string> =>

@@ -1,11 +1,11 @@
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { request } from 'node:http';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { LogEvent } from '../../../core/ring/member/ports.ts';
 import type { ClusterChange } from '../../../site/cluster/port.ts';
 import type { EmbeddedCluster } from '../../../site/io/run-embedded.ts';
+import { freePort } from '../../support/free-port.ts';
 import { signalProcess } from '../../support/process-tree.ts';
 import {
   type TemporaryDirectory,
@@ -32,21 +32,10 @@ let port: number;
 let calls: string;
 let logs: LogEvent[];
 
-const freePort = (): Promise<number> =>
-  new Promise((resolve, reject) => {
-    const server = createServer().on('error', reject);
-    server.listen(0, ADDRESS, () => {
-      const address = server.address();
-      server.close(() => {
-        resolve(address !== null && typeof address === 'object' ? address.port : 0);
-      });
-    });
-  });
-
 beforeEach(async () => {
   folder = await makeTemporaryDirectory('embedded');
   site = { folder: folder.path, guardProgram: null };
-  port = await freePort();
+  port = await freePort(ADDRESS);
   calls = join(folder.path, 'calls');
   logs = [];
   mkdirSync(join(folder.path, 'state'));

@@ -10,9 +10,9 @@ import { apiLimits } from '../../../../core/daemon/http/limits.ts';
 import { listenAgain } from '../../../../core/daemon/http/listen-again.ts';
 import { listenRemotely } from '../../../../core/daemon/http/listen.ts';
 import { askHttp } from '../../../processes/http-client.ts';
+import { freePort } from '../../../support/free-port.ts';
 import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
-import { freePort } from '../../host/free-port.ts';
 
 const hasIpv6 = Object.values(networkInterfaces()).some((infos) =>
   infos?.some(({ address }) => address === '::1'),

@@ -13,8 +13,8 @@ import { apiLimits } from '../../../../core/daemon/http/limits.ts';
 import { listenLocally, listenRemotely } from '../../../../core/daemon/http/listen.ts';
 import { identityPath, openIdentity } from '../../../../core/daemon/http/load-certificate.ts';
 import { makePem } from '../../../../core/daemon/http/make-certificate.ts';
+import { freePort } from '../../../support/free-port.ts';
 import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
-import { freePort } from '../../host/free-port.ts';
 
 const host = '127.0.0.1';
 const answer: RequestListener = (_, reply) => reply.end('here');

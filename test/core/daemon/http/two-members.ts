@@ -28,10 +28,10 @@ import type { Clock, MemberPorts } from '../../../../core/ring/member/ports.ts';
 import { durableOf, initialState } from '../../../../core/ring/ticket/state.ts';
 import { encodeRequest, encodeRingMessage } from '../../../../core/ring/wire/encode.ts';
 import { readConfig } from '../../../../site/simulation/ring-config.ts';
+import { freePort } from '../../../support/free-port.ts';
 import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { diskFull } from '../manual-ports.ts';
-import { freePort } from '../../host/free-port.ts';
 import { leading } from '../../ring/member/desk.ts';
 import { keyOf } from '../../ring/wire/keys.ts';
 

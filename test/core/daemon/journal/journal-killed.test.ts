@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { seededRandom } from '../../../../core/base/random.ts';
 import { nodeFiles } from '../../../../core/host/node-files.ts';
 import { startProcess } from '../../../support/background-process.ts';
+import { bundleProgram } from '../../../support/bundle-program.ts';
 import { describeWith } from '../../../support/requirements.ts';
 import { runCommand, runOrThrow } from '../../../support/run-command.ts';
 import {
@@ -13,7 +14,6 @@ import {
   type TemporaryDirectory,
 } from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
-import { bundleProgram } from '../../host/bundled.ts';
 import { openSession } from './journal-session.ts';
 
 let folder: TemporaryDirectory;
@@ -21,8 +21,7 @@ let program: string;
 beforeAll(async () => {
   folder = await makeTemporaryDirectory('journal-killed');
   program = join(folder.path, 'dying-member.cjs');
-  // The program is read as if it lay beside `bundleProgram`.
-  await bundleProgram(`import '../daemon/journal/dying-member.ts';`, program);
+  await bundleProgram(`import './dying-member.ts';`, import.meta.dirname, program);
 });
 afterAll(() => folder.remove());
 

@@ -7,8 +7,8 @@ import {
 } from '../../../../core/daemon/network/tcp-server.ts';
 import type { Remote } from '../../../../core/daemon/network/udp.ts';
 import { HEADER, MAGIC, VERSION } from '../../../../core/ring/wire/byte-layout.ts';
+import { freePort } from '../../../support/free-port.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
-import { freePort } from '../../host/free-port.ts';
 
 /** A request of booth's framing: magic, version, length; the rest does not matter here. */
 const request = (sizeBytes: number, fill = 7): Buffer => {

@@ -2,8 +2,8 @@ import { createSocket } from 'node:dgram';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Problem } from '../../../../core/base/problem.ts';
 import { openUdp, type Remote, type UdpPort } from '../../../../core/daemon/network/udp.ts';
+import { freePort } from '../../../support/free-port.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
-import { freePort } from '../../host/free-port.ts';
 
 interface Member {
   readonly port: UdpPort;

@@ -2,6 +2,7 @@ import { readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { startInBackground, takeReadyReport } from '../../../../core/daemon/process/daemonize.ts';
+import { bundleProgram } from '../../../support/bundle-program.ts';
 import { signalProcess } from '../../../support/process-tree.ts';
 import { runCommand } from '../../../support/run-command.ts';
 import {
@@ -9,12 +10,11 @@ import {
   type TemporaryDirectory,
 } from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
-import { bundleProgram } from '../../host/bundled.ts';
 
 /** Parent and child in one program, as boothd is; the first argument says how the child fares. */
 const source = `
   import { spawnSync } from 'node:child_process';
-  import { startInBackground, takeReadyReport } from '../../../core/daemon/process/daemonize.ts';
+  import { startInBackground, takeReadyReport } from '../../../../core/daemon/process/daemonize.ts';
   const [how] = process.argv.slice(2);
   const report = takeReadyReport(process.env);
   if (report === null) {
@@ -46,7 +46,7 @@ let program: string;
 beforeEach(async () => {
   folder = await makeTemporaryDirectory('daemonize');
   program = join(folder.path, 'boothd');
-  await bundleProgram(source, program);
+  await bundleProgram(source, import.meta.dirname, program);
 });
 afterEach(() => folder.remove());
 

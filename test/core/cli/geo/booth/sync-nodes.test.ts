@@ -1,6 +1,5 @@
 // geo booth sync on a site with Pacemaker: the other nodes of the cluster get the files too, without a daemon there.
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer, type AddressInfo } from 'node:net';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -11,6 +10,7 @@ import { serveHttp, type OwnWorld } from '../../../../../core/daemon/http/serve-
 import { geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
 import { configFiles } from '../../../../../core/daemon/http/config-files.ts';
 import type { ApiWorld, HostWorld } from '../../../../../core/daemon/http/world.ts';
+import { freePort } from '../../../../support/free-port.ts';
 import { apiWorld } from '../../../daemon/http/api-world.ts';
 
 const trusted = new Map<string, object>();
@@ -49,21 +49,13 @@ async function sync(...more: readonly string[]) {
   return { code, out, err };
 }
 
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-}
-
 /** As `geo host serve` there, or a daemon; trusted here from then on, under these names. */
 async function serve(
   state: string,
   names: readonly string[],
   worldOf: (own: OwnWorld) => ApiWorld | HostWorld,
 ) {
-  const place = { address: '127.0.0.1', port: await freePort() };
+  const place = { address: '127.0.0.1', port: await freePort('127.0.0.1') };
   const found: string[] = [];
   const options = {
     stateDir: at(state),
