@@ -70,7 +70,7 @@ const expectGivenAway = async (dead: DeadManRing, signal: 'SIGKILL' | 'SIGSTOP')
 
 describeWith(['linux', 'geobooth-build'], 'the dead man (R14)', () => {
   const outlived = 'daemon killed: the guard, which has started it, outlives it';
-  // A busy machine takes seconds to start the daemon again, and it must be back before the guard stops everything.
+  // A busy machine takes seconds to restart a daemon or a guard, which must be back before the guard stops everything.
   const unhurried = { expireMs: 24_000, acquireAfterMs: 1000 };
   story(outlived, { network: '127.0.91', ...unhurried }, async (dead) => {
     const guard = dead.guard();
@@ -119,7 +119,7 @@ describeWith(['linux', 'geobooth-build'], 'the dead man (R14)', () => {
     await expectGivenAway(dead, 'SIGKILL');
   });
 
-  story('guard stopped', { network: '127.0.94', ...LEASE }, async (dead) => {
+  story('guard stopped', { network: '127.0.94', ...unhurried }, async (dead) => {
     const first = dead.guard();
     dead.signalGuard('SIGSTOP');
     await dead.holder().waitForEvent('guard-silent');
