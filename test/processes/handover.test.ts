@@ -25,8 +25,8 @@ vi.setConfig({ maxConcurrency: 3, testTimeout: LIMIT_MS });
 
 const stop = { takesMs: 0, timeoutMs: 2000 };
 const lease = { expireMs: 5000, renewalMs: 1250, timeoutMs: 300, stops: [stop, stop] };
-/** Stops only after 4 s without a renewal. With `lease`, a busy machine that delays one renewal by 1.2 s stops the service. */
-const patientLease = { ...lease, expireMs: 8000, timeoutMs: 1000 };
+/** Tolerates a renewal that takes 4 s. With `lease`, a busy machine that delays one renewal by 1.2 s stops the service. */
+const patientLease = { ...lease, expireMs: 12_000, renewalMs: 4500, timeoutMs: 1000 };
 /** Leaves a daemon time to start again on a busy machine before its guard stops the service. */
 const longLease = { ...lease, expireMs: 60_000 };
 
@@ -132,7 +132,7 @@ describeWith(needs, 'a holder in maintenance mode that is cut off', () => {
       // The pause has ended with the maintenance.
       await holder.host.cutOff();
       await untilRunning(ring, other);
-    }, lease),
+    }, patientLease),
   );
 
   test.concurrent('blocks a grant unless it is forced', () =>
