@@ -8,6 +8,7 @@ import { initialDurable } from '../../core/ring/ticket/state.ts';
 import { openDatagram } from '../../core/ring/wire/decode-datagram.ts';
 import { encodeRingMessage } from '../../core/ring/wire/encode.ts';
 import type { RingMessage } from '../../core/ring/wire/message.ts';
+import { blankMessage } from '../support/blank-message.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -48,25 +49,7 @@ export async function playMember(ring: Ring, member: number): Promise<ForgedPeer
   const peer = await openPeer(ring.addressOf(member), ring.port);
   const id = ring.idOf(member);
   const bytes: ForgedPeer['bytes'] = (message) =>
-    encodeRingMessage(
-      {
-        from: id,
-        request: null,
-        options: 0,
-        reason: 'none',
-        result: 'success',
-        ticket: TICKET,
-        leader: null,
-        term: 0,
-        validFor: 0,
-        isMarked: true,
-        leaseUnit: 's',
-        shown: null,
-        ...message,
-      },
-      sentNow(),
-      ring.key,
-    );
+    encodeRingMessage({ from: id, ...blankMessage(TICKET), ...message }, sentNow(), ring.key);
   const opened: RingMessage[] = [];
   const heard = (): readonly RingMessage[] => {
     for (const datagram of peer.received().slice(opened.length)) {

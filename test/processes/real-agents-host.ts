@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createLab, type LabHost } from '../lab/ring-lab.ts';
 import { apacheConfig } from '../support/apache-config.ts';
+import { printPrimitive } from '../support/primitive-xml.ts';
 import {
   type LogLine,
   type Daemon,
@@ -172,18 +173,5 @@ const cibOf = ({ resources, constraints }: Content): string =>
   <nodes><node id="1" uname="alpha"/></nodes><resources>${resources}</resources>
   <constraints>${constraints}</constraints></configuration><status/></cib>`;
 
-function primitive(
-  id: string,
-  agent: string,
-  parameters: Readonly<Record<string, string>>,
-): string {
-  const [provider, type] = agent.split(':');
-  const pairs = Object.entries(parameters).map(
-    ([name, value]) => `<nvpair id="${id}-${name}" name="${name}" value="${value}"/>`,
-  );
-  return `<primitive id="${id}" class="ocf" provider="${provider ?? ''}" type="${type ?? ''}">
-    <instance_attributes id="${id}-p">${pairs.join('')}</instance_attributes>
-    <operations><op id="${id}-m" name="monitor" interval="500ms" timeout="20s"/>
-      <op id="${id}-s" name="start" interval="0" timeout="20s"/>
-      <op id="${id}-t" name="stop" interval="0" timeout="20s"/></operations></primitive>`;
-}
+const primitive = (id: string, agent: string, parameters: Record<string, string>): string =>
+  printPrimitive(id, agent, parameters, { interval: '500ms', timeout: '20s' });

@@ -18,6 +18,7 @@ import { decodeDatagram } from '../../../core/ring/wire/decode-datagram.ts';
 import { encodeRequest, encodeRingMessage } from '../../../core/ring/wire/encode.ts';
 import type { ClientRequest, RingMessage } from '../../../core/ring/wire/message.ts';
 import { assert } from '../../../core/base/assert.ts';
+import { blankMessage } from '../../support/blank-message.ts';
 
 export interface Append {
   readonly entries: readonly JournalEntry[];
@@ -176,20 +177,7 @@ export function openRig(
       }
     },
     hear: (message) => {
-      const whole: RingMessage = {
-        request: null,
-        options: 0,
-        reason: 'none',
-        result: 'success',
-        ticket: config.tickets[0]?.name ?? '',
-        leader: null,
-        term: 0,
-        validFor: 0,
-        isMarked: true,
-        leaseUnit: 's',
-        shown: null,
-        ...message,
-      };
+      const whole: RingMessage = { ...blankMessage(config.tickets[0]?.name ?? ''), ...message };
       running.receiveDatagram(encodeRingMessage(whole, { secs: 0, usecs: 0 }, null));
     },
     ask: (connection, request) => {

@@ -17,6 +17,7 @@ import { createLab, type Lab, type LabHost } from '../../lab/ring-lab.ts';
 import { readLedger } from '../../processes/chaos/evidence.ts';
 import { runsOf, type ResourceRun } from '../../processes/chaos/tenure.ts';
 import { distDirectory } from '../../support/machine.ts';
+import { printPrimitive } from '../../support/primitive-xml.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 /** A site: its nodes, and the address of the ring, which one of them has. */
@@ -164,18 +165,8 @@ const primitive = (
   id: string,
   agent: string,
   parameters: Readonly<Record<string, string>>,
-  monitor: string,
-): string => {
-  const [provider = '', type = ''] = agent.split(':');
-  const pairs = Object.entries(parameters).map(
-    ([name, value]) => `<nvpair id="${id}-${name}" name="${name}" value="${value}"/>`,
-  );
-  return `<primitive id="${id}" class="ocf" provider="${provider}" type="${type}">
-    <instance_attributes id="${id}-p">${pairs.join('')}</instance_attributes>
-    <operations><op id="${id}-m" name="monitor" interval="${monitor}" timeout="60s"/>
-      <op id="${id}-s" name="start" interval="0" timeout="60s"/>
-      <op id="${id}-t" name="stop" interval="0" timeout="60s"/></operations></primitive>`;
-};
+  interval: string,
+): string => printPrimitive(id, agent, parameters, { interval, timeout: '60s' });
 
 const boothGroup = (address: string): string => {
   const ip = { ip: address, cidr_netmask: '24', nic: 'eth0' };

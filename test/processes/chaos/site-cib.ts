@@ -1,6 +1,7 @@
 // The configuration of a site's embedded cluster: a group of ledger agents under the ticket.
 import { chmodSync, copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { printPrimitive } from '../../support/primitive-xml.ts';
 
 export interface SiteCibPlan {
   readonly node: string;
@@ -44,12 +45,6 @@ const primitive = (id: string, plan: Omit<SiteCibPlan, 'node'>): string => {
     ledger: plan.ledger,
     stop_seconds: String(plan.stopMs / 1000),
   };
-  const pairs = Object.entries(parameters).map(
-    ([name, value]) => `<nvpair id="${id}-${name}" name="${name}" value="${value}"/>`,
-  );
-  return `<primitive id="${id}" class="ocf" provider="test" type="ledger">
-    <instance_attributes id="${id}-p">${pairs.join('')}</instance_attributes>
-    <operations><op id="${id}-m" name="monitor" interval="2s" timeout="20s"/>
-      <op id="${id}-s" name="start" interval="0" timeout="20s"/>
-      <op id="${id}-t" name="stop" interval="0" timeout="${String((plan.stopTimeoutMs ?? 20_000) / 1000)}s"/></operations></primitive>`;
+  const stop = `${String((plan.stopTimeoutMs ?? 20_000) / 1000)}s`;
+  return printPrimitive(id, 'test:ledger', parameters, { interval: '2s', timeout: '20s', stop });
 };

@@ -10,6 +10,7 @@ import {
   type EmbeddedOptions,
   runEmbedded,
 } from '../../../site/io/run-embedded.ts';
+import { printPrimitive } from '../../support/primitive-xml.ts';
 
 export const clock = bootClock();
 const shipped = resolve(import.meta.dirname, '../../../site/agents');
@@ -92,14 +93,8 @@ export function primitive(
   type: string,
   parameters: Readonly<Record<string, string>>,
 ): string {
-  const pairs = Object.entries(parameters).map(
-    ([name, value]) => `<nvpair id="${id}-${name}" name="${name}" value="${value}"/>`,
-  );
-  return `<primitive id="${id}" class="ocf" provider="geobooth" type="${type}">
-    <instance_attributes id="${id}-p">${pairs.join('')}</instance_attributes>
-    <operations><op id="${id}-m" name="monitor" interval="300ms" timeout="5s"/>
-      <op id="${id}-s" name="start" interval="0" timeout="10s"/>
-      <op id="${id}-t" name="stop" interval="0" timeout="10s"/></operations></primitive>`;
+  const times = { interval: '300ms', timeout: '5s', start: '10s', stop: '10s' };
+  return printPrimitive(id, `geobooth:${type}`, parameters, times);
 }
 
 /** Lines of a log that agents write; none yet when there is no file. */

@@ -28,6 +28,7 @@ import type { Clock, MemberPorts } from '../../../../core/ring/member/ports.ts';
 import { durableOf, initialState } from '../../../../core/ring/ticket/state.ts';
 import { encodeRequest, encodeRingMessage } from '../../../../core/ring/wire/encode.ts';
 import { readConfig } from '../../../../site/simulation/ring-config.ts';
+import { blankMessage } from '../../../support/blank-message.ts';
 import { freePort } from '../../../support/free-port.ts';
 import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
@@ -356,21 +357,7 @@ async function serve(
 const wordOf = ({ id }: RingMember): Uint8Array => {
   const secs = Math.floor(Date.now() / 1000);
   return encodeRingMessage(
-    {
-      from: id,
-      command: 'status',
-      request: null,
-      options: 0,
-      reason: 'none',
-      result: 'success',
-      ticket: TICKET,
-      leader: null,
-      term: 0,
-      validFor: 0,
-      isMarked: true,
-      leaseUnit: 's',
-      shown: null,
-    },
+    { from: id, command: 'status', ...blankMessage(TICKET) },
     { secs, usecs: 0 },
     keyOf(KEY),
   );

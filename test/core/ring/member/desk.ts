@@ -25,6 +25,7 @@ import type {
   Shown,
 } from '../../../../core/ring/wire/message.ts';
 import { ringConfig } from '../../../../site/simulation/ring-config.ts';
+import { blankMessage } from '../../../support/blank-message.ts';
 import { keyOf } from '../wire/keys.ts';
 
 export const key = keyOf('a secret of the desk');
@@ -87,17 +88,7 @@ export function openDesk(options: DeskOptions = {}): Desk {
   const blank: RingMessage = {
     from: hostOf('B').id,
     command: 'status',
-    request: null,
-    options: 0,
-    reason: 'none',
-    result: 'success',
-    ticket: config.tickets[0]?.name ?? '',
-    leader: null,
-    term: 0,
-    validFor: 0,
-    isMarked: true,
-    leaseUnit: 's',
-    shown: null,
+    ...blankMessage(config.tickets[0]?.name ?? ''),
   };
   return {
     member,
