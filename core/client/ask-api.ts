@@ -7,9 +7,18 @@ import { connect as connectTls, type TLSSocket } from 'node:tls';
 import type { Static, TSchema } from 'typebox';
 import { Check } from 'typebox/schema';
 import { ProblemDocument } from '../api/documents.ts';
-import { problem, type Problem, err, ok, type Result } from '../base/problem.ts';
+import {
+  problem,
+  type Problem,
+  err,
+  ok,
+  type Result,
+  receivedCode,
+  receivedProblem,
+  causedBy,
+} from '../base/problem.ts';
 import { withPort } from '../base/address.ts';
-import { errnoCode, errnoText } from '../host/errno.ts';
+import { errnoCode, errnoText, systemErrorCode } from '../host/errno.ts';
 import { type Answered, askLocal, type Exchange } from './ask-local.ts';
 
 export type ApiPeer =
@@ -222,19 +231,10 @@ function refusedBy(peer: ApiPeer, status: number, value: unknown): ApiFailure {
   if (!Check(ProblemDocument, value))
     return strange(peer, `it answered with status ${String(status)}, without a reason`);
   const { code, message, findings = [] } = value;
-  const first = problem(code, `${nameOf(peer)}: ${message}`);
+  const first = problem(receivedCode(code), `${nameOf(peer)}: ${message}`);
   const rest = findings.filter((found) => found.code !== code || found.message !== message);
-  return { kind: 'refused', problems: [first, ...rest.map((found) => rebuilt(found))] };
+  return { kind: 'refused', problems: [first, ...rest.map(receivedProblem)] };
 }
-
-type Finding = NonNullable<ProblemDocument['findings']>[number];
-
-/** A received finding as a `Problem`. */
-const rebuilt = ({ code, severity, message, where }: Finding): Problem => ({
-  ...problem(code, message),
-  severity,
-  ...(where === undefined ? {} : { where }),
-});
 
 /** A failure because the answer, or the server itself, is not as expected. */
 export const strange = (peer: ApiPeer, what: string): ApiFailure => ({
@@ -254,7 +254,10 @@ function failureOf(peer: ApiPeer, thrown: unknown): ApiFailure {
   const message = isTimeout
     ? `${nameOf(peer)} does not answer in time: it hangs, or its host is too busy`
     : `${nameOf(peer)} cannot be reached: ${errnoText(cause)}`;
-  return { kind: 'offline', problems: [problem('host-offline', message)] };
+  return {
+    kind: 'offline',
+    problems: [causedBy(systemErrorCode(cause), problem('host-offline', message))],
+  };
 }
 
 function changed(peer: ApiPeer, thrown: unknown): ApiFailure {

@@ -7,6 +7,7 @@ import { PcsdConfig, pcsText } from '../api/pcsd.ts';
 import { problem, err, ok, type Result } from '../base/problem.ts';
 import type { KeyFile, RingFiles } from './here/ring-files.ts';
 import { exchange, strange, type ApiFailure, type RemotePeer } from './ask-api.ts';
+import type { Code } from '../base/codes.ts';
 
 /** Default port of pcsd. */
 export const PCSD_PORT = 2224;
@@ -35,7 +36,7 @@ async function ask(
 }
 
 function refusal({ name }: RemotePeer, status: number, text: string): ApiFailure {
-  const refused = (code: string, message: string): ApiFailure => ({
+  const refused = (code: Code, message: string): ApiFailure => ({
     kind: 'refused',
     problems: [problem(code, `${name}: ${message}`)],
   });

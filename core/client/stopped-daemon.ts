@@ -2,7 +2,7 @@
  * Notices that a daemon of this host is stopped (SIGSTOP): the kernel accepts connections for it, but no answer ever
  * comes. Only commands look: a daemon has better things to do than to search the processes of its host.
  */
-import { problem, type Problem, err, type Result } from '../base/problem.ts';
+import { problem, type Problem, err, type Result, causedBy } from '../base/problem.ts';
 import { findStoppedListener, type ListeningPlace } from '../host/socket-holder.ts';
 
 /** An answer that has not come by then is looked into. */
@@ -29,7 +29,10 @@ export async function unlessStopped<T, E>(
 }
 
 const stoppedProblem = (pid: number): Problem =>
-  problem(
-    'daemon-stopped',
-    `the daemon here does not answer: process ${String(pid)} is stopped (SIGSTOP); run here: kill -CONT ${String(pid)}`,
+  causedBy(
+    'SIGSTOP',
+    problem(
+      'daemon-stopped',
+      `the daemon here does not answer: process ${String(pid)} is stopped (SIGSTOP); run here: kill -CONT ${String(pid)}`,
+    ),
   );

@@ -4,8 +4,8 @@
  */
 import { connect, type Socket } from 'node:net';
 import { withPort } from '../base/address.ts';
-import { errnoText } from '../host/errno.ts';
-import { problem, type Problem, err, ok, type Result } from '../base/problem.ts';
+import { errnoText, systemErrorCode } from '../host/errno.ts';
+import { problem, type Problem, err, ok, type Result, causedBy } from '../base/problem.ts';
 import type { AuthKey } from '../ring/wire/authentication.ts';
 import { decodeAnswer, type OpenedAnswer } from '../ring/wire/decode-answer.ts';
 import { encodeRequest } from '../ring/wire/encode.ts';
@@ -62,7 +62,7 @@ type Reading =
   | { readonly kind: 'bytes'; readonly bytes: Uint8Array }
   | { readonly kind: 'end' }
   | { readonly kind: 'too-late' }
-  | { readonly kind: 'failed'; readonly reason: string };
+  | { readonly kind: 'failed'; readonly error: Error };
 
 function converse(socket: Socket, { peer, key }: Talk): Conversation {
   const read = readerOf(socket);
@@ -112,7 +112,7 @@ function readerOf(socket: Socket): () => Promise<Reading> {
     finish({ kind: 'end' });
   });
   socket.on('error', (error) => {
-    finish({ kind: 'failed', reason: errnoText(error) });
+    finish({ kind: 'failed', error });
   });
   socket.once('close', () => {
     finish({ kind: 'end' });
@@ -164,13 +164,12 @@ function describe(
         )
       : problem(silence, `no answer from ${peer} within ${secs} s`);
   }
-  // Only a host that is there refuses a connection.
-  const question = reading.reason.includes('ECONNREFUSED')
-    ? 'is boothd running?'
-    : 'is the network up?';
+  const [cause, reason] = [systemErrorCode(reading.error), errnoText(reading.error)];
+  // Only a host that is up refuses a connection.
+  const question = cause === 'ECONNREFUSED' ? 'is boothd running?' : 'is the network up?';
   return talk.socket.bytesWritten === 0
-    ? problem('no-connection', `cannot connect to ${peer}: ${reading.reason}; ${question}`)
-    : problem('connection-lost', `lost the connection to ${peer}: ${reading.reason}`);
+    ? causedBy(cause, problem('no-connection', `cannot connect to ${peer}: ${reason}; ${question}`))
+    : problem('connection-lost', `lost the connection to ${peer}: ${reason}`);
 }
 
 /** Explains why an answer is invalid, and what to check. */

@@ -4,10 +4,17 @@ import type { ClientAnswer, ClientRequest } from '../ring/wire/message.ts';
 import { describeFailure } from './change-reaction.ts';
 import type { Dial } from './dial.ts';
 import { exitCode, type ExitCode } from './exit-code.ts';
+import type { Problem } from '../base/problem.ts';
 
 export type TextReport =
   | { readonly isDone: true; readonly text: string; readonly comment: string | null }
-  | { readonly isDone: false; readonly exit: ExitCode; readonly comment: string };
+  | {
+      readonly isDone: false;
+      readonly exit: ExitCode;
+      readonly comment: string;
+      /** Why no answer arrived; absent: the member answered with a failure. */
+      readonly problem?: Problem;
+    };
 
 type SettledRequest = Exclude<ClientRequest, { command: 'grant' | 'revoke-request' }>;
 
@@ -25,7 +32,7 @@ export async function requestText(
   try {
     for (let interimAnswers = 0; interimAnswers < MAX_INTERIM_ANSWERS; interimAnswers += 1) {
       const answer = await conversation.next(ways.requestTimeoutMs ?? ANSWER_MS);
-      if (!answer.ok) return failed(answer.error.message);
+      if (!answer.ok) return { ...failed(answer.error.message), problem: answer.error };
       const report = judge(request, server, answer.value);
       if (report !== null) return report;
     }
@@ -61,7 +68,7 @@ function judge(
 /** The operation as the operator types it. */
 const nameOf = (request: SettledRequest): string => request.command.replace(/^attr-/, '');
 
-const failed = (comment: string): TextReport => ({
+const failed = (comment: string): TextReport & { isDone: false } => ({
   isDone: false,
   exit: exitCode.failure,
   comment,

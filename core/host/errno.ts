@@ -1,10 +1,13 @@
 /** Explains errors of system calls to people. */
 
-/** The error name, such as `ENOSPC`; `unknown error` if it is not a system error. */
-export function errnoCode(thrown: unknown): string {
+/** The name of a system error, such as `ENOSPC`; undefined for any other error. */
+export function systemErrorCode(thrown: unknown): string | undefined {
   const code = thrown instanceof Error && 'code' in thrown ? thrown.code : undefined;
-  return typeof code === 'string' ? code : 'unknown error';
+  return typeof code === 'string' ? code : undefined;
 }
+
+/** Like `systemErrorCode`, but returns `unknown error` for any other error. */
+export const errnoCode = (thrown: unknown): string => systemErrorCode(thrown) ?? 'unknown error';
 
 const meanings: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',

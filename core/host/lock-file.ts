@@ -16,6 +16,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { problem, type Problem, err, ok, type Result } from '../base/problem.ts';
 import { errnoCode, errnoText } from './errno.ts';
 import { makeFolder } from './atomic-file.ts';
+import type { Code } from '../base/codes.ts';
 
 /** Content of the lock file: the `booth_…` words of `booth status`. */
 export interface LockContent {
@@ -124,7 +125,7 @@ const CHANGE_WAIT_MS = 10_000;
  */
 export async function lockFolderOf(
   path: string,
-  { what, code }: { readonly what: string; readonly code: string },
+  { what, code }: { readonly what: string; readonly code: Code },
 ): Promise<Result<HeldFolder, Problem>> {
   const unusable = (reason: string): Result<HeldFolder, Problem> =>
     err(problem(code, `${reason}; nothing has changed`, { file: path }));

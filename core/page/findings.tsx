@@ -1,12 +1,12 @@
 /** What is wrong, and the commands that help. */
 import { useState } from 'preact/hooks';
-import type { Finding, Readiness } from '../ring/view/explanation.ts';
+import type { ReportedFinding, Readiness } from '../ring/view/explanation.ts';
 import { groupBy } from './group-by.ts';
 import { Sign } from './ring-map.tsx';
 import { urgency } from './words.ts';
 
 interface FindingsProps {
-  readonly findings: readonly Finding[];
+  readonly findings: readonly ReportedFinding[];
   /** The ticket that they are about; its name is not repeated. */
   readonly ticket?: string;
 }

@@ -1,7 +1,7 @@
 /** One row for each ticket: how it stands, where it is, who could take it, what is in the way and what to type. */
 import { useState } from 'preact/hooks';
 import type { OperationDocument } from '../api/documents.ts';
-import type { Finding, Origin, Readiness } from '../ring/view/explanation.ts';
+import type { ReportedFinding, Origin, Readiness } from '../ring/view/explanation.ts';
 import { useClock } from './clock.ts';
 import { Command, Findings } from './findings.tsx';
 import type { News } from './live.ts';
@@ -135,7 +135,7 @@ const happened: Readonly<Record<string, string>> = {
 
 /** The command that helps, unless it stands above already, and what else is in the way. */
 function Advice({ ticket: { ticket, next = null }, findings, general }: AdviceProps) {
-  const isNext = (one: Finding): boolean =>
+  const isNext = (one: ReportedFinding): boolean =>
     next !== null && one.next === next.command && one.member === next.member;
   return (
     <>

@@ -1,7 +1,7 @@
 /** How the page writes states, times and spans. */
 import type { Readiness, VerdictState } from '../ring/view/explanation.ts';
-import type { Weight } from '../ring/view/named-state.ts';
 import { spanText } from '../ring/view/span-text.ts';
+import type { Severity } from '../base/problem.ts';
 
 interface StateWords {
   /** Distinguishes the states without colours. */
@@ -40,7 +40,7 @@ export function wordsOf(ticket: Readiness['tickets'][number], findings: Findings
 }
 
 /** 0: nothing to do. */
-export const urgency = ({ weight }: { readonly weight: Weight } = { weight: 'good' }): number =>
+export const urgency = ({ weight }: { readonly weight: Severity } = { weight: 'good' }): number =>
   weight === 'error' ? 2 : weight === 'warning' ? 1 : 0;
 
 const clock: Intl.DateTimeFormatOptions = { hour: '2-digit', minute: '2-digit' };

@@ -1,5 +1,5 @@
 /**
- * Explains why the state of a Pacemaker cluster cannot be read. `geo booth health` must tell a slow cluster from one
+ * Explains why the state of a Pacemaker cluster cannot be read. `geo booth health` must distinguish a slow cluster from one
  * that does not answer: a slow one is no reason to restart the daemon.
  */
 import { problem, type Problem } from '../../core/base/problem.ts';
@@ -7,7 +7,6 @@ import { wordsOf, type ToolExit } from './crm-ticket-arguments.ts';
 
 /** `what`: the command or action that failed. */
 export const clusterUnreadable = (what: string, exit: ToolExit): Problem => {
-  const isSlow = exit.code === null && exit.detail.startsWith('no answer within');
   const message = `the state of the cluster is unknown: ${what}: ${wordsOf(exit)}`;
-  return problem(isSlow ? 'cluster-slow' : 'cluster-unseen', message);
+  return problem(exit.isTimedOut === true ? 'cluster-slow' : 'cluster-unseen', message);
 };

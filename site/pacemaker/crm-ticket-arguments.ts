@@ -16,6 +16,7 @@ export interface ToolExit {
   readonly stdout: string;
   /** Standard error, or why the tool did not run or finish; at most 2,000 characters. */
   readonly detail: string;
+  readonly isTimedOut?: boolean;
 }
 
 /** The whole error output in one line: Pacemaker's tools print the cause before the consequence. */

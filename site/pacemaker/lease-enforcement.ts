@@ -4,6 +4,7 @@
  */
 import type { Problem, Result } from '../../core/base/problem.ts';
 import type { ToolExit } from './crm-ticket-arguments.ts';
+import type { Obstacle } from '../../core/ring/view/member-report.ts';
 
 /** The program does not exist or cannot be run. */
 export const isToolMissing = ({ code, detail }: ToolExit): boolean =>
@@ -15,9 +16,7 @@ const clusterFaults: ReadonlySet<number | null> = new Set([null, 71, 102, 113, 1
 export const isClusterUnavailable = (exit: ToolExit): boolean =>
   !isToolMissing(exit) && clusterFaults.has(exit.code);
 
-type Lack = Pick<Problem, 'code' | 'message'>;
-
-const lack = (message: string): Lack => ({ code: 'lease-not-enforced', message });
+const lack = (message: string): Obstacle => ({ code: 'lease-not-enforced', message });
 
 const unstopped =
   'if this daemon dies, the cluster keeps running the resources of its tickets after their leases expire';
@@ -28,7 +27,7 @@ export function whyNotEnforced(
   isLeaseEnforced: boolean,
   exit: ToolExit,
   stored: Result<unknown, Problem>,
-): Lack | null {
+): Obstacle | null {
   if (isToolMissing(exit)) {
     const why = `cibadmin cannot be used (${exit.detail.trim()})`;
     return lack(`${unstopped}: ${why}; install pacemaker-cli-utils; ${oneByOne}`);
@@ -43,5 +42,5 @@ export function whyNotEnforced(
 }
 
 /** The cluster has rejected the rules that would stop the resources. */
-export const rulesRefused = ({ message }: Problem): Lack =>
+export const rulesRefused = ({ message }: Problem): Obstacle =>
   lack(`${unstopped}: ${message}; the next renewal tries again; ${oneByOne}`);

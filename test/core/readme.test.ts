@@ -13,7 +13,7 @@ import { geo as geoTable } from '../../core/cli/geo/geo-program.ts';
 import { exitCodeTable, meaningWithCommands } from '../../core/client/exit-code.ts';
 import { keywordMarkdown } from '../../core/ring/config/keyword-help.ts';
 import { localKeys } from '../../core/ring/config/local-config.ts';
-import { configCodes } from '../../core/ring/config/problem-codes.ts';
+import { codes } from '../../core/base/codes.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
@@ -46,7 +46,7 @@ const areas: readonly (readonly [title: string, folders: readonly string[]])[] =
   ['Clients', ['core/client', 'core/cli']],
 ];
 const marker = 'Differs from booth: ';
-const codesFile = 'core/ring/config/problem-codes.ts';
+const codesFile = 'core/base/codes.ts';
 
 interface Difference {
   readonly path: string;
@@ -69,10 +69,12 @@ function differencesIn(path: string): readonly Difference[] {
     .map((found) => ({ path, text: found }));
 }
 
-const codeDifferences = Object.entries(configCodes).flatMap(([code, explanation]): Difference[] => {
-  const text = `\`${code}\`: ${explanation}`;
-  return explanation.includes(marker) ? [{ path: codesFile, text }] : [];
-});
+const codeDifferences = Object.entries(codes.Configuration).flatMap(
+  ([code, explanation]): Difference[] => {
+    const text = `\`${code}\`: ${explanation}`;
+    return explanation.includes(marker) ? [{ path: 'core/ring/config/parse.ts', text }] : [];
+  },
+);
 
 const differences: readonly Difference[] = sources.flatMap((path) =>
   path === codesFile ? codeDifferences : differencesIn(path),
@@ -110,16 +112,18 @@ const generated: Readonly<Record<string, () => string>> = {
       ]),
     ),
   'problem-codes': () =>
-    table(
-      ['code', 'meaning'],
-      Object.entries(configCodes).map(([code, explanation]) => [`\`${code}\``, explanation]),
-    ),
+    Object.entries(codes)
+      .map(([title, meanings]) => {
+        const rows = Object.entries(meanings).map(([code, meaning]) => [`\`${code}\``, meaning]);
+        return `### ${title}\n\n${table(['code', 'meaning'], rows)}`;
+      })
+      .join('\n'),
   'named-states': () =>
     table(
       ['state', 'weight', 'meaning'],
-      Object.entries({ ...standings, ...troubles }).map(([name, { weight, means }]) => [
+      Object.entries({ ...standings, ...troubles }).map(([name, { severity, means }]) => [
         `\`${name}\``,
-        weight,
+        severity,
         means,
       ]),
     ),
@@ -215,28 +219,19 @@ describe('names that the manual explains', () => {
     expect([...namedIn('Refused packets')].sort()).toEqual(reasons.sort());
   });
 
-  test('every problem code of daemons and files, and no other', () => {
-    const folders = [
-      'core/host/',
-      'core/daemon/',
-      'core/client/here/',
-      'core/ring/wire/authentication.ts',
-      'site/',
-    ];
+  // The compiler refuses a code that the table lacks.
+  test('every problem code once, and none that the sources do not use', () => {
+    const listed = namedIn('Problem codes');
+    expect(new Set(listed).size).toBe(listed.length);
     const text = sources
-      .filter((path) => folders.some((folder) => path.startsWith(folder)))
-      .map(read)
-      .join('\n');
-    const call = /\b(?:problem|warning|refuse|finding)\(\s*(?:session,\s*)?'([a-z]+(?:-[a-z]+)+)'/g;
-    const codes = [...text.matchAll(call)].map(([, code = '']) => code);
-    const explained = namedIn('Problem codes');
-    expect(codes.length).toBeGreaterThan(20);
-    expect(codes.filter((code) => !explained.includes(code))).toEqual([]);
-    const known: readonly string[] = Object.keys(configCodes);
-    const everything = sources.map(read).join('\n');
-    expect(
-      explained.filter((code) => !known.includes(code) && !everything.includes(`'${code}'`)),
-    ).toEqual([]);
+      .flatMap((path) => (path === 'core/base/codes.ts' ? [] : read(path)))
+      .join();
+    // The codes of files are composed of the kind of file and a reason.
+    const isUsed = (code: string): boolean =>
+      text.includes(`'${code}'`) ||
+      text.includes(`failed('${code.replace(/^(?:config|authfile)-/, '')}'`) ||
+      code === 'cib-file-corrupt';
+    expect(listed.filter((code) => !isUsed(code))).toEqual([]);
   });
 
   test('every event it names is one of the log', () => {

@@ -2,7 +2,6 @@
 import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { Diagnosis } from '../../core/cli/geo/doctor/diagnosis.ts';
 import { describeWith } from '../support/requirements.ts';
 import { runCommand } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -31,7 +30,13 @@ describeWith(['linux', 'geobooth-build'], 'geo doctor and geo report', () => {
   const self = () => ['--self', ring.addressOf(1)];
   const examine = async () => {
     const { code, stdout } = await geo('doctor', ...self(), '--output-format', 'json');
-    return { code, ...(JSON.parse(stdout) as { worst: string; checks: readonly Diagnosis[] }) };
+    return {
+      code,
+      ...(JSON.parse(stdout) as {
+        worst: string;
+        checks: readonly Record<'check' | 'weight' | 'message', string>[];
+      }),
+    };
   };
 
   test('finds nothing in a ring that is well, and says what was looked at', async () => {

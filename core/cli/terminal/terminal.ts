@@ -151,10 +151,13 @@ export const showDiff = (terminal: Terminal, diff: string): void => {
   else terminal.account.diff = diff;
 };
 
+/** The element only serves to compute `where`, so JSON output omits it. */
+const withoutElement = ({ element: _, ...found }: Problem): Problem => found;
+
 /** Prints problems on stderr, one per line, and adds them to the JSON report. */
 export const tellProblems = (terminal: Terminal, problems: readonly Problem[]): void => {
   for (const found of problems) terminal.err(`${renderProblem(found)}\n`);
-  terminal.account?.findings.push(...problems);
+  terminal.account?.findings.push(...problems.map(withoutElement));
 };
 
 /**
@@ -226,7 +229,7 @@ export const onTerminal = (text: string): string =>
 /** Prints `Error: …` or `Warning: …` lines, as pcs does, and returns exit code 1. */
 export function tellErrors(terminal: Terminal, problems: readonly Problem[]): ExitCode {
   for (const found of problems) terminal.err(`${pcsStyle(found)}\n`);
-  terminal.account?.findings.push(...problems);
+  terminal.account?.findings.push(...problems.map(withoutElement));
   return exitCode.failure;
 }
 

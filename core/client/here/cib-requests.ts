@@ -3,7 +3,16 @@
  * The answers are read by hand, as most commands need one at once, and the schemas of the HTTP interface take time to load.
  */
 import { existsSync } from 'node:fs';
-import { problem, type Problem, err, ok, type Result, warning } from '../../base/problem.ts';
+import {
+  problem,
+  type Problem,
+  err,
+  ok,
+  type Result,
+  warning,
+  receivedCode,
+  causedBy,
+} from '../../base/problem.ts';
 import type { ClusterReport } from '../../cluster/cib/cluster-report.ts';
 import type { ShownResource } from '../../cluster/scheduler/shown-resources.ts';
 import { errnoCode, errnoText } from '../../host/errno.ts';
@@ -131,7 +140,9 @@ function readAnswer(
   if (noCluster.includes(code)) return ok(null);
   if (code === 'api-unknown') return ok({ kind: 'refused', problems: [olderDaemon] });
   if (typeof code !== 'string' || typeof message !== 'string') return undefined;
-  const found = Array.isArray(findings) ? findings.filter(isProblem) : [problem(code, message)];
+  const found = Array.isArray(findings)
+    ? findings.filter(isProblem)
+    : [problem(receivedCode(code), message)];
   return ok({ kind: 'refused', problems: found });
 }
 
@@ -214,5 +225,6 @@ async function askToShow<T>(
   const answer = await askCib(stateDir, { kind }, SHOW_MS);
   if (answer.ok) return { told: toldIn(answer.value) };
   const message = `shown from cib.xml, which may be out of date: ${answer.error.message}`;
-  return { told: null, doubts: [warning('cib-no-answer', message, answer.error.where)] };
+  const { cause, where } = answer.error;
+  return { told: null, doubts: [causedBy(cause, warning('cib-no-answer', message, where))] };
 }

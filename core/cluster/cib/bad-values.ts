@@ -18,6 +18,7 @@ import {
   SCORE_FORM,
   parseAmount,
 } from './value.ts';
+import { atElement } from './problem-place.ts';
 
 export const BAD_VALUE = 'cib-invalid-value';
 
@@ -177,10 +178,16 @@ function doubtfulTime(of: XmlElement, name: string, text: string): readonly Prob
 
 /** It has a meaning, but not the same in every cluster, or not the one that it seems to have. */
 const doubtful = (of: XmlElement, written: string, why: string): Problem =>
-  warning('cib-doubtful-value', `${written} in ${of.name} "${attribute(of, 'id') ?? ''}" ${why}`);
+  atElement(
+    of,
+    warning('cib-doubtful-value', `${written} in ${of.name} "${attribute(of, 'id') ?? ''}" ${why}`),
+  );
 
 const invalid = (of: XmlElement, written: string, expected: string): Problem =>
-  warning(
-    BAD_VALUE,
-    `${written} in ${of.name} "${attribute(of, 'id') ?? ''}" is invalid: expected ${expected}`,
+  atElement(
+    of,
+    warning(
+      BAD_VALUE,
+      `${written} in ${of.name} "${attribute(of, 'id') ?? ''}" is invalid: expected ${expected}`,
+    ),
   );

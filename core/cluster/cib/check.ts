@@ -9,6 +9,7 @@ import { likelyMetaName, metaNamesIn } from './misspelled-meta.ts';
 import type { RuleMoment } from './read/reading.ts';
 import { faultsIn, type Fault } from './schema/faults.ts';
 import { type Schema, schemaName, schemaOf } from './schema/facts.ts';
+import { atElement } from './problem-place.ts';
 
 /** The newest schema that Pacemaker 2.1.5 has. */
 const NEWEST: Schema = 309;
@@ -36,7 +37,9 @@ const isPossible = (schema: Schema): boolean =>
 
 /** For a file that a command shows or changes without judging it: what a cluster would refuse in it. */
 export const schemaWarnings = (root: XmlElement): readonly Problem[] =>
-  schemaFaults(root).map(({ message }) => warning('cib-schema', message));
+  schemaFaults(root).map(({ message, element }) =>
+    atElement(element, warning('cib-schema', message)),
+  );
 
 /**
  * Like `readCib`, with what the schema does not allow: as errors, or as warnings in a document that is already in force,
@@ -48,7 +51,9 @@ export function checkCib(
 ): CibReading {
   const { problems, ...read } = readCib(root, moment);
   const report = isInForce ? warning : problem;
-  const faults = schemaFaults(root).map(({ message }) => report('cib-schema', message));
+  const faults = schemaFaults(root).map(({ message, element }) =>
+    atElement(element, report('cib-schema', message)),
+  );
   return { ...read, problems: errorsFirst([...problems, ...faults, ...badValuesIn(root)]) };
 }
 

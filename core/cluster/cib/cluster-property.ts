@@ -135,7 +135,7 @@ export function warnOfValues(section: XmlElement, properties: Options, { warn }:
     const cutMs = facts.type === 'time' ? parseCibDurationMs(value) : null;
     const used = cutMs === null ? facts.default : `${String(cutMs / 1000)}s`;
     const message = `${named(pair)}: ${name} "${value}" is invalid, expected ${expected}; the cluster uses ${used}`;
-    warn('cib-bad-value', message);
+    warn('cib-bad-value', message, pair);
   }
   if (properties.get('no-quorum-policy') === 'suicide' && !isFencingEnabled(properties)) {
     const message = 'no-quorum-policy "suicide" acts as "stop", because fencing is disabled';

@@ -125,7 +125,11 @@ function rankedBlocks(owner: XmlElement, blockName: string, reading: Reading): r
       if (target === null) return [];
       const [first, second] = childrenNamed(target, 'rule');
       if (second !== undefined) {
-        reading.error('cib-bad-rule', `${named(target)} has two rules; combine them in one rule`);
+        reading.error(
+          'cib-bad-rule',
+          `${named(target)} has two rules; combine them in one rule`,
+          target,
+        );
       }
       const rule = first === undefined ? null : readRule(first, reading);
       // An invalid rule is reported as an error; its block is left out.
@@ -141,7 +145,7 @@ function checkScore(block: XmlElement, reading: Reading): void {
   const text = attribute(block, 'score');
   if (text === null || parseScore(text) !== null) return;
   const message = `${named(block)}: score "${text}" is invalid, expected ${SCORE_FORM}`;
-  reading.error('cib-bad-score', message);
+  reading.error('cib-bad-score', message, block);
 }
 
 function merged(blocks: readonly Pick<Block, 'element'>[], reading: Reading): Options {
@@ -158,7 +162,7 @@ function readPair(pair: XmlElement, options: Map<string, string>, reading: Readi
   const name = attribute(pair, 'name') ?? attribute(target, 'name');
   const value = attribute(target, 'value');
   if (name === null) {
-    reading.error('cib-missing-attribute', `${named(target)} has no name`);
+    reading.error('cib-missing-attribute', `${named(target)} has no name`, target);
   } else if (value !== null && !options.has(name)) {
     options.set(name, value);
   }

@@ -1,8 +1,17 @@
-/** Adds line and column to problems of a CIB: finds the element by the id or the name that the message quotes. */
-import type { Problem, Where } from '../../base/problem.ts';
+/** Adds line and column to the problems of a CIB, by finding their elements in its text. */
+import type { ElementKey, Problem, Where } from '../../base/problem.ts';
+import { type XmlElement, attribute } from '../xml/element.ts';
 
 /** Each place takes a search through the text, and nobody corrects more faults in one go. */
 const PLACES_MAX = 500;
+
+/** Records the element of a problem by its id or, failing that, by its name. */
+export function atElement(of: XmlElement | undefined, found: Problem): Problem {
+  if (of === undefined) return found;
+  const key = attribute(of, 'id') === null ? 'name' : 'id';
+  const value = attribute(of, key);
+  return value === null ? found : { ...found, element: { tag: of.name, attribute: key, value } };
+}
 
 /** The problems with their file and, where the element is found in the text, line and column. */
 export function withPlaces(
@@ -11,44 +20,25 @@ export function withPlaces(
   file: string,
 ): readonly Problem[] {
   const searchedTo = new Map<string, number>();
-  return problems.map((found, index) => ({
-    ...found,
-    where: { file, ...(index < PLACES_MAX ? placeOf(found, text, searchedTo) : {}) },
-  }));
+  return problems.map(({ element, ...found }, index) => {
+    if (element === undefined || index >= PLACES_MAX) return { ...found, where: { file } };
+    // Elements without an id can have identical problems, so each search continues where the last one ended.
+    const from = element.attribute === 'name' ? searchedTo.get(found.message) : undefined;
+    const at = indexOf(element, text, from);
+    searchedTo.set(found.message, at < 0 ? text.length : at);
+    return { ...found, where: { file, ...(at < 0 ? {} : positionOf(text, at)) } };
+  });
 }
 
-/** For a duplicate id, the place is its second use. */
-function placeOf({ code, message }: Problem, text: string, searchedTo: Map<string, number>): Where {
-  const ids = [...message.matchAll(/"([^"]+)"/g)].map(([, id = '']) => id);
-  if (code === 'cib-missing-reference') return placeOfReference(ids, text);
-  if (/^\S+ with name=/.test(message)) return placeWithoutId(message, text, searchedTo);
-  for (const id of ids) {
-    const written = ` id="${id}"`;
-    const first = text.indexOf(written);
-    if (first < 0) continue;
-    const second = code === 'cib-duplicate-id' ? text.indexOf(written, first + 1) : -1;
-    return positionOf(text, Math.max(first, second));
-  }
-  return {};
-}
-
-/** Equal messages are about equal tags, so each search goes on where the last one ended. */
-function placeWithoutId(message: string, text: string, searchedTo: Map<string, number>): Where {
-  const [, name = '', written = ''] = /^(\S+) with (name="[^"]*"?)/.exec(message) ?? [];
-  let at = searchedTo.get(message) ?? -1;
-  while ((at = text.indexOf(written, at + 1)) >= 0) {
+/** The index of the key's attribute in the text; -1 if it is not found. */
+function indexOf(key: ElementKey, text: string, from = -1): number {
+  let at = key.afterId === undefined ? from : text.indexOf(` id="${key.afterId}"`);
+  while ((at = text.indexOf(` ${key.attribute}="${key.value}"`, at + 1)) >= 0) {
+    if (key.attribute !== 'name') break;
     const tag = text.slice(text.lastIndexOf('<', at), text.indexOf('>', at));
-    searchedTo.set(message, at);
-    if (tag.startsWith(`<${name} `) && !/\sid=/.test(tag)) return positionOf(text, at);
+    if (tag.startsWith(`<${key.tag} `) && !/\sid=/.test(tag)) break;
   }
-  return {};
-}
-
-/** The message quotes the referring element first and the missing id last. */
-function placeOfReference(ids: readonly string[], text: string): Where {
-  const owner = text.indexOf(` id="${ids[0] ?? ''}"`);
-  const index = text.indexOf(` id-ref="${ids.at(-1) ?? ''}"`, Math.max(0, owner));
-  return index < 0 ? {} : positionOf(text, index);
+  return at;
 }
 
 /** The position of the tag around the index. */

@@ -9,9 +9,10 @@ import {
   referencedText,
   referencePattern,
 } from './characters.ts';
+import type { Code } from '../../base/codes.ts';
 
 export interface ScanFault {
-  readonly code: string;
+  readonly code: Code;
   readonly message: string;
   /** The position in the text, in UTF-16 units. */
   readonly index: number;
@@ -186,7 +187,7 @@ function matchAt(pattern: RegExp, text: string, index: number): RegExpExecArray 
   return pattern.exec(text);
 }
 
-const fault = (code: string, message: string, index: number): ScanFault => ({
+const fault = (code: Code, message: string, index: number): ScanFault => ({
   code,
   message,
   index,

@@ -3,12 +3,13 @@ import type { FastifyReply } from 'fastify';
 import type { ProblemDocument } from '../../api/documents.ts';
 import type { Problem } from '../../base/problem.ts';
 import { CONFIG_OUTDATED } from './config-files.ts';
+import type { Code } from '../../base/codes.ts';
 
 /** Answers with one problem. */
 export function sendProblem(
   reply: FastifyReply,
   status: number,
-  code: string,
+  code: Problem['code'],
   message: string,
 ): void {
   const body: ProblemDocument = { code, message };
@@ -16,7 +17,12 @@ export function sendProblem(
 }
 
 /** Codes that mean: the host could not write the files. */
-const NOT_WRITTEN = ['config-write', 'file-io-error', 'former-key-write', 'probation-write'];
+const NOT_WRITTEN: readonly Code[] = [
+  'config-write',
+  'file-io-error',
+  'former-key-write',
+  'probation-write',
+];
 
 /** Status for a refused configuration: 412 changed meanwhile, 503 not written, 422 invalid. */
 export function refusedStatus(findings: readonly Problem[]): number {

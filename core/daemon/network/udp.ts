@@ -7,6 +7,7 @@ import { isIpv6, withPort } from '../../base/address.ts';
 import { warning, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { bindProblem } from '../../host/bind-problem.ts';
 import { errnoCode, errnoText } from '../../host/errno.ts';
+import type { Code } from '../../base/codes.ts';
 
 export interface Remote {
   readonly address: string;
@@ -110,7 +111,7 @@ function runSocket(socket: Socket, options: UdpOptions): UdpPort {
 /** Failures in between are counted in the next report. */
 function atMostOncePerSecond(
   onError: (failure: Problem) => void,
-): (code: string, text: string) => void {
+): (code: Code, text: string) => void {
   let lastAtMs = -Infinity;
   let unreported = 0;
   return (code, text) => {

@@ -124,7 +124,14 @@ export function peerReports(options: PeerReportsOptions): PeerReports {
       return {
         report: fresh?.report ?? null,
         agoMs: fresh === null ? null : Math.max(0, epochMs - fresh.answeredEpochMs),
-        problem: why === null ? null : { code: why.code, message: why.message },
+        problem:
+          why === null
+            ? null
+            : {
+                code: why.code,
+                message: why.message,
+                ...(why.cause === undefined ? {} : { cause: why.cause }),
+              },
         clock: compareClocks(wall, known),
       };
     },

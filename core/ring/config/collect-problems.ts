@@ -1,6 +1,6 @@
 /** Collects the problems of one file, so that all are shown at once. Keeps at most 1000. */
 import { problem, warning, type Problem } from '../../base/problem.ts';
-import type { ConfigCode } from './problem-codes.ts';
+import type { ConfigCode } from '../../base/codes.ts';
 
 /** A place in the file, counted from 1; columns count bytes. */
 export interface Place {

@@ -2,8 +2,8 @@
 import { err, ok, type Result } from '../../base/problem.ts';
 import { spanMsOf } from '../../base/span.ts';
 import { excerpt } from './excerpt.ts';
-import type { ConfigCode } from './problem-codes.ts';
 import { SPAN_MS_MAX } from './keywords-and-defaults.ts';
+import type { ConfigCode } from '../../base/codes.ts';
 
 /** Why a value is refused. The caller adds the key and the place. */
 export interface Refusal {

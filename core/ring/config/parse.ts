@@ -1,6 +1,6 @@
 /**
  * Reads booth.conf. It accepts and refuses the same files as booth, but reports all
- * problems at once. Deliberate differences are marked in problem-codes.ts and where they are made.
+ * problems at once. Deliberate differences are marked in base/codes.ts and where they are made.
  */
 import type { Problem } from '../../base/problem.ts';
 import { parseAddress } from '../../base/address.ts';

@@ -3,6 +3,7 @@ import { isSameAddressText, type MemberId } from '../../base/address.ts';
 import { warning, type Problem } from '../../base/problem.ts';
 import type { LocalSettings } from './local-config.ts';
 import type { RingConfig } from './model.ts';
+import type { Code } from '../../base/codes.ts';
 
 /** `file`: NAME.local.conf, for the warnings. */
 export function withLocalConfig(
@@ -11,8 +12,8 @@ export function withLocalConfig(
   file: string,
 ): { readonly config: RingConfig; readonly problems: readonly Problem[] } {
   const { prefer = [], drills = [], failoverSites = [], triedHandlers = [] } = local;
-  const warn = (code: string, message: string): Problem => warning(code, message, { file });
-  const withoutEffect = (code: string, line: string, strays: readonly string[]): Problem[] =>
+  const warn = (code: Code, message: string): Problem => warning(code, message, { file });
+  const withoutEffect = (code: Code, line: string, strays: readonly string[]): Problem[] =>
     strays.map((stray) => warn(code, `${line} has no effect: ${config.path} has no ${stray}`));
   const handlers = triedHandlers.filter((ticket) => ticket !== 'all');
   const problems = [

@@ -5,12 +5,14 @@ import {
   isUp,
   type Obstacle,
   type SiteTicketReport,
+  type ReportedObstacle,
 } from '../view/member-report.ts';
 import { untiedHere } from '../view/tied-resources.ts';
 import { untriedHandler } from '../view/untried-handler.ts';
 import { UNMANAGED } from '../view/status-headline.ts';
 import type { MoveOrder, Sight, SiteSight } from './model.ts';
 import { isTemporary, waitsOf } from './voters.ts';
+import { receivedCode } from '../../base/problem.ts';
 
 export interface MovePlan {
   /** Empty: the move can begin. */
@@ -173,7 +175,7 @@ function obstaclesOf(order: MoveOrder, { holder, from, to }: Seen): readonly Obs
   if (to.kind !== 'report' || order.isForced) return found;
   found.push(...blockedAt(order.from, from), ...harshLoss(order, from, to.ticket));
   const hasWork = from.kind === 'report' && from.ticket.resources.length > 0;
-  const isFor = ({ code }: Obstacle): boolean =>
+  const isFor = ({ code }: ReportedObstacle): boolean =>
     (hasWork || code !== NOTHING_TIED) && code !== NOT_BY_ITSELF;
   const lasting = to.ticket.obstacles.filter((one, _, all) => isFor(one) && !isTemporary(one, all));
   return [...found, ...lasting.map((one) => withRemedy(one, order.to))];
@@ -196,7 +198,8 @@ function blockedAt(home: string, from: SiteSight): readonly Obstacle[] {
   return blocked === '' ? [] : [{ code: 'holder-blocked', message }];
 }
 
-function withRemedy(obstacle: Obstacle, site: string): Obstacle {
+function withRemedy(reported: ReportedObstacle, site: string): Obstacle {
+  const obstacle = { ...reported, code: receivedCode(reported.code) };
   const { message, next } = obstacle;
   if (next === undefined || message.includes(next)) return obstacle;
   return { ...obstacle, message: `${message}; on ${site}: ${next}` };

@@ -3,7 +3,7 @@
  * while the service still runs.
  */
 import { waitCause } from '../view/gate-text.ts';
-import type { Obstacle } from '../view/member-report.ts';
+import type { ReportedObstacle } from '../view/member-report.ts';
 import type { MoveOrder, Sight, SiteSight } from './model.ts';
 
 /** Obstacles that a member overcomes without an operator, soon after its start. */
@@ -34,7 +34,10 @@ export function waitsOf(order: MoveOrder, seen: Seen): readonly string[] {
 }
 
 /** Whether the move waits for the end of this obstacle. A cluster that has only just started may fail to answer. */
-export const isTemporary = ({ code }: Obstacle, all: readonly Obstacle[]): boolean =>
+export const isTemporary = (
+  { code }: ReportedObstacle,
+  all: readonly ReportedObstacle[],
+): boolean =>
   TEMPORARY.includes(code) ||
   (['cluster-unseen', 'cluster-slow'].includes(code) &&
     all.some((one) => one.code === 'cluster-unread'));

@@ -85,12 +85,12 @@ export function standForElection(turn: Turn, reason: Reason, isHandlerAsked = fa
   startElection(turn, reason);
 }
 
-interface Obstacle {
+interface Postponement {
   readonly retryAt: Instant;
   readonly message: string | null;
 }
 
-function findObstacle(turn: Turn, reason: Reason): Obstacle | null {
+function findObstacle(turn: Turn, reason: Reason): Postponement | null {
   const { state, context } = turn;
   const { now, config } = context;
   const soon = after(now, config.timeoutMs);

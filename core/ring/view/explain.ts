@@ -10,6 +10,7 @@ import {
   type Finding,
   type Origin,
   type Readiness,
+  reportedFinding,
 } from './explanation.ts';
 import { overrunText, PAUSED, pauseText, startWaitText, waitAt } from './gate-text.ts';
 import { isTrouble, type Standing, type Trouble } from './named-state.ts';
@@ -42,7 +43,7 @@ export function explainTicket(
     takenEpochMs,
     since,
     resources: resourcesAt(ring, ticket),
-    findings: [...ring.findings, ...findings],
+    findings: [...ring.findings, ...findings].map(reportedFinding),
     untilEpochMs: leaseLeftMs === null ? null : takenEpochMs + leaseLeftMs,
     next,
   };
@@ -100,10 +101,10 @@ export function readiness(
         clock: one.told?.clock ?? null,
       })),
     findings: [
-      ...ring.findings,
+      ...ring.findings.map(reportedFinding),
       ...tickets.flatMap(({ about, findings }) =>
         findings.map((one) => ({
-          ...one,
+          ...reportedFinding(one),
           message: `${about.ticket}: ${one.message}`,
           ticket: about.ticket,
         })),
@@ -172,15 +173,15 @@ function ticketState(
     .map(({ address }) => address);
   const hasQuorum = ring.spare >= 0;
   const standing = standingOf(ticket, holder, ring);
-  const stopping = atSites.flatMap(({ state, member }) =>
-    state === 'still-stopping' && member !== null ? member : [],
+  const stopping = atSites.flatMap(({ code, member }) =>
+    code === 'still-stopping' ? (member ?? []) : [],
   );
   // Nobody takes a revoked ticket, so while its resources stop it does not matter how long a takeover would wait.
   const isStopping = standing === 'revoked' && stopping.length > 0;
-  const findings = withoutVainRemedies([
+  const findings = dropRemediesOfFencedHosts([
     // The findings of the ring already name a member without a usable journal, once for all tickets.
     ...atSites.filter(
-      ({ state }) => state !== 'journal-unusable' && !(isStopping && state === 'stops-too-long'),
+      ({ code }) => code !== 'journal-unusable' && !(isStopping && code === 'stops-too-long'),
     ),
     ...atArbitrators,
     ...unevenlyTied(sites, ticket.ticket),
@@ -223,11 +224,13 @@ function pauseFindings(
     : [finding('failover-paused', ticket.pause?.site ?? null, `${PAUSED}: ${text}`)];
 }
 
-/** To repeat a stop that has failed does not help a host that is to be switched off. */
-function withoutVainRemedies(findings: readonly Finding[]): readonly Finding[] {
-  const fenced = new Set(findings.flatMap(({ state, member }) => (state === FENCED ? member : [])));
+/** Retrying a failed stop is pointless on a host that is about to be fenced. */
+function dropRemediesOfFencedHosts(findings: readonly Finding[]): readonly Finding[] {
+  const fenced = new Set(findings.flatMap(({ code, member }) => (code === FENCED ? member : [])));
   return findings.map((one) =>
-    fenced.has(one.member) && one.state !== FENCED ? { ...one, next: null } : one,
+    fenced.has(one.member) && one.code !== FENCED
+      ? finding(one.code, one.member ?? null, one.message)
+      : one,
   );
 }
 
@@ -375,8 +378,8 @@ const isReady = (site: SeenMember, findings: readonly Finding[]): boolean =>
   site.isThere &&
   !isRefused(site) &&
   !findings.some(
-    ({ member, weight, state }) =>
-      member === site.address && (weight === 'error' || state === 'abstaining'),
+    ({ member, severity, code }) =>
+      member === site.address && (severity === 'error' || code === 'abstaining'),
   );
 
 function noStandby(

@@ -2,15 +2,17 @@
 import * as Type from 'typebox';
 import type { Static, TSchema } from 'typebox';
 import { Capacity, ClockDocument } from './member-report.ts';
-import { namesIn, standings, troubles, weights, type Trouble } from './named-state.ts';
+import { namesIn, standings, troubles, type Trouble } from './named-state.ts';
+import { severities, type Problem, type Severity } from '../../base/problem.ts';
 
 const orNull = <T extends TSchema>(schema: T) => Type.Union([schema, Type.Null()]);
 const standing = Type.Enum(namesIn(standings));
 const addresses = Type.Array(Type.String());
 
-export const Finding = Type.Object({
+/** A finding as the HTTP API and JSON output show it. */
+export const ReportedFinding = Type.Object({
   state: Type.Enum(namesIn(troubles)),
-  weight: Type.Enum(weights),
+  weight: Type.Enum(severities),
   member: orNull(
     Type.String({
       description: 'address of the member that the finding is about; null: the whole ring',
@@ -22,14 +24,39 @@ export const Finding = Type.Object({
     Type.String({ description: 'the ticket that the message begins with; absent: all tickets' }),
   ),
 });
-export type Finding = Static<typeof Finding>;
+export type ReportedFinding = Static<typeof ReportedFinding>;
 
+/** A problem of the ring or of a ticket. Its code is one of the named states. */
+export type Finding = Problem<Trouble, Severity>;
+
+/** Makes a finding with the severity of its state. `member` is null for the whole ring. */
 export const finding = (
-  state: Trouble,
+  code: Trouble,
   member: string | null,
   message: string,
   next: string | null = null,
-): Finding => ({ state, weight: troubles[state].weight, member, message, next });
+): Finding => ({
+  code,
+  severity: troubles[code].severity,
+  message,
+  ...(member === null ? {} : { member }),
+  ...(next === null ? {} : { next }),
+});
+
+/** Converts a finding to the field names of the HTTP API. */
+export const reportedFinding = ({
+  code,
+  severity,
+  member,
+  message,
+  next,
+}: Finding): ReportedFinding => ({
+  state: code,
+  weight: severity,
+  member: member ?? null,
+  message,
+  next: next ?? null,
+});
 
 /** The recorded event that led to the ticket's present state. */
 export const Origin = Type.Object({
@@ -75,7 +102,7 @@ const next = orNull(
 export const Verdict = Type.Object(
   {
     state: Type.Enum(namesIn(verdictStates)),
-    weight: Type.Enum(weights),
+    weight: Type.Enum(severities),
     text: Type.String({
       description: 'one line without the name of the ticket: state, cause, and who would take over',
     }),
@@ -140,7 +167,7 @@ export const Explanation = Type.Object(
           'what the holder reports of its resources; `state` for people: `promoted on a; unpromoted on b`',
       }),
     ),
-    findings: Type.Array(Finding, {
+    findings: Type.Array(ReportedFinding, {
       description: 'problems: first those of the ring, then site by site',
     }),
     next,
@@ -188,7 +215,9 @@ export const Readiness = Type.Object(
       }),
       { description: 'the other members' },
     ),
-    findings: Type.Array(Finding, { description: 'problems of the ring, then of each ticket' }),
+    findings: Type.Array(ReportedFinding, {
+      description: 'problems of the ring, then of each ticket',
+    }),
     tickets: Type.Array(
       Type.Object({
         ...about,

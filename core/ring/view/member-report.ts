@@ -6,6 +6,8 @@
 import * as Type from 'typebox';
 import type { Static, TSchema } from 'typebox';
 import { MembersChange } from './members-change.ts';
+import type { Problem } from '../../base/problem.ts';
+import type { Trouble } from './named-state.ts';
 
 const orNull = <T extends TSchema>(schema: T) => Type.Union([schema, Type.Null()]);
 const text = Type.String({ maxLength: 1000 });
@@ -51,7 +53,7 @@ const UnderTicket = Type.Object({
 });
 
 /** A reason why a site cannot take a ticket or run its resources. */
-const Obstacle = Type.Object({
+const ReportedObstacle = Type.Object({
   code: Type.String({ maxLength: 64, description: 'stable, for programs' }),
   message: text,
   next: Type.Optional(
@@ -64,7 +66,13 @@ const Obstacle = Type.Object({
     }),
   ),
 });
-export type Obstacle = Static<typeof Obstacle>;
+export type ReportedObstacle = Static<typeof ReportedObstacle>;
+
+/** A problem that this member reports. It has no severity, because the receiver derives that from the code. */
+export type Obstacle = Pick<
+  Problem<Problem['code'] | Trouble>,
+  'code' | 'message' | 'next' | 'member'
+>;
 
 /** Standby of a ticket, from sites where the ring can switch it on and off; absent: it cannot. */
 const Standby = Type.Object({
@@ -125,12 +133,12 @@ export const SiteTicketReport = Type.Object({
   longestStopMs: Type.Optional(
     Type.Number({ description: 'how long the stops may take, while `waitingFor` is not empty' }),
   ),
-  obstacles: Type.Array(Obstacle, {
+  obstacles: Type.Array(ReportedObstacle, {
     maxItems: 100,
     description: 'why this site cannot take the ticket or run its resources; empty: it is ready',
   }),
   warnings: Type.Optional(
-    Type.Array(Obstacle, {
+    Type.Array(ReportedObstacle, {
       maxItems: 100,
       description: 'what may go wrong at this site although it can take the ticket',
     }),
@@ -267,7 +275,7 @@ export const MemberReport = Type.Object(
     cluster: orNull(Type.Enum(['embedded', 'pacemaker', 'none'])),
     capacity: Type.Optional(Capacity),
     shortcomings: Type.Optional(
-      Type.Array(Obstacle, {
+      Type.Array(ReportedObstacle, {
         maxItems: 100,
         description: 'protection or tools that the site lacks; it can take tickets nevertheless',
       }),
@@ -323,7 +331,13 @@ const HeardReport = Type.Object({
   agoMs: orNull(spanMs),
   problem: orNull(
     Type.Object(
-      { code: Type.String(), message: Type.String() },
+      {
+        code: Type.String(),
+        message: Type.String(),
+        cause: Type.Optional(
+          Type.String({ description: 'the system error, such as ECONNREFUSED' }),
+        ),
+      },
       { description: 'why there is no report, or no newer one' },
     ),
   ),

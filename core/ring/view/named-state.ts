@@ -2,45 +2,45 @@
  * The named states that `geo` reports: how a ticket stands, and what is wrong. The table in the manual is
  * generated from this one.
  */
-
-/** `good` and `notice` need no action. */
-export const weights = ['good', 'notice', 'warning', 'error'] as const;
-export type Weight = (typeof weights)[number];
+import type { Severity } from '../../base/problem.ts';
 
 interface StateFacts {
-  readonly weight: Weight;
+  readonly severity: Severity;
   readonly means: string;
 }
 
 /** Every ticket has exactly one standing. */
 export const standings = {
-  held: { weight: 'good', means: 'a site holds the ticket and renews it' },
+  held: { severity: 'good', means: 'a site holds the ticket and renews it' },
   'commit-pending': {
-    weight: 'notice',
+    severity: 'notice',
     means:
       'a site has won the ticket and waits until the previous holder has stopped its resources',
   },
   'holder-silent': {
-    weight: 'error',
+    severity: 'error',
     means:
       'the holder is unreachable, or unknown to a member without a quorum: another site may take the ticket, or hold it already',
   },
-  electing: { weight: 'warning', means: 'no site holds the ticket, and an election is under way' },
-  unheld: { weight: 'error', means: 'no site holds the ticket, and no election is under way' },
+  electing: {
+    severity: 'warning',
+    means: 'no site holds the ticket, and an election is under way',
+  },
+  unheld: { severity: 'error', means: 'no site holds the ticket, and no election is under way' },
   revoked: {
-    weight: 'notice',
+    severity: 'notice',
     means: 'the ticket was revoked: only an operator can grant it again',
   },
   'never-granted': {
-    weight: 'notice',
+    severity: 'notice',
     means: 'the ticket has never been granted: an operator has to do it',
   },
   frozen: {
-    weight: 'error',
+    severity: 'error',
     means: 'this member has frozen the ticket: its holder is unknown here',
   },
   'held-twice': {
-    weight: 'error',
+    severity: 'error',
     means: 'a manual ticket is granted to several sites at the same time',
   },
 } as const satisfies Readonly<Record<string, StateFacts>>;
@@ -50,186 +50,189 @@ export type Standing = keyof typeof standings;
 /** What is wrong with the ring, a member or a site, as far as it concerns tickets. */
 export const troubles = {
   'no-quorum': {
-    weight: 'error',
+    severity: 'error',
     means: 'too few members can vote: no automatic ticket can be granted or renewed',
   },
-  'no-spare-member': { weight: 'warning', means: 'the loss of 1 more member stops all tickets' },
+  'no-spare-member': { severity: 'warning', means: 'the loss of 1 more member stops all tickets' },
   'even-members': {
-    weight: 'warning',
+    severity: 'warning',
     means: 'the number of members is even: 1 member less would tolerate as many losses',
   },
-  'member-silent': { weight: 'error', means: 'a member does not answer' },
-  'one-way': { weight: 'error', means: 'packets between two members arrive in one direction only' },
-  'port-closed': { weight: 'warning', means: 'a member is reachable over UDP but not over TCP' },
-  'key-refused': { weight: 'error', means: 'a member has a different key, or none' },
+  'member-silent': { severity: 'error', means: 'a member does not answer' },
+  'one-way': {
+    severity: 'error',
+    means: 'packets between two members arrive in one direction only',
+  },
+  'port-closed': { severity: 'warning', means: 'a member is reachable over UDP but not over TCP' },
+  'key-refused': { severity: 'error', means: 'a member has a different key, or none' },
   'key-differs': {
-    weight: 'warning',
+    severity: 'warning',
     means: 'a new key is not on every member yet: the old key stops working after 24 hours',
   },
   'not-authenticated': {
-    weight: 'warning',
+    severity: 'warning',
     means: 'the ring has no key: anyone who can reach its port can take tickets',
   },
-  'config-differs': { weight: 'warning', means: 'members use different versions of booth.conf' },
+  'config-differs': { severity: 'warning', means: 'members use different versions of booth.conf' },
   'members-changing': {
-    weight: 'warning',
+    severity: 'warning',
     means:
       'the members of the ring change: until that has ended, tickets need a quorum of the former members too',
   },
   'config-not-active': {
-    weight: 'warning',
+    severity: 'warning',
     means: 'booth.conf was changed, but the daemon still uses the old version',
   },
-  'version-differs': { weight: 'notice', means: 'members run different releases' },
+  'version-differs': { severity: 'notice', means: 'members run different releases' },
   'clock-skew': {
-    weight: 'error',
+    severity: 'error',
     means: 'clocks differ by more than maxtimeskew: messages are refused',
   },
   'clock-differs': {
-    weight: 'warning',
+    severity: 'warning',
     means: 'clocks differ by more than a tenth of maxtimeskew',
   },
   'clock-rate': {
-    weight: 'error',
+    severity: 'error',
     means: 'a lease clock runs more than 15.5 % faster or slower than another',
   },
   'booth-member': {
-    weight: 'notice',
+    severity: 'notice',
     means:
       'a member runs booth, not geobooth: its configuration, key, clock and resources are unknown',
   },
-  'report-missing': { weight: 'notice', means: 'a member has not reported its state yet' },
+  'report-missing': { severity: 'notice', means: 'a member has not reported its state yet' },
   'journal-unusable': {
-    weight: 'error',
+    severity: 'error',
     means: 'a member cannot write its journal: it neither votes nor takes tickets',
   },
   'ticket-frozen': {
-    weight: 'error',
+    severity: 'error',
     means:
       'an internal check of a member failed: it neither votes for the ticket nor takes it until an operator clears the freeze',
   },
   'runs-twice': {
-    weight: 'error',
+    severity: 'error',
     means: 'two hosts run as the same member: nothing that either says counts',
   },
   abstaining: {
-    weight: 'warning',
+    severity: 'warning',
     means:
       'a member may have forgotten earlier votes, after a lost journal or a reboot: it neither votes nor takes the ticket until they have expired',
   },
   'revoke-unknown': {
-    weight: 'error',
+    severity: 'error',
     means:
       'a member is new or has lost its journal, and cannot know whether the ticket was revoked: no site takes the ticket over until an operator grants it',
   },
   'takeover-excluded': {
-    weight: 'error',
+    severity: 'error',
     means: 'failover-sites or a health check at the site forbids it to take the ticket by itself',
   },
   'prerequisite-auto': {
-    weight: 'error',
+    severity: 'error',
     means: 'an attr-prereq forbids automatic failover to the site',
   },
   'prerequisite-manual': {
-    weight: 'warning',
+    severity: 'warning',
     means: 'an attr-prereq forbids an operator to grant the ticket to the site',
   },
   'handler-failed': {
-    weight: 'error',
+    severity: 'error',
     means: 'the before-acquire-handler fails: the site cannot take the ticket',
   },
   'handler-unknown': {
-    weight: 'notice',
+    severity: 'notice',
     means:
       'unknown whether the before-acquire-handler would succeed: it runs only when the ticket is needed',
   },
-  'ticket-standby': { weight: 'error', means: 'the ticket is in standby at the site' },
-  'nothing-tied': { weight: 'warning', means: 'no resource of the site is tied to the ticket' },
+  'ticket-standby': { severity: 'error', means: 'the ticket is in standby at the site' },
+  'nothing-tied': { severity: 'warning', means: 'no resource of the site is tied to the ticket' },
   'resources-differ': {
-    weight: 'warning',
+    severity: 'warning',
     means: 'a resource is tied to the ticket at one site but not at another',
   },
-  'resource-failed': { weight: 'error', means: 'a resource tied to the ticket has failed' },
+  'resource-failed': { severity: 'error', means: 'a resource tied to the ticket has failed' },
   'resource-blocked': {
-    weight: 'error',
+    severity: 'error',
     means: 'a resource has failed and stays as it is until a cleanup',
   },
   'resource-held-back': {
-    weight: 'error',
+    severity: 'error',
     means: 'a resource would not run, or not be promoted, even if the site had the ticket',
   },
   'resource-unmanaged': {
-    weight: 'warning',
+    severity: 'warning',
     means: 'the holder runs a resource that its cluster neither restarts nor stops',
   },
   'still-stopping': {
-    weight: 'warning',
+    severity: 'warning',
     means: 'a site has lost the ticket, but some of its resources may still run',
   },
   'stops-too-long': {
-    weight: 'warning',
+    severity: 'warning',
     means:
       'resources of a site may need longer to stop than the lease leaves them: a failover waits for that, or starts them too early if `acquire-after` is too short',
   },
   'revoke-not-stored': {
-    weight: 'error',
+    severity: 'error',
     means:
       'a site has lost the ticket, but its cluster has not stored that: resources may keep running',
   },
   'grant-not-stored': {
-    weight: 'error',
+    severity: 'error',
     means:
       'a site holds the ticket, but its cluster has not stored that: resources stop or do not start',
   },
   'revoked-in-cluster': {
-    weight: 'error',
+    severity: 'error',
     means:
       'a site holds the ticket, but somebody revoked it in the cluster: its resources run nowhere',
   },
   'granted-in-cluster': {
-    weight: 'error',
+    severity: 'error',
     means:
       'a site does not hold the ticket, but somebody granted it in the cluster: resources may run at two sites',
   },
   'no-guard': {
-    weight: 'error',
+    severity: 'error',
     means: 'the guard process does not work: if the daemon hangs, nothing stops the resources',
   },
   'lease-not-enforced': {
-    weight: 'warning',
+    severity: 'warning',
     means:
       'if the daemon dies, nothing in the cluster stops the resources: they may run at two sites',
   },
   'cib-not-written': {
-    weight: 'error',
+    severity: 'error',
     means: 'a site cannot write its `cib.xml`: it takes no ticket',
   },
-  'host-fenced': { weight: 'error', means: 'the host is being fenced, or could not be' },
+  'host-fenced': { severity: 'error', means: 'the host is being fenced, or could not be' },
   'cluster-no-quorum': {
-    weight: 'error',
+    severity: 'error',
     means: 'the cluster of a site has lost its quorum of nodes and starts nothing',
   },
   'cluster-full': {
-    weight: 'warning',
+    severity: 'warning',
     means:
       'the site holds as many tickets as its cluster can revoke within one lease: an operator cannot grant it more',
   },
-  'cluster-slow': { weight: 'warning', means: 'the cluster takes too long to report its state' },
-  'cluster-unseen': { weight: 'warning', means: 'the cluster does not report its state' },
+  'cluster-slow': { severity: 'warning', means: 'the cluster takes too long to report its state' },
+  'cluster-unseen': { severity: 'warning', means: 'the cluster does not report its state' },
   'cluster-unread': {
-    weight: 'notice',
+    severity: 'notice',
     means:
       'the daemon of a site has not read its cluster yet: it starts nothing, and a move to it waits',
   },
   'failover-paused': {
-    weight: 'warning',
+    severity: 'warning',
     means:
       'a site cannot stop the resources of the ticket, or has failed to: no other site takes the ticket unless an operator forces a grant',
   },
-  'being-moved': { weight: 'notice', means: 'the ticket is being moved to another site' },
-  'no-standby-site': { weight: 'error', means: 'no other site could take over' },
+  'being-moved': { severity: 'notice', means: 'the ticket is being moved to another site' },
+  'no-standby-site': { severity: 'error', means: 'no other site could take over' },
   'other-obstacle': {
-    weight: 'warning',
+    severity: 'warning',
     means: 'a member of a newer release reports a problem that this release does not know',
   },
 } as const satisfies Readonly<Record<string, StateFacts>>;

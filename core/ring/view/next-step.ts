@@ -31,13 +31,13 @@ export function nextStep(facts: StepFacts): Step {
     return isPossible ? { member: null, command: revokeSurplus(ticket, seen) } : null;
   }
   // What still runs there may run twice.
-  const fenced = findings.find(({ state, next }) => state === FENCED && next !== null);
+  const fenced = findings.find(({ code, next }) => code === FENCED && next !== undefined);
   if (fenced !== undefined) return remedyIn([fenced]);
   // A grant or revoke by hand would disturb the move.
-  if (findings.some(({ state }) => state === 'being-moved')) return null;
+  if (findings.some(({ code }) => code === 'being-moved')) return null;
   if (about.standing === 'holder-silent' && cutOff !== null && cutOff.better !== null) {
     // A host that refuses connections can be reached: its daemon may be all that the quorum lacks.
-    const dead = findings.find(({ state, next }) => state === 'member-silent' && next !== null);
+    const dead = findings.find(({ code, next }) => code === 'member-silent' && next !== undefined);
     if (dead !== undefined) return remedyIn([dead]);
     return { member: cutOff.better, command: `geo booth ticket explain ${name}` };
   }
@@ -46,7 +46,7 @@ export function nextStep(facts: StepFacts): Step {
 
 function firstGrant({ ticket, about, standby, findings }: StepFacts): Step {
   const [site] = standby;
-  const isStopping = findings.some(({ state }) => state === 'still-stopping');
+  const isStopping = findings.some(({ code }) => code === 'still-stopping');
   if (about.standing !== 'never-granted' || site === undefined || isStopping) return null;
   return { member: null, command: `geo booth ticket grant ${ticket.ticket} ${site}` };
 }
@@ -54,16 +54,16 @@ function firstGrant({ ticket, about, standby, findings }: StepFacts): Step {
 function moveAway({ ticket: { ticket, leader }, about, findings }: StepFacts): Step {
   const [target] = about.standbySites;
   const isDown = about.verdict?.state === 'down' || about.verdict?.state === 'partly';
-  const isStuck = findings.some(({ state, member }) => member === leader && STUCK.includes(state));
+  const isStuck = findings.some(({ code, member }) => member === leader && STUCK.includes(code));
   if (leader === null || target === undefined || !isDown || isStuck) return null;
   return { member: null, command: `geo booth ticket move ${ticket} ${target}` };
 }
 
 function remedyIn(findings: readonly Finding[]): Step {
-  const remedies = findings.filter(({ next }) => next !== null);
+  const remedies = findings.filter(({ next }) => next !== undefined);
   const found =
-    remedies.find(({ weight }) => weight === 'error') ??
-    remedies.find(({ weight }) => weight === 'warning');
+    remedies.find(({ severity }) => severity === 'error') ??
+    remedies.find(({ severity }) => severity === 'warning');
   const { member = null, next = null } = found ?? {};
   return next === null ? null : { member, command: next };
 }

@@ -19,6 +19,7 @@ import type {
   MemberReport,
   MoveUnderWay,
   Obstacle,
+  ReportedObstacle,
   SiteTicketReport,
 } from './member-report.ts';
 import { startWaitOf } from './gate-view.ts';
@@ -47,7 +48,7 @@ export function memberReport(member: Member, moment: Moment, around: Surrounding
   const { self, key } = member.setup;
   const { version, config, cluster, shortcomings } = around;
   const why = fullBecause(member);
-  const full = why === null ? [] : [{ code: 'cluster-full', message: why }];
+  const full: Obstacle[] = why === null ? [] : [{ code: 'cluster-full', message: why }];
   return {
     address: self.address.text,
     role: self.role,
@@ -150,7 +151,8 @@ function ticketReport(
   const unasked = around.unaskedHandlers.get(name);
   const changedThere = around.changedThere.get(name);
   const isHeld = isHeldHere(slot, moment);
-  const handler = refusal === undefined ? [] : [{ code: 'handler-failed', message: refusal }];
+  const handler: Obstacle[] =
+    refusal === undefined ? [] : [{ code: 'handler-failed', message: refusal }];
   const changed = changedThere !== undefined && isContrary(slot, isHeld, changedThere);
   const longestStopMs = member.stops.get(name)?.longestMs ?? 0;
   const short = shortLease(slot.config, longestStopMs);
@@ -197,7 +199,7 @@ function handoverReport(
   };
 }
 
-const withinLimit = (obstacle: Obstacle): Obstacle =>
+const withinLimit = (obstacle: ReportedObstacle): ReportedObstacle =>
   obstacle.message.length <= MESSAGE_MAX
     ? obstacle
     : { ...obstacle, message: obstacle.message.slice(0, MESSAGE_MAX) };
@@ -254,8 +256,9 @@ function ownObstacles(member: Member, { now }: Moment, slot: TicketSlot): readon
   });
   const { self } = member.setup;
   const excluded = excludedBecause({ config, self, unfit: member.unfit });
-  const left = excluded === null ? [] : [{ code: 'takeover-excluded', message: excluded }];
-  const journal =
+  const left: Obstacle[] =
+    excluded === null ? [] : [{ code: 'takeover-excluded', message: excluded }];
+  const journal: Obstacle[] =
     member.journalFailure === null
       ? []
       : [
@@ -265,12 +268,12 @@ function ownObstacles(member: Member, { now }: Moment, slot: TicketSlot): readon
           },
         ];
   const seconds = Math.ceil(leftMs(state.abstainUntil, now) / 1000);
-  const abstaining = isAbstaining(state, now)
+  const abstaining: Obstacle[] = isAbstaining(state, now)
     ? [{ code: 'abstaining', message: abstainingText(seconds) }]
     : [];
   const message = 'this site has not read its cluster yet, and starts nothing before that';
   const isUnread = self.role === 'site' && stopsOf(member, config.name) === null;
-  const unread = isUnread ? [{ code: 'cluster-unread', message }] : [];
+  const unread: Obstacle[] = isUnread ? [{ code: 'cluster-unread', message }] : [];
   return [
     ...journal,
     ...abstaining,

@@ -74,7 +74,7 @@ export const isRefusal = ({ problem }: HeardReport): boolean =>
 
 /** Its host refuses connections to the port of the ring, which only a daemon opens. */
 export const hasNoDaemon = ({ told }: SeenMember): boolean =>
-  told?.problem?.message.includes('ECONNREFUSED') === true;
+  told?.problem?.cause === 'ECONNREFUSED';
 
 /** Some member hears two hosts with this address, so nothing that either says counts. */
 export const runsTwice = ({ address }: SeenMember, seen: readonly SeenMember[]): boolean =>

@@ -83,7 +83,7 @@ export const withoutVotes = (ring: RingState, { state }: TicketDocument): RingSt
   ...ring,
   spare: Math.max(0, ring.spare),
   cutOff: state === 'unknown' || ring.ownFault !== null ? ring.cutOff : null,
-  findings: ring.findings.filter((one) => !ABOUT_QUORUM.includes(one.state)),
+  findings: ring.findings.filter((one) => !ABOUT_QUORUM.includes(one.code)),
 });
 
 const ABOUT_QUORUM: readonly Trouble[] = ['no-quorum', 'no-spare-member', 'even-members'];
@@ -154,13 +154,11 @@ const shortcomingsOf = ({ address, report }: SeenMember): readonly Finding[] =>
     finding(isTrouble(code) ? code : 'other-obstacle', member, message, next),
   );
 
-/** What to type at a member whose port could not be reached; null: unknown. A timeout may come from a firewall. */
-export function portRemedy(comment: string, port: number): string | null {
-  if (comment.includes('ECONNREFUSED')) return 'geo booth start';
+/** The command to run on a member whose port could not be reached. A timeout may be caused by a firewall. */
+export function portRemedy(cause: string | undefined, port: number): string {
+  if (cause === 'ECONNREFUSED') return 'geo booth start';
   const ports = `--add-port=${String(port)}/tcp --add-port=${String(port)}/udp`;
-  return comment.includes('cannot connect')
-    ? `firewall-cmd --permanent ${ports} && firewall-cmd --reload`
-    : null;
+  return `firewall-cmd --permanent ${ports} && firewall-cmd --reload`;
 }
 
 function silenceFinding(one: SeenMember): Finding {
@@ -179,7 +177,11 @@ function silenceFinding(one: SeenMember): Finding {
 /** Why a reachable member has no up-to-date report; null: it has one. */
 function missingReportFinding(one: SeenMember): Finding | null {
   const { address, told, isGeobooth, report } = one;
-  const { code = '', message = `${address} has not reported its state yet` } = told?.problem ?? {};
+  const {
+    code = '',
+    cause,
+    message = `${address} has not reported its state yet`,
+  } = told?.problem ?? {};
   if (code === KEY_REFUSED) return null;
   if (code === CLOCK_REFUSED) {
     // Where its clock could be read, `clockFindings` says how far it is off.
@@ -189,10 +191,9 @@ function missingReportFinding(one: SeenMember): Finding | null {
   }
   if (code === 'no-connection') {
     const [reason = ''] = message.split('; ');
-    const remedy = portRemedy(message, one.member.port);
-    const cause = remedy?.startsWith('firewall-cmd') === true ? ': a firewall may drop TCP' : '';
-    const text = `${address} is reachable over UDP but not over TCP (${reason})${cause}`;
-    return finding('port-closed', address, text, remedy);
+    const hint = hasNoDaemon(one) ? '' : ': a firewall may drop TCP';
+    const text = `${address} is reachable over UDP but not over TCP (${reason})${hint}`;
+    return finding('port-closed', address, text, portRemedy(cause, one.member.port));
   }
   if (!isGeobooth) {
     const unknown = 'its configuration, key, clock and resources are unknown';

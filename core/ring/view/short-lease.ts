@@ -6,10 +6,13 @@ import { formatSpan } from '../config/duration.ts';
 import type { TicketConfig } from '../config/model.ts';
 import { overrunMs } from '../ticket/stop-in-time.ts';
 import { missingTime } from './missing-time.ts';
-import type { Obstacle } from './member-report.ts';
+import type { Problem } from '../../base/problem.ts';
 
 /** `longestStopMs`: for the resources at one site; null: they have enough time. */
-export function shortLease(config: TicketConfig, longestStopMs: number): Obstacle | null {
+export function shortLease(
+  config: TicketConfig,
+  longestStopMs: number,
+): Pick<Problem, 'code' | 'message'> | null {
   const needed = config.mode === 'manual' ? null : missingTime(config, longestStopMs);
   if (needed === null) return null;
   const waitMs = overrunMs(config, longestStopMs);

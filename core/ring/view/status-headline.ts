@@ -14,12 +14,13 @@ import {
   type MoveUnderWay,
   type SiteTicketReport,
 } from './member-report.ts';
-import type { Standing, Weight } from './named-state.ts';
+import type { Standing } from './named-state.ts';
 import { isRefused } from './own-fault.ts';
 import type { RingState } from './readiness.ts';
 import type { TicketDocument } from './ring-documents.ts';
 import { hasNoDaemon, type SeenMember } from './reachability.ts';
 import { spanText } from './span-text.ts';
+import type { Severity } from '../../base/problem.ts';
 
 export interface VerdictFacts {
   readonly ticket: TicketDocument;
@@ -102,7 +103,7 @@ function manualTakeoverText({ ticket, standby }: VerdictFacts, { address }: Seen
     : `${automatic}; only if nothing runs at ${address}: ${forcedGrant(ticket.ticket, site)}`;
 }
 
-const verdict = (state: VerdictState, weight: Weight, text: string): Verdict => ({
+const verdict = (state: VerdictState, weight: Severity, text: string): Verdict => ({
   state,
   weight,
   text,

@@ -5,6 +5,7 @@
 import { createHmac, createSecretKey, timingSafeEqual, type KeyObject } from 'node:crypto';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { HASH_ID_SHA1, MAC_BYTES, TRAILER, TRAILER_BYTES, viewOf } from './byte-layout.ts';
+import type { Code } from '../../base/codes.ts';
 
 /** A key of 8 to 64 bytes. Its bytes do not appear when the object is printed or converted to JSON. */
 export interface AuthKey {
@@ -25,7 +26,7 @@ export const MAX_KEY_BYTES = 64;
  */
 export function loadKey(fileBytes: Uint8Array, file?: string): Result<AuthKey, Problem> {
   const where = file === undefined ? undefined : { file };
-  const refuse = (code: string, message: string): Result<AuthKey, Problem> =>
+  const refuse = (code: Code, message: string): Result<AuthKey, Problem> =>
     err(problem(code, message, where));
   const isText = fileBytes.every((byte) => byte < 0x80);
   const head = fileBytes.subarray(0, MAX_KEY_BYTES);

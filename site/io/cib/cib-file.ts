@@ -16,6 +16,7 @@ import { type XmlElement, formatXml } from '../../../core/cluster/xml/element.ts
 import { keepCopy, setAside } from './cib-copies.ts';
 import { type CibFileOptions, openCib } from './open-cib.ts';
 import { readCibFile } from './read-cib-file.ts';
+import type { Code } from '../../../core/base/codes.ts';
 
 /**
  * The file `cib.xml` of an embedded site. It keeps the cluster's document across restarts, and lets an administrator
@@ -215,7 +216,7 @@ function startWatching(session: Session, check: () => Promise<void>): { stop: ()
   };
 }
 
-const finding = (session: Session, code: string, message: string): Problem =>
+const finding = (session: Session, code: Code, message: string): Problem =>
   warning(code, message, { file: session.path });
 
 const failure = (path: string, thrown: unknown): Problem =>

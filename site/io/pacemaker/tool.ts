@@ -44,7 +44,10 @@ function exitOf({ program, timeoutMs }: ToolRun, end: ProgramEnd): ToolExit {
     return unfinished(`cannot run ${program}: ${systemErrorText(end.errno)}`);
   const { cause, signal, code, stdout, stderr } = end;
   if (cause !== null)
-    return unfinished(`no answer within ${String(Math.round(timeoutMs / 100) / 10)} s`);
+    return {
+      ...unfinished(`no answer within ${String(Math.round(timeoutMs / 100) / 10)} s`),
+      isTimedOut: true,
+    };
   if (signal !== null) return unfinished(`cannot run ${program}: its shell was ended by ${signal}`);
   const detail = stderr.slice(-DETAIL_CHARACTERS_MAX) || stdout.slice(-ANSWER_CHARACTERS_SHOWN);
   return { code, stdout, detail };

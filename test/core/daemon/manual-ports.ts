@@ -66,7 +66,7 @@ export interface Rig {
   readonly flush: () => void;
 }
 
-export const diskFull: Problem = problem('journal-write', 'no space left on device');
+export const diskFull: Problem = problem('journal-disk-full', 'no space left on device');
 
 /** `isClusterKnown`: the cluster has every ticket as revoked; else the member revokes them at its start. */
 export function openRig(

@@ -39,7 +39,9 @@ const confirm = (rig: Rig, failure: string | null = null): void => {
   const commit = rig.commits.shift();
   assert(commit !== undefined, 'something waits for the cluster');
   const problem =
-    failure === null ? null : ({ code: 'cib', severity: 'error', message: failure } as const);
+    failure === null
+      ? null
+      : ({ code: 'crm-ticket', severity: 'error', message: failure } as const);
   commit.done(commit.changes.map(({ ticket }) => ({ ticket, failure: problem })));
 };
 

@@ -40,7 +40,7 @@ test('a vote never waits for the cluster, but member lists are stored only when 
   const stored: string[] = [];
   journal.append([boot], () => stored.push('lists'));
   journal.append([ticketEntry('db', voted)], () => stored.push('vote'));
-  writes[0]?.done(problem('cib', 'not connected'));
+  writes[0]?.done(problem('cib-pacemaker', 'not connected'));
   expect(stored).toEqual(['vote']);
   retries[0]?.();
   writes[1]?.done(null);
@@ -54,7 +54,7 @@ test('the memory of a daemon that stops is its last write, and reaches the next 
   journal.append([boot], () => undefined);
   handOver([boot, ticketEntry('db', voted)], () => undefined);
   expect(writes).toHaveLength(1);
-  writes[0]?.done(problem('cib', 'not connected'));
+  writes[0]?.done(problem('cib-pacemaker', 'not connected'));
   retries[0]?.();
   expect(writes).toHaveLength(2);
   const tickets = new Map([['db', voted]]);

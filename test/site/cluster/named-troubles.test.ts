@@ -182,7 +182,7 @@ async function changedByOthers(how: '--grant' | '--revoke'): Promise<Surrounding
   return changedThere();
 }
 
-const byOthers = { code: 'granted-in-cluster', message: 'by somebody else' };
+const byOthers = { code: 'granted-in-cluster', message: 'by somebody else' } as const;
 
 /** A site whose cluster has a grant that the ring did not make. */
 const grantedThere = (
@@ -356,7 +356,7 @@ const rows: Readonly<Record<Trouble, Row>> = {
   'cluster-full': [() => daemon({ config: crowded }, {}, fillUp), at2],
   'cluster-slow': [
     () => {
-      const exit = { code: null, stdout: '', detail: 'no answer within 5 s' };
+      const exit = { code: null, stdout: '', detail: 'no answer within 5 s', isTimedOut: true };
       return cluster(() => Promise.resolve(err(clusterUnreadable('cibadmin --query', exit))));
     },
     at2,
@@ -373,7 +373,7 @@ const explain = (plan: SightPlan | RingSight) =>
 async function expectNamed(name: Trouble): Promise<void> {
   const [happens, member] = rows[name];
   const found = explain(await happens())?.filter(({ state }) => state === name);
-  expect(found).toMatchObject([{ member, weight: troubles[name].weight }]);
+  expect(found).toMatchObject([{ member, weight: troubles[name].severity }]);
 }
 
 const inPacemaker: readonly Trouble[] = ['revoked-in-cluster', 'granted-in-cluster'];

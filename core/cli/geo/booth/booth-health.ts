@@ -1,5 +1,5 @@
 /** Runs `geo booth health`, by which a cluster monitors the daemon of this host. */
-import type { Finding, Readiness } from '../../../ring/view/explanation.ts';
+import type { ReportedFinding, Readiness } from '../../../ring/view/explanation.ts';
 import type { Trouble } from '../../../ring/view/named-state.ts';
 import { printJson, tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
@@ -44,7 +44,7 @@ const silences: ReadonlySet<Trouble> = new Set(['member-silent', 'one-way']);
 
 /** Judges the ring and the answering member; what other members say of themselves is for their own check. */
 export function healthOf({ server, findings }: Pick<Readiness, 'server' | 'findings'>): {
-  readonly findings: readonly Finding[];
+  readonly findings: readonly ReportedFinding[];
   readonly exit: ExitCode;
 } {
   const own = findings.filter(({ member }) => member === null || member === server);

@@ -14,7 +14,15 @@ import {
   type ConfigReload,
   type ConfigRevert,
 } from '../../../api/documents.ts';
-import { problem, warning, type Problem, err, ok, type Result } from '../../../base/problem.ts';
+import {
+  problem,
+  warning,
+  type Problem,
+  err,
+  ok,
+  type Result,
+  receivedCode,
+} from '../../../base/problem.ts';
 import type { RingMember } from '../../../ring/config/model.ts';
 import { fileFingerprint, type KeyFile } from '../../../client/here/ring-files.ts';
 import { printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';
@@ -251,7 +259,7 @@ function end(
     tellErrors(
       terminal,
       outcome.value.findings.map(({ code, message }) =>
-        warning(code, `${member.address.text}: ${message}`),
+        warning(receivedCode(code), `${member.address.text}: ${message}`),
       ),
     );
   }

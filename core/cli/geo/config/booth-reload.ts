@@ -5,6 +5,7 @@ import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { askApi } from '../../../client/ask-api.ts';
 import type { Call } from '../../terminal/command.ts';
 import { ownPeer } from '../../terminal/selected-peer.ts';
+import { receivedProblem } from '../../../base/problem.ts';
 
 /** Long, because the daemon asks its cluster about every new ticket. */
 export const RELOAD_MS = 60_000;
@@ -20,7 +21,7 @@ export async function reloadConfig(call: Call, terminal: Terminal): Promise<Exit
   if (!done.ok) return tellErrors(terminal, done.error.problems);
   if (call.format === 'json') printJson(terminal, done.value);
   else terminal.err(`${reloadedText(done.value)}\n`);
-  tellErrors(terminal, done.value.findings);
+  tellErrors(terminal, done.value.findings.map(receivedProblem));
   return exitCode.success;
 }
 

@@ -7,6 +7,7 @@ import {
   err,
   type Result,
   warning,
+  receivedCode,
 } from '../../../base/problem.ts';
 import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
 import { findMember } from '../../../ring/config/own-member.ts';
@@ -96,7 +97,7 @@ async function askDaemon(here: Here): Promise<Readiness | null> {
 
 const silentMembers = ({ findings }: Readiness): readonly Problem[] =>
   findings.flatMap(({ state, message }) =>
-    state === 'member-silent' ? warning(state, message) : [],
+    state === 'member-silent' ? warning(receivedCode(state), message) : [],
   );
 
 /** Resources in the cluster of this host that wait for a ticket which no ring has, or that may stop too late. */

@@ -14,6 +14,7 @@ import {
   err,
   ok,
   type Result,
+  receivedCode,
 } from '../../../base/problem.ts';
 import { configNameOf } from '../../../ring/config/config-name.ts';
 import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
@@ -266,7 +267,7 @@ function reportSync(outcomes: readonly Pushed[], call: Call, terminal: Terminal)
         terminal.err(`${member}: ${isChanged ? 'Succeeded' : 'Succeeded, nothing to change'}\n`);
       tellErrors(
         terminal,
-        findings.map((found) => warning(found.code, `${member}: ${found.message}`)),
+        findings.map((found) => warning(receivedCode(found.code), `${member}: ${found.message}`)),
       );
     } else if (isSkipped(outcome.error)) {
       tellErrors(terminal, outcome.error.problems.map(asWarning));
@@ -284,11 +285,11 @@ function reportSync(outcomes: readonly Pushed[], call: Call, terminal: Terminal)
 function aloneText(outcomes: readonly Pushed[]): string {
   const isRefused = outcomes.some(
     ({ outcome }) =>
-      !outcome.ok && outcome.error.problems.some(({ message }) => message.includes('ECONNREFUSED')),
+      !outcome.ok && outcome.error.problems.some(({ cause }) => cause === 'ECONNREFUSED'),
   );
   const why = isRefused
     ? 'no daemon answers on another member; start it there'
-    : 'this host is cut off from all other members; mend its network';
+    : 'this host is cut off from all other members; check its network';
   return `nothing was sent: ${why}, then run the command again`;
 }
 

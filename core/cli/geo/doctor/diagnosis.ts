@@ -1,29 +1,25 @@
-/** Defines the results of `geo doctor`: one per check, with a remedy if there is one. */
-import type { Weight } from '../../../ring/view/named-state.ts';
-import type { Problem } from '../../../base/problem.ts';
+/** Makes the results of `geo doctor`: one per check, with a remedy if there is one. */
+import type { Problem, Severity } from '../../../base/problem.ts';
 
-export interface Diagnosis {
-  /** Name of the check, for example `key` or `clock`. */
-  readonly check: string;
-  readonly weight: Weight;
-  readonly message: string;
-  /** What to do; null: nothing, or the message says it. */
-  readonly remedy: string | null;
-}
-
-export const good = (check: string, message: string): Diagnosis => ({
-  check,
-  weight: 'good',
-  message,
-  remedy: null,
-});
+/** The result of a check. Its code is the name of the check, for example `key` or `clock`. */
+export type Diagnosis = Problem<string, Severity>;
 
 export const bad = (
-  check: string,
-  weight: Weight,
+  code: string,
+  severity: Severity,
   message: string,
-  remedy: string | null = null,
-): Diagnosis => ({ check, weight, message, remedy });
+  next: string | null = null,
+): Diagnosis => ({ code, severity, message, ...(next === null ? {} : { next }) });
+
+export const good = (code: string, message: string): Diagnosis => bad(code, 'good', message);
+
+/** Converts a result to the field names of the JSON output. */
+export const reportedCheck = ({ code, severity, message, next }: Diagnosis): object => ({
+  check: code,
+  weight: severity,
+  message,
+  remedy: next ?? null,
+});
 
 /** Puts file and line, if known, in front of the message. */
 export function ofProblem(check: string, found: Problem, remedy: string | null = null): Diagnosis {

@@ -1,6 +1,5 @@
 /** Runs `geo doctor`, which checks files, daemon, members, clocks and tickets, and says what to do. */
-import type { Weight } from '../../../ring/view/named-state.ts';
-import { hasErrors } from '../../../base/problem.ts';
+import { hasErrors, type Severity } from '../../../base/problem.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { mergeLocalConfig } from '../../../ring/config/local-config.ts';
 import { clusterOf, readKey, whoAmI } from '../../../client/here/member-and-key.ts';
@@ -8,7 +7,7 @@ import { folded } from '../../terminal/wrap-lines.ts';
 import { printable, printJson, type Terminal } from '../../terminal/terminal.ts';
 import { clockCorrectionCheck } from './clock-correction.ts';
 import { findCluster } from '../fetch/cluster-state.ts';
-import { bad, good, ofProblem, type Diagnosis } from './diagnosis.ts';
+import { bad, good, ofProblem, type Diagnosis, reportedCheck } from './diagnosis.ts';
 import { eventChecks, historyCheck, hostChecks } from './host-checks.ts';
 import { lateStops } from '../status/late-stops.ts';
 import { ringChecks } from './ring-checks.ts';
@@ -19,10 +18,11 @@ import type { Call } from '../../terminal/command.ts';
 /** Exit code 0: no problems; 5: warnings; 1: errors. */
 export async function doctor(call: Call, terminal: Terminal): Promise<ExitCode> {
   const found = await examine(call);
-  const worst = (['error', 'warning'] as const).find((weight) =>
-    found.some((one) => one.weight === weight),
+  const worst = (['error', 'warning'] as const).find((severity) =>
+    found.some((one) => one.severity === severity),
   );
-  if (call.format === 'json') printJson(terminal, { worst: worst ?? 'good', checks: found });
+  if (call.format === 'json')
+    printJson(terminal, { worst: worst ?? 'good', checks: found.map(reportedCheck) });
   else terminal.out(byUrgency(found).map(lineOf).join(''));
   if (worst === undefined) return exitCode.success;
   return worst === 'error' ? exitCode.failure : exitCode.attention;
@@ -95,14 +95,14 @@ async function leaseEndChecks(here: Here): Promise<readonly Diagnosis[]> {
 
 /** First whether the services run, then what is wrong. */
 const byUrgency = (found: readonly Diagnosis[]): readonly Diagnosis[] => {
-  const rank = ({ check, weight }: Diagnosis): number =>
-    check === 'ticket' ? -1 : urgency.indexOf(weight);
+  const rank = ({ code, severity }: Diagnosis): number =>
+    code === 'ticket' ? -1 : urgency.indexOf(severity);
   return found.toSorted((one, other) => rank(one) - rank(other));
 };
 
-const urgency: readonly Weight[] = ['error', 'warning', 'notice', 'good'];
+const urgency: readonly Severity[] = ['error', 'warning', 'notice', 'good'];
 
-const words: Readonly<Record<Weight, string>> = {
+const words: Readonly<Record<Severity, string>> = {
   good: 'ok     ',
   notice: 'note   ',
   warning: 'WARNING',
@@ -110,7 +110,7 @@ const words: Readonly<Record<Weight, string>> = {
 };
 
 /** A remedy is not folded: it can be copied. */
-function lineOf({ check, weight, message, remedy }: Diagnosis): string {
-  const line = folded(`${words[weight]} ${check}: ${message}`, 8);
-  return printable(`${line}\n${remedy === null ? '' : `        → ${remedy}\n`}`);
+function lineOf({ code, severity, message, next }: Diagnosis): string {
+  const line = folded(`${words[severity]} ${code}: ${message}`, 8);
+  return printable(`${line}\n${next === undefined ? '' : `        → ${next}\n`}`);
 }

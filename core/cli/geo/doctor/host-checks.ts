@@ -26,7 +26,7 @@ export function hostChecks(
   const state = stateCheck(stateDir);
   return [
     state,
-    diskCheck(state.weight === 'good' ? stateDir : existingAbove(stateDir)),
+    diskCheck(state.severity === 'good' ? stateDir : existingAbove(stateDir)),
     journalCheck(join(stateDir, 'journal')),
     ...certificateCheck(identityPath(stateDir)),
     ...(isEmbedded ? [guardCheck(stateDir), lastResortCheck(local, tickets)] : []),
@@ -69,10 +69,10 @@ function diskCheck(folder: string): Diagnosis {
   if (files > 0 && ffree < 100)
     return bad('disk', 'error', `only ${String(ffree)} inodes free at ${folder}`);
   if (freeMib >= ROOM_MIB.warning) return good('disk', message);
-  const weight = freeMib < ROOM_MIB.error ? 'error' : 'warning';
+  const severity = freeMib < ROOM_MIB.error ? 'error' : 'warning';
   return bad(
     'disk',
-    weight,
+    severity,
     `${message}: a member with a full disk does not vote`,
     'free disk space',
   );

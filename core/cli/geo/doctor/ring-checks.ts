@@ -35,7 +35,7 @@ export async function ringChecks(ring: RingToCheck): Promise<readonly Diagnosis[
   const running = isRunning
     ? good('daemon', `the daemon of ${told} is running`)
     : bad('daemon', 'error', `the daemon is ${daemon.reason}`, 'geo booth start');
-  const isAlone = members.length > 1 && members.every(({ weight }) => weight !== 'good');
+  const isAlone = members.length > 1 && members.every(({ severity }) => severity !== 'good');
   const peers = isAlone ? members.map((one) => ownNetworkFirst(one, told)) : members;
   return [running, ...peers, ...(ready.ok ? readinessChecks(ready.value) : unready(ready.error))];
 }
@@ -46,14 +46,16 @@ async function memberCheck({ key, self }: RingToCheck, member: RingMember): Prom
   const ways = { dial: commandDial(key), requestTimeoutMs: ANSWER_MS };
   const answer = await requestText({ command: 'list', from: self.id }, member, ways);
   if (answer.isDone) return good('peer', `${address} answers over TCP and accepts the key`);
-  const remedy = portRemedy(answer.comment, member.port);
-  return bad('peer', 'error', answer.comment, remedy === null ? null : `on ${address}: ${remedy}`);
+  if (answer.problem?.code !== 'no-connection') return bad('peer', 'error', answer.comment);
+  const { cause = 'ETIMEDOUT' } = answer.problem;
+  const remedy = `on ${address}: ${portRemedy(cause, member.port)}`;
+  return { ...bad('peer', 'error', answer.comment, remedy), cause };
 }
 
-/** That all others have lost their network or their firewall rules at the same time is less likely. */
+/** If no other member can be reached, the network of this host is the most likely cause. */
 const ownNetworkFirst = (found: Diagnosis, self: string): Diagnosis =>
-  found.remedy?.includes('firewall-cmd') === true
-    ? { ...found, remedy: `on ${self}: check the network first, no other member answers` }
+  found.cause !== undefined && found.cause !== 'ECONNREFUSED'
+    ? { ...found, next: `on ${self}: check the network first, no other member answers` }
     : found;
 
 function readinessChecks(ready: Readiness): readonly Diagnosis[] {

@@ -1,6 +1,6 @@
 /** Fetches the history of another member over HTTPS. */
 import { HistoryDocument } from '../../../api/documents.ts';
-import { type Problem, err, ok, type Result } from '../../../base/problem.ts';
+import { type Problem, err, ok, type Result, receivedProblem } from '../../../base/problem.ts';
 import {
   chooseRecords,
   LIMIT_MAX,
@@ -36,10 +36,6 @@ export async function askRemoteHistory(
       events.map(({ about, event, ...rest }) => ({ ...rest, event: writtenEvent(event, about) })),
       choice,
     ),
-    faults: faults.map(({ where, ...fault }) => ({ ...fault, ...placeOf(where) })),
+    faults: faults.map(receivedProblem),
   });
 }
-
-type Finding = HistoryDocument['faults'][number];
-
-const placeOf = (where: Finding['where']) => (where === undefined ? {} : { where });

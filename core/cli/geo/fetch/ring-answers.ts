@@ -1,5 +1,5 @@
 /** Asks the member on this host for its tickets and peers, for `geo status` and `geo booth status`. */
-import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
+import { problem, type Problem, err, ok, type Result, causedBy } from '../../../base/problem.ts';
 import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
 import { commandDial } from '../../../client/command-dial.ts';
 import { requestText } from '../../../client/text-request.ts';
@@ -33,7 +33,13 @@ export async function askRing({
     requestText({ command: 'peers', from: server.id }, server, ways),
     inspectDaemon({ config, told: here.self, listenAddress, lockFile: null }),
   ]);
-  if (!list.isDone) return err([problem('booth-list', `cannot list tickets: ${list.comment}`)]);
-  if (!peers.isDone) return err([problem('booth-peers', `cannot list peers: ${peers.comment}`)]);
+  if (!list.isDone)
+    return err([
+      causedBy(list.problem?.cause, problem('booth-list', `cannot list tickets: ${list.comment}`)),
+    ]);
+  if (!peers.isDone)
+    return err([
+      causedBy(peers.problem?.cause, problem('booth-peers', `cannot list peers: ${peers.comment}`)),
+    ]);
   return ok({ config, server, list: list.text, peers: peers.text, daemon });
 }

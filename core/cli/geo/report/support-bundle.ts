@@ -13,7 +13,7 @@ import { formatXml } from '../../../cluster/xml/element.ts';
 import { askApi } from '../../../client/ask-api.ts';
 import { askTool } from '../../terminal/system-tool.ts';
 import { version } from '../../../base/version.ts';
-import type { Diagnosis } from '../doctor/diagnosis.ts';
+import { type Diagnosis, reportedCheck } from '../doctor/diagnosis.ts';
 import { takeSecrets, withoutSecrets } from './without-secrets.ts';
 import { localPeer } from '../../../client/find-peer.ts';
 
@@ -40,7 +40,7 @@ export async function bundleOf(source: BundleSource): Promise<readonly TarFile[]
       'versions.json',
       json({ geobooth: version, node: process.version, os: type(), release: release() }),
     ],
-    ['doctor.json', json(checks)],
+    ['doctor.json', json(checks.map(reportedCheck))],
     ['booth.conf', fileText(configPath)],
     ['local.conf', fileText(localConfigPath(configPath))],
     ['cib.xml', cib.text],

@@ -51,14 +51,16 @@ export async function status(call: Call, terminal: Terminal): Promise<ExitCode> 
   return ring.ok && cluster.ok ? exitCode.success : exitCode.failure;
 }
 
-/** The verdicts say already that the daemon of this host does not answer. */
+/** Omits that the local daemon does not answer if the verdicts already report it. */
 function untold(
   problems: readonly Problem[],
   { cluster, verdicts }: ShownStatus,
   format: string,
 ): readonly Problem[] {
   const isTold = cluster !== null && verdicts.length > 0 && format === 'text';
-  return problems.filter(({ message }) => !isTold || !/ECONNREFUSED|SIGSTOP/.test(message));
+  return problems.filter(
+    ({ cause }) => !isTold || (cause !== 'ECONNREFUSED' && cause !== 'SIGSTOP'),
+  );
 }
 
 /** What is known without reports: the tickets of booth.conf, and what to type to know more. */

@@ -1,9 +1,9 @@
 /** Colours for texts that tell how something stands. They only support the words. */
-import type { Weight } from '../../../ring/view/named-state.ts';
+import type { Severity } from '../../../base/problem.ts';
 
-export type Paint = (weight: Weight, text: string) => string;
+export type Paint = (weight: Severity, text: string) => string;
 
-const colours: Readonly<Record<Weight, string>> = {
+const colours: Readonly<Record<Severity, string>> = {
   good: '\u001b[32m',
   notice: '',
   warning: '\u001b[33m',

@@ -1,6 +1,6 @@
 /** Formats the explanation of a ticket and the readiness of its ring as text. */
 import { stepText } from '../../../ring/view/headline-without-daemon.ts';
-import type { Explanation, Finding, Readiness } from '../../../ring/view/explanation.ts';
+import type { Explanation, ReportedFinding, Readiness } from '../../../ring/view/explanation.ts';
 import { NO_QUORUM_NEEDED, toleranceText } from '../../../ring/view/tolerance.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { folded, foldedCommand } from '../../terminal/wrap-lines.ts';
@@ -41,7 +41,7 @@ export function renderExplanation(of: Explanation): string {
 const withoutPlace = (text: string): string => text.replace(/^unknown here: /, '');
 
 /** One line per finding, with the command that helps on the next line. */
-const findingLines = (findings: readonly Finding[]): readonly string[] =>
+const findingLines = (findings: readonly ReportedFinding[]): readonly string[] =>
   findings.flatMap(({ state, weight, member, message, next }) => [
     `  ${weight}: ${state}${member === null ? '' : ` at ${member}`}: ${message}`,
     ...(next === null ? [] : [`    ${stepText({ member, command: next })}`]),

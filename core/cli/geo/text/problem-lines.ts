@@ -1,12 +1,12 @@
 /** Formats what is wrong with the ring and its tickets, with the commands that help. */
 import { stepText } from '../../../ring/view/headline-without-daemon.ts';
-import type { Finding, Readiness } from '../../../ring/view/explanation.ts';
-import type { Weight } from '../../../ring/view/named-state.ts';
+import type { ReportedFinding, Readiness } from '../../../ring/view/explanation.ts';
 import { folded, foldedCommand } from '../../terminal/wrap-lines.ts';
 import { printable } from '../../terminal/terminal.ts';
 import type { Paint } from './colours.ts';
+import type { Severity } from '../../../base/problem.ts';
 
-const loudest: readonly Weight[] = ['error', 'warning', 'notice'];
+const loudest: readonly Severity[] = ['error', 'warning', 'notice'];
 
 type Tickets = readonly Pick<Readiness['tickets'][number], 'ticket' | 'holder' | 'next'>[];
 
@@ -15,7 +15,7 @@ type Tickets = readonly Pick<Readiness['tickets'][number], 'ticket' | 'holder' |
  * suggest.
  */
 export function problemLines(
-  findings: readonly Finding[],
+  findings: readonly ReportedFinding[],
   paint: Paint,
   tickets: Tickets = [],
 ): readonly string[] {
@@ -32,11 +32,14 @@ export function problemLines(
 }
 
 /** Resources that need each other fail for one cause, and one command helps all of them. */
-const isRepeated = ({ next, state, member }: Finding, before: readonly Finding[]): boolean =>
+const isRepeated = (
+  { next, state, member }: ReportedFinding,
+  before: readonly ReportedFinding[],
+): boolean =>
   next !== null &&
   before.some((one) => one.next === next && one.state === state && one.member === member);
 
-function findingLines(of: Finding, paint: Paint, tickets: Tickets): readonly string[] {
+function findingLines(of: ReportedFinding, paint: Paint, tickets: Tickets): readonly string[] {
   const { member, message, weight, next } = of;
   const isOther = tickets.some((one) => one.holder === member && isMovedAway(one, of));
   const or = isOther ? 'or, instead of the move, ' : '';
@@ -48,7 +51,7 @@ function findingLines(of: Finding, paint: Paint, tickets: Tickets): readonly str
 }
 
 /** A move brings the service back, and so does the remedy at the holder. */
-const isMovedAway = ({ ticket, next }: Tickets[number], of: Finding): boolean =>
+const isMovedAway = ({ ticket, next }: Tickets[number], of: ReportedFinding): boolean =>
   ticket === of.ticket && next?.command.startsWith('geo booth ticket move ') === true;
 
 export const oneLine = (text: string): string => printable(text.replaceAll(/\s+/g, ' '));

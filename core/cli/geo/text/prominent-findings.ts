@@ -1,7 +1,7 @@
 /** Selects the findings that every status shows on lines of their own. */
-import type { Finding } from '../../../ring/view/explanation.ts';
+import type { ReportedFinding } from '../../../ring/view/explanation.ts';
 
-const loud: readonly Finding['state'][] = [
+const loud: readonly ReportedFinding['state'][] = [
   'lease-not-enforced',
   'stops-too-long',
   'revoke-not-stored',
@@ -12,4 +12,4 @@ const loud: readonly Finding['state'][] = [
 ];
 
 /** True if two sites may run the same resources, or none may: such a finding must not be overlooked. */
-export const isProminent = ({ state }: Finding): boolean => loud.includes(state);
+export const isProminent = ({ state }: ReportedFinding): boolean => loud.includes(state);

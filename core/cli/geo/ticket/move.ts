@@ -2,7 +2,15 @@
 import { OperationDocument } from '../../../api/documents.ts';
 import type { RingDocument } from '../../../ring/view/ring-documents.ts';
 import { MovePlanDocument } from '../../../api/move-documents.ts';
-import { problem, warning, type Problem, err, ok, type Result } from '../../../base/problem.ts';
+import {
+  problem,
+  warning,
+  type Problem,
+  err,
+  ok,
+  type Result,
+  receivedCode,
+} from '../../../base/problem.ts';
 import { spanMsOf } from '../../../base/span.ts';
 import { printable, printJson, tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
@@ -177,15 +185,12 @@ async function tellRingTroubles(call: Call, terminal: Terminal): Promise<void> {
   tellErrors(terminal, (await call.here.file()).problems);
   const ready = await ringReadiness(call);
   if (!ready.ok) return;
-  const { findings, tickets } = ready.value;
-  const isOfTicket = (message: string): boolean =>
-    tickets.some(({ ticket }) => message.startsWith(`${ticket}: `));
-  const troubles = findings.filter(
-    ({ weight, message }) => (weight === 'error' || weight === 'warning') && !isOfTicket(message),
+  const troubles = ready.value.findings.filter(
+    ({ weight, ticket }) => (weight === 'error' || weight === 'warning') && ticket === undefined,
   );
   tellErrors(
     terminal,
-    troubles.map(({ state, message }) => warning(state, message)),
+    troubles.map(({ state, message }) => warning(receivedCode(state), message)),
   );
 }
 

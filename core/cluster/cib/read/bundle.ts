@@ -72,7 +72,7 @@ function warnOfNetwork(
       'needs a plain IPv4 address in ip-range-start',
   ];
   for (const fault of faults)
-    if (fault !== false) reading.warn('cib-bad-value', `${named(of)} ${fault}`);
+    if (fault !== false) reading.warn('cib-bad-value', `${named(of)} ${fault}`, of);
 }
 
 function readContainer(

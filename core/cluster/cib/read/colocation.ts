@@ -28,7 +28,7 @@ export function readColocation(of: XmlElement, names: Names): readonly Colocatio
   const isScored = (one: XmlElement): boolean => attribute(one, 'score') !== null;
   if (!isScored(of) && !(written.length === 1 && written.every(isScored))) {
     const message = `${named(of)} has no score: Pacemaker 2.1.5 takes 0, which means nothing, and geobooth INFINITY; write the score`;
-    names.reading.warn('cib-doubtful-value', message);
+    names.reading.warn('cib-doubtful-value', message, of);
   }
   const sets = written.flatMap((set) => readSet(set, score, { of, names }));
   if (written.length > 0) {
@@ -43,6 +43,7 @@ export function readColocation(of: XmlElement, names: Names): readonly Colocatio
     names.reading.warn(
       'cib-colocated-collections',
       `${named(of)} is ignored: two templates or tags cannot be colocated, use resource sets`,
+      of,
     );
     return [];
   }
@@ -65,6 +66,7 @@ function scoreOf(of: XmlElement, byDefault: number, { reading }: Names): number 
     reading.error(
       'cib-bad-score',
       `${named(of)}: score "${text}" is invalid, expected ${SCORE_FORM}`,
+      of,
     );
   return score ?? 0;
 }

@@ -43,7 +43,7 @@ export function readConstraints(
   const constraints = new Set(childElements(section));
   for (const constraint of constraints) {
     if (childNamed(constraint, 'lifetime') !== null) {
-      scene.reading.unsupported(`lifetime of ${named(constraint)}`);
+      scene.reading.unsupported(`lifetime of ${named(constraint)}`, constraint);
     }
     switch (constraint.name) {
       case 'rsc_ticket': {
@@ -77,5 +77,6 @@ function reportCycle(orders: readonly OrderConstraint[], reading: Reading): void
   reading.error(
     'cib-order-cycle',
     `order constraints form a loop, so none of these resources can start: ${cycle.resources.join(' then ')}; change or delete one of ${ids}`,
+    reading.byId.get(cycle.constraints[0] ?? ''),
   );
 }

@@ -17,7 +17,7 @@ export function readLocation(of: XmlElement, names: Names): readonly LocationCon
   const isRoleLost = childrenNamed(of, 'rule').some((rule) => attribute(rule, 'role') === null);
   if (role === 'Promoted' && isRoleLost) {
     const message = `Pacemaker 2.1.5 applies ${named(of)} to every role: put the role into its rule`;
-    names.reading.warn('cib-doubtful-value', message);
+    names.reading.warn('cib-doubtful-value', message, of);
   }
   const whole = { id, preference, discovery: readDiscovery(of, names) };
   const pattern = attribute(of, 'rsc-pattern');
@@ -47,7 +47,7 @@ export function readLocation(of: XmlElement, names: Names): readonly LocationCon
 function readDiscovery(of: XmlElement, { reading }: Names): Discovery {
   const text = attribute(of, 'resource-discovery') ?? 'always';
   if (text === 'always' || text === 'never' || text === 'exclusive') return text;
-  reading.unsupported(`resource-discovery "${text}" of ${named(of)}`);
+  reading.unsupported(`resource-discovery "${text}" of ${named(of)}`, of);
   return 'always';
 }
 
@@ -64,7 +64,7 @@ function readPreference(of: XmlElement, { reading }: Names): Preference | null {
       node === null
         ? 'needs a node or a rule'
         : `needs a score, expected ${SCORE_FORM}, got "${text ?? ''}"`;
-    reading.error('cib-bad-score', `${named(of)} ${fault}`);
+    reading.error('cib-bad-score', `${named(of)} ${fault}`, of);
     return null;
   }
   return { kind: 'node', node, score };
@@ -86,12 +86,13 @@ function readPattern(
     names.reading.error(
       'cib-bad-pattern',
       `${named(of)}: "${pattern}" is not a valid pattern, expected a regular expression of at most ${PATTERN_MAX_CHARACTERS} characters without nested repetitions`,
+      of,
     );
     return matched;
   }
   if (/\\[dD]/.test(pattern)) {
     const message = `${named(of)}: Pacemaker reads \\d in "${pattern}" as the letter d, and geobooth as a digit; write [0-9]`;
-    names.reading.warn('cib-doubtful-value', message);
+    names.reading.warn('cib-doubtful-value', message, of);
   }
   for (const resource of names.topmost) {
     const found = expression.exec(resource);

@@ -35,6 +35,7 @@ export function readOperations(
     reading.warn(
       'cib-duplicate-operation',
       `${named(of)} has two operations "${name}" with the same interval and uses only the first; change or delete "${id}"`,
+      of,
     );
     return false;
   });
@@ -43,16 +44,16 @@ export function readOperations(
 function readOperation(op: XmlElement, scene: OperationScene, reading: Reading): Operation {
   const meta = readOptions(op, 'meta_attributes', reading);
   const name = attribute(op, 'name');
-  if (name === null) reading.error('cib-missing-attribute', `${named(op)} has no name`);
+  if (name === null) reading.error('cib-missing-attribute', `${named(op)} has no name`, op);
   if (attribute(op, 'interval-origin') !== null) {
-    reading.unsupported(`interval-origin of ${named(op)}`);
+    reading.unsupported(`interval-origin of ${named(op)}`, op);
   }
   if (attribute(op, 'on-fail') === 'fence' && !scene.hasFencing) {
     const message = `${named(op)}: on-fail "fence" acts as "stop", because fencing is disabled`;
-    reading.warn('cib-fence-without-fencing', message);
+    reading.warn('cib-fence-without-fencing', message, op);
   }
   if (attribute(op, 'on-fail') === 'stop' && name === 'stop') {
-    reading.warn('cib-bad-value', `${named(op)}: on-fail "stop" is ignored for a stop`);
+    reading.warn('cib-bad-value', `${named(op)}: on-fail "stop" is ignored for a stop`, op);
   }
   const spanMs = (key: string, text: string | null, defaultMs: number): number => {
     const parsedMs = text === null ? defaultMs : parseCibDurationMs(text);
@@ -63,6 +64,7 @@ function readOperation(op: XmlElement, scene: OperationScene, reading: Reading):
     reading.warn(
       'cib-bad-duration',
       `${named(op)}: ${key} "${text ?? ''}" is not a time and counts as ${defaultMs / 1000} s, expected for example 10s`,
+      op,
     );
     return defaultMs;
   };
@@ -79,7 +81,7 @@ function readOperation(op: XmlElement, scene: OperationScene, reading: Reading):
     startDelayMs: spanMs('start-delay', setting('start-delay'), 0),
     onFail: readOnFail(op, setting('on-fail'), reading),
     isEnabled: readEnabled(op, setting('enabled'), reading),
-    role: readRole(named(op), setting('role'), reading),
+    role: readRole(op, setting('role'), reading),
     instanceAttributes: readOptions(op, 'instance_attributes', reading),
   };
 }
@@ -102,6 +104,7 @@ function readOnFail(op: XmlElement, text: string | null, reading: Reading): OnFa
   reading.error(
     'cib-bad-value',
     `${named(op)}: on-fail "${text}" is unknown, expected ${onFailWords.join(', ')}`,
+    op,
   );
   return null;
 }
@@ -112,15 +115,16 @@ function readEnabled(op: XmlElement, text: string | null, reading: Reading): boo
     reading.error(
       'cib-bad-value',
       `${named(op)}: enabled "${text ?? ''}" is invalid, expected true or false`,
+      op,
     );
   }
   return value ?? true;
 }
 
-function readRole(where: string, text: string | null, reading: Reading): ResourceRole | null {
+function readRole(op: XmlElement, text: string | null, reading: Reading): ResourceRole | null {
   const role = text === null ? null : parseRole(text);
   if (text !== null && role === null) {
-    reading.error('cib-bad-value', `${where}: role "${text}" is unknown`);
+    reading.error('cib-bad-value', `${named(op)}: role "${text}" is unknown`, op);
   }
   return role;
 }

@@ -63,6 +63,7 @@ function kindOf(of: XmlElement, { reading }: Names): OrderKind {
     reading.warn(
       'cib-bad-value',
       `${named(of)}: kind "${text}" is unknown, so Mandatory is used; expected Mandatory, Optional or Serialize`,
+      of,
     );
   }
   return kind ?? 'mandatory';
@@ -89,6 +90,7 @@ function actionOf(
     reading.error(
       'cib-bad-value',
       `${named(of)}: ${name} "${text}" is unknown, expected ${actions.join(', ')}`,
+      of,
     );
   }
   return action ?? byDefault;

@@ -141,7 +141,7 @@ function readNodes(of: XmlElement, reading: Reading): readonly ClusterNode[] {
   const nodes = childrenNamed(of, 'node').map((node): ClusterNode => {
     const type = attribute(node, 'type');
     const name = attribute(node, 'uname') ?? '';
-    if (name === '') reading.error('cib-missing-attribute', `${named(node)} has no uname`);
+    if (name === '') reading.error('cib-missing-attribute', `${named(node)} has no uname`, node);
     return {
       id: attribute(node, 'id') ?? '',
       name,

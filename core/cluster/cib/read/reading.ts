@@ -2,6 +2,8 @@
 import { type Problem, problem, warning } from '../../../base/problem.ts';
 import { type XmlElement, attribute, childElements } from '../../xml/element.ts';
 import { isBeyondInfinity, parseScore, SCORE_INFINITY, scoreText } from '../value.ts';
+import type { Code } from '../../../base/codes.ts';
+import { atElement } from '../problem-place.ts';
 
 export interface Reading {
   /** The first element with the id. */
@@ -9,13 +11,13 @@ export interface Reading {
   /** Elements that tie resources to a ticket, wherever they stand. */
   readonly ticketed: readonly XmlElement[];
   readonly problems: readonly Problem[];
-  error(code: string, message: string): void;
-  warn(code: string, message: string): void;
+  error(code: Code, message: string, of?: XmlElement): void;
+  warn(code: Code, message: string, of?: XmlElement): void;
   /** Warns that Pacemaker would run a resource without its ticket. */
-  warnUnguarded(code: string, message: string): void;
+  warnUnguarded(code: Code, message: string, of?: XmlElement): void;
   readonly unguarded: readonly Problem[];
   /** Warns that this version ignores `what`. */
-  unsupported(what: string): void;
+  unsupported(what: string, of: XmlElement): void;
   /** The element itself, or the one that its `id-ref` names; null, with an error, when that does not exist. */
   resolved(of: XmlElement): XmlElement | null;
   readonly moment: RuleMoment | null;
@@ -38,8 +40,8 @@ export interface RuleMoment {
 }
 
 /** Warns that a site of one host ignores `what`. */
-export const needsCluster = ({ warn }: Reading, what: string): void =>
-  warn('cib-needs-cluster', `${what} needs a Pacemaker cluster: a site of one host ignores it`);
+export const needsCluster = ({ warn }: Reading, what: string, of: XmlElement): void =>
+  warn('cib-needs-cluster', `${what} needs a Pacemaker cluster: a site of one host ignores it`, of);
 
 /** How messages name an element: `nvpair "x"`. */
 export const named = (of: XmlElement): string =>
@@ -53,7 +55,7 @@ function scoreBeyondInfinity(of: XmlElement): readonly Problem[] {
   if (score === null || !isBeyondInfinity(score)) return [];
   const counted = scoreText(parseScore(score) ?? 0);
   const message = `${named(of)}: score "${score}" exceeds the limit of ${SCORE_INFINITY} and counts as ${counted}`;
-  return [warning('cib-score-range', message)];
+  return [atElement(of, warning('cib-score-range', message))];
 }
 
 /** Indexes the elements of the CIB by id, and reports duplicate ids. */
@@ -65,11 +67,11 @@ export function startReading(parts: readonly XmlElement[], moment: RuleMoment | 
   let hasNodeRules = false;
   const owners = new Map<XmlElement, XmlElement>();
   const ticketed: XmlElement[] = [];
-  const error = (code: string, message: string): void => {
-    problems.push(problem(code, message));
+  const error = (code: Code, message: string, of?: XmlElement): void => {
+    problems.push(atElement(of, problem(code, message)));
   };
-  const warn = (code: string, message: string): void => {
-    problems.push(warning(code, message));
+  const warn = (code: Code, message: string, of?: XmlElement): void => {
+    problems.push(atElement(of, warning(code, message)));
   };
   const note = (of: XmlElement, owner: XmlElement): void => {
     if (attribute(of, 'id-ref') !== null) owners.set(of, owner);
@@ -79,11 +81,11 @@ export function startReading(parts: readonly XmlElement[], moment: RuleMoment | 
     problems.push(...scoreBeyondInfinity(of));
     const first = byId.get(id);
     if (first === undefined) byId.set(id, of);
-    else
-      error(
-        'cib-duplicate-id',
-        `id "${id}" is used by ${first.name} and ${of.name}; rename one of them`,
-      );
+    else {
+      const message = `id "${id}" is used by ${first.name} and ${of.name}; rename one of them`;
+      const element = { tag: of.name, attribute: 'id', value: id, afterId: id } as const;
+      problems.push({ ...problem('cib-duplicate-id', message), element });
+    }
   };
   for (const part of parts) index(part, part, note);
   return {
@@ -93,11 +95,11 @@ export function startReading(parts: readonly XmlElement[], moment: RuleMoment | 
     error,
     warn,
     unguarded,
-    warnUnguarded(code, message) {
-      for (const list of [problems, unguarded]) list.push(warning(code, message));
+    warnUnguarded(code, message, of) {
+      for (const list of [problems, unguarded]) list.push(atElement(of, warning(code, message)));
     },
-    unsupported(what) {
-      warn('cib-unsupported', `${what} is ignored: this version does not support it`);
+    unsupported(what, of) {
+      warn('cib-unsupported', `${what} is ignored: this version does not support it`, of);
     },
     resolved(of) {
       const reference = attribute(of, 'id-ref');
@@ -106,10 +108,10 @@ export function startReading(parts: readonly XmlElement[], moment: RuleMoment | 
       if (target?.name === of.name) return target;
       const owner = owners.get(of) ?? of;
       const whose = attribute(owner, 'id') === null ? owner.name : named(owner);
-      error(
-        'cib-missing-reference',
-        `${whose} refers to ${of.name} "${reference}", which does not exist; add it or delete the reference`,
-      );
+      const message = `${whose} refers to ${of.name} "${reference}", which does not exist; add it or delete the reference`;
+      const afterId = attribute(owner, 'id') ?? '';
+      const element = { tag: of.name, attribute: 'id-ref', value: reference, afterId } as const;
+      problems.push({ ...problem('cib-missing-reference', message), element });
       return null;
     },
     moment,

@@ -98,7 +98,7 @@ export function targetsOf(of: XmlElement, id: string, names: Names): readonly st
   const listed = names.collections.get(id) ?? [id];
   if (listed.length === 0) {
     const message = `${named(of)} names "${id}", which contains no resource`;
-    names.reading.warn('cib-unknown-reference', message);
+    names.reading.warn('cib-unknown-reference', message, of);
   }
   const resources = listed.flatMap((one) => names.collections.get(one) ?? [one]);
   return resources.filter((resource) => {
@@ -108,9 +108,10 @@ export function targetsOf(of: XmlElement, id: string, names: Names): readonly st
       names.reading.error(
         'cib-missing-resource',
         `${named(of)} names resource "${resource}", which does not exist; create the resource or delete the constraint`,
+        of,
       );
     } else if (of.name === 'rsc_ticket') {
-      names.reading.unsupported(`${named(of)}: resource "${resource}"`);
+      names.reading.unsupported(`${named(of)}: resource "${resource}"`, of);
     }
     return false;
   });
@@ -137,7 +138,8 @@ export function roleIn(of: XmlElement, name: string, { reading }: Names): Resour
   const text = attribute(of, name);
   if (text === null) return null;
   const role = parseRole(text);
-  if (role === null) reading.error('cib-bad-value', `${named(of)}: ${name} "${text}" is unknown`);
+  if (role === null)
+    reading.error('cib-bad-value', `${named(of)}: ${name} "${text}" is unknown`, of);
   return role;
 }
 
@@ -165,6 +167,7 @@ export function warnOfUnknown(configuration: XmlElement, nodes: Nodes, reading: 
     reading.warn(
       'cib-unknown-reference',
       `${named(of)} names ${what} "${id}", which does not exist`,
+      of,
     );
   };
   const isNode = nodeTest(nodes, reading);

@@ -44,7 +44,7 @@ export function readResources(
       const bundle = readBundle(child, { position: understood.length, readChild }, reading);
       if (bundle !== null) {
         bundles.push(bundle);
-        needsCluster(reading, named(child));
+        needsCluster(reading, named(child), child);
         continue;
       }
     }
@@ -65,7 +65,7 @@ function readResource(of: XmlElement, scene: ResourceScene, reading: Reading): R
     case 'master':
       return readClone(of, scene, reading);
     case 'bundle':
-      reading.unsupported(named(of));
+      reading.unsupported(named(of), of);
       return null;
     default:
       return null;
@@ -83,18 +83,19 @@ function readGroup(of: XmlElement, scene: ResourceScene, reading: Reading): Grou
   const [nested] = childrenNamed(of, 'group', 'clone', 'master', 'bundle');
   if (nested !== undefined) {
     const message = `${named(of)} contains ${named(nested)}, but groups can contain only primitives; move its primitives into the group, or use order and colocation constraints`;
-    reading.error('cib-nested-group', message);
+    reading.error('cib-nested-group', message, of);
     return null;
   }
   if (id === null || children.length === 0) {
     reading.error(
       'cib-missing-attribute',
       `${named(of)} needs an id and at least one primitive; complete or delete it`,
+      of,
     );
     return null;
   }
   if (members.length < children.length) {
-    reading.unsupported(`${named(of)} has an unsupported member, so the whole group`);
+    reading.unsupported(`${named(of)} has an unsupported member, so the whole group`, of);
     return null;
   }
   return {
@@ -114,6 +115,7 @@ function readClone(of: XmlElement, scene: ResourceScene, reading: Reading): Clon
     reading.error(
       'cib-missing-attribute',
       `${named(of)} needs an id and exactly one primitive or group; complete or delete it`,
+      of,
     );
     return null;
   }
@@ -143,6 +145,7 @@ function readPrimitive(of: XmlElement, scene: ResourceScene, reading: Reading): 
     reading.error(
       'cib-missing-reference',
       `${named(of)} uses template "${template}", which does not exist`,
+      of,
     );
     return null;
   }
@@ -153,8 +156,8 @@ function readPrimitive(of: XmlElement, scene: ResourceScene, reading: Reading): 
   const whole = pattern === null ? of : withChildren(of, [...pattern.children, ...of.children]);
   const metaAttributes = readOptions(whole, 'meta_attributes', reading);
   const guest = metaAttributes.get('remote-node');
-  if (guest !== undefined) needsCluster(reading, `guest node "${guest}" of ${named(of)}`);
-  if (isConnection(agent)) needsCluster(reading, `remote node "${agent.id}"`);
+  if (guest !== undefined) needsCluster(reading, `guest node "${guest}" of ${named(of)}`, of);
+  if (isConnection(agent)) needsCluster(reading, `remote node "${agent.id}"`, of);
   return {
     kind: 'primitive',
     ...agent,
@@ -200,11 +203,11 @@ function readAgent(of: XmlElement, pattern: XmlElement | null, reading: Reading)
   const [id, agentClass, type] = [attribute(of, 'id'), word('class'), word('type')];
   const provider = word('provider');
   if (id === null || agentClass === null || type === null) {
-    reading.error('cib-missing-attribute', `${named(of)} needs id, class and type`);
+    reading.error('cib-missing-attribute', `${named(of)} needs id, class and type`, of);
     return null;
   }
   if (agentClass === 'ocf' && provider === null) {
-    reading.error('cib-missing-attribute', `${named(of)} needs a provider: ocf:PROVIDER:TYPE`);
+    reading.error('cib-missing-attribute', `${named(of)} needs a provider: ocf:PROVIDER:TYPE`, of);
     return null;
   }
   const typeForm = pathClasses.includes(agentClass) ? agentPath : agentWord;
@@ -216,6 +219,7 @@ function readAgent(of: XmlElement, pattern: XmlElement | null, reading: Reading)
     reading.error(
       'cib-bad-agent',
       `${named(of)}: "${wrong}" is not allowed in the name of an agent`,
+      of,
     );
   }
   return { id, class: agentClass, provider: agentClass === 'ocf' ? provider : null, type };

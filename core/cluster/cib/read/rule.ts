@@ -21,12 +21,13 @@ export function readRule(of: XmlElement, reading: Reading): Rule | null {
     reading.error(
       'cib-bad-score',
       `${named(target)}: score "${scoreText}" is invalid, expected ${SCORE_FORM}`,
+      target,
     );
   }
   const role = attribute(target, 'role');
   if (role !== null && parseRole(role) === 'Started') {
     const message = `Pacemaker 2.1.5 ignores ${named(target)}, because it has role=${role}: delete the role`;
-    reading.warn('cib-doubtful-value', message);
+    reading.warn('cib-doubtful-value', message, target);
   }
   return {
     id: attribute(target, 'id') ?? '',
@@ -58,7 +59,7 @@ function readCondition(of: XmlElement, reading: Reading): Condition | null {
     case 'op_expression':
       return readOperationExpression(of, reading);
     default:
-      reading.error('cib-bad-rule', `${named(of)} is not supported in a rule`);
+      reading.error('cib-bad-rule', `${named(of)} is not supported in a rule`, of);
       return null;
   }
 }
@@ -84,6 +85,7 @@ function readExpression(of: XmlElement, reading: Reading): Condition | null {
     reading.error(
       'cib-bad-rule',
       `${named(of)} needs an attribute and one of the operations ${operations.join(', ')}`,
+      of,
     );
     return null;
   }
@@ -108,7 +110,7 @@ function readOperationExpression(of: XmlElement, reading: Reading): Condition | 
     name === null
       ? 'needs a name'
       : `has the invalid interval "${interval ?? ''}", expected for example 10s`;
-  reading.error('cib-bad-rule', `${named(of)} ${fault}`);
+  reading.error('cib-bad-rule', `${named(of)} ${fault}`, of);
   return null;
 }
 
@@ -121,6 +123,7 @@ function readDate(of: XmlElement, reading: Reading): Condition | null {
     reading.error(
       'cib-bad-rule',
       `${named(of)}: operation "${word}" is unknown, expected ${dateOperations.join(', ')}`,
+      of,
     );
     return null;
   }

@@ -132,7 +132,7 @@ function readEntry(of: XmlElement, reading: Reading): HistoryEntry | null {
   const returnCode = number('rc-code');
   if (operation === null || returnCode === null) {
     const message = `history entry "${id}" is ignored: it lacks operation or rc-code`;
-    reading.warn('cib-unsupported', message);
+    reading.warn('cib-unsupported', message, of);
     return null;
   }
   return {

@@ -29,12 +29,13 @@ export function readTicketConstraint(of: XmlElement, names: Names): TicketConstr
     names.reading.warn(
       'cib-fence-without-fencing',
       `${named(of)}: loss-policy "fence" acts as "stop", because fencing is disabled`,
+      of,
     );
   }
   for (const { resource, role } of lossPolicy === 'stop' ? [] : targets) {
     if (role !== 'Promoted' || names.reading.byId.get(resource)?.name !== 'bundle') continue;
     const message = `${named(of)} does not protect bundle "${resource}": Pacemaker 2.1.5 promotes it without the ticket; tie the bundle without a role`;
-    names.reading.warnUnguarded('cib-ticket-constraint', message);
+    names.reading.warnUnguarded('cib-ticket-constraint', message, of);
   }
   return {
     kind: 'ticket',
@@ -99,6 +100,7 @@ export function holdMisplaced(of: XmlElement, names: Names): void {
   names.reading.warn(
     'cib-ticket-constraint',
     `${reason}: until it is, ${ids.join(', ')} will not start`,
+    of,
   );
 }
 
@@ -111,7 +113,7 @@ function hold(
   const reason = `ticket constraint "${attribute(of, 'id') ?? ''}" is not understood: ${fault}`;
   for (const id of ids) names.unsafe.set(id, reason);
   const kept = ids.length === 0 ? '' : `; ${ids.join(', ')} will not start`;
-  names.reading.error('cib-ticket-constraint', `${reason}${kept}`);
+  names.reading.error('cib-ticket-constraint', `${reason}${kept}`, of);
 }
 
 function setTargets(of: XmlElement, set: XmlElement, names: Names): readonly TicketTarget[] {

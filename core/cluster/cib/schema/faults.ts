@@ -20,6 +20,7 @@ export interface Fault {
   readonly message: string;
   /** The first schema that allows it; null: none does. */
   readonly since: Schema | null;
+  readonly element?: XmlElement;
 }
 
 /** What the schema does not allow in the element and everything inside it. */
@@ -43,15 +44,21 @@ export function faultsIn(root: XmlElement, schema: Schema): readonly Fault[] {
       checkWhole(of, scene, faults);
       checkChoices(of, scene, faults);
     }
+    blame(of, faults, before);
     for (const child of children) if (facts.children.has(child.name)) visit(child);
   };
   visit(root);
   for (const of of references) {
     if (ids.has(attribute(of, 'id'))) continue;
     const message = `${nameOf(of)} does not exist: add it or delete the reference`;
-    faults.push({ message, since: null });
+    faults.push({ message, since: null, element: of });
   }
   return faults;
+}
+
+/** Assigns the element to the faults from index `from` on that have none yet. */
+function blame(element: XmlElement, faults: Fault[], from: number): void {
+  for (const fault of faults.splice(from)) faults.push({ element, ...fault });
 }
 
 /** `op "web-monitor"`; without id, `nvpair with name="port"` or the element alone. */
@@ -83,8 +90,10 @@ function checkNames(of: XmlElement, { facts, children, schema }: Scene, faults: 
   }
   for (const child of children) {
     const found = facts.children.get(child.name);
-    if (found === undefined) faults.push(misplaced(child, of, { facts, schema }));
-    else if (!isIn(found, schema)) faults.push(ofOtherSchema(nameOf(child), found, schema));
+    if (found === undefined)
+      faults.push({ ...misplaced(child, of, { facts, schema }), element: child });
+    else if (!isIn(found, schema))
+      faults.push({ ...ofOtherSchema(nameOf(child), found, schema), element: child });
   }
   const text = of.children.length === children.length ? '' : textOf(of).trim();
   if (text !== '') {
@@ -102,10 +111,11 @@ function checkPairs({ facts, children, schema }: Scene, faults: Fault[]): void {
     const name = attribute(pair, 'name') ?? '';
     const found = names.get(name);
     if (found === undefined) continue;
-    const value = attribute(pair, 'value') ?? '';
+    const [value, before] = [attribute(pair, 'value') ?? '', faults.length];
     if (isIn(found, schema)) {
       checkValue(`${nameOf(pair)}: ${name} "${value}"`, { value, found, schema }, faults);
     } else faults.push(ofOtherSchema(`${nameOf(pair)}: name "${name}"`, found, schema));
+    blame(pair, faults, before);
   }
 }
 

@@ -25,7 +25,7 @@ export interface PortScene extends Pick<ClusterScene, 'time' | 'health' | 'isIdl
 /** A demote and a stop with the shortest timeout that a CIB can have. */
 const INSTANT_MS = 2;
 
-const down = problem('cib', 'the cluster is down');
+const down = problem('cluster-not-running', 'the cluster is down');
 
 export function embeddedPort(
   scene: PortScene,

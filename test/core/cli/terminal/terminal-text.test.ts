@@ -12,7 +12,7 @@ test('a text cannot move the cursor or hide itself, but the colours of geo stay'
 });
 
 test('a line end in a value does not begin a line', () => {
-  expect(renderProblem(problem('x', 'a\nerror: b'))).toBe('error: a\\nerror: b [x]');
+  expect(renderProblem(problem('usage', 'a\nerror: b'))).toBe('error: a\\nerror: b [usage]');
   expect(pairText(['note', 'a\nb=c'])).toBe('note="a\\nb=c"');
   const attributes = new Map([['note', { value: 'a 2026-01-01 00:00:00\nb c', setEpochMs: null }]]);
   expect(attributeListText(attributes, String)).toBe('note a 2026-01-01 00:00:00\\nb c \n');

@@ -1,10 +1,10 @@
 /** Problems of a CIB with their line and column. */
 import { expect, test } from 'vitest';
 import { problem, renderProblem } from '../../../../core/base/problem.ts';
-import { withPlaces } from '../../../../core/cluster/cib/problem-place.ts';
+import { withPlaces, atElement } from '../../../../core/cluster/cib/problem-place.ts';
 import { readCib } from '../../../../core/cluster/cib/read/read.ts';
 import { readXml } from '../../../../core/cluster/xml/read.ts';
-import { withoutFormatting } from '../../../../core/cluster/xml/element.ts';
+import { withoutFormatting, element } from '../../../../core/cluster/xml/element.ts';
 
 const dummy = (id: string): string =>
   `<primitive id="${id}" class="ocf" provider="pacemaker" type="Dummy"/>`;
@@ -88,6 +88,9 @@ test.each([
 test('an element without id is found by its name', () => {
   const text =
     '<cib><nvpair id="a" name="port"/>\n <nvpair name="port"/>\n<nvpair name="port"/></cib>';
-  const found = problem('cib-schema', 'nvpair with name="port" needs the attribute "id"');
+  const found = atElement(
+    element('nvpair', { name: 'port' }),
+    problem('cib-schema', 'it needs an id'),
+  );
   expect(withPlaces([found, found], text, 'f').map(({ where }) => where?.line)).toEqual([2, 3]);
 });

@@ -48,7 +48,9 @@ const noDrills: ApiWorld['drills'] = {
 };
 
 /** `tokens`: by default nobody has one. */
-export function apiWorld(tokens: TokenStore = withoutTokens(problem('none', 'none'))): PlayedWorld {
+export function apiWorld(
+  tokens: TokenStore = withoutTokens(problem('api-failed', 'none')),
+): PlayedWorld {
   const folder = mkdtempSync(join(tmpdir(), 'geobooth-api-'));
   const config = {
     ...ringConfig(2, 1, ['expire = 10', 'timeout = 1', 'retries = 3']),
@@ -83,9 +85,9 @@ export function apiWorld(tokens: TokenStore = withoutTokens(problem('none', 'non
       drills: noDrills,
       config: configFiles(config, member.setup.self, () => new TextEncoder().encode(text)),
       reloading: {
-        reload: () => Promise.resolve(err([problem('none', 'none')])),
-        revert: () => Promise.resolve(err([problem('none', 'none')])),
-        confirm: () => Promise.resolve(err(problem('none', 'none'))),
+        reload: () => Promise.resolve(err([problem('api-failed', 'none')])),
+        revert: () => Promise.resolve(err([problem('api-failed', 'none')])),
+        confirm: () => Promise.resolve(err(problem('api-failed', 'none'))),
       },
       events,
       history: historyReader(nodeFiles, folder),

@@ -2,7 +2,7 @@
  * Small booth.conf files with the verdict of booth and ours. The unit tests judge our parser by them, the interop test
  * asks Debian's boothd whether the column about booth is true.
  */
-import type { ConfigCode } from '../../../../core/ring/config/problem-codes.ts';
+import type { ConfigCode } from '../../../../core/base/codes.ts';
 
 export interface ConfCase {
   readonly title: string;

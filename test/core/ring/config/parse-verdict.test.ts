@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { hasErrors, renderProblem } from '../../../../core/base/problem.ts';
-import { configCodes } from '../../../../core/ring/config/problem-codes.ts';
 import { parseConfig } from '../../../../core/ring/config/parse.ts';
 import { printConfig } from '../../../../core/ring/config/print.ts';
 import { confCases } from './conf-cases.ts';
+import { codes } from '../../../../core/base/codes.ts';
 
 const source = { path: '/etc/booth/booth.conf', resolve: () => null };
 
@@ -19,7 +19,7 @@ test.each(confCases)(
   'every problem of $title is one line that names file and code',
   ({ bytes }) => {
     for (const found of parseConfig(bytes, source).problems) {
-      expect(configCodes).toHaveProperty(found.code);
+      expect(codes.Configuration).toHaveProperty(found.code);
       expect(renderProblem(found)).toMatch(
         /^\/etc\/booth\/booth\.conf:(\d+:\d+:)? (error|warning): /,
       );
@@ -45,6 +45,6 @@ test('what booth accepts and we refuse is marked in the table of codes', () => {
   );
   expect(differing.length).toBeGreaterThan(15);
   for (const code of differing.flatMap(({ errors }) => errors)) {
-    expect(configCodes[code]).toContain('Differs from booth:');
+    expect(codes.Configuration[code]).toContain('Differs from booth:');
   }
 });

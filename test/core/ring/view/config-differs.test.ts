@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { changedLines, configFindings } from '../../../../core/ring/view/config-differs.ts';
 import type { MemberReport } from '../../../../core/ring/view/member-report.ts';
+import { reportedFinding } from '../../../../core/ring/view/explanation.ts';
 
 const ring = 'site = 192.0.2.1\nsite = 192.0.2.2\nticket = "db"\n  expire = 60\n';
 const shorter = ring.replace('60', '30');
@@ -27,7 +28,7 @@ test('of two that were changed apart from each other none is called newer', () =
     { running: 'sha256:a', revision: 4, text: ring },
     { running: 'sha256:b', revision: 4, text: shorter },
   );
-  expect(found).toMatchObject([{ member: null, next: null }]);
+  expect(found.map(reportedFinding)).toMatchObject([{ member: null, next: null }]);
   expect(found[0]?.message).toContain(
     ': line 4 "expire = 60" instead of "expire = 30"; on a member',
   );

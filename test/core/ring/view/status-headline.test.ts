@@ -11,7 +11,7 @@ const dead = {
   agoMs: 7000,
   told: {
     agoMs: 12_000,
-    problem: { code: 'no-connection', message: 'cannot connect: connect ECONNREFUSED' },
+    problem: { code: 'no-connection', message: 'cannot connect', cause: 'ECONNREFUSED' },
   },
 };
 const refusing = {

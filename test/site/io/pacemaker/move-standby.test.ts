@@ -74,7 +74,7 @@ describeWith(['linux', 'pacemaker-tools'], 'standby for a move', () => {
     const { port: cluster } = open();
     await commit(cluster, true);
     await tell(cluster, 'begin');
-    const busy = problem('busy', 'the cluster is busy');
+    const busy = problem('crm-ticket', 'the cluster is busy');
     let refusals = 1;
     const port = withMoveStandby(
       {

@@ -60,7 +60,12 @@ describe('a tool', () => {
     const folder = await makeTemporaryDirectory('tool');
     const child = join(folder.path, 'child');
     const exit = await shell(`sleep 60 & echo $! >${child}; wait`, 300);
-    expect(exit).toEqual({ code: null, stdout: '', detail: 'no answer within 0.3 s' });
+    expect(exit).toEqual({
+      code: null,
+      stdout: '',
+      detail: 'no answer within 0.3 s',
+      isTimedOut: true,
+    });
     const pid = readFileSync(child, 'utf8').trim();
     await waitUntil('its child to end', () => !isRunning(pid));
     await folder.remove();

@@ -1,6 +1,6 @@
 // What a cluster that watches over the daemon makes of the findings of `geo booth health`.
 import { expect, test } from 'vitest';
-import { finding } from '../../../../../core/ring/view/explanation.ts';
+import { finding, reportedFinding } from '../../../../../core/ring/view/explanation.ts';
 import type { Trouble } from '../../../../../core/ring/view/named-state.ts';
 import { healthOf } from '../../../../../core/cli/geo/booth/booth-health.ts';
 
@@ -28,6 +28,8 @@ test.each<readonly [string, readonly (readonly [Trouble, string | null])[], numb
   ['a resource has failed at another site', [['resource-failed', there]], 0],
   ['another member does not answer', [['member-silent', there]], 5],
 ])('%s', (_, found, exit) => {
-  const findings = found.map(([state, member]) => finding(state, member, 'as told'));
+  const findings = found.map(([state, member]) =>
+    reportedFinding(finding(state, member, 'as told')),
+  );
   expect(healthOf({ server: here, findings }).exit).toBe(exit);
 });

@@ -29,7 +29,7 @@ test.for([
   ['the last one of two', 'maxslewrate 500000\nmaxslewrate 1000\n', '0.1 %'],
 ] as const)('%s is allowed', ([, text, rate]) => {
   expect(check(text)).toMatchObject([
-    { weight: 'good', message: expect.stringContaining(`up to ${rate} faster`) as string },
+    { severity: 'good', message: expect.stringContaining(`up to ${rate} faster`) as string },
   ]);
 });
 
@@ -41,6 +41,6 @@ test.for([
   writeFileSync(join(folder, 'conf.d', 'fast.conf.old'), 'maxslewrate 1\n');
   const file = join(folder, 'conf.d', 'fast.conf');
   expect(check(`${line(join(folder, 'conf.d'))}\n`)).toMatchObject([
-    { weight: 'error', remedy: `set maxslewrate 83333 in ${file}, and restart chrony` },
+    { severity: 'error', next: `set maxslewrate 83333 in ${file}, and restart chrony` },
   ]);
 });

@@ -11,12 +11,12 @@ import { makeTemporaryDirectory } from '../../../../support/temporary-directory.
 test('geo doctor tells of a history that was changed, and of none where there is none', async () => {
   const folder = await makeTemporaryDirectory('history-check');
   try {
-    expect(await historyCheck(folder.path)).toMatchObject({ check: 'history', weight: 'good' });
+    expect(await historyCheck(folder.path)).toMatchObject({ code: 'history', severity: 'good' });
     writeFileSync(join(folder.path, 'history'), 'something else\n');
     expect(await historyCheck(folder.path)).toMatchObject({
-      weight: 'warning',
+      severity: 'warning',
       message: expect.stringContaining(folder.path),
-      remedy: expect.stringContaining('geo booth history --node'),
+      next: expect.stringContaining('geo booth history --node'),
     });
   } finally {
     await folder.remove();
@@ -28,12 +28,12 @@ test('geo doctor tells when nobody would hear of events', () => {
   const eventAgent = { program: process.execPath, recipient: null };
   const webhookSecret = '/nowhere/secret';
   expect(eventChecks({ eventAgent, webhookSecret })).toMatchObject([
-    { check: 'event-agent', weight: 'good' },
-    { check: 'webhook-secret', weight: 'error', message: expect.stringContaining(webhookSecret) },
+    { code: 'event-agent', severity: 'good' },
+    { code: 'webhook-secret', severity: 'error', message: expect.stringContaining(webhookSecret) },
   ]);
   const gone = { ...eventAgent, program: '/nowhere/tell' };
   expect(eventChecks({ eventAgent: gone, webhookSecret: null })).toMatchObject([
-    { check: 'event-agent', weight: 'error' },
+    { code: 'event-agent', severity: 'error' },
   ]);
 });
 
@@ -58,11 +58,11 @@ test('geo doctor tells of a certificate that has expired, which geo itself accep
     writeFileSync(path, expired);
     expect(certificateCheck(path)).toMatchObject([
       {
-        weight: 'warning',
+        severity: 'warning',
         message: expect.stringMatching(
           /expired at 2020-01-0.* on each other member: geo host auth /,
         ),
-        remedy: `rm ${path} && geo booth restart`,
+        next: `rm ${path} && geo booth restart`,
       },
     ]);
   } finally {

@@ -135,7 +135,7 @@ describe('resources', () => {
     const { cib, problems } = read({
       resources: dummy('a', `<utilization id="u">${pairs}</utilization>`),
     });
-    expect(problems).toEqual([]);
+    expect(problems).toMatchObject([{ code: 'cib-doubtful-value', element: { value: 'u2' } }]);
     expect(cib.resources).toMatchObject([
       {
         utilization: new Map([

@@ -83,6 +83,7 @@ describe('what a schema allows', () => {
         message:
           'op "m": on-fail "demote" needs schema pacemaker-3.4, but the CIB has pacemaker-3.3 (validate-with)',
         since: 304,
+        element: op,
       },
     ]);
   });
