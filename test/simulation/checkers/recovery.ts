@@ -125,13 +125,15 @@ export const recovery: CheckerKind = {
         noteChange();
       });
     };
-    /** The wait for a silent site counts from its last message, which a network fault may have delayed. */
+    /** The wait for a silent site counts from the arrival of its last message, or of an answer that passes that on. */
     const noteDelay = (seen: Observation): void => {
       if (seen.kind === 'sent' && [...faults].some(({ kind }) => kind === 'weather'))
         delayed.add(seen.message);
       if (seen.kind !== 'arrived' || !delayed.has(seen.message)) return;
-      const isOfSite = hosts.some(({ name, isSite }) => isSite && name === seen.from);
-      if (isOfSite && healthyOnes()?.some(({ name }) => name === seen.from) !== true) noteChange();
+      const healthy = healthyOnes() ?? [];
+      const silent = members.filter((host) => host.isSite && !healthy.includes(host));
+      const isPassedOn = seen.message.request !== null && silent.length > 0;
+      if (isPassedOn || silent.some(({ name }) => name === seen.from)) noteChange();
     };
     return {
       observe: (seen) => {
