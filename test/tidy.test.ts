@@ -204,7 +204,7 @@ describe('tests', () => {
       .map(([, name]) => name)
       .filter((name) => !read('package.json').includes(`--project ${name}`));
     expect(projects.length).toBeGreaterThan(10);
-    expect(left).toEqual(['pictures']);
+    expect(left).toEqual([]);
   });
 
   test('no two files use one network: they may run at the same time', () => {

@@ -204,7 +204,7 @@ describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
   test('behind nginx as in the manual, under a path of its own', async () => {
     const manual = readFileSync('docs/page.md', 'utf8');
     const [block = ''] = /location [^}]*\}/.exec(manual) ?? [];
-    const location = block.replace('/ring/', '/a/b/').replace('192.0.2.11', address(2));
+    const location = block.replace('/ring/', '/a/b/').replace('192.168.11.100', address(2));
     const { folder } = ring.ring;
     const [certificate, config] = ['proxy.pem', 'nginx.conf'].map((name) => join(folder, name));
     writeFileSync(certificate ?? '', makePem(`${NETWORK}.9`));

@@ -74,9 +74,9 @@ function observedPort({ ring, host: { name } }: DaemonScene, port: ClusterPort):
   return {
     ...port,
     commit: (changes, done) => {
-      for (const { ticket, granted: isGranted } of changes) {
+      for (const { ticket, term, granted: isGranted } of changes) {
         if (isGranted && !granted.has(ticket))
-          ring.observe({ kind: 'granting', host: name, ticket });
+          ring.observe({ kind: 'granting', host: name, ticket, term });
         if (isGranted) granted.add(ticket);
         else granted.delete(ticket);
       }

@@ -1,12 +1,12 @@
 /**
- * The README's ring of three hosts, installed and typed line by line on hosts with its addresses: it ends with the
- * service at site 1, survives the loss of that site, and goes home.
+ * Types the commands of Getting started on hosts with its addresses. The service must start at site 1, survive the
+ * loss of that site, and move back.
  */
 import { afterEach, expect, test } from 'vitest';
 import { describeWith, distDirectory } from '../../support/requirements.ts';
 import { makeChapterHosts, type ChapterHosts } from './hosts.ts';
 import { tellStory, type Story } from './story.ts';
-import { installation, laterTicket, removal, ring, wayBack } from './typed-pages.ts';
+import { installation, duringFailover, laterTicket, removal, ring, shownConfiguration, wayBack } from './typed-pages.ts';
 
 const needs = ['linux', 'root', 'namespaces', 'ocf-agents', 'geobooth-build'] as const;
 const sites = ['cluster1-node1', 'cluster2-node1'] as const;
@@ -29,10 +29,12 @@ describeWith(needs, 'a ring of three hosts', () => {
       const story = await begin(hosts);
       await story.type(ring);
       await story.untilOnlyAt(1);
+      expect((await hosts.run('arbitrator-node', 'cat /etc/booth/booth.conf')).stdout).toBe(shownConfiguration);
       await story.type(laterTicket);
       await story.untilListed('arbitrator-node', 'ticket: db');
 
       await hosts.cutPower('cluster1-node1');
+      await story.type(duringFailover);
       await story.untilOnlyAt(2);
       await hosts.restorePower('cluster1-node1');
       await story.untilListed('cluster1-node1', 'leader: 192.168.22.100');

@@ -1,4 +1,4 @@
-// The lines that pages tell people to type: installation, the README's ring of three hosts, and how a ticket is removed.
+// The lines that pages tell people to type: to install geobooth, to set up a ring, and to remove a ticket.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hostNames, type HostName } from './hosts.ts';
@@ -13,21 +13,23 @@ const root = join(import.meta.dirname, '..', '..', '..');
 const sectionOf = (page: string, title: string): string =>
   readFileSync(join(root, page), 'utf8').split(`\n## ${title}\n`)[1]?.split('\n## ')[0] ?? '';
 
-/** Lines of code, without what is printed, which stands between fences; a backslash joins a line with the next. */
+/** The indented commands of a text. Output is in fenced blocks, and a backslash joins two lines. */
 const blockIn = (text: string): readonly string[] => {
   const typed = text.replaceAll(/^```[^]*?^```$/gm, '').replaceAll(/ *\\\n */g, ' ');
   return [...typed.matchAll(/^ {4}(.*)$/gm)].map(([, line = '']) => line);
 };
 
-/** What is typed before site 1 is lost, and after. */
-export const [ring = [], wayBack = []] = sectionOf('README.md', 'A ring of three hosts')
-  .split('**A failover.**')
-  .map((text) => linesOf(text, hostNames));
+/** What is typed before site 1 is lost, while it is lost, and after it has returned. */
+export const [ring = [], duringFailover = [], wayBack = []] = ['Set up the ring', 'Watch a failover', 'Move the service back'].map((title) =>
+  linesOf(sectionOf('docs/getting-started.md', title), hostNames));
+
+/** The booth.conf that Getting started explains, without its comments. */
+export const shownConfiguration = (/^```ini\n([^]*?)^```$/m.exec(sectionOf('docs/getting-started.md', 'The configuration file'))?.[1] ?? '').replaceAll(/^ *(?:#.*)?\n/gm, '');
 
 /** What is typed on all hosts, in a clone of the sources. */
 export const installation = blockIn(sectionOf('docs/installing.md', 'npm')).join('\n');
 
-export const laterTicket = linesOf(sectionOf('docs/setting-up.md', 'The first host'), hostNames);
+export const laterTicket = linesOf(sectionOf('docs/setting-up.md', 'Adding tickets'), hostNames);
 
 /** What is typed to set up two sites, when the holder is lost, and when it returns. */
 export const twoSites = sectionOf('docs/setting-up.md', 'Two sites without an arbitrator')
@@ -53,7 +55,7 @@ function linesOf<Name extends string>(
   return blockIn(text).flatMap((line) => {
     const names = /^# (.*)$/.exec(line)?.[1]?.split(', ') ?? [];
     if (names.length > 0) hosts = known.filter((name) => names.includes(name));
-    if (hosts.length < names.length) throw new Error(`"${line}" names no hosts of the README`);
+    if (hosts.length < names.length) throw new Error(`"${line}" names no hosts of Getting started`);
     return names.length > 0 ? [] : hosts.map((host) => ({ host, command: line }));
   });
 }

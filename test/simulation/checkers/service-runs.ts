@@ -7,7 +7,7 @@ export interface ServiceRun {
   readonly site: ObservedHost;
   readonly ticket: string;
   readonly startedAtMs: number;
-  /** For how long each other site had been silent when the daemon told its cluster to start; absent: always. */
+  /** For how long each other site had been silent when the daemon first told its cluster to start under this lease; absent: always. */
   readonly silentMs: ReadonlyMap<string, number>;
   /** null: the stop has not begun. */
   stop: { readonly beganAtMs: number; readonly timeoutMs: number } | null;
@@ -37,6 +37,7 @@ export function createServiceRuns({ hosts, nowMs }: CheckScene): ServiceRuns {
   /** By receiver and ticket: when each site sent the newest message that has arrived. */
   const heard = new Map<string, Map<string, number>>();
   const silences = new Map<string, ReadonlyMap<string, number>>();
+  const tokens = new Map<string, number>();
   const of = (ticket: string): readonly ServiceRun[] => runs.get(ticket) ?? [];
   const onArrival = ({ host, from, message }: Extract<Observation, { kind: 'arrived' }>): void => {
     if (!sites.has(from) || sites.get(host)?.isServing() !== true) return;
@@ -69,6 +70,9 @@ export function createServiceRuns({ hosts, nowMs }: CheckScene): ServiceRuns {
       else if (seen.kind === 'resource') onResource(seen);
       else if (seen.kind === 'granting') {
         const key = `${seen.host} ${seen.ticket}`;
+        // A holder waits for other sites once for each lease, and not again when it restarts the service under that lease.
+        if (tokens.get(key) === seen.term) return;
+        tokens.set(key, seen.term);
         const senders = [...(heard.get(key) ?? [])];
         silences.set(key, new Map(senders.map(([from, atMs]) => [from, nowMs() - atMs])));
       }
