@@ -14,7 +14,7 @@ import { takeGuardParent } from './guard/parent.ts';
 import { faultOfSocketPath, isGuardThere } from './guard/socket.ts';
 import { startByGuard } from './guard/start-by-guard.ts';
 import { withMoveStandby } from './io/pacemaker/move-standby.ts';
-import { agentSearchPath, usualFolders } from './io/agent/agent-folders.ts';
+import { agentSearchPath, usualFolders } from '../core/host/agent-folders.ts';
 import { noteHostShutdown } from './io/agent/unit-order.ts';
 
 /** Time between TERM and KILL for an agent. */

@@ -1,9 +1,8 @@
 /** The requests with which `geo` reads and changes the cluster that the daemon of an embedded site runs. */
 import * as Type from 'typebox';
-import type { TSchema } from 'typebox';
 import { FindingDocument, TicketName } from './documents.ts';
+import { orNull } from '../ring/view/or-null.ts';
 
-const orNull = <T extends TSchema>(schema: T) => Type.Union([schema, Type.Null()]);
 const closed = { additionalProperties: false };
 const ids = Type.Array(Type.String());
 

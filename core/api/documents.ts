@@ -3,13 +3,13 @@
  * Durations are in milliseconds, times in milliseconds since 1970.
  */
 import * as Type from 'typebox';
-import type { Static, TSchema } from 'typebox';
+import type { Static } from 'typebox';
 import { REVERT_AFTER_MS } from './config-limits.ts';
 import { moveFailures, MoveStepDocument } from './move-documents.ts';
 import { ticketEvents } from '../ring/history/record.ts';
 import { purposes, rights } from './caller-rights.ts';
+import { orNull } from '../ring/view/or-null.ts';
 
-const orNull = <T extends TSchema>(schema: T) => Type.Union([schema, Type.Null()]);
 const right = Type.Enum(rights);
 const closed = { additionalProperties: false };
 

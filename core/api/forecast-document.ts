@@ -1,6 +1,7 @@
 /** Schemas of what `geo simulate ring` asks its simulator, and of the answer. */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
+import { orNull } from '../ring/view/or-null.ts';
 
 export const ForecastQuestion = Type.Object({
   /** booth.conf with addresses only. */
@@ -10,9 +11,6 @@ export const ForecastQuestion = Type.Object({
   runs: Type.Integer({ minimum: 1 }),
 });
 export type ForecastQuestion = Static<typeof ForecastQuestion>;
-
-const orNull = <T extends Parameters<typeof Type.Union>[0][number]>(schema: T) =>
-  Type.Union([schema, Type.Null()]);
 
 const Forecast = Type.Object({
   failoverMs: orNull(

@@ -1,7 +1,7 @@
 /** Describes the steps of a move for people. */
 import type { OperationDocument } from './documents.ts';
 import type { MoveStepDocument } from './move-documents.ts';
-import { spanText } from '../ring/view/span-text.ts';
+import { spanText } from '../base/span.ts';
 
 interface StepWords {
   readonly doing: string;

@@ -2,6 +2,7 @@
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { OperationDocument, TokenRequest } from './documents.ts';
+import { orNull } from '../ring/view/or-null.ts';
 
 /** Makes a link. `rights`: what its session may do. */
 export const LinkRequest = Type.Pick(TokenRequest, ['user', 'rights'], {
@@ -29,8 +30,6 @@ export const LoginRequest = Type.Object(
   { additionalProperties: false, title: 'LoginRequest' },
 );
 
-const orNull = (description: string) => Type.Union([Type.Number({ description }), Type.Null()]);
-
 export const TimeLineQuery = Type.Object(
   {
     sinceEpochMs: Type.Optional(
@@ -43,7 +42,7 @@ export const TimeLineQuery = Type.Object(
 const SpanDocument = Type.Object({
   site: Type.Union([Type.String(), Type.Null()], { description: 'null: no site held the ticket' }),
   fromEpochMs: Type.Number(),
-  untilEpochMs: orNull('null: until now'),
+  untilEpochMs: orNull(Type.Number({ description: 'null: until now' })),
   event: Type.String({
     description: 'what began it: `grant`, `move`, `revoke`, `release` or `loss`',
   }),

@@ -16,15 +16,19 @@ import {
   readToken,
   type Credential,
 } from './token.ts';
+import { parseJson } from '../base/json.ts';
+import { orNull } from '../ring/view/or-null.ts';
 
-const orNull = Type.Union([Type.String(), Type.Null()]);
 const closed = { additionalProperties: true };
 
 /** Answer to `booth_get_config`; without a key, `authfile` is null or has only nulls. */
 export const PcsdConfig = Type.Object(
   {
     config: Type.Object({ name: Type.String(), data: Type.String() }, closed),
-    authfile: Type.Union([Type.Null(), Type.Object({ name: orNull, data: orNull }, closed)]),
+    authfile: Type.Union([
+      Type.Null(),
+      Type.Object({ name: orNull(Type.String()), data: orNull(Type.String()) }, closed),
+    ]),
   },
   closed,
 );
@@ -68,25 +72,17 @@ export function readForm(text: string): Form {
 
 /** The parsed `data_json` of `booth_set_config`; a text: why it is invalid. */
 export const readSentConfig = ({ data_json: text }: Form): SentConfig | string => {
-  const value = fromJson(text);
+  const value = parseJson(text ?? '');
   return Check(SentConfig, value) ? value : missing;
 };
 
 /** The parsed `data_json` of `booth_save_files`; a text: why it is invalid. */
 export const readSentFiles = ({ data_json: text }: Form): SentFiles | string => {
-  const value = fromJson(text);
+  const value = parseJson(text ?? '');
   return Check(SentFiles, value) ? value : missing;
 };
 
 const missing = 'data_json is missing or invalid';
-
-function fromJson(text: string | undefined): unknown {
-  try {
-    return JSON.parse(text ?? '');
-  } catch {
-    return undefined;
-  }
-}
 
 /** Whether a request comes from pcs, which sends its token as a cookie. */
 export const isOfPcs = (url: string): boolean => url.startsWith('/remote/');

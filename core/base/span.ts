@@ -1,4 +1,4 @@
-/** Reads a length of time as people write it. Formats that allow less, such as a CIB, refuse the rest themselves. */
+/** Reads and writes durations for people. Formats that allow less, such as a CIB, refuse the rest themselves. */
 
 const unitsMs: readonly (readonly [names: RegExp, ms: number])[] = [
   [/^(?:us|usecs?)$/i, 0.001],
@@ -29,3 +29,16 @@ export function spanMsOf(text: string): number | null {
 /** For places where a bare number could as well mean minutes or days. */
 export const spanWithUnitMs = (text: string): number | null =>
   /[a-z]/i.test(text) ? spanMsOf(text) : null;
+
+/** `30 s` or `0.25 s`. `round` is applied to the seconds, for example `Math.ceil`. */
+export const secondsText = (ms: number, round = (seconds: number): number => seconds): string =>
+  `${String(round(ms / 1000))} s`;
+
+/** `0.4 s`, `12 s`, `5 min`, `7 h`, `3 days`. */
+export function spanText(spanMs: number): string {
+  if (spanMs < 10_000) return `${(Math.max(0, spanMs) / 1000).toFixed(1)} s`;
+  if (spanMs < 120_000) return secondsText(spanMs, Math.round);
+  if (spanMs < 7_200_000) return `${String(Math.round(spanMs / 60_000))} min`;
+  const hours = Math.round(spanMs / 3_600_000);
+  return hours < 48 ? `${String(hours)} h` : `${String(Math.round(hours / 24))} days`;
+}

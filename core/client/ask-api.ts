@@ -20,6 +20,8 @@ import {
 import { withPort } from '../base/address.ts';
 import { errnoCode, errnoText, systemErrorCode } from '../host/errno.ts';
 import { type Answered, askLocal, type Exchange } from './ask-local.ts';
+import { parseJson } from '../base/json.ts';
+import { secondsText } from '../base/span.ts';
 
 export type ApiPeer =
   | { readonly kind: 'local'; readonly socketPath: string }
@@ -79,7 +81,7 @@ export async function askApi<T extends TSchema>(
   const answered = await exchange(peer, { method, path, headers, body: sent, timeoutMs });
   if (!answered.ok) return answered;
   const { status, text } = answered.value;
-  const value = parsed(text);
+  const value = parseJson(text);
   // A failed operation is a valid answer, although its status is 409.
   if (Check(answer, value)) return ok(value);
   if (status >= 400) return err(refusedBy(peer, status, value));
@@ -96,7 +98,7 @@ export async function askText(
   const answered = await exchange(peer, question);
   if (!answered.ok) return answered;
   const { status, text } = answered.value;
-  return status === 200 ? ok(text) : err(refusedBy(peer, status, parsed(text)));
+  return status === 200 ? ok(text) : err(refusedBy(peer, status, parseJson(text)));
 }
 
 /** Sends one request without checking the answer; other hosts must show the trusted certificate. */
@@ -199,7 +201,7 @@ function openTls(
   });
   const giveUpAfter = (limitMs: number): NodeJS.Timeout =>
     setTimeout(() => {
-      socket.destroy(new Error(`no connection within ${String(limitMs / 1000)} s`));
+      socket.destroy(new Error(`no connection within ${secondsText(limitMs)}`));
     }, limitMs);
   let timer = giveUpAfter(Math.min(CONNECT_MS, timeoutMs));
   socket.once('connect', () => {
@@ -218,14 +220,6 @@ const fingerprintOf = (socket: TLSSocket): string =>
   createHash('sha256').update(socket.getPeerCertificate().raw).digest('hex');
 
 const nameOf = (peer: ApiPeer): string => (peer.kind === 'local' ? 'the daemon' : peer.name);
-
-function parsed(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
-}
 
 function refusedBy(peer: ApiPeer, status: number, value: unknown): ApiFailure {
   if (!Check(ProblemDocument, value))

@@ -3,6 +3,7 @@ import { type ClientRequest, request } from 'node:http';
 import { type Problem, err, ok, type Result } from '../base/problem.ts';
 import { errnoCode } from '../host/errno.ts';
 import { unlessStopped } from './stopped-daemon.ts';
+import { secondsText } from '../base/span.ts';
 
 export interface Exchange {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
@@ -49,7 +50,7 @@ export async function askLocal(
 
 const answerTo = (sent: ClientRequest, timeoutMs: number, bytesMax: number): Promise<Answered> =>
   new Promise((resolve, reject) => {
-    const late = Object.assign(new Error(`timeout after ${timeoutMs / 1000} s`), {
+    const late = Object.assign(new Error(`timeout after ${secondsText(timeoutMs)}`), {
       name: 'TimeoutError',
     });
     const timer = setTimeout(() => reject(late), timeoutMs);

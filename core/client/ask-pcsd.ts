@@ -8,6 +8,7 @@ import { problem, err, ok, type Result } from '../base/problem.ts';
 import type { KeyFile, RingFiles } from './here/ring-files.ts';
 import { exchange, strange, type ApiFailure, type RemotePeer } from './ask-api.ts';
 import type { Code } from '../base/codes.ts';
+import { parseJson } from '../base/json.ts';
 
 /** Default port of pcsd. */
 export const PCSD_PORT = 2224;
@@ -83,7 +84,7 @@ export async function pcsdConfig(
 ): Promise<Result<RingFiles, ApiFailure>> {
   const answered = await ask(peer, 'booth_get_config', { name: ring }, timeoutMs);
   if (!answered.ok) return answered;
-  const value = fromJson(answered.value);
+  const value = parseJson(answered.value);
   if (!Check(PcsdConfig, value)) return err(strange(peer, 'its answer is not that of a pcsd'));
   return ok({ config: Buffer.from(value.config.data), key: keyOf(value.authfile) });
 }
@@ -116,12 +117,4 @@ export async function sendToPcsd(
   const form = { data_json: JSON.stringify(files) };
   const answered = await ask(peer, 'booth_set_config', form, timeoutMs);
   return answered.ok ? ok(null) : answered;
-}
-
-function fromJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }

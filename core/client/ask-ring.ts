@@ -2,12 +2,11 @@
 import { type Problem, err, type Result } from '../base/problem.ts';
 import { RingDocument } from '../ring/view/ring-documents.ts';
 import { askApi, type ApiPeer } from './ask-api.ts';
-
-const ASK_MS = 10_000;
+import { REQUEST_MS } from './dial.ts';
 
 export async function askRing(
   peer: ApiPeer,
-  timeoutMs = ASK_MS,
+  timeoutMs = REQUEST_MS,
 ): Promise<Result<RingDocument, readonly Problem[]>> {
   const question = { method: 'GET', path: '/ring', timeoutMs, answer: RingDocument } as const;
   const ring = await askApi(peer, question);

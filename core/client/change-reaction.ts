@@ -9,6 +9,7 @@
 import type { MemberId } from '../base/address.ts';
 import type { AnswerReason, ResultCode } from '../ring/wire/message.ts';
 import { exitCode, type ExitCode } from './exit-code.ts';
+import { secondsText } from '../base/span.ts';
 
 export interface AskedChange {
   readonly change: 'grant' | 'revoke';
@@ -109,7 +110,7 @@ function reactToInterim(
   };
 }
 
-const atMost = (leftMs: number): string => `at most ${String(Math.ceil(leftMs / 1000))} s`;
+const atMost = (leftMs: number): string => `at most ${secondsText(leftMs, Math.ceil)}`;
 
 /** booth gives no reason, and the lease as the time that is left. */
 function reactToPending(

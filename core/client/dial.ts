@@ -19,3 +19,6 @@ export type Dial = (to: RingMember, request: ClientRequest) => Conversation;
 
 /** Problem code of `next`: no answer came in time. */
 export const silence = 'no-answer-in-time';
+
+/** Default time limit for a request to a daemon. */
+export const REQUEST_MS = 10_000;

@@ -10,6 +10,7 @@ import { CLOCK_REFUSED, KEY_REFUSED } from '../ring/view/reachability.ts';
 import type { ClientAnswer } from '../ring/wire/message.ts';
 import { microsecondsOf } from '../ring/wire/sent-at.ts';
 import type { Dial } from './dial.ts';
+import { parseJsonObject } from '../base/json.ts';
 
 /** A report with the times of request and answer, by this host's wall clock. */
 export interface FreshReport {
@@ -62,22 +63,13 @@ export async function requestMemberReport(
     if (!answer.ok) return answer;
     const { value } = answer;
     if (value.form !== 'text') return err(refusalOf(of, value, { askedEpochMs, answeredEpochMs }));
-    const { told, ...report } = parsed(value.text);
+    const { told, ...report } = parseJsonObject(value.text);
     if ((reportCheck ??= Compile(MemberReport)).Check(report))
       return ok({ report, askedEpochMs, answeredEpochMs, told: recordsIn(told) });
     const message = `this release does not understand the report of ${of.address.text}`;
     return err(problem('report-unreadable', message));
   } finally {
     conversation.close();
-  }
-}
-
-function parsed(text: string): { readonly told?: unknown } {
-  try {
-    const value: unknown = JSON.parse(text);
-    return typeof value === 'object' && value !== null ? value : {};
-  } catch {
-    return {};
   }
 }
 

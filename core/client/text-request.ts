@@ -2,7 +2,7 @@
 import type { RingMember } from '../ring/config/model.ts';
 import type { ClientAnswer, ClientRequest } from '../ring/wire/message.ts';
 import { describeFailure } from './change-reaction.ts';
-import type { Dial } from './dial.ts';
+import { type Dial, REQUEST_MS } from './dial.ts';
 import { exitCode, type ExitCode } from './exit-code.ts';
 import type { Problem } from '../base/problem.ts';
 
@@ -18,8 +18,6 @@ export type TextReport =
 
 type SettledRequest = Exclude<ClientRequest, { command: 'grant' | 'revoke-request' }>;
 
-/** Default time limit for each answer. */
-const ANSWER_MS = 10_000;
 const MAX_INTERIM_ANSWERS = 3;
 
 /** Sends the request once; like booth, waits through at most two interim answers. */
@@ -31,7 +29,7 @@ export async function requestText(
   const conversation = ways.dial(server, request);
   try {
     for (let interimAnswers = 0; interimAnswers < MAX_INTERIM_ANSWERS; interimAnswers += 1) {
-      const answer = await conversation.next(ways.requestTimeoutMs ?? ANSWER_MS);
+      const answer = await conversation.next(ways.requestTimeoutMs ?? REQUEST_MS);
       if (!answer.ok) return { ...failed(answer.error.message), problem: answer.error };
       const report = judge(request, server, answer.value);
       if (report !== null) return report;

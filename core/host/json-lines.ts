@@ -1,5 +1,6 @@
 /** Sends and receives messages as lines of JSON over a local socket or pipe. */
 import type { Duplex } from 'node:stream';
+import { parseJson } from '../base/json.ts';
 
 /** Longest line accepted: enough for lists of a thousand tickets. */
 const LINE_MAX_BYTES = 16 << 20;
@@ -15,7 +16,7 @@ export function readJsonLines(socket: Duplex, onValue: (value: unknown) => void)
       rest = rest.subarray(end + 1);
       parts = [];
       sizeBytes = 0;
-      const value = parsed(line);
+      const value = parseJson(line);
       if (value === undefined) socket.destroy();
       else onValue(value);
     }
@@ -29,12 +30,4 @@ export function readJsonLines(socket: Duplex, onValue: (value: unknown) => void)
 export function writeJsonLine(socket: Duplex, value: unknown, done?: () => void): void {
   if (socket.writable) socket.write(`${JSON.stringify(value)}\n`, () => done?.());
   else done?.();
-}
-
-function parsed(line: string): unknown {
-  try {
-    return JSON.parse(line) as unknown;
-  } catch {
-    return undefined;
-  }
 }

@@ -1,5 +1,6 @@
 /** Says in one line what was wrong with a run of a program. */
 import type { ProgramEnd } from './bounded-program.ts';
+import { secondsText } from '../base/span.ts';
 
 const SAID_MAX = 300;
 
@@ -7,7 +8,7 @@ const SAID_MAX = 300;
 export function programFault(end: ProgramEnd, name: string, timeoutMs: number): string | null {
   if (end.kind === 'not-started') return `cannot run ${name}: ${end.errno}`;
   if (end.cause === 'timeout')
-    return `${name} was stopped: it did not finish within ${String(timeoutMs / 1000)} s`;
+    return `${name} was stopped: it did not finish within ${secondsText(timeoutMs)}`;
   if (end.code === 0) return null;
   const said = end.stderr
     .replaceAll(/[\p{Cc}\s]+/gu, ' ')

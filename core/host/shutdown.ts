@@ -3,6 +3,7 @@
  * step that hangs does not prevent the later ones. A second signal ends the process at once.
  */
 import type { Log } from '../ring/member/ports.ts';
+import { secondsText } from '../base/span.ts';
 
 export interface ShutdownStep {
   /** Name in log lines: `stopping: NAME`. */
@@ -90,7 +91,10 @@ export async function runSteps({
 async function runStep(step: ShutdownStep): Promise<string | null> {
   let timer: NodeJS.Timeout | undefined;
   const tooLate = new Promise<string>((resolve) => {
-    timer = setTimeout(() => resolve(`not finished within ${step.boundMs / 1000} s`), step.boundMs);
+    timer = setTimeout(
+      () => resolve(`not finished within ${secondsText(step.boundMs)}`),
+      step.boundMs,
+    );
   });
   const done = Promise.resolve()
     .then(step.run)

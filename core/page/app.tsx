@@ -14,7 +14,7 @@ import { Members, RingMapView } from './ring-map.tsx';
 import { Tickets } from './tickets.tsx';
 import { TimeLine } from './time-line.tsx';
 import { timeText, urgency, wordsOf } from './words.ts';
-import { spanText } from '../ring/view/span-text.ts';
+import { spanText } from '../base/span.ts';
 
 /** The secret of a link works once, so it leaves the address bar before anything else. */
 async function logIn(): Promise<Answer<CallerDocument>> {

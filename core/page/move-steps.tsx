@@ -1,9 +1,9 @@
 /** A move as it happens: its steps, and a button that calls it off. */
 import type { OperationDocument } from '../api/documents.ts';
 import { stepWords } from '../api/move-step-text.ts';
-import { spanText } from '../ring/view/span-text.ts';
 import { ask } from './ask.ts';
 import { useClock } from './clock.ts';
+import { spanText } from '../base/span.ts';
 
 interface MoveStepsProps {
   readonly move: OperationDocument;

@@ -1,8 +1,8 @@
 /** What a change would stop and start, as the daemon plans it. */
 import type { ChangePlanDocument, MovePlanDocument } from '../api/move-documents.ts';
-import { spanText } from '../ring/view/span-text.ts';
 import { ask, ticketPath, type Answer } from './ask.ts';
 import { Place } from './ring-map.tsx';
+import { spanText } from '../base/span.ts';
 
 export interface Wanted {
   readonly change: 'move' | 'grant' | 'revoke';

@@ -1,10 +1,10 @@
 /** Who held which ticket over the last day, week or month. */
 import { useEffect, useState } from 'preact/hooks';
 import type { TimeLineDocument } from '../api/page-documents.ts';
-import { spanText } from '../ring/view/span-text.ts';
 import { ask } from './ask.ts';
 import { useSign } from './ring-map.tsx';
 import { timeText } from './words.ts';
+import { spanText } from '../base/span.ts';
 
 const HOUR_MS = 3_600_000;
 const periods = { day: 24 * HOUR_MS, week: 168 * HOUR_MS, month: 720 * HOUR_MS };

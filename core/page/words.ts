@@ -1,7 +1,7 @@
 /** How the page writes states, times and spans. */
 import type { Readiness, VerdictState } from '../ring/view/explanation.ts';
-import { spanText } from '../ring/view/span-text.ts';
 import type { Severity } from '../base/problem.ts';
+import { spanText } from '../base/span.ts';
 
 interface StateWords {
   /** Distinguishes the states without colours. */

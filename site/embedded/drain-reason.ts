@@ -4,6 +4,7 @@ import type { ResourcePlan } from '../../core/cluster/scheduler/host-plan.ts';
 import { hostCib } from '../../core/cluster/scheduler/host-cib.ts';
 import { whyUnmanaged } from '../../core/cluster/scheduler/ticket-loss/cannot-stop.ts';
 import type { EmbeddedState, Underway } from './state.ts';
+import { secondsText } from '../../core/base/span.ts';
 
 /** The reason for each of the resources, in the same order. */
 export function undrained(
@@ -26,7 +27,7 @@ function reasonOf(
 ): string {
   if (underWay !== null && underWay.intervalMs === 0) {
     const since = new Date(underWay.begunEpochMs).toISOString();
-    const limit = `${underWay.timeoutMs / 1000} s`;
+    const limit = `${secondsText(underWay.timeoutMs)}`;
     const what = underWay.operation === 'monitor' ? 'probe' : underWay.operation;
     return `its ${what} has been running since ${since} (timeout ${limit})`;
   }

@@ -18,6 +18,7 @@ import { fenceCalls, isFencingEnabled } from './fence-device.ts';
 import { operationOf } from './operations.ts';
 import { type EmbeddedState, isHeldNow, scheduleContextOf } from './state.ts';
 import { type Turn, emit, log } from './turn.ts';
+import { secondsText } from '../../core/base/span.ts';
 
 /** Time between two attempts to fence. */
 export const FENCE_RETRY_MS = 60_000;
@@ -88,7 +89,7 @@ export function noteFenceEnded(turn: Turn, failure: string | null): void {
   turn.state = { ...state, fencing: { ...state.fencing, phase, detail, retryAt } };
   const message = isDone
     ? `fencing of this host is ${detail}`
-    : `this host could not be fenced: ${failure}; trying again in ${String(FENCE_RETRY_MS / 1000)} s; it starts nothing until you run: geo resource cleanup`;
+    : `this host could not be fenced: ${failure}; trying again in ${secondsText(FENCE_RETRY_MS)}; it starts nothing until you run: geo resource cleanup`;
   log(turn, 'error', isDone ? 'fenced' : 'fencing-failed', { message });
   if (!isDone) alertFencing(turn, 1, message);
 }

@@ -17,7 +17,7 @@ import { faultOfSocketPath } from './socket.ts';
 import { type StartedGuard, endGuard, guardsServing, startGuard } from './process.ts';
 import { startHeartbeat, type GuardHeartbeat } from './heartbeat.ts';
 import { readJsonLines, writeJsonLine } from '../../core/host/json-lines.ts';
-import type { AgentFolders } from '../io/agent/agent-folders.ts';
+import type { AgentFolders } from '../../core/host/agent-folders.ts';
 
 export interface GuardLinkOptions {
   readonly stateDir: string;

@@ -4,7 +4,7 @@ import { closeSync, openSync, readdirSync, readFileSync, readlinkSync } from 'no
 import { errnoText } from '../../core/host/errno.ts';
 import { guardSocketPath } from '../../core/host/guard-paths.ts';
 import { GUARD_TITLE, guardLogPath, guardTitle } from './protocol.ts';
-import type { AgentFolders } from '../io/agent/agent-folders.ts';
+import type { AgentFolders } from '../../core/host/agent-folders.ts';
 
 /** A started guard that may not serve yet. */
 export interface StartedGuard {

@@ -1,7 +1,7 @@
 /** The messages between daemon and guard: one JSON value for each line, over the guard's socket. */
 import { join } from 'node:path';
 import type { GuardWord } from '../embedded/contract.ts';
-import type { AgentFolders } from '../io/agent/agent-folders.ts';
+import type { AgentFolders } from '../../core/host/agent-folders.ts';
 
 /** Version of the protocol. The daemon replaces a guard with another version. */
 export const GUARD_PROTOCOL = 4;

@@ -40,7 +40,7 @@ import { type GuardReports, guardReports } from './reports.ts';
 import { obeySignals } from './signals.ts';
 import { runGuardStops } from './stops.ts';
 import { type GuardWatchdog, guardWatchdog } from './watchdog.ts';
-import type { AgentFolders } from '../io/agent/agent-folders.ts';
+import type { AgentFolders } from '../../core/host/agent-folders.ts';
 import { runSelfFence, type SelfFence } from '../io/fence/self-fence-command.ts';
 
 /** Time between two writes to the watchdog; devices reset the host after 10 s or more. */

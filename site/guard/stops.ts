@@ -2,7 +2,7 @@
 import type { AgentOperation, OperationOutcome } from '../../core/cluster/transition/operation.ts';
 import type { GuardStop } from '../embedded/contract.ts';
 import type { GuardReport } from './protocol.ts';
-import type { AgentFolders } from '../io/agent/agent-folders.ts';
+import type { AgentFolders } from '../../core/host/agent-folders.ts';
 import {
   type AdoptedOperation,
   type OperationRecords,

@@ -26,7 +26,7 @@ import type { EmbeddedState } from '../embedded/state.ts';
 import { type StepResult, nextWakeAt, startEmbedded, stepEmbedded } from '../embedded/step.ts';
 import { storedTickets } from '../embedded/stored-tickets.ts';
 import { ticketUse } from '../embedded/ticket-commands.ts';
-import type { AgentFolders } from './agent/agent-folders.ts';
+import type { AgentFolders } from '../../core/host/agent-folders.ts';
 import { type AgentRuns, agentRuns } from './agent/agent-runs.ts';
 import { answerRequest, type Changeable } from './cib/cib-changes.ts';
 import { type CibFile, openCibFile } from './cib/cib-file.ts';

@@ -10,7 +10,7 @@ import {
 } from '../../core/daemon/alert/run-agents.ts';
 import type { XmlElement } from '../../core/cluster/xml/element.ts';
 import type { Clock } from '../../core/ring/member/ports.ts';
-import type { AgentFolders } from './agent/agent-folders.ts';
+import type { AgentFolders } from '../../core/host/agent-folders.ts';
 
 export interface AlertTeller {
   /** Runs the alert agents that `document` configures; returns at once. */

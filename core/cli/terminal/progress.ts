@@ -1,7 +1,7 @@
 /** Tells a waiting operator, on a terminal every 10 seconds, what the command waits for and how long at most. */
 import type { Comment } from '../../client/change-request.ts';
-import { spanText } from '../../ring/view/span-text.ts';
 import { tell, type Terminal } from './terminal.ts';
+import { spanText } from '../../base/span.ts';
 
 const EVERY_MS = 10_000;
 

@@ -2,6 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { runBounded } from '../../host/bounded-program.ts';
 import { errnoCode, errnoText } from '../../host/errno.ts';
+import { secondsText } from '../../base/span.ts';
 
 const OUTPUT_BYTES_MAX = 64 << 20;
 
@@ -36,7 +37,7 @@ export function askTool(
   return { code: run.status, isInstalled: true, stdout: run.stdout, said: saidIn(run) };
 }
 
-const timeoutText = (timeoutMs: number): string => `killed after ${timeoutMs / 1000} s`;
+const timeoutText = (timeoutMs: number): string => `killed after ${secondsText(timeoutMs)}`;
 
 /** English, uncoloured output, because some of it is parsed. */
 const environment = () => ({ ...process.env, LC_ALL: 'C', SYSTEMD_COLORS: '0' });

@@ -18,7 +18,8 @@ import type { ShownResource } from '../../cluster/scheduler/shown-resources.ts';
 import { errnoCode, errnoText } from '../../host/errno.ts';
 import { type Answered, askLocal, type Exchange } from '../ask-local.ts';
 import { localSocketIn } from './member-and-key.ts';
-import { isRecord, reportIn } from './status-files.ts';
+import { reportIn } from './status-files.ts';
+import { parseJsonObject, isRecord } from '../../base/json.ts';
 
 export type CibRequest =
   /** Make this configuration active, if the CIB still has the version `base`. */
@@ -131,7 +132,7 @@ function readAnswer(
   { kind }: CibRequest,
   { status, text }: Answered,
 ): Result<CibAnswer | null, never> | undefined {
-  const answer = parsed(text);
+  const answer = parseJsonObject(text);
   if (status === 200) {
     const read = readDocument(kind, answer);
     return read === undefined ? read : ok(read);
@@ -174,15 +175,6 @@ const olderDaemon = problem(
   'cib-request',
   'the daemon runs an older release than geo; restart it: geo booth restart',
 );
-
-function parsed(text: string): Parsed {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isRecord(value) ? value : {};
-  } catch {
-    return {};
-  }
-}
 
 const isProblem = (value: unknown): value is Problem =>
   isRecord(value) && 'code' in value && 'message' in value && 'severity' in value;

@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { guardReportPath, guardSocketPath } from '../../host/guard-paths.ts';
 import { readJsonLines } from '../../host/json-lines.ts';
+import { isRecord } from '../../base/json.ts';
 
 export interface GuardAct {
   readonly ticket: string;
@@ -62,9 +63,6 @@ function readActs(path: string): readonly GuardAct[] {
     return [];
   }
 }
-
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null;
 
 const numbersIn = (value: unknown): Readonly<Record<string, number>> =>
   isRecord(value)

@@ -13,6 +13,7 @@ import {
   emptyReport,
 } from '../../cluster/cib/cluster-report.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
+import { isRecord } from '../../base/json.ts';
 
 const pathIn = (stateDir: string): string => join(stateDir, 'cluster-report.json');
 
@@ -62,9 +63,6 @@ export function reportIn(value: unknown): ClusterReport {
   const drains = Array.isArray(value['drains']) ? value['drains'].filter(isDrain) : [];
   return { drains, fencing: isFencing(value['fencing']) ? value['fencing'] : null };
 }
-
-export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 const isDrain = (value: unknown): value is TicketDrain =>
   isRecord(value) &&

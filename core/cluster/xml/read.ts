@@ -7,6 +7,7 @@ import { type Problem, problem, type Result, err, ok } from '../../base/problem.
 import type { XmlAttribute, XmlElement, XmlNode } from './element.ts';
 import { withoutReferences } from './characters.ts';
 import { scanXml } from './scan.ts';
+import { isRecord } from '../../base/json.ts';
 
 /** Longer documents are refused. */
 export const XML_MAX_CHARACTERS = 16 * 1024 * 1024;
@@ -124,9 +125,6 @@ function rawText(content: unknown): string {
   const first: unknown = Array.isArray(content) ? content[0] : undefined;
   return isRecord(first) ? String(first[TEXT] ?? '') : '';
 }
-
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** A message of the parser in the form of our messages: lower case, without a full stop. */
 const lowerCased = (message: string): string =>

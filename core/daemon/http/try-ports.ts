@@ -3,6 +3,7 @@ import { createSocket } from 'node:dgram';
 import { connect } from 'node:net';
 import { isIpv6 } from '../../base/address.ts';
 import { errnoText } from '../../host/errno.ts';
+import { secondsText } from '../../base/span.ts';
 
 export interface TriedPorts {
   readonly address: string;
@@ -43,7 +44,7 @@ export function tryPort(address: string, port: number): Promise<ClosedPort | nul
       resolve(message === null ? null : { port, message });
     };
     const timer = setTimeout(() => {
-      settle(`no answer within ${String(CONNECT_MS / 1000)} s`);
+      settle(`no answer within ${secondsText(CONNECT_MS)}`);
     }, CONNECT_MS);
     socket.once('connect', () => {
       settle(null);

@@ -4,13 +4,14 @@
  */
 import { problem } from '../../base/problem.ts';
 import type { Journal } from '../../ring/member/ports.ts';
+import { secondsText } from '../../base/span.ts';
 
 /** A hanging write is given up after one to two times this span. */
 export const HANG_MS = 10_000;
 
 const hanging = problem(
   'journal-stuck',
-  `the disk hangs: it has not stored a change of the journal for more than ${String(HANG_MS / 1000)} s`,
+  `the disk hangs: it has not stored a change of the journal for more than ${secondsText(HANG_MS)}`,
 );
 
 /** The same journal; `later` calls back after that many milliseconds. */

@@ -13,6 +13,7 @@ import {
   type StartDaemon,
   type StartedDaemon,
 } from './daemon-process.ts';
+import { secondsText } from '../../base/span.ts';
 
 export interface DaemonizeOptions {
   /** The program and its arguments, as after `node` in the process table. */
@@ -60,7 +61,7 @@ function awaitReport(started: StartedDaemon, readyMs: number): Promise<Result<nu
     };
     const timer = setTimeout(() => {
       started.signal('SIGKILL');
-      const reason = `the daemon was not ready within ${readyMs / 1000} s and was killed`;
+      const reason = `the daemon was not ready within ${secondsText(readyMs)} and was killed`;
       settle(err(problem('daemon-not-ready', `${reason}; ${seeWhy}`)));
     }, readyMs);
     const closed = new Promise((done) => line.once('close', done));

@@ -14,6 +14,7 @@ import {
   type HistoryDraft,
   type HistoryRecord,
 } from './record.ts';
+import { parseJson } from '../../base/json.ts';
 
 /** The end of the chain, which the next line continues. */
 export interface ChainEnd {
@@ -193,7 +194,7 @@ function splitLine(line: Uint8Array): Omit<SplitLine, 'endsAt'> {
 
 function headIn(line: SplitLine | undefined): FileHead | null {
   if (line === undefined) return null;
-  const value = fieldsOf(parsed(line.json));
+  const value = fieldsOf(parseJson(decoder.decode(line.json)));
   const { after, firstNumber, keptFrom } = value;
   if (value['format'] !== FORMAT || value['version'] !== VERSION) return null;
   if (typeof after !== 'string' || !isCount(firstNumber) || !isCount(keptFrom)) return null;
@@ -202,7 +203,7 @@ function headIn(line: SplitLine | undefined): FileHead | null {
 
 /** null: invalid records, or records of a newer release. */
 function recordsIn(json: Uint8Array): readonly HistoryRecord[] | null {
-  const values = parsed(json);
+  const values = parseJson(decoder.decode(json));
   const records = Array.isArray(values) ? values.map(historyRecord) : [null];
   return records.every((record) => record !== null) ? records : null;
 }
@@ -230,14 +231,6 @@ export function historyRecord(value: unknown): HistoryRecord | null {
   const isTold = typeof teller === 'string' && isCount(there);
   const telling = isTold ? { told: { by: teller, number: there } } : {};
   return { ...about, by, isForced: isForced === true, outcome, why, ...telling };
-}
-
-function parsed(json: Uint8Array): unknown {
-  try {
-    return JSON.parse(decoder.decode(json));
-  } catch {
-    return null;
-  }
 }
 
 const fieldsOf = (value: unknown): Readonly<Record<string, unknown>> =>

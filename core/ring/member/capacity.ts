@@ -7,6 +7,7 @@ import type { TicketConfig } from '../config/model.ts';
 import { MAX_DRIFT } from '../ticket/clock-drift.ts';
 import { COMMIT_MARGIN_MAX } from '../ticket/lease-times.ts';
 import type { Member } from './model.ts';
+import { secondsText } from '../../base/span.ts';
 
 /** So many are never refused: a cluster that is slow with them is busy with something else. */
 const FEW = 20;
@@ -67,7 +68,7 @@ export function capacityWarning(
   );
   const late =
     count > FEW && lateMs > 0
-      ? `; if it is cut off while it holds ${String(held)}, its last revoke may come ${String(Math.ceil(lateMs / 1000))} s after another site has taken over: raise acquire-after by that`
+      ? `; if it is cut off while it holds ${String(held)}, its last revoke may come ${secondsText(lateMs, Math.ceil)} after another site has taken over: raise acquire-after by that`
       : '';
   if (capacity < count) return `${tooManyText(capacity, count)}${late}`;
   return late === '' ? null : `${capacityText(capacity)}${late}`;

@@ -15,6 +15,7 @@ import {
   type TicketState,
 } from '../ticket/state.ts';
 import type { MemberSetup, Recollection } from './model.ts';
+import { secondsText } from '../../base/span.ts';
 
 type Mode = TicketConfig['mode'];
 
@@ -51,5 +52,5 @@ export function modeObstacles(
 function untilText({ promise, lease }: DurableTicket, mode: Mode, now: Instant): string {
   if (mode === 'manual') return 'until an operator revokes it';
   const left = Math.max(leftMs(promise?.until ?? null, now), leftMs(lease?.until ?? null, now));
-  return `for up to ${String(Math.ceil(left / 1000))} s`;
+  return `for up to ${secondsText(left, Math.ceil)}`;
 }

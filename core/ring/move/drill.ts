@@ -7,8 +7,8 @@
  * A drill that is called off, or whose daemon restarts, ends early: the ticket goes home at once.
  */
 import { unreachable } from '../../base/assert.ts';
-import { spanText } from '../view/span-text.ts';
 import type { HolderSight, MoveOutcome, MoveStep } from './model.ts';
+import { spanText } from '../../base/span.ts';
 
 export interface DrillOrder {
   readonly id: string;

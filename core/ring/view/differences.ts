@@ -4,7 +4,7 @@ import { configFindings } from './config-differs.ts';
 import { finding, type Finding } from './explanation.ts';
 import type { MemberReport } from './member-report.ts';
 import type { RingSight, SeenMember } from './reachability.ts';
-import { spanText } from './span-text.ts';
+import { spanText } from '../../base/span.ts';
 
 /** How far the clock of a member is off, and how much faster or slower it runs. */
 export function clockFindings(

@@ -19,11 +19,11 @@ import { mayRunText } from './without-quorum.ts';
 import { ringState, withoutVotes, type RingState } from './readiness.ts';
 import { contactAgoMs, runsTwice, type RingSight, type SeenMember } from './reachability.ts';
 import { ringMap } from './ring-map.ts';
-import { spanText } from './span-text.ts';
 import { untiedHere } from './tied-resources.ts';
 import { untriedHandler } from './untried-handler.ts';
 import { FENCED, verdictOf } from './status-headline.ts';
 import { nextStep } from './next-step.ts';
+import { spanText } from '../../base/span.ts';
 
 /** null: the ring has no such ticket. */
 export function explainTicket(

@@ -1,11 +1,11 @@
 /** Schemas of the answers that explain a ticket and the readiness of the ring. */
 import * as Type from 'typebox';
-import type { Static, TSchema } from 'typebox';
+import type { Static } from 'typebox';
 import { Capacity, ClockDocument } from './member-report.ts';
 import { namesIn, standings, troubles, type Trouble } from './named-state.ts';
 import { severities, type Problem, type Severity } from '../../base/problem.ts';
+import { orNull } from './or-null.ts';
 
-const orNull = <T extends TSchema>(schema: T) => Type.Union([schema, Type.Null()]);
 const standing = Type.Enum(namesIn(standings));
 const addresses = Type.Array(Type.String());
 

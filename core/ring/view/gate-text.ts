@@ -2,7 +2,7 @@
 import { ticketIn, type StartWait } from './member-report.ts';
 import type { SeenMember } from './reachability.ts';
 import type { TicketDocument } from './ring-documents.ts';
-import { spanText } from './span-text.ts';
+import { spanText } from '../../base/span.ts';
 
 export const PAUSED = 'automatic failover is paused';
 

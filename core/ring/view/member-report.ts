@@ -4,12 +4,12 @@
  * holds no secrets.
  */
 import * as Type from 'typebox';
-import type { Static, TSchema } from 'typebox';
+import type { Static } from 'typebox';
 import { MembersChange } from './members-change.ts';
 import type { Problem } from '../../base/problem.ts';
 import type { Trouble } from './named-state.ts';
+import { orNull } from './or-null.ts';
 
-const orNull = <T extends TSchema>(schema: T) => Type.Union([schema, Type.Null()]);
 const text = Type.String({ maxLength: 1000 });
 const spanMs = Type.Number({ minimum: 0 });
 

@@ -10,7 +10,7 @@ import {
   type RingSight,
   type SeenMember,
 } from './reachability.ts';
-import { spanText } from './span-text.ts';
+import { spanText } from '../../base/span.ts';
 
 export interface OwnFault {
   readonly kind: 'key' | 'clock';

@@ -23,9 +23,9 @@ import {
   type RingSight,
   type SeenMember,
 } from './reachability.ts';
-import { spanText } from './span-text.ts';
 import { clockFindings, differenceFindings } from './differences.ts';
 import { toleranceText } from './tolerance.ts';
+import { spanText } from '../../base/span.ts';
 
 /** `present`: the members that can vote; `spare`: as in `Readiness`. */
 export interface RingState {

@@ -3,10 +3,10 @@
  * Spans are milliseconds; times are milliseconds since 1970.
  */
 import * as Type from 'typebox';
-import type { Static, TSchema } from 'typebox';
+import type { Static } from 'typebox';
 import { MembersChange } from './members-change.ts';
+import { orNull } from './or-null.ts';
 
-const orNull = <T extends TSchema>(schema: T) => Type.Union([schema, Type.Null()]);
 const count = Type.Integer({ minimum: 0 });
 const spanMs = Type.Number({ minimum: 0 });
 const role = Type.Enum(['site', 'arbitrator']);

@@ -19,8 +19,8 @@ import { isRefused } from './own-fault.ts';
 import type { RingState } from './readiness.ts';
 import type { TicketDocument } from './ring-documents.ts';
 import { hasNoDaemon, type SeenMember } from './reachability.ts';
-import { spanText } from './span-text.ts';
 import type { Severity } from '../../base/problem.ts';
+import { spanText } from '../../base/span.ts';
 
 export interface VerdictFacts {
   readonly ticket: TicketDocument;

@@ -6,7 +6,7 @@ import { isUnseen, ticketIn } from './member-report.ts';
 import { ownFaultText, type OwnFault } from './own-fault.ts';
 import type { TicketDocument } from './ring-documents.ts';
 import { contactAgoMs, hasNoDaemon, type SeenMember } from './reachability.ts';
-import { spanText } from './span-text.ts';
+import { spanText } from '../../base/span.ts';
 
 export interface CutOff {
   /** When this member last heard from one that it no longer reaches; null: never, or they refuse its messages. */

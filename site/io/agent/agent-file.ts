@@ -1,7 +1,7 @@
 /** Finds the program of an agent. Null: the name is invalid, or could lead out of the folder. */
 import { join } from 'node:path';
 import type { AgentName } from '../../../core/cluster/transition/operation.ts';
-import type { AgentFolders } from './agent-folders.ts';
+import type { AgentFolders } from '../../../core/host/agent-folders.ts';
 
 /** For class `ocf`. */
 export function ocfAgentFile(agent: AgentName, folders: AgentFolders): string | null {

@@ -5,7 +5,7 @@ import { readAgentMetadata, type AgentMetadata } from '../../../core/cluster/cib
 import { errnoText } from '../../../core/host/errno.ts';
 import { type AgentName, agentText } from '../../../core/cluster/transition/operation.ts';
 import { agentSurroundings, fenceAgentFile, ocfAgentFile } from './agent-file.ts';
-import type { AgentFolders } from './agent-folders.ts';
+import type { AgentFolders } from '../../../core/host/agent-folders.ts';
 import type { ProgramEnd } from '../../../core/host/bounded-program.ts';
 import { systemErrorText } from '../../../core/host/errno.ts';
 import type { ProgramSequence } from './program-sequence.ts';

@@ -4,7 +4,7 @@ import type {
   OperationOutcome,
 } from '../../../core/cluster/transition/operation.ts';
 import { signalGroup } from '../../../core/host/process-group.ts';
-import type { AgentFolders } from './agent-folders.ts';
+import type { AgentFolders } from '../../../core/host/agent-folders.ts';
 import { openAttributeStore } from './node-attributes.ts';
 import { type OperationRecords, INTERRUPT_GRACE_MS, noteOperation } from './operation-record.ts';
 import { type RunningOperation, runOperation } from './run-operation.ts';

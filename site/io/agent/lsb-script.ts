@@ -6,7 +6,7 @@ import {
   agentText,
 } from '../../../core/cluster/transition/operation.ts';
 import { agentSurroundings, initScriptFile } from './agent-file.ts';
-import type { AgentFolders } from './agent-folders.ts';
+import type { AgentFolders } from '../../../core/host/agent-folders.ts';
 import { answered, lastLineOf, notInstalled, outcomeOf } from './program-outcome.ts';
 import type { ProgramSequence } from './program-sequence.ts';
 

@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentOperation, NodeAttribute } from '../../../core/cluster/transition/operation.ts';
-import type { AgentFolders } from './agent-folders.ts';
+import type { AgentFolders } from '../../../core/host/agent-folders.ts';
 
 export interface AttributeStore {
   /** Prepares one operation: run it with the returned operation and folders. */

@@ -2,6 +2,7 @@
 import { type OperationOutcome, OCF } from '../../../core/cluster/transition/operation.ts';
 import type { ProgramEnd } from '../../../core/host/bounded-program.ts';
 import { systemErrorText } from '../../../core/host/errno.ts';
+import { secondsText } from '../../../core/base/span.ts';
 
 const EXIT_REASON_LIMIT_CHARS = 400;
 
@@ -28,7 +29,7 @@ export function outcomeOf(end: ProgramEnd, judgement: Judgement): OperationOutco
   const reason = (judgement.reasonIn ?? ocfExitReasonIn)(end).slice(0, EXIT_REASON_LIMIT_CHARS);
   const { cause, code, signal } = end;
   if (cause === 'timeout') {
-    const late = `did not finish within ${judgement.timeoutMs / 1000} s`;
+    const late = `did not finish within ${secondsText(judgement.timeoutMs)}`;
     const exitReason = reason === '' ? late : reason;
     return { status: 'timeout', returnCode: OCF.generic, exitReason, output, execMs };
   }

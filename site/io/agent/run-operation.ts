@@ -7,7 +7,7 @@ import {
   agentText,
 } from '../../../core/cluster/transition/operation.ts';
 import { initScriptFile } from './agent-file.ts';
-import type { AgentFolders } from './agent-folders.ts';
+import type { AgentFolders } from '../../../core/host/agent-folders.ts';
 import { runFenceAgent } from '../fence/fence-agent.ts';
 import { runLsbScript } from './lsb-script.ts';
 import { type StartCheck, runOcfAgent } from './ocf-agent.ts';

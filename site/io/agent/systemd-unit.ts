@@ -8,11 +8,12 @@ import {
   OCF,
 } from '../../../core/cluster/transition/operation.ts';
 import { agentSurroundings } from './agent-file.ts';
-import type { AgentFolders } from './agent-folders.ts';
+import type { AgentFolders } from '../../../core/host/agent-folders.ts';
 import type { ProgramEnd } from '../../../core/host/bounded-program.ts';
 import { answered, lastLineOf, notInstalled, outcomeOf } from './program-outcome.ts';
 import type { ProgramSequence } from './program-sequence.ts';
 import { orderAfterDaemon, stopWords } from './unit-order.ts';
+import { secondsText } from '../../../core/base/span.ts';
 
 /** Time between two queries while the state of the unit is changing. */
 const ASK_AGAIN_MS = 250;
@@ -190,7 +191,7 @@ function notFound({ operation, unit }: UnitCall): OperationOutcome {
 const tooLong = ({ operation, unit }: UnitCall, active: string): OperationOutcome =>
   answered(
     OCF.generic,
-    `${unit} was still ${active} after ${operation.timeoutMs / 1000} s`,
+    `${unit} was still ${active} after ${secondsText(operation.timeoutMs)}`,
     'timeout',
   );
 

@@ -10,7 +10,7 @@ import {
   agentText,
 } from '../../../core/cluster/transition/operation.ts';
 import { agentSurroundings, fenceAgentFile } from '../agent/agent-file.ts';
-import type { AgentFolders } from '../agent/agent-folders.ts';
+import type { AgentFolders } from '../../../core/host/agent-folders.ts';
 import { answered, lastLineOf, notInstalled, outcomeOf } from '../agent/program-outcome.ts';
 import type { ProgramSequence } from '../agent/program-sequence.ts';
 

@@ -5,7 +5,7 @@ import {
   agentText,
 } from '../../../core/cluster/transition/operation.ts';
 import { rebootCall } from '../../embedded/fence-device.ts';
-import type { AgentFolders } from '../agent/agent-folders.ts';
+import type { AgentFolders } from '../../../core/host/agent-folders.ts';
 import { metadataOf } from '../agent/agent-metadata.ts';
 import { runBounded } from '../../../core/host/bounded-program.ts';
 import { lastLineOf, outcomeOf } from '../agent/program-outcome.ts';

@@ -1,7 +1,7 @@
 /** Runs the self-fence command, the last resort if resources of a lost ticket cannot be stopped (R14). */
 import { spawn } from 'node:child_process';
 import { errnoText } from '../../../core/host/errno.ts';
-import type { AgentFolders } from '../agent/agent-folders.ts';
+import type { AgentFolders } from '../../../core/host/agent-folders.ts';
 
 export interface Fencing {
   readonly ticket: string;

@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { usualFolders } from '../../../site/io/agent/agent-folders.ts';
+import { usualFolders } from '../../../core/host/agent-folders.ts';
 import { after, type Instant } from '../../../core/base/instant.ts';
 import type { LogEvent } from '../../../core/ring/member/ports.ts';
 import type { GuardWord } from '../../../site/embedded/contract.ts';

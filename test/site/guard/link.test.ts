@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { usualFolders } from '../../../site/io/agent/agent-folders.ts';
+import { usualFolders } from '../../../core/host/agent-folders.ts';
 import { linkGuard } from '../../../site/guard/link.ts';
 import { guardSocketPath } from '../../../core/host/guard-paths.ts';
 import {

@@ -2,7 +2,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
-import { usualFolders } from '../../../site/io/agent/agent-folders.ts';
+import { usualFolders } from '../../../core/host/agent-folders.ts';
 import type { LogEvent } from '../../../core/ring/member/ports.ts';
 import { linkGuard } from '../../../site/guard/link.ts';
 import { guardsServing } from '../../../site/guard/process.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { usualFolders } from '../../../site/io/agent/agent-folders.ts';
+import { usualFolders } from '../../../core/host/agent-folders.ts';
 import type { AgentOperation } from '../../../core/cluster/transition/operation.ts';
 import { runGuardStops } from '../../../site/guard/stops.ts';
 import {

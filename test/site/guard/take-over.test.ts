@@ -8,7 +8,7 @@ import type {
 } from '../../../core/cluster/transition/operation.ts';
 import type { GuardStop } from '../../../site/embedded/contract.ts';
 import { runGuardStops } from '../../../site/guard/stops.ts';
-import { type AgentFolders, usualFolders } from '../../../site/io/agent/agent-folders.ts';
+import { type AgentFolders, usualFolders } from '../../../core/host/agent-folders.ts';
 import { agentRuns } from '../../../site/io/agent/agent-runs.ts';
 import { endOrphans, openOperationRecords } from '../../../site/io/agent/operation-record.ts';
 import {

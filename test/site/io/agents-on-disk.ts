@@ -7,7 +7,7 @@ import type {
   AgentOperation,
   OperationOutcome,
 } from '../../../core/cluster/transition/operation.ts';
-import { type AgentFolders, agentSearchPath } from '../../../site/io/agent/agent-folders.ts';
+import { type AgentFolders, agentSearchPath } from '../../../core/host/agent-folders.ts';
 import { runOperation } from '../../../site/io/agent/run-operation.ts';
 import { parameterFault } from '../../../site/io/agent/start-check.ts';
 

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { after } from '../../../core/base/instant.ts';
 import { bootClock } from '../../../core/host/boot-clock.ts';
 import type { CommitOutcome, LogEvent, TicketCommit } from '../../../core/ring/member/ports.ts';
-import { agentSearchPath, usualFolders } from '../../../site/io/agent/agent-folders.ts';
+import { agentSearchPath, usualFolders } from '../../../core/host/agent-folders.ts';
 import {
   type EmbeddedCluster,
   type EmbeddedOptions,

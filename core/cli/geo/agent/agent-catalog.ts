@@ -10,8 +10,6 @@ import {
   type AgentAction,
   type AgentMetadata,
   readAgentMetadata,
-} from '../../../cluster/cib/agent-metadata.ts';
-import {
   type AgentName,
   agentNameText,
   parseAgentName,
@@ -19,21 +17,22 @@ import {
 } from '../../../cluster/cib/agent-metadata.ts';
 import type { AgentFacts } from '../../../cluster/cib/edit/create-resource.ts';
 import { errnoCode, errnoText } from '../../../host/errno.ts';
+import { secondsText } from '../../../base/span.ts';
+import { agentSearchPath, usualFolders } from '../../../host/agent-folders.ts';
 
 /** An agent that takes longer to print its meta-data has hung. */
 const METADATA_TIMEOUT_MS = 30_000;
 const METADATA_MAX_BYTES = 4 << 20;
 
-const ocfRoot = (): string => process.env['OCF_ROOT'] ?? '/usr/lib/ocf';
+const ocfRoot = (): string => process.env['OCF_ROOT'] ?? usualFolders.ocfRoot;
 /** Provider of the agents that come with geobooth, in a folder beside this program. */
 const SHIPPED = 'geobooth';
 const shippedFolder = (): string => {
   const program = process.argv[1] ?? '';
   return join(dirname(existsSync(program) ? realpathSync(program) : program), 'agents');
 };
-const lsbFolder = '/etc/init.d';
+const { initScripts: lsbFolder, fenceAgents: fenceFolder } = usualFolders;
 const unitFolders = ['/etc/systemd/system', '/run/systemd/system', '/lib/systemd/system'];
-const fenceFolder = '/usr/sbin';
 
 /** Providers of OCF agents, by name. */
 export function providers(): readonly string[] {
@@ -81,20 +80,14 @@ function units(): readonly string[] {
 }
 
 /** Sorted names of the files in a folder, without libraries, whose names begin with a dot. */
-function namesIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder)
-      .filter((name) => !name.startsWith('.') && isFile(join(folder, name)))
-      .sort();
-  } catch {
-    return [];
-  }
-}
+const namesIn = (folder: string): readonly string[] => entriesIn(folder, isFile);
 
-function foldersIn(folder: string): readonly string[] {
+const foldersIn = (folder: string): readonly string[] => entriesIn(folder, (path) => !isFile(path));
+
+function entriesIn(folder: string, isWanted: (path: string) => boolean): readonly string[] {
   try {
     return readdirSync(folder)
-      .filter((name) => !name.startsWith('.') && !isFile(join(folder, name)))
+      .filter((name) => !name.startsWith('.') && isWanted(join(folder, name)))
       .sort();
   } catch {
     return [];
@@ -202,7 +195,12 @@ function runForMetadata(
   if (!isProgram(program)) return err(notInstalled(name, `no executable file ${program}`));
   const args = name.standard === 'stonith' ? ['-o', 'metadata'] : ['meta-data'];
   const options: SpawnSyncOptionsWithStringEncoding & { readonly detached: boolean } = {
-    env: { PATH: searchPath(), LC_ALL: 'C', OCF_ROOT: ocfRoot(), ...agentVariables(name) },
+    env: {
+      PATH: agentSearchPath(process.env['PATH']),
+      LC_ALL: 'C',
+      OCF_ROOT: ocfRoot(),
+      ...agentVariables(name),
+    },
     stdio: ['ignore', 'pipe', 'ignore'],
     timeout: timeoutMs,
     killSignal: 'SIGKILL',
@@ -223,7 +221,7 @@ function runForMetadata(
 function failureOf(error: Error | undefined, timeoutMs: number): string | null {
   if (error === undefined) return null;
   const code = errnoCode(error);
-  if (code === 'ETIMEDOUT') return `still running after ${timeoutMs / 1000} s`;
+  if (code === 'ETIMEDOUT') return `still running after ${secondsText(timeoutMs)}`;
   return code === 'ENOBUFS' ? `more than ${METADATA_MAX_BYTES} bytes of output` : errnoText(error);
 }
 
@@ -244,19 +242,6 @@ const agentVariables = ({ provider, type }: AgentName): Readonly<Record<string, 
   OCF_RESOURCE_PROVIDER: provider ?? '',
   OCF_RESOURCE_INSTANCE: type,
 });
-
-const searchPath = (): string =>
-  [
-    ...new Set([
-      ...(process.env['PATH'] ?? '').split(':'),
-      '/usr/sbin',
-      '/usr/bin',
-      '/sbin',
-      '/bin',
-    ]),
-  ]
-    .filter((part) => part !== '')
-    .join(':');
 
 /** The actions of every init script or unit, with the timeouts and intervals of Pacemaker's tools. */
 function usualMetadata(name: string, timeoutS: number, intervalS: number): AgentMetadata {

@@ -27,8 +27,8 @@ import { printJson, ringWords, tell, tellErrors, type Terminal } from '../../ter
 import { inviteOne } from '../join/invite.ts';
 import { heldIn } from '../ticket/move.ts';
 import { RELOAD_MS } from '../config/booth-reload.ts';
+import { REQUEST_MS } from '../../../client/dial.ts';
 
-const ASK_MS = 10_000;
 const LOOK_MS = 1000;
 /** How long an operator may need to start the new member. */
 const START_MS = 600_000;
@@ -223,7 +223,7 @@ async function joinLine(
 
 async function isAnswering(member: RingMember, { ring: { key } }: Plan): Promise<boolean> {
   const conversation = commandDial(key)(member, { command: 'list', from: member.id });
-  const answer = await conversation.next(ASK_MS);
+  const answer = await conversation.next(REQUEST_MS);
   conversation.close();
   return answer.ok && answer.value.form === 'text';
 }

@@ -10,8 +10,8 @@ import { commandDial } from '../../../client/command-dial.ts';
 import { CONFIRM_MEMBER } from '../../../ring/member/geo-attributes.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { printJson, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
+import { REQUEST_MS } from '../../../client/dial.ts';
 
-const ANSWER_MS = 10_000;
 const VALUE_BYTES_MAX = 127;
 
 export async function confirmMember(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -32,7 +32,7 @@ export async function confirmMember(call: Call, terminal: Terminal): Promise<Exi
   const told = await Promise.all(
     config.members.map(async (member) => {
       const conversation = commandDial(key)(member, { ...request, value, from: from.value });
-      const answer = await conversation.next(call.requestTimeoutMs ?? ANSWER_MS);
+      const answer = await conversation.next(call.requestTimeoutMs ?? REQUEST_MS);
       conversation.close();
       const isTold = answer.ok && answer.value.form !== 'text' && answer.value.result === 'success';
       return isTold ? [member.address.text] : [];

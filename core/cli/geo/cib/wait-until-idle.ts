@@ -10,6 +10,7 @@ import type { CibSource } from './cib-source.ts';
 import { tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';
 import type { MadeChange } from './tell-troubles.ts';
+import { secondsText } from '../../../base/span.ts';
 
 const POLL_MS = 100;
 /** Further pending actions are only counted. */
@@ -74,6 +75,6 @@ function shownSteps(steps: readonly string[]): string {
 }
 
 function unsettled(timeoutMs: number, steps: readonly string[]): Problem {
-  const message = `the change is made, but the cluster is not idle after ${timeoutMs / 1000} s; still to do: ${shownSteps(steps)}; "geo status --full" shows the progress`;
+  const message = `the change is made, but the cluster is not idle after ${secondsText(timeoutMs)}; still to do: ${shownSteps(steps)}; "geo status --full" shows the progress`;
   return problem('cluster-not-settled', message);
 }

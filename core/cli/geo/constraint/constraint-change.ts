@@ -15,7 +15,6 @@ import {
   removeOrders,
 } from '../../../cluster/cib/edit/order-constraint.ts';
 import type { ResourceSet } from '../../../cluster/cib/edit/resource-set.ts';
-import { roles } from '../../../cluster/cib/edit/role.ts';
 import {
   addTicketConstraint,
   addTicketSets,
@@ -30,6 +29,7 @@ import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { constraintShow } from './constraint-show.ts';
 import { noteUnknownTickets } from '../cib/unknown-tickets.ts';
+import { parseRole } from '../../../cluster/cib/role.ts';
 
 /** The words before the first `NAME=VALUE`, and the rest. */
 function plainAndPairs(words: readonly string[]): readonly [string[], string[]] {
@@ -200,8 +200,7 @@ function correctSyntax(words: readonly string[]): Result<never, Problem> {
   return err(problem('usage', `write: geo constraint colocation add ${today}`));
 }
 
-const isRole = (word: string): boolean =>
-  [...roles, 'Master', 'Slave'].some((role) => role.toLowerCase() === word.toLowerCase());
+const isRole = (word: string): boolean => parseRole(word) !== null;
 
 export async function colocationRemove(call: Call, terminal: Terminal): Promise<ExitCode> {
   const [source, target, ...more] = call.words;

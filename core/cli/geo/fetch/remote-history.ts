@@ -11,8 +11,7 @@ import type { WholeHistory } from '../../../ring/history/verify-files.ts';
 import { askApi } from '../../../client/ask-api.ts';
 import type { Call } from '../../terminal/command.ts';
 import { selectedPeer } from '../../terminal/selected-peer.ts';
-
-const ASK_MS = 10_000;
+import { REQUEST_MS } from '../../../client/dial.ts';
 
 /** Resolves with the chosen events, and with the faults of the whole history. */
 export async function askRemoteHistory(
@@ -27,7 +26,7 @@ export async function askRemoteHistory(
   if (choice.ticket !== null) query.set('ticket', choice.ticket);
   if (choice.sinceEpochMs !== null) query.set('sinceEpochMs', String(choice.sinceEpochMs));
   const path = `/history?${query.toString()}`;
-  const question = { method: 'GET', path, timeoutMs: call.requestTimeoutMs ?? ASK_MS } as const;
+  const question = { method: 'GET', path, timeoutMs: call.requestTimeoutMs ?? REQUEST_MS } as const;
   const asked = await askApi(peer.value, { ...question, answer: HistoryDocument });
   if (!asked.ok) return err(asked.error.problems);
   const { events, faults } = asked.value;

@@ -8,8 +8,7 @@ import { askRing } from '../../../client/ask-ring.ts';
 import type { ShownRing } from './shown-status.ts';
 import type { Call } from '../../terminal/command.ts';
 import { selectedPeer } from '../../terminal/selected-peer.ts';
-
-const ASK_MS = 10_000;
+import { REQUEST_MS } from '../../../client/dial.ts';
 
 /** Which members can vote, and which problems the ring has. */
 export async function ringReadiness(
@@ -17,7 +16,7 @@ export async function ringReadiness(
 ): Promise<Result<Readiness, readonly Problem[]>> {
   const peer = await selectedPeer(call);
   if (!peer.ok) return err([peer.error]);
-  const question = { method: 'GET', path: '/readiness', timeoutMs: ASK_MS } as const;
+  const question = { method: 'GET', path: '/readiness', timeoutMs: REQUEST_MS } as const;
   const answer = await askApi(peer.value, { ...question, answer: Readiness });
   return answer.ok ? ok(answer.value) : err(answer.error.problems);
 }

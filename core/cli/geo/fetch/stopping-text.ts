@@ -2,10 +2,10 @@
 import type { Here } from '../../../client/here/here.ts';
 import { readGuardFacts } from '../../../client/here/guard-facts.ts';
 import { clockText } from '../../../host/local-time.ts';
-import { spanText } from '../../../ring/view/span-text.ts';
 import { findCluster } from './cluster-state.ts';
 import type { ClusterState } from './shown-status.ts';
 import { isRunning, type ShownResource } from '../../../cluster/scheduler/shown-resources.ts';
+import { spanText } from '../../../base/span.ts';
 
 /** What runs at an embedded site, in words for before and after the command; null: another kind of site, or nothing. */
 export async function runningHere(

@@ -20,6 +20,7 @@ import { PCSD_USER, trustPcsd } from './pcsd-auth.ts';
 import { type Call, misused } from '../../terminal/command.ts';
 import { peerOf } from '../../../client/find-peer.ts';
 import type { Flags } from '../../terminal/options.ts';
+import { REQUEST_MS } from '../../../client/dial.ts';
 
 interface NamedHost {
   readonly name: string;
@@ -34,7 +35,6 @@ interface Trusted {
 }
 
 const HOSTS_MAX = 64;
-const ASK_MS = 10_000;
 
 /** Exits with 0 if all hosts are trusted now, 4 if some are, 1 if none is. */
 export async function hostAuth(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -42,7 +42,7 @@ export async function hostAuth(call: Call, terminal: Terminal): Promise<ExitCode
   if (flags.has('--password')) return tellErrors(terminal, [usage(noPassword)]);
   const hosts = readHosts(words);
   if (!hosts.ok) return misused(call, terminal, [hosts.error]);
-  const outcomes = await trustAll(hosts.value, flags, call.requestTimeoutMs ?? ASK_MS);
+  const outcomes = await trustAll(hosts.value, flags, call.requestTimeoutMs ?? REQUEST_MS);
   const trusted = outcomes.flatMap((outcome) => (outcome.ok ? [outcome.value] : []));
   const failures = outcomes.flatMap((outcome) => (outcome.ok ? [] : outcome.error));
   if (trusted.length > 0) {

@@ -10,8 +10,7 @@ import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { spanWithUnitMs } from '../../../base/span.ts';
 import { localPeer } from '../../../client/find-peer.ts';
 import { valuesOf } from '../../terminal/options.ts';
-
-const ASK_MS = 10_000;
+import { REQUEST_MS } from '../../../client/dial.ts';
 
 /** Default user of a token, as in the manuals of pcs; a name for the log, not an account. */
 const USER = 'hacluster';
@@ -27,7 +26,7 @@ export async function createToken(call: Call, terminal: Terminal): Promise<ExitC
     rights: wanted.value,
     ...(lifetimeMs.value === null ? {} : { lifetimeMs: lifetimeMs.value }),
   };
-  const asked = { method: 'POST', path: '/tokens', body, timeoutMs: ASK_MS } as const;
+  const asked = { method: 'POST', path: '/tokens', body, timeoutMs: REQUEST_MS } as const;
   const made = await askApi(localPeer(call.here.stateDir), { ...asked, answer: TokenMade });
   if (!made.ok) return tellErrors(terminal, made.error.problems);
   if (call.format === 'json') printJson(terminal, made.value);
@@ -44,7 +43,7 @@ export async function createToken(call: Call, terminal: Terminal): Promise<ExitC
 
 /** Prints one line per token, without secrets. */
 export async function listTokens(call: Call, terminal: Terminal): Promise<ExitCode> {
-  const asked = { method: 'GET', path: '/tokens', timeoutMs: ASK_MS } as const;
+  const asked = { method: 'GET', path: '/tokens', timeoutMs: REQUEST_MS } as const;
   const list = await askApi(localPeer(call.here.stateDir), { ...asked, answer: TokenListDocument });
   if (!list.ok) return tellErrors(terminal, list.error.problems);
   if (call.format === 'json') printJson(terminal, list.value);
@@ -69,7 +68,7 @@ export async function deleteToken(call: Call, terminal: Terminal): Promise<ExitC
     );
   }
   const path = `/tokens/${encodeURIComponent(id)}`;
-  const asked = { method: 'DELETE', path, timeoutMs: ASK_MS } as const;
+  const asked = { method: 'DELETE', path, timeoutMs: REQUEST_MS } as const;
   const left = await askApi(localPeer(call.here.stateDir), { ...asked, answer: TokenListDocument });
   return left.ok ? exitCode.success : tellErrors(terminal, left.error.problems);
 }

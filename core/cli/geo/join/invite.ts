@@ -17,8 +17,8 @@ import { findMember } from '../../../ring/config/own-member.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { printJson, ringWords, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { isRunByCluster, startHere } from './start-here.ts';
+import { REQUEST_MS } from '../../../client/dial.ts';
 
-const ASK_MS = 10_000;
 const LIFETIME_MS = 3_600_000;
 
 export async function inviteMembers(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -87,7 +87,7 @@ export async function inviteOne(
     lifetimeMs: LIFETIME_MS,
     purpose: 'invitation',
   };
-  const asked = { method: 'POST', path: '/tokens', body, timeoutMs: ASK_MS } as const;
+  const asked = { method: 'POST', path: '/tokens', body, timeoutMs: REQUEST_MS } as const;
   const made = await askApi(localPeer(here.stateDir), { ...asked, answer: TokenMade });
   if (!made.ok) return err(made.error.problems);
   const token = readToken(made.value.token);

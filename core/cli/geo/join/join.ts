@@ -37,8 +37,8 @@ import {
   undoJoin,
   withdrawTokens,
 } from './undo-join.ts';
+import { REQUEST_MS } from '../../../client/dial.ts';
 
-const ASK_MS = 10_000;
 /** For the ports, which are tried for 3 s. */
 const TRY_MS = 15_000;
 const HEARD_MS = 30_000;
@@ -108,7 +108,12 @@ async function tryPorts({
   offer: { self, inviter, isAddressUp },
   call: { here },
 }: Join): Promise<Result<null, readonly Problem[]>> {
-  const alive = { method: 'GET', path: '/livez', timeoutMs: ASK_MS, answer: LiveDocument } as const;
+  const alive = {
+    method: 'GET',
+    path: '/livez',
+    timeoutMs: REQUEST_MS,
+    answer: LiveDocument,
+  } as const;
   const isRunning = (await askApi(inviterOf(invitation), alive)).ok;
   const shut = isRunning ? await tryPort(inviter.address.text, inviter.port) : null;
   if (shut !== null) return err([closedThere(inviter, `${String(shut.port)}/tcp`, shut.message)]);
@@ -232,7 +237,7 @@ async function exchangeTrust(
   other: RingMember,
 ): Promise<Result<null, readonly Problem[]>> {
   const name = other.address.text;
-  const asked = { method: 'POST', timeoutMs: ASK_MS } as const;
+  const asked = { method: 'POST', timeoutMs: REQUEST_MS } as const;
   const wanted = { user: name, rights, purpose: 'member' };
   const own = { ...asked, path: '/tokens', body: wanted, answer: TokenMade };
   await withdrawTokens(here, name);
@@ -265,7 +270,7 @@ const TRIES = 3;
 
 /** An answer may be lost: then the invitation is used up, and the next try is told so. */
 async function useUp(invitation: Invitation, terminal: Terminal): Promise<void> {
-  const question = { method: 'POST', path: '/join/end', timeoutMs: ASK_MS } as const;
+  const question = { method: 'POST', path: '/join/end', timeoutMs: REQUEST_MS } as const;
   for (let tries = 1; ; tries += 1) {
     const ended = await askApi(inviterOf(invitation), { ...question, answer: JoinDocument });
     if (ended.ok || ended.error.problems.some(({ code }) => code === 'invitation-used')) return;
@@ -284,6 +289,6 @@ async function hasJoined(
   const hosts = await readKnownHosts(knownHostsPath(flags.get('--known-hosts')));
   const known = hosts.ok ? hosts.value[from] : undefined;
   if (!here.bytes.ok || known?.fingerprint !== fingerprint || known.user !== member) return false;
-  const question = { method: 'GET', path: '/caller', timeoutMs: ASK_MS } as const;
+  const question = { method: 'GET', path: '/caller', timeoutMs: REQUEST_MS } as const;
   return (await askApi(peerOf(from, known), { ...question, answer: CallerDocument })).ok;
 }

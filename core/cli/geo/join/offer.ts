@@ -31,6 +31,8 @@ import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
 import { findMember } from '../../../ring/config/own-member.ts';
 import type { Call } from '../../terminal/command.ts';
 import { isRunByCluster } from './start-here.ts';
+import { REQUEST_MS } from '../../../client/dial.ts';
+import { secondsText } from '../../../base/span.ts';
 
 export interface Offer {
   readonly files: RingFiles;
@@ -44,8 +46,6 @@ export interface Offer {
   readonly findings: readonly Problem[];
 }
 
-const ASK_MS = 10_000;
-
 export const inviterOf = ({ token, from: name, address, port }: Invitation): RemotePeer => {
   const { fingerprint } = token;
   const place = { name, address, port, fingerprint };
@@ -57,7 +57,7 @@ export async function readOffer(
   call: Call,
 ): Promise<Result<Offer, readonly Problem[]>> {
   const peer = inviterOf(invitation);
-  const timeoutMs = call.requestTimeoutMs ?? ASK_MS;
+  const timeoutMs = call.requestTimeoutMs ?? REQUEST_MS;
   const askedEpochMs = Date.now();
   const question = { method: 'GET', path: '/caller', timeoutMs, answer: CallerDocument } as const;
   const caller = await askApi(peer, question);
@@ -151,7 +151,7 @@ export function clockFaults(
   const aheadMs = Math.max(read.askedEpochMs - read.epochMs, read.epochMs - read.answeredEpochMs);
   // From here on `geo status` complains too.
   if (aheadMs <= maxTimeSkewSecs * 100) return [];
-  const message = `the clocks of ${from} and of this host differ by ${String(Math.round(aheadMs / 1000))} s: correct the wrong one (chronyc makestep)`;
+  const message = `the clocks of ${from} and of this host differ by ${secondsText(aheadMs, Math.round)}: correct the wrong one (chronyc makestep)`;
   return [problem('clock-differs', message)];
 }
 

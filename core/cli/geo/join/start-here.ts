@@ -12,6 +12,7 @@ import type { RingMember } from '../../../ring/config/model.ts';
 import { runUnitJob, unitOf, unitState } from '../service/booth-unit.ts';
 import { bootLine, runJob } from '../service/control-service.ts';
 import { tell, type Terminal } from '../../terminal/terminal.ts';
+import { secondsText } from '../../../base/span.ts';
 
 const HOST_UNIT = 'geobooth-host.service';
 const SERVE = 'geo host serve';
@@ -52,7 +53,7 @@ export async function startHere(
   }
   for (const until = performance.now() + OPEN_MS; performance.now() < until; await pause(LOOK_MS))
     if (await isAnswering(here)) return ok(null);
-  const message = `nothing answers on this host within ${String(OPEN_MS / 1000)} s: see the log of ${unit.value}`;
+  const message = `nothing answers on this host within ${secondsText(OPEN_MS)}: see the log of ${unit.value}`;
   return err([problem('daemon-offline', message)]);
 }
 

@@ -23,6 +23,7 @@ import { configNameOf } from '../../../ring/config/config-name.ts';
 import { runUnitJob, unitOf } from '../service/booth-unit.ts';
 import { stopOwnDaemon } from '../service/start-without-systemd.ts';
 import type { Offer } from './offer.ts';
+import { REQUEST_MS } from '../../../client/dial.ts';
 
 const noteOf = ({ configPath }: Here): string => `${configPath}.joining`;
 
@@ -75,7 +76,6 @@ export interface JoinToUndo {
   readonly knownHosts: string;
 }
 
-const ASK_MS = 10_000;
 const START_MS = 60_000;
 const LOOK_MS = 200;
 
@@ -84,7 +84,7 @@ const LOOK_MS = 200;
  * starts again, so its journal goes, too: unless it is older than the join, or a daemon still writes it.
  */
 export async function undoJoin({ here, peer, offer, knownHosts }: JoinToUndo): Promise<void> {
-  const asked = { method: 'DELETE', timeoutMs: ASK_MS } as const;
+  const asked = { method: 'DELETE', timeoutMs: REQUEST_MS } as const;
   await askApi(peer, { ...asked, path: '/join/trust', answer: JoinDocument });
   for (const { address } of offer.config.members) {
     await forgetHost(knownHosts, address.text);
@@ -118,7 +118,7 @@ async function stopWithoutSystemd(here: Here): Promise<void> {
 /** Deletes the tokens that this host has made for a member when it joined. */
 export async function withdrawTokens({ stateDir }: Here, member: string): Promise<void> {
   const local = localPeer(stateDir);
-  const asked = { timeoutMs: ASK_MS, answer: TokenListDocument } as const;
+  const asked = { timeoutMs: REQUEST_MS, answer: TokenListDocument } as const;
   const list = await askApi(local, { ...asked, method: 'GET', path: '/tokens' });
   for (const { id, user, purpose } of list.ok ? list.value.tokens : [])
     if (purpose === 'member' && user === member)

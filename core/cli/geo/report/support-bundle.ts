@@ -16,6 +16,7 @@ import { version } from '../../../base/version.ts';
 import { type Diagnosis, reportedCheck } from '../doctor/diagnosis.ts';
 import { takeSecrets, withoutSecrets } from './without-secrets.ts';
 import { localPeer } from '../../../client/find-peer.ts';
+import { REQUEST_MS } from '../../../client/dial.ts';
 
 export interface BundleSource {
   readonly configPath: string;
@@ -25,7 +26,6 @@ export interface BundleSource {
   readonly checks: readonly Diagnosis[];
 }
 
-const ANSWER_MS = 10_000;
 const TOOL_MS = 10_000;
 const FILE_CHARACTERS_MAX = 8 << 20;
 
@@ -96,7 +96,7 @@ function journalText(path: string): string {
 
 async function answerText(stateDir: string, path: string): Promise<string> {
   const peer = localPeer(stateDir);
-  const question = { method: 'GET', path: `/${path}`, timeoutMs: ANSWER_MS } as const;
+  const question = { method: 'GET', path: `/${path}`, timeoutMs: REQUEST_MS } as const;
   const answer = await askApi(peer, { ...question, answer: Type.Unknown() });
   return answer.ok ? json(answer.value) : json(answer.error);
 }

@@ -6,6 +6,7 @@ import { problem, type Problem, err, ok, type Result } from '../../../base/probl
 import { errnoCode, errnoText } from '../../../host/errno.ts';
 import { askTool } from '../../terminal/system-tool.ts';
 import type { Here } from '../../../client/here/here.ts';
+import { secondsText } from '../../../base/span.ts';
 
 /** Longer than the daemon itself waits until it is ready. */
 const READY_MS = 60_000;
@@ -48,7 +49,7 @@ export async function stopOwnDaemon(here: Here): Promise<Result<string, Problem>
   }
   return err(
     failed(
-      `the daemon (pid ${String(pid)}) did not stop within ${END_MS / 1000} s; its log says why`,
+      `the daemon (pid ${String(pid)}) did not stop within ${secondsText(END_MS)}; its log says why`,
     ),
   );
 }

@@ -18,6 +18,7 @@ import type { Call } from '../../terminal/command.ts';
 import { askTool } from '../../terminal/system-tool.ts';
 import { printAnswerText, printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { findCluster } from '../fetch/cluster-state.ts';
+import { secondsText } from '../../../base/span.ts';
 
 const RUNS = 100;
 const TIMEOUT_MS = 600_000;
@@ -98,7 +99,7 @@ function adviceText(better: NonNullable<RingForecast['tickets'][number]['better'
 }
 
 /** Seconds, as in booth.conf, so that the figures can be compared. */
-const seconds = (ms: number): string => `${String(Math.round(ms / 1000))} s`;
+const seconds = (ms: number): string => secondsText(ms, Math.round);
 
 const failoverText = ({ failoverMs }: Forecast): string =>
   failoverMs === null

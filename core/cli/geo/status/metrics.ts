@@ -8,14 +8,13 @@ import { writeFileAtomic } from '../../../host/atomic-file.ts';
 import { errnoText } from '../../../host/errno.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { tellErrors, type Terminal } from '../../terminal/terminal.ts';
-
-const ASK_MS = 10_000;
+import { REQUEST_MS } from '../../../client/dial.ts';
 
 export async function printMetrics(call: Call, terminal: Terminal): Promise<ExitCode> {
   if (call.words.length > 0) return misusedBecause(call, terminal, 'name the file with --output');
   const { flags, here, requestTimeoutMs } = call;
   const file = flags.get('--output');
-  const text = await askText(localPeer(here.stateDir), '/metrics', requestTimeoutMs ?? ASK_MS);
+  const text = await askText(localPeer(here.stateDir), '/metrics', requestTimeoutMs ?? REQUEST_MS);
   const problems = text.ok ? [] : [...text.error.problems];
   if (file !== undefined) problems.push(...(await replaceFile(file, text.ok ? text.value : null)));
   else if (text.ok) terminal.out(text.value);

@@ -7,8 +7,7 @@ import { localPeer } from '../../../client/find-peer.ts';
 import type { Call } from '../../terminal/command.ts';
 import { valuesOf } from '../../terminal/options.ts';
 import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';
-
-const ASK_MS = 10_000;
+import { REQUEST_MS } from '../../../client/dial.ts';
 
 /** What a session of the page can do; the page has no use for the other rights. */
 const sessions = { read: ['read'], operate: ['read', 'operate'] } as const;
@@ -22,7 +21,7 @@ export async function openPage(call: Call, terminal: Terminal): Promise<ExitCode
   }
   const rights = wanted.includes('operate') ? sessions.operate : sessions.read;
   const body = { user: call.flags.get('--user') ?? loginName(), rights };
-  const asked = { method: 'POST', path: '/ui-links', body, timeoutMs: ASK_MS } as const;
+  const asked = { method: 'POST', path: '/ui-links', body, timeoutMs: REQUEST_MS } as const;
   const made = await askApi(localPeer(call.here.stateDir), { ...asked, answer: LinkMade });
   if (!made.ok) return tellErrors(terminal, made.error.problems);
   const { url, fingerprint } = made.value;

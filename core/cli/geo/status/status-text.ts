@@ -3,7 +3,6 @@ import { fencingText, type TicketDrain } from '../../../cluster/cib/cluster-repo
 import { instancesText } from '../../../cluster/scheduler/instances.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { stepText } from '../../../ring/view/headline-without-daemon.ts';
-import { spanText } from '../../../ring/view/span-text.ts';
 import { folded, foldedCommand } from '../../terminal/wrap-lines.ts';
 import { marginText } from '../text/explanation-text.ts';
 import type { Paint } from '../text/colours.ts';
@@ -11,6 +10,7 @@ import { pastDrains } from './past-drains.ts';
 import { oneLine, problemLines } from '../text/problem-lines.ts';
 import type { ShownResource } from '../../../cluster/scheduler/shown-resources.ts';
 import type { ClusterState, ShownRing, ShownStatus, TicketVerdict } from '../fetch/shown-status.ts';
+import { spanText } from '../../../base/span.ts';
 
 /** The whole output. */
 export const renderStatus = (status: ShownStatus, paint: Paint): string =>

@@ -1,7 +1,7 @@
 /** Formats the steps and the plan of a move as text. */
 import type { MovePlanDocument, MoveStepDocument } from '../../../api/move-documents.ts';
 import { stepWords } from '../../../api/move-step-text.ts';
-import { spanText } from '../../../ring/view/span-text.ts';
+import { spanText } from '../../../base/span.ts';
 
 /** One line for a step that has ended. */
 export function endedStepLine(ticket: string, step: MoveStepDocument): string {

@@ -6,8 +6,7 @@ import { askApi } from '../../../client/ask-api.ts';
 import { renderExplanation } from '../text/explanation-text.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { selectedPeer } from '../../terminal/selected-peer.ts';
-
-const ASK_MS = 10_000;
+import { REQUEST_MS } from '../../../client/dial.ts';
 
 /** Asks the daemon on the host named by `--node`, else the local one. */
 export async function explainTicket(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -20,7 +19,7 @@ export async function explainTicket(call: Call, terminal: Terminal): Promise<Exi
   const answer = await askApi(peer.value, {
     method: 'GET',
     path: `/tickets/${encodeURIComponent(ticket)}/explain`,
-    timeoutMs: call.requestTimeoutMs ?? ASK_MS,
+    timeoutMs: call.requestTimeoutMs ?? REQUEST_MS,
     answer: Explanation,
   });
   if (!answer.ok) return tellErrors(terminal, answer.error.problems);

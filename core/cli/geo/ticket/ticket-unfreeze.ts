@@ -13,8 +13,7 @@ import type { ClientAnswer } from '../../../ring/wire/message.ts';
 import { checkedName, MAX_NAME_BYTES } from '../../booth/name-field.ts';
 import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
-
-const ANSWER_MS = 10_000;
+import { REQUEST_MS } from '../../../client/dial.ts';
 
 export async function ticketUnfreeze(call: Call, terminal: Terminal): Promise<ExitCode> {
   const [ticket, member = null, surplus] = call.words;
@@ -24,7 +23,7 @@ export async function ticketUnfreeze(call: Call, terminal: Terminal): Promise<Ex
   if (!name.ok) return tellErrors(terminal, [name.error]);
   const ring = await call.here.ring();
   if (!ring.ok) return tellErrors(terminal, ring.error);
-  const asked = { ticket, member, timeoutMs: call.requestTimeoutMs ?? ANSWER_MS };
+  const asked = { ticket, member, timeoutMs: call.requestTimeoutMs ?? REQUEST_MS };
   const address = await ask(asked, ring.value);
   if (!address.ok) return tellErrors(terminal, [address.error]);
   if (call.format === 'json')

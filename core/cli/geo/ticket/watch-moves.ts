@@ -9,6 +9,7 @@ import { printable, type Terminal } from '../../terminal/terminal.ts';
 import { askApi, type ApiPeer } from '../../../client/ask-api.ts';
 import { presentStepText } from '../../../api/move-step-text.ts';
 import { endedStepLine } from './move-lines.ts';
+import { REQUEST_MS } from '../../../client/dial.ts';
 
 /** The ended move, or the problems that ended the watch; the daemon may still carry out the move then. */
 export type WatchedMove = OperationDocument | readonly Problem[];
@@ -16,7 +17,6 @@ export type WatchedMove = OperationDocument | readonly Problem[];
 export const UNWATCHED = 'move-unwatched';
 
 const LOOK_AGAIN_MS = 400;
-const ASK_MS = 10_000;
 /** Time for the daemon to restart; it then continues its moves. */
 const OFFLINE_MS_MAX = 60_000;
 
@@ -36,7 +36,7 @@ export function watchMoves(peer: ApiPeer, terminal: Terminal): MoveWatch {
     askApi(peer, {
       method,
       path: `/operations/${encodeURIComponent(id)}`,
-      timeoutMs: ASK_MS,
+      timeoutMs: REQUEST_MS,
       answer: OperationDocument,
     });
   const onInterrupt = (): void => {

@@ -2,23 +2,21 @@
 import { type XmlElement, attribute } from '../../xml/element.ts';
 import { schemaOf } from '../schema/facts.ts';
 import { type Findings, refuse, warn } from './document.ts';
+import { parseRole } from '../role.ts';
 
 export const roles = ['Started', 'Stopped', 'Promoted', 'Unpromoted'] as const;
 export type Role = (typeof roles)[number];
-
-const older: Readonly<Record<string, Role>> = { master: 'Promoted', slave: 'Unpromoted' };
 
 /**
  * Reads a role in any letter case; null, with an error, for an unknown word. `Master` and `Slave` are accepted with a
  * warning. `where` begins the message.
  */
 export function readRole(word: string, where: string, findings: Findings): Role | null {
-  const known = roles.find((role) => role.toLowerCase() === word.toLowerCase());
-  if (known !== undefined) return known;
-  const today = older[word.toLowerCase()];
-  if (today !== undefined) {
-    warn(findings, 'edit-deprecated', `${where}: role "${word}" is deprecated, use ${today}`);
-    return today;
+  const role = parseRole(word);
+  if (role !== null) {
+    if (role.toLowerCase() !== word.toLowerCase())
+      warn(findings, 'edit-deprecated', `${where}: role "${word}" is deprecated, use ${role}`);
+    return role;
   }
   refuse(
     findings,
@@ -29,10 +27,7 @@ export function readRole(word: string, where: string, findings: Findings): Role 
 }
 
 /** Today's name for a role; any other text stays as it is. */
-export const todaysRole = (word: string): string =>
-  roles.find((role) => role.toLowerCase() === word.toLowerCase()) ??
-  older[word.toLowerCase()] ??
-  word;
+export const todaysRole = (word: string): string => parseRole(word) ?? word;
 
 /** The role as the document's schema writes it: schemas before pacemaker-3.7 have only `Master` and `Slave`. */
 export function roleWord(root: XmlElement, role: string): string {

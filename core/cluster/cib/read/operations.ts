@@ -6,6 +6,7 @@ import type { Defaults, OnFail, Operation, ResourceRole } from '../model.ts';
 import { type Reading, named } from './reading.ts';
 import { parseRole } from '../role.ts';
 import type { RuleSubject } from '../evaluate-rule.ts';
+import { secondsText } from '../../../base/span.ts';
 
 /** Pacemaker's timeout when neither the operation nor `op_defaults` sets one. */
 export const DEFAULT_TIMEOUT_MS = 20_000;
@@ -63,7 +64,7 @@ function readOperation(op: XmlElement, scene: OperationScene, reading: Reading):
     // Pacemaker accepts it too, and runs no monitor for such an interval.
     reading.warn(
       'cib-bad-duration',
-      `${named(op)}: ${key} "${text ?? ''}" is not a time and counts as ${defaultMs / 1000} s, expected for example 10s`,
+      `${named(op)}: ${key} "${text ?? ''}" is not a time and counts as ${secondsText(defaultMs)}, expected for example 10s`,
       op,
     );
     return defaultMs;

@@ -4,7 +4,7 @@ import type {
   AgentOperation,
   OperationOutcome,
 } from '../../../../core/cluster/transition/operation.ts';
-import type { AgentFolders } from '../../../../site/io/agent/agent-folders.ts';
+import type { AgentFolders } from '../../../../core/host/agent-folders.ts';
 import {
   type TemporaryDirectory,
   makeTemporaryDirectory,

@@ -5,7 +5,7 @@ import type {
   NodeAttribute,
   OperationOutcome,
 } from '../../../../core/cluster/transition/operation.ts';
-import { type AgentFolders, usualFolders } from '../../../../site/io/agent/agent-folders.ts';
+import { type AgentFolders, usualFolders } from '../../../../core/host/agent-folders.ts';
 import { agentRuns } from '../../../../site/io/agent/agent-runs.ts';
 import { openAttributeStore } from '../../../../site/io/agent/node-attributes.ts';
 import { openOperationRecords } from '../../../../site/io/agent/operation-record.ts';

@@ -11,7 +11,7 @@ import {
   isExpected,
 } from '../../../../core/cluster/transition/judge-outcome.ts';
 import type { OperationOutcome } from '../../../../core/cluster/transition/operation.ts';
-import { usualFolders } from '../../../../site/io/agent/agent-folders.ts';
+import { usualFolders } from '../../../../core/host/agent-folders.ts';
 import { describeWith } from '../../../support/requirements.ts';
 import {
   type TemporaryDirectory,

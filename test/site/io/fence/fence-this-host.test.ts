@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { LogEvent } from '../../../../core/ring/member/ports.ts';
 import type { AgentOperation } from '../../../../core/cluster/transition/operation.ts';
 import { readClusterReport } from '../../../../core/client/here/status-files.ts';
-import type { AgentFolders } from '../../../../site/io/agent/agent-folders.ts';
+import type { AgentFolders } from '../../../../core/host/agent-folders.ts';
 import { fenceHost } from '../../../../site/io/fence/fence-this-host.ts';
 import { type EmbeddedCluster, runEmbedded } from '../../../../site/io/run-embedded.ts';
 import {
