@@ -30,7 +30,12 @@ export type Observation =
       readonly message: RingMessage;
     }
   /** The daemon tells its cluster to grant a ticket that it has not told it to grant before. */
-  | { readonly kind: 'granting'; readonly host: string; readonly ticket: string; readonly term: number }
+  | {
+      readonly kind: 'granting';
+      readonly host: string;
+      readonly ticket: string;
+      readonly term: number;
+    }
   /** Stored in the site's cluster, renewals included. */
   | {
       readonly kind: 'written';

@@ -24,7 +24,7 @@ const filesBelow = (folder: string): readonly string[] =>
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name).slice(root.length + 1));
 
-const pages = filesBelow('docs');
+const pages = filesBelow('docs').filter((path) => path.endsWith('.md'));
 
 const sources = ['core', 'site', 'arbitrator']
   .flatMap(filesBelow)
@@ -36,64 +36,6 @@ const table = (heads: readonly string[], rows: readonly (readonly string[])[]): 
   [heads, heads.map(() => '---'), ...rows]
     .map((cells) => `| ${cells.map(cell).join(' | ')} |\n`)
     .join('');
-
-/** Where a difference is stated, by folder: the headings of the list. */
-const areas: readonly (readonly [title: string, folders: readonly string[]])[] = [
-  ['Configuration', ['core/ring/config']],
-  ['Messages', ['core/ring/wire', 'core/base']],
-  ['Tickets', ['core/ring/ticket', 'core/ring/member']],
-  ['Daemons', ['core/host', 'core/daemon', 'site', 'arbitrator']],
-  ['Clients', ['core/client', 'core/cli']],
-];
-const marker = 'Differs from booth: ';
-const codesFile = 'core/base/codes.ts';
-
-interface Difference {
-  readonly path: string;
-  readonly text: string;
-}
-
-/** From the marker to the end of its paragraph, or to the next marker; comment signs taken off. */
-function differencesIn(path: string): readonly Difference[] {
-  const text = read(path)
-    .split('\n')
-    .map((line) =>
-      line.replace(/^\s*(?:\/\*\*?|\*\/|\*|\/\/|#)? ?/, '').replace(/\s*\*\/$/, '\n\n'),
-    )
-    .join('\n');
-  return text
-    .split(marker)
-    .slice(1)
-    .map((rest) => (rest.split('\n\n')[0] ?? '').replaceAll(/\s+/g, ' ').trim())
-    .map((found) => found.replace(/ \(\d+(?:\.\d+)+\)/g, ''))
-    .map((found) => ({ path, text: found }));
-}
-
-const codeDifferences = Object.entries(codes.Configuration).flatMap(
-  ([code, explanation]): Difference[] => {
-    const text = `\`${code}\`: ${explanation}`;
-    return explanation.includes(marker) ? [{ path: 'core/ring/config/parse.ts', text }] : [];
-  },
-);
-
-const differences: readonly Difference[] = sources.flatMap((path) =>
-  path === codesFile ? codeDifferences : differencesIn(path),
-);
-
-function differencesList(): string {
-  const areaOf = (path: string): string =>
-    areas
-      .flatMap(([title, folders]) => folders.map((folder) => ({ title, folder })))
-      .filter(({ folder }) => path.startsWith(`${folder}/`))
-      .sort((a, b) => b.folder.length - a.folder.length)[0]?.title ?? '';
-  return areas
-    .map(([title]) => {
-      const own = differences.filter(({ path }) => areaOf(path) === title);
-      const items = own.map(({ path, text }) => `* ${text} (\`${path}\`)\n`).join('');
-      return `**${title}**\n\n${items}`;
-    })
-    .join('\n');
-}
 
 const generated: Readonly<Record<string, () => string>> = {
   keywords: keywordMarkdown,
@@ -120,14 +62,13 @@ const generated: Readonly<Record<string, () => string>> = {
       .join('\n'),
   'named-states': () =>
     table(
-      ['state', 'weight', 'meaning'],
+      ['state', 'severity', 'meaning'],
       Object.entries({ ...standings, ...troubles }).map(([name, { severity, means }]) => [
         `\`${name}\``,
         severity,
         means,
       ]),
     ),
-  differences: differencesList,
   'ring-commands': () =>
     table(
       ['command', 'what it does'],
@@ -161,15 +102,6 @@ describe('tables that the sources have too', () => {
       writeFileSync(join(root, page), cut.with(1, expected).join(''));
     }
     expect(pageWith(name).cut[1], `${page}: run this test with UPDATE=1`).toBe(expected);
-  });
-
-  test('every difference from booth has an area and a text of its own', () => {
-    expect(differences.length).toBeGreaterThan(20);
-    const listed = differencesList();
-    for (const { path, text } of differences) expect(listed).toContain(`* ${text} (\`${path}\`)\n`);
-    const texts = differences.map(({ text }) => text);
-    expect(texts.filter((text) => text.length < 20)).toEqual([]);
-    expect(new Set(texts).size).toBe(texts.length);
   });
 });
 

@@ -34,7 +34,7 @@ beforeAll(async () => {
   writeFileSync(ring.configuration, config.replace('acquire-after = 0', 'acquire-after = 12'));
   members = openMembers(ring);
   const all: readonly MemberKey[] = ['site-1', 'site-2', 'arbitrator'];
-  for (const key of all) members.start(key);
+  await Promise.all(all.map((key) => members.start(key)));
   await Promise.all(all.map((key) => members.untilServing(key)));
 });
 afterAll(async () => {

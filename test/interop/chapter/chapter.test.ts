@@ -6,7 +6,15 @@ import { afterEach, expect, test } from 'vitest';
 import { describeWith, distDirectory } from '../../support/requirements.ts';
 import { makeChapterHosts, type ChapterHosts } from './hosts.ts';
 import { tellStory, type Story } from './story.ts';
-import { installation, duringFailover, laterTicket, removal, ring, shownConfiguration, wayBack } from './typed-pages.ts';
+import {
+  installation,
+  duringFailover,
+  laterTicket,
+  removal,
+  ring,
+  shownConfiguration,
+  wayBack,
+} from './typed-pages.ts';
 
 const needs = ['linux', 'root', 'namespaces', 'ocf-agents', 'geobooth-build'] as const;
 const sites = ['cluster1-node1', 'cluster2-node1'] as const;
@@ -29,7 +37,9 @@ describeWith(needs, 'a ring of three hosts', () => {
       const story = await begin(hosts);
       await story.type(ring);
       await story.untilOnlyAt(1);
-      expect((await hosts.run('arbitrator-node', 'cat /etc/booth/booth.conf')).stdout).toBe(shownConfiguration);
+      expect((await hosts.run('arbitrator-node', 'cat /etc/booth/booth.conf')).stdout).toBe(
+        shownConfiguration,
+      );
       await story.type(laterTicket);
       await story.untilListed('arbitrator-node', 'ticket: db');
 

@@ -70,10 +70,18 @@ describeWith(needs, 'two sites without an arbitrator', () => {
       for (const host of sites) {
         for (const line of ['geo status', 'geo booth ticket explain apacheticket', 'geo doctor'])
           await says(host, line, new RegExp(`HELD TWICE.*${REVOKE}`));
-        await says(host, 'geo booth ticket move apacheticket --dry-run', /held twice.*ticket revoke apacheticket/);
+        await says(
+          host,
+          'geo booth ticket move apacheticket --dry-run',
+          /held twice.*ticket revoke apacheticket/,
+        );
         await says(host, 'booth list', /granted to multiple sites.*Revoke the ticket/);
         await says(host, 'geo metrics', /standing="held-twice"\} 1/);
-        await says(host, 'geo booth history apacheticket', /must stop: geo booth ticket revoke apacheticket/);
+        await says(
+          host,
+          'geo booth history apacheticket',
+          /must stop: geo booth ticket revoke apacheticket/,
+        );
       }
       expect(hosts.logs(one)).toContain('must stop: geo booth ticket revoke apacheticket');
     },
@@ -85,10 +93,12 @@ describeWith(needs, 'two sites without an arbitrator', () => {
     async () => {
       expect(repair[0]?.command).toBe(`sudo ${REVOKE}`);
       await type(repair.slice(0, 1));
-      for (const host of sites) await says(host, 'geo status', /^apacheticket up at 192\.168\.22\.100/);
+      for (const host of sites)
+        await says(host, 'geo status', /^apacheticket up at 192\.168\.22\.100/);
       await says(one, 'geo resource status', /Stopped/);
       await type(repair.slice(1));
-      for (const host of sites) await says(host, 'geo status', /^apacheticket up at 192\.168\.11\.100/);
+      for (const host of sites)
+        await says(host, 'geo status', /^apacheticket up at 192\.168\.11\.100/);
     },
   );
 });

@@ -20,11 +20,18 @@ const blockIn = (text: string): readonly string[] => {
 };
 
 /** What is typed before site 1 is lost, while it is lost, and after it has returned. */
-export const [ring = [], duringFailover = [], wayBack = []] = ['Set up the ring', 'Watch a failover', 'Move the service back'].map((title) =>
-  linesOf(sectionOf('docs/getting-started.md', title), hostNames));
+export const [ring = [], duringFailover = [], wayBack = []] = [
+  'Set up the ring',
+  'Watch a failover',
+  'Move the service back',
+].map((title) => linesOf(sectionOf('docs/getting-started.md', title), hostNames));
 
 /** The booth.conf that Getting started explains, without its comments. */
-export const shownConfiguration = (/^```ini\n([^]*?)^```$/m.exec(sectionOf('docs/getting-started.md', 'The configuration file'))?.[1] ?? '').replaceAll(/^ *(?:#.*)?\n/gm, '');
+export const shownConfiguration = (
+  /^```ini\n([^]*?)^```$/m.exec(
+    sectionOf('docs/getting-started.md', 'The configuration file'),
+  )?.[1] ?? ''
+).replaceAll(/^ *(?:#.*)?\n/gm, '');
 
 /** What is typed on all hosts, in a clone of the sources. */
 export const installation = blockIn(sectionOf('docs/installing.md', 'npm')).join('\n');

@@ -39,6 +39,7 @@ export function createPauses({ plan, hosts, nowMs }: CheckScene): Pauses {
   };
   const onSent = ({ host, message }: Extract<Observation, { kind: 'sent' }>): void => {
     const { command, request, ticket } = message;
+    if (hosts.some((site) => site.name === host && site.hasStopFailed(ticket))) pause(ticket);
     const waiting = uninformed.get(ticket);
     if (waiting === undefined || nowMs() < waiting.sinceMs) return;
     if (command === 'heartbeat' || (command === 'ack' && request === 'heartbeat'))

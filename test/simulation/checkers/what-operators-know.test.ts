@@ -78,7 +78,7 @@ test.each([
   const forced = createForcedGrants({ of: () => active });
   for (const seen of story) forced.observe(seen);
   active = runs;
-  forced.observe({ kind: 'granting', host: 'A', ticket: 'db' });
+  forced.observe({ kind: 'granting', host: 'A', ticket: 'db', term: 1 });
   expect(runs.map(forced.isSkipped)).toEqual([false, isForced]);
 });
 

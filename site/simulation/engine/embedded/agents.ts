@@ -18,7 +18,7 @@ export interface Agents {
     done: (outcome: OperationOutcome) => void,
   ) => () => void;
   readonly state: (ticket: string) => ResourceState;
-  /** A demote or stop has failed or timed out, and the service has not stopped since. */
+  /** A demote or stop has failed or timed out, and the service has not been seen to stop since. */
   readonly hasFailed: (ticket: string) => boolean;
   /** The site holds the ticket, so a service counts as running again once its failed stop has been cleaned up. */
   readonly noteGranted: (ticket: string) => void;
@@ -75,7 +75,8 @@ export function createAgents(scene: AgentsScene): Agents {
       const end = (status: OperationOutcome['status'], returnCode: number): void => {
         if (isOver) return;
         isOver = true;
-        if (status === 'timeout' && service.state === 'stopping') service.hasFailed = true;
+        if (status === 'timeout' && (service.state === 'stopping' || action === 'stop'))
+          service.hasFailed = true;
         const score = { name: `master-${resourceOf(service.ticket)}`, value: '100' };
         const attributes = settings().lossPolicy === null ? [] : [score];
         const outcome = { status, returnCode, exitReason: '', output: '', execMs: 0, attributes };
@@ -104,6 +105,7 @@ export function createAgents(scene: AgentsScene): Agents {
       for (const service of services.values()) {
         service.role = 'stopped';
         service.waiting = null;
+        service.hasFailed = false;
         become(scene, service, 'stopped', 'the machine is off');
       }
     },
@@ -155,6 +157,7 @@ function act(scene: AgentsScene, service: Service, action: string, agent: Agent)
     else end(OCF.generic);
   };
   service.isProbed ||= action === 'monitor';
+  if (action === 'monitor' && service.state === 'stopped') service.hasFailed = false;
   if (action === 'monitor') return end(MONITOR_CODES[service.role]);
   if (service.waiting !== null) return void service.waiting.push(goOn);
   if ((action === 'start' || action === 'promote') && !isKilled())
