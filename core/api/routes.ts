@@ -365,7 +365,5 @@ export const routes = {
   },
 } as const satisfies Record<string, Route>;
 
-export type RouteName = keyof typeof routes;
-
 /** Answers to any request that fails. */
 export const problemAnswers = { '4xx': ProblemDocument, '5xx': ProblemDocument } as const;

@@ -1,5 +1,4 @@
 // The program behind `npm run bench`: measures this build, and Debian's booth beside it.
-import { bareMain, bareWord } from './bare-ring.ts';
 import { commandsPart } from './parts/commands.ts';
 import { failoverPart } from './parts/failover.ts';
 import { journalPart } from './parts/journal.ts';
@@ -30,7 +29,6 @@ const EXIT_INTERRUPTED = 130;
 
 async function main(argv: readonly string[]): Promise<number> {
   if (argv[0] === probeWord) return probeMain(argv[1] ?? '');
-  if (argv[0] === bareWord) return bareMain(argv.slice(1));
   const options = readOptions(argv, partNames);
   if (options === 'help') return write(process.stdout, usage(partNames), 0);
   if ('wrong' in options) {

@@ -4,8 +4,6 @@ import { readdirSync, readFileSync } from 'node:fs';
 export interface ProcessUsage {
   /** Resident memory, pages shared with others included. */
   readonly residentMib: number;
-  /** The part of it that is Node's program and the system's libraries, which all processes of a host share. */
-  readonly sharedMib: number;
   /** Processor time so far, user and system. */
   readonly ownCpuSecs: number;
   /** The same of all processes below it. */
@@ -28,8 +26,7 @@ export function readProcessUsage(pid: number): ProcessUsage {
     .map((child) => cpuSecsOfChild(Number(child)));
   const endedSecs = (ticks(16) + ticks(17)) / TICKS_PER_SEC;
   return {
-    residentMib: mibIn(status, 'VmRSS'),
-    sharedMib: mibIn(status, 'RssFile'),
+    residentMib: Number(/^VmRSS:\s+(\d+) kB$/m.exec(status)?.[1] ?? 'NaN') / 1024,
     ownCpuSecs: exactCpuSecs(pid),
     childrenCpuSecs: childrenSecs.reduce((sum, secs) => sum + secs, endedSecs),
   };
@@ -44,10 +41,6 @@ function cpuSecsOfChild(pid: number): number {
     return 0;
   }
 }
-
-/** A line of /proc/PID/status. */
-export const mibIn = (status: string, name: string): number =>
-  Number(new RegExp(`^${name}:\\s+(\\d+) kB$`, 'm').exec(status)?.[1] ?? 'NaN') / 1024;
 
 /** Ticks are too coarse here: with one ticket, booth needs less than one in a minute. */
 function exactCpuSecs(pid: number): number {

@@ -81,17 +81,6 @@ function readHelp(name: string, text: string): CommandRow | null {
   };
 }
 
-/** The same file again. */
-export const readCommands = (text: string): readonly CommandRow[] =>
-  text
-    .trimEnd()
-    .split('\n')
-    .map((line) => {
-      const [names = '', takes = '', options = ''] = line.split('\t');
-      const listed = options.split(', ').filter((option) => option !== '');
-      return { names: names.split(' | '), takes, options: listed };
-    });
-
 /** One line a command: names, what it takes, options; between them tabs. */
 export const printCommands = (rows: readonly CommandRow[]): string =>
   rows

@@ -12,15 +12,7 @@ import { openRingClient } from '../ring-client.ts';
 import { timeCommands } from '../time-commands.ts';
 
 const bareNode = 'node -e 0';
-/** How much longer than a Node that does nothing. */
-const goalsMs = { 'booth list': 15, 'geo --help': 20 } as const;
 const ADDRESS = '127.0.0.1';
-/** What `booth list` needs of Node: it reads a file, signs, sends, and prints. The daemon hangs up on what it sends. */
-const bareClient = (configuration: string, port: number): string => `
-const text = require('node:fs').readFileSync(${JSON.stringify(configuration)});
-const request = require('node:crypto').createHmac('sha1', text).update(text).digest();
-const socket = require('node:net').connect(${String(port)}, '${ADDRESS}', () => socket.end(request));
-socket.resume().on('close', () => process.stdout.write('done'));`;
 
 export const commandsPart: Part = {
   name: 'commands',
@@ -34,39 +26,28 @@ export const commandsPart: Part = {
     const program = (name: string): string => join(distDirectory, name);
     const commands = [
       { name: bareNode, argv: [process.execPath, '-e', '0'] },
-      { name: 'client', argv: [process.execPath, '-e', bareClient(configuration, port)] },
       { name: 'booth list', argv: [program('booth'), 'list', '-c', configuration, '-s', ADDRESS] },
       { name: 'geo --help', argv: [program('geo'), '--help'] },
     ];
     const times = await timeCommands(commands, context.isQuick ? 20 : 40);
     const bare = times[bareNode] ?? [];
-    const clientMs = median(times['client'] ?? []) - median(bare);
-    for (const name of ['booth list', 'geo --help'] as const)
-      context.report(
-        measureOf(name, times[name] ?? [], bare, name === 'booth list' ? clientMs : 0),
-      );
+    for (const name of ['booth list', 'geo --help'])
+      context.report(measureOf(name, times[name] ?? [], bare));
   },
 };
 
-function measureOf(
-  name: keyof typeof goalsMs,
-  samples: readonly number[],
-  bare: readonly number[],
-  clientMs: number,
-): Measure {
+function measureOf(name: string, samples: readonly number[], bare: readonly number[]): Measure {
   const [ours, reference] = [median(samples), median(bare)];
   const ownMs = ours - reference;
-  // Of the runs that nobody disturbed: on a busy machine the medians tell of the neighbours.
+  // On a busy machine the medians include other work, so the fastest runs are reported too.
   const atBest = (quantile(samples, 0.1) - quantile(bare, 0.1)).toFixed(1);
-  const goal = `goal ${String(goalsMs[name])} ms over it`;
-  const bound = `a Node that only connects ${clientMs.toFixed(1)} ms, ${String(Math.round((100 * clientMs) / ownMs))} %`;
   return {
     what: name,
     unit: 'ms',
     geobooth: ours,
     reference: { what: bareNode, value: reference },
     samples: samples.length,
-    note: `${ownMs <= goalsMs[name] ? goal : `${goal}: missed; ${bound}`}; ${ownMs.toFixed(1)} ms (fastest tenth: ${atBest})`,
+    note: `${ownMs.toFixed(1)} ms more (fastest tenth: ${atBest})`,
   };
 }
 

@@ -2,8 +2,6 @@
 // after the other: with 1,000 tickets, the programs that Debian's booth starts need more than one processor.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { addressOf } from '../../lab/standard-ring.ts';
-import { measureFloor, RENEWAL_SECONDS, SETTLING_MS, type Count } from '../floor.ts';
-import { goalNote, type Load, type RowName } from '../goals.ts';
 import { compareMedians, type Measure } from '../measure.ts';
 import type { Part, PartContext } from '../part.ts';
 import { unmetRequirements } from '../../support/machine.ts';
@@ -18,6 +16,9 @@ import {
   type BenchRingPlan,
 } from '../ring.ts';
 
+const RENEWAL_SECONDS = 10;
+/** Processor time and memory are measured when each ticket has been renewed twice. */
+const SETTLING_MS = 2000 * RENEWAL_SECONDS + 1000;
 /** A lease has two renewals. */
 const timings = { expireSeconds: 2 * RENEWAL_SECONDS, timeoutSeconds: 2, retries: 3 };
 const PROBE_LIMIT_MS = 200_000;
@@ -39,7 +40,7 @@ export const loadPart: Part = {
   },
 };
 
-const rows: readonly (readonly [name: RowName, what: string, unit: Measure['unit']])[] = [
+const rows = [
   ['grant', 'grant -w', 'ms'],
   ['revoke', 'revoke, until site 2 knows', 'ms'],
   ['start', 'daemon of site 1, from start to first answer', 'ms'],
@@ -48,15 +49,17 @@ const rows: readonly (readonly [name: RowName, what: string, unit: Measure['unit
   ['site1Programs', '  programs that it runs', 's/min'],
   ['site1Memory', 'memory at site 1', 'MiB'],
   ['arbitratorMemory', 'memory at the arbitrator', 'MiB'],
-];
+] as const;
 
-const instant = (count: Count): Load => ({ count, cluster: 'instant' });
+interface Load extends Pick<BenchRingPlan, 'cluster'> {
+  readonly count: number;
+}
+
+const instant = (count: number): Load => ({ count, cluster: 'instant' });
 const pacemakerLoads = (): readonly Load[] =>
   unmetRequirements(['pacemaker']).length === 0 ? [{ count: 100, cluster: 'pacemaker' }] : [];
 
 async function compareRings(context: PartContext, load: Load): Promise<void> {
-  // Anew for each load: how busy the machine is changes meanwhile.
-  const floor = await measureFloor(context, load.count);
   const { count, cluster } = load;
   const tickets = `${String(count)} ${count === 1 ? 'ticket' : 'tickets'}`;
   const name = cluster === 'pacemaker' ? `${tickets} in Pacemaker` : tickets;
@@ -64,7 +67,6 @@ async function compareRings(context: PartContext, load: Load): Promise<void> {
   for (const kind of availableKinds())
     measured.set(kind, await measureRing(context, { kind, ...load }));
   const [ours, theirs] = [measured.get('geobooth'), measured.get('c')];
-  const [sharedMib = Number.NaN] = ours?.samples.shared ?? [];
   const refusals = [...measured.values()].flatMap(({ refusal }) => refusal ?? []);
   context.report(
     ...rows.map(([row, what, unit]): Measure => {
@@ -74,14 +76,13 @@ async function compareRings(context: PartContext, load: Load): Promise<void> {
         geobooth: ours?.samples[row] ?? [],
         reference: { what: stockBooth, samples: theirs?.samples[row] ?? [] },
       });
-      const goal =
-        missingReference() || goalNote(row, load, { measure, floor: { ...floor, sharedMib } });
-      return { ...measure, note: row === 'held' ? [goal, ...refusals].join('; ') : goal };
+      const notes = [missingReference(), ...(row === 'held' ? refusals : [])];
+      return { ...measure, note: notes.filter((note) => note !== '').join('; ') };
     }),
   );
 }
 
-type Samples = Readonly<Partial<Record<RowName | 'shared', readonly number[]>>>;
+type Samples = Readonly<Partial<Record<(typeof rows)[number][0], readonly number[]>>>;
 
 interface Measured {
   readonly samples: Samples;
@@ -130,7 +131,6 @@ async function measureUsage(ring: BenchRing, seconds: number): Promise<Samples> 
     site1Cpu: [(after.ownCpuSecs - before.ownCpuSecs) * perMinute],
     site1Programs: [(after.childrenCpuSecs - before.childrenCpuSecs) * perMinute],
     site1Memory: [siteMib],
-    shared: [Math.min(after.sharedMib, read('arbitrator').sharedMib)],
     arbitratorMemory: [arbitratorMib],
   };
 }
