@@ -103,6 +103,17 @@ describe('a site does not report that everything has stopped', () => {
     expect(reported(host).at(-1)?.stopping).toBeUndefined();
   });
 
+  it('when a change clears the failures of a resource, and does not repeat its failed stop', () => {
+    const parameter = `<instance_attributes id="i"><nvpair id="p" name="state" value="/run/web"/></instance_attributes>`;
+    const host = boot(web(), { answers: { 'start web': 1, 'stop web': 1 } });
+    for (const isGranted of [true, false]) commit(host, 'T', isGranted);
+    host.running.add('web');
+    give(host, { kind: 'configuration', foreign: tied(service('web', parameter)) });
+    pass(host, 10_000);
+    expect(host.calls).toEqual(['start web', 'stop web']);
+    expect(reported(host).at(-1)?.stopping).toBeDefined();
+  });
+
   it('before it has stopped a deleted resource that it had found promoted', () => {
     const first = boot(database());
     commit(first, 'T', true);
