@@ -1,6 +1,6 @@
 /**
- * The data of one member: its tickets, peers and clients. The tables change in place; the state of a
- * ticket and the record of a peer are immutable and replaced as a whole.
+ * The data of one member: its tickets, peers and clients. The tables and the records of peers change
+ * in place. The state of a ticket is immutable, and is replaced as a whole.
  */
 import { assert } from '../../base/assert.ts';
 import type { Instant } from '../../base/instant.ts';

@@ -1,9 +1,9 @@
 /**
- * R4, R11: whoever runs something under a ticket later than another site does it in a later term, so
- * that workloads can tell by the term who is the newer holder. A grant that a slow cluster writes
- * when its lease is long over starts nothing.
+ * R4, R11: each new holder runs the service in a later term, so that storage can recognise the newer holder.
+ * A grant that a slow cluster writes after its lease has ended starts nothing.
  */
 import type { Observation } from '../../../site/simulation/observation.ts';
+import { leastQuorum } from '../../../site/simulation/plan.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
 import { createSuspensions } from './suspended.ts';
 import { createUnenforcedLeases } from './unenforced-leases.ts';
@@ -13,6 +13,9 @@ interface Granted {
   readonly term: number;
   readonly atMs: number;
 }
+
+const leaseOf = (ticket: string, { host, term }: Omit<Granted, 'atMs'>): string =>
+  `${ticket} ${host} ${String(term)}`;
 
 export const grantTerms: CheckerKind = {
   name: 'grant-terms',
@@ -24,20 +27,27 @@ export const grantTerms: CheckerKind = {
     const terms = new Map<string, number>();
     const suspensions = createSuspensions(scene, () => undefined);
     const unenforced = createUnenforcedLeases(scene);
-    /** The last term that each member has acknowledged since it last lost its journal. */
-    const known = new Map<string, Map<string, number>>();
+    /** The leases that each member has acknowledged since it last lost its journal. */
+    const known = new Map<string, Set<string>>();
+    const quorum = leastQuorum(plan);
     let forgotAtMs = -Infinity;
     const isExcused = (host: string, ticket: string): boolean =>
       suspensions.isExcused(host, ticket) ||
       hosts.some((site) => site.name === host && unenforced.wasUnenforced(site, ticket, nowMs()));
-    /** With a journal, a ring may lose the only voter that knew the last term. */
-    const isForgotten = (before: Granted, host: string, ticket: string): boolean =>
-      forgotAtMs >= before.atMs && (known.get(host)?.get(ticket) ?? -1) < before.term;
+    /** After the loss of a journal, the new holder may find a quorum in which no member knows the last term. */
+    const isForgotten = (before: Granted, host: string, ticket: string): boolean => {
+      const unaware = hosts
+        .map(({ name }) => name)
+        .filter((name) => known.get(name)?.has(leaseOf(ticket, before)) !== true);
+      return forgotAtMs >= before.atMs && unaware.includes(host) && unaware.length >= quorum;
+    };
     const onSent = ({ host, message }: Extract<Observation, { kind: 'sent' }>): void => {
-      if (message.request !== 'heartbeat' || message.command !== 'ack') return;
+      const { command, request, ticket, term, leader } = message;
+      const holder = hosts.find(({ memberId }) => memberId === leader)?.name;
+      if (request !== 'heartbeat' || command !== 'ack' || holder === undefined) return;
       known.set(
         host,
-        (known.get(host) ?? new Map<string, number>()).set(message.ticket, message.term),
+        (known.get(host) ?? new Set<string>()).add(leaseOf(ticket, { host: holder, term })),
       );
     };
     return {

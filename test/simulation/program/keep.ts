@@ -1,4 +1,4 @@
-/** Puts what broke a promise with what every test run replays: the seed, and the plan it was shrunk to. */
+/** Keeps a failing seed and its shrunk plan, so that `npm run test:system` replays them. */
 import { createHash } from 'node:crypto';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -11,7 +11,7 @@ const PLANS_DIR = 'kept-plans';
 
 const foundText = ({ checker, text }: Violation): string => `${checker}: ${text}`;
 
-/** Shrinks the seed that these options name, and keeps it for every test run. */
+/** Shrinks the seed that these options name, and keeps it. */
 export const keepCommand = (option: string): string =>
   `npm run sim -- ${option} --keep test/simulation/seeds.txt`;
 
