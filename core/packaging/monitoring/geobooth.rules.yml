@@ -1,4 +1,4 @@
-# Alerts for Prometheus. A summary says what is wrong; a description says why, and what to type next.
+# Alerts for Prometheus. A summary says what is wrong; a description says why, and what to run next.
 groups:
   - name: geobooth
     rules:
@@ -10,7 +10,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Two sites hold ticket {{ $labels.ticket }}'
-          description: 'Its service may run twice and damage its data. Perhaps operators have granted it to both. On both sites, type "geo booth ticket explain {{ $labels.ticket }}", which names the sites. Then stop it at one of them: "geo booth ticket revoke {{ $labels.ticket }} SITE".'
+          description: 'Its service may run twice and damage its data. Perhaps operators have granted it to both. On both sites, run "geo booth ticket explain {{ $labels.ticket }}", which names the sites. Then stop it at one of them: "geo booth ticket revoke {{ $labels.ticket }} SITE".'
 
       # While a site asks for votes, the ticket is now unheld, now in an election.
       - alert: TicketUnheld
@@ -19,7 +19,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'No site holds ticket {{ $labels.ticket }}'
-          description: 'Its service is down. {{ $labels.instance }} has seen no holder for 1 minute, and no site has taken over. On any member, "geo booth ticket explain {{ $labels.ticket }}" says why, and what to type.'
+          description: 'Its service is down. {{ $labels.instance }} has seen no holder for 1 minute, and no site has taken over. On any member, "geo booth ticket explain {{ $labels.ticket }}" says why, and suggests a command.'
 
       # Manual tickets need no quorum. Only automatic tickets have the setting expire.
       - alert: NoQuorum
@@ -28,7 +28,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} reaches too few members of its ring'
-          description: 'It can neither renew nor take a ticket, so its services stop when their leases end. The other members are down or cut off from it. On that host, "geo status" names them, and what to type.'
+          description: 'It can neither renew nor take a ticket, so its services stop when their leases end. The other members are down or cut off from it. On that host, "geo status" names them and suggests a command.'
 
       # A ring of one or two members never has a spare one.
       - alert: NoSpareMember
@@ -37,7 +37,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The loss of one more member stops all tickets'
-          description: 'Just enough members vote, as {{ $labels.instance }} sees it. Others are down or cannot vote. On any member, "geo status" names them, and what to type.'
+          description: 'According to {{ $labels.instance }}, just enough members can vote. Others are down or cannot vote. On any member, "geo status" names them and suggests a command.'
 
       - alert: NoStandbySite
         expr: geobooth_ticket_held == 1 and geobooth_ticket_standby_sites == 0
@@ -45,7 +45,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'No site can take over ticket {{ $labels.ticket }}'
-          description: 'If {{ $labels.instance }} fails, its service stays down. Every other site is down or has an obstacle. On any member, "geo booth ticket explain {{ $labels.ticket }}" names the obstacles, and what to type.'
+          description: 'If {{ $labels.instance }} fails, its service stays down. Every other site is down or has an obstacle. On any member, "geo booth ticket explain {{ $labels.ticket }}" names the obstacles, and suggests a command.'
 
       - alert: MemberSilent
         expr: geobooth_peer_up == 0
@@ -53,7 +53,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Member {{ $labels.peer }} does not answer'
-          description: 'The ring tolerates fewer further losses. {{ $labels.instance }} has not reached that member for 5 minutes: its host, its daemon or the network is down. On that host, type "geo status"; if no daemon runs, "geo booth start".'
+          description: 'The ring tolerates fewer further losses. {{ $labels.instance }} has not reached that member for 5 minutes: its host, its daemon or the network is down. On that host, run "geo status"; if no daemon runs, "geo booth start".'
 
       # A holder renews long before half of this time is left.
       - alert: RenewalLate
@@ -64,14 +64,14 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} is about to lose ticket {{ $labels.ticket }}'
-          description: 'Its lease ends in {{ $value | humanizeDuration }}, and the renewal is late: too few members answer, or its disk or its before-acquire-handler is slow. On that host, "geo status" says which, and what to type.'
+          description: 'Its lease ends in {{ $value | humanizeDuration }}, and the renewal is late: too few members answer, or its disk or its before-acquire-handler is slow. On that host, "geo status" says which, and suggests a command.'
 
       # Extrapolation makes 4 grants a little more or less than 4.
       - alert: TicketFlapping
         expr: sum without (by) (increase(geobooth_ticket_changes_total{task="grant"}[1h])) > 3.5
         labels: { severity: warning }
         annotations:
-          summary: 'Ticket {{ $labels.ticket }} changes its site again and again'
+          summary: 'Ticket {{ $labels.ticket }} moves between sites repeatedly'
           description: 'It was granted {{ $value | printf "%.0f" }} times within 1 hour. A site may lose its connection or its leases repeatedly. On any member, "geo booth history {{ $labels.ticket }}" says when and why.'
 
       - alert: JournalSlow
@@ -80,7 +80,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The disk of {{ $labels.instance }} is slow'
-          description: 'Its member writes each vote and renewal to disk first, which takes up to {{ $value | humanizeDuration }}: tickets may be lost. Something else may keep the disk busy, or it fails. On that host, look at "iostat -x 5" and "dmesg".'
+          description: 'Its member writes each vote and renewal to disk first, which takes up to {{ $value | humanizeDuration }}: tickets may be lost. Something else may keep the disk busy, or the disk may be failing. On that host, check "iostat -x 5" and "dmesg".'
 
       - alert: GuardGone
         expr: geobooth_guard_up == 0
@@ -88,7 +88,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'The guard of {{ $labels.instance }} does not work'
-          description: 'The site takes no ticket, because nothing would stop its services if its daemon failed. The log of the daemon says why: "journalctl -u booth@*". Then type there "geo booth restart".'
+          description: 'The site takes no ticket, because nothing would stop its services if its daemon failed. The log of the daemon says why: "journalctl -u booth@*". Then run "geo booth restart" on that host.'
 
       # These findings have alerts of their own.
       - alert: ErrorFinding
@@ -97,7 +97,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'geobooth reports an error: {{ $labels.state }}'
-          description: '{{ $labels.instance }} has reported it for 5 minutes. There, "geo status" says what is wrong, and what to type.'
+          description: '{{ $labels.instance }} has reported it for 5 minutes. There, "geo status" says what is wrong, and suggests a command.'
 
       - alert: CertificateExpires
         expr: geobooth_certificate_expiry_timestamp_seconds - time() < 14 * 86400
@@ -105,7 +105,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: 'The HTTPS certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}'
-          description: 'After that Prometheus and other clients refuse it. On that host, remove api-identity.pem from the state directory and type "geo booth restart", which creates a new one. Then copy that to Prometheus, and repeat "geo host auth" on other hosts.'
+          description: 'After that Prometheus and other clients refuse it. On that host, remove api-identity.pem from the state directory and run "geo booth restart", which creates a new one. Then copy that to Prometheus, and repeat "geo host auth" on other hosts.'
 
       # Without metrics no other alert can fire.
       - alert: MetricsMissing
@@ -117,4 +117,4 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Prometheus gets no metrics of {{ or $labels.instance "any member" }}'
-          description: 'Tickets may be lost without an alert. The daemon is down, its token or certificate has changed, or the clocks differ. Prometheus shows the reason on its page Status, Targets. On the host of the member, type "geo status".'
+          description: 'Tickets may be lost without an alert. The daemon is down, its token or certificate has changed, or the clocks differ. Prometheus shows the reason on its page Status, Targets. On the host of the member, run "geo status".'
