@@ -31,7 +31,7 @@ const Report = Type.Object({
 
 const ClusterDocument = Type.Object(
   {
-    document: Type.String({ description: 'the CIB in force, as XML, with running operations' }),
+    document: Type.String({ description: 'the active CIB, as XML, with running operations' }),
     report: Report,
   },
   { title: 'Cluster' },
@@ -108,7 +108,7 @@ export const clusterRoutes = {
     method: 'GET',
     url: '/cluster/resources',
     need: 'local',
-    summary: 'How the resources of this cluster are, and how those of lost tickets stop',
+    summary: 'The state of the resources of this cluster, and of the stops after a ticket loss',
     answers: { 200: ClusterResources },
   },
   clusterActions: {
@@ -122,7 +122,7 @@ export const clusterRoutes = {
     method: 'PUT',
     url: '/cluster',
     need: 'local',
-    summary: 'Put a configuration in force, unless the CIB has changed since it was read',
+    summary: 'Activate a configuration, unless the CIB has changed since it was read',
     body: ClusterEdit,
     bodyBytesMax: CIB_BODY_BYTES_MAX,
     answers: { 200: ClusterChanged },
@@ -131,7 +131,7 @@ export const clusterRoutes = {
     method: 'POST',
     url: '/cluster/cleanup',
     need: 'local',
-    summary: 'Forget the failures of resources, and look at these again',
+    summary: 'Clear the failures of resources, and check their state again',
     body: ClusterCleanup,
     bodyBytesMax: CIB_BODY_BYTES_MAX,
     answers: { 200: ClusterChanged },
@@ -140,7 +140,7 @@ export const clusterRoutes = {
     method: 'POST',
     url: '/cluster/tickets/:ticket',
     need: 'local',
-    summary: 'Begin or end the standby of a ticket at this site, or forget the ticket',
+    summary: 'Begin or end the standby of a ticket at this site, or delete the state of the ticket',
     params: TicketName,
     body: ClusterTicketChange,
     answers: { 200: ClusterChanged },

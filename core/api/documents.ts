@@ -77,7 +77,7 @@ export const OperationDocument = Type.Object(
       orNull(
         Type.Boolean({
           description:
-            'only for a drill: whether the service was away for less than its target; null: no target, or unknown',
+            'only for a drill: whether the downtime was below the target; null: no target, or unknown',
         }),
       ),
     ),
@@ -138,10 +138,10 @@ export const FingerprintDocument = Type.Object(
     ),
     running: orNull(
       Type.String({
-        description: 'fingerprint of the configuration in force; null: no daemon runs',
+        description: 'fingerprint of the active configuration; null: no daemon runs',
       }),
     ),
-    isActive: Type.Boolean({ description: 'the file is in force: both fingerprints are equal' }),
+    isActive: Type.Boolean({ description: 'the file is active: both fingerprints are equal' }),
   },
   { title: 'ConfigFingerprint' },
 );
@@ -176,7 +176,7 @@ export const ConfigPushed = Type.Object(
   {
     fingerprint: Type.String(),
     isChanged: Type.Boolean(),
-    isActive: Type.Boolean({ description: 'false: a reload is needed to put it in force' }),
+    isActive: Type.Boolean({ description: 'false: a reload is needed to activate it' }),
     backup: orNull(
       Type.String({ description: 'copy of the replaced file; null: nothing was replaced' }),
     ),
@@ -212,7 +212,7 @@ export const ConfigRevert = Type.Object(
   {
     fingerprint: Type.String({
       maxLength: 128,
-      description: 'fingerprint of the configuration that was put in force last',
+      description: 'fingerprint of the configuration that was activated last',
     }),
     keyFingerprint: Type.Optional(
       Type.String({ maxLength: 128, description: 'fingerprint of the key that was sent with it' }),
@@ -311,7 +311,7 @@ export const HistoryQuery = Type.Object(
     text: Type.Optional(
       Type.String({
         maxLength: 100,
-        description: 'only events with all of these words, in small or capital letters',
+        description: 'only events that contain all of these words, ignoring case',
       }),
     ),
   },

@@ -25,7 +25,7 @@ export const DrillRequest = Type.Object(
       Type.Integer({
         minimum: 1000,
         maximum: DRILL_STAY_MS_MAX,
-        description: 'the longest interruption of the service that is in order, in ms',
+        description: 'maximum acceptable downtime per move, in ms',
       }),
     ),
     startEpochMs: Type.Optional(
@@ -39,7 +39,7 @@ export type DrillRequest = Static<typeof DrillRequest>;
 export const DrillsDocument = Type.Object(
   {
     drills: Type.Array(OperationDocument, {
-      description: 'planned, under way, and ended since this daemon started',
+      description: 'planned, in progress, and ended since this daemon started',
     }),
     dates: Type.Array(Type.Object({ ticket: Type.String(), nextEpochMs: Type.Number() }), {
       description: 'the next date of each drill line in NAME.local.conf',

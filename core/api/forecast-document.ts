@@ -44,7 +44,7 @@ export const RingForecast = Type.Object({
             timeoutMs: Type.Number(),
             retries: Type.Integer(),
             expireMs: Type.Number({
-              description: 'the shortest one that leaves the stops their time',
+              description: 'the shortest value that leaves enough time for the stops',
             }),
           }),
           Forecast,

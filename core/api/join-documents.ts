@@ -10,7 +10,7 @@ export const PortsRequest = Type.Object(
     ringPort: port,
     apiPort: port,
     isAddressUp: Type.Boolean({
-      description: "false: try the address that asks, as a cluster brings the member's up later",
+      description: "false: test the caller's address; a cluster adds the member's address later",
     }),
   },
   { ...closed, title: 'PortsRequest' },

@@ -87,9 +87,9 @@ export const MovePlanDocument = Type.Object(
     ),
     gapMs: Type.Number({
       description:
-        'least downtime in ms: 0, or acquire-after of the ticket if the sites cannot confirm the stop to each other',
+        'minimum downtime in ms: 0, or acquire-after of the ticket if the sites cannot confirm the stop to each other',
     }),
-    command: Type.Optional(Type.String({ description: 'the command that does the same' })),
+    command: Type.Optional(Type.String({ description: 'the equivalent command' })),
   },
   { title: 'MovePlan' },
 );
@@ -108,7 +108,7 @@ export const ChangePlanDocument = Type.Object(
     ticket: Type.String(),
     change: Type.Enum(['grant', 'revoke']),
     site: Type.String(),
-    command: Type.String({ description: 'the command that does the same' }),
+    command: Type.String({ description: 'the equivalent command' }),
     obstacles: Type.Array(Type.Object({ code: Type.String(), message: Type.String() }), {
       description: 'why the site would not take the ticket, or not run its resources',
     }),

@@ -63,7 +63,7 @@ export const pageRoutes = {
     method: 'GET',
     url: '/operations',
     need: 'read',
-    summary: 'Moves that this member carries out, and those that ended in the last 5 minutes',
+    summary: 'Moves that this member is running, and those that ended in the last 5 minutes',
     answers: { 200: OperationListDocument },
   },
   changePlan: {

@@ -85,7 +85,7 @@ export async function pcsdConfig(
   const answered = await ask(peer, 'booth_get_config', { name: ring }, timeoutMs);
   if (!answered.ok) return answered;
   const value = parseJson(answered.value);
-  if (!Check(PcsdConfig, value)) return err(strange(peer, 'its answer is not that of a pcsd'));
+  if (!Check(PcsdConfig, value)) return err(strange(peer, 'its answer does not come from pcsd'));
   return ok({ config: Buffer.from(value.config.data), key: keyOf(value.authfile) });
 }
 

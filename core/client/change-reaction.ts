@@ -89,7 +89,7 @@ function reactToInterim(
 ): ChangeReaction {
   const count = progress.interimAnswers + 1;
   if (reason === 'step-down' && (asked.isWaiting || count < MAX_INTERIM_ANSWERS)) {
-    const comment = `waiting until the resources have stopped at the other site, ${atMost(leftMs)} if it falls silent ...`;
+    const comment = `waiting until the resources have stopped at the other site, ${atMost(leftMs)} if it stops answering ...`;
     return { kind: 'wait', comment, leftMs };
   }
   // The interim answer has no field for the reason, for example that the cluster cannot store a revoke.
@@ -191,7 +191,7 @@ function finalReaction(asked: AskedChange, result: ResultCode): ChangeReaction {
       return failedChange(`${change} denied: attr-prereq of ticket "${ticket}" is not met`);
     case 'failed':
       return failedChange(
-        `${change} failed: another grant, revoke or election of ticket "${ticket}" is under way, or the cluster of the site refused; the log of that site's daemon has the reason`,
+        `${change} failed: another grant, revoke or election of ticket "${ticket}" is in progress, or the cluster of the site refused; the log of that site's daemon has the reason`,
       );
     default:
       return failedChange(describeFailure(result, { what: change, ticket, attribute: '' }));

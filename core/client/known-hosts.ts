@@ -43,7 +43,7 @@ export async function readKnownHosts(path: string): Promise<Result<KnownHosts, P
       return err(unusable(path, `other users can read the file; run: chmod 600 ${path}`));
     const parsed: unknown = JSON.parse(await readFile(path, 'utf8'));
     if (Check(KnownHostsFile, parsed)) return ok(parsed.hosts);
-    return err(unusable(path, 'it is damaged, or of a newer release'));
+    return err(unusable(path, 'it is damaged, or was written by a newer release'));
   } catch (thrown) {
     return errnoCode(thrown) === 'ENOENT' ? ok({}) : err(unusable(path, errnoText(thrown)));
   }

@@ -182,6 +182,6 @@ function invalidAnswer(peer: string, reason: RefusalReason): Problem {
       )
     : problem(
         'answer-unreadable',
-        `the answer of ${peer} is not that of a booth daemon (${reason}); is this the port of boothd?`,
+        `the answer of ${peer} does not come from a booth daemon (${reason}); is this the port of boothd?`,
       );
 }

@@ -41,7 +41,7 @@ function Page() {
     const again = setTimeout(() => setSession(null), ASK_AGAIN_MS);
     return () => clearTimeout(again);
   }, [session]);
-  if (session === null || isUnanswered) return <p class="loading">Asking the ring…</p>;
+  if (session === null || isUnanswered) return <p class="loading">Querying the ring…</p>;
   if (!session.ok) return <Login message={session.message} />;
   return <Ring caller={session.value} onEnd={setSession} />;
 }
@@ -51,7 +51,7 @@ function Login({ message }: { readonly message: string }) {
     <main class="login">
       <h1>geobooth</h1>
       {message !== '' && <p class="error">{message}</p>}
-      <p>To see the ring, type on this host, and open the link that it prints:</p>
+      <p>To see the ring, run this command on this host and open the link that it prints:</p>
       <p>
         <code>sudo geo ui</code>
       </p>
@@ -78,7 +78,7 @@ function Ring({ caller, onEnd }: RingProps) {
       }),
     [],
   );
-  if (news === null) return <p class="loading">Asking the ring…</p>;
+  if (news === null) return <p class="loading">Querying the ring…</p>;
   const { ring } = news;
   const mayOperate = caller.rights.includes('operate');
   const holders = ring.tickets.map(({ since }) => since?.eventId).join();
@@ -95,7 +95,7 @@ function Ring({ caller, onEnd }: RingProps) {
       </main>
       <footer>
         <span>
-          {caller.user}, {mayOperate ? 'may change tickets' : 'may look'}
+          {caller.user}, {mayOperate ? 'may change tickets' : 'read only'}
         </span>
         <button
           type="button"
@@ -128,7 +128,7 @@ function Freshness({ news: { atMs, ring } }: { readonly news: News }) {
       <span>as {ring.server} sees it</span>
       <span role="status" class={isOld ? 'age' : 'live'}>
         {isOld
-          ? `No news for ${spanText(ageMs)}: this is how it was at ${timeText(ring.takenEpochMs, Date.now())}`
+          ? `No update for ${spanText(ageMs)}: this is the state as of ${timeText(ring.takenEpochMs, Date.now())}`
           : 'live'}
       </span>
     </header>
@@ -165,7 +165,7 @@ function headline(ring: News['ring']) {
   const findings = ring.findings.filter(({ ticket }) => ticket === only.ticket);
   const { word } = wordsOf(only, findings);
   const [bad, all] = [String(others.length), String(tickets.length)];
-  if (others.length > 1) return { text: `${bad} of ${all} tickets need a look`, tone };
+  if (others.length > 1) return { text: `${bad} of ${all} tickets need attention`, tone };
   if (others.length === 0 && tickets.length > 1)
     return { text: `All ${all} tickets are up`, tone: 'good' };
   return { text: `${only.ticket} is ${word}`, tone: others.length === 0 ? 'good' : tone };

@@ -43,7 +43,7 @@ export function Change({ wanted, standbySites, onClose }: ChangeProps) {
       <PlanAnswer plan={plan} />
       {change === 'revoke' && (
         <label>
-          No site runs {ticket} until somebody grants it again. Type its name to go on:
+          No site runs {ticket} until somebody grants it again. Type its name to continue:
           <input
             value={typed}
             autocomplete="off"
@@ -61,7 +61,7 @@ export function Change({ wanted, standbySites, onClose }: ChangeProps) {
           Cancel
         </button>
         <button type="button" class="confirm" disabled={!isReady} onClick={() => void start()}>
-          {sent === 'waiting' ? 'Asked, waiting…' : `${titles[change]} now`}
+          {sent === 'waiting' ? 'Request sent, waiting…' : `${titles[change]} now`}
         </button>
       </footer>
     </dialog>
@@ -115,7 +115,7 @@ const Sites = ({ sites, standbySites, site, onChoice }: SitesProps) => (
 
 const PlanAnswer = ({ plan }: { readonly plan: Answer<Plan> | null }) => (
   <div class="plan" aria-live="polite">
-    {plan === null && <p>Asking the sites…</p>}
+    {plan === null && <p>Querying the sites…</p>}
     {plan?.ok === false && <p class="error">{plan.message}</p>}
     {plan?.ok === true && <PlanView plan={plan.value} />}
   </div>

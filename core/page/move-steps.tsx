@@ -26,7 +26,7 @@ export function MoveSteps({ move, mayCancel }: MoveStepsProps) {
       </ol>
       {state === 'under-way' && mayCancel && (
         <button type="button" onClick={() => void ask(`operations/${id}`, 'DELETE')}>
-          Call off: back to {from}
+          Cancel: back to {from}
         </button>
       )}
     </details>

@@ -31,7 +31,7 @@ export function PlanView({ plan }: { readonly plan: Plan }) {
         <p class="warning">{text}</p>
       ))}
       <p class="same">
-        The same as: <code>{plan.command}</code>
+        Equivalent command: <code>{plan.command}</code>
       </p>
     </>
   );

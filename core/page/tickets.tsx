@@ -151,7 +151,7 @@ function LeaseLeft({ ms, atMs }: { readonly ms: number | null; readonly atMs: nu
   const nowMs = useClock();
   if (ms === null) return null;
   return (
-    <span class="lease" title="The holder renews its lease in time; else it ends then.">
+    <span class="lease" title="The lease expires at this time unless the holder renews it.">
       lease <b>{leftText(ms - (nowMs - atMs))}</b>
     </span>
   );

@@ -32,7 +32,7 @@ export function TimeLine({ version }: { readonly version: string }) {
   return (
     <section aria-labelledby="time-line">
       <header>
-        <h2 id="time-line">Who held what</h2>
+        <h2 id="time-line">Ticket holders</h2>
         <fieldset class="choice">
           <legend class="unseen">Period</legend>
           {names.map((name) => (

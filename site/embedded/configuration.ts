@@ -72,7 +72,7 @@ function putInForce(turn: Turn, model: Model): void {
   turn.state = { ...turn.state, waitingChange: null };
   useModel(turn, model);
   emit(turn, { kind: 'change', change: { kind: 'configuration' } });
-  const message = `cluster configuration ${versionText(model.cib.version)} is now in force`;
+  const message = `cluster configuration ${versionText(model.cib.version)} is now active`;
   log(turn, 'info', 'configuration-changed', { message });
 }
 

@@ -19,7 +19,7 @@ export function beginLeaving(turn: Turn): void {
   turn.state = { ...turn.state, leaving: { givenAway: [], isDone: false } };
   turn.isPlanStale = true;
   const message =
-    'this host shuts down: stopping all resources, then giving the tickets to other sites';
+    'this host is shutting down: stopping all resources, then giving the tickets to other sites';
   log(turn, 'warning', 'leaving', { message });
 }
 
@@ -29,7 +29,8 @@ export function advanceLeaving(turn: Turn): void {
   if (leaving === null || leaving.isDone) return;
   const held = heldWithLease(turn.state).filter((ticket) => !leaving.givenAway.includes(ticket));
   const tickets = idleOf(turn, held);
-  if (tickets.length > 0) emit(turn, { kind: 'give-up', tickets, reason: 'its host shuts down' });
+  if (tickets.length > 0)
+    emit(turn, { kind: 'give-up', tickets, reason: 'its host is shutting down' });
   const isDone = nextLeavingAt(turn.state, turn.moment) === null;
   turn.state = {
     ...turn.state,
@@ -70,5 +71,5 @@ function idleOf({ state, moment }: Turn, tickets: readonly string[]): readonly s
 export function refusalWhileLeaving({ state }: Turn, change: TicketCommit): Problem | null {
   const isNew = state.cib.tickets.get(change.ticket)?.isGranted !== true;
   if (state.leaving === null || !change.granted || !isNew) return null;
-  return problem('host-stopping', `ticket ${change.ticket} is not accepted: this host shuts down`);
+  return problem('host-stopping', `ticket ${change.ticket} is refused: this host is shutting down`);
 }

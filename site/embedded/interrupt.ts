@@ -26,7 +26,7 @@ export function noteInterrupted(turn: Turn, underWay: Underway): void {
   if (operation === 'monitor' || action === null) return;
   turn.state = { ...turn.state, walk: withDone(turn.state.walk, action.key) };
   if (operation === 'notify') return;
-  const message = `cancelled the ${operation} of resource ${resource}, as its ticket was lost`;
+  const message = `cancelled the ${operation} of resource ${resource}, because its ticket was lost`;
   log(turn, 'warning', 'operation-cancelled', { message, fields: { resource, operation } });
   // If the ticket has returned meanwhile, only a probe can tell the state of the resource.
   if (!isDownNext(turn.state, resource)) return cleanUp(turn, resource);

@@ -38,7 +38,7 @@ export function stopAllWithoutGuard(turn: Turn): void {
   turn.isPlanStale = true;
   log(turn, 'error', 'unguarded', {
     message:
-      'stopping all resources before this daemon ends: no guard is running that could stop them later',
+      'stopping all resources before this daemon exits: no guard is running that could stop them later',
   });
 }
 

@@ -22,7 +22,7 @@ export function giveUpUnguarded(turn: Turn): void {
   const tickets = heldWithLease(state);
   if (tickets.length === 0) return;
   const reason = 'no guard is running that could stop its resources if this daemon fails';
-  const message = `giving tickets to other sites, as this site has no working guard: ${tickets.join(', ')}`;
+  const message = `giving tickets to other sites, because this site has no working guard: ${tickets.join(', ')}`;
   log(turn, 'error', 'unguarded', { message, fields: { tickets } });
   emit(turn, { kind: 'give-up', tickets, reason });
 }

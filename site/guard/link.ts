@@ -162,7 +162,7 @@ function greet(link: Link, socket: Socket, deadlineMs: number): Promise<Problem 
           resolve(
             noAnswer(
               link,
-              'it accepts connections but says nothing; kill its process, geobooth-guard',
+              'it accepts connections but does not answer; kill its process, geobooth-guard',
             ),
           );
       },
@@ -236,7 +236,7 @@ function endSilentGuards(link: Link): boolean {
   for (const pid of pids) {
     note(link, {
       event: 'guard-silent',
-      message: `killing a guard (process ${pid}): it accepts connections but says nothing`,
+      message: `killing a guard (process ${pid}): it accepts connections but does not answer`,
     });
     endGuard(pid, link.stateDir);
   }
@@ -259,7 +259,7 @@ function lose(link: Link): void {
   note(link, {
     event: 'guard-gone',
     message:
-      'the guard has ended; starting another one; no resource of a ticket starts until it runs',
+      'the guard has exited; starting another one; no resource of a ticket starts until it runs',
   });
   link.onGone();
   void recover(link);

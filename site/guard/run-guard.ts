@@ -83,7 +83,7 @@ export function runGuard(args: readonly string[]): Promise<number> {
       needOf: () => needOf(guard),
       end: guard.end,
       stopAll: () => {
-        log('the host shuts down');
+        log('the host is shutting down');
         guard.memory = { ...guard.memory, isHostStopping: true };
         look(guard);
       },
@@ -257,7 +257,7 @@ async function act(guard: Guard, ticket: string): Promise<void> {
   if (pending === undefined || guard.folders === null) return;
   const late = pending.isDraining ? 'has not stopped them in time' : 'did not report in time';
   const cause = guard.memory.isAttended ? late : 'has ended';
-  log(`ticket ${ticket}: stopping its resources, as the daemon ${cause}`);
+  log(`ticket ${ticket}: stopping its resources, because the daemon ${cause}`);
   const { report, fence } = await runGuardStops({
     ticket,
     stops: pending.stops,

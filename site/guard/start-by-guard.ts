@@ -128,6 +128,6 @@ function workingFolder(): string {
 }
 
 const noGuard = (stateDir: string): Problem => {
-  const message = 'the daemon was not started: its guard ended too early; see the log of the guard';
+  const message = 'the daemon was not started: its guard exited too early; see the guard log';
   return problem('guard-not-there', message, { file: guardLogPath(stateDir) });
 };

@@ -44,7 +44,7 @@ export async function runGuardStops(work: GuardStops): Promise<GuardStopped> {
     INTERRUPT_GRACE_MS,
     ({ resource, action }) => resources.has(resource) && !isDown(action),
   );
-  for (const { resource, action } of ended) work.log(`ended a running ${action} of ${resource}`);
+  for (const { resource, action } of ended) work.log(`killed a running ${action} of ${resource}`);
   const failed = (
     await Promise.all(work.stops.map((list) => stopInOrder(work, list, begun)))
   ).flat();

@@ -75,7 +75,7 @@ export function superviseDaemon({ onStart, onServe, onEnd }: SupervisionEvents):
     });
     child.once('message', onServe);
     child.once('exit', (code, signal) => {
-      log(`the daemon has ended (${signal ?? `exit code ${String(code)}`})`);
+      log(`the daemon has exited (${signal ?? `exit code ${String(code)}`})`);
       end({ kind: 'ended', code, signal });
     });
     onStart();

@@ -54,7 +54,7 @@ export function changeText(ticket: string, state: ExternalChange): string {
     case 'granted':
       return `${beside.message}: ${beside.next}`;
     case 'standby':
-      return `nothing runs under ${ticket} here: it is in standby in this site's cluster; to end the standby: geo booth ticket unstandby ${ticket}`;
+      return `the resources of ${ticket} do not run here: the ticket is in standby in this site's cluster; to end the standby: geo booth ticket unstandby ${ticket}`;
     case '':
       return `the cluster of this site agrees with the ring about ${ticket} again`;
   }

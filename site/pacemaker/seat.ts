@@ -75,7 +75,7 @@ export function isSeatLost(turn: Turn, found: string | null): boolean {
   if (found === seat.token || found === seat.replaced) return false;
   turn.state.seat = { ...seat, stage: 'lost' };
   const message =
-    'another host of this site has started the daemon: this one ends, and neither votes nor changes tickets any more';
+    'another host of this site has started the daemon: this daemon exits, and neither votes nor changes tickets any more';
   log(turn, 'error', 'seat-lost', { message });
   turn.effects.push({ kind: 'seat-lost' });
   return true;

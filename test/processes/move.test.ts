@@ -298,7 +298,7 @@ describeWith(['linux', 'geobooth-build'], 'a move', () => {
       const planned = await geo(['booth', 'drill', TICKET, '--at', '03:00', ...at(ring, 3)]);
       expect(planned, planned.stderr).toMatchObject({ code: 0 });
       const list = () => geo(['booth', 'drill', ...at(ring, 3)]);
-      expect((await list()).stdout).toMatch(/to 127\.0\.117\.2 begins \S+ 03:00; to call it off/);
+      expect((await list()).stdout).toMatch(/to 127\.0\.117\.2 begins \S+ 03:00; to cancel it/);
       const second = await geo(['booth', 'drill', TICKET, ...at(ring, 3)]);
       expect(second).toMatchObject({ code: 1, stderr: expect.stringContaining('planned already') });
       const calledOff = await geo(['booth', 'drill', TICKET, '--cancel', ...at(ring, 3)]);

@@ -134,7 +134,7 @@ describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
     await heldBy(tab, 1);
     await own.setOffline(true);
     await tab.clock.fastForward(31_000);
-    await tab.getByText('No news for').waitFor(LONG);
+    await tab.getByText('No update for').waitFor(LONG);
     expect(await tab.evaluate('getComputedStyle(document.body).filter')).toContain('grayscale');
     await own.setOffline(false);
     await tab.getByText('live').waitFor(LONG);
@@ -175,7 +175,7 @@ describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
       const tab = await openPage(own, await linkOf(slow.daemonOf(3).stateDir));
       await tab.getByRole('button', { name: 'Move' }).click();
       await tab.getByRole('button', { name: 'Move now' }).click(LONG);
-      await tab.getByRole('button', { name: 'Call off: back to 127.0.238.1' }).click(LONG);
+      await tab.getByRole('button', { name: 'Cancel: back to 127.0.238.1' }).click(LONG);
       await tab.getByText('is at 127.0.238.1 again: cancelled by alice').first().waitFor(LONG);
       expect(slow.ledger(2)).toEqual([]);
     } finally {

@@ -29,7 +29,7 @@ const optionTable = {
   '--full': { value: null, help: 'also show ids and details' },
   '--output-format': {
     value: 'FORMAT',
-    help: 'text or json; for configurations also cmd, for the history csv',
+    help: 'text or json; also cmd for configurations, and csv for the history',
   },
   '--output': { value: 'FILE', help: 'write to FILE; if that fails, FILE is removed' },
   '--group': { value: 'GROUP', help: 'add the resource to GROUP' },
@@ -63,7 +63,7 @@ const optionTable = {
   '--booth-key': { value: 'FILE', help: 'key file that belongs to --booth-conf' },
   '--self': {
     value: 'ADDRESS',
-    help: 'address of this host in booth.conf; default: found automatically',
+    help: 'address of this host in booth.conf; default: detected automatically',
   },
   '--request-timeout': { value: 'SECONDS', help: 'give up after SECONDS without an answer' },
   '--no-stop': { value: null, help: 'do not stop the resources first' },
@@ -84,7 +84,7 @@ const optionTable = {
     value: 'TIME',
     help: 'how long the resources may take to stop, like 90s; default: the timeouts in the cluster of this site',
   },
-  '--stay': { value: 'TIME', help: 'how long the ticket stays there, like 90s; default: 5m' },
+  '--stay': { value: 'TIME', help: 'time at the other site, like 90s; default: 5m' },
   '--target': {
     value: 'TIME',
     help: 'maximum acceptable downtime per move, like 60s',

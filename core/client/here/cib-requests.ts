@@ -93,7 +93,7 @@ export async function askCib(
     err(problem('cib-no-answer', `no answer from the daemon: ${reason}${next}`, { file: path }));
   const question = { ...exchangeFor(request), timeoutMs };
   const answered = await askLocal(path, question, ANSWER_BYTES_MAX);
-  if (answered.ok) return readAnswer(request, answered.value) ?? failed('it is another release');
+  if (answered.ok) return readAnswer(request, answered.value) ?? failed('its release differs');
   if (answered.error.kind === 'stopped') return err(answered.error.found);
   const { thrown } = answered.error;
   const isNobody = ['ENOENT', 'ECONNREFUSED'].includes(errnoCode(thrown));

@@ -111,7 +111,7 @@ function markedKey(config: RingConfig | null): readonly Problem[] {
   const read = readBounded(file, { bytesMax: KEY_FILE_BYTES_MAX });
   if (!read.ok || !hasByteOrderMark(read.value)) return [];
   const message =
-    'the key begins with a byte-order mark, which counts as a part of it, as in booth: members whose file has none refuse this one; copy the same file to every member';
+    'the key begins with a byte-order mark, which is part of the key, as in booth: members whose key has no such mark refuse this member; copy the same file to every member';
   return [warning('authfile-byte-order-mark', message, { file })];
 }
 

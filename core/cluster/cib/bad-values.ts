@@ -161,7 +161,7 @@ function twiceSet(op: XmlElement): readonly Problem[] {
   const timeouts = blocks
     .flatMap((block) => childrenNamed(block, 'nvpair'))
     .filter((pair) => attribute(pair, 'name') === 'timeout');
-  const why = 'is set twice, and Pacemaker 2.1.5 takes another value than geobooth: keep one';
+  const why = 'is set twice, and Pacemaker 2.1.5 uses a different value than geobooth: keep one';
   return blocks.length > 1 && timeouts.length > 1 ? [doubtful(op, 'timeout', why)] : [];
 }
 

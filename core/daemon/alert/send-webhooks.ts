@@ -91,7 +91,7 @@ export function sendWebhooks(options: WebhookOptions): WebhookQueue {
   };
   const keep = (all: readonly HistoryRecord[]): void => {
     const surplus = all.length - WEBHOOKS_WAITING_MAX;
-    if (surplus > 0) onFinding(dropped(`${String(surplus)} events: too many wait`, url));
+    if (surplus > 0) onFinding(dropped(`${String(surplus)} events: too many are queued`, url));
     waiting = all.slice(Math.max(0, surplus));
     run();
   };

@@ -67,7 +67,7 @@ const keyReused = problem(
 
 const tooMany = problem(
   'change-too-many',
-  `${String(apiLimits.operationsMax)} changes are still under way: try again when one has ended`,
+  `${String(apiLimits.operationsMax)} changes are still in progress: try again when one has ended`,
 );
 
 /** The site that receives the request. */

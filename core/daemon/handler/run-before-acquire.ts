@@ -129,7 +129,7 @@ function exitOf(program: string, end: ProgramEnd): HandlerExit {
     return { code: null, detail: `cannot run ${program}: ${systemErrorText(end.errno)}` };
   const { code, signal, stdout, stderr } = end;
   if (code === 0) return { code, detail: '' };
-  const how = code === null ? `was ended by ${String(signal)}` : `failed with exit code ${code}`;
+  const how = code === null ? `was killed by ${String(signal)}` : `failed with exit code ${code}`;
   const said = `${stdout} ${stderr}`.replaceAll(/[\p{Cc}\s]+/gu, ' ').trim();
   const words = said === '' ? '' : `: ${said.slice(-MAX_DETAIL_CHARS)}`;
   return { code, detail: `${program} ${how}${words}` };

@@ -159,7 +159,7 @@ const gapOf = ({ count, sinceEpochMs }: Loss, timeEpochMs: number): HistoryDraft
 /** Records that the previous daemon ended with events that it could not write. */
 function neverWritten(lastEpochMs: number | undefined, timeEpochMs: number): HistoryDraft {
   const since = lastEpochMs === undefined ? '' : ` after ${new Date(lastEpochMs).toISOString()}`;
-  const why = `events${since} are missing: the disk could not be written before this member ended`;
+  const why = `events${since} are missing: the disk could not be written before this member stopped`;
   return { ...aboutHistory(timeEpochMs), event: 'gap', why };
 }
 

@@ -76,7 +76,7 @@ async function readTokens(path: string): Promise<Result<readonly TokenRecord[], 
   try {
     const parsed: unknown = JSON.parse(await readFile(path, 'utf8'));
     if (Check(TokenFile, parsed)) return ok(parsed.tokens);
-    return err(damaged(path, 'it is damaged, or of a newer release'));
+    return err(damaged(path, 'it is damaged, or was written by a newer release'));
   } catch (thrown) {
     return errnoCode(thrown) === 'ENOENT' ? ok([]) : err(damaged(path, errnoText(thrown)));
   }

@@ -45,7 +45,7 @@ export async function listsAtStart(
   const [digest, ...reason] = text.trim().split(' ');
   if (digest !== String(listDigest(members))) return err(found);
   await rm(pathIn(stateDir), { force: true });
-  const message = `an operator lets this member count on ${namesOf(members)} alone, no longer on ${namesOf(known.present)}: ${reason.join(' ')}`;
+  const message = `an operator has set the member list of this member to ${namesOf(members)} instead of ${namesOf(known.present)}: ${reason.join(' ')}`;
   log.write({ level: 'warning', event: 'members-accepted', message, fields: {} });
   return ok({ present: members, former: known.present, isChanging: false, confirmed: [] });
 }

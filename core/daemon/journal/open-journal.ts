@@ -91,7 +91,7 @@ function lacksNoted(journal: Uint8Array | null, note: JournalOptions['note']): b
 const putBack = (dir: string): Problem =>
   warning(
     'journal-put-back',
-    `this member does not vote yet, because the journal in ${dir} was put back from a backup: it votes ` +
+    `this member does not vote yet, because the journal in ${dir} was restored from a backup: it votes ` +
       'when all other members have answered, or all promises it may have made have expired',
   );
 

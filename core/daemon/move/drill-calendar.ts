@@ -55,7 +55,7 @@ async function rehearse(date: DrillDate, { drills, member, log }: CalendarOption
   const begun = await drills.begin({ ticket, user: 'calendar', stayMs, ...target });
   if (begun.ok) return;
   const from = member.setup.self.address.text;
-  const message = `${ticket}: the drill of today did not begin: ${begun.error.message}`;
+  const message = `${ticket}: the drill planned for today did not begin: ${begun.error.message}`;
   const fields = { ticket, from, to: null, user: 'calendar', outcome: 'stayed' };
   log.write({ level: 'warning', event: 'drill-ended', message, fields });
 }

@@ -34,7 +34,7 @@ export async function ringDrills(world: DrillWorld): Promise<Drills> {
     find: (id) => book.runs.get(id)?.now() ?? null,
     cancel: (id, user) => {
       const run = book.runs.get(id);
-      run?.cancel(`called off by ${user}`);
+      run?.cancel(`cancelled by ${user}`);
       return run?.now() ?? null;
     },
   };
@@ -60,11 +60,11 @@ async function begin(book: Book, wanted: WantedDrill): Promise<Result<Begun, Pro
   const open = [...book.runs.values()].filter((run) => run.now().state !== 'ended');
   const other = open.find((run) => run.state().order.ticket === ticket);
   if (other !== undefined) {
-    const message = `a drill of ${ticket} is ${other.now().state === 'planned' ? 'planned' : 'under way'} already; to call it off: geo booth drill ${ticket} --cancel`;
+    const message = `a drill of ${ticket} is ${other.now().state === 'planned' ? 'planned' : 'in progress'} already; to cancel it: geo booth drill ${ticket} --cancel`;
     return err(problem('drill-under-way', message));
   }
   if (open.length >= apiLimits.operationsMax) {
-    const message = `${String(open.length)} drills are planned or under way: call one off first`;
+    const message = `${String(open.length)} drills are planned or in progress: cancel one first`;
     return err(problem('change-too-many', message));
   }
   const run = start(book, newDrill(orderOf(wanted, { home, to }, book), book.world.moment().now));

@@ -80,7 +80,7 @@ async function begin(book: Book, wanted: WantedMove): Promise<Result<Begun, Prob
   const other = findOther(book, wanted);
   if (other !== null) return other;
   if (!makeRoom(book)) {
-    const message = `${String(apiLimits.operationsMax)} moves are still under way: try again when one has ended`;
+    const message = `${String(apiLimits.operationsMax)} moves are still in progress: try again when one has ended`;
     return err(problem('change-too-many', message));
   }
   const state = newMove(order.value, book.world.moment().now);

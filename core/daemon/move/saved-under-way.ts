@@ -28,7 +28,7 @@ export function savedList<T>({ stateDir, what, readRecord }: ListPlace<T>): Save
       await writeFileAtomic(path, text, 0o600);
       return ok(null);
     } catch (thrown) {
-      const message = `cannot save the ${what} under way to ${path}: ${errnoText(thrown)}`;
+      const message = `cannot save the ${what} in progress to ${path}: ${errnoText(thrown)}`;
       return err(problem('move-not-recorded', message));
     }
   };

@@ -83,7 +83,7 @@ function awaitReport(started: StartedDaemon, readyMs: number): Promise<Result<nu
 }
 
 const describeEnd = ({ code, signal }: DaemonEnd): string =>
-  `the daemon ended before it was ready (${signal ?? `exit code ${code ?? 'unknown'}`}); ${seeWhy}`;
+  `the daemon exited before it was ready (${signal ?? `exit code ${code ?? 'unknown'}`}); ${seeWhy}`;
 
 const seeWhy = 'repeat the command with -S to see why';
 

@@ -25,6 +25,6 @@ async function reloadNow(reloads: Reloading, log: Log): Promise<void> {
   for (const found of done.ok ? done.value.findings.map(receivedProblem) : done.error)
     logProblem(log, found);
   if (done.ok) return;
-  const message = 'the configuration was not reloaded: the previous one stays in force';
+  const message = 'the configuration was not reloaded: the previous one stays active';
   log.write({ level: 'error', event: 'reload-refused', message, fields: {} });
 }

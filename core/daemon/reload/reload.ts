@@ -66,7 +66,7 @@ export function reloading(started: DaemonSettings, scene: ReloadScene): Reloadin
 
 const nothingToConfirm = problem(
   'reload-nothing-to-confirm',
-  'this configuration is no longer in force: it was reverted or replaced',
+  'this configuration is no longer active: it was reverted or replaced',
 );
 
 /** Continues the timer of a configuration that was unconfirmed when the previous daemon ended. */

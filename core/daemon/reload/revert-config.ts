@@ -57,7 +57,7 @@ export function logRevert(log: Log, done: ReloadOutcome): void {
   if (done.ok) {
     const findings = done.value.findings.map(({ message }) => message);
     const message = [
-      'the previous configuration is in force again, because nobody confirmed in time that all members have the new one',
+      'the previous configuration is active again, because nobody confirmed in time that all members have the new one',
       ...findings,
     ].join('; ');
     log.write({ level: 'warning', event: 'reload-taken-back', message, fields: {} });
@@ -71,15 +71,15 @@ export function logRevert(log: Log, done: ReloadOutcome): void {
 const notRestored = ({ message }: Problem): Problem =>
   warning(
     'reload-file-kept',
-    `the previous configuration is in force, but its files are not restored (${message}); the next start of the daemon tries again`,
+    `the previous configuration is active, but its files are not restored (${message}); the next start of the daemon tries again`,
   );
 
 const nothingToRevert = problem(
   'reload-nothing-to-revert',
-  'nothing was reverted, because this configuration is not in force',
+  'nothing was reverted, because this configuration is not active',
 );
 
 const cannotRevert = problem(
   'reload-cannot-revert',
-  'this configuration stays in force, because the daemon does not know the previous one: send the configuration that you want',
+  'this configuration stays active, because the daemon does not know the previous one: send the configuration that you want',
 );

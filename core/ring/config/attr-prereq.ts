@@ -25,7 +25,7 @@ export function parsePrerequisite(text: string): Result<ReadPrerequisite, Refusa
     operator === undefined ||
     value === undefined
   ) {
-    return refuse(`expected four words like "auto NAME eq VALUE", found ${excerpt(text)}`);
+    return refuse(`expected four fields like "auto NAME eq VALUE", found ${excerpt(text)}`);
   }
   return ok({ prerequisite: { grantType, attribute, operator, value }, surplus });
 }

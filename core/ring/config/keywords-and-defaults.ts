@@ -158,7 +158,7 @@ const table = {
     value: { kind: 'span', minMs: 0, defaultMs: null },
     repeated: 'replaces',
     inDefaults: 'ignored',
-    help: 'how long another site waits after the lease of a silent holder before it starts the resources; by default what the stops of that holder need beyond the lease; no wait follows a confirmed stop',
+    help: 'how long another site waits after the lease of a silent holder before it starts the resources; by default the time that the holder needs beyond the lease to stop them; there is no wait after a confirmed stop',
   },
   'before-acquire-handler': {
     scope: 'ticket',
@@ -186,7 +186,7 @@ const table = {
     value: text('at most 16 integers'),
     repeated: 'replaces',
     inDefaults: 'inherited',
-    help: 'one for each site: after a loss, the site with the higher weight is the first to stand for election; booth ignores them',
+    help: 'one for each site: after a loss, the site with the higher weight starts an election first; booth ignores them',
   },
 } as const satisfies Record<string, Keyword>;
 

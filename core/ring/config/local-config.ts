@@ -28,7 +28,7 @@ export interface ParsedLocalSettings {
 
 /** The keys of the file with their help. Flags have the same names. */
 export const localKeys = {
-  self: 'address of this member, as in booth.conf; by default found from the addresses of this host',
+  self: 'address of this member, as in booth.conf; by default detected from the addresses of this host',
   cluster:
     'cluster that runs the resources of the tickets here: embedded, pacemaker or none; by default pacemaker if this host is a node of a Pacemaker cluster and did not last run with the embedded cluster, else embedded',
   'state-dir': 'folder for durable state, an absolute path; by default /var/lib/geobooth/NAME',
@@ -36,7 +36,7 @@ export const localKeys = {
   'api-listen':
     'HTTPS for other hosts: port, IP address, or both ([::1]:19929), or off; by default port 19929 on the address that the member listens on',
   'trusted-proxy':
-    'only in the file: IP addresses of reverse proxies in front of the web page; the limits of requests then count for the clients that they name in X-Forwarded-For',
+    'only in the file: IP addresses of reverse proxies in front of the web page; request limits then apply to the clients named in X-Forwarded-For',
   watchdog:
     'watchdog device, for instance /dev/watchdog: it resets the host when resources do not stop',
   'self-fence':
@@ -50,11 +50,11 @@ export const localKeys = {
   'failover-sites':
     'only in the file, one line for each ticket: TICKET SITE..., the sites that take the ticket after a failure, the first choice first; by default all sites',
   'health-check':
-    'only in the file, one line for each check: SCORE SECONDS PROGRAM..., run that often; the site takes no ticket by itself unless at least half of the scores pass',
+    'only in the file, one line for each check: SCORE SECONDS PROGRAM..., run every SECONDS; the site takes no ticket automatically unless at least half of the scores pass',
   'handler-dry-run':
     'only in the file: tickets, or all, whose before-acquire-handler is safe to run at any time; geobooth runs it with GEOBOOTH_DRY_RUN=1 to see whether it would succeed; handlers that mention this variable need no entry',
   'event-agent':
-    'only in the file: absolute path of a program that runs for every event of a ticket; a word after it is passed on as the recipient',
+    'only in the file: absolute path of a program that runs for every event of a ticket; an argument after it is passed as the recipient',
   webhook: 'only in the file: http or https address that every event of a ticket is posted to',
   'webhook-secret':
     'only in the file: file with the secret that signs webhook requests; only its owner may read it',
@@ -265,7 +265,7 @@ function readEventSetting(
         .filter((word) => word !== '');
       return isAbsolutePath(program) && surplus === undefined
         ? ok({ eventAgent: { program, recipient } })
-        : refuse('an absolute path, and at most one word after it', value);
+        : refuse('an absolute path, and at most one argument after it', value);
     }
     case 'webhook':
       return isWebAddress(value)

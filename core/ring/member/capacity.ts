@@ -49,7 +49,7 @@ export function noteRevokes(member: Member, count: number, tookMs: number): numb
 }
 
 const TOO_SLOW =
-  'its cluster cannot revoke more within one lease; for more, raise expire in booth.conf';
+  'its cluster cannot revoke more within one lease; to hold more, raise expire in booth.conf';
 
 /**
  * Warns of more tickets than the site can hold, and also of fewer, if another site may take some of them over before their
@@ -68,7 +68,7 @@ export function capacityWarning(
   );
   const late =
     count > FEW && lateMs > 0
-      ? `; if it is cut off while it holds ${String(held)}, its last revoke may come ${secondsText(lateMs, Math.ceil)} after another site has taken over: raise acquire-after by that`
+      ? `; if it is cut off while it holds ${String(held)}, its last revoke may come ${secondsText(lateMs, Math.ceil)} after another site has taken over: raise acquire-after by that amount`
       : '';
   if (capacity < count) return `${tooManyText(capacity, count)}${late}`;
   return late === '' ? null : `${capacityText(capacity)}${late}`;

@@ -137,7 +137,7 @@ export function confirmFollower(
   member.lists = { ...lists, confirmed: [...lists.confirmed, found.id] };
   member.areListsStored = false;
   member.listProgress = { ...progress, askAt: now };
-  const message = `an operator confirmed that ${address} follows the change of the members: ${reason.join(' ')}`;
+  const message = `an operator confirmed that ${address} follows the membership change: ${reason.join(' ')}`;
   return [{ kind: 'remember-lists', ticket: null }, tell('member-confirmed', message)];
 }
 

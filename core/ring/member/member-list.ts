@@ -82,7 +82,7 @@ export function listProblem(known: MemberLists, next: readonly RingMember[]): Pr
     return problem('members-still-changing', message);
   }
   if (!hasQuorumWithout(present, next) && !hasQuorumWithout(next, present)) return null;
-  const message = `booth.conf names the members ${namesOf(next)}, but this member counts on ${namesOf(present)}: with so many changes at once two sites could hold one ticket; restore that list, and change one member at a time (geo booth member)${OR_ACCEPT}`;
+  const message = `booth.conf names the members ${namesOf(next)}, but this member uses the list ${namesOf(present)}: with so many changes at once two sites could hold one ticket; restore that list, and change one member at a time (geo booth member)${OR_ACCEPT}`;
   return problem('members-too-different', message);
 }
 

@@ -138,7 +138,7 @@ function useOf(member: Member, now: Instant, { state, config }: TicketSlot): str
     return `${found?.address.text ?? 'another site'} holds it; ${revoke}`;
   }
   if (state.grantRequest !== null || state.revokeRequest !== null || state.isSteppingDown)
-    return 'a grant or a revoke is under way; try again when it has ended';
+    return 'a grant or a revoke is in progress; try again when it has ended';
   if (self.role === 'site' && mayBeGranted(state))
     return 'the cluster here has not stored yet that it is revoked; try again when it has';
   return null;
@@ -181,7 +181,7 @@ function told({ added, removed, changed }: TicketDifference): readonly MemberEff
     ...changed.map(({ ticket, settings }) => `${ticket}: ${settings.join(', ')}`),
   ];
   const what = parts.length === 0 ? 'no ticket changed' : parts.join('; ');
-  const message = `new configuration in force: ${what}`;
+  const message = `new configuration is active: ${what}`;
   const fields = { added, removed, changed: changed.map(({ ticket }) => ticket) };
   return [
     {

@@ -22,7 +22,7 @@ export const families = {
   peer_clock_offset_seconds: ['gauge', 'How far the clock of the other member is ahead.'],
   packets_refused_total: ['counter', 'Refused packets by sender and reason.'],
   ticket_held: ['gauge', 'Whether this member holds the ticket.'],
-  ticket_standing: ['gauge', 'Always 1; the label names how the ticket stands for this member.'],
+  ticket_standing: ['gauge', 'Always 1; the label names the state of the ticket at this member.'],
   ticket_term: ['gauge', 'Term of the ticket.'],
   ticket_expire_seconds: ['gauge', 'The setting expire: a lease lasts a little less.'],
   ticket_renewal_interval_seconds: ['gauge', 'Time between two renewals.'],
@@ -42,7 +42,7 @@ export const families = {
   ],
   journal_flush_duration_seconds: ['histogram', 'Time to write changes of the journal to disk.'],
   moves_total: ['counter', 'Moves that this member has carried out, by outcome.'],
-  findings: ['gauge', 'What geo status reports as wrong, by state and weight.'],
+  findings: ['gauge', 'Problems that geo status reports, by state and severity.'],
 } as const satisfies Readonly<Record<string, readonly [type: MetricType, help: string]>>;
 
 export type MetricName = keyof typeof families;

@@ -28,7 +28,7 @@ export function resumeDrill(record: DrillRecord, nowMs: number): DrillState {
   const known = { ...newDrill(order, nowMs), steps, callOff, tries };
   if (record.stage === 'planned') return known;
   const stage: DrillStage = { kind: record.stage, move };
-  return callOffDrill({ ...known, stage }, 'the daemon that carried it out was restarted');
+  return callOffDrill({ ...known, stage }, 'the daemon that ran it was restarted');
 }
 
 /** Checks a record from a file; null: it is not valid. */

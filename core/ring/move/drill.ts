@@ -248,7 +248,7 @@ const atHome = (state: DrillState): DrillDecision =>
 /** The ticket cannot go home. It works where it is, so it stays. */
 function stranded(state: DrillState, reason: string): DrillDecision {
   const { ticket, home, to } = state.order;
-  const message = `${ticket} is still at ${to}, as it cannot go home to ${home}: ${reason}; when that is mended: geo booth ticket move ${ticket} ${home}`;
+  const message = `${ticket} is still at ${to}, because it cannot return to ${home}: ${reason}; when that is fixed: geo booth ticket move ${ticket} ${home}`;
   return endAs(state, 'elsewhere', message);
 }
 
@@ -263,7 +263,7 @@ function end(state: DrillState, outcome: MoveOutcome, reason: string): DrillDeci
     succeeded: doneText(state),
     stayed: `the drill did not begin, ${ticket} stays where it is${because}`,
     returned: `the drill ended early, ${ticket} is at ${home} again${because}`,
-    elsewhere: `the drill ended early, ${ticket} is now at ${reason}, but the drill did not bring it there`,
+    elsewhere: `the drill ended early, ${ticket} is now at ${reason}, but the drill did not move it there`,
     nowhere: `the drill ended early, and no site holds ${ticket}${because}; to grant it: geo booth ticket grant ${ticket} ${home}`,
     unclear: `the drill ended early, and the holder of ${ticket} is unknown${because}; to find out: geo status`,
   };
@@ -274,11 +274,11 @@ function doneText(state: DrillState): string {
   const { ticket, home, to, targetMs } = state.order;
   const down = (ms: number | null): string => (ms === null ? 'an unknown time' : spanText(ms));
   const there = `${down(state.downMs.there)} on the way there`;
-  const back = `${down(state.downMs.back)} on the way home`;
+  const back = `${down(state.downMs.back)} on the way back`;
   const isMet = isTargetMet(state);
   const verdict = isMet === null ? '' : isMet ? ', met' : ', missed';
   const target = targetMs === null ? '' : ` (target ${spanText(targetMs)}${verdict})`;
-  return `${ticket} has worked at ${to} and is at ${home} again; without service: ${there}, ${back}${target}`;
+  return `${ticket} ran at ${to} and is back at ${home}; downtime: ${there}, ${back}${target}`;
 }
 
 const stayStep = ({ to }: DrillOrder, epochMs: number): MoveStep => ({

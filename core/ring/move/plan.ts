@@ -161,7 +161,7 @@ function obstaclesOf(order: MoveOrder, { holder, from, to }: Seen): readonly Obs
     found.push({ code: 'holder-changed', message });
   }
   if (from.kind === 'silent') {
-    const message = `${order.from} does not answer and cannot be told to stop its resources (${from.reason}); if it is down, another site takes the ticket when the lease expires`;
+    const message = `${order.from} does not answer and cannot be asked to stop its resources (${from.reason}); if it is down, another site takes the ticket when the lease expires`;
     found.push({ code: 'holder-silent', message });
   }
   if (to.kind === 'silent') {

@@ -24,7 +24,7 @@ export function resumeMove(
   { reason, ...known }: MoveRecord,
   now: { readonly nowMs: number; readonly epochMs: number },
 ): MoveState {
-  const interrupted = 'the daemon that carried out the move was restarted';
+  const interrupted = 'the daemon that ran the move was restarted';
   const state: MoveState = {
     ...known,
     stage: { kind: 'look' },

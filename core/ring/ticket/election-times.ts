@@ -65,7 +65,7 @@ export const excludedBecause = ({
   unfit,
 }: Pick<TicketContext, 'config' | 'self' | 'unfit'>): string | null =>
   config.failoverSites?.includes(self.id) === false
-    ? 'failover-sites in NAME.local.conf leaves this site out'
+    ? 'failover-sites in NAME.local.conf excludes this site'
     : unfit;
 
 /** When this member's promise ends, whichever site it was given to. */

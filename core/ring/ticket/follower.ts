@@ -93,7 +93,7 @@ function hearOf(turn: Turn, { from, term, validForMs }: PeerMessage): void {
   const { context } = turn;
   const spanMs = promiseSpanMs(validForMs, context.config);
   if (spanMs === null) return;
-  if (turn.why === '') turn.why = `${nameOf(context, from)} says so`;
+  if (turn.why === '') turn.why = `${nameOf(context, from)} reports it`;
   change(turn, { heard: { kind: 'leader', id: from, term, until: after(context.now, spanMs) } });
 }
 

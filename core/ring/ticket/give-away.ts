@@ -22,10 +22,10 @@ import type { TicketState } from './state.ts';
 export function beginStepDown(turn: Turn, why: string): void {
   const { state } = turn;
   if (state.role !== 'leader' || state.isSteppingDown) return;
-  turn.why = `this site gives the ticket away, ${why}`;
+  turn.why = `this site releases the ticket, ${why}`;
   tell(turn, 'warning', {
     event: 'step-down',
-    message: `giving the ticket away: ${why}`,
+    message: `releasing the ticket: ${why}`,
     fields: { term: state.term },
   });
   change(turn, { isSteppingDown: true, nextRenewalAt: null });
@@ -73,7 +73,7 @@ export function onStepDown(turn: Turn, message: PeerMessage): void {
   if (!isHolder || message.term !== holder.term) return;
   if (state.role === 'leader' || state.lease !== null) return;
   const { now, config } = context;
-  turn.why = `${nameOf(context, message.from)} gave the ticket away`;
+  turn.why = `${nameOf(context, message.from)} released the ticket`;
   change(turn, {
     holder: { ...holder, isReleased: true },
     promise: null,

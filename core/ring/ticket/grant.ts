@@ -203,9 +203,9 @@ function refuseHeld(turn: Turn): 'overgrant' | 'failed' {
 /** What has to end before the next grant can start; null: nothing. */
 function underWay({ state }: Turn): string | null {
   if (state.revokeRequest !== null)
-    return 'a revoke is under way, and no quorum has confirmed it yet; try again later';
+    return 'a revoke is in progress, and no quorum has confirmed it yet; try again later';
   if (state.grantRequest !== null)
-    return 'another grant is under way; wait for it, or revoke the ticket to cancel it';
+    return 'another grant is in progress; wait for it, or revoke the ticket to cancel it';
   return null;
 }
 

@@ -24,7 +24,7 @@ export function learnHolder(turn: Turn, message: PeerMessage): void {
   if (isNewsOld(turn, message)) return;
   const at = electionAfterLoss(until, context);
   turn.late = { term: isFirstHand ? message.term : null };
-  turn.why = `${nameOf(context, message.from)} says so`;
+  turn.why = `${nameOf(context, message.from)} reports it`;
   change(turn, {
     role: 'follower',
     heard: null,

@@ -56,7 +56,7 @@ export function mustNotHelp(turn: Turn, site: MemberId): boolean {
   const name = nameOf(context, site);
   tell(turn, (state.lastState?.wantedBy ?? null) === null ? 'warning' : 'debug', {
     event: 'takeover-refused',
-    message: `${name} wants to take the ticket over, but ${unknownText}; it helps when enough other members say that it was not, or when an operator grants the ticket: ${grantCommand(context.config.name, name)}`,
+    message: `${name} wants to take the ticket over, but ${unknownText}; this member supports the takeover when enough other members report that it was not, or when an operator grants the ticket: ${grantCommand(context.config.name, name)}`,
   });
   askEveryone(turn, site);
   return true;

@@ -5,7 +5,7 @@ export const REASON_TEXTS: Readonly<Record<Reason, string>> = {
   admin: 'an operator grants the ticket to this site',
   'ticket-lost': 'the lease of the last holder has expired',
   reacquire: 'this site was the last holder',
-  'step-down': 'the last holder gave the ticket away',
+  'step-down': 'the last holder released the ticket',
   'local-fail': 'this site lost the ticket while its before-acquire-handler was running',
   none: 'no reason given',
   split: 'no reason given',

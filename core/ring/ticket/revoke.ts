@@ -60,7 +60,7 @@ const isHoldingOrGranting = ({ state, context }: Turn): boolean =>
 function refuseForElection(turn: Turn, request: number): void {
   tell(turn, 'warning', {
     event: 'revoke-refused',
-    message: 'revoke refused: an election is under way; try again when it has ended',
+    message: 'revoke refused: an election is in progress; try again when it has ended',
   });
   answer(turn, request, 'failed', true);
 }

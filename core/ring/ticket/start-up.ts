@@ -140,7 +140,7 @@ function abstain(turn: Turn, memory: 'lost' | 'old'): void {
   const [level, why, who] =
     memory === 'lost'
       ? (['warning', 'no journal of earlier votes', 'member'] as const)
-      : (['info', 'this host was booted anew, maybe from a backup', 'site'] as const);
+      : (['info', 'this host was rebooted, possibly from a backup', 'site'] as const);
   tell(turn, level, {
     event: 'abstaining',
     message: `${why}: this member votes again in ${seconds} s, or when every other ${who} has answered`,
@@ -166,7 +166,7 @@ function judgeStoredGrant(turn: Turn, input: StartInput): void {
     tell(turn, 'warning', {
       event: 'stored-grant-suspect',
       message:
-        'the ticket is still granted in the cluster here, but its lease is not known to run; revoking it',
+        'the ticket is still granted in the cluster here, but its lease is not known to be valid; revoking it',
     });
   }
   // R15: a damaged journal may lack the revoke that the cluster has stored.

@@ -166,7 +166,7 @@ function dispatch(turn: Turn, message: PeerMessage): void {
 }
 
 const stoodStillText = (stoodMs: number): string =>
-  `this host was suspended, its clocks stood still for ${(stoodMs / 1000).toFixed(1)} s`;
+  `this host was suspended, its clocks were stopped for ${(stoodMs / 1000).toFixed(1)} s`;
 
 function onRejected(turn: Turn, message: PeerMessage): void {
   if (message.request !== 'req-vote') return onHeartbeatRefused(turn, message);

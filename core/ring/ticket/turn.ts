@@ -74,7 +74,7 @@ export function forgetHeard(turn: Turn, { from, command, term }: PeerMessage): v
   if (shown?.id !== from || term < shown.term) return;
   if (context.isJournalUsable && state.heard === null) return;
   const isRevoked = command === 'revoke';
-  turn.why = isRevoked ? 'revoked at that site' : 'that site gave the ticket away';
+  turn.why = isRevoked ? 'revoked at that site' : 'that site released the ticket';
   change(turn, { heard: isRevoked ? { kind: 'nobody', term } : null });
 }
 

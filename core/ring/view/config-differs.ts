@@ -29,7 +29,7 @@ export function configFindings(
   const others = older.flatMap((one) => one.addresses).join(' and ');
   const lines = older.length === 1 ? differences(newest, older[0]) : '';
   const undo = `geo booth pull ${older[0]?.addresses[0] ?? ''} --force && geo booth reload`;
-  const message = `${newest.addresses.join(' and ')} has a newer booth.conf than ${others}${lines}; if it was not meant, undo it there: ${undo}; else the others need it, too`;
+  const message = `${newest.addresses.join(' and ')} has a newer booth.conf than ${others}${lines}; if the change was not intended, undo it there: ${undo}; otherwise the other members need it too`;
   return [finding('config-differs', address, message, 'geo booth sync --activate')];
 }
 
@@ -61,7 +61,7 @@ export function changeText(before: string, after: string): string {
   const changed = changedLines(before, after);
   const more = changed.length - LINES_MAX;
   const shown = changed.slice(0, LINES_MAX).join('; ');
-  if (shown === '') return 'only comments or blanks differ';
+  if (shown === '') return 'only comments or white space differ';
   return more > 0 ? `${shown}; and ${String(more)} more` : shown;
 }
 

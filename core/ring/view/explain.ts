@@ -306,12 +306,12 @@ function summaryOf(ticket: TicketDocument, standing: Standing, successors: Succe
     case 'held-twice':
       return `${name} is granted manually to ${String(claims.length)} sites at the same time: ${claims.join(' and ')}`;
     case 'electing':
-      return `no holder of ${name} is known here; an election is under way${hasQuorum ? '' : ', but no site can win it without a quorum'}`;
+      return `no holder of ${name} is known here; an election is in progress${hasQuorum ? '' : ', but no site can win it without a quorum'}`;
     case 'unheld':
       return `no holder of ${name} is known here${hasQuorum ? '' : ', and no site can take it without a quorum'}`;
     case 'revoked':
       return stopping.length > 0
-        ? `nobody holds ${name}: it was revoked, and its resources still stop at ${stopping.join(' and ')}`
+        ? `nobody holds ${name}: it was revoked, and its resources are still stopping at ${stopping.join(' and ')}`
         : `nobody holds ${name}: it was revoked; to grant it again: geo booth ticket grant ${name} SITE`;
     case 'never-granted':
       return `nobody holds ${name} yet: an operator has to grant it for the first time`;

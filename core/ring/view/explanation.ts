@@ -80,10 +80,10 @@ export type Origin = Static<typeof Origin>;
 /** In a verdict: what an operator has to know of a ticket before anything else. */
 export const verdictStates = {
   up: 'the resources of the ticket run at its holder, or it has none',
-  starting: 'a site has won the ticket, and its resources start',
+  starting: 'a site has won the ticket, and its resources are starting',
   stopping: 'no site holds the ticket, but some of its resources may still run',
   partly: 'a site holds the ticket, but some of its resources do not run',
-  down: 'nothing runs under the ticket although it should',
+  down: 'no resource of the ticket runs, although the resources should run',
   nobody: 'no site holds the ticket: it was revoked, or never granted',
   unknown: 'this member cannot know whether a site holds the ticket',
 } as const;
@@ -198,7 +198,7 @@ export const Readiness = Type.Object(
         isAssumed: Type.Optional(
           Type.Boolean({
             description:
-              'a booth daemon that has had no reason to send anything for long: unknown whether it is reachable',
+              'a booth daemon that has had no reason to send anything for a long time: unknown whether it is reachable',
           }),
         ),
         heardAgoMs: Type.Optional(

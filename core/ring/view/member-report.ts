@@ -62,7 +62,7 @@ const ReportedObstacle = Type.Object({
   member: Type.Optional(
     Type.String({
       maxLength: 64,
-      description: 'whom it concerns; absent: the member that reports',
+      description: 'the member that it concerns; absent: the member that reports',
     }),
   ),
 });
@@ -119,7 +119,7 @@ export const SiteTicketReport = Type.Object({
   declaresStops: Type.Optional(
     Type.Boolean({
       description:
-        'true: this site tells the ring when its resources have stopped, and acts on that from others',
+        'true: this site notifies the ring when its resources have stopped, and acts on such notifications from other sites',
     }),
   ),
   resources: Type.Array(UnderTicket, {
@@ -255,7 +255,7 @@ export const MemberReport = Type.Object(
     keyFingerprint: orNull(
       Type.String({
         maxLength: 64,
-        description: 'tells keys apart without revealing them; null: no key',
+        description: 'distinguishes keys without revealing them; null: no key',
       }),
     ),
     heard: Type.Array(
@@ -286,7 +286,7 @@ export const MemberReport = Type.Object(
     }),
     membersChange: Type.Optional(MembersChange),
     moves: Type.Optional(
-      Type.Array(MoveUnderWay, { maxItems: 64, description: 'moves that this member carries out' }),
+      Type.Array(MoveUnderWay, { maxItems: 64, description: 'moves that this member is running' }),
     ),
   },
   { title: 'MemberReport' },

@@ -20,7 +20,7 @@ export const MembersChange = Type.Object(
   },
   {
     description:
-      'a change of the members under way: a holder needs a quorum of both lists until enough members follow',
+      'a membership change in progress: a holder needs a quorum of both lists until enough members follow',
   },
 );
 export type MembersChange = Static<typeof MembersChange>;
@@ -77,6 +77,6 @@ function missingText(
 }
 
 export const changeText = ({ from, to, waitsFor }: MembersChange): string =>
-  `the members change from ${from.join(', ')} to ${to.join(', ')}; until that has ended tickets need a quorum of both; waiting for ${
+  `the members are changing from ${from.join(', ')} to ${to.join(', ')}; until that has ended, tickets need a quorum of both; waiting for ${
     waitsFor.map(({ address, why }) => `${address} (${why})`).join(', ') || 'the next answers'
   }`;

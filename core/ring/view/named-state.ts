@@ -24,16 +24,16 @@ export const standings = {
   },
   electing: {
     severity: 'warning',
-    means: 'no site holds the ticket, and an election is under way',
+    means: 'no site holds the ticket, and an election is in progress',
   },
-  unheld: { severity: 'error', means: 'no site holds the ticket, and no election is under way' },
+  unheld: { severity: 'error', means: 'no site holds the ticket, and no election is in progress' },
   revoked: {
     severity: 'notice',
     means: 'the ticket was revoked: only an operator can grant it again',
   },
   'never-granted': {
     severity: 'notice',
-    means: 'the ticket has never been granted: an operator has to do it',
+    means: 'the ticket has never been granted: an operator must grant it',
   },
   frozen: {
     severity: 'error',
@@ -56,7 +56,7 @@ export const troubles = {
   'no-spare-member': { severity: 'warning', means: 'the loss of 1 more member stops all tickets' },
   'even-members': {
     severity: 'warning',
-    means: 'the number of members is even: 1 member less would tolerate as many losses',
+    means: 'the number of members is even: 1 member fewer would tolerate as many losses',
   },
   'member-silent': { severity: 'error', means: 'a member does not answer' },
   'one-way': {
@@ -77,7 +77,7 @@ export const troubles = {
   'members-changing': {
     severity: 'warning',
     means:
-      'the members of the ring change: until that has ended, tickets need a quorum of the former members too',
+      'a membership change is in progress: until it is complete, tickets also need a quorum of the former members',
   },
   'config-not-active': {
     severity: 'warning',
@@ -113,7 +113,7 @@ export const troubles = {
   },
   'runs-twice': {
     severity: 'error',
-    means: 'two hosts run as the same member: nothing that either says counts',
+    means: 'two hosts run as the same member: the messages of both are ignored',
   },
   abstaining: {
     severity: 'warning',
@@ -127,7 +127,7 @@ export const troubles = {
   },
   'takeover-excluded': {
     severity: 'error',
-    means: 'failover-sites or a health check at the site forbids it to take the ticket by itself',
+    means: 'failover-sites or a health check at the site forbids an automatic takeover there',
   },
   'prerequisite-auto': {
     severity: 'error',
@@ -155,7 +155,7 @@ export const troubles = {
   'resource-failed': { severity: 'error', means: 'a resource tied to the ticket has failed' },
   'resource-blocked': {
     severity: 'error',
-    means: 'a resource has failed and stays as it is until a cleanup',
+    means: 'a resource has failed and stays in that state until a cleanup',
   },
   'resource-held-back': {
     severity: 'error',
@@ -172,7 +172,7 @@ export const troubles = {
   'stops-too-long': {
     severity: 'warning',
     means:
-      'resources of a site may need longer to stop than the lease leaves them: a failover waits for that, or starts them too early if `acquire-after` is too short',
+      'resources of a site may need longer to stop than the lease allows: a failover waits for that, or starts them too early if `acquire-after` is too short',
   },
   'revoke-not-stored': {
     severity: 'error',

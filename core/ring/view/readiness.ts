@@ -91,8 +91,8 @@ const ABOUT_QUORUM: readonly Trouble[] = ['no-quorum', 'no-spare-member', 'even-
 /** What a member that is not among `present` has done `since` a time. */
 export function lossText(one: SeenMember): string {
   if (!one.isThere) return 'has not answered this host';
-  if (one.told?.problem?.code === KEY_REFUSED) return 'has had another key than this host';
-  if (one.told?.problem?.code === CLOCK_REFUSED) return 'has had another time than this host';
+  if (one.told?.problem?.code === KEY_REFUSED) return 'has had a different key than this host';
+  if (one.told?.problem?.code === CLOCK_REFUSED) return 'has had a different time than this host';
   if (one.report?.isJournalUsable !== false) return 'has run on two hosts';
   return 'has not been able to write its journal';
 }

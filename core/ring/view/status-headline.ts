@@ -286,7 +286,7 @@ function heldByNobody(facts: VerdictFacts): Verdict {
     ring.spare < 0
       ? quorumText(ring)
       : standing === 'electing'
-        ? 'an election is under way'
+        ? 'an election is in progress'
         : standby.length === 0
           ? 'no site is ready to take it'
           : `${standby.join(' or ')} can take it`;
@@ -374,7 +374,7 @@ function stillRunning(facts: VerdictFacts): string | null {
       : leftMs > 0
         ? ` for up to ${spanText(leftMs)}`
         : `, ${spanText(-leftMs)} longer than a stop may take`;
-  return `stopping at ${left}${span}${reason}; grant it only when all has stopped`;
+  return `stopping at ${left}${span}${reason}; grant it only when everything has stopped`;
 }
 
 /** What a former holder could not stop, and so may run at two sites; null: nothing is known. */
@@ -385,7 +385,7 @@ function leftElsewhere({ seen }: RingState, name: string, holder: SeenMember): L
 
 /** `service`: what the holder says. The command that follows only tells the cluster to try again. */
 const twiceText = ({ ids, address, reason }: Leftover, service: string): string =>
-  `DANGER: ${ids} may run at two sites: ${service}, and not stopped at ${address}${reason}; first end it there by hand, or switch that host off`;
+  `DANGER: ${ids} may run at two sites: ${service}, and not stopped at ${address}${reason}; first stop it there by hand, or switch that host off`;
 
 function revokeText({ origin, takenEpochMs }: VerdictFacts): string {
   if (origin?.event !== 'revoke' || origin.by === undefined) return 'it was revoked';

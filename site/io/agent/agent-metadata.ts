@@ -63,7 +63,7 @@ export async function metadataOf(
 function readEnd(agent: AgentName, end: ProgramEnd): Result<AgentMetadata, Problem> {
   if (end.kind === 'not-started')
     return err(unreadable(agent, `it cannot be run: ${systemErrorText(end.errno)}`));
-  if (end.cause !== null) return err(unreadable(agent, 'it did not end in time'));
+  if (end.cause !== null) return err(unreadable(agent, 'it did not finish in time'));
   if (end.isCut)
     return err(unreadable(agent, `it printed more than ${METADATA_CHARACTERS_MAX} characters`));
   return readAgentMetadata(end.stdout, agentText(agent));

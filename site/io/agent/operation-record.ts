@@ -121,7 +121,7 @@ const ORPHAN_GRACE_MS = 2000;
 /** Ends operations of a dead daemon: a late start would leave a resource running that was probed as stopped. */
 export async function endOrphans(records: OperationRecords, log: Log): Promise<void> {
   for (const { resource, action } of await endNotedOperations(records, ORPHAN_GRACE_MS)) {
-    const message = `ended the ${action} of resource ${resource} that a dead daemon had left running`;
+    const message = `killed the ${action} of resource ${resource} that a dead daemon had left running`;
     const fields = { resource, action };
     log.write({ level: 'warning', event: 'orphan-operation-ended', message, fields });
   }

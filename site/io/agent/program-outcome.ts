@@ -37,7 +37,7 @@ export function outcomeOf(end: ProgramEnd, judgement: Judgement): OperationOutco
     return { status: 'cancelled', returnCode: OCF.generic, exitReason: reason, output, execMs };
   }
   if (code === null) {
-    const exitReason = `ended by ${String(signal)}`;
+    const exitReason = `killed by ${String(signal)}`;
     return { status: 'error', returnCode: OCF.generic, exitReason, output, execMs };
   }
   const returnCode = judgement.codeOf === undefined ? code : judgement.codeOf(code);

@@ -114,7 +114,7 @@ function changeTicket(
     return refused([problem('booth-ticket-operation-failed', message)]);
   }
   if (use === 'busy') {
-    const message = `resources still run under ticket "${ticket}"; to see which: geo status`;
+    const message = `resources of ticket "${ticket}" are still running; to see which: geo status`;
     return refused([problem(TICKET_BUSY, message)]);
   }
   cluster.give({ kind: 'ticket-forget', ticket });
@@ -132,7 +132,7 @@ async function configure(
   const { adminEpoch, epoch } = readVersion(cluster.document());
   const inForce = `${adminEpoch}.${epoch}`;
   if (inForce !== base) {
-    const message = `somebody else changed the configuration while you edited it (you edited ${base}, now ${inForce} is in force); make your change again`;
+    const message = `somebody else changed the configuration while you edited it (you edited ${base}, now ${inForce} is active); make your change again`;
     return refused([problem(OUTDATED, message)]);
   }
   const read = readXml(document);
@@ -148,7 +148,7 @@ async function configure(
     return refused([problem('cib-request', message)]);
   }
   const waits = await untilInForce(cluster);
-  const stored = await written(cluster, waits.length === 0 ? 'in force' : 'accepted');
+  const stored = await written(cluster, waits.length === 0 ? 'active' : 'accepted');
   return { ...stored, problems: [...adoption.problems, ...waits, ...stored.problems] };
 }
 
@@ -160,7 +160,7 @@ async function untilInForce(cluster: Changeable): Promise<readonly Problem[]> {
   if (cluster.holdingBack().length > 0) await cluster.nextConfiguration(QUORUM_PATIENCE_MS);
   const tickets = cluster.holdingBack();
   if (tickets.length === 0) return [];
-  const message = `the change is accepted, but not in force yet: with it, the resources of ticket ${tickets.join(', ')} would stop later or not at all, and no quorum has acknowledged that. The change takes effect when a quorum answers, or after this site has lost the ticket and stopped its resources. To see which members answer: geo status`;
+  const message = `the change is accepted, but not active yet: with it, the resources of ticket ${tickets.join(', ')} would stop later or not at all, and no quorum has acknowledged that. The change takes effect when a quorum answers, or after this site has lost the ticket and stopped its resources. To see which members answer: geo status`;
   return [warning('configuration-waits', message)];
 }
 
@@ -170,7 +170,7 @@ const isSaved = (cluster: Changeable, wanted: XmlElement): boolean =>
 /** A change stays in force even if the disk fails: the client gets a warning, and the cluster writes again later. */
 async function written(
   cluster: Changeable,
-  stage: 'in force' | 'accepted' = 'in force',
+  stage: 'active' | 'accepted' = 'active',
 ): Promise<Extract<CibAnswer, { readonly kind: 'done' }>> {
   const stored = await cluster.write();
   if (stored.ok) return { kind: 'done', problems: [] };

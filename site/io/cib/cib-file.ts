@@ -170,7 +170,7 @@ async function takeOver(
 
 async function refuse(session: Session, problems: readonly Problem[]): Promise<void> {
   const name = await setAside(session.folder, 'refused');
-  const message = `the edited cib.xml has errors and was renamed to ${name}; the configuration before it stays in force`;
+  const message = `the edited cib.xml has errors and was renamed to ${name}; the previous configuration stays active`;
   for (const found of [finding(session, 'cib-file-refused', message), ...problems]) {
     session.onFinding(found);
   }

@@ -48,7 +48,8 @@ function exitOf({ program, timeoutMs }: ToolRun, end: ProgramEnd): ToolExit {
       ...unfinished(`no answer within ${String(Math.round(timeoutMs / 100) / 10)} s`),
       isTimedOut: true,
     };
-  if (signal !== null) return unfinished(`cannot run ${program}: its shell was ended by ${signal}`);
+  if (signal !== null)
+    return unfinished(`cannot run ${program}: its shell was killed by ${signal}`);
   const detail = stderr.slice(-DETAIL_CHARACTERS_MAX) || stdout.slice(-ANSWER_CHARACTERS_SHOWN);
   return { code, stdout, detail };
 }

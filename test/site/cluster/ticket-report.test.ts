@@ -31,7 +31,7 @@ const rows: readonly (readonly [string, Site, readonly string[]])[] = [
     'a failure that is final, and what needs it',
     { ...web, history: { ip: 'start=1 stop', page: 'probe=7' }, transient: finalFailure },
     [
-      'resource-failed: ip cannot run: its start on alpha failed (code 1, error); once that is mended, "geo resource cleanup ip" on alpha lets it run there again',
+      'resource-failed: ip cannot run: its start on alpha failed (code 1, error); once that is fixed, "geo resource cleanup ip" on alpha lets it run there again',
       'resource-held-back: page cannot run: ip, which comes before it in group web, is not running',
     ],
   ],

@@ -47,7 +47,7 @@ describe('a guard that cannot be used', () => {
       ok: false,
       error: {
         code: 'guard-not-there',
-        message: expect.stringContaining('accepts connections but says nothing'),
+        message: expect.stringContaining('accepts connections but does not answer'),
       },
     });
   });

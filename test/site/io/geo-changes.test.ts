@@ -95,7 +95,7 @@ describe('geo and the running cluster', () => {
     await renew(Infinity);
     expect(await answer).toMatchObject({
       code: 0,
-      text: expect.not.stringContaining('not in force'),
+      text: expect.not.stringContaining('not active'),
     });
     expect(running.snapshot().cib.properties.get('maintenance-mode')).toBe('true');
   });
@@ -415,7 +415,7 @@ describe('geo and the running cluster', () => {
     await line('property set batch-limit=5');
     const old = await geo('cluster', 'cib-push', copy);
     expect(old.code).toBe(1);
-    expect(old.text).toMatch(/older than .* in force/);
+    expect(old.text).toMatch(/older than the active configuration/);
     expect(await geo('cluster', 'cib-push', copy, 'scope=configuration')).toMatchObject({
       code: 0,
     });

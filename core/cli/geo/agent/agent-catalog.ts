@@ -118,7 +118,7 @@ export function findAgent(text: string): Result<AgentName, Problem> {
   const message =
     only === undefined
       ? `OCF agent "${text}" is not installed on this host; "geo resource agents" lists the installed agents; agents of other standards need their full name`
-      : `several agents are called "${text}": ${names.map(agentNameText).join(', ')}; give the full name${/^clustermon$/i.test(text) ? '; to be told of events, "geo alert create" needs no resource' : ''}`;
+      : `several agents are called "${text}": ${names.map(agentNameText).join(', ')}; give the full name${/^clustermon$/i.test(text) ? '; to be notified of events, "geo alert create" needs no resource' : ''}`;
   return err(problem('agent-name', message));
 }
 

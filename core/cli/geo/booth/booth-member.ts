@@ -271,7 +271,7 @@ async function followChange(
 const unfinished = (names: string): Problem =>
   problem(
     'members-change-waits',
-    `the change goes on, and waits for ${names}; tickets need a quorum of the former members too until then. If a member is gone for good, or runs booth with the new booth.conf: geo booth member confirm MEMBER REASON`,
+    `the change continues, and waits for ${names}; until then, tickets also need a quorum of the former members. If a member is permanently gone, or runs booth with the new booth.conf: geo booth member confirm MEMBER REASON`,
   );
 
 const namesOf = (members: readonly RingMember[]): string =>

@@ -17,10 +17,10 @@ const VALUE_BYTES_MAX = 127;
 export async function confirmMember(call: Call, terminal: Terminal): Promise<ExitCode> {
   const [address = '', ...reason] = call.words;
   if (reason.length === 0)
-    return misusedBecause(call, terminal, 'name one member, and the reason why it counts');
+    return misusedBecause(call, terminal, 'name one member, and the reason for the confirmation');
   const value = call.words.join(' ');
   if (Buffer.byteLength(value) > VALUE_BYTES_MAX)
-    return misusedBecause(call, terminal, 'the reason is too long: use at most 80 letters');
+    return misusedBecause(call, terminal, 'the reason is too long: use at most 80 characters');
   const ring = await call.here.ring();
   if (!ring.ok) return tellErrors(terminal, ring.error);
   const { config, key, self } = ring.value;
@@ -58,6 +58,6 @@ export async function acceptPresentMembers(call: Call, terminal: Terminal): Prom
   if (!done.ok) return tellErrors(terminal, [done.error]);
   const members = config.members.map(({ address }) => address.text);
   if (call.format === 'json') printJson(terminal, { members });
-  tell(terminal, 'info', `the next start counts on ${members.join(', ')}: geo booth start`);
+  tell(terminal, 'info', `the next start uses the members ${members.join(', ')}: geo booth start`);
   return exitCode.success;
 }

@@ -23,7 +23,7 @@ export async function stepsOfPacemaker(
   const answer = await awaitTool('crm_resource', args, { timeoutMs: seconds * 1000 + GRACE_MS });
   if (answer.code === TIMED_OUT) return ok(actionsIn(answer.stdout));
   if (answer.code !== 0) {
-    const message = `the change is in force, but its outcome is unknown: crm_resource --wait: ${answer.said}`;
+    const message = `the change is active, but its outcome is unknown: crm_resource --wait: ${answer.said}`;
     return err([problem('cluster-not-running', message)]);
   }
   const now = openPacemaker();

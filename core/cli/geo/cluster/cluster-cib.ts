@@ -130,7 +130,7 @@ function olderThan(pushed: XmlElement, inForce: XmlElement): Result<null, Proble
   const [a, b] = [readVersion(pushed), readVersion(inForce)];
   const isOlder = a.adminEpoch !== b.adminEpoch ? a.adminEpoch < b.adminEpoch : a.epoch < b.epoch;
   if (!isOlder) return ok(null);
-  const message = `the file (version ${versionText(a)}) is older than the configuration in force (version ${versionText(b)}); get the current one with "geo cluster cib FILE" and change that, or replace it anyway: geo cluster cib-push FILE scope=configuration`;
+  const message = `the file (version ${versionText(a)}) is older than the active configuration (version ${versionText(b)}); get the current one with "geo cluster cib FILE" and change that, or replace it anyway: geo cluster cib-push FILE scope=configuration`;
   return err(problem('cib-outdated', message));
 }
 
@@ -138,7 +138,7 @@ function olderThan(pushed: XmlElement, inForce: XmlElement): Result<null, Proble
 function changedSince(base: XmlElement | null, inForce: XmlElement): Result<null, Problem> {
   if (base === null || configurationText(base) === configurationText(inForce)) return ok(null);
   const message =
-    'the configuration in force has changed since the file of diff-against was written; get the current one with "geo cluster cib FILE", and make the change again';
+    'the active configuration has changed since the file of diff-against was written; get the current one with "geo cluster cib FILE", and make the change again';
   return err(problem('cib-outdated', message));
 }
 

@@ -23,7 +23,7 @@ const fileCommands: readonly Command[] = [
   {
     name: 'booth destroy',
     takes: '',
-    does: 'delete the configuration, the key beside it, and the backups of both, unless they are in use',
+    does: 'delete the configuration, the key in the same folder, and the backups of both, unless they are in use',
     flags: [...ringFlags, '--state-dir', '--force', '--output-format'],
     example: 'booth destroy',
     run: async (...call) => (await destroying()).boothDestroy(...call),
@@ -58,7 +58,7 @@ const resourceCommands: readonly Command[] = [
   {
     name: 'booth create ip',
     takes: '<address>',
-    does: 'let the cluster of this site run its booth address and the daemon',
+    does: 'create cluster resources for the booth address and the daemon of this site',
     flags: editFlags,
     example: 'booth create ip 192.0.2.11',
     run: async (...call) => (await resources()).boothCreate(...call),
@@ -116,7 +116,7 @@ const memberCommands: readonly Command[] = [
   {
     name: 'booth member add',
     takes: 'site|arbitrator <address>',
-    does: 'add a member to the running ring, on all members, and wait until the change has ended',
+    does: 'add a member to the running ring, on all members, and wait until the change is complete',
     flags: memberFlags,
     example: 'booth member add arbitrator 192.0.2.14',
     run: async (...call) => (await import('../booth/booth-member.ts')).changeMembers(...call),
@@ -124,7 +124,7 @@ const memberCommands: readonly Command[] = [
   {
     name: 'booth member remove',
     takes: '<address>',
-    does: 'remove a member from the running ring, on all members, and wait until the change has ended',
+    does: 'remove a member from the running ring, on all members, and wait until the change is complete',
     flags: memberFlags,
     example: 'booth member remove 192.0.2.13',
     run: async (...call) => (await import('../booth/booth-member.ts')).changeMembers(...call),
@@ -132,7 +132,7 @@ const memberCommands: readonly Command[] = [
   {
     name: 'booth member replace',
     takes: '<address> <new address>',
-    does: 'replace a member of the running ring, on all members, and wait until the change has ended',
+    does: 'replace a member of the running ring, on all members, and wait until the change is complete',
     flags: memberFlags,
     example: 'booth member replace 192.0.2.13 192.0.2.14',
     run: async (...call) => (await import('../booth/booth-member.ts')).changeMembers(...call),
@@ -140,7 +140,7 @@ const memberCommands: readonly Command[] = [
   {
     name: 'booth member confirm',
     takes: '<address> <reason>',
-    does: 'end the wait of a change for a member that is gone for good, or that runs booth with the new configuration',
+    does: 'stop a membership change from waiting for a member that is permanently gone, or that runs booth with the new configuration',
     flags: askFlags,
     example: 'booth member confirm 192.0.2.13 "its host is gone"',
     run: async (...call) => (await import('../booth/confirm-member.ts')).confirmMember(...call),
@@ -148,7 +148,7 @@ const memberCommands: readonly Command[] = [
   {
     name: 'booth member accept',
     takes: '<reason>',
-    does: 'let the daemon of this host start although too many members changed at once; only if no daemon runs with an earlier list',
+    does: 'allow the daemon of this host to start although too many members changed at once; use it only if no daemon runs with an earlier member list',
     flags: [...ringFlags, '--state-dir', '--output-format'],
     example: 'booth member accept "all hosts of the old ring are gone"',
     run: async (...call) =>
@@ -160,7 +160,7 @@ const daemonCommands: readonly Command[] = [
   {
     name: 'booth reload',
     takes: '',
-    does: 'load a changed configuration or key into the running daemon of this host; after an error it keeps the old ones',
+    does: 'load a changed configuration or key into the running daemon of this host; after an error the daemon keeps its current configuration and key',
     flags: [...ringFlags, '--dry-run', '--output-format', '--request-timeout', '--state-dir'],
     example: 'booth reload',
     run: async (...call) => (await import('../config/booth-reload.ts')).reloadConfig(...call),
@@ -184,7 +184,7 @@ const daemonCommands: readonly Command[] = [
   {
     name: 'booth history',
     takes: '[<ticket>]',
-    does: 'print when which site got or lost a ticket, who asked for it, and why',
+    does: 'print the history of tickets: when each site acquired or lost a ticket, who requested it, and why',
     flags: [
       '--site',
       '--since',

@@ -15,7 +15,7 @@ export const joinCommands: readonly Command[] = [
   {
     name: 'booth invite',
     takes: '<member>...',
-    does: 'print the line with which the host of a member joins the ring: it works once, for 1 h; starts the daemon of this host',
+    does: 'print the command that a member runs to join the ring, valid once and for 1 h; also starts the daemon of this host',
     flags,
     example: 'booth invite 192.0.2.12 192.0.2.13',
     run: async (...call) => (await import('../join/invite.ts')).inviteMembers(...call),
@@ -23,7 +23,7 @@ export const joinCommands: readonly Command[] = [
   {
     name: 'booth join',
     takes: '[<invitation>]',
-    does: 'make this host the member that was invited: check clock and ports, fetch configuration and key, start the daemon; without an invitation it asks for it',
+    does: 'join the ring as the invited member: check the clock and ports, fetch the configuration and key, and start the daemon; prompts for the invitation if none is given',
     flags: [...flags, '--force'],
     example: 'booth join',
     run: async (...call) => (await import('../join/join.ts')).joinRing(...call),

@@ -39,7 +39,7 @@ const lifecycle: readonly Command[] = [
   {
     name: 'resource enable',
     takes: '<resource>...',
-    does: 'let the cluster start disabled resources again',
+    does: 'allow the cluster to start disabled resources again',
     flags: editFlags,
     example: 'resource enable web-group',
     run: async (...call) =>
@@ -75,7 +75,7 @@ const lifecycle: readonly Command[] = [
   {
     name: 'resource manage',
     takes: '<resource>...',
-    does: 'let the cluster start and stop unmanaged resources again',
+    does: 'allow the cluster to start and stop unmanaged resources again',
     flags: [...editFlags, '--monitor'],
     example: 'resource manage web-group --monitor',
     run: async (...call) =>
@@ -273,7 +273,7 @@ const failures: readonly Command[] = [
   {
     name: 'resource cleanup|resource refresh|resource failcount reset|stonith cleanup|stonith refresh',
     takes: '[<resource>...]',
-    does: 'forget failures of resources, and check again what runs',
+    does: 'clear the failures of resources, and check their state again',
     flags: [...cibFlags, '--dry-run', '--output-format'],
     example: 'resource cleanup web-server',
     run: async (...call) => (await import('../resource/failures.ts')).resourceCleanup(...call),

@@ -9,7 +9,7 @@ export const resourceShowCommands: readonly Command[] = [
   {
     name: 'resource status|resource',
     takes: '[<resource>...]',
-    does: 'show what runs where',
+    does: 'show the state and location of resources',
     flags: showFlags,
     example: 'resource status',
     run: async (...call) => (await resources()).resourceStatus(...call),

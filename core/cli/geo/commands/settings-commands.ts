@@ -39,7 +39,7 @@ const nodeVerbs: readonly Command[] = [
   {
     name: 'node standby',
     takes: '[<node>...]',
-    does: 'let no resources run on nodes; default: this node',
+    does: 'put nodes in standby, so that they run no resources; default: this node',
     flags: [...editFlags, '--all'],
     example: 'node standby',
     run: async (...call) => (await settings()).nodeStandby(...call),
@@ -47,7 +47,7 @@ const nodeVerbs: readonly Command[] = [
   {
     name: 'node unstandby',
     takes: '[<node>...]',
-    does: 'let resources run on nodes again; default: this node',
+    does: 'take nodes out of standby, so that they can run resources again; default: this node',
     flags: [...editFlags, '--all'],
     example: 'node unstandby',
     run: async (...call) => (await settings()).nodeUnstandby(...call),
@@ -55,7 +55,7 @@ const nodeVerbs: readonly Command[] = [
   {
     name: 'node maintenance',
     takes: '[<node>...]',
-    does: 'leave the resources on nodes as they are: no start, stop or monitor; default: this node',
+    does: 'put nodes in maintenance mode: their resources are not started, stopped or monitored; default: this node',
     flags: [...editFlags, '--all'],
     example: 'node maintenance',
     run: async (...call) => (await settings()).nodeMaintenance(...call),

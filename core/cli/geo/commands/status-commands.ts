@@ -28,7 +28,7 @@ export const statusCommands: readonly Command[] = [
   {
     name: 'ui',
     takes: '',
-    does: 'print a link to the web page of this member; it logs in once, within 5 minutes',
+    does: 'print a link to the web page of this member; the link is valid for one login within 5 minutes',
     flags: [...ringFlags, '--output-format', '--state-dir', '--right', '--user'],
     example: 'ui --right operate',
     run: async (...call) => (await import('../status/open-page.ts')).openPage(...call),
@@ -44,7 +44,7 @@ export const statusCommands: readonly Command[] = [
   {
     name: 'doctor',
     takes: '',
-    does: 'check files, daemon, members, clocks and tickets, and say what to do',
+    does: 'check the files, daemon, members, clocks and tickets, and suggest fixes',
     flags: askFlags,
     example: 'doctor',
     run: async (...call) => (await import('../doctor/doctor.ts')).doctor(...call),
@@ -87,7 +87,7 @@ export const statusCommands: readonly Command[] = [
   {
     name: 'simulate ring',
     takes: '',
-    does: 'show what the ring of a booth.conf does when it loses members, how long a failover takes, and which expire would be better',
+    does: 'show what the ring of a booth.conf does when it loses members, how long a failover takes, and which value of expire would be better',
     flags: [...ringFlags, '--stop', '--output-format', '--state-dir'],
     example: 'simulate ring --stop 90s',
     run: async (...call) => (await import('../simulate/simulate-ring.ts')).simulateRing(...call),

@@ -71,7 +71,7 @@ export const ticketCommands: readonly Command[] = [
   {
     name: 'booth ticket cleanup',
     takes: '[<ticket>]',
-    does: 'delete what the cluster stores of a ticket; default: of all tickets that this ring no longer has',
+    does: 'delete the state of a ticket from the cluster; default: all tickets that are no longer in this ring',
     flags: [...stateFlags, '--force'],
     example: 'booth ticket cleanup',
     run: async (...call) => (await states()).ticketCleanup(...call),
@@ -106,7 +106,7 @@ export const ticketCommands: readonly Command[] = [
   {
     name: 'booth drill',
     takes: '[<ticket> [<site>]]',
-    does: 'rehearse a failover: move a ticket to another site, let it work there, move it home, and say how long the service was away; without a ticket: list drills',
+    does: 'rehearse a failover: move a ticket to another site, run its resources there, move it back, and report the downtime; without a ticket, list drills',
     flags: [
       '--stay',
       '--target',
@@ -150,7 +150,7 @@ export const ticketCommands: readonly Command[] = [
   {
     name: 'booth ticket held',
     takes: '<ticket>',
-    does: 'tell whether this site holds a ticket, for scripts and keepalived; exit code 0: yes, 1: no, 3: unknown',
+    does: 'check whether this site holds a ticket, for scripts and keepalived; exit code 0: yes, 1: no, 3: unknown',
     flags: [...ringFlags, '--state-dir', '--output-format', '--request-timeout'],
     example: 'booth ticket held ticket-a',
     run: async (...call) => (await import('../ticket/ticket-held.ts')).ticketHeld(...call),
@@ -158,7 +158,7 @@ export const ticketCommands: readonly Command[] = [
   {
     name: 'booth ticket term',
     takes: '<ticket>',
-    does: 'print the term in which this site holds a ticket: a number that only grows, to refuse writes of earlier holders',
+    does: 'print the term in which this site holds a ticket: an increasing number that can be used to reject writes from earlier holders',
     flags: stateFlags,
     example: 'booth ticket term ticket-a',
     run: async (...call) => (await import('../ticket/ticket-term.ts')).ticketTerm(...call),

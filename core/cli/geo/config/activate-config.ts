@@ -128,7 +128,7 @@ const TIMEOUT_MS_MAX = REVERT_AFTER_MS.maximum / TIMEOUTS_TO_CONFIRM;
 const notConfirmed = (members: readonly string[]): Problem =>
   problem(
     'sync-not-confirmed',
-    `no confirmation from ${members.join(', ')}: without it a member returns to the old configuration by itself. Repeat the command once all members are reachable`,
+    `no confirmation from ${members.join(', ')}: without it a member returns to the old configuration automatically. Repeat the command once all members are reachable`,
   );
 
 /** Confirms the new files to all members; returns the members that may not have received it. */

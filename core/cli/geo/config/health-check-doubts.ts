@@ -11,7 +11,7 @@ export function healthCheckDoubts({ program, args }: HealthCheck): readonly Prob
     fault === null ? [] : `cannot run: the program ${fault}`,
     quoted === undefined
       ? []
-      : `gets ${quoted} as one argument: the line is split at spaces, and quotes stay. Put the command into a script, and name the script`,
+      : `gets ${quoted} as one argument: the line is split at spaces, and quotes are not removed. Put the command into a script, and name the script`,
   ];
   return doubts
     .flat()
@@ -26,6 +26,6 @@ function faultOf(program: string): string | null {
     accessSync(program, constants.X_OK);
     return null;
   } catch {
-    return 'is not executable for this user. Unless the daemon runs as another, correct its permissions';
+    return 'is not executable for this user. Unless the daemon runs as another user, correct its permissions';
   }
 }

@@ -90,7 +90,7 @@ async function leaseEndChecks(here: Here): Promise<readonly Diagnosis[]> {
   if (!cluster.ok) return [ofProblem('lease-end', cluster.error)];
   const late = cluster.value === null ? [] : await lateStops(here, cluster.value);
   if (late.length > 0) return late.map((found) => ofProblem('lease-end', found));
-  return [good('lease-end', 'the cluster acts on the end of a lease within acquire-after')];
+  return [good('lease-end', 'the cluster reacts to an expired lease within acquire-after')];
 }
 
 /** First whether the services run, then what is wrong. */

@@ -69,7 +69,7 @@ function besideGuard(resource: ShownResource, { acts, stopsAt }: GuardFacts): Sh
   // A resource that stays stopped has another reason than the ticket, which the CIB may not have yet.
   const isIdle = resource.reason.split('; ').some((why) => !/^(?:ticket |$)/.test(why));
   if (!isHeld || resource.state !== 'stopped' || isIdle) return resource;
-  const reason = 'the daemon may have started it just before it ended';
+  const reason = 'the daemon may have started it just before it exited';
   return { ...resource, state: 'unknown', reason };
 }
 

@@ -58,7 +58,7 @@ export async function hostAuth(call: Call, terminal: Terminal): Promise<ExitCode
 }
 
 const noPassword =
-  '--password is refused, because other users can read the command line: leave it out, and geo asks for the password';
+  '--password is refused, because other users can read the command line: omit it, and geo asks for the password';
 
 type Outcome = Result<Trusted, readonly Problem[]>;
 

@@ -89,7 +89,7 @@ const unconfirmed = (question: PcsdQuestion, shown: string): Problem =>
 const otherCertificate = ({ name }: PcsdQuestion, shown: string): Problem =>
   problem(
     'certificate-changed',
-    `nothing was sent, because ${name} has another certificate than expected (SHA-256 ${shown}). If it was renewed, repeat the command with --fingerprint and the output of this command on ${name}: ${check}. If not, the connection may be intercepted`,
+    `nothing was sent, because ${name} has a different certificate than expected (SHA-256 ${shown}). If it was renewed, repeat the command with --fingerprint and the output of this command on ${name}: ${check}. If not, the connection may be intercepted`,
   );
 
 const TOKEN_BYTES_MAX = 256;

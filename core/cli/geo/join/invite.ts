@@ -45,7 +45,7 @@ export async function inviteMembers(call: Call, terminal: Terminal): Promise<Exi
   if (call.format === 'json') printJson(terminal, { invitations });
   else
     for (const { member, command } of invitations) {
-      tell(terminal, 'info', `type this on ${member}, within 1 h; it works once:`);
+      tell(terminal, 'info', `run this on ${member}, within 1 h; it works once:`);
       terminal.out(`${command}\n`);
     }
   if (isRunByCluster(here, self.value) && (await here.daemonPid()) === null)

@@ -75,8 +75,8 @@ export async function joinRing(call: Call, terminal: Terminal): Promise<ExitCode
 
 const notReadable = (found: 'other-format' | null): Problem =>
   found === null
-    ? problem('invitation-form', 'this is no invitation, or only a part of one: copy it anew')
-    : problem('release-differs', 'a newer release has printed this invitation: install that here');
+    ? problem('invitation-form', 'the invitation is invalid or incomplete: copy it again')
+    : problem('release-differs', 'the invitation is from a newer release: install that release');
 
 interface Join {
   readonly invitation: Invitation;
@@ -98,7 +98,7 @@ async function tryToJoin(join: Join): Promise<boolean> {
   const knownHosts = knownHostsPath(call.flags.get('--known-hosts'));
   await undoJoin({ ...hereOf(call.flags), peer: inviterOf(invitation), offer, knownHosts });
   terminal.account?.changes.splice(0);
-  tell(terminal, 'info', 'this host is as it was before; the invitation is still valid');
+  tell(terminal, 'info', 'this host is unchanged; the invitation is still valid');
   return false;
 }
 
@@ -209,7 +209,7 @@ async function waitUntilHeard(
     if (agoMs !== null && agoMs <= performance.now() - sinceMs) return ok(null);
     await pause(LOOK_MS);
   }
-  return err([closedThere(inviter, `${String(inviter.port)}/udp`, 'it does not hear this host')]);
+  return err([closedThere(inviter, `${String(inviter.port)}/udp`, 'it gets no packets from here')]);
 }
 
 /** Members that have joined are introduced by the inviting host, so that the ring can be changed without it, too. */

@@ -111,7 +111,7 @@ function explained(
   const [first] = problems;
   const place = withPort(address, port);
   if (first?.code === 'certificate-changed') {
-    const message = `${place} shows another certificate than the host that has invited ${member}, so nothing was sent: another server may be intercepting the connection; if ${from} was installed anew, run there: geo booth invite ${member}`;
+    const message = `${place} shows a different certificate than the host that invited ${member}, so nothing was sent: another server may be intercepting the connection; if ${from} was reinstalled, run there: geo booth invite ${member}`;
     return [problem('certificate-other', message)];
   }
   if (first?.code === 'api-not-authorized') {
@@ -163,9 +163,9 @@ async function filesInTheWay(
   const differs = (file: string, old: Uint8Array | null, wanted: Uint8Array): readonly Problem[] =>
     !existsSync(file) || (old !== null && Buffer.compare(old, wanted) === 0)
       ? []
-      : [problem('file-already-exists', `${file} exists with another content: ${remedy}`)];
+      : [problem('file-already-exists', `${file} exists with different content: ${remedy}`)];
   const remedy =
-    'if it is of a ring that this host has left, delete it with "geo booth destroy"; if this host is a member already, use "geo booth pull"';
+    'if it belongs to a ring that this host has left, delete it with "geo booth destroy"; if this host is a member already, use "geo booth pull"';
   const old = readConfigBytes(path);
   const found = differs(path, old.ok ? old.value : null, config);
   if (key === null) return found;

@@ -43,7 +43,7 @@ export function manualPages(geo: Program, version: string): ManualPages {
       'booth.8',
       programPage(
         'booth',
-        'ask the members of a ring for tickets',
+        'list, grant and revoke the tickets of a ring',
         programHelp(boothProgram),
         version,
       ),

@@ -23,7 +23,7 @@ import { tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 export async function resourceCleanup(call: Call, terminal: Terminal): Promise<ExitCode> {
   const filter = call.words.find((word) => /^(?:node|operation|interval)=/.test(word));
   if (filter !== undefined) {
-    const message = `"${filter}" is not supported: geo forgets the failures of all operations on all nodes; repeat the command without it`;
+    const message = `"${filter}" is not supported: geo clears the failures of all operations on all nodes; repeat the command without it`;
     return misusedBecause(call, terminal, message);
   }
   if (call.flags.has('-f') || call.flags.has('--dry-run')) {
@@ -48,7 +48,7 @@ export async function resourceCleanup(call: Call, terminal: Terminal): Promise<E
   if (!answer.ok) return tellErrors(terminal, [answer.error]);
   if (answer.value === null) {
     const message =
-      'no daemon runs here, so there are no failures to forget; the daemon checks all resources when it starts';
+      'no daemon runs here, so there are no failures to clear; the daemon checks all resources when it starts';
     return tellErrors(terminal, [problem('cluster-not-running', message, { file: path })]);
   }
   const cleaned = changeAnswer(answer.value);
@@ -108,7 +108,7 @@ interface Count {
 export async function failcountShow(call: Call, terminal: Terminal): Promise<ExitCode> {
   const [resource = 'RESOURCE', verb = ''] = call.words;
   if (['delete', 'set'].includes(verb)) {
-    const message = `to forget failures, use "geo resource cleanup ${resource}"`;
+    const message = `to clear failures, use "geo resource cleanup ${resource}"`;
     return misusedBecause(call, terminal, message);
   }
   return showCib(call, terminal, {

@@ -156,7 +156,7 @@ export async function warnOfOwnAddress(call: Call, terminal: Terminal): Promise<
       .map((address) =>
         warning(
           'booth-address-leaves',
-          `${address}, the address of this site in the ring, leaves this host with its resource: the other members cannot reach this site until it is back`,
+          `${address}, the address of this site in the ring, is removed from this host with its resource: the other members cannot reach this site until it is back`,
         ),
       ),
   );

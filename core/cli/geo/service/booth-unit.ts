@@ -51,7 +51,7 @@ function programOfBooth(unit: string): string | null {
   return start.toString('latin1') === '\u007fELF' ? path : null;
 }
 
-const installOurs = 'install the deb or rpm package of geobooth, which brings its own unit';
+const installOurs = 'install the deb or rpm package of geobooth, which includes its own unit';
 
 /** The unit file of Debian's booth has an invalid alias, so `enable` fails; `add-wants` has the same effect. */
 function systemctlJob(job: UnitJob, unit: string): ToolAnswer | null {

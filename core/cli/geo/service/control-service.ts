@@ -45,7 +45,7 @@ async function withoutSystemd(
   here: Here,
   terminal: Terminal,
 ): Promise<Result<string, Problem>> {
-  const end = { what: 'the daemon to end', leftMs: END_MS };
+  const end = { what: 'the daemon to exit', leftMs: END_MS };
   const stop = () => whileWaiting(terminal, end, () => stopOwnDaemon(here));
   if (what === 'start') return startOwnDaemon(here);
   if (what === 'stop') return stop();

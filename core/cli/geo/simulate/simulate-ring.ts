@@ -81,7 +81,7 @@ function ticketText(
     `  the site of the holder is lost: ${failoverText(now)}`,
     `  its network is interrupted: nothing stops for up to ${seconds(now.bridgedMs)}`,
     ...now.neededMembers.map(
-      (address) => `  ${address} is lost: the resources stop, as no quorum is left`,
+      (address) => `  ${address} is lost: the resources stop, because no quorum is left`,
     ),
     ...(now.neededMembers.length === 0 ? ['  any other member is lost: nothing stops'] : []),
     ...(risk === null
@@ -95,7 +95,7 @@ function ticketText(
 function adviceText(better: NonNullable<RingForecast['tickets'][number]['better']>): string {
   const { expireMs, timeoutMs, retries, bridgedMs } = better;
   const values = `expire = ${printSpan(expireMs)}, timeout = ${printSpan(timeoutMs)}, retries = ${String(retries)}`;
-  return `  quicker, with ${values}: ${failoverText(better)}; interruptions of up to ${seconds(bridgedMs)} stop nothing`;
+  return `  faster, with ${values}: ${failoverText(better)}; interruptions of up to ${seconds(bridgedMs)} stop nothing`;
 }
 
 /** Seconds, as in booth.conf, so that the figures can be compared. */

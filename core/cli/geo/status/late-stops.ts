@@ -51,8 +51,8 @@ export function lateFor(
   const starts = `${resource ?? 'a resource'} starts (up to ${formatSpan(startMs)})`;
   const why =
     recheckMs === 0
-      ? `it looks at no date while ${starts}`
-      : `Pacemaker before 2.0.3 looks at dates every ${formatSpan(recheckMs)} (cluster-recheck-interval), and not while ${starts}`;
+      ? `it does not evaluate date rules while ${starts}`
+      : `Pacemaker before 2.0.3 evaluates date rules every ${formatSpan(recheckMs)} (cluster-recheck-interval), and not while ${starts}`;
   const values = short.map(({ name, neededMs }) => `${formatSpan(neededMs)} for ${name}`);
   const message = `if the daemon dies, this cluster may stop resources ${formatSpan(lateMs)} too late: ${why}; to cover that, set acquire-after = ${values.join(', ')}`;
   return [warning('lease-end-late', message)];

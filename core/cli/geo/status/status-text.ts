@@ -118,7 +118,7 @@ function memberLines({ ring, readiness }: ShownStatus, paint: Paint): readonly s
       const role = ring.peers.find((one) => one.address === name)?.role ?? '';
       const [state, weight] =
         isAssumed === true
-          ? (['silent, as a booth daemon without a ticket is', 'notice'] as const)
+          ? (['silent, which is normal for a booth daemon without a ticket', 'notice'] as const)
           : isThere
             ? absent.includes(name)
               ? (['answers, but its vote does not count here', 'error'] as const)

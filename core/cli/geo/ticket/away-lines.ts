@@ -24,7 +24,8 @@ export const awayTickets = (
 
 /** Where the ticket belongs, and below it the command that moves it back. */
 export function awayLines({ ticket, site, failback }: AwayTicket): string {
-  const when = failback === 'manual' ? '' : '; it returns by itself, unless an operator moved it';
+  const when =
+    failback === 'manual' ? '' : '; it returns automatically unless an operator moved it';
   const command = stepText({ member: null, command: `geo booth ticket move ${ticket} ${site}` });
   return `${folded(`${ticket} is not at its preferred site ${site}${when}`, 2)}\n${foldedCommand(`  ${command}`, 4)}\n`;
 }

@@ -93,10 +93,10 @@ function drillLine(drill: OperationDocument): string {
   const { ticket, from = '', site, state, startedEpochMs, message } = drill;
   const way = `${ticket}: drill from ${from} to ${site}`;
   if (state === 'planned') {
-    return `${way} begins ${minuteText(startedEpochMs)}; to call it off: geo booth drill ${ticket} --cancel`;
+    return `${way} begins ${minuteText(startedEpochMs)}; to cancel it: geo booth drill ${ticket} --cancel`;
   }
   const doing = presentStepText(drill, Date.now());
-  return `${way}, ${minuteText(startedEpochMs)}: ${message ?? doing ?? 'under way'}`;
+  return `${way}, ${minuteText(startedEpochMs)}: ${message ?? doing ?? 'in progress'}`;
 }
 
 const minuteText = (epochMs: number): string =>
@@ -113,7 +113,7 @@ async function callOff(ticket: string, peer: ApiPeer, terminal: Terminal): Promi
   if (!found.ok) return tellErrors(terminal, found.error);
   const open = found.value.drills.find((one) => one.ticket === ticket && one.state !== 'ended');
   if (open === undefined) {
-    const message = `no drill of ${ticket} is planned or under way at this member; the member that was asked for it knows it (--node NODE)`;
+    const message = `no drill of ${ticket} is planned or in progress at this member; ask the member that received the request (--node NODE)`;
     return tellErrors(terminal, [problem('drill-unknown', message)]);
   }
   const path = `/operations/${encodeURIComponent(open.id)}`;
@@ -121,8 +121,8 @@ async function callOff(ticket: string, peer: ApiPeer, terminal: Terminal): Promi
   const told = await askApi(peer, { ...question, answer: OperationDocument });
   if (!told.ok) return tellErrors(terminal, told.error.problems);
   const isBegun = open.state === 'under-way';
-  const next = isBegun ? `: ${ticket} goes home; see geo booth drill` : '';
-  tell(terminal, 'info', `the drill of ${ticket} is called off${next}`);
+  const next = isBegun ? `: ${ticket} returns to its original site; see geo booth drill` : '';
+  tell(terminal, 'info', `the drill of ${ticket} is cancelled${next}`);
   return exitCode.success;
 }
 
@@ -142,7 +142,7 @@ function readRequest({ flags }: Call): Result<DrillRequest, Problem> {
   if (at === undefined) return ok(request);
   const startEpochMs = nextTime(at, Date.now());
   if (startEpochMs !== null) return ok({ ...request, startEpochMs });
-  const message = `--at must be a time ahead like 03:00 or 2026-11-27T03:00, got "${at}"`;
+  const message = `--at must be a future time like 03:00 or 2026-11-27T03:00, got "${at}"`;
   return err(problem('usage', message));
 }
 

@@ -195,7 +195,7 @@ export const foreignWords: Readonly<Record<string, Instead>> = {
   'cluster health': only('doctor'),
   'cluster init': only(
     'booth setup',
-    ', which makes a ring of sites; a site of one host makes its CIB itself',
+    ', which creates a ring of sites; a site of one host creates its own CIB',
   ),
   'cluster geo_init': only('booth setup'),
   'cluster geo_join': only('booth join INVITATION'),
@@ -237,7 +237,7 @@ export const foreignWords: Readonly<Record<string, Instead>> = {
   clusvcadm: tools.clusvcadm,
   cman_tool: tools.cmanTool,
   ccs_tool: only('booth sync --activate'),
-  mkqdisk: only('booth member add arbitrator ADDRESS', ', which takes the place of a quorum disk'),
+  mkqdisk: only('booth member add arbitrator ADDRESS', ', which replaces a quorum disk'),
   luci_admin: page,
   'system-config-cluster': page,
 };

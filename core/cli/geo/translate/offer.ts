@@ -12,7 +12,7 @@ export const offer = (start: string, ...parts: readonly Part[]): string =>
 
 /** A command that drops a typed word would change the cluster in a way that nobody asked for. */
 export const noMatch = (topic: string): string =>
-  `read "geo help ${topic}": geo cannot translate these words exactly`;
+  `read "geo help ${topic}": geo cannot translate these arguments exactly`;
 
 /** Not `$id=…`, which is a word of crmsh itself, nor an empty value, which geo takes for a removal. */
 export const isPair = (word: string): boolean => /^\w[^=]*=./s.test(word);

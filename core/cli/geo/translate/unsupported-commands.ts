@@ -51,12 +51,12 @@ const insteadOf: Readonly<Record<string, string | Instead>> = {
   'resource bundle': 'run a container as a resource of agent ocf:heartbeat:podman',
   'stonith fence':
     'a site of one host can only fence itself: set self-fence or watchdog in NAME.local.conf',
-  'stonith confirm': 'nothing to do: the ticket of a lost site expires by itself',
+  'stonith confirm': 'nothing to do: the ticket of a lost site expires automatically',
   'stonith history': '"geo status", and the log of the daemon',
   'stonith update-scsi-devices': '"geo stonith update {}"',
   'stonith sbd': 'set watchdog in NAME.local.conf',
   'cluster pcsd-status': '"geo doctor", which asks the other members',
-  'cluster certkey': '"geo host serve", which makes its own certificate',
+  'cluster certkey': '"geo host serve", which creates its own certificate',
   'config backup': '"geo cluster cib FILE" saves the CIB, "geo booth config" prints booth.conf',
   'config restore':
     '"geo cluster cib-push FILE scope=configuration" restores the CIB, "geo booth pull NODE" fetches booth.conf from another member',
@@ -96,7 +96,7 @@ function ringSetup(words: readonly string[]): string {
   const hosts = plain(told).slice(told.includes('--name') ? 0 : 1);
   const sites = hosts.length === 0 ? 'ADDRESS ADDRESS' : hosts.join(' ');
   const isEven = hosts.length % 2 === 0;
-  return `"geo booth setup sites ${sites}${isEven ? ' arbitrators ADDRESS' : ''}", then "geo booth start" on each host; a site of one host makes its CIB itself`;
+  return `"geo booth setup sites ${sites}${isEven ? ' arbitrators ADDRESS' : ''}", then "geo booth start" on each host; a site of one host creates its own CIB`;
 }
 
 function onHosts(verb: string): Instead {

@@ -107,7 +107,7 @@ export function createBooth(
 }
 
 const unmanagedAddress = (address: string, create: string): string =>
-  `the cluster does not manage the address ${address}, as agent ${agentNameText(boothAddressAgent)} is not installed here: configure the address on this host yourself, or install package resource-agents and run "${create}"`;
+  `the cluster does not manage the address ${address}, because agent ${agentNameText(boothAddressAgent)} is not installed here: configure the address on this host yourself, or install package resource-agents and run "${create}"`;
 
 /** The `booth-site` resources with that configuration, in document order. */
 export const findBooth = (root: XmlElement, config: string): readonly FoundResource[] =>

@@ -74,7 +74,7 @@ function withCliConstraint(root: XmlElement, moving: Moving, id: string, score: 
   warn(
     findings,
     'edit-consequence',
-    `constraint "${id}" ${until === null ? 'stays in force' : `expires at ${until}`}; "geo resource clear ${rsc}" deletes it`,
+    `constraint "${id}" ${until === null ? 'stays in effect' : `expires at ${until}`}; "geo resource clear ${rsc}" deletes it`,
   );
   return conclude(findings, withSectionChild(without, 'constraints', constraint));
 }

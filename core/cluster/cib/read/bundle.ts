@@ -67,7 +67,7 @@ function warnOfNetwork(
     isUnreachable &&
       'needs ip-range-start or control-port in its network, or the cluster cannot reach its resource',
     isCrowded &&
-      'runs one replica on a host, as they would share its control-port: set ip-range-start',
+      'runs one replica on a host, because they would share its control-port: set ip-range-start',
     !/^\d+(?:\.\d+){3}$/.test(firstAddress ?? '0.0.0.0') &&
       'needs a plain IPv4 address in ip-range-start',
   ];

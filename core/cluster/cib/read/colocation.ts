@@ -27,7 +27,7 @@ export function readColocation(of: XmlElement, names: Names): readonly Colocatio
   const written = childrenNamed(of, 'resource_set');
   const isScored = (one: XmlElement): boolean => attribute(one, 'score') !== null;
   if (!isScored(of) && !(written.length === 1 && written.every(isScored))) {
-    const message = `${named(of)} has no score: Pacemaker 2.1.5 takes 0, which means nothing, and geobooth INFINITY; write the score`;
+    const message = `${named(of)} has no score: Pacemaker 2.1.5 uses 0, which has no effect, and geobooth uses INFINITY; write the score`;
     names.reading.warn('cib-doubtful-value', message, of);
   }
   const sets = written.flatMap((set) => readSet(set, score, { of, names }));

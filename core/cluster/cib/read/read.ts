@@ -47,7 +47,7 @@ export function readCib(document: XmlElement, moment: RuleMoment | null = null):
   if (changes.length > 0) {
     reading.warn(
       'cib-older-words',
-      `words of Pacemaker 1 are read as today's: ${changes.join('; ')}`,
+      `names from Pacemaker 1 are read as their current equivalents: ${changes.join('; ')}`,
     );
   }
   const crmConfig = section(configuration, 'crm_config');

@@ -132,7 +132,7 @@ function misplaced(
   { facts, schema }: Omit<Scene, 'children'>,
 ): Fault {
   if (child.name === 'role_ref' && facts.children.has('role'))
-    return { message: `${nameOf(child)} is an old word: write role instead`, since: null };
+    return { message: `${nameOf(child)} is an obsolete name: write role instead`, since: null };
   const parents = parentsOf(child.name);
   const message =
     parents.length === 0

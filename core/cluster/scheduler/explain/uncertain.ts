@@ -60,7 +60,7 @@ function contradictingCircle(run: Run): readonly string[] {
     if (back === undefined || score <= 0) return [];
     const isMandatory = score >= SCORE_INFINITY && back.score >= SCORE_INFINITY;
     return back.score < 0 || (isMandatory && from.kind === 'clone')
-      ? [`how Pacemaker resolves the circle of colocations "${id}" and "${back.id}"`]
+      ? [`how Pacemaker resolves the cycle of colocations "${id}" and "${back.id}"`]
       : [];
   });
 }

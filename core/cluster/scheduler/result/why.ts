@@ -95,7 +95,7 @@ function reasonsAgainst(run: Run, rsc: PrimitiveRsc, node: Node | null): readonl
 function tooManyFailures(run: Run, rsc: PrimitiveRsc, node: Node): readonly string[] {
   if (!reachesThreshold(run, rsc, node)) return [];
   const { sum } = failCountOf(rsc, node);
-  const ban = `once that is mended, "geo resource cleanup ${withoutNumber(rsc.id)}" on ${node.name} lets it run there again`;
+  const ban = `once that is fixed, "geo resource cleanup ${withoutNumber(rsc.id)}" on ${node.name} lets it run there again`;
   return [
     ...(rsc.runningOn.length === 0 ? failureOn(rsc, node) : []),
     ...(sum >= SCORE_INFINITY

@@ -247,19 +247,19 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
       args: grant,
       steps: [{ kind: 'bytes', bytes: Buffer.from('HTTP/1.1 400 Bad Request\r\n'.repeat(9)) }],
       code: 1,
-      says: /not that of a booth daemon \(bad-magic\)/,
+      says: /does not come from a booth daemon \(bad-magic\)/,
     },
     'grant answered with a huge length': {
       args: grant,
       steps: [{ kind: 'bytes', bytes: headerWithLength(0xfffffff0) }],
       code: 1,
-      says: /not that of a booth daemon \(too-long\)/,
+      says: /does not come from a booth daemon \(too-long\)/,
     },
     'grant answered with a length below a header': {
       args: grant,
       steps: [{ kind: 'bytes', bytes: headerWithLength(4) }],
       code: 1,
-      says: /not that of a booth daemon \(bad-length\)/,
+      says: /does not come from a booth daemon \(bad-length\)/,
     },
     'grant refused in the short form': {
       args: grant,

@@ -16,7 +16,7 @@ const banned = (node: string): readonly string[] => {
 
 test('a ban names its constraint, and the command that deletes it', () => {
   expect(banned('alpha')).toEqual([
-    'warning: constraint "cli-ban-web-on-alpha" stays in force; "geo resource clear web" deletes it',
+    'warning: constraint "cli-ban-web-on-alpha" stays in effect; "geo resource clear web" deletes it',
   ]);
 });
 

@@ -120,7 +120,7 @@ test('a program that ignores TERM is killed after the grace', async () => {
   const ended = run(processes, path);
   await expect.poll(() => existsSync(join(folder, 'up'))).toBe(true);
   await processes.close();
-  expect(await ended).toEqual({ code: null, detail: `${path} was ended by SIGKILL` });
+  expect(await ended).toEqual({ code: null, detail: `${path} was killed by SIGKILL` });
 });
 
 test('what a handler leaves in the background, pipe in hand, does not hold up its end', async () => {

@@ -79,11 +79,11 @@ describe('going into the background', () => {
     ['fails', 'cannot listen on UDP 10.0.0.1:9929: not here\n'],
     [
       'exits',
-      'the daemon ended before it was ready (exit code 3); repeat the command with -S to see why\n',
+      'the daemon exited before it was ready (exit code 3); repeat the command with -S to see why\n',
     ],
     [
       'crashes',
-      'the daemon ended before it was ready (SIGSEGV); repeat the command with -S to see why\n',
+      'the daemon exited before it was ready (SIGSEGV); repeat the command with -S to see why\n',
     ],
     [
       'hangs',

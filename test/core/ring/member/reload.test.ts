@@ -86,7 +86,7 @@ describe('a member refuses', () => {
       'to drop what somebody is just asking for',
       () => ({ ...revoked(), revokeRequest: { id: 1, tellMoreAt: null, electedTerm: null } }),
       withoutDb,
-      ['a grant or a revoke is under way'],
+      ['a grant or a revoke is in progress'],
     ],
     [
       'another ring, with every reason at once',

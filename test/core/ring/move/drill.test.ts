@@ -115,7 +115,7 @@ describe('a drill', () => {
     expect(drill.run()).toMatchObject({
       outcome: 'succeeded',
       message:
-        't has worked at B and is at A again; without service: 4.0 s on the way there, 4.0 s on the way home (target 10 s, met)',
+        't ran at B and is back at A; downtime: 4.0 s on the way there, 4.0 s on the way back (target 10 s, met)',
     });
     expect(drill.asked).toEqual(['there', 'stay', 'back', 'ended']);
     expect(drill.holder).toBe('A');
@@ -162,7 +162,7 @@ describe('a drill', () => {
       'A',
     ],
     [
-      'on the way home',
+      'on the way back',
       (drill) => {
         drill.run('back');
         drill.state = callOffDrill(drill.state, 'x');
@@ -258,7 +258,7 @@ describe('a drill whose daemon is restarted', () => {
     expect(drill.run()).toMatchObject({
       outcome: 'returned',
       message: expect.stringContaining(
-        stage === 'there' ? 'the move returned' : 'the daemon that carried it out was restarted',
+        stage === 'there' ? 'the move returned' : 'the daemon that ran it was restarted',
       ),
     });
     expect(drill.holder).toBe('A');

@@ -85,7 +85,7 @@ describe('a move', () => {
 
   const before: readonly (readonly [string, (ring: PlayedRing) => void, string])[] = [
     ['the target is down', ({ sites }) => (sites.to.isUp = false), 'B does not answer'],
-    ['the holder is down', ({ sites }) => (sites.from.isUp = false), 'cannot be told to stop'],
+    ['the holder is down', ({ sites }) => (sites.from.isUp = false), 'cannot be asked to stop'],
     [
       'the target has an obstacle',
       ({ sites }) => (sites.to.obstacles = [{ code: 'x', message: 'web has no constraint' }]),

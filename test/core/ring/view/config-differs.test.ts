@@ -19,7 +19,7 @@ test('the newest booth.conf goes to the others, never the other way round', () =
   const found = findingsOf({ running: 'sha256:b', revision: 4, text: shorter }, old, old);
   expect(found).toMatchObject([{ member: '192.0.2.1', next: 'geo booth sync --activate' }]);
   expect(found[0]?.message).toBe(
-    '192.0.2.1 has a newer booth.conf than 192.0.2.2 and 192.0.2.3: line 4 "expire = 30" instead of "expire = 60"; if it was not meant, undo it there: geo booth pull 192.0.2.2 --force && geo booth reload; else the others need it, too',
+    '192.0.2.1 has a newer booth.conf than 192.0.2.2 and 192.0.2.3: line 4 "expire = 30" instead of "expire = 60"; if the change was not intended, undo it there: geo booth pull 192.0.2.2 --force && geo booth reload; otherwise the other members need it too',
   );
 });
 

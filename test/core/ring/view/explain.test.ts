@@ -111,7 +111,7 @@ const standingRows: Readonly<Record<Standing, readonly [SightPlan, string]>> = {
         request(desk, 'grant');
       }),
     },
-    'no holder of db is known here; an election is under way',
+    'no holder of db is known here; an election is in progress',
   ],
   unheld: [
     {

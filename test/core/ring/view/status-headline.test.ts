@@ -164,7 +164,7 @@ const rows: readonly (readonly [string, SightPlan, string, string | null])[] = [
         },
       },
     ),
-    `DANGER: web may run at two sites: up at ${one} for 3 days, and not stopped at ${two} (its stop failed); first end it there by hand, or switch that host off`,
+    `DANGER: web may run at two sites: up at ${one} for 3 days, and not stopped at ${two} (its stop failed); first stop it there by hand, or switch that host off`,
     `on ${two}: geo resource cleanup web`,
   ],
   [
@@ -299,7 +299,7 @@ const rows: readonly (readonly [string, SightPlan, string, string | null])[] = [
       ticket: unheld,
       members: { 2: { ticket: { longestStopMs: 3 * HOUR_MS, waitingFor: [hanging] } } },
     },
-    `stopping at ${two}: revoked by operator at ${one} 2 h ago; web may still run for up to 60 min (its stop hangs); grant it only when all has stopped`,
+    `stopping at ${two}: revoked by operator at ${one} 2 h ago; web may still run for up to 60 min (its stop hangs); grant it only when everything has stopped`,
     null,
   ],
   [
@@ -308,7 +308,7 @@ const rows: readonly (readonly [string, SightPlan, string, string | null])[] = [
       ticket: unheld,
       members: { 2: { ticket: { longestStopMs: HOUR_MS, waitingFor: [hanging] } } },
     },
-    `stopping at ${two}: revoked by operator at ${one} 2 h ago; web may still run, 60 min longer than a stop may take (its stop hangs); grant it only when all has stopped`,
+    `stopping at ${two}: revoked by operator at ${one} 2 h ago; web may still run, 60 min longer than a stop may take (its stop hangs); grant it only when everything has stopped`,
     null,
   ],
   [
@@ -432,6 +432,6 @@ test('a revoke that is not recorded yet has begun now, not at the grant before i
   const members = { 2: { ticket: { longestStopMs: 40_000, waitingFor: [hanging] } } };
   const { tickets } = readiness(sightOf({ ticket: unheld, members }), new Map([[TICKET, grant]]));
   expect(tickets[0]?.verdict?.text).toBe(
-    `stopping at ${two}: web may still run for up to 40 s (its stop hangs); grant it only when all has stopped`,
+    `stopping at ${two}: web may still run for up to 40 s (its stop hangs); grant it only when everything has stopped`,
   );
 });

@@ -146,7 +146,7 @@ describe('running an OCF agent', () => {
     expect(await run(operationOf('killed', 'start'))).toMatchObject({
       status: 'error',
       returnCode: 1,
-      exitReason: 'ended by SIGKILL',
+      exitReason: 'killed by SIGKILL',
     });
   });
 

@@ -49,7 +49,7 @@ test('a change is in force and on disk, and the same again is none', async () =>
 
 test('a change that no quorum acknowledges is answered with a warning, and stays pending', async () => {
   const one = cluster({ holdingBack: () => ['T'] });
-  const message = expect.stringMatching(/not in force yet: .* ticket T /);
+  const message = expect.stringMatching(/not active yet: .* ticket T /);
   expect(await answerRequest(one, request)).toMatchObject({
     kind: 'done',
     problems: [{ code: 'configuration-waits', message }],
@@ -65,7 +65,7 @@ test('a disk that fails is told: the change is in force all the same', async () 
     request,
   );
   expect(answer).toMatchObject({ kind: 'done', problems: [{ code: 'cib-file-write' }] });
-  expect(JSON.stringify(answer)).toMatch(/in force, but not on disk yet: no space left/);
+  expect(JSON.stringify(answer)).toMatch(/active, but not on disk yet: no space left/);
 });
 
 test('a cluster that takes nothing in any more, or has moved on, changes nothing', async () => {

@@ -50,7 +50,7 @@ describe('a tool', () => {
     expect(one.stdout).not.toBe(two.stdout);
     expect(await shell('kill -KILL $PPID; sleep 5')).toMatchObject({
       code: null,
-      detail: 'cannot run /bin/sh: its shell was ended by SIGKILL',
+      detail: 'cannot run /bin/sh: its shell was killed by SIGKILL',
     });
     expect(await shell('kill -KILL $$')).toMatchObject({ code: null });
     expect(await shell('echo here')).toMatchObject({ code: 0, stdout: 'here\n' });

@@ -68,7 +68,7 @@ test('what somebody else has changed meanwhile is no renewal', async () => {
   const property =
     '<cluster_property_set id="s"><nvpair id="p" name="p" value="1"/></cluster_property_set>';
   putIntoForce(30, end('T', NOW, 'a', 'b'), property);
-  expect(await geo(`cluster cib-push ${copy()}`)).toMatch(/older than .* in force/);
+  expect(await geo(`cluster cib-push ${copy()}`)).toMatch(/older than the active configuration/);
   const original = join(folder, 'original.xml');
   expect(await geo(`cluster cib-push ${copy()} diff-against=${original}`)).toMatch(
     /has changed since the file of diff-against was written/,

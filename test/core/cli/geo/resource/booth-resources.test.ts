@@ -188,7 +188,7 @@ describeWith(['linux', 'ocf-agents'], 'the group of booth', () => {
     const made = await booth('create ip 10.0.0.100');
     expect(made).toMatchObject({ code: 0, out: '' });
     expect(made.err).toMatch(
-      /^Warning: the cluster does not manage the address 10\.0\.0\.100, as agent ocf:heartbeat:IPaddr2 is not installed here: .*\[edit-agent\]\n$/,
+      /^Warning: the cluster does not manage the address 10\.0\.0\.100, because agent ocf:heartbeat:IPaddr2 is not installed here: .*\[edit-agent\]\n$/,
     );
     expect(cib()).toMatch(/<group id="booth-ring-group">\s*<primitive id="booth-ring-service"/);
     expect(cib()).not.toContain('booth-ring-ip');

@@ -24,7 +24,7 @@ test('are warned of before: the others could not reach this site any more', asyn
   writeFileSync(config, 'site = 192.0.2.1\nsite = 192.0.2.2\nticket = "t"\n');
   await geo(`booth create ip 192.0.2.1 -f ${join(state, 'cib.xml')}`);
   const here = `--state-dir ${state}`;
-  const leaves = '192.0.2.1, the address of this site in the ring, leaves this host';
+  const leaves = '192.0.2.1, the address of this site in the ring, is removed from this host';
   expect(await geo(`property set symmetric-cluster=true ${here}`)).not.toContain(leaves);
   expect(await geo(`property set symmetric-cluster=false ${here}`)).toContain(leaves);
   expect(await geo(`node standby --all ${here}`)).toContain(leaves);

@@ -72,10 +72,10 @@ it('acquire-after has to cover the delay', () => {
   const say = (...of: Parameters<typeof lateFor>) =>
     lateFor(...of).map(({ severity, message }) => `${severity}: ${message}`);
   expect(say(delay, tickets)).toEqual([
-    'warning: if the daemon dies, this cluster may stop resources 300s too late: it looks at no date while db starts (up to 300s); to cover that, set acquire-after = 300s for short, 348s for nearly, 348s for unset',
+    'warning: if the daemon dies, this cluster may stop resources 300s too late: it does not evaluate date rules while db starts (up to 300s); to cover that, set acquire-after = 300s for short, 348s for nearly, 348s for unset',
   ]);
   expect(say({ ...delay, recheckMs: 900_000 }, tickets.slice(0, 1))).toEqual([
-    'warning: if the daemon dies, this cluster may stop resources 1200s too late: Pacemaker before 2.0.3 looks at dates every 900s (cluster-recheck-interval), and not while db starts (up to 300s); to cover that, set acquire-after = 1200s for covered',
+    'warning: if the daemon dies, this cluster may stop resources 1200s too late: Pacemaker before 2.0.3 evaluates date rules every 900s (cluster-recheck-interval), and not while db starts (up to 300s); to cover that, set acquire-after = 1200s for covered',
   ]);
   expect(say(delay, tickets.slice(0, 1))).toEqual([]);
   expect(say({ ...delay, recheckMs: null }, [])).toEqual([]);

@@ -27,7 +27,7 @@ test('words of Pacemaker 1 have their meaning of today, and are told once', () =
   expect(cib.properties.get('no-quorum-policy')).toBe('ignore');
   expect(cib.nodeStates[0]?.attributes).toEqual(new Map([['fail-count-web#any_0', '3']]));
   expect(lines(problems)).toEqual([
-    "warning cib-older-words: words of Pacemaker 1 are read as today's: default_resource_stickiness is now resource-stickiness in rsc_defaults; no_quorum_policy is now no-quorum-policy; is-managed-default is now is-managed in rsc_defaults; expected-quorum-votes has no effect any more",
+    'warning cib-older-words: names from Pacemaker 1 are read as their current equivalents: default_resource_stickiness is now resource-stickiness in rsc_defaults; no_quorum_policy is now no-quorum-policy; is-managed-default is now is-managed in rsc_defaults; expected-quorum-votes has no effect any more',
   ]);
 });
 

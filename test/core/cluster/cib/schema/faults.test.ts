@@ -58,7 +58,7 @@ describe('what a schema allows', () => {
     ],
     [
       '<acls><acl_target id="u"><role_ref id="r"/></acl_target></acls>',
-      'role_ref "r" is an old word: write role instead',
+      'role_ref "r" is an obsolete name: write role instead',
     ],
     ['<nodes>node</nodes>', 'nodes contains the text "node"; delete it, or make it a comment'],
   ])('%s', (text, message) => {

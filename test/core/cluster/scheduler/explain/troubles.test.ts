@@ -15,7 +15,7 @@ const cases: readonly (readonly [string, Site, readonly string[]])[] = [
       transient: finalFailure,
     },
     [
-      'failed: a is not running: its start on alpha failed (code 1, error); once that is mended, "geo resource cleanup a" on alpha lets it run there again',
+      'failed: a is not running: its start on alpha failed (code 1, error); once that is fixed, "geo resource cleanup a" on alpha lets it run there again',
       'held-back: b is not running: a, which comes before it in group g, is not running',
     ],
   ],

@@ -11,7 +11,7 @@ const circle = (there: string, back: string): Partial<Cluster> => ({
 const order = (action: string): Partial<Cluster> => ({
   constraints: `<rsc_order id="o" first="b" then="all" then-action="${action}"/>`,
 });
-const ofCircle = 'how Pacemaker resolves the circle of colocations "k" and "l"';
+const ofCircle = 'how Pacemaker resolves the cycle of colocations "k" and "l"';
 
 test.each<readonly [string, Partial<Cluster>, readonly string[]]>([
   ['no fence device', { isFencing: true }, []],

@@ -24,7 +24,7 @@ const cases: readonly (readonly [string, Site, Readonly<Record<string, string>>]
       transient: finalFailure,
     },
     {
-      a: 'its start on alpha failed (code 1, error); once that is mended, "geo resource cleanup a" on alpha lets it run there again',
+      a: 'its start on alpha failed (code 1, error); once that is fixed, "geo resource cleanup a" on alpha lets it run there again',
       b: 'a, which comes before it in group g, is not running',
     },
   ],
