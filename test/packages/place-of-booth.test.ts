@@ -61,7 +61,9 @@ describeWith(needs, 'the package on a host with booth', () => {
     for (const program of ['geo', 'boothd', 'booth', 'geostore'])
       expect(await say(`env -i /usr/sbin/${program} --version`)).toContain('(geobooth)');
     await say('env -i /usr/sbin/booth-keygen /run/key');
-    expect(await say('head -n 1 /usr/sbin/boothd')).toBe('#!/usr/libexec/geobooth/node\n');
+    expect(await say('head -n 1 /usr/sbin/boothd')).toBe(
+      '#!/usr/libexec/geobooth/node --max-semi-space-size=1\n',
+    );
   });
 
   test('agents, tools, manual and units are found', async () => {
