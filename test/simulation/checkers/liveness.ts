@@ -100,12 +100,19 @@ export const liveness: CheckerKind = {
       if (event === 'ticket-frozen' && isBrokenOnPurpose) frozen.add(keyOf(seen));
       if (event === 'ticket-unfrozen') frozen.delete(keyOf(seen));
     };
+    /** `C db`: the last change of that member's booth.conf removed the ticket. */
+    const removed = new Set<string>();
+    const onFault = (item: PlanItem): void => {
+      if (item.kind !== 'reload') return;
+      removed[item.values === null ? 'add' : 'delete'](`${item.host} ${item.ticket}`);
+    };
     const judgeList = (host: string, text: string): void => {
       if (estranged.has(host)) return;
       for (const { name } of tickets) {
         const holder = holdersOf(name)[0];
         if (holder === undefined || frozen.has(`${host} ${name}`)) continue;
         const line = text.split('\n').find((one) => one.startsWith(`ticket: ${name},`));
+        if (line === undefined && removed.has(`${host} ${name}`)) continue;
         if (line?.includes(`leader: ${addressOf(holder.name)}`) !== true)
           report(
             `after healing ${host} does not know that ${holder.name} holds ${name}: ${line ?? 'no line'}`,
@@ -118,6 +125,7 @@ export const liveness: CheckerKind = {
         if (seen.kind === 'forgot' && isOtherSiteAiling(seen.host))
           for (const { name } of tickets) doubtful.add(name);
         if (seen.kind === 'logged') onLogged(seen);
+        if (seen.kind === 'fault' && !seen.isOver) onFault(seen.item);
         inform(seen);
         if (seen.kind === 'healed') healedAtMs = nowMs();
         if (seen.kind === 'sent' && seen.message.command === 'req-vote')

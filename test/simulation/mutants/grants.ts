@@ -73,8 +73,8 @@ export const grantMutants: readonly Mutant[] = [
       },
       {
         file: 'core/ring/ticket/gate.ts',
-        find: "one.state === 'stopped' || one.term <",
-        replace: "one.state === 'stopped' || one.state === 'stopping' || one.term <",
+        find: "if (one.site === scene.self.id || one.state === 'stopped')",
+        replace: "if (one.site === scene.self.id || one.state.startsWith('stop'))",
       },
       {
         file: 'core/ring/ticket/stop-in-time.ts',
@@ -93,8 +93,8 @@ export const grantMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/gate.ts',
-        find: "one.state === 'stopped' || one.term <",
-        replace: "one.state === 'stopped' || one.state === 'stopping' || one.term <",
+        find: "if (one.site === scene.self.id || one.state === 'stopped')",
+        replace: "if (one.site === scene.self.id || one.state.startsWith('stop'))",
       },
     ],
     scenarios: ['granted-while-the-last-one-stops'],

@@ -260,8 +260,8 @@ export const quorumMutants: readonly Mutant[] = [
       },
       {
         file: 'core/ring/ticket/gate.ts',
-        find: "one.state === 'stopped' || one.term <",
-        replace: "one.state === 'stopped' || one.state === 'stopping' || one.term <",
+        find: "if (one.site === scene.self.id || one.state === 'stopped')",
+        replace: "if (one.site === scene.self.id || one.state.startsWith('stop'))",
       },
     ],
     scenarios: ['step-down-at-a-slow-cluster'],
@@ -281,8 +281,8 @@ export const quorumMutants: readonly Mutant[] = [
       },
       {
         file: 'core/ring/ticket/gate.ts',
-        find: "one.state === 'stopped' || one.term <",
-        replace: "one.state === 'stopped' || one.state === 'stopping' || one.term <",
+        find: "if (one.site === scene.self.id || one.state === 'stopped')",
+        replace: "if (one.site === scene.self.id || one.state.startsWith('stop'))",
       },
     ],
     scenarios: ['given-away-while-it-stops'],
