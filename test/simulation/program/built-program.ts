@@ -24,6 +24,13 @@ export interface RunningProgram {
   readonly ended: Promise<number | null>;
 }
 
+/** All directed plans take half a minute, and `scenarios.test.ts` already plays them. */
+const fewDirectedPlans: Edit = {
+  file: 'test/simulation/program/directed.ts',
+  find: 'of allScenarios)',
+  replace: 'of allScenarios.slice(0, 3))',
+};
+
 /** `mutant`: the rule that is broken in it; null: none. */
 export async function buildProgram(
   mutant: string | null,
@@ -32,7 +39,10 @@ export async function buildProgram(
   const folder = await mkdtemp(join(tmpdir(), 'geobooth-sim-'));
   const outfile = join(folder, 'sim.cjs');
   const entry = `test/simulation/program/${source}`;
-  await buildMutant({ edits: editsOf(mutant) }, { root, outfile, entry });
+  await buildMutant(
+    { edits: [...editsOf(mutant), ...(source === 'main.ts' ? [fewDirectedPlans] : [])] },
+    { root, outfile, entry },
+  );
   return {
     run: (args) => runProgram(outfile, args),
     remove: () => rm(folder, { recursive: true, force: true }),

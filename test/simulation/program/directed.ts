@@ -1,4 +1,5 @@
 /** Plays every directed plan: what drawn seeds meet too rarely to be sure of in a few hundred. */
+import { setImmediate } from 'node:timers/promises';
 import type { Violation } from '../checkers/checker.ts';
 import { runPlan } from '../run-seed.ts';
 import { allScenarios } from '../scenarios/all.ts';
@@ -38,6 +39,8 @@ export async function playDirected(
   const broken: BrokenPlan[] = [];
   let played = 0;
   for (const scenario of allScenarios) {
+    // A plan never yields to the event loop, so Ctrl-C would only be noticed after the last one.
+    await setImmediate();
     if (isOver()) break;
     const { violations } = await runPlan(scenario.plan);
     played += 1;
