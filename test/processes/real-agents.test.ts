@@ -101,7 +101,7 @@ describeWith(needs, "Debian's agents", () => {
       site.log().some(({ event }) => event === 'ticket-drained'),
     );
     await waitUntil('the status to say how long it took', async () =>
-      /^ {2}\S+ lost ticket t at [^;]*, because it was revoked;\s+its\s+resources had stopped\s+[0-9.]+\s+s\s+later$/m.test(
+      /^ {2}\S+ began to stop the resources of t at [^;]*,\s+because\s+the\s+ticket\s+was\s+revoked;\s+that\s+took\s+[0-9.]+\s+s$/m.test(
         await shown(),
       ),
     );

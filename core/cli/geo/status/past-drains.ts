@@ -1,4 +1,4 @@
-/** Tells when and why this site lost a ticket, and how soon its resources had stopped. */
+/** Reports when and why this site stopped the resources of a ticket, and how long that took. */
 import type { TicketDrain } from '../../../cluster/cib/cluster-report.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import type { Origin, Readiness } from '../../../ring/view/explanation.ts';
@@ -7,7 +7,7 @@ import type { ClusterState } from '../fetch/shown-status.ts';
 
 type Tickets = readonly Pick<Readiness['tickets'][number], 'ticket' | 'since'>[];
 
-/** `site`: this one. `tickets`: what is known of them; empty: the daemon does not tell. */
+/** `site`: this one. `tickets`: what is known of them; empty: the daemon does not answer. */
 export const pastDrains = (
   cluster: ClusterState,
   site: string,
@@ -18,9 +18,10 @@ export const pastDrains = (
     if (drain.tookMs === null || isPast(drain, cluster) || isFollowed(drain, site, since))
       return [];
     const { ticket, lostEpochMs, tookMs } = drain;
-    const lost = `${site} lost ticket ${ticket} at ${localTimeText(lostEpochMs)}${causeIn(site, since)}`;
-    const stopped = `its resources had stopped ${(tookMs / 1000).toFixed(1)} s later`;
-    return [folded(`  ${lost}; ${stopped}`, 4)];
+    const began = `${site} began to stop the resources of ${ticket} at ${localTimeText(lostEpochMs)}`;
+    return [
+      folded(`  ${began}${causeIn(site, since)}; that took ${(tookMs / 1000).toFixed(1)} s`, 4),
+    ];
   });
 
 /** A loss before the present run, or before an act of the guard, would read like one of now. */
@@ -37,6 +38,6 @@ const isFollowed = ({ lostEpochMs }: TicketDrain, site: string, since: Origin | 
 
 function causeIn(site: string, since: Origin | null): string {
   if (since?.site !== site) return '';
-  if (since.event === 'revoke') return ', because it was revoked';
-  return since.by === 'expiry' ? ', because its lease was not renewed' : '';
+  if (since.event === 'revoke') return ', because the ticket was revoked';
+  return since.by === 'expiry' ? ', because the lease was not renewed' : '';
 }

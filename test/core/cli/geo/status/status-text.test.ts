@@ -184,12 +184,12 @@ test('why this site lost a ticket is told until the ticket is lost again', () =>
     );
     return text.replaceAll(/\s+/g, ' ');
   };
-  const lost = '192.0.2.11 lost ticket old at 2026-11-27 09:12:30';
-  const stopped = '; its resources had stopped 2.1 s later';
-  expect(page('loss', 'expiry')).toContain(`${lost}, because its lease was not renewed${stopped}`);
-  expect(page('revoke', 'operator')).toContain(`${lost}, because it was revoked${stopped}`);
+  const lost = '192.0.2.11 began to stop the resources of old at 2026-11-27 09:12:30';
+  const stopped = '; that took 2.1 s';
+  expect(page('loss', 'expiry')).toContain(`${lost}, because the lease was not renewed${stopped}`);
+  expect(page('revoke', 'operator')).toContain(`${lost}, because the ticket was revoked${stopped}`);
   expect(page('grant', 'failover', '192.0.2.12')).toContain(`${lost}${stopped}`);
-  expect(page('revoke', 'operator', '192.0.2.12')).not.toContain('lost ticket old');
+  expect(page('revoke', 'operator', '192.0.2.12')).not.toContain('began to stop');
 });
 
 test('colours only support the words', () => {
@@ -259,7 +259,7 @@ ticket web was lost here at 2026-11-27 09:12:30, but these resources may still
   run: ip (stop \\x07failed)
 `);
     expect(text).toContain(
-      '  this host lost ticket old at 2026-11-27 09:12:30; its resources had stopped\n    2.1 s later\n',
+      '  this host began to stop the resources of old at 2026-11-27 09:12:30; that took\n    2.1 s\n',
     );
   });
 
