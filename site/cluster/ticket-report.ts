@@ -276,7 +276,7 @@ function obstacleOf(
   if (!isBlocked && !hasFailed) {
     const next = areNodesInStandby(cib)
       ? `geo node unstandby${cib.nodes.length > 1 ? ' --all' : ''}`
-      : heldBack.why.includes('maintenance')
+      : cib.nodes.length === 1 || clusterFlag(cib, 'maintenance-mode', false)
         ? maintenanceIn(cib)?.next
         : undefined;
     return [{ code: 'resource-held-back', message, ...(next === undefined ? {} : { next }) }];

@@ -17,6 +17,7 @@ export interface ToolExit {
   /** Standard error, or why the tool did not run or finish; at most 2,000 characters. */
   readonly detail: string;
   readonly isTimedOut?: boolean;
+  readonly cannotRun?: boolean;
 }
 
 /** The whole error output in one line: Pacemaker's tools print the cause before the consequence. */

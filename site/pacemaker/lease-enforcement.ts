@@ -7,8 +7,8 @@ import type { ToolExit } from './crm-ticket-arguments.ts';
 import type { Obstacle } from '../../core/ring/view/member-report.ts';
 
 /** The program does not exist or cannot be run. */
-export const isToolMissing = ({ code, detail }: ToolExit): boolean =>
-  code === 126 || code === 127 || (code === null && detail.startsWith('cannot run'));
+export const isToolMissing = ({ code, cannotRun }: ToolExit): boolean =>
+  code === 126 || code === 127 || cannotRun === true;
 
 /** Not connected, cut off, busy, or no answer in time: the cluster is at fault, so another tool would fail too. */
 const clusterFaults: ReadonlySet<number | null> = new Set([null, 71, 102, 113, 124]);

@@ -355,7 +355,7 @@ export const ReportsDocument = Type.Object(
 );
 export type ReportsDocument = Static<typeof ReportsDocument>;
 
-/** Why a resource is as it is, if that is more than whether its site has the ticket; may be empty. */
+/** The reason for a resource's state, unless it only names the ticket. Released members report it as text without a code. */
 export const furtherReason = (reason: string): string =>
   /^ticket \S+ is (?:not granted|granted|in standby)/.test(reason)
     ? ''

@@ -40,16 +40,18 @@ export const runTool = (run: ToolRun): Promise<ToolExit> =>
 
 function exitOf({ program, timeoutMs }: ToolRun, end: ProgramEnd): ToolExit {
   const unfinished = (detail: string): ToolExit => ({ code: null, stdout: '', detail });
-  if (end.kind === 'not-started')
-    return unfinished(`cannot run ${program}: ${systemErrorText(end.errno)}`);
+  const cannotRun = (why: string): ToolExit => ({
+    ...unfinished(`cannot run ${program}: ${why}`),
+    cannotRun: true,
+  });
+  if (end.kind === 'not-started') return cannotRun(systemErrorText(end.errno));
   const { cause, signal, code, stdout, stderr } = end;
   if (cause !== null)
     return {
       ...unfinished(`no answer within ${String(Math.round(timeoutMs / 100) / 10)} s`),
       isTimedOut: true,
     };
-  if (signal !== null)
-    return unfinished(`cannot run ${program}: its shell was killed by ${signal}`);
+  if (signal !== null) return cannotRun(`its shell was killed by ${signal}`);
   const detail = stderr.slice(-DETAIL_CHARACTERS_MAX) || stdout.slice(-ANSWER_CHARACTERS_SHOWN);
   return { code, stdout, detail };
 }

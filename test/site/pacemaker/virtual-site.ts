@@ -15,7 +15,12 @@ const TOOL_MS = 10;
 /** What a tool does; a number: works, and takes so many milliseconds. */
 export type Behaviour = ToolExit | number | 'hangs';
 
-export const missing: ToolExit = { code: null, stdout: '', detail: 'cannot run it: no such file' };
+export const missing: ToolExit = {
+  code: null,
+  stdout: '',
+  detail: 'cannot run it: no such file',
+  cannotRun: true,
+};
 
 export function virtualSite(behave: (call: ToolCall) => Behaviour = () => TOOL_MS) {
   const time = createTrueTime();

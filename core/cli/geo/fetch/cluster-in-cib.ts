@@ -1,7 +1,9 @@
-/** Reads the state of a cluster from its CIB: Pacemaker's, or an embedded one whose daemon does not tell. */
+/** Reads the state of a cluster from its CIB: Pacemaker's, or an embedded one whose daemon does not answer. */
 import { readFileSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
+import type { HeldBack } from '../../../cluster/cib/cluster-report.ts';
+import { heldBack } from '../../../cluster/scheduler/explain/held-back.ts';
 import { readCib } from '../../../cluster/cib/read/read.ts';
 import { readRunningCib } from '../../../client/here/cib-requests.ts';
 import {
@@ -14,7 +16,7 @@ import { readClusterReport, readGuardTrouble } from '../../../client/here/status
 import { programsMissing } from '../../../host/running-programs.ts';
 import { expiryDelay } from '../../../cluster/scheduler/ticket-loss/expiry-delay.ts';
 import { longestStops } from '../../../cluster/scheduler/ticket-loss/longest-stop.ts';
-import { forOneHost } from '../../../cluster/scheduler/host-cib.ts';
+import { forOneHost, hostCib } from '../../../cluster/scheduler/host-cib.ts';
 import { seenNodes } from '../../../cluster/scheduler/seen-nodes.ts';
 import {
   explainedResources,
@@ -26,7 +28,7 @@ import { momentHere } from '../../../host/named-time.ts';
 import { withBundles } from '../resource/bundle-status.ts';
 import type { ClusterState } from './shown-status.ts';
 
-/** `file`: status of `cib.xml`. `doubts`: why the daemon does not tell; undefined: none runs, or one of an older release. */
+/** `file`: status of `cib.xml`. `doubts`: why the daemon does not answer; undefined: none runs, or one of an older release. */
 export async function readEmbeddedCib(
   stateDir: string,
   file: Stats,
@@ -42,10 +44,15 @@ export async function readEmbeddedCib(
   const nowEpochS = Math.floor(Date.now() / 1000);
   const { cib } = readCib(root.value, momentHere(nowEpochS));
   const guard = told === null ? await guardSince(stateDir, file.mtimeMs) : null;
+  const host = hostCib(cib, { node: cib.nodes[0]?.name ?? '', inFlight: [] });
+  const wouldNotRun =
+    guard === null
+      ? new Map<string, HeldBack>()
+      : heldBack(host, Object.keys(guard.stopsAt), { nowEpochS });
   return ok({
     ...({ kind: 'embedded', path, nodes: [], hasQuorum: true } as const),
     resources: explainedResources(cib, nowEpochS).map((one) =>
-      guard === null ? one : besideGuard(one, guard),
+      guard === null ? one : besideGuard(one, guard, wouldNotRun),
     ),
     guardTrouble: readGuardTrouble(stateDir),
     ...(told?.report ?? readClusterReport(stateDir)),
@@ -62,13 +69,15 @@ async function guardSince(stateDir: string, writtenMs: number): Promise<GuardFac
 }
 
 /** What is known of a resource without the daemon: the CIB is older than the acts of the guard, and maybe than a start. */
-function besideGuard(resource: ShownResource, { acts, stopsAt }: GuardFacts): ShownResource {
+function besideGuard(
+  resource: ShownResource,
+  { acts, stopsAt }: GuardFacts,
+  wouldNotRun: ReadonlyMap<string, HeldBack>,
+): ShownResource {
   const act = acts.findLast(({ stopped, failed }) => [...stopped, ...failed].includes(resource.id));
   if (act !== undefined) return afterAct(resource, act);
   const isHeld = resource.tickets.some((ticket) => stopsAt[ticket] !== undefined);
-  // A resource that stays stopped has another reason than the ticket, which the CIB may not have yet.
-  const isIdle = resource.reason.split('; ').some((why) => !/^(?:ticket |$)/.test(why));
-  if (!isHeld || resource.state !== 'stopped' || isIdle) return resource;
+  if (!isHeld || resource.state !== 'stopped' || wouldNotRun.has(resource.id)) return resource;
   const reason = 'the daemon may have started it just before it exited';
   return { ...resource, state: 'unknown', reason };
 }

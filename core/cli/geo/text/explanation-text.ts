@@ -20,12 +20,15 @@ export function renderExplanation(of: Explanation): string {
   const question = holder === null ? 'sites that can take the ticket' : 'sites that can take over';
   // While the service runs as it should, a command alone would not say what it is good for: the problems below do.
   const step = verdict?.weight === 'good' ? null : next;
+  const isSummarized =
+    verdict !== undefined &&
+    (of.unknownSinceEpochMs !== undefined || summary.endsWith(verdict.text));
   const lines = [
     ...(verdict === undefined ? [] : [folded(`${ticket}  ${verdict.text}`, 2)]),
     ...(step === null ? [] : [foldedCommand(`  ${stepText(step)}`, 4)]),
     ...(verdict === undefined && step === null ? [] : ['']),
     ...[
-      ...(verdict !== undefined && summary.endsWith(withoutPlace(verdict.text)) ? [] : [summary]),
+      ...(isSummarized ? [] : [summary]),
       ...origin,
       ...(of.resources ?? []).map(({ id, state }) => `at ${holder ?? ''}: ${id} ${state}`),
       ...(of.unknownSinceEpochMs === undefined ? [`${question}: ${ready}`] : []),
@@ -36,9 +39,6 @@ export function renderExplanation(of: Explanation): string {
   ];
   return printable(lines.map((line) => `${line}\n`).join(''));
 }
-
-/** `unknown here: this host …` has its reason after the colon. */
-const withoutPlace = (text: string): string => text.replace(/^unknown here: /, '');
 
 /** One line per finding, with the command that helps on the next line. */
 const findingLines = (findings: readonly ReportedFinding[]): readonly string[] =>

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { isToolMissing } from '../../../../site/pacemaker/lease-enforcement.ts';
 import { runTool } from '../../../../site/io/pacemaker/tool.ts';
 import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
@@ -42,7 +43,8 @@ describe('a tool', () => {
     ['/bin/echo', '\0', null, /^cannot run .*null bytes/],
   ])('that cannot run says why: %s', async (program, argument, code, detail) => {
     const exit = await runTool({ program, args: [argument], timeoutMs: 10_000 });
-    expect(exit).toEqual({ code, stdout: '', detail: expect.stringMatching(detail) });
+    expect(exit).toMatchObject({ code, stdout: '', detail: expect.stringMatching(detail) });
+    expect(isToolMissing(exit)).toBe(true);
   });
 
   it('runs beside others, and after the shell of others was killed', async () => {
