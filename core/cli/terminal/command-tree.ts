@@ -2,7 +2,7 @@
 import { Command as Node, type HelpConfiguration } from 'commander';
 import { exitCodeLines } from '../../client/exit-code.ts';
 import { type Call, type Command, type Program, takesText } from './command.ts';
-import { type FlagName, optionOf } from './options.ts';
+import { type FlagName, flagFacts, optionOf } from './options.ts';
 import { folded } from './wrap-lines.ts';
 
 /** A command, the name by which it was typed, and the arguments after that name. */
@@ -73,11 +73,16 @@ interface HelpPage {
 }
 
 function helpText({ usage, description, flags, commands, examples, end }: HelpPage): string {
+  const optional = new Set<string | undefined>(
+    flags.filter((name) => flagFacts(name).isValueOptional),
+  );
   const layout: HelpConfiguration = {
     helpWidth: 80,
     minWidthToWrap: 20,
     commandUsage: () => usage,
     subcommandTerm: (child) => child.name(),
+    optionTerm: (option) =>
+      optional.has(option.long) ? option.flags.replace(/ (<.*>)$/, '[=$1]') : option.flags,
   };
   const node = new Node().description(description).helpOption(false).helpCommand(false);
   for (const name of flags) node.addOption(optionOf(name));

@@ -18,12 +18,12 @@ const optionTable = {
   '--dry-run': { value: null, help: 'show the changes without making them' },
   '--wait': {
     value: 'SECONDS',
-    help: 'wait until the cluster is idle; --wait=SECONDS: for at most SECONDS',
+    help: 'wait until the cluster is idle, for at most SECONDS if given',
     isValueOptional: true,
   },
   '--watch': {
     value: 'SECONDS',
-    help: 'refresh the status every 2 seconds, or every SECONDS (--watch=SECONDS), until Ctrl-C',
+    help: 'refresh the status every 2 seconds, or every SECONDS, until Ctrl-C',
     isValueOptional: true,
   },
   '--full': { value: null, help: 'also show ids and details' },

@@ -89,7 +89,7 @@ function atSilentHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
       ? manualTakeoverText(facts, holder)
       : facts.standby.length === 0
         ? 'no other site is ready to take it'
-        : `${facts.standby.join(' or ')} takes it when its lease ends${end}${overrunText(ticket.overrunMs)}`;
+        : `${facts.standby.join(' or ')} takes it when the lease ends${end}${overrunText(ticket.overrunMs)}`;
   const silence = hasNoDaemon(holder) ? ', but no daemon answers there' : ' and does not answer';
   return unknown(`${holder.address} held it${silence}; ${successor}`, '');
 }

@@ -157,7 +157,7 @@ export function eventChecks({
 function guardCheck(stateDir: string): Diagnosis {
   const trouble = readGuardTrouble(stateDir);
   return trouble === null
-    ? good('guard', 'no problem with the guard is known')
+    ? good('guard', 'the guard, which stops resources if the daemon hangs, has no known problem')
     : bad('guard', 'error', `the guard does not work: ${trouble}`);
 }
 
@@ -168,7 +168,7 @@ function lastResortCheck(
   const path = watchdog ?? selfFence?.[0] ?? null;
   if (path === null) {
     const message =
-      'resources that do not stop when a lease expires keep running: nothing resets this host';
+      'if a resource fails to stop when a lease expires, nothing resets this host to end it';
     const remedy = 'set watchdog or self-fence in NAME.local.conf';
     return bad('watchdog', 'notice', message, remedy);
   }

@@ -74,12 +74,12 @@ function ticketText(
   { ticket, expireMs, stopMs, now, better }: RingForecast['tickets'][number],
   config: TicketConfig | undefined,
 ): string {
-  const stops = stopMs === 0 ? '' : `, stops up to ${seconds(stopMs)}`;
+  const stops = stopMs === 0 ? '' : `, stopping may take ${seconds(stopMs)}`;
   const risk = config === undefined ? null : shortLease(config, stopMs);
   const lines = [
     `${ticket}: expire ${seconds(expireMs)}${stops}`,
     `  the site of the holder is lost: ${failoverText(now)}`,
-    `  its network is interrupted: nothing stops for up to ${seconds(now.bridgedMs)}`,
+    `  its network is interrupted: an outage of up to ${seconds(now.bridgedMs)} stops nothing`,
     ...now.neededMembers.map(
       (address) => `  ${address} is lost: the resources stop, because no quorum is left`,
     ),

@@ -216,13 +216,13 @@ const rows: readonly (readonly [string, SightPlan, string, string | null])[] = [
   [
     'the holder does not answer',
     { ticket: { ...elsewhere, leaseLeftMs: 8000 }, members: { 2: silent } },
-    `unknown: ${two} held it and does not answer; ${one} takes it when its lease ends in 8.0 s`,
+    `unknown: ${two} held it and does not answer; ${one} takes it when the lease ends in 8.0 s`,
     null,
   ],
   [
     'the daemon of the holder is dead',
     { ticket: { ...elsewhere, leaseLeftMs: 8000 }, members: { 2: dead } },
-    `unknown: ${two} held it, but no daemon answers there; ${one} takes it when its lease ends in 8.0 s`,
+    `unknown: ${two} held it, but no daemon answers there; ${one} takes it when the lease ends in 8.0 s`,
     `on ${two}: geo booth start`,
   ],
   [
@@ -404,7 +404,7 @@ test.each<readonly [string, SightPlan, string]>([
   [
     'a silent holder needs long to stop',
     { ticket: { ...elsewhere, overrunMs: 50_000 }, members: { 2: silent } },
-    `unknown: ${two} held it and does not answer; ${one} takes it when its lease ends in 20 s, and starts the service up to 50 s later`,
+    `unknown: ${two} held it and does not answer; ${one} takes it when the lease ends in 20 s, and starts the service up to 50 s later`,
   ],
   [
     'the new holder waits for a silent site',
