@@ -111,10 +111,7 @@ test('six states', async () => {
   await first.getByText('next: ').waitFor(LONG);
 
   await members.cutPower('site-2');
-  await first
-    .getByText(/no daemon answers there; |has not confirmed that/)
-    .first()
-    .waitFor(LONG);
+  await first.locator('.ticket.error').waitFor(LONG);
   await take(first, '5a-failover');
   await state(first, 'up');
   await take(first, '5b-after-failover');
