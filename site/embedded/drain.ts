@@ -36,18 +36,20 @@ export function updateDrains(turn: Turn): void {
       noteDrained(turn, ticket, lost);
     }
   }
-  turn.state = { ...turn.state, drains, grants: withoutEndedDeclarations(state.grants, drains) };
+  turn.state = { ...turn.state, drains, grants: withoutEndedDeclarations(state, drains) };
 }
 
-/** Other sites stop relying on the stops of a revoked ticket once it is drained. */
+/** Other sites stop relying on the stops of a revoked or lapsed ticket once it is drained. */
 const withoutEndedDeclarations = (
-  grants: EmbeddedState['grants'],
+  { grants, unreliableGrants }: EmbeddedState,
   drains: EmbeddedState['drains'],
 ): EmbeddedState['grants'] =>
   new Map(
     [...grants].map(([ticket, grant]) => [
       ticket,
-      grant.granted || drains.has(ticket) ? grant : { ...grant, declaredStopMs: null },
+      (grant.granted && unreliableGrants.get(ticket) !== 'lapsed') || drains.has(ticket)
+        ? grant
+        : { ...grant, declaredStopMs: null },
     ]),
   );
 
