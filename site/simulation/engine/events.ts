@@ -1,4 +1,8 @@
 /** True time and what is to happen in it: a heap ordered by time, then by arrival. */
+import { assert } from '../../../core/base/assert.ts';
+
+/** So many events at one instant are an endless loop, which would otherwise hang the run. */
+const AT_ONCE_MAX = 200_000;
 
 export interface TrueTime {
   readonly nowMs: () => number;
@@ -24,6 +28,7 @@ export function createTrueTime(): TrueTime {
   let nowMs = 0;
   let order = 0;
   let count = 0;
+  let countBefore = 0;
   const heap: Due[] = [];
   const at = (atMs: number, call: () => void): Due => {
     order += 1;
@@ -42,8 +47,10 @@ export function createTrueTime(): TrueTime {
       for (let first = heap[0]; first !== undefined && first.atMs <= untilMs; first = heap[0]) {
         pop(heap);
         if (first.call === null) continue;
+        if (first.atMs > nowMs) countBefore = count;
         nowMs = first.atMs;
         count += 1;
+        assert(count - countBefore < AT_ONCE_MAX, 'simulated time passes');
         first.call();
         return true;
       }

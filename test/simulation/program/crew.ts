@@ -51,8 +51,9 @@ function work(
   onDone: (report: SeedReport) => void,
 ): Promise<void> {
   return new Promise<void>((resolve, reject) => {
+    let seed: ThemedSeed | null = null;
     const giveNext = (): void => {
-      const seed = next();
+      seed = next();
       if (seed === null) void worker.terminate().then(() => resolve());
       else worker.postMessage(seed);
     };
@@ -60,7 +61,9 @@ function work(
       onDone(report);
       giveNext();
     });
-    worker.on('error', reject);
+    worker.on('error', (cause) =>
+      reject(new Error(`failed at ${JSON.stringify(seed)}`, { cause })),
+    );
     giveNext();
   });
 }
