@@ -1,7 +1,6 @@
 // The journal's file: whatever is on the disk, what is believed was written by us.
 import { isDeepStrictEqual } from 'node:util';
-import { instantOf } from '../../../core/base/instant.ts';
-import { crc32, memberIdOf } from '../../../core/base/address.ts';
+import { crc32 } from '../../../core/base/address.ts';
 import {
   encodeEntries,
   encodeHeader,
@@ -10,40 +9,10 @@ import {
 } from '../../../core/daemon/journal/journal-format.ts';
 import type { JournalEntry } from '../../../core/ring/member/ports.ts';
 import { bootEntry, remember, ticketEntry } from '../../../core/ring/member/journal-entry.ts';
+import { fullTicket } from '../../core/ring/member/full-ticket.ts';
 import { bytesOfText, hold, type FuzzTarget } from '../target.ts';
 
-const owner = memberIdOf(7);
-
-const entries = [
-  bootEntry('a-boot', 1_700_000_000_000, 3),
-  ticketEntry('db8', {
-    term: 4,
-    vote: { term: 4, candidate: owner },
-    holder: { kind: 'member', id: owner, term: 4, isReleased: false },
-    promise: { to: owner, term: 4, until: instantOf(900), spanMs: 600 },
-    lease: { term: 4, since: 4, stopMs: 0, until: instantOf(890) },
-    gate: {
-      declarations: [
-        {
-          site: memberIdOf(5),
-          term: 3,
-          serial: 2,
-          state: 'held',
-          token: 3,
-          overrunMs: Infinity,
-          until: instantOf(9),
-          spanMs: 10,
-        },
-      ],
-      clearedTerm: 3,
-      unnamedUntil: instantOf(7),
-    },
-    abstainUntil: null,
-    frozen: { sinceEpochMs: 1_700_000_000_000, why: 'the term never falls' },
-    isManual: true,
-    isUnconfirmed: true,
-  }),
-];
+const entries = [bootEntry('a-boot', 1_700_000_000_000, 3), ticketEntry('db8', fullTicket)];
 
 const file = (): Uint8Array =>
   Buffer.concat([

@@ -5,6 +5,7 @@ import { instantOf } from '../../../../core/base/instant.ts';
 import { memberIdOf } from '../../../../core/base/address.ts';
 import type { JournalEntry } from '../../../../core/ring/member/ports.ts';
 import { bootEntry, remember, ticketEntry } from '../../../../core/ring/member/journal-entry.ts';
+import { fullTicket } from './full-ticket.ts';
 import {
   type DurableTicket,
   type Holder,
@@ -126,33 +127,7 @@ test('nothing written is nothing remembered, of this boot', () => {
   });
 });
 
-const full = ticketEntry('a', {
-  term: 3,
-  vote: { term: 3, candidate: memberIdOf(5) },
-  holder: { kind: 'member', id: memberIdOf(5), term: 3, isReleased: false },
-  promise: { to: memberIdOf(5), term: 3, until: instantOf(9), spanMs: 10 },
-  lease: { term: 3, since: 3, stopMs: 0, until: instantOf(8) },
-  gate: {
-    declarations: [
-      {
-        site: memberIdOf(5),
-        term: 3,
-        serial: 2,
-        state: 'held',
-        token: 3,
-        overrunMs: Infinity,
-        until: instantOf(9),
-        spanMs: 10,
-      },
-    ],
-    clearedTerm: 3,
-    unnamedUntil: instantOf(7),
-  },
-  abstainUntil: instantOf(6),
-  frozen: { sinceEpochMs: 5, why: 'the term never falls' },
-  isManual: true,
-  isUnconfirmed: true,
-});
+const full = ticketEntry('a', fullTicket);
 
 const missing = (field: string): [string, JournalEntry] => [
   `${field} missing`,
