@@ -328,7 +328,7 @@ const HistoryRecordDocument = Type.Object({
   about: Type.Optional(
     Type.String({
       description:
-        'the event, where `event` is `gap`: member-lost, member-back, quorum-lost, quorum-back, drill; without it records are missing',
+        'the event, where `event` is `gap`: member-lost, member-back, quorum-lost, quorum-back, drill, resource-failed; without it records are missing',
     }),
   ),
   ticket: orNull(Type.String()),

@@ -156,7 +156,10 @@ function Overview({ news: { ring } }: { readonly news: News }) {
 /** What to know from across the room. */
 function headline(ring: News['ring']) {
   const { tickets } = ring;
-  const others = tickets.filter(({ verdict }) => verdict?.state !== 'up' || urgency(verdict) > 0);
+  const others = tickets.filter(
+    ({ verdict, failover }) =>
+      verdict?.state !== 'up' || urgency(verdict) > 0 || failover?.sites.length === 0,
+  );
   const worst = Math.max(0, ...others.map(({ verdict }) => urgency(verdict)));
   const tone = ['', 'warning', 'error'][worst];
   if (ring.spare < 0 && ring.needsQuorum !== false) return { text: 'No quorum', tone: 'error' };

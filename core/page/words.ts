@@ -36,6 +36,8 @@ export function wordsOf(ticket: Readiness['tickets'][number], findings: Findings
     return { mark: '▲', word: 'failing over' };
   if (standing === 'held-twice' && state === 'up') return { mark: '▲', word: 'held twice' };
   if (state === 'up' && verdict?.weight === 'error') return { mark: '▲', word: 'in danger' };
+  if (state === 'up' && ticket.failover?.sites.length === 0)
+    return { mark: '▲', word: 'up, but unprotected' };
   return stateWords[state];
 }
 

@@ -18,6 +18,7 @@ import type { Cib, HistoryEntry } from '../../core/cluster/cib/model.ts';
 import { clusterFlag } from '../../core/cluster/cib/query.ts';
 import { isTrueWord } from '../../core/cluster/cib/value.ts';
 import { isForMove } from '../../core/ring/member/geo-attributes.ts';
+import { failuresIn, type Failures } from './failures.ts';
 import type { Drain } from './port.ts';
 
 /** The state of a cluster, embedded or Pacemaker, at one moment. */
@@ -86,14 +87,16 @@ export function ticketReport(
   const isGranted = state?.isGranted === true;
   const heldOf = ({ id }: ResourceSnapshot): HeldBack | undefined => {
     const held = heldBack.get(id);
-    // Where the ticket is not, some agents set no promotion score.
-    return held?.isUnpromoted === true && !isGranted ? undefined : held;
+    // Some agents set no promotion score at a site without the ticket.
+    return held?.isUnscored === true && !isGranted ? undefined : held;
   };
+  const failures = failuresIn(snapshot.cib);
   const resources = tied.map((resource) => ({
     ...underTicket(resource, heldOf(resource)),
     ...troubleOf(snapshot.cib, resource, heldOf(resource)),
     ...startOf(snapshot.cib, resource),
     ...instancesOf(resource),
+    ...failuresOf(failures.get(resource.id)),
   }));
   return {
     resources,
@@ -123,6 +126,9 @@ export function ticketReport(
     },
   };
 }
+
+const failuresOf = (failures: Failures | undefined): { readonly failures?: Failures } =>
+  failures === undefined ? {} : { failures };
 
 /** Other members know no finer words. */
 const wordFor = (role: Role): ClusterTicketReport['resources'][number]['state'] =>

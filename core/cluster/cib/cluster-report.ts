@@ -58,6 +58,8 @@ export interface HeldBack {
   readonly why: string;
   /** It runs, but the promotion scores that its agent sets allow no instance to be promoted. */
   readonly isUnpromoted?: true;
+  /** It is not promoted because its agent has set no score, rather than a negative one. */
+  readonly isUnscored?: boolean;
   /** A failure bans the resource from a node until it is cleaned up. */
   readonly hasFailed: boolean;
 }

@@ -122,6 +122,10 @@ export function observe(view: TicketView, observed: Observed): Observation {
       return onMoved(view, observed, 'drill');
     case 'revoke-not-stored':
       return onUnstoredRevoke(view, observed);
+    case 'resource-failed': {
+      const draft = draftOf(observed, event, textIn(fields, 'site'));
+      return { view, drafts: [{ ...draft, by: 'cluster', outcome: 'failed' }] };
+    }
     case 'held-once':
       return only({ ...view, isHeldTwice: false });
     case 'held-twice':

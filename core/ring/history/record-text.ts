@@ -5,6 +5,7 @@ export function recordText(record: HistoryDraft): string {
   const { ticket, why } = record;
   if (isAboutMembers(record)) return why;
   if (ticket === null) return `${record.event} in this history: ${why}`;
+  if (record.event === 'resource-failed') return `${ticket}: ${why}`;
   const term = record.term === null ? '' : `, term ${String(record.term)}`;
   const because = why === '' ? '' : ` (${why})`;
   return `${ticket}: ${whatHappened(record)}${term}, by ${record.by}${because}`;

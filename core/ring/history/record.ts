@@ -9,7 +9,7 @@ export const memberEvents = ['member-lost', 'member-back', 'quorum-lost', 'quoru
 type MemberEvent = (typeof memberEvents)[number];
 
 /** Events that release 0.1.0 does not know. */
-const laterEvents = [...memberEvents, 'drill'] as const;
+const laterEvents = [...memberEvents, 'drill', 'resource-failed'] as const;
 type LaterEvent = (typeof laterEvents)[number];
 const laterEventOf = (name: unknown): LaterEvent | null =>
   laterEvents.find((one) => one === name) ?? null;

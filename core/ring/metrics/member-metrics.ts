@@ -105,9 +105,9 @@ function ticketMetrics({ config, ring }: RingSight, state: Readiness): Metrics {
     ticket_lease_expiry_timestamp_seconds: about.flatMap(({ labels, leaseLeftMs }) =>
       seconds(leaseLeftMs === null ? null : ring.takenEpochMs + leaseLeftMs, labels),
     ),
-    ticket_standby_sites: state.tickets.map(({ ticket, standbySites }) => [
+    ticket_standby_sites: state.tickets.map(({ ticket, standbySites, failover }) => [
       { ticket },
-      standbySites.length,
+      failover?.obstacle?.cause === 'manual' ? standbySites.length : (failover?.sites.length ?? 0),
     ]),
   };
 }

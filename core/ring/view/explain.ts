@@ -14,10 +14,10 @@ import {
 } from './explanation.ts';
 import { overrunText, PAUSED, pauseText, startWaitText, waitAt } from './gate-text.ts';
 import { isTrouble, type Standing, type Trouble } from './named-state.ts';
-import { isRefused } from './own-fault.ts';
+import { failoverOutlook, sitesThatCanRun } from './failover-outlook.ts';
 import { mayRunText } from './without-quorum.ts';
 import { ringState, withoutVotes, type RingState } from './readiness.ts';
-import { contactAgoMs, runsTwice, type RingSight, type SeenMember } from './reachability.ts';
+import { contactAgoMs, type RingSight, type SeenMember } from './reachability.ts';
 import { ringMap } from './ring-map.ts';
 import { untiedHere } from './tied-resources.ts';
 import { untriedHandler } from './untried-handler.ts';
@@ -168,9 +168,9 @@ function ticketState(
   const atArbitrators = ring.seen
     .filter(({ member }) => member.role === 'arbitrator')
     .flatMap((arbitrator) => findingsAt(arbitrator, ticket.ticket));
-  const standby = sites
-    .filter((site) => site !== holder && isReady(site, atSites) && !runsTwice(site, ring.seen))
-    .map(({ address }) => address);
+  const facts = { ticket, ring, holder, findings: [...atSites, ...atArbitrators] };
+  const standby = sitesThatCanRun(facts).map(({ address }) => address);
+  const failover = failoverOutlook(facts);
   const hasQuorum = ring.spare >= 0;
   const standing = standingOf(ticket, holder, ring);
   const stopping = atSites.flatMap(({ code, member }) =>
@@ -189,11 +189,12 @@ function ticketState(
     ...noStandby(sites, holder, standby),
     ...movesOf(ring.seen, ticket.ticket),
   ]);
-  const verdict = verdictOf({ ticket, standing, ring, holder, standby, ...past });
+  const verdict = verdictOf({ ticket, standing, ring, holder, standby, failover, ...past });
   const about = {
     ticket: ticket.ticket,
     standing,
     verdict,
+    failover,
     holder: ticket.leader,
     summary: summaryOf(ticket, standing, { standby, hasQuorum, stopping, ring, holder }),
     ...unknownSince(standing, ring),
@@ -372,15 +373,6 @@ function unevenlyTied(sites: readonly SeenMember[], name: string): readonly Find
     return [finding('resources-differ', address, message)];
   });
 }
-
-/** A booth daemon cannot report obstacles, so it counts as ready while it is reachable. */
-const isReady = (site: SeenMember, findings: readonly Finding[]): boolean =>
-  site.isThere &&
-  !isRefused(site) &&
-  !findings.some(
-    ({ member, severity, code }) =>
-      member === site.address && (severity === 'error' || code === 'abstaining'),
-  );
 
 function noStandby(
   sites: readonly SeenMember[],

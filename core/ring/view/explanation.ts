@@ -111,6 +111,25 @@ export const Verdict = Type.Object(
 );
 export type Verdict = Static<typeof Verdict>;
 
+export const FailoverOutlook = Type.Object(
+  {
+    sites: Type.Array(Type.String(), {
+      description: 'sites that would take over and run the service',
+    }),
+    obstacle: orNull(
+      Type.Object(
+        { cause: Type.Enum(['manual', 'paused', 'no-site', 'no-quorum']), message: Type.String() },
+        { description: 'why no site would take over' },
+      ),
+    ),
+  },
+  {
+    description:
+      'what would happen if the holder died now; absent: the member runs an older release',
+  },
+);
+export type FailoverOutlook = Static<typeof FailoverOutlook>;
+
 /** The ring as a drawing needs it. */
 export const RingMap = Type.Object({
   members: Type.Array(
@@ -137,6 +156,7 @@ const about = {
   ticket: Type.String(),
   standing,
   verdict: Type.Optional(Verdict),
+  failover: Type.Optional(FailoverOutlook),
   summary: Type.String({ description: 'one sentence' }),
   holder: orNull(Type.String()),
   unknownSinceEpochMs: Type.Optional(

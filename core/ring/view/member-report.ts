@@ -35,6 +35,12 @@ const UnderTicket = Type.Object({
     }),
   ),
   sinceEpochMs: Type.Optional(Type.Number({ description: 'when it was started' })),
+  failures: Type.Optional(
+    Type.Object(
+      { count: Type.Integer({ minimum: 1 }), lastEpochMs: Type.Number() },
+      { description: 'its failures at this site since the last cleanup; absent: none' },
+    ),
+  ),
   instances: Type.Optional(
     Type.String({
       maxLength: 1000,

@@ -22,7 +22,7 @@ export function ringMap({ seen, present }: RingState): RingMap {
 }
 
 /** What either end says; a link that one of them cannot use is down. */
-function linkState(one: SeenMember, other: SeenMember): RingMap['links'][number]['state'] {
+export function linkState(one: SeenMember, other: SeenMember): RingMap['links'][number]['state'] {
   const told = [reaches(one, other), reaches(other, one)];
   if (told.includes(false)) return 'down';
   return told.includes(true) ? 'up' : 'unknown';

@@ -5,7 +5,8 @@
 import { mayRunText } from './without-quorum.ts';
 import { forcedGrant, overrunText, PAUSED, pauseText, startWaitText, waitAt } from './gate-text.ts';
 import { silentClaims } from './double-grant.ts';
-import type { Origin, Verdict, VerdictState } from './explanation.ts';
+import { runsNothing } from './failover-outlook.ts';
+import type { FailoverOutlook, Origin, Verdict, VerdictState } from './explanation.ts';
 import {
   furtherReason,
   isUnseen,
@@ -30,6 +31,7 @@ export interface VerdictFacts {
   readonly holder: SeenMember | null;
   /** Sites that are ready to take the ticket, in the order of booth.conf. */
   readonly standby: readonly string[];
+  readonly failover: FailoverOutlook;
   /** The event that led to this state; null: unknown. */
   readonly origin: Origin | null;
   readonly takenEpochMs: number;
@@ -66,11 +68,7 @@ function heldTwice(facts: VerdictFacts): Verdict {
     const text = `HELD TWICE: granted to ${sites}, so the service may run at each; revoke it at the site that must stop`;
     return verdict('up', 'error', text);
   }
-  const { state, weight, text } = serviceAt(
-    holder.address,
-    ticketIn(holder.report, ticket.ticket),
-    facts,
-  );
+  const { state, weight, text } = serviceAt(holder, facts);
   const warning = `also granted to ${silent.join(' and ')}, which does not answer and runs the service whenever it is up; as soon as it answers: geo booth ticket revoke ${ticket.ticket} ${silent[0] ?? ''}`;
   return verdict(state, weight === 'error' ? weight : 'warning', `${text}; ${warning}`);
 }
@@ -120,7 +118,7 @@ function atHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
     const weight = wait.leftMs === null || wait.cause === 'stuck' ? 'error' : 'notice';
     return verdict('starting', weight, startWaitText(holder, ticket.ticket, wait));
   }
-  const { state, weight, text: service } = serviceAt(address, found, facts);
+  const { state, weight, text: service } = serviceAt(holder, facts);
   const age = state === 'up' ? ageText(holder) : '';
   const twice = found?.isHeldHere === false ? null : leftElsewhere(ring, ticket.ticket, holder);
   if (twice !== null) return verdict(state, 'error', twiceText(twice, `${service}${age}`));
@@ -160,7 +158,7 @@ function withOutlook(
   const isDown = state === 'down' || state === 'partly';
   // The next step is to mend it where it is.
   if (isDown && isStuckAt(found)) return verdict(state, weight, text);
-  return verdict(state, weight, `${text}; ${successorText(facts, isDown)}`);
+  return withSuccessor(facts, { state, weight, text }, isDown);
 }
 
 /** The holder gives the ticket up when its lease ends. */
@@ -187,22 +185,38 @@ const ageText = ({ told, isSelf }: SeenMember): string =>
     ? ''
     : `, as of ${spanText(told.agoMs)} ago`;
 
-/** While the holder has the ticket, no site takes it by itself, even if the service is down there. */
-function successorText({ ticket, standby, ring, holder }: VerdictFacts, isDown: boolean): string {
-  const sites = standby.join(' or ');
-  if (standby.length > 0 && ticket.mode === 'manual' && !isDown)
-    return `no automatic failover (manual ticket); ${sites} can take it`;
-  if (standby.length > 0) return isDown ? `${sites} can take it` : `next: ${sites} (ready)`;
-  const others = ring.seen.filter((one) => one.member.role === 'site' && one !== holder);
-  return others.length === 0 ? 'there is no other site' : 'no other site is ready';
+/** While the holder has the ticket, no site takes it automatically, even if the service is down there. */
+function withSuccessor(
+  { standby, failover }: VerdictFacts,
+  service: Verdict,
+  isDown: boolean,
+): Verdict {
+  const { state, weight, text } = service;
+  const { sites, obstacle } = failover;
+  const canTake = standby.length === 0 ? '' : `; ${standby.join(' or ')} can take it`;
+  if (isDown && canTake !== '') return verdict(state, weight, `${text}${canTake}`);
+  if (obstacle === null)
+    return verdict(state, weight, `${text}; next: ${sites.join(' or ')} (ready)`);
+  if (isDown) return verdict(state, weight, `${text}; ${obstacle.message}`);
+  // The operator has chosen a manual ticket, so it is neither green nor an alarm.
+  if (obstacle.cause === 'manual')
+    return verdict(
+      state,
+      weight === 'good' ? 'notice' : weight,
+      `${text}; ${obstacle.message}${canTake}`,
+    );
+  return verdict(
+    state,
+    weight === 'error' ? weight : 'warning',
+    `${text}; UNPROTECTED: ${obstacle.message}`,
+  );
 }
 
 /** What the holder says of its resources. */
-function serviceAt(
-  address: string,
-  found: SiteTicketReport | undefined,
-  { ticket, takenEpochMs }: VerdictFacts,
-): Verdict {
+function serviceAt(holder: SeenMember, facts: VerdictFacts): Verdict {
+  const { ticket, takenEpochMs } = facts;
+  const { address } = holder;
+  const found = ticketIn(holder.report, ticket.ticket);
   if (ticket.commitPendingMs !== null) {
     const span = spanText(ticket.commitPendingMs);
     return verdict('starting', 'notice', `starts at ${address} in ${span} at the latest`);
@@ -211,6 +225,8 @@ function serviceAt(
     return verdict('up', 'notice', `held by ${address}; unknown what runs there`);
   }
   const { resources, isHeldHere, standby } = found;
+  if (runsNothing(holder, facts))
+    return verdict('down', 'error', `DOWN at ${address}: no resource is tied to the ticket there`);
   if (resources.length === 0) return verdict('up', 'good', `held by ${address}`);
   if (standby?.isOn === true) {
     return verdict('down', 'warning', `stopped at ${address}: the ticket is in standby there`);
@@ -223,7 +239,7 @@ function serviceAt(
       running.length === 0 ? (['down', 'DOWN'] as const) : (['partly', 'PARTLY DOWN'] as const);
     return verdict(state, 'error', `${word} at ${address}: ${wrong.id} ${wrong.wrong ?? ''}`);
   }
-  if (left.length === 0) return upAt(address, found, { ticket, takenEpochMs });
+  if (left.length === 0) return withFailures(upAt(address, found, facts), found, takenEpochMs);
   const names = left.map(({ id, isUnpromoted }) =>
     isUnpromoted === true ? `${id} is not promoted` : id,
   );
@@ -231,7 +247,26 @@ function serviceAt(
     const text = `DOWN at ${address}: ${names.join(', ')}, because ${unmanagedText(found, left)}`;
     return verdict('down', 'error', text);
   }
-  return verdict('starting', 'notice', `starting at ${address}: ${names.join(', ')}`);
+  const starting = verdict('starting', 'notice', `starting at ${address}: ${names.join(', ')}`);
+  return withFailures(starting, found, takenEpochMs);
+}
+
+/** A fail count stays until it is cleaned up, so only recent failures belong on the first line. */
+const RECENT_MS = 3_600_000;
+
+/** Names the resource that has failed most often, if it keeps failing. */
+function withFailures(
+  service: Verdict,
+  { resources }: SiteTicketReport,
+  nowEpochMs: number,
+): Verdict {
+  const [worst] = resources
+    .flatMap(({ id, failures }) => (failures === undefined ? [] : { id, ...failures }))
+    .filter(({ count, lastEpochMs }) => count > 1 && nowEpochMs - lastEpochMs < RECENT_MS)
+    .toSorted((a, b) => b.count - a.count);
+  if (worst === undefined) return service;
+  const text = `${service.text}, but ${worst.id} has failed ${String(worst.count)} times`;
+  return verdict(service.state, 'warning', text);
 }
 
 type Resource = SiteTicketReport['resources'][number];

@@ -50,7 +50,7 @@ describeWith(['linux', 'geobooth-build'], 'nights of commands', () => {
     // The move may take 300 s: it did not wait for that.
     expect(moved.elapsedMs).toBeLessThan(30_000);
     await dead.untilRunning(1);
-    await untilVerdict(dead.ring, 3, /^up at .*; no other site is ready$/);
+    await untilVerdict(dead.ring, 3, /^up at .*; UNPROTECTED: no other site is ready$/);
     expectTold(await askSurfaces(dead.ring, 3), /apache2ctl-2: /, {
       list: 'it answers in the words of booth',
     });

@@ -16,7 +16,8 @@ export function renderExplanation(of: Explanation): string {
     since === null
       ? []
       : [`since ${localTimeText(since.epochMs)}: ${since.message} (event ${since.eventId})`];
-  const ready = standbySites.length === 0 ? 'none' : standbySites.join(', ');
+  const sites = holder === null ? standbySites : (of.failover?.sites ?? standbySites);
+  const ready = sites.length === 0 ? 'none' : sites.join(', ');
   const question = holder === null ? 'sites that can take the ticket' : 'sites that can take over';
   // While the service runs as it should, a command alone would not say what it is good for: the problems below do.
   const step = verdict?.weight === 'good' ? null : next;
@@ -52,8 +53,8 @@ export const readinessLines = (of: Readiness): readonly string[] => [
   marginText(of),
   ...of.peers.map(peerLine),
   ...of.tickets.map(
-    ({ ticket, standbySites }) =>
-      `${ticket}: ${standbySites.length === 0 ? 'no site' : standbySites.join(', ')} can take over`,
+    ({ ticket, standbySites, failover }) =>
+      `${ticket}: ${(failover?.sites ?? standbySites).join(', ') || 'no site'} can take over`,
   ),
   ...findingLines(of.findings),
 ];

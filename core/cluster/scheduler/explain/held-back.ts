@@ -41,8 +41,8 @@ export function heldBack(
   }
   const unpromoted = [...up].flatMap(([id, rsc]): readonly (readonly [string, HeldBack])[] => {
     const clone = cloneOf(rsc);
-    const why = clone === null ? null : scoreAgainstPromotion(run, clone);
-    return why === null ? [] : [[id, { why, hasFailed: false, isUnpromoted: true }]];
+    const against = clone === null ? null : scoreAgainstPromotion(run, clone);
+    return against === null ? [] : [[id, { ...against, hasFailed: false, isUnpromoted: true }]];
   });
   const spare = spareParts(cib, (id) => up.has(id));
   return new Map([...[...stopped].filter(([id]) => !up.has(id) && !spare.has(id)), ...unpromoted]);

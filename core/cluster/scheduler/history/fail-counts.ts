@@ -36,9 +36,11 @@ export function failCountOf(rsc: PrimitiveRsc, node: Node): Count {
   return found;
 }
 
-const known = new WeakMap<Node, ReadonlyMap<string, Count>>();
+const known = new WeakMap<object, ReadonlyMap<string, Count>>();
 
-function countsOf(node: Node): ReadonlyMap<string, Count> {
+export function countsOf(node: {
+  readonly attributes: ReadonlyMap<string, string>;
+}): ReadonlyMap<string, Count> {
   const before = known.get(node);
   if (before !== undefined) return before;
   const counts = new Map<string, Count>();

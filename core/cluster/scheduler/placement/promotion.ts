@@ -84,7 +84,10 @@ function appliesTo(clone: CloneRsc, rsc: PrimitiveRsc, node: Node): boolean {
 }
 
 /** After `chooseRoles`: why no running instance is promoted, if its promotion score is the cause; null: another cause, or none. */
-export function scoreAgainstPromotion(run: Run, clone: CloneRsc): string | null {
+export function scoreAgainstPromotion(
+  run: Run,
+  clone: CloneRsc,
+): { readonly why: string; readonly isUnscored: boolean } | null {
   const running = clone.instances.filter((one) =>
     primitivesIn(one).some(({ runningOn }) => runningOn.length > 0),
   );
@@ -97,11 +100,16 @@ export function scoreAgainstPromotion(run: Run, clone: CloneRsc): string | null 
   if (scores.length === 0) {
     // Without a score, and without a constraint for its promoted role, an instance has this priority.
     const isUnscored = running.every(({ priority }) => priority === -1);
-    return isUnscored ? 'no instance has a promotion score, so none is promoted' : null;
+    return isUnscored
+      ? { why: 'no instance has a promotion score, so none is promoted', isUnscored }
+      : null;
   }
   const best = Math.max(...scores);
   return best < 0
-    ? `the best promotion score is ${scoreText(best)}, so no instance is promoted`
+    ? {
+        why: `the best promotion score is ${scoreText(best)}, so no instance is promoted`,
+        isUnscored: false,
+      }
     : null;
 }
 

@@ -102,7 +102,7 @@ const rows: readonly (readonly [string, SightPlan, string, string | null])[] = [
         },
       },
     },
-    `up at ${one} for 3 days; no other site is ready`,
+    `up at ${one} for 3 days; UNPROTECTED: no other site is ready`,
     null,
   ],
   [

@@ -1,0 +1,33 @@
+/** Adds up how often each resource has failed at this site, from the fail counts of all nodes. */
+import type { Cib } from '../../core/cluster/cib/model.ts';
+import { SCORE_INFINITY } from '../../core/cluster/cib/value.ts';
+import { withoutNumber } from '../../core/cluster/scheduler/cluster/model.ts';
+import { countsOf } from '../../core/cluster/scheduler/history/fail-counts.ts';
+
+export interface Failures {
+  readonly count: number;
+  readonly lastEpochMs: number;
+}
+
+const known = new WeakMap<Cib, ReadonlyMap<string, Failures>>();
+
+/** By resource. It is asked for each ticket, so the result is cached. */
+export function failuresIn(cib: Cib): ReadonlyMap<string, Failures> {
+  const before = known.get(cib);
+  if (before !== undefined) return before;
+  const failures = new Map<string, Failures>();
+  for (const [name, { sum, lastFailureEpochS }] of cib.nodeStates.flatMap((node) => [
+    ...countsOf(node),
+  ])) {
+    if (sum === 0) continue;
+    const id = withoutNumber(name);
+    const { count = 0, lastEpochMs = 0 } = failures.get(id) ?? {};
+    failures.set(id, {
+      // One failed start or stop sets the count to INFINITY.
+      count: count + (sum >= SCORE_INFINITY ? 1 : sum),
+      lastEpochMs: Math.max(lastEpochMs, lastFailureEpochS * 1000),
+    });
+  }
+  known.set(cib, failures);
+  return failures;
+}
