@@ -1,11 +1,10 @@
 /**
- * Logs members that are lost or back, tickets that have no holder or two, and failed resources, by the reports that members request from
+ * Logs members that are lost or back, and tickets that have no holder or two, by the reports that members request from
  * each other anyway.
  */
 import type { Member } from '../../ring/member/model.ts';
 import type { Clock, Log } from '../../ring/member/ports.ts';
 import type { ReportsDocument } from '../../ring/view/member-report.ts';
-import { watchFailures, type FailureWatch } from '../../ring/view/failure-watch.ts';
 import { ringState } from '../../ring/view/readiness.ts';
 import { newRingWatch, watchRing } from '../../ring/view/ring-watch.ts';
 import { ringDocument } from '../../ring/view/ring-view.ts';
@@ -28,7 +27,6 @@ export function watchMembers(
 ): () => void {
   let watch = newRingWatch;
   let tickets: TicketWatch = new Map();
-  let failures: FailureWatch = new Map();
   let timer: NodeJS.Timeout;
   const lookLater = (): void => {
     timer = setTimeout(look, heartbeatMs(member)).unref();
@@ -43,10 +41,7 @@ export function watchMembers(
     ({ watch } = found);
     const ofTickets = watchTickets(tickets, sight, ring);
     tickets = ofTickets.watch;
-    const ofResources = watchFailures(failures, ring.seen);
-    failures = ofResources.watch;
-    for (const event of [...found.events, ...ofTickets.events, ...ofResources.events])
-      log.write(event);
+    for (const event of [...found.events, ...ofTickets.events]) log.write(event);
     lookLater();
   };
   lookLater();

@@ -13,6 +13,7 @@ import type { HeardReport, MemberReport, ReportsDocument } from '../../ring/view
 import { ringDocument } from '../../ring/view/ring-view.ts';
 import type { Log } from '../../ring/member/ports.ts';
 import { memberDial } from '../network/member-dial.ts';
+import { watchFailures, type FailureWatch } from '../../ring/view/failure-watch.ts';
 import { watchMembers } from './member-watch.ts';
 import { ownReport, type OwnReportOptions } from './own-report.ts';
 import {
@@ -51,9 +52,13 @@ export function ringReports(options: RingReportsOptions): RingReports {
   const dial = memberDial(member, clock);
   const peers = peerReports({ ...options, dial });
   const ringId = keptRingId(options.settings.stateDir, () => clock.epochMs());
+  let failures: FailureWatch = new Map();
   const own = async (): Promise<MemberReport> => {
     const { members } = reportsOf(options, peers, null);
     const report = withAnswers(await ownReport(options, configsOf(members)), members);
+    const found = watchFailures(failures, [report, ...members.flatMap((one) => one.report ?? [])]);
+    failures = found.watch;
+    for (const event of found.events) options.log.write(event);
     return { ...report, ring: ringId(members.flatMap((one) => one.report?.ring ?? [])) };
   };
   const recent = keptFor(OWN_KEPT_MS, own);

@@ -1,6 +1,6 @@
 /** Notices new failures of resources in the reports of all sites, so that they reach the history and the alerts. */
 import type { LogEvent } from '../../base/log-event.ts';
-import type { SeenMember } from './reachability.ts';
+import type { MemberReport } from './member-report.ts';
 
 /** By site: the time of the last failure of each resource, and its count. A site without a report has no entry. */
 export type FailureWatch = ReadonlyMap<string, ReadonlyMap<string, Seen>>;
@@ -13,16 +13,15 @@ interface Seen {
 /** Call it regularly. The failures in the first report of a site are old ones, and make no events. */
 export function watchFailures(
   before: FailureWatch,
-  seen: readonly SeenMember[],
+  reports: readonly MemberReport[],
 ): { readonly watch: FailureWatch; readonly events: readonly LogEvent[] } {
   const watch = new Map<string, ReadonlyMap<string, Seen>>();
-  const events = seen.flatMap(({ address: site, report }) => {
-    if (report === null) return [];
+  const events = reports.flatMap(({ address: site, tickets }) => {
     const known = before.get(site);
     // A report without resources may only mean that the cluster did not answer.
     const now = new Map(known);
     watch.set(site, now);
-    return report.tickets.flatMap(({ ticket, resources }) =>
+    return tickets.flatMap(({ ticket, resources }) =>
       resources.flatMap(({ id, failures, wrong }): readonly LogEvent[] => {
         if (failures === undefined) return [];
         now.set(id, failures);
