@@ -13,7 +13,14 @@ import { orNull } from '../ring/view/or-null.ts';
 const right = Type.Enum(rights);
 const closed = { additionalProperties: false };
 
-export const LiveDocument = Type.Object({ isAlive: Type.Literal(true) }, { title: 'Live' });
+export const LiveDocument = Type.Object(
+  {
+    isAlive: Type.Literal(true),
+    ring: Type.Optional(Type.String({ description: 'name of the ring' })),
+    port: Type.Optional(Type.Integer({ description: 'the port of this member in booth.conf' })),
+  },
+  { title: 'Live' },
+);
 
 export const TicketName = Type.Object({ ticket: Type.String({ minLength: 1, maxLength: 63 }) });
 

@@ -81,6 +81,11 @@ export const MovePlanDocument = Type.Object(
       description:
         'resources that depend on the ticket at its present site, but not at the new site',
     }),
+    isIncomplete: Type.Optional(
+      Type.Boolean({
+        description: 'the new site lacks resources, and has no others in their place',
+      }),
+    ),
     unknown: Type.Array(Type.String(), { description: 'what is unknown, and about which site' }),
     warnings: Type.Optional(
       Type.Array(Type.String(), { description: 'what may go wrong at the new site later' }),

@@ -44,7 +44,7 @@ import {
   TicketListDocument,
 } from '../ring/view/ring-documents.ts';
 import { Explanation, Readiness } from '../ring/view/explanation.ts';
-import { ReportsDocument } from '../ring/view/member-report.ts';
+import { ReportsDocument } from '../ring/view/heard-reports.ts';
 import { DrillRequest, DrillsDocument } from './drill-documents.ts';
 import { MovePlanDocument, MoveQuery, MoveRequest } from './move-documents.ts';
 import { pageRoutes } from './page-routes.ts';

@@ -149,6 +149,7 @@ export const codes = {
     'alerts-dropped': 'The event agent is too slow, and events were dropped.',
     'webhook-failed': 'The webhook did not accept an event. The daemon tries again for 24 h.',
     'webhook-given-up': 'The daemon has stopped trying to deliver these events to the webhook.',
+    'webhook-ca-unusable': 'The webhook gets no events. Check the file that webhook-ca names.',
     'webhook-secret-unusable': 'The webhook gets no events. Check the file of the secret.',
   },
   'Storing tickets in the cluster': {
@@ -199,6 +200,10 @@ export const codes = {
     'booth-ticket-does-not-exist': 'booth.conf has no ticket with this name.',
     'invalid-options': 'Tickets do not have this option.',
     'invalid-option-value': 'The value is invalid, or cannot be written to booth.conf.',
+    'drill-unprotected': '`drill`: a real failover would not work now, even if the drill does.',
+    'site-not-drained': '`site standby`: the site is in standby, but not all of its tickets were moved away.',
+    'service-of-pacemaker': '`start`, `enable`: Pacemaker runs the daemon of this site.',
+    'history-missing': 'The state folder does not exist, so there is no history.',
     'member-holds-tickets': '`member`: the site still holds tickets. Drain it first.',
     'member-not-started': '`member`: the daemon of the new member does not answer.',
     'members-change-waits': '`member`: the change continues, and waits for the named members.',

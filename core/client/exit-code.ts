@@ -44,6 +44,8 @@ const rows: readonly (readonly [ExitCode, readonly ProgramName[], readonly strin
   ],
   [exitCode.success, ['geo', ...booth], ['revoke'], 'also if no site held the ticket'],
   [exitCode.failure, all, [], 'refused or failed; the reason is on stderr'],
+  [exitCode.failure, ['geo'], ['geo status'], 'with --check: WARNING'],
+  [exitCode.unknownSite, ['geo'], ['geo status'], 'with --check: CRITICAL'],
   [
     exitCode.unknownSite,
     [...booth, 'geostore'],
@@ -56,11 +58,12 @@ const rows: readonly (readonly [ExitCode, readonly ProgramName[], readonly strin
     ['grant', 'revoke', 'ticket move', 'drill'],
     'accepted, but the outcome is not known yet; see "booth list"',
   ],
+  [exitCode.undecided, ['geo'], ['geo status'], 'with --check: UNKNOWN'],
   [exitCode.undecided, ['geo'], ['ticket held'], 'unknown, because the daemon does not answer'],
   [
     exitCode.partly,
     ['geo'],
-    ['host auth', 'booth sync', 'site drain'],
+    ['host auth', 'booth sync', 'site drain', 'site standby'],
     'partly done, partly failed',
   ],
   [exitCode.attention, ['geo'], ['doctor'], 'warnings, but no errors'],
@@ -85,7 +88,7 @@ export function exitCodeLines(program: ProgramName, command: string | null): rea
     programs.includes(program) &&
     (command === null ||
       commands.length === 0 ||
-      commands.some((end) => ` ${command}`.endsWith(` ${end}`)));
+      commands.some((end) => ` ${program} ${command}`.endsWith(` ${end}`)));
   return exitCodeTable
     .filter(applies)
     .map((row) => `  ${row.code}  ${command === null ? meaningWithCommands(row) : row.meaning}`);

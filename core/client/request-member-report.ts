@@ -77,8 +77,8 @@ const recordsIn = (told: unknown): readonly HistoryRecord[] =>
   Array.isArray(told) ? told.flatMap((value) => historyRecord(value) ?? []) : [];
 
 /**
- * Asks a member that has sent nothing authentic yet whether it refuses the key or the clock of this host; null: neither,
- * or it does not answer. The request is one that clients of booth send, too.
+ * Asks a member that has sent nothing authentic yet whether it refuses the connection, the key or the clock of this
+ * host; null: none of them, or it does not answer. The request is one that clients of booth send, too.
  */
 export async function requestRefusal(
   of: RingMember,
@@ -88,7 +88,10 @@ export async function requestRefusal(
   const conversation = dial(of, { command: 'list', from });
   try {
     const answer = await conversation.next(timeoutMs);
-    if (!answer.ok) return answer.error.code === KEY_REFUSED ? answer.error : null;
+    if (!answer.ok) {
+      const { code, cause } = answer.error;
+      return code === KEY_REFUSED || cause === 'ECONNREFUSED' ? answer.error : null;
+    }
     const { value } = answer;
     if (value.form === 'text' || value.result !== 'auth-failed') return null;
     return refusalOf(of, value, { askedEpochMs, answeredEpochMs: Date.now() });

@@ -30,7 +30,7 @@ export interface ControlPlane {
 
 export interface ControlPlaneOptions extends Omit<
   RingReportsOptions,
-  'settings' | 'config' | 'moves'
+  'settings' | 'config' | 'moves' | 'local'
 > {
   readonly settings: DaemonSettings;
   readonly reloading: Reloading;
@@ -95,10 +95,13 @@ function openReports(
   moves: RingReportsOptions['moves'],
 ): RingReports {
   const { reloading, reportRequests, askers, onFinding } = options;
-  const reports = lateReports({ ...options, config: reloading.files, moves }, (thrown) => {
-    const message = `this member cannot report its state, so status and explain lack it: ${String(thrown)}`;
-    onFinding(problem('reports-not-loaded', message));
-  });
+  const reports = lateReports(
+    { ...options, config: reloading.files, local: reloading.local, moves },
+    (thrown) => {
+      const message = `this member cannot report its state, so status and explain lack it: ${String(thrown)}`;
+      onFinding(problem('reports-not-loaded', message));
+    },
+  );
   reportRequests.open(async () => {
     const report = await reports.own();
     return (from) => reportText(report, from === null ? [] : askers.from(from));

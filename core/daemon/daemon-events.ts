@@ -16,6 +16,8 @@ export interface DaemonEvents {
   readonly tally: Tally;
   /** Starts to write the history; call it when the state directory is locked. Returns what closes it. */
   readonly openHistory: () => () => Promise<void>;
+  /** Why events do not reach the webhook; null: they do, or there is none. */
+  readonly webhookTrouble: () => string | null;
   /** Call it with the new settings after a reload. */
   readonly follow: (settings: DaemonSettings) => void;
   /** Writes the remaining log lines. */
@@ -34,7 +36,9 @@ export function daemonEvents(settings: DaemonSettings, isInBackground: boolean):
       tally.onEvent(event);
     },
   };
+  let webhookTrouble: DaemonEvents['webhookTrouble'] = () => null;
   return {
+    webhookTrouble: () => webhookTrouble(),
     log,
     stream,
     history,
@@ -44,6 +48,7 @@ export function daemonEvents(settings: DaemonSettings, isInBackground: boolean):
         logProblem(log, found);
       };
       const notifiers = eventNotifiers(settings, onFinding);
+      ({ webhookTrouble } = notifiers);
       const onDrafts: HistoryListener['onDrafts'] = (drafts) => {
         tally.onDrafts(drafts);
         notifiers.onDrafts(drafts);

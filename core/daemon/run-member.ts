@@ -33,6 +33,7 @@ import { reloadObstacles, type NewConfiguration } from '../ring/member/reload.ts
 import {
   nextAlarm,
   noteStops,
+  noteYielded,
   onAlarm,
   startMember,
   stepTicket,
@@ -63,6 +64,8 @@ export interface RunningMember {
   readonly member: Member;
   receiveDatagram(bytes: Uint8Array): void;
   receiveRequest(connection: number, bytes: Uint8Array): void;
+  /** Sets the tickets for which this site lets other sites stand for election first. */
+  readonly yieldTickets: (tickets: ReadonlySet<string>) => void;
   /** Reasons why this configuration cannot be put in force now; empty: it can. */
   obstaclesTo(next: NewConfiguration): readonly Problem[];
   /**
@@ -139,6 +142,7 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
     receiveRequest: (connection, bytes) => {
       react(loop, (moment) => onClientRequest(member, moment, connection, bytes));
     },
+    yieldTickets: (tickets) => react(loop, (moment) => noteYielded(member, moment, tickets)),
     obstaclesTo: (next) => reloadObstacles(member, ports.clock.now(), next),
     reload: (next, done) => {
       const { cluster } = ports;

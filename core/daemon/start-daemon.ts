@@ -97,6 +97,8 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
     askers: history.askers,
     cluster,
     member: running.member,
+    yieldTickets: running.yieldTickets,
+    webhookTrouble: events.webhookTrouble,
     reloading: reloads,
     onFinding: (found) => {
       logWarning(log, found);

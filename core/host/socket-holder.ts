@@ -58,7 +58,16 @@ function findHolder(found: readonly string[]): SocketHolder | null {
 }
 
 /** `local`: only on that address, as the kernel writes it. */
-function socketInodes(table: string, port: number, local = ''): string[] {
+const socketInodes = (table: string, port: number, local = ''): string[] =>
+  socketRows(table, port, local).flatMap((fields) => fields[9] ?? []);
+
+/** The users whose programs listen on the TCP port, at any address. */
+export const listeningUsers = (port: number): readonly number[] =>
+  ['tcp', 'tcp6'].flatMap((table) =>
+    socketRows(table, port, '').map((fields) => Number(fields[7])),
+  );
+
+function socketRows(table: string, port: number, local: string): string[][] {
   const hexPort = port.toString(16).toUpperCase().padStart(4, '0');
   return read(`/proc/net/${table}`)
     .split('\n')
@@ -68,8 +77,7 @@ function socketInodes(table: string, port: number, local = ''): string[] {
       const place = fields[1] ?? '';
       const isOnPort = place.startsWith(local) && place.endsWith(`:${hexPort}`);
       const isOpen = table.startsWith('udp') || fields[3] === TCP_LISTEN;
-      const inode = fields[9];
-      return isOnPort && isOpen && inode !== undefined ? [inode] : [];
+      return isOnPort && isOpen ? [fields] : [];
     });
 }
 

@@ -3,6 +3,7 @@
  * lost. The site that takes the ticket over waits for them.
  */
 import { type Instant, after } from '../../core/base/instant.ts';
+import { isSiteInStandby } from '../../core/cluster/cib/site-standby.ts';
 import { areNodesInStandby } from '../../core/cluster/scheduler/in-standby.ts';
 import { actionsLeft, isDown } from '../../core/cluster/transition/walk-plan.ts';
 import type { TicketStops } from '../../core/ring/member/ports.ts';
@@ -32,6 +33,7 @@ export function tellStops(turn: Turn): void {
   const { drains, toldStops, stopLimits, waitingChange } = state;
   const inForce = limitsInForce(state);
   const isIdle = areNodesInStandby(state.cib);
+  const standby = isSiteInStandby(state.cib) ? { isSiteInStandby: true } : {};
   const lists = [toldStops.watched, toldStops.byTicket, stopLimits, waitingChange?.stopLimits];
   for (const ticket of new Set(lists.flatMap((list) => [...(list?.keys() ?? [])]))) {
     const draining = drains.get(ticket);
@@ -42,6 +44,7 @@ export function tellStops(turn: Turn): void {
     const stops: TicketStops = {
       ...(isKept ? { ...limit, longestMs: toldMs } : limit),
       isIdle,
+      ...standby,
       ...(draining === undefined ? {} : { stopping: underWay(state, ticket, draining) }),
     };
     if (!isSame(toldStops.byTicket.get(ticket), stops)) tell(turn, ticket, stops);
@@ -86,5 +89,6 @@ const isSame = (one: TicketStops | undefined, other: TicketStops): boolean =>
   one?.longestMs === other.longestMs &&
   one.cannotStop === other.cannotStop &&
   one.isIdle === other.isIdle &&
+  one.isSiteInStandby === other.isSiteInStandby &&
   one.stopping?.until === other.stopping?.until &&
   one.stopping?.failure === other.stopping?.failure;

@@ -6,6 +6,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ClusterTicketReport } from '../../core/ring/view/member-report.ts';
 import type { Problem, Result } from '../../core/base/problem.ts';
 import type { HeldBack } from '../../core/cluster/cib/cluster-report.ts';
+import { clusterOption } from '../../core/cluster/cib/query.ts';
+import { isSiteInStandby } from '../../core/cluster/cib/site-standby.ts';
 import { heldBack } from '../../core/cluster/scheduler/explain/held-back.ts';
 import { areNodesInStandby } from '../../core/cluster/scheduler/in-standby.ts';
 import { cannotStopReasons } from '../../core/cluster/scheduler/ticket-loss/cannot-stop.ts';
@@ -84,6 +86,8 @@ export function clusterReports(look: () => Promise<Result<ClusterSnapshot, Probl
           longestStopMs: stopsMs[ticket] ?? 0,
           ...withReason(cannotStop.get(ticket)),
           isIdle,
+          isSiteInStandby: isSiteInStandby(snapshot.cib),
+          clusterName: clusterOption(snapshot.cib, 'cluster-name'),
         },
       ]),
     );

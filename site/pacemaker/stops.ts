@@ -45,7 +45,12 @@ export function stopsIn(
   const { resources, waitingFor, longestStopMs, isIdle = false, cannotStop } = report;
   if (longestStopMs === undefined) return null;
   const longestMs = longestStopMs === 0 ? 0 : longestStopMs + LATE_MS;
-  const calm = { longestMs, isIdle, ...(cannotStop === undefined ? {} : { cannotStop }) };
+  const calm = {
+    longestMs,
+    isIdle,
+    ...(cannotStop === undefined ? {} : { cannotStop }),
+    ...(report.isSiteInStandby === true ? { isSiteInStandby: true } : {}),
+  };
   const running = stillRunning(report, before);
   const isProbed = resources.every(({ state }) => state !== 'unknown');
   const firstUntil = before === null ? stoppedBy(longestMs, now) : before.unprobedUntil;

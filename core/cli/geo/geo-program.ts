@@ -1,7 +1,7 @@
 /** geo, the operator's command: pcs's words and grammar, with `geo` for `pcs`. */
 import { runLine } from '../terminal/run-program.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import type { Command, Program } from '../terminal/command.ts';
+import type { Call, Command, Program } from '../terminal/command.ts';
 import { boothCommands } from './commands/booth-commands.ts';
 import { constraintCommands } from './commands/constraint-commands.ts';
 import { hostCommands } from './commands/host-commands.ts';
@@ -16,6 +16,7 @@ import {
 } from './commands/settings-commands.ts';
 import { statusCommands } from './commands/status-commands.ts';
 import { stonithCommands } from './commands/stonith-commands.ts';
+import { respelled } from './translate/pcs-spellings.ts';
 
 /** All of them, in the order of the help. */
 const commands: readonly Command[] = [
@@ -46,6 +47,8 @@ export const geo: Program = {
   does: 'Manages the tickets of a ring of sites, and the resources that follow them.',
   commands,
   replaced: async () => (await import('./translate/unsupported-commands.ts')).unsupportedCommands,
+  respell: respelled,
+  run: runWithNames,
   nouns: {
     booth: 'the ring: its configuration, tickets and daemons',
     resource: 'create, change and show resources',
@@ -60,9 +63,20 @@ export const geo: Program = {
     host: 'trust the daemons of other hosts',
     token: 'tokens that give other hosts access to this host',
   },
-  examples: ['geo status', 'geo booth ticket grant ticket-a 192.0.2.12', 'geo help resource'],
+  examples: ['geo status', 'geo move ticket-a lyon', 'geo history --since 1d', 'geo help resource'],
   manner: 'pcs',
 };
+
+/** Most commands have nothing to do with members, and load nothing for their names. */
+async function runWithNames(call: Call, terminal: Terminal): Promise<number> {
+  const { command, flags } = call;
+  const isNaming = (['--node', '--site', '--to'] as const).some((flag) => flags.has(flag));
+  if (!isNaming && (command.memberAt ?? command.hostAt) === undefined)
+    return command.run(call, terminal);
+  const { withAddresses, namingTerminal } = await import('./fetch/named-call.ts');
+  const shown = command.showsNames === true ? await namingTerminal(call, terminal) : terminal;
+  return command.run(await withAddresses(call), shown);
+}
 
 /** What the shells' scripts of `geo completion` ask; nobody types it. */
 const COMPLETE = '__complete';

@@ -21,6 +21,12 @@ export interface Command {
   readonly ignores?: readonly FlagName[];
   /** Options that are accepted but not shown, because another form does the same. */
   readonly alsoTakes?: readonly FlagName[];
+  /** Index of the word that names a member of the ring. */
+  readonly memberAt?: number;
+  /** Index of the word that names a trusted host, which may be a member. */
+  readonly hostAt?: number;
+  /** Its messages show members by their names. */
+  readonly showsNames?: true;
   /** Example without the name of the program. */
   readonly example: string;
   /** Values of `--output-format`; default: text and json. */
@@ -56,6 +62,10 @@ export interface Program {
   readonly commands: readonly Command[];
   /** One row for all commands that are not offered; it names what to use instead, and takes any option. */
   readonly replaced?: () => Promise<Command>;
+  /** Rewrites a line before it is read. */
+  readonly respell?: (argv: readonly string[]) => readonly string[];
+  /** Runs a command whose line is valid; default: its own `run`. */
+  readonly run?: Command['run'];
   /** First words that several commands share, each with a description. */
   readonly nouns: Readonly<Record<string, string>>;
   readonly examples: readonly string[];

@@ -29,7 +29,12 @@ const optionTable = {
   '--full': { value: null, help: 'also show ids and details' },
   '--output-format': {
     value: 'FORMAT',
-    help: 'text or json; also cmd for configurations, and csv for the history',
+    help: 'text or json (short: --json); also cmd for configurations, and csv for the history',
+  },
+  '--json': { value: null, help: 'the same as --output-format json' },
+  '--check': {
+    value: null,
+    help: 'answer as a Nagios plugin; exit code 0: protected, 1: unprotected or failing, 2: down or in danger, 3: unknown',
   },
   '--output': { value: 'FILE', help: 'write to FILE; if that fails, FILE is removed' },
   '--group': { value: 'GROUP', help: 'add the resource to GROUP' },

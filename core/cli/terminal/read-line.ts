@@ -16,6 +16,8 @@ const nameOfSpelling: ReadonlyMap<string, FlagName> = new Map(
   flagNames.flatMap((name) => flagSpellings(name).map((spelling) => [spelling, name])),
 );
 
+const asJson = { name: '--output-format', value: 'json' } as const;
+
 const usage = (message: string): Result<never, Problem> => err(problem('usage', message));
 
 /** Parses a command line. Fails at the first option that is unknown or lacks its value. */
@@ -28,7 +30,7 @@ export function readLine(argv: readonly string[]): Result<Line, Problem> {
   for (const name of flagNames) {
     const option = optionOf(name);
     parser.addOption(option).on(`option:${option.name()}`, (value: string | undefined) => {
-      given.push({ name, value: unmasked(value ?? '') });
+      given.push(name === '--json' ? asJson : { name, value: unmasked(value ?? '') });
     });
   }
   const end = endOfOptions(argv);

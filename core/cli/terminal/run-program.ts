@@ -19,11 +19,19 @@ import {
 } from './command-tree.ts';
 import { withJsonReport } from './json-report.ts';
 import { likelyCommands } from './likely-command.ts';
-import { type Flags, type Line, readRequestTimeout } from './options.ts';
+import { type FlagName, type Flags, type Line, readRequestTimeout } from './options.ts';
 import { readLine } from './read-line.ts';
 
 /** Resolves with the exit code of the process. */
-export async function runLine(
+export function runLine(
+  program: Program,
+  typed: readonly string[],
+  terminal: Terminal,
+): Promise<number> {
+  return runWords(program, program.respell?.(typed) ?? typed, terminal);
+}
+
+async function runWords(
   program: Program,
   argv: readonly string[],
   terminal: Terminal,
@@ -68,7 +76,7 @@ async function run(
     if (refused !== null) return misusedBecause(call, to, refused);
     if (!read.ok) return misused(call, to, [read.error]);
     if (isAboutOwnCluster(call)) tellErrorsAs(program, to, call.here.clusterDoubts);
-    return line.command.run(call, to);
+    return (program.run ?? line.command.run)(call, to);
   };
   const isReported = line.flags.get('--output-format') === 'json' && program.manner === 'pcs';
   if (!isReported) return start(terminal);
@@ -88,7 +96,9 @@ function refusalOf({ command, verb, words, flags, program }: Call): string | nul
     return `"${words.join(' ')}" is not expected after ${name}${hint}`;
   }
   const { flags: known, ignores = [], alsoTakes = [] } = command;
-  const taken = [...known, ...ignores, ...alsoTakes];
+  // The same options select a member in all commands, also where the state folder alone is enough.
+  const self: FlagName[] = known.includes('--state-dir') ? ['--self'] : [];
+  const taken = [...known, ...ignores, ...alsoTakes, ...self];
   const foreign = [...flags.keys()].filter((flag) => !taken.includes(flag));
   return foreign.length === 0 ? null : `unknown option '${foreign.join("', '")}' of ${name}`;
 }
@@ -174,9 +184,9 @@ async function findInstead(
   if (words.length === 0 || argv.some((word) => word === '-h' || word === '--help')) return null;
   const offered = follow(program, words).found;
   const isWhole = offered?.verb.length === words.length;
-  // If the command takes arguments, the remaining words are its arguments.
-  if (program.replaced === undefined || isWhole || (offered?.command.takes ?? '') !== '')
-    return null;
+  // The remaining words are arguments, except that `status nodes` is a command of pcs and not the status of a ticket.
+  const hasArguments = offered !== null && offered.command.takes !== '' && offered.verb.length > 1;
+  if (program.replaced === undefined || isWhole || hasArguments) return null;
   const { found } = follow({ commands: [await program.replaced()], nouns: {} }, words);
   if (found === null || found.verb.length <= (offered?.verb.length ?? 0)) return null;
   const rest = [...argv];

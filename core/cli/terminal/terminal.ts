@@ -184,7 +184,7 @@ export const printJson = (terminal: Terminal, document: unknown): void => {
 
 /** Also works for a command line that cannot be parsed. */
 export const isJsonWanted = (argv: readonly string[]): boolean =>
-  /--output-format[= ]json(?: |$)/.test(argv.join(' '));
+  /--(?:output-format[= ])?json(?: |$)/.test(argv.join(' '));
 
 /** `formats`: values that the command accepts. */
 export const wrongFormat = (given: string, formats: readonly string[]): Problem =>

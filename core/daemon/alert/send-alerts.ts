@@ -1,6 +1,6 @@
 /** Passes the events of tickets and members to the program and the webhook that NAME.local.conf names. */
 import type { Alert } from '../../ring/alert/alert.ts';
-import { type Problem, ok } from '../../base/problem.ts';
+import { type Problem, ok, type Result } from '../../base/problem.ts';
 import { isAboutMembers, type HistoryDraft } from '../../ring/history/record.ts';
 import { ALERT_TIMEOUT_MS, runAgents, TIMESTAMP_FORMAT, type AlertTarget } from './run-agents.ts';
 import { sendWebhooks, type WebhookQueue } from './send-webhooks.ts';
@@ -11,6 +11,8 @@ import { version } from '../../base/version.ts';
 import type { DaemonSettings } from '../settings.ts';
 
 export interface EventNotifiers extends HistoryListener {
+  /** Why events do not reach the webhook; null: they do, or there is none. */
+  readonly webhookTrouble: () => string | null;
   /** Stops running programs; events that the webhook has not accepted follow after the next start. */
   readonly close: () => Promise<void>;
 }
@@ -25,8 +27,11 @@ export function eventNotifiers(
   const { local, self } = settings;
   const agents = runAgents({ version, path: process.env['PATH'] ?? '', onFinding });
   const targets = local.eventAgent === null ? [] : [targetOf(local.eventAgent)];
-  const webhook = openWebhook(settings, onFinding);
+  const opened = openWebhook(settings, onFinding);
+  if (!opened.ok) onFinding(opened.error);
+  const webhook = opened.ok ? opened.value : null;
   return {
+    webhookTrouble: () => (opened.ok ? (webhook?.trouble() ?? null) : opened.error.message),
     onOpened: (records) => webhook?.open(records),
     onKept: (records) => webhook?.add(records),
     onDrafts: (drafts) => {
@@ -68,15 +73,13 @@ function alertOf(draft: HistoryDraft): Alert | null {
 function openWebhook(
   { config, local, self, stateDir }: TellerSettings,
   onFinding: (found: Problem) => void,
-): WebhookQueue | null {
+): Result<WebhookQueue | null, Problem> {
   const { webhook: url, webhookSecret } = local;
-  if (url === null) return null;
+  if (url === null) return ok(null);
   const secret = webhookSecret === null ? ok(null) : readWebhookSecret(webhookSecret);
-  if (!secret.ok) {
-    onFinding(secret.error);
-    return null;
-  }
-  return sendWebhooks({
+  if (!secret.ok) return secret;
+  const route = { authoritiesPath: local.webhookCa, environment: process.env };
+  const queue = sendWebhooks({
     url,
     files: nodeFiles,
     dir: stateDir,
@@ -85,7 +88,8 @@ function openWebhook(
     sender: { ring: config.name, member: self.address.text, secret: secret.value },
     post: async (...message) => {
       const { postWebhook } = await import('./post-webhook.ts');
-      return postWebhook(...message);
+      return postWebhook(...message, route);
     },
   });
+  return ok(queue);
 }

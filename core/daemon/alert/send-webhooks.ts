@@ -19,6 +19,8 @@ export interface WebhookQueue {
   readonly open: (records: readonly HistoryRecord[]) => void;
   /** Returns at once. */
   readonly add: (records: readonly HistoryRecord[]) => void;
+  /** Why events do not arrive; null: the last attempts have not all failed. */
+  readonly trouble: () => string | null;
   /** Stops sending; the remaining events follow after the next start. */
   readonly close: () => void;
 }
@@ -40,9 +42,23 @@ export interface WebhookOptions {
 /** An event that was not accepted by this age is dropped. */
 const AGE_MS_MAX = 24 * 3_600_000;
 export const WEBHOOKS_WAITING_MAX = 1000;
+/** Fewer failures in a row may be a restart of the receiver. */
+const FAILING_FROM = 3;
 
 /** File with the number of the last event that was accepted or dropped. */
 export const toldPath = (dir: string): string => join(dir, 'webhook-told');
+
+/** A new webhook starts with the next event. */
+async function unsent(
+  records: readonly HistoryRecord[],
+  files: WebhookOptions['files'],
+  path: string,
+): Promise<readonly HistoryRecord[]> {
+  const told = await lastTold(files, path);
+  const newest = records.at(-1)?.number ?? 0;
+  if (told === null) void writeTold(path, newest);
+  return records.filter(({ number }) => number > settledUpTo(told, newest));
+}
 
 /** Sends nothing until `open` is called. */
 export function sendWebhooks(options: WebhookOptions): WebhookQueue {
@@ -55,6 +71,7 @@ export function sendWebhooks(options: WebhookOptions): WebhookQueue {
   let isClosed = false;
   let pause: NodeJS.Timeout | null = null;
   let failures = 0;
+  let trouble: string | null = null;
 
   const settle = async (record: HistoryRecord): Promise<void> => {
     waiting = waiting.filter(({ number }) => number > record.number);
@@ -63,6 +80,8 @@ export function sendWebhooks(options: WebhookOptions): WebhookQueue {
   const send = async (): Promise<void> => {
     for (let record = waiting[0]; record !== undefined && !isClosed; record = waiting[0]) {
       const failure = await post(url, webhookMessage(record, sender, epochMs()));
+      if (failure === null) trouble = null;
+      else if (failures + 1 >= FAILING_FROM) trouble = failingText(url, failure, waiting.length);
       const isTooOld = failure !== null && epochMs() - record.timeEpochMs > AGE_MS_MAX;
       if (failure === null || isTooOld) {
         if (isTooOld)
@@ -97,10 +116,7 @@ export function sendWebhooks(options: WebhookOptions): WebhookQueue {
   };
   return {
     open: (records) => {
-      void lastTold(files, path).then((told) => {
-        const newest = records.at(-1)?.number ?? 0;
-        const missed = records.filter(({ number }) => number > settledUpTo(told, newest));
-        if (told === null) void writeTold(path, newest);
+      void unsent(records, files, path).then((missed) => {
         isOpen = true;
         keep([...missed, ...waiting]);
       });
@@ -108,6 +124,7 @@ export function sendWebhooks(options: WebhookOptions): WebhookQueue {
     add: (records) => {
       keep([...waiting, ...records]);
     },
+    trouble: () => trouble,
     close: () => {
       isClosed = true;
       if (pause !== null) clearTimeout(pause);
@@ -137,6 +154,9 @@ const notTaken = (url: string, failure: string): Problem =>
     'webhook-failed',
     `the webhook at ${hostOf(url)} did not accept an event: ${failure}; the daemon keeps trying for 24 h`,
   );
+
+const failingText = (url: string, failure: string, count: number): string =>
+  `the webhook at ${hostOf(url)} keeps failing: ${failure}; undelivered events: ${String(count)}`;
 
 const dropped = (what: string, url: string): Problem =>
   warning('webhook-given-up', `the webhook at ${hostOf(url)} will not get ${what}`);

@@ -1,6 +1,7 @@
 /** Says what a grant or a revoke would do at its site, without doing it. */
 import type { ChangePlanDocument } from '../../api/move-documents.ts';
-import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { unknownTicket } from '../../ring/config/unknown-ticket.ts';
 import { findMember } from '../../ring/config/own-member.ts';
 import { isRunning } from '../../ring/move/plan.ts';
 import type { PlannedChange } from '../http/world.ts';
@@ -10,8 +11,7 @@ export async function planChange(
   { member, observe }: MoveSight,
   { change, ticket, site }: PlannedChange,
 ): Promise<Result<ChangePlanDocument, Problem>> {
-  if (!member.tickets.has(ticket))
-    return err(problem('ticket-unknown', `there is no ticket "${ticket}" in this ring`));
+  if (!member.tickets.has(ticket)) return err(unknownTicket(ticket, member.tickets.keys()));
   const found = findMember(member.setup.config.members, site, member.setup.self);
   if (!found.ok) return found;
   const address = found.value.address.text;

@@ -7,6 +7,7 @@ import { randomBytes } from 'node:crypto';
 import type { OperationDocument } from '../../api/documents.ts';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import type { RingMember } from '../../ring/config/model.ts';
+import { unknownTicket } from '../../ring/config/unknown-ticket.ts';
 import { findMember } from '../../ring/config/own-member.ts';
 import { apiLimits } from '../http/limits.ts';
 import type { Begun, Changes, WantedChange } from '../http/world.ts';
@@ -76,7 +77,12 @@ function siteOf(
   { ticket, site }: WantedChange,
 ): Result<RingMember, Problem> {
   if (!config.tickets.some(({ name }) => name === ticket))
-    return err(problem('ticket-unknown', `there is no ticket "${ticket}" in this ring`));
+    return err(
+      unknownTicket(
+        ticket,
+        config.tickets.map(({ name }) => name),
+      ),
+    );
   const found = site === undefined ? ok(self) : findMember(config.members, site, self);
   if (!found.ok || found.value.role === 'site') return found;
   const text = `${found.value.address.text} is an arbitrator, which cannot hold tickets: name a site`;

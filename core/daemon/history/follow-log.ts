@@ -1,12 +1,8 @@
 /** Builds the history of the tickets from the log events of a member. */
 import type { Problem } from '../../base/problem.ts';
 import { askerBook, type AskerBook } from '../../ring/history/who-asked.ts';
-import {
-  newTicketView,
-  observe,
-  viewAfter,
-  type TicketView,
-} from '../../ring/history/events-to-records.ts';
+import { observe, viewAfter } from '../../ring/history/events-to-records.ts';
+import { newTicketView, type TicketView } from '../../ring/history/ticket-view.ts';
 import { memberDrafts, type HistoryDraft, type HistoryRecord } from '../../ring/history/record.ts';
 import type { Log, LogEvent } from '../../ring/member/ports.ts';
 import type { Files } from '../../host/files.ts';

@@ -1,5 +1,6 @@
 /** Finds in the history since when, and why, a ticket is held or not held. */
 import type { Origin } from '../../ring/view/explanation.ts';
+import { askerText } from '../../ring/history/record-text.ts';
 import { newestTurn, type HistoryRecord } from '../../ring/history/record.ts';
 import type { HistoryReader } from './read-history.ts';
 
@@ -10,12 +11,10 @@ export async function originOf(history: HistoryReader, ticket: string): Promise<
 }
 
 /** The same for every ticket, from one reading of the history. */
-export async function originsOf(
-  history: HistoryReader,
+export function originsIn(
+  records: readonly HistoryRecord[],
   tickets: readonly string[],
-): Promise<ReadonlyMap<string, Origin>> {
-  const whole = await history();
-  const records = whole.ok ? whole.value.records : [];
+): ReadonlyMap<string, Origin> {
   return new Map(
     tickets.flatMap((ticket) => {
       const origin = originIn(records, ticket);
@@ -34,7 +33,7 @@ function originIn(records: readonly HistoryRecord[], ticket: string): Origin | n
   return {
     eventId: String(number),
     epochMs: timeEpochMs,
-    message: `${event}${where} by ${by}${reason}`,
+    message: `${event}${where} by ${askerText(by)}${reason}`,
     event,
     by,
     site,

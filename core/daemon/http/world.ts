@@ -6,7 +6,7 @@ import type {
   ConfigRevert,
   OperationDocument,
 } from '../../api/documents.ts';
-import type { ReportsDocument } from '../../ring/view/member-report.ts';
+import type { ReportsDocument } from '../../ring/view/heard-reports.ts';
 import type { DrillRequest, DrillsDocument } from '../../api/drill-documents.ts';
 import type {
   ChangePlanDocument,

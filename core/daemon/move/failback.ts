@@ -59,9 +59,12 @@ export function watchFailback(options: FailbackOptions): () => void {
 }
 
 /** This host, the home of the ticket, does not take it by itself. */
-function isExcluded({ setup: { self }, tickets, unfit }: Member, ticket: string): boolean {
+function isExcluded({ setup: { self }, tickets, unfit, stops }: Member, ticket: string): boolean {
   const config = tickets.get(ticket)?.config;
-  return config !== undefined && excludedBecause({ config, self, unfit }) !== null;
+  return (
+    config !== undefined &&
+    excludedBecause({ config, self, unfit, stops: stops.get(ticket) ?? null }) !== null
+  );
 }
 
 type Check = (failback: Failback) => void;
@@ -76,7 +79,8 @@ function watchTicket(
   let isReturning = false;
   const bringBack = async (): Promise<void> => {
     const plan = await moves.plan({ ticket, site: home });
-    const isReady = plan.ok && [...plan.value.obstacles, ...(plan.value.waits ?? [])].length === 0;
+    const { obstacles = [], waits = [], isIncomplete = false } = plan.ok ? plan.value : {};
+    const isReady = plan.ok && !isIncomplete && [...obstacles, ...waits].length === 0;
     if (!isReady || isExcluded(member, ticket)) {
       watch = unsettled(watch, moment().now);
       return;

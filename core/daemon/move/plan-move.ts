@@ -2,6 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import type { MovePlanDocument } from '../../api/move-documents.ts';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { unknownTicket } from '../../ring/config/unknown-ticket.ts';
 import { findMember } from '../../ring/config/own-member.ts';
 import type { MoveOrder } from '../../ring/move/model.ts';
 import { obstacleText, planMove, type MovePlan } from '../../ring/move/plan.ts';
@@ -22,8 +23,7 @@ export async function orderMove(
   const { member, moment } = sight;
   const { config, self } = member.setup;
   const slot = member.tickets.get(ticket);
-  if (slot === undefined)
-    return err(problem('ticket-unknown', `there is no ticket "${ticket}" in this ring`));
+  if (slot === undefined) return err(unknownTicket(ticket, member.tickets.keys()));
   const holder = holderOf(member, ticket, moment());
   if (holder.kind !== 'site') {
     const isNew = slot.state.term === 0 && !isAbstaining(slot.state, moment().now);
@@ -58,7 +58,7 @@ function notHeld(ticket: string, kind: 'nobody' | 'unknown'): Problem {
   return problem('move-not-held', message);
 }
 
-/** The first site in booth.conf that can take the ticket; sites that need a wait, or with an incomplete plan, come last. */
+/** The first site in booth.conf that can take the ticket; sites that lack resources, need a wait or have an incomplete plan come last. */
 async function chooseTarget(
   sight: MoveSight,
   order: Omit<MoveOrder, 'to'>,
@@ -72,7 +72,9 @@ async function chooseTarget(
       plan: await planOf(sight, { ...order, to }),
     })),
   );
-  const ready = plans.filter(({ plan }) => plan.obstacles.length === 0);
+  const possible = plans.filter(({ plan }) => plan.obstacles.length === 0);
+  const complete = possible.filter(({ plan }) => !plan.isIncomplete);
+  const ready = complete.length > 0 ? complete : possible;
   const prompt = ready.filter(({ plan }) => plan.waits.length === 0);
   const best = prompt.find(({ plan }) => plan.unknown.length === 0) ?? prompt[0] ?? ready[0];
   if (best !== undefined) return ok({ ...order, to: best.to });
@@ -86,10 +88,8 @@ const planOf = async (sight: MoveSight, order: MoveOrder): Promise<MovePlan> =>
 
 /** What the move would do at both sites. */
 export async function planDocument(sight: MoveSight, order: MoveOrder): Promise<MovePlanDocument> {
-  const { obstacles, waits, stops, starts, lacking, unknown, warnings, gapMs } = await planOf(
-    sight,
-    order,
-  );
+  const { obstacles, waits, stops, starts, lacking, isIncomplete, unknown, warnings, gapMs } =
+    await planOf(sight, order);
   return {
     ticket: order.ticket,
     from: order.from,
@@ -101,6 +101,7 @@ export async function planDocument(sight: MoveSight, order: MoveOrder): Promise<
     stops: [...stops],
     starts: [...starts],
     lacking: [...lacking],
+    isIncomplete,
     unknown: [...unknown],
     warnings: [...warnings],
   };

@@ -1,11 +1,12 @@
 /**
- * Logs members that are lost or back, and tickets that have no holder or two, by the reports that members request from
- * each other anyway.
+ * Acts on the reports that members request from each other anyway: logs members that are lost or back and tickets that
+ * have no holder or two, and lets sites that would run more of a service come first in its elections.
  */
 import type { Member } from '../../ring/member/model.ts';
 import type { Clock, Log } from '../../ring/member/ports.ts';
-import type { ReportsDocument } from '../../ring/view/member-report.ts';
+import type { ReportsDocument } from '../../ring/view/heard-reports.ts';
 import { ringState } from '../../ring/view/readiness.ts';
+import { ticketsToYield } from '../../ring/view/yielded-tickets.ts';
 import { newRingWatch, watchRing } from '../../ring/view/ring-watch.ts';
 import { ringDocument } from '../../ring/view/ring-view.ts';
 import { watchTickets, type TicketWatch } from '../../ring/view/ticket-watch.ts';
@@ -15,16 +16,23 @@ export interface MemberWatchOptions {
   readonly member: Member;
   readonly clock: Clock;
   readonly log: Log;
+  readonly yieldTickets: (tickets: ReadonlySet<string>) => void;
 }
 
 /** A change has to last as many heartbeats: 3 to 30 s. */
 const HEARTBEATS = 3;
 
-/** Looks once a heartbeat; returns what ends that. */
+/** Looks once a heartbeat; returns what ends that. `whole`: with the report of this member, which may take a while. */
 export function watchMembers(
-  { member, clock, log }: MemberWatchOptions,
+  { member, clock, log, yieldTickets }: MemberWatchOptions,
   reports: () => ReportsDocument,
+  whole: () => Promise<ReportsDocument>,
 ): () => void {
+  const compareSites = (all: ReportsDocument): void => {
+    const ring = ringDocument(member, { now: clock.now(), epochMs: clock.epochMs() });
+    const sight = { config: member.setup.config, ring, reports: all };
+    yieldTickets(ticketsToYield(sight, ringState(sight)));
+  };
   let watch = newRingWatch;
   let tickets: TicketWatch = new Map();
   let timer: NodeJS.Timeout;
@@ -42,6 +50,8 @@ export function watchMembers(
     const ofTickets = watchTickets(tickets, sight, ring);
     tickets = ofTickets.watch;
     for (const event of [...found.events, ...ofTickets.events]) log.write(event);
+    // A report that cannot be made is an error for whoever requests it.
+    whole().then(compareSites, () => undefined);
     lookLater();
   };
   lookLater();

@@ -1,9 +1,12 @@
 /** Makes the report of this member about itself. */
+import { hostname } from 'node:os';
 import { version } from '../../base/version.ts';
 import { configFingerprint } from '../../client/here/replace-config.ts';
 import type { Member } from '../../ring/member/model.ts';
 import type { Clock } from '../../ring/member/ports.ts';
 import { handlerRun } from '../../ring/member/ticket-effects.ts';
+import { isMemberName } from '../../ring/config/member-name.ts';
+import type { LocalConfig } from '../../ring/config/model.ts';
 import type { ConfigRevision } from '../../ring/config/revision.ts';
 import { CONFIG_TEXT_MAX, type MemberReport } from '../../ring/view/member-report.ts';
 import { memberReport, type Surroundings } from '../../ring/view/own-report.ts';
@@ -13,6 +16,10 @@ import type { OpenedCluster, DaemonSettings } from '../settings.ts';
 
 export interface OwnReportOptions {
   readonly settings: Pick<DaemonSettings, 'local' | 'configBytes' | 'stateDir'>;
+  /** NAME.local.conf as it is in force. */
+  readonly local: () => LocalConfig;
+  /** Why events do not reach the webhook; null: they do, or there is none. */
+  readonly webhookTrouble: () => string | null;
   readonly member: Member;
   readonly clock: Clock;
   readonly cluster: OpenedCluster | null;
@@ -28,7 +35,8 @@ export async function ownReport(
   others: readonly ConfigRevision[],
 ): Promise<MemberReport> {
   const { member, clock, cluster, config, handlers } = of;
-  const tickets = (await cluster?.report([...member.tickets.keys()])) ?? new Map();
+  const tickets: Surroundings['tickets'] =
+    (await cluster?.report([...member.tickets.keys()])) ?? new Map();
   const { file } = config.fingerprint();
   const isSite = member.setup.self.role === 'site';
   const moment = { now: clock.now(), epochMs: clock.epochMs() };
@@ -40,17 +48,36 @@ export async function ownReport(
     return refusal === null ? [] : [[run.ticket, refusal] as const];
   });
   const unknown = runs.filter((run) => handlers.isUnknown(run));
+  const message = of.webhookTrouble();
   return memberReport(member, moment, {
+    name: of.local().memberName ?? defaultName(member, settings.local, tickets),
     refusals: new Map(refusals),
     unaskedHandlers: new Map(unknown.map(({ ticket, handler }) => [ticket, handler.path])),
     version,
     config: { ...describeConfig(config.inForce(others), settings), file },
     cluster: isSite ? settings.local.cluster : null,
-    shortcomings: cluster?.shortcomings?.() ?? [],
+    shortcomings: [
+      ...(cluster?.shortcomings?.() ?? []),
+      ...(message === null ? [] : [{ code: 'webhook-failing', message } as const]),
+    ],
     changedThere: cluster?.changedThere?.() ?? new Map(),
     tickets,
     moves: of.moves(),
   });
+}
+
+/** Members with loopback addresses share one host, so its name says nothing. */
+function defaultName(
+  { setup: { self } }: Member,
+  { cluster }: LocalConfig,
+  tickets: Surroundings['tickets'],
+): string | undefined {
+  if (/^127\.|^::1$/.test(self.address.text)) return undefined;
+  const [first] = tickets.values();
+  const isPacemaker = self.role === 'site' && cluster === 'pacemaker';
+  if (isPacemaker && first?.clusterName === undefined) return undefined;
+  const [name = ''] = ((isPacemaker ? first?.clusterName : null) ?? hostname()).split('.');
+  return isMemberName(name) ? name : undefined;
 }
 
 function describeConfig(

@@ -15,8 +15,10 @@ import type { Member } from '../../ring/member/model.ts';
 import { hasSpoken, isGeobooth, type Peer } from '../../ring/member/peer.ts';
 import type { Clock } from '../../ring/member/ports.ts';
 import { driftPpm, type ClockReading } from '../../ring/view/clock-drift.ts';
-import type { HeardReport, MemberReport } from '../../ring/view/member-report.ts';
+import type { HeardReport } from '../../ring/view/heard-reports.ts';
+import type { MemberReport } from '../../ring/view/member-report.ts';
 import { KEY_REFUSED } from '../../ring/view/reachability.ts';
+import { otherPortOf } from './ask-port.ts';
 import type { Askers } from '../history/follow-log.ts';
 
 export interface PeerReports {
@@ -26,8 +28,8 @@ export interface PeerReports {
   readonly latest: (peer: Peer, epochMs: number) => LatestReport;
   /** False: the member has not been heard, or runs booth, so it cannot give a report. */
   readonly canReport: (peer: Peer) => boolean;
-  /** Whether the last request was answered. */
-  readonly isAnswering: (peer: Peer) => boolean;
+  /** The last request has not failed, or the member has shown since then that it runs. */
+  readonly mayAnswer: (peer: Peer) => boolean;
   /** Stops the regular requests. */
   readonly close: () => void;
 }
@@ -39,6 +41,8 @@ export interface PeerReportsOptions {
   readonly clock: Clock;
   readonly askers: Askers;
   readonly dial: Dial;
+  /** Where other members are likely to serve HTTPS. */
+  readonly apiPort: number;
 }
 
 const ANSWER_MS = 5000;
@@ -53,11 +57,15 @@ interface Heard {
   /** When to ask it next whether it refuses this host; null: once it has had time to send something. */
   readonly knockAtMs: number | null;
   readonly fresh: FreshReport | null;
-  readonly problem: Problem | null;
+  readonly problem: Unanswered | null;
+  /** When the first and the last of the requests failed that have failed in a row; null: the last one did not. */
+  readonly failed: { readonly firstEpochMs: number; readonly lastEpochMs: number } | null;
   readonly clock: KnownClock | null;
   /** The last reading of its wall clock. */
   readonly wall: WallReading | null;
 }
+
+type Unanswered = Problem & { readonly otherPort?: number };
 
 /** The drift is measured against a reading some minutes old, so that a change of the drift shows. */
 interface KnownClock {
@@ -74,6 +82,7 @@ const unheard: Heard = {
   knockAtMs: null,
   fresh: null,
   problem: null,
+  failed: null,
   clock: null,
   wall: null,
 };
@@ -102,7 +111,7 @@ export function peerReports(options: PeerReportsOptions): PeerReports {
   const dueAtMs = (peer: Peer): number => {
     const { nextAtMs, knockAtMs } = heardOf(peer.member);
     if (canReport(peer)) return nextAtMs;
-    return mayRefuse(member, peer) ? (knockAtMs ?? firstKnockAtMs) : Infinity;
+    return hasSpoken(peer) ? Infinity : (knockAtMs ?? firstKnockAtMs);
   };
   const lookLater = (): NodeJS.Timeout =>
     setTimeout(() => {
@@ -114,24 +123,19 @@ export function peerReports(options: PeerReportsOptions): PeerReports {
   return {
     renew,
     canReport,
-    isAnswering: (peer) => {
-      const { fresh, problem: found } = heardOf(peer.member);
-      return fresh !== null && found === null;
+    mayAnswer: (peer) => {
+      const { failed } = heardOf(peer.member);
+      const contactEpochMs = Math.max(peer.lastAskedEpochMs, peer.lastReceivedEpochMs);
+      return canReport(peer) && contactEpochMs >= (failed?.lastEpochMs ?? 0);
     },
     latest: (peer, epochMs) => {
+      const isAsking = keepsAsking(peer, heardOf(peer.member), epochMs - 2 * heartbeatMs(member));
       const { fresh, problem: found, clock: known, wall } = heardOf(peer.member);
-      const why = canReport(peer) ? found : (found ?? noReport(peer));
+      const why: Unanswered | null = canReport(peer) ? found : (found ?? noReport(peer));
       return {
         report: fresh?.report ?? null,
         agoMs: fresh === null ? null : Math.max(0, epochMs - fresh.answeredEpochMs),
-        problem:
-          why === null
-            ? null
-            : {
-                code: why.code,
-                message: why.message,
-                ...(why.cause === undefined ? {} : { cause: why.cause }),
-              },
+        problem: why === null ? null : reportedProblem(why, isAsking),
         clock: compareClocks(wall, known),
       };
     },
@@ -141,11 +145,41 @@ export function peerReports(options: PeerReportsOptions): PeerReports {
   };
 }
 
-async function ask(
-  { member, clock, askers, dial }: PeerReportsOptions,
+/** Members request reports once a heartbeat, at whole seconds. */
+const ASKED_LATE_MS = 1000;
+
+/** Only a daemon that runs can request a report after a request to it has failed. */
+const keepsAsking = (
+  { lastAskedEpochMs }: Peer,
+  { failed }: Heard,
+  sinceEpochMs: number,
+): boolean =>
+  failed !== null && lastAskedEpochMs > Math.max(failed.firstEpochMs, sinceEpochMs - ASKED_LATE_MS);
+
+const reportedProblem = (
+  { code, message, cause, otherPort }: Unanswered,
+  isAsking: boolean,
+): HeardReport['problem'] => ({
+  code,
+  message,
+  ...(cause === undefined ? {} : { cause }),
+  ...(otherPort === undefined ? {} : { otherPort }),
+  ...(isAsking ? { isAsking } : {}),
+});
+
+/** Adds the port that the member uses instead of the refused one. */
+async function withOtherPort(
+  { member, apiPort }: PeerReportsOptions,
   of: RingMember,
-  before: Heard,
-): Promise<Heard> {
+  found: Problem,
+): Promise<Unanswered> {
+  if (found.cause !== 'ECONNREFUSED') return found;
+  const otherPort = await otherPortOf(of, { ring: member.setup.config.name, apiPort });
+  return otherPort === null ? found : { ...found, otherPort };
+}
+
+async function ask(options: PeerReportsOptions, of: RingMember, before: Heard): Promise<Heard> {
+  const { member, clock, askers, dial } = options;
   const askedMs = clock.now();
   const from = member.setup.self.id;
   const historyFrom = askers.wantedOf(of.address.text);
@@ -159,23 +193,21 @@ async function ask(
   };
   if (!answer.ok) {
     const { error } = answer;
-    return { ...before, ...next, problem: error, wall: error.clock ?? before.wall };
+    const lastEpochMs = clock.epochMs();
+    const failed = { firstEpochMs: before.failed?.firstEpochMs ?? lastEpochMs, lastEpochMs };
+    const found = await withOtherPort(options, of, error);
+    return { ...before, ...next, problem: found, failed, wall: error.clock ?? before.wall };
   }
   const { value: fresh } = answer;
   const reading = { ...between, theirMs: fresh.report.upMs };
   const wall = { ...fresh, theirEpochMs: fresh.report.takenEpochMs };
-  return { ...next, fresh, problem: null, clock: readClock(before.clock, reading), wall };
+  const known = readClock(before.clock, reading);
+  return { ...next, fresh, problem: null, failed: null, clock: known, wall };
 }
 
-/** With another key or time than that of the ring, a member hears of nobody what it is. */
-const mayRefuse = ({ setup }: Member, peer: Peer): boolean =>
-  setup.key !== null && !hasSpoken(peer);
-
-async function knock(
-  { member, dial }: PeerReportsOptions,
-  of: RingMember,
-  before: Heard,
-): Promise<Heard> {
+/** Finds out why a member has never sent anything: it may have another key, time or port, or no daemon. */
+async function knock(options: PeerReportsOptions, of: RingMember, before: Heard): Promise<Heard> {
+  const { member, dial } = options;
   const question = { from: member.setup.self.id, timeoutMs: ANSWER_MS };
   const first = await requestRefusal(of, { ...question, dial });
   // While the key changes, `dial` may have tried the former one.
@@ -184,7 +216,11 @@ async function knock(
     ? first
     : await requestRefusal(of, { ...question, dial: tcpDial(member.setup.key) });
   const next = { asking: null, knockAtMs: performance.now() + heartbeatMs(member) };
-  return { ...before, ...next, problem: refusal, wall: refusal?.clock ?? null };
+  const found: Unanswered | null =
+    refusal === null ? null : await withOtherPort(options, of, refusal);
+  // A daemon that starts later sends first, and is not asked again if it runs booth.
+  const isLasting = found?.cause !== 'ECONNREFUSED' || found.otherPort !== undefined;
+  return { ...before, ...next, problem: isLasting ? found : null, wall: refusal?.clock ?? null };
 }
 
 const isKnownIn = (report: MemberReport | undefined, { address }: RingMember): boolean =>

@@ -6,15 +6,17 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { requestMemberReport } from '../../client/request-member-report.ts';
 import { keptFor } from '../../host/timed-cache.ts';
+import { API_PORT } from '../../ring/config/local-config.ts';
 import type { RingMember } from '../../ring/config/model.ts';
 import type { ConfigRevision } from '../../ring/config/revision.ts';
 import { doubtsIn } from '../../ring/view/explain.ts';
-import type { HeardReport, MemberReport, ReportsDocument } from '../../ring/view/member-report.ts';
+import type { HeardReport, ReportsDocument } from '../../ring/view/heard-reports.ts';
+import type { MemberReport } from '../../ring/view/member-report.ts';
 import { ringDocument } from '../../ring/view/ring-view.ts';
-import type { Log } from '../../ring/member/ports.ts';
 import { memberDial } from '../network/member-dial.ts';
-import { watchFailures, type FailureWatch } from '../../ring/view/failure-watch.ts';
-import { watchMembers } from './member-watch.ts';
+import { newFailureWatch, watchFailures } from '../../ring/view/failure-watch.ts';
+import { memberMemory } from './member-memory.ts';
+import { watchMembers, type MemberWatchOptions } from './member-watch.ts';
 import { ownReport, type OwnReportOptions } from './own-report.ts';
 import {
   heartbeatMs,
@@ -35,9 +37,9 @@ export interface RingReports {
   readonly close: () => void;
 }
 
-export interface RingReportsOptions extends OwnReportOptions, Pick<PeerReportsOptions, 'askers'> {
-  readonly log: Log;
-}
+export type RingReportsOptions = OwnReportOptions &
+  MemberWatchOptions &
+  Pick<PeerReportsOptions, 'askers'>;
 
 /** How long a request for all reports waits for new answers. */
 const RENEWED_MS = 3000;
@@ -50,19 +52,20 @@ const MOVING_MS = 1000;
 export function ringReports(options: RingReportsOptions): RingReports {
   const { member, clock } = options;
   const dial = memberDial(member, clock);
-  const peers = peerReports({ ...options, dial });
-  const ringId = keptRingId(options.settings.stateDir, () => clock.epochMs());
-  let failures: FailureWatch = new Map();
-  const own = async (): Promise<MemberReport> => {
-    const { members } = reportsOf(options, peers, null);
-    const report = withAnswers(await ownReport(options, configsOf(members)), members);
-    const found = watchFailures(failures, [report, ...members.flatMap((one) => one.report ?? [])]);
-    failures = found.watch;
-    for (const event of found.events) options.log.write(event);
-    return { ...report, ring: ringId(members.flatMap((one) => one.report?.ring ?? [])) };
+  const peers = peerReports({
+    ...options,
+    dial,
+    apiPort: options.local().apiListen?.port ?? API_PORT,
+  });
+  const withMemory = memberMemory(options.settings.stateDir);
+  const reportsWith = (mine: MemberReport | null): ReportsDocument => {
+    const reports = reportsOf(options, peers, mine);
+    return { ...reports, members: [...withMemory(reports.members)] };
   };
+  const { own, latest } = ownReports(options, () => reportsWith(null).members);
   const recent = keptFor(OWN_KEPT_MS, own);
-  const endWatch = watchMembers(options, () => reportsOf(options, peers, null));
+  const whole = async (): Promise<ReportsDocument> => reportsWith(await latest());
+  const endWatch = watchMembers(options, () => reportsWith(null), whole);
   const doubts = (reports: ReportsDocument): readonly string[] => {
     const ring = ringDocument(member, { now: clock.now(), epochMs: clock.epochMs() });
     return doubtsIn({ config: member.setup.config, ring, reports });
@@ -84,16 +87,16 @@ export function ringReports(options: RingReportsOptions): RingReports {
     },
     all: keptFor(0, async () => {
       const mine = await recent();
-      const known = reportsOf(options, peers, mine);
+      const known = reportsWith(mine);
       const certain = performance.now() < confirmed.untilMs ? confirmed.doubts : [];
       if (doubts(known).every((one) => certain.includes(one))) return known;
-      const answering = [...member.peers.values()].filter((peer) => peers.isAnswering(peer));
+      const answering = [...member.peers.values()].filter((peer) => peers.mayAnswer(peer));
       const limit = pause(RENEWED_MS, mine, { ref: false });
       const [renewed] = await Promise.all([
         Promise.race([recent(0), limit]),
         Promise.race([Promise.all(answering.map((peer) => peers.renew(peer.member))), limit]),
       ]);
-      const told = reportsOf(options, peers, renewed);
+      const told = reportsWith(renewed);
       const isMoving = told.members.some(({ report }) => report !== null && isUnsettled(report));
       const certainMs = isMoving ? MOVING_MS : heartbeatMs(member);
       confirmed = { doubts: doubts(told), untilMs: performance.now() + certainMs };
@@ -104,6 +107,41 @@ export function ringReports(options: RingReportsOptions): RingReports {
       peers.close();
     },
   };
+}
+
+interface OwnReports {
+  /** Made now. */
+  readonly own: () => Promise<MemberReport>;
+  /** The last one that anybody has requested, unless it is older than a heartbeat. */
+  readonly latest: () => Promise<MemberReport>;
+}
+
+/** Each new report is also searched for failures of resources, together with the last ones of the others. */
+function ownReports(
+  options: RingReportsOptions,
+  others: () => ReportsDocument['members'],
+): OwnReports {
+  const { settings, member, clock, log } = options;
+  const ringId = keptRingId(settings.stateDir, () => clock.epochMs());
+  let failures = newFailureWatch(clock.epochMs());
+  let last: { readonly report: MemberReport; readonly atMs: number } | null = null;
+  const own = async (): Promise<MemberReport> => {
+    const members = others();
+    const theirs = members.flatMap((one) => one.report ?? []);
+    const made = withAnswers(await ownReport(options, configsOf(members)), members);
+    const found = watchFailures(failures, [made, ...theirs], clock.epochMs());
+    failures = found.watch;
+    for (const event of found.events) log.write(event);
+    const report = { ...made, ring: ringId(theirs.flatMap((one) => one.ring ?? [])) };
+    last = { report, atMs: performance.now() };
+    return report;
+  };
+  const shared = keptFor(0, own);
+  const latest = async (): Promise<MemberReport> =>
+    last !== null && performance.now() - last.atMs < heartbeatMs(member) + OWN_KEPT_MS
+      ? last.report
+      : shared();
+  return { own, latest };
 }
 
 const isUnsettled = ({ moves = [], tickets }: MemberReport): boolean =>
@@ -118,7 +156,8 @@ const withAnswers = (report: MemberReport, members: ReportsDocument['members']):
   heard: report.heard.map((one) => {
     const told = members.find(({ address }) => address === one.address);
     const isKnown = one.isGeobooth && (told?.report ?? told?.problem ?? null) !== null;
-    return isKnown ? { ...one, isAnswering: told?.problem === null } : one;
+    const asking = told?.problem?.isAsking === true ? { isAsking: true } : {};
+    return isKnown ? { ...one, isAnswering: told?.problem === null, ...asking } : one;
   }),
 });
 

@@ -1,5 +1,6 @@
 /** Makes webhook messages, which a receiver can authenticate and recognise when they are repeated. */
 import { createHmac } from 'node:crypto';
+import { recordText } from '../history/record-text.ts';
 import type { HistoryRecord } from '../history/record.ts';
 
 export interface WebhookMessage {
@@ -25,7 +26,8 @@ export function webhookMessage(
   nowEpochMs: number,
 ): WebhookMessage {
   const id = `${ring}/${member}/${String(record.number)}-${String(record.timeEpochMs)}`;
-  const body = JSON.stringify({ id, ring, member, ...record });
+  const text = chatText(`${recordText(record)} [ring ${ring}, reported by ${member}]`);
+  const body = JSON.stringify({ id, ring, member, ...record, text });
   const timestamp = String(Math.floor(nowEpochMs / 1000));
   const headers = {
     'content-type': 'application/json',
@@ -37,6 +39,14 @@ export function webhookMessage(
   const digest = createHmac('sha256', secret).update(`${timestamp}.${body}`).digest('hex');
   return { headers: { ...headers, 'x-geobooth-signature': `sha256=${digest}` }, body };
 }
+
+/** Slack and Mattermost show `text`. They would take `<…>` for a link or a command, and `@channel` for a mention. */
+const chatText = (text: string): string =>
+  text
+    .replaceAll('&', '&amp;')
+    .replaceAll('<', '&lt;')
+    .replaceAll('>', '&gt;')
+    .replaceAll('@', '@\u200b');
 
 const PAUSE_MS_MIN = 1000;
 const PAUSE_MS_MAX = 5 * 60_000;

@@ -119,9 +119,10 @@ const localFields = {
   'event-agent': 'eventAgent',
   webhook: 'webhook',
   'webhook-secret': 'webhookSecret',
+  'webhook-ca': 'webhookCa',
   'health-check': 'healthChecks',
 } as const satisfies Record<
-  Exclude<LocalKey, (typeof liveKeys)[number] | 'failover-sites'>,
+  Exclude<LocalKey, (typeof liveKeys)[number] | 'failover-sites' | 'member-name'>,
   keyof LocalConfig
 >;
 

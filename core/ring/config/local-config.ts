@@ -13,6 +13,7 @@ import type { ApiPlace, LocalConfig } from './model.ts';
 import { drillDateForm, readDrillDate } from './drill-date.ts';
 import { readFailoverSites } from './failover-sites.ts';
 import { healthCheckForm, readHealthCheck } from './health-check.ts';
+import { isMemberName, memberNameForm } from './member-name.ts';
 import { newReport } from './collect-problems.ts';
 import { preferenceForm, readPreference } from './preferred-site.ts';
 import { nearest } from '../../base/spelling.ts';
@@ -29,6 +30,8 @@ export interface ParsedLocalSettings {
 /** The keys of the file with their help. Flags have the same names. */
 export const localKeys = {
   self: 'address of this member, as in booth.conf; by default detected from the addresses of this host',
+  'member-name':
+    'only in the file: name by which all members show this one; by default the host name, or the cluster name at a Pacemaker site',
   cluster:
     'cluster that runs the resources of the tickets here: embedded, pacemaker or none; by default pacemaker if this host is a node of a Pacemaker cluster and did not last run with the embedded cluster, else embedded',
   'state-dir': 'folder for durable state, an absolute path; by default /var/lib/geobooth/NAME',
@@ -58,6 +61,8 @@ export const localKeys = {
   webhook: 'only in the file: http or https address that every event of a ticket is posted to',
   'webhook-secret':
     'only in the file: file with the secret that signs webhook requests; only its owner may read it',
+  'webhook-ca':
+    "only in the file: PEM file with certificates of private authorities that the webhook may use, besides those of the system's store",
 } as const satisfies Record<string, string>;
 
 /** The default port for HTTPS. */
@@ -146,6 +151,7 @@ export function readLocalFlags(flags: {
 /** Flags win over the file, the file over the defaults. */
 export const mergeLocalConfig = (flags: LocalSettings, file: LocalSettings): LocalConfig => ({
   self: given(flags.self, file.self, null),
+  memberName: given(flags.memberName, file.memberName, null),
   cluster: given(flags.cluster, file.cluster, 'embedded'),
   stateDir: given(flags.stateDir, file.stateDir, null),
   listen: given(flags.listen, file.listen, null),
@@ -162,6 +168,7 @@ export const mergeLocalConfig = (flags: LocalSettings, file: LocalSettings): Loc
   eventAgent: given(flags.eventAgent, file.eventAgent, null),
   webhook: given(flags.webhook, file.webhook, null),
   webhookSecret: given(flags.webhookSecret, file.webhookSecret, null),
+  webhookCa: given(flags.webhookCa, file.webhookCa, null),
 });
 
 /** Whether the operator has declared that the ticket's handler is safe to run at any time. */
@@ -174,18 +181,23 @@ export const mayTryHandler = (
 const given = <T>(flag: T | undefined, file: T | undefined, byDefault: T): T =>
   flag !== undefined ? flag : file !== undefined ? file : byDefault;
 
+const readPath = (value: string, setting: LocalSettings): Result<LocalSettings, Refusal> =>
+  isAbsolutePath(value) ? ok(setting) : refuse('an absolute path', value);
+
 function readLocalSetting(key: LocalKey, value: string): Result<LocalSettings, Refusal> {
   switch (key) {
     case 'self': {
       const isName = value !== '' && byteLength(value) <= keywords.site.value.maxBytes;
       return isName ? ok({ self: value }) : refuse('an address of booth.conf', value);
     }
+    case 'member-name':
+      return isMemberName(value) ? ok({ memberName: value }) : refuse(memberNameForm, value);
     case 'cluster': {
       const cluster = clusters.find((word) => word === value);
       return cluster === undefined ? refuse('embedded, pacemaker or none', value) : ok({ cluster });
     }
     case 'state-dir':
-      return isAbsolutePath(value) ? ok({ stateDir: value }) : refuse('an absolute path', value);
+      return readPath(value, { stateDir: value });
     case 'handler-dry-run': {
       const tickets = wordsOf(value);
       return tickets.length > 0 ? ok({ triedHandlers: tickets }) : refuse('tickets or all', value);
@@ -196,7 +208,7 @@ function readLocalSetting(key: LocalKey, value: string): Result<LocalSettings, R
       return isWhole ? ok({ trustedProxies: proxies }) : refuse('IP addresses', value);
     }
     case 'watchdog':
-      return isAbsolutePath(value) ? ok({ watchdog: value }) : refuse('an absolute path', value);
+      return readPath(value, { watchdog: value });
     case 'self-fence': {
       const words = value.split(' ').filter((word) => word !== '');
       return words.length > 0 ? ok({ selfFence: words }) : refuse('a program', value);
@@ -204,6 +216,7 @@ function readLocalSetting(key: LocalKey, value: string): Result<LocalSettings, R
     case 'event-agent':
     case 'webhook':
     case 'webhook-secret':
+    case 'webhook-ca':
       return readEventSetting(key, value);
     case 'dead-man':
       return value === 'on' || value === 'off'
@@ -255,7 +268,7 @@ function readTakeoverSetting(
 }
 
 function readEventSetting(
-  key: 'event-agent' | 'webhook' | 'webhook-secret',
+  key: 'event-agent' | 'webhook' | 'webhook-secret' | 'webhook-ca',
   value: string,
 ): Result<LocalSettings, Refusal> {
   switch (key) {
@@ -276,9 +289,9 @@ function readEventSetting(
             message: 'expected an address like https://example.com/events',
           });
     case 'webhook-secret':
-      return isAbsolutePath(value)
-        ? ok({ webhookSecret: value })
-        : refuse('an absolute path', value);
+      return readPath(value, { webhookSecret: value });
+    case 'webhook-ca':
+      return readPath(value, { webhookCa: value });
   }
 }
 

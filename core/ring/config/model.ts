@@ -90,6 +90,8 @@ export interface EventAgent {
 export interface LocalConfig {
   /** The address of this member, as in booth.conf; null: found from the addresses of this host. */
   readonly self: string | null;
+  /** null: the host name, or the cluster name at a Pacemaker site. */
+  readonly memberName: string | null;
   readonly cluster: 'embedded' | 'pacemaker' | 'none';
   /** null: /var/lib/geobooth/NAME. */
   readonly stateDir: string | null;
@@ -120,4 +122,6 @@ export interface LocalConfig {
   readonly webhook: string | null;
   /** File with the secret that signs webhook requests; null: they are not signed. */
   readonly webhookSecret: string | null;
+  /** File with certificates of private authorities for the webhook; null: none. */
+  readonly webhookCa: string | null;
 }

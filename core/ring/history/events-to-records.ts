@@ -14,65 +14,19 @@ import {
   textIn,
   type Held,
   type Observed,
-  type Standing,
 } from './standing.ts';
-
-/** What is known of a ticket from earlier events, and needed to understand the next one. */
-export interface TicketView {
-  readonly standing: Standing;
-  readonly ask: Ask | null;
-  /** Another member has announced whose request it sends next; null: none has. */
-  readonly announced: Announced | null;
-  /** The last election that this member voted in. */
-  readonly election: Election;
-  /** Why this site is about to lose the ticket; null: it is not. */
-  readonly ending: Ending | null;
-  /** The last failed request. Its repetition with the same result is not recorded again. */
-  readonly lastFailure: string | null;
-  /** A record says already that this manual ticket is held twice. */
-  readonly isHeldTwice: boolean;
-}
-
-interface Election {
-  /** By its name on the wire. */
-  readonly reason: string;
-  /** The site that stood for it; null: unknown. Only if it won, the reason says why it holds the ticket. */
-  readonly candidate: string | null;
-}
-
-type Ending = Pick<HistoryDraft, 'by' | 'why'> & { readonly event: 'release' | 'loss' };
-
-/** A request of an operator that is not finished. */
-interface Ask {
-  readonly change: string;
-  /** The site that is to get or lose the ticket; null: unknown. */
-  readonly site: string | null;
-  readonly by: string;
-  readonly isForced: boolean;
-  /** This member has accepted the request. Until then, another member may still refuse it. */
-  readonly isBegun: boolean;
-}
-
-interface Announced {
-  readonly by: string;
-  /** The request comes from the same address. */
-  readonly client: string | null;
-}
+import {
+  newTicketView,
+  type Ask,
+  type Election,
+  type Ending,
+  type TicketView,
+} from './ticket-view.ts';
 
 export interface Observation {
   readonly view: TicketView;
   readonly drafts: readonly HistoryDraft[];
 }
-
-export const newTicketView: TicketView = {
-  standing: { kind: 'unknown' },
-  ask: null,
-  announced: null,
-  election: { reason: 'none', candidate: null },
-  ending: null,
-  lastFailure: null,
-  isHeldTwice: false,
-};
 
 /** Applies an old record, so that after a restart the view continues where the history ended. */
 export function viewAfter(view: TicketView, record: HistoryRecord): TicketView {

@@ -1,14 +1,23 @@
 /** Says in one line what a record of the history means. */
 import { freezeIn, isAboutMembers, type HistoryDraft } from './record.ts';
 
-export function recordText(record: HistoryDraft): string {
-  const { ticket, why } = record;
+/** Commands that are typed on a member reach its daemon over HTTP too, so that says nothing to people. */
+export const askerText = (by: string): string => by.replace(' over HTTP', '');
+
+/** `named`: puts names in place of the addresses in a text. */
+export function recordText(
+  stored: HistoryDraft,
+  named: (text: string) => string = (text) => text,
+): string {
+  const record = { ...stored, site: stored.site === null ? null : named(stored.site) };
+  const { ticket } = record;
+  const why = named(record.why);
   if (isAboutMembers(record)) return why;
   if (ticket === null) return `${record.event} in this history: ${why}`;
   if (record.event === 'resource-failed') return `${ticket}: ${why}`;
   const term = record.term === null ? '' : `, term ${String(record.term)}`;
   const because = why === '' ? '' : ` (${why})`;
-  return `${ticket}: ${whatHappened(record)}${term}, by ${record.by}${because}`;
+  return `${ticket}: ${whatHappened(record)}${term}, by ${named(askerText(record.by))}${because}`;
 }
 
 function whatHappened(record: HistoryDraft): string {

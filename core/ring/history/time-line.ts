@@ -34,10 +34,16 @@ export function timeLine(
 ): readonly TicketLine[] {
   const lines = new Map(tickets.map((ticket): [string, Span[]] => [ticket, []]));
   for (const record of records) addRecord(lines.get(record.ticket ?? '') ?? [], record);
-  return [...lines].map(([ticket, all]) => {
-    const spans = all.filter(({ untilEpochMs: end }) => (end ?? Infinity) > period.sinceEpochMs);
-    return { ticket, spans, unheldMs: unheldMs(spans, period) };
-  });
+  return [...lines].map(([ticket, all]) => lineWithin(ticket, all, period));
+}
+
+/** The spans that touch the period. */
+export function lineWithin(ticket: string, all: readonly Span[], period: Period): TicketLine {
+  const spans = all.filter(
+    ({ fromEpochMs, untilEpochMs }) =>
+      (untilEpochMs ?? Infinity) > period.sinceEpochMs && fromEpochMs <= period.untilEpochMs,
+  );
+  return { ticket, spans, unheldMs: unheldMs(spans, period) };
 }
 
 function addRecord(spans: Span[], record: HistoryRecord): void {

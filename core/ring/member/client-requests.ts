@@ -133,7 +133,7 @@ function serve(call: Call, request: ClientRequest): readonly MemberEffect[] {
       ];
     case 'report': {
       const { from, historyFrom = null } = request;
-      noteAsking(call.member, from);
+      noteAsking(call, from);
       return [{ kind: 'report', ticket: null, connection: call.connection, historyFrom }];
     }
     case 'grant':
@@ -147,9 +147,11 @@ function serve(call: Call, request: ClientRequest): readonly MemberEffect[] {
   }
 }
 
-function noteAsking({ peers }: Member, from: MemberId): void {
-  const peer = peers.get(from);
-  if (peer !== undefined) peer.hasAskedForReport = true;
+function noteAsking({ member, moment }: Call, from: MemberId): void {
+  const peer = member.peers.get(from);
+  if (peer === undefined) return;
+  peer.hasAskedForReport = true;
+  peer.lastAskedEpochMs = moment.epochMs;
 }
 
 function decideTicket(call: Call, request: GrantOrRevoke): readonly MemberEffect[] {

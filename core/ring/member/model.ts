@@ -117,6 +117,8 @@ export interface Member {
   hasCluster: boolean;
   /** Why the health checks of this host let it take no ticket; null: they do, or there are none. */
   unfit: string | null;
+  /** Tickets for which this site lets others stand for election first. */
+  yielded: ReadonlySet<string>;
   /** What this member shows of itself in each message. */
   shown: Shown;
   nextRequest: number;
@@ -164,6 +166,7 @@ export function createMember(setup: MemberSetup, known: MemberLists | null = nul
     stops: new Map(),
     hasCluster: false,
     unfit: null,
+    yielded: new Set(),
     shown: { list: UNSURE_LIST, otherList: 0, start: 0, run: 0 },
     nextRequest: 1,
     clientFreshness: emptyFreshness(),

@@ -23,6 +23,8 @@ export interface Peer {
   ignoresDeclarations: boolean;
   /** It has asked for a report since its last packet; only geobooth does that. */
   hasAskedForReport: boolean;
+  /** Wall clock of its last request for a report; 0: never. */
+  lastAskedEpochMs: number;
   /** Its last authentic packet was signed with the present key; counts while a new one is rolled out. */
   hasNewKey: boolean;
   /** What it has shown last; null: nothing, as booth and release 0.1.0. */
@@ -60,6 +62,7 @@ export const newPeer = (member: RingMember): Peer => ({
   isMarked: false,
   ignoresDeclarations: false,
   hasAskedForReport: false,
+  lastAskedEpochMs: 0,
   hasNewKey: false,
   shown: null,
   clock: null,

@@ -69,6 +69,19 @@ export function noteStops(
   return stepTicket(member, moment, name, { kind: isRenewed ? 'reconfigured' : 'wake' });
 }
 
+/** Sets the tickets for which this site lets others come first, which moves their planned elections. */
+export function noteYielded(
+  member: Member,
+  moment: Moment,
+  yielded: ReadonlySet<string>,
+): readonly MemberEffect[] {
+  const before = member.yielded;
+  member.yielded = yielded;
+  return [...member.tickets.keys()]
+    .filter((name) => before.has(name) !== yielded.has(name))
+    .flatMap((name) => stepTicket(member, moment, name, { kind: 'wake' }));
+}
+
 /** Runs every ticket whose next deadline has passed. */
 export function onAlarm(member: Member, moment: Moment): readonly MemberEffect[] {
   const effects: MemberEffect[] = [];
@@ -122,7 +135,15 @@ const peersWith = ({ peers }: Member, isOne: (peer: Peer) => boolean): SomeMembe
   },
 });
 
-function contextOf(member: Member, { now, epochMs }: Moment, slot: TicketSlot): TicketContext {
+/** R18: the peer counts on other members than this one does. */
+export const isOutsider = ({ counted }: Member, { shown }: Peer): boolean =>
+  counted.digests.length > 0 && !knowsLists(counted, shown);
+
+export function contextOf(
+  member: Member,
+  { now, epochMs }: Moment,
+  slot: TicketSlot,
+): TicketContext {
   const { setup, counted } = member;
   return {
     now,
@@ -132,10 +153,7 @@ function contextOf(member: Member, { now, epochMs }: Moment, slot: TicketSlot): 
     self: setup.self,
     members: counted.members,
     lists: counted.lists,
-    outsiders: peersWith(
-      member,
-      ({ shown }) => counted.digests.length > 0 && !knowsLists(counted, shown),
-    ),
+    outsiders: peersWith(member, (peer) => isOutsider(member, peer)),
     markedPeers: peersWith(member, ({ isMarked }) => isMarked),
     isJournalUsable: member.journalFailure === null,
     attributes: { get: (name) => slot.attributes.get(name)?.value },
@@ -144,6 +162,7 @@ function contextOf(member: Member, { now, epochMs }: Moment, slot: TicketSlot): 
     ticketCount: member.tickets.size,
     stops: stopsOf(member, slot.config.name),
     unfit: member.unfit,
+    isYielding: member.yielded.has(slot.config.name),
   };
 }
 

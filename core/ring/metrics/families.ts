@@ -10,6 +10,7 @@ export const families = {
   time_seconds: ['gauge', 'Clock of this member when these metrics were made.'],
   ready: ['gauge', 'Whether this member votes for every ticket.'],
   guard_up: ['gauge', 'Whether the guard of this site works; only at sites that have one.'],
+  webhook_failing: ['gauge', 'Whether the webhook of this member keeps failing.'],
   event_loop_delay_seconds: ['gauge', 'Longest delay of the daemon since the last scrape.'],
   certificate_expiry_timestamp_seconds: ['gauge', 'When the HTTPS certificate expires.'],
   members: ['gauge', 'Members of the ring.'],
@@ -23,6 +24,15 @@ export const families = {
   packets_refused_total: ['counter', 'Refused packets by sender and reason.'],
   ticket_held: ['gauge', 'Whether this member holds the ticket.'],
   ticket_standing: ['gauge', 'Always 1; the label names the state of the ticket at this member.'],
+  ticket_level: [
+    'gauge',
+    'Always 1; the label says whether the service is protected, unprotected, down or unknown.',
+  ],
+  ticket_failover_seconds: [
+    'gauge',
+    'Longest time until another site begins to start the service, if the holder failed now.',
+  ],
+  resource_failures: ['gauge', 'Failures of a resource at this site since its last cleanup.'],
   ticket_term: ['gauge', 'Term of the ticket.'],
   ticket_expire_seconds: ['gauge', 'The setting expire: a lease lasts a little less.'],
   ticket_renewal_interval_seconds: ['gauge', 'Time between two renewals.'],
@@ -30,7 +40,7 @@ export const families = {
     'gauge',
     'When the lease expires unless the holder renews it, as this member knows.',
   ],
-  ticket_standby_sites: ['gauge', 'Other sites that could take the ticket now.'],
+  ticket_standby_sites: ['gauge', 'Other sites that would take over if the holder died now.'],
   ticket_changes_total: [
     'counter',
     'Grants, revokes, releases and losses that this member has seen, by cause.',

@@ -35,6 +35,10 @@ export function memberMetrics(sources: MetricsSources): Metrics {
     time_seconds: one(sight.ring.takenEpochMs / 1000),
     ready: one(readyDocument(member, moment).isReady),
     guard_up: own.cluster === 'embedded' ? one(!hasObstacle(own, 'no-guard')) : [],
+    webhook_failing: one(own.shortcomings?.some(({ code }) => code === 'webhook-failing') === true),
+    resource_failures: own.tickets.flatMap(({ ticket, resources }) =>
+      resources.map(({ id, failures }): Series => [{ ticket, resource: id }, failures?.count ?? 0]),
+    ),
     event_loop_delay_seconds: seconds(process.eventLoopDelayMs),
     certificate_expiry_timestamp_seconds: seconds(process.certificateEndsEpochMs),
     members: one(state.members),
@@ -95,6 +99,10 @@ function ticketMetrics({ config, ring }: RingSight, state: Readiness): Metrics {
   return {
     ticket_held: about.map(({ labels, isHeldHere }) => [labels, Number(isHeldHere)]),
     ticket_standing: state.tickets.map(({ ticket, standing }) => [{ ticket, standing }, 1]),
+    ticket_level: state.tickets.map(({ ticket, level = 'unknown' }) => [{ ticket, level }, 1]),
+    ticket_failover_seconds: state.tickets.flatMap(({ ticket, holder, failover }) =>
+      seconds(holder === null ? null : (failover?.withinMs ?? null), { ticket }),
+    ),
     ticket_term: about.map(({ labels, term }) => [labels, term]),
     ticket_expire_seconds: leases.flatMap(({ name, expireMs }) =>
       seconds(expireMs, { ticket: name }),

@@ -9,9 +9,10 @@ import {
 } from '../view/member-report.ts';
 import { untiedHere } from '../view/tied-resources.ts';
 import { untriedHandler } from '../view/untried-handler.ts';
-import { UNMANAGED } from '../view/status-headline.ts';
+import { UNMANAGED } from '../view/service-state.ts';
 import type { MoveOrder, Sight, SiteSight } from './model.ts';
 import { isTemporary, waitsOf } from './voters.ts';
+import { isOnlyPartOf } from '../view/ready-sites.ts';
 import { receivedCode } from '../../base/problem.ts';
 
 export interface MovePlan {
@@ -25,6 +26,8 @@ export interface MovePlan {
   readonly starts: readonly string[];
   /** Resources tied to the ticket at home but not at the target. */
   readonly lacking: readonly string[];
+  /** The target has only some of the resources of home, and no others in their place. */
+  readonly isIncomplete: boolean;
   /** Facts that are unknown, each with its site. */
   readonly unknown: readonly string[];
   /** What may go wrong after the move, at the target. */
@@ -93,6 +96,7 @@ export function planMove(order: MoveOrder, seen: Seen): MovePlan {
     stops: from.kind === 'report' ? from.ticket.resources.filter(isRunning).map(idOf) : [],
     starts: startsAt(from, to),
     lacking: untiedHere(tiedAt(to), tiedAt(from)),
+    isIncomplete: to.kind === 'report' && isOnlyPartOf(tiedAt(to), tiedAt(from)),
     unknown: [unknownOf(order.from, from), unknownOf(order.to, to), untriedAt(order.to, to)].filter(
       (text) => text !== '',
     ),

@@ -1,4 +1,5 @@
 /** Calculates when a site stands for election after a loss, so that it does not ask for votes that it cannot get. */
+import type { MemberId } from '../../base/address.ts';
 import { type Instant, after, later } from '../../base/instant.ts';
 import { MAX_DRIFT } from './clock-drift.ts';
 import type { TicketState } from './state.ts';
@@ -30,22 +31,42 @@ export function planFailover(turn: Turn): void {
 const TIMEOUTS_IDLE = 5;
 
 /**
- * When the planned election is due. A site that would run nothing lets ready ones come first, also one that knows of
- * a renewal that this site has missed, and so waits up to a lease longer. If none can, it takes the ticket: then it runs as
- * soon as standby ends. Each site also leaves a turn to those before it in `failover-sites`.
+ * When the planned election is due. A site that would run nothing, or less than another one, lets ready ones come first,
+ * also one that knows of a renewal that this site has missed, and so waits up to a lease longer. If none can, it takes the
+ * ticket: the service then runs as soon as the obstacle is gone. Each site also leaves a turn to those before it in `failover-sites`.
  */
 export function electionDueAt(state: TicketState, context: TicketContext): Instant | null {
   const { plannedElection, lease } = state;
   const { config } = context;
-  const isIdle = context.stops?.isIdle === true;
+  const isIdle = context.stops?.isIdle === true || context.isYielding;
   if (plannedElection === null) return null;
   const { at, reason } = plannedElection;
   if (lease !== null || reason === 'admin') return at;
   const turns = isIdle
     ? Math.max(1, config.failoverSites?.length ?? 1)
     : sitesAhead(state, context);
-  const turnMs = Math.ceil(config.expireMs * MAX_DRIFT) + TIMEOUTS_IDLE * config.timeoutMs;
-  return after(at, turns * turnMs + (isIdle ? config.expireMs : 0));
+  return after(at, turns * turnMs(config) + (isIdle ? config.expireMs : 0));
+}
+
+const turnMs = ({ expireMs, timeoutMs }: TicketContext['config']): number =>
+  Math.ceil(expireMs * MAX_DRIFT) + TIMEOUTS_IDLE * timeoutMs;
+
+/** The longest time from the last renewal until a site without any other wait stands for election. */
+export const standsAfterMs = (config: TicketContext['config']): number =>
+  config.expireMs + config.acquireAfterMs + longestJitterMs(config);
+
+/** If the holder died now: the longest time until this site stands for election. */
+export function standsWithinMs(state: TicketState, context: TicketContext): number {
+  const { config, now } = context;
+  const dueMs = (from: TicketState): number => (electionDueAt(from, context) ?? now) - now;
+  // A site that has missed the grant learns of the loss from the others, a lease later.
+  const calledMs =
+    state.holder.kind === 'member' ? 0 : standsAfterMs(config) + 2 * config.timeoutMs;
+  const longerPromiseMs = Math.max(0, (state.promise?.spanMs ?? 0) - config.expireMs);
+  const at = after(now, standsAfterMs(config) + longerPromiseMs + calledMs);
+  const plannedElection = { at, reason: 'ticket-lost' } as const;
+  const afterRenewal = { ...state, plannedElection, lease: null, failedElections: 0 };
+  return Math.ceil(Math.max(dueMs(state), dueMs(afterRenewal)));
 }
 
 /** The last holder has had its turn, and after a first try so have the others. */
@@ -63,27 +84,37 @@ export const excludedBecause = ({
   config,
   self,
   unfit,
-}: Pick<TicketContext, 'config' | 'self' | 'unfit'>): string | null =>
-  config.failoverSites?.includes(self.id) === false
+  stops,
+}: Pick<TicketContext, 'config' | 'self' | 'unfit' | 'stops'>): string | null => {
+  if (stops?.isSiteInStandby === true) return 'this site is in standby';
+  return config.failoverSites?.includes(self.id) === false
     ? 'failover-sites in NAME.local.conf excludes this site'
     : unfit;
+};
 
 /** When this member's promise ends, whichever site it was given to. */
 export const promiseEnd = ({ promise }: TicketState, now: Instant): Instant =>
   promise === null ? now : later(promise.until, now);
 
 /**
- * A random wait within this site's slot, so that two sites rarely stand for election at the same time. A
- * higher weight in `weights` comes first, then an earlier place in booth.conf. All slots together are
- * min(timeout, 1 s) long.
+ * A random wait within this site's slot, so that two sites rarely stand for election at the same time.
+ * All slots together are min(timeout, 1 s) long.
  */
 export function jitterMs(context: TicketContext): number {
-  const sites = context.members.filter((member) => member.role === 'site');
-  const weightOf = (index: number): number => context.config.weights[index] ?? 0;
-  const ranked = sites
-    .map((site, index) => ({ site, index }))
-    .sort((a, b) => weightOf(b.index) - weightOf(a.index) || a.index - b.index);
-  const slot = ranked.findIndex(({ site }) => site.id === context.self.id);
-  const slotMs = Math.min(context.config.timeoutMs, JITTER_MS_MAX) / Math.max(1, sites.length);
+  const ranked = rankedSites(context);
+  const slot = ranked.indexOf(context.self.id);
+  const slotMs = longestJitterMs(context.config) / Math.max(1, ranked.length);
   return Math.floor((Math.max(0, slot) + context.random.next()) * slotMs);
+}
+
+export const longestJitterMs = ({ timeoutMs }: TicketContext['config']): number =>
+  Math.min(timeoutMs, JITTER_MS_MAX);
+
+/** A higher weight in `weights` comes first, then an earlier place in booth.conf. */
+export function rankedSites({ members, config }: TicketContext): readonly MemberId[] {
+  return members
+    .filter(({ role }) => role === 'site')
+    .map(({ id }, index) => ({ id, weight: config.weights[index] ?? 0 }))
+    .toSorted((a, b) => b.weight - a.weight)
+    .map(({ id }) => id);
 }

@@ -38,13 +38,24 @@ import { dropOwnPromise } from './lease-expiry.ts';
 import { commitRevoke } from './commit-to-cluster.ts';
 import { assumeLease, assumedOverrunMs, lastLedTerm, pausedBy } from './gate.ts';
 import { REASON_TEXTS } from './reason-text.ts';
-import { excludedBecause, jitterMs, planFailover } from './election-times.ts';
+import {
+  excludedBecause,
+  jitterMs,
+  longestJitterMs,
+  planFailover,
+  rankedSites,
+} from './election-times.ts';
 
 /** An election beside booth takes longer, because a booth leader may count its lease up to 1 s longer than its followers do. */
 export const longestElectionMs = ({ timeoutMs }: TicketContext['config']): number =>
   timeoutMs + Math.min(timeoutMs, 1000);
 
 const RETRY_MS_MIN = 100;
+
+/** After a split vote: until the rival has ended its election, has paused, and its next request has arrived. */
+export const splitVoteMs = (config: TicketContext['config']): number =>
+  longestElectionMs(config) + RETRY_MS_MIN + longestJitterMs(config) + config.timeoutMs;
+
 /** Without a quorum the wait between elections doubles, up to 8 times the first one. */
 const BACK_OFF_DOUBLINGS_MAX = 4;
 /** After so many lost elections in a row the next ones are logged at debug level only. */
@@ -360,12 +371,17 @@ const unheard = (turn: Turn, election: Election): MemberId[] =>
     );
 
 function retryMoment(turn: Turn, election: Election, isNewTermEnough: boolean): Instant {
-  const { now, config, random } = turn.context;
+  const { now, config, random, self } = turn.context;
   const pause = after(now, RETRY_MS_MIN + jitterMs(turn.context));
   if (isNewTermEnough) return pause;
   const promised = earliest(election.refusals.map(({ retryAt }) => retryAt));
   const votesLeft = election.refusals.length > 0 ? promised : null;
   if (votesLeft !== null) return later(pause, votesLeft);
+  // Where datagrams take longer than the jitter, random waits would split the votes again and again.
+  const candidates = rankedSites(turn.context).filter((id) =>
+    election.votes.some(({ candidate }) => candidate === id),
+  );
+  if (candidates.length > 1) return after(pause, candidates.indexOf(self.id) * splitVoteMs(config));
   const tries = Math.min(turn.state.failedElections, BACK_OFF_DOUBLINGS_MAX);
   const backOffMs = config.timeoutMs * (0.5 + random.next() / 2) * 2 ** Math.max(0, tries - 1);
   return later(pause, after(later(now, election.startedAt), backOffMs));

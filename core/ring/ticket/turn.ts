@@ -150,6 +150,8 @@ export interface TicketContext {
   readonly stops: TicketStops | null;
   /** Why the health checks of this host let it take no ticket by itself; null: they do. */
   readonly unfit: string | null;
+  /** Another site would run more of the service than this one. */
+  readonly isYielding: boolean;
 }
 
 /** What a cluster says about the stops of all resources under a ticket. */
@@ -160,6 +162,8 @@ export interface TicketStops {
   readonly cannotStop?: string;
   /** All nodes are in standby, so that nothing would run under the ticket. */
   readonly isIdle: boolean;
+  /** An operator has put the whole site into standby, so that it takes no ticket automatically. */
+  readonly isSiteInStandby?: boolean;
   /** Present while resources still run although the site has lost the ticket. */
   readonly stopping?: StopsUnderWay;
 }

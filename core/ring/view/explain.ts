@@ -12,10 +12,14 @@ import {
   type Readiness,
   reportedFinding,
 } from './explanation.ts';
-import { overrunText, PAUSED, pauseText, startWaitText, waitAt } from './gate-text.ts';
+import { PAUSED, pauseText, waitAt } from './gate-text.ts';
 import { isTrouble, type Standing, type Trouble } from './named-state.ts';
-import { failoverOutlook, sitesThatCanRun } from './failover-outlook.ts';
-import { mayRunText } from './without-quorum.ts';
+import { failoverOutlook } from './failover-outlook.ts';
+import { levelOf } from './level.ts';
+import { distinctNames, type MemberNames } from './member-names.ts';
+import { sitesThatCanRun } from './ready-sites.ts';
+import type { TicketConfig } from '../config/model.ts';
+import { assert } from '../../base/assert.ts';
 import { ringState, withoutVotes, type RingState } from './readiness.ts';
 import { contactAgoMs, type RingSight, type SeenMember } from './reachability.ts';
 import { ringMap } from './ring-map.ts';
@@ -23,7 +27,7 @@ import { untiedHere } from './tied-resources.ts';
 import { untriedHandler } from './untried-handler.ts';
 import { FENCED, verdictOf } from './status-headline.ts';
 import { nextStep } from './next-step.ts';
-import { spanText } from '../../base/span.ts';
+import { summaryOf } from './ticket-summary.ts';
 
 /** null: the ring has no such ticket. */
 export function explainTicket(
@@ -35,7 +39,10 @@ export function explainTicket(
   if (ticket === undefined) return null;
   const ring = ringFor(ringState(sight), ticket);
   const { server, takenEpochMs } = sight.ring;
-  const { about, next, findings } = ticketState(ring, ticket, { origin: since, takenEpochMs });
+  const { about, next, findings } = ticketState(ring, ticket, configOf(sight)(name), {
+    origin: since,
+    takenEpochMs,
+  });
   const { leaseLeftMs } = ticket;
   return {
     ...about,
@@ -46,8 +53,21 @@ export function explainTicket(
     findings: [...ring.findings, ...findings].map(reportedFinding),
     untilEpochMs: leaseLeftMs === null ? null : takenEpochMs + leaseLeftMs,
     next,
+    memberNames: namesOf(ring),
   };
 }
+
+function configOf({ config }: RingSight): (ticket: string) => TicketConfig {
+  const byName = new Map(config.tickets.map((one) => [one.name, one]));
+  return (ticket) => {
+    const found = byName.get(ticket);
+    assert(found !== undefined, 'each ticket of a member is in its configuration');
+    return found;
+  };
+}
+
+const namesOf = ({ seen }: RingState): MemberNames =>
+  distinctNames(seen.map(({ address, told }) => ({ address, name: told?.remembered?.name })));
 
 const ringFor = (ring: RingState, ticket: TicketDocument): RingState =>
   ticket.mode === 'manual' ? withoutVotes(ring, ticket) : ring;
@@ -72,8 +92,9 @@ export function readiness(
 ): Readiness {
   const ring = ringState(sight);
   const { server, takenEpochMs } = sight.ring;
+  const configFor = configOf(sight);
   const tickets = sight.ring.tickets.map((ticket) =>
-    ticketState(ringFor(ring, ticket), ticket, {
+    ticketState(ringFor(ring, ticket), ticket, configFor(ticket.ticket), {
       origin: origins.get(ticket.ticket) ?? null,
       takenEpochMs,
     }),
@@ -118,6 +139,7 @@ export function readiness(
     })),
     name: sight.ring.name,
     map: ringMap(ring),
+    memberNames: namesOf(ring),
     capacity: ring.seen.find(({ isSelf }) => isSelf)?.report?.capacity ?? null,
   };
 }
@@ -135,6 +157,11 @@ const mayBeOutdated: ReadonlySet<Trouble> = new Set([
   'resources-differ',
   'nothing-tied',
   'being-moved',
+  'no-standby-site',
+  'port-closed',
+  'port-differs',
+  'report-missing',
+  'ticket-missing',
 ]);
 
 /** What has to be checked with new reports before it is shown: some findings, tickets that are held twice, and services that start or stop. */
@@ -142,13 +169,18 @@ export function doubtsIn(sight: RingSight): readonly string[] {
   const { findings, tickets } = readiness(sight);
   return [
     ...findings.flatMap(({ state, message }) => (mayBeOutdated.has(state) ? [message] : [])),
-    ...tickets.flatMap(({ ticket, verdict, standing }) =>
-      verdict?.state === 'starting' || verdict?.state === 'stopping' || standing === 'held-twice'
-        ? [`${ticket}: ${verdict?.state ?? standing}`]
-        : [],
+    ...tickets.flatMap((one) =>
+      isInDoubt(one) ? `${one.ticket}: ${one.verdict?.state ?? one.standing}` : [],
     ),
   ];
 }
+
+const isInDoubt = ({ verdict, standing, failover }: Readiness['tickets'][number]): boolean =>
+  verdict?.state === 'starting' ||
+  verdict?.state === 'stopping' ||
+  standing === 'held-twice' ||
+  (standing === 'held' &&
+    (verdict?.state === 'unknown' || failover?.obstacle?.cause === 'no-quorum'));
 
 interface ExplainedTicket {
   readonly about: Readiness['tickets'][number];
@@ -159,6 +191,7 @@ interface ExplainedTicket {
 function ticketState(
   ring: RingState,
   ticket: TicketDocument,
+  config: TicketConfig,
   past: { readonly origin: Origin | null; readonly takenEpochMs: number },
 ): ExplainedTicket {
   const sites = ring.seen.filter(({ member }) => member.role === 'site');
@@ -168,7 +201,7 @@ function ticketState(
   const atArbitrators = ring.seen
     .filter(({ member }) => member.role === 'arbitrator')
     .flatMap((arbitrator) => findingsAt(arbitrator, ticket.ticket));
-  const facts = { ticket, ring, holder, findings: [...atSites, ...atArbitrators] };
+  const facts = { ticket, ring, holder, config };
   const standby = sitesThatCanRun(facts).map(({ address }) => address);
   const failover = failoverOutlook(facts);
   const hasQuorum = ring.spare >= 0;
@@ -194,9 +227,10 @@ function ticketState(
     ticket: ticket.ticket,
     standing,
     verdict,
+    level: levelOf(verdict, failover, facts),
     failover,
     holder: ticket.leader,
-    summary: summaryOf(ticket, standing, { standby, hasQuorum, stopping, ring, holder }),
+    summary: summaryOf(ticket, standing, { failover, hasQuorum, stopping, ring, holder }),
     ...unknownSince(standing, ring),
     standbySites: hasQuorum ? [...standby] : [],
   };
@@ -271,81 +305,21 @@ const unknownSince = (standing: Standing, { cutOff }: RingState) =>
     ? { unknownSinceEpochMs: cutOff.sinceEpochMs }
     : {};
 
-interface Successors {
-  readonly standby: readonly string[];
-  readonly hasQuorum: boolean;
-  /** Sites that have lost the ticket and still stop its resources. */
-  readonly stopping: readonly string[];
-  readonly ring: RingState;
-  readonly holder: SeenMember | null;
-}
-
-function summaryOf(ticket: TicketDocument, standing: Standing, successors: Successors): string {
-  const { ticket: name, leader, leaseLeftMs, claims, mode } = ticket;
-  const { hasQuorum, stopping, ring } = successors;
-  const { cutOff } = ring;
-  const holder = leader ?? 'nobody';
-  const left = leaseLeftMs === null ? '' : spanText(leaseLeftMs);
-  switch (standing) {
-    case 'held':
-      return mode === 'manual'
-        ? `${name} is granted manually to ${holder}, until an operator revokes it`
-        : `${name} is held by ${holder}; the lease expires in ${left} unless it is renewed${cutOff === null ? '' : `, which needs a quorum: ${cutOff.text}`}`;
-    case 'commit-pending':
-      return `${name} was won by ${holder}; ${pendingText(ticket, successors.holder)}`;
-    case 'holder-silent':
-      if (cutOff !== null) {
-        const where =
-          leader === null ? mayRunText(ring, ticket) : `${leader} or another site may hold it`;
-        return `the holder of ${name} is unknown here: ${cutOff.text}; ${where}`;
-      }
-      return mode === 'manual'
-        ? `${name} is granted manually to ${holder}, which is unreachable; no other site takes over automatically`
-        : `${name} was last held by ${holder}, which is unreachable; its lease expires in ${left} at the latest, then ${successorText(ticket, successors)}`;
-    case 'frozen':
-      return `${name} is frozen at this member, so its holder is unknown here; to see it, ask another member`;
-    case 'held-twice':
-      return `${name} is granted manually to ${String(claims.length)} sites at the same time: ${claims.join(' and ')}`;
-    case 'electing':
-      return `no holder of ${name} is known here; an election is in progress${hasQuorum ? '' : ', but no site can win it without a quorum'}`;
-    case 'unheld':
-      return `no holder of ${name} is known here${hasQuorum ? '' : ', and no site can take it without a quorum'}`;
-    case 'revoked':
-      return stopping.length > 0
-        ? `nobody holds ${name}: it was revoked, and its resources are still stopping at ${stopping.join(' and ')}`
-        : `nobody holds ${name}: it was revoked; to grant it again: geo booth ticket grant ${name} SITE`;
-    case 'never-granted':
-      return `nobody holds ${name} yet: an operator has to grant it for the first time`;
-  }
-}
-
-function pendingText(ticket: TicketDocument, holder: SeenMember | null): string {
-  const wait = waitAt(holder, ticket);
-  return holder === null || wait === undefined
-    ? `its resources start there in ${spanText(ticket.commitPendingMs ?? 0)}, after the previous holder has had time to stop them`
-    : `the service ${startWaitText(holder, ticket.ticket, wait)}`;
-}
-
-function successorText(
-  { pause, overrunMs }: TicketDocument,
-  { standby, hasQuorum }: Successors,
-): string {
-  if (pause !== undefined) return `no site takes over, because ${PAUSED}`;
-  if (!hasQuorum) return 'no site can take over without a quorum';
-  return standby.length === 0
-    ? 'no other site is ready to take over'
-    : `${standby.join(' or ')} takes over${overrunText(overrunMs)}`;
-}
-
 /** What keeps a site from taking or running the ticket, as the site itself reports it. */
 function findingsAt(site: SeenMember, ticket: string): readonly Finding[] {
   const report = ticketIn(site.report, ticket);
-  if (report === undefined || !site.isThere) return [];
+  if (!site.isThere) return [];
+  if (report === undefined) return withoutTicket(site);
   const told = [...report.obstacles, ...(report.warnings ?? [])];
   const obstacles = told.map(({ code, message, next = null }) =>
     finding(isTrouble(code) ? code : 'other-obstacle', site.address, message, next),
   );
   return [...obstacles, ...untestedHandler(site, report), ...stillStopping(site, report)];
+}
+
+function withoutTicket({ address, member, report }: SeenMember): readonly Finding[] {
+  if (report === null || member.role !== 'site') return [];
+  return [finding('ticket-missing', address, 'booth.conf of this site does not have the ticket')];
 }
 
 function untestedHandler({ address }: SeenMember, report: SiteTicketReport): readonly Finding[] {
@@ -382,6 +356,6 @@ function noStandby(
   if (holder === null || standby.length > 0) return [];
   const others = sites.filter((site) => site !== holder).map(({ address }) => address);
   const reason = others.length === 0 ? 'it is the only site' : `not ready: ${others.join(', ')}`;
-  const message = `no site can take over if ${holder.address} fails (${reason})`;
+  const message = `no site can take over if ${holder.address} fails; ${reason}`;
   return [finding('no-standby-site', null, message)];
 }

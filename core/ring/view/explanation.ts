@@ -1,7 +1,8 @@
 /** Schemas of the answers that explain a ticket and the readiness of the ring. */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
-import { Capacity, ClockDocument } from './member-report.ts';
+import { ClockDocument } from './heard-reports.ts';
+import { Capacity } from './member-report.ts';
 import { namesIn, standings, troubles, type Trouble } from './named-state.ts';
 import { severities, type Problem, type Severity } from '../../base/problem.ts';
 import { orNull } from './or-null.ts';
@@ -114,8 +115,14 @@ export type Verdict = Static<typeof Verdict>;
 export const FailoverOutlook = Type.Object(
   {
     sites: Type.Array(Type.String(), {
-      description: 'sites that would take over and run the service',
+      description: 'one of these sites would take over and run the service; the first choice first',
     }),
+    withinMs: orNull(
+      Type.Number({
+        description:
+          'until that site begins to start the service at the latest, without the time of its handler; null: no site would',
+      }),
+    ),
     obstacle: orNull(
       Type.Object(
         { cause: Type.Enum(['manual', 'paused', 'no-site', 'no-quorum']), message: Type.String() },
@@ -129,6 +136,20 @@ export const FailoverOutlook = Type.Object(
   },
 );
 export type FailoverOutlook = Static<typeof FailoverOutlook>;
+
+export const levels = {
+  protected: 'the service is up, and a failover would work',
+  unprotected: 'the service is up, but a failover would not work',
+  down: 'the service does not run, or only a part of it',
+  unknown: 'this member cannot know whether the service runs',
+} as const;
+export type Level = keyof typeof levels;
+
+const memberNames = Type.Optional(
+  Type.Record(Type.String(), Type.String(), {
+    description: 'names of the members by address; members without a name of their own are missing',
+  }),
+);
 
 /** The ring as a drawing needs it. */
 export const RingMap = Type.Object({
@@ -156,6 +177,7 @@ const about = {
   ticket: Type.String(),
   standing,
   verdict: Type.Optional(Verdict),
+  level: Type.Optional(Type.Enum(namesIn(levels))),
   failover: Type.Optional(FailoverOutlook),
   summary: Type.String({ description: 'one sentence' }),
   holder: orNull(Type.String()),
@@ -191,6 +213,7 @@ export const Explanation = Type.Object(
       description: 'problems: first those of the ring, then site by site',
     }),
     next,
+    memberNames,
   },
   { title: 'Explanation' },
 );
@@ -255,6 +278,8 @@ export const Readiness = Type.Object(
     name: Type.Optional(Type.String({ description: 'name of the ring' })),
     map: Type.Optional(RingMap),
     capacity: Type.Optional(Capacity),
+    lastEventId: Type.Optional(Type.String({ description: 'the newest event in the history' })),
+    memberNames,
   },
   { title: 'Readiness' },
 );

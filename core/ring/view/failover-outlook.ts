@@ -1,82 +1,31 @@
-/** Answers what would happen if the holder of a ticket died now: which sites would take over, or why none would. */
-import type { FailoverOutlook, Finding } from './explanation.ts';
+/** Answers what would happen if the holder of a ticket died now: which sites would take over and when, or why none would. */
+import type { TicketConfig } from '../config/model.ts';
+import { longestElectionMs, splitVoteMs } from '../ticket/election.ts';
+import { standsAfterMs } from '../ticket/election-times.ts';
+import type { FailoverOutlook } from './explanation.ts';
 import { PAUSED } from './gate-text.ts';
 import { ticketIn } from './member-report.ts';
-import type { Trouble } from './named-state.ts';
-import { isRefused } from './own-fault.ts';
-import { runsTwice, type SeenMember } from './reachability.ts';
-import type { RingState } from './readiness.ts';
-import type { TicketDocument } from './ring-documents.ts';
+import type { SeenMember } from './reachability.ts';
+import { sitesThatCanRun, wouldStand, type SiteFacts } from './ready-sites.ts';
 import { linkState } from './ring-map.ts';
 
-export interface OutlookFacts {
-  readonly ticket: TicketDocument;
-  readonly ring: RingState;
-  /** null: no holder is known. */
-  readonly holder: SeenMember | null;
-  /** What the members report about the ticket. */
-  readonly findings: readonly Finding[];
+export interface OutlookFacts extends SiteFacts {
+  readonly config: TicketConfig;
 }
 
-/** Other sites that would run the service if they were given the ticket, in the order of booth.conf. */
-export const sitesThatCanRun = (facts: OutlookFacts): readonly SeenMember[] =>
-  facts.ring.seen.filter(
-    (one) =>
-      one.member.role === 'site' &&
-      one !== facts.holder &&
-      hasNoObstacle(one, facts) &&
-      !lacksResources(one, facts),
-  );
+/** The waits are counted by clocks that may be a little slow. */
+const SLOW_CLOCK = 1.01;
 
-/** A booth daemon cannot report obstacles, so it counts as ready while it is reachable. */
-const hasNoObstacle = (site: SeenMember, { ring, findings }: OutlookFacts): boolean =>
-  site.isThere &&
-  !isRefused(site) &&
-  !runsTwice(site, ring.seen) &&
-  !findings.some(
-    ({ member, severity, code }) =>
-      member === site.address && (severity === 'error' || code === 'abstaining'),
-  );
+type Cause = NonNullable<FailoverOutlook['obstacle']>['cause'];
 
-const tiedAt = (site: SeenMember | null, { ticket }: TicketDocument): readonly string[] =>
-  ticketIn(site?.report, ticket)?.resources.map(({ id }) => id) ?? [];
-
-/** Another site, reachable or not, has resources for the ticket, while this site says that it has none. */
-export const runsNothing = (
-  site: SeenMember,
-  { ticket, ring }: Pick<OutlookFacts, 'ticket' | 'ring'>,
-): boolean =>
-  ticketIn(site.report, ticket.ticket)?.obstacles.some(({ code }) => code === 'nothing-tied') ===
-    true && ring.seen.some((other) => tiedAt(other, ticket).length > 0);
-
-/** A site with resources of its own may use them instead of the holder's, so only a true subset counts. */
-function lacksResources(site: SeenMember, facts: OutlookFacts): boolean {
-  const here = tiedAt(site, facts.ticket);
-  if (here.length === 0) return runsNothing(site, facts);
-  const there = new Set(tiedAt(facts.holder, facts.ticket));
-  return here.length < there.size && here.every((id) => there.has(id));
-}
-
-const WITHOUT_VOTE: readonly Trouble[] = ['ticket-frozen', 'revoke-unknown'];
-
-/** The members that would vote for the site, itself included. */
-const votersOf = (site: SeenMember, { ring, holder, findings }: OutlookFacts): number =>
-  ring.present.filter(
-    (voter) =>
-      voter !== holder &&
-      (voter === site || linkState(site, voter) !== 'down') &&
-      !findings.some(({ code, member }) => member === voter.address && WITHOUT_VOTE.includes(code)),
-  ).length;
+const none = (cause: Cause, message: string): FailoverOutlook => ({
+  sites: [],
+  withinMs: null,
+  obstacle: { cause, message },
+});
 
 export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
   const { ticket, ring, holder } = facts;
-  const none = (
-    cause: NonNullable<FailoverOutlook['obstacle']>['cause'],
-    message: string,
-  ): FailoverOutlook => ({
-    sites: [],
-    obstacle: { cause, message },
-  });
   if (ticket.mode === 'manual') return none('manual', 'no automatic failover (manual ticket)');
   if (ticket.pause !== undefined) return none('paused', PAUSED);
   const able = sitesThatCanRun(facts);
@@ -84,9 +33,107 @@ export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
     const isAlone = ring.seen.every((one) => one.member.role !== 'site' || one === holder);
     return none('no-site', isAlone ? 'there is no other site' : 'no other site is ready');
   }
-  const elected = able.filter((site) => votersOf(site, facts) >= ring.quorum);
-  if (elected.length > 0) return { sites: elected.map(({ address }) => address), obstacle: null };
-  const votes = Math.max(...able.map((site) => votersOf(site, facts)));
-  const counted = `${String(votes)} of the ${String(ring.quorum)} votes that it needs`;
-  return none('no-quorum', `another site would get only ${counted}`);
+  const elected = able.filter((site) => wouldBeElected(site, facts));
+  if (elected.length === 0) return none('no-quorum', withoutQuorumText(able, facts));
+  const idle = ring.present.find(
+    (one) => one !== holder && !able.includes(one) && neverYields(one, facts),
+  );
+  if (idle !== undefined)
+    return none(
+      'no-site',
+      `${idle.address} is not ready, but may take over first because it runs an earlier release`,
+    );
+  const waitMs = gateWaitMs(facts);
+  if (waitMs === Infinity) return none('paused', PAUSED);
+  const ordered = elected.toSorted((a, b) => standsMs(a, facts) - standsMs(b, facts));
+  const firstMs = Math.min(...ordered.map((site) => standsMs(site, facts)));
+  return {
+    sites: ordered.map(({ address }) => address),
+    withinMs: Math.ceil(Math.max(firstMs, waitMs) * SLOW_CLOCK) + electionMs(facts),
+    obstacle: null,
+  };
+}
+
+/** A site of an earlier release stands for election even if another one would run more of the service. */
+const neverYields = (site: SeenMember, facts: SiteFacts): boolean =>
+  site.member.role === 'site' && site.report?.takeovers === undefined && wouldStand(site, facts);
+
+/** The members that would vote for the site, itself included. */
+const votersOf = (site: SeenMember, facts: SiteFacts): readonly SeenMember[] =>
+  facts.ring.present.filter(
+    (voter) =>
+      voter !== facts.holder &&
+      !facts.ring.withoutDatagrams.includes(voter) &&
+      (voter === site || wouldAnswer(voter, site)) &&
+      supportsTakeover(voter, facts.ticket.ticket),
+  );
+
+/** Datagrams from a voter do not prove that it hears the site; a request over TCP in either direction does. */
+function wouldAnswer(voter: SeenMember, site: SeenMember): boolean {
+  const heardAt = ({ report }: SeenMember, { address }: SeenMember) =>
+    report?.heard.find((one) => one.address === address);
+  const { isAnswering = true, isAsking = false } = heardAt(site, voter) ?? {};
+  const isReached = (isAnswering || isAsking) && linkState(site, voter) !== 'down';
+  return isReached && heardAt(voter, site)?.isOutsider !== true;
+}
+
+/** Members of earlier releases, and booth, do not say whether they would vote. */
+function supportsTakeover({ report }: SeenMember, ticket: string): boolean {
+  if (report?.takeovers !== undefined) return report.takeovers[ticket]?.wouldVote === true;
+  const obstacles = ticketIn(report, ticket)?.obstacles ?? [];
+  return !obstacles.some(({ code }) => code === 'ticket-frozen' || code === 'revoke-unknown');
+}
+
+/** A site counts votes among the members that it knows itself, and while they change among the former ones too (R18). */
+export function wouldBeElected(site: SeenMember, facts: SiteFacts): boolean {
+  const voters = votersOf(site, facts);
+  const isMajorityOf = (list: readonly string[]): boolean =>
+    2 * voters.filter(({ address }) => list.includes(address)).length > list.length;
+  const { from, to } = site.report?.membersChange ?? {};
+  const known = site.report?.heard.map(({ address }) => address).concat(site.address);
+  return (
+    voters.includes(site) &&
+    voters.length >= facts.ring.quorum &&
+    [known, from, to].every((list) => list === undefined || isMajorityOf(list))
+  );
+}
+
+function withoutQuorumText(able: readonly SeenMember[], facts: OutlookFacts): string {
+  const [voters = []] = able
+    .map((site) => votersOf(site, facts))
+    .toSorted((a, b) => b.length - a.length);
+  const missing = facts.ring.seen.filter((one) => one !== facts.holder && !voters.includes(one));
+  const names = missing.map(({ address }) => address).join(' and ');
+  return `a failover would have no quorum${names === '' ? '' : ` without the vote of ${names}`}`;
+}
+
+/** From the loss of the holder until the site asks for votes. */
+const standsMs = ({ report }: SeenMember, { config }: OutlookFacts): number =>
+  ticketIn(report, config.name)?.standsWithinMs ?? standsAfterMs(config);
+
+/**
+ * From the loss of the holder until all promises have ended, and the service has stopped at all other sites. The new holder
+ * learns of the waits of every member that answers it.
+ */
+function gateWaitMs({ config, ticket, ring, holder }: OutlookFacts): number {
+  const usualMs = config.expireMs + (ticket.overrunMs ?? 0);
+  const waitsMs = ring.seen
+    .filter((one) => one.isThere && one !== holder)
+    .map(({ report }) => {
+      const { waitMs = usualMs } = report?.takeovers?.[config.name] ?? {};
+      return waitMs ?? Infinity;
+    });
+  // During a change of members, they keep passing the end of the lease on to each other, each time with a delay.
+  const isChanging = ring.present.some(({ report }) => report?.membersChange !== undefined);
+  return Math.max(usualMs, ...waitsMs) + (isChanging ? config.expireMs : 0);
+}
+
+/** For journals, and for the cluster to store the grant. */
+const WRITES_MS = 500;
+
+/** An election, the time for a promise that ends a little later, and one more election for each rival that may split the votes. */
+function electionMs({ config, ring, holder }: OutlookFacts): number {
+  const sites = ring.present.filter((one) => one.member.role === 'site' && one !== holder);
+  const rivals = Math.max(0, sites.length - 1);
+  return longestElectionMs(config) + config.timeoutMs + WRITES_MS + rivals * splitVoteMs(config);
 }

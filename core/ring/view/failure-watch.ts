@@ -1,42 +1,70 @@
 /** Notices new failures of resources in the reports of all sites, so that they reach the history and the alerts. */
 import type { LogEvent } from '../../base/log-event.ts';
-import type { MemberReport } from './member-report.ts';
+import type { MemberReport, SiteTicketReport } from './member-report.ts';
 
-/** By site: the time of the last failure of each resource, and its count. A site without a report has no entry. */
-export type FailureWatch = ReadonlyMap<string, ReadonlyMap<string, Seen>>;
-
-interface Seen {
-  readonly count: number;
-  readonly lastEpochMs: number;
+export interface FailureWatch {
+  /** Earlier failures are not news: they stay in the reports until a cleanup. */
+  readonly sinceEpochMs: number;
+  /** By site and resource: the failures that were logged last, and when. */
+  readonly logged: ReadonlyMap<string, Logged>;
 }
 
-/** Call it regularly. The failures in the first report of a site are old ones, and make no events. */
+type Resource = SiteTicketReport['resources'][number];
+type Failures = NonNullable<Resource['failures']>;
+
+interface Logged extends Failures {
+  readonly atEpochMs: number;
+}
+
+/** Clusters record the time of a failure in whole seconds. */
+export const newFailureWatch = (epochMs: number): FailureWatch => ({
+  sinceEpochMs: epochMs - (epochMs % 1000),
+  logged: new Map(),
+});
+
+/** A resource that keeps failing must not flood the history and the pager: after the first failures, only some make an event. */
+const ALL_UP_TO = 3;
+const AGAIN_MS = 600_000;
+
+function isDue(now: Failures, last: Logged | undefined, epochMs: number): boolean {
+  if (last === undefined) return true;
+  if (now.lastEpochMs <= last.lastEpochMs && now.count <= last.count) return false;
+  return (
+    now.count <= ALL_UP_TO || now.count >= 2 * last.count || epochMs - last.atEpochMs >= AGAIN_MS
+  );
+}
+
+/** Call it regularly. */
 export function watchFailures(
   before: FailureWatch,
   reports: readonly MemberReport[],
+  epochMs: number,
 ): { readonly watch: FailureWatch; readonly events: readonly LogEvent[] } {
-  const watch = new Map<string, ReadonlyMap<string, Seen>>();
-  const events = reports.flatMap(({ address: site, tickets }) => {
-    const known = before.get(site);
-    // A report without resources may only mean that the cluster did not answer.
-    const now = new Map(known);
-    watch.set(site, now);
-    return tickets.flatMap(({ ticket, resources }) =>
-      resources.flatMap(({ id, failures, wrong }): readonly LogEvent[] => {
-        if (failures === undefined) return [];
-        now.set(id, failures);
-        const { count = 0, lastEpochMs = 0 } = known?.get(id) ?? {};
-        const isNew = failures.lastEpochMs > lastEpochMs || failures.count > count;
-        if (known === undefined || !isNew) return [];
-        const total =
-          failures.count > 1 ? `, ${String(failures.count)} times since its last cleanup` : '';
-        const why = `${id} has failed at ${site}${total}${wrong === undefined ? '' : `: it ${wrong}`}`;
-        const fields = { ticket, site, resource: id, count: failures.count, why };
-        return [
-          { level: 'warning', event: 'resource-failed', message: `${ticket}: ${why}`, fields },
-        ];
+  const logged = new Map<string, Logged>();
+  const events = reports.flatMap(({ address: site, tickets }) =>
+    tickets.flatMap(({ ticket, resources }) =>
+      resources.flatMap((resource) => {
+        const { id, failures } = resource;
+        if (failures === undefined || failures.lastEpochMs < before.sinceEpochMs) return [];
+        const key = `${site} ${ticket} ${id}`;
+        if (!isDue(failures, before.logged.get(key), epochMs)) return [];
+        logged.set(key, { ...failures, atEpochMs: epochMs });
+        return failureEvent(ticket, site, resource, failures);
       }),
-    );
-  });
-  return { watch, events };
+    ),
+  );
+  if (events.length === 0) return { watch: before, events };
+  return { watch: { ...before, logged: new Map([...before.logged, ...logged]) }, events };
+}
+
+function failureEvent(
+  ticket: string,
+  site: string,
+  { id, wrong }: Resource,
+  { count }: Failures,
+): LogEvent {
+  const total = count > 1 ? `, ${String(count)} times since its last cleanup` : '';
+  const why = `${id} has failed at ${site}${total}${wrong === undefined ? '' : `: it ${wrong}`}`;
+  const fields = { ticket, site, resource: id, count, why };
+  return { level: 'warning', event: 'resource-failed', message: `${ticket}: ${why}`, fields };
 }

@@ -59,6 +59,23 @@ export function startWaitOf(member: Member, slot: TicketSlot, moment: Moment): S
   return { site: addressOf(member, by.site), cause: causes[by.state], leftMs };
 }
 
+/** If the holder died now: how long a new one would wait because of what this member knows; null: for ever. */
+export function takeoverWaitMs(member: Member, slot: TicketSlot, moment: Moment): number | null {
+  const { state, config } = slot;
+  const scene = sceneOf(member, slot, moment);
+  const { overrunMs = 0 } = failoverOf(member, slot, moment);
+  const leaseMs = Math.max(config.expireMs, state.promise?.spanMs ?? 0) + overrunMs;
+  const { until = scene.now } = waitAtGate({ ...state, round: null }, scene) ?? {};
+  // The dead holder cannot end an abstention early, and after its end a forgotten lease may still have an overrun.
+  const forgottenMs =
+    state.abstainUntil === null
+      ? 0
+      : msBetween(scene.now, state.abstainUntil) + assumedOverrunMs(state.gate, scene);
+  return until === null
+    ? null
+    : Math.ceil(Math.max(leaseMs, forgottenMs, msBetween(scene.now, until)));
+}
+
 /** A site whose last word was that it holds the ticket has not been heard since it lost it. */
 const causes = {
   held: 'silent',

@@ -3,6 +3,7 @@
  * for, or, if the daemon does not answer at all, from what its cluster and its guard have left.
  */
 import type { Explanation, Verdict } from './explanation.ts';
+import { withNames, type MemberNames } from './member-names.ts';
 
 export interface ListedHolder {
   readonly state: 'granted' | 'nobody' | 'unknown';
@@ -69,5 +70,7 @@ export function verdictLeftAlone({ tied, running, stoppedPid, stopsAt, act }: Le
 }
 
 /** `on 192.0.2.11: geo resource cleanup web`; the same words on every surface. */
-export const stepText = ({ member, command }: NonNullable<Explanation['next']>): string =>
-  `on ${member ?? 'any member'}: ${command}`;
+export const stepText = (
+  { member, command }: NonNullable<Explanation['next']>,
+  names: MemberNames = {},
+): string => withNames(names, `on ${member ?? 'any member'}: ${command}`);

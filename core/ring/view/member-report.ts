@@ -163,6 +163,11 @@ export const SiteTicketReport = Type.Object({
     }),
   ),
   startWait: Type.Optional(StartWait),
+  standsWithinMs: Type.Optional(
+    Type.Number({
+      description: 'if the holder died now: how long until this site asks for votes at the latest',
+    }),
+  ),
 });
 export type SiteTicketReport = Static<typeof SiteTicketReport>;
 
@@ -203,8 +208,16 @@ export type ClusterTicketReport = Pick<
   readonly cannotStop?: string;
   /** All nodes are in standby. */
   readonly isIdle?: boolean;
+  /** An operator has put the whole site into standby. */
+  readonly isSiteInStandby?: boolean;
+  /** `cluster-name`; null: it is not set; absent: unknown. */
+  readonly clusterName?: string | null;
   readonly places?: ResourcePlaces;
 };
+
+export const isAsking = Type.Boolean({
+  description: 'true: it gives no report, but keeps requesting that of this member, so it runs',
+});
 
 export const Capacity = orNull(
   Type.Integer({
@@ -212,9 +225,24 @@ export const Capacity = orNull(
   }),
 );
 
+const PartInTakeover = Type.Object({
+  wouldVote: Type.Boolean(),
+  waitMs: orNull(
+    Type.Number({
+      description:
+        'how long its promise, and what it knows of stops, would delay the start; null: for ever',
+    }),
+  ),
+});
+export type PartInTakeover = Static<typeof PartInTakeover>;
+
+export const memberName = Type.Optional(Type.String({ maxLength: 63, description: 'for people' }));
+export const clusterKind = orNull(Type.Enum(['embedded', 'pacemaker', 'none']));
+
 export const MemberReport = Type.Object(
   {
     address: text,
+    name: memberName,
     ring: Type.Optional(
       Type.String({ maxLength: 64, description: 'id of the ring, as this member remembers it' }),
     ),
@@ -272,13 +300,25 @@ export const MemberReport = Type.Object(
         isAnswering: Type.Optional(
           Type.Boolean({ description: 'whether it answered the last request for its report' }),
         ),
+        isAsking: Type.Optional(isAsking),
+        missesRenewals: Type.Optional(
+          Type.Boolean({ description: 'true: it has not acknowledged a renewal of this holder' }),
+        ),
+        isOutsider: Type.Optional(
+          Type.Boolean({ description: 'true: it counts on other members, so it gets no vote' }),
+        ),
       }),
       {
         maxItems: 16,
         description: 'the other members, and when this one last received a packet from them',
       },
     ),
-    cluster: orNull(Type.Enum(['embedded', 'pacemaker', 'none'])),
+    cluster: clusterKind,
+    takeovers: Type.Optional(
+      Type.Record(Type.String(), PartInTakeover, {
+        description: 'by automatic ticket: what this member would do if the holder died now',
+      }),
+    ),
     capacity: Type.Optional(Capacity),
     shortcomings: Type.Optional(
       Type.Array(ReportedObstacle, {
@@ -312,54 +352,6 @@ export function ticketIn(
   reportsByTicket.set(report, known);
   return known.get(ticket);
 }
-
-/** The clock of another member compared with that of the member that answers. */
-export const ClockDocument = orNull(
-  Type.Object(
-    {
-      aheadMs: Type.Number({ description: 'how far the other clock is ahead; below 0: behind' }),
-      withinMs: spanMs,
-      driftPpm: orNull(
-        Type.Number({
-          description:
-            'smallest certain difference in rate, in parts per million: above 0 the other clock is faster, below 0 slower; null: not known yet',
-        }),
-      ),
-    },
-    { description: 'the difference between the clocks is `aheadMs` ± `withinMs`' },
-  ),
-);
-
-const HeardReport = Type.Object({
-  address: text,
-  role: Type.Enum(['site', 'arbitrator']),
-  report: orNull(MemberReport),
-  agoMs: orNull(spanMs),
-  problem: orNull(
-    Type.Object(
-      {
-        code: Type.String(),
-        message: Type.String(),
-        cause: Type.Optional(
-          Type.String({ description: 'the system error, such as ECONNREFUSED' }),
-        ),
-      },
-      { description: 'why there is no report, or no newer one' },
-    ),
-  ),
-  clock: ClockDocument,
-});
-export type HeardReport = Static<typeof HeardReport>;
-
-export const ReportsDocument = Type.Object(
-  {
-    server: Type.String({ description: 'address of the member that answers' }),
-    takenEpochMs: Type.Number(),
-    members: Type.Array(HeardReport, { description: 'in the order of booth.conf' }),
-  },
-  { title: 'Reports' },
-);
-export type ReportsDocument = Static<typeof ReportsDocument>;
 
 /** The reason for a resource's state, unless it only names the ticket. Released members report it as text without a code. */
 export const furtherReason = (reason: string): string =>

@@ -64,6 +64,10 @@ export const troubles = {
     means: 'packets between two members arrive in one direction only',
   },
   'port-closed': { severity: 'warning', means: 'a member is reachable over UDP but not over TCP' },
+  'port-differs': {
+    severity: 'error',
+    means: 'two members have different ports in booth.conf, so they cannot reach each other',
+  },
   'key-refused': { severity: 'error', means: 'a member has a different key, or none' },
   'key-differs': {
     severity: 'warning',
@@ -101,7 +105,7 @@ export const troubles = {
     means:
       'a member runs booth, not geobooth: its configuration, key, clock and resources are unknown',
   },
-  'report-missing': { severity: 'notice', means: 'a member has not reported its state yet' },
+  'report-missing': { severity: 'notice', means: 'a member has not reported its current state' },
   'journal-unusable': {
     severity: 'error',
     means: 'a member cannot write its journal: it neither votes nor takes tickets',
@@ -129,6 +133,11 @@ export const troubles = {
     severity: 'error',
     means: 'failover-sites or a health check at the site forbids an automatic takeover there',
   },
+  'site-standby': {
+    severity: 'warning',
+    means: 'the site is in standby: it votes, but takes no ticket automatically',
+  },
+  'ticket-missing': { severity: 'error', means: 'booth.conf of a site does not have the ticket' },
   'prerequisite-auto': {
     severity: 'error',
     means: 'an attr-prereq forbids automatic failover to the site',
@@ -228,6 +237,10 @@ export const troubles = {
     severity: 'warning',
     means:
       'a site cannot stop the resources of the ticket, or has failed to: no other site takes the ticket unless an operator forces a grant',
+  },
+  'webhook-failing': {
+    severity: 'warning',
+    means: 'the webhook of a member does not get its events, so nobody may be paged',
   },
   'being-moved': { severity: 'notice', means: 'the ticket is being moved to another site' },
   'no-standby-site': { severity: 'error', means: 'no other site could take over' },

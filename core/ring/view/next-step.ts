@@ -60,7 +60,10 @@ function moveAway({ ticket: { ticket, leader }, about, findings }: StepFacts): S
 }
 
 function remedyIn(findings: readonly Finding[]): Step {
-  const remedies = findings.filter(({ next }) => next !== undefined);
+  // Other times would mend nothing that the verdict names, so that advice stays beside its own finding.
+  const remedies = findings.filter(
+    ({ code, next }) => next !== undefined && code !== 'stops-too-long',
+  );
   const found =
     remedies.find(({ severity }) => severity === 'error') ??
     remedies.find(({ severity }) => severity === 'warning');

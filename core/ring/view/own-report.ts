@@ -4,14 +4,14 @@ import { writtenRecord, type HistoryRecord } from '../history/record.ts';
 import { capacityOf, fullBecause } from '../member/capacity.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { isGeobooth } from '../member/peer.ts';
-import { stopsOf } from '../member/run-ticket.ts';
+import { contextOf, isOutsider, stopsOf } from '../member/run-ticket.ts';
 import { twinsText } from '../member/duplicate-member.ts';
 import { unfreezeCommand } from '../ticket/freeze-on-assertion.ts';
 import { grantCommand, helplessSite, unknownText } from '../ticket/lost-journal.ts';
 import { isAbstaining, leftMs } from '../ticket/lease-times.ts';
 import { mayBeGranted } from '../ticket/state.ts';
 import { describePrerequisite, unmetPrerequisite } from '../config/attr-prereq.ts';
-import { excludedBecause } from '../ticket/election-times.ts';
+import { excludedBecause, standsWithinMs } from '../ticket/election-times.ts';
 import { keyFingerprint } from '../wire/authentication.ts';
 import { PROTOCOL } from '../wire/byte-layout.ts';
 import type {
@@ -19,16 +19,19 @@ import type {
   MemberReport,
   MoveUnderWay,
   Obstacle,
+  PartInTakeover,
   ReportedObstacle,
   SiteTicketReport,
 } from './member-report.ts';
-import { startWaitOf } from './gate-view.ts';
+import { startWaitOf, takeoverWaitMs } from './gate-view.ts';
 import { changeUnderWay } from './members-change.ts';
 import { isHeldHere } from './ring-view.ts';
 import { shortLease } from './short-lease.ts';
 
 /** What the daemon knows and the ring member does not. */
 export interface Surroundings {
+  /** Absent: it has none, or its cluster has not told it yet. */
+  readonly name?: string | undefined;
   readonly version: string;
   readonly config: MemberReport['config'];
   readonly cluster: MemberReport['cluster'];
@@ -46,11 +49,12 @@ export interface Surroundings {
 
 export function memberReport(member: Member, moment: Moment, around: Surroundings): MemberReport {
   const { self, key } = member.setup;
-  const { version, config, cluster, shortcomings } = around;
+  const { name, version, config, cluster, shortcomings } = around;
   const why = fullBecause(member);
   const full: Obstacle[] = why === null ? [] : [{ code: 'cluster-full', message: why }];
   return {
     address: self.address.text,
+    ...(name === undefined ? {} : { name }),
     role: self.role,
     version,
     protocol: PROTOCOL,
@@ -60,21 +64,43 @@ export function memberReport(member: Member, moment: Moment, around: Surrounding
     ...(member.journalFailure === null ? {} : { journalFailure: member.journalFailure }),
     config,
     keyFingerprint: key === null ? null : keyFingerprint(key),
-    heard: [...member.peers.values()].map((peer) => ({
-      address: peer.member.address.text,
-      agoMs: heardAgoMs(peer.lastReceivedEpochMs, moment),
-      isGeobooth: isGeobooth(peer),
-    })),
+    heard: heardBy(member, moment),
     ...changeUnderWay(member, moment),
     cluster,
+    takeovers: takeoversOf(member, moment),
     capacity: capacityOf(member),
-    shortcomings: [...twinsHeard(member), ...shortcomings],
+    shortcomings: [...twinsHeard(member), ...shortcomings].map(withinLimit),
     tickets: [...member.tickets.values()]
       .filter((slot) => self.role === 'site' || isStoppedHere(slot, moment))
       .map((slot) => ticketReport({ member, moment, full }, slot, around)),
     moves: around.moves.map((move) => ({ ...move, doing: move.doing.slice(0, MESSAGE_MAX) })),
   };
 }
+
+function heardBy(member: Member, moment: Moment): MemberReport['heard'] {
+  const silent = new Set(
+    [...member.tickets.values()].flatMap(({ state }) =>
+      state.role === 'leader' ? (state.silent?.members ?? []) : [],
+    ),
+  );
+  return [...member.peers.values()].map((peer) => ({
+    address: peer.member.address.text,
+    agoMs: heardAgoMs(peer.lastReceivedEpochMs, moment),
+    isGeobooth: isGeobooth(peer),
+    ...(silent.has(peer.member.id) ? { missesRenewals: true } : {}),
+    ...(isOutsider(member, peer) ? { isOutsider: true } : {}),
+  }));
+}
+
+const takeoversOf = (member: Member, moment: Moment): Record<string, PartInTakeover> =>
+  Object.fromEntries(
+    [...member.tickets]
+      .filter(([, { config }]) => config.mode === 'automatic')
+      .map(([name, slot]) => {
+        const wouldVote = slot.state.frozen === null && !slot.state.isUnconfirmed;
+        return [name, { wouldVote, waitMs: takeoverWaitMs(member, slot, moment) }];
+      }),
+  );
 
 /** An arbitrator reports only the tickets for which it does not vote. */
 const isStoppedHere = ({ state }: TicketSlot, { now }: Moment): boolean =>
@@ -182,7 +208,10 @@ function handoverReport(
   member: Member,
   moment: Moment,
   slot: TicketSlot,
-): Pick<SiteTicketReport, 'manualTerm' | 'declaresStops' | 'cannotStop' | 'startWait'> {
+): Pick<
+  SiteTicketReport,
+  'manualTerm' | 'declaresStops' | 'cannotStop' | 'startWait' | 'standsWithinMs'
+> {
   const { state, config } = slot;
   if (member.setup.self.role !== 'site') return {};
   if (config.mode === 'manual') {
@@ -196,6 +225,7 @@ function handoverReport(
     declaresStops: true,
     ...(cannotStop === undefined ? {} : { cannotStop }),
     ...(startWait === null ? {} : { startWait }),
+    standsWithinMs: standsWithinMs(state, contextOf(member, moment, slot)),
   };
 }
 
@@ -255,9 +285,6 @@ function ownObstacles(member: Member, { now }: Moment, slot: TicketSlot): readon
     return [{ code: `prerequisite-${grantType}`, message }];
   });
   const { self } = member.setup;
-  const excluded = excludedBecause({ config, self, unfit: member.unfit });
-  const left: Obstacle[] =
-    excluded === null ? [] : [{ code: 'takeover-excluded', message: excluded }];
   const journal: Obstacle[] =
     member.journalFailure === null
       ? []
@@ -279,9 +306,18 @@ function ownObstacles(member: Member, { now }: Moment, slot: TicketSlot): readon
     ...abstaining,
     ...unread,
     ...revokeUnknown(member, now, slot),
-    ...left,
+    ...exclusion(member, slot),
     ...unmet,
   ];
+}
+
+function exclusion(member: Member, { config }: TicketSlot): readonly Obstacle[] {
+  const stops = stopsOf(member, config.name);
+  const message = excludedBecause({ config, self: member.setup.self, unfit: member.unfit, stops });
+  if (message === null) return [];
+  return stops?.isSiteInStandby === true
+    ? [{ code: 'site-standby', message, next: 'geo booth site unstandby' }]
+    : [{ code: 'takeover-excluded', message }];
 }
 
 function revokeUnknown(

@@ -1,7 +1,8 @@
 /** Decides from all that one member knows of its ring which members are reachable. */
 import type { RingConfig, RingMember } from '../config/model.ts';
 import type { RingDocument } from './ring-documents.ts';
-import type { HeardReport, MemberReport, ReportsDocument } from './member-report.ts';
+import type { HeardReport, ReportsDocument } from './heard-reports.ts';
+import type { MemberReport } from './member-report.ts';
 
 export interface RingSight {
   readonly config: RingConfig;
@@ -40,11 +41,25 @@ export function membersSeen(sight: RingSight): readonly SeenMember[] {
     const heardAgoMs = isGeobooth ? agoMs : lastHeardByAnyMs(sight, address, agoMs);
     const isKnown = isGeobooth || (agoMs === null && isGeoboothElsewhere(sight, address));
     const seen = { ...place, isSelf, isGeobooth: isKnown, heardAgoMs };
-    // It has answered, whatever it runs.
-    if (!isKnown && told !== null && isRefusal(told)) return { ...seen, isThere: true };
-    if (!isKnown) return { ...seen, ...presenceOfBooth(sight, address, heardAgoMs) };
-    return { ...seen, isThere: isAlive(seen, limitMs, longestPauseMs(sight, address)) };
+    return { ...seen, ...presenceOf(seen, sight, limitMs) };
   });
+}
+
+function presenceOf(
+  seen: Omit<SeenMember, 'isThere'>,
+  sight: RingSight,
+  limitMs: number | null,
+): Pick<SeenMember, 'isThere' | 'isAssumed'> {
+  const { told, address, isGeobooth, heardAgoMs } = seen;
+  const known = (isThere: boolean) => ({ isThere, isAssumed: false });
+  if (told?.problem?.otherPort !== undefined) return known(false);
+  if (isGeobooth) {
+    const isAsking = told?.problem?.isAsking === true;
+    return known(isAsking || isAlive(seen, limitMs, longestPauseMs(sight, address)));
+  }
+  // It has answered, whatever it runs.
+  if (told !== null && isRefusal(told)) return known(true);
+  return presenceOfBooth(sight, address, heardAgoMs);
 }
 
 function presenceOfBooth(
@@ -72,9 +87,9 @@ export const CLOCK_REFUSED = 'report-clock-refused';
 export const isRefusal = ({ problem }: HeardReport): boolean =>
   [KEY_REFUSED, CLOCK_REFUSED].includes(problem?.code ?? '');
 
-/** Its host refuses connections to the port of the ring, which only a daemon opens. */
-export const hasNoDaemon = ({ told }: SeenMember): boolean =>
-  told?.problem?.cause === 'ECONNREFUSED';
+/** Its host refuses connections to the port of the ring, and nothing shows that a daemon runs there. */
+export const hasNoDaemon = ({ told, isThere }: SeenMember): boolean =>
+  !isThere && told?.problem?.cause === 'ECONNREFUSED' && told.problem.otherPort === undefined;
 
 /** Some member hears two hosts with this address, so nothing that either says counts. */
 export const runsTwice = ({ address }: SeenMember, seen: readonly SeenMember[]): boolean =>

@@ -15,23 +15,24 @@ import {
 } from './own-fault.ts';
 import {
   CLOCK_REFUSED,
-  hasNoDaemon,
   KEY_REFUSED,
   membersSeen,
   runsTwice,
-  silenceMs,
   type RingSight,
   type SeenMember,
 } from './reachability.ts';
 import { clockFindings, differenceFindings } from './differences.ts';
+import { blockedDatagrams } from './blocked-datagrams.ts';
 import { toleranceText } from './tolerance.ts';
-import { spanText } from '../../base/span.ts';
+import { unreachedFinding } from './unreached-members.ts';
 
 /** `present`: the members that can vote; `spare`: as in `Readiness`. */
 export interface RingState {
   readonly seen: readonly SeenMember[];
   readonly quorum: number;
   readonly present: readonly SeenMember[];
+  /** They answer over TCP, but take no part in renewals, so an election would probably not reach them either. */
+  readonly withoutDatagrams: readonly SeenMember[];
   readonly spare: number;
   /** False: all tickets are manual, and work without a quorum. */
   readonly needsQuorum: boolean;
@@ -57,6 +58,7 @@ export function ringState(sight: RingSight): RingState {
   const spare = Math.min(voters.length - quorum, Math.max(0, proven.length - quorum));
   const ownFault = ownFaultIn(seen);
   const blameless = ownFault?.against ?? [];
+  const blocked = blockedDatagrams(sight, seen);
   const { tickets } = sight.ring;
   const needsQuorum = tickets.length === 0 || tickets.some(({ mode }) => mode === 'automatic');
   return {
@@ -64,6 +66,7 @@ export function ringState(sight: RingSight): RingState {
     needsQuorum,
     quorum,
     present: voters,
+    withoutDatagrams: blocked.members,
     spare,
     ownFault,
     cutOff: cutOffFrom({ seen, present: voters, quorum, ownFault }, sight.ring.takenEpochMs),
@@ -71,8 +74,8 @@ export function ringState(sight: RingSight): RingState {
       ...(ownFault === null ? [] : [ownFaultFinding(ownFault, sight)]),
       ...(needsQuorum ? quorumFindings(seen, voters, quorum) : []),
       ...otherKeyFindings(seen, ownFault, sight),
-      ...seen.flatMap((one) => (blameless.includes(one) ? [] : memberFindings(sight, one))),
-      ...oneWayFindings(sight, seen),
+      ...seen.flatMap((one) => (blameless.includes(one) ? [] : memberFindings(sight, one, seen))),
+      ...blocked.findings,
       ...differenceFindings(sight, seen),
     ],
   };
@@ -122,10 +125,14 @@ function quorumFindings(
   return [finding('no-spare-member', null, message), ...even];
 }
 
-function memberFindings(sight: RingSight, one: SeenMember): readonly Finding[] {
+function memberFindings(
+  sight: RingSight,
+  one: SeenMember,
+  seen: readonly SeenMember[],
+): readonly Finding[] {
   const { address, report } = one;
   const journal = report?.isJournalUsable === false ? [journalFinding(address, report)] : [];
-  const absence = one.isThere ? missingReportFinding(one) : silenceFinding(one);
+  const absence = unreachedFinding(one, seen);
   const talk = absence === null ? [] : [absence];
   const lacks = one.isThere ? shortcomingsOf(one) : [];
   const change = one.isThere ? changeFindings(one) : [];
@@ -154,87 +161,9 @@ const shortcomingsOf = ({ address, report }: SeenMember): readonly Finding[] =>
     finding(isTrouble(code) ? code : 'other-obstacle', member, message, next),
   );
 
-/** The command to run on a member whose port could not be reached. A timeout may be caused by a firewall. */
-export function portRemedy(cause: string | undefined, port: number): string {
-  if (cause === 'ECONNREFUSED') return 'geo booth start';
-  const ports = `--add-port=${String(port)}/tcp --add-port=${String(port)}/udp`;
-  return `firewall-cmd --permanent ${ports} && firewall-cmd --reload`;
-}
-
-function silenceFinding(one: SeenMember): Finding {
-  const { address, told, heardAgoMs } = one;
-  const ago = heardAgoMs === null ? 'never heard' : `last heard ${spanText(heardAgoMs)} ago`;
-  if (hasNoDaemon(one)) {
-    const message = `no daemon answers at ${address} (connection refused; ${ago})`;
-    return finding('member-silent', address, message, 'geo booth start');
-  }
-  const why = told?.problem ?? null;
-  const more = why === null || why.code.startsWith('report-') ? '' : `: ${why.message}`;
-  // A timeout says nothing of a firewall there: the whole host may be down.
-  return finding('member-silent', address, `${address} does not answer (${ago})${more}`);
-}
-
-/** Why a reachable member has no up-to-date report; null: it has one. */
-function missingReportFinding(one: SeenMember): Finding | null {
-  const { address, told, isGeobooth, report } = one;
-  const {
-    code = '',
-    cause,
-    message = `${address} has not reported its state yet`,
-  } = told?.problem ?? {};
-  if (code === KEY_REFUSED) return null;
-  if (code === CLOCK_REFUSED) {
-    // Where its clock could be read, `clockFindings` says how far it is off.
-    return (told?.clock ?? null) === null
-      ? finding('clock-skew', address, message, 'chronyc makestep')
-      : null;
-  }
-  if (code === 'no-connection') {
-    const [reason = ''] = message.split('; ');
-    const hint = hasNoDaemon(one) ? '' : ': a firewall may drop TCP';
-    const text = `${address} is reachable over UDP but not over TCP (${reason})${hint}`;
-    return finding('port-closed', address, text, portRemedy(cause, one.member.port));
-  }
-  if (!isGeobooth) {
-    const unknown = 'its configuration, key, clock and resources are unknown';
-    return finding('booth-member', address, `${address} runs booth, not geobooth: ${unknown}`);
-  }
-  return report === null ? finding('report-missing', address, message) : null;
-}
-
 function fileFindings({ address, report }: SeenMember): readonly Finding[] {
   if (report === null || report.config.file === report.config.running) return [];
   const change = report.config.file === null ? 'is no longer readable' : 'was changed';
   const message = `booth.conf of ${address} ${change}, but its daemon still uses the old version`;
   return [finding('config-not-active', address, message, 'geo booth reload')];
-}
-
-/**
- * A holder sends to all members at every renewal, and they answer unless their journal is unusable. So if only
- * one of the two hears the other, packets are lost in one direction.
- */
-function oneWayFindings(sight: RingSight, seen: readonly SeenMember[]): readonly Finding[] {
-  const limitMs = silenceMs(sight);
-  // Where two hosts share an address, each gets a part of the packets.
-  if (limitMs === null || seen.some((one) => runsTwice(one, seen))) return [];
-  const holders = new Set(sight.ring.tickets.flatMap(({ leader }) => leader ?? []));
-  const hears = (one: SeenMember, other: SeenMember): boolean | null => {
-    const heard = one.report?.heard.find(({ address }) => address === other.address);
-    if (heard === undefined) return null;
-    return heard.agoMs !== null && heard.agoMs <= limitMs;
-  };
-  return seen
-    .filter(({ address, isThere }) => isThere && holders.has(address))
-    .flatMap((holder) =>
-      seen
-        .filter((other) => other !== holder && other.isThere)
-        .flatMap((other) => {
-          const [there, back] = [hears(other, holder), hears(holder, other)];
-          if (there === null || back === null || there === back) return [];
-          const [from, to] = there ? [other, holder] : [holder, other];
-          if (from.report?.isJournalUsable === false) return [];
-          const message = `packets from ${from.address} do not reach ${to.address}: open UDP port ${String(to.member.port)} on ${to.address}`;
-          return [finding('one-way', to.address, message)];
-        }),
-    );
 }

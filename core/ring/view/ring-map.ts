@@ -32,5 +32,6 @@ export function linkState(one: SeenMember, other: SeenMember): RingMap['links'][
 function reaches(from: SeenMember, to: SeenMember): boolean | null {
   if (from.isSelf) return to.isAssumed ? null : to.isThere;
   if (!from.isThere || from.told?.problem !== null) return null;
-  return from.report?.heard.find(({ address }) => address === to.address)?.isAnswering ?? null;
+  const heard = from.report?.heard.find(({ address }) => address === to.address);
+  return heard?.isAsking === true ? true : (heard?.isAnswering ?? null);
 }

@@ -2,15 +2,15 @@
  * The first line that an operator reads of a ticket: whether its service runs, where, why not, and who would take
  * over. Every surface shows this text. What another member may know better is called unknown.
  */
+import { askerText } from '../history/record-text.ts';
 import { mayRunText } from './without-quorum.ts';
 import { forcedGrant, overrunText, PAUSED, pauseText, startWaitText, waitAt } from './gate-text.ts';
 import { silentClaims } from './double-grant.ts';
-import { runsNothing } from './failover-outlook.ts';
-import type { FailoverOutlook, Origin, Verdict, VerdictState } from './explanation.ts';
+import { cannotReport, hasCurrentReport } from './ready-sites.ts';
+import { serviceAt, UNMANAGED, verdict } from './service-state.ts';
+import type { FailoverOutlook, Origin, Verdict } from './explanation.ts';
 import {
   furtherReason,
-  isUnseen,
-  isUp,
   ticketIn,
   type MoveUnderWay,
   type SiteTicketReport,
@@ -20,7 +20,6 @@ import { isRefused } from './own-fault.ts';
 import type { RingState } from './readiness.ts';
 import type { TicketDocument } from './ring-documents.ts';
 import { hasNoDaemon, type SeenMember } from './reachability.ts';
-import type { Severity } from '../../base/problem.ts';
 import { spanText } from '../../base/span.ts';
 
 export interface VerdictFacts {
@@ -50,6 +49,11 @@ export function verdictOf(facts: VerdictFacts): Verdict {
     const text = `moving from ${move.from} to ${move.to}, started by ${move.user}; now: ${step}`;
     return verdict('starting', 'notice', text);
   }
+  const rival = rivalOf(facts);
+  if (holder !== null && rival !== null)
+    return unknown(
+      `this host last saw ${holder.address} as the holder, but ${rival.address} reports that it holds the ticket`,
+    );
   const isHeard = holder?.isThere === true && (ring.ownFault === null || !isRefused(holder));
   if (isHeard) return atHolder(facts, holder);
   const pause = pauseOf(facts);
@@ -58,6 +62,15 @@ export function verdictOf(facts: VerdictFacts): Verdict {
     return unknown(`${paused}${ring.cutOff.text}; ${mayRunText(ring, ticket)}`);
   }
   return holder === null ? heldByNobody(facts) : atSilentHolder(facts, holder);
+}
+
+/** A member that has missed a change keeps showing the former holder until its promise ends; null: no sign of that. */
+function rivalOf({ ticket, ring, holder }: VerdictFacts): SeenMember | null {
+  const isHeldAt = ({ isThere, told, report }: SeenMember): boolean | undefined =>
+    isThere && told?.problem === null ? ticketIn(report, ticket.ticket)?.isHeldHere : undefined;
+  // Of itself, a member knows more than its last report says.
+  if (holder === null || holder.isSelf || isHeldAt(holder) === true) return null;
+  return ring.seen.find((one) => one !== holder && !one.isSelf && isHeldAt(one) === true) ?? null;
 }
 
 function heldTwice(facts: VerdictFacts): Verdict {
@@ -78,6 +91,7 @@ const pauseOf = ({ ticket, ring, standby }: VerdictFacts): string | null =>
 
 function atSilentHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
   const { ticket } = facts;
+  const { sites, obstacle } = facts.failover;
   const pause = pauseOf(facts);
   if (pause !== null) return unknown(`${PAUSED}: ${pause}`, '');
 
@@ -85,9 +99,11 @@ function atSilentHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
   const successor =
     ticket.mode === 'manual'
       ? manualTakeoverText(facts, holder)
-      : facts.standby.length === 0
-        ? 'no other site is ready to take it'
-        : `${facts.standby.join(' or ')} takes it when the lease ends${end}${overrunText(ticket.overrunMs)}`;
+      : obstacle !== null
+        ? obstacle.cause === 'no-site'
+          ? 'no other site is ready to take it'
+          : obstacle.message
+        : `${sites.join(' or ')} takes it when the lease ends${end}${overrunText(ticket.overrunMs)}`;
   const silence = hasNoDaemon(holder) ? ', but no daemon answers there' : ' and does not answer';
   return unknown(`${holder.address} held it${silence}; ${successor}`, '');
 }
@@ -101,11 +117,6 @@ function manualTakeoverText({ ticket, standby }: VerdictFacts, { address }: Seen
     : `${automatic}; only if nothing runs at ${address}: ${forcedGrant(ticket.ticket, site)}`;
 }
 
-const verdict = (state: VerdictState, weight: Severity, text: string): Verdict => ({
-  state,
-  weight,
-  text,
-});
 const unknown = (why: string, where = ' here'): Verdict =>
   verdict('unknown', 'error', `unknown${where}: ${why}`);
 
@@ -119,6 +130,11 @@ function atHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
     return verdict('starting', weight, startWaitText(holder, ticket.ticket, wait));
   }
   const { state, weight, text: service } = serviceAt(holder, facts);
+  // This member keeps its promise to a holder that has restarted and lost its lease.
+  if (state === 'starting' && found?.isHeldHere === false && ticket.commitPendingMs === null) {
+    const text = `not started at ${address}, which reports that its cluster does not have the ticket`;
+    return verdict(state, weight, text);
+  }
   const age = state === 'up' ? ageText(holder) : '';
   const twice = found?.isHeldHere === false ? null : leftElsewhere(ring, ticket.ticket, holder);
   if (twice !== null) return verdict(state, 'error', twiceText(twice, `${service}${age}`));
@@ -127,7 +143,8 @@ function atHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
     return verdict('up', 'warning', text);
   }
   if (found === undefined && !isGeobooth) {
-    return verdict('up', 'notice', `held by ${address}, which runs booth: unknown what runs there`);
+    const text = `held by ${address}, which runs booth: unknown what runs there`;
+    return withSuccessor(facts, verdict('up', 'notice', text), false);
   }
   return withOutlook(facts, found, { state, weight, text: service }, age);
 }
@@ -186,17 +203,14 @@ const ageText = ({ told, isSelf }: SeenMember): string =>
     : `, as of ${spanText(told.agoMs)} ago`;
 
 /** While the holder has the ticket, no site takes it automatically, even if the service is down there. */
-function withSuccessor(
-  { standby, failover }: VerdictFacts,
-  service: Verdict,
-  isDown: boolean,
-): Verdict {
+function withSuccessor(facts: VerdictFacts, service: Verdict, isDown: boolean): Verdict {
+  const { standby, failover } = facts;
   const { state, weight, text } = service;
   const { sites, obstacle } = failover;
   const canTake = standby.length === 0 ? '' : `; ${standby.join(' or ')} can take it`;
   if (isDown && canTake !== '') return verdict(state, weight, `${text}${canTake}`);
   if (obstacle === null)
-    return verdict(state, weight, `${text}; next: ${sites.join(' or ')} (ready)`);
+    return verdict(state, weight, `${text}; next: ${sites.join(' or ')} (${readyText(facts)})`);
   if (isDown) return verdict(state, weight, `${text}; ${obstacle.message}`);
   // The operator has chosen a manual ticket, so it is neither green nor an alarm.
   if (obstacle.cause === 'manual')
@@ -212,85 +226,17 @@ function withSuccessor(
   );
 }
 
-/** What the holder says of its resources. */
-function serviceAt(holder: SeenMember, facts: VerdictFacts): Verdict {
-  const { ticket, takenEpochMs } = facts;
-  const { address } = holder;
-  const found = ticketIn(holder.report, ticket.ticket);
-  if (ticket.commitPendingMs !== null) {
-    const span = spanText(ticket.commitPendingMs);
-    return verdict('starting', 'notice', `starts at ${address} in ${span} at the latest`);
-  }
-  if (found === undefined || isUnseen(found)) {
-    return verdict('up', 'notice', `held by ${address}; unknown what runs there`);
-  }
-  const { resources, isHeldHere, standby } = found;
-  if (runsNothing(holder, facts))
-    return verdict('down', 'error', `DOWN at ${address}: no resource is tied to the ticket there`);
-  if (resources.length === 0) return verdict('up', 'good', `held by ${address}`);
-  if (standby?.isOn === true) {
-    return verdict('down', 'warning', `stopped at ${address}: the ticket is in standby there`);
-  }
-  const running = resources.filter(isUp);
-  const left = resources.filter((one) => !isUp(one));
-  const wrong = left.find((one) => one.wrong !== undefined);
-  if (wrong !== undefined && isHeldHere) {
-    const [state, word] =
-      running.length === 0 ? (['down', 'DOWN'] as const) : (['partly', 'PARTLY DOWN'] as const);
-    return verdict(state, 'error', `${word} at ${address}: ${wrong.id} ${wrong.wrong ?? ''}`);
-  }
-  if (left.length === 0) return withFailures(upAt(address, found, facts), found, takenEpochMs);
-  const names = left.map(({ id, isUnpromoted }) =>
-    isUnpromoted === true ? `${id} is not promoted` : id,
+/** Says "ready" only of sites that have confirmed it. */
+function readyText({ ring, ticket, failover, holder }: VerdictFacts): string {
+  const next = ring.seen.filter(({ address }) => failover.sites.includes(address));
+  if (next.some(cannotReport)) return 'reachable, but gives no reports';
+  // This member may have missed a revoke, after which no site would take over.
+  const isConfirmed = holder === null || cannotReport(holder) || hasCurrentReport(holder);
+  if (!isConfirmed) return 'not confirmed';
+  const isUntried = next.every(
+    ({ report }) => ticketIn(report, ticket.ticket)?.unaskedHandler !== undefined,
   );
-  if (left.some(({ isUnmanaged }) => isUnmanaged === true)) {
-    const text = `DOWN at ${address}: ${names.join(', ')}, because ${unmanagedText(found, left)}`;
-    return verdict('down', 'error', text);
-  }
-  const starting = verdict('starting', 'notice', `starting at ${address}: ${names.join(', ')}`);
-  return withFailures(starting, found, takenEpochMs);
-}
-
-/** A fail count stays until it is cleaned up, so only recent failures belong on the first line. */
-const RECENT_MS = 3_600_000;
-
-/** Names the resource that has failed most often, if it keeps failing. */
-function withFailures(
-  service: Verdict,
-  { resources }: SiteTicketReport,
-  nowEpochMs: number,
-): Verdict {
-  const [worst] = resources
-    .flatMap(({ id, failures }) => (failures === undefined ? [] : { id, ...failures }))
-    .filter(({ count, lastEpochMs }) => count > 1 && nowEpochMs - lastEpochMs < RECENT_MS)
-    .toSorted((a, b) => b.count - a.count);
-  if (worst === undefined) return service;
-  const text = `${service.text}, but ${worst.id} has failed ${String(worst.count)} times`;
-  return verdict(service.state, 'warning', text);
-}
-
-type Resource = SiteTicketReport['resources'][number];
-
-/** The site itself says why, for example that it is in maintenance. */
-const unmanagedText = ({ obstacles }: SiteTicketReport, resources: readonly Resource[]): string =>
-  obstacles.find(({ code }) => code === UNMANAGED)?.message ??
-  `nothing starts or stops ${resources.map(({ id }) => id).join(', ')}`;
-
-function upAt(
-  address: string,
-  found: SiteTicketReport,
-  { ticket, takenEpochMs }: Pick<VerdictFacts, 'ticket' | 'takenEpochMs'>,
-): Verdict {
-  const { resources } = found;
-  const starts = resources.flatMap(({ sinceEpochMs }) => sinceEpochMs ?? []);
-  const isKnown = starts.length === resources.length;
-  const span = isKnown ? ` for ${spanText(Math.max(0, takenEpochMs - Math.max(...starts)))}` : '';
-  const unmanaged = resources.filter(({ isUnmanaged }) => isUnmanaged);
-  // The text of a pause follows. It names the cause, and needs the room on the first line.
-  if (ticket.pause !== undefined) return verdict('up', 'good', `up at ${address}`);
-  if (unmanaged.length === 0) return verdict('up', 'good', `up at ${address}${span}`);
-  const text = `up at ${address}${span}, but ${unmanagedText(found, unmanaged)}`;
-  return verdict('up', 'warning', text);
+  return isUntried ? 'if its handler succeeds' : 'ready';
 }
 
 const quorumText = ({ present, seen, quorum }: RingState): string =>
@@ -338,8 +284,6 @@ function moveOf({ ticket, ring, holder }: VerdictFacts): MoveUnderWay | null {
 
 /** The obstacle at a site whose host is to be fenced. */
 export const FENCED = 'host-fenced';
-/** The obstacle at a holder whose cluster leaves resources alone. */
-export const UNMANAGED = 'resource-unmanaged';
 /** What keeps the service where it is: a resource that does not stop, a ticket in standby, or a maintenance. */
 export const STUCK: readonly string[] = ['resource-blocked', 'ticket-standby', UNMANAGED];
 
@@ -424,5 +368,5 @@ const twiceText = ({ ids, address, reason }: Leftover, service: string): string 
 
 function revokeText({ origin, takenEpochMs }: VerdictFacts): string {
   if (origin?.event !== 'revoke' || origin.by === undefined) return 'it was revoked';
-  return `revoked by ${origin.by} ${spanText(Math.max(0, takenEpochMs - origin.epochMs))} ago`;
+  return `revoked by ${askerText(origin.by)} ${spanText(Math.max(0, takenEpochMs - origin.epochMs))} ago`;
 }

@@ -39,8 +39,8 @@ export function cutOffFrom(reach: Reach, takenEpochMs: number): CutOff | null {
   const agoMs = contacts.length === 0 ? null : Math.min(...contacts);
   const sinceEpochMs = agoMs === null ? null : takenEpochMs - agoMs;
   const others = present.flatMap(({ isSelf, address }) => (isSelf ? [] : address));
-  const dead = seen.filter(isDead).map(({ address }) => address);
-  const why = dead.length === 0 ? '' : ` (no daemon answers at ${dead.join(' and ')})`;
+  const dead = seen.filter(hasNoDaemon).map(({ address }) => address);
+  const why = dead.length === 0 ? '' : `, and no daemon answers at ${dead.join(' and ')}`;
   const span = agoMs === null ? 'since its start' : `for ${spanText(agoMs)}`;
   const heard =
     others.length === 0
@@ -48,8 +48,6 @@ export function cutOffFrom(reach: Reach, takenEpochMs: number): CutOff | null {
       : `reaches only ${others.join(' and ')}`;
   return { sinceEpochMs, better, text: `this host ${heard}${why}` };
 }
-
-const isDead = (one: SeenMember): boolean => !one.isThere && hasNoDaemon(one);
 
 /** Whether the service of a ticket may run, here or at a site that a member without a quorum does not reach. */
 export function mayRunText(
@@ -62,7 +60,7 @@ export function mayRunText(
   const isIdle = resources.length > 0 && resources.every(({ state }) => state === 'stopped');
   const here =
     left !== '' ? `${left} may still run here, and ` : isIdle ? 'nothing runs here, and ' : '';
-  const dead = seen.filter(isDead);
+  const dead = seen.filter(hasNoDaemon);
   // The others may reach each other, but a site needs the votes of a quorum.
   const isPossible = mode === 'manual' || seen.length - 1 - dead.length >= quorum;
   const names = dead.map(({ address }) => address).join(' or ');

@@ -53,5 +53,6 @@ function exitOf({ program, timeoutMs }: ToolRun, end: ProgramEnd): ToolExit {
     };
   if (signal !== null) return cannotRun(`its shell was killed by ${signal}`);
   const detail = stderr.slice(-DETAIL_CHARACTERS_MAX) || stdout.slice(-ANSWER_CHARACTERS_SHOWN);
-  return { code, stdout, detail };
+  const isMute = code !== 0 && detail.trim() === '';
+  return { code, stdout, detail: isMute ? `exit code ${String(code)}, no message` : detail };
 }

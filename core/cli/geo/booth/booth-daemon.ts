@@ -7,6 +7,7 @@ import type { Call } from '../../terminal/command.ts';
 import { unitOf, unitState, type UnitJob } from '../service/booth-unit.ts';
 import { runJob } from '../service/control-service.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
+import { stepThroughPacemaker } from '../cib/daemon-resource.ts';
 import { openPacemaker } from '../cib/pacemaker-cib.ts';
 import { askTool } from '../../terminal/system-tool.ts';
 import { tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
@@ -19,7 +20,24 @@ const job =
   ({ here }: Call, terminal: Terminal): Promise<ExitCode> =>
     runJob(what, here, terminal);
 
-export const boothStart = job('start');
+/** A daemon beside that of Pacemaker would keep it from starting, or run on a node without the address of the site. */
+const jobOutsidePacemaker =
+  (what: 'start' | 'enable') =>
+  async ({ here, flags }: Call, terminal: Terminal): Promise<ExitCode> => {
+    const isPacemaker = clusterOf(here.local, here.stateDir) === 'pacemaker';
+    const step = isPacemaker && !flags.has('--force') ? stepThroughPacemaker(here) : null;
+    if (step === null || step.resource === null) return runJob(what, here, terminal);
+    const instead =
+      step.node === null
+        ? `to let it start the daemon: ${step.command}`
+        : `it runs on ${step.node}`;
+    const message = `Pacemaker runs the daemon of this site as resource "${step.resource}"; ${instead}`;
+    return tellErrors(terminal, [
+      { ...problem('service-of-pacemaker', message), override: '--force' },
+    ]);
+  };
+
+export const boothStart = jobOutsidePacemaker('start');
 const stopDaemon = job('stop');
 
 /** Also tells until when the resources go on running. */
@@ -31,7 +49,7 @@ export async function boothStop(call: Call, terminal: Terminal): Promise<ExitCod
   return exit;
 }
 
-export const boothEnable = job('enable');
+export const boothEnable = jobOutsidePacemaker('enable');
 export const boothDisable = job('disable');
 
 const RESTART_MS = 300_000;

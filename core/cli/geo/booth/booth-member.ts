@@ -23,9 +23,17 @@ import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
 import type { RingDocument } from '../../../ring/view/ring-documents.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { whileWaiting, type Waiting } from '../../terminal/progress.ts';
-import { printJson, ringWords, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
+import {
+  printJson,
+  ringWords,
+  showDiff,
+  tell,
+  tellErrors,
+  type Terminal,
+} from '../../terminal/terminal.ts';
 import { inviteOne } from '../join/invite.ts';
 import { heldIn } from '../ticket/move.ts';
+import { configDiff } from '../config/edit-config.ts';
 import { RELOAD_MS } from '../config/booth-reload.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
 
@@ -40,6 +48,10 @@ export async function changeMembers(call: Call, terminal: Terminal): Promise<Exi
   if (!planned.ok) return tellErrors(terminal, planned.error);
   const plan = planned.value;
   tellErrors(terminal, plan.warnings);
+  if (call.flags.has('--dry-run')) {
+    showDiff(terminal, plan.diff);
+    return exitCode.success;
+  }
   const done = await carryOut(plan, call, terminal);
   if (call.format === 'json')
     printJson(terminal, {
@@ -71,6 +83,8 @@ function editIn({ verb, words }: Call): MemberEdit | null {
 interface Plan {
   readonly edit: MemberEdit;
   readonly text: string;
+  /** What changes in booth.conf. */
+  readonly diff: string;
   readonly key: KeyFile | null;
   readonly ring: OwnRing;
   readonly after: RingConfig;
@@ -117,6 +131,7 @@ async function planChange(
   return ok({
     edit,
     text: fileText(bytes),
+    diff: configDiff(file.path, file.bytes, bytes),
     key: key.value,
     ring: ring.value,
     after,

@@ -5,6 +5,7 @@ import { attribute, type XmlElement } from '../../../cluster/xml/element.ts';
 import { type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { ringTickets } from '../../../client/here/ring-tickets.ts';
+import { ticketHint } from '../../../ring/config/unknown-ticket.ts';
 import type { Call } from '../../terminal/command.ts';
 import type { Flags } from '../../terminal/options.ts';
 
@@ -37,7 +38,7 @@ export async function unknownTickets(
   return unknown.map((ticket) =>
     warning(
       'edit-unknown',
-      `ticket "${ticket}" is in no booth.conf of this host, so its resources do not run (known tickets: ${others})`,
+      `ticket "${ticket}" is in no booth.conf of this host, so its resources do not run (known tickets: ${others})${ticketHint(ticket, known)}`,
     ),
   );
 }

@@ -1,5 +1,5 @@
 /** Defines the commands of geo that show and check the ring and the cluster of this host. */
-import { ringFlags, type Command } from '../../terminal/command.ts';
+import { misusedBecause, ringFlags, type Command } from '../../terminal/command.ts';
 import type { FlagName } from '../../terminal/options.ts';
 
 const askFlags: readonly FlagName[] = [
@@ -13,11 +13,13 @@ const askFlags: readonly FlagName[] = [
 export const statusCommands: readonly Command[] = [
   {
     name: 'status',
-    takes: '',
-    does: 'show the ring and the cluster of this host',
-    flags: [...askFlags, '--node', '--known-hosts', '--full', '--watch', '-f'],
+    takes: '[<ticket>]',
+    does: 'show whether each service runs and would fail over, the ring, and the cluster of this host',
+    flags: [...askFlags, '--node', '--known-hosts', '--full', '--check', '--watch', '-f'],
     example: 'status',
     run: async (call, terminal) => {
+      if (call.flags.has('-f') && (call.words.length > 0 || call.flags.has('--check')))
+        return misusedBecause(call, terminal, 'a ticket and --check need a running ring, not -f');
       const show = call.flags.has('-f')
         ? (await import('../status/status-in-file.ts')).statusInFile
         : (await import('../status/status.ts')).status;

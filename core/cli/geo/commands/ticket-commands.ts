@@ -1,9 +1,10 @@
-/** Defines the commands `geo booth ticket …` and `geo booth site drain`. */
+/** Defines the commands `geo booth ticket …` and `geo booth site …`. */
 import { ringFlags, siteFlags, type Command } from '../../terminal/command.ts';
 import type { FlagName } from '../../terminal/options.ts';
 
 const editing = () => import('../config/booth-edit.ts');
 const states = () => import('../ticket/ticket-state.ts');
+const standby = () => import('../ticket/site-standby.ts');
 const asking = () => import('../ticket/grant-revoke.ts');
 
 /** Options of commands that can also work on two files. */
@@ -45,6 +46,14 @@ export const ticketCommands: readonly Command[] = [
     run: async (...call) => (await editing()).ticketAdd(...call),
   },
   {
+    name: 'booth ticket update',
+    takes: '<ticket> <option>=[<value>]...',
+    does: 'change options of a ticket in the configuration of this host; an empty value restores the default',
+    flags: [...fileFlags, '--force'],
+    example: 'booth ticket update ticket-a expire=120 acquire-after=',
+    run: async (...call) => (await editing()).ticketUpdate(...call),
+  },
+  {
     name: 'booth ticket remove|booth ticket delete',
     takes: '<ticket>',
     does: 'remove a ticket from the configuration of this host',
@@ -82,6 +91,8 @@ export const ticketCommands: readonly Command[] = [
     does: 'grant a ticket to a site, given by address, name or "other"; default: this site. --force: do not wait for unreachable sites, which must not hold it',
     flags: [...askFlags, '--force', '--state-dir'],
     alsoTakes: [...siteFlags, '-F', '-w'],
+    memberAt: 1,
+    showsNames: true,
     example: 'booth ticket grant ticket-a 192.0.2.12',
     run: async (...call) => (await asking()).changeCommand('grant')(...call),
   },
@@ -91,15 +102,19 @@ export const ticketCommands: readonly Command[] = [
     does: 'revoke a ticket, whichever site holds it',
     flags: [...askFlags, '--state-dir'],
     alsoTakes: [...siteFlags, '-w'],
+    memberAt: 1,
+    showsNames: true,
     example: 'booth ticket revoke ticket-a',
     run: async (...call) => (await asking()).changeCommand('revoke')(...call),
   },
   {
-    name: 'booth ticket move',
+    name: 'booth ticket move|move',
     takes: '<ticket> [<site>]',
     does: 'move a ticket and its resources to another site, by default to the first that can run them; after a failure or Ctrl-C the ticket returns',
     flags: moveFlags,
     alsoTakes: [...siteFlags, '-F'],
+    memberAt: 1,
+    showsNames: true,
     example: 'booth ticket move ticket-a 192.0.2.12',
     run: async (...call) => (await import('../ticket/move.ts')).moveTicket(...call),
   },
@@ -119,6 +134,8 @@ export const ticketCommands: readonly Command[] = [
       '--state-dir',
     ],
     alsoTakes: siteFlags,
+    memberAt: 1,
+    showsNames: true,
     example: 'booth drill ticket-a --stay 10m --target 60s',
     run: async (...call) => (await import('../ticket/drill.ts')).drillTicket(...call),
   },
@@ -128,8 +145,30 @@ export const ticketCommands: readonly Command[] = [
     does: 'move all tickets of a site to other sites',
     flags: [...moveFlags, '--to'],
     alsoTakes: ['-F'],
+    memberAt: 0,
+    showsNames: true,
     example: 'booth site drain 192.0.2.11',
     run: async (...call) => (await import('../ticket/move.ts')).drainSite(...call),
+  },
+  {
+    name: 'booth site standby',
+    takes: '[<site>]',
+    does: 'move all tickets of this site to other sites, and take none automatically until "geo booth site unstandby"; the site keeps its vote',
+    flags: [...stateFlags, '--self', '--to', '--timeout'],
+    memberAt: 0,
+    showsNames: true,
+    example: 'booth site standby',
+    run: async (...call) => (await standby()).siteStandby(...call),
+  },
+  {
+    name: 'booth site unstandby',
+    takes: '[<site>]',
+    does: 'end the standby of this site, so that it can take over tickets again',
+    flags: [...stateFlags, '--self'],
+    memberAt: 0,
+    showsNames: true,
+    example: 'booth site unstandby',
+    run: async (...call) => (await standby()).siteUnstandby(...call),
   },
   {
     name: 'booth ticket explain',
@@ -144,6 +183,8 @@ export const ticketCommands: readonly Command[] = [
     takes: '<ticket> [<member>]',
     does: 'clear the freeze of a ticket at a member, by default at this host',
     flags: askFlags,
+    memberAt: 1,
+    showsNames: true,
     example: 'booth ticket unfreeze ticket-a',
     run: async (...call) => (await import('../ticket/ticket-unfreeze.ts')).ticketUnfreeze(...call),
   },

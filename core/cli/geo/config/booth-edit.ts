@@ -1,10 +1,10 @@
-/** Runs the commands that edit booth.conf: `geo booth ticket add|remove`, `enable-authfile[-clean]`. */
+/** Runs the commands that edit booth.conf: `geo booth ticket add|update|remove`, `enable-authfile[-clean]`. */
 import {
   authFileIn,
   cleanEnableAuthFile,
   enableAuthFile,
 } from '../../../ring/config/edit/authfile.ts';
-import { addTicket, removeTicket } from '../../../ring/config/edit/ticket.ts';
+import { addTicket, removeTicket, updateTicket } from '../../../ring/config/edit/ticket.ts';
 import { warning, type Problem } from '../../../base/problem.ts';
 import { readAuthFile, readConfigBytes } from '../../../client/here/config-file.ts';
 import { loadKey } from '../../../ring/wire/authentication.ts';
@@ -13,7 +13,7 @@ import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { boothPlace } from '../../terminal/booth-place.ts';
 import { changeConfig } from './edit-config.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { type Terminal, tellErrors, tellReload } from '../../terminal/terminal.ts';
+import { ringWords, tell, type Terminal, tellErrors, tellReload } from '../../terminal/terminal.ts';
 
 /** Adds a ticket with its options. */
 export async function ticketAdd(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -27,10 +27,26 @@ export async function ticketAdd(call: Call, terminal: Terminal): Promise<ExitCod
   return withReload(exit, call, terminal);
 }
 
+/** Changes options of a ticket. */
+export async function ticketUpdate(call: Call, terminal: Terminal): Promise<ExitCode> {
+  const [name, ...rest] = call.words;
+  if (name === undefined || rest.length === 0)
+    return misusedBecause(call, terminal, 'name a ticket, and at least one option');
+  const options = readPairs(rest);
+  if (!options.ok) return misused(call, terminal, options.error);
+  const exit = await changeConfig(call, terminal, (file) =>
+    updateTicket(file, { name, options: options.value }, call.flags.has('--force')),
+  );
+  const next = `all members use the change after "geo booth sync --activate${ringWords(call.flags)}"`;
+  if (exit === exitCode.success && isInUse(call)) tell(terminal, 'info', next);
+  return exit;
+}
+
+const isInUse = ({ flags }: Call): boolean => !flags.has('--dry-run') && !flags.has('--booth-conf');
+
 /** Tells the operator to reload, if a daemon may use the changed file. */
 function withReload(exit: ExitCode, call: Call, terminal: Terminal): ExitCode {
-  const isInUse = !call.flags.has('--dry-run') && !call.flags.has('--booth-conf');
-  if (exit === exitCode.success && isInUse) tellReload(call, terminal);
+  if (exit === exitCode.success && isInUse(call)) tellReload(call, terminal);
   return exit;
 }
 

@@ -26,11 +26,11 @@ import {
   replaceRing,
   type KeyFile,
 } from '../../../client/here/ring-files.ts';
+import { configFingerprint } from '../../../client/here/replace-config.ts';
 import { whoAmI } from '../../../client/here/member-and-key.ts';
 import {
   printAnswerText,
   printJson,
-  tell,
   type Terminal,
   tellErrors,
   tellReload,
@@ -40,6 +40,7 @@ import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import type { ApiFailure, RemotePeer } from '../../../client/ask-api.ts';
 import { fetchKey, fetchRing, sendRing, type SentRing } from '../../../client/fetch-ring.ts';
 import { newerThere, olderThere } from './newer-config.ts';
+import { isSyncedByPcs } from './sync-by-pcs.ts';
 import { activateEverywhere } from './activate-config.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { localPeer, remotePeer } from '../../../client/find-peer.ts';
@@ -114,24 +115,25 @@ export async function syncConfig(call: Call, terminal: Terminal): Promise<ExitCo
   const { config, bytes, problems } = file;
   if (config === null || bytes === null || hasErrors(problems))
     return tellErrors(terminal, problems);
-  const self = whoAmI(config, here.self, true);
+  const self = senderIn(config, call);
   if (!self.ok) return tellErrors(terminal, [self.error]);
+  const own = self.value;
   const text = fileText(bytes);
   const timeoutMs = call.requestTimeoutMs ?? ASK_MS;
   const key = await keyToSend(file, isDetached ? keyPath : undefined, terminal);
   if (!key.ok) return tellErrors(terminal, [key.error]);
   const sent = { ring: configNameOf(here.configPath), text, key: key.value, timeoutMs };
-  const nodes = await nodesOfSite(self.value, call, terminal);
+  const nodes = await nodesOfSite(own, call, terminal);
   if (nodes === null) return exitCode.failure;
-  const others = config.members.filter(({ id }) => id !== self.value.id);
+  const others = config.members.filter(({ id }) => id !== own?.id);
   const addresses = others.map(({ address }) => address.text);
   const newer = isDetached ? [] : await newerThere(addresses, bytes, call);
   if (newer.length > 0) return tellErrors(terminal, newer);
-  if (flags.has('--activate')) {
-    const members = await peersIn(config, self.value, call);
+  if (own !== null && flags.has('--activate')) {
+    const members = await peersIn(config, own, call);
     const skipOffline = flags.has('--skip-offline');
     const sendToNodes = async () => {
-      const outcomes = await push(nodes, sent, call, terminal);
+      const outcomes = await pushToNodes(nodes, sent, call, terminal);
       const tell = () => reportSync(outcomes, call, terminal);
       return { nodes: outcomes.map(shownOutcome), tell };
     };
@@ -142,13 +144,19 @@ export async function syncConfig(call: Call, terminal: Terminal): Promise<ExitCo
   return pushToAll({ members: addresses, nodes }, sent, call, terminal);
 }
 
+/** null: this host is no member. Before `geo booth create ip`, no node of a cluster has the address of its site. */
+function senderIn(config: RingConfig, { here, flags }: Call): Result<RingMember | null, Problem> {
+  const self = whoAmI(config, here.self, true);
+  return self.ok || here.self !== null || flags.has('--activate') ? self : ok(null);
+}
+
 /** The other nodes of this site's cluster; null: unknown, which is an error without `--skip-offline`. */
 async function nodesOfSite(
-  { role }: RingMember,
+  own: RingMember | null,
   { here, flags }: Call,
   terminal: Terminal,
 ): Promise<readonly string[] | null> {
-  const nodes = role === 'site' ? await otherNodes(here) : ok([]);
+  const nodes = own?.role === 'arbitrator' ? ok([]) : await otherNodes(here);
   if (nodes.ok) return nodes.value;
   const isSkipped = flags.has('--skip-offline');
   tellErrors(terminal, nodes.error.map(isSkipped ? asWarning : skippable));
@@ -192,17 +200,16 @@ async function pushToAll(
   call: Call,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const outcomes = await push([...targets.members, ...targets.nodes], sent, call, terminal);
-  const members = outcomes.slice(0, targets.members.length);
-  const nodes = outcomes.slice(members.length);
+  const members = await push(targets.members, sent, call, terminal);
+  const nodes = await pushToNodes(targets.nodes, sent, call, terminal);
+  const outcomes = [...members, ...nodes];
   if (call.format === 'json') printJson(terminal, { members: outcomes.map(shownOutcome) });
   const isNoneTrusted = members.every(({ outcome }) => !outcome.ok && isUntrusted(outcome.error));
   if (!isNoneTrusted || members.length === 0) return reportSync(outcomes, call, terminal);
-  const message = `nothing was sent to ${targets.members.join(', ')}: this host does not trust them yet. Trust them with "geo host auth NODE", or fetch the files on each of them with "geo booth pull NODE"`;
+  const message = `nothing was sent to ${targets.members.join(', ')}: this host does not trust them yet. For new members, run "geo booth invite ${targets.members.join(' ')}" here. For running members, run "geo host auth NODE" here and sync again, or run "geo booth pull NODE" on each of them`;
+  // As with pcs, a new ring is first synchronised within its own cluster.
   const exit = reportSync(nodes, call, terminal);
-  const isDone = nodes.some(({ outcome }) => outcome.ok) || call.flags.has('--skip-offline');
-  if (!isDone) return tellErrors(terminal, [problem('host-unknown', message)]);
-  tell(terminal, 'info', message);
+  tellErrors(terminal, [warning('host-unknown', message)]);
   return exit;
 }
 
@@ -210,6 +217,20 @@ interface Pushed {
   /** Address of a member, or name of a cluster node. */
   readonly member: string;
   readonly outcome: Result<ConfigPushed, ApiFailure>;
+}
+
+async function pushToNodes(
+  nodes: readonly string[],
+  sent: SentRing & { readonly timeoutMs: number },
+  call: Call,
+  terminal: Terminal,
+): Promise<Pushed[]> {
+  if (!(await isSyncedByPcs(nodes, call, terminal))) return push(nodes, sent, call, terminal);
+  const fingerprint = configFingerprint(fileBytes(sent.text));
+  return nodes.map((member) => ({
+    member,
+    outcome: ok({ fingerprint, isChanged: true, isActive: false, backup: null, findings: [] }),
+  }));
 }
 
 /** Sends the files to all of them at the same time. */

@@ -13,6 +13,9 @@ import { lateStops } from '../status/late-stops.ts';
 import { ringChecks } from './ring-checks.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { ringReadiness } from '../fetch/ring-from-http.ts';
+import { knownNames } from '../fetch/named-call.ts';
+import { startStep } from '../fetch/start-step.ts';
+import { withNames, type MemberNames } from '../../../ring/view/member-names.ts';
 import type { Call } from '../../terminal/command.ts';
 
 /** Exit code 0: no problems; 5: warnings; 1: errors. */
@@ -23,7 +26,14 @@ export async function doctor(call: Call, terminal: Terminal): Promise<ExitCode> 
   );
   if (call.format === 'json')
     printJson(terminal, { worst: worst ?? 'good', checks: found.map(reportedCheck) });
-  else terminal.out(byUrgency(found).map(lineOf).join(''));
+  else {
+    const names = await knownNames(call);
+    terminal.out(
+      byUrgency(found)
+        .map((one) => lineOf(named(one, names)))
+        .join(''),
+    );
+  }
   if (worst === undefined) return exitCode.success;
   return worst === 'error' ? exitCode.failure : exitCode.attention;
 }
@@ -58,6 +68,10 @@ export async function examine(call: Pick<Call, 'flags' | 'here'>): Promise<reado
           key: key.value,
           self: self.value,
           listenAddress: local.listen,
+          start: async () => {
+            const { node, command } = await startStep(call);
+            return node === null ? command : `on ${node}: ${command}`;
+          },
           readiness: () => ringReadiness(call),
         })
       : [];
@@ -108,6 +122,14 @@ const words: Readonly<Record<Severity, string>> = {
   warning: 'WARNING',
   error: 'ERROR  ',
 };
+
+/** Checks of connections and of this host keep the addresses, because these are what they check. */
+function named(found: Diagnosis, names: MemberNames): Diagnosis {
+  const { code, message, next } = found;
+  if (code === 'peer' || code === 'member') return found;
+  const remedy = next === undefined ? {} : { next: withNames(names, next) };
+  return { ...found, message: withNames(names, message), ...remedy };
+}
 
 /** A remedy is not folded: it can be copied. */
 function lineOf({ code, severity, message, next }: Diagnosis): string {

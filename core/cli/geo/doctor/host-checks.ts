@@ -7,6 +7,7 @@ import type { LocalConfig, RingConfig } from '../../../ring/config/model.ts';
 import { errnoCode, errnoText } from '../../../host/errno.ts';
 import { readGuardTrouble } from '../../../client/here/status-files.ts';
 import { watchdogDoubts } from '../../../client/here/watchdog-doubts.ts';
+import { readPrivateAuthorities } from '../../../daemon/alert/trusted-authorities.ts';
 import { readWebhookSecret } from '../../../daemon/alert/webhook-secret.ts';
 import { identityPath } from '../../../daemon/http/load-certificate.ts';
 import { readHistory } from '../../../daemon/history/read-history.ts';
@@ -131,7 +132,8 @@ export async function historyCheck(stateDir: string): Promise<Diagnosis> {
 export function eventChecks({
   eventAgent,
   webhookSecret,
-}: Pick<LocalConfig, 'eventAgent' | 'webhookSecret'>): readonly Diagnosis[] {
+  webhookCa,
+}: Pick<LocalConfig, 'eventAgent' | 'webhookSecret' | 'webhookCa'>): readonly Diagnosis[] {
   const checks: Diagnosis[] = [];
   if (eventAgent !== null) {
     const { program } = eventAgent;
@@ -149,6 +151,14 @@ export function eventChecks({
       secret.ok
         ? good('webhook-secret', `${webhookSecret} can be used`)
         : ofProblem('webhook-secret', secret.error),
+    );
+  }
+  if (webhookCa !== null) {
+    const found = readPrivateAuthorities(webhookCa);
+    checks.push(
+      found.ok
+        ? good('webhook-ca', `${webhookCa} can be used`)
+        : ofProblem('webhook-ca', found.error),
     );
   }
   return checks;

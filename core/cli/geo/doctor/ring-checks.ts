@@ -1,7 +1,6 @@
 /** Checks the ring for `geo doctor`: the daemon of this host, every other member, and what they report. */
 import { stepText } from '../../../ring/view/headline-without-daemon.ts';
 import type { Readiness } from '../../../ring/view/explanation.ts';
-import { portRemedy } from '../../../ring/view/readiness.ts';
 import type { Problem, Result } from '../../../base/problem.ts';
 import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
 import type { AuthKey } from '../../../ring/wire/authentication.ts';
@@ -15,6 +14,8 @@ export interface RingToCheck {
   readonly key: AuthKey | null;
   readonly self: RingMember;
   readonly listenAddress: string | null;
+  /** How to start the daemon of this host. */
+  readonly start: () => Promise<string>;
   readonly readiness: () => Promise<Result<Readiness, readonly Problem[]>>;
 }
 
@@ -34,11 +35,28 @@ export async function ringChecks(ring: RingToCheck): Promise<readonly Diagnosis[
   const isRunning = daemon.isRunning || ready.ok;
   const running = isRunning
     ? good('daemon', `the daemon of ${told} is running`)
-    : bad('daemon', 'error', `the daemon is ${daemon.reason}`, 'geo booth start');
+    : bad('daemon', 'error', `the daemon is ${daemon.reason}`, await ring.start());
   const isAlone = members.length > 1 && members.every(({ severity }) => severity !== 'good');
-  const peers = isAlone ? members.map((one) => ownNetworkFirst(one, told)) : members;
+  const asked = isAlone ? members.map((one) => ownNetworkFirst(one, told)) : members;
+  // The daemon knows more of why a member does not answer, and two remedies for one cause would contradict each other.
+  const explained = ready.ok ? ready.value.findings.filter(isAboutReach) : [];
+  const peers = asked.map((one) => {
+    const isExplained = explained.some(({ message }) => message.includes(`${one.member ?? ''} `));
+    return one.cause === 'ECONNREFUSED' && isExplained ? withoutAdvice(one) : one;
+  });
   return [running, ...peers, ...(ready.ok ? readinessChecks(ready.value) : unready(ready.error))];
 }
+
+function withoutAdvice(one: Diagnosis): Diagnosis {
+  const bare = { ...one };
+  delete bare.next;
+  return bare;
+}
+
+const isAboutReach = ({ state, next }: Readiness['findings'][number]): boolean =>
+  state === 'port-closed' ||
+  state === 'port-differs' ||
+  (state === 'member-silent' && next !== null);
 
 /** Sends a request with this host's key over TCP, so it also works without a local daemon. */
 async function memberCheck({ key, self }: RingToCheck, member: RingMember): Promise<Diagnosis> {
@@ -48,8 +66,11 @@ async function memberCheck({ key, self }: RingToCheck, member: RingMember): Prom
   if (answer.isDone) return good('peer', `${address} answers over TCP and accepts the key`);
   if (answer.problem?.code !== 'no-connection') return bad('peer', 'error', answer.comment);
   const { cause = 'ETIMEDOUT' } = answer.problem;
-  const remedy = `on ${address}: ${portRemedy(cause, member.port)}`;
-  return { ...bad('peer', 'error', answer.comment, remedy), cause };
+  const remedy =
+    cause === 'ECONNREFUSED'
+      ? `on ${address}: geo status`
+      : `if ${address} is up, open port ${String(member.port)} (TCP and UDP) in its firewall`;
+  return { ...bad('peer', 'error', answer.comment, remedy), cause, member: address };
 }
 
 /** If no other member can be reached, the network of this host is the most likely cause. */

@@ -25,7 +25,7 @@ import {
 import { attribute } from '../../../cluster/xml/element.ts';
 import { readXml, XML_MAX_CHARACTERS } from '../../../cluster/xml/read.ts';
 import { momentHere } from '../../../host/named-time.ts';
-import { withBundles } from '../resource/bundle-status.ts';
+import { withBundles } from '../cib/bundle-status.ts';
 import type { ClusterState } from './shown-status.ts';
 
 /** `file`: status of `cib.xml`. `doubts`: why the daemon does not answer; undefined: none runs, or one of an older release. */

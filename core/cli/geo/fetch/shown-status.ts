@@ -1,5 +1,5 @@
 /** Defines the data that `geo status` shows. */
-import type { Explanation, Readiness, Verdict } from '../../../ring/view/explanation.ts';
+import type { Explanation, Level, Readiness, Verdict } from '../../../ring/view/explanation.ts';
 import type { ListedPeer } from '../../../client/peer-list.ts';
 import type { TicketListing } from '../../../client/ticket-list.ts';
 import type { Problem } from '../../../base/problem.ts';
@@ -52,6 +52,8 @@ export interface ClusterState {
 export interface TicketVerdict extends Verdict {
   readonly ticket: string;
   readonly next: Explanation['next'];
+  /** Absent: only the reports of the members can tell it. */
+  readonly level?: Level;
 }
 
 export interface ShownStatus {

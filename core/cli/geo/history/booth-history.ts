@@ -2,13 +2,22 @@
  * Runs `geo booth history`. The local history is read from the state directory, so that it is available
  * when the daemon is down; with `--node` another member is asked.
  */
+import { existsSync } from 'node:fs';
+import { ticketHint } from '../../../ring/config/unknown-ticket.ts';
+import { knownNames } from '../fetch/named-call.ts';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { chooseRecords, LIMIT_MAX, type HistoryChoice } from '../../../ring/history/record.ts';
 import type { WholeHistory } from '../../../ring/history/verify-files.ts';
 import { readHistory } from '../../../daemon/history/read-history.ts';
 import { nodeFiles } from '../../../host/node-files.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
-import { printAnswerText, printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';
+import {
+  printAnswerText,
+  printJson,
+  tell,
+  type Terminal,
+  tellErrors,
+} from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { addressOfSite } from '../ticket/ticket-and-site.ts';
 import { historyCsv, historyLines } from './history-text.ts';
@@ -31,8 +40,16 @@ export async function boothHistory(call: Call, terminal: Terminal): Promise<Exit
   const { records, faults } = found.value;
   if (call.format === 'json') printJson(terminal, { events: records, faults });
   else if (call.format === 'csv') terminal.out(historyCsv(records));
-  else printAnswerText(terminal, historyLines(records));
+  else if (records.length > 0)
+    printAnswerText(terminal, historyLines(records, await knownNames(call)));
+  else tell(terminal, 'info', await emptyText(call, ticket));
   return faults.length === 0 ? exitCode.success : tellErrors(terminal, faults);
+}
+
+async function emptyText({ here }: Call, ticket: string | null): Promise<string> {
+  const known = (await here.file()).config?.tickets.map(({ name }) => name) ?? [];
+  const hint = ticket === null || known.includes(ticket) ? '' : ticketHint(ticket, known);
+  return `the history has no such events${hint}`;
 }
 
 async function findHistory(
@@ -45,9 +62,13 @@ async function findHistory(
   }
   const whole = await readHistory(nodeFiles, call.here.stateDir);
   if (!whole.ok) return err([whole.error]);
-  const { bytes, isStateDirTold } = call.here;
+  const { bytes, isStateDirTold, stateDir } = call.here;
   // Without booth.conf the state folder is a guess, and an empty one says nothing of the ring.
   if (!bytes.ok && !isStateDirTold && whole.value.records.length === 0) return err([bytes.error]);
+  if (!existsSync(stateDir) && whole.value.records.length === 0) {
+    const message = `there is no history, because ${stateDir} does not exist; if the daemon uses another state folder, name it with --state-dir`;
+    return err([problem('history-missing', message)]);
+  }
   return ok({ ...whole.value, records: chooseRecords(whole.value.records, choice) });
 }
 

@@ -1,15 +1,17 @@
 /** Prints the history of tickets as text for people and as CSV for programs. */
 import type { HistoryRecord } from '../../../ring/history/record.ts';
 import { recordText } from '../../../ring/history/record-text.ts';
+import { withNames, type MemberNames } from '../../../ring/view/member-names.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 
 /** One line per event: number, local time, what happened, who asked for it, why. */
-export const historyLines = (records: readonly HistoryRecord[]): string =>
-  records.map((record) => `${lineOf(record).replaceAll('\n', '\\n')}\n`).join('');
+export const historyLines = (records: readonly HistoryRecord[], names: MemberNames = {}): string =>
+  records.map((record) => `${lineOf(record, names).replaceAll('\n', '\\n')}\n`).join('');
 
-function lineOf(record: HistoryRecord): string {
+function lineOf(record: HistoryRecord, names: MemberNames): string {
   const { number, timeEpochMs } = record;
-  return `${String(number).padStart(5)}  ${localTimeText(timeEpochMs)}  ${recordText(record)}`;
+  const text = recordText(record, (part) => withNames(names, part));
+  return `${String(number).padStart(5)}  ${localTimeText(timeEpochMs)}  ${text}`;
 }
 
 const columns = [

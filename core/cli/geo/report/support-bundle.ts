@@ -15,6 +15,9 @@ import { askTool } from '../../terminal/system-tool.ts';
 import { version } from '../../../base/version.ts';
 import { type Diagnosis, reportedCheck } from '../doctor/diagnosis.ts';
 import { takeSecrets, withoutSecrets } from './without-secrets.ts';
+import { readHistory } from '../../../daemon/history/read-history.ts';
+import { nodeFiles } from '../../../host/node-files.ts';
+import { historyLines } from '../history/history-text.ts';
 import { localPeer } from '../../../client/find-peer.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
 
@@ -45,6 +48,7 @@ export async function bundleOf(source: BundleSource): Promise<readonly TarFile[]
     ['local.conf', fileText(localConfigPath(configPath))],
     ['cib.xml', cib.text],
     ['journal.json', journalText(join(stateDir, 'journal'))],
+    ['history.txt', await historyText(stateDir)],
     ['cluster-report.json', fileText(join(stateDir, 'cluster-report.json'))],
     ...(await Promise.all(
       (['ring', 'reports', 'readiness'] as const).map(
@@ -92,6 +96,13 @@ function journalText(path: string): string {
   } catch (thrown) {
     return `${path}: ${errnoText(thrown)}\n`;
   }
+}
+
+async function historyText(stateDir: string): Promise<string> {
+  const whole = await readHistory(nodeFiles, stateDir);
+  if (!whole.ok) return `${whole.error.message}\n`;
+  const { records, faults } = whole.value;
+  return `${historyLines(records)}${faults.map(({ message }) => `${message}\n`).join('')}`;
 }
 
 async function answerText(stateDir: string, path: string): Promise<string> {

@@ -20,7 +20,7 @@ import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { untilSignalled } from '../../terminal/interruption.ts';
 import { openPacemaker } from '../cib/pacemaker-cib.ts';
 import { tell, type Terminal, tellErrors, withoutChanges } from '../../terminal/terminal.ts';
-import { nodesOfResource } from './resource-nodes.ts';
+import { nodesOfResource } from '../cib/resource-nodes.ts';
 import { waiting } from './resource-restart.ts';
 import { momentHere } from '../../../host/named-time.ts';
 

@@ -12,7 +12,7 @@ import { openSource } from '../cib/cib-source.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { untilSignalled } from '../../terminal/interruption.ts';
 import { type Terminal, tellErrors, withoutChanges } from '../../terminal/terminal.ts';
-import { nodesOfResource } from './resource-nodes.ts';
+import { nodesOfResource } from '../cib/resource-nodes.ts';
 
 const ROLE = 'target-role';
 

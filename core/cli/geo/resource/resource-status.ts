@@ -11,7 +11,7 @@ import { readCib } from '../../../cluster/cib/read/read.ts';
 import { type XmlElement, childElements } from '../../../cluster/xml/element.ts';
 import { resourcesOf, type ShownResource } from '../../../cluster/scheduler/shown-resources.ts';
 import { indented } from '../text/indented.ts';
-import { bundlesIn, type ShownBundle } from './bundle-status.ts';
+import { bundlesIn, type ShownBundle } from '../cib/bundle-status.ts';
 
 export interface ShownState {
   readonly id: string;

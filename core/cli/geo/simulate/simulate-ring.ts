@@ -16,7 +16,13 @@ import { printConfig } from '../../../ring/config/print.ts';
 import { shortLease } from '../../../ring/view/short-lease.ts';
 import type { Call } from '../../terminal/command.ts';
 import { askTool } from '../../terminal/system-tool.ts';
-import { printAnswerText, printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';
+import {
+  printAnswerText,
+  printJson,
+  tell,
+  type Terminal,
+  tellErrors,
+} from '../../terminal/terminal.ts';
 import { findCluster } from '../fetch/cluster-state.ts';
 import { secondsText } from '../../../base/span.ts';
 
@@ -28,6 +34,12 @@ export async function simulateRing(call: Call, terminal: Terminal): Promise<Exit
   if (file.config === null) return tellErrors(terminal, file.problems);
   const stops = await stopTimes(call, file.config);
   if (!stops.ok) return tellErrors(terminal, [stops.error]);
+  if (terminal.isWatched)
+    tell(
+      terminal,
+      'info',
+      `simulating ${String(RUNS)} failovers for each timing; this takes some seconds`,
+    );
   const found = askSimulator({
     text: printConfig({ ...file.config, authFile: null }),
     stopMs: stops.value,

@@ -5,7 +5,7 @@
 import { problem, warning, type Problem } from '../../../base/problem.ts';
 import type { Here } from '../../../client/here/here.ts';
 import type { ExpiryDelay } from '../../../cluster/scheduler/ticket-loss/expiry-delay.ts';
-import { formatSpan } from '../../../ring/config/duration.ts';
+import { formatSpan, printSpan } from '../../../ring/config/duration.ts';
 import type { TicketConfig } from '../../../ring/config/model.ts';
 import { overrunMs, type Timing } from '../../../ring/ticket/stop-in-time.ts';
 import { missingTime } from '../../../ring/view/missing-time.ts';
@@ -51,9 +51,11 @@ export function lateFor(
   const starts = `${resource ?? 'a resource'} starts (up to ${formatSpan(startMs)})`;
   const why =
     recheckMs === 0
-      ? `it does not evaluate date rules while ${starts}`
-      : `Pacemaker before 2.0.3 evaluates date rules every ${formatSpan(recheckMs)} (cluster-recheck-interval), and not while ${starts}`;
-  const values = short.map(({ name, neededMs }) => `${formatSpan(neededMs)} for ${name}`);
-  const message = `if the daemon dies, this cluster may stop resources ${formatSpan(lateMs)} too late: ${why}; to cover that, set acquire-after = ${values.join(', ')}`;
+      ? `Pacemaker does not notice the end of a lease while ${starts}`
+      : `Pacemaker before 2.0.3 checks for the end of a lease every ${formatSpan(recheckMs)} (cluster-recheck-interval), and not while ${starts}`;
+  const updates = short.map(
+    ({ name, neededMs }) => `geo booth ticket update ${name} acquire-after=${printSpan(neededMs)}`,
+  );
+  const message = `if the daemon dies, this cluster may stop resources ${formatSpan(lateMs)} too late: ${why}; to let other sites wait for that: ${updates.join(' && ')} && geo booth sync --activate`;
   return [warning('lease-end-late', message)];
 }

@@ -2,23 +2,26 @@
 import type { TicketDrain } from '../../../cluster/cib/cluster-report.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import type { Origin, Readiness } from '../../../ring/view/explanation.ts';
+import { nameOf } from '../../../ring/view/member-names.ts';
 import { folded } from '../../terminal/wrap-lines.ts';
 import type { ClusterState } from '../fetch/shown-status.ts';
 
-type Tickets = readonly Pick<Readiness['tickets'][number], 'ticket' | 'since'>[];
+interface Known extends Pick<Readiness, 'memberNames'> {
+  readonly tickets: readonly Pick<Readiness['tickets'][number], 'ticket' | 'since'>[];
+}
 
-/** `site`: this one. `tickets`: what is known of them; empty: the daemon does not answer. */
+/** `site`: this one. `known` is null if the daemon does not answer. */
 export const pastDrains = (
   cluster: ClusterState,
   site: string,
-  tickets: Tickets = [],
+  known: Known | null = null,
 ): readonly string[] =>
   cluster.drains.flatMap((drain) => {
-    const since = tickets.find(({ ticket }) => ticket === drain.ticket)?.since ?? null;
+    const since = known?.tickets.find(({ ticket }) => ticket === drain.ticket)?.since ?? null;
     if (drain.tookMs === null || isPast(drain, cluster) || isFollowed(drain, site, since))
       return [];
     const { ticket, lostEpochMs, tookMs } = drain;
-    const began = `${site} began to stop the resources of ${ticket} at ${localTimeText(lostEpochMs)}`;
+    const began = `${nameOf(known?.memberNames ?? {}, site)} began to stop the resources of ${ticket} at ${localTimeText(lostEpochMs)}`;
     return [
       folded(`  ${began}${causeIn(site, since)}; that took ${(tookMs / 1000).toFixed(1)} s`, 4),
     ];

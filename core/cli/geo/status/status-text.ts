@@ -4,7 +4,8 @@ import { instancesText } from '../../../cluster/scheduler/instances.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { stepText } from '../../../ring/view/headline-without-daemon.ts';
 import { folded, foldedCommand } from '../../terminal/wrap-lines.ts';
-import { marginText } from '../text/explanation-text.ts';
+import { nameOf, withNames, type MemberNames } from '../../../ring/view/member-names.ts';
+import { marginText, outlookLines } from '../text/explanation-text.ts';
 import type { Paint } from '../text/colours.ts';
 import { pastDrains } from './past-drains.ts';
 import { oneLine, problemLines } from '../text/problem-lines.ts';
@@ -13,17 +14,31 @@ import type { ClusterState, ShownRing, ShownStatus, TicketVerdict } from '../fet
 import { spanText } from '../../../base/span.ts';
 
 /** The whole output. */
-export const renderStatus = (status: ShownStatus, paint: Paint): string =>
+export const renderStatus = (status: ShownStatus, paint: Paint, isOneTicket = false): string =>
   [
-    verdictLines(status.verdicts, paint),
+    verdictLines(status.verdicts, paint, namesOf(status)),
+    isOneTicket ? failoverLines(status) : [],
     hereLines(status, paint),
     memberLines(status, paint),
-    problemLines(status.readiness?.findings ?? [], paint, status.readiness?.tickets),
-    resourceLines(status, paint),
+    problemLines(
+      status.readiness?.findings ?? [],
+      paint,
+      status.readiness?.tickets,
+      namesOf(status),
+    ),
+    resourceLines(status, paint, isOneTicket),
   ]
     .filter((lines) => lines.length > 0)
     .map((lines) => `${lines.join('\n')}\n`)
     .join('\n');
+
+const namesOf = ({ readiness }: ShownStatus): MemberNames => readiness?.memberNames ?? {};
+
+const failoverLines = (status: ShownStatus): readonly string[] =>
+  (status.readiness?.tickets ?? [])
+    .filter(({ standing }) => standing === 'held')
+    .flatMap(outlookLines)
+    .map((line) => folded(oneLine(withNames(namesOf(status), line)), 2));
 
 /** A longer name stands on a line of its own. */
 const NAME_WIDTH_MAX = 20;
@@ -55,17 +70,21 @@ function entryText(
   return `${head}${gap}${paint(weight, body)}`;
 }
 
-function verdictLines(verdicts: readonly TicketVerdict[], paint: Paint): readonly string[] {
+function verdictLines(
+  verdicts: readonly TicketVerdict[],
+  paint: Paint,
+  names: MemberNames,
+): readonly string[] {
   if (verdicts.length === 0) return ['no tickets are configured'];
   const column = columnAfter(
     verdicts.map(({ ticket }) => ticket),
     0,
   );
   return verdicts.flatMap(({ ticket: name, next, ...of }) => [
-    entryText({ name, ...of }, 0, column, paint),
+    entryText({ name, ...of, text: withNames(names, of.text) }, 0, column, paint),
     ...(next === null || of.weight === 'good'
       ? []
-      : [foldedCommand(`${' '.repeat(column)}${stepText(next)}`, column + 2)]),
+      : [foldedCommand(`${' '.repeat(column)}${stepText(next, names)}`, column + 2)]),
   ]);
 }
 
@@ -104,40 +123,43 @@ const openDrain = ({ ticket, lostEpochMs, waitingFor }: TicketDrain): string => 
 
 function memberLines({ ring, readiness }: ShownStatus, paint: Paint): readonly string[] {
   if (ring === null) return [];
-  const head = `Ring ${ring.name} as ${ring.server} sees it`;
+  const names = readiness?.memberNames ?? {};
+  const head = `Ring ${ring.name} as ${nameOf(names, ring.server)} sees it`;
   if (readiness === null) return [folded(`${head}:`, 2), ...ring.peers.map(heardLine)];
   const { spare, peers, absent, needsQuorum = true } = readiness;
   const tone = spare > 0 || !needsQuorum ? 'good' : spare === 0 ? 'warning' : 'error';
   const column = columnAfter(
-    peers.map(({ address }) => address),
+    peers.map(({ address }) => nameOf(names, address)),
     2,
   );
   return [
     paint(tone, folded(`${head}: ${marginText(readiness)}`, 2)),
-    ...peers.map(({ address: name, isThere, isAssumed, heardAgoMs = null }) => {
-      const role = ring.peers.find((one) => one.address === name)?.role ?? '';
+    ...peers.map(({ address, isThere, isAssumed, heardAgoMs = null }) => {
+      const name = nameOf(names, address);
+      const role = ring.peers.find((one) => one.address === address)?.role ?? '';
+      const place = name === address ? role : `${role} ${address}`;
       const [state, weight] =
         isAssumed === true
           ? (['silent, which is normal for a booth daemon without a ticket', 'notice'] as const)
           : isThere
-            ? absent.includes(name)
+            ? absent.includes(address)
               ? (['answers, but its vote does not count here', 'error'] as const)
               : ([heardAgoText(heardAgoMs), 'good'] as const)
-            : ([`DOES NOT ANSWER, last heard ${heardAt(ring, name)}`, 'error'] as const);
-      return entryText({ name, text: `${role}: ${state}`, weight }, 2, column, paint);
+            : ([`DOES NOT ANSWER, ${heardAt(ring, address)}`, 'error'] as const);
+      return entryText({ name, text: `${place}: ${state}`, weight }, 2, column, paint);
     }),
   ];
 }
 
 /** A member that has just died differs from a living one only in this; null: from a daemon of an earlier release. */
 const heardAgoText = (heardAgoMs: number | null): string =>
-  (heardAgoMs ?? 0) < 1000 ? 'answers' : `last heard ${spanText(heardAgoMs ?? 0)} ago`;
+  (heardAgoMs ?? 0) < 1000 ? 'answers' : `answered ${spanText(heardAgoMs ?? 0)} ago`;
 
 const heardLine = ({ address, role, lastReceived }: ShownRing['peers'][number]): string =>
   `  ${address}  ${role}  last heard ${lastReceived}`;
 function heardAt({ peers }: ShownRing, address: string): string {
   const last = peers.find((one) => one.address === address)?.lastReceived ?? '';
-  return last === '' || last.startsWith('1970-01-01') ? 'never' : last;
+  return last === '' || last.startsWith('1970-01-01') ? 'never heard' : `last heard ${last}`;
 }
 
 const resourceWeights: Readonly<Record<ShownResource['state'], Entry['weight']>> = {
@@ -149,9 +171,15 @@ const resourceWeights: Readonly<Record<ShownResource['state'], Entry['weight']>>
   unknown: 'warning',
 };
 
-function resourceLines({ cluster, ring, readiness }: ShownStatus, paint: Paint): readonly string[] {
+function resourceLines(
+  { cluster, ring, readiness }: ShownStatus,
+  paint: Paint,
+  isOneTicket: boolean,
+): readonly string[] {
   if (cluster === null) return ['no cluster on this host'];
   const { resources } = cluster;
+  if (resources.length === 0 && isOneTicket)
+    return ['no resource of this site is tied to the ticket'];
   if (resources.length === 0) return [folded(`no resources in ${cluster.path}`, 2)];
   const column = columnAfter(
     resources.map(({ id }) => id),
@@ -170,7 +198,7 @@ function resourceLines({ cluster, ring, readiness }: ShownStatus, paint: Paint):
       const entry = { name, text: `${what}${why}${tied}`, weight: resourceWeights[state] };
       return entryText(entry, 2, column, paint);
     }),
-    ...pastDrains(cluster, ring?.server ?? 'this host', readiness?.tickets),
+    ...pastDrains(cluster, ring?.server ?? 'this host', readiness),
   ];
 }
 

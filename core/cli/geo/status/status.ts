@@ -1,6 +1,6 @@
 /** Runs `geo status`, which shows the ring as this host's member sees it, and the cluster of this host. */
 import type { Readiness } from '../../../ring/view/explanation.ts';
-import { type Problem, ok, type Result, warning } from '../../../base/problem.ts';
+import { problem, type Problem, ok, type Result, warning } from '../../../base/problem.ts';
 import {
   printable,
   printJson,
@@ -8,13 +8,17 @@ import {
   type Terminal,
   tellErrors,
 } from '../../terminal/terminal.ts';
-import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
+import { exitCode } from '../../../client/exit-code.ts';
 import { awayLines, awayTickets, type AwayTicket } from '../ticket/away-lines.ts';
 import type { ClusterDetails } from './cluster-details.ts';
 import { findCluster, ticketsTied } from '../fetch/cluster-state.ts';
 import { askToldRing, ringReadiness } from '../fetch/ring-from-http.ts';
 import type { ClusterState, ShownRing, ShownStatus } from '../fetch/shown-status.ts';
 import { ticketVerdicts, type Unexplained } from './whom-to-ask.ts';
+import { statusOfTicket } from './one-ticket.ts';
+import { startStep } from '../fetch/start-step.ts';
+import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
+import { withNames } from '../../../ring/view/member-names.ts';
 import { findStoppedListener } from '../../../host/socket-holder.ts';
 import { unknownTickets } from '../cib/unknown-tickets.ts';
 import type { Call } from '../../terminal/command.ts';
@@ -26,45 +30,85 @@ import { localSocketIn } from '../../../client/here/member-and-key.ts';
  * Shows what is available: without a daemon still the resources of this host. Exits with 1 if the state of
  * the ring or of the cluster is unavailable.
  */
-export async function status(call: Call, terminal: Terminal): Promise<ExitCode> {
-  const { flags, here, format } = call;
-  const isElsewhere = flags.has('--node');
+export async function status(call: Call, terminal: Terminal): Promise<number> {
+  const { flags, here, format, words } = call;
+  const [ticket] = words;
+  const { all, problems, isWhole } = await look(call);
+  const known = all.verdicts.map((one) => one.ticket);
+  const wrong = wrongWords(words, isWhole || known.length > 0 ? known : null);
+  const shown = ticket === undefined ? all : statusOfTicket(all, ticket);
+  if (flags.has('--check')) {
+    const { printCheck } = await import('./status-check.ts');
+    const verdicts = wrong.length > 0 ? [] : shown.verdicts;
+    const told = { problems: [...wrong, ...problems], isJson: format === 'json' };
+    return printCheck({ ...shown, verdicts }, told, terminal);
+  }
+  if (wrong.length > 0) return tellErrors(terminal, wrong);
+  if (shown.ring !== null || shown.cluster !== null || shown.verdicts.length > 0) {
+    const away = awayTickets(here.local.prefer ?? [], shown.ring?.tickets ?? []);
+    await show(shown, away, call, terminal);
+  }
+  if (flags.has('--full') && format === 'text') await showDetails(shown, terminal);
+  // After the verdicts, which are to be the first thing that is read.
+  tellErrors(terminal, untold(problems, shown, format));
+  return isWhole ? exitCode.success : exitCode.failure;
+}
+
+/** `known`: the tickets; null: nothing is known of them. */
+function wrongWords(
+  [ticket, surplus]: readonly string[],
+  known: readonly string[] | null,
+): readonly Problem[] {
+  if (surplus !== undefined) return [problem('usage', 'name at most one ticket')];
+  const isFine = ticket === undefined || known === null || known.includes(ticket);
+  return isFine ? [] : [unknownTicket(ticket, known)];
+}
+
+interface Look {
+  readonly all: ShownStatus;
+  readonly problems: readonly Problem[];
+  /** Both the ring and the cluster are known. */
+  readonly isWhole: boolean;
+}
+
+async function look(call: Call): Promise<Look> {
+  const isElsewhere = call.flags.has('--node');
   const [ring, { readiness, late }, cluster] = await Promise.all([
     isElsewhere ? askToldRing(call) : askOwnRing(call),
     askReadiness(call),
-    isElsewhere ? ok(null) : findCluster(here),
+    isElsewhere ? ok(null) : findCluster(call.here),
   ]);
-  const doubts = await doubtsOf(here, cluster);
+  const doubts = await doubtsOf(call.here, cluster);
   const seen = {
     ring: ring.ok ? ring.value : null,
     cluster: cluster.ok ? cluster.value : null,
     readiness,
   };
-  const shown = { ...seen, verdicts: ticketVerdicts(seen, await leftAlone(call, seen.ring)) };
-  if (shown.ring !== null || shown.cluster !== null) {
-    const away = awayTickets(here.local.prefer ?? [], shown.ring?.tickets ?? []);
-    await show(shown, away, format, terminal);
-  }
-  if (flags.has('--full') && format === 'text') await showDetails(shown, terminal);
-  // After the verdicts, which are to be the first thing that is read.
-  tellErrors(terminal, untold([...doubts, ...(ring.ok ? late : ring.error)], shown, format));
-  return ring.ok && cluster.ok ? exitCode.success : exitCode.failure;
+  return {
+    all: { ...seen, verdicts: ticketVerdicts(seen, await leftAlone(call, seen)) },
+    problems: [...doubts, ...(ring.ok ? late : ring.error)],
+    isWhole: ring.ok && cluster.ok,
+  };
 }
 
 /** Omits that the local daemon does not answer if the verdicts already report it. */
 function untold(
   problems: readonly Problem[],
-  { cluster, verdicts }: ShownStatus,
+  { verdicts }: ShownStatus,
   format: string,
 ): readonly Problem[] {
-  const isTold = cluster !== null && verdicts.length > 0 && format === 'text';
+  const isTold = verdicts.length > 0 && format === 'text';
   return problems.filter(
     ({ cause }) => !isTold || (cause !== 'ECONNREFUSED' && cause !== 'SIGSTOP'),
   );
 }
 
 /** What is known without reports: the tickets of booth.conf, and what to type to know more. */
-async function leftAlone({ flags, here }: Call, ring: ShownRing | null): Promise<Unexplained> {
+async function leftAlone(
+  call: Call,
+  { ring, cluster }: Pick<ShownStatus, 'ring' | 'cluster'>,
+): Promise<Unexplained> {
+  const { flags, here } = call;
   if (ring !== null) {
     // Only root may ask the daemon for the reports of all members.
     const command = `sudo geo status${ringWords(flags)}`;
@@ -76,11 +120,17 @@ async function leftAlone({ flags, here }: Call, ring: ShownRing | null): Promise
   }
   const own = await here.ring();
   const self = own.ok && own.value.self.ok ? own.value.self.value.address.text : 'this host';
-  const tickets = (await here.file()).config?.tickets.map(({ name }) => name) ?? [];
+  const isArbitrator = own.ok && own.value.self.ok && own.value.self.value.role === 'arbitrator';
+  // Without the state of its cluster, nothing can be said of the resources of a site.
+  const isKnown = !flags.has('--node') && (cluster !== null || isArbitrator);
+  const config = isKnown ? (await here.file()).config : null;
+  const tickets = config?.tickets.map(({ name }) => name) ?? [];
   const stoppedPid = findStoppedListener({ path: localSocketIn(here.stateDir) });
-  const command =
-    stoppedPid === null ? `geo booth start${ringWords(flags)}` : `kill -CONT ${String(stoppedPid)}`;
-  return { tickets, stoppedPid, next: { member: self, command } };
+  const { node, command } =
+    stoppedPid === null
+      ? await startStep(call)
+      : { node: null, command: `kill -CONT ${String(stoppedPid)}` };
+  return { tickets, stoppedPid, next: { member: node ?? self, command } };
 }
 
 /** Port 9929 is for a booth daemon, and for users who may not open the socket of this one. */
@@ -124,7 +174,7 @@ async function askReadiness(call: Call): Promise<AskedReadiness> {
 async function show(
   shown: ShownStatus,
   away: readonly AwayTicket[],
-  format: string,
+  { format, words }: Call,
   terminal: Terminal,
 ): Promise<void> {
   if (format === 'json') {
@@ -136,8 +186,11 @@ async function show(
   }
   const { renderStatus } = await import('./status-text.ts');
   const { coloured, plain } = await import('../text/colours.ts');
-  terminal.out(renderStatus(shown, isColoured(terminal) ? coloured : plain));
-  if (away.length > 0) terminal.out(`\n${printable(away.map(awayLines).join(''))}`);
+  terminal.out(renderStatus(shown, isColoured(terminal) ? coloured : plain, words.length > 0));
+  if (away.length > 0)
+    terminal.out(
+      `\n${printable(withNames(shown.readiness?.memberNames ?? {}, away.map(awayLines).join('')))}`,
+    );
 }
 
 async function showDetails({ ring, cluster }: ShownStatus, terminal: Terminal): Promise<void> {

@@ -13,7 +13,7 @@ const HOME = '\u001b[H';
 const CLEAR_LINE = '\u001b[K';
 const CLEAR_BELOW = '\u001b[J';
 
-type Show = (call: Call, terminal: Terminal) => Promise<ExitCode>;
+type Show = (call: Call, terminal: Terminal) => Promise<number>;
 
 /** `show` prints the status once. */
 export async function watchStatus(call: Call, terminal: Terminal, show: Show): Promise<ExitCode> {

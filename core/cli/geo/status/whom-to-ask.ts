@@ -22,8 +22,8 @@ export function ticketVerdicts(
   { tickets, stoppedPid, next }: Unexplained,
 ): readonly TicketVerdict[] {
   if (readiness !== null && readiness.tickets.every(({ verdict }) => verdict !== undefined)) {
-    return readiness.tickets.flatMap(({ ticket, verdict, next: step = null }) =>
-      verdict === undefined ? [] : [{ ticket, next: step, ...verdict }],
+    return readiness.tickets.flatMap(({ ticket, verdict, level, next: step = null }) =>
+      verdict === undefined ? [] : [{ ticket, next: step, ...verdict, ...(level && { level }) }],
     );
   }
   if (ring !== null) {

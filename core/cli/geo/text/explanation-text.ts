@@ -1,6 +1,8 @@
 /** Formats the explanation of a ticket and the readiness of its ring as text. */
 import { stepText } from '../../../ring/view/headline-without-daemon.ts';
 import type { Explanation, ReportedFinding, Readiness } from '../../../ring/view/explanation.ts';
+import { withNames } from '../../../ring/view/member-names.ts';
+import { outlookText } from '../../../ring/view/outlook-text.ts';
 import { NO_QUORUM_NEEDED, toleranceText } from '../../../ring/view/tolerance.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { folded, foldedCommand } from '../../terminal/wrap-lines.ts';
@@ -11,34 +13,45 @@ import { isProminent } from './prominent-findings.ts';
 
 /** The output of `geo booth ticket explain`: the line of `geo status`, and what is behind it. */
 export function renderExplanation(of: Explanation): string {
-  const { ticket, verdict, summary, since, standbySites, findings, next, holder } = of;
+  const { ticket, verdict, summary, since, findings, next, holder } = of;
   const origin =
     since === null
       ? []
       : [`since ${localTimeText(since.epochMs)}: ${since.message} (event ${since.eventId})`];
-  const sites = holder === null ? standbySites : (of.failover?.sites ?? standbySites);
-  const ready = sites.length === 0 ? 'none' : sites.join(', ');
-  const question = holder === null ? 'sites that can take the ticket' : 'sites that can take over';
+  const { memberNames: names = {} } = of;
   // While the service runs as it should, a command alone would not say what it is good for: the problems below do.
   const step = verdict?.weight === 'good' ? null : next;
   const isSummarized =
     verdict !== undefined &&
     (of.unknownSinceEpochMs !== undefined || summary.endsWith(verdict.text));
   const lines = [
-    ...(verdict === undefined ? [] : [folded(`${ticket}  ${verdict.text}`, 2)]),
-    ...(step === null ? [] : [foldedCommand(`  ${stepText(step)}`, 4)]),
+    ...(verdict === undefined ? [] : [folded(`${ticket}  ${withNames(names, verdict.text)}`, 2)]),
+    ...(step === null ? [] : [foldedCommand(`  ${stepText(step, names)}`, 4)]),
     ...(verdict === undefined && step === null ? [] : ['']),
     ...[
       ...(isSummarized ? [] : [summary]),
       ...origin,
       ...(of.resources ?? []).map(({ id, state }) => `at ${holder ?? ''}: ${id} ${state}`),
-      ...(of.unknownSinceEpochMs === undefined ? [`${question}: ${ready}`] : []),
-    ].map((line) => folded(line, 2)),
+      ...(of.unknownSinceEpochMs === undefined ? outlookLines(of) : []),
+    ].map((line) => folded(withNames(names, line), 2)),
     ...(findings.length === 0
       ? []
-      : ['', ...problemLines(findings, plain, [{ ticket, holder, next: step }])]),
+      : ['', ...problemLines(findings, plain, [{ ticket, holder, next: step }], names)]),
   ];
   return printable(lines.map((line) => `${line}\n`).join(''));
+}
+
+/** Which sites can take the ticket, and what would happen if its holder died now. */
+export function outlookLines({
+  holder,
+  standbySites,
+  failover,
+}: Pick<Explanation, 'holder' | 'standbySites' | 'failover'>): readonly string[] {
+  if (holder === null)
+    return [`sites that can take the ticket: ${standbySites.join(', ') || 'none'}`];
+  if (failover === undefined)
+    return [`sites that can take over: ${standbySites.join(', ') || 'none'}`];
+  return [outlookText(holder, failover)];
 }
 
 /** One line per finding, with the command that helps on the next line. */

@@ -1,6 +1,7 @@
 /** Formats what is wrong with the ring and its tickets, with the commands that help. */
 import { stepText } from '../../../ring/view/headline-without-daemon.ts';
 import type { ReportedFinding, Readiness } from '../../../ring/view/explanation.ts';
+import { withNames, type MemberNames } from '../../../ring/view/member-names.ts';
 import { folded, foldedCommand } from '../../terminal/wrap-lines.ts';
 import { printable } from '../../terminal/terminal.ts';
 import type { Paint } from './colours.ts';
@@ -18,6 +19,7 @@ export function problemLines(
   findings: readonly ReportedFinding[],
   paint: Paint,
   tickets: Tickets = [],
+  names: MemberNames = {},
 ): readonly string[] {
   if (findings.length === 0) return [];
   const causes = findings.filter((one, index) => !isRepeated(one, findings.slice(0, index)));
@@ -28,7 +30,7 @@ export function problemLines(
       ...equal.filter(({ next }) => next === null),
     ];
   });
-  return ['Problems:', ...sorted.flatMap((one) => findingLines(one, paint, tickets))];
+  return ['Problems:', ...sorted.flatMap((one) => findingLines(one, paint, tickets, names))];
 }
 
 /** Resources that need each other fail for one cause, and one command helps all of them. */
@@ -39,14 +41,21 @@ const isRepeated = (
   next !== null &&
   before.some((one) => one.next === next && one.state === state && one.member === member);
 
-function findingLines(of: ReportedFinding, paint: Paint, tickets: Tickets): readonly string[] {
+function findingLines(
+  of: ReportedFinding,
+  paint: Paint,
+  tickets: Tickets,
+  names: MemberNames,
+): readonly string[] {
   const { member, message, weight, next } = of;
   const isOther = tickets.some((one) => one.holder === member && isMovedAway(one, of));
   const or = isOther ? 'or, instead of the move, ' : '';
   const place = member === null || message.includes(member) ? '' : `${member}: `;
   return [
-    paint(weight, folded(`  ${place}${oneLine(message)}`, 4)),
-    ...(next === null ? [] : [foldedCommand(`    ${or}${stepText({ member, command: next })}`, 6)]),
+    paint(weight, folded(`  ${oneLine(withNames(names, `${place}${message}`))}`, 4)),
+    ...(next === null
+      ? []
+      : [foldedCommand(`    ${or}${stepText({ member, command: next }, names)}`, 6)]),
   ];
 }
 

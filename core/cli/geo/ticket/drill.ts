@@ -2,12 +2,14 @@
 import { OperationDocument } from '../../../api/documents.ts';
 import { DrillsDocument, type DrillRequest } from '../../../api/drill-documents.ts';
 import { presentStepText } from '../../../api/move-step-text.ts';
-import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
+import { problem, warning, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { askApi, type ApiPeer } from '../../../client/ask-api.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { spanMsOf } from '../../../base/span.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { epochSNamed } from '../../../host/named-time.ts';
+import { Explanation } from '../../../ring/view/explanation.ts';
+import { outlookText } from '../../../ring/view/outlook-text.ts';
 import { type Call, misused } from '../../terminal/command.ts';
 import { selectedPeer } from '../../terminal/selected-peer.ts';
 import {
@@ -50,6 +52,7 @@ async function beginDrill(
   { call, terminal }: { readonly call: Call; readonly terminal: Terminal },
 ): Promise<ExitCode> {
   const to = site === null ? {} : { site: site === 'other' ? site : await addressOfSite(site) };
+  const doubts = await failoverDoubts(peer, ticket);
   const begun = await askApi(peer, {
     method: 'POST',
     path: `/tickets/${encodeURIComponent(ticket)}/drill`,
@@ -58,6 +61,7 @@ async function beginDrill(
     answer: OperationDocument,
   });
   if (!begun.ok) return tellErrors(terminal, begun.error.problems);
+  tellErrors(terminal, doubts);
   if (wanted.startEpochMs !== undefined) {
     if (call.format === 'json') printJson(terminal, begun.value);
     else tell(terminal, 'info', drillLine(begun.value));
@@ -70,6 +74,16 @@ async function beginDrill(
   const exit = tellEnd(end, terminal);
   const isLate = 'id' in end && end.isTargetMet === false;
   return exit === exitCode.success && isLate ? exitCode.attention : exit;
+}
+
+/** The holder takes part in a drill, so a drill can succeed where a real failover would not. */
+async function failoverDoubts(peer: ApiPeer, ticket: string): Promise<readonly Problem[]> {
+  const path = `/tickets/${encodeURIComponent(ticket)}/explain`;
+  const asked = await askApi(peer, { method: 'GET', path, timeoutMs: ASK_MS, answer: Explanation });
+  const { holder = null, failover } = asked.ok ? asked.value : {};
+  if (holder === null || failover === undefined || failover.obstacle === null) return [];
+  const message = `a drill does not prove a failover of ${ticket}: ${outlookText(holder, failover)}`;
+  return [warning('drill-unprotected', message)];
 }
 
 async function listDrills(call: Call, peer: ApiPeer, terminal: Terminal): Promise<ExitCode> {

@@ -1,5 +1,6 @@
 /** Runs `geo booth ticket grant|revoke TICKET [SITE]`. */
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
+import { ticketHint } from '../../../ring/config/unknown-ticket.ts';
 import { changeDocument, changeTicket } from '../../booth/client-commands.ts';
 import { withProgress } from '../../terminal/progress.ts';
 import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';
@@ -34,9 +35,13 @@ export const changeCommand =
     if (call.format === 'json') printJson(terminal, changeDocument(change, report.value));
     if (exit === exitCode.undecided) terminal.err(`Warning: ${comment}\n`);
     else if (exit !== exitCode.success) {
-      terminal.err(
-        `Error: cannot ${change} ticket "${ticket}" at ${server.address.text}: ${comment}\n`,
-      );
-    } else await tellNews({ change, ticket, site: server.address.text }, call.here, terminal);
+      const known = ring.value.config.tickets.map(({ name }) => name);
+      const hint = known.includes(ticket) ? '' : ticketHint(ticket, known);
+      const where = server.address.text;
+      terminal.err(`Error: cannot ${change} ticket "${ticket}" at ${where}: ${comment}${hint}\n`);
+      return exit;
+    }
+    // After an open outcome, this says what the ticket waits for.
+    await tellNews({ change, ticket, site: server.address.text }, call.here, terminal);
     return exit;
   };

@@ -29,7 +29,7 @@ export function planLines(plan: MovePlanDocument): readonly string[] {
     ...(lacking.length === 0 ? [] : [`  not tied to the ticket at ${to}: ${lacking.join(', ')}`]),
     ...unknown.map((text) => `  ${text}`),
     ...warnings.map((text) => `  later, at ${to}: ${text}`),
-    `  downtime: from the stop at ${from} to the start at ${to}${gapMs === 0 ? '' : `, at least ${spanText(gapMs)} (acquire-after)`}`,
+    `  downtime: as long as the resources need to stop and to start${gapMs === 0 ? '' : `, plus ${spanText(gapMs)} (acquire-after)`}`,
     ...(obstacles.length === 0
       ? ['  nothing prevents the move']
       : obstacles.map(({ message }) => `  prevented: ${message.trim().replaceAll(/\s+/g, ' ')}`)),

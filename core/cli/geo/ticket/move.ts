@@ -91,7 +91,10 @@ interface MoveQuestion {
   readonly isForced: boolean;
 }
 
-async function openQuestion(call: Call, to: string | null): Promise<Result<MoveQuestion, Problem>> {
+export async function openQuestion(
+  call: Call,
+  to: string | null,
+): Promise<Result<MoveQuestion, Problem>> {
   const timeout = call.flags.get('--timeout');
   const timeoutMs = timeout === undefined ? undefined : (spanMsOf(timeout) ?? 0);
   if (timeoutMs !== undefined && !(timeoutMs >= 1000 && timeoutMs <= 86_400_000)) {
@@ -182,7 +185,8 @@ export function tellEnd(end: WatchedMove, terminal: Terminal): ExitCode {
 
 /** What would hurt during or after the move although nothing prevents it: a silent arbitrator, a short lease. */
 async function tellRingTroubles(call: Call, terminal: Terminal): Promise<void> {
-  tellErrors(terminal, (await call.here.file()).problems);
+  // A daemon that is named by its state folder or by --node needs no booth.conf here.
+  if (call.here.bytes.ok) tellErrors(terminal, (await call.here.file()).problems);
   const ready = await ringReadiness(call);
   if (!ready.ok) return;
   const troubles = ready.value.findings.filter(

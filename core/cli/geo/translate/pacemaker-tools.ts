@@ -76,13 +76,19 @@ function setParameter(typed: Typed, pair: string): string {
 }
 
 /** crmsh and crm_resource leave a constraint behind; without a node it bans the current node. */
-export const moveOrBan = (resource: string, node?: string, time?: string, isBan = false): string =>
-  offer(
-    isBan || node === undefined ? 'resource ban' : 'resource move-with-constraint',
+export function moveOrBan(resource: string, node?: string, time?: string, isBan = false): string {
+  const isKeptOff = isBan || node === undefined;
+  const lifetime = time === undefined ? [] : `lifetime=${time}`;
+  const command = offer(
+    isKeptOff ? 'resource ban' : 'resource move-with-constraint',
     resource,
     node,
-    time === undefined ? [] : `lifetime=${time}`,
+    lifetime,
   );
+  return isKeptOff
+    ? `${command}, which stops the resource if no other node of this site can run it; to move it to another site, move its ticket: geo move TICKET SITE`
+    : command;
+}
 
 export const crmResource = tool(
   'resource',

@@ -120,12 +120,18 @@ function sayInstead({ verb, words, here }: Call, terminal: Terminal): ExitCode {
   const name = verb.join(' ');
   const isOfPcs = insteadOf[name] !== undefined && !isOutdated(name);
   const isPacemaker = isOfPcs && here.cluster.ok && here.cluster.value.kind === 'pacemaker';
+  const isOneHost =
+    here.cluster.ok && here.cluster.value.kind === 'embedded' && !words.includes('-f');
   const filled = isPacemaker
     ? `"pcs ${[...verb, ...words.map(shellWord)].join(' ')}"`
-    : withFile(name, words);
+    : withFile(isOneHost && isMoveAway(name, words) ? 'resource relocate' : name, words);
   const message = `"geo ${name}" is not offered; instead: ${filled}`;
   return tellErrors(terminal, [problem('usage', message)]);
 }
+
+/** Without a node, crmsh bans the resource from where it runs, which stops it at a site of one host. */
+const isMoveAway = (name: string, words: readonly string[]): boolean =>
+  name === 'resource migrate' && words.slice(1).every((word) => /^PT?\d/.test(word));
 
 /** Keeps `-f FILE` in the commands that change a CIB; the tools of Pacemaker have an `-f` of their own. */
 function withFile(name: string, words: readonly string[]): string {

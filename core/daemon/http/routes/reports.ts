@@ -4,8 +4,9 @@ import { ringDocument } from '../../../ring/view/ring-view.ts';
 import type { RingSight } from '../../../ring/view/reachability.ts';
 import { routes } from '../../../api/routes.ts';
 import { keptFor } from '../../../host/timed-cache.ts';
-import { originOf, originsOf } from '../../history/held-since.ts';
+import { originOf, originsIn } from '../../history/held-since.ts';
 import { addMetricsRoute } from './metrics.ts';
+import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
 import { sendProblem } from '../refusal.ts';
 import { optionsOf, type RoutedApp } from '../route-options.ts';
 import { letRingWork } from '../one-request-a-turn.ts';
@@ -22,11 +23,11 @@ export function addReportRoutes(app: RoutedApp, world: ApiWorld, snapshotMs: num
   });
   const whole = keptFor(snapshotMs, async () => JSON.stringify((await look()).reports));
   const ready = keptFor(snapshotMs, async () => {
-    const [sight, origins] = await Promise.all([
-      look(),
-      originsOf(history, [...member.tickets.keys()]),
-    ]);
-    return JSON.stringify(readiness(sight, origins));
+    const [sight, past] = await Promise.all([look(), history()]);
+    const records = past.ok ? past.value.records : [];
+    const origins = originsIn(records, [...member.tickets.keys()]);
+    const lastEventId = String(records.at(-1)?.number ?? 0);
+    return JSON.stringify({ ...readiness(sight, origins), lastEventId });
   });
   app.route({
     ...optionsOf(routes.reports),
@@ -43,7 +44,12 @@ export function addReportRoutes(app: RoutedApp, world: ApiWorld, snapshotMs: num
       const origin = isKnown ? await originOf(history, ticket) : null;
       const found = isKnown ? explainTicket(await look(), ticket, origin) : null;
       if (found !== null) return reply.send(found);
-      sendProblem(reply, 404, 'ticket-unknown', `there is no ticket "${ticket}" in this ring`);
+      sendProblem(
+        reply,
+        404,
+        'ticket-unknown',
+        unknownTicket(ticket, member.tickets.keys()).message,
+      );
       return reply;
     },
   });

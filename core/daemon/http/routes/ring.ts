@@ -9,6 +9,7 @@ import {
 } from '../../../ring/view/ring-view.ts';
 import { chooseRecords, writtenRecord } from '../../../ring/history/record.ts';
 import { timeLine } from '../../../ring/history/time-line.ts';
+import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
 import { sendProblem } from '../refusal.ts';
 import { optionsOf, type RoutedApp } from '../route-options.ts';
 import type { ApiWorld } from '../world.ts';
@@ -19,7 +20,11 @@ export function addRingRoutes(app: RoutedApp, world: ApiWorld, snapshotMs: numbe
   const ring = snapshot(world, snapshotMs);
   app.route({
     ...optionsOf(routes.live),
-    handler: () => ({ isAlive: true }),
+    handler: () => ({
+      isAlive: true,
+      ring: member.setup.config.name,
+      port: member.setup.self.port,
+    }),
   });
   app.route({
     ...optionsOf(routes.openapi),
@@ -37,7 +42,8 @@ export function addRingRoutes(app: RoutedApp, world: ApiWorld, snapshotMs: numbe
     handler: ({ params: { ticket } }, reply) => {
       const held = heldDocument(member, ticket, moment());
       if (held !== null) return reply.code(held.isHeldHere ? 200 : 503).send(held);
-      sendProblem(reply, 404, 'ticket-unknown', `there is no ticket "${ticket}" in this ring`);
+      // Anybody may ask this, so the answer suggests no other ticket.
+      sendProblem(reply, 404, 'ticket-unknown', unknownTicket(ticket, []).message);
       return reply;
     },
   });
@@ -54,7 +60,12 @@ export function addRingRoutes(app: RoutedApp, world: ApiWorld, snapshotMs: numbe
     handler: ({ params: { ticket } }, reply) => {
       const slot = member.tickets.get(ticket);
       if (slot !== undefined) return reply.send(ticketDocument(member, slot, moment()));
-      sendProblem(reply, 404, 'ticket-unknown', `there is no ticket "${ticket}" in this ring`);
+      sendProblem(
+        reply,
+        404,
+        'ticket-unknown',
+        unknownTicket(ticket, member.tickets.keys()).message,
+      );
       return reply;
     },
   });

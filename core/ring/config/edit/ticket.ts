@@ -1,4 +1,4 @@
-/** Adds tickets to booth.conf and removes them, by the rules of pcs and booth. */
+/** Adds, changes and removes tickets in booth.conf, by the rules of pcs and booth. */
 import { problem, unlessForced, type Problem, err } from '../../../base/problem.ts';
 import { excerpt } from '../excerpt.ts';
 import { isKeyword, isTicketKey, keywordNames } from '../keywords-and-defaults.ts';
@@ -50,19 +50,73 @@ const codesOfFindings: ReadonlySet<string> = new Set([
 
 const NAMES_SHOWN = 10;
 
+function missingTicket(name: string, names: readonly string[], file: string): Problem {
+  const shown = names.slice(0, NAMES_SHOWN).map(excerpt).join(', ');
+  const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '';
+  const hint = names.length === 0 ? 'there are no tickets' : `existing tickets are ${shown}${more}`;
+  const message = `ticket ${excerpt(name)} does not exist; ${hint}`;
+  return problem('booth-ticket-does-not-exist', message, { file });
+}
+
+/** Sets options of a ticket; an empty value removes the option. All other lines stay as they are. */
+export function updateTicket(file: ConfigBytes, ticket: NewTicket, isForced: boolean): ConfigEdit {
+  const lines = readLines(file.bytes, file.path);
+  if (!lines.ok) return lines;
+  const names = ticketNames(lines.value);
+  if (!names.includes(ticket.name)) return err([missingTicket(ticket.name, names, file.path)]);
+  const changed = withOptions(endedLines(lines.value), ticket);
+  return judgeEdit({
+    path: file.path,
+    before: file.bytes,
+    after: joinLines(changed),
+    findings: [...ticket.options].flatMap(([name, value]) =>
+      value === '' ? optionNameFindings(name, isForced) : optionFindings(name, value, isForced),
+    ),
+    coveredCodes: codesOfFindings,
+    isForced,
+    resolve: null,
+  });
+}
+
+/** A ticket may have several prerequisites. Their kind of grant and their attribute tell them apart. */
+const subjectOf = (prerequisite: string): string => prerequisite.trim().split(/\s+/, 2).join(' ');
+
+/** A new line takes the place of the first old one with its key, else it follows the last option of the ticket. */
+function withOptions(
+  lines: readonly FileLine[],
+  { name, options }: NewTicket,
+): readonly FileLine[] {
+  let current: string | null = null;
+  const own = lines.filter(({ statement }) => {
+    if (statement?.key === 'ticket') current = statement.value;
+    return statement !== null && current === name;
+  });
+  const isReplaced = ({ statement }: FileLine): boolean => {
+    const value = options.get(statement?.key ?? '');
+    if (value === undefined || statement === null) return false;
+    const isOneOfMany = statement.key === 'attr-prereq' && value !== '';
+    return !isOneOfMany || subjectOf(statement.value) === subjectOf(value);
+  };
+  const placeOf = (key: string): FileLine | undefined =>
+    own.find((line) => line.statement?.key === key && isReplaced(line)) ?? own.at(-1);
+  return lines.flatMap((line) => {
+    if (!own.includes(line)) return [line];
+    const { raw, statement } = line;
+    const indent = statement?.key === 'ticket' ? '  ' : raw.slice(0, raw.search(/\S/));
+    const end = raw.endsWith('\r\n') ? '\r' : '';
+    const here = new Map([...options].filter(([key]) => placeOf(key) === line));
+    const texts = stanzaOf({ name, options: here }).slice(1);
+    const added = newLines(texts.map((text) => `${indent}${text.trimStart()}${end}`));
+    return isReplaced(line) ? added : [line, ...added];
+  });
+}
+
 /** Removes all stanzas of the ticket. Global keys among them stay. */
 export function removeTicket(file: ConfigBytes, name: string): ConfigEdit {
   const lines = readLines(file.bytes, file.path);
   if (!lines.ok) return lines;
   const names = ticketNames(lines.value);
-  if (!names.includes(name)) {
-    const shown = names.slice(0, NAMES_SHOWN).map(excerpt).join(', ');
-    const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '';
-    const hint =
-      names.length === 0 ? 'there are no tickets' : `existing tickets are ${shown}${more}`;
-    const message = `ticket ${excerpt(name)} does not exist; ${hint}`;
-    return err([problem('booth-ticket-does-not-exist', message, { file: file.path })]);
-  }
+  if (!names.includes(name)) return err([missingTicket(name, names, file.path)]);
   return judgeEdit({
     path: file.path,
     before: file.bytes,
@@ -88,11 +142,11 @@ function nameFindings(name: string, lines: readonly FileLine[]): readonly Proble
     return [problem('booth-ticket-name-invalid', message)];
   }
   if (!ticketNames(lines).includes(name)) return [];
-  const message = `ticket ${excerpt(name)} already exists: choose another name, or edit the ticket in booth.conf`;
+  const message = `ticket ${excerpt(name)} already exists: choose another name, or change it with "geo booth ticket update"`;
   return [problem('booth-ticket-duplicate', message)];
 }
 
-function optionFindings(name: string, value: string, isForced: boolean): readonly Problem[] {
+function optionNameFindings(name: string, isForced: boolean): readonly Problem[] {
   const known = keywordNames.filter(isTicketKey);
   if (isKeyword(name) && !isTicketKey(name)) {
     const message = `${name} is an option of the whole ring, not of a ticket: set it in booth.conf`;
@@ -102,14 +156,17 @@ function optionFindings(name: string, value: string, isForced: boolean): readonl
     const message = `${excerpt(name)} is not a valid option name: use letters, digits, - and _`;
     return [problem('invalid-options', message)];
   }
-  const findings: Problem[] = [];
-  if (!isKeyword(name)) {
-    const meant = nearest(name, known);
-    const hint =
-      meant === null ? `known options are ${known.join(', ')}` : `did you mean ${meant}?`;
-    const message = `unknown ticket option ${name}: ${hint}`;
-    findings.push(unlessForced(problem('invalid-options', message), isForced));
-  }
+  if (isKeyword(name)) return [];
+  const meant = nearest(name, known);
+  const hint = meant === null ? `known options are ${known.join(', ')}` : `did you mean ${meant}?`;
+  const message = `unknown ticket option ${name}: ${hint}`;
+  return [unlessForced(problem('invalid-options', message), isForced)];
+}
+
+function optionFindings(name: string, value: string, isForced: boolean): readonly Problem[] {
+  const findings = [...optionNameFindings(name, isForced)];
+  const isOption = isKeyword(name) ? isTicketKey(name) : /^[\w-]+$/.test(name);
+  if (!isOption) return findings;
   if (value.trim() === '') {
     findings.push(problem('invalid-option-value', `${name} has no value`));
   } else if (writtenValue(value) === null) {

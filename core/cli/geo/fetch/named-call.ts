@@ -1,0 +1,82 @@
+/** Lets commands take members by their names, and show them by their names. */
+import { parseAddress } from '../../../base/address.ts';
+import { addressNamed, withNames, type MemberNames } from '../../../ring/view/member-names.ts';
+import type { Call } from '../../terminal/command.ts';
+import type { FlagName } from '../../terminal/options.ts';
+import type { Terminal } from '../../terminal/terminal.ts';
+
+const memberFlags: readonly FlagName[] = ['--to', '-s', '--site'];
+
+/** The names that the daemon of this host has learned; none without one, or for a user who may not read them. */
+export async function knownNames({ here }: Pick<Call, 'here'>): Promise<MemberNames> {
+  const { readRemembered } = await import('../../../client/here/remembered-file.ts');
+  const { namesIn } = await import('../../../ring/view/remembered-members.ts');
+  return namesIn(readRemembered(here.stateDir));
+}
+
+const mayBeName = (word: string | undefined): word is string =>
+  word !== undefined && word !== 'other' && parseAddress(word) === null;
+
+/** Replaces names by addresses. Any other word stays, because it may be a host name in DNS. */
+export async function withAddresses(typed: Call): Promise<Call> {
+  const { memberAt = -1, hostAt = -1 } = typed.command;
+  const call = await withHost(typed, hostAt);
+  const { words, flags } = call;
+  if (![words[memberAt], ...memberFlags.map((flag) => flags.get(flag))].some(mayBeName))
+    return call;
+  const names = flags.has('--node') ? await remoteNames(call) : await knownNames(call);
+  const written = await hostsInFile(call);
+  const addressOf = (word: string): string =>
+    written.includes(word.toLowerCase()) ? word : (addressNamed(names, word) ?? word);
+  return {
+    ...call,
+    words: words.map((word, index) => (index === memberAt ? addressOf(word) : word)),
+    flags: new Map(
+      [...flags].map(([flag, word]) => [flag, memberFlags.includes(flag) ? addressOf(word) : word]),
+    ),
+  };
+}
+
+/** A host name in booth.conf means the member that DNS says, whichever member reports that name. */
+async function hostsInFile({ here }: Call): Promise<readonly string[]> {
+  const { bytes } = await here.file();
+  const { readLines } = await import('../../../ring/config/edit/text.ts');
+  const lines = readLines(bytes ?? new Uint8Array(), here.configPath);
+  return (lines.ok ? lines.value : []).flatMap(({ statement }) =>
+    statement?.key === 'site' || statement?.key === 'arbitrator'
+      ? statement.value.toLowerCase()
+      : [],
+  );
+}
+
+/** A host that was trusted under a name keeps that name. */
+async function withHost(call: Call, hostAt: number): Promise<Call> {
+  const { words, flags } = call;
+  const node = flags.get('--node');
+  const word = node ?? words[hostAt];
+  const address = mayBeName(word) ? addressNamed(await knownNames(call), word) : null;
+  if (word === undefined || address === null) return call;
+  const { remotePeer } = await import('../../../client/find-peer.ts');
+  if ((await remotePeer(word, flags.get('--known-hosts'))).ok) return call;
+  return node === undefined
+    ? { ...call, words: words.with(hostAt, address) }
+    : { ...call, flags: new Map(flags).set('--node', address) };
+}
+
+async function remoteNames(call: Call): Promise<MemberNames> {
+  const ready = await (await import('./ring-from-http.ts')).ringReadiness(call);
+  return (ready.ok ? ready.value.memberNames : null) ?? {};
+}
+
+/** A terminal that shows names in place of addresses; JSON keeps the addresses. */
+export async function namingTerminal(call: Call, terminal: Terminal): Promise<Terminal> {
+  if (call.format !== 'text') return terminal;
+  const names = await knownNames(call);
+  const { draw } = terminal;
+  return {
+    ...terminal,
+    out: (text) => terminal.out(withNames(names, text)),
+    err: (text) => terminal.err(withNames(names, text)),
+    ...(draw === undefined ? {} : { draw: (text, to) => draw(withNames(names, text), to) }),
+  };
+}

@@ -1,0 +1,69 @@
+/** Runs `geo booth site standby|unstandby`. A site in standby keeps its vote, but takes no ticket automatically. */
+import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
+import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
+import { setProperties } from '../../../cluster/cib/edit/property.ts';
+import { SITE_STANDBY } from '../../../cluster/cib/site-standby.ts';
+import { type Call, misusedBecause } from '../../terminal/command.ts';
+import { ringWords, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
+import { changeCib } from '../cib/change-cib.ts';
+import { drainSite, openQuestion } from './move.ts';
+import { addressOfSite } from './ticket-and-site.ts';
+
+/** The standby stays if a ticket cannot be moved away: its service then keeps running here. */
+export async function siteStandby(call: Call, terminal: Terminal): Promise<ExitCode> {
+  const moves = await openQuestion(call, call.flags.get('--to') ?? null);
+  if (!moves.ok) return tellErrors(terminal, [moves.error]);
+  const site = await change(call, terminal, true);
+  if (site === null) return exitCode.failure;
+  const until = `geo booth site unstandby${ringWords(call.flags)}`;
+  const text = `${site} is in standby: it votes, but takes no ticket automatically until "${until}"`;
+  tell(terminal, 'info', text);
+  const exit = await drainSite({ ...call, words: [site] }, terminal);
+  if (exit === exitCode.success) return exit;
+  const message = `${site} may still hold tickets and run their resources, but does not take a ticket back if it loses one; try the moves again with "geo booth site drain ${site}", or end the standby with "${until}"`;
+  tellErrors(terminal, [problem('site-not-drained', message)]);
+  return exit;
+}
+
+export async function siteUnstandby(call: Call, terminal: Terminal): Promise<ExitCode> {
+  const site = await change(call, terminal, false);
+  if (site === null) return exitCode.failure;
+  tell(terminal, 'info', `${site} is out of standby: it can take over tickets again`);
+  return exitCode.success;
+}
+
+/** Resolves with the address of this site; null: it has failed, and the reason is printed. */
+async function change(call: Call, terminal: Terminal, isOn: boolean): Promise<string | null> {
+  if (call.words.length > 1) {
+    misusedBecause(call, terminal, 'name at most one site');
+    return null;
+  }
+  const site = await ownSite(call);
+  if (!site.ok) {
+    tellErrors(terminal, site.error);
+    return null;
+  }
+  const exit = await changeCib(call, terminal, (root) => {
+    // Pacemaker does not know the property, which is no reason for a warning here.
+    const edit = setProperties(root, new Map([[SITE_STANDBY, isOn ? 'true' : '']]), true);
+    return edit.ok ? ok({ ...edit.value, warnings: [] }) : edit;
+  });
+  return exit === exitCode.success ? site.value : null;
+}
+
+/** The standby is stored in the cluster of the site, which only its own hosts can change. */
+async function ownSite({ here, words, verb }: Call): Promise<Result<string, readonly Problem[]>> {
+  const ring = await here.ring();
+  if (!ring.ok) return ring;
+  const { self } = ring.value;
+  if (!self.ok) return err([self.error]);
+  const own = self.value.address.text;
+  const [named = own] = words;
+  const wanted = await addressOfSite(named);
+  if (wanted === own && self.value.role === 'site') return ok(own);
+  const message =
+    wanted === own
+      ? `${own} is an arbitrator, which takes no tickets`
+      : `this host is ${own}, and can change only its own site; on ${named}, run: geo ${verb.join(' ')}`;
+  return err([problem('change-not-a-site', message)]);
+}

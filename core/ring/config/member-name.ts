@@ -1,0 +1,8 @@
+/** Defines which words can be the name of a member. */
+
+export const memberNameForm =
+  'a name of up to 63 letters, digits, - and _ that begins with a letter, except other and localhost';
+
+/** `other` means the other site in commands, and every host is `localhost`. */
+export const isMemberName = (word: string): boolean =>
+  /^[A-Za-z][\w-]{0,62}$/.test(word) && !['other', 'localhost'].includes(word.toLowerCase());

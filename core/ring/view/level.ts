@@ -1,0 +1,22 @@
+/** Sums up how a ticket stands in one level, which is the same in status, checks, metrics and on the page. */
+import type { FailoverOutlook, Level, Verdict } from './explanation.ts';
+import { isUnseen, ticketIn } from './member-report.ts';
+import { cannotReport, hasCurrentReport, type SiteFacts } from './ready-sites.ts';
+
+export function levelOf(
+  { state, weight }: Verdict,
+  failover: FailoverOutlook,
+  facts: SiteFacts,
+): Level {
+  if (state === 'unknown') return 'unknown';
+  if (state !== 'up') return 'down';
+  if (failover.obstacle !== null || weight === 'error') return 'unprotected';
+  return isServiceSeen(facts) ? 'protected' : 'unknown';
+}
+
+/** Of a holder that runs booth, nobody knows more than that it renews the ticket. An old report proves nothing. */
+function isServiceSeen({ holder, ticket }: SiteFacts): boolean {
+  if (holder === null || cannotReport(holder)) return holder !== null;
+  const found = ticketIn(holder.report, ticket.ticket);
+  return hasCurrentReport(holder) && found !== undefined && !isUnseen(found);
+}

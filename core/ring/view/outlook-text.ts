@@ -1,0 +1,12 @@
+/** Says in one sentence what would happen if the holder of a ticket died now. */
+import type { FailoverOutlook } from './explanation.ts';
+
+export function outlookText(
+  holder: string,
+  { sites, withinMs, obstacle }: FailoverOutlook,
+): string {
+  if (obstacle !== null) return `if ${holder} fails, no site takes over: ${obstacle.message}`;
+  // Rounded up, because it is a promise.
+  const time = withinMs === null ? '' : ` within ${String(Math.ceil(withinMs / 1000))} s`;
+  return `if ${holder} fails, ${sites.join(' or ')} takes over${time}`;
+}

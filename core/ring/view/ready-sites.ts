@@ -1,0 +1,92 @@
+/** Decides from the reports of the sites which of them would run the service of a ticket. */
+import { ticketIn, type SiteTicketReport } from './member-report.ts';
+import { isRefused } from './own-fault.ts';
+import { runsTwice, type SeenMember } from './reachability.ts';
+import type { RingState } from './readiness.ts';
+import type { TicketDocument } from './ring-documents.ts';
+
+export interface SiteFacts {
+  readonly ticket: TicketDocument;
+  readonly ring: RingState;
+  /** null: no holder is known. */
+  readonly holder: SeenMember | null;
+}
+
+export const otherSites = ({ ring, holder }: SiteFacts): readonly SeenMember[] =>
+  ring.seen.filter((one) => one.member.role === 'site' && one !== holder);
+
+/** Other sites that would run the service if they were given the ticket, in the order of booth.conf. */
+export const sitesThatCanRun = (facts: SiteFacts): readonly SeenMember[] =>
+  otherSites(facts).filter((site) => canRun(site, facts));
+
+/** Booth, and the first releases of geobooth, give no reports. Such a site counts as ready while it is reachable. */
+export const cannotReport = ({ isGeobooth, told }: SeenMember): boolean =>
+  !isGeobooth || told?.problem?.code === 'report-none';
+
+export const hasCurrentReport = ({ isSelf, report, told }: SeenMember): boolean =>
+  isSelf || (report !== null && told?.problem === null);
+
+/** Every other obstacle counts, also one of a later release. `nothing-tied` depends on the other sites. */
+const HARMLESS: readonly string[] = ['nothing-tied', 'prerequisite-manual', 'cluster-full'];
+
+function canRun(site: SeenMember, facts: SiteFacts): boolean {
+  if (!site.isThere || isRefused(site) || runsTwice(site, facts.ring.seen)) return false;
+  if (cannotReport(site)) return true;
+  const report = currentReport(site, facts);
+  return (
+    report !== undefined &&
+    report.obstacles.every(({ code }) => HARMLESS.includes(code)) &&
+    !lacksResources(site, facts)
+  );
+}
+
+/** undefined: the site has not answered the last request, or does not have the ticket. */
+const currentReport = (site: SeenMember, { ticket }: SiteFacts): SiteTicketReport | undefined =>
+  (site.told?.problem ?? null) === null ? ticketIn(site.report, ticket.ticket) : undefined;
+
+const tiedAt = ({ report }: SeenMember, { ticket }: TicketDocument): readonly string[] =>
+  ticketIn(report, ticket)?.resources.map(({ id }) => id) ?? [];
+
+/** Another site has resources for the ticket, or had them when it last answered, while this site says that it has none. */
+export const runsNothing = (
+  site: SeenMember,
+  { ticket, ring }: Pick<SiteFacts, 'ticket' | 'ring'>,
+): boolean =>
+  ticketIn(site.report, ticket.ticket)?.obstacles.some(({ code }) => code === 'nothing-tied') ===
+    true && ring.seen.some((other) => other !== site && hasResources(other, ticket));
+
+const hasResources = (site: SeenMember, ticket: TicketDocument): boolean =>
+  tiedAt(site, ticket).length > 0 ||
+  site.told?.remembered?.tiedTickets.includes(ticket.ticket) === true;
+
+/** A site with resources of its own may use them instead of those of the other site, so only a true subset counts. */
+export function isOnlyPartOf(here: readonly string[], there: readonly string[]): boolean {
+  const all = new Set(there);
+  return here.length < all.size && here.every((id) => all.has(id));
+}
+
+function lacksResources(site: SeenMember, facts: SiteFacts): boolean {
+  const here = tiedAt(site, facts.ticket);
+  if (here.length === 0) return runsNothing(site, facts);
+  return (facts.holder === null ? facts.ring.seen : [facts.holder]).some((other) =>
+    isOnlyPartOf(here, tiedAt(other, facts.ticket)),
+  );
+}
+
+/** With one of these, a site takes no ticket automatically. */
+const EXCLUDING: readonly string[] = [
+  ...['site-standby', 'takeover-excluded', 'handler-failed', 'prerequisite-auto'],
+  ...['ticket-frozen', 'revoke-unknown'],
+];
+
+/** The site has reported that nothing keeps it from standing for election. It may still be unable to run the service. */
+export const wouldStand = (site: SeenMember, facts: SiteFacts): boolean =>
+  currentReport(site, facts)?.obstacles.every(({ code }) => !EXCLUDING.includes(code)) === true;
+
+/** 2: the site would run the whole service; 1: a part of it; 0: nothing. */
+export function fitnessOf(site: SeenMember, facts: SiteFacts): number {
+  if (canRun(site, facts)) return 2;
+  if (!site.isThere || !wouldStand(site, facts)) return 0;
+  const { resources = [], standby } = currentReport(site, facts) ?? {};
+  return standby?.isOn !== true && resources.some(({ wrong }) => wrong === undefined) ? 1 : 0;
+}

@@ -1,0 +1,20 @@
+/** Decides what a member remembers of all members across its own restarts, for the time when they do not answer. */
+import { distinctNames, type MemberNames } from './member-names.ts';
+import type { Remembered } from './heard-reports.ts';
+import { isUnseen, type MemberReport } from './member-report.ts';
+
+/** By address. */
+export type RememberedMembers = Readonly<Record<string, Remembered>>;
+
+/** While the cluster of a site does not answer, its name and its resources stay as they were last seen. */
+export function remember(before: Remembered | undefined, report: MemberReport): Remembered {
+  const { name = before?.name, cluster, tickets } = report;
+  const wasTied = new Set(before?.tiedTickets);
+  const tiedTickets = tickets
+    .filter((one) => (isUnseen(one) ? wasTied.has(one.ticket) : one.resources.length > 0))
+    .map(({ ticket }) => ticket);
+  return { ...(name === undefined ? {} : { name }), cluster, tiedTickets };
+}
+
+export const namesIn = (members: RememberedMembers): MemberNames =>
+  distinctNames(Object.entries(members).map(([address, { name }]) => ({ address, name })));

@@ -1,0 +1,100 @@
+/** Says from the report of a holder whether its service runs, and why not. */
+import type { Severity } from '../../base/problem.ts';
+import { spanText } from '../../base/span.ts';
+import type { Verdict, VerdictState } from './explanation.ts';
+import { isUnseen, isUp, ticketIn, type SiteTicketReport } from './member-report.ts';
+import type { SeenMember } from './reachability.ts';
+import { runsNothing, type SiteFacts } from './ready-sites.ts';
+
+interface ServiceFacts extends Pick<SiteFacts, 'ticket' | 'ring'> {
+  readonly takenEpochMs: number;
+}
+
+/** The obstacle at a holder whose cluster leaves resources alone. */
+export const UNMANAGED = 'resource-unmanaged';
+
+export const verdict = (state: VerdictState, weight: Severity, text: string): Verdict => ({
+  state,
+  weight,
+  text,
+});
+
+export function serviceAt(holder: SeenMember, facts: ServiceFacts): Verdict {
+  const { ticket, takenEpochMs } = facts;
+  const { address } = holder;
+  const found = ticketIn(holder.report, ticket.ticket);
+  if (ticket.commitPendingMs !== null) {
+    const span = spanText(ticket.commitPendingMs);
+    return verdict('starting', 'notice', `starts at ${address} in ${span} at the latest`);
+  }
+  if (found === undefined || isUnseen(found)) {
+    return verdict('up', 'notice', `held by ${address}; unknown what runs there`);
+  }
+  const { resources, isHeldHere, standby } = found;
+  if (runsNothing(holder, facts))
+    return verdict('down', 'error', `DOWN at ${address}: no resource is tied to the ticket there`);
+  if (resources.length === 0) return verdict('up', 'good', `held by ${address}`);
+  if (standby?.isOn === true) {
+    return verdict('down', 'warning', `stopped at ${address}: the ticket is in standby there`);
+  }
+  const running = resources.filter(isUp);
+  const left = resources.filter((one) => !isUp(one));
+  const wrong = left.find((one) => one.wrong !== undefined);
+  if (wrong !== undefined && isHeldHere) {
+    const [state, word] =
+      running.length === 0 ? (['down', 'DOWN'] as const) : (['partly', 'PARTLY DOWN'] as const);
+    return verdict(state, 'error', `${word} at ${address}: ${wrong.id} ${wrong.wrong ?? ''}`);
+  }
+  if (left.length === 0) return withFailures(upAt(address, found, facts), found, takenEpochMs);
+  const names = left.map(({ id, isUnpromoted }) =>
+    isUnpromoted === true ? `${id} is not promoted` : id,
+  );
+  if (left.some(({ isUnmanaged }) => isUnmanaged === true)) {
+    const text = `DOWN at ${address}: ${names.join(', ')}, because ${unmanagedText(found, left)}`;
+    return verdict('down', 'error', text);
+  }
+  const starting = verdict('starting', 'notice', `starting at ${address}: ${names.join(', ')}`);
+  return withFailures(starting, found, takenEpochMs);
+}
+
+/** A fail count stays until it is cleaned up, so only recent failures belong on the first line. */
+const RECENT_MS = 3_600_000;
+
+/** Names the resource that has failed most often, if it keeps failing. */
+function withFailures(
+  service: Verdict,
+  { resources }: SiteTicketReport,
+  nowEpochMs: number,
+): Verdict {
+  const [worst] = resources
+    .flatMap(({ id, failures }) => (failures === undefined ? [] : { id, ...failures }))
+    .filter(({ count, lastEpochMs }) => count > 1 && nowEpochMs - lastEpochMs < RECENT_MS)
+    .toSorted((a, b) => b.count - a.count);
+  if (worst === undefined) return service;
+  const text = `${service.text}, but ${worst.id} has failed ${String(worst.count)} times`;
+  return verdict(service.state, 'warning', text);
+}
+
+type Resource = SiteTicketReport['resources'][number];
+
+/** The site itself says why, for example that it is in maintenance. */
+const unmanagedText = ({ obstacles }: SiteTicketReport, resources: readonly Resource[]): string =>
+  obstacles.find(({ code }) => code === UNMANAGED)?.message ??
+  `nothing starts or stops ${resources.map(({ id }) => id).join(', ')}`;
+
+function upAt(
+  address: string,
+  found: SiteTicketReport,
+  { ticket, takenEpochMs }: ServiceFacts,
+): Verdict {
+  const { resources } = found;
+  const starts = resources.flatMap(({ sinceEpochMs }) => sinceEpochMs ?? []);
+  const isKnown = starts.length === resources.length;
+  const span = isKnown ? ` for ${spanText(Math.max(0, takenEpochMs - Math.max(...starts)))}` : '';
+  const unmanaged = resources.filter(({ isUnmanaged }) => isUnmanaged);
+  // The text of a pause follows. It names the cause, and needs the room on the first line.
+  if (ticket.pause !== undefined) return verdict('up', 'good', `up at ${address}`);
+  if (unmanaged.length === 0) return verdict('up', 'good', `up at ${address}${span}`);
+  const text = `up at ${address}${span}, but ${unmanagedText(found, unmanaged)}`;
+  return verdict('up', 'warning', text);
+}

@@ -1,0 +1,64 @@
+/** Says why a member does not answer or gives no report, and what helps. */
+import { spanText } from '../../base/span.ts';
+import { finding, type Finding } from './explanation.ts';
+import { CLOCK_REFUSED, hasNoDaemon, KEY_REFUSED, type SeenMember } from './reachability.ts';
+
+/** null: the member answers and reports. */
+export const unreachedFinding = (one: SeenMember, seen: readonly SeenMember[]): Finding | null =>
+  one.isThere ? missingReportFinding(one) : (otherPortFinding(one, seen) ?? silenceFinding(one));
+
+const portOf = ({ told }: SeenMember): number | undefined => told?.problem?.otherPort;
+
+/** Both ends see the same difference. So that they do not send the operator to each other, only a minority is to change. */
+function otherPortFinding(one: SeenMember, seen: readonly SeenMember[]): Finding | null {
+  const theirs = portOf(one);
+  const self = seen.find(({ isSelf }) => isSelf);
+  if (theirs === undefined || self === undefined) return null;
+  const text = `booth.conf differs: ${one.address} uses port ${String(theirs)}, ${self.address} uses port ${String(one.member.port)}`;
+  const withThem = seen.filter((other) => portOf(other) === theirs).length;
+  const withUs = seen.filter(({ isThere }) => isThere).length;
+  if (withThem === withUs)
+    return finding('port-differs', null, `${text}; set the same port on all members`);
+  const [odd, port] = withThem < withUs ? [one, one.member.port] : [self, theirs];
+  const message = `${text}; set port = ${String(port)} in booth.conf of ${odd.address}, and restart its daemon`;
+  return finding('port-differs', odd.address, message, 'geo booth restart');
+}
+
+function silenceFinding(one: SeenMember): Finding {
+  const { address, told, heardAgoMs, member } = one;
+  const ago = heardAgoMs === null ? 'never heard' : `last heard ${spanText(heardAgoMs)} ago`;
+  if (hasNoDaemon(one)) {
+    const hint = heardAgoMs === null ? '; if one runs there, compare the port in booth.conf' : '';
+    const message = `no daemon answers at ${address} (port ${String(member.port)}: connection refused; ${ago})${hint}`;
+    // Only that site knows whether Pacemaker runs its daemon, and on which node.
+    const next = told?.remembered?.cluster === 'pacemaker' ? 'geo status' : 'geo booth start';
+    return finding('member-silent', address, message, next);
+  }
+  const why = told?.problem ?? null;
+  const more = why === null || why.code.startsWith('report-') ? '' : `: ${why.message}`;
+  // A timeout says nothing of a firewall there: the whole host may be down.
+  return finding('member-silent', address, `${address} does not answer (${ago})${more}`);
+}
+
+/** Why a reachable member has no up-to-date report; null: it has one. */
+function missingReportFinding(one: SeenMember): Finding | null {
+  const { address, told, isGeobooth, report, member } = one;
+  const { code = '', message = `${address} has not reported its state yet` } = told?.problem ?? {};
+  if (code === KEY_REFUSED) return null;
+  if (code === CLOCK_REFUSED) {
+    // Where its clock could be read, `clockFindings` says how far it is off.
+    return (told?.clock ?? null) === null
+      ? finding('clock-skew', address, message, 'chronyc makestep')
+      : null;
+  }
+  if (code === 'no-connection') {
+    const [reason = ''] = message.split('; ');
+    const text = `${address} runs, but is not reachable over TCP (${reason}): open TCP port ${String(member.port)} in its firewall`;
+    return finding('port-closed', address, text);
+  }
+  if (!isGeobooth) {
+    const unknown = 'its configuration, key, clock and resources are unknown';
+    return finding('booth-member', address, `${address} runs booth, not geobooth: ${unknown}`);
+  }
+  return report === null || code !== '' ? finding('report-missing', address, message) : null;
+}
