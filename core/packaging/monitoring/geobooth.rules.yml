@@ -39,8 +39,47 @@ groups:
           summary: 'The loss of one more member stops all tickets'
           description: 'According to {{ $labels.instance }}, just enough members can vote. Others are down or cannot vote. On any member, "geo status" names them and suggests a command.'
 
+      # A slow start is no reason for an alert. Without a holder, TicketUnheld fires.
+      - alert: ServiceDown
+        expr: geobooth_ticket_level{level="down"} and on (ring, instance, ticket) geobooth_ticket_held == 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The service of ticket {{ $labels.ticket }} is down'
+          description: '{{ $labels.instance }} holds the ticket, but some of its resources have been down for 5 minutes. No other site takes over while it holds the ticket. On any member, "geo status {{ $labels.ticket }}" says why, and suggests a command.'
+
+      # A manual ticket is never protected, and earlier releases export no level. NoStandbySite watches those instead.
+      - alert: TicketUnprotected
+        expr: |
+          geobooth_ticket_level{level="unprotected"}
+            and on (ring, instance, ticket) geobooth_ticket_held == 1
+            and on (ring, instance, ticket) geobooth_ticket_expire_seconds
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A failover of ticket {{ $labels.ticket }} would not work'
+          description: 'Its service is up, but stays down if {{ $labels.instance }} fails: no other site is ready, too few members could vote, or failover is paused. On any member, "geo status {{ $labels.ticket }}" says which, and suggests a command.'
+
+      # A cleanup resets the number, which increase takes for a restart.
+      - alert: ResourceFailing
+        expr: increase(geobooth_resource_failures[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: 'Resource {{ $labels.resource }} has failed at {{ $labels.instance }}'
+          description: 'It has failed within the last 15 minutes, and may have been restarted since. On any member, "geo history {{ $labels.ticket }}" says when and how often.'
+
+      - alert: WebhookFailing
+        expr: geobooth_webhook_failing == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The webhook of {{ $labels.instance }} gets no events'
+          description: 'Failovers are not reported to the webhook. On that host, "geo status" says why it fails.'
+
       - alert: NoStandbySite
-        expr: geobooth_ticket_held == 1 and geobooth_ticket_standby_sites == 0
+        expr: |
+          geobooth_ticket_held == 1 and geobooth_ticket_standby_sites == 0
+            unless (geobooth_ticket_expire_seconds and on (ring, instance, ticket) geobooth_ticket_level)
         for: 15m
         labels: { severity: warning }
         annotations:
@@ -53,7 +92,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: 'Member {{ $labels.peer }} does not answer'
-          description: 'The ring tolerates fewer further losses. {{ $labels.instance }} has not reached that member for 5 minutes: its host, its daemon or the network is down. On that host, run "geo status"; if no daemon runs, "geo booth start".'
+          description: 'The ring tolerates fewer further losses. {{ $labels.instance }} has not reached that member for 5 minutes: its host, its daemon or the network is down. On that host, "geo status" says how to start the daemon if none runs.'
 
       # A holder renews long before half of this time is left.
       - alert: RenewalLate
