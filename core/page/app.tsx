@@ -1,19 +1,20 @@
 /** The web page of a member: logs in, follows the ring and puts the parts of the page together. */
-import { render } from 'preact';
+import { render, type ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { CallerDocument } from '../api/documents.ts';
 import { toleranceText } from '../ring/view/tolerance.ts';
 import { ask, type Answer } from './ask.ts';
 import { Change } from './change.tsx';
 import { useClock } from './clock.ts';
-import { Findings } from './findings.tsx';
+import { RingProblems } from './findings.tsx';
+import { headline } from './headline.ts';
 import { History } from './history.tsx';
 import { followRing, type News } from './live.ts';
 import type { Wanted } from './plan.tsx';
-import { Members, RingMapView } from './ring-map.tsx';
+import { Members, Names, RingMapView, useNamed } from './ring-map.tsx';
 import { Tickets } from './tickets.tsx';
 import { TimeLine } from './time-line.tsx';
-import { timeText, urgency, wordsOf } from './words.ts';
+import { timeText } from './words.ts';
 import { spanText } from '../base/span.ts';
 
 /** The secret of a link works once, so it leaves the address bar before anything else. */
@@ -81,11 +82,10 @@ function Ring({ caller, onEnd }: RingProps) {
   if (news === null) return <p class="loading">Querying the ring…</p>;
   const { ring } = news;
   const mayOperate = caller.rights.includes('operate');
-  const holders = ring.tickets.map(({ since }) => since?.eventId).join();
-  const version = `${holders} ${ring.absent.join()} ${news.moves.map(({ state }) => state).join()}`;
+  const version = `${String(ring.lastEventId)} ${news.moves.map(({ state }) => state).join()}`;
   const chosen = ring.tickets.find(({ ticket }) => ticket === wanted?.ticket);
   return (
-    <Members.Provider value={ring.map?.members ?? []}>
+    <RingContext ring={ring}>
       <Freshness news={news} />
       <main>
         <Overview news={news} />
@@ -111,9 +111,15 @@ function Ring({ caller, onEnd }: RingProps) {
           onClose={() => setWanted(null)}
         />
       )}
-    </Members.Provider>
+    </RingContext>
   );
 }
+
+const RingContext = ({ ring, children }: { ring: News['ring']; children: ComponentChildren }) => (
+  <Members.Provider value={ring.map?.members ?? []}>
+    <Names.Provider value={ring.memberNames ?? {}}>{children}</Names.Provider>
+  </Members.Provider>
+);
 
 /** Without news for so long, the page turns grey. */
 const OLD_MS = 30_000;
@@ -125,7 +131,7 @@ function Freshness({ news: { atMs, ring } }: { readonly news: News }) {
   return (
     <header class="top">
       <strong>{ring.name}</strong>
-      <span>as {ring.server} sees it</span>
+      <span>as {useNamed()(ring.server)} sees it</span>
       <span role="status" class={isOld ? 'age' : 'live'}>
         {isOld
           ? `No update for ${spanText(ageMs)}: this is the state as of ${timeText(ring.takenEpochMs, Date.now())}`
@@ -146,32 +152,11 @@ function Overview({ news: { ring } }: { readonly news: News }) {
           {text}
         </h1>
         {ring.spare > 0 && <p>{toleranceText(ring.spare)}</p>}
-        <Findings findings={ring.findings.filter(({ ticket }) => ticket === undefined)} />
+        <RingProblems findings={ring.findings.filter(({ ticket }) => ticket === undefined)} />
       </div>
       {ring.map !== undefined && <RingMapView map={ring.map} held={held} />}
     </section>
   );
-}
-
-/** What to know from across the room. */
-function headline(ring: News['ring']) {
-  const { tickets } = ring;
-  const others = tickets.filter(
-    ({ verdict, failover }) =>
-      verdict?.state !== 'up' || urgency(verdict) > 0 || failover?.sites.length === 0,
-  );
-  const worst = Math.max(0, ...others.map(({ verdict }) => urgency(verdict)));
-  const tone = ['', 'warning', 'error'][worst];
-  if (ring.spare < 0 && ring.needsQuorum !== false) return { text: 'No quorum', tone: 'error' };
-  const [only = tickets[0]] = others;
-  if (only === undefined) return { text: 'No tickets are configured', tone };
-  const findings = ring.findings.filter(({ ticket }) => ticket === only.ticket);
-  const { word } = wordsOf(only, findings);
-  const [bad, all] = [String(others.length), String(tickets.length)];
-  if (others.length > 1) return { text: `${bad} of ${all} tickets need attention`, tone };
-  if (others.length === 0 && tickets.length > 1)
-    return { text: `All ${all} tickets are up`, tone: 'good' };
-  return { text: `${only.ticket} is ${word}`, tone: others.length === 0 ? 'good' : tone };
 }
 
 render(<Page />, document.body);

@@ -1,9 +1,10 @@
 /** The last events, and a search through all that this member has recorded. */
 import { useEffect, useState } from 'preact/hooks';
 import type { HistoryDocument } from '../api/documents.ts';
-import { recordText } from '../ring/history/record-text.ts';
+import { briefText, newestFirst } from '../ring/history/overview.ts';
 import { writtenEvent } from '../ring/history/record.ts';
 import { ask } from './ask.ts';
+import { useNamed } from './ring-map.tsx';
 import { timeText } from './words.ts';
 
 const FIRST = 10;
@@ -27,7 +28,12 @@ export function History({ version }: { readonly version: string }) {
       isCurrent = false;
     };
   }, [text, limit, version]);
-  const events = history?.events.toReversed() ?? [];
+  const named = useNamed();
+  const records = (history?.events ?? []).map((one) => ({
+    ...one,
+    event: writtenEvent(one.event, one.about),
+  }));
+  const events = newestFirst(records);
   return (
     <section aria-labelledby="history">
       <header>
@@ -49,11 +55,11 @@ export function History({ version }: { readonly version: string }) {
             <time dateTime={new Date(event.timeEpochMs).toISOString()}>
               {timeText(event.timeEpochMs, Date.now())}
             </time>{' '}
-            {recordText({ ...event, event: writtenEvent(event.event, event.about) })}
+            {briefText(event, named)}
           </li>
         ))}
       </ol>
-      {events.length === limit && (
+      {records.length === limit && (
         <button type="button" onClick={() => setLimit(limit * MORE)}>
           Show more
         </button>

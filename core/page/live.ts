@@ -4,7 +4,9 @@
  */
 import type { OperationListDocument } from '../api/page-documents.ts';
 import type { Readiness } from '../ring/view/explanation.ts';
+import { namedReadiness } from '../ring/view/member-names.ts';
 import { ask, type Answer } from './ask.ts';
+import { isFailingOver } from './words.ts';
 
 export interface News {
   readonly ring: Readiness;
@@ -18,6 +20,8 @@ type Told = Answer<Omit<News, 'atMs'>>;
 
 /** For what no event of this member tells: renewals, and resources of other sites. */
 const ASK_EVERY_MS = 5000;
+/** While a ticket changes its site, the texts have countdowns. */
+const ASK_AGAIN_MS = 1000;
 /** Events come in groups. */
 const GATHER_MS = 50;
 /** After the stream was refused, for instance because too many are open, or has ended. */
@@ -65,8 +69,10 @@ async function keepAsking(signal: AbortSignal, tell: (told: Told) => void) {
   while (!signal.aborted) {
     // An event that comes while the answer is on its way counts too.
     const woken = new Promise<void>((resolve) => (wake = resolve));
-    tell(await askAll());
-    await Promise.race([woken, pause(ASK_EVERY_MS)]);
+    const told = await askAll();
+    tell(told);
+    const isChanging = told.ok && told.value.ring.tickets.some(isFailingOver);
+    await Promise.race([woken, pause(isChanging ? ASK_AGAIN_MS : ASK_EVERY_MS)]);
     await pause(GATHER_MS);
   }
 }
@@ -78,7 +84,7 @@ async function askAll(): Promise<Told> {
   ]);
   if (!ring.ok) return ring;
   if (!moves.ok) return moves;
-  return { ok: true, value: { ring: ring.value, moves: moves.value.operations } };
+  return { ok: true, value: { ring: namedReadiness(ring.value), moves: moves.value.operations } };
 }
 
 async function followEvents(signal: AbortSignal, onEvent: () => void): Promise<void> {

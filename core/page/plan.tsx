@@ -44,8 +44,8 @@ const MoveParts = ({ plan: { from, to, stops, starts, gapMs } }: { plan: MovePla
     <div>
       <dt>Downtime</dt>
       <dd>
-        from the stop to the start
-        {gapMs > 0 && `, at least ${spanText(gapMs)} (acquire-after)`}
+        as long as the resources need to stop and to start
+        {gapMs > 0 && `, plus ${spanText(gapMs)} (acquire-after)`}
       </dd>
     </div>
   </>

@@ -1,10 +1,20 @@
 /** The members of the ring and their links, drawn small, with a list that says the same in words. */
 import type { RingMap } from '../ring/view/explanation.ts';
+import { withNames, type MemberNames } from '../ring/view/member-names.ts';
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
 
 /** The members, for the letters by which they are called on the page. */
 export const Members = createContext<RingMap['members']>([]);
+
+/** Names by address. */
+export const Names = createContext<MemberNames>({});
+
+/** Returns a function that puts names in place of the addresses in a text. */
+export function useNamed(): (text: string) => string {
+  const names = useContext(Names);
+  return (text) => withNames(names, text);
+}
 
 type Member = RingMap['members'][number];
 
@@ -25,29 +35,31 @@ interface Addressed {
   readonly address: string;
 }
 
-/** The letter of a member, which is read out as its address. */
+/** The letter of a member, which is read out as its name. */
 export function Sign({ address }: Addressed) {
   const { letter, colour } = useSign(address);
+  const name = useNamed()(address);
   return (
-    <b class={`sign ${colour}`} role="img" aria-label={address} title={address}>
+    <b class={`sign ${colour}`} role="img" aria-label={name} title={name}>
       {letter}
     </b>
   );
 }
 
-/** Letter and address of a member. */
+/** Letter and name of a member. */
 export const Place = ({ address }: Addressed) => (
   <span class="place">
     <span aria-hidden="true">
       <Sign address={address} />
     </span>
-    <span class="address">{address}</span>
+    <span class="address">{useNamed()(address)}</span>
   </span>
 );
 
 const stateTexts = { votes: '', barred: 'its vote does not count', silent: 'does not answer' };
 
 export function RingMapView({ map, held }: MapProps) {
+  const named = useNamed();
   return (
     <div class="map">
       <Drawing map={map} />
@@ -57,6 +69,7 @@ export function RingMapView({ map, held }: MapProps) {
             <Place address={address} />
             <span>
               {role}
+              {named(address) !== address && ` ${address}`}
               {isServer && ', this page'}
               {held(address) > 0 && `, holds ${String(held(address))}`}
               {state !== 'votes' && <strong>, {stateTexts[state]}</strong>}

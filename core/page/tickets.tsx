@@ -2,14 +2,16 @@
 import { useState } from 'preact/hooks';
 import type { OperationDocument } from '../api/documents.ts';
 import type { ReportedFinding, Origin, Readiness } from '../ring/view/explanation.ts';
+import { askerText } from '../ring/history/record-text.ts';
+import { outlookText } from '../ring/view/outlook-text.ts';
 import { useClock } from './clock.ts';
 import { Command, Findings } from './findings.tsx';
 import type { News } from './live.ts';
 import { groupBy } from './group-by.ts';
 import { MoveSteps } from './move-steps.tsx';
 import type { Wanted } from './plan.tsx';
-import { Place } from './ring-map.tsx';
-import { isMoving, leftText, timeText, urgency, wordsOf } from './words.ts';
+import { Place, useNamed } from './ring-map.tsx';
+import { isFailingOver, isMoving, leftText, timeText, toneOf, urgency, wordsOf } from './words.ts';
 
 type Ticket = Readiness['tickets'][number];
 
@@ -82,12 +84,21 @@ interface RowProps extends TicketsProps {
   readonly move: OperationDocument | undefined;
 }
 
+/** Without a quorum, and during a failover, a grant or a move could only fail. */
+function canChange(ticket: Ticket, news: RowProps['news']): boolean {
+  const hasVotes = news.ring.spare >= 0 || ticket.failover?.obstacle?.cause === 'manual';
+  return hasVotes && !isFailingOver(ticket);
+}
+
 function Row({ ticket, news, findings, general, move, onChange }: RowProps) {
   const { ticket: name, verdict, holder, since } = ticket;
   const { mark, word } = wordsOf(ticket, findings);
   const isOnItsWay = isMoving(findings);
+  // In all other states the verdict has the time that matters.
+  const isRenewed = ticket.standing === 'held' && news.ring.spare >= 0;
+  const mayChange = onChange !== null && !isOnItsWay && canChange(ticket, news);
   return (
-    <li class={`ticket ${verdict?.weight ?? 'notice'}`}>
+    <li class={`ticket ${toneOf(ticket)}`}>
       <h3>
         <span class="state">
           <span aria-hidden="true">{mark}</span> {word}
@@ -96,30 +107,39 @@ function Row({ ticket, news, findings, general, move, onChange }: RowProps) {
       </h3>
       <p class="holder">
         {holder !== null && <Place address={holder} />}
-        <LeaseLeft ms={ticket.leaseLeftMs ?? null} atMs={news.atMs} />
+        {isRenewed && <LeaseLeft ms={ticket.leaseLeftMs ?? null} atMs={news.atMs} />}
       </p>
       <p class="verdict">{verdict?.text ?? ticket.summary}</p>
+      <Outlook ticket={ticket} />
       <Past since={since ?? null} nowMs={news.ring.takenEpochMs} />
       {!isOnItsWay && <Advice {...{ ticket, findings, general }} />}
       {move !== undefined && <MoveSteps move={move} mayCancel={onChange !== null} />}
-      {onChange !== null && !isOnItsWay && <Actions ticket={ticket} onChange={onChange} />}
+      {mayChange && <Actions ticket={ticket} onChange={onChange} />}
     </li>
   );
 }
 
+/** If no site would take over, the verdict says so. */
+function Outlook({ ticket: { holder, failover, level } }: { readonly ticket: Ticket }) {
+  const named = useNamed();
+  if (holder === null || failover === undefined || level !== 'protected') return null;
+  return <p class="since">{named(outlookText(holder, failover))}</p>;
+}
+
 /** Since when the ticket is where it is, and how its last drill went. */
 function Past({ since, nowMs }: { readonly since: Origin | null; readonly nowMs: number }) {
+  const named = useNamed();
   if (since === null) return null;
   const { epochMs, event = '', by, message, lastDrill } = since;
   return (
     <>
       <p class="since">
         {timeText(epochMs, nowMs)}:{' '}
-        {by === undefined ? message : `${happened[event] ?? event} by ${by}`}
+        {by === undefined ? message : `${happened[event] ?? event} by ${named(askerText(by))}`}
       </p>
       {lastDrill !== undefined && (
         <p class={lastDrill.isDone ? 'since' : 'since warning'}>
-          Last drill, {timeText(lastDrill.epochMs, nowMs)}: {lastDrill.message}
+          Last drill, {timeText(lastDrill.epochMs, nowMs)}: {named(lastDrill.message)}
         </p>
       )}
     </>
@@ -133,14 +153,14 @@ const happened: Readonly<Record<string, string>> = {
   loss: 'lost',
 };
 
-/** The command that helps, unless it stands above already, and what else is in the way. */
+/** What is in the way, each with its command. A command without such a reason follows from the verdict. */
 function Advice({ ticket: { ticket, next = null }, findings, general }: AdviceProps) {
   const isNext = (one: ReportedFinding): boolean =>
     next !== null && one.next === next.command && one.member === next.member;
   return (
     <>
-      {next !== null && !general.some(isNext) && <Command {...next} />}
-      <Findings findings={findings.filter((one) => !isNext(one))} ticket={ticket} />
+      {next !== null && ![...general, ...findings].some(isNext) && <Command {...next} />}
+      <Findings findings={findings} ticket={ticket} />
     </>
   );
 }

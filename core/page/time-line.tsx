@@ -1,15 +1,23 @@
-/** Who held which ticket over the last day, week or month. */
+/** Who held which ticket over the last minutes to the last month, or around one change. */
 import { useEffect, useState } from 'preact/hooks';
 import type { TimeLineDocument } from '../api/page-documents.ts';
 import { ask } from './ask.ts';
-import { useSign } from './ring-map.tsx';
+import { useClock } from './clock.ts';
+import { askerText } from '../ring/history/record-text.ts';
+import { lineWithin, type Period, type TicketLine as Drawn } from '../ring/history/time-line.ts';
+import { useNamed, useSign } from './ring-map.tsx';
 import { timeText } from './words.ts';
 import { spanText } from '../base/span.ts';
 
-const HOUR_MS = 3_600_000;
-const periods = { day: 24 * HOUR_MS, week: 168 * HOUR_MS, month: 720 * HOUR_MS };
-type Period = keyof typeof periods;
-const names: readonly Period[] = ['day', 'week', 'month'];
+const MINUTE_MS = 60_000;
+const HOUR_MS = 60 * MINUTE_MS;
+const periods = [
+  ['5 min', 5 * MINUTE_MS],
+  ['hour', HOUR_MS],
+  ['day', 24 * HOUR_MS],
+  ['week', 168 * HOUR_MS],
+  ['month', 720 * HOUR_MS],
+] as const;
 
 /** A move leaves a ticket without a holder for less. */
 const MOMENT_MS = 2000;
@@ -19,63 +27,124 @@ type Span = Line['spans'][number];
 
 /** `version` changes when somebody else may hold a ticket. */
 export function TimeLine({ version }: { readonly version: string }) {
-  const [period, setPeriod] = useState<Period>('day');
-  const [line, setLine] = useState<TimeLineDocument | null>(null);
-  const [failure, setFailure] = useState<string | null>(null);
-  useEffect(() => {
-    const sinceEpochMs = String(Date.now() - periods[period]);
-    void ask<TimeLineDocument>(`timeline?sinceEpochMs=${sinceEpochMs}`).then((answer) => {
-      setFailure(answer.ok ? null : answer.message);
-      if (answer.ok) setLine(answer.value);
-    });
-  }, [period, version]);
+  const [periodMs, setPeriodMs] = useState<number>(24 * HOUR_MS);
+  /** The change in the middle of the period; null: the period ends now. */
+  const [aroundEpochMs, setAround] = useState<number | null>(null);
+  const { line, failure } = useTimeLine(periodMs, aroundEpochMs, version);
+  const changes = changesIn(line);
+  const earlier = changes.findLast((epochMs) => epochMs < (aroundEpochMs ?? Infinity));
+  const later = changes.find((epochMs) => epochMs > (aroundEpochMs ?? Infinity));
+  const zoomTo = (epochMs: number | undefined): void => {
+    if (aroundEpochMs === null) setPeriodMs(5 * MINUTE_MS);
+    setAround(epochMs ?? null);
+  };
+  const frame = line === null ? null : frameOf(line, periodMs, aroundEpochMs);
   return (
     <section aria-labelledby="time-line">
       <header>
         <h2 id="time-line">Ticket holders</h2>
-        <fieldset class="choice">
-          <legend class="unseen">Period</legend>
-          {names.map((name) => (
-            <label key={name}>
-              <input
-                type="radio"
-                name="period"
-                checked={name === period}
-                onChange={() => setPeriod(name)}
-              />
-              {name}
-            </label>
-          ))}
-        </fieldset>
+        <Periods chosenMs={periodMs} onChoice={setPeriodMs} />
       </header>
       {failure !== null && <p class="error">{failure}</p>}
-      <ul class="lines">
-        {line?.tickets.map((ticket) => (
-          <TicketLine key={ticket.ticket} line={ticket} frame={line} />
-        ))}
-      </ul>
-      <p class="axis" aria-hidden="true">
-        <span>a {period} ago</span>
-        <span>now</span>
-      </p>
+      {frame !== null && <Lines lines={line?.tickets ?? []} frame={frame} />}
       <p class="legend">
         <span>▲ failover</span> <span>◆ move</span> <span>● granted by hand</span>{' '}
         <span class="gap">no site</span>
+      </p>
+      <p class="actions">
+        <button type="button" disabled={earlier === undefined} onClick={() => zoomTo(earlier)}>
+          {aroundEpochMs === null ? 'Zoom to the last change' : 'Earlier change'}
+        </button>
+        {aroundEpochMs !== null && (
+          <button type="button" onClick={() => zoomTo(later)}>
+            {later === undefined ? 'Back to now' : 'Later change'}
+          </button>
+        )}
       </p>
     </section>
   );
 }
 
-type Frame = Pick<TimeLineDocument, 'sinceEpochMs' | 'takenEpochMs'>;
+const LONGEST_MS = 720 * HOUR_MS;
 
-function TicketLine({ line, frame }: { readonly line: Line; readonly frame: Frame }) {
-  const { sinceEpochMs, takenEpochMs } = frame;
+/** Always asks for the longest period, so that every change in it can be zoomed to. */
+function useTimeLine(periodMs: number, aroundEpochMs: number | null, version: string) {
+  const [line, setLine] = useState<TimeLineDocument | null>(null);
+  const [failure, setFailure] = useState<string | null>(null);
+  const minute = Math.floor(useClock() / MINUTE_MS);
+  useEffect(() => {
+    const sinceEpochMs = String(Date.now() - LONGEST_MS);
+    void ask<TimeLineDocument>(`timeline?sinceEpochMs=${sinceEpochMs}`).then((answer) => {
+      setFailure(answer.ok ? null : answer.message);
+      if (answer.ok) setLine(answer.value);
+    });
+  }, [periodMs, aroundEpochMs, version, minute]);
+  return { line, failure };
+}
+
+/** When a site got a ticket, or a ticket was left without one, oldest first. Changes within a minute count as one. */
+const changesIn = (line: TimeLineDocument | null): readonly number[] =>
+  (line?.tickets ?? [])
+    .flatMap(({ spans }) => spans.map(({ fromEpochMs }) => fromEpochMs))
+    .toSorted((a, b) => a - b)
+    .filter((epochMs, index, all) => epochMs - (all[index - 1] ?? 0) > MINUTE_MS);
+
+interface Frame extends Period {
+  readonly takenEpochMs: number;
+}
+
+function frameOf(
+  { takenEpochMs }: TimeLineDocument,
+  periodMs: number,
+  aroundEpochMs: number | null,
+): Frame {
+  const untilEpochMs = Math.min(takenEpochMs, (aroundEpochMs ?? Infinity) + periodMs / 2);
+  return { takenEpochMs, untilEpochMs, sinceEpochMs: untilEpochMs - periodMs };
+}
+
+interface PeriodsProps {
+  readonly chosenMs: number;
+  readonly onChoice: (periodMs: number) => void;
+}
+
+const Periods = ({ chosenMs, onChoice }: PeriodsProps) => (
+  <fieldset class="choice">
+    <legend class="unseen">Period</legend>
+    {periods.map(([name, ms]) => (
+      <label key={name}>
+        <input type="radio" name="period" checked={ms === chosenMs} onChange={() => onChoice(ms)} />
+        {name}
+      </label>
+    ))}
+  </fieldset>
+);
+
+function Lines({ lines, frame }: { readonly lines: readonly Line[]; readonly frame: Frame }) {
+  const { sinceEpochMs, untilEpochMs, takenEpochMs } = frame;
+  return (
+    <>
+      <ul class="lines">
+        {lines.map(({ ticket, spans }) => (
+          <TicketLine key={ticket} line={lineWithin(ticket, spans, frame)} frame={frame} />
+        ))}
+      </ul>
+      <p class="axis">
+        <span>{timeText(sinceEpochMs, takenEpochMs)}</span>
+        <span>{untilEpochMs === takenEpochMs ? 'now' : timeText(untilEpochMs, takenEpochMs)}</span>
+      </p>
+    </>
+  );
+}
+
+function TicketLine({ line, frame }: { readonly line: Drawn; readonly frame: Frame }) {
+  const { sinceEpochMs, untilEpochMs, takenEpochMs } = frame;
+  const named = useNamed();
   const percent = (epochMs: number): number =>
-    (100 * (Math.max(epochMs, sinceEpochMs) - sinceEpochMs)) / (takenEpochMs - sinceEpochMs);
+    100 * Math.min(1, Math.max(0, epochMs - sinceEpochMs) / (untilEpochMs - sinceEpochMs));
   return (
     <li>
       <span class="name">{line.ticket}</span>
-      <svg class="strip" role="img" aria-label={lineText(line, frame)}>
+      <svg class="strip" role="img" aria-label={named(lineText(line, frame))}>
         {line.spans.map((span, index) => {
           const from = percent(span.fromEpochMs);
           const next = line.spans.slice(index + 1).find(({ site }) => site !== null);
@@ -84,7 +153,7 @@ function TicketLine({ line, frame }: { readonly line: Line; readonly frame: Fram
             <SpanView
               key={span.fromEpochMs}
               span={span}
-              text={spanLine(span, frame)}
+              text={named(spanLine(span, frame))}
               from={from}
               until={percent(span.untilEpochMs ?? takenEpochMs)}
               isMarked={span.site !== null && span.fromEpochMs >= sinceEpochMs && room > 1.5}
@@ -142,7 +211,7 @@ const markOf = ({ event, by }: Span): string =>
   event === 'move' ? '◆' : by === 'failover' ? '▲' : '●';
 
 const spanLine = ({ site, fromEpochMs, event, by }: Span, { takenEpochMs }: Frame): string =>
-  `${site ?? 'no site'} since ${timeText(fromEpochMs, takenEpochMs)}: ${event} by ${by}`;
+  `${site ?? 'no site'} since ${timeText(fromEpochMs, takenEpochMs)}: ${event} by ${askerText(by)}`;
 
-const lineText = ({ ticket, spans }: Line, frame: Frame): string =>
+const lineText = ({ ticket, spans }: Drawn, frame: Frame): string =>
   `${ticket}: ${spans.map((span) => spanLine(span, frame)).join('; ') || 'no site'}`;

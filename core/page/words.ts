@@ -25,19 +25,32 @@ type Findings = Readiness['findings'];
 export const isMoving = (findings: Findings): boolean =>
   findings.some(({ state }) => state === 'being-moved');
 
+type Ticket = Readiness['tickets'][number];
+
+/** From the silence of the holder until the service starts at a site that takes over without an operator. */
+export function isFailingOver({ standing, failover, since, verdict }: Ticket): boolean {
+  if (verdict?.state === 'starting')
+    return since?.by === 'failover' && standing === 'commit-pending';
+  const isLost = ['holder-silent', 'unheld', 'electing'].includes(standing);
+  return isLost && failover?.obstacle === null;
+}
+
+/** Only a protected service is green. */
+export const toneOf = ({ verdict, level }: Ticket): Severity =>
+  level === 'unprotected' && urgency(verdict) === 0 ? 'warning' : (verdict?.weight ?? 'notice');
+
 /** The verdict in a word or two; some states have a better one in what else is known. */
-export function wordsOf(ticket: Readiness['tickets'][number], findings: Findings): StateWords {
-  const { verdict, standing, standbySites } = ticket;
+export function wordsOf(ticket: Ticket, findings: Findings): StateWords {
+  const { verdict, standing, level } = ticket;
   const state = verdict?.state ?? 'unknown';
   if (state === 'starting' && isMoving(findings)) return { mark: '◆', word: 'moving' };
   if (state === 'unknown' && findings.some((one) => one.state === 'failover-paused'))
     return { mark: '▲', word: 'not failing over' };
-  if (state === 'unknown' && standing === 'holder-silent' && standbySites.length > 0)
-    return { mark: '▲', word: 'failing over' };
+  if (isFailingOver(ticket)) return { mark: '▲', word: 'failing over' };
   if (standing === 'held-twice' && state === 'up') return { mark: '▲', word: 'held twice' };
   if (state === 'up' && verdict?.weight === 'error') return { mark: '▲', word: 'in danger' };
-  if (state === 'up' && ticket.failover?.sites.length === 0)
-    return { mark: '▲', word: 'up, but unprotected' };
+  if (level === 'unprotected') return { mark: '▲', word: 'up, but unprotected' };
+  if (level === 'unknown') return stateWords.unknown;
   return stateWords[state];
 }
 
