@@ -56,7 +56,7 @@ export function openMembers(ring: DemoRing): Members {
   return {
     start: async (key) => {
       if (isEnded) throw new Error('the demo is ending');
-      running.set(key, await startMember(ring, ring.members[key]));
+      running.set(key, await startMember(ring.members[key]));
     },
     list,
     untilServing: async (key) => {
@@ -90,18 +90,17 @@ export function openMembers(ring: DemoRing): Members {
   };
 }
 
-function startMember(ring: DemoRing, plan: PlannedMember): Promise<Daemon> {
+function startMember(plan: PlannedMember): Promise<Daemon> {
   const { address, stateDirectory: stateDir, folder, logFile } = plan;
   const place = {
-    config: ring.configuration,
+    config: plan.configuration,
     address,
     stateDir,
     lockPath: join(folder, 'booth.pid'),
   };
-  const cluster = plan.role === 'site' ? 'embedded' : 'none';
   return startDaemon({
     name: `the daemon of ${plan.title}`,
-    command: [programPath('boothd'), ...daemonArguments(place), '--cluster', cluster],
+    command: [programPath('boothd'), ...daemonArguments(place)],
     env: { HA_RSCTMP: join(folder, 'runtime'), ...markOf(folder) },
     logFile,
     isDetached: true,

@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 
 export const ticket = 'apacheticket';
 
-/** Short timings, so that the failover does not take long. */
-export const timings = { expireSecs: 10, renewalSecs: 5, timeoutSecs: 1, retries: 3 };
+/** Short, so that the failover does not take long, but with room for the stops at the end of a lease. */
+export const timings = { expireSecs: 15, renewalSecs: 3, timeoutMs: 500, retries: 3 };
 
 export type MemberKey = 'site-1' | 'site-2' | 'arbitrator';
 export type SiteKey = Exclude<MemberKey, 'arbitrator'>;
@@ -18,6 +18,8 @@ export interface PlannedMember {
   readonly address: string;
   /** Holds all files of this member. */
   readonly folder: string;
+  /** Its copy of booth.conf; the local settings beside it name the member and its state folder. */
+  readonly configuration: string;
   readonly stateDirectory: string;
   /** Stands in for /run, which is empty after each boot. */
   readonly runDirectory: string;

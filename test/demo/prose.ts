@@ -30,10 +30,15 @@ The ring keeps running. Commands to try in another terminal:
   the other members, as site 1 sees them
     ${at('booth')} peers ${conf} -s ${first.address}
   whether the page runs, and who would take over; then members and resources
-    ${at('geo')} status ${conf} --self ${first.address} --state-dir ${first.stateDirectory}
-    ${at('geo')} status ${conf} --self ${second.address} --state-dir ${second.stateDirectory}
+    ${at('geo')} status -c ${first.configuration}
+    ${at('geo')} status -c ${second.configuration}
+  the same in a browser; this prints a link
+    ${at('geo')} ui --right operate -c ${first.configuration}
   move the ticket to site 2
-    ${at('geo')} booth ticket move ${ticket} ${second.address} --state-dir ${first.stateDirectory}
+    ${at('geo')} move ${ticket} ${second.key} -c ${first.configuration}
+  what has happened so far, and whether anything is wrong
+    ${at('geo')} history -c ${first.configuration}
+    ${at('geo')} doctor -c ${first.configuration}
   the web page, which only one of the sites serves
     curl -s ${pageUrl(ring, first)} ${pageUrl(ring, second)}
   the logs of the daemons

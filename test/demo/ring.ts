@@ -35,6 +35,8 @@ export async function prepareRing(): Promise<DemoRing> {
   for (const member of Object.values(members)) {
     await mkdir(member.stateDirectory, { recursive: true, mode: 0o700 });
     await mkdir(member.runDirectory, { recursive: true });
+    await writeFile(member.configuration, configurationText(ring));
+    await writeFile(join(member.folder, 'booth.local.conf'), localText(member));
     if (member.role !== 'site') continue;
     const cib = siteCib({ site: member, pagePort });
     await writeFile(join(member.stateDirectory, 'cib.xml'), cib, { mode: 0o600 });
@@ -50,11 +52,19 @@ function plan(ringFolder: string, key: MemberKey, title: string, address: string
     role: key === 'arbitrator' ? 'arbitrator' : 'site',
     address,
     folder,
+    configuration: join(folder, 'booth.conf'),
     stateDirectory: join(folder, 'state'),
     runDirectory: join(folder, 'run'),
     logFile: join(folder, 'log'),
   };
 }
+
+const localText = ({ key, role, address, stateDirectory }: PlannedMember): string => `\
+member-name = ${key}
+self = ${address}
+state-dir = ${stateDirectory}
+cluster = ${role === 'site' ? 'embedded' : 'none'}
+`;
 
 const configurationText = ({ port, keyFile, members }: DemoRing): string => `\
 # Two sites that can hold the ticket, and an arbitrator that only votes.
@@ -67,8 +77,6 @@ arbitrator = ${members.arbitrator.address}
 ticket = ${ticket}
   expire = ${String(timings.expireSecs)}
   renewal-freq = ${String(timings.renewalSecs)}
-  timeout = ${String(timings.timeoutSecs)}
+  timeout = ${String(timings.timeoutMs)}ms
   retries = ${String(timings.retries)}
-  # The lost site is dead, and its resources with it: no need to wait for their stops.
-  acquire-after = 0
 `;

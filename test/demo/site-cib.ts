@@ -66,7 +66,7 @@ function primitive(
     element('instance_attributes', { id: `${id}-instance_attributes` }, nvpairs),
     element('operations', {}, [
       operation('start', '0s', '10s'),
-      operation('stop', '0s', '5s'),
+      operation('stop', '0s', '3500ms'),
       operation('monitor', '2s', '5s'),
     ]),
   ]);
