@@ -254,5 +254,6 @@ function contextOf(work: Work): TicketContext {
     ticketCount: 1,
     stops,
     unfit: null,
+    isYielding: false,
   };
 }

@@ -1,6 +1,8 @@
 // The program behind `npm run sim`: seeds in numbers, one plan in full, or how fast it is.
 import { randomInt } from 'node:crypto';
 import { violationLine } from '../checkers/checker.ts';
+import { tryPredictions } from '../predictions/many-predictions.ts';
+import { tryPrediction } from '../predictions/try-prediction.ts';
 import { runPlan } from '../run-seed.ts';
 import { scenarioNamed } from '../scenarios/all.ts';
 import { playScene, sceneNamed, type Scene } from '../scenarios/scenes.ts';
@@ -33,9 +35,33 @@ async function main(argv: readonly string[]): Promise<number> {
     case 'seeds':
     case 'nightly':
       return runMany(options);
+    case 'predictions':
+      return runPredictions(options);
     case 'speed':
       return runSpeed(options.outputFormat);
   }
+}
+
+async function runPredictions({
+  from,
+  count,
+  isTraced,
+  outputFormat,
+}: Extract<SimulatorOptions, { mode: 'predictions' }>): Promise<number> {
+  if (isTraced) {
+    const lines = [traceHead];
+    const outcome = await tryPrediction(from, (line) => lines.push(line));
+    return print(
+      `${[...lines, JSON.stringify(outcome)].join('\n')}\n`,
+      Number(outcome.kind === 'wrong'),
+    );
+  }
+  const summary = await tryPredictions(from, count);
+  const { seeds, right, rightWhileAiling, medianShare, wrong } = summary;
+  const code = Number(right < count);
+  if (outputFormat === 'json') return print(`${JSON.stringify(summary)}\n`, code);
+  const told = `${String(seeds)} seeds from ${String(from)}: ${String(right)} predictions were right (${String(rightWhileAiling)} under a fault), ${String(wrong.length)} wrong; the median failover took ${(100 * medianShare).toFixed(0)} % of the predicted time`;
+  return print(`${[...wrong, told].join('\n')}\n`, code);
 }
 
 async function runSpeed(outputFormat: SimulatorOptions['outputFormat']): Promise<number> {

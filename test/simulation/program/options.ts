@@ -34,6 +34,12 @@ export type SimulatorOptions = Output &
         /** As above: what broke is shrunk first; null: it is only played. */
         readonly keepIn: string | null;
       }
+    | {
+        readonly mode: 'predictions';
+        readonly from: number;
+        readonly count: number;
+        readonly isTraced: boolean;
+      }
     | { readonly mode: 'speed' }
   );
 
@@ -52,6 +58,7 @@ Usage:
   npm run sim -- --nightly [--from SEED] [--jobs N] [--keep FILE]
   npm run sim -- --seed SEED [--theme NAME] [--trace] [--only ITEM,...] [--keep FILE]
   npm run sim -- --plan NAME|FILE.json [--trace] [--only ITEM,...]
+  npm run sim -- --predictions COUNT [--from SEED|--commit ID] [--trace]
   npm run sim -- --speed
 
 Runs the members of a drawn ring, the shipped code, over a virtual network,
@@ -80,6 +87,10 @@ Options:
   --trace          with every event: true time, member, ticket, state and term,
                    what happened and why
   --only ITEM,...  only these items of the plan, as a failure names them
+  --predictions COUNT
+                   kills the holder that many times when "geo status" calls a site
+                   ready, and checks who takes over and when; with --trace, plays
+                   only the first seed
   --speed          simulated hours per minute, on a calm ring of three, and
                    which functions take the time
   --output-format text|json
@@ -121,6 +132,7 @@ export function readOptions(
         plan: { type: 'string' },
         trace: { type: 'boolean', default: false },
         only: { type: 'string' },
+        predictions: { type: 'string' },
         speed: { type: 'boolean', default: false },
         'output-format': { type: 'string', default: 'text' },
         help: { type: 'boolean', short: 'h', default: false },
@@ -137,6 +149,10 @@ export function readOptions(
       return { mode: 'one', what, isTraced: values.trace, only, keepIn, outputFormat };
     }
     const from = firstSeed(values);
+    if (values.predictions !== undefined) {
+      const count = whole('predictions', values.predictions, 1);
+      return { mode: 'predictions', from: from ?? 0, count, isTraced: values.trace, outputFormat };
+    }
     const many = { jobs, keepIn: values.keep ?? null, outputFormat };
     if (values.nightly) return { mode: 'nightly', from: from ?? randomSeed(), ...many };
     if (values.seeds === undefined)

@@ -1,0 +1,31 @@
+/** A site that status calls ready takes over in the predicted time. `npm run sim -- --predictions` tries many more. */
+import { expect, test } from 'vitest';
+import { tryPredictions } from './many-predictions.ts';
+import { tryPrediction } from './try-prediction.ts';
+
+test.each([
+  [6, 'a voter still waits for a site that may have a forgotten lease'],
+  [91, 'the member that is asked has missed a change of the holder'],
+  [133, 'a voter is heard, but hears nothing'],
+  [250, 'a voter counts on other members'],
+  [289, 'the link to a voter works in one direction only'],
+  [1061, 'a member that may not vote knows of a longer wait'],
+  [1272, 'a member that abstains knows of a longer wait'],
+  [2041, 'two sites split the votes'],
+  [2070, 'the holder has just revoked the ticket'],
+  [2195, 'a site counts a member that the others do not know'],
+  [2299, 'the holder has restarted and lost its lease'],
+  [3083, 'the holder has lost its journal'],
+  [3086, 'three sites split the votes'],
+  [10_237, 'the member that is asked has missed a revoke'],
+  [10_677, 'it has no report of the holder'],
+  [10_882, 'the members are changing'],
+  [11_474, 'a member will assume a forgotten lease when its abstention ends'],
+  [11_960, 'the member that is asked has rebooted with an old journal'],
+])('seed %i, kept for what it found: %s', async (seed) => {
+  expect(await tryPrediction(seed)).not.toMatchObject({ kind: 'wrong' });
+});
+
+test('20 predictions come true', async () => {
+  expect(await tryPredictions(100, 20)).toMatchObject({ right: 20, wrong: [] });
+});

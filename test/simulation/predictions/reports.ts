@@ -1,0 +1,145 @@
+/** Lets the simulated members request reports from each other, and makes of them what `geo status` works with. */
+import { instantOf } from '../../../core/base/instant.ts';
+import type { Member } from '../../../core/ring/member/model.ts';
+import type { HeardReport } from '../../../core/ring/view/heard-reports.ts';
+import type { ClusterTicketReport, MemberReport } from '../../../core/ring/view/member-report.ts';
+import { memberReport } from '../../../core/ring/view/own-report.ts';
+import type { RingSight } from '../../../core/ring/view/reachability.ts';
+import { ringState } from '../../../core/ring/view/readiness.ts';
+import { ticketsToYield } from '../../../core/ring/view/yielded-tickets.ts';
+import { ringDocument } from '../../../core/ring/view/ring-view.ts';
+import { printConfig } from '../../../core/ring/config/print.ts';
+import { worst } from '../../../site/simulation/engine/ailments.ts';
+import { hand } from '../../../site/simulation/engine/daemon.ts';
+import { bootMs, wallMs } from '../../../site/simulation/engine/host-clock.ts';
+import type { Host } from '../../../site/simulation/engine/host.ts';
+import type { Ring } from '../../../site/simulation/engine/ring.ts';
+
+/** What keeps a site from running the whole service. Only its reports show it: the ring itself would elect the site. */
+export const handicaps = ['nothing-tied', 'lacks-one', 'cannot-run-one', 'cannot-run-any'] as const;
+export type Handicap = (typeof handicaps)[number];
+
+export interface Reporting {
+  /** Requests all reports now, and returns what the member then knows; null: its daemon does not answer. */
+  readonly sightOf: (host: Host) => RingSight | null;
+}
+
+interface Answer {
+  readonly report: MemberReport;
+  readonly atMs: number;
+}
+
+const answering = ({ running, paused, isSuspended }: Host): Member | null =>
+  running === null || paused !== null || isSuspended ? null : running.member;
+
+/**
+ * Each member requests the reports once a renewal, and then decides whether others come first in its elections. A real
+ * daemon does so at least as often.
+ */
+export function startReporting(ring: Ring, handicapOf: ReadonlyMap<string, Handicap>): Reporting {
+  const hosts = [...ring.hosts.values()];
+  const answers = new WeakMap<Member, Map<string, Answer>>();
+  const isCut = (one: Host, other: Host): boolean =>
+    [...ring.links.cuts].some(
+      ({ from, to }) =>
+        (from.includes(one.name) && to.includes(other.name)) ||
+        (from.includes(other.name) && to.includes(one.name)),
+    );
+  const reaches = (one: Host, address: string): boolean => {
+    const other = hosts.find(({ member }) => member.address.text === address);
+    return other !== undefined && answering(other) !== null && !isCut(one, other);
+  };
+  const reportOf = (host: Host, member: Member): MemberReport => {
+    const made = ownReport(ring, host, member, handicapOf.get(host.name));
+    const heard = made.heard.map((one) => ({ ...one, isAnswering: reaches(host, one.address) }));
+    return { ...made, heard };
+  };
+  const sightOf: Reporting['sightOf'] = (host) => {
+    const own = answering(host);
+    if (own === null) return null;
+    const nowMs = ring.time.nowMs();
+    const known = answers.get(own) ?? new Map<string, Answer>();
+    answers.set(own, known);
+    const members = own.setup.config.members.map(({ address: { text: address }, role }) => {
+      const other = hosts.find(({ member }) => member.address.text === address);
+      const theirs = other !== undefined && reaches(host, address) ? answering(other) : null;
+      if (other !== undefined && theirs !== null)
+        known.set(address, { report: reportOf(other, theirs), atMs: nowMs });
+      const last = known.get(address);
+      return {
+        address,
+        role,
+        report: last?.report ?? null,
+        agoMs: last === undefined ? null : nowMs - last.atMs,
+        problem: theirs === null ? { code: 'no-connection', message: 'no connection' } : null,
+        clock: null,
+      } satisfies HeardReport;
+    });
+    const document = ringDocument(own, momentOf(ring, host));
+    const { server, takenEpochMs } = document;
+    return { config: own.setup.config, ring: document, reports: { server, takenEpochMs, members } };
+  };
+  const everyMs = Math.min(...ring.options.config.tickets.map(({ renewalMs }) => renewalMs));
+  const look = (host: Host): void => {
+    const sight = sightOf(host);
+    if (sight !== null)
+      hand(ring, host, (running) => running.yieldTickets(ticketsToYield(sight, ringState(sight))));
+    ring.time.after(everyMs, () => look(host));
+  };
+  for (const host of hosts) look(host);
+  return { sightOf };
+}
+
+function momentOf(ring: Ring, host: Host) {
+  const nowMs = ring.time.nowMs();
+  return { now: instantOf(bootMs(host, nowMs)), epochMs: wallMs(host, nowMs) };
+}
+
+const printed = new WeakMap<object, string>();
+
+function ownReport(ring: Ring, host: Host, member: Member, handicap?: Handicap): MemberReport {
+  const { config } = member.setup;
+  const running = printed.get(config) ?? printConfig(config);
+  printed.set(config, running);
+  const names = host.cluster === null ? [] : config.tickets.map(({ name }) => name);
+  const isRefusing = worst(host, 'handlerCode', 0) !== 0;
+  const refused = config.tickets.filter(({ handler }) => handler !== null && isRefusing);
+  return memberReport(member, momentOf(ring, host), {
+    version: 'simulated',
+    config: { running, file: running },
+    cluster: host.cluster === null ? null : host.pacemaker === null ? 'embedded' : 'pacemaker',
+    shortcomings: [],
+    changedThere: new Map(),
+    tickets: new Map(names.map((name) => [name, clusterReport(host, name, handicap)])),
+    refusals: new Map(refused.map(({ name }) => [name, 'exit code 1'])),
+    unaskedHandlers: new Map(),
+    moves: [],
+  });
+}
+
+/** The service of a ticket is reported as two resources, so that a site can lack a part of it. */
+function clusterReport(host: Host, ticket: string, handicap?: Handicap): ClusterTicketReport {
+  const now = host.cluster?.resources.state(ticket) ?? 'stopped';
+  const isGranted = host.cluster?.stored.get(ticket)?.granted === true;
+  const ids = ['data', 'server'].slice(
+    handicap === 'nothing-tied' ? 2 : Number(handicap === 'lacks-one'),
+  );
+  const isLeftAlone = host.service.maintenances > 0 && now === 'stopped';
+  const heldBack = ids.slice(
+    isLeftAlone || handicap === 'cannot-run-any' ? 0 : handicap === 'cannot-run-one' ? 1 : 2,
+  );
+  return {
+    resources: ids.map((id) =>
+      heldBack.includes(id)
+        ? { id, state: 'stopped', reason: '', wrong: 'does not run' }
+        : { id, state: now === 'running' ? 'started' : now, reason: '' },
+    ),
+    waitingFor: isGranted || now === 'stopped' ? [] : [{ resource: 'data', reason: '' }],
+    obstacles: [
+      ...(ids.length === 0 ? [{ code: 'nothing-tied', message: 'nothing is tied' } as const] : []),
+      ...heldBack.map(
+        (id) => ({ code: 'resource-held-back', message: `${id} cannot run` }) as const,
+      ),
+    ],
+  };
+}
