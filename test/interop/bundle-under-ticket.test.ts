@@ -1,7 +1,7 @@
 // What a Pacemaker site reports of a bundle that is tied to a ticket, in states that Pacemaker itself has made.
 import { expect, test } from 'vitest';
 import { ok } from '../../core/base/problem.ts';
-import { withBundles } from '../../core/cli/geo/resource/bundle-status.ts';
+import { withBundles } from '../../core/cli/geo/cib/bundle-status.ts';
 import { readCib } from '../../core/cluster/cib/read/read.ts';
 import { resourcesOf } from '../../core/cluster/scheduler/shown-resources.ts';
 import { readXml } from '../../core/cluster/xml/read.ts';

@@ -60,6 +60,26 @@ describeWith(['linux', 'geobooth-build'], 'the demo', () => {
     await folder.remove();
   });
 
+  test('the ring that stays has no problem, and the commands that it offers work', async () => {
+    const folder = await makeTemporaryDirectory('t');
+    const running = await startProcess(demo, ['--stay'], { env: { TMPDIR: folder.path } });
+    try {
+      await running.waitForOutput(/Ctrl-C stops everything/, { timeoutMs: 90_000 });
+      const offered = [...running.output().matchAll(/^ {4}(\S+\/(?:geo|booth) .*)$/gm)];
+      expect(offered.length).toBeGreaterThan(5);
+      for (const [, line = ''] of offered) {
+        const [program = '', ...args] = line.split(' ');
+        const { code, stdout, stderr } = await runCommand(program, args, { timeoutMs: 30_000 });
+        expect(code, `${line}\n${stdout}${stderr}`).toBe(0);
+        expect(stdout + stderr, line).not.toMatch(/Problems|^warning|^error/im);
+      }
+    } finally {
+      running.signal('SIGINT');
+    }
+    await running.ended;
+    await folder.remove();
+  }, 150_000);
+
   test('Ctrl-C in the middle takes everything down', async () => {
     const folder = await makeTemporaryDirectory('t');
     const running = await startProcess(demo, [], { env: { TMPDIR: folder.path } });

@@ -63,7 +63,7 @@ describeWith(['linux', 'geobooth-build'], 'geo booth ticket explain', () => {
     const { since } = await explain(1);
     expect(since?.message).toContain(`grant at ${ring.addressOf(1)} by `);
     const { stdout } = await geo(3, 'booth', 'ticket', 'explain', TICKET);
-    expect(stdout).toContain(`sites that can take over: ${ring.addressOf(2)}\n`);
+    expect(stdout).toContain(`fails, ${ring.addressOf(2)} takes over within 124 s`);
     expect(await geo(1, 'booth', 'ticket', 'explain', 'none')).toMatchObject({ code: 1 });
   });
 

@@ -120,6 +120,11 @@ describeWith(['linux', 'geobooth-build', 'promtool'], 'metrics of a ring', () =>
     await stranger.close();
     await until(1, 'packets_refused_total{reason="too-short"} 1');
     const texts = await Promise.all([1, 2, 3].map(textAt));
+    // With a resource at one site only, no failover is predicted any more.
+    await geo(1, 'resource', 'create', 'web', 'ocf:geobooth:dummy', '--disabled');
+    await geo(1, 'constraint', 'ticket', 'add', 't', 'web');
+    await until(1, 'resource_failures{ticket="t",resource="web"} 0');
+    texts.push(await textAt(1));
     const found = new Set<string>();
     const rings = new Set<string>();
     for (const text of texts) {

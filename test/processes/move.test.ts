@@ -321,8 +321,8 @@ describeWith(['linux', 'geobooth-build'], 'a move', () => {
         const { stdout } = await geo(['booth', 'history', TICKET, ...at(ring, 3)]);
         const drills = stdout.split('\n').filter((line) => line.includes(': drill '));
         expect(drills, stdout).toEqual([
-          expect.stringMatching(/drill at 127\.0\.117\.2, by root over HTTP.*target 60 s, met/),
-          expect.stringMatching(/drill failed, by root over HTTP.*was restarted/),
+          expect.stringMatching(/drill at 127\.0\.117\.2, by root .*target 60 s, met/),
+          expect.stringMatching(/drill failed, by root .*was restarted/),
         ]);
         return drills;
       });

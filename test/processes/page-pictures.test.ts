@@ -2,7 +2,7 @@
  * Pictures of the web page in six states of the demo's ring, light and dark, on a phone and on a large screen, for people
  * to look at: `GEOBOOTH_PICTURES=FOLDER npx vitest run --project pictures`.
  */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -29,9 +29,6 @@ beforeAll(async () => {
   // The demo looks for the programs beside the one that runs.
   process.argv[1] = join(distDirectory, 'geo');
   [browser, ring] = await Promise.all([openBrowser(), prepareRing()]);
-  // As `geo check` asks for; the demo is in more of a hurry.
-  const config = readFileSync(ring.configuration, 'utf8');
-  writeFileSync(ring.configuration, config.replace('acquire-after = 0', 'acquire-after = 12'));
   members = openMembers(ring);
   const all: readonly MemberKey[] = ['site-1', 'site-2', 'arbitrator'];
   await Promise.all(all.map((key) => members.start(key)));
@@ -115,6 +112,8 @@ test('six states', async () => {
   await take(first, '5a-failover');
   await state(first, 'up');
   await take(first, '5b-after-failover');
+  await first.getByRole('button', { name: 'Zoom to the last change' }).click();
+  await take(first, '5c-zoomed');
 
   await members.cutPower('arbitrator');
   await first.locator('.ticket.error').waitFor(LONG);

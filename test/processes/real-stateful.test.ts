@@ -73,7 +73,7 @@ describeWith(needs, "Debian's promotable agent", () => {
     await change(`resource create many ocf:pacemaker:Dummy ${two}`);
     await told(/^ {2}many +started on alpha \(2 times\)$/m);
     await change('property set maintenance-mode=true');
-    const text = await told(/^t {2}up at 10\.77\.0\.1 [^;]*the cluster is in\s+maintenance mode/);
+    const text = await told(/^t {2}up at alpha [^;]*the cluster is in\s+maintenance mode/);
     expect(text).toMatch(/^ {2}db +promoted on alpha \(maintenance\) \[t\]$/m);
     const silent = {
       move: 'there is no other site',

@@ -43,11 +43,11 @@ export function lossesIn(released: readonly Entry[], today: readonly Facts[]): r
 }
 
 /**
- * What a release said against its own help, by the first words of the line: `booth sync` that reached nobody exited
- * with 0, and `booth health` called a running daemon stopped.
+ * Exit codes that were wrong, by the first words of the line: `booth sync` failed before any member was trusted, unlike
+ * that of pcs (docs/http.md), and `booth health` called a running daemon stopped.
  */
 const mended: Readonly<Record<string, { readonly was: number; readonly now: number }>> = {
-  'geo booth sync': { was: 0, now: 1 },
+  'geo booth sync': { was: 1, now: 0 },
   'geo booth health': { was: 7, now: 0 },
 };
 

@@ -40,6 +40,18 @@ describeWith(needs, 'a ring of three hosts', () => {
       expect((await hosts.run('arbitrator-node', 'cat /etc/booth/booth.conf')).stdout).toBe(
         shownConfiguration,
       );
+      const told = async (line: string) => (await hosts?.run('cluster2-node1', line))?.stdout;
+      await expect.poll(() => told('geo status --check'), { timeout: 30_000 }).toMatch(/^OK/);
+      expect(await told('geo status')).not.toContain('Problems');
+      expect(await told('geo doctor')).not.toMatch(/^(WARNING|ERROR)/m);
+      expect(await told('geo booth ticket explain apacheticket')).toContain(
+        'cluster2-node1 takes over within 35 s',
+      );
+      const asNobody = 'setpriv --reuid=65534 --regid=65534 --clear-groups';
+      for (const [code, host] of sites.entries()) {
+        const held = await hosts.run(host, `${asNobody} geo booth ticket held apacheticket`);
+        expect(held, held.stderr).toMatchObject({ code });
+      }
       await story.type(laterTicket);
       await story.untilListed('arbitrator-node', 'ticket: db');
 

@@ -43,7 +43,7 @@ describeWith(needs, 'a handover as operators see it', () => {
       await done(host, 'geo constraint ticket add db svc && geo resource enable svc');
     }
     await done(one, 'geo booth ticket grant db -w');
-    await says(two, 'geo status', /^db up at 192\.168\.11\.100/);
+    await says(two, 'geo status', /^db up at cluster1-node1/);
   }, STORY_MS);
   afterAll(() => hosts.dispose(), STORY_MS);
 
@@ -52,12 +52,23 @@ describeWith(needs, 'a handover as operators see it', () => {
     await done(two, CUT);
     await says(two, 'geo booth ticket explain db --output-format json', /"holder": ?null/);
     await done(two, 'nft flush ruleset');
-    await says(two, 'geo status', /^db up at 192\.168\.11\.100/);
+    await says(two, 'geo status', /^db up at cluster1-node1/);
     for (const host of hostNames) {
       const history = await done(host, 'geo booth history db --output-format json');
       expect(history.match(/"event": ?"(?:grant|loss)"/g), history).toHaveLength(1);
     }
     expect(await done(one, 'geo booth ticket term db')).toBe(token);
+  });
+
+  test('an arbitrator behind a firewall counts only while its votes arrive', story, async () => {
+    const reject = (protocol: string): string =>
+      `nft 'flush ruleset; add table ip f; add chain ip f i { type filter hook input priority 0; }; add rule ip f i ${protocol} dport 9929 reject'`;
+    await done(arbitrator, reject('tcp'));
+    await says(one, 'geo status', /\(ready\).* 3 of 3 members can vote.* open TCP port 9929/);
+    await done(arbitrator, reject('udp'));
+    await says(one, 'geo status', /UNPROTECTED: .*vote of arbitrator-node.* open UDP port 9929/);
+    await done(arbitrator, 'nft flush ruleset');
+    await says(one, 'geo status --check', /^OK/);
   });
 
   test('maintenance mode pauses failover until an operator forces a grant', story, async () => {
@@ -67,19 +78,19 @@ describeWith(needs, 'a handover as operators see it', () => {
     await done(one, 'rm /etc/systemd/system/multi-user.target.wants/booth@booth.service');
     await hosts.cutPower(one);
     for (const host of [two, arbitrator]) {
-      await says(host, 'geo booth history db', /192\.168\.11\.100.* by expiry/);
+      await says(host, 'geo booth history db', /cluster1-node1.* by expiry/);
       await says(host, firstLine, /^db unknown: automatic failover is paused/);
-      await says(host, 'geo status', /geo booth ticket grant db 192\.168\.22\.100 --force/);
+      await says(host, 'geo status', /geo booth ticket grant db cluster2-node1 --force/);
     }
     await says(two, 'geo booth ticket grant db -w', /maintenance mode.*--force/);
     await done(two, 'geo booth ticket grant db 192.168.22.100 --force -w');
-    await says(two, 'geo status', /^db up at 192\.168\.22\.100/);
+    await says(two, 'geo status', /^db up at cluster2-node1/);
   });
 
   test('a move to a site that has just booted does not wait for acquire-after', story, async () => {
     await hosts.restorePower(one);
     await done(one, `${NEW_BOOT_ID} && geo booth start`);
-    await says(one, 'geo booth ticket explain db', /up at 192\.168\.22\.100/);
+    await says(one, 'geo booth ticket explain db', /up at cluster2-node1/);
     await done(one, 'geo property set maintenance-mode=false');
     const move = 'geo booth ticket move db 192.168.11.100';
     const plan = await says(two, `${move} --dry-run`, /nothing prevents the move/);
@@ -91,6 +102,6 @@ describeWith(needs, 'a handover as operators see it', () => {
     expect((grant?.endedEpochMs ?? Infinity) - (grant?.startedEpochMs ?? 0), moved).toBeLessThan(
       10_000,
     );
-    await says(one, 'geo status', /^db up at 192\.168\.11\.100/);
+    await says(one, 'geo status', /^db up at cluster1-node1/);
   });
 });

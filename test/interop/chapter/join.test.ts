@@ -193,7 +193,7 @@ describeWith([...needs, 'pacemaker'], 'a site whose cluster brings up its addres
       await done(inviter, 'geo booth create ip 192.168.11.100 --wait=60');
       await done('arbitrator-node', 'geo booth config 192.168.11.100');
       const isHeard = async (): Promise<boolean> =>
-        /^ {2}192\.168\.99\.100 +arbitrator: (?:answers|last heard \d.* ago)$/m.test(
+        /^ {2}arbitrator-node +arbitrator 192\.168\.99\.100: answer(?:s|ed \d.* ago)$/m.test(
           await done(inviter, 'geo status'),
         );
       await waitUntil('the arbitrator to be heard', isHeard, patience);

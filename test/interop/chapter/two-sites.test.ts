@@ -8,7 +8,7 @@ import { twoSites, unitFile, type TypedLine } from './typed-pages.ts';
 const sites = ['cluster1-node1', 'cluster2-node1'] as const;
 const [one, two] = sites;
 const [setUp = [], takeOver = [], repair = []] = twoSites;
-const REVOKE = 'geo booth ticket revoke apacheticket 192.168.11.100';
+const REVOKE = 'geo booth ticket revoke apacheticket cluster1-node1';
 const needs = ['linux', 'root', 'namespaces', 'nft', 'geobooth-build'] as const;
 const STORY_MS = 300_000;
 
@@ -41,7 +41,7 @@ describeWith(needs, 'two sites without an arbitrator', () => {
 
   test('are set up with a warning, and nothing else is wrong', { timeout: STORY_MS }, async () => {
     expect(await type(setUp)).toContain('cannot fail over automatically');
-    const status = await says(two, 'geo status', /^apacheticket up at 192\.168\.11\.100/);
+    const status = await says(two, 'geo status', /^apacheticket up at cluster1-node1/);
     expect(status).toContain('no automatic failover');
     expect(status).not.toMatch(/stops all tickets|arbitrator/);
   });
@@ -51,14 +51,14 @@ describeWith(needs, 'two sites without an arbitrator', () => {
     { timeout: STORY_MS },
     async () => {
       await hosts.cutPower(one);
-      const status = await says(two, 'geo status', /only if nothing runs at 192\.168\.11\.100/);
+      const status = await says(two, 'geo status', /only if nothing runs at cluster1-node1/);
       expect(status).not.toMatch(/are needed|neither take/);
       await type(takeOver);
-      await says(two, 'geo status', /^apacheticket up at 192\.168\.22\.100/);
+      await says(two, 'geo status', /^apacheticket up at cluster2-node1/);
       await type([{ host: two, command: 'geo booth ticket revoke apacheticket' }]);
       await says(two, 'geo resource status', /Stopped/);
       await type([{ host: two, command: 'geo booth ticket grant apacheticket' }]);
-      await says(two, 'geo status', /^apacheticket up at 192\.168\.22\.100/);
+      await says(two, 'geo status', /^apacheticket up at cluster2-node1/);
     },
   );
 
@@ -94,11 +94,11 @@ describeWith(needs, 'two sites without an arbitrator', () => {
       expect(repair[0]?.command).toBe(`sudo ${REVOKE}`);
       await type(repair.slice(0, 1));
       for (const host of sites)
-        await says(host, 'geo status', /^apacheticket up at 192\.168\.22\.100/);
+        await says(host, 'geo status', /^apacheticket up at cluster2-node1/);
       await says(one, 'geo resource status', /Stopped/);
       await type(repair.slice(1));
       for (const host of sites)
-        await says(host, 'geo status', /^apacheticket up at 192\.168\.11\.100/);
+        await says(host, 'geo status', /^apacheticket up at cluster1-node1/);
     },
   );
 });

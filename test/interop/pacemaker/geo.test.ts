@@ -222,6 +222,21 @@ describeWith(needs, 'the nodes of a Pacemaker cluster', () => {
     await geo('alpha', `booth setup sites ${alpha.address} 10.77.1.9 arbitrators 10.77.1.3`);
     const known = `--known-hosts ${join(alpha.folder, 'known-hosts.json')}`;
     expect(await geo('alpha', `booth sync ${known}`, 1)).toContain('geo host auth beta:2224');
+    const pcsAuth = ['host', 'auth', 'alpha', 'beta', '-u', 'hacluster', '-p', 'secret'];
+    expect(await alpha.exec('bash', [script, 'secret'], { timeoutMs: 90_000 })).toMatchObject({
+      code: 0,
+    });
+    const addressed = pcsAuth.flatMap((word) =>
+      word === 'alpha' || word === 'beta' ? [word, `addr=${lab.host(word).address}`] : word,
+    );
+    expect(await alpha.exec('pcs', addressed, { timeoutMs: 90_000 })).toMatchObject({ code: 0 });
+    // As in Red Hat's chapter: pcs trusts the nodes, and geo trusts nobody.
+    expect(await geo('alpha', `booth sync ${known}`)).toMatch(
+      /beta: Succeeded[^]*geo booth invite/,
+    );
+    expect(await beta.exec('rm', ['/etc/booth/booth.conf', '/etc/booth/booth.key'])).toMatchObject({
+      code: 0,
+    });
     const place = `beta addr=${beta.address}:2224 -u hacluster`;
     const auth = `host auth ${place} --fingerprint ${pcsd.stdout.trim()} ${known}`;
     await geo('alpha', auth, 0, 'secret\n');

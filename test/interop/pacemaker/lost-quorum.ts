@@ -59,8 +59,8 @@ export async function loseQuorum(
   expect(granted.code, granted.stderr).toBe(0);
   await until(site, runs, 'is running on');
   await lab.cutPair(...nodes);
-  const told = await until(arbitrator, explain, `${site.address}: its cluster has no quorum`);
-  expect(told).toContain(`T is held by ${site.address}`);
+  const told = await until(arbitrator, explain, 'site: its cluster has no quorum');
+  expect(told).toContain('T is held by site');
   for (const node of nodes) await until(lab.host(node), 'crm_mon -1', 'WITHOUT quorum');
 
   await members[0].process.stop();

@@ -76,13 +76,13 @@ async function drain(ring: ClusterRing): Promise<void> {
     'the ban to be told',
     async () => {
       const text = await ask('ticket', 'explain', lasting.name);
-      if (text.includes(`  ${one.address}: first cannot run`)) return text;
+      if (text.includes('  site1: first cannot run')) return text;
       throw new Error(text);
     },
     { timeoutMs: 60_000, everyMs: 1000 },
   );
-  expect(told).toContain(`${lasting.name} is held by ${two.address}`);
-  expect(told).not.toContain(`  ${two.address}: first cannot run`);
+  expect(told).toContain(`${lasting.name} is held by site2`);
+  expect(told).not.toContain('  site2: first cannot run');
 }
 
 /** R14: nobody renews any more, and the cluster itself stops what ran before the other site starts it. */
@@ -94,6 +94,13 @@ async function loseDaemon(ring: ClusterRing): Promise<void> {
   const service = ['crm_resource', '--meta', '-r', SERVICE] as const;
   await say(node, ...service, '-p', 'is-managed', '-v', 'false');
   await killDaemon(ring, node);
+  const started = await node.exec(geo, ['booth', 'start']);
+  expect([started.code, started.stderr]).toEqual([
+    1,
+    expect.stringContaining('Pacemaker runs the daemon'),
+  ]);
+  const { stdout, stderr } = await node.exec(geo, ['status']);
+  expect(stdout + stderr).not.toContain('geo booth start');
   await ring.untilRunning(two, brief);
   await ring.untilStopped(one, brief);
   const expiresS = Number(await say(node, 'crm_ticket', '-t', brief.name, '-G', 'expires'));

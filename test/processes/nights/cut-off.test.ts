@@ -183,7 +183,7 @@ describeWith(needs, 'nights of a member by itself', () => {
         `${name} to remember who took the ticket, and that nobody asked for it`,
         async () => {
           const { stdout } = await geo(name, 'booth', 'history', TICKET);
-          const taken = `granted to ${String(site2)}, term \\d+, by failover`;
+          const taken = 'granted to site2, term \\d+, by failover';
           // The member that was cut off learns from the new holder why it has the ticket.
           const isTold = new RegExp(taken).test(stdout) && !/granted to .*by ring/.test(stdout);
           if (isTold) return true;
@@ -192,7 +192,7 @@ describeWith(needs, 'nights of a member by itself', () => {
       );
     // The newest event is the grant that failed.
     const { history, ...others } = await surfacesOf('site1');
-    expect(history.text).toContain(`${String(site2)} got the ticket first`);
+    expect(history.text).toContain('site2 got the ticket first');
     for (const { holder, text } of Object.values(others)) expect(holder, text).toBe(site2);
   });
 

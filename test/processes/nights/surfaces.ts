@@ -4,6 +4,7 @@
  */
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { addressNamed, type MemberNames } from '../../../core/ring/view/member-names.ts';
 import type { TicketVerdict } from '../../../core/cli/geo/fetch/shown-status.ts';
 import { stepText } from '../../../core/ring/view/headline-without-daemon.ts';
 import type { Explanation, Readiness } from '../../../core/ring/view/explanation.ts';
@@ -84,6 +85,8 @@ export async function askSurfacesAt(place: Place, ticket = TICKET): Promise<Surf
     geo('booth', 'history', ticket, '--limit', '1'),
     run('booth', ['list', '-c', config, '-s', address]),
   ]);
+  const names = parsed<StatusDocument>(statusJson.stdout)?.readiness?.memberNames ?? {};
+  const readText = (outcome: Outcome, line: RegExp) => readNamedText(names, outcome, line);
   return {
     status: readText(status, new RegExp(`^${ticket} .*$`, 'm')),
     statusJson: { ...statusJson, ...statusIn(statusJson.stdout, ticket) },
@@ -145,12 +148,13 @@ const unfolded = ({ stdout, ...rest }: Outcome): Outcome => ({
 const unsaid: Told = { holder: null, state: '', next: '' };
 
 /** `line`: the one that tells how the ticket stands. */
-function readText({ stdout, ...rest }: Outcome, line: RegExp): Answer {
+function readNamedText(names: MemberNames, { stdout, ...rest }: Outcome, line: RegExp): Answer {
   const state = line.exec(stdout)?.[0] ?? '';
-  const [, holder = null] =
-    /(?:leader: |: from |granted to |moved to |held by |(?:up|DOWN|starting) at )(\d[\d.]+\d)/.exec(
+  const [, named = ''] =
+    /(?:leader: |: from |granted to |moved to |held by |(?:up|DOWN|starting) at )([\w.-]+\w)/.exec(
       state,
     ) ?? [];
+  const holder = /^[\d.]+$/.test(named) ? named : addressNamed(names, named);
   const [, next = ''] = /(on \S+(?: member)?: geo .*)$/m.exec(stdout) ?? [];
   return { ...rest, holder, state, next };
 }

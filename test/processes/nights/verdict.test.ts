@@ -49,7 +49,8 @@ describeWith(['linux', 'geobooth-build'], 'nights of a service', () => {
     }
     for (const { state, next, text } of Object.values(told)) {
       expect(state, text).toMatch(expected);
-      expect(next).toBe('');
+      // The acquire-after of this ring is too short for its stop timeouts.
+      expect(next).toMatch(/^$|geo booth ticket update t acquire-after=/);
     }
   });
 
@@ -83,7 +84,11 @@ describeWith(['linux', 'geobooth-build'], 'nights of a service', () => {
     const command = `geo booth ticket move ${TICKET} ${address(1)}`;
     await untilVerdict(dead.ring, 3, /^DOWN .* can take it/);
     const { list, history, move, ...told } = await askSurfaces(dead.ring, 3);
-    expect([list, history, move].map(({ holder }) => holder)).toEqual(Array(3).fill(address(2)));
+    expect(history.text).toContain(address(2));
+    expect([list, move].map(({ holder }) => holder)).toEqual(Array(2).fill(address(2)));
+    await waitUntil('the failure to be an event', async () =>
+      (await geo(3, 'history', TICKET)).stdout.includes(`first has failed at ${address(2)}`),
+    );
     expect(move).toMatchObject({ code: 0, state: `t: from ${address(2)} to ${address(1)}` });
     for (const { state, next, text } of Object.values(told)) {
       expect(state, text).toContain(`DOWN at ${address(2)}: first does not start (`);

@@ -154,6 +154,9 @@ function fillUp({ member, moment }: Desk): void {
 function needLongStops({ member }: Desk): void {
   member.stops.set(TICKET, { longestMs: 600_000, isIdle: false });
 }
+function goIntoStandby({ member }: Desk): void {
+  member.stops.set(TICKET, { longestMs: 0, isIdle: false, isSiteInStandby: true });
+}
 const stillGranted = {
   granted: true,
   standby: false,
@@ -222,6 +225,24 @@ const rows: Readonly<Record<Trouble, Row>> = {
   'member-silent': [() => ({ members: { 3: silent(null) } }), '192.0.2.13'],
   'one-way': heardOf('one-way', { isDeaf: true }),
   'port-closed': heardOf('port-closed', { isClosed: true }),
+  'port-differs': [
+    () => ({
+      members: {
+        2: {
+          report: null,
+          agoMs: null,
+          told: { problem: { ...unreachable.problem, otherPort: 9930 } },
+        },
+      },
+    }),
+    at2,
+  ],
+  'site-standby': [() => daemon({}, {}, goIntoStandby), at2],
+  'ticket-missing': [() => ({ members: { 2: { report: { tickets: [] } } } }), at2],
+  'webhook-failing': [
+    () => daemon({}, { shortcomings: [{ code: 'webhook-failing', message: 'it keeps failing' }] }),
+    at2,
+  ],
   'key-refused': heardOf('key-refused', { key: 'of another ring' }),
   'key-differs': heardOf('key-differs', { newKey: 'the next secret' }),
   'not-authenticated': [() => ({ members: { 1: { report: { keyFingerprint: null } } } }), null],

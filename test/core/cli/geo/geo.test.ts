@@ -56,7 +56,7 @@ describe('geo', () => {
     [['boot', 'tiket', 'grnat', 'web'], /'boot': did you mean "geo booth ticket grant"\?/],
     [['ticket', 'grant', 'web'], /'ticket': did you mean "geo booth ticket grant"\?/],
     [['tiket', 'grant', 'web'], /'tiket': did you mean "geo booth ticket grant"\?/],
-    [['move', 'web'], /did you mean "geo booth ticket move" or "geo resource move"\?/],
+    [['cleanup', 'web'], /did you mean "geo booth ticket cleanup" or "geo resource cleanup"/],
     [['xyzzy'], /^Error: unknown command 'xyzzy': "geo help" lists the commands \[usage\]\n$/],
     [['help', 'booth', 'ticket', 'grnat'], /'grnat': did you mean "geo booth ticket grant"\?/],
     [['booth', 'ticket', 'move', 'a', 'b', '--to', 'c'], /Error: name one ticket/],

@@ -198,6 +198,9 @@ async function meet(second: SecondSite): Promise<TwoMembers> {
       // No folder can be there: nothing is remembered.
       stateDir: '/dev/null/state',
     },
+    local: () => mergeLocalConfig({ cluster: 'none' }, {}),
+    webhookTrouble: () => null,
+    yieldTickets: () => undefined,
     member: one.member,
     clock,
     log: { write: () => undefined },
@@ -223,6 +226,10 @@ async function meet(second: SecondSite): Promise<TwoMembers> {
     move: async () => {
       const { path, remove } = await makeTemporaryDirectory('moves');
       const dial = memberDial(one.member, clock);
+      // The move stays in its first step, because these members cannot revoke or grant anything.
+      let release = (): void => undefined;
+      const released = new Promise<void>((resolve) => (release = resolve));
+      const observe = siteObserver({ member: one.member, clock }, reports.ask);
       moves = await ringMoves({
         settings: {
           config,
@@ -235,13 +242,14 @@ async function meet(second: SecondSite): Promise<TwoMembers> {
         member: one.member,
         log: { write: () => undefined },
         moment: () => ({ now: clock.now(), epochMs: clock.epochMs() }),
-        observe: siteObserver({ member: one.member, clock }, reports.ask),
+        observe: (...question) => released.then(() => observe(...question)),
       });
       const begun = await moves.begin({ ticket: TICKET, site: SECOND, user: 'ops' });
       assert(begun.ok, 'the move begins');
       const { now, ended } = begun.value;
       return async () => {
         moves?.cancel(now().id, 'ops');
+        release();
         await ended;
         await remove();
       };

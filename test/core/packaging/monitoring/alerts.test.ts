@@ -41,8 +41,21 @@ const bothHold = (spanS: number): Story =>
   ringWith([series('ticket_held', 'b', ticket), during(spanS, 1, 0)]);
 const spare = (spanS: number, count: number): Story =>
   atAll((member) => [[series('spare_members', member), during(spanS, count, 1)]]);
+/** Only a manual ticket has no `expire`. */
 const noStandby = (spanS: number): Story =>
-  atAll((member) => [[series('ticket_standby_sites', member, ticket), during(spanS, 0, 1)]]);
+  atAll((member) => [
+    [series('ticket_standby_sites', member, ticket), during(spanS, 0, 1)],
+    [series('ticket_expire_seconds', member, ticket), () => null],
+  ]);
+const level = (spanS: number, name: string, isManual = false): Story =>
+  atAll((member) => [
+    [series('ticket_level', member, { ...ticket, level: name }), during(spanS, 1, null)],
+    ...(isManual ? [[series('ticket_expire_seconds', member, ticket), () => null] as const] : []),
+  ]);
+const failures = (course: Course): Story =>
+  ringWith([series('resource_failures', 'a', { ...ticket, resource: 'web' }), course]);
+const webhookFailing = (spanS: number): Story =>
+  ringWith([series('webhook_failing', 'a'), during(spanS, 1, 0)]);
 const zeroAtA = (name: string, spanS: number, labels = {}): Story =>
   ringWith([series(name, 'a', labels), during(spanS, 0, 1)]);
 const unrenewed = (spanS: number): Story =>
@@ -101,6 +114,23 @@ const cases: Readonly<Record<string, readonly Row[]>> = {
       ]),
       0,
     ],
+  ],
+  ServiceDown: [
+    ['down for 6 min', level(6 * MIN, 'down'), 1],
+    ['a start of 4 min', level(4 * MIN, 'down'), 0],
+  ],
+  TicketUnprotected: [
+    ['unprotected for 6 min', level(6 * MIN, 'unprotected'), 1],
+    ['unprotected for 4 min', level(4 * MIN, 'unprotected'), 0],
+    ['a manual ticket', level(30 * MIN, 'unprotected', true), 0],
+  ],
+  ResourceFailing: [
+    ['a failure of a resource', failures((atS) => Number(atS >= START_S)), 1],
+    ['a cleanup of old failures', failures((atS) => (atS < START_S ? 3 : 0)), 0],
+  ],
+  WebhookFailing: [
+    ['a failing webhook for 6 min', webhookFailing(6 * MIN), 1],
+    ['a failing webhook for 4 min', webhookFailing(4 * MIN), 0],
   ],
   NoStandbySite: [
     ['no standby site for 20 min', noStandby(20 * MIN), 1],

@@ -50,7 +50,7 @@ test('all problems are found at once', () => {
     '5 listen: expected an IP address without port, found "10.0.0.1:9929"',
     '6 self: expected an address of booth.conf, found ""',
     '7 expected = after "x", found the end of the line: write key = value',
-    '8 unknown key "zzz": known keys are self, cluster, state-dir, listen, api-listen, trusted-proxy, watchdog, self-fence, dead-man, prefer, drill, failover-sites, health-check, handler-dry-run, event-agent, webhook, webhook-secret',
+    '8 unknown key "zzz": known keys are self, member-name, cluster, state-dir, listen, api-listen, trusted-proxy, watchdog, self-fence, dead-man, prefer, drill, failover-sites, health-check, handler-dry-run, event-agent, webhook, webhook-secret, webhook-ca',
     '9 self is already set on line 6, and this line replaces it: remove one of the two',
   ]);
 });
@@ -234,6 +234,8 @@ test('flags win over the file, the file over the defaults', () => {
     eventAgent: null,
     webhook: null,
     webhookSecret: null,
+    webhookCa: null,
+    memberName: null,
   });
   expect(
     mergeLocalConfig(
@@ -255,6 +257,7 @@ test.each([
 test('every setting is explained', () => {
   expect(Object.keys(localKeys)).toEqual([
     'self',
+    'member-name',
     'cluster',
     'state-dir',
     'listen',
@@ -271,5 +274,6 @@ test('every setting is explained', () => {
     'event-agent',
     'webhook',
     'webhook-secret',
+    'webhook-ca',
   ]);
 });

@@ -1,10 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LogEvent } from '../../../../core/base/log-event.ts';
-import {
-  newTicketView,
-  observe,
-  viewAfter,
-} from '../../../../core/ring/history/events-to-records.ts';
+import { observe, viewAfter } from '../../../../core/ring/history/events-to-records.ts';
+import { newTicketView } from '../../../../core/ring/history/ticket-view.ts';
 import {
   newestTurn,
   type HistoryDraft,

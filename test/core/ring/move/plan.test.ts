@@ -24,7 +24,12 @@ test('what the target has not tied to the ticket is named, and in nobody’s way
     to: siteWith('stopped', 'web'),
     ...ring,
   });
-  expect(plan).toMatchObject({ stops: ['web', 'other'], starts: ['web'], lacking: ['other'] });
+  expect(plan).toMatchObject({
+    stops: ['web', 'other'],
+    starts: ['web'],
+    lacking: ['other'],
+    isIncomplete: true,
+  });
   expect(plan.obstacles).toEqual([]);
 });
 

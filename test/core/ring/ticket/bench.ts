@@ -129,6 +129,7 @@ export function bench(options: BenchOptions = {}): Bench {
     remindedTickets: 1,
     ticketCount: 1,
     unfit: options.unfit ?? null,
+    isYielding: false,
     stops,
   });
   const give = (input: TicketInput): readonly TicketEffect[] => {

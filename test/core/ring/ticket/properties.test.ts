@@ -213,6 +213,7 @@ class Run {
       remindedTickets: 1,
       ticketCount: 1,
       unfit: null,
+      isYielding: false,
       stops: { longestMs: 0, isIdle: false },
     };
   }

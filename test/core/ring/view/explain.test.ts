@@ -352,6 +352,7 @@ test('what may have changed between two reports is in doubt, another release is 
   });
   expect(doubtsIn(sightOf({ members: { 1: tied('ip', 'web'), 2: tied('ip') } }))).toEqual([
     'db: not tied to the ticket at this site, but at another site: web',
+    `db: no site can take over if 192.0.2.11 fails; not ready: ${at2}`,
   ]);
   const untied = { code: 'nothing-tied', message: 'no resource is tied to it' };
   expect(doubtsIn(sightOf({ members: { 2: { ticket: { obstacles: [untied] } } } }))).toEqual([

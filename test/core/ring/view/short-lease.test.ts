@@ -19,7 +19,7 @@ test.each([
   [
     [...short, 'acquire-after = 0'],
     60_000,
-    'acquire-after is too short: the resources of db may need 60s to stop, and another site may start them up to 48s before that; remove acquire-after, or set acquire-after = 56s or expire = 198s',
+    'acquire-after is too short: if this site is cut off, the resources of db may run at two sites for up to 48s, because they may need 60s to stop; remove acquire-after, or set acquire-after = 56s or expire = 198s',
   ],
   [
     short,

@@ -1,10 +1,7 @@
 /** A healthy ring of two sites and an arbitrator as site 1 sees it, and what may be wrong with it. */
 import type { RingDocument, TicketDocument } from '../../../../core/ring/view/ring-documents.ts';
-import type {
-  HeardReport,
-  MemberReport,
-  SiteTicketReport,
-} from '../../../../core/ring/view/member-report.ts';
+import type { HeardReport } from '../../../../core/ring/view/heard-reports.ts';
+import type { MemberReport, SiteTicketReport } from '../../../../core/ring/view/member-report.ts';
 import type { RingSight } from '../../../../core/ring/view/reachability.ts';
 import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 

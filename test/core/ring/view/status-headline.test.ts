@@ -228,7 +228,7 @@ const rows: readonly (readonly [string, SightPlan, string, string | null])[] = [
   [
     'the other site is cut off, and the daemon of the arbitrator is dead',
     { ticket: elsewhere, members: { 2: silent, 3: dead } },
-    'unknown here: this host has reached no other member for 7.0 s (no daemon answers at 192.0.2.13); no other site can keep it without 192.0.2.13',
+    'unknown here: this host has reached no other member for 7.0 s, and no daemon answers at 192.0.2.13; no other site can keep it without 192.0.2.13',
     'on 192.0.2.13: geo booth start',
   ],
   [

@@ -150,7 +150,7 @@ describe('commands of the ring that have a document of their own', () => {
     writeFileSync(join(folder, 'ring.conf'), 'site = 192.0.2.1\nsite = 192.0.2.2\n');
     const place = `--self 192.0.2.1 --known-hosts ${folder}/none`;
     const { code, out } = await run(`booth sync ${place} ${json()}`);
-    expect(code).toBe(1);
+    expect(code).toBe(0);
     expect(JSON.parse(out)).toMatchObject({
       members: [{ member: '192.0.2.2', isDone: false, problems: [{ code: 'host-unknown' }] }],
     });

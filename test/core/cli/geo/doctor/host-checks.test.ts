@@ -24,15 +24,15 @@ test('geo doctor tells of a history that was changed, and of none where there is
 });
 
 test('geo doctor tells when nobody would hear of events', () => {
-  expect(eventChecks({ eventAgent: null, webhookSecret: null })).toEqual([]);
+  expect(eventChecks({ webhookCa: null, eventAgent: null, webhookSecret: null })).toEqual([]);
   const eventAgent = { program: process.execPath, recipient: null };
   const webhookSecret = '/nowhere/secret';
-  expect(eventChecks({ eventAgent, webhookSecret })).toMatchObject([
+  expect(eventChecks({ webhookCa: null, eventAgent, webhookSecret })).toMatchObject([
     { code: 'event-agent', severity: 'good' },
     { code: 'webhook-secret', severity: 'error', message: expect.stringContaining(webhookSecret) },
   ]);
   const gone = { ...eventAgent, program: '/nowhere/tell' };
-  expect(eventChecks({ eventAgent: gone, webhookSecret: null })).toMatchObject([
+  expect(eventChecks({ webhookCa: null, eventAgent: gone, webhookSecret: null })).toMatchObject([
     { code: 'event-agent', severity: 'error' },
   ]);
 });

@@ -72,10 +72,10 @@ it('acquire-after has to cover the delay', () => {
   const say = (...of: Parameters<typeof lateFor>) =>
     lateFor(...of).map(({ severity, message }) => `${severity}: ${message}`);
   expect(say(delay, tickets)).toEqual([
-    'warning: if the daemon dies, this cluster may stop resources 300s too late: it does not evaluate date rules while db starts (up to 300s); to cover that, set acquire-after = 300s for short, 348s for nearly, 348s for unset',
+    'warning: if the daemon dies, this cluster may stop resources 300s too late: Pacemaker does not notice the end of a lease while db starts (up to 300s); to let other sites wait for that: geo booth ticket update short acquire-after=300 && geo booth ticket update nearly acquire-after=348 && geo booth ticket update unset acquire-after=348 && geo booth sync --activate',
   ]);
   expect(say({ ...delay, recheckMs: 900_000 }, tickets.slice(0, 1))).toEqual([
-    'warning: if the daemon dies, this cluster may stop resources 1200s too late: Pacemaker before 2.0.3 evaluates date rules every 900s (cluster-recheck-interval), and not while db starts (up to 300s); to cover that, set acquire-after = 1200s for covered',
+    'warning: if the daemon dies, this cluster may stop resources 1200s too late: Pacemaker before 2.0.3 checks for the end of a lease every 900s (cluster-recheck-interval), and not while db starts (up to 300s); to let other sites wait for that: geo booth ticket update covered acquire-after=1200 && geo booth sync --activate',
   ]);
   expect(say(delay, tickets.slice(0, 1))).toEqual([]);
   expect(say({ ...delay, recheckMs: null }, [])).toEqual([]);
@@ -121,7 +121,7 @@ describe('at a site with Pacemaker', () => {
     expect(await geo('check')).toMatchObject({ code: 0, out: expect.stringContaining(late) });
     expect((await geo('status')).err).toContain(late);
     expect((await geo('doctor')).out).toMatch(
-      /WARNING lease-end: [^]*set acquire-after = 300s for T/,
+      /WARNING lease-end: [^]*update T\s+acquire-after=300 /,
     );
   });
 

@@ -144,7 +144,7 @@ db   up at 192.0.2.12 for 3 days; next: 192.0.2.11 (ready)
 
 Ring booth as 192.0.2.11 sees it: 2 of 3 members can vote: the loss of 1 more
   member stops all tickets
-  192.0.2.12  site: last heard 6.4 s ago
+  192.0.2.12  site: answered 6.4 s ago
   192.0.2.13  arbitrator: DOES NOT ANSWER, last heard 2026-11-20 12:57:30
 
 Problems:

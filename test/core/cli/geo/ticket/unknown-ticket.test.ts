@@ -27,7 +27,7 @@ const warnings = (...tickets: readonly string[]): string =>
   tickets
     .map(
       (ticket) =>
-        `Warning: ticket "${ticket}" is in no booth.conf of this host, so its resources do not run (known tickets: apacheticket, dbticket) [edit-unknown]\n`,
+        `Warning: ticket "${ticket}" is in no booth.conf of this host, so its resources do not run (known tickets: apacheticket, dbticket)${ticket === 'apachetiket' ? '; did you mean "apacheticket"?' : ''} [edit-unknown]\n`,
     )
     .join('');
 

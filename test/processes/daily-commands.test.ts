@@ -1,0 +1,173 @@
+/** The short commands of daily work on a ring of named members, and what they say when something is wrong. */
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { describeWith, distDirectory } from '../support/requirements.ts';
+import { runCommand } from '../support/run-command.ts';
+import { waitUntil } from '../support/wait-until.ts';
+import { hasMemory, makeRing, type Ring } from './member-process.ts';
+
+const names = ['paris', 'lyon', 'nice'];
+
+describeWith(['linux', 'geobooth-build'], 'daily commands', () => {
+  let ring: Ring;
+  const pathOf = (member: number, file: string): string => join(ring.folder, String(member), file);
+  async function geo(member: number, line: string) {
+    const words = [...line.split(' '), '-c', pathOf(member, 'ring.conf')];
+    const { code, stdout, stderr } = await runCommand(join(distDirectory, 'geo'), words, {
+      timeoutMs: 60_000,
+    });
+    return { code, stdout, text: `${stdout}${stderr}`.replaceAll(/\s+/g, ' ') };
+  }
+  const until = (member: number, line: string, expected: RegExp) =>
+    waitUntil(
+      `${line} to say ${String(expected)}`,
+      async () => {
+        const said = await geo(member, line);
+        if (expected.test(said.text)) return said;
+        throw new Error(said.text);
+      },
+      { timeoutMs: 40_000, everyMs: 500 },
+    );
+  const start = (member: number) =>
+    ring.start(member, {
+      arguments: ['-c', pathOf(member, 'ring.conf'), '--cluster', member < 3 ? 'embedded' : 'none'],
+    });
+
+  beforeAll(async () => {
+    const ticket = ['expire = 20', 'renewal-freq = 2', 'timeout = 400ms', 'retries = 3'];
+    ring = await makeRing({ name: 'daily', network: '127.0.238', key: 'a shared secret', ticket });
+    for (const [index, name] of names.entries()) {
+      const member = index + 1;
+      mkdirSync(pathOf(member, ''));
+      writeFileSync(pathOf(member, 'ring.conf'), readFileSync(ring.config));
+      const lines = [
+        ...[`member-name = ${name}`, `self = ${ring.addressOf(member)}`],
+        ...[
+          `state-dir = ${ring.stateDirOf(member)}`,
+          `cluster = ${member < 3 ? 'embedded' : 'none'}`,
+        ],
+        // Nothing listens there.
+        ...(member === 3 ? [`webhook = http://127.0.238.9:1/secret-path`] : []),
+      ];
+      writeFileSync(pathOf(member, 'ring.local.conf'), `${lines.join('\n')}\n`);
+    }
+    await Promise.all([1, 2, 3].map(async (member) => hasMemory(await start(member))));
+    for (const site of [1, 2])
+      for (const line of [
+        `resource create web ocf:geobooth:dummy state=${pathOf(site, 'web')} op stop timeout=5s monitor interval=1s --disabled`,
+        'constraint ticket add t web loss-policy=stop',
+        'resource enable web',
+      ])
+        expect(await geo(site, line)).toMatchObject({ code: 0 });
+  });
+  afterAll(() => ring.close());
+
+  test('members are shown and chosen by their names, and JSON keeps the addresses', async () => {
+    await until(3, 'status', /geo booth ticket grant t paris/);
+    expect(await geo(3, 'status --check')).toMatchObject({ code: 2 });
+    expect(await geo(3, 'booth ticket grant t paris')).toMatchObject({ code: 0 });
+    const { text } = await until(2, 'status t', /^t up at paris.*; next: lyon \(ready\)/);
+    expect(text).toMatch(
+      /if paris fails, lyon takes over within 2\d s .* paris site 127\.0\.238\.1: /,
+    );
+    const { verdicts, tickets } = JSON.parse((await geo(2, 'status t --json')).stdout) as Record<
+      string,
+      unknown
+    >;
+    expect(tickets).toMatchObject([{ leader: ring.addressOf(1) }]);
+    expect(verdicts).toMatchObject([
+      { level: 'protected', text: expect.stringContaining(ring.addressOf(1)) },
+    ]);
+    expect(await geo(2, 'status --check')).toMatchObject({
+      code: 0,
+      text: expect.stringMatching(/^OK: t up at paris/),
+    });
+    expect(await geo(1, 'move t lyon')).toMatchObject({
+      code: 0,
+      text: expect.stringContaining('t is at lyon'),
+    });
+    expect((await geo(1, 'history --site lyon')).text).toMatch(
+      /t: moved to lyon, term \d+, by \S+ \(/,
+    );
+  });
+
+  test.each([
+    'status tt',
+    'move tt',
+    'history tt',
+    'booth ticket explain tt',
+    'booth ticket grant tt',
+  ])('a mistyped ticket gets a suggestion: %s', async (line) => {
+    expect((await geo(1, line)).text).toContain('did you mean "t"?');
+  });
+
+  test('a webhook that keeps failing shows in status, doctor and the metrics, without its path', async () => {
+    const { text } = await until(
+      1,
+      'status',
+      /nice: the webhook at 127\.0\.238\.9:1 keeps failing: .*refused/,
+    );
+    expect(text).not.toContain('secret-path');
+    expect((await geo(3, 'doctor')).text).toMatch(/WARNING webhook-failing/);
+    expect((await geo(3, 'metrics')).stdout).toMatch(/^geobooth_webhook_failing\S* 1$/m);
+  });
+
+  test('a site in standby gives its ticket away, and stays in standby after a restart', async () => {
+    expect(await geo(1, 'booth site standby lyon')).toMatchObject({
+      code: 1,
+      text: expect.stringContaining('on lyon, run'),
+    });
+    await until(2, 'status', /next: paris \(ready\)/);
+    expect(await geo(2, 'booth site standby')).toMatchObject({
+      code: 0,
+      text: expect.stringContaining('t is at paris'),
+    });
+    await ring.member(2).kill();
+    await start(2);
+    await until(
+      1,
+      'status',
+      /UNPROTECTED.* 3 of 3 members can vote.* on lyon: geo booth site unstandby/,
+    );
+    expect(await geo(1, 'status --check')).toMatchObject({ code: 1 });
+    expect(await geo(1, 'move t lyon')).toMatchObject({
+      code: 1,
+      text: expect.stringContaining('in standby'),
+    });
+    expect(await geo(2, 'booth site unstandby')).toMatchObject({ code: 0 });
+    await until(1, 'status', /next: lyon \(ready\)/);
+  });
+
+  test('a resource that keeps failing is named first, and is in the history of every member', async () => {
+    for (const count of [1, 2]) {
+      rmSync(pathOf(1, 'web'));
+      await until(1, 'metrics', new RegExp(`resource_failures\\S* ${String(count)} `));
+      await until(1, 'status', /^t up at paris/);
+    }
+    await until(2, 'status', /^t up at paris[^;]*, but web has failed 2 times/);
+    await until(3, 'history', /t: web has failed at paris, 2 times/);
+  });
+
+  test('without its daemon, an arbitrator says so and names the next step', async () => {
+    await ring.member(3).kill();
+    expect(await geo(3, 'status')).toMatchObject({
+      code: 1,
+      text: expect.stringMatching(
+        /^t .*the daemon of this host does not answer.*: geo booth start/,
+      ),
+    });
+    expect(await geo(3, 'status --check')).toMatchObject({ code: 3 });
+  });
+
+  test('members with different ports say so, and send the operator to the same one', async () => {
+    const other = readFileSync(ring.config, 'utf8').replace(/port = \d+/, 'port = 9931');
+    writeFileSync(pathOf(3, 'ring.conf'), other);
+    await start(3);
+    const advice = `set port = ${String(ring.port)} in booth.conf of nice, and restart its daemon on nice: geo booth restart`;
+    for (const member of [1, 3])
+      expect((await until(member, 'status', new RegExp(advice))).text).not.toContain(
+        'geo booth start',
+      );
+  });
+});
