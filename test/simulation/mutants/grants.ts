@@ -35,7 +35,7 @@ export const grantMutants: readonly Mutant[] = [
         replace: 'if (isGranted && isManualHolder(turn)) {',
       },
     ],
-    seeds: 10,
+    seeds: 20,
     checkers: ['restarts'],
   },
   {

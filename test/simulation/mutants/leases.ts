@@ -363,6 +363,7 @@ export const leaseMutants: readonly Mutant[] = [
     ],
     scenarios: ['acked-and-then-asked'],
     seeds: 10,
+    theme: 'acked-and-then-asked',
   },
   {
     name: 'one-commit-at-a-time',

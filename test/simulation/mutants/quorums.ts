@@ -172,7 +172,7 @@ export const quorumMutants: readonly Mutant[] = [
       },
     ],
     scenarios: ['heartbeat-for-who-forgot'],
-    seeds: 10,
+    seeds: 30,
     theme: 'heartbeat-for-who-forgot',
     checkers: ['promises'],
   },
