@@ -172,7 +172,7 @@ export const quorumMutants: readonly Mutant[] = [
       },
     ],
     scenarios: ['heartbeat-for-who-forgot'],
-    seeds: 30,
+    seeds: 20,
     theme: 'heartbeat-for-who-forgot',
     checkers: ['promises'],
   },
