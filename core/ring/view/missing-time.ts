@@ -33,13 +33,14 @@ function sufficientExpireMs(config: Timing, longestStopMs: number): number | nul
     return missingMsOf({ ...config, expireMs, renewalMs }, longestStopMs) <= 0;
   };
   if (!isEnough(EXPIRE_MS_MAX)) return null;
-  let [short, long] = [config.expireMs, EXPIRE_MS_MAX];
+  // Both bounds are whole seconds, or the rounded middle could equal the upper one for ever.
+  let [short, long] = [Math.floor(config.expireMs / 1000) * 1000, EXPIRE_MS_MAX];
   while (long - short > 1000) {
     const middle = wholeSeconds((short + long) / 2);
     if (isEnough(middle)) long = middle;
     else short = middle;
   }
-  return wholeSeconds(long);
+  return long;
 }
 
 const wholeSeconds = (ms: number): number => Math.ceil(ms / 1000) * 1000;

@@ -33,3 +33,13 @@ test.each([
 ])('%s with stops of %i ms', (lines, longestStopMs, message) => {
   expect(shortLease(ticketWith(...lines), longestStopMs)?.message).toBe(message);
 });
+
+test('an expire that is no whole number of seconds gets advice too', () => {
+  const ticket = ticketWith(
+    'expire = 13333ms',
+    'timeout = 400ms',
+    'retries = 3',
+    'acquire-after = 1',
+  );
+  expect(shortLease(ticket, 4316)?.message).toMatch(/or expire = 15s$/);
+});
