@@ -36,7 +36,7 @@ describeWith(['linux', 'geobooth-build'], 'daily commands', () => {
 
   beforeAll(async () => {
     const ticket = ['expire = 20', 'renewal-freq = 2', 'timeout = 400ms', 'retries = 3'];
-    ring = await makeRing({ name: 'daily', network: '127.0.238', key: 'a shared secret', ticket });
+    ring = await makeRing({ name: 'daily', network: '127.0.243', key: 'a shared secret', ticket });
     for (const [index, name] of names.entries()) {
       const member = index + 1;
       mkdirSync(pathOf(member, ''));
@@ -48,7 +48,7 @@ describeWith(['linux', 'geobooth-build'], 'daily commands', () => {
           `cluster = ${member < 3 ? 'embedded' : 'none'}`,
         ],
         // Nothing listens there.
-        ...(member === 3 ? [`webhook = http://127.0.238.9:1/secret-path`] : []),
+        ...(member === 3 ? [`webhook = http://127.0.243.9:1/secret-path`] : []),
       ];
       writeFileSync(pathOf(member, 'ring.local.conf'), `${lines.join('\n')}\n`);
     }
@@ -69,7 +69,7 @@ describeWith(['linux', 'geobooth-build'], 'daily commands', () => {
     expect(await geo(3, 'booth ticket grant t paris')).toMatchObject({ code: 0 });
     const { text } = await until(2, 'status t', /^t up at paris.*; next: lyon \(ready\)/);
     expect(text).toMatch(
-      /if paris fails, lyon takes over within 2\d s .* paris site 127\.0\.238\.1: /,
+      /if paris fails, lyon takes over within 2\d s .* paris site 127\.0\.243\.1: /,
     );
     const { verdicts, tickets } = JSON.parse((await geo(2, 'status t --json')).stdout) as Record<
       string,
@@ -106,7 +106,7 @@ describeWith(['linux', 'geobooth-build'], 'daily commands', () => {
     const { text } = await until(
       1,
       'status',
-      /nice: the webhook at 127\.0\.238\.9:1 keeps failing: .*refused/,
+      /nice: the webhook at 127\.0\.243\.9:1 keeps failing: .*refused/,
     );
     expect(text).not.toContain('secret-path');
     expect((await geo(3, 'doctor')).text).toMatch(/WARNING webhook-failing/);

@@ -153,7 +153,7 @@ describeWith(['linux', 'geobooth-build'], 'predictions of a failover', () => {
   test.each(rows)('$state', async (row) => {
     const ring = await makeRing({
       name: 'predictions',
-      network: '127.0.237',
+      network: '127.0.244',
       key: 'a shared secret of the ring',
       ticket: [...lease, ...(row.lines ?? [])],
       ...(row.hasThirdSite ? { sites: 3, arbitrators: 0 } : {}),
