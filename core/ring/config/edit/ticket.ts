@@ -50,10 +50,18 @@ const codesOfFindings: ReadonlySet<string> = new Set([
 
 const NAMES_SHOWN = 10;
 
-function missingTicket(name: string, names: readonly string[], file: string): Problem {
+function missingTicket(
+  name: string,
+  names: readonly string[],
+  { path: file, bytes }: ConfigBytes,
+): Problem {
   const shown = names.slice(0, NAMES_SHOWN).map(excerpt).join(', ');
   const more = names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '';
-  const hint = names.length === 0 ? 'there are no tickets' : `existing tickets are ${shown}${more}`;
+  const isOneLine = bytes.includes(0x0d) && !bytes.includes(0x0a);
+  const none = isOneLine
+    ? 'a carriage return does not end a line: save the file with Unix line endings'
+    : 'there are no tickets';
+  const hint = names.length === 0 ? none : `existing tickets are ${shown}${more}`;
   const message = `ticket ${excerpt(name)} does not exist; ${hint}`;
   return problem('booth-ticket-does-not-exist', message, { file });
 }
@@ -63,7 +71,7 @@ export function updateTicket(file: ConfigBytes, ticket: NewTicket, isForced: boo
   const lines = readLines(file.bytes, file.path);
   if (!lines.ok) return lines;
   const names = ticketNames(lines.value);
-  if (!names.includes(ticket.name)) return err([missingTicket(ticket.name, names, file.path)]);
+  if (!names.includes(ticket.name)) return err([missingTicket(ticket.name, names, file)]);
   const changed = withOptions(endedLines(lines.value), ticket);
   return judgeEdit({
     path: file.path,
@@ -116,7 +124,7 @@ export function removeTicket(file: ConfigBytes, name: string): ConfigEdit {
   const lines = readLines(file.bytes, file.path);
   if (!lines.ok) return lines;
   const names = ticketNames(lines.value);
-  if (!names.includes(name)) return err([missingTicket(name, names, file.path)]);
+  if (!names.includes(name)) return err([missingTicket(name, names, file)]);
   return judgeEdit({
     path: file.path,
     before: file.bytes,

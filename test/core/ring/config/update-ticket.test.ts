@@ -65,3 +65,11 @@ test.each([
 ])('%j of %s is refused', (options, name, message) => {
   expect(updated('ticket = db\n', options, name)).toMatch(message);
 });
+
+test('a file with only carriage returns is refused with that cause', () => {
+  const bytes = new TextEncoder().encode('site = 192.0.2.1\rticket = db\r');
+  const ticket = { name: 'db', options: new Map([['expire', '300']]) };
+  expect(updateTicket({ path: 'booth.conf', bytes }, ticket, false)).toMatchObject({
+    error: [{ message: expect.stringContaining('Unix line endings') }],
+  });
+});
