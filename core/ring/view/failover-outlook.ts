@@ -28,7 +28,7 @@ export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
   const { ticket, ring, holder } = facts;
   if (ticket.mode === 'manual') return none('manual', 'no automatic failover (manual ticket)');
   if (ticket.pause !== undefined) return none('paused', PAUSED);
-  const able = sitesThatCanRun(facts);
+  const able = sitesThatCanRun(facts).filter((site) => !isStillStopping(site, facts));
   if (able.length === 0) {
     const isAlone = ring.seen.every((one) => one.member.role !== 'site' || one === holder);
     return none('no-site', isAlone ? 'there is no other site' : 'no other site is ready');
@@ -53,6 +53,10 @@ export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
     obstacle: null,
   };
 }
+
+/** It would win the election, but start the service only after a stop of unknown length. */
+const isStillStopping = ({ report }: SeenMember, { ticket, holder }: SiteFacts): boolean =>
+  holder !== null && (ticketIn(report, ticket.ticket)?.waitingFor.length ?? 0) > 0;
 
 /** A site of an earlier release stands for election even if another one would run more of the service. */
 const neverYields = (site: SeenMember, facts: SiteFacts): boolean =>

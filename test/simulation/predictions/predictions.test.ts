@@ -22,6 +22,9 @@ test.each([
   [10_882, 'the members are changing'],
   [11_474, 'a member will assume a forgotten lease when its abstention ends'],
   [11_960, 'the member that is asked has rebooted with an old journal'],
+  [30_679, 'the other site has been stopping the service for half an hour'],
+  [30_837, 'it is still stopping it after a pause'],
+  [30_904, 'it is still stopping it after a cut'],
 ])('seed %i, kept for what it found: %s', async (seed) => {
   expect(await tryPrediction(seed)).not.toMatchObject({ kind: 'wrong' });
 });
