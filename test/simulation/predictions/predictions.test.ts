@@ -25,6 +25,7 @@ test.each([
   [30_679, 'the other site has been stopping the service for half an hour'],
   [30_837, 'it is still stopping it after a pause'],
   [30_904, 'it is still stopping it after a cut'],
+  [40_877, 'the site is still stopping after it was suspended'],
 ])('seed %i, kept for what it found: %s', async (seed) => {
   expect(await tryPrediction(seed)).not.toMatchObject({ kind: 'wrong' });
 });
