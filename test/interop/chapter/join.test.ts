@@ -127,7 +127,11 @@ describeWith(needs, 'a host that joins', () => {
       expect(await join(invitation)).toEqual([]);
       await done(inviter, 'geo booth config 192.168.22.100');
       await done(joiner, 'geo booth config 192.168.11.100');
-      const before = await traces();
+      // The daemon writes these by itself, once it has heard from the others.
+      const before = await waitUntil('the daemon to remember its ring', async () => {
+        const found = await traces();
+        return found.includes('/known-members.json') && found.includes('/ring-id') && found;
+      });
       const again = await done(joiner, 'geo booth join --output-format json', invitation);
       expect(JSON.parse(again)).toEqual({ changes: [], findings: [] });
       expect(await traces()).toBe(before);
