@@ -156,7 +156,7 @@ describe('names that the manual explains', () => {
     const listed = namedIn('Problem codes');
     expect(new Set(listed).size).toBe(listed.length);
     const text = sources
-      .flatMap((path) => (path === 'core/base/codes.ts' ? [] : read(path)))
+      .flatMap((path) => (/^core\/base\/(?:cluster-)?codes\.ts$/.test(path) ? [] : read(path)))
       .join();
     // The codes of files are composed of the kind of file and a reason.
     const isUsed = (code: string): boolean =>
