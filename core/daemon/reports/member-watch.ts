@@ -50,7 +50,7 @@ export function watchMembers(
     const ofTickets = watchTickets(tickets, sight, ring);
     tickets = ofTickets.watch;
     for (const event of [...found.events, ...ofTickets.events]) log.write(event);
-    // A report that cannot be made is an error for whoever requests it.
+    // If the report fails, the last decision stays in force. Clients that request a report are shown the error.
     whole().then(compareSites, () => undefined);
     lookLater();
   };

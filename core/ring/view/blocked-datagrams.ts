@@ -1,5 +1,6 @@
 /** Finds members that run, but whose datagrams from or to a holder are lost. */
 import { finding, type Finding } from './explanation.ts';
+import { contactIn } from './member-report.ts';
 import { runsTwice, silenceMs, type RingSight, type SeenMember } from './reachability.ts';
 
 export interface BlockedDatagrams {
@@ -7,9 +8,6 @@ export interface BlockedDatagrams {
   readonly members: readonly SeenMember[];
   readonly findings: readonly Finding[];
 }
-
-const heardAt = ({ report }: SeenMember, other: SeenMember) =>
-  report?.heard.find(({ address }) => address === other.address);
 
 /** A holder sends to all members at every renewal, and they answer unless their journal is unusable. */
 export function blockedDatagrams(sight: RingSight, seen: readonly SeenMember[]): BlockedDatagrams {
@@ -19,7 +17,7 @@ export function blockedDatagrams(sight: RingSight, seen: readonly SeenMember[]):
     return { members: [], findings: [] };
   const holders = new Set(sight.ring.tickets.flatMap(({ leader }) => leader ?? []));
   const hears = (one: SeenMember, other: SeenMember): boolean | null => {
-    const heard = heardAt(one, other);
+    const heard = contactIn(one.report, other.address);
     return heard === undefined ? null : heard.agoMs !== null && heard.agoMs <= limitMs;
   };
   const present = seen.filter(({ isThere }) => isThere);
@@ -30,8 +28,8 @@ export function blockedDatagrams(sight: RingSight, seen: readonly SeenMember[]):
         .filter((other) => other !== holder)
         .map((other): Link => {
           const [there, back] = [hears(other, holder), hears(holder, other)];
-          const isMissed = heardAt(holder, other)?.missesRenewals === true && back === false;
-          const isBlocked = isMissed && heardAt(holder, other)?.isAnswering === true;
+          const { missesRenewals, isAnswering } = contactIn(holder.report, other.address) ?? {};
+          const isBlocked = missesRenewals === true && back === false && isAnswering === true;
           return { holder, other, there, back, isBlocked };
         }),
     );

@@ -4,7 +4,7 @@ import { longestElectionMs, splitVoteMs } from '../ticket/election.ts';
 import { standsAfterMs } from '../ticket/election-times.ts';
 import type { FailoverOutlook } from './explanation.ts';
 import { PAUSED } from './gate-text.ts';
-import { ticketIn } from './member-report.ts';
+import { contactIn, ticketIn } from './member-report.ts';
 import type { SeenMember } from './reachability.ts';
 import { sitesThatCanRun, wouldStand, type SiteFacts } from './ready-sites.ts';
 import { linkState } from './ring-map.ts';
@@ -74,11 +74,9 @@ const votersOf = (site: SeenMember, facts: SiteFacts): readonly SeenMember[] =>
 
 /** Datagrams from a voter do not prove that it hears the site; a request over TCP in either direction does. */
 function wouldAnswer(voter: SeenMember, site: SeenMember): boolean {
-  const heardAt = ({ report }: SeenMember, { address }: SeenMember) =>
-    report?.heard.find((one) => one.address === address);
-  const { isAnswering = true, isAsking = false } = heardAt(site, voter) ?? {};
+  const { isAnswering = true, isAsking = false } = contactIn(site.report, voter.address) ?? {};
   const isReached = (isAnswering || isAsking) && linkState(site, voter) !== 'down';
-  return isReached && heardAt(voter, site)?.isOutsider !== true;
+  return isReached && contactIn(voter.report, site.address)?.isOutsider !== true;
 }
 
 /** Members of earlier releases, and booth, do not say whether they would vote. */

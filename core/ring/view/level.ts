@@ -1,4 +1,4 @@
-/** Sums up how a ticket stands in one level, which is the same in status, checks, metrics and on the page. */
+/** Calculates the level of a ticket, which status, checks, metrics and the page all show. */
 import type { FailoverOutlook, Level, Verdict } from './explanation.ts';
 import { isUnseen, ticketIn } from './member-report.ts';
 import { cannotReport, hasCurrentReport, type SiteFacts } from './ready-sites.ts';

@@ -215,6 +215,13 @@ export type ClusterTicketReport = Pick<
   readonly places?: ResourcePlaces;
 };
 
+/** What a report says about the contact with another member. */
+export const contactIn = (
+  report: MemberReport | null,
+  address: string,
+): MemberReport['heard'][number] | undefined =>
+  report?.heard.find((one) => one.address === address);
+
 export const isAsking = Type.Boolean({
   description: 'true: it gives no report, but keeps requesting that of this member, so it runs',
 });

@@ -60,7 +60,7 @@ function moveAway({ ticket: { ticket, leader }, about, findings }: StepFacts): S
 }
 
 function remedyIn(findings: readonly Finding[]): Step {
-  // Other times would mend nothing that the verdict names, so that advice stays beside its own finding.
+  // Changing the ticket's times would not fix the problem in the verdict, so that advice is shown only with its finding.
   const remedies = findings.filter(
     ({ code, next }) => next !== undefined && code !== 'stops-too-long',
   );

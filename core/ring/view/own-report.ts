@@ -3,7 +3,7 @@ import type { Instant } from '../../base/instant.ts';
 import { writtenRecord, type HistoryRecord } from '../history/record.ts';
 import { capacityOf, fullBecause } from '../member/capacity.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
-import { isGeobooth } from '../member/peer.ts';
+import { isGeobooth, type Peer } from '../member/peer.ts';
 import { contextOf, isOutsider, stopsOf } from '../member/run-ticket.ts';
 import { twinsText } from '../member/duplicate-member.ts';
 import { unfreezeCommand } from '../ticket/freeze-on-assertion.ts';
@@ -88,9 +88,18 @@ function heardBy(member: Member, moment: Moment): MemberReport['heard'] {
     agoMs: heardAgoMs(peer.lastReceivedEpochMs, moment),
     isGeobooth: isGeobooth(peer),
     ...(silent.has(peer.member.id) ? { missesRenewals: true } : {}),
-    ...(isOutsider(member, peer) ? { isOutsider: true } : {}),
+    ...(getsNoVote(member, peer) ? { isOutsider: true } : {}),
   }));
 }
+
+/**
+ * Whether the peer would be refused a vote because of a change of members. That is certain for a removed member, and
+ * for everybody while a change is being undone, even if no packet of the peer has arrived yet.
+ */
+const getsNoVote = (member: Member, peer: Peer): boolean =>
+  isOutsider(member, peer) ||
+  member.counted.isOnWayBack ||
+  !member.lists.present.some(({ id }) => id === peer.member.id);
 
 const takeoversOf = (member: Member, moment: Moment): Record<string, PartInTakeover> =>
   Object.fromEntries(

@@ -37,7 +37,9 @@ export function membersSeen(sight: RingSight): readonly SeenMember[] {
     const heard = own?.heard ?? null;
     if (isSelf || heard === null)
       return { ...place, isSelf, isGeobooth: isSelf, heardAgoMs: null, isThere: isSelf };
-    const { isGeobooth, agoMs } = heard;
+    const { agoMs } = heard;
+    // Only geobooth gives reports. Members that do not hold a ticket may never exchange a datagram.
+    const isGeobooth = heard.isGeobooth || (place.report !== null && told?.problem === null);
     const heardAgoMs = isGeobooth ? agoMs : lastHeardByAnyMs(sight, address, agoMs);
     const isKnown = isGeobooth || (agoMs === null && isGeoboothElsewhere(sight, address));
     const seen = { ...place, isSelf, isGeobooth: isKnown, heardAgoMs };

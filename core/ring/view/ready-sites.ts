@@ -68,9 +68,10 @@ export function isOnlyPartOf(here: readonly string[], there: readonly string[]):
 function lacksResources(site: SeenMember, facts: SiteFacts): boolean {
   const here = tiedAt(site, facts.ticket);
   if (here.length === 0) return runsNothing(site, facts);
-  return (facts.holder === null ? facts.ring.seen : [facts.holder]).some((other) =>
-    isOnlyPartOf(here, tiedAt(other, facts.ticket)),
-  );
+  // The holder shows what the service consists of. Once it is silent, its last report may be missing or outdated.
+  const { holder, ring, ticket } = facts;
+  const compared = holder !== null && hasCurrentReport(holder) ? [holder] : ring.seen;
+  return compared.some((other) => isOnlyPartOf(here, tiedAt(other, ticket)));
 }
 
 /** With one of these, a site takes no ticket automatically. */

@@ -1,6 +1,7 @@
 /** Draws the ring as a map: its members, and which of them can talk to each other. */
 import type { RingMap } from './explanation.ts';
 import type { RingState } from './readiness.ts';
+import { contactIn } from './member-report.ts';
 import type { SeenMember } from './reachability.ts';
 
 export function ringMap({ seen, present }: RingState): RingMap {
@@ -32,6 +33,6 @@ export function linkState(one: SeenMember, other: SeenMember): RingMap['links'][
 function reaches(from: SeenMember, to: SeenMember): boolean | null {
   if (from.isSelf) return to.isAssumed ? null : to.isThere;
   if (!from.isThere || from.told?.problem !== null) return null;
-  const heard = from.report?.heard.find(({ address }) => address === to.address);
+  const heard = contactIn(from.report, to.address);
   return heard?.isAsking === true ? true : (heard?.isAnswering ?? null);
 }

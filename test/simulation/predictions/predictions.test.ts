@@ -22,9 +22,12 @@ test.each([
   [10_882, 'the members are changing'],
   [11_474, 'a member will assume a forgotten lease when its abstention ends'],
   [11_960, 'the member that is asked has rebooted with an old journal'],
+  [30_283, 'a site that lacks a resource has no report of the dead holder'],
   [30_679, 'the other site has been stopping the service for half an hour'],
   [30_837, 'it is still stopping it after a pause'],
   [30_904, 'it is still stopping it after a cut'],
+  [40_154, 'two sites have exchanged reports, but no datagram'],
+  [40_556, 'a voter has removed the site, and then undoes that'],
   [40_877, 'the site is still stopping after it was suspended'],
 ])('seed %i, kept for what it found: %s', async (seed) => {
   expect(await tryPrediction(seed)).not.toMatchObject({ kind: 'wrong' });
