@@ -94,11 +94,12 @@ function heardBy(member: Member, moment: Moment): MemberReport['heard'] {
 
 /**
  * Whether the peer would be refused a vote because of a change of members. That is certain for a removed member, and
- * for everybody while a change is being undone, even if no packet of the peer has arrived yet.
+ * for everybody while a change is being undone. A peer that has sent nothing yet may know only one of the two lists.
  */
 const getsNoVote = (member: Member, peer: Peer): boolean =>
   isOutsider(member, peer) ||
   member.counted.isOnWayBack ||
+  (member.lists.isChanging && peer.lastReceivedEpochMs === 0) ||
   !member.lists.present.some(({ id }) => id === peer.member.id);
 
 const takeoversOf = (member: Member, moment: Moment): Record<string, PartInTakeover> =>

@@ -68,9 +68,11 @@ export function isOnlyPartOf(here: readonly string[], there: readonly string[]):
 function lacksResources(site: SeenMember, facts: SiteFacts): boolean {
   const here = tiedAt(site, facts.ticket);
   if (here.length === 0) return runsNothing(site, facts);
-  // The holder shows what the service consists of. Once it is silent, its last report may be missing or outdated.
+  // The holder shows what the service consists of. Without its report, any site does that could run what it has.
   const { holder, ring, ticket } = facts;
-  const compared = holder !== null && hasCurrentReport(holder) ? [holder] : ring.seen;
+  const isWhole = ({ report }: SeenMember): boolean =>
+    ticketIn(report, ticket.ticket)?.resources.every(({ wrong }) => wrong === undefined) === true;
+  const compared = holder !== null && holder.report !== null ? [holder] : ring.seen.filter(isWhole);
   return compared.some((other) => isOnlyPartOf(here, tiedAt(other, ticket)));
 }
 

@@ -29,6 +29,9 @@ test.each([
   [40_154, 'two sites have exchanged reports, but no datagram'],
   [40_556, 'a voter has removed the site, and then undoes that'],
   [40_877, 'the site is still stopping after it was suspended'],
+  [52_458, 'votes take longer than an election'],
+  [53_209, 'a site with more resources than the holder cannot run them'],
+  [53_730, 'a new site does not know the former members'],
 ])('seed %i, kept for what it found: %s', async (seed) => {
   expect(await tryPrediction(seed)).not.toMatchObject({ kind: 'wrong' });
 });

@@ -157,6 +157,11 @@ function isCalm({ ring, inForce }: Scene): boolean {
     const isDisk = fault.kind === 'full-disk' || fault.kind === 'failing-disk';
     return isDisk && running?.member.journalFailure === null;
   };
+  // No report says how long a datagram is under way, and a vote that arrives after the election does not count.
+  const tickets = [...ring.hosts.values()].flatMap(
+    ({ running }) => running?.member.setup.config.tickets ?? [],
+  );
+  if (tickets.some(({ timeoutMs }) => 2 * ring.options.latencyMs >= timeoutMs)) return false;
   return ![...inForce].some((fault) => FAILING_ON.has(fault.kind) || isAboutToFail(fault));
 }
 
