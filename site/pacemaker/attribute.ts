@@ -7,8 +7,12 @@ import {
 } from '../../core/ring/member/geo-attributes.ts';
 import type { PacemakerInput } from './contract.ts';
 import { attributeArguments, failureOf, isAbsent, type ToolExit } from './crm-ticket-arguments.ts';
-import { runInTurn } from './queue.ts';
-import { standbyArguments } from './standby-for-move.ts';
+import { runInTurn, runFirst } from './queue.ts';
+import {
+  standbyArguments,
+  standbyCheckArguments,
+  standbyTicketArguments,
+} from './standby-for-move.ts';
 import { type AttributeChange, flyingTickets, isGrantedThere, ticketIn } from './state.ts';
 import type { Turn } from './turn.ts';
 
@@ -19,28 +23,39 @@ export function setAttribute(
   const change = { kind: 'attribute', ticket, request } as const;
   if (name === 'standby') {
     const isStandby = value === moveStandby.begin;
+    if (turn.state.isStatusGuarded) {
+      const check = { ...change, command: 'cibadmin --query', isStandby, isCheck: true };
+      return runInTurn(turn, check, standbyCheckArguments(ticket, isStandby), 'cibadmin');
+    }
     const task = { ...change, command: 'cibadmin --modify', isStandby };
-    const args = standbyArguments(ticket, isStandby);
-    return runInTurn(turn, task, args, 'cibadmin');
+    return runInTurn(turn, task, standbyArguments(ticket, isStandby), 'cibadmin');
   }
-  const { held, waiting } = ticketIn(turn.state, ticket);
-  // crm_ticket writes the whole ticket back, so it could restore a grant that ends at this moment.
-  if (held === null && (waiting !== null || flyingTickets(turn.state).has(ticket))) {
-    const message = `${ticket} is being granted or revoked here at this moment; try again`;
-    const failure = problem('ticket-changing', message);
-    turn.effects.push({ kind: 'settle-attribute', request, failure });
-    return;
-  }
+  if (isRefusedAsChanging(turn, change)) return;
   const task = { ...change, command: `crm_ticket -t ${ticket} -S ${name}`, isStandby: null };
-  const args = attributeArguments(ticket, name, value);
-  runInTurn(turn, task, args);
+  runInTurn(turn, task, attributeArguments(ticket, name, value));
 }
 
-export function endAttribute(
-  { state, effects }: Turn,
-  { ticket, request, command, isStandby }: AttributeChange,
-  exit: ToolExit,
-): void {
+/** `crm_ticket` writes the whole ticket back, so it could restore a grant that ends at this moment. */
+function isRefusedAsChanging(
+  turn: Turn,
+  { ticket, request }: Pick<AttributeChange, 'ticket' | 'request'>,
+): boolean {
+  const { held, waiting } = ticketIn(turn.state, ticket);
+  if (held !== null || (waiting === null && !flyingTickets(turn.state).has(ticket))) return false;
+  const message = `${ticket} is being granted or revoked here at this moment; try again`;
+  const failure = problem('ticket-changing', message);
+  turn.effects.push({ kind: 'settle-attribute', request, failure });
+  return true;
+}
+
+export function endAttribute(turn: Turn, task: AttributeChange, exit: ToolExit): void {
+  const { state, effects } = turn;
+  const { ticket, request, command, isStandby, isCheck } = task;
+  if (exit.code === 0 && isStandby !== null && isCheck === true) {
+    if (isRefusedAsChanging(turn, task)) return;
+    const write = { ...task, command: `crm_ticket -t ${ticket} -S standby`, isCheck: false };
+    return runFirst(turn, write, standbyTicketArguments(ticket, isStandby));
+  }
   if (exit.code === 0 && isStandby !== null)
     effects.push({ kind: 'log', event: moveStandbyEvent(ticket, isStandby) });
   // Nothing was changed: there is no standby to end, or an operator has begun one, which stays as it is.

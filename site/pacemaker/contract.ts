@@ -54,6 +54,8 @@ export type PacemakerEffect =
   | {
       readonly kind: 'settle-seat';
       readonly request: number;
+      /** The token in the cluster, which may differ from that of the claim. */
+      readonly token: string;
       /** True: no other host has run the daemon since this one. */
       readonly isOwn: boolean;
       /** The last text that the previous daemon has stored; null: none. */

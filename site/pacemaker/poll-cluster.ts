@@ -31,6 +31,7 @@ import {
   missingReferences,
   readLeases,
   type NodeLeases,
+  dateText,
 } from './node-lease.ts';
 import {
   type Load,
@@ -225,15 +226,26 @@ export function repairLeases(turn: Turn, leases: NodeLeases, since: number): voi
   for (const ticket of ruled) {
     const { held } = ticketIn(state, ticket);
     const isDated = held === null || isDatedSo(leases, ticket, leaseEndOf(turn, held));
+    if (!isDated && state.isStatusGuarded) logIfExpired(turn, ticket, leases);
     if (!isDated || !areRulesInForce(turn, ticket)) storeAgain(turn, ticket, false);
   }
   const references = missingReferences(leases.nodes, ruled);
   if (references.length > 0) {
     const input = writeText([], { rules: [], status: references }, 0);
-    run(turn, { kind: 'references' }, writeArguments, { input });
+    run(turn, { kind: 'repair' }, writeArguments, { input });
   }
   const { constraints, tickets } = state.stored;
   const granted = [...tickets].flatMap(([name, one]) => (one.granted ? [name] : []));
   const known = { ring: state.tickets.keys(), granted };
   remove(turn, [{ rules: leftRules(constraints, known, leases, moment.epochMs) }]);
+}
+
+/** Where the date is part of the configuration, whoever restores an older configuration restores an older date. */
+function logIfExpired(turn: Turn, ticket: string, { ends }: NodeLeases): void {
+  const { held } = ticketIn(turn.state, ticket);
+  const storedMs = ends.get(leaseAttributeOf(ticket)) ?? Infinity;
+  const { epochMs } = turn.moment;
+  if (held === null || storedMs > epochMs || leaseEndOf(turn, held) <= epochMs) return;
+  const message = `the cluster has an expired end of the lease of ${ticket} (${dateText(storedMs)}), probably because an older configuration was pushed or restored, so it may have stopped the resources; the date is corrected now, and they start again. "geo cluster cib-push FILE" keeps the date`;
+  log(turn, 'warning', 'lease-end-outdated', { message, fields: { ticket } });
 }

@@ -20,6 +20,11 @@ export function runInTurn(
   turn.state.queue = [...turn.state.queue, plan(turn, task, args, { tool })];
 }
 
+/** The second step of a change, which no later change of the ticket may overtake. */
+export function runFirst(turn: Turn, task: AttributeChange, args: readonly string[]): void {
+  turn.state.queue = [plan(turn, task, args, { tool: 'crm_ticket' }), ...turn.state.queue];
+}
+
 /** Starts the tools that no earlier one for the same ticket delays. */
 export function startQueue(turn: Turn): void {
   const { state, effects } = turn;

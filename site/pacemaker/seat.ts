@@ -6,13 +6,13 @@
  */
 import { after, msBetween } from '../../core/base/instant.ts';
 import type { Problem } from '../../core/base/problem.ts';
-import { element, writeXml } from '../../core/cluster/xml/element.ts';
 import { readArguments, writeArguments } from './cibadmin-tickets.ts';
 import type { SeatClaim } from './contract.ts';
 import { failureOf, type ToolExit } from './crm-ticket-arguments.ts';
 import { isClusterUnavailable, isToolMissing } from './lease-enforcement.ts';
 import type { PacemakerState, Seat } from './state.ts';
 import { type Turn, log, run } from './turn.ts';
+import { ringPropertyText } from '../../core/cluster/cib/edit/ring-property.ts';
 
 /** Must be less than the 20 s that Pacemaker gives the start: a failed start bans the daemon from its node. */
 const PATIENCE_MS = 10_000;
@@ -44,7 +44,7 @@ function ask(turn: Turn, seat: Seat): void {
   else
     run(turn, task, writeArguments, {
       ...limit,
-      input: propertyText(seat, idOf(seat), seat.token),
+      input: ringPropertyText(seat.ring, { [idOf(seat)]: seat.token }),
     });
 }
 
@@ -68,26 +68,43 @@ export function lookArguments(
   return [verb, option, [paths, ...seats, ...others].join('|')];
 }
 
-/** True if another host has taken the seat. Just after the start, this host's copy of the CIB may have the old token. */
+/** A token that tells when it was made: a UUID of version 8 that begins with the time. `random`: any UUID. */
+export function seatToken(epochMs: number, random: string): string {
+  const secs = Math.floor(epochMs / 1000).toString(16);
+  return `${secs.padStart(8, '0')}${random.slice(8, 14)}8${random.slice(15)}`;
+}
+
+/** Earlier releases have made random tokens, whose age is unknown. */
+const isEarlier = (token: string, than: string): boolean =>
+  [token, than].every((one) => one[14] === '8') && token < than;
+
+/** Whatever the clocks say, a token is later than the one that it replaces, so that the daemon of that one exits. */
+const tokenAfter = (theirs: string | null, own: string): string =>
+  theirs !== null && isEarlier(own, theirs)
+    ? seatToken(1000 * (parseInt(theirs.slice(0, 8), 16) + 1), own)
+    : own;
+
+/**
+ * True if another host has taken the seat. The token of an earlier daemon comes from a configuration that somebody has
+ * restored, or from this host's copy of the CIB just after the start. It is replaced again.
+ */
 export function isSeatLost(turn: Turn, found: string | null): boolean {
   const { seat } = turn.state;
   if (seat?.stage !== 'taken' || found === null) return false;
-  if (found === seat.token || found === seat.replaced) return false;
+  if (found === seat.token) return false;
+  if (found === seat.replaced || isEarlier(found, seat.token)) {
+    const memory =
+      seat.memory === null ? {} : { [memoryIdOf(seat)]: `${seat.token}:${seat.memory}` };
+    const input = ringPropertyText(seat.ring, { [idOf(seat)]: seat.token, ...memory });
+    run(turn, { kind: 'repair' }, writeArguments, { input });
+    return false;
+  }
   turn.state.seat = { ...seat, stage: 'lost' };
   const message =
     'another host of this site has started the daemon: this daemon exits, and neither votes nor changes tickets any more';
   log(turn, 'error', 'seat-lost', { message });
   turn.effects.push({ kind: 'seat-lost' });
   return true;
-}
-
-/** Standard input for `writeArguments` that stores a property in the set of the seat. */
-export function propertyText(seat: Seat, id: string, value: string): string {
-  const pair = element('nvpair', { id, name: id, value });
-  const set = element('cluster_property_set', { id: `${idOf(seat)}-set` }, [pair]);
-  return writeXml(
-    element('cib', {}, [element('configuration', {}, [element('crm_config', {}, [set])])]),
-  );
 }
 
 export function continueSeat(turn: Turn, seat: Seat, exit: ToolExit): void {
@@ -111,16 +128,20 @@ export function continueSeat(turn: Turn, seat: Seat, exit: ToolExit): void {
     const isOwn = theirs !== null && seat.kept.includes(theirs);
     const [, writer, text = null] = /\bvalue="([0-9a-f-]{36}):([\w-]+)"/.exec(exit.stdout) ?? [];
     const memory = writer === theirs ? text : null;
-    return ask(turn, { ...seat, stage: 'store', isOwn, replaced: theirs, memory });
+    const token = tokenAfter(theirs, seat.token);
+    return ask(turn, { ...seat, token, stage: 'store', isOwn, replaced: theirs, memory });
   }
   settle(turn, seat, exit.code === 0 ? null : failureOf('cibadmin --modify', exit));
 }
 
 function settle(turn: Turn, seat: Seat, failure: Problem | null): void {
   turn.state.seat = { ...seat, stage: 'taken', memory: null };
-  const { request, isOwn, memory } = seat;
-  turn.effects.push({ kind: 'settle-seat', request, isOwn, memory, failure });
+  const { request, token, isOwn, memory } = seat;
+  turn.effects.push({ kind: 'settle-seat', request, token, isOwn, memory, failure });
 }
+
+const IN_CONFIGURATION =
+  'this Pacemaker can keep the end of a lease only in its configuration: each renewal uses up one of its 100 checkpoints, and restoring an older configuration stops the resources for a moment; "geo doctor" says what to do';
 
 /** Logs the version of Pacemaker, and returns whether it holds an election after writes into its status section. */
 function noteVersion(turn: Turn, { stdout }: ToolExit): boolean {
@@ -131,12 +152,15 @@ function noteVersion(turn: Turn, { stdout }: ToolExit): boolean {
     : 'with cibadmin, many at once';
   const message = `this site runs Pacemaker ${version}; tickets are stored there ${how}`;
   log(turn, 'info', 'cluster-tools', { message, fields: { version } });
+  if (isGuarded && turn.state.isLeaseEnforced)
+    log(turn, 'info', 'lease-in-configuration', { message: IN_CONFIGURATION });
   return isGuarded;
 }
 
 /**
- * Seen with 3.0.0, but not with 2.1.5. Newer and unknown versions count as affected, because the way in which tickets
- * are written then works with every version.
+ * Since 2.1.7, the DC holds an election when a client that is not on Pacemaker's list changes the status section
+ * (`cib__client_triggers_refresh`). The untested 2.1.6 and unknown versions count as affected, because the way in which
+ * tickets are written then works with every version.
  */
 function guardsStatus(version: string): boolean {
   const [major = NaN, minor = 0, patch = 0] = version.split('.').map((part) => parseInt(part, 10));

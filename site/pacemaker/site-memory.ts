@@ -7,8 +7,9 @@ import { problem } from '../../core/base/problem.ts';
 import { writeArguments } from './cibadmin-tickets.ts';
 import type { PacemakerInput } from './contract.ts';
 import { failureOf, type ToolExit } from './crm-ticket-arguments.ts';
-import { HANGING_MS, memoryIdOf, propertyText } from './seat.ts';
+import { HANGING_MS, memoryIdOf } from './seat.ts';
 import { type Turn, run } from './turn.ts';
+import { ringPropertyText } from '../../core/cluster/cib/edit/ring-property.ts';
 
 type StoreMemory = Extract<PacemakerInput, { readonly kind: 'store-memory' }>;
 
@@ -22,7 +23,8 @@ export function storeMemory(turn: Turn, { request, text }: StoreMemory): void {
     turn.effects.push({ kind: 'settle-memory', request, failure });
     return;
   }
-  const input = propertyText(seat, memoryIdOf(seat), `${seat.token}:${text}`);
+  turn.state.seat = { ...seat, memory: text };
+  const input = ringPropertyText(seat.ring, { [memoryIdOf(seat)]: `${seat.token}:${text}` });
   run(turn, { kind: 'memory', request }, writeArguments, { input, timeoutMs: HANGING_MS });
 }
 

@@ -77,8 +77,8 @@ export type Task =
   | { readonly kind: 'look'; readonly load: Load | null }
   /** Reads the leases after a look, which was the call `since`. */
   | { readonly kind: 'leases'; readonly since: number }
-  /** Gives leases to nodes that have joined. */
-  | { readonly kind: 'references' }
+  /** Gives leases to nodes that have joined, or stores the seat again. The next look checks the outcome. */
+  | { readonly kind: 'repair' }
   /** Deletes lease rules. */
   | { readonly kind: 'remove' }
   /** Reads the tickets with `crm_ticket`, after `cibadmin` has failed. */
@@ -113,6 +113,8 @@ export interface AttributeChange {
   readonly command: string;
   /** Whether a standby for a move begins or ends; null: neither. */
   readonly isStandby: boolean | null;
+  /** True: the tool only checks whether the standby is to be changed. */
+  readonly isCheck?: boolean;
 }
 
 export interface Seat extends SeatClaim {
@@ -122,7 +124,7 @@ export interface Seat extends SeatClaim {
   readonly isOwn: boolean;
   /** The token that was in the cluster before; null: none. */
   readonly replaced: string | null;
-  /** What the daemon with that token has stored for the next one; null: nothing. */
+  /** What the daemon with that token has stored for the next one, and once the seat is taken, what this one has; null: nothing. */
   readonly memory: string | null;
   /** The cluster must have accepted the token by then. */
   readonly limitAt: Instant;

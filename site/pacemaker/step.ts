@@ -131,7 +131,7 @@ function endTool(turn: Turn, callId: number, exit: ToolExit): void {
   if (task === undefined) return;
   state.underWay.delete(callId);
   switch (task.kind) {
-    case 'references':
+    case 'repair':
     case 'remove':
       return;
     case 'seat':

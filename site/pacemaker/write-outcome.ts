@@ -51,7 +51,9 @@ export function callOff(turn: Turn, ticket: string): void {
   const failure = problem('ticket-write-replaced', `${ticket}: cancelled by a revoke`);
   for (const [callId, task] of state.underWay) {
     const isAttribute =
-      task.kind === 'attribute' && task.ticket === ticket && task.isStandby === null;
+      task.kind === 'attribute' &&
+      task.ticket === ticket &&
+      (task.isStandby === null || state.isStatusGuarded);
     const writes = task.kind === 'write' ? task.writes : [];
     const isGrant = writes.some(({ change }) => change.granted && change.ticket === ticket);
     if (!isGrant && !isAttribute) continue;

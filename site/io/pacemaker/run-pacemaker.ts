@@ -14,6 +14,7 @@ import { contradictions, shortcomings, startPacemaker } from '../../pacemaker/st
 import { type StopsWorld, watchStops } from '../../pacemaker/watch-stops.ts';
 import type { Report } from '../cluster-report.ts';
 import { startTool } from './tool.ts';
+import { seatToken } from '../../pacemaker/seat.ts';
 
 export interface PacemakerOptions {
   /** Its alarm belongs to this site alone. */
@@ -105,9 +106,9 @@ function takeSeat(
   log: Log,
 ): Promise<Result<Seat, Problem>> {
   const path = join(stateDir, 'seat');
-  const token = randomUUID();
   const kept = tokensIn(path);
-  const keep = async (tokens: readonly string[] = [token]): Promise<void> => {
+  const claim = { ring, kept, token: seatToken(Date.now(), randomUUID()) };
+  const keep = async (tokens: readonly string[]): Promise<void> => {
     try {
       await writeFileAtomic(path, `${tokens.join('\n')}\n`, 0o600);
     } catch (thrown) {
@@ -116,10 +117,10 @@ function takeSeat(
     }
   };
   return new Promise((resolve) => {
-    driver.takeSeat({ ring, token, kept }, ({ isOwn, memory, failure }) => {
+    driver.takeSeat(claim, ({ token, isOwn, memory, failure }) => {
       const { onSeatLost: onLost, storeMemory: store, readStops } = driver;
       const shared = { isOwn, memory, store, readStops };
-      if (failure === null) return resolve(ok({ ...shared, keep: () => keep(), onLost }));
+      if (failure === null) return resolve(ok({ ...shared, keep: () => keep([token]), onLost }));
       // The cluster may have stored the new token all the same, and this host still has the current memory.
       const noted = isOwn ? keep([token, ...kept].slice(0, TOKENS_MAX)) : Promise.resolve();
       void noted.then(() => {
