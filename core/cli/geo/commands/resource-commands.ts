@@ -10,7 +10,7 @@ const lifecycle: readonly Command[] = [
     takes:
       '<new id> <agent> [<option>=<value>...] [op <operation> <option>=<value>...]... [meta <option>=<value>...] [clone|promotable [<clone id>] [<option>=<value>...]]',
     does: 'create a resource; the agent is STANDARD:[PROVIDER:]TYPE, or the type alone',
-    flags: [...editFlags, ...creationFlags],
+    flags: [...editFlags, ...creationFlags, '--ticket'],
     // Older releases of pcs had --master here, which is a spelling of --promoted.
     alsoTakes: ['--promoted'],
     example: 'resource create web-ip ocf:heartbeat:IPaddr2 ip=192.0.2.80 op monitor interval=10s',

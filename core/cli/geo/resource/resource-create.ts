@@ -1,6 +1,6 @@
 /** Creates and changes resources and fence devices: `geo resource create|update`, `geo stonith create|update`. */
 import { type AgentName, agentNameText } from '../../../cluster/cib/agent-metadata.ts';
-import { createResource } from '../../../cluster/cib/edit/create-resource.ts';
+import { createResource, type NewResource } from '../../../cluster/cib/edit/create-resource.ts';
 import { agentOf, updateResource } from '../../../cluster/cib/edit/update-resource.ts';
 import { agentFacts, findAgent } from '../agent/agent-catalog.ts';
 import { readPairs, splitAt, wordsBehind } from '../../terminal/options.ts';
@@ -9,6 +9,13 @@ import { readOperations, readParameters, readResourceWords } from './resource-wo
 import { changeCib } from '../cib/change-cib.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';
 import { tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
+import { ok } from '../../../base/problem.ts';
+import { cloneAround, findResource, idOf } from '../../../cluster/cib/edit/document.ts';
+import {
+  addTicketConstraint,
+  type NewTicketConstraint,
+} from '../../../cluster/cib/edit/ticket-constraint.ts';
+import type { XmlElement } from '../../../cluster/xml/element.ts';
 
 /** Adds a resource. */
 export function resourceCreate(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -57,9 +64,27 @@ async function create(
     isDisabled: call.flags.has('--disabled'),
     onlyMonitor: call.flags.has('--no-default-ops'),
   };
-  return changeCib(call, terminal, (root) =>
-    createResource(root, wanted, call.flags.has('--force')),
-  );
+  const [ticket, isForced] = [call.flags.get('--ticket'), call.flags.has('--force')];
+  return changeCib(call, terminal, (root) => {
+    const created = createResource(root, wanted, isForced);
+    if (!created.ok || ticket === undefined) return created;
+    const { root: next, warnings } = created.value;
+    const constraint = { ticket, ...subjectOf(next, wanted), options: new Map<string, string>() };
+    const tied = addTicketConstraint(next, constraint, isForced);
+    return tied.ok ? ok({ ...tied.value, warnings: [...warnings, ...tied.value.warnings] }) : tied;
+  });
+}
+
+/** A clone is tied as a whole. A promotable one may run at every site, and needs the ticket only to be promoted. */
+function subjectOf(
+  root: XmlElement,
+  { id, place }: NewResource,
+): Pick<NewTicketConstraint, 'resource' | 'role'> {
+  const found = findResource(root, id);
+  const clone = found === null ? null : cloneAround(found);
+  if (clone === null) return { resource: id, role: null };
+  const isPromotable = place.kind === 'clone' && place.isPromotable;
+  return { resource: idOf(clone), role: isPromotable ? 'Promoted' : null };
 }
 
 /** Changes parameters, operations and meta attributes of a resource. */
