@@ -103,6 +103,10 @@ describe('imports', () => {
     expect(wrong).toEqual([]);
   });
 
+  test("nothing uses Node's MD5, which FIPS mode disables", () => {
+    expect(sources.filter((path) => /['"]md5['"]/i.test(read(path)))).toEqual([]);
+  });
+
   test('there are no cycles', () => {
     const done = new Set<string>();
     const visit = (path: string, trail: readonly string[]): string[] => {

@@ -22,7 +22,7 @@ export type Need = Right | 'none' | 'known' | 'invited' | 'local';
 /** The sender of a request. */
 export type Caller =
   | { readonly kind: 'stranger' }
-  /** Over the unix socket, which only the daemon's user and root can open. */
+  /** Over the unix socket, which only the daemon's user and root can open, or from root on another node of the site. */
   | { readonly kind: 'local' }
   | {
       readonly kind: 'token';

@@ -359,6 +359,13 @@ const HistoryRecordDocument = Type.Object({
   ),
 });
 
+const RunElsewhere = Type.Object({
+  node: Type.String(),
+  fromEpochMs: Type.Number(),
+  untilEpochMs: Type.Number(),
+});
+export type RunElsewhere = Static<typeof RunElsewhere>;
+
 export const HistoryDocument = Type.Object(
   {
     server: Type.String({ description: 'address of the member that recorded this history' }),
@@ -366,6 +373,12 @@ export const HistoryDocument = Type.Object(
     faults: Type.Array(FindingDocument, {
       description: 'places where events are missing or were changed',
     }),
+    elsewhere: Type.Optional(
+      Type.Array(RunElsewhere, {
+        description:
+          'times at which the daemon ran on another node of its site, which has those events',
+      }),
+    ),
   },
   { title: 'History' },
 );

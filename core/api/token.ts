@@ -71,6 +71,10 @@ export function readSession(
   return found === undefined ? null : readCredential(found);
 }
 
+/** The TLS server name by which a client asks for one certificate, because a node of a site may have two. */
+export const certificateName = (fingerprint: string): string =>
+  `${fingerprint.slice(0, 32)}.geobooth`;
+
 /** The credential as sent in a request. */
 export const credentialText = ({ id, secret }: Credential): string => `${id}.${secret}`;
 

@@ -63,7 +63,7 @@ export const clusterCodes = {
     'cib-colocated-collections': 'Two templates or tags cannot be colocated. Use resource sets.',
     'cib-order-cycle': 'Order constraints form a loop, so none of its resources can start.',
     'cib-ticket-constraint': 'A ticket constraint is invalid, so its resources do not start.',
-    'cib-fence-without-fencing': '`no-quorum-policy=suicide` acts as `stop`, because fencing is disabled.',
+    'cib-fence-without-fencing': '`no-quorum-policy=fence` (or `suicide`) acts as `stop`, because fencing is disabled.',
     'cib-needs-cluster': 'The setting needs a Pacemaker cluster. A site with one host ignores it.',
     'cib-unsupported': 'This release ignores the setting.',
   },

@@ -22,6 +22,7 @@ import { errnoCode, errnoText, systemErrorCode } from '../host/errno.ts';
 import { type Answered, askLocal, type Exchange } from './ask-local.ts';
 import { parseJson } from '../base/json.ts';
 import { secondsText } from '../base/span.ts';
+import { certificateName } from '../api/token.ts';
 
 export type ApiPeer =
   | { readonly kind: 'local'; readonly socketPath: string }
@@ -66,6 +67,9 @@ const CONNECT_MS = 5000;
 /** Error code: the server showed a different certificate than the trusted one. */
 const CERTIFICATE_CHANGED = 'ERR_CERTIFICATE_CHANGED';
 
+const tokenHeader = (peer: ApiPeer): Exchange['headers'] =>
+  peer.kind === 'remote' ? { authorization: `Bearer ${peer.token}` } : {};
+
 /** Sends one request and checks the answer against its schema. */
 export async function askApi<T extends TSchema>(
   peer: ApiPeer,
@@ -74,7 +78,7 @@ export async function askApi<T extends TSchema>(
   if (peer.kind === 'remote' && peer.isPcsd)
     return err(strange(peer, 'it runs pcsd, which does not support this request'));
   const headers = {
-    ...(peer.kind === 'remote' ? { authorization: `Bearer ${peer.token}` } : {}),
+    ...tokenHeader(peer),
     ...(body === undefined ? {} : { 'content-type': 'application/json' }),
   };
   const sent = body === undefined ? null : JSON.stringify(body);
@@ -88,13 +92,19 @@ export async function askApi<T extends TSchema>(
   return err(strange(peer, 'this release does not understand its answer'));
 }
 
-/** Asks the daemon of this host for a text. */
+/** Asks a daemon for a text. */
 export async function askText(
-  peer: Extract<ApiPeer, { kind: 'local' }>,
+  peer: ApiPeer,
   path: string,
   timeoutMs: number,
 ): Promise<Result<string, ApiFailure>> {
-  const question = { method: 'GET', path, headers: {}, body: null, timeoutMs } as const;
+  const question = {
+    method: 'GET',
+    path,
+    headers: tokenHeader(peer),
+    body: null,
+    timeoutMs,
+  } as const;
   const answered = await exchange(peer, question);
   if (!answered.ok) return answered;
   const { status, text } = answered.value;
@@ -152,7 +162,7 @@ async function exchangeRemotely(
 
 /** SHA-256 of the certificate that a server shows, trusted or not; sends no request. */
 export function shownFingerprint(
-  place: { readonly address: string; readonly port: number },
+  place: TlsPlace,
   timeoutMs: number,
 ): Promise<Result<string, Problem>> {
   return new Promise((resolve) => {
@@ -167,6 +177,13 @@ export function shownFingerprint(
       socket.destroy();
     });
   });
+}
+
+interface TlsPlace {
+  readonly address: string;
+  readonly port: number;
+  /** The certificate to ask for, if the server has several. */
+  readonly fingerprint?: string;
 }
 
 type Connected = (thrown: Error | null, socket: TLSSocket | null) => void;
@@ -185,7 +202,7 @@ function connectPinned(peer: RemotePeer, timeoutMs: number, done: Connected): vo
 
 /** Does not verify the certificate, because it is self-signed: the caller compares its fingerprint. */
 function openTls(
-  { address, port }: { readonly address: string; readonly port: number },
+  { address, port, fingerprint }: TlsPlace,
   timeoutMs: number,
   done: Connected,
 ): void {
@@ -196,7 +213,8 @@ function openTls(
     clearTimeout(timer);
     done(thrown, socket);
   };
-  const socket = connectTls({ host: address, port, rejectUnauthorized: false }, () => {
+  const named = fingerprint === undefined ? {} : { servername: certificateName(fingerprint) };
+  const socket = connectTls({ host: address, port, rejectUnauthorized: false, ...named }, () => {
     settle(null, socket);
   });
   const giveUpAfter = (limitMs: number): NodeJS.Timeout =>
@@ -240,7 +258,7 @@ function failureOf(peer: ApiPeer, thrown: unknown): ApiFailure {
   const cause = thrown instanceof Error && thrown.cause !== undefined ? thrown.cause : thrown;
   if (errnoCode(cause) === CERTIFICATE_CHANGED) return changed(peer, cause);
   if (peer.kind === 'local' && ['ENOENT', 'ECONNREFUSED'].includes(errnoCode(cause))) {
-    const message = `no daemon answers at ${peer.socketPath}: start it with "geo booth start", unless Pacemaker runs it on another node; or name the right ring with -c or --state-dir`;
+    const message = `no daemon answers at ${peer.socketPath}: start it with "geo booth start", or name the right ring with -c or --state-dir`;
     return { kind: 'offline', problems: [problem('daemon-offline', message)] };
   }
   // Undici and AbortSignal have names of their own for it.

@@ -2,8 +2,8 @@
 import { parseAddress, type MemberId } from '../base/address.ts';
 import { problem, type Problem, err, ok, type Result } from '../base/problem.ts';
 import type { RingConfig, RingMember } from '../ring/config/model.ts';
-import { resolveHostName } from './here/config-file.ts';
 import { chooseServer, type ServerQuestion } from './server-choice.ts';
+import { resolveHostName } from './here/host-names.ts';
 
 /** The member to connect to; `site` may also be a host name. */
 export async function findServer(

@@ -2,7 +2,7 @@
  * Stores the hosts that this user trusts, each with its certificate's fingerprint and a token, in one file
  * that only its owner can read. Concurrent `geo` commands change it one after the other.
  */
-import { readFile, stat } from 'node:fs/promises';
+import { readFile, stat, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
@@ -13,6 +13,7 @@ import { makeFolder, removeUnfinished, writeFileAtomic } from '../host/atomic-fi
 import { errnoCode, errnoText } from '../host/errno.ts';
 import { lockFolder } from '../host/lock-file.ts';
 import { PCSD_PORT } from './ask-pcsd.ts';
+import { arbitratorsHosts, ROOTS_HOSTS } from './known-hosts-path.ts';
 
 const KnownHost = Type.Object({
   address: Type.String(),
@@ -37,6 +38,18 @@ export type KnownHosts = Readonly<Record<string, KnownHost>>;
 
 /** Without a file no host is trusted. Fails if other users can read the file, or if it is damaged. */
 export async function readKnownHosts(path: string): Promise<Result<KnownHosts, Problem>> {
+  const own = await readList(path);
+  if (!own.ok) return own;
+  // An unprivileged arbitrator can add hosts, but neither replace those of root nor make its list unusable.
+  const added = await Promise.all((await addedTo(path)).map(readList));
+  const entries = added.flatMap((list) => (list.ok ? Object.entries(list.value) : []));
+  return ok({ ...Object.fromEntries(entries), ...own.value });
+}
+
+const addedTo = async (path: string): Promise<readonly string[]> =>
+  path === ROOTS_HOSTS ? arbitratorsHosts() : [];
+
+async function readList(path: string): Promise<Result<KnownHosts, Problem>> {
   try {
     const { mode } = await stat(path);
     if ((mode & 0o077) !== 0)
@@ -61,11 +74,14 @@ export async function changeKnownHosts(
     if (lock.value === null)
       return err(unusable(path, 'another geo command has been changing it for 10 s'));
     try {
+      const added = await addedTo(path);
       const now = await readKnownHosts(path);
       if (!now.ok) return now;
       const hosts = change(now.value);
       await removeUnfinished(path);
       await writeFileAtomic(path, `${JSON.stringify({ version: 1, hosts }, null, 1)}\n`, 0o600);
+      // Their entries are in this file now, and would bring back a host that it has lost.
+      for (const list of added) await rm(list, { force: true });
       return ok(hosts);
     } finally {
       await lock.value.release();

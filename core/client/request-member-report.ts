@@ -19,6 +19,8 @@ export interface FreshReport {
   readonly answeredEpochMs: number;
   /** Records of its history that name the users who requested changes, if `historyFrom` was given. */
   readonly told: readonly HistoryRecord[];
+  /** A `SiteAccess`, not checked yet; absent: the member has no HTTPS, or runs an earlier release. */
+  readonly access?: unknown;
 }
 
 /** Why there is no report. */
@@ -63,9 +65,9 @@ export async function requestMemberReport(
     if (!answer.ok) return answer;
     const { value } = answer;
     if (value.form !== 'text') return err(refusalOf(of, value, { askedEpochMs, answeredEpochMs }));
-    const { told, ...report } = parseJsonObject(value.text);
+    const { told, access, ...report } = parseJsonObject(value.text);
     if ((reportCheck ??= Compile(MemberReport)).Check(report))
-      return ok({ report, askedEpochMs, answeredEpochMs, told: recordsIn(told) });
+      return ok({ report, askedEpochMs, answeredEpochMs, told: recordsIn(told), access });
     const message = `this release does not understand the report of ${of.address.text}`;
     return err(problem('report-unreadable', message));
   } finally {

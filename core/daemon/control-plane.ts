@@ -2,8 +2,10 @@
  * Opens the HTTP interface of a daemon, its reports and its moves, once the member runs. Reports what cannot
  * be opened and continues without it: the member still votes and renews.
  */
+import { hostname } from 'node:os';
+import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import { problem, type Problem } from '../base/problem.ts';
+import { problem, type Problem, ok } from '../base/problem.ts';
 import { nodeFiles } from '../host/node-files.ts';
 import type { Log } from '../ring/member/ports.ts';
 import type { Tally } from '../ring/metrics/tally.ts';
@@ -21,8 +23,12 @@ import type { Reloading } from './reload/reload.ts';
 import type { ReportQueue } from './reports/report-queue.ts';
 import type { RingReports, RingReportsOptions } from './reports/ring-reports.ts';
 import { serveHttp } from './http/serve-http.ts';
+import type { SiteAccess } from '../api/site-access.ts';
+import type { Sharing } from './site/share-with-nodes.ts';
 import type { DaemonSettings } from './settings.ts';
 import { startMoves } from './move/start-moves.ts';
+import { emptySiteState, runsElsewhere } from '../api/site-state.ts';
+import { apiPortOf, freeApiPort, keepApiPort } from '../client/here/api-port.ts';
 
 export interface ControlPlane {
   readonly close: () => Promise<void>;
@@ -47,20 +53,31 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
   const { settings, reloading, member, events, clock, log, onFinding } = options;
   const { stateDir, self } = settings;
   let underWay: Moves['underWay'] = () => [];
-  const reports = openReports(options, () =>
-    underWay().map((move) => reportedMove(move, clock.epochMs())),
-  );
+  let access: SiteAccess | null = null;
+  const moving = () => underWay().map((move) => reportedMove(move, clock.epochMs()));
+  const reports = openReports(options, moving, () => access);
   const live = liveSettings(settings, member, clock);
-  const started = await startMoves({ settings: live, member, clock, log, reloading, reports });
+  const sharing = await sharingOf(options);
+  const started = await startMoves({ ...options, settings: live, reports, share: sharing?.share });
   const { moves, drills } = started;
   ({ underWay } = moves);
   const claim = await askToLeave(stateDir);
   const epochMs = (): number => clock.epochMs();
   const server = self.address.text;
   const { apiListen, trustedProxies } = settings.local;
-  const served = await serveHttp(
-    { stateDir, server, place: httpsPlace(settings), trustedProxies, epochMs, log, onFinding },
-    (own): ApiWorld => ({
+  const place = await httpsPlace(settings, log);
+  const credentials = {
+    key: () => member.setup.key,
+    challenge: randomUUID(),
+    secret: () => sharing?.state()?.secret ?? null,
+  };
+  const http = { stateDir, server, place, trustedProxies, epochMs, log, onFinding };
+  const served = await serveHttp({ ...http, sharing, credentials }, (own): ApiWorld => {
+    const { fingerprint = null } = own.certificate() ?? {};
+    const known = { address: apiListen?.address ?? null, challenge: credentials.challenge };
+    if (place !== null && fingerprint !== null)
+      access = { ...known, port: place.port, fingerprint, node: hostname() };
+    return {
       ...own,
       member,
       moment: () => ({ now: clock.now(), epochMs: clock.epochMs() }),
@@ -73,17 +90,18 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
       events,
       tally: options.tally,
       history: historyReader(nodeFiles, stateDir),
-      place: apiListen === null ? null : { ...apiListen, address: apiListen.address ?? server },
+      runsElsewhere: () => runsElsewhere(sharing?.state() ?? emptySiteState, hostname()),
+      place: place === null ? null : { ...place, address: apiListen?.address ?? server },
       pageFolder: join(programFolder(), 'page'),
       cluster: options.cluster?.answer,
-    }),
-  );
+    };
+  });
   return {
     close: async () => {
       started.close();
       events.close();
       reports.close();
-      await served.close();
+      await Promise.all([served.close(), sharing?.close()]);
       claim.release();
     },
   };
@@ -93,6 +111,7 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
 function openReports(
   options: ControlPlaneOptions,
   moves: RingReportsOptions['moves'],
+  access: () => SiteAccess | null,
 ): RingReports {
   const { reloading, reportRequests, askers, onFinding } = options;
   const reports = lateReports(
@@ -104,12 +123,46 @@ function openReports(
   );
   reportRequests.open(async () => {
     const report = await reports.own();
-    return (from) => reportText(report, from === null ? [] : askers.from(from));
+    return (from) => reportText(report, from === null ? [] : askers.from(from), access());
   });
   return reports;
 }
 
-function httpsPlace({ local: { apiListen }, listenAddress }: DaemonSettings) {
-  if (apiListen === null) return null;
-  return { address: apiListen.address ?? listenAddress, port: apiListen.port };
+/** null: this member has only one host. */
+async function sharingOf({
+  settings: { stateDir, config },
+  cluster,
+  member,
+  onFinding,
+}: ControlPlaneOptions): Promise<Sharing | null> {
+  if (cluster?.seat === undefined) return null;
+  const { shareWithNodes } = await import('./site/share-with-nodes.ts');
+  const key = () => Promise.resolve(ok(member.setup.key));
+  const first = cluster.seat.isOwn ? 'restart' : 'takeover';
+  return shareWithNodes({
+    stateDir,
+    ring: config.name,
+    daemonNode: hostname(),
+    key,
+    first,
+    onFinding,
+  });
+}
+
+/** null: HTTPS is off. */
+async function httpsPlace(
+  { local: { apiListen: setting }, listenAddress, stateDir, config, self }: DaemonSettings,
+  log: Log,
+): Promise<{ readonly address: string; readonly port: number } | null> {
+  if (setting === null) return null;
+  const address = setting.address ?? listenAddress;
+  const ring = { name: config.name, port: self.port };
+  const port = await freeApiPort({ setting, stateDir, address, ring });
+  if (port !== apiPortOf(setting, stateDir)) {
+    const message = `HTTPS uses port ${String(port)}, because another ring of this host has port ${String(setting.port)}; open that port in the firewall`;
+    log.write({ level: 'info', event: 'api-listening', message, fields: { address, port } });
+    // Without the file, the next start finds the same port as long as the other ring runs.
+    await keepApiPort(stateDir, port).catch(() => undefined);
+  }
+  return { address, port };
 }

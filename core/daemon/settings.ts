@@ -14,19 +14,13 @@ import {
 import type { MemberRole } from '../base/role.ts';
 import { mergeLocalConfig, readLocalFlags } from '../ring/config/local-config.ts';
 import type { LocalConfig, RingConfig, RingMember } from '../ring/config/model.ts';
-import { configPath, readConfigFile } from '../client/here/config-file.ts';
+import { configPath } from '../base/config-path.ts';
+import { readConfigFile, type ConfigFile } from '../client/here/config-file.ts';
 import type { CibAnswer, CibRequest } from '../client/here/cib-requests.ts';
 import { sentKey, type KeyFile } from '../client/here/ring-files.ts';
 import { watchdogDoubts } from '../client/here/watchdog-doubts.ts';
 import { processLine } from '../host/process-line.ts';
-import {
-  clusterOf,
-  doubtOf,
-  readKey,
-  whoAmI,
-  lockPathOf,
-  stateDirOf,
-} from '../client/here/member-and-key.ts';
+import { clusterOf, doubtOf, readKey, whoAmI, lockPathOf } from '../client/here/member-and-key.ts';
 import type { AuthKey } from '../ring/wire/authentication.ts';
 import type { ClusterTicketReport, Obstacle } from '../ring/view/member-report.ts';
 import type { ReadyReport } from './process/daemonize.ts';
@@ -34,6 +28,9 @@ import type { StandIn } from './process/stand-in.ts';
 import type { StartDaemon } from './process/daemon-process.ts';
 import type { Clock, ClusterPort, Log } from '../ring/member/ports.ts';
 import type { SharedMemory } from './site-memory.ts';
+import { stateDirOf } from '../client/here/state-dir.ts';
+import { anyAddress, canListenAt } from '../host/local-address.ts';
+import { untrustedFiles } from '../client/here/untrusted-files.ts';
 
 /** Command line of a daemon; null or false: not given. */
 export interface DaemonArguments {
@@ -74,6 +71,8 @@ export interface DaemonSettings {
   readonly self: RingMember;
   /** null: the ring runs without authentication. */
   readonly key: AuthKey | null;
+  /** The addresses of the members that booth.conf names by a host name. */
+  readonly addresses: Readonly<Record<string, string>>;
   /** Address to bind. */
   readonly listenAddress: string;
   readonly stateDir: string;
@@ -95,7 +94,7 @@ export async function settingsFor(
   sent: SentFiles,
 ): Promise<Result<DaemonSettings, readonly Problem[]>> {
   const path = configPath(flags.config ?? undefined);
-  const file = await readConfigFile(path, undefined, sent.text);
+  const file = await readConfigFile(path, { text: sent.text, stateDir: flags.stateDir });
   const told = localFlags(flags);
   const problems = [...file.problems, ...told.problems];
   const { config, bytes: configBytes } = file;
@@ -103,18 +102,43 @@ export async function settingsFor(
   const flagged = { ...told.settings, selfFence: flags.selfFence ?? undefined };
   const local = mergeLocalConfig(flagged, file.local);
   const key = sent.key === null ? await readKey(config) : sentKey(config, sent.key);
-  const self = whoAmI(config, local.self, false);
+  const self = whoAmI(config, local.self);
   if (!key.ok) problems.push(key.error);
   if (!self.ok) problems.push(self.error);
-  if (self.ok && role !== null && self.value.role !== role)
-    problems.push(wrongRole(self.value, role));
+  else problems.push(...refusalsOf(self.value, role, file));
   if (!key.ok || !self.ok || hasErrors(problems)) return err(problems);
-  const ring = { config, configBytes, self: self.value, key: key.value };
-  const places = placesOf({ flags, config, local, self: self.value });
+  const ring = { config, configBytes, addresses: file.addresses, self: self.value, key: key.value };
+  const places = placesOf({ flags, config, local });
   const cluster = clusterFor(self.value, flagged.cluster ?? file.local.cluster, places.stateDir);
   const warnings = [...problems, ...cluster.findings, ...watchdogDoubts(local, config.tickets)];
   if (hasErrors(warnings)) return err(warnings);
-  return ok({ flags, local: { ...local, cluster: cluster.kind }, ...ring, ...places, warnings });
+  const own = { ...local, cluster: cluster.kind };
+  const listenAddress = await listenAddressOf(self.value, own);
+  return ok({ flags, local: own, ...ring, ...places, listenAddress, warnings });
+}
+
+/** `runnable`: the role that this program can run; null: any. */
+const refusalsOf = (
+  self: RingMember,
+  runnable: MemberRole | null,
+  { path, localPath }: ConfigFile,
+): readonly Problem[] => [
+  ...(runnable === null || self.role === runnable ? [] : [wrongRole(self, runnable)]),
+  // An arbitrator takes the names of programs only from NAME.local.conf.
+  ...untrustedFiles(self.role === 'site' ? [localPath, path] : [localPath]),
+];
+
+const isStartedByPacemaker = (): boolean => (process.env['OCF_RESOURCE_INSTANCE'] ?? '') !== '';
+
+/**
+ * A host that is told to be a member whose address it does not have is behind address translation. The passive node of a
+ * Pacemaker site looks the same, but must not run a second daemon of its site.
+ */
+async function listenAddressOf({ address, role }: RingMember, local: LocalConfig): Promise<string> {
+  if (local.listen !== null) return local.listen;
+  const mayBePassive = role === 'site' && local.cluster === 'pacemaker' && !isStartedByPacemaker();
+  const isTranslated = local.self !== null && !mayBePassive && !(await canListenAt(address.text));
+  return isTranslated ? anyAddress(address) : address.text;
 }
 
 /** An arbitrator uses no cluster, so the cluster of its host is not examined. */
@@ -124,10 +148,9 @@ function clusterFor(
   stateDir: string,
 ): { readonly kind: LocalConfig['cluster']; readonly findings: readonly Problem[] } {
   if (self.role === 'arbitrator') return { kind: told ?? 'embedded', findings: [] };
-  const isStartedByPacemaker = (process.env['OCF_RESOURCE_INSTANCE'] ?? '') !== '';
   return {
     kind: clusterOf({ cluster: told }, stateDir),
-    findings: doubtOf({ cluster: told }, stateDir, isStartedByPacemaker),
+    findings: doubtOf({ cluster: told }, stateDir, isStartedByPacemaker()),
   };
 }
 
@@ -140,11 +163,10 @@ export const lineOf = ({ config, self }: Pick<DaemonSettings, 'config' | 'self'>
     port: self.port,
   });
 
-/** Address to bind and paths of the daemon's files, with defaults filled in. */
+/** Paths of the daemon's files, with defaults filled in. */
 const placesOf = (
-  found: Pick<DaemonSettings, 'flags' | 'config' | 'local' | 'self'>,
-): Pick<DaemonSettings, 'listenAddress' | 'stateDir' | 'lockPath'> => ({
-  listenAddress: found.local.listen ?? found.self.address.text,
+  found: Pick<DaemonSettings, 'flags' | 'config' | 'local'>,
+): Pick<DaemonSettings, 'stateDir' | 'lockPath'> => ({
   stateDir: found.local.stateDir ?? stateDirOf(found.config.name),
   lockPath: found.flags.lockFile ?? lockPathOf(found.config.name),
 });

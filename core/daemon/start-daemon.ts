@@ -1,7 +1,7 @@
 /** Opens everything that a daemon needs, in order: lock, journal, sockets, cluster, member, HTTP interface. */
-import { type Problem, ok, type Result } from '../base/problem.ts';
+import { type Problem, ok, type Result, problem } from '../base/problem.ts';
 import { bootClock } from '../host/boot-clock.ts';
-import type { MemberPorts } from '../ring/member/ports.ts';
+import type { Log, MemberPorts } from '../ring/member/ports.ts';
 import type { ShutdownStep } from '../host/shutdown.ts';
 import { configuredHandlers } from './handler/configured-handlers.ts';
 import type { DaemonEvents } from './daemon-events.ts';
@@ -15,6 +15,9 @@ import type { DaemonRole, DaemonSettings, OpenedCluster } from './settings.ts';
 import type { RunningMember } from './run-member.ts';
 import { openSockets } from './network/sockets.ts';
 import { startMember } from './start-member.ts';
+import { rememberAddresses } from '../client/here/host-names.ts';
+import { errnoText } from '../host/errno.ts';
+import { changeUser } from './process/change-user.ts';
 
 /** Time limit of one shutdown step. */
 export const STEP_MS = 5000;
@@ -63,6 +66,8 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   const sockets = await openSockets(settings, requests.listener);
   if (!sockets.ok) return sockets;
   closeLater('sockets', sockets.value.close);
+  const changed = changeUser(settings);
+  if (!changed.ok) return changed;
   const opened = await role.openCluster(settings, { clock, log });
   if (!opened.ok) return opened;
   const cluster = opened.value;
@@ -79,10 +84,11 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   const { running, close } = started.value;
   closeLater('member', close, MEMBER_STEP_MS);
   requests.passTo(running, history);
-  const onChange = (changed: DaemonSettings): void => {
-    follow(changed);
-    events.follow(changed);
+  const remember = (next: DaemonSettings): void => void keepAddresses(next, log);
+  const onChange = (next: DaemonSettings): void => {
+    for (const heed of [follow, events.follow, remember]) heed(next);
   };
+  const remembered = keepAddresses(settings, log);
   const reloads = reloading(settings, { running, clock, log, onChange });
   // Loaded only now: the member already renews its leases meanwhile.
   const { openControlPlane } = await import('./control-plane.ts');
@@ -100,13 +106,22 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
     yieldTickets: running.yieldTickets,
     webhookTrouble: events.webhookTrouble,
     reloading: reloads,
-    onFinding: (found) => {
-      logWarning(log, found);
-    },
+    onFinding: (found) => logWarning(log, found),
   });
   closeLater('api', plane.close);
+  await remembered;
   const declared = lock.value.declareStarted();
   return declared.ok ? ok({ running, cluster, reloads }) : declared;
+}
+
+function keepAddresses(settings: DaemonSettings, log: Log): Promise<void> {
+  const { stateDir, config, addresses, self, local } = settings;
+  const isPacemakerSite = self.role === 'site' && local.cluster === 'pacemaker';
+  const memory = { stateDir, ring: config.name };
+  return rememberAddresses(memory, addresses, isPacemakerSite).catch((thrown: unknown) => {
+    const message = `cannot store the addresses of the members: ${errnoText(thrown)}; the next start needs the name service`;
+    logWarning(log, problem('file-io-error', message));
+  });
 }
 
 /** Nothing without health checks; an arbitrator takes no tickets. */

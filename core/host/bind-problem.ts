@@ -1,9 +1,10 @@
 /** Explains why a socket could not be opened, and what to do. */
 import { networkInterfaces } from 'node:os';
-import { withPort } from '../base/address.ts';
+import { withPort, isSameAddressText } from '../base/address.ts';
 import { problem, type Problem } from '../base/problem.ts';
 import { errnoCode, errnoText } from './errno.ts';
 import { findSocketHolder } from './socket-holder.ts';
+import { allLocalAddresses } from './local-address.ts';
 
 export interface BindTarget {
   readonly protocol: 'udp' | 'tcp';
@@ -29,7 +30,9 @@ function remedy({ protocol, address, port }: BindTarget, code: string): string {
     }
     case 'EADDRNOTAVAIL':
     case 'EINVAL': // IPv6 reports this for a link-local address without its interface
-      return `add ${address} to this host, or use one of its addresses: ${ownAddresses()}`;
+      return isListed(address)
+        ? `this host has ${address}, but cannot use it: another host may have it too (see "ip address")`
+        : `add ${address} to this host, or set listen in NAME.local.conf to one of its addresses: ${ownAddresses()}`;
     case 'EACCES':
       return `ports below 1024 need root or CAP_NET_BIND_SERVICE; or choose a higher port`;
     case 'EAFNOSUPPORT':
@@ -38,6 +41,9 @@ function remedy({ protocol, address, port }: BindTarget, code: string): string {
       return 'check address and port of this member in booth.conf';
   }
 }
+
+const isListed = (text: string): boolean =>
+  allLocalAddresses().some(({ address }) => isSameAddressText(address.text, text));
 
 const MAX_LISTED = 12;
 

@@ -1,8 +1,10 @@
 /** Reads the addresses of this host, by which it finds its own member in booth.conf. */
+import { createSocket } from 'node:dgram';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { networkInterfaces, type NetworkInterfaceInfo } from 'node:os';
-import { parseAddress } from '../base/address.ts';
+import { parseAddress, type IpAddress, isIpv6 } from '../base/address.ts';
 import type { LocalAddress } from '../ring/config/own-member.ts';
+import { errnoCode } from './errno.ts';
 
 /** Addresses of interfaces with carrier, IPv6 first, otherwise in the system's order. */
 export function localAddresses(
@@ -21,6 +23,22 @@ export const allLocalAddresses = (folder = '/proc/net'): readonly LocalAddress[]
     ...readInet6Table(readBounded(`${folder}/if_inet6`)),
     ...readRouteTrie(readBounded(`${folder}/fib_trie`)),
   ]);
+
+/**
+ * Whether a socket can use the address now. Unlike the lists of addresses, this knows that all of 127.0.0.0/8 is local,
+ * and that a new IPv6 address is unusable until the kernel has found no duplicate.
+ */
+export function canListenAt(address: string): Promise<boolean> {
+  const socket = createSocket(isIpv6(address) ? 'udp6' : 'udp4');
+  return new Promise((resolve) => {
+    const settle = (isUsable: boolean): void => void socket.close(() => resolve(isUsable));
+    socket.once('error', (thrown) => settle(errnoCode(thrown) !== 'EADDRNOTAVAIL'));
+    socket.bind({ address, port: 0 }, () => settle(true));
+  });
+}
+
+/** The address that means all addresses of this host. */
+export const anyAddress = ({ family }: IpAddress): string => (family === 6 ? '::' : '0.0.0.0');
 
 const inOrder = (found: readonly LocalAddress[]): readonly LocalAddress[] => [
   ...found.filter(({ address }) => address.family === 6),

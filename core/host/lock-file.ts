@@ -5,8 +5,7 @@
  * locks it and exits, and this process keeps the lock.
  *
  * Differs from booth: booth takes a POSIX record lock, which does not conflict with this one. If a booth
- * daemon uses the same lock file, the second daemon fails because the port is in use. The same happens if
- * the lock file of a running daemon is deleted.
+ * daemon uses the same lock file, the second daemon fails because the port is in use.
  */
 import { spawn } from 'node:child_process';
 import { constants, ftruncateSync, writeSync } from 'node:fs';
@@ -210,7 +209,8 @@ function heldLock(file: FileHandle, path: string): HeldLock {
     release: async () => {
       if (isReleased) return;
       isReleased = true;
-      if (await isStillAt(file, path)) await rm(path, { force: true });
+      // An unprivileged daemon may not change the folder. A file that stays is harmless, because it is not locked.
+      if (await isStillAt(file, path)) await rm(path, { force: true }).catch(() => undefined);
       await file.close();
     },
   };
@@ -243,13 +243,15 @@ function readHeld(line: string): LockState {
 
 async function heldProblem(path: string): Promise<Problem> {
   const seen = await inspectLock(path);
-  const pid = seen.ok && seen.value.state === 'held' ? seen.value.pid : null;
-  return problem(
+  return heldBy(seen.ok && seen.value.state === 'held' ? seen.value.pid : null, path);
+}
+
+export const heldBy = (pid: number | null, path: string): Problem =>
+  problem(
     'lock-held',
     `another daemon${pid === null ? '' : ` (pid ${pid})`} is running with the lock file ${path}: stop ` +
       'that daemon first, or choose another lock file with -l',
   );
-}
 
 const unusable = (path: string, thrown: unknown): Problem =>
   problem(

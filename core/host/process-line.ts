@@ -5,9 +5,10 @@
  * Differs from booth: a daemon in the foreground (`-S`) shows the command line with which it was started,
  * unless a guard started it; `pidof` then needs `-x` to find it.
  */
-import { writeFileSync } from 'node:fs';
+import { basename } from 'node:path';
+import { writeFileSync, readlinkSync, readFileSync } from 'node:fs';
 
-const NAME = 'boothd';
+const DAEMON_NAME = 'boothd';
 
 /** The line of booth's daemon in the process table. */
 export const processLine = (of: {
@@ -15,7 +16,7 @@ export const processLine = (of: {
   readonly role: 'site' | 'arbitrator';
   readonly address: string;
   readonly port: number;
-}): string => `${NAME} ${of.configPath} ${of.role} for [${of.address}]:${String(of.port)}`;
+}): string => `${DAEMON_NAME} ${of.configPath} ${of.role} for [${of.address}]:${String(of.port)}`;
 
 /**
  * Shows the line for this process. It must fit into the memory of the arguments, so the starting process
@@ -25,8 +26,28 @@ export function showAsDaemon(line: string): void {
   if (process.argv0 === line) process.title = line;
   try {
     // For `ps -C`, `pgrep -x` and `killall`, which would otherwise see `node`.
-    writeFileSync('/proc/self/comm', NAME);
+    writeFileSync('/proc/self/comm', DAEMON_NAME);
   } catch {
     // Nothing in geobooth depends on this name.
+  }
+}
+
+/** Whether the process is a running daemon, of booth or of geobooth. One that has ended has no program any more. */
+export function isDaemon(pid: number): boolean {
+  try {
+    readlinkSync(`/proc/${String(pid)}/exe`);
+    return readFileSync(`/proc/${String(pid)}/comm`, 'utf8') === `${DAEMON_NAME}\n`;
+  } catch {
+    return false;
+  }
+}
+
+/** Whether the process is a daemon of booth. That is a program of its own, while ours is run by Node. */
+export function isBoothItself(pid: number): boolean {
+  try {
+    // After its package has been replaced, rpm or dpkg may have renamed the file before deleting it.
+    return basename(readlinkSync(`/proc/${String(pid)}/exe`)).startsWith(DAEMON_NAME);
+  } catch {
+    return false;
   }
 }

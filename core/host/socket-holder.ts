@@ -4,6 +4,7 @@
  */
 import type { IpAddress } from '../base/address.ts';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { isDaemon } from './process-line.ts';
 
 export interface SocketHolder {
   readonly pid: number;
@@ -28,6 +29,12 @@ export function findStoppedListener(place: ListeningPlace): number | null {
   const pid = findHolder(inodes)?.pid ?? null;
   const state = pid === null ? '' : read(`/proc/${String(pid)}/stat`).replace(/^.*\) /s, '');
   return /^[Tt] /.test(state) ? pid : null;
+}
+
+/** The daemon that listens at this unix socket; null: no process does, or another program. */
+export function findDaemonAt(path: string): number | null {
+  const pid = findHolder(unixInodes(path))?.pid ?? null;
+  return pid !== null && isDaemon(pid) ? pid : null;
 }
 
 const unixInodes = (path: string): string[] =>

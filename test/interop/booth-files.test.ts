@@ -229,6 +229,7 @@ mkdir "$1/pcs"; cp -a /etc/booth/. "$1/pcs/"; rm /etc/booth/*
 "$2/geo" booth setup sites 192.0.2.1 192.0.2.2 arbitrators 192.0.2.3 --name one
 mkdir "$1/geo"; cp -a /etc/booth/. "$1/geo/"
 pcs booth create ip 192.0.2.9 --name one -f "$1/pcs.xml"
+pcs resource meta booth-one-group resource-stickiness=100 -f "$1/pcs.xml"
 "$2/geo" booth create ip 192.0.2.9 --name one -f "$1/geo.xml"
 cp "$1/pcs.xml" "$1/pcs-full.xml"; cp "$1/geo.xml" "$1/geo-full.xml"
 ! pcs booth create ip 192.0.2.9 --name one -f "$1/pcs.xml"

@@ -8,7 +8,6 @@ import {
 } from '../../client/change-request.ts';
 import { exitCode, type ExitCode } from '../../client/exit-code.ts';
 import { clientId, findServer, ticketOrOnly } from '../../client/find-server.ts';
-import type { OwnRing } from '../../client/here/here.ts';
 import { commandDial } from '../../client/command-dial.ts';
 import { requestText } from '../../client/text-request.ts';
 import {
@@ -22,6 +21,7 @@ import {
 import { type Call, misusedBecause } from '../terminal/command.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { checkedName, MAX_NAME_BYTES } from './name-field.ts';
+import type { OwnRing } from '../../client/here/own-ring.ts';
 
 /** Reads the configuration of the ring; null: it cannot be used, and the reasons are printed. */
 export async function openRing({ here, flags }: Call, terminal: Terminal): Promise<OwnRing | null> {
@@ -45,7 +45,7 @@ export const printList =
       return site === null ? exitCode.failure : exitCode.unknownSite;
     }
     const report = await requestText({ command, from: from.value }, server.value, {
-      dial: commandDial(ring.key),
+      dial: commandDial(ring),
       requestTimeoutMs: call.requestTimeoutMs,
     });
     if (!report.isDone) {
@@ -109,7 +109,7 @@ export const changeCommand =
     const site = flags.get('-s') ?? null;
     const asked = { change, ticket: ticket.value, site, wait, requestTimeoutMs };
     const report = await withProgress(terminal, change, (comment) =>
-      changeTicket(asked, { ...ring, self: ring.nearest }, comment),
+      changeTicket(asked, { ...ring, self: siteToAsk(asked, ring) }, comment),
     );
     if (!report.ok) return fail(terminal, [report]);
     const { level, comment, exit } = report.value;
@@ -123,6 +123,13 @@ export const changeCommand =
     if (call.format === 'json') printJson(terminal, changeDocument(change, report.value));
     return exit;
   };
+
+/** Any site passes the revoke of an automatic ticket on to its holder, so only that may go to a guessed one. */
+function siteToAsk({ change, ticket }: TicketChange, ring: OwnRing): OwnRing['self'] {
+  const meant = ring.config.tickets.filter(({ name }) => ticket === null || name === ticket);
+  const isPassedOn = change === 'revoke' && meant.every(({ mode }) => mode === 'automatic');
+  return isPassedOn ? ring.nearest : ring.likely;
+}
 
 /** The ticket from `-t`, or from the word after the command; null: none given. */
 function ticketIn({ flags, words }: Call): Result<string | null, Problem> {
@@ -138,9 +145,10 @@ function ticketIn({ flags, words }: Call): Result<string | null, Problem> {
 /** Requests the change from a member. Fails only if no member was asked. */
 export async function changeTicket(
   { change, site, wait, requestTimeoutMs, ...asked }: TicketChange,
-  { config, key, self }: Pick<OwnRing, 'config' | 'key' | 'self'>,
+  ring: OwnRing,
   comment: Comment,
 ): Promise<Result<ChangeReport & { readonly ticket: string }, Problem>> {
+  const { config, self } = ring;
   const server = await findServer(config, { site, self, onlySites: change });
   if (!server.ok) return server;
   const ticket = ticketOrOnly(config, asked.ticket);
@@ -155,7 +163,7 @@ export async function changeTicket(
     from: from.value,
     requestTimeoutMs,
   };
-  const report = await requestChange(question, { config, dial: commandDial(key) }, comment);
+  const report = await requestChange(question, { config, dial: commandDial(ring) }, comment);
   return ok({ ...report, ticket: ticket.value });
 }
 

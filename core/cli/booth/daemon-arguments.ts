@@ -10,6 +10,7 @@ import { settingsFor, type DaemonArguments, type DaemonSettings } from '../../da
 import { valuesOf, type FlagName, type Flags } from '../terminal/options.ts';
 import { readLine } from '../terminal/read-line.ts';
 import { daemonFlags } from './daemon-flags.ts';
+import { onceAddressIsUp } from '../../daemon/process/late-address.ts';
 
 /** `help`, `version`: print a text instead of starting a daemon. */
 export type DaemonRequest = 'help' | 'version' | DaemonArguments;
@@ -23,7 +24,9 @@ export async function readSettings(
   if (!request.ok) return err([request.error]);
   if (typeof request.value === 'string')
     return err([usage('--help and --version start no daemon')]);
-  return settingsFor(request.value, role, { text: null, key: null });
+  const flags = request.value;
+  const read = () => settingsFor(flags, role, { text: null, key: null });
+  return onceAddressIsUp(read, flags.isForeground);
 }
 
 /** Parses everything after `daemon`. */

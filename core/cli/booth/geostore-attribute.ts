@@ -46,9 +46,11 @@ export const runAttributeCommand =
     if (!named.ok) return misused(call, terminal, [named.error]);
     const ring = await openRing(call, terminal);
     if (ring === null) return exitCode.failure;
-    const { config, nearest: self } = ring;
+    const { config } = ring;
     const site = call.flags.get('-s') ?? null;
-    const onlySites = isChange(operation) ? `geostore ${operation}` : null;
+    const [self, onlySites] = isChange(operation)
+      ? [ring.likely, `geostore ${operation}`]
+      : [ring.nearest, null];
     const server = await findServer(config, { site, self, onlySites });
     if (!server.ok) {
       fail(terminal, [server]);
@@ -61,7 +63,7 @@ export const runAttributeCommand =
     const report = await requestText(
       { command: `attr-${operation}`, from: from.value, ticket: ticket.value, attribute, value },
       server.value,
-      { dial: commandDial(ring.key), requestTimeoutMs: call.requestTimeoutMs },
+      { dial: commandDial(ring), requestTimeoutMs: call.requestTimeoutMs },
     );
     if (!report.isDone) {
       tell(terminal, 'error', report.comment);

@@ -4,7 +4,7 @@
  */
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { version } from '../../base/version.ts';
-import { configPath } from '../../client/here/config-file.ts';
+import { configPath } from '../../base/config-path.ts';
 import { resolveHere, type Here } from '../../client/here/here.ts';
 import { exitCode, type ExitCode } from '../../client/exit-code.ts';
 import { isJsonWanted, wrongFormat, type Terminal, tellErrorsAs } from './terminal.ts';

@@ -1,4 +1,4 @@
-/** Finds the daemon that a command asks: the one on the host named by `--node`, else the local one. */
+/** Finds the daemon that a command asks: the one on the host named by `--node`, else that of this host's site. */
 import { existsSync } from 'node:fs';
 import { type Problem, ok, type Result } from '../../base/problem.ts';
 import type { ApiPeer } from '../../client/ask-api.ts';
@@ -13,7 +13,18 @@ export async function selectedPeer({
   here,
 }: Pick<Call, 'flags' | 'here'>): Promise<Result<ApiPeer, Problem>> {
   const node = flags.get('--node');
-  return node === undefined ? ownPeer(here) : remotePeer(node, flags.get('--known-hosts'));
+  return node === undefined ? peerOfSite(here) : remotePeer(node, flags.get('--known-hosts'));
+}
+
+/** The daemon of this host, or on a passive node that of its site. */
+export const peerOfSite = async (here: Here): Promise<Result<ApiPeer, Problem>> =>
+  (await here.activeNode()) ?? ownPeer(here);
+
+/** For requests that `geo host serve` answers too: it stands in while the daemon of the site runs nowhere. */
+export async function peerOrHostService(here: Here): Promise<Result<ApiPeer, Problem>> {
+  const active = await here.activeNode();
+  const isUsable = active !== null && (active.ok || !existsSync(localSocketIn(here.stateDir)));
+  return isUsable ? active : ok(localPeer(here.stateDir));
 }
 
 /** The daemon of this host. */

@@ -9,6 +9,7 @@ import { FILE_BYTES_MAX } from '../../ring/config/line-syntax.ts';
 import { syncDirectory, writeFileAtomic, type FileOwner } from '../../host/atomic-file.ts';
 import { errnoCode, errnoText } from '../../host/errno.ts';
 import { dropOldest, numberedFiles } from '../../host/numbered-files.ts';
+import { findAccount } from '../../host/account.ts';
 
 /** Number of old copies to keep per file. */
 export const OLD_FILES_MAX = 10;
@@ -26,9 +27,9 @@ export interface BoothFile {
 const KEY_MODE = 0o600;
 
 /** In /etc/booth a new key belongs to hacluster, because booth daemons run as that user. */
-export async function newKeyFile(path: string, bytes: Uint8Array): Promise<BoothFile> {
+export function newKeyFile(path: string, bytes: Uint8Array): BoothFile {
   const isOwnable = dirname(path) === '/etc/booth' && process.getuid?.() === 0;
-  const owner = isOwnable ? await boothAccount() : null;
+  const owner = isOwnable ? findAccount('hacluster', 'haclient') : null;
   return { path, bytes, mode: KEY_MODE, owner };
 }
 
@@ -114,23 +115,6 @@ export async function removeBoothFile(path: string): Promise<Result<null, Proble
   } catch (thrown) {
     const message = `cannot delete the file: ${errnoText(thrown)}`;
     return err(problem('file-io-error', message, { file: path }));
-  }
-}
-
-/** The account of booth daemons, which must be able to read the key; null: this host has no such account. */
-export async function boothAccount(): Promise<FileOwner | null> {
-  const uid = await idIn('/etc/passwd', 'hacluster');
-  const gid = await idIn('/etc/group', 'haclient');
-  return uid === null || gid === null ? null : { uid, gid };
-}
-
-async function idIn(path: string, name: string): Promise<number | null> {
-  try {
-    const lines = (await readFile(path, 'utf8')).split('\n');
-    const id = lines.map((line) => line.split(':')).find(([first]) => first === name)?.[2];
-    return id !== undefined && /^[0-9]{1,10}$/.test(id) ? Number(id) : null;
-  } catch {
-    return null;
   }
 }
 

@@ -1,6 +1,4 @@
 /** Reads booth.conf, NAME.local.conf and the key file. Accepts only regular files of limited size. */
-import { networkInterfaces } from 'node:os';
-import { parseAddress, type IpAddress } from '../../base/address.ts';
 import { hasByteOrderMark } from '../../base/file-text.ts';
 import { problem, type Problem, err, ok, type Result, warning } from '../../base/problem.ts';
 import {
@@ -8,12 +6,14 @@ import {
   type LocalSettings,
   type ParsedLocalSettings,
 } from '../../ring/config/local-config.ts';
-import type { ResolveHostName } from '../../ring/config/members.ts';
 import type { RingConfig } from '../../ring/config/model.ts';
 import { FILE_BYTES_MAX } from '../../ring/config/line-syntax.ts';
-import { hostNamesOf, parseConfig, type ParsedConfig } from '../../ring/config/parse.ts';
+import { parseConfig, type ParsedConfig } from '../../ring/config/parse.ts';
 import { withLocalConfig } from '../../ring/config/with-local-config.ts';
 import { readBounded, type ReadFailure } from '../../host/bounded-file.ts';
+import { type LookUp, lookUpNames, lookUpOrRemember, type AddressMemory } from './host-names.ts';
+import { stateDirOf } from './state-dir.ts';
+import { ringNameIn } from '../../ring/config/config-name.ts';
 
 /** The parsed contents of booth.conf and NAME.local.conf. */
 export interface ConfigFile {
@@ -24,19 +24,10 @@ export interface ConfigFile {
   /** null: booth.conf has errors. */
   readonly config: RingConfig | null;
   readonly local: LocalSettings;
+  /** The addresses of the members that booth.conf names by a host name. */
+  readonly addresses: Readonly<Record<string, string>>;
   /** Problems of both files. With an error among them no daemon may start. */
   readonly problems: readonly Problem[];
-}
-
-const CONFIG_FOLDER = '/etc/booth/';
-
-/**
- * The file that `-c` names: a path if it contains `/`, else a name in /etc/booth, to which
- * `.conf` is added if it has no dot.
- */
-export function configPath(argument = 'booth'): string {
-  if (argument.includes('/')) return argument;
-  return `${CONFIG_FOLDER}${argument}${argument.includes('.') ? '' : '.conf'}`;
 }
 
 /** `NAME.local.conf` beside `NAME.conf`. */
@@ -49,22 +40,40 @@ export interface ReadFiles {
   readonly local: ParsedLocalSettings;
 }
 
-/** Reads and parses both files, and resolves host names. `text`: replaces the contents of booth.conf. */
-export const readConfigFile = (
-  path: string,
-  resolve: (hostName: string) => Promise<IpAddress | null> = resolveHostName,
-  text: Uint8Array | null = null,
-): Promise<ConfigFile> => {
+export interface ConfigReading {
+  /** Replaces the contents of booth.conf. */
+  readonly text?: Uint8Array | null;
+  /** Replaces the state directory that the files name. */
+  readonly stateDir?: string | null;
+  readonly lookUp?: LookUp;
+}
+
+/** Reads and parses both files, and resolves host names. */
+export function readConfigFile(path: string, reading: ConfigReading = {}): Promise<ConfigFile> {
+  const { text = null, stateDir = null } = reading;
   const bytes = text === null ? readRingFile(path) : ok(text);
-  return parseConfigFile(path, { bytes, local: readLocalFile(path) }, resolve);
-};
+  const local = readLocalFile(path);
+  const own = memoryOf(path, bytes.ok ? bytes.value : null, stateDir ?? local.settings.stateDir);
+  return parseConfigFile(path, { bytes, local }, reading.lookUp ?? lookUpOrRemember(own));
+}
+
+function memoryOf(path: string, bytes: Uint8Array | null, stateDir?: string | null): AddressMemory {
+  const ring = ringNameIn(bytes, path);
+  return { ring, stateDir: stateDir ?? stateDirOf(ring) };
+}
 
 /** Parses both files, and resolves host names. */
 export async function parseConfigFile(
   path: string,
   { bytes, local }: ReadFiles,
-  resolve: (hostName: string) => Promise<IpAddress | null>,
+  lookUp: LookUp,
 ): Promise<ConfigFile> {
+  const addresses = new Map<string, string>();
+  const resolve: LookUp = async (name) => {
+    const found = await lookUp(name);
+    if (found !== null) addresses.set(name, found.text);
+    return found;
+  };
   const localPath = localConfigPath(path);
   const ring = bytes.ok
     ? await parseConfigBytes(bytes.value, path, resolve)
@@ -79,6 +88,7 @@ export async function parseConfigFile(
     bytes: bytes.ok ? bytes.value : null,
     config,
     local: local.settings,
+    addresses: Object.fromEntries([...addresses].toSorted()),
     problems: [...ring.problems, ...markedKey(ring.config), ...local.problems, ...problems],
   };
 }
@@ -115,54 +125,13 @@ function markedKey(config: RingConfig | null): readonly Problem[] {
   return [warning('authfile-byte-order-mark', message, { file })];
 }
 
-/** Longer than the system's resolver waits for one name server that does not answer. */
-const LOOKUP_MS_MAX = 15_000;
-
-/** The first address of a name, IPv4 or IPv6; null: no address, or no answer in time. */
-export async function resolveHostName(hostName: string): Promise<IpAddress | null> {
-  const [bare = '', zone] = hostName.split('%');
-  if (zone !== undefined) return hasZone(bare, zone) ? parseAddress(bare) : null;
-  let timer: NodeJS.Timeout | undefined;
-  const tooLate = new Promise<null>((resolve) => {
-    timer = setTimeout(() => {
-      resolve(null);
-    }, LOOKUP_MS_MAX);
-  });
-  try {
-    const { lookup } = await import('node:dns/promises');
-    const found = await Promise.race([lookup(hostName), tooLate]);
-    return found === null ? null : parseAddress(found.address.split('%')[0] ?? '');
-  } catch {
-    return null;
-  } finally {
-    clearTimeout(timer);
-  }
-}
-
-/** A zone may be any number, or for a link-local address the name of an interface. */
-function hasZone(bare: string, zone: string): boolean {
-  if (/^[0-9]+$/.test(zone)) return true;
-  return /^fe[89ab]|^ff.2/i.test(bare) && Object.hasOwn(networkInterfaces(), zone);
-}
-
 /** Parses `bytes` as if they were the file at `path`, and resolves host names. */
 export const parseConfigBytes = async (
   bytes: Uint8Array,
   path: string,
-  resolve: (hostName: string) => Promise<IpAddress | null> = resolveHostName,
+  resolve: LookUp = lookUpOrRemember(memoryOf(path, bytes, readLocalFile(path).settings.stateDir)),
 ): Promise<ParsedConfig> =>
   parseConfig(bytes, { path, resolve: await lookUpNames(bytes, resolve) });
-
-/** Resolves all host names of a configuration in advance, because the parser is synchronous. */
-export async function lookUpNames(
-  bytes: Uint8Array,
-  resolve: (hostName: string) => Promise<IpAddress | null> = resolveHostName,
-): Promise<ResolveHostName> {
-  const names = hostNamesOf(bytes);
-  const addresses = await Promise.all(names.map(resolve));
-  const addressOf = new Map(names.map((name, index) => [name, addresses[index] ?? null]));
-  return (name) => addressOf.get(name) ?? null;
-}
 
 /** The contents of booth.conf for a command that needs the ring; a missing file is refused with what writes it. */
 export function readRingFile(path: string): Result<Uint8Array, Problem> {

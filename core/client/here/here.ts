@@ -3,28 +3,16 @@
  * Each file is read once per command; slow parts, such as host names, are resolved when first needed.
  */
 import { join } from 'node:path';
-import { hasErrors, problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { ringNameIn } from '../../ring/config/config-name.ts';
 import type { LocalSettings } from '../../ring/config/local-config.ts';
-import type { RingConfig, RingMember } from '../../ring/config/model.ts';
-import type { AuthKey } from '../../ring/wire/authentication.ts';
-import {
-  parseConfigFile,
-  readLocalFile,
-  readRingFile,
-  resolveHostName,
-  type ConfigFile,
-} from './config-file.ts';
-import {
-  readKey,
-  whoAmI,
-  clusterOf,
-  doubtOf,
-  hiddenCluster,
-  isPacemakerNode,
-  lockPathOf,
-  stateDirOf,
-} from './member-and-key.ts';
+import type { SitePeer } from '../site-peer.ts';
+import { parseConfigFile, readLocalFile, readRingFile, type ConfigFile } from './config-file.ts';
+import { clusterOf, doubtOf, hiddenCluster, lockPathOf } from './member-and-key.ts';
+import { stateDirOf } from './state-dir.ts';
+import { type LookUp, lookUpOrRemember, withUnreachable } from './host-names.ts';
+import { ringIn, type OwnRing } from './own-ring.ts';
+import { isPacemakerNode } from './pacemaker-node.ts';
 
 /** Options of a command; null: not given. */
 export interface HereOptions {
@@ -38,21 +26,6 @@ export interface HereOptions {
 /** The cluster that runs the resources of this site. */
 export type OwnCluster =
   { readonly kind: 'embedded'; readonly cibPath: string } | { readonly kind: 'pacemaker' };
-
-/** A valid configuration, and what a client needs to send requests to the ring. */
-export interface OwnRing {
-  readonly config: RingConfig;
-  /** null: the ring runs without authentication. */
-  readonly key: AuthKey | null;
-  /** The member on this host, or the reason why there is none. */
-  readonly self: Result<RingMember, Problem>;
-  /** The member on this host, else a member in the same network. */
-  readonly nearest: Result<RingMember, Problem>;
-  /** `listen` in NAME.local.conf; null: the daemon listens on the member's address. */
-  readonly listenAddress: string | null;
-  /** Warnings about the files. */
-  readonly warnings: readonly Problem[];
-}
 
 export interface Here {
   readonly configPath: string;
@@ -72,8 +45,12 @@ export interface Here {
   readonly bytes: Result<Uint8Array, Problem>;
   /** Both files, parsed; the first call resolves host names. */
   readonly file: () => Promise<ConfigFile>;
-  /** The ring, or all problems if its configuration or key is invalid. */
+  /** The same, but a member whose name does not resolve is only unreachable. No daemon would start with that. */
+  readonly usableFile: () => Promise<ConfigFile>;
+  /** The ring of `usableFile`, or all problems if its configuration or key is invalid. */
   readonly ring: () => Promise<Result<OwnRing, readonly Problem[]>>;
+  /** The daemon of this site if this host is a passive node of a Pacemaker cluster, else null. */
+  readonly activeNode: () => Promise<Result<SitePeer, Problem> | null>;
   /** Process id of the daemon; 0: it is still starting; null: it is not running. */
   readonly daemonPid: () => Promise<number | null>;
 }
@@ -86,7 +63,30 @@ export function resolveHere({ configPath, ...told }: HereOptions): Here {
   const ringName = ringNameIn(bytes.ok ? bytes.value : null, configPath);
   const stateDir = told.stateDir ?? local.stateDir ?? stateDirOf(ringName);
   const self = told.self ?? local.self ?? null;
-  const file = once(() => parseConfigFile(configPath, { bytes, local: parsed }, resolveHostName));
+  const lookUp = cached(lookUpOrRemember({ stateDir, ring: ringName }));
+  const parse = (how: LookUp) => parseConfigFile(configPath, { bytes, local: parsed }, how);
+  const cluster =
+    told.stateDir === null ? clusterIn(local, stateDir, bytes) : ok(embedded(stateDir));
+  const daemonPid = async (): Promise<number | null> => {
+    const { inspectLockFile } = await import('./lock-inspection.ts');
+    const lock = await inspectLockFile(lockPathOf(ringName));
+    return lock.kind === 'held' ? lock.pid : null;
+  };
+  const host = {
+    configPath,
+    told: self,
+    listen: local.listen ?? null,
+    isPacemakerNode: cluster.ok && cluster.value.kind === 'pacemaker',
+    hasDaemon: async () => (await daemonPid()) !== null,
+  };
+  const usableFile = once(() => parse(withUnreachable(lookUp)));
+  const ring = once(async () => ringIn(await usableFile(), host));
+  const activeNode = once(async (): ReturnType<Here['activeNode']> => {
+    const own = host.isPacemakerNode ? await ring() : null;
+    if (own?.ok !== true || !own.value.isPassiveNode || !own.value.self.ok) return null;
+    const { sitePeer } = await import('../site-peer.ts');
+    return sitePeer(stateDir, own.value, own.value.self.value);
+  });
   return {
     configPath,
     self,
@@ -94,16 +94,14 @@ export function resolveHere({ configPath, ...told }: HereOptions): Here {
     ringName,
     stateDir,
     isStateDirTold: told.stateDir !== null,
-    cluster: told.stateDir === null ? clusterIn(local, stateDir, bytes) : ok(embedded(stateDir)),
+    cluster,
     clusterDoubts: told.stateDir === null && isPacemakerNode() ? doubtOf(local, stateDir) : [],
     bytes,
-    file,
-    ring: once(async () => ringIn(await file(), self)),
-    daemonPid: async () => {
-      const { inspectLockFile } = await import('./lock-inspection.ts');
-      const lock = await inspectLockFile(lockPathOf(ringName));
-      return lock.kind === 'held' ? lock.pid : null;
-    },
+    file: once(() => parse(lookUp)),
+    usableFile,
+    ring,
+    activeNode,
+    daemonPid,
   };
 }
 
@@ -134,21 +132,14 @@ function clusterIn(
   return err(problem('cluster-unknown', message));
 }
 
-async function ringIn(
-  { config, problems, local }: ConfigFile,
-  told: string | null,
-): Promise<Result<OwnRing, readonly Problem[]>> {
-  if (config === null || hasErrors(problems)) return err(problems);
-  const key = await readKey(config);
-  if (!key.ok) return err([...problems, key.error]);
-  return ok({
-    config,
-    key: key.value,
-    self: whoAmI(config, told, false),
-    nearest: whoAmI(config, told, true),
-    listenAddress: local.listen ?? null,
-    warnings: problems,
-  });
+/** Asks for each name only once. */
+function cached(lookUp: LookUp): LookUp {
+  const answers = new Map<string, ReturnType<LookUp>>();
+  return (name) => {
+    const answer = answers.get(name) ?? lookUp(name);
+    answers.set(name, answer);
+    return answer;
+  };
 }
 
 /** Calls `make` only once, and then returns the same result. */

@@ -28,7 +28,7 @@ export async function inspectDaemon(question: {
 }): Promise<DaemonState> {
   const { config } = question;
   const path = question.lockFile ?? lockPathOf(config.name);
-  const self = whoAmI(config, question.told, false);
+  const self = whoAmI(config, question.told);
   const lock = await inspectLockFile(path);
   if (!self.ok && lock.kind !== 'held') return notRunning(self.error.message);
   if (lock.kind === 'missing') return notRunning(`there is no lock file ${path}`);

@@ -5,6 +5,7 @@
 import { readFileSync, statSync, type Stats } from 'node:fs';
 import { errnoCode, errnoText } from '../../host/errno.ts';
 import { inspectLock } from '../../host/lock-file.ts';
+import { findDeletedLock } from './hidden-daemon.ts';
 
 export type LockInspection =
   | { readonly kind: 'missing' }
@@ -23,6 +24,12 @@ const MAX_CONTENT_BYTES = 4096;
 
 /** Does not wait for the lock. Trying it holds a shared lock for some milliseconds. */
 export async function inspectLockFile(path: string): Promise<LockInspection> {
+  const seen = await inspectPresentFile(path);
+  const deleted = seen.kind === 'held' ? null : findDeletedLock(path);
+  return deleted === null ? seen : { kind: 'held', ...deleted };
+}
+
+async function inspectPresentFile(path: string): Promise<LockInspection> {
   const seen = inspectLockTable(path);
   if (seen.kind !== 'free') return seen;
   const tried = await inspectLock(path);

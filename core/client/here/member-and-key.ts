@@ -3,43 +3,61 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Problem, err, ok, type Result, problem, warning } from '../../base/problem.ts';
 import type { RingConfig, RingMember, LocalConfig } from '../../ring/config/model.ts';
-import { describeSearch, findMember, findSelf } from '../../ring/config/own-member.ts';
+import {
+  describeSearch,
+  findMember,
+  findSelf,
+  membersNear,
+  type LocalAddress,
+} from '../../ring/config/own-member.ts';
 import { readAuthFile } from './config-file.ts';
 import { localAddresses, allLocalAddresses } from '../../host/local-address.ts';
 import type { AuthKey } from '../../ring/wire/authentication.ts';
 import type { LocalSettings } from '../../ring/config/local-config.ts';
 import { errnoCode } from '../../host/errno.ts';
+import { isSameAddress } from '../../base/address.ts';
+import { isPacemakerNode, PACEMAKER_CIB } from './pacemaker-node.ts';
 
 /** null: the configuration names no key. */
-export async function readKey(config: RingConfig): Promise<Result<AuthKey | null, Problem>> {
+export async function readKey(
+  config: Pick<RingConfig, 'authFile'>,
+): Promise<Result<AuthKey | null, Problem>> {
   if (config.authFile === null) return ok(null);
   const bytes = await readAuthFile(config.authFile);
   const { loadKey } = await import('../../ring/wire/authentication.ts');
   return bytes.ok ? loadKey(bytes.value, config.authFile) : bytes;
 }
 
-/**
- * Finds the member on this host: `told`, else the member with one of this host's addresses. `mayMatchPrefix`: a member
- * in the same network is enough.
- */
-export function whoAmI(
-  config: RingConfig,
-  told: string | null,
-  mayMatchPrefix: boolean,
-): Result<RingMember, Problem> {
-  if (told !== null) return findMember(config.members, told, null);
-  const search = { mayMatchPrefix };
-  const addresses = localAddresses();
-  const found = findSelf(config.members, addresses, search);
-  if (found !== null) return ok(found);
-  const quiet = allLocalAddresses();
-  const quietFound = findSelf(config.members, quiet, search);
-  const all = quiet.length === 0 ? addresses : quiet;
-  return quietFound === null ? err(describeSearch(config.members, all, search)) : ok(quietFound);
+/** Finds the member on this host: `told`, else the member with one of this host's addresses. */
+export const whoAmI = (config: RingConfig, told: string | null): Result<RingMember, Problem> =>
+  told === null ? search(config, false) : findMember(config.members, told, null);
+
+/** The member that booth's client would ask: that of this host, else one in the same network. It may be another site. */
+export const nearestMember = (config: RingConfig): Result<RingMember, Problem> =>
+  search(config, true);
+
+/** The only member in the networks of this host. With several, a guess could change the wrong site. */
+export function onlyMemberNear(config: RingConfig): Result<RingMember, Problem> {
+  const near = membersNear(config.members, localAddresses());
+  if (near.length <= 1) return nearestMember(config);
+  const names = near.map(({ address }) => address.text).join(', ');
+  const message = `it is unknown to which member this host belongs, because ${names} are all in its network; name the member with --self ADDRESS`;
+  return err(problem('self-not-found', message));
 }
 
-/** Exists on every host that has ever run as a node of a Pacemaker cluster. */
-const PACEMAKER_CIB = '/var/lib/pacemaker/cib/cib.xml';
+function search({ members }: RingConfig, mayMatchPrefix: boolean): Result<RingMember, Problem> {
+  const addresses = localAddresses();
+  const found = findSelf(members, addresses, { mayMatchPrefix });
+  if (found !== null) return ok(found);
+  const quiet = allLocalAddresses();
+  const quietFound = findSelf(members, quiet, { mayMatchPrefix });
+  if (quietFound !== null) return ok(quietFound);
+  // Only the first list has the lengths of the prefixes.
+  const isListed = ({ address }: LocalAddress): boolean =>
+    addresses.some((one) => isSameAddress(one.address, address));
+  const all = [...addresses, ...quiet.filter((one) => !isListed(one))];
+  return err(describeSearch(members, all, { mayMatchPrefix }));
+}
 
 /**
  * The configured cluster. Default on a Pacemaker node: `pacemaker`, so that geobooth can replace booth without
@@ -98,8 +116,6 @@ function isHidden(path: string): boolean {
   }
 }
 
-export const isPacemakerNode = (): boolean => existsSync(PACEMAKER_CIB);
-
 /** Ignores an old embedded cluster: a daemon on a Pacemaker cluster writes `seat`, which is then newer than cib.xml. */
 function hasOwnCib(stateDir: string): boolean {
   const [own, seat] = [join(stateDir, 'cib.xml'), join(stateDir, 'seat')];
@@ -118,9 +134,6 @@ export const keptKeysIn = (stateDir: string) => ({
   former: `${stateDir}/former-key`,
   probation: `${stateDir}/probation`,
 });
-
-/** The state directory: journal, log and the embedded cluster's CIB. */
-export const stateDirOf = (ring: string): string => `/var/lib/geobooth/${ring}`;
 
 /** The socket on which a daemon answers HTTP requests of its own host. */
 export const localSocketIn = (stateDir: string): string => `${stateDir}/api.sock`;

@@ -78,7 +78,7 @@ export async function replaceRing(
   const made = await folderOf(path);
   if (!made.ok) return err([made.error]);
   const written = await writeBoothFiles([
-    ...(key === null || keyPath === null ? [] : [await newKeyFile(keyPath, key.bytes)]),
+    ...(key === null || keyPath === null ? [] : [newKeyFile(keyPath, key.bytes)]),
     { path, bytes: config, mode: CONFIG_MODE, owner: null },
   ]);
   if (!written.ok) return err([written.error]);
@@ -113,7 +113,7 @@ export async function placeKey(
   const place = join(dirname(path), key.name);
   const old = await readAuthFile(place);
   const isChanged = !old.ok || Buffer.compare(old.value, key.bytes) !== 0;
-  const written = await writeBoothFiles([await newKeyFile(place, key.bytes)]);
+  const written = await writeBoothFiles([newKeyFile(place, key.bytes)]);
   return written.ok ? ok({ isChanged, undo: written.value }) : err([written.error]);
 }
 

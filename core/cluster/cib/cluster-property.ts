@@ -25,7 +25,7 @@ const facts = (
   ...values: readonly string[]
 ): PropertyFacts => ({ type, default: standard, values });
 
-const quorumPolicies = ['demote', 'freeze', 'ignore', 'stop', 'suicide'];
+const quorumPolicies = ['demote', 'fence', 'freeze', 'ignore', 'stop', 'suicide'];
 const fencingActions = ['off', 'poweroff', 'reboot'];
 
 /** Properties by name, with the names of Pacemaker 2 and those that replace them in Pacemaker 3. */
@@ -137,8 +137,9 @@ export function warnOfValues(section: XmlElement, properties: Options, { warn }:
     const message = `${named(pair)}: ${name} "${value}" is invalid, expected ${expected}; the cluster uses ${used}`;
     warn('cib-bad-value', message, pair);
   }
-  if (properties.get('no-quorum-policy') === 'suicide' && !isFencingEnabled(properties)) {
-    const message = 'no-quorum-policy "suicide" acts as "stop", because fencing is disabled';
+  const policy = properties.get('no-quorum-policy') ?? '';
+  if (['fence', 'suicide'].includes(policy) && !isFencingEnabled(properties)) {
+    const message = `no-quorum-policy "${policy}" acts as "stop", because fencing is disabled`;
     warn('cib-fence-without-fencing', message);
   }
 }

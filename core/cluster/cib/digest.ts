@@ -1,4 +1,5 @@
-import { createHash } from 'node:crypto';
+// Node's own MD5 is unavailable in FIPS mode. This digest only detects changes, and protects nothing.
+import { md5 } from '@noble/hashes/legacy.js';
 import { element, writeXml } from '../xml/element.ts';
 import type { Options } from './model.ts';
 
@@ -12,5 +13,5 @@ export function operationDigest(parameters: Options, recurringTimeoutMs?: number
   if (recurringTimeoutMs !== undefined) all.set('CRM_meta_timeout', String(recurringTimeoutMs));
   const sorted = [...all].toSorted(([a], [b]) => (a < b ? -1 : 1));
   const text = writeXml(element('parameters', Object.fromEntries(sorted)));
-  return createHash('md5').update(` ${text}\n`).digest('hex');
+  return Buffer.from(md5(Buffer.from(` ${text}\n`))).toString('hex');
 }

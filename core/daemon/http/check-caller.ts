@@ -8,8 +8,9 @@ import { clientAddress } from './client-address.ts';
 import { refusePcs } from './routes/pcsd.ts';
 import { sendProblem } from './refusal.ts';
 import type { HostWorld } from './world.ts';
+import { NODE_ID } from '../../api/site-access.ts';
 
-/** `onTrusted` is called when a request has a valid token. */
+/** `onTrusted` is called when a request has a valid token, or comes from this site. */
 export function checkCaller(
   world: HostWorld,
   onTrusted: ((request: FastifyRequest) => void) | undefined,
@@ -17,7 +18,7 @@ export function checkCaller(
   const countRefusal = refusalCounter(world);
   return (request, reply, done) => {
     request.caller = callerOf(world, request);
-    if (request.caller.kind === 'token') onTrusted?.(request);
+    if (request.caller.kind !== 'stranger') onTrusted?.(request);
     if (isForged(request)) {
       refuseOtherPage(reply);
       return;
@@ -61,6 +62,7 @@ const isLocal = (request: FastifyRequest): boolean => !(request.raw.socket insta
 function callerOf({ tokens }: HostWorld, request: FastifyRequest): Caller {
   if (isLocal(request)) return { kind: 'local' };
   const found = tokens.find(credentialIn(request));
+  if (found?.id === NODE_ID) return { kind: 'local' };
   return found === null ? { kind: 'stranger' } : { kind: 'token', ...found };
 }
 

@@ -6,6 +6,7 @@ import { problem, type Problem, err, ok, type Result } from '../../base/problem.
 import { bindProblem } from '../../host/bind-problem.ts';
 import { listenPrivately } from '../../host/private-socket.ts';
 import type { ConnectionGate } from './connection-limit.ts';
+import type { Certificates } from './servers.ts';
 import { apiLimits } from './limits.ts';
 import { localSocketIn } from '../../client/here/member-and-key.ts';
 
@@ -36,9 +37,7 @@ export interface HttpsPlace {
   readonly port: number;
 }
 
-export interface Https {
-  /** Private key and certificate. */
-  readonly pem: string;
+export interface Https extends Certificates {
   readonly gate: ConnectionGate;
   /** Called once if TLS refuses `pem`, at the first connection. */
   readonly onFailure?: (thrown: unknown) => void;
@@ -78,7 +77,7 @@ function openDoor(listener: RequestListener, https: Https | null): Door {
   let inner: Promise<HttpServer | null> | null = null;
   const handOver = async (socket: Socket): Promise<void> => {
     inner ??= import('./servers.ts')
-      .then(({ serverFor }) => serverFor(listener, https?.pem ?? null))
+      .then(({ serverFor }) => serverFor(listener, https))
       .catch((thrown: unknown) => {
         https?.onFailure?.(thrown);
         return null;

@@ -21,12 +21,16 @@ export interface Identity {
 
 export const identityPath = (stateDir: string): string => join(stateDir, 'api-identity.pem');
 
+/** The certificate that a node had before it took over that of its Pacemaker site. */
+export const nodeIdentityPath = (stateDir: string): string => join(stateDir, 'node-identity.pem');
+
 const BYTES_MAX = 16 << 10;
 
-/** The certificate in the state directory; without one, creates it for the name `server`. */
+/** The certificate in the state directory; without one, creates it for `server` and `otherNames`. */
 export async function openIdentity(
   stateDir: string,
   server: string,
+  otherNames: readonly string[] = [],
 ): Promise<Result<Identity, Problem>> {
   const path = identityPath(stateDir);
   try {
@@ -40,7 +44,7 @@ export async function openIdentity(
     if (errnoCode(thrown) !== 'ENOENT') return err(unusable(path, errnoText(thrown)));
   }
   try {
-    const pem = makePem(server);
+    const pem = makePem(server, otherNames);
     await writeFileAtomic(path, pem, 0o600);
     return ok({ ...identityOf(pem), isNew: true });
   } catch (thrown) {
@@ -48,7 +52,7 @@ export async function openIdentity(
   }
 }
 
-function readIdentity(path: string, pem: string): Result<Identity, Problem> {
+export function readIdentity(path: string, pem: string): Result<Identity, Problem> {
   try {
     if (!new X509Certificate(pem).checkPrivateKey(createPrivateKey(pem)))
       return err(unusable(path, 'its key belongs to another certificate'));

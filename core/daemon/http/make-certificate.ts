@@ -19,13 +19,14 @@ const COMMON_NAME = Buffer.from('0603550403', 'hex');
 const SUBJECT_ALT_NAME = Buffer.from('0603551d11', 'hex');
 const VERSION_3 = Buffer.from('020102', 'hex');
 
-/** PEM: the private key (P-256), then the certificate, which names an address or a host. */
-export function makePem(server: string): string {
+/** PEM: the private key (P-256), then the certificate, which names addresses or hosts. */
+export function makePem(server: string, otherNames: readonly string[] = []): string {
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const algorithm = sequence(ECDSA_WITH_SHA256);
   const name = sequence(
     element(0x31, sequence(COMMON_NAME, element(0x0c, Buffer.from(`geobooth ${server}`)))),
   );
+  const names = sequence(...[server, ...otherNames].map(altName));
   const now = Date.now();
   const content = sequence(
     element(0xa0, VERSION_3),
@@ -36,7 +37,7 @@ export function makePem(server: string): string {
     sequence(date(now - BACKDATED_MS), date(now + VALID_YEARS * YEAR_MS)),
     name,
     publicKey.export({ type: 'spki', format: 'der' }),
-    element(0xa3, sequence(sequence(SUBJECT_ALT_NAME, element(0x04, sequence(altName(server)))))),
+    element(0xa3, sequence(sequence(SUBJECT_ALT_NAME, element(0x04, names)))),
   );
   const signature = sign('sha256', content, privateKey);
   const certificate = sequence(content, algorithm, element(0x03, Buffer.from([0]), signature));

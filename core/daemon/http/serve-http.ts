@@ -1,20 +1,32 @@
 /** Opens the HTTP interface of this host, for a daemon or for `geo host serve`: unix socket and HTTPS. */
+import { readFile } from 'node:fs/promises';
 import type { RequestListener } from 'node:http';
 import type { Socket } from 'node:net';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 import { problem, type Problem } from '../../base/problem.ts';
 import { errnoText } from '../../host/errno.ts';
 import { knownHostsPath } from '../../client/known-hosts-path.ts';
 import { withinAllowance } from './rate-limit.ts';
 import { connectionGate, type ConnectionGate } from './connection-limit.ts';
-import { identityPath, openIdentity, unusable, type Identity } from './load-certificate.ts';
+import {
+  identityPath,
+  openIdentity,
+  unusable,
+  type Identity,
+  nodeIdentityPath,
+  readIdentity,
+} from './load-certificate.ts';
 import { lateApp } from './lazy-app.ts';
 import { apiLimits } from './limits.ts';
+import type { Certificates } from './servers.ts';
+import type { Sharing } from '../site/share-with-nodes.ts';
 import { listenAgain } from './listen-again.ts';
 import { listenLocally, listenRemotely, type Listening } from './listen.ts';
 import { openTokens, withoutTokens } from './token-store.ts';
 import type { ApiWorld, HostWorld } from './world.ts';
 import type { Log } from '../../ring/member/ports.ts';
+import { certificateName } from '../../api/token.ts';
+import { withOwnCredentials, type OwnCredentials } from './own-credentials.ts';
 
 export interface HttpOptions {
   readonly stateDir: string;
@@ -26,7 +38,16 @@ export interface HttpOptions {
   readonly epochMs: () => number;
   readonly log: Log;
   readonly onFinding: (found: Problem) => void;
+  /** More names for a new certificate. */
+  readonly otherNames?: readonly string[];
+  /** Present at a Pacemaker site. */
+  readonly sharing?: Sharing | null;
+  /** Present in a daemon, which also answers the other nodes of its site. */
+  readonly credentials?: OwnCredentials;
 }
+
+/** Pacemaker limits the time of a start. Tokens from other nodes are accepted as soon as a slow cluster has answered. */
+const SHARE_MS = 2000;
 
 /** The part that is the same with and without a member. */
 export type OwnWorld = Omit<HostWorld, 'config'>;
@@ -37,17 +58,23 @@ export async function serveHttp(
   worldOf: (own: OwnWorld) => ApiWorld | HostWorld,
 ): Promise<Listening> {
   const { stateDir, server, trustedProxies, log, onFinding } = options;
+  const { sharing = null, credentials } = options;
   const identity = options.place === null ? null : await ownIdentity(options);
   const opened = await openTokens(stateDir, options.epochMs);
   if (!opened.ok) onFinding(opened.error);
-  const tokens = opened.ok ? opened.value : withoutTokens(opened.error);
+  const stored = opened.ok
+    ? (sharing?.withTokens(opened.value) ?? opened.value)
+    : withoutTokens(opened.error);
+  if (sharing !== null)
+    await Promise.race([sharing.share(), pause(SHARE_MS, null, { ref: false })]);
+  const tokens = credentials === undefined ? stored : withOwnCredentials(stored, credentials);
+  const shown = identity === null ? null : await shownCertificates(identity, options);
   const nowMs = (): number => performance.now();
   const gate = connectionGate(apiLimits, nowMs, trustedProxies);
   const world = worldOf({
     server,
     tokens,
-    fingerprint: identity?.fingerprint ?? null,
-    certificateEndsEpochMs: identity?.endsEpochMs ?? null,
+    certificate: () => shown?.ofSite() ?? null,
     trustedProxies,
     log,
     knownHosts: knownHostsPath(undefined),
@@ -72,7 +99,7 @@ export async function serveHttp(
   const allowance = { limits: apiLimits, tokens, trustedProxies, nowMs };
   const listener = withinAllowance(allowance, app.listener);
   const place = opened.ok ? options.place : null;
-  const https = await openHttps({ ...options, place }, identity, { listener, gate });
+  const https = await openHttps({ ...options, place }, shown, { listener, gate });
   return {
     close: async () => {
       await Promise.all([local.ok ? local.value.close() : undefined, https?.close()]);
@@ -84,10 +111,11 @@ export async function serveHttp(
 async function ownIdentity({
   stateDir,
   server,
+  otherNames,
   log,
   onFinding,
 }: HttpOptions): Promise<Identity | null> {
-  const identity = await openIdentity(stateDir, server);
+  const identity = await openIdentity(stateDir, server, otherNames);
   if (!identity.ok) {
     onFinding(identity.error);
     return null;
@@ -100,18 +128,41 @@ async function ownIdentity({
   return identity.value;
 }
 
+/**
+ * The daemon shows the certificate of its site. `geo host serve` shows that of its node, which other hosts may trust, and
+ * the site's to clients that ask for it.
+ */
+async function shownCertificates(
+  first: Identity,
+  { stateDir, sharing, credentials }: HttpOptions,
+): Promise<Certificates & { readonly ofSite: () => Identity }> {
+  if (credentials !== undefined) return { pem: first.pem, ofSite: () => first };
+  let newest = first;
+  const ofSite = (): Identity => {
+    const pem = sharing?.state()?.certificate.pem ?? newest.pem;
+    const read = pem === newest.pem ? null : readIdentity(identityPath(stateDir), pem);
+    if (read?.ok === true) newest = read.value;
+    return newest;
+  };
+  return {
+    pem: await readFile(nodeIdentityPath(stateDir), 'utf8').catch(() => first.pem),
+    pemFor: (name) => (name === certificateName(ofSite().fingerprint) ? ofSite().pem : null),
+    ofSite,
+  };
+}
+
 /** null: HTTPS is off, or there is no certificate. */
 async function openHttps(
   { place, stateDir, log, onFinding }: HttpOptions,
-  identity: Identity | null,
+  shown: Certificates | null,
   { listener, gate }: { readonly listener: RequestListener; readonly gate: ConnectionGate },
 ): Promise<Listening | null> {
-  if (place === null || identity === null) return null;
+  if (place === null || shown === null) return null;
   const onFailure = (thrown: unknown): void => {
     onFinding(unusable(identityPath(stateDir), errnoText(thrown)));
   };
   return listenAgain({
-    open: () => listenRemotely(place, { pem: identity.pem, gate, onFailure }, listener),
+    open: () => listenRemotely(place, { ...shown, gate, onFailure }, listener),
     onFailure: (found) => {
       const message = `HTTPS is not available yet: ${found.message}; the daemon keeps trying (api-listen in NAME.local.conf sets address and port)`;
       onFinding({ ...found, message });

@@ -1,21 +1,39 @@
 /** Makes the servers that speak HTTP and HTTPS on connections from `listen.ts`, within the limits of the interface. */
 import { createServer as createHttpServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
-import type { TlsOptions } from 'node:tls';
+import { createSecureContext, type TlsOptions } from 'node:tls';
 import { apiLimits } from './limits.ts';
 import { inTurns } from './one-request-a-turn.ts';
 
-/** `pem`: private key and certificate for HTTPS; null: plain HTTP. */
-export function serverFor(listener: RequestListener, pem: string | null): Server {
+export interface Certificates {
+  /** Private key and certificate. */
+  readonly pem: string;
+  /** Another one for a client that asks for it by name; null: `pem` is shown. */
+  readonly pemFor?: (serverName: string) => string | null;
+}
+
+/** `certificates` null: plain HTTP. */
+export function serverFor(listener: RequestListener, certificates: Certificates | null): Server {
   const server = bounded(
-    pem === null
+    certificates === null
       ? createHttpServer(httpLimits, inTurns(listener))
-      : createHttpsServer({ ...httpLimits, ...tlsLimits, key: pem, cert: pem }, inTurns(listener)),
+      : createHttpsServer({ ...httpLimits, ...tlsOf(certificates) }, inTurns(listener)),
   );
   // At this event Node begins to enforce the time limits.
   server.emit('listening');
   return server;
 }
+
+const tlsOf = ({ pem, pemFor }: Certificates): TlsOptions => ({
+  ...tlsLimits,
+  key: pem,
+  cert: pem,
+  SNICallback: (name, done) => {
+    const other = pemFor?.(name) ?? null;
+    const options = { ...tlsLimits, key: other ?? pem, cert: other ?? pem };
+    done(null, other === null ? undefined : createSecureContext(options));
+  },
+});
 
 const tlsLimits: TlsOptions = {
   // No caller shows a certificate; Node would load all authorities that it knows.

@@ -4,7 +4,6 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as Type from 'typebox';
 import { Check } from 'typebox/schema';
-import { purposes, rights } from '../../api/caller-rights.ts';
 import {
   digestOf,
   findToken,
@@ -18,6 +17,7 @@ import {
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { errnoCode, errnoText } from '../../host/errno.ts';
+import { StoredTokens, TOKENS_MAX } from '../../api/stored-tokens.ts';
 
 export interface TokenStore {
   /** The presented token if it is valid now, else null. */
@@ -33,6 +33,8 @@ export interface TokenStore {
   readonly remove: (id: string) => Promise<Result<boolean, Problem>>;
   /** Like `remove`, but the token is remembered, so that its user is told why it is refused. */
   readonly useUp: (id: string) => Promise<Result<null, Problem>>;
+  /** Takes over the tokens of the whole site. They are valid at once; resolves when they are on disk. */
+  readonly replaceAll: (tokens: readonly TokenRecord[]) => Promise<Result<null, Problem>>;
 }
 
 type WantedToken = Pick<TokenRecord, 'user' | 'rights' | 'purpose'> & {
@@ -41,26 +43,10 @@ type WantedToken = Pick<TokenRecord, 'user' | 'rights' | 'purpose'> & {
 
 export const tokensPath = (stateDir: string): string => join(stateDir, 'api-tokens.json');
 
-const TOKENS_MAX = 256;
 /** How long an invitation is remembered after its end. */
 const REMEMBERED_MS = 7 * 86_400_000;
 
-const TokenFile = Type.Object({
-  version: Type.Literal(1),
-  tokens: Type.Array(
-    Type.Object({
-      id: Type.String({ pattern: '^[A-Za-z0-9_-]{12}$' }),
-      user: Type.String(),
-      rights: Type.Array(Type.Enum(rights)),
-      digest: Type.String({ pattern: '^[0-9a-f]{64}$' }),
-      createdEpochMs: Type.Number(),
-      expiresEpochMs: Type.Union([Type.Number(), Type.Null()]),
-      purpose: Type.Optional(Type.Enum(purposes)),
-      isUsed: Type.Optional(Type.Boolean()),
-    }),
-    { maxItems: TOKENS_MAX },
-  ),
-});
+const TokenFile = Type.Object({ version: Type.Literal(1), tokens: StoredTokens });
 
 /** Reads the file; no file means no tokens. A damaged file is an error, and no token is accepted. */
 export async function openTokens(
@@ -96,6 +82,7 @@ export const withoutTokens = (found: Problem): TokenStore => ({
   make: () => Promise.resolve(err(found)),
   remove: () => Promise.resolve(err(found)),
   useUp: () => Promise.resolve(err(found)),
+  replaceAll: () => Promise.resolve(err(found)),
 });
 
 function tokenStore(
@@ -146,6 +133,10 @@ function tokenStore(
       const written = await write();
       if (!written.ok) replace((one) => before ?? one);
       return written;
+    },
+    replaceAll: (all) => {
+      tokens = all;
+      return write();
     },
   };
 }

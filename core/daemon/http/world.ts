@@ -5,6 +5,7 @@ import type {
   ConfigReloaded,
   ConfigRevert,
   OperationDocument,
+  RunElsewhere,
 } from '../../api/documents.ts';
 import type { ReportsDocument } from '../../ring/view/heard-reports.ts';
 import type { DrillRequest, DrillsDocument } from '../../api/drill-documents.ts';
@@ -21,6 +22,7 @@ import type { ConfigFiles } from './config-files.ts';
 import type { EventFeed } from './event-feed.ts';
 import type { HistoryReader } from '../history/read-history.ts';
 import type { OpenedCluster } from '../settings.ts';
+import type { Identity } from './load-certificate.ts';
 import type { TokenStore } from './token-store.ts';
 
 export interface ApiWorld extends HostWorld {
@@ -33,6 +35,8 @@ export interface ApiWorld extends HostWorld {
   readonly reloading: ConfigReloading;
   readonly events: EventFeed;
   readonly history: HistoryReader;
+  /** When the daemon of this site ran on other nodes, which have the history of those times. */
+  readonly runsElsewhere?: () => readonly RunElsewhere[];
   readonly tally: Tally;
   /** Where browsers find this member; null: HTTPS is off. */
   readonly place: { readonly address: string; readonly port: number } | null;
@@ -49,10 +53,8 @@ export interface HostWorld {
   readonly tokens: TokenStore;
   readonly config: ConfigFiles;
   readonly log: Log;
-  /** SHA-256 of this host's certificate; null: it has no HTTPS. */
-  readonly fingerprint: string | null;
-  /** When that certificate expires; null: there is none. */
-  readonly certificateEndsEpochMs: number | null;
+  /** The certificate that new tokens name; null: this host has no HTTPS. */
+  readonly certificate: () => Pick<Identity, 'fingerprint' | 'endsEpochMs'> | null;
   /** Reverse proxies that tell the address of their client. */
   readonly trustedProxies: readonly string[];
   /** The file of hosts that `geo` trusts here; members that join are added. */

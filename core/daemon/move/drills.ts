@@ -17,13 +17,14 @@ import { savedList, type SavedList } from './saved-under-way.ts';
 
 export type DrillWorld = Omit<DrillPorts, 'keep'> & {
   readonly stateDir: string;
+  readonly share?: (() => Promise<void>) | undefined;
   readonly log: Log;
 };
 
 /** Continues the drills that an earlier daemon has left; resolves when they are read. */
 export async function ringDrills(world: DrillWorld): Promise<Drills> {
-  const { stateDir, log, moment } = world;
-  const file = savedList({ stateDir, what: 'drills', readRecord: readDrillRecord });
+  const { stateDir, share, log, moment } = world;
+  const file = savedList({ stateDir, what: 'drills', readRecord: readDrillRecord, share });
   const book: Book = { world, runs: new Map(), file };
   const left = await file.read();
   if (!left.ok) logProblem(log, left.error);

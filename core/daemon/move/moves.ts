@@ -22,12 +22,16 @@ export interface MoveWorld extends MoveSight {
   /** The settings in force; read them at each use. */
   readonly settings: ChangeSettings & { readonly stateDir: string };
   readonly log: Log;
+  /** Starts to pass the saved moves on to the other nodes of the site. */
+  readonly onSaved?: () => void;
 }
 
 /** Continues the moves that an earlier daemon has left; resolves when they are read. */
 export async function ringMoves(world: MoveWorld): Promise<Moves> {
   const { settings, log } = world;
-  const file = savedList({ stateDir: settings.stateDir, what: 'moves', readRecord });
+  // The service may be down during a move, so the move does not wait for the cluster.
+  const share = (): Promise<void> => Promise.resolve(world.onSaved?.());
+  const file = savedList({ stateDir: settings.stateDir, what: 'moves', readRecord, share });
   const book: Book = { world, runs: new Map(), beginning: new Set(), file };
   const left = await file.read();
   if (!left.ok) logProblem(log, left.error);

@@ -18,14 +18,18 @@ export interface ListPlace<T> {
   readonly what: 'moves' | 'drills';
   /** null: not a valid record. */
   readonly readRecord: (value: unknown) => T | null;
+  /** Passes the file on to the other nodes of the site. A write resolves after this. */
+  readonly share?: (() => Promise<void>) | undefined;
 }
 
-export function savedList<T>({ stateDir, what, readRecord }: ListPlace<T>): SavedList<T> {
+export function savedList<T>(place: ListPlace<T>): SavedList<T> {
+  const { stateDir, what, readRecord, share } = place;
   const path = join(stateDir, `${what}.json`);
   let last: Promise<unknown> = Promise.resolve();
   const write = async (text: string): Promise<Result<null, Problem>> => {
     try {
       await writeFileAtomic(path, text, 0o600);
+      await share?.();
       return ok(null);
     } catch (thrown) {
       const message = `cannot save the ${what} in progress to ${path}: ${errnoText(thrown)}`;

@@ -18,6 +18,8 @@ export interface MoveOptions {
   readonly log: Log;
   readonly reloading: Pick<Reloading, 'local'>;
   readonly reports: Pick<RingReports, 'ask'>;
+  /** Passes saved moves and drills on to the other nodes of a Pacemaker site. */
+  readonly share: (() => Promise<void>) | undefined;
 }
 
 export interface StartedMoves {
@@ -28,11 +30,13 @@ export interface StartedMoves {
 }
 
 export async function startMoves(options: MoveOptions): Promise<StartedMoves> {
-  const { settings, member, clock, log, reloading, reports } = options;
+  const { settings, member, clock, log, reloading, reports, share } = options;
+  const { stateDir } = settings;
+  const onSaved = (): void => void share?.();
   const moment = () => ({ now: clock.now(), epochMs: clock.epochMs() });
   const observe = siteObserver({ member, clock }, reports.ask);
-  const moves = await ringMoves({ settings, member, moment, observe, log });
-  const drills = await ringDrills({ moves, member, moment, log, stateDir: settings.stateDir });
+  const moves = await ringMoves({ settings, member, moment, observe, log, onSaved });
+  const drills = await ringDrills({ moves, member, moment, log, stateDir, share });
   const dates = () => reloading.local().drills;
   const prefer = () => reloading.local().prefer;
   const stops = [

@@ -1,6 +1,7 @@
 /** Takes the lock file of a daemon, and writes its state there for `booth status`. */
-import { type Problem, ok, type Result } from '../../base/problem.ts';
-import { takeLock, type LockContent } from '../../host/lock-file.ts';
+import { type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { findDeletedLock } from '../../client/here/hidden-daemon.ts';
+import { heldBy, takeLock, type LockContent } from '../../host/lock-file.ts';
 import type { DaemonSettings } from '../settings.ts';
 
 export interface DaemonLock {
@@ -11,6 +12,8 @@ export interface DaemonLock {
 
 /** Writes the process id at once, so that the daemon can be stopped while it starts. */
 export async function lockDaemon(settings: DaemonSettings): Promise<Result<DaemonLock, Problem>> {
+  const running = findDeletedLock(settings.lockPath);
+  if (running !== null) return err(heldBy(running.pid, settings.lockPath));
   const lock = await takeLock(settings.lockPath);
   if (!lock.ok) return lock;
   const { write, release } = lock.value;

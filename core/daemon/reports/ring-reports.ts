@@ -6,7 +6,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { requestMemberReport } from '../../client/request-member-report.ts';
 import { keptFor } from '../../host/timed-cache.ts';
-import { API_PORT } from '../../ring/config/local-config.ts';
 import type { RingMember } from '../../ring/config/model.ts';
 import type { ConfigRevision } from '../../ring/config/revision.ts';
 import { doubtsIn } from '../../ring/view/explain.ts';
@@ -26,6 +25,7 @@ import {
   type PeerReportsOptions,
 } from './peer-reports.ts';
 import { keptRingId } from './ring-id.ts';
+import { apiPortOf } from '../../client/here/api-port.ts';
 
 export interface RingReports {
   /** The report of this member, made now. */
@@ -55,7 +55,7 @@ export function ringReports(options: RingReportsOptions): RingReports {
   const peers = peerReports({
     ...options,
     dial,
-    apiPort: options.local().apiListen?.port ?? API_PORT,
+    apiPort: apiPortOf(options.local().apiListen, options.settings.stateDir),
   });
   const withMemory = memberMemory(options.settings.stateDir);
   const reportsWith = (mine: MemberReport | null): ReportsDocument => {

@@ -69,8 +69,9 @@ export const setGlobal: { readonly [Key in Exclude<GlobalKey, 'ticket'>]: Setter
   },
   'site-user': warnUnused,
   'site-group': warnUnused,
-  'arbitrator-user': warnUnused,
-  'arbitrator-group': warnUnused,
+  // Only the arbitrator's own host reads these, so they are not part of what the members compare.
+  'arbitrator-user': () => undefined,
+  'arbitrator-group': () => undefined,
 };
 
 /** Reports problems that only the end of the file reveals, and returns the configuration name. */
@@ -152,7 +153,7 @@ function addMember(
 }
 
 function warnUnused({ report }: GlobalContext, { key, keyAt }: Statement): void {
-  const message = `${key} has no effect: start the daemon as the user that it should run as`;
+  const message = `${key} has no effect: a site needs root, because it runs resources and handlers`;
   report.warn('config-key-no-effect', message, keyAt);
 }
 

@@ -110,10 +110,10 @@ const table = {
     inDefaults: null,
     help: 'a member that only votes',
   },
-  'site-user': unusedUser('site'),
-  'site-group': unusedUser('site'),
-  'arbitrator-user': unusedUser('arbitrator'),
-  'arbitrator-group': unusedUser('arbitrator'),
+  'site-user': accountKey('accepted for compatibility, no effect: a site needs root'),
+  'site-group': accountKey('accepted for compatibility, no effect: a site needs root'),
+  'arbitrator-user': accountKey('the user of an arbitrator that root starts by hand'),
+  'arbitrator-group': accountKey('its group; default: that of the user'),
   ticket: {
     scope: 'global',
     value: text('letters, digits, - and /, or __defaults__', 63),
@@ -190,13 +190,13 @@ const table = {
   },
 } as const satisfies Record<string, Keyword>;
 
-function unusedUser(role: string) {
+function accountKey(help: string) {
   return {
     scope: 'global',
     value: text('name'),
     repeated: 'replaces',
     inDefaults: null,
-    help: `accepted for compatibility, no effect: start the ${role} as the user that it should run as`,
+    help,
   } as const;
 }
 

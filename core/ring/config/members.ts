@@ -13,8 +13,13 @@ import type { RingMember } from './model.ts';
 import type { Report } from './collect-problems.ts';
 import { byteLength, type Statement } from './line-syntax.ts';
 
+export interface NamedAddress extends IpAddress {
+  /** Present if the name does not resolve now. `memory`: this is its last address; `none`: this is a placeholder. */
+  readonly source?: 'memory' | 'none';
+}
+
 /** The address of a host name; null: it has none. */
-export type ResolveHostName = (hostName: string) => IpAddress | null;
+export type ResolveHostName = (hostName: string) => NamedAddress | null;
 
 export interface MemberCollector {
   add(role: MemberRole, statement: Statement, port: number): void;
@@ -25,6 +30,7 @@ export interface MemberCollector {
 export function newMemberCollector(report: Report, resolve: ResolveHostName): MemberCollector {
   const members: RingMember[] = [];
   const lineOfId = new Map<MemberId, number | undefined>();
+  const namedLoopbacks: { readonly statement: Statement; readonly address: IpAddress }[] = [];
   let lines = 0;
 
   return {
@@ -44,6 +50,8 @@ export function newMemberCollector(report: Report, resolve: ResolveHostName): Me
       }
       lineOfId.set(id, statement.keyAt.line);
       members.push({ id, role, address, port });
+      if (isLoopback(address) && isOrdinaryName(statement.value))
+        namedLoopbacks.push({ statement, address });
     },
     close() {
       if (lines === 0) {
@@ -58,9 +66,27 @@ export function newMemberCollector(report: Report, resolve: ResolveHostName): Me
         const message = 'only arbitrators, so no member can hold a ticket: write site = ADDRESS';
         report.warn('config-members-no-site', message, {});
       }
+      if (!members.every(({ address }) => isLoopback(address)))
+        for (const found of namedLoopbacks) reportLoopback(found, report);
       return members;
     },
   };
+}
+
+const isLoopback = ({ family, bytes }: IpAddress): boolean =>
+  family === 4 ? bytes[0] === 127 : bytes.every((byte, index) => byte === (index === 15 ? 1 : 0));
+
+/** Whoever writes `localhost` or a number means a loopback address. */
+const isOrdinaryName = (text: string): boolean =>
+  !text.includes(':') && !isNumeric(text) && !text.toLowerCase().includes('localhost');
+
+/** Debian and many cloud images map the name of the host to 127.0.1.1 in /etc/hosts. */
+function reportLoopback(
+  { statement, address }: { readonly statement: Statement; readonly address: IpAddress },
+  report: Report,
+): void {
+  const message = `${statement.key}: ${excerpt(statement.value)} resolves to the loopback address ${address.text} on this host, while the other members know it by another address: correct the name in /etc/hosts, or write the address on all members`;
+  report.error('config-name-loopback', message, statement.valueAt);
 }
 
 function reportTooMany(statement: Statement, report: Report): void {
@@ -79,10 +105,19 @@ function readAddress(
     report.error('config-address-invalid', message, valueAt);
     return null;
   }
-  const address = parseAddress(value) ?? (value === '' ? null : resolve(value));
+  const address: NamedAddress | null =
+    parseAddress(value) ?? (value === '' ? null : resolve(value));
   if (address === null) {
     const message = `${role}: ${excerpt(value)} is neither an IP address nor a host name that resolves${addressHint(value)}`;
     report.error('config-address-invalid', message, valueAt);
+  } else if (address.source !== undefined) {
+    const effect =
+      address.source === 'memory'
+        ? `its last address, ${address.text}, is used`
+        : 'this member cannot be reached';
+    const message = `${role}: the host name ${excerpt(value)} does not resolve, so ${effect}; repair the name service, or write the address`;
+    report.warn('config-name-unresolved', message, valueAt);
+    return { family: address.family, bytes: address.bytes, text: address.text };
   } else if (value.includes('%')) {
     const message = `${role}: the zone of ${excerpt(value)} is ignored: use an address that needs no zone`;
     report.warn('config-address-zone-lost', message, valueAt);
@@ -90,7 +125,7 @@ function readAddress(
     const message = `${role}: ${excerpt(value)} means ${address.text}: a number that begins with 0 is not decimal, and missing numbers are 0; write all four numbers without leading zeros`;
     report.warn('config-address-unusual', message, valueAt);
   } else if (parseAddress(value) === null) {
-    const message = `${role}: ${excerpt(value)} is a host name (now ${address.text}): without a name server no daemon starts; write the address`;
+    const message = `${role}: ${excerpt(value)} is a host name (now ${address.text}): every member must resolve it to the same address; write the address instead`;
     report.warn('config-host-name', message, valueAt);
   }
   return address;

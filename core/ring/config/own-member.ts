@@ -73,6 +73,19 @@ function matchOne(
   return { member, bits };
 }
 
+/** The members whose addresses are in one of this host's networks. */
+export const membersNear = (
+  members: readonly RingMember[],
+  localAddresses: readonly LocalAddress[],
+): readonly RingMember[] =>
+  members.filter((member) =>
+    localAddresses.some(
+      ({ address, prefixBits }) =>
+        address.family === member.address.family &&
+        commonPrefixBits(member.address, address) >= prefixBits,
+    ),
+  );
+
 /** The error when no member was found, with the addresses that were compared. */
 export function describeSearch(
   members: readonly RingMember[],
@@ -83,7 +96,7 @@ export function describeSearch(
   const found =
     localAddresses.length === 0 ? 'no address' : localAddresses.map(printLocal).join(', ');
   const orNear = search.mayMatchPrefix ? ', nor one in the same network' : '';
-  const message = `this host does not have the address of a member${orNear}: members are ${wanted}; this host has ${found}; bring the address up, or name the member with --self ADDRESS`;
+  const message = `this host does not have the address of a member${orNear}: members are ${wanted}; this host has ${found}; if this host is a member behind address translation, set self = ADDRESS in NAME.local.conf, or use --self ADDRESS`;
   return problem('self-not-found', message);
 }
 

@@ -128,12 +128,20 @@ const twinsHeard = ({ peers }: Member): readonly Obstacle[] =>
 /** The size of one answer on port 9929 is limited. */
 const REPORT_CHARACTERS_MAX = 900_000;
 
-/** `told`: records of this member's history, for a member that asks for them too. */
-export function reportText(report: MemberReport, told: readonly HistoryRecord[] = []): string {
-  const text = boundedText(report);
-  return told.length === 0
-    ? text
-    : `${text.slice(0, -1)},"told":${JSON.stringify(told.map(writtenRecord))}}`;
+/**
+ * `told`: records of this member's history, for a member that asks for them too. `access`: how to reach this member over
+ * HTTPS. Neither is part of the report, which other members show to their clients.
+ */
+export function reportText(
+  report: MemberReport,
+  told: readonly HistoryRecord[] = [],
+  access: object | null = null,
+): string {
+  const more = [
+    ...(told.length === 0 ? [] : [`,"told":${JSON.stringify(told.map(writtenRecord))}`]),
+    ...(access === null ? [] : [`,"access":${JSON.stringify(access)}`]),
+  ];
+  return `${boundedText(report).slice(0, -1)}${more.join('')}}`;
 }
 
 /** A report that is too long is sent without its single resources. */

@@ -171,10 +171,9 @@ describe('the requests', () => {
 
 test('a host without a member knows its configuration and its tokens, and says so of the rest', async () => {
   const world = apiWorld();
-  const { server, tokens, config, log, fingerprint, knownHosts } = world.api;
-  const { trustedProxies, certificateEndsEpochMs } = world.api;
-  const host = { server, tokens, config, log, fingerprint, knownHosts };
-  const app = await buildApp({ ...host, trustedProxies, certificateEndsEpochMs });
+  const { server, tokens, config, log, certificate, knownHosts, trustedProxies } = world.api;
+  const host = { server, tokens, config, log, certificate, knownHosts };
+  const app = await buildApp({ ...host, trustedProxies });
   const get = async (url: string) => (await app.inject({ method: 'GET', url })).statusCode;
   expect(await get('/config')).toBe(200);
   expect(await get('/caller')).toBe(200);

@@ -23,6 +23,7 @@ const ticket: TiedTicket = {
   stopSeconds: 15,
 };
 const booth = join(distDirectory, 'booth');
+const geo = join(distDirectory, 'geo');
 
 const otherNode = ({ nodes }: RingSite, node: LabHost): LabHost =>
   nodes.find((one) => one !== node) ?? node;
@@ -46,10 +47,23 @@ async function crash(ring: ClusterRing, site: RingSite): Promise<void> {
 const abstentions = ({ nodes }: RingSite): number =>
   nodes.flatMap((node) => logOf(node).match(/"abstaining"/g) ?? []).length;
 
+/** The node without the daemon learns its site from the CIB, and asks the daemon on the other node. */
+async function askPassiveNode(ring: ClusterRing): Promise<void> {
+  const active = await ring.untilServing(ring.one);
+  const passive = otherNode(ring.one, active);
+  await ring.say(passive, geo, 'booth', 'ticket', 'held', ticket.name);
+  expect(await ring.say(passive, geo, 'history')).toContain(`${ticket.name}: granted`);
+  const { stdout } = await passive.exec(geo, ['doctor']);
+  expect(stdout).toContain(`is running on ${active.name}`);
+  expect(stdout).not.toMatch(/^ERROR +(?:member|daemon)/m);
+  expect((await passive.exec(geo, ['booth', 'health'])).code).toBe(7);
+}
+
 async function keepServing(ring: ClusterRing): Promise<void> {
   const { one, two, say, arbitrator } = ring;
   await say(arbitrator, booth, 'grant', '-w', '-C', '-s', one.address, ticket.name);
   const place = await ring.untilRunning(one, ticket);
+  await askPassiveNode(ring);
   const observe = async (): Promise<unknown> => ({
     runs: await ring.runs(ticket),
     token: await say(place, 'crm_ticket', '-t', ticket.name, '-G', 'term'),

@@ -1,5 +1,5 @@
 /** Runs `geo booth start|stop|enable|disable|restart`, which control the daemon of this host. */
-import { hasErrors, problem } from '../../../base/problem.ts';
+import { hasErrors, problem, type Problem } from '../../../base/problem.ts';
 import { chooseBooth } from '../../../cluster/cib/edit/booth-resources.ts';
 import { idOf, startFindings } from '../../../cluster/cib/edit/document.ts';
 import { clusterOf } from '../../../client/here/member-and-key.ts';
@@ -7,7 +7,7 @@ import type { Call } from '../../terminal/command.ts';
 import { unitOf, unitState, type UnitJob } from '../service/booth-unit.ts';
 import { runJob } from '../service/control-service.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { stepThroughPacemaker } from '../cib/daemon-resource.ts';
+import { stepThroughPacemaker, activeDaemonResource } from '../cib/daemon-resource.ts';
 import { openPacemaker } from '../cib/pacemaker-cib.ts';
 import { askTool } from '../../terminal/system-tool.ts';
 import { tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
@@ -40,8 +40,20 @@ const jobOutsidePacemaker =
 export const boothStart = jobOutsidePacemaker('start');
 const stopDaemon = job('stop');
 
+/** Pacemaker would count a stop as a failure and start the daemon again, and on a passive node nothing would stop. */
+function runByPacemaker({ here, flags }: Call): Problem | null {
+  const isPacemaker = clusterOf(here.local, here.stateDir) === 'pacemaker';
+  const resource = isPacemaker && !flags.has('--force') ? activeDaemonResource(here) : null;
+  const unit = unitOf(instanceOf(here).name);
+  if (resource === null || (unit.ok && unitState(unit.value).isActive)) return null;
+  const message = `Pacemaker runs the daemon of this site as resource "${resource.id}" on ${resource.node}; to stop it, and with it the resources of its tickets: geo resource disable ${resource.id}`;
+  return { ...problem('service-of-pacemaker', message), override: '--force' };
+}
+
 /** Also tells until when the resources go on running. */
 export async function boothStop(call: Call, terminal: Terminal): Promise<ExitCode> {
+  const refusal = runByPacemaker(call);
+  if (refusal !== null) return tellErrors(terminal, [refusal]);
   const sinceEpochMs = Date.now();
   const exit = await stopDaemon(call, terminal);
   const left = exit === exitCode.success ? await afterDaemon(call.here, sinceEpochMs) : null;

@@ -4,6 +4,8 @@ import type { Trouble } from '../../../ring/view/named-state.ts';
 import { printJson, tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import type { Call } from '../../terminal/command.ts';
+import { ownPeer, selectedPeer } from '../../terminal/selected-peer.ts';
+import { isBoothItself } from '../../../host/process-line.ts';
 
 /** Problems that a restart, or another host of the site, may solve. */
 const failures: ReadonlySet<Trouble> = new Set(['journal-unusable', 'cluster-unseen']);
@@ -26,10 +28,14 @@ const impediments: ReadonlySet<Trouble> = new Set([
 
 /** Exit code 0: the daemon works; 5: something hinders it; 1: it fails; 7: it is not running. */
 export async function boothHealth(call: Call, terminal: Terminal): Promise<ExitCode> {
-  const { ringReadiness } = await import('../fetch/ring-from-http.ts');
-  const ready = await ringReadiness(call);
+  const { readinessOf } = await import('../fetch/ring-from-http.ts');
+  // Pacemaker probes every node, so a passive one must not answer for the daemon of its site.
+  const peer = call.flags.has('--node') ? await selectedPeer(call) : ownPeer(call.here);
+  const ready = await readinessOf(peer);
   if (!ready.ok) {
-    if ((await call.here.daemonPid()) !== null) return tellErrors(terminal, ready.error);
+    const pid = await call.here.daemonPid();
+    if (pid !== null && (await isWorkingBooth(pid, call))) return exitCode.success;
+    if (pid !== null) return tellErrors(terminal, ready.error);
     tell(terminal, 'error', 'the daemon of this host is not running');
     return exitCode.notRunning;
   }
@@ -37,6 +43,16 @@ export async function boothHealth(call: Call, terminal: Terminal): Promise<ExitC
   if (call.format === 'json') printJson(terminal, { findings });
   else terminal.out(findings.map(({ message }) => `${message}\n`).join(''));
   return exit;
+}
+
+/**
+ * The package may have been installed while booth's daemon runs, which has no HTTP interface. A failure would make
+ * Pacemaker replace it before the operator has asked for that.
+ */
+async function isWorkingBooth(pid: number, call: Call): Promise<boolean> {
+  if (!isBoothItself(pid)) return false;
+  const { askRing } = await import('../fetch/ring-answers.ts');
+  return (await askRing(call)).ok;
 }
 
 /** Members that say nothing hinder the ring, whichever they are. */

@@ -7,15 +7,14 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ConfigReloaded } from '../../../api/documents.ts';
-import { fileText } from '../../../base/file-text.ts';
+import { fileText, fileBytes } from '../../../base/file-text.ts';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { askApi, type ApiPeer } from '../../../client/ask-api.ts';
 import { askRing } from '../../../client/ask-ring.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { ringBody, sendRing } from '../../../client/fetch-ring.ts';
-import { localPeer, remotePeer } from '../../../client/find-peer.ts';
-import { lookUpNames, readConfigFile } from '../../../client/here/config-file.ts';
-import type { OwnRing } from '../../../client/here/here.ts';
+import { remotePeer } from '../../../client/find-peer.ts';
+import { readConfigFile } from '../../../client/here/config-file.ts';
 import { readRingKey, type KeyFile } from '../../../client/here/ring-files.ts';
 import { commandDial } from '../../../client/command-dial.ts';
 import { editMember, type MemberEdit } from '../../../ring/config/edit/member.ts';
@@ -36,6 +35,10 @@ import { heldIn } from '../ticket/move.ts';
 import { configDiff } from '../config/edit-config.ts';
 import { RELOAD_MS } from '../config/booth-reload.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
+import { lookUpNames, lookUpOrRemember, withUnreachable } from '../../../client/here/host-names.ts';
+import type { OwnRing } from '../../../client/here/own-ring.ts';
+import { peerOfSite } from '../../terminal/selected-peer.ts';
+import { replaceConfig } from '../../../client/here/replace-config.ts';
 
 const LOOK_MS = 1000;
 /** How long an operator may need to start the new member. */
@@ -104,21 +107,29 @@ async function planChange(
   if (!ring.ok) return ring;
   if (!here.bytes.ok) return err([here.bytes.error]);
   const { config } = ring.value;
-  const local = localPeer(here.stateDir);
+  const peer = await peerOfSite(here);
+  if (!peer.ok) return err([peer.error]);
+  const local = peer.value;
   const seen = await askRing(local);
   if (!seen.ok) return seen;
   const { from, to } = seen.value.membersChange ?? { from: [], to: [] };
   const file = { path: here.configPath, bytes: here.bytes.value };
+  const remembered = lookUpOrRemember({ stateDir: here.stateDir, ring: here.ringName });
+  // A new member must have an address. One that leaves may have lost its name already.
+  const lookUp = edit.kind === 'remove' ? withUnreachable(remembered) : remembered;
   const isRepeated = to.length > 0 && isMadeBy(edit, from, to);
   const edited = isRepeated
     ? ok({ bytes: file.bytes, warnings: [] })
     : editMember(file, edit, {
-        resolve: await lookUpNames(withName(file.bytes, edit)),
+        resolve: await lookUpNames(withName(file.bytes, edit), lookUp),
         isForced: flags.has('--force'),
       });
   if (!edited.ok) return edited;
   const { bytes, warnings } = edited.value;
-  const { config: after, problems } = await readConfigFile(here.configPath, undefined, bytes);
+  const { config: after, problems } = await readConfigFile(here.configPath, {
+    text: bytes,
+    lookUp,
+  });
   if (after === null) return err(problems);
   const key = await readRingKey(here.configPath, bytes);
   if (!key.ok) return err([key.error]);
@@ -171,6 +182,10 @@ async function carryOut(plan: Plan, call: Call, terminal: Terminal): Promise<rea
   }
   const own = await takeOver(plan.local, plan);
   if (!own.ok) return own.error;
+  // The daemon has replaced the file on its own node only.
+  const isPassive = plan.local.kind === 'remote';
+  const copied = isPassive ? await replaceConfig(call.here.configPath, fileBytes(plan.text)) : null;
+  if (copied?.ok === false) tellErrors(terminal, [{ ...copied.error, severity: 'warning' }]);
   const { self } = plan.ring;
   const here = self.ok ? self.value.id : null;
   for (const member of plan.after.members) {
@@ -236,8 +251,8 @@ async function joinLine(
   return invited.ok ? `sudo geo booth join${ringWords(flags)} ${invited.value.text}` : null;
 }
 
-async function isAnswering(member: RingMember, { ring: { key } }: Plan): Promise<boolean> {
-  const conversation = commandDial(key)(member, { command: 'list', from: member.id });
+async function isAnswering(member: RingMember, { ring }: Plan): Promise<boolean> {
+  const conversation = commandDial(ring)(member, { command: 'list', from: member.id });
   const answer = await conversation.next(REQUEST_MS);
   conversation.close();
   return answer.ok && answer.value.form === 'text';

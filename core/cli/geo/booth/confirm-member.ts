@@ -23,7 +23,7 @@ export async function confirmMember(call: Call, terminal: Terminal): Promise<Exi
     return misusedBecause(call, terminal, 'the reason is too long: use at most 80 characters');
   const ring = await call.here.ring();
   if (!ring.ok) return tellErrors(terminal, ring.error);
-  const { config, key, self } = ring.value;
+  const { config, self } = ring.value;
   const from = clientId(config, self);
   const [ticket] = config.tickets;
   if (!from.ok) return tellErrors(terminal, [from.error]);
@@ -31,7 +31,7 @@ export async function confirmMember(call: Call, terminal: Terminal): Promise<Exi
   const request = { command: 'attr-set', ticket: ticket.name, attribute: CONFIRM_MEMBER } as const;
   const told = await Promise.all(
     config.members.map(async (member) => {
-      const conversation = commandDial(key)(member, { ...request, value, from: from.value });
+      const conversation = commandDial(ring.value)(member, { ...request, value, from: from.value });
       const answer = await conversation.next(call.requestTimeoutMs ?? REQUEST_MS);
       conversation.close();
       const isTold = answer.ok && answer.value.form !== 'text' && answer.value.result === 'success';

@@ -74,7 +74,7 @@ function hasCibFiles(folder: string): boolean {
 async function isArbitrator(here: Here): Promise<boolean> {
   const { config } = await here.file();
   if (config === null) return false;
-  const self = whoAmI(config, here.self, false);
+  const self = whoAmI(config, here.self);
   return self.ok && self.value.role === 'arbitrator';
 }
 

@@ -1,13 +1,12 @@
 /** Finds out whether Pacemaker runs the daemon of this site, and how to get it running then. */
 import { hostname } from 'node:os';
-import { configNameOf } from '../../../ring/config/config-name.ts';
 import type { Here } from '../../../client/here/here.ts';
-import { findBooth } from '../../../cluster/cib/edit/booth-resources.ts';
 import { idOf, type FoundResource } from '../../../cluster/cib/edit/document.ts';
 import { pairsOf } from '../../../cluster/cib/edit/name-values.ts';
 import { childrenNamed, type XmlElement } from '../../../cluster/xml/element.ts';
 import { nodesOfResource } from './resource-nodes.ts';
 import { openPacemaker } from './pacemaker-cib.ts';
+import { boothResourceIn } from '../../../client/here/booth-group.ts';
 
 export interface DaemonStep {
   /** The resource of the daemon; null: the cluster does not answer. */
@@ -22,9 +21,20 @@ export function stepThroughPacemaker({ configPath }: Here): DaemonStep | null {
   const source = openPacemaker();
   if (!source.ok) return { resource: null, node: null, command: 'pcs cluster start' };
   const { root } = source.value;
-  const paths = [configPath, `/etc/booth/${configNameOf(configPath)}.conf`];
-  const [found] = paths.flatMap((path) => findBooth(root, path));
-  return found === undefined ? null : stepFor(root, found);
+  const found = boothResourceIn(root, configPath);
+  return found === null ? null : stepFor(root, found);
+}
+
+/** null: Pacemaker does not run the daemon at this moment, or does not answer. */
+export function activeDaemonResource({
+  configPath,
+}: Here): { readonly id: string; readonly node: string } | null {
+  const source = openPacemaker();
+  const found = source.ok ? boothResourceIn(source.value.root, configPath) : null;
+  if (!source.ok || found === null) return null;
+  const id = idOf(found.element);
+  const [node] = nodesOfResource(source.value.root, id);
+  return node === undefined ? null : { id, node };
 }
 
 function stepFor(root: XmlElement, { element, around }: FoundResource): DaemonStep {

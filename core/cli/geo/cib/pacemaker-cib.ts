@@ -18,6 +18,7 @@ import {
 } from '../../../cluster/xml/element.ts';
 import { readXml } from '../../../cluster/xml/read.ts';
 import { askTool, type ToolAnswer } from '../../terminal/system-tool.ts';
+import { removedSetting } from '../../../cluster/cib/removed-settings.ts';
 
 const TOOL_MS = 60_000;
 const NAME = 'cib of the Pacemaker cluster';
@@ -58,7 +59,7 @@ export async function writePacemaker(
     });
     // Exit code 1 means that the documents differ.
     if (diff.code !== 1 || diff.stdout === '') return err([failed('crm_diff', diff)]);
-    return await applyPatch(folder, diff.stdout, source.root);
+    return await applyPatch(folder, diff.stdout, source.root, next);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
@@ -76,6 +77,7 @@ async function applyPatch(
   folder: string,
   text: string,
   root: XmlElement,
+  next: XmlElement,
 ): Promise<Result<readonly Problem[], readonly Problem[]>> {
   const path = join(folder, 'patch.xml');
   let { numUpdates } = readVersion(root);
@@ -86,7 +88,7 @@ async function applyPatch(
     const done = askTool('cibadmin', args, { timeoutMs: TOOL_MS });
     if (done.code === 0) return ok([]);
     const said =
-      done.code === INVALID ? `${whyInvalid(folder, done)}${olderSchema(root)}` : done.said;
+      done.code === INVALID ? `${whyInvalid(folder, next, done)}${olderSchema(root)}` : done.said;
     const found = failed('cibadmin --patch', { ...done, said });
     const isOutdated = done.code === TOO_OLD || /update diff failed/i.test(done.said);
     if (!isOutdated) return err([found]);
@@ -110,11 +112,13 @@ function versionNow(): CibVersion | null {
 }
 
 /** Adds the first fault that `crm_verify` finds, as `cibadmin` says only that the CIB is invalid. */
-function whyInvalid(folder: string, { said }: ToolAnswer): string {
+function whyInvalid(folder: string, next: XmlElement, { said }: ToolAnswer): string {
   const args = ['--xml-file', join(folder, 'after.xml')];
   const verified = askTool('crm_verify', args, { timeoutMs: TOOL_MS });
-  const [, fault] = /after\.xml:\d+: ([^;]+)/.exec(verified.said) ?? [];
-  return fault === undefined ? said : `${said} (${fault})`;
+  // Pacemaker 3 names neither file nor line, only the kind of element.
+  const [, fault] = /(?:after\.xml:\d+: |^(?=Element ))([^;]+)/.exec(verified.said) ?? [];
+  const reason = removedSetting(next) ?? fault;
+  return reason === undefined ? said : `${said} (${reason})`;
 }
 
 /** How to upgrade an old schema, which refuses elements of later Pacemaker releases; empty if the schema is new. */

@@ -7,6 +7,8 @@ export const hostCommands: readonly Command[] = [
     takes: '<node>...',
     does: 'trust hosts: store the certificate and a token of each; write NODE, NODE:PORT, or NODE addr=ADDRESS[:PORT]',
     flags: [
+      '--config',
+      '--name',
       '--output-format',
       '--request-timeout',
       '--known-hosts',

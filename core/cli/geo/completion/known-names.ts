@@ -6,7 +6,7 @@ import { parseRole } from '../../../cluster/cib/role.ts';
 import { valuesOf } from '../../../cluster/cib/schema/facts.ts';
 import { allResources, idOf, sectionOf } from '../../../cluster/cib/edit/document.ts';
 import type { RingConfig } from '../../../ring/config/model.ts';
-import { configPath } from '../../../client/here/config-file.ts';
+import { configPath } from '../../../base/config-path.ts';
 import { attribute, childElements, type XmlElement } from '../../../cluster/xml/element.ts';
 import {
   fenceAgents,

@@ -15,7 +15,7 @@ export async function boothConfig(call: Call, terminal: Terminal): Promise<ExitC
     return remoteConfig(node, call, terminal);
   }
   if (call.format === 'json') {
-    const { config, problems } = await call.here.file();
+    const { config, problems } = await call.here.usableFile();
     if (config === null || hasErrors(problems)) return tellErrors(terminal, problems);
     printJson(terminal, configDocument(config));
     return exitCode.success;

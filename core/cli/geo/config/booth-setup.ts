@@ -19,8 +19,6 @@ import {
   writeBoothFiles,
   type BoothFile,
 } from '../../../client/here/booth-files.ts';
-import { lookUpNames, readConfigFile } from '../../../client/here/config-file.ts';
-import { whoAmI } from '../../../client/here/member-and-key.ts';
 import { readPairs, splitAt, wordsBehind } from '../../terminal/options.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { boothPlace, type BoothPlace } from '../../terminal/booth-place.ts';
@@ -29,6 +27,8 @@ import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { newKey } from '../../booth/keygen-program.ts';
 import { lockFolderOf } from '../../../host/lock-file.ts';
 import { ringWords, showDiff, tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
+import { lookUpNames } from '../../../client/here/host-names.ts';
+import { hereOf } from '../../terminal/run-program.ts';
 
 /**
  * Writes both files or neither.
@@ -101,7 +101,7 @@ async function setUp(call: Call, terminal: Terminal, wanted: Wanted): Promise<Ex
       return exitCode.success;
     }
     const written = await writeBoothFiles([
-      await newKeyFile(place.keyPath, newKey()),
+      newKeyFile(place.keyPath, newKey()),
       configFile(place, bytes),
     ]);
     if (!written.ok) return tellErrors(terminal, [written.error]);
@@ -115,11 +115,11 @@ async function setUp(call: Call, terminal: Terminal, wanted: Wanted): Promise<Ex
 }
 
 /** Prints the line with which the ring goes on: it invites all members but this host. */
-async function tellNext({ flags, here }: Call, terminal: Terminal): Promise<void> {
-  const { config } = await readConfigFile(here.configPath);
-  const members = config?.members ?? [];
-  const self = config === null ? null : whoAmI(config, here.self, true);
-  const own = self?.ok === true ? self.value : members[0];
+async function tellNext({ flags }: Call, terminal: Terminal): Promise<void> {
+  // Reads the new files.
+  const ring = await hereOf(flags).here.ring();
+  const members = ring.ok ? ring.value.config.members : [];
+  const own = ring.ok && ring.value.nearest.ok ? ring.value.nearest.value : members[0];
   const others = members.filter((member) => member !== own).map(({ address }) => address.text);
   const line = `sudo geo booth invite${ringWords(flags)} ${others.join(' ')}`;
   tell(terminal, 'info', `next, on this host: ${line}`);

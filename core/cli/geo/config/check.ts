@@ -31,6 +31,7 @@ import { findCluster, ticketsTied } from '../fetch/cluster-state.ts';
 import { healthCheckDoubts } from './health-check-doubts.ts';
 import { lateStops } from '../status/late-stops.ts';
 import type { Call } from '../../terminal/command.ts';
+import { ownPeer } from '../../terminal/selected-peer.ts';
 
 /** Checks booth.conf, NAME.local.conf and the key; exits with 0 if a daemon would start with them. */
 export async function check({ here, format }: Call, terminal: Terminal): Promise<ExitCode> {
@@ -90,8 +91,8 @@ export const startObstacles = async (here: Here): Promise<readonly Problem[]> =>
 /** null: no daemon runs on this host. */
 async function askDaemon(here: Here): Promise<Readiness | null> {
   if (!existsSync(localSocketIn(here.stateDir))) return null;
-  const { ringReadiness } = await import('../fetch/ring-from-http.ts');
-  const ready = await ringReadiness({ here, flags: new Map() });
+  const { readinessOf } = await import('../fetch/ring-from-http.ts');
+  const ready = await readinessOf(ownPeer(here));
   return ready.ok ? ready.value : null;
 }
 

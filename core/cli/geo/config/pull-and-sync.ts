@@ -27,7 +27,7 @@ import {
   type KeyFile,
 } from '../../../client/here/ring-files.ts';
 import { configFingerprint } from '../../../client/here/replace-config.ts';
-import { whoAmI } from '../../../client/here/member-and-key.ts';
+import { whoAmI, onlyMemberNear } from '../../../client/here/member-and-key.ts';
 import {
   printAnswerText,
   printJson,
@@ -79,7 +79,7 @@ export async function pullConfig(call: Call, terminal: Terminal): Promise<ExitCo
   const replaced = await replaceRing(path, { config: fileBytes(text), key });
   if (!replaced.ok) return tellErrors(terminal, replaced.error);
   const { isChanged, findings } = replaced.value;
-  const { config } = await readConfigFile(path, undefined, fileBytes(text));
+  const { config } = await readConfigFile(path, { text: fileBytes(text) });
   const isKeyOpen = key === null && config !== null;
   const found = [
     ...findings,
@@ -111,11 +111,11 @@ export async function syncConfig(call: Call, terminal: Terminal): Promise<ExitCo
   const place = boothPlace(call);
   if (!place.ok) return misused(call, terminal, [place.error]);
   const { isDetached, configPath: path, keyPath } = place.value;
-  const file = await (isDetached ? readConfigFile(path) : here.file());
+  const file = await (isDetached ? readConfigFile(path) : here.usableFile());
   const { config, bytes, problems } = file;
   if (config === null || bytes === null || hasErrors(problems))
     return tellErrors(terminal, problems);
-  const self = senderIn(config, call);
+  const self = await senderIn(config, isDetached, call);
   if (!self.ok) return tellErrors(terminal, [self.error]);
   const own = self.value;
   const text = fileText(bytes);
@@ -145,8 +145,15 @@ export async function syncConfig(call: Call, terminal: Terminal): Promise<ExitCo
 }
 
 /** null: this host is no member. Before `geo booth create ip`, no node of a cluster has the address of its site. */
-function senderIn(config: RingConfig, { here, flags }: Call): Result<RingMember | null, Problem> {
-  const self = whoAmI(config, here.self, true);
+async function senderIn(
+  config: RingConfig,
+  isDetached: boolean,
+  { here, flags }: Call,
+): Promise<Result<RingMember | null, Problem>> {
+  const ring = isDetached ? null : await here.ring();
+  const exact = whoAmI(config, here.self);
+  const known = exact.ok || here.self !== null ? exact : onlyMemberNear(config);
+  const self = ring?.ok === true ? ring.value.likely : known;
   return self.ok || here.self !== null || flags.has('--activate') ? self : ok(null);
 }
 
@@ -175,7 +182,7 @@ async function keyToSend(
   return ok(null);
 }
 
-/** The connection to each member: for this host its unix socket, for others HTTPS. */
+/** The connection to each member: for the daemon of this host its unix socket, for others HTTPS. */
 const peersIn = (config: RingConfig, self: RingMember, { here, flags }: Call) =>
   Promise.all(
     config.members.map(async (member) => ({
@@ -183,7 +190,7 @@ const peersIn = (config: RingConfig, self: RingMember, { here, flags }: Call) =>
       isHere: member.id === self.id,
       peer:
         member.id === self.id
-          ? ok(localPeer(here.stateDir))
+          ? ((await here.activeNode()) ?? ok(localPeer(here.stateDir)))
           : await remotePeer(member.address.text, flags.get('--known-hosts')),
     })),
   );
@@ -260,7 +267,10 @@ async function pushTo(
   { timeoutMs, ...files }: SentRing & { readonly timeoutMs: number },
   call: Call,
 ): Promise<Pushed> {
-  const peer = await remotePeer(member, call.flags.get('--known-hosts'));
+  // On the active node, the daemon answers in place of `geo host serve`, and only at the address of the site.
+  const active = await call.here.activeNode();
+  const isActive = active?.ok === true && active.value.node === member;
+  const peer = isActive ? active : await remotePeer(member, call.flags.get('--known-hosts'));
   if (!peer.ok) return { member, outcome: err({ kind: 'offline', problems: [peer.error] }) };
   return { member, outcome: await sendRing(peer.value, files, timeoutMs) };
 }

@@ -17,6 +17,7 @@ import { knownNames } from '../fetch/named-call.ts';
 import { startStep } from '../fetch/start-step.ts';
 import { withNames, type MemberNames } from '../../../ring/view/member-names.ts';
 import type { Call } from '../../terminal/command.ts';
+import { pacemakerChecks } from './pacemaker-checks.ts';
 
 /** Exit code 0: no problems; 5: warnings; 1: errors. */
 export async function doctor(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -41,12 +42,16 @@ export async function doctor(call: Call, terminal: Terminal): Promise<ExitCode> 
 /** Runs all checks; skips those that need the result of a failed check. */
 export async function examine(call: Pick<Call, 'flags' | 'here'>): Promise<readonly Diagnosis[]> {
   const { configPath: path, stateDir, self: told, local: settings } = call.here;
-  const { config, problems } = await call.here.file();
+  const { problems } = await call.here.file();
+  // The other members can be checked even if the name of one does not resolve.
+  const { config } = await call.here.usableFile();
   const written = problems.map((one) => ofProblem('configuration', one));
   if (config === null) return written;
   const local = mergeLocalConfig({ self: told ?? undefined, stateDir }, settings);
   const key = await readKey(config);
-  const self = whoAmI(config, told, false);
+  const own = await call.here.ring();
+  const self = own.ok ? own.value.self : whoAmI(config, told);
+  const isPassive = own.ok && own.value.isPassiveNode;
   const isValid = !hasErrors(problems);
   const readable = `${path} is valid; members: ${String(config.members.length)}, tickets: ${String(config.tickets.length)}`;
   const keyed =
@@ -62,12 +67,11 @@ export async function examine(call: Pick<Call, 'flags' | 'here'>): Promise<reado
         : ofProblem('key', key.error);
   const role = self.ok ? self.value.role : null;
   const ring =
-    self.ok && key.ok && isValid
+    self.ok && own.ok
       ? await ringChecks({
-          config,
-          key: key.value,
+          ring: own.value,
           self: self.value,
-          listenAddress: local.listen,
+          active: await call.here.activeNode(),
           start: async () => {
             const { node, command } = await startStep(call);
             return node === null ? command : `on ${node}: ${command}`;
@@ -80,7 +84,10 @@ export async function examine(call: Pick<Call, 'flags' | 'here'>): Promise<reado
     ...written,
     keyed,
     self.ok
-      ? good('member', `this host is the ${self.value.role} ${self.value.address.text}`)
+      ? good(
+          'member',
+          `this host is ${isPassive ? 'a node of ' : ''}the ${self.value.role} ${self.value.address.text}`,
+        )
       : ofProblem('member', self.error),
     ...hostChecks(
       stateDir,
@@ -89,6 +96,7 @@ export async function examine(call: Pick<Call, 'flags' | 'here'>): Promise<reado
       config.tickets,
     ),
     ...clockCorrectionCheck(),
+    ...(role === 'site' ? await pacemakerChecks(call.here) : []),
     ...(await leaseEndChecks(call.here)),
     await historyCheck(stateDir),
     ...eventChecks(local),

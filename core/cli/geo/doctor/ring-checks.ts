@@ -2,18 +2,19 @@
 import { stepText } from '../../../ring/view/headline-without-daemon.ts';
 import type { Readiness } from '../../../ring/view/explanation.ts';
 import type { Problem, Result } from '../../../base/problem.ts';
-import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
-import type { AuthKey } from '../../../ring/wire/authentication.ts';
+import type { RingMember } from '../../../ring/config/model.ts';
+import type { OwnRing } from '../../../client/here/own-ring.ts';
+import type { SitePeer } from '../../../client/site-peer.ts';
 import { inspectDaemon } from '../../../client/here/inspect-daemon.ts';
 import { commandDial } from '../../../client/command-dial.ts';
 import { requestText } from '../../../client/text-request.ts';
 import { bad, good, type Diagnosis } from './diagnosis.ts';
 
 export interface RingToCheck {
-  readonly config: RingConfig;
-  readonly key: AuthKey | null;
+  readonly ring: OwnRing;
   readonly self: RingMember;
-  readonly listenAddress: string | null;
+  /** The daemon of this site on another node; null: it should run on this host. */
+  readonly active: Result<SitePeer, Problem> | null;
   /** How to start the daemon of this host. */
   readonly start: () => Promise<string>;
   readonly readiness: () => Promise<Result<Readiness, readonly Problem[]>>;
@@ -23,7 +24,8 @@ const ANSWER_MS = 5000;
 
 /** Asks all members at the same time. */
 export async function ringChecks(ring: RingToCheck): Promise<readonly Diagnosis[]> {
-  const { config, self, listenAddress } = ring;
+  const { self, active } = ring;
+  const { config, listenAddress } = ring.ring;
   const told = self.address.text;
   const others = config.members.filter(({ id }) => id !== self.id);
   const [daemon, ready, ...members] = await Promise.all([
@@ -33,9 +35,12 @@ export async function ringChecks(ring: RingToCheck): Promise<readonly Diagnosis[
   ]);
   // With a lock file of its own (`-l`) a daemon seems stopped, but it runs if it answers.
   const isRunning = daemon.isRunning || ready.ok;
-  const running = isRunning
-    ? good('daemon', `the daemon of ${told} is running`)
-    : bad('daemon', 'error', `the daemon is ${daemon.reason}`, await ring.start());
+  const where = active?.ok === true ? ` on ${active.value.node}` : '';
+  const lack = active?.ok === false ? active.error.message : `the daemon is ${daemon.reason}`;
+  const running =
+    isRunning || where !== ''
+      ? good('daemon', `the daemon of ${told} is running${where}`)
+      : bad('daemon', 'error', lack, await ring.start());
   const isAlone = members.length > 1 && members.every(({ severity }) => severity !== 'good');
   const asked = isAlone ? members.map((one) => ownNetworkFirst(one, told)) : members;
   // The daemon knows more of why a member does not answer, and two remedies for one cause would contradict each other.
@@ -59,9 +64,9 @@ const isAboutReach = ({ state, next }: Readiness['findings'][number]): boolean =
   (state === 'member-silent' && next !== null);
 
 /** Sends a request with this host's key over TCP, so it also works without a local daemon. */
-async function memberCheck({ key, self }: RingToCheck, member: RingMember): Promise<Diagnosis> {
+async function memberCheck({ ring, self }: RingToCheck, member: RingMember): Promise<Diagnosis> {
   const address = member.address.text;
-  const ways = { dial: commandDial(key), requestTimeoutMs: ANSWER_MS };
+  const ways = { dial: commandDial(ring), requestTimeoutMs: ANSWER_MS };
   const answer = await requestText({ command: 'list', from: self.id }, member, ways);
   if (answer.isDone) return good('peer', `${address} answers over TCP and accepts the key`);
   if (answer.problem?.code !== 'no-connection') return bad('peer', 'error', answer.comment);

@@ -7,8 +7,9 @@ import type { Terminal } from '../../terminal/terminal.ts';
 
 const memberFlags: readonly FlagName[] = ['--to', '-s', '--site'];
 
-/** The names that the daemon of this host has learned; none without one, or for a user who may not read them. */
+/** The names that the daemon of this site has learned; none without one, or for a user who may not read them. */
 export async function knownNames({ here }: Pick<Call, 'here'>): Promise<MemberNames> {
+  if ((await here.activeNode())?.ok === true) return remoteNames({ here, flags: new Map() });
   const { readRemembered } = await import('../../../client/here/remembered-file.ts');
   const { namesIn } = await import('../../../ring/view/remembered-members.ts');
   return namesIn(readRemembered(here.stateDir));
@@ -63,7 +64,7 @@ async function withHost(call: Call, hostAt: number): Promise<Call> {
     : { ...call, flags: new Map(flags).set('--node', address) };
 }
 
-async function remoteNames(call: Call): Promise<MemberNames> {
+async function remoteNames(call: Pick<Call, 'here' | 'flags'>): Promise<MemberNames> {
   const ready = await (await import('./ring-from-http.ts')).ringReadiness(call);
   return (ready.ok ? ready.value.memberNames : null) ?? {};
 }

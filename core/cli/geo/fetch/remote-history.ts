@@ -1,5 +1,5 @@
 /** Fetches the history of another member over HTTPS. */
-import { HistoryDocument } from '../../../api/documents.ts';
+import { HistoryDocument, type RunElsewhere } from '../../../api/documents.ts';
 import { type Problem, err, ok, type Result, receivedProblem } from '../../../base/problem.ts';
 import {
   chooseRecords,
@@ -13,11 +13,16 @@ import type { Call } from '../../terminal/command.ts';
 import { selectedPeer } from '../../terminal/selected-peer.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
 
+export interface SiteHistory extends WholeHistory {
+  /** When the daemon ran on other nodes of its site. */
+  readonly elsewhere: readonly RunElsewhere[];
+}
+
 /** Resolves with the chosen events, and with the faults of the whole history. */
 export async function askRemoteHistory(
   call: Call,
   choice: HistoryChoice,
-): Promise<Result<WholeHistory, readonly Problem[]>> {
+): Promise<Result<SiteHistory, readonly Problem[]>> {
   const peer = await selectedPeer(call);
   if (!peer.ok) return err([peer.error]);
   // The request cannot name a site, so all records are fetched and chosen here.
@@ -29,12 +34,13 @@ export async function askRemoteHistory(
   const question = { method: 'GET', path, timeoutMs: call.requestTimeoutMs ?? REQUEST_MS } as const;
   const asked = await askApi(peer.value, { ...question, answer: HistoryDocument });
   if (!asked.ok) return err(asked.error.problems);
-  const { events, faults } = asked.value;
+  const { events, faults, elsewhere = [] } = asked.value;
   return ok({
     records: chooseRecords(
       events.map(({ about, event, ...rest }) => ({ ...rest, event: writtenEvent(event, about) })),
       choice,
     ),
     faults: faults.map(receivedProblem),
+    elsewhere,
   });
 }

@@ -23,11 +23,11 @@ export async function askRing({
 }: Pick<Call, 'here' | 'requestTimeoutMs'>): Promise<Result<RingAnswers, readonly Problem[]>> {
   const ring = await here.ring();
   if (!ring.ok) return ring;
-  const { config, key, listenAddress, nearest } = ring.value;
+  const { config, listenAddress, nearest } = ring.value;
   // These commands have no -s, so they can only ask the member on this host.
   if (!nearest.ok) return err([nearest.error]);
   const server = nearest.value;
-  const ways = { dial: commandDial(key), requestTimeoutMs };
+  const ways = { dial: commandDial(ring.value), requestTimeoutMs };
   const [list, peers, daemon] = await Promise.all([
     requestText({ command: 'list', from: server.id }, server, ways),
     requestText({ command: 'peers', from: server.id }, server, ways),

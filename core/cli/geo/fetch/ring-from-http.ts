@@ -3,7 +3,7 @@ import { Readiness } from '../../../ring/view/explanation.ts';
 import type { RingDocument, TicketDocument } from '../../../ring/view/ring-documents.ts';
 import { type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { localTimeText } from '../../../host/local-time.ts';
-import { askApi } from '../../../client/ask-api.ts';
+import { askApi, type ApiPeer } from '../../../client/ask-api.ts';
 import { askRing } from '../../../client/ask-ring.ts';
 import type { ShownRing } from './shown-status.ts';
 import type { Call } from '../../terminal/command.ts';
@@ -14,7 +14,12 @@ import { REQUEST_MS } from '../../../client/dial.ts';
 export async function ringReadiness(
   call: Pick<Call, 'flags' | 'here'>,
 ): Promise<Result<Readiness, readonly Problem[]>> {
-  const peer = await selectedPeer(call);
+  return readinessOf(await selectedPeer(call));
+}
+
+export async function readinessOf(
+  peer: Result<ApiPeer, Problem>,
+): Promise<Result<Readiness, readonly Problem[]>> {
   if (!peer.ok) return err([peer.error]);
   const question = { method: 'GET', path: '/readiness', timeoutMs: REQUEST_MS } as const;
   const answer = await askApi(peer.value, { ...question, answer: Readiness });
@@ -28,7 +33,7 @@ export async function askToldRing(call: Call): Promise<Result<ShownRing, readonl
   const asked = await askRing(peer.value, call.requestTimeoutMs ?? undefined);
   if (!asked.ok) return asked;
   // Only JSON tells it, and finding out may start a process.
-  const isAskedFor = call.format === 'json' && !call.flags.has('--node');
+  const isAskedFor = call.format === 'json' && peer.value.kind === 'local';
   const holdsUsualLock = !isAskedFor || (await call.here.daemonPid()) !== null;
   return ok({ ...shownRing(asked.value), holdsUsualLock });
 }

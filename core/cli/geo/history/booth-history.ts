@@ -1,12 +1,15 @@
 /**
  * Runs `geo booth history`. The local history is read from the state directory, so that it is available
- * when the daemon is down; with `--node` another member is asked.
+ * when the daemon is down. A passive node asks the daemon of its site, and `--node` another member.
  */
+import { hostname } from 'node:os';
 import { existsSync } from 'node:fs';
 import { ticketHint } from '../../../ring/config/unknown-ticket.ts';
 import { knownNames } from '../fetch/named-call.ts';
-import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
+import { problem, type Problem, err, ok, type Result, warning } from '../../../base/problem.ts';
 import { chooseRecords, LIMIT_MAX, type HistoryChoice } from '../../../ring/history/record.ts';
+import type { RunElsewhere } from '../../../api/documents.ts';
+import type { SiteHistory } from '../fetch/remote-history.ts';
 import type { WholeHistory } from '../../../ring/history/verify-files.ts';
 import { readHistory } from '../../../daemon/history/read-history.ts';
 import { nodeFiles } from '../../../host/node-files.ts';
@@ -22,6 +25,7 @@ import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { addressOfSite } from '../ticket/ticket-and-site.ts';
 import { historyCsv, historyLines } from './history-text.ts';
 import { epochSNamed, TIME_FORM } from '../../../host/named-time.ts';
+import { localTimeText } from '../../../host/local-time.ts';
 
 const LIMIT = 100;
 
@@ -38,13 +42,29 @@ export async function boothHistory(call: Call, terminal: Terminal): Promise<Exit
   const found = await findHistory(call, choice.value);
   if (!found.ok) return tellErrors(terminal, found.error);
   const { records, faults } = found.value;
-  if (call.format === 'json') printJson(terminal, { events: records, faults });
+  const elsewhere = found.value.elsewhere.filter(isShownWith(records, choice.value));
+  const more = elsewhere.length === 0 ? {} : { elsewhere };
+  if (call.format === 'json') printJson(terminal, { events: records, faults, ...more });
   else if (call.format === 'csv') terminal.out(historyCsv(records));
   else if (records.length > 0)
     printAnswerText(terminal, historyLines(records, await knownNames(call)));
   else tell(terminal, 'info', await emptyText(call, ticket));
+  for (const run of elsewhere) tell(terminal, 'info', elsewhereText(run, call));
+  tellErrors(terminal, found.value.doubts);
   return faults.length === 0 ? exitCode.success : tellErrors(terminal, faults);
 }
+
+/** Times before the first event of a list that was cut short do not matter. */
+function isShownWith(
+  records: WholeHistory['records'],
+  { sinceEpochMs, limit }: HistoryChoice,
+): (run: RunElsewhere) => boolean {
+  const fromEpochMs = records.length === limit ? records[0]?.timeEpochMs : sinceEpochMs;
+  return ({ untilEpochMs }) => untilEpochMs >= (fromEpochMs ?? 0);
+}
+
+const elsewhereText = ({ node, fromEpochMs, untilEpochMs }: RunElsewhere, { here }: Call): string =>
+  `from ${localTimeText(fromEpochMs)} to ${localTimeText(untilEpochMs)} the daemon ran on ${node}; to see the events of that time, run there: geo history --state-dir ${here.stateDir}`;
 
 async function emptyText({ here }: Call, ticket: string | null): Promise<string> {
   const known = (await here.file()).config?.tickets.map(({ name }) => name) ?? [];
@@ -52,14 +72,36 @@ async function emptyText({ here }: Call, ticket: string | null): Promise<string>
   return `the history has no such events${hint}`;
 }
 
+interface FoundHistory extends SiteHistory {
+  readonly doubts: readonly Problem[];
+}
+
 async function findHistory(
   call: Call,
   choice: HistoryChoice,
-): Promise<Result<WholeHistory, readonly Problem[]>> {
-  if (call.flags.has('--node')) {
+): Promise<Result<FoundHistory, readonly Problem[]>> {
+  const active = call.flags.has('--node') ? null : await call.here.activeNode();
+  if (call.flags.has('--node') || active?.ok === true) {
     const { askRemoteHistory } = await import('../fetch/remote-history.ts');
-    return askRemoteHistory(call, choice);
+    const asked = await askRemoteHistory(call, choice);
+    return asked.ok ? ok({ ...asked.value, doubts: [] }) : asked;
   }
+  const own = await ownHistory(call, choice);
+  if (!own.ok) return active === null ? own : err([active.error]);
+  const { readNodeCopy } = await import('../../../client/here/site-state-store.ts');
+  const { emptySiteState, runsElsewhere } = await import('../../../api/site-state.ts');
+  const state = readNodeCopy(call.here.stateDir)?.state ?? emptySiteState;
+  const doubts = active === null ? [] : [onlyThisNode(active.error)];
+  return ok({ ...own.value, elsewhere: runsElsewhere(state, hostname()), doubts });
+}
+
+const onlyThisNode = ({ code, message }: Problem): Problem =>
+  warning(code, `this is only what was recorded while the daemon ran on this node; ${message}`);
+
+async function ownHistory(
+  call: Call,
+  choice: HistoryChoice,
+): Promise<Result<WholeHistory, readonly Problem[]>> {
   const whole = await readHistory(nodeFiles, call.here.stateDir);
   if (!whole.ok) return err([whole.error]);
   const { bytes, isStateDirTold, stateDir } = call.here;

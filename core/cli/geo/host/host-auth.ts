@@ -21,6 +21,8 @@ import { type Call, misused } from '../../terminal/command.ts';
 import { peerOf } from '../../../client/find-peer.ts';
 import type { Flags } from '../../terminal/options.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
+import { findServer } from '../../../client/find-server.ts';
+import { askAccess } from '../../../client/site-peer.ts';
 
 interface NamedHost {
   readonly name: string;
@@ -42,7 +44,8 @@ export async function hostAuth(call: Call, terminal: Terminal): Promise<ExitCode
   if (flags.has('--password')) return tellErrors(terminal, [usage(noPassword)]);
   const hosts = readHosts(words);
   if (!hosts.ok) return misused(call, terminal, [hosts.error]);
-  const outcomes = await trustAll(hosts.value, flags, call.requestTimeoutMs ?? REQUEST_MS);
+  const placed = await Promise.all(hosts.value.map((host) => withPortOfMember(host, call)));
+  const outcomes = await trustAll(placed, flags, call.requestTimeoutMs ?? REQUEST_MS);
   const trusted = outcomes.flatMap((outcome) => (outcome.ok ? [outcome.value] : []));
   const failures = outcomes.flatMap((outcome) => (outcome.ok ? [] : outcome.error));
   if (trusted.length > 0) {
@@ -56,6 +59,21 @@ export async function hostAuth(call: Call, terminal: Terminal): Promise<ExitCode
   tellErrors(terminal, failures);
   return trusted.length === 0 ? exitCode.failure : exitCode.partly;
 }
+
+/** A member of this host's ring knows its HTTPS port, which is not the default if its host has several rings. */
+async function withPortOfMember(host: NamedHost, { here }: Call): Promise<NamedHost> {
+  const ring = host.port === API_PORT && here.bytes.ok ? await here.ring() : null;
+  if (ring?.ok !== true) return host;
+  const member = await findServer(ring.value.config, {
+    site: host.address,
+    self: ring.value.self,
+    onlySites: null,
+  });
+  const access = member.ok ? await askAccess(ring.value, member.value, PORT_MS) : member;
+  return access.ok ? { ...host, port: access.value.port } : host;
+}
+
+const PORT_MS = 3000;
 
 const noPassword =
   '--password is refused, because other users can read the command line: omit it, and geo asks for the password';
@@ -202,7 +220,7 @@ async function trust(
   { name, address, port }: NamedHost,
   { tokens, user, timeoutMs }: Asked,
 ): Promise<Result<Trusted, readonly Problem[]>> {
-  const shown = await shownFingerprint({ address, port }, timeoutMs);
+  const shown = await shownAmong(tokens, { address, port }, timeoutMs);
   if (!shown.ok) return err([shown.error]);
   const token = tokens.find(({ fingerprint }) => fingerprint === shown.value);
   if (token === undefined) {
@@ -219,4 +237,20 @@ async function trust(
     return err([problem('token-user', message)]);
   }
   return ok({ name, host: { ...host, user: caller.value.user }, rights: caller.value.rights });
+}
+
+/** The node of a Pacemaker site shows its own certificate unless it is asked for that of the site. */
+async function shownAmong(
+  tokens: readonly TokenText[],
+  place: Pick<NamedHost, 'address' | 'port'>,
+  timeoutMs: number,
+): Promise<Result<string, Problem>> {
+  const usual = await shownFingerprint(place, timeoutMs);
+  const wanted = new Set(tokens.map(({ fingerprint }) => fingerprint));
+  if (!usual.ok || wanted.has(usual.value)) return usual;
+  for (const fingerprint of wanted) {
+    const shown = await shownFingerprint({ ...place, fingerprint }, timeoutMs);
+    if (shown.ok && shown.value === fingerprint) return shown;
+  }
+  return usual;
 }

@@ -4,7 +4,7 @@
  * over once it runs, so that hosts need to trust this host only once.
  */
 import { hostname } from 'node:os';
-import { problem, type Problem } from '../../../base/problem.ts';
+import { problem, type Problem, type Result } from '../../../base/problem.ts';
 import { mergeLocalConfig } from '../../../ring/config/local-config.ts';
 import { configFiles } from '../../../daemon/http/config-files.ts';
 import type { Listening } from '../../../daemon/http/listen.ts';
@@ -18,8 +18,14 @@ import { takeTurns } from '../../../daemon/http/serve-without-daemon.ts';
 import { serveHttp } from '../../../daemon/http/serve-http.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { type Terminal, tellErrors } from '../../terminal/terminal.ts';
+import type { AuthKey } from '../../../ring/wire/authentication.ts';
 import type { Call } from '../../terminal/command.ts';
 import type { Here } from '../../../client/here/here.ts';
+import { apiPortOf } from '../../../client/here/api-port.ts';
+import { clusterOf, readKey } from '../../../client/here/member-and-key.ts';
+import { readConfigBytes, readConfigFile } from '../../../client/here/config-file.ts';
+import { shareWithNodes } from '../../../daemon/site/share-with-nodes.ts';
+import { authFileIn } from '../../../ring/config/edit/authfile.ts';
 
 const STEP_MS = 5000;
 
@@ -51,15 +57,43 @@ export async function hostServe({ here }: Call, terminal: Terminal): Promise<Exi
 /** Returns a function that starts the server, on all addresses of the host unless `api-listen` names one. */
 function opener(here: Here, log: Log): () => Promise<Listening> {
   const { configPath: path, ringName: name, stateDir } = here;
-  const { apiListen: place, trustedProxies } = mergeLocalConfig({}, here.local);
+  const { apiListen, trustedProxies } = mergeLocalConfig({}, here.local);
   const onFinding = ({ code, message }: Problem): void => {
     log.write({ level: 'warning', event: code, message, fields: {} });
   };
-  const server = hostname();
-  const options = { stateDir, server, place, trustedProxies, epochMs: Date.now, log, onFinding };
-  return () =>
-    serveHttp(options, (own) => ({
+  const options = {
+    stateDir,
+    server: hostname(),
+    trustedProxies,
+    epochMs: Date.now,
+    log,
+    onFinding,
+  };
+  return async () => {
+    const place =
+      apiListen === null ? null : { ...apiListen, port: apiPortOf(apiListen, stateDir) };
+    const node = { stateDir, ring: name, daemonNode: null, key: () => currentKey(path), onFinding };
+    const sharing =
+      clusterOf(here.local, stateDir) === 'pacemaker'
+        ? await shareWithNodes({ ...node, first: 'poll' })
+        : null;
+    const otherNames = sharing === null ? [] : await siteAddresses(path);
+    const served = await serveHttp({ ...options, place, sharing, otherNames }, (own) => ({
       ...own,
       config: configFiles({ path, name }, null, () => null),
     }));
+    return { close: async () => void (await Promise.all([served.close(), sharing?.close()])) };
+  };
+}
+
+/** The files may arrive or change while this service runs. */
+async function currentKey(path: string): Promise<Result<AuthKey | null, Problem>> {
+  const bytes = readConfigBytes(path);
+  return bytes.ok ? readKey({ authFile: authFileIn(bytes.value, path) }) : bytes;
+}
+
+/** A certificate that is made now may become that of the site, and it is not known yet which site this is. */
+async function siteAddresses(path: string): Promise<readonly string[]> {
+  const members = (await readConfigFile(path)).config?.members ?? [];
+  return members.filter(({ role }) => role === 'site').map(({ address }) => address.text);
 }

@@ -8,9 +8,9 @@ import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { askApi } from '../../../client/ask-api.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { spanWithUnitMs } from '../../../base/span.ts';
-import { localPeer } from '../../../client/find-peer.ts';
 import { valuesOf } from '../../terminal/options.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
+import { peerOrHostService } from '../../terminal/selected-peer.ts';
 
 /** Default user of a token, as in the manuals of pcs; a name for the log, not an account. */
 const USER = 'hacluster';
@@ -27,7 +27,9 @@ export async function createToken(call: Call, terminal: Terminal): Promise<ExitC
     ...(lifetimeMs.value === null ? {} : { lifetimeMs: lifetimeMs.value }),
   };
   const asked = { method: 'POST', path: '/tokens', body, timeoutMs: REQUEST_MS } as const;
-  const made = await askApi(localPeer(call.here.stateDir), { ...asked, answer: TokenMade });
+  const peer = await peerOrHostService(call.here);
+  if (!peer.ok) return tellErrors(terminal, [peer.error]);
+  const made = await askApi(peer.value, { ...asked, answer: TokenMade });
   if (!made.ok) return tellErrors(terminal, made.error.problems);
   if (call.format === 'json') printJson(terminal, made.value);
   else {
@@ -44,7 +46,9 @@ export async function createToken(call: Call, terminal: Terminal): Promise<ExitC
 /** Prints one line per token, without secrets. */
 export async function listTokens(call: Call, terminal: Terminal): Promise<ExitCode> {
   const asked = { method: 'GET', path: '/tokens', timeoutMs: REQUEST_MS } as const;
-  const list = await askApi(localPeer(call.here.stateDir), { ...asked, answer: TokenListDocument });
+  const peer = await peerOrHostService(call.here);
+  if (!peer.ok) return tellErrors(terminal, [peer.error]);
+  const list = await askApi(peer.value, { ...asked, answer: TokenListDocument });
   if (!list.ok) return tellErrors(terminal, list.error.problems);
   if (call.format === 'json') printJson(terminal, list.value);
   else
@@ -69,7 +73,9 @@ export async function deleteToken(call: Call, terminal: Terminal): Promise<ExitC
   }
   const path = `/tokens/${encodeURIComponent(id)}`;
   const asked = { method: 'DELETE', path, timeoutMs: REQUEST_MS } as const;
-  const left = await askApi(localPeer(call.here.stateDir), { ...asked, answer: TokenListDocument });
+  const peer = await peerOrHostService(call.here);
+  if (!peer.ok) return tellErrors(terminal, [peer.error]);
+  const left = await askApi(peer.value, { ...asked, answer: TokenListDocument });
   return left.ok ? exitCode.success : tellErrors(terminal, left.error.problems);
 }
 

@@ -7,17 +7,17 @@ import { isSameAddress } from '../../../base/address.ts';
 import { type Problem, err, ok, type Result, problem } from '../../../base/problem.ts';
 import { askApi } from '../../../client/ask-api.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { localPeer } from '../../../client/find-peer.ts';
-import { resolveHostName } from '../../../client/here/config-file.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { allLocalAddresses } from '../../../host/local-address.ts';
-import { API_PORT } from '../../../ring/config/local-config.ts';
 import type { RingMember } from '../../../ring/config/model.ts';
 import { findMember } from '../../../ring/config/own-member.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { printJson, ringWords, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { isRunByCluster, startHere } from './start-here.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
+import { resolveHostName } from '../../../client/here/host-names.ts';
+import { peerOrHostService } from '../../terminal/selected-peer.ts';
+import { apiPortOf } from '../../../client/here/api-port.ts';
 
 const LIFETIME_MS = 3_600_000;
 
@@ -26,13 +26,13 @@ export async function inviteMembers(call: Call, terminal: Terminal): Promise<Exi
   if (words.length === 0) return misusedBecause(call, terminal, 'name the members to invite');
   const ring = await here.ring();
   if (!ring.ok) return tellErrors(terminal, ring.error);
-  const { config, self: exact, nearest } = ring.value;
-  const self = exact.ok ? exact : nearest;
+  const { config, likely: self } = ring.value;
   if (!self.ok) return tellErrors(terminal, [self.error]);
   const found = await Promise.all(words.map((word) => memberOf(word, config.members, self.value)));
   const unknown = found.flatMap((one) => (one.ok ? [] : [one.error]));
   if (unknown.length > 0) return tellErrors(terminal, unknown);
-  const started = await startHere(here, self.value, terminal);
+  const isServed = (await here.activeNode())?.ok === true;
+  const started = isServed ? ok(null) : await startHere(here, self.value, terminal);
   if (!started.ok) return tellErrors(terminal, started.error);
   const invitations = [];
   for (const member of found.flatMap((one) => (one.ok ? [one.value] : []))) {
@@ -48,7 +48,7 @@ export async function inviteMembers(call: Call, terminal: Terminal): Promise<Exi
       tell(terminal, 'info', `run this on ${member}, within 1 h; it works once:`);
       terminal.out(`${command}\n`);
     }
-  if (isRunByCluster(here, self.value) && (await here.daemonPid()) === null)
+  if (isRunByCluster(here, self.value) && !isServed && (await here.daemonPid()) === null)
     tell(terminal, 'info', clusterLine(self.value));
   return exitCode.success;
 }
@@ -88,15 +88,22 @@ export async function inviteOne(
     purpose: 'invitation',
   };
   const asked = { method: 'POST', path: '/tokens', body, timeoutMs: REQUEST_MS } as const;
-  const made = await askApi(localPeer(here.stateDir), { ...asked, answer: TokenMade });
+  const peer = await peerOrHostService(here);
+  if (!peer.ok) return err([peer.error]);
+  const made = await askApi(peer.value, { ...asked, answer: TokenMade });
   if (!made.ok) return err(made.error.problems);
   const token = readToken(made.value.token);
   if (token === null) return err([problem('token-form', 'the daemon returned no token')]);
+  const from = self.address.text;
+  const isOwn = peer.value.kind === 'local';
   const place = {
     member: member.address.text,
-    from: self.address.text,
-    address: here.local.apiListen?.address ?? (await placeFor(member, self, here)),
-    port: here.local.apiListen?.port ?? API_PORT,
+    from,
+    address: here.local.apiListen?.address ?? (isOwn ? await placeFor(member, self, here) : from),
+    port:
+      peer.value.kind === 'remote'
+        ? peer.value.port
+        : apiPortOf(here.local.apiListen, here.stateDir),
     ...(change === undefined ? {} : { change }),
   };
   const expiresEpochMs = made.value.expiresEpochMs ?? 0;

@@ -20,7 +20,6 @@ import { changeKnownHosts, readKnownHosts } from '../../../client/known-hosts.ts
 import { knownHostsPath } from '../../../client/known-hosts-path.ts';
 import { readSecrets } from '../../../client/read-secrets.ts';
 import { tryPort } from '../../../daemon/http/try-ports.ts';
-import { API_PORT } from '../../../ring/config/local-config.ts';
 import type { RingMember } from '../../../ring/config/model.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { hereOf } from '../../terminal/run-program.ts';
@@ -38,6 +37,8 @@ import {
   withdrawTokens,
 } from './undo-join.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
+import { apiPortOf, freeApiPort } from '../../../client/here/api-port.ts';
+import { anyAddress, canListenAt } from '../../../host/local-address.ts';
 
 /** For the ports, which are tried for 3 s. */
 const TRY_MS = 15_000;
@@ -105,7 +106,7 @@ async function tryToJoin(join: Join): Promise<boolean> {
 /** Connects to the inviting host, if its daemon runs, and has that connect to the ports of this one. */
 async function tryPorts({
   invitation,
-  offer: { self, inviter, isAddressUp },
+  offer: { config, self, inviter, isAddressUp },
   call: { here },
 }: Join): Promise<Result<null, readonly Problem[]>> {
   const alive = {
@@ -118,10 +119,22 @@ async function tryPorts({
   const shut = isRunning ? await tryPort(inviter.address.text, inviter.port) : null;
   if (shut !== null) return err([closedThere(inviter, `${String(shut.port)}/tcp`, shut.message)]);
   const { token, from } = invitation;
-  const apiPort = here.local.apiListen?.port ?? API_PORT;
   const isServed = await isAnswering(here);
+  // Behind address translation the host does not have its address either.
+  const hasAddress = isAddressUp && (await canListenAt(self.address.text));
+  const address =
+    (isAddressUp ? here.local.listen : null) ?? (hasAddress ? self.address.text : null);
+  const { stateDir, local } = here;
+  const ring = { name: config.name, port: self.port };
+  const search = {
+    setting: local.apiListen,
+    stateDir,
+    address: address ?? anyAddress(self.address),
+    ring,
+  };
+  const apiPort = isServed ? apiPortOf(local.apiListen, stateDir) : await freeApiPort(search);
   const opened = await openPorts({
-    address: isAddressUp ? (here.local.listen ?? self.address.text) : null,
+    address,
     isIpv6: self.address.family === 6,
     ringPort: (await here.daemonPid()) === null ? self.port : null,
     apiPort: isServed ? null : apiPort,
@@ -245,7 +258,7 @@ async function exchangeTrust(
   if (!made.ok) return err(made.error.problems);
   const body = {
     token: made.value.token,
-    port: here.local.apiListen?.port ?? API_PORT,
+    port: apiPortOf(here.local.apiListen, here.stateDir),
     isNode: isRunByCluster(here, self),
     ...(other.id === inviter.id ? {} : { at: name }),
   };

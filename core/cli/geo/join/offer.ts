@@ -19,7 +19,6 @@ import {
 import { askApi, type ApiFailure, type RemotePeer } from '../../../client/ask-api.ts';
 import { fetchKey, fetchRing } from '../../../client/fetch-ring.ts';
 import {
-  lookUpNames,
   parseConfigBytes,
   readAuthFile,
   readConfigBytes,
@@ -33,6 +32,7 @@ import type { Call } from '../../terminal/command.ts';
 import { isRunByCluster } from './start-here.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
 import { secondsText } from '../../../base/span.ts';
+import { lookUpNames } from '../../../client/here/host-names.ts';
 
 export interface Offer {
   readonly files: RingFiles;
@@ -185,7 +185,7 @@ function placeIn(
   const inviter = findMember(config.members, from, null);
   if (!self.ok) return self;
   if (!inviter.ok) return inviter;
-  const exact = whoAmI(config, here.self, false);
+  const exact = whoAmI(config, here.self);
   const place = { self: self.value, inviter: inviter.value, isAddressUp: exact.ok };
   if (exact.ok && exact.value.id !== self.value.id) {
     const own = exact.value.address.text;

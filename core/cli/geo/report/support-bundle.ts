@@ -114,7 +114,10 @@ async function answerText(stateDir: string, path: string): Promise<string> {
 
 /** The log of the units from the README. */
 function logText(name: string): string {
-  const units = ['geobooth-host', `booth@${name}`].flatMap((unit) => ['--unit', unit]);
+  const units = ['geobooth-host', `booth@${name}`, 'booth-arbitrator'].flatMap((unit) => [
+    '--unit',
+    unit,
+  ]);
   const args = ['--no-pager', '--lines', '20000', '--output', 'short-iso', ...units];
   const { code, stdout, said } = askTool('journalctl', args, { timeoutMs: TOOL_MS });
   return code === 0 ? stdout : `journalctl: ${said}\n`;

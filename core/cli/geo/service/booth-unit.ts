@@ -3,6 +3,7 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { excerpt } from '../../../ring/config/excerpt.ts';
 import { askTool, type ToolAnswer } from '../../terminal/system-tool.ts';
+import { readBounded } from '../../../host/bounded-file.ts';
 
 /** Longer than systemd's own limit for stopping a unit, 90 s by default. */
 const JOB_MS = 120_000;
@@ -12,9 +13,20 @@ export type UnitJob = 'start' | 'stop' | 'restart' | 'enable' | 'disable';
 
 /** The name of the unit; fails if systemd does not allow the name. */
 export function unitOf(name: string): Result<string, Problem> {
+  if (name === 'booth' && isArbitratorUnitUsed()) return ok(ARBITRATOR_UNIT);
   if (/^[A-Za-z0-9:_.-]{1,200}$/.test(name)) return ok(`booth@${name}.service`);
   const message = `systemd cannot run a ring named ${excerpt(name)}: use only letters, digits, ":", "_", "." and "-"`;
   return err(problem('booth-unit', message));
+}
+
+/** The RPM has this unit too, for hosts on which booth ran under it. */
+const ARBITRATOR_UNIT = 'booth-arbitrator.service';
+
+function isArbitratorUnitUsed(): boolean {
+  const file = readBounded(`/usr/lib/systemd/system/${ARBITRATOR_UNIT}`, { bytesMax: 1 << 16 });
+  if (!file.ok || !Buffer.from(file.value).includes('geobooth')) return false;
+  const { isActive, isEnabled } = unitState(ARBITRATOR_UNIT);
+  return isActive || isEnabled;
 }
 
 /** Runs systemctl; null: this host does not run systemd. */

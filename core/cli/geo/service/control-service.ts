@@ -5,7 +5,7 @@ import { runUnitJob, unitOf, type UnitJob } from './booth-unit.ts';
 import { whileWaiting } from '../../terminal/progress.ts';
 import { tellErrors, tell, type Terminal } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { END_MS, startOwnDaemon, stopOwnDaemon } from './start-without-systemd.ts';
+import { END_MS, startOwnDaemon, stopOwnDaemon, runningDaemon } from './start-without-systemd.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { configNameOf } from '../../../ring/config/config-name.ts';
 
@@ -21,11 +21,21 @@ export async function runJob(what: UnitJob, here: Here, terminal: Terminal): Pro
         ? ok(`${unit.value}: ${doneWords[what]}`)
         : byUnit;
   if (!done.ok) return tellErrors(terminal, [done.error]);
+  const left = what === 'stop' ? await stopTheRest(here, terminal) : null;
+  if (left !== null) return tellErrors(terminal, [left]);
   const doubt = byUnit?.ok === true ? byUnit.value.doubt : null;
   if (doubt !== null) tellErrors(terminal, [warning('service-of-booth', doubt)]);
   tell(terminal, 'info', done.value);
   terminal.account?.changes.push({ kind: 'service', name: unit.value, state: doneWords[what] });
   return exitCode.success;
+}
+
+/** The unit stops only what it has started. Returns why a daemon still runs; null: none does. */
+async function stopTheRest(here: Here, terminal: Terminal): Promise<Problem | null> {
+  if ((await runningDaemon(here)) === null) return null;
+  const stopped = await withoutSystemd('stop', here, terminal);
+  if (stopped.ok) tell(terminal, 'info', stopped.value);
+  return stopped.ok ? null : stopped.error;
 }
 
 const doneWords = {

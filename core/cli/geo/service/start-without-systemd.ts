@@ -7,6 +7,10 @@ import { errnoCode, errnoText } from '../../../host/errno.ts';
 import { askTool } from '../../terminal/system-tool.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { secondsText } from '../../../base/span.ts';
+import { findDaemonAt } from '../../../host/socket-holder.ts';
+import { localSocketIn } from '../../../client/here/member-and-key.ts';
+import { isDaemon } from '../../../host/process-line.ts';
+import { findDaemonOf } from '../../../client/here/hidden-daemon.ts';
 
 /** Longer than the daemon itself waits until it is ready. */
 const READY_MS = 60_000;
@@ -32,11 +36,18 @@ export async function startOwnDaemon(here: Here): Promise<Result<string, Problem
   );
 }
 
+/** Also finds a daemon that was started with another lock file or under another name. 0: it is still starting. */
+export const runningDaemon = async (here: Here): Promise<number | null> =>
+  (await here.daemonPid()) ??
+  findDaemonAt(localSocketIn(here.stateDir)) ??
+  findDaemonOf(resolve(here.configPath));
+
 /** Resolves with a message for the operator once the daemon has ended. */
 export async function stopOwnDaemon(here: Here): Promise<Result<string, Problem>> {
-  const pid = await here.daemonPid();
+  const pid = await runningDaemon(here);
   if (pid === null) return ok('the daemon is not running');
   if (pid === 0) return err(failed('the daemon is still starting: try again in a few seconds'));
+  const isLocked = (await here.daemonPid()) === pid;
   try {
     process.kill(pid, 'SIGTERM');
   } catch (thrown) {
@@ -44,7 +55,8 @@ export async function stopOwnDaemon(here: Here): Promise<Result<string, Problem>
       return err(failed(`cannot stop the daemon (pid ${String(pid)}): ${errnoText(thrown)}`));
   }
   for (let waitedMs = 0; waitedMs < END_MS; waitedMs += LOOK_MS) {
-    if ((await here.daemonPid()) !== pid) return ok(`the daemon was stopped (pid ${String(pid)})`);
+    const isGone = isLocked ? (await here.daemonPid()) !== pid : !isDaemon(pid);
+    if (isGone) return ok(`the daemon was stopped (pid ${String(pid)})`);
     await sleep(LOOK_MS);
   }
   return err(

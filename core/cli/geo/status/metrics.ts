@@ -14,12 +14,21 @@ export async function printMetrics(call: Call, terminal: Terminal): Promise<Exit
   if (call.words.length > 0) return misusedBecause(call, terminal, 'name the file with --output');
   const { flags, here, requestTimeoutMs } = call;
   const file = flags.get('--output');
-  const text = await askText(localPeer(here.stateDir), '/metrics', requestTimeoutMs ?? REQUEST_MS);
+  const active = await here.activeNode();
+  // The collector of the active node has the metrics of this site. A second copy would look like a second holder.
+  if (file !== undefined && active?.ok === true)
+    return finish(await replaceFile(file, null), terminal);
+  if (file === undefined && active?.ok === false) return tellErrors(terminal, [active.error]);
+  const peer = active?.ok === true ? active.value : localPeer(here.stateDir);
+  const text = await askText(peer, '/metrics', requestTimeoutMs ?? REQUEST_MS);
   const problems = text.ok ? [] : [...text.error.problems];
   if (file !== undefined) problems.push(...(await replaceFile(file, text.ok ? text.value : null)));
   else if (text.ok) terminal.out(text.value);
-  return problems.length === 0 ? exitCode.success : tellErrors(terminal, problems);
+  return finish(problems, terminal);
 }
+
+const finish = (problems: readonly Problem[], terminal: Terminal): ExitCode =>
+  problems.length === 0 ? exitCode.success : tellErrors(terminal, problems);
 
 /** null: there are no metrics. The old ones go, because they would say that this site still holds its tickets. */
 async function replaceFile(path: string, text: string | null): Promise<readonly Problem[]> {

@@ -3,11 +3,11 @@ import { LinkMade } from '../../../api/page-documents.ts';
 import { problem } from '../../../base/problem.ts';
 import { askApi } from '../../../client/ask-api.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { localPeer } from '../../../client/find-peer.ts';
 import type { Call } from '../../terminal/command.ts';
 import { valuesOf } from '../../terminal/options.ts';
 import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
+import { peerOrHostService } from '../../terminal/selected-peer.ts';
 
 /** What a session of the page can do; the page has no use for the other rights. */
 const sessions = { read: ['read'], operate: ['read', 'operate'] } as const;
@@ -22,7 +22,9 @@ export async function openPage(call: Call, terminal: Terminal): Promise<ExitCode
   const rights = wanted.includes('operate') ? sessions.operate : sessions.read;
   const body = { user: call.flags.get('--user') ?? loginName(), rights };
   const asked = { method: 'POST', path: '/ui-links', body, timeoutMs: REQUEST_MS } as const;
-  const made = await askApi(localPeer(call.here.stateDir), { ...asked, answer: LinkMade });
+  const peer = await peerOrHostService(call.here);
+  if (!peer.ok) return tellErrors(terminal, [peer.error]);
+  const made = await askApi(peer.value, { ...asked, answer: LinkMade });
   if (!made.ok) return tellErrors(terminal, made.error.problems);
   const { url, fingerprint } = made.value;
   if (call.format === 'json') printJson(terminal, made.value);

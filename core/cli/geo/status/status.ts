@@ -137,8 +137,10 @@ async function leftAlone(
 async function askOwnRing(call: Call): Promise<Result<ShownRing, readonly Problem[]>> {
   const ring = await call.here.ring();
   if (!ring.ok) return ring;
-  const told = mayOpen(localSocketIn(call.here.stateDir)) ? await askToldRing(call) : null;
-  if (told !== null && (told.ok || told.error.some(isSilent))) return told;
+  const active = await call.here.activeNode();
+  const isOpen = active === null ? mayOpen(localSocketIn(call.here.stateDir)) : active.ok;
+  const told = isOpen ? await askToldRing(call) : null;
+  if (told !== null && (told.ok || (active === null && told.error.some(isSilent)))) return told;
   const { askListedRing } = await import('../fetch/ring-from-lists.ts');
   return askListedRing(call);
 }
@@ -162,7 +164,7 @@ interface AskedReadiness {
 
 /** Not an error if unavailable, so that users without access to HTTP still see the rest. */
 async function askReadiness(call: Call): Promise<AskedReadiness> {
-  const isLocal = !call.flags.has('--node');
+  const isLocal = !call.flags.has('--node') && (await call.here.activeNode()) === null;
   if (isLocal && !existsSync(localSocketIn(call.here.stateDir)))
     return { readiness: null, late: [] };
   const found = await ringReadiness(call);

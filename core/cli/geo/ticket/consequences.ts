@@ -1,8 +1,9 @@
 /** Tells what follows from a grant or revoke: when the resources start, or which ones still stop. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { askApi } from '../../../client/ask-api.ts';
-import { localPeer } from '../../../client/find-peer.ts';
+import type { Here } from '../../../client/here/here.ts';
 import { Explanation } from '../../../ring/view/explanation.ts';
+import { peerOfSite } from '../../terminal/selected-peer.ts';
 
 /** Time for the news of the change to reach the daemon of this host. */
 const PATIENCE_MS = 2000;
@@ -16,10 +17,12 @@ export interface ChangedTicket {
 }
 
 /** The verdict of `geo status`; null: the daemon of this host does not answer, or does not know yet. */
-export async function ticketNews(changed: ChangedTicket, stateDir: string): Promise<string | null> {
+export async function ticketNews(changed: ChangedTicket, here: Here): Promise<string | null> {
+  const peer = await peerOfSite(here);
+  if (!peer.ok) return null;
   const untilMs = performance.now() + PATIENCE_MS;
   for (;;) {
-    const asked = await askApi(localPeer(stateDir), {
+    const asked = await askApi(peer.value, {
       method: 'GET',
       path: `/tickets/${encodeURIComponent(changed.ticket)}/explain`,
       timeoutMs: PATIENCE_MS,

@@ -8,11 +8,12 @@ import type { ChangedTicket } from './consequences.ts';
 /** Loads what speaks HTTP only where a daemon runs. */
 export async function tellNews(
   changed: ChangedTicket,
-  { stateDir }: Here,
+  here: Here,
   terminal: Terminal,
 ): Promise<void> {
-  if (!existsSync(localSocketIn(stateDir))) return;
+  const active = await here.activeNode();
+  if (active === null ? !existsSync(localSocketIn(here.stateDir)) : !active.ok) return;
   const { ticketNews } = await import('./consequences.ts');
-  const news = await ticketNews(changed, stateDir);
+  const news = await ticketNews(changed, here);
   if (news !== null) tell(terminal, 'info', printable(news));
 }

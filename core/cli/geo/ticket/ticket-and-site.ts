@@ -2,8 +2,8 @@
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { checkedName, MAX_NAME_BYTES } from '../../booth/name-field.ts';
 import { parseAddress } from '../../../base/address.ts';
-import { resolveHostName } from '../../../client/here/config-file.ts';
 import { siteFlags, type Call } from '../../terminal/command.ts';
+import { resolveHostName } from '../../../client/here/host-names.ts';
 
 export interface TicketAndSite {
   readonly ticket: string;

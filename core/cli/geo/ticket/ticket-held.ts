@@ -8,8 +8,10 @@ import { HeldDocument } from '../../../ring/view/ring-documents.ts';
 import { askApi } from '../../../client/ask-api.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
-import { ownPeer } from '../../terminal/selected-peer.ts';
 import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';
+import { peerOfSite } from '../../terminal/selected-peer.ts';
+import { apiPortOf } from '../../../client/here/api-port.ts';
+import { anyAddress, canListenAt } from '../../../host/local-address.ts';
 
 const ASK_MS = 5000;
 
@@ -20,7 +22,7 @@ export async function ticketHeld(call: Call, terminal: Terminal): Promise<ExitCo
     misusedBecause(call, terminal, 'name one ticket');
     return exitCode.undecided;
   }
-  const peer = ownPeer(call.here);
+  const peer = await peerOfSite(call.here);
   if (!peer.ok) {
     tellErrors(terminal, [peer.error]);
     return exitCode.undecided;
@@ -50,10 +52,14 @@ async function askWithoutRights(
   path: string,
 ): Promise<HeldDocument | null> {
   const { config } = await here.file();
-  const self = config === null ? null : whoAmI(config, here.self, false);
+  const self = config === null ? null : whoAmI(config, here.self);
   const { apiListen, listen } = mergeLocalConfig({}, here.local);
   if (self?.ok !== true || apiListen === null) return null;
-  const place = { ...apiListen, address: apiListen.address ?? listen ?? self.value.address.text };
+  const own = self.value.address;
+  // Behind address translation the daemon listens on all addresses.
+  const address =
+    apiListen.address ?? listen ?? ((await canListenAt(own.text)) ? own.text : anyAddress(own));
+  const place = { address, port: apiPortOf(apiListen, here.stateDir) };
   if (!(await isPortOfDaemon(place.port, here.stateDir))) return null;
   const { askUnverified } = await import('../../../client/ask-unverified.ts');
   const ask = (wanted: string) => askUnverified(place, wanted, requestTimeoutMs ?? ASK_MS);

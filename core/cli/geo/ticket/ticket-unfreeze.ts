@@ -6,7 +6,6 @@ import { problem, type Problem, err, ok, type Result } from '../../../base/probl
 import { describeFailure } from '../../../client/change-reaction.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { clientId, findServer } from '../../../client/find-server.ts';
-import type { OwnRing } from '../../../client/here/here.ts';
 import { commandDial } from '../../../client/command-dial.ts';
 import { UNFREEZE } from '../../../ring/member/geo-attributes.ts';
 import type { ClientAnswer } from '../../../ring/wire/message.ts';
@@ -14,6 +13,7 @@ import { checkedName, MAX_NAME_BYTES } from '../../booth/name-field.ts';
 import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
+import type { OwnRing } from '../../../client/here/own-ring.ts';
 
 export async function ticketUnfreeze(call: Call, terminal: Terminal): Promise<ExitCode> {
   const [ticket, member = null, surplus] = call.words;
@@ -45,14 +45,15 @@ interface Asked {
 /** Returns the address of the member that has cleared the freeze. */
 async function ask(
   { ticket, member, timeoutMs }: Asked,
-  { config, key, self }: OwnRing,
+  ring: OwnRing,
 ): Promise<Result<string, Problem>> {
+  const { config, self } = ring;
   const from = clientId(config, self);
   const server = await findServer(config, { site: member, self, onlySites: null });
   if (!from.ok) return from;
   if (!server.ok) return server;
   const request = { command: 'attr-set', ticket, attribute: UNFREEZE, value: 'yes' } as const;
-  const conversation = commandDial(key)(server.value, { ...request, from: from.value });
+  const conversation = commandDial(ring)(server.value, { ...request, from: from.value });
   const answer = await conversation.next(timeoutMs);
   conversation.close();
   if (!answer.ok) return answer;

@@ -1,4 +1,5 @@
 /** Creates, finds and removes the group of booth's address and service, as `pcs booth create` makes it. */
+import { configPath } from '../../../base/config-path.ts';
 import { hasErrors, ok } from '../../../base/problem.ts';
 import { type XmlElement, attribute, childrenNamed } from '../../xml/element.ts';
 import { agentNameText, type AgentName } from '../agent-metadata.ts';
@@ -20,6 +21,7 @@ import {
   idsOf,
   takeId,
 } from './document.ts';
+import { setMeta } from './meta.ts';
 
 export const boothSiteAgent: AgentName = {
   standard: 'ocf',
@@ -103,8 +105,12 @@ export function createBooth(
   for (const edit of [withAddress, withSite]) {
     findings.list.push(...(edit.ok ? edit.value.warnings : edit.error));
   }
-  return conclude(findings, withSite.ok ? withSite.value.root : root);
+  const sticky = withSite.ok ? setMeta(withSite.value.root, group, STICKINESS) : withSite;
+  return conclude(findings, sticky.ok ? sticky.value.root : root);
 }
+
+/** Without it, Pacemaker moves the daemon to another node to balance the load whenever a ticket starts resources. */
+export const STICKINESS: ReadonlyMap<string, string> = new Map([['resource-stickiness', '100']]);
 
 const unmanagedAddress = (address: string, create: string): string =>
   `the cluster does not manage the address ${address}, because agent ${agentNameText(boothAddressAgent)} is not installed here: configure the address on this host yourself, or install package resource-agents and run "${create}"`;
@@ -115,8 +121,25 @@ export const findBooth = (root: XmlElement, config: string): readonly FoundResou
     ({ element }) =>
       element.name === 'primitive' &&
       attribute(element, 'type') === boothSiteAgent.type &&
-      parameterOf(element, 'config') === config,
+      configOf(element) === config,
   );
+
+/** pcs writes the path, crmsh writes the name, and the agent's default is the ring "booth". */
+function configOf(service: XmlElement): string {
+  const written = parameterOf(service, 'config') ?? '';
+  return configPath(written === '' ? undefined : written).replaceAll(/\/+/g, '/');
+}
+
+/**
+ * The addresses that the cluster brings up together with the daemon. Agents for cloud addresses call the parameter `ip`
+ * too. If the daemon is in no group with an address, all addresses of the cluster are returned.
+ */
+export function addressesNear(root: XmlElement, { around }: FoundResource): readonly string[] {
+  const addressesOf = (resources: readonly XmlElement[]): readonly string[] =>
+    resources.flatMap((one) => parameterOf(one, 'ip') ?? []);
+  const inGroup = addressesOf(around.flatMap(innerResources));
+  return inGroup.length > 0 ? inGroup : addressesOf(allResources(root).map((one) => one.element));
+}
 
 function parameterOf(primitive: XmlElement, name: string): string | null {
   const pairs = childrenNamed(primitive, 'instance_attributes').flatMap((block) =>

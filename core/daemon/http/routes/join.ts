@@ -85,11 +85,12 @@ export function addJoinRoutes(app: RoutedApp, world: HostWorld): void {
 
 /** Stores the token of the new member, and makes one for it in place of `earlier` ones. */
 async function trustMember(
-  { tokens, fingerprint, knownHosts, log, server }: HostWorld,
+  { tokens, certificate, knownHosts, log, server }: HostWorld,
   { member, port, token }: MemberTrust,
   earlier: readonly TokenRecord[],
 ): Promise<Result<TrustDocument, Problem>> {
   const shown = readToken(token);
+  const { fingerprint = null } = certificate() ?? {};
   if (shown === null || fingerprint === null)
     return err(problem('token-form', 'the request has no valid token'));
   const theirs = { fingerprint: shown.fingerprint, token: credentialText(shown), user: server };

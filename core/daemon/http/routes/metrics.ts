@@ -12,7 +12,7 @@ import type { ApiWorld } from '../world.ts';
 /** `look`: what this member knows of its ring. Requests within `snapshotMs` get the same text. */
 export function addMetricsRoute(
   app: RoutedApp,
-  { member, moment, tally, certificateEndsEpochMs }: ApiWorld,
+  { member, moment, tally, certificate }: ApiWorld,
   { look, snapshotMs }: { readonly look: () => Promise<RingSight>; readonly snapshotMs: number },
 ): void {
   const eventLoopDelayMs = delayMeter();
@@ -20,6 +20,7 @@ export function addMetricsRoute(
     const sight = await look();
     const own = sight.reports.members.find(({ address }) => address === sight.ring.server)?.report;
     assert(own?.ring !== undefined, 'a member reports about itself');
+    const certificateEndsEpochMs = certificate()?.endsEpochMs ?? null;
     const process = { certificateEndsEpochMs, eventLoopDelayMs: eventLoopDelayMs() };
     const sources = { member, moment: moment(), sight, own, tally, process };
     return metricsText(own.ring, memberMetrics(sources));

@@ -52,11 +52,12 @@ export function addPageRoutes(app: RoutedApp, world: ApiWorld): void {
 }
 
 function addSessionRoutes(app: RoutedApp, world: ApiWorld): void {
-  const { tokens, log, fingerprint, place } = world;
+  const { tokens, log, certificate, place } = world;
   const links = loginLinks(Date.now);
   app.route({
     ...optionsOf(routes.makeLink),
     handler: ({ body }, reply) => {
+      const { fingerprint = null } = certificate() ?? {};
       if (fingerprint === null || place === null) {
         const message =
           'this member has no HTTPS, so it has no page: see api-listen in NAME.local.conf, and the log of the daemon';

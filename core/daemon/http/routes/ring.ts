@@ -76,7 +76,8 @@ const HISTORY_LIMIT = 100;
 const DAY_MS = 86_400_000;
 
 /** Reads the history from the member's disk. */
-export function addHistoryRoutes(app: RoutedApp, { member, history, moment }: ApiWorld): void {
+export function addHistoryRoutes(app: RoutedApp, world: ApiWorld): void {
+  const { member, history, moment } = world;
   app.route({
     ...optionsOf(routes.timeLine),
     handler: async ({ query }, reply) => {
@@ -111,7 +112,9 @@ export function addHistoryRoutes(app: RoutedApp, { member, history, moment }: Ap
         text,
       });
       const server = member.setup.self.address.text;
-      return reply.send({ server, events: events.map(writtenRecord), faults });
+      const elsewhere = [...(world.runsElsewhere?.() ?? [])];
+      const more = elsewhere.length === 0 ? {} : { elsewhere };
+      return reply.send({ server, events: events.map(writtenRecord), faults, ...more });
     },
   });
 }

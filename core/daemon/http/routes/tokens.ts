@@ -25,7 +25,7 @@ const shown = ({
 });
 
 export function addTokenRoutes(app: RoutedApp, world: HostWorld): void {
-  const { tokens, fingerprint, log, server } = world;
+  const { tokens, certificate, log, server } = world;
   const list = () => ({ tokens: tokens.list().map(shown) });
   app.route({
     ...optionsOf(routes.caller),
@@ -41,7 +41,8 @@ export function addTokenRoutes(app: RoutedApp, world: HostWorld): void {
   app.route({
     ...optionsOf(routes.makeToken),
     handler: async ({ body }, reply) => {
-      if (fingerprint === null) {
+      const before = certificate();
+      if (before === null) {
         const message =
           'a token would be useless, because this member has no HTTPS: see api-listen in NAME.local.conf, and the log of the daemon';
         sendProblem(reply, 409, 'api-off', message);
@@ -55,6 +56,8 @@ export function addTokenRoutes(app: RoutedApp, world: HostWorld): void {
       const { record: kept, credential } = made.value;
       const message = `created token ${kept.id} for ${kept.user}: ${kept.rights.join(', ')}`;
       log.write({ level: 'info', event: 'token-made', message, fields: { token: kept.id } });
+      // A node may have received the certificate of its site while it shared the token.
+      const { fingerprint } = certificate() ?? before;
       const token = printToken({ fingerprint, ...credential });
       return reply.code(201).send({ ...shown(kept), token });
     },

@@ -13,12 +13,12 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { parseAddress } from '../../../../core/base/address.ts';
 import {
-  configPath,
   localConfigPath,
   readAuthFile,
   readConfigFile,
-  resolveHostName,
 } from '../../../../core/client/here/config-file.ts';
+import { configPath } from '../../../../core/base/config-path.ts';
+import { resolveHostName } from '../../../../core/client/here/host-names.ts';
 
 let folder = '';
 beforeEach(() => {
@@ -110,9 +110,11 @@ test('the local file may be absent, and its problems are told with the others', 
 test('host names are resolved once each, before parsing', async () => {
   const asked: string[] = [];
   const path = put('geo.conf', `site = berlin\nsite = 192.0.2.2\narbitrator = nowhere\n`);
-  const read = await readConfigFile(path, (name) => {
-    asked.push(name);
-    return Promise.resolve(name === 'berlin' ? parseAddress('2001:db8::5') : null);
+  const read = await readConfigFile(path, {
+    lookUp: (name) => {
+      asked.push(name);
+      return Promise.resolve(name === 'berlin' ? parseAddress('2001:db8::5') : null);
+    },
   });
   expect(asked).toEqual(['berlin', 'nowhere']);
   expect(read.problems.map(({ code }) => code)).toEqual([

@@ -71,10 +71,10 @@ describe('the search for the local member', () => {
       code: 'self-not-found',
       severity: 'error',
       message:
-        'this host does not have the address of a member: members are 10.9.0.1, 2001:db8::1; this host has 10.8.0.1/24, ::1/128; bring the address up, or name the member with --self ADDRESS',
+        'this host does not have the address of a member: members are 10.9.0.1, 2001:db8::1; this host has 10.8.0.1/24, ::1/128; if this host is a member behind address translation, set self = ADDRESS in NAME.local.conf, or use --self ADDRESS',
     });
     expect(describeSearch(members, [], { mayMatchPrefix: true }).message).toBe(
-      'this host does not have the address of a member, nor one in the same network: members are 10.9.0.1, 2001:db8::1; this host has no address; bring the address up, or name the member with --self ADDRESS',
+      'this host does not have the address of a member, nor one in the same network: members are 10.9.0.1, 2001:db8::1; this host has no address; if this host is a member behind address translation, set self = ADDRESS in NAME.local.conf, or use --self ADDRESS',
     );
   });
 });

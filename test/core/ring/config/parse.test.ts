@@ -212,7 +212,7 @@ describe('warnings', () => {
     ['arbitrator = 10.0.0.1', 'config-members-no-site@undefined:undefined'],
     [`${RING}port = 5`, 'config-port-after-members@4:1'],
     [`${RING}site-user = root`, 'config-key-no-effect@4:1'],
-    [`${RING}arbitrator-group = x`, 'config-key-no-effect@4:1'],
+    [`${RING}site-group = x`, 'config-key-no-effect@4:1'],
     [`${RING}enable-authfile = yes`, 'config-key-no-effect@4:1'],
     [`${RING}debug = 1\ndebug = 2`, 'config-repeated-key@5:1'],
     [`${RING}name = a # b`, 'config-hash-in-value@4:8'],

@@ -78,7 +78,7 @@ async function serve(
   });
   assert(made?.ok === true, found.join());
   const token = credentialText(made.value.credential);
-  const host = { ...place, fingerprint: worlds[0]?.fingerprint, token, user: 'ops' };
+  const host = { ...place, fingerprint: worlds[0]?.certificate()?.fingerprint, token, user: 'ops' };
   for (const name of names) trusted.set(name, host);
   const hosts = Object.fromEntries(trusted);
   writeFileSync(at('known'), JSON.stringify({ version: 1, hosts }), { mode: 0o600 });

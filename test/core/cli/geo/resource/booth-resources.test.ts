@@ -3,6 +3,8 @@ import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'nod
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
+import { findBooth } from '../../../../../core/cluster/cib/edit/booth-resources.ts';
+import { element } from '../../../../../core/cluster/xml/element.ts';
 import { describeWith } from '../../../../support/requirements.ts';
 import {
   makeTemporaryDirectory,
@@ -12,7 +14,7 @@ import {
 const root = resolve(import.meta.dirname, '../../../../..');
 const base = readFileSync(join(import.meta.dirname, '../pcs/base.xml'), 'utf8');
 
-/** As pcs makes it, with another path. */
+/** As pcs makes it, with another path, and with stickiness. */
 const group = (config: string): string => `      <group id="booth-ring-group">
         <primitive id="booth-ring-ip" class="ocf" type="IPaddr2" provider="heartbeat">
           <instance_attributes id="booth-ring-ip-instance_attributes">
@@ -36,8 +38,29 @@ const group = (config: string): string => `      <group id="booth-ring-group">
             <op name="stop" interval="0s" timeout="20" id="booth-ring-service-stop-interval-0s"/>
           </operations>
         </primitive>
+        <meta_attributes id="booth-ring-group-meta_attributes">
+          <nvpair id="booth-ring-group-meta_attributes-resource-stickiness" name="resource-stickiness" value="100"/>
+        </meta_attributes>
       </group>
 `;
+
+test.each([
+  [null, true],
+  ['booth', true],
+  ['booth.conf', true],
+  ['/etc/booth//booth.conf', true],
+  ['other', false],
+  ['/srv/booth.conf', false],
+])('config=%s means /etc/booth/booth.conf: %s', (value, isSame) => {
+  const pairs = value === null ? [] : [element('nvpair', { name: 'config', value })];
+  const service = element('primitive', { id: 'service', type: 'booth-site' }, [
+    element('instance_attributes', {}, pairs),
+  ]);
+  const document = element('cib', {}, [
+    element('configuration', {}, [element('resources', {}, [service])]),
+  ]);
+  expect(findBooth(document, '/etc/booth/booth.conf')).toHaveLength(Number(isSame));
+});
 
 describeWith(['linux', 'ocf-agents'], 'the group of booth', () => {
   let folder: TemporaryDirectory;

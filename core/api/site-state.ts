@@ -1,0 +1,63 @@
+/**
+ * What the nodes of a Pacemaker site share, so that the site stays the same for its clients when the daemon moves.
+ */
+import * as Type from 'typebox';
+import type { Static } from 'typebox';
+import type { RunElsewhere } from './documents.ts';
+import { StoredTokens, TOKENS_MAX } from './stored-tokens.ts';
+
+const textOrNull = Type.Union([Type.String(), Type.Null()]);
+
+export const SiteState = Type.Object({
+  version: Type.Literal(1),
+  /** Private key and certificate for HTTPS. The higher revision replaces the lower one. */
+  certificate: Type.Object({ revision: Type.Integer(), pem: textOrNull }),
+  /** Whoever presents it to the daemon is root on a node of the site. */
+  secret: textOrNull,
+  tokens: StoredTokens,
+  /** Ids of deleted tokens, so that no node brings them back. */
+  deleted: Type.Array(Type.String()),
+  /** The files of unfinished moves and drills, by name. */
+  work: Type.Record(Type.String(), Type.String()),
+  /** The nodes that have run the daemon, oldest first. */
+  runs: Type.Array(Type.Object({ node: Type.String(), sinceEpochMs: Type.Number() })),
+});
+export type SiteState = Static<typeof SiteState>;
+
+export const emptySiteState: SiteState = {
+  version: 1,
+  certificate: { revision: -1, pem: null },
+  secret: null,
+  tokens: [],
+  deleted: [],
+  work: {},
+  runs: [],
+};
+
+const DELETED_MAX = 1000;
+
+/**
+ * Combines the state of this node with the stored one. Nodes may do this in any order, and an old copy of the CIB undoes
+ * nothing. `work` and `runs` are those of `stored`: only the daemon changes them.
+ */
+export function mergeSiteStates(own: SiteState, stored: SiteState): SiteState {
+  const deleted = new Set([...stored.deleted, ...own.deleted]);
+  const tokens = new Map(stored.tokens.map((token) => [token.id, token]));
+  for (const token of own.tokens)
+    if (!tokens.has(token.id) || token.isUsed === true) tokens.set(token.id, token);
+  const isNewer = own.certificate.revision > stored.certificate.revision;
+  return {
+    ...stored,
+    certificate: isNewer ? own.certificate : stored.certificate,
+    secret: stored.secret ?? own.secret,
+    tokens: [...tokens.values()].filter(({ id }) => !deleted.has(id)).slice(0, TOKENS_MAX),
+    deleted: [...deleted].slice(-DELETED_MAX),
+  };
+}
+
+/** The finished runs of the daemon on nodes other than this one. */
+export const runsElsewhere = ({ runs }: SiteState, here: string): readonly RunElsewhere[] =>
+  runs.flatMap(({ node, sinceEpochMs: fromEpochMs }, index) => {
+    const untilEpochMs = runs[index + 1]?.sinceEpochMs;
+    return node === here || untilEpochMs === undefined ? [] : [{ node, fromEpochMs, untilEpochMs }];
+  });

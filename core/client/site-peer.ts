@@ -1,0 +1,65 @@
+/** Connects a command on the passive node of a Pacemaker site to the daemon of that site, without a token. */
+import { Check } from 'typebox/schema';
+import { keyCredential, nodeCredential, SiteAccess } from '../api/site-access.ts';
+import { credentialText } from '../api/token.ts';
+import { problem, type Problem, err, ok, type Result, causedBy } from '../base/problem.ts';
+import type { RingMember } from '../ring/config/model.ts';
+import type { RemotePeer } from './ask-api.ts';
+import { commandDial } from './command-dial.ts';
+import { REQUEST_MS } from './dial.ts';
+import { readNodeCopy, readStateInCib } from './here/site-state-store.ts';
+import { requestMemberReport } from './request-member-report.ts';
+import type { OwnRing } from './here/own-ring.ts';
+
+export interface SitePeer extends RemotePeer {
+  /** The node that runs the daemon. */
+  readonly node: string;
+}
+
+export async function sitePeer(
+  stateDir: string,
+  ring: OwnRing,
+  site: RingMember,
+): Promise<Result<SitePeer, Problem>> {
+  const [access, secret] = await Promise.all([askAccess(ring, site), siteSecret(stateDir, ring)]);
+  if (!access.ok) {
+    const { message, cause } = access.error;
+    const text = `the daemon of this site does not run on this node, and cannot be asked on another one: ${message}`;
+    return err(causedBy(cause, problem('daemon-offline', text)));
+  }
+  const { address, port, fingerprint, challenge, node } = access.value;
+  const credential = secret === null ? keyCredential(ring.key, challenge) : nodeCredential(secret);
+  return ok({
+    kind: 'remote',
+    name: `the daemon of this site (on ${node}, port ${String(port)})`,
+    node,
+    address: address ?? (ring.daemonAt ?? site.address).text,
+    port,
+    fingerprint,
+    token: credentialText(credential),
+    isPcsd: false,
+  });
+}
+
+/** Asks a member on the ring's port how it is reached over HTTPS. */
+export async function askAccess(
+  ring: OwnRing,
+  member: RingMember,
+  timeoutMs = REQUEST_MS,
+): Promise<Result<SiteAccess, Problem>> {
+  const question = { dial: commandDial(ring), from: member.id, timeoutMs };
+  const answer = await requestMemberReport(member, question);
+  if (!answer.ok) return answer;
+  const { access } = answer.value;
+  if (Check(SiteAccess, access)) return ok(access);
+  const message = `${member.address.text} has no HTTPS, or runs an earlier release; run this command on the node that has that address`;
+  return err(problem('api-off', message));
+}
+
+/** null: the ring has no key, or the daemon has not stored a secret. */
+async function siteSecret(stateDir: string, { config, key }: OwnRing): Promise<string | null> {
+  if (key === null) return null;
+  const stored = await readStateInCib(config.name, key);
+  if (stored.ok) return typeof stored.value === 'string' ? null : stored.value.secret;
+  return readNodeCopy(stateDir)?.state.secret ?? null;
+}

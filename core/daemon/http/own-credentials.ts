@@ -1,0 +1,38 @@
+/** Accepts the credentials with which other nodes of this site prove themselves, in addition to the stored tokens. */
+import { keyCredential, nodeCredential } from '../../api/site-access.ts';
+import { digestOf, matchToken, type Credential, type TokenRecord } from '../../api/token.ts';
+import type { AuthKey } from '../../ring/wire/authentication.ts';
+import type { TokenStore } from './token-store.ts';
+
+export interface OwnCredentials {
+  readonly key: () => AuthKey | null;
+  readonly challenge: string;
+  /** The secret of the site's nodes; null: there is none. */
+  readonly secret: () => string | null;
+}
+
+export const withOwnCredentials = (store: TokenStore, own: OwnCredentials): TokenStore => ({
+  ...store,
+  find: (presented) =>
+    presented?.id.startsWith('-') === true
+      ? matchToken(recordsOf(own), presented)
+      : store.find(presented),
+});
+
+function recordsOf({ key, challenge, secret }: OwnCredentials): readonly TokenRecord[] {
+  const ofNodes = secret();
+  return [
+    recordOf(keyCredential(key(), challenge)),
+    ...(ofNodes === null ? [] : [recordOf(nodeCredential(ofNodes))]),
+  ];
+}
+
+/** `check-caller.ts` gives a node all rights. */
+const recordOf = ({ id, secret }: Credential): TokenRecord => ({
+  id,
+  user: 'root',
+  rights: ['read', 'operate'],
+  digest: digestOf(secret),
+  createdEpochMs: 0,
+  expiresEpochMs: null,
+});

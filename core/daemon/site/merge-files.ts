@@ -1,0 +1,174 @@
+/** Merges the files of this node once with the state that its Pacemaker site keeps in the CIB. */
+import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { readFile, rm, rename } from 'node:fs/promises';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { emptySiteState, mergeSiteStates, type SiteState } from '../../api/site-state.ts';
+import { SECRET_BYTES } from '../../api/token.ts';
+import { type Problem, ok, type Result } from '../../base/problem.ts';
+import {
+  readNodeCopy,
+  readStateInCib,
+  writeNodeCopy,
+  writeStateToCib,
+  type NodeCopy,
+} from '../../client/here/site-state-store.ts';
+import { writeFileAtomic } from '../../host/atomic-file.ts';
+import { errnoCode } from '../../host/errno.ts';
+import type { AuthKey } from '../../ring/wire/authentication.ts';
+import { identityPath, nodeIdentityPath } from '../http/load-certificate.ts';
+import type { TokenStore } from '../http/token-store.ts';
+
+export interface FileMerge {
+  readonly stateDir: string;
+  readonly ring: string;
+  readonly key: AuthKey | null;
+  /** The name of this node if the daemon runs here; null: `geo host serve` does. */
+  readonly daemonNode: string | null;
+  /** null: they are not loaded yet. */
+  readonly tokens: TokenStore | null;
+  /**
+   * `restart`, `takeover`: the daemon starts and has not read its unfinished work yet; it last ran on this node, or did
+   * not. `change`: this node has changed something.
+   */
+  readonly occasion: 'restart' | 'takeover' | 'change' | 'poll';
+}
+
+const WORK_FILES = ['moves.json', 'drills.json'];
+const RUNS_MAX = 50;
+
+/** Resolves with the merged state. Rejects if a file cannot be read or written. */
+export async function mergeFiles(merge: FileMerge): Promise<Result<SiteState, Problem>> {
+  const { ring, key, daemonNode, occasion } = merge;
+  // They may be long finished or cancelled, so they must be gone even if the cluster does not answer.
+  if (occasion === 'takeover')
+    for (const name of WORK_FILES) await rm(join(merge.stateDir, name), { force: true });
+  const found = await readStateInCib(ring, key);
+  if (!found.ok) return found;
+  const merged = await mergeWith(typeof found.value === 'string' ? null : found.value, merge);
+  if (!merged.ok) return merged;
+  const shared = key === null ? withoutSecrets(merged.value) : merged.value;
+  // While the key is being changed, nodes with different keys must not overwrite each other again and again.
+  const isWaiting = found.value === 'other-key' && daemonNode === null && occasion === 'poll';
+  // Pacemaker limits the time of a start, and the next merge follows at once.
+  if (isStart(merge) || isWaiting || isDeepStrictEqual(shared, found.value)) return merged;
+  const written = await writeStateToCib(ring, key, shared);
+  return written.ok ? merged : written;
+}
+
+/** Brings the files of this node up to date. `inCib` null: the CIB has no state that this node can read. */
+async function mergeWith(
+  inCib: SiteState | null,
+  merge: FileMerge,
+): Promise<Result<SiteState, Problem>> {
+  const { stateDir, daemonNode, tokens } = merge;
+  const copy = readNodeCopy(stateDir);
+  const last = copy ?? { state: emptySiteState, tokenIds: [] };
+  const stored = inCib ?? last.state;
+  const isFirstRun = merge.occasion === 'restart' && stored.runs.length === 0;
+  if (isFirstRun) await restoreOwnCertificate(stateDir);
+  const pem = await textOf(identityPath(stateDir));
+  const work = daemonNode === null ? {} : await workOf(daemonNode, inCib, merge);
+  // Nothing may be awaited between reading and replacing the tokens, or a new one could be lost.
+  const own = {
+    ...last.state,
+    ...secretsOf(pem, last.state, isFirstRun ? stored : null),
+    ...tokensOf(tokens, last),
+  };
+  const state = { ...mergeSiteStates(own, stored), ...work };
+  const isSame = tokens === null || isDeepStrictEqual(state.tokens, tokens.list());
+  const replaced = isSame ? ok(null) : await tokens.replaceAll(state.tokens);
+  if (!replaced.ok) return replaced;
+  const site = state.certificate.pem;
+  // A file that was deleted is not restored: the operator wants the next start to make a new one.
+  if (site !== null && site !== pem && site !== last.state.certificate.pem)
+    await adoptCertificate(stateDir, site, pem);
+  const next = {
+    state,
+    tokenIds: tokens === null ? last.tokenIds : state.tokens.map(({ id }) => id),
+  };
+  if (!isDeepStrictEqual(next, copy)) await writeNodeCopy(stateDir, next);
+  return ok(state);
+}
+
+const isStart = ({ occasion }: FileMerge): boolean =>
+  occasion === 'restart' || occasion === 'takeover';
+
+const withoutSecrets = (state: SiteState): SiteState => ({
+  ...state,
+  certificate: emptySiteState.certificate,
+  secret: null,
+});
+
+/** After an upgrade, `geo host serve` may have shared the certificate of a passive node first. */
+async function restoreOwnCertificate(stateDir: string): Promise<void> {
+  const kept = nodeIdentityPath(stateDir);
+  if (existsSync(kept)) await rename(kept, identityPath(stateDir));
+}
+
+/**
+ * A certificate that has changed since the last merge was replaced on purpose. `outranked`: the state of a site whose
+ * daemon has never shared anything, but has run here before, so that its clients trust the certificate of this node.
+ */
+function secretsOf(
+  pem: string | null,
+  { certificate: last, secret }: SiteState,
+  outranked: SiteState | null,
+): Pick<SiteState, 'certificate' | 'secret'> {
+  // A node that shares for the first time does so with revision 0, perhaps at this very moment.
+  const revision =
+    1 + Math.max(last.revision, outranked === null ? -1 : 0, outranked?.certificate.revision ?? -1);
+  const isNew = pem !== null && (pem !== last.pem || outranked !== null);
+  return {
+    certificate: isNew ? { revision, pem } : last,
+    secret: secret ?? randomBytes(SECRET_BYTES).toString('base64url'),
+  };
+}
+
+function tokensOf(
+  store: TokenStore | null,
+  { state, tokenIds }: NodeCopy,
+): Partial<Pick<SiteState, 'tokens' | 'deleted'>> {
+  if (store === null) return {};
+  const tokens = store.list().map((token) => ({ ...token, rights: [...token.rights] }));
+  const gone = tokenIds.filter((id) => tokens.every((token) => token.id !== id));
+  return { tokens, deleted: [...state.deleted, ...gone] };
+}
+
+/** A daemon that starts takes over what the last one has left on another node. From then on its own files count. */
+async function workOf(
+  node: string,
+  inCib: SiteState | null,
+  merge: FileMerge,
+): Promise<Pick<SiteState, 'work' | 'runs'>> {
+  const { stateDir, occasion } = merge;
+  const work: Record<string, string> = {};
+  for (const name of WORK_FILES) {
+    const left = occasion === 'takeover' ? inCib?.work[name] : undefined;
+    if (left !== undefined) await writeFileAtomic(join(stateDir, name), left, 0o600);
+    const text = await textOf(join(stateDir, name));
+    if (text !== null) work[name] = text;
+  }
+  // Later, an old copy of the CIB must not shorten the list.
+  const known = (occasion === 'takeover' ? inCib : null) ?? readNodeCopy(stateDir)?.state;
+  const runs = known?.runs ?? [];
+  const run = runs.at(-1)?.node === node ? [] : [{ node, sinceEpochMs: Date.now() }];
+  return { work, runs: [...runs, ...run].slice(-RUNS_MAX) };
+}
+
+/** Other hosts may trust this node under its own name, so `geo host serve` keeps the certificate that it had. */
+async function adoptCertificate(stateDir: string, site: string, own: string | null): Promise<void> {
+  const kept = nodeIdentityPath(stateDir);
+  if (own !== null && !existsSync(kept)) await writeFileAtomic(kept, own, 0o600);
+  await writeFileAtomic(identityPath(stateDir), site, 0o600);
+}
+
+async function textOf(path: string): Promise<string | null> {
+  try {
+    return await readFile(path, 'utf8');
+  } catch (thrown) {
+    if (errnoCode(thrown) === 'ENOENT') return null;
+    throw thrown;
+  }
+}
