@@ -28,6 +28,7 @@ const programs = {
   'geobooth-look': 'site/look.ts',
   'geobooth-forecast': 'site/simulation/main.ts',
   'geobooth-arbitrator': 'arbitrator/main.ts',
+  'geobooth-unit': 'arbitrator/prepare-unit.ts',
   demo: 'test/demo/main.ts',
   bench: 'test/bench/main.ts',
   sim: 'test/simulation/program/main.ts',

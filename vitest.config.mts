@@ -126,7 +126,7 @@ export default defineConfig({
       // What a package does on hosts of its own; with fresh systems by `npm run test:packages`.
       project(
         'packages',
-        [`test/packages/{npm,place-of-booth${wholeHosts ? ',hosts' : ''}}.test.ts`],
+        [`test/packages/{npm,place-of-booth${wholeHosts ? ',hosts,two-nodes,rpm' : ''}}.test.ts`],
         600_000,
         {
           groupOrder: 1,

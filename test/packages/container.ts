@@ -30,6 +30,8 @@ export async function boot(plan: {
   readonly own: string;
   /** The host sees it as /srv. */
   readonly given: string;
+  /** Sets up its network, while it boots. */
+  readonly onNetwork?: (holder: NamespaceHolder) => Promise<void>;
 }): Promise<Container> {
   const { name, system, own, given } = plan;
   await mkdir(own, { recursive: true });
@@ -41,6 +43,7 @@ export async function boot(plan: {
     await runCommand('unshare', ['--mount', 'bash', '-c', removeGroup, 'bash', group]);
   };
   try {
+    await plan.onNetwork?.(holder);
     const pid = await onlyChildOf(await onlyChildOf(holder.pid));
     const enter = [
       '--target',
@@ -57,11 +60,15 @@ export async function boot(plan: {
         timeoutMs: LINE_MS,
         input,
       });
-    await waitUntil('systemd to be up', async () => {
-      const { stdout, stderr } = await run('systemctl is-system-running');
-      if (/running|degraded/.test(stdout)) return true;
-      throw new Error(`${stdout}${stderr} ${String(childrenOf(pid).length)} processes`);
-    });
+    await waitUntil(
+      'systemd to be up',
+      async () => {
+        const { stdout, stderr } = await run('systemctl is-system-running');
+        if (/running|degraded/.test(stdout)) return true;
+        throw new Error(`${stdout}${stderr} ${String(childrenOf(pid).length)} processes`);
+      },
+      { timeoutMs: LINE_MS, everyMs: 200 },
+    );
     const say: Container['say'] = async (line) => {
       const { code, stdout, stderr } = await run(line);
       if (code === 0) return stdout;

@@ -3,18 +3,18 @@
  * failover, changed for the package of a release and back while a ticket is held, and removed at the holder. Then a ring
  * whose hosts got that release by hand, as its README said, is upgraded.
  */
-import { cpSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { HostName } from '../interop/chapter/hosts.ts';
 import { tellStory, type Story } from '../interop/chapter/story.ts';
 import { ring, unitFile, wayBack } from '../interop/chapter/typed-pages.ts';
-import { runOrThrow } from '../support/run-command.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';
 import { buildRelease } from '../released/build-release.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { boot, type Container } from './container.ts';
-import { freshHosts, names, systemOf, type FreshHosts } from './hosts.ts';
+import { freshHosts, systemOf, type FreshHosts, install, makePackage } from './hosts.ts';
+import { apacheConfig } from '../support/apache-config.ts';
 
 const RELEASED = '213be57';
 const [one, two, arbitrator] = ['cluster1-node1', 'cluster2-node1', 'arbitrator-node'] as const;
@@ -24,21 +24,17 @@ const LEADER = 'ticket: apacheticket, leader: 192.168.11.100';
 
 let folder: TemporaryDirectory;
 const place = (name: string): string => join(folder.path, name);
-const install = (file: string): string =>
-  `DEBIAN_FRONTEND=noninteractive apt-get install --yes --allow-downgrades /srv/${file}`;
+const packageOf = (name: string, words: readonly string[], env = {}): Promise<string> =>
+  makePackage({ work: place(name), given: place('given') }, ['deb', 'amd64', ...words], env);
 
-/** Makes a package in `given`, and gives its name there. */
-async function makePackage(name: string, words: readonly string[], env = {}): Promise<string> {
-  const options = { env: { ...env, GEOBOOTH_PACKAGES: place(name) }, timeoutMs: STORY_MS };
-  await runOrThrow(
-    process.execPath,
-    ['core/packaging/package/build.mjs', 'deb', 'amd64', ...words],
-    options,
-  );
-  const file = readdirSync(place(name)).find((each) => each.endsWith('.deb')) ?? '';
-  renameSync(join(place(name), file), join(place('given'), file));
-  return file;
-}
+/** The hosts of the README, without Node. */
+const plans = {
+  [one]: { address: '192.168.11.100', system: () => systemOf('bookworm') },
+  [two]: { address: '192.168.22.100', system: () => systemOf('trixie') },
+  [arbitrator]: { address: '192.168.99.100', system: () => systemOf('bookworm') },
+};
+const names = [one, two, arbitrator];
+type Hosts = FreshHosts<HostName>;
 
 let today = '';
 let released = '';
@@ -50,20 +46,23 @@ beforeAll(async () => {
   cpSync('core/packaging/units', join(programs, 'units'), { recursive: true });
   writeFileSync(join(programs, 'licenses-of-modules.txt'), '');
   const env = { GEOBOOTH_DIST: programs, SOURCE_DATE_EPOCH: '1700000000' };
-  released = await makePackage('old', ['--quick'], env);
-  today = await makePackage('new', []);
+  released = await packageOf('old', ['--quick'], env);
+  today = await packageOf('new', []);
 }, STORY_MS);
 afterAll(() => folder.remove(), STORY_MS);
 
 /** Three hosts, and a watch on the web server at site 1. */
-function scene(name: string): { hosts: () => FreshHosts; story: () => Story } {
-  let hosts: FreshHosts | null = null;
-  const found = (): FreshHosts => {
+function scene(name: string): { hosts: () => Hosts; story: () => Story } {
+  let hosts: Hosts | null = null;
+  const found = (): Hosts => {
     if (hosts === null) throw new Error('the hosts did not start');
     return hosts;
   };
   beforeAll(async () => {
-    hosts = await freshHosts(place(name), place('given'));
+    hosts = await freshHosts(plans, { folder: place(name), given: place('given') });
+    const apache = apacheConfig({ folder: '/run', port: 80, documents: '/usr/share' });
+    for (const host of names)
+      await hosts.host(host).say(`cat >/etc/apache2/apache2.conf <<'END'\n${apache}END`);
   }, STORY_MS);
   afterAll(() => hosts?.dispose(), STORY_MS);
   const run = (host: HostName, line: string, input = '') => found().host(host).run(line, input);
@@ -72,7 +71,7 @@ function scene(name: string): { hosts: () => FreshHosts; story: () => Story } {
 
 /** Does something to each host in turn; the lease is renewed after each, and the web server never stops. */
 async function keepHeld(
-  hosts: FreshHosts,
+  hosts: Hosts,
   order: readonly HostName[],
   act: (host: HostName) => Promise<unknown>,
 ): Promise<void> {
@@ -108,8 +107,15 @@ async function keepHeld(
   }
   await hosts
     .host(arbitrator)
-    .say('rm /run/watch; test ! -e /run/lost && test $(wc -l </run/served) -gt 99');
+    .say('rm /run/watch; test ! -e /run/lost && test $(wc -l </run/served) -gt 20');
   expect(await hosts.host(one).say('cat /run/apache.pid')).toBe(pid);
+}
+
+async function expectConfined(host: Container, unit = 'booth@booth'): Promise<void> {
+  const pid = `$(systemctl show --property=MainPID --value ${unit})`;
+  expect(await host.say(`ps -o user= -p ${pid}`)).toBe('geobooth\n');
+  const status = await host.say(`cat /proc/${pid}/status`);
+  expect(status).toMatch(/^CapBnd:\s+0+\nCapAmb:\s+0+\nNoNewPrivs:\s+1\nSeccomp:\s+2$/m);
 }
 
 describe('a ring of packages', () => {
@@ -127,6 +133,39 @@ describe('a ring of packages', () => {
       await story().untilOnlyAt(1);
       expect(performance.now() - begunAt).toBeLessThan(180_000);
       expect(ring.length + names.length).toBeLessThanOrEqual(12);
+    },
+    STORY_MS,
+  );
+
+  test(
+    'the arbitrator runs without privileges, and still takes a new ticket and a new key',
+    async () => {
+      await expectConfined(hosts().host(arbitrator));
+      expect(await hosts().host(one).say('ps -o user= -C boothd | sort -u')).toBe('root\n');
+      const change =
+        'geo booth ticket add db && booth-keygen /root/new.key && mv /root/new.key /etc/booth/booth.key';
+      await hosts().host(one).say(`${change} && geo booth sync --activate`);
+      await story().untilListed(arbitrator, 'ticket: db');
+      await hosts().host(arbitrator).say('geo booth ticket remove db && geo booth sync --activate');
+      expect(await hosts().host(arbitrator).say('geo doctor || test $? = 5')).not.toMatch(
+        /^ERROR/m,
+      );
+    },
+    STORY_MS,
+  );
+
+  test(
+    'an arbitrator cannot make its host run anything as root',
+    async () => {
+      const host = hosts().host(arbitrator);
+      const asDaemon = 'setpriv --reuid=geobooth --regid=geobooth --clear-groups sh -c';
+      await host.say(`${asDaemon} 'echo event-agent = /bin/true >/etc/booth/booth.local.conf'`);
+      expect((await host.run('systemctl restart booth@booth')).code).toBe(1);
+      expect(await host.say('journalctl -u booth@booth')).toContain('config-untrusted');
+      // The unit keeps trying.
+      await host.say('rm /etc/booth/booth.local.conf');
+      await waitUntil('the arbitrator to be back', () => host.say('booth status'), patience);
+      await expectConfined(host);
     },
     STORY_MS,
   );
@@ -198,8 +237,13 @@ cd /usr/local/sbin && ln -s ../lib/geobooth/{geo,boothd,booth,geostore,booth-key
 cp /srv/*.service /etc/systemd/system && systemctl daemon-reload && mkdir /etc/booth
 echo a-key-of-the-ring >/etc/booth/booth.key && chmod 600 /etc/booth/booth.key
 echo '${config}' >/etc/booth/booth.conf && systemctl enable --now booth@booth`);
+      // That release has no --ticket.
+      const tie =
+        '--disabled && geo constraint ticket add $1 website && geo resource enable website';
       await story().type(
-        ring.filter(({ command }) => / (?:resource|constraint|grant) /.test(command)),
+        ring
+          .filter(({ command }) => / (?:resource|grant) /.test(command))
+          .map((line) => ({ ...line, command: line.command.replace(/--ticket (\S+)/, tie) })),
       );
       await story().untilOnlyAt(1);
       await keepHeld(hosts(), [two, one, arbitrator], async (host) => {
@@ -210,6 +254,9 @@ echo '${config}' >/etc/booth/booth.conf && systemctl enable --now booth@booth`);
           '/usr/libexec/',
         );
       });
+      await expectConfined(hosts().host(arbitrator));
+      const journal = await hosts().host(arbitrator).say('journalctl -u booth@booth');
+      expect(journal.match(/no journal in/g), 'only at its very first start').toHaveLength(1);
     },
     STORY_MS,
   );

@@ -1,4 +1,5 @@
-// npm run package [-- deb|rpm] [-- amd64|arm64]: builds the packages that install geobooth with a Node of its own.
+// npm run package [-- deb|rpm] [-- all|amd64|arm64] [-- --node-archive=FILE]: builds the packages. That for `all`
+// architectures uses the Node of the distribution; the others have a Node of their own.
 // A list of places (contents.mjs) becomes a tree, and each format packs that tree. Two builds are byte-identical.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -15,24 +16,29 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
+import { parseArgs } from 'node:util';
 import { contents } from './contents.mjs';
 import { deb } from './deb.mjs';
 import { rpm } from './rpm.mjs';
 
+const calledIn = process.cwd();
 process.chdir(join(import.meta.dirname, '../../..'));
 const { version: nodeVersion, sha256 } = JSON.parse(
   readFileSync('core/packaging/package/node.json', 'utf8'),
 );
 const formats = { deb, rpm };
-const machines = { amd64: 'x64', arm64: 'arm64' };
-const only = process.argv.slice(2).filter((word) => !word.startsWith('-'));
+const machines = { all: null, amd64: 'x64', arm64: 'arm64' };
+const { values: options, positionals: only } = parseArgs({
+  allowPositionals: true,
+  // `quick` is for tests: it packs the Node that runs this script, without compression.
+  options: { quick: { type: 'boolean' }, 'node-archive': { type: 'string' } },
+});
 const chosen = (all) =>
   Object.keys(all).filter((name) => !only.some((word) => word in all) || only.includes(name));
 const unknown = only.filter((word) => !(word in formats) && !(word in machines));
-if (unknown.length > 0) fail(`unknown: ${unknown.join(' ')}; use deb, rpm, amd64, arm64`);
-/** For tests: packs the Node that runs this script, without compression. */
-const isQuick = process.argv.includes('--quick');
+if (unknown.length > 0) fail(`unknown: ${unknown.join(' ')}; use deb, rpm, all, amd64, arm64`);
+const isQuick = options.quick === true;
 
 process.umask(0o022);
 const out = resolve(process.env.GEOBOOTH_PACKAGES ?? 'dist-packages');
@@ -43,10 +49,10 @@ process.env.SOURCE_DATE_EPOCH = epoch;
 const { version } = JSON.parse(readFileSync('package.json', 'utf8'));
 const stamp = new Date(epoch * 1000).toISOString().replaceAll(/\D/g, '').slice(0, 12);
 
-for (const arch of chosen(machines)) {
-  const { node, licence } = isQuick
-    ? { node: process.execPath, licence: 'LICENSE' }
-    : fetchNode(machines[arch]);
+const official = options['node-archive'] === undefined ? null : unpackNode(options['node-archive']);
+
+for (const arch of official === null ? chosen(machines) : [official.arch]) {
+  const { node, licence } = official ?? nodeFor(machines[arch]);
   for (const format of chosen(formats)) {
     const tree = join(work, `${format}-${arch}`);
     const about = { arch, tree, out, isQuick, epoch, version: `${version}+${stamp}` };
@@ -75,7 +81,36 @@ function plant(tree, listed) {
   return sizeBytes;
 }
 
-/** The program of Node's release, as a package of npm has it; its checksum must be the one that is written down. */
+function nodeFor(machine) {
+  if (machine === null) return { node: null, licence: null };
+  return isQuick ? { node: process.execPath, licence: 'LICENSE' } : fetchNode(machine);
+}
+
+/** Takes Node from an archive of the Node project, which the operator has downloaded and verified. */
+function unpackNode(given) {
+  const archive = resolve(process.env.INIT_CWD ?? calledIn, given);
+  const [, name, major, machine] =
+    /^(node-v(\d+)\.\d+\.\d+-linux-(x64|arm64))\.tar\.[gx]z$/.exec(basename(archive)) ?? [];
+  if (name === undefined || Number(major) < 20)
+    fail(
+      `${archive} is not an archive of Node 20 or newer for Linux, such as node-v${nodeVersion}-linux-x64.tar.xz`,
+    );
+  if (!existsSync(archive)) fail(`${archive} does not exist`);
+  const arch = Object.keys(machines).find((one) => machines[one] === machine);
+  if (!chosen(machines).includes(arch))
+    fail(`${archive} has a Node for ${arch}: name that architecture, or none`);
+  const [node, licence] = ['bin/node', 'LICENSE'].map((file) => `${name}/${file}`);
+  mkdirSync(work, { recursive: true });
+  run('tar', ['xf', archive, '--no-same-owner', '-C', work, node, licence]);
+  say(`using ${basename(archive)}, which has SHA-256 ${sha256Of(archive)}`);
+  return { arch, node: join(work, node), licence: join(work, licence) };
+}
+
+function sha256Of(path) {
+  return createHash('sha256').update(readFileSync(path)).digest('hex');
+}
+
+/** Takes Node from a third party's package on npm; its checksum must be the one that is written down. */
 function fetchNode(machine) {
   const folder = resolve('node_modules/.cache/geobooth-node', `${nodeVersion}-${machine}`);
   const [node, licence] = ['node', 'LICENSE'].map((name) => join(folder, name));
@@ -89,7 +124,7 @@ function fetchNode(machine) {
     renameSync(join(folder, 'package/bin/node'), node);
     rmSync(join(folder, archive));
   }
-  const found = createHash('sha256').update(readFileSync(node)).digest('hex');
+  const found = sha256Of(node);
   if (found !== sha256[machine])
     fail(
       `${node} has SHA-256 ${found}, but core/packaging/package/node.json names ${sha256[machine]}: delete it, and do not use it`,

@@ -1,5 +1,5 @@
 // What the packages install, for both formats: each place with its file, link or text.
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 
@@ -15,20 +15,26 @@ const filesIn = (folder) =>
     .map((entry) => join(entry.parentPath, entry.name).slice(folder.length + 1))
     .sort();
 
-/** `dist`: a build; `run`: runs a program of it, and gives its output; `texts`: what a format has of its own. */
+/**
+ * `dist`: a build; `node`: the Node to pack, or null for that of the distribution; `run`: runs a program of the build, and
+ * gives its output; `texts`: what a format has of its own.
+ */
 export function contents({ dist, node, licence, run, format, texts }) {
   const isDeb = format === 'deb';
   const places = new Map(Object.entries(texts).map(([place, text]) => [place, { text }]));
   const file = (place, from) => places.set(place, { from });
   const link = (place, to) => places.set(place, { link: to });
 
-  file(`${HOME}/node`, node);
+  if (node === null) link(`${HOME}/node`, '../../bin/node');
+  else file(`${HOME}/node`, node);
   file(`${HOME}/package-event`, 'core/packaging/package/package-event.sh');
   for (const name of filesIn(dist)) {
     const [folder] = name.split('/');
     if ([...tools, modulesText].includes(folder)) continue;
     const text = () => readFileSync(join(dist, name));
-    if (folder === 'units') file(`/usr/lib/systemd/system/${name.slice(6)}`, join(dist, name));
+    if (folder === 'units')
+      for (const [unit, unitText] of unitsOf(name.slice(6), text().toString(), { dist, isDeb }))
+        places.set(`/usr/lib/systemd/system/${unit}`, { text: unitText });
     else if (folder === 'man')
       places.set(`/usr/share/${name}.gz`, { text: gzipSync(text(), { level: 9 }) });
     else places.set(`${HOME}/${name}`, { text: withOwnNode(text()), mode: modeOf(name) });
@@ -37,8 +43,12 @@ export function contents({ dist, node, licence, run, format, texts }) {
     link(`/usr/sbin/${name}`, `../libexec/geobooth/${name}`);
 
   link('/usr/lib/ocf/resource.d/geobooth', '../../../libexec/geobooth/agents');
-  // Debian has this agent in a package of its own, which stays; elsewhere it goes with booth's.
-  if (!isDeb) link('/usr/lib/ocf/resource.d/pacemaker/booth-site', '../geobooth/booth-site');
+  // Debian has these agents in a package of its own, which stays; elsewhere they go with booth's.
+  if (!isDeb) {
+    link('/usr/lib/ocf/resource.d/pacemaker/booth-site', '../geobooth/booth-site');
+    file('/usr/lib/ocf/resource.d/booth/geostore', 'site/geo-attribute/geostore');
+    file('/usr/lib/ocf/lib/booth/geo_attr.sh', 'site/geo-attribute/geo_attr.sh');
+  }
   link('/usr/share/booth/service-runnable', '../../libexec/geobooth/handlers/service-runnable');
   link('/usr/share/geobooth/alerts', '../../libexec/geobooth/alerts');
   link('/usr/share/geobooth/monitoring', '../../libexec/geobooth/monitoring');
@@ -56,12 +66,26 @@ export function contents({ dist, node, licence, run, format, texts }) {
   for (const [shell, place] of Object.entries(completions))
     places.set(place, { text: run('geo', ['completion', shell]) });
   places.set('/usr/share/doc/geobooth/copyright', { text: copyright });
+  const licences = [join(dist, modulesText), ...(licence === null ? [] : [licence])];
   places.set('/usr/share/doc/geobooth/others.gz', {
-    text: gzipSync(Buffer.concat([readFileSync(join(dist, modulesText)), readFileSync(licence)]), {
+    text: gzipSync(Buffer.concat(licences.map((path) => readFileSync(path))), {
       level: 9,
     }),
   });
   return [...places].sort(([a], [b]) => (a < b ? -1 : 1));
+}
+
+/** The packaged unit of a ring prepares itself for an arbitrator. The RPM also has the unit of booth's arbitrator. */
+function unitsOf(name, text, { dist, isDeb }) {
+  if (name !== 'booth@.service') return [[name, text]];
+  // The tests also pack earlier releases.
+  const prepare = existsSync(join(dist, 'geobooth-unit'))
+    ? `ExecStartPre=+${HOME}/geobooth-unit %n %i\n`
+    : '';
+  const unit = text.replace(/^(?=ExecStart=)/m, prepare);
+  const exclusive = 'Conflicts=booth@booth.service\nAfter=booth@booth.service\n';
+  const arbitrator = unit.replaceAll('%i', 'booth').replace(/^(?=Wants=)/m, exclusive);
+  return [[name, unit], ...(isDeb ? [] : [['booth-arbitrator.service', arbitrator]])];
 }
 
 const modeOf = (name) =>
@@ -86,5 +110,5 @@ const copyright = `Copyright: the authors of geobooth.
 License: Apache License, Version 2.0; on Debian in /usr/share/common-licenses/Apache-2.0,
 elsewhere at https://www.apache.org/licenses/LICENSE-2.0.
 
-The programs contain modules of others, and Node.js comes with them: others.gz has their licenses.
+The programs contain modules of others, and Node.js may come with them: others.gz has their licenses.
 `;

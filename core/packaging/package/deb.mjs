@@ -29,7 +29,7 @@ Version: ${version}
 Architecture: ${arch}
 Maintainer: ${MAINTAINER}
 Installed-Size: ${Math.ceil(sizeBytes / 1024)}
-Depends: libc6 (>= 2.28), libgcc-s1, libstdc++6 (>= 9)
+Depends: ${arch === 'all' ? 'nodejs (>= 20)' : 'libc6 (>= 2.28), libgcc-s1, libstdc++6 (>= 9)'}, passwd
 Suggests: pacemaker, resource-agents
 Provides: booth
 Conflicts: booth

@@ -3,8 +3,13 @@ import { renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { DESCRIPTION, MAINTAINER, SUMMARY } from './about.mjs';
 
-const machines = { amd64: 'x86_64', arm64: 'aarch64' };
+const machines = { all: 'noarch', amd64: 'x86_64', arm64: 'aarch64' };
 const replaced = ['booth', 'booth-core', 'booth-site', 'booth-arbitrator'];
+
+/** The package nodejs has an epoch, so any version of it would satisfy "nodejs >= 20". */
+const SYSTEM_NODE = 'nodejs(engine) >= 20, /usr/bin/node';
+const LIBRARIES =
+  'libc.so.6(GLIBC_2.28)(64bit) libstdc++.so.6(GLIBCXX_3.4.21)(64bit) libgcc_s.so.1()(64bit)';
 
 /** Nothing in the tree is changed, and nothing of this machine or hour goes into the package. */
 const macros = {
@@ -16,7 +21,7 @@ const macros = {
   clamp_mtime_to_source_date_epoch: '1',
 };
 
-const spec = ({ version, tree, epoch }, places, payload) => `${Object.entries({
+const spec = ({ version, arch, tree, epoch }, places, payload) => `${Object.entries({
   ...macros,
   _binary_payload: payload,
 })
@@ -30,8 +35,11 @@ License: Apache-2.0 AND MIT AND BSD-3-Clause AND ISC
 Group: System Environment/Daemons
 Packager: ${MAINTAINER}
 AutoReqProv: no
-Requires: libc.so.6(GLIBC_2.28)(64bit) libstdc++.so.6(GLIBCXX_3.4.21)(64bit) libgcc_s.so.1()(64bit)
-${replaced.map((name) => `Provides: ${name} = ${version}\nConflicts: ${name}\n`).join('')}
+${arch === 'all' ? 'BuildArch: noarch' : ''}
+Requires: ${arch === 'all' ? SYSTEM_NODE : LIBRARIES}
+Requires(post): /usr/sbin/useradd
+${replaced.map((name) => `Provides: ${name} = ${version}\nObsoletes: ${name} < 2\n`).join('')}Obsoletes: booth-test < 2
+
 %description
 ${DESCRIPTION.join('\n')}
 
@@ -40,6 +48,9 @@ cp -a ${tree}/. %{buildroot}
 
 %post
 /usr/libexec/geobooth/package-event installed "$([ "$1" -le 1 ] || echo earlier)"
+
+%posttrans
+/usr/libexec/geobooth/package-event settled
 
 %preun
 [ "$1" -gt 0 ] || /usr/libexec/geobooth/package-event leaving
@@ -73,7 +84,13 @@ function pack(about, { places, run }) {
   writeFileSync(file, spec(about, places, isQuick ? 'w0.gzdio' : 'w6.xzdio'));
   const machine = machines[arch];
   const folders = ['_topdir', '_rpmdir'].flatMap((name) => ['--define', `${name} ${tree}.rpm`]);
-  run('rpmbuild', ['--quiet', '--target', `${machine}-linux`, ...folders, '-bb', file]);
+  run('rpmbuild', [
+    '--quiet',
+    ...(arch === 'all' ? [] : ['--target', `${machine}-linux`]),
+    ...folders,
+    '-bb',
+    file,
+  ]);
   const place = join(out, `geobooth-${version}-1.${machine}.rpm`);
   renameSync(join(`${tree}.rpm`, machine, `geobooth-${version}-1.${machine}.rpm`), place);
   return place;
