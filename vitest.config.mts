@@ -126,7 +126,9 @@ export default defineConfig({
       // What a package does on hosts of its own; with fresh systems by `npm run test:packages`.
       project(
         'packages',
-        [`test/packages/{npm,place-of-booth${wholeHosts ? ',hosts,two-nodes,rpm' : ''}}.test.ts`],
+        [
+          `test/packages/{npm,node-archive,place-of-booth${wholeHosts ? ',hosts,two-nodes,rpm' : ''}}.test.ts`,
+        ],
         600_000,
         {
           groupOrder: 1,
