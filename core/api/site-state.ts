@@ -12,7 +12,7 @@ export const SiteState = Type.Object({
   version: Type.Literal(1),
   /** Private key and certificate for HTTPS. The higher revision replaces the lower one. */
   certificate: Type.Object({ revision: Type.Integer(), pem: textOrNull }),
-  /** Whoever presents it to the daemon is root on a node of the site. */
+  /** A caller that presents it to the daemon is root on a node of the site. */
   secret: textOrNull,
   tokens: StoredTokens,
   /** Ids of deleted tokens, so that no node brings them back. */

@@ -12,30 +12,31 @@ type Settings = Result<DaemonSettings, readonly Problem[]>;
 const BOOT_MS = 75_000;
 /** The kernel checks for about 2 s that no other host has a new IPv6 address. */
 const DUPLICATE_CHECK_MS = 5000;
-const LOOK_MS = 250;
+const POLL_MS = 250;
 
-/** Only a daemon in the foreground waits during the boot: whoever starts one in the background waits for the result. */
+/** Only a daemon in the foreground waits during the boot. In the background, it would block the command that started it. */
 export async function onceAddressIsUp(
   read: () => Promise<Settings>,
   isForeground: boolean,
 ): Promise<Settings> {
   const sinceMs = performance.now();
   const bootLeftMs = isForeground ? BOOT_MS - sinceBootMs() : 0;
-  let isTold = false;
+  let isReported = false;
   for (;;) {
     const settings = await read();
-    const lack = await lackOf(settings);
-    const isNew = settings.ok && settings.value.listenAddress.includes(':');
-    const patienceMs = Math.max(bootLeftMs, isNew ? DUPLICATE_CHECK_MS : 0);
-    if (lack === null || performance.now() - sinceMs >= patienceMs) return settings;
-    if (!isTold && isForeground) process.stderr.write(`waiting for an address, because ${lack}\n`);
-    isTold = true;
-    await pause(LOOK_MS);
+    const reason = await reasonToWait(settings);
+    const isIpv6 = settings.ok && settings.value.listenAddress.includes(':');
+    const limitMs = Math.max(bootLeftMs, isIpv6 ? DUPLICATE_CHECK_MS : 0);
+    if (reason === null || performance.now() - sinceMs >= limitMs) return settings;
+    if (!isReported && isForeground)
+      process.stderr.write(`waiting for an address, because ${reason}\n`);
+    isReported = true;
+    await pause(POLL_MS);
   }
 }
 
 /** null: the address is there, or the daemon would not start with it either. */
-async function lackOf(settings: Settings): Promise<string | null> {
+async function reasonToWait(settings: Settings): Promise<string | null> {
   if (settings.ok) {
     const { listenAddress } = settings.value;
     return (await canListenAt(listenAddress)) ? null : `${listenAddress} is not usable yet`;

@@ -76,7 +76,7 @@ export function newMemberCollector(report: Report, resolve: ResolveHostName): Me
 const isLoopback = ({ family, bytes }: IpAddress): boolean =>
   family === 4 ? bytes[0] === 127 : bytes.every((byte, index) => byte === (index === 15 ? 1 : 0));
 
-/** Whoever writes `localhost` or a number means a loopback address. */
+/** With `localhost` or a numeric address, the loopback address is intended. */
 const isOrdinaryName = (text: string): boolean =>
   !text.includes(':') && !isNumeric(text) && !text.toLowerCase().includes('localhost');
 
