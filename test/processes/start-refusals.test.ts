@@ -234,8 +234,8 @@ describeWith(['linux', 'geobooth-build'], 'a daemon that cannot start', () => {
 
     test('an address that is not ours is told with those that are', async () => {
       const folder = newFolder();
-      writeFileSync(join(ring.folder, 'far.conf'), plain.replace(`${network}.1`, '203.0.113.7'));
-      const args = argumentsIn(folder, join(ring.folder, 'far.conf'), '--self', '203.0.113.7');
+      // `--self` with such an address would mean that the host is behind NAT.
+      const args = argumentsIn(folder, ring.config, '--listen', '203.0.113.7');
       expectRefusal(
         await start(args),
         /203\.0\.113\.7:\d+: no such address.*one of its addresses: .*127\.0\.0\.1/,
