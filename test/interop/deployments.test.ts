@@ -71,6 +71,16 @@ describeWith(
       await refused('booth list');
     });
 
+    test('geo booth stop spares another member that uses the same configuration', async () => {
+      await write('booth.conf', ring('192.0.2.1', '192.0.2.77'));
+      const other = '--self 192.0.2.77 --state-dir /var/lib/other';
+      await say('ip address add 192.0.2.77/24 dev lo');
+      await say(`boothd daemon -l /run/other.pid --cluster none ${other}`);
+      await write('booth.local.conf', 'self = 192.0.2.1\n');
+      expect(await say('geo booth stop')).toContain('not running');
+      await say('booth list -s 192.0.2.77');
+    });
+
     test('behind address translation it needs only self, and the commands of its host reach it', async () => {
       await write('booth.conf', ring('203.0.113.7'));
       await write('booth.local.conf', 'self = 203.0.113.7\n');

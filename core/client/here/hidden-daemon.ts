@@ -21,13 +21,13 @@ function daemonsHere(): readonly number[] {
     .map(Number);
 }
 
-/** A daemon in the background names its configuration in the process table. */
-export const findDaemonOf = (configPath: string): number | null =>
-  daemonsHere().find((pid) =>
-    attempt(() => readFileSync(`/proc/${String(pid)}/cmdline`, 'utf8'))?.startsWith(
-      `boothd ${configPath} `,
-    ),
-  ) ?? null;
+/** A daemon in the background names its configuration and its member in the process table. `address` null: any member. */
+export const findDaemonOf = (configPath: string, address: string | null): number | null =>
+  daemonsHere().find((pid) => {
+    const line = attempt(() => readFileSync(`/proc/${String(pid)}/cmdline`, 'utf8')) ?? '';
+    const isOfMember = address === null || line.includes(` for [${address}]:`);
+    return line.startsWith(`boothd ${configPath} `) && isOfMember;
+  }) ?? null;
 
 /** The daemon still has the file open. null: there is no such daemon, or it belongs to a user whose processes this one may not inspect. */
 export function findDeletedLock(path: string): DeletedLock | null {

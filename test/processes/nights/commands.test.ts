@@ -88,6 +88,7 @@ describeWith(['linux', 'geobooth-build'], 'nights of commands', () => {
     expect(stderr).toMatch(
       /the resources of t stop at \d\d:\d\d:\d\d, unless the daemon runs again by then: geo booth start/,
     );
+    expect(dead.daemonOf(2).output()).not.toContain('SIGTERM');
     await dead.startDaemon(1);
     await dead.untilRenewed();
   }, 60_000);

@@ -40,7 +40,14 @@ export async function startOwnDaemon(here: Here): Promise<Result<string, Problem
 export const runningDaemon = async (here: Here): Promise<number | null> =>
   (await here.daemonPid()) ??
   findDaemonAt(localSocketIn(here.stateDir)) ??
-  findDaemonOf(resolve(here.configPath));
+  findDaemonOf(resolve(here.configPath), await namedMember(here));
+
+/** Several members on one host can share a configuration, and `self` tells them apart. */
+async function namedMember(here: Here): Promise<string | null> {
+  if (here.self === null) return null;
+  const ring = await here.ring();
+  return ring.ok && ring.value.self.ok ? ring.value.self.value.address.text : here.self;
+}
 
 /** Resolves with a message for the operator once the daemon has ended. */
 export async function stopOwnDaemon(here: Here): Promise<Result<string, Problem>> {
