@@ -26,6 +26,8 @@ const programs = {
   'geobooth-site': 'site/main.ts',
   'geobooth-guard': 'site/guard/main.ts',
   'geobooth-look': 'site/look.ts',
+  'geobooth-postgres': 'site/postgres/main.ts',
+  'geobooth-query': 'site/agent-queries/main.ts',
   'geobooth-forecast': 'site/simulation/main.ts',
   'geobooth-arbitrator': 'arbitrator/main.ts',
   'geobooth-unit': 'arbitrator/prepare-unit.ts',

@@ -27,6 +27,7 @@ import {
   TokenName,
   TokenRequest,
 } from './documents.ts';
+import { PostgresOffer } from './postgres-offer.ts';
 import { clusterRoutes } from './cluster-routes.ts';
 import {
   JoinDocument,
@@ -38,6 +39,7 @@ import {
 } from './join-documents.ts';
 import {
   HeldDocument,
+  UpDocument,
   ReadyDocument,
   RingDocument,
   TicketDocument,
@@ -92,6 +94,24 @@ export const routes = {
     summary: 'For load balancers: 200 if this site holds the ticket, else 503',
     params: TicketName,
     answers: { 200: HeldDocument, 503: HeldDocument },
+  },
+  upHere: {
+    method: 'GET',
+    url: '/tickets/:ticket/up-here',
+    need: 'none',
+    summary:
+      'For load balancers: 200 if this site holds the ticket and its resources run, else 503',
+    params: TicketName,
+    answers: { 200: UpDocument, 503: UpDocument },
+  },
+  postgresOffer: {
+    method: 'GET',
+    url: '/tickets/:ticket/postgres',
+    need: 'key',
+    summary:
+      'What a standby needs to follow the PostgreSQL server of the ticket, with the password',
+    params: TicketName,
+    answers: { 200: PostgresOffer },
   },
   openapi: {
     method: 'GET',

@@ -241,6 +241,8 @@ export const codes = {
     'not-a-site': 'The member is an arbitrator, but the command works only with sites.',
     'ticket-not-granted': 'This site does not hold the ticket, so the ticket has no term here.',
     'ticket-without-term': 'The ticket is manual, so its term cannot serve as a fencing token.',
+    'copy-not-stored': 'No quorum has confirmed the change to the record of copies. It may be stored nevertheless.',
+    'postgres-failed': 'A command of `geo postgres` was refused or has failed. The message says what was rolled back.',
     'ticket-not-unfrozen': 'The member did not unfreeze the ticket.',
     'keygen-relative': 'The path of the key file is not absolute.',
     'keygen-exists': 'The key file already exists.',

@@ -74,6 +74,7 @@ export function reactToAnswer(
   if (answer.result === 'redirect') return reactToRedirect(asked, answer.leader);
   if (answer.reason === 'local-fail') return failedChange(withoutJournal(asked));
   if (answer.reason === 'step-down') return failedChange(withoutStop(asked));
+  if (answer.reason === 'split') return failedChange(withoutData(asked));
   if (answer.reason === 'ticket-lost' && answer.result === 'failed')
     return failedChange(withoutMemory(asked));
   if (answer.reason === 'admin' && answer.result === 'failed')
@@ -156,6 +157,9 @@ const withoutStop = ({ ticket }: AskedChange): string =>
 
 const withoutMemory = ({ ticket }: AskedChange): string =>
   `grant of ticket "${ticket}" failed: another site does not answer, and too many members have lost their journals to know how long its resources may run; ${FORCE_ADVICE}`;
+
+const withoutData = ({ ticket }: AskedChange): string =>
+  `grant of ticket "${ticket}" refused: the copy of the data at that site is behind, or too few members know whether it is; "geo booth ticket explain ${ticket}" shows the copies; if the site with the newest data is lost permanently, repeat the grant with -F (geo: --force), which loses the writes that only that site has`;
 
 const FORCE_ADVICE =
   'make sure that they have stopped, then repeat the grant with -F (geo: --force)';

@@ -12,6 +12,11 @@ import type { Tally } from '../ring/metrics/tally.ts';
 import { reportText } from '../ring/view/own-report.ts';
 import { ringChanges } from './grant/grant-and-revoke.ts';
 import { historyReader } from './history/read-history.ts';
+import type { Moment } from '../ring/member/model.ts';
+import { heldDocument } from '../ring/view/ring-view.ts';
+import type { Checks } from './http/check-port.ts';
+import { upCheck } from './http/client-checks.ts';
+import type { Listening } from './http/listen.ts';
 import { askToLeave } from './http/host-claim.ts';
 import type { EventFeed } from './http/event-feed.ts';
 import type { ApiWorld, Moves } from './http/world.ts';
@@ -36,7 +41,7 @@ export interface ControlPlane {
 
 export interface ControlPlaneOptions extends Omit<
   RingReportsOptions,
-  'settings' | 'config' | 'moves' | 'local'
+  'settings' | 'config' | 'moves' | 'local' | 'onSight'
 > {
   readonly settings: DaemonSettings;
   readonly reloading: Reloading;
@@ -55,12 +60,21 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
   let underWay: Moves['underWay'] = () => [];
   let access: SiteAccess | null = null;
   const moving = () => underWay().map((move) => reportedMove(move, clock.epochMs()));
-  const reports = openReports(options, moving, () => access);
+  let onSight: RingReportsOptions['onSight'] = () => undefined;
+  const reports = openReports(
+    options,
+    { moves: moving, onSight: (sight) => onSight(sight) },
+    () => access,
+  );
   const live = liveSettings(settings, member, clock);
   const sharing = await sharingOf(options);
   const started = await startMoves({ ...options, settings: live, reports, share: sharing?.share });
   const { moves, drills } = started;
   ({ underWay } = moves);
+  ({ onSight } = started);
+  const moment = (): Moment => ({ now: clock.now(), epochMs: clock.epochMs() });
+  const upHere = upCheck(member, moment, options.cluster);
+  const checks = await openCheckPort(options, upHere, moment);
   const claim = await askToLeave(stateDir);
   const epochMs = (): number => clock.epochMs();
   const server = self.address.text;
@@ -80,7 +94,9 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
     return {
       ...own,
       member,
-      moment: () => ({ now: clock.now(), epochMs: clock.epochMs() }),
+      moment,
+      stateDir,
+      upHere,
       changes: ringChanges(live, log, epochMs),
       reports: reports.all,
       config: reloading.files,
@@ -101,7 +117,7 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
       started.close();
       events.close();
       reports.close();
-      await Promise.all([served.close(), sharing?.close()]);
+      await Promise.all([served.close(), sharing?.close(), checks?.close()]);
       claim.release();
     },
   };
@@ -110,12 +126,12 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
 /** Also answers other members' requests for the report of this one. */
 function openReports(
   options: ControlPlaneOptions,
-  moves: RingReportsOptions['moves'],
+  moves: Pick<RingReportsOptions, 'moves' | 'onSight'>,
   access: () => SiteAccess | null,
 ): RingReports {
   const { reloading, reportRequests, askers, onFinding } = options;
   const reports = lateReports(
-    { ...options, config: reloading.files, local: reloading.local, moves },
+    { ...options, config: reloading.files, local: reloading.local, ...moves },
     (thrown) => {
       const message = `this member cannot report its state, so status and explain lack it: ${String(thrown)}`;
       onFinding(problem('reports-not-loaded', message));
@@ -126,6 +142,21 @@ function openReports(
     return (from) => reportText(report, from === null ? [] : askers.from(from), access());
   });
   return reports;
+}
+
+/** null: `check-listen` is not set, or its port cannot be opened. */
+async function openCheckPort(
+  { settings: { local, listenAddress }, member, onFinding }: ControlPlaneOptions,
+  up: Checks['up'],
+  moment: () => Moment,
+): Promise<Listening | null> {
+  if (local.checkListen === null) return null;
+  const { listenForChecks } = await import('./http/check-port.ts');
+  const { address, port } = local.checkListen;
+  const checks: Checks = { up, held: (ticket) => heldDocument(member, ticket, moment()) };
+  const opened = await listenForChecks({ address: address ?? listenAddress, port }, checks);
+  if (!opened.ok) onFinding(opened.error);
+  return opened.ok ? opened.value : null;
 }
 
 /** null: this member has only one host. */

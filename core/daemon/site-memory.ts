@@ -1,14 +1,15 @@
 /**
  * Passes the memory of a Pacemaker site from one daemon to the next, which may start on another node with another journal.
- * While a daemon runs, the cluster has only its member lists: votes and renewals never wait for the cluster. When it stops,
- * it leaves everything there. `ring/member/start-on-another-node.ts` decides what the next daemon may believe.
+ * While a daemon runs, the cluster has only its member lists and the records of copies that it has written as the holder,
+ * so ordinary votes and renewals never wait for the cluster. When it stops, it leaves everything there. `ring/member/start-on-another-node.ts` decides what the next daemon may believe.
  */
 import { deflateSync, inflateSync } from 'node:zlib';
+import type { MemberId } from '../base/address.ts';
 import { instantOf } from '../base/instant.ts';
 import type { Problem } from '../base/problem.ts';
 import { remember } from '../ring/member/journal-entry.ts';
 import type { MemberSetup, Moment, Recollection } from '../ring/member/model.ts';
-import type { Clock, Journal, JournalEntry, TicketStops } from '../ring/member/ports.ts';
+import type { Clock, Journal, JournalEntry, JsonValue, TicketStops } from '../ring/member/ports.ts';
 import { recollectElsewhere, type SiteMemory } from '../ring/member/start-on-another-node.ts';
 
 /** What the daemons of one site share through their cluster. Each `done` is called later. */
@@ -48,7 +49,7 @@ export function recallSite(
 }
 
 export interface MemoryKeeper {
-  /** The same journal. An entry with member lists is complete only when the cluster has it too (R18). */
+  /** The same journal. An entry with member lists (R18) or a holder's new record of copies (R20) is complete only when the cluster has it too. */
   readonly journal: Journal;
   /** Stores the snapshot of a member that has stopped, and nothing after it. */
   readonly handOver: (
@@ -58,6 +59,7 @@ export interface MemoryKeeper {
 }
 
 interface KeeperWorld {
+  readonly self: MemberId;
   readonly clock: Clocks;
   readonly defer: (afterMs: number, call: () => void) => void;
 }
@@ -67,7 +69,7 @@ const RETRY_MS = 2000;
 export function keepSiteMemory(
   { store }: Pick<SharedMemory, 'store'>,
   journal: Journal,
-  { clock, defer }: KeeperWorld,
+  { self, clock, defer }: KeeperWorld,
 ): MemoryKeeper {
   const startedEpochMs = clock.epochMs();
   /** One write at a time, so that an older text cannot replace a newer one. */
@@ -80,11 +82,18 @@ export function keepSiteMemory(
     writes.shift();
     writes[0]?.();
   };
-  const storeLists = (entry: JournalEntry, done: () => void): void => {
+  /** The last entry with lists under null, and by ticket the last one with a new record of copies. */
+  const kept = new Map<JsonValue | undefined, JournalEntry>();
+  const keep = (entry: JournalEntry): boolean => {
+    const key = entry['kind'] === 'boot' ? null : entry['ticket'];
+    const isNew = key === null || hasOwnNewCopies(entry, kept.get(key), self);
+    if (isNew) kept.set(key, entry);
+    return isNew;
+  };
+  const storeKept = (done: () => void): void => {
     if (isHandingOver) return next();
-    store(encode({ startedEpochMs, stopped: null, entries: [entry] }), (failure) => {
-      if (failure !== null)
-        return defer(isHandingOver ? 0 : RETRY_MS, () => storeLists(entry, done));
+    store(encode({ startedEpochMs, stopped: null, entries: [...kept.values()] }), (failure) => {
+      if (failure !== null) return defer(isHandingOver ? 0 : RETRY_MS, () => storeKept(done));
       done();
       next();
     });
@@ -92,10 +101,9 @@ export function keepSiteMemory(
   return {
     journal: {
       append: (entries, done) => {
-        const boot = entries.findLast((entry) => entry['kind'] === 'boot');
         journal.append(entries, (failure) => {
-          if (boot === undefined || failure !== null) done(failure);
-          else inTurn(() => storeLists(boot, () => done(null)));
+          if (failure !== null || entries.filter(keep).length === 0) done(failure);
+          else inTurn(() => storeKept(() => done(null)));
         });
       },
     },
@@ -106,6 +114,17 @@ export function keepSiteMemory(
     },
   };
 }
+
+/** A holder continues on another node without asking a quorum, so it must not forget what it has written. */
+const hasOwnNewCopies = (
+  { copies, promise }: JournalEntry,
+  before: JournalEntry | undefined,
+  self: MemberId,
+): boolean =>
+  copies !== undefined &&
+  isEntry(promise) &&
+  promise['to'] === self &&
+  JSON.stringify(copies) !== JSON.stringify(before?.['copies']);
 
 interface Stored extends Pick<SiteMemory, 'startedEpochMs' | 'stopped'> {
   readonly entries: readonly JournalEntry[];

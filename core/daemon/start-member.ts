@@ -72,7 +72,8 @@ export async function startMember(start: MemberStart): Promise<Result<StartedMem
   };
   const journal = withoutHangs(memory.journal, defer);
   const seat = cluster?.seat;
-  const keeper = seat === undefined ? null : keepSiteMemory(seat, journal, { clock, defer });
+  const keeper =
+    seat === undefined ? null : keepSiteMemory(seat, journal, { self: self.id, clock, defer });
   const allPorts = {
     ...ports,
     random: newRandom(),

@@ -4,6 +4,7 @@ import { failoverPart } from './parts/failover.ts';
 import { journalPart } from './parts/journal.ts';
 import { loadPart } from './parts/load.ts';
 import { pacemakerPart } from './parts/pacemaker.ts';
+import { postgresPart } from './parts/postgres.ts';
 import { resourcesPart } from './parts/resources.ts';
 import { schedulerPart } from './parts/scheduler.ts';
 import { wirePart } from './parts/wire.ts';
@@ -19,6 +20,7 @@ const parts: readonly Part[] = [
   journalPart,
   schedulerPart,
   failoverPart,
+  postgresPart,
   pacemakerPart,
   resourcesPart,
   loadPart,

@@ -37,7 +37,10 @@ export interface Clients {
 /** `onAnswer` may be called inside of `send`'s own turn of time, never before it returns. */
 export function createClients(ring: Ring, onAnswer: (answered: ClientAnswered) => void): Clients {
   const closed = new Set<number>();
+  const own = new Set<number>();
+  const others = ring.onAnswer;
   ring.onAnswer = (host, connection, bytes, isFinal) => {
+    if (!own.has(connection)) return others(host, connection, bytes, isFinal);
     const isHeard = !closed.has(connection);
     onAnswer({ host, connection, answer: readAnswer(ring, bytes), isFinal, isHeard });
   };
@@ -47,6 +50,7 @@ export function createClients(ring: Ring, onAnswer: (answered: ClientAnswered) =
       if (to.running === null) return null;
       ring.requests += 1;
       const connection = ring.requests;
+      own.add(connection);
       const sentAt = nextSentAt(null, wallMs(to, ring.time.nowMs()));
       const bytes = encodeRequest(request, sentAt, ring.options.key);
       const handUp = (): void => {

@@ -23,6 +23,8 @@ export interface SeedOptions {
   readonly onLine?: (line: string, kind: LineKind) => void;
   /** Instead of all there are. */
   readonly checkers?: readonly CheckerKind[];
+  /** Further checkers that act on the ring themselves. */
+  readonly actors?: readonly ((ring: Ring) => CheckerKind)[];
   /** Goes on to the plan's end after a violation. */
   readonly goesOn?: boolean;
 }
@@ -73,7 +75,8 @@ export async function runPlan(plan: Plan, options: SeedOptions = {}): Promise<Se
       const line = traceLine(ring, seen);
       if (line !== null) onLine(line, kindOfLine(seen));
     });
-  for (const kind of options.checkers ?? allCheckers) {
+  const actors = (options.actors ?? []).map((make) => make(ring));
+  for (const kind of [...(options.checkers ?? allCheckers), ...actors]) {
     const report = (text: string): void => {
       const found = { atMs: ring.time.nowMs(), checker: kind.name, text };
       violations.push(found);

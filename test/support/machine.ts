@@ -15,6 +15,9 @@ const ownBuild = (): string | null => {
 };
 
 /** Folder with the programs under test: GEOBOOTH_DIST, else that of the running program, else dist/ of this repository. */
+/** The programs of a PostgreSQL that is not Debian's. `.ci/run` installs it there. */
+export const otherPostgres = process.env['GEOBOOTH_OTHER_POSTGRES'] ?? '/opt/postgresql-18/bin';
+
 export const distDirectory = resolve(
   process.env['GEOBOOTH_DIST'] ?? ownBuild() ?? join(import.meta.dirname, '..', '..', 'dist'),
 );
@@ -139,6 +142,14 @@ const checks = {
   systemd: () =>
     existsSync('/lib/systemd/systemd') ? null : 'no /lib/systemd/systemd, install systemd',
   'control-groups': checkControlGroups,
+  postgresql: () => needPrograms(['pg_createcluster', 'psql'], 'install postgresql'),
+  'other-postgresql': () =>
+    existsSync(join(otherPostgres, 'postgres'))
+      ? null
+      : `no PostgreSQL in ${otherPostgres}: install a second major version, and name its programs in GEOBOOTH_OTHER_POSTGRES`,
+  patroni: () => needPrograms(['patroni', 'etcd'], 'install patroni, python3-etcd and etcd-server'),
+  clients: () =>
+    needPrograms(['haproxy', 'named', 'nsupdate'], 'install haproxy, bind9 and bind9-dnsutils'),
   browser: () => needPrograms(['chromium', 'nginx'], 'install chromium and nginx'),
   man: () => needPrograms(['man'], 'install man-db'),
   pcsd: () => needPrograms(['pcsd', 'ruby', 'openssl'], 'install pcs and openssl'),

@@ -5,6 +5,7 @@ import type { Call, Command, Program } from '../terminal/command.ts';
 import { boothCommands } from './commands/booth-commands.ts';
 import { constraintCommands } from './commands/constraint-commands.ts';
 import { hostCommands } from './commands/host-commands.ts';
+import { postgresCommands } from './commands/postgres-commands.ts';
 import { resourceCommands } from './commands/resource-commands.ts';
 import { resourceShowCommands } from './commands/resource-show-commands.ts';
 import {
@@ -22,6 +23,7 @@ import { respelled } from './translate/pcs-spellings.ts';
 const commands: readonly Command[] = [
   ...statusCommands,
   ...boothCommands,
+  ...postgresCommands,
   ...resourceCommands,
   ...constraintCommands,
   ...propertyCommands,
@@ -51,6 +53,7 @@ export const geo: Program = {
   run: runWithNames,
   nouns: {
     booth: 'the ring: its configuration, tickets and daemons',
+    postgres: 'let a PostgreSQL server follow a ticket',
     resource: 'create, change and show resources',
     constraint: 'tie resources to tickets, nodes and each other',
     property: 'options of the cluster',

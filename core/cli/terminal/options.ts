@@ -77,6 +77,14 @@ const optionTable = {
   '--no-expire-check': { value: null, help: 'do not check whether a rule has expired' },
   '--activate': { value: null, help: 'activate the configuration on all members, or on none' },
   '--skip-offline': { value: null, help: 'skip unreachable members' },
+  '--pgdata': { value: 'FOLDER', help: 'data directory; default: that of the only cluster here' },
+  '--replace-data': { value: null, help: 'replace existing data, and keep it under another name' },
+  '--async': { value: null, help: 'commits do not wait for a standby; needs --max-lag' },
+  '--max-lag': {
+    value: 'SIZE',
+    help: 'a standby that lags by more, such as 64MB, does not take over',
+  },
+  '--term': { value: 'NUMBER', help: 'refuse unless this is the present fencing token' },
   '--known-hosts': { value: 'FILE', help: 'file of trusted hosts' },
   '--to': {
     value: 'SITE',

@@ -18,6 +18,7 @@ import type { Problem, Result } from '../../base/problem.ts';
 import type { Member, Moment } from '../../ring/member/model.ts';
 import type { Log } from '../../ring/member/ports.ts';
 import type { Tally } from '../../ring/metrics/tally.ts';
+import type { UpCheck } from './client-checks.ts';
 import type { ConfigFiles } from './config-files.ts';
 import type { EventFeed } from './event-feed.ts';
 import type { HistoryReader } from '../history/read-history.ts';
@@ -28,6 +29,8 @@ import type { TokenStore } from './token-store.ts';
 export interface ApiWorld extends HostWorld {
   readonly member: Member;
   readonly moment: () => Moment;
+  readonly stateDir: string;
+  readonly upHere: UpCheck;
   readonly changes: Changes;
   readonly reports: () => Promise<ReportsDocument>;
   readonly moves: Moves;

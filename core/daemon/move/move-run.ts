@@ -40,8 +40,11 @@ export interface MoveRun {
   readonly cancel: (reason: string) => void;
 }
 
-/** Time between two observations while a step is under way. */
-const OBSERVE_MS = 500;
+/** The service is down while a step waits, and most steps are short. So the first observations follow each other quickly. */
+const OBSERVE_MS = { min: 50, max: 500 } as const;
+
+const observeAgainMs = ({ stageSinceMs }: MoveState, { now }: Moment): number =>
+  Math.min(OBSERVE_MS.max, Math.max(OBSERVE_MS.min, (now - stageSinceMs) / 5));
 
 /** Starts at once; `ended` never rejects. */
 export function runMove(first: MoveState, ports: MovePorts): MoveRun {
@@ -81,7 +84,8 @@ export function runMove(first: MoveState, ports: MovePorts): MoveRun {
         await ports.keep();
         send(decision.request);
       }
-      if (decision.request !== null || state.stage === before) await bell.wait(OBSERVE_MS);
+      if (decision.request !== null || state.stage === before)
+        await bell.wait(observeAgainMs(state, ports.moment()));
     }
     await ports.keep();
   };

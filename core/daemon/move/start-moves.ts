@@ -6,6 +6,8 @@ import { nextDrill, watchCalendar } from './drill-calendar.ts';
 import { ringDrills } from './drills.ts';
 import { watchFailback } from './failback.ts';
 import type { ApiWorld, Moves } from '../http/world.ts';
+import type { RingSight } from '../../ring/view/reachability.ts';
+import { moveOnFailure } from './move-on-failure.ts';
 import { ringMoves } from './moves.ts';
 import type { Reloading } from '../reload/reload.ts';
 import type { RingReports } from '../reports/ring-reports.ts';
@@ -25,6 +27,8 @@ export interface MoveOptions {
 export interface StartedMoves {
   readonly moves: Moves;
   readonly drills: ApiWorld['drills'];
+  /** To be called with each new view of the ring. */
+  readonly onSight: (sight: RingSight) => void;
   /** Stops the calendar and the automatic returns. */
   readonly close: () => void;
 }
@@ -51,6 +55,12 @@ export async function startMoves(options: MoveOptions): Promise<StartedMoves> {
   return {
     moves,
     drills: { ...drills, dates: next },
+    onSight: moveOnFailure({
+      isOn: () => reloading.local().movesOnFailure,
+      moves,
+      nowMs: () => clock.now(),
+      log,
+    }),
     close: () => {
       for (const stop of stops) stop();
     },

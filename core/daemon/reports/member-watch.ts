@@ -5,6 +5,7 @@
 import type { Member } from '../../ring/member/model.ts';
 import type { Clock, Log } from '../../ring/member/ports.ts';
 import type { ReportsDocument } from '../../ring/view/heard-reports.ts';
+import type { RingSight } from '../../ring/view/reachability.ts';
 import { ringState } from '../../ring/view/readiness.ts';
 import { ticketsToYield } from '../../ring/view/yielded-tickets.ts';
 import { newRingWatch, watchRing } from '../../ring/view/ring-watch.ts';
@@ -17,6 +18,8 @@ export interface MemberWatchOptions {
   readonly clock: Clock;
   readonly log: Log;
   readonly yieldTickets: (tickets: ReadonlySet<string>) => void;
+  /** Called with each view of the ring that includes this member's own report. */
+  readonly onSight: (sight: RingSight) => void;
 }
 
 /** A change has to last as many heartbeats: 3 to 30 s. */
@@ -24,7 +27,7 @@ const HEARTBEATS = 3;
 
 /** Looks once a heartbeat; returns what ends that. `whole`: with the report of this member, which may take a while. */
 export function watchMembers(
-  { member, clock, log, yieldTickets }: MemberWatchOptions,
+  { member, clock, log, yieldTickets, onSight }: MemberWatchOptions,
   reports: () => ReportsDocument,
   whole: () => Promise<ReportsDocument>,
 ): () => void {
@@ -32,6 +35,7 @@ export function watchMembers(
     const ring = ringDocument(member, { now: clock.now(), epochMs: clock.epochMs() });
     const sight = { config: member.setup.config, ring, reports: all };
     yieldTickets(ticketsToYield(sight, ringState(sight)));
+    onSight(sight);
   };
   let watch = newRingWatch;
   let tickets: TicketWatch = new Map();

@@ -51,6 +51,7 @@ export async function ownReport(
   const message = of.webhookTrouble();
   return memberReport(member, moment, {
     name: of.local().memberName ?? defaultName(member, settings.local, tickets),
+    movesOnFailure: of.local().movesOnFailure === true,
     refusals: new Map(refusals),
     unaskedHandlers: new Map(unknown.map(({ ticket, handler }) => [ticket, handler.path])),
     version,

@@ -60,6 +60,15 @@ groups:
           summary: 'A failover of ticket {{ $labels.ticket }} would not work'
           description: 'Its service is up, but stays down if {{ $labels.instance }} fails: no other site is ready, too few members could vote, or failover is paused. On any member, "geo status {{ $labels.ticket }}" says which, and suggests a command.'
 
+      # A standby that restarts is behind for a few seconds.
+      - alert: CopyBehind
+        expr: geobooth_copy_behind == 1 and on (ring, instance, ticket) geobooth_ticket_held == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The data of ticket {{ $labels.ticket }} at {{ $labels.site }} is behind'
+          description: 'That site lacks writes, so it would not take over, and the newest data has one copy less. On any member, "geo status {{ $labels.ticket }}" says how far it is behind, and whether it is catching up.'
+
       # A cleanup resets the number, which increase takes for a restart.
       - alert: ResourceFailing
         expr: increase(geobooth_resource_failures[15m]) > 0

@@ -112,6 +112,7 @@ const localFields = {
   'state-dir': 'stateDir',
   listen: 'listen',
   'api-listen': 'apiListen',
+  'check-listen': 'checkListen',
   'trusted-proxy': 'trustedProxies',
   watchdog: 'watchdog',
   'self-fence': 'selfFence',
@@ -122,7 +123,10 @@ const localFields = {
   'webhook-ca': 'webhookCa',
   'health-check': 'healthChecks',
 } as const satisfies Record<
-  Exclude<LocalKey, (typeof liveKeys)[number] | 'failover-sites' | 'member-name'>,
+  Exclude<
+    LocalKey,
+    (typeof liveKeys)[number] | 'failover-sites' | 'member-name' | 'move-on-failure'
+  >,
   keyof LocalConfig
 >;
 

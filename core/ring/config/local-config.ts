@@ -38,6 +38,8 @@ export const localKeys = {
   listen: "IP address to listen on instead of the member's own, for address translation (NAT)",
   'api-listen':
     'HTTPS for other hosts: port, IP address, or both ([::1]:19929), or off; by default port 19929 on the address that the member listens on',
+  'check-listen':
+    'only in the file: PORT or ADDRESS:PORT for plain HTTP that serves only held-here and up-here, for load balancers; by default off',
   'trusted-proxy':
     'only in the file: IP addresses of reverse proxies in front of the web page; request limits then apply to the clients named in X-Forwarded-For',
   watchdog:
@@ -52,6 +54,8 @@ export const localKeys = {
     'only in the file, one line for each date: TICKET DAY HH:MM, then stay 10m, target 60s; the site that holds the ticket then rehearses a failover (geo booth drill)',
   'failover-sites':
     'only in the file, one line for each ticket: TICKET SITE..., the sites that take the ticket after a failure, the first choice first; by default all sites',
+  'move-on-failure':
+    'only in the file: on or off; on: a ticket moves to a ready site if its resources cannot be restarted here; by default on if another member has it on',
   'health-check':
     'only in the file, one line for each check: SCORE SECONDS PROGRAM..., run every SECONDS; the site takes no ticket automatically unless at least half of the scores pass',
   'handler-dry-run':
@@ -156,6 +160,8 @@ export const mergeLocalConfig = (flags: LocalSettings, file: LocalSettings): Loc
   stateDir: given(flags.stateDir, file.stateDir, null),
   listen: given(flags.listen, file.listen, null),
   apiListen: given(flags.apiListen, file.apiListen, { address: null, port: API_PORT }),
+  checkListen: given(flags.checkListen, file.checkListen, null),
+  movesOnFailure: given(flags.movesOnFailure, file.movesOnFailure, null),
   trustedProxies: given(flags.trustedProxies, file.trustedProxies, []),
   watchdog: given(flags.watchdog, file.watchdog, null),
   selfFence: given(flags.selfFence, file.selfFence, null),
@@ -183,6 +189,9 @@ const given = <T>(flag: T | undefined, file: T | undefined, byDefault: T): T =>
 
 const readPath = (value: string, setting: LocalSettings): Result<LocalSettings, Refusal> =>
   isAbsolutePath(value) ? ok(setting) : refuse('an absolute path', value);
+
+const readSwitch = (value: string, setting: LocalSettings): Result<LocalSettings, Refusal> =>
+  value === 'on' || value === 'off' ? ok(setting) : refuse('on or off', value);
 
 function readLocalSetting(key: LocalKey, value: string): Result<LocalSettings, Refusal> {
   switch (key) {
@@ -219,9 +228,17 @@ function readLocalSetting(key: LocalKey, value: string): Result<LocalSettings, R
     case 'webhook-ca':
       return readEventSetting(key, value);
     case 'dead-man':
-      return value === 'on' || value === 'off'
-        ? ok({ isLeaseEnforced: value === 'on' })
-        : refuse('on or off', value);
+      return readSwitch(value, { isLeaseEnforced: value === 'on' });
+    case 'move-on-failure':
+      return readSwitch(value, { movesOnFailure: value === 'on' });
+    case 'check-listen': {
+      if (value === 'off') return ok({ checkListen: null });
+      // An address alone would mean the port of HTTPS.
+      const place = parseAddress(value) === null ? readApiPlace(value) : null;
+      return place === null
+        ? refuse('a port, ADDRESS:PORT or off', value)
+        : ok({ checkListen: place });
+    }
     case 'prefer':
     case 'drill':
     case 'failover-sites':

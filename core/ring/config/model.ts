@@ -99,6 +99,10 @@ export interface LocalConfig {
   readonly listen: string | null;
   /** null: no HTTPS. */
   readonly apiListen: ApiPlace | null;
+  /** The plain HTTP port for load balancers; null: none. */
+  readonly checkListen: ApiPlace | null;
+  /** null: on if another member has it on. */
+  readonly movesOnFailure: boolean | null;
   /** Addresses of reverse proxies that are believed when they tell the address of their client. */
   readonly trustedProxies: readonly string[];
   /** Watchdog device that resets the host when the guard stops feeding it; null: none. */

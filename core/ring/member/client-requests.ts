@@ -24,6 +24,9 @@ import {
   UNFREEZE,
 } from './geo-attributes.ts';
 import { fullBecause } from './capacity.ts';
+import { copiesDocument } from './copies-document.ts';
+import { CHANGE_COPY, COPIES, REPLICA } from './copy-attributes.ts';
+import { noteReplica, readCopyChange } from './copy-values.ts';
 import type { AnswerEffect, MemberEffect } from './effect.ts';
 import { confirmFollower } from './member-list-change.ts';
 import { listText, peersText, type ListView } from './booth-list-text.ts';
@@ -154,14 +157,34 @@ function noteAsking({ member, moment }: Call, from: MemberId): void {
   peer.lastAskedEpochMs = moment.epochMs;
 }
 
-function decideTicket(call: Call, request: GrantOrRevoke): readonly MemberEffect[] {
-  const { member, moment, connection } = call;
-  if (!member.tickets.has(request.ticket)) return [finalAnswer(call, unknownTicketAnswer)];
-  if (member.requests.size >= PENDING_REQUESTS_MAX)
-    return [finalAnswer(call, headerAnswer('failed'))];
+/** Returns the number of a request that waits for its outcome; null: too many wait already. */
+function openRequest({ member, connection }: Call, ticket: string): number | null {
+  if (member.requests.size >= PENDING_REQUESTS_MAX) return null;
   const id = member.nextRequest;
   member.nextRequest += 1;
-  member.requests.set(id, { connection, ticket: request.ticket });
+  member.requests.set(id, { connection, ticket });
+  return id;
+}
+
+function changeCopy(call: Call, { ticket, value }: AttributeRequest): readonly MemberEffect[] {
+  const asked = readCopyChange(call.member, value);
+  if (asked === null) return [finalAnswer(call, invalidArgument)];
+  const request = openRequest(call, ticket);
+  if (request === null) return [finalAnswer(call, headerAnswer('failed'))];
+  return stepTicket(call.member, call.moment, ticket, { kind: 'copy', request, ...asked });
+}
+
+const takeReplica = (call: Call, slot: TicketSlot, value: string): AnswerEffect =>
+  finalAnswer(
+    call,
+    noteReplica(call.member, slot, call.moment, value) ? headerAnswer('success') : invalidArgument,
+  );
+
+function decideTicket(call: Call, request: GrantOrRevoke): readonly MemberEffect[] {
+  const { member, moment } = call;
+  if (!member.tickets.has(request.ticket)) return [finalAnswer(call, unknownTicketAnswer)];
+  const id = openRequest(call, request.ticket);
+  if (id === null) return [finalAnswer(call, headerAnswer('failed'))];
   // A move checks the capacity beforehand, and must be able to return the ticket.
   const isExempt = request.options.isImmediate || request.options.isHandedOver === true;
   return stepTicket(
@@ -192,6 +215,14 @@ function serveAttribute(call: Call, request: AttributeRequest): readonly MemberE
         textAnswer(call, 'attr-list', attributeListText(attributes, call.member.setup.formatTime)),
       ];
     case 'attr-get':
+      if (request.attribute === COPIES)
+        return [
+          textAnswer(
+            call,
+            'attr-get',
+            JSON.stringify(copiesDocument(call.member, slot, call.moment)),
+          ),
+        ];
       return stored === undefined
         ? [finalAnswer(call, headerAnswer('no-attribute'))]
         : [textAnswer(call, 'attr-get', `${stored.value}\n`)];
@@ -211,6 +242,8 @@ function setAttribute(
   const { ticket, attribute, value } = request;
   if (attribute === UNFREEZE) return unfreezeTicket(call, slot);
   if (attribute === CONFIRM_MEMBER) return confirmMember(call, value);
+  if (attribute === CHANGE_COPY) return changeCopy(call, request);
+  if (attribute === REPLICA) return [takeReplica(call, slot, value)];
   const { config, self } = call.member.setup;
   const isSite = self.role === 'site';
   const sender = config.members.find(({ id }) => id === request.from)?.address.text;

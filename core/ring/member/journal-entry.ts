@@ -10,6 +10,7 @@ import {
   type Vote,
   durableOf,
 } from '../ticket/state.ts';
+import type { Copies } from '../wire/copies.ts';
 import { fieldsOf, numberOf } from './entry-values.ts';
 import { gateOfRelease, readGate, readSpan, writeGate, writeSpan } from './gate-entry.ts';
 import { readLists, writeLists } from './member-list-entry.ts';
@@ -45,6 +46,7 @@ export const ticketEntry = (ticket: string, record: DurableTicket): JournalEntry
   promise: record.promise === null ? null : { ...record.promise },
   lease: record.lease === null ? null : { ...record.lease, stopMs: writeSpan(record.lease.stopMs) },
   gate: writeGate(record.gate),
+  ...(record.copies === undefined ? {} : { copies: { ...record.copies } }),
   // Earlier releases ignore the gate, and refuse an entry without this field.
   drainUntil: null,
   abstainUntil: record.abstainUntil,
@@ -112,10 +114,21 @@ function readRecord(entry: JournalEntry): DurableTicket | null {
   if (term === null || holder === null || vote === undefined || promise === undefined) return null;
   if (lease === undefined || drainUntil === undefined || abstainUntil === undefined) return null;
   const flags = readFlags(entry);
-  if (frozen === undefined || flags === null) return null;
+  const copies = 'copies' in entry ? readCopiesEntry(entry['copies']) : undefined;
+  if (frozen === undefined || flags === null || copies === null) return null;
   const gate =
     'gate' in entry ? readGate(entry['gate'] ?? null) : gateOfRelease(promise, drainUntil);
-  return gate && { term, holder, vote, promise, lease, gate, abstainUntil, frozen, ...flags };
+  return (
+    gate && { term, holder, vote, promise, lease, gate, copies, abstainUntil, frozen, ...flags }
+  );
+}
+
+function readCopiesEntry(value: JsonValue | undefined): Copies | null {
+  const { term, serial, generation, behind } = fieldsOf(value) ?? {};
+  if (typeof term !== 'number' || typeof serial !== 'number') return null;
+  if (typeof generation !== 'number' || !Array.isArray(behind)) return null;
+  const ids = behind.flatMap((id: JsonValue) => (typeof id === 'number' ? memberIdOf(id) : []));
+  return ids.length === behind.length ? { term, serial, behind: ids, generation } : null;
 }
 
 /** Absent where they are false. */

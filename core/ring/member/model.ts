@@ -11,6 +11,7 @@ import { type DurableTicket, type TicketState, initialState } from '../ticket/st
 import type { AuthKey } from '../wire/authentication.ts';
 import { type FreshnessMemory, emptyFreshness } from '../wire/replay-protection.ts';
 import type { RefusalReason, Shown } from '../wire/message.ts';
+import type { Replica } from './copy-attributes.ts';
 import type { GeoAttribute } from './geo-attributes.ts';
 import { COMMIT_MARGIN_MS_INITIAL } from './commit-margin.ts';
 import {
@@ -74,6 +75,8 @@ export interface TicketSlot {
   state: TicketState;
   wakeAt: Instant | null;
   readonly attributes: Map<string, GeoAttribute>;
+  /** By site: what an agent here has said about its copy of the data. */
+  readonly replicas: Map<MemberId, Replica>;
 }
 
 /** A grant or revoke without outcome yet. It stays when the client closes its connection (R17). */
@@ -134,6 +137,7 @@ export const newSlot = (config: TicketConfig): TicketSlot => ({
   state: initialState,
   wakeAt: null,
   attributes: new Map(),
+  replicas: new Map(),
 });
 
 /** `known`: whom this member counted on before it started. */

@@ -21,6 +21,8 @@ export interface Peer {
   isMarked: boolean;
   /** Its last ack had no handover block: it runs booth or an earlier release, which never pause a failover. */
   ignoresDeclarations: boolean;
+  /** Its last ack shows that it keeps no record of copies: it runs booth or an earlier release. */
+  ignoresCopies: boolean;
   /** It has asked for a report since its last packet; only geobooth does that. */
   hasAskedForReport: boolean;
   /** Wall clock of its last request for a report; 0: never. */
@@ -61,6 +63,7 @@ export const newPeer = (member: RingMember): Peer => ({
   freshness: emptyFreshness(),
   isMarked: false,
   ignoresDeclarations: false,
+  ignoresCopies: false,
   hasAskedForReport: false,
   lastAskedEpochMs: 0,
   hasNewKey: false,

@@ -77,8 +77,10 @@ function deliver(
   const slot = member.tickets.get(ticket);
   const peer = member.peers.get(message.from);
   if (slot === undefined || peer === undefined) return [];
-  if (message.command === 'ack' && slot.config.mode === 'automatic')
+  if (message.command === 'ack' && slot.config.mode === 'automatic') {
     peer.ignoresDeclarations = handover === undefined;
+    peer.ignoresCopies = handover?.copies === undefined;
+  }
   // Members may use different units during a change of booth.conf; a promise must not become too short (R2).
   const validForMs = msOfValidFor(validFor, leaseUnit ?? config.leaseUnit);
   const fields = { validForMs, ...rest };

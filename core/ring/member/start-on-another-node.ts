@@ -11,6 +11,7 @@ import type { TicketConfig } from '../config/model.ts';
 import { leaseSpanMs } from '../ticket/lease-times.ts';
 import { countedAnew, initialDurable, type DurableTicket, type Lease } from '../ticket/state.ts';
 import { stopBefore, stopsAt } from '../ticket/stop-in-time.ts';
+import { isNewer } from '../wire/copies.ts';
 import type { Remembered } from './journal-entry.ts';
 import { listProblem, type MemberLists } from './member-list.ts';
 import type { MemberSetup, Moment, Recollection } from './model.ts';
@@ -26,7 +27,7 @@ const HANDED_OVER_MS_MAX = 60_000;
 /** What the previous daemon of the site has stored in the cluster. */
 export interface SiteMemory extends Pick<Remembered, 'tickets' | 'lists' | 'lastStart'> {
   readonly startedEpochMs: number;
-  /** When it stopped, on its own clocks; null: it has crashed, and `tickets` is empty. */
+  /** When it stopped, on its own clocks; null: it has crashed, and only the records of copies in `tickets` are up to date. */
   readonly stopped: Moment | null;
 }
 
@@ -133,7 +134,7 @@ const isRenewedSince = (
 function fromCluster(
   journal: Recollection,
   ticket: TicketConfig,
-  { self, stops }: Elsewhere,
+  { self, stops, memory }: Elsewhere,
   moment: Moment,
 ): DurableTicket {
   const remembered = journal.tickets.get(ticket.name) ?? initialDurable;
@@ -142,6 +143,7 @@ function fromCluster(
   const declarations = known.gate.declarations.filter(({ site }) => site !== self.id);
   const forgotten: DurableTicket = {
     ...known,
+    copies: newerCopies(memory, ticket, known),
     holder: { kind: 'unknown' },
     lease: null,
     gate: { ...known.gate, declarations },
@@ -166,6 +168,15 @@ function fromCluster(
     promise: { to: self.id, term, until: times.until, spanMs: times.until - moment.now },
     gate: { ...forgotten.gate, clearedTerm: Math.max(known.gate.clearedTerm, since) },
   };
+}
+
+function newerCopies(
+  memory: SiteMemory | null,
+  { name }: TicketConfig,
+  known: DurableTicket,
+): DurableTicket['copies'] {
+  const copies = memory?.tickets.get(name)?.copies;
+  return copies !== undefined && isNewer(copies, known.copies) ? copies : known.copies;
 }
 
 /** null: the cluster has no lease, or it has expired. */

@@ -41,6 +41,8 @@ export const families = {
     'When the lease expires unless the holder renews it, as this member knows.',
   ],
   ticket_standby_sites: ['gauge', 'Other sites that would take over if the holder died now.'],
+  copy_behind: ['gauge', "Whether the copy of a ticket's data at another site is behind."],
+  copy_lag_bytes: ['gauge', 'How much data that copy lacks, if its agent knows.'],
   ticket_changes_total: [
     'counter',
     'Grants, revokes, releases and losses that this member has seen, by cause.',

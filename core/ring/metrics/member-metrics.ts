@@ -103,6 +103,14 @@ function ticketMetrics({ config, ring }: RingSight, state: Readiness): Metrics {
     ticket_failover_seconds: state.tickets.flatMap(({ ticket, holder, failover }) =>
       seconds(holder === null ? null : (failover?.withinMs ?? null), { ticket }),
     ),
+    copy_behind: state.tickets.flatMap(({ ticket, copies = [] }) =>
+      copies.map(({ site, isBehind }): Series => [{ ticket, site }, Number(isBehind)]),
+    ),
+    copy_lag_bytes: state.tickets.flatMap(({ ticket, copies = [] }) =>
+      copies.flatMap(({ site, lagBytes }): Series[] =>
+        lagBytes === undefined ? [] : [[{ ticket, site }, lagBytes]],
+      ),
+    ),
     ticket_term: about.map(({ labels, term }) => [labels, term]),
     ticket_expire_seconds: leases.flatMap(({ name, expireMs }) =>
       seconds(expireMs, { ticket: name }),

@@ -7,6 +7,8 @@ import {
   type SiteTicketReport,
   type ReportedObstacle,
 } from '../view/member-report.ts';
+import { behindText } from '../view/copies.ts';
+import { copyAt } from '../view/copy-report.ts';
 import { untiedHere } from '../view/tied-resources.ts';
 import { untriedHandler } from '../view/untried-handler.ts';
 import { UNMANAGED } from '../view/service-state.ts';
@@ -143,6 +145,7 @@ const finalCodes: ReadonlySet<string> = new Set([
   'target-silent',
   'held-twice',
   'holder-blocked',
+  'copy-behind',
   UNMANAGED,
 ]);
 
@@ -175,7 +178,7 @@ function obstaclesOf(order: MoveOrder, { holder, from, to }: Seen): readonly Obs
     const message = `${order.ticket} is held twice, by ${order.from} and ${order.to}; revoke it at the site that must stop: geo booth ticket revoke ${order.ticket} SITE`;
     found.push({ code: 'held-twice', message });
   }
-  found.push(...unmanagedAt(order.from, from));
+  found.push(...unmanagedAt(order.from, from), ...behindAt(order, [from, to]));
   if (to.kind !== 'report' || order.isForced) return found;
   found.push(...blockedAt(order.from, from), ...harshLoss(order, from, to.ticket));
   const hasWork = from.kind === 'report' && from.ticket.resources.length > 0;
@@ -183,6 +186,16 @@ function obstaclesOf(order: MoveOrder, { holder, from, to }: Seen): readonly Obs
     (hasWork || code !== NOTHING_TIED) && code !== NOT_BY_ITSELF;
   const lasting = to.ticket.obstacles.filter((one, _, all) => isFor(one) && !isTemporary(one, all));
   return [...found, ...lasting.map((one) => withRemedy(one, order.to))];
+}
+
+/** No force overrides this: while the holder answers, there is no reason to lose its writes. */
+function behindAt({ to }: MoveOrder, sites: readonly SiteSight[]): readonly Obstacle[] {
+  const copy = sites
+    .map((site) => (site.kind === 'report' ? copyAt(site.ticket.copies, to) : undefined))
+    .find((one) => one?.isBehind === true);
+  if (copy === undefined) return [];
+  const message = `${behindText(copy)}, so a move would lose acknowledged writes; move the ticket when that site has caught up`;
+  return [{ code: 'copy-behind', message }];
 }
 
 /** What home neither stops nor may leave running: it would run at two sites. */

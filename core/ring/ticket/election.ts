@@ -9,10 +9,10 @@
 import { type Instant, after, earliest, later } from '../../base/instant.ts';
 import type { MemberId } from '../../base/address.ts';
 import { describePrerequisite, unmetPrerequisite } from '../config/attr-prereq.ts';
-import type { AnswerReason, Reason } from '../wire/message.ts';
+import { isBehind } from '../wire/copies.ts';
+import type { Reason } from '../wire/message.ts';
 import {
   isSite,
-  isSiteId,
   isWholeRingMarked,
   nameOf,
   peersOf,
@@ -27,16 +27,17 @@ import {
   send,
   tell,
 } from './turn.ts';
-import { isQuorum, meetsEveryQuorum } from './quorum.ts';
+import { isQuorum } from './quorum.ts';
 import type { PeerMessage } from './input.ts';
 import { mustNotHelp } from './lost-journal.ts';
 import { bindingPromise, unreachableMs } from './lease-times.ts';
 import { type Election, type Refusal, type TicketState, mayBeGranted } from './state.ts';
-import type { Declaration } from './declarations.ts';
+import { BEHIND_TEXT, adoptCopies } from './copies.ts';
+import { type Objection, findObjection } from './objections.ts';
 import { startRound } from './round.ts';
 import { dropOwnPromise } from './lease-expiry.ts';
 import { commitRevoke } from './commit-to-cluster.ts';
-import { assumeLease, assumedOverrunMs, lastLedTerm, pausedBy } from './gate.ts';
+import { assumeLease, assumedOverrunMs, lastLedTerm } from './gate.ts';
 import { REASON_TEXTS } from './reason-text.ts';
 import {
   excludedBecause,
@@ -115,6 +116,11 @@ function findObstacle(turn: Turn, reason: Reason): Postponement | null {
   // Neither an operator's grant nor a holder that restarts within its lease takes anything over.
   if (reason === 'admin' || state.lease !== null) return null;
   if (mustNotHelp(turn, context.self.id)) return { retryAt: soon, message: null };
+  if (isBehind(state.copies, context.self.id)) {
+    // This site may have missed that it is current again, and every answer carries the record.
+    broadcast(turn, compose(turn, { command: 'status' }));
+    return { retryAt: soon, message: `no election: ${BEHIND_TEXT}` };
+  }
   const excluded =
     context.stops === null ? 'this site has not read its cluster yet' : excludedBecause(context);
   if (excluded !== null) return { retryAt: soon, message: `no election: ${excluded}` };
@@ -218,36 +224,6 @@ export function evaluateElection(turn: Turn): void {
     loseElection(turn, null, 'no quorum of votes');
 }
 
-interface Objection {
-  readonly reason: AnswerReason;
-  readonly text: string;
-}
-
-/** Why a site with enough votes does not take the ticket: nobody knows when it could start the service (R9). */
-function findObjection(
-  { state, context }: Turn,
-  { votes }: Election,
-  missing: readonly MemberId[],
-): Objection | null {
-  if (state.lease !== null || state.grantRequest?.isForced === true) return null;
-  const blocking = pausedBy(state, context);
-  if (blocking !== undefined) return { reason: 'step-down', text: pauseText(blocking, context) };
-  const silent = missing.find((id) => isSiteId(context, id));
-  const sure = votes.flatMap(({ voter, isSure }) => (isSure ? voter : []));
-  // The members of a new ring have no journals either. Its first grant only waits for silent sites (R10).
-  const wasHeld = state.holder.kind !== 'unknown' || lastLedTerm(state.gate, context.self.id) > 0;
-  if (silent === undefined || !wasHeld || meetsEveryQuorum(context, sure)) return null;
-  const text = `${nameOf(context, silent)} does not answer, and too many members have lost their journals to know how long its resources may run; ${FORCE_ADVICE}`;
-  return { reason: 'ticket-lost', text };
-}
-
-const FORCE_ADVICE = 'when you know that they have stopped, grant the ticket with --force';
-
-export const pauseText = ({ site, overrunMs }: Declaration, context: TicketContext): string =>
-  overrunMs === Infinity
-    ? `${nameOf(context, site)} cannot stop the resources of the ticket (maintenance mode, unmanaged or blocked); ${FORCE_ADVICE}`
-    : `resources of the ticket do not stop at ${nameOf(context, site)}; see "geo status" there`;
-
 /** An operator's grant fails. A failover is tried again, because the other members may have heard more by then. */
 function yieldToObjection(turn: Turn, { reason, text }: Objection): void {
   const { grantRequest } = turn.state;
@@ -337,6 +313,7 @@ function winElection(turn: Turn): void {
   // R10: an unreachable site may hold the ticket without this member knowing.
   const leaseMs = unreachableMs(context) - assumedOverrunMs(state.gate, context);
   if (grantRequest !== null) assumeLease(turn, after(grantRequest.since, leaseMs));
+  adoptCopies(turn);
   turn.why = 'a quorum voted for it';
   persist(turn);
   startRound(turn, 'heartbeat');

@@ -34,6 +34,7 @@ import {
   mayBeGranted,
 } from './state.ts';
 import { commitRevoke, recordOutcome } from './commit-to-cluster.ts';
+import { failCopyRequests } from './copy-requests.ts';
 import { tellChange } from './log-change.ts';
 import { runDue } from './timers.ts';
 
@@ -59,6 +60,7 @@ export function freeze(
     fields: { why: frozen.why, input: JSON.stringify(input), state: JSON.stringify(state) },
   });
   endRequests(turn, input);
+  failCopyRequests(turn, 'failed');
   if (state.handler !== null) turn.effects.push({ kind: 'stop-handler' });
   enterFreeze(turn, frozen);
   if (isSite(context) && mayBeGranted(turn.state)) commitRevoke(turn);
@@ -101,6 +103,7 @@ function react(turn: Turn, input: TicketInput, frozen: Freeze): void {
       return;
     case 'grant':
     case 'revoke':
+    case 'copy':
       tell(turn, 'warning', {
         event: `${input.kind}-refused`,
         message: `the ticket is frozen at this member: ${frozen.why}; run here: ${unfreezeCommand(turn.context.config.name)}`,
@@ -191,7 +194,7 @@ function recordAtStart({ durable, isSameBoot }: StartInput, { now }: TicketConte
 /** Clients that wait for an outcome, the one that asks right now included. */
 function endRequests(turn: Turn, input: TicketInput): void {
   const { grantRequest, revokeRequest } = turn.state;
-  const asking = input.kind === 'grant' || input.kind === 'revoke' ? input.request : null;
+  const asking = 'request' in input ? input.request : null;
   for (const request of new Set([asking, grantRequest?.id ?? null, revokeRequest?.id ?? null]))
     if (request !== null) answer(turn, request, 'failed', true);
 }

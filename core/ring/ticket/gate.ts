@@ -12,7 +12,7 @@ import type { MemberId } from '../../base/address.ts';
 import { type Instant, after, earlier, later, msBetween } from '../../base/instant.ts';
 import type { RingMember } from '../config/model.ts';
 import type { Handover, ServiceState, Statement } from '../wire/handover.ts';
-import { STATEMENTS_MAX } from '../wire/byte-layout.ts';
+import { STATEMENTS_SENT_MAX } from '../wire/byte-layout.ts';
 import { MAX_DRIFT } from './clock-drift.ts';
 import { type Declaration, type Gate, declarationOf } from './declarations.ts';
 import type { PeerMessage } from './input.ts';
@@ -109,6 +109,7 @@ export function handoverOf(state: TicketState, context: TicketContext): Handover
     clearedTerm,
     unnamedLeftMs: unnamedUntil === null ? null : msBetween(now, unnamedUntil),
     isSure: !state.isUnconfirmed,
+    copies: state.copies ?? null,
   };
 }
 
@@ -187,7 +188,7 @@ function keep(turn: Turn, newer: readonly Declaration[]): void {
     .map((one) => (one.spanMs > 0 && isOver(one) ? { ...one, spanMs: 0 } : one));
   const declarations = [...newer, ...others]
     .filter((one) => isSiteId(context, one.site) || !isOver(one))
-    .slice(0, STATEMENTS_MAX);
+    .slice(0, STATEMENTS_SENT_MAX);
   const isUnnamedOver = unnamedEnd(gate, context) <= context.now;
   const unnamedUntil = isUnnamedOver ? null : gate.unnamedUntil;
   change(turn, { gate: { ...gate, declarations, unnamedUntil } });

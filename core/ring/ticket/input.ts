@@ -2,6 +2,7 @@
 import type { MemberId } from '../../base/address.ts';
 import type { Handover } from '../wire/handover.ts';
 import type { Reason, ResultCode, RingCommand } from '../wire/message.ts';
+import type { CopyChange } from './requests.ts';
 import type { DurableTicket } from './state.ts';
 
 export type TicketInput =
@@ -28,10 +29,22 @@ export type TicketInput =
   | { readonly kind: 'give-up'; readonly reason: string }
   | { readonly kind: 'handler-exited'; readonly isSuccess: boolean; readonly detail: string }
   | RefusedClaim
+  | CopyInput
   /** While this host was suspended its clocks did not go on: leases ended earlier than it believes. */
   | { readonly kind: 'stood-still'; readonly stoodMs: number }
   | RingChangedInput
   | CommittedInput;
+
+/** An agent asks the holder to change the record of copies (R20). */
+export interface CopyInput {
+  readonly kind: 'copy';
+  readonly request: number;
+  readonly wanted: CopyChange;
+  /** The fencing token under which the agent runs; null: it has named none. */
+  readonly token: number | null;
+  /** False: a member is known to keep no such record. */
+  readonly isUnderstood: boolean;
+}
 
 /** The members have changed, and decide from now on without the former ones (R18). */
 export interface RingChangedInput {

@@ -157,9 +157,15 @@ export function onHeartbeatRefused(turn: Turn, message: PeerMessage): void {
     message: `${nameOf(context, message.from)} is already in term ${String(message.term)}; this site ${kept}stands for election in a higher term`,
     fields: { heardTerm: message.term },
   });
+  standAbove(turn, message.term);
+}
+
+/** The leader stands for election again, in a higher term than `term`. */
+export function standAbove(turn: Turn, term: number): void {
+  const { state, context } = turn;
   change(turn, {
     role: 'candidate',
-    term: message.term,
+    term,
     isTermContested: true,
     round: null,
     nextRenewalAt: null,

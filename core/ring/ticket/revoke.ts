@@ -19,12 +19,14 @@ import {
   send,
   tell,
 } from './turn.ts';
-import { abandonElection, loseElection, pauseText } from './election.ts';
+import { abandonElection, loseElection } from './election.ts';
 import { planFailover } from './election-times.ts';
 import type { PeerMessage } from './input.ts';
 import { bindingPromise, isAbstaining, isOutsider } from './lease-times.ts';
 import { isEveryoneIn, recordAck, startRound } from './round.ts';
-import { type RevokeRequest, isShownRevoked } from './state.ts';
+import { pauseText } from './objections.ts';
+import type { RevokeRequest } from './requests.ts';
+import { isShownRevoked } from './state.ts';
 import { commitFollowing, commitRevoke } from './commit-to-cluster.ts';
 import { isAtGate, pausedBy } from './gate.ts';
 

@@ -8,8 +8,10 @@
  */
 import { type Instant, after } from '../../base/instant.ts';
 import type { MemberId } from '../../base/address.ts';
+import type { Copies } from '../wire/copies.ts';
 import type { Reason } from '../wire/message.ts';
 import { type Gate, gateAfterBoot } from './declarations.ts';
+import type { CopyRequest, GrantRequest, RevokeRequest } from './requests.ts';
 
 export interface DurableTicket {
   /** Highest term this member has taken part in; only grows (R11). */
@@ -25,6 +27,8 @@ export interface DurableTicket {
   /** The right of this member to hold the ticket: from the acks of a quorum until the loss (R1). */
   readonly lease: Lease | null;
   readonly gate: Gate;
+  /** Which sites lack acknowledged writes (R20); absent: the ticket has never had such a record. */
+  readonly copies?: Copies | undefined;
   /** Until then this member neither votes nor acks: it may have forgotten a promise (R7). */
   readonly abstainUntil: Instant | null;
   /** Set when an assertion about this ticket failed; only an operator clears it (`freeze-on-assertion.ts`). */
@@ -116,6 +120,7 @@ export interface TicketState extends DurableTicket {
   readonly handlerMs: number | null;
   readonly grantRequest: GrantRequest | null;
   readonly revokeRequest: RevokeRequest | null;
+  readonly copyRequests: readonly CopyRequest[];
   /** Elections lost or postponed in a row; the wait before the next one grows with them. */
   readonly failedElections: number;
   /** This holder is giving the ticket away, and waits until its cluster has stored the revoke. */
@@ -252,28 +257,6 @@ export interface HandlerState {
   readonly reason: Reason;
 }
 
-export interface GrantRequest {
-  readonly id: number;
-  readonly isForced: boolean;
-  /** The grant ends a move, which has seen that the last holder has stopped everything. */
-  readonly isHandedOver: boolean;
-  /** `-C`: the client waits for the commit; otherwise it stops waiting when the commit is delayed. */
-  readonly isWaitingForCommit: boolean;
-  readonly since: Instant;
-  readonly givesUpAt: Instant;
-  /** The term in which this grant won an election; other members may know this site as the holder since. */
-  readonly electedTerm: number | null;
-}
-
-export interface RevokeRequest {
-  readonly id: number;
-  readonly tellMoreAt: Instant | null;
-  /** The revoke cancels a grant that won its election in that term; null: it revokes a held ticket. */
-  readonly electedTerm: number | null;
-  /** The client asked for that grant, which failed because another site does not stop its resources. */
-  readonly isFailedGrant?: boolean;
-}
-
 export const initialDurable: DurableTicket = {
   term: 0,
   vote: null,
@@ -318,6 +301,7 @@ export const initialState: TicketState = {
   handlerMs: null,
   grantRequest: null,
   revokeRequest: null,
+  copyRequests: [],
   failedElections: 0,
   isSteppingDown: false,
   isTermContested: true,
@@ -335,6 +319,7 @@ export const durableOf = (state: TicketState): DurableTicket => ({
   promise: state.promise,
   lease: state.lease,
   gate: state.gate,
+  copies: state.copies,
   abstainUntil: state.abstainUntil,
   frozen: state.frozen,
   isManual: state.isManual,

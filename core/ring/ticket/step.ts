@@ -8,6 +8,8 @@ import { type Instant, msBetween } from '../../base/instant.ts';
 import { unreachable } from '../../base/assert.ts';
 import { type TicketContext, MAX_TERM_JUMP, type Turn, answer, change, newTurn } from './turn.ts';
 import { doubtLease, heedLaterHolder, onRefusedClaim } from './prove-lease.ts';
+import { hearCopies } from './copies.ts';
+import { endRequestsInDoubt, onCopyRequest, settleCopyRequests } from './copy-requests.ts';
 import type { TicketEffect } from './effect.ts';
 import { countRefusal, countVote, loseElection } from './election.ts';
 import { onLeaderMessage } from './follower.ts';
@@ -72,6 +74,7 @@ function run(state: TicketState, input: TicketInput, context: TicketContext): Tu
   surrenderExpiredLease(turn);
   react(turn, input);
   runDue(turn);
+  settleCopyRequests(turn);
   declare(turn);
   tellChange(turn, state);
   assertSound(wordBefore(state, input), turn.state, context);
@@ -99,6 +102,8 @@ function react(turn: Turn, input: TicketInput): void {
       return onGrantRequest(turn, input);
     case 'revoke':
       return onRevokeRequest(turn, input.request);
+    case 'copy':
+      return onCopyRequest(turn, input);
     case 'give-up':
       return beginStepDown(turn, input.reason);
     case 'handler-exited':
@@ -131,6 +136,8 @@ function onMessage(turn: Turn, message: PeerMessage): void {
 function onHandover(turn: Turn, message: PeerMessage): void {
   const { state, context } = turn;
   hearHandover(turn, message);
+  endRequestsInDoubt(turn, message);
+  hearCopies(turn, message);
   heedLaterHolder(turn);
   const { plannedElection, failedElections } = turn.state;
   if (plannedElection === null || failedElections === 0) return;

@@ -17,6 +17,7 @@ import {
   tell,
 } from './turn.ts';
 import { abandonElection, longestElectionMs } from './election.ts';
+import { isUnawareAndBehind } from './copies.ts';
 import { planFailover } from './election-times.ts';
 import type { PeerMessage } from './input.ts';
 import { mustNotHelp } from './lost-journal.ts';
@@ -41,7 +42,7 @@ export function onVoteRequest(turn: Turn, message: PeerMessage): void {
     return;
   }
   if (promisedMs > 0) return reject(turn, message, 'term-still-valid', promisedMs);
-  if (isOutsider(turn, message.from))
+  if (isOutsider(turn, message.from) || isUnawareAndBehind(turn, message))
     return reject(turn, message, 'term-still-valid', ASK_AGAIN_MS);
   if (state.holder.kind === 'nobody' && !isOperatorAsking(turn, message)) {
     // A booth daemon repeats its request with reason 0, and after `Outd` for ever.

@@ -14,6 +14,7 @@ import {
 } from './explanation.ts';
 import { PAUSED, pauseText, waitAt } from './gate-text.ts';
 import { isTrouble, type Standing, type Trouble } from './named-state.ts';
+import { copyFindings, otherCopies } from './copies.ts';
 import { failoverOutlook } from './failover-outlook.ts';
 import { levelOf } from './level.ts';
 import { distinctNames, type MemberNames } from './member-names.ts';
@@ -157,6 +158,7 @@ const mayBeOutdated: ReadonlySet<Trouble> = new Set([
   'resources-differ',
   'nothing-tied',
   'being-moved',
+  'copy-behind',
   'no-standby-site',
   'port-closed',
   'port-differs',
@@ -211,7 +213,9 @@ function ticketState(
   );
   // Nobody takes a revoked ticket, so while its resources stop it does not matter how long a takeover would wait.
   const isStopping = standing === 'revoked' && stopping.length > 0;
+  const copies = otherCopies(facts);
   const findings = dropRemediesOfFencedHosts([
+    ...copyFindings(facts),
     // The findings of the ring already name a member without a usable journal, once for all tickets.
     ...atSites.filter(
       ({ code }) => code !== 'journal-unusable' && !(isStopping && code === 'stops-too-long'),
@@ -229,6 +233,7 @@ function ticketState(
     verdict,
     level: levelOf(verdict, failover, facts),
     failover,
+    ...(copies.length === 0 ? {} : { copies }),
     holder: ticket.leader,
     summary: summaryOf(ticket, standing, { failover, hasQuorum, stopping, ring, holder }),
     ...unknownSince(standing, ring),

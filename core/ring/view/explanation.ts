@@ -1,6 +1,7 @@
 /** Schemas of the answers that explain a ticket and the readiness of the ring. */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
+import { copiesField } from './copy-report.ts';
 import { ClockDocument } from './heard-reports.ts';
 import { Capacity } from './member-report.ts';
 import { namesIn, standings, troubles, type Trouble } from './named-state.ts';
@@ -179,6 +180,7 @@ const about = {
   verdict: Type.Optional(Verdict),
   level: Type.Optional(Type.Enum(namesIn(levels))),
   failover: Type.Optional(FailoverOutlook),
+  copies: copiesField,
   summary: Type.String({ description: 'one sentence' }),
   holder: orNull(Type.String()),
   unknownSinceEpochMs: Type.Optional(

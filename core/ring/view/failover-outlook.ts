@@ -2,6 +2,7 @@
 import type { TicketConfig } from '../config/model.ts';
 import { longestElectionMs, splitVoteMs } from '../ticket/election.ts';
 import { standsAfterMs } from '../ticket/election-times.ts';
+import { allBehindText } from './copies.ts';
 import type { FailoverOutlook } from './explanation.ts';
 import { PAUSED } from './gate-text.ts';
 import { contactIn, ticketIn } from './member-report.ts';
@@ -31,7 +32,8 @@ export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
   const able = sitesThatCanRun(facts).filter((site) => !isStillStopping(site, facts));
   if (able.length === 0) {
     const isAlone = ring.seen.every((one) => one.member.role !== 'site' || one === holder);
-    return none('no-site', isAlone ? 'there is no other site' : 'no other site is ready');
+    if (isAlone) return none('no-site', 'there is no other site');
+    return none('no-site', allBehindText(facts) || 'no other site is ready');
   }
   const elected = able.filter((site) => wouldBeElected(site, facts));
   if (elected.length === 0) return none('no-quorum', withoutQuorumText(able, facts));

@@ -5,6 +5,7 @@
  */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
+import { copiesField } from './copy-report.ts';
 import { MembersChange } from './members-change.ts';
 import type { Problem } from '../../base/problem.ts';
 import type { Trouble } from './named-state.ts';
@@ -156,6 +157,7 @@ export const SiteTicketReport = Type.Object({
     }),
   ),
   standby: Type.Optional(Standby),
+  copies: copiesField,
   cannotStop: Type.Optional(
     Type.String({
       maxLength: 1000,
@@ -324,6 +326,11 @@ export const MemberReport = Type.Object(
     takeovers: Type.Optional(
       Type.Record(Type.String(), PartInTakeover, {
         description: 'by automatic ticket: what this member would do if the holder died now',
+      }),
+    ),
+    movesOnFailure: Type.Optional(
+      Type.Boolean({
+        description: 'true: move-on-failure is on, also for sites that do not set it',
       }),
     ),
     capacity: Type.Optional(Capacity),

@@ -133,6 +133,16 @@ export const troubles = {
     severity: 'error',
     means: 'failover-sites or a health check at the site forbids an automatic takeover there',
   },
+  'copy-behind': {
+    severity: 'warning',
+    means:
+      'the copy of the data at a site may lack acknowledged writes, so that site does not take over',
+  },
+  'copy-unusable': {
+    severity: 'error',
+    means:
+      'the copy of the data at a site cannot follow the holder until an operator copies it again',
+  },
   'site-standby': {
     severity: 'warning',
     means: 'the site is in standby: it votes, but takes no ticket automatically',

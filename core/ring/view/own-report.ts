@@ -23,6 +23,7 @@ import type {
   ReportedObstacle,
   SiteTicketReport,
 } from './member-report.ts';
+import { copiesKnownHere } from './copy-report.ts';
 import { startWaitOf, takeoverWaitMs } from './gate-view.ts';
 import { changeUnderWay } from './members-change.ts';
 import { isHeldHere } from './ring-view.ts';
@@ -32,6 +33,8 @@ import { shortLease } from './short-lease.ts';
 export interface Surroundings {
   /** Absent: it has none, or its cluster has not told it yet. */
   readonly name?: string | undefined;
+  /** `move-on-failure` is on in its local settings. */
+  readonly movesOnFailure?: boolean;
   readonly version: string;
   readonly config: MemberReport['config'];
   readonly cluster: MemberReport['cluster'];
@@ -68,6 +71,7 @@ export function memberReport(member: Member, moment: Moment, around: Surrounding
     ...changeUnderWay(member, moment),
     cluster,
     takeovers: takeoversOf(member, moment),
+    ...(around.movesOnFailure === true ? { movesOnFailure: true } : {}),
     capacity: capacityOf(member),
     shortcomings: [...twinsHeard(member), ...shortcomings].map(withinLimit),
     tickets: [...member.tickets.values()]
@@ -211,6 +215,7 @@ function ticketReport(
     ticket: name,
     isHeldHere: isHeld,
     ...handoverReport(member, moment, slot),
+    ...copiesKnownHere(member, slot, moment),
     resources: resources.slice(0, RESOURCES_MAX),
     waitingFor: isHeld ? [] : waitingFor.slice(0, RESOURCES_MAX),
     ...(isStopping ? { longestStopMs } : {}),

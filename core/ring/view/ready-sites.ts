@@ -1,4 +1,5 @@
 /** Decides from the reports of the sites which of them would run the service of a ticket. */
+import { copyOf } from './copies.ts';
 import { ticketIn, type SiteTicketReport } from './member-report.ts';
 import { isRefused } from './own-fault.ts';
 import { runsTwice, type SeenMember } from './reachability.ts';
@@ -31,6 +32,7 @@ const HARMLESS: readonly string[] = ['nothing-tied', 'prerequisite-manual', 'clu
 
 function canRun(site: SeenMember, facts: SiteFacts): boolean {
   if (!site.isThere || isRefused(site) || runsTwice(site, facts.ring.seen)) return false;
+  if (copyOf(site, facts)?.isBehind === true) return false;
   if (cannotReport(site)) return true;
   const report = currentReport(site, facts);
   return (
@@ -84,6 +86,7 @@ const EXCLUDING: readonly string[] = [
 
 /** The site has reported that nothing keeps it from standing for election. It may still be unable to run the service. */
 export const wouldStand = (site: SeenMember, facts: SiteFacts): boolean =>
+  copyOf(site, facts)?.isBehind !== true &&
   currentReport(site, facts)?.obstacles.every(({ code }) => !EXCLUDING.includes(code)) === true;
 
 /** 2: the site would run the whole service; 1: a part of it; 0: nothing. */

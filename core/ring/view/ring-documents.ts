@@ -4,6 +4,7 @@
  */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
+import { copiesField } from './copy-report.ts';
 import { MembersChange } from './members-change.ts';
 import { orNull } from './or-null.ts';
 
@@ -42,6 +43,7 @@ export const TicketDocument = Type.Object(
           'how long a failover waits after the lease for the stops of the holder; absent: 0',
       }),
     ),
+    copies: copiesField,
     abstainsMs: orNull(spanMs),
     frozen: Type.Optional(
       Type.Object(
@@ -114,3 +116,9 @@ export const HeldDocument = Type.Object(
   { title: 'HeldHere' },
 );
 export type HeldDocument = Static<typeof HeldDocument>;
+
+export const UpDocument = Type.Object(
+  { ticket: Type.String(), isHeldHere: Type.Boolean(), isUpHere: Type.Boolean() },
+  { title: 'UpHere' },
+);
+export type UpDocument = Static<typeof UpDocument>;

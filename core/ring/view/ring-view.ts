@@ -3,6 +3,7 @@ import { msBetween } from '../../base/instant.ts';
 import type { MemberId } from '../../base/address.ts';
 import { pendingUntil, shownLeader } from '../member/booth-list-text.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
+import { copiesKnownHere } from './copy-report.ts';
 import { failoverOf } from './gate-view.ts';
 import { changeUnderWay } from './members-change.ts';
 import { isGeobooth, refusalCounts, type Peer } from '../member/peer.ts';
@@ -54,6 +55,7 @@ export function ticketDocument(member: Member, slot: TicketSlot, moment: Moment)
       leader === null || config.mode === 'manual' ? null : leftMs(shown?.until ?? null, now),
     commitPendingMs: pending === null ? null : msBetween(now, pending),
     ...failoverOf(member, slot, moment),
+    ...copiesKnownHere(member, slot, moment),
     ...absenceOf(slot, moment),
     failedElections: isStanding(member, slot, moment) ? state.failedElections : 0,
     claims: config.mode === 'manual' ? state.claims.map((id) => addressOf(member, id)) : [],
@@ -83,8 +85,10 @@ function isStanding(
 export function isHeldHere({ config, state }: TicketSlot, { now }: Moment): boolean {
   const { role, lease, commit } = state;
   const isStored = commit.stored === 'granted' && commit.wanted !== 'revoked';
-  if (role !== 'leader' || !isStored) return false;
-  return config.mode === 'manual' || (lease !== null && lease.until > now);
+  // A holder that stands for election again keeps its lease, and its resources keep running.
+  const hasRight =
+    config.mode === 'manual' ? role === 'leader' : lease !== null && lease.until > now;
+  return isStored && hasRight;
 }
 
 /** Whether this member takes no part in the ticket: for a while, or until an operator clears a freeze. */

@@ -5,6 +5,7 @@
 import { askerText } from '../history/record-text.ts';
 import { mayRunText } from './without-quorum.ts';
 import { forcedGrant, overrunText, PAUSED, pauseText, startWaitText, waitAt } from './gate-text.ts';
+import { allBehindText, lossText } from './copies.ts';
 import { silentClaims } from './double-grant.ts';
 import { cannotReport, hasCurrentReport } from './ready-sites.ts';
 import { serviceAt, UNMANAGED, verdict } from './service-state.ts';
@@ -101,11 +102,16 @@ function atSilentHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
       ? manualTakeoverText(facts, holder)
       : obstacle !== null
         ? obstacle.cause === 'no-site'
-          ? 'no other site is ready to take it'
+          ? withoutSuccessor(facts, 'no other site is ready to take it')
           : obstacle.message
         : `${sites.join(' or ')} takes it when the lease ends${end}${overrunText(ticket.overrunMs)}`;
   const silence = hasNoDaemon(holder) ? ', but no daemon answers there' : ' and does not answer';
   return unknown(`${holder.address} held it${silence}; ${successor}`, '');
+}
+
+function withoutSuccessor(facts: VerdictFacts, otherwise: string): string {
+  const behind = allBehindText(facts);
+  return behind === '' ? otherwise : `no failover, because ${behind}`;
 }
 
 /** The command is part of the text, and no next step: only an operator can know that the holder is down. */
@@ -227,7 +233,8 @@ function withSuccessor(facts: VerdictFacts, service: Verdict, isDown: boolean): 
 }
 
 /** Says "ready" only of sites that have confirmed it. */
-function readyText({ ring, ticket, failover, holder }: VerdictFacts): string {
+function readyText(facts: VerdictFacts): string {
+  const { ring, ticket, failover, holder } = facts;
   const next = ring.seen.filter(({ address }) => failover.sites.includes(address));
   if (next.some(cannotReport)) return 'reachable, but gives no reports';
   // This member may have missed a revoke, after which no site would take over.
@@ -236,7 +243,8 @@ function readyText({ ring, ticket, failover, holder }: VerdictFacts): string {
   const isUntried = next.every(
     ({ report }) => ticketIn(report, ticket.ticket)?.unaskedHandler !== undefined,
   );
-  return isUntried ? 'if its handler succeeds' : 'ready';
+  const loss = lossText(next, facts);
+  return `${isUntried ? 'if its handler succeeds' : 'ready'}${loss === '' ? '' : `, ${loss}`}`;
 }
 
 const quorumText = ({ present, seen, quorum }: RingState): string =>
@@ -269,7 +277,7 @@ function heldByNobody(facts: VerdictFacts): Verdict {
       : standing === 'electing'
         ? 'an election is in progress'
         : standby.length === 0
-          ? 'no site is ready to take it'
+          ? withoutSuccessor(facts, 'no site is ready to take it')
           : `${standby.join(' or ')} can take it`;
   // Just after a cut, the members on the other side still count as reachable.
   return verdict('down', 'error', `no holder is known here; ${why}`);

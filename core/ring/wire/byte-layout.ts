@@ -50,6 +50,8 @@ export const MAC_BYTES = 20;
 export const MAX_REQUEST_BYTES = 1024;
 /** As many rows of the handover block as fit into the largest datagram. */
 export const STATEMENTS_MAX = 30;
+/** As many as fit beside the largest record of copies. */
+export const STATEMENTS_SENT_MAX = 27;
 /** The largest answer that a client reads. booth has no limit; a list of 1000 tickets has about 80 kB. */
 export const MAX_ANSWER_BYTES = 4 * 1024 * 1024;
 

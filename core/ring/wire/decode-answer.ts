@@ -82,6 +82,7 @@ function readResult(covered: Uint8Array, header: Header): Result<ClientAnswer, R
   const reason = reasons.nameOf(header.reason);
   const why =
     reason === 'local-fail' ||
+    reason === 'split' ||
     reason === 'step-down' ||
     reason === 'ticket-lost' ||
     reason === 'admin'

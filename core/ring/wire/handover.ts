@@ -4,6 +4,7 @@
  */
 import { type MemberId, memberIdOf } from '../../base/address.ts';
 import { STATEMENTS_MAX, TICKET_MESSAGE_BYTES, viewOf } from './byte-layout.ts';
+import { type Copies, copiesBytes, readCopies, writeCopies } from './copies.ts';
 
 /**
  * What a site says of its service. `stuck`: a stop has failed or is overdue. `unknown`: the site has not read its cluster
@@ -39,6 +40,8 @@ export interface Handover {
   readonly unnamedLeftMs: number | null;
   /** False: the sender may have forgotten a statement. */
   readonly isSure: boolean;
+  /** null: the sender knows no record. Absent: it runs an earlier release, which keeps none. */
+  readonly copies?: Copies | null;
 }
 
 /** Offsets from the end of the ticket payload. Every field has 32 bits. */
@@ -46,23 +49,30 @@ const HEAD = { flags: 0, clearedTerm: 4, unnamedLeftMs: 8, count: 12 } as const;
 const HEAD_BYTES = 16;
 const ROW = { site: 0, term: 4, serial: 8, state: 12, token: 16, overrun: 20, left: 24 } as const;
 const ROW_BYTES = 28;
-const [FLAG_SURE, FLAG_UNNAMED] = [0x1, 0x2];
+/** With `FLAG_COPIES`, the record of `copies.ts` follows the rows. */
+const [FLAG_SURE, FLAG_UNNAMED, FLAG_KEEPS_COPIES, FLAG_COPIES] = [0x1, 0x2, 0x4, 0x8];
 /** About 25 days. An overrun of this length stands for Infinity. */
 const SPAN_MS_MAX = 0x7fff_ffff;
 
-export const handoverBytes = ({ statements }: Handover): number =>
-  HEAD_BYTES + statements.length * ROW_BYTES;
+export const handoverBytes = ({ statements, copies = null }: Handover): number =>
+  HEAD_BYTES + statements.length * ROW_BYTES + (copies === null ? 0 : copiesBytes(copies));
+
+const afterRows = (bytes: Uint8Array, count: number): Uint8Array =>
+  bytes.subarray(TICKET_MESSAGE_BYTES + HEAD_BYTES + count * ROW_BYTES);
 
 const spanOnWire = (ms: number): number =>
   Math.max(-SPAN_MS_MAX, Math.min(SPAN_MS_MAX, Math.round(ms)));
 
 export function writeHandover(bytes: Uint8Array, handover: Handover): void {
   const view = viewOf(bytes.subarray(TICKET_MESSAGE_BYTES));
-  const { statements, clearedTerm, unnamedLeftMs, isSure } = handover;
+  const { statements, clearedTerm, unnamedLeftMs, isSure, copies } = handover;
   view.setUint32(
     HEAD.flags,
-    (isSure ? FLAG_SURE : 0) | (unnamedLeftMs === null ? 0 : FLAG_UNNAMED),
+    (isSure ? FLAG_SURE : 0) |
+      (unnamedLeftMs === null ? 0 : FLAG_UNNAMED) |
+      (copies === undefined ? 0 : FLAG_KEEPS_COPIES | (copies === null ? 0 : FLAG_COPIES)),
   );
+  if (copies) writeCopies(afterRows(bytes, statements.length), copies);
   view.setUint32(HEAD.clearedTerm, clearedTerm);
   view.setInt32(HEAD.unnamedLeftMs, spanOnWire(unnamedLeftMs ?? 0));
   view.setUint32(HEAD.count, statements.length);
@@ -85,6 +95,9 @@ export function readHandover(bytes: Uint8Array): Handover | null {
   const count = view.getUint32(HEAD.count);
   if (count > STATEMENTS_MAX || view.byteLength < HEAD_BYTES + count * ROW_BYTES) return null;
   const flags = view.getUint32(HEAD.flags);
+  const hasCopies = (flags & FLAG_COPIES) !== 0;
+  const copies = hasCopies ? readCopies(afterRows(bytes, count)) : null;
+  if (hasCopies && copies === null) return null;
   return {
     statements: Array.from({ length: count }, (_, index) => {
       const at = HEAD_BYTES + index * ROW_BYTES;
@@ -102,5 +115,6 @@ export function readHandover(bytes: Uint8Array): Handover | null {
     clearedTerm: view.getUint32(HEAD.clearedTerm),
     unnamedLeftMs: (flags & FLAG_UNNAMED) === 0 ? null : view.getInt32(HEAD.unnamedLeftMs),
     isSure: (flags & FLAG_SURE) !== 0,
+    ...((flags & FLAG_KEEPS_COPIES) === 0 ? {} : { copies }),
   };
 }

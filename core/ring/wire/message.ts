@@ -147,10 +147,13 @@ export type ClientRequest =
 /**
  * More about why a request failed or waits. `local-fail`: the member cannot write its journal; `step-down`: another site
  * has not stopped its resources, or cannot stop them; `ticket-lost`: a silent site may still run them, and the members that
- * knew for how long have lost their journals; `admin`: the site can hold no more tickets. Only geobooth sends this, in a
- * field that booth's clients ignore.
+ * knew for how long have lost their journals; `admin`: the site can hold no more tickets; `split`: its copy of the data is
+ * behind, or may be. Only geobooth sends this, in a field that booth's clients ignore.
  */
-export type AnswerReason = Extract<Reason, 'local-fail' | 'step-down' | 'ticket-lost' | 'admin'>;
+export type AnswerReason = Extract<
+  Reason,
+  'local-fail' | 'step-down' | 'ticket-lost' | 'admin' | 'split'
+>;
 
 /** An answer to a client. Section 2.5 says which form answers which request. */
 export type ClientAnswer =

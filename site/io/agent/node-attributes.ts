@@ -4,7 +4,7 @@
  * keep the values in a folder, and record the changes for the operation that made them.
  */
 import { createHash } from 'node:crypto';
-import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentOperation, NodeAttribute } from '../../../core/cluster/transition/operation.ts';
 import type { AgentFolders } from '../../../core/host/agent-folders.ts';
@@ -34,6 +34,7 @@ export function openAttributeStore(stateDir: string, folders: AgentFolders): Att
   const folder = join(folders.runtime, `geobooth-${digest}`);
   const values = join(folder, 'attributes');
   const notes = join(folder, 'notes');
+  const kept = join(stateDir, 'attributes');
   const tools = join(folders.shipped, '..', 'agent-tools');
   const front = { ...folders, path: `${tools}:${folders.path}` };
   let isHearing: boolean | null = null;
@@ -52,8 +53,13 @@ export function openAttributeStore(stateDir: string, folders: AgentFolders): Att
         HA_SBIN_DIR: tools,
         GEOBOOTH_ATTRIBUTES: values,
         GEOBOOTH_ATTRIBUTE_CHANGES: file,
+        GEOBOOTH_KEPT_ATTRIBUTES: kept,
+        GEOBOOTH_STATE_DIR: stateDir,
       };
-      return { operation: { ...operation, environment }, folders: front, take: () => take(file) };
+      // The cluster has forgotten all attributes at its start, and no probe sets a permanent one again.
+      const permanent = lastNumber === 1 ? attributesIn(join(kept, 'nodes')) : [];
+      const changes = (): readonly NodeAttribute[] => [...permanent, ...take(file)];
+      return { operation: { ...operation, environment }, folders: front, take: changes };
     },
     close: () => {
       if (isHearing === true) isFresh(folder);
@@ -76,6 +82,18 @@ function isFresh(folder: string): boolean {
     return true;
   } catch {
     return false;
+  }
+}
+
+function attributesIn(folder: string): readonly NodeAttribute[] {
+  try {
+    const names = readdirSync(folder).filter((name) => !name.startsWith('.'));
+    return names
+      .slice(0, CHANGES_MAX)
+      .map((name) => changeOf(`${name}=${readFileSync(join(folder, name), 'utf8')}`));
+  } catch {
+    // No agent has set a permanent attribute.
+    return [];
   }
 }
 

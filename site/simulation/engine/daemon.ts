@@ -227,7 +227,10 @@ function runDaemon(
   const ports = portsOf(scene, given);
   const defer = (afterMs: number, call: () => void): void => void later(scene, afterMs, call);
   const world = { clock: ports.clock, defer };
-  const keeper = seat === onlyNode ? null : keepSiteMemory(seat, ports.journal, world);
+  const keeper =
+    seat === onlyNode
+      ? null
+      : keepSiteMemory(seat, ports.journal, { ...world, self: host.member.id });
   const running = runMember(
     {
       setup: {

@@ -21,7 +21,7 @@ function keeper() {
   const kept = keepSiteMemory(
     { store: (text, done) => void writes.push({ text, done }) },
     { append: (_entries, done) => done(null) },
-    { clock, defer: (_ms, call) => void retries.push(call) },
+    { self: self.id, clock, defer: (_ms, call) => void retries.push(call) },
   );
   return { ...kept, writes, retries };
 }
@@ -67,4 +67,16 @@ test('a damaged memory counts as a lost journal', () => {
   const text = writes[0]?.text ?? '';
   for (const damaged of ['', 'text', text.slice(0, -8), `${text.slice(0, 40)}${text.slice(44)}`])
     expect(recall(damaged)).toMatchObject({ isMemoryComplete: false, lists: null });
+});
+
+test('R20: a holder waits until the cluster has a new record of copies, but not for a renewal', () => {
+  const { journal, writes } = keeper();
+  const promise = { to: self.id, term: 3, until: instantOf(9000), spanMs: 4000 };
+  const copies = { term: 3, serial: 1, behind: [], generation: 2 };
+  const stored: string[] = [];
+  for (const name of ['change', 'renewal'])
+    journal.append([ticketEntry('db', { ...voted, promise, copies })], () => stored.push(name));
+  expect(stored).toEqual(['renewal']);
+  writes[0]?.done(null);
+  expect(stored).toEqual(['renewal', 'change']);
 });

@@ -15,11 +15,15 @@ for directory in /etc /var /usr; do
   mount -t overlay overlay -o "lowerdir=$directory,upperdir=$private/files,workdir=$private/work" "$directory"
 done
 # The disk of the host.
-for directory in /etc/booth /etc/systemd/system /var/lib/geobooth; do
+for directory in /etc/booth /etc/systemd/system /var/lib/geobooth /etc/postgresql /var/lib/postgresql /var/log/postgresql; do
   kept=$folder/$(tr / - <<<"${directory#/}")
   mkdir -p "$kept" "$directory"
   mount --bind "$kept" "$directory"
 done
+if id postgres >/dev/null 2>&1; then
+  install -d -o postgres -g postgres /run/postgresql /etc/postgresql /var/lib/postgresql /var/log/postgresql
+  mount -t tmpfs tmpfs /dev/shm
+fi
 mkdir -p /run/lock /run/resource-agents /etc/apache2 /usr/local/sbin
 # Of Debian's package apache2 the agent wants `apache2ctl configtest`.
 printf '#!/bin/sh\nexec /usr/sbin/apache2 -t -f /etc/apache2/apache2.conf\n' >/usr/sbin/apache2ctl

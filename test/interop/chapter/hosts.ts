@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { spawn } from 'node:child_process';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { runIp } from '../../lab/lab-host.ts';
 import { holdNamespaces, type NamespaceHolder } from '../../lab/namespace-holder.ts';
 import { apacheConfig } from '../../support/apache-config.ts';
@@ -69,12 +69,14 @@ export async function makeHosts<Name extends string>(
     ['-c', 'echo 1 >/proc/sys/net/ipv4/ip_forward; echo ready; while read -r _; do :; done'],
   );
   const powerOn = async (host: Name): Promise<void> => {
-    const script = join(import.meta.dirname, 'host.bash');
+    const script = resolve('test/interop/chapter/host.bash');
     const holder = await holdNamespaces(flags, [script, host, folderOf(host), distDirectory]);
     powered.set(host, holder);
     const address = addresses[host];
     const gateway = address.replace(/\.\d+$/, '.1');
     const port = `to-${address.split('.')[2] ?? ''}`;
+    // The kernel removes the link of a host that has just lost its power only some time later.
+    await runIp(router, [`link delete ${port}`]).catch(() => undefined);
     await runIp(router, [
       `link add ${port} type veth peer name eth0 netns ${String(holder.pid)}`,
       `addr add ${gateway}/24 dev ${port}`,

@@ -43,6 +43,14 @@ export const twoSites = sectionOf('docs/setting-up.md', 'Two sites without an ar
   .split('\n### ')
   .map((text) => linesOf(text, hostNames));
 
+export const postgresPage = ['Set it up', 'Rehearse a failover'].flatMap((title) =>
+  linesOf(sectionOf('docs/postgresql.md', title), hostNames),
+);
+
+export const clientsPage = ['Checks for load balancers', 'libpq with several hosts', 'DNS'].map(
+  (title) => linesOf(sectionOf('docs/clients.md', title), [...hostNames, 'client' as const]),
+);
+
 export const removal = linesOf(sectionOf('docs/tickets.md', 'Removing a ticket'), hostNames);
 
 /** What is typed to be paged, section by section, and the files that the page shows. */

@@ -1,7 +1,17 @@
 /** The faults and the operator's actions that a schedule may contain. Each counts as one fault, a repair too. */
-import { NAMES, type Name, SITES, STOP_MS, type Site, otherSite } from './bounds.ts';
+import { isBehind } from '../../../core/ring/wire/copies.ts';
+import {
+  COPY_REQUESTS,
+  MEMBERS,
+  NAMES,
+  type Name,
+  SITES,
+  STOP_MS,
+  type Site,
+  otherSite,
+} from './bounds.ts';
 import { type Cluster, type ClusterChange, isChangeWaiting } from './cluster.ts';
-import { isActive, withExcuse } from './oracle.ts';
+import { isActive, withExcuse, withLostJournal } from './oracle.ts';
 import type { StartKind } from './starts.ts';
 import { keyedEvent } from './transitions.ts';
 import { CUTS, type Cut, type World, give, grantEvent } from './world.ts';
@@ -15,7 +25,8 @@ export type FaultKind =
   | 'grant'
   | 'force'
   | 'revoke'
-  | 'move';
+  | 'move'
+  | 'copy';
 
 export interface Fault {
   readonly kind: FaultKind;
@@ -74,6 +85,8 @@ function startOf(name: Name, how: StartKind): Fault {
       // Only a Pacemaker site has nodes. It holds no change back, and the new daemon takes the change for acknowledged.
       if (how === 'node-crash' && name !== 'X' && cluster !== null && isChangeWaiting(cluster))
         world.ledger = withExcuse(world.ledger, name, 'unacknowledged-change');
+      if (how === 'lost-journal' || how === 'node-crash')
+        world.ledger = withLostJournal(world.ledger, name);
       give(world, name, event);
     },
   };
@@ -154,6 +167,39 @@ function requestsOf(site: Site): readonly Fault[] {
   ];
 }
 
+/** The service at this site asks to continue without the other one, or has brought it up to date (R20). */
+const copiesOf = (site: Site): readonly Fault[] =>
+  (['behind', 'current'] as const).map((kind) => {
+    const other = otherSite(site);
+    const wanted = { kind, site: MEMBERS[other].id };
+    const input = {
+      kind: 'copy',
+      request: COPY_REQUESTS[kind],
+      wanted,
+      token: null,
+      isUnderstood: true,
+    } as const;
+    const event = keyedEvent({ kind: 'request', input });
+    return {
+      kind: 'copy',
+      text: `${site}: ${other} is ${kind}`,
+      isPossible: (world) => {
+        const { cluster, ticket } = world.hosts[site].host;
+        const isUseful = kind === 'behind' || isBehind(ticket.copies, wanted.site);
+        return (
+          isUseful &&
+          isAwake(world, site) &&
+          cluster?.service === 'running' &&
+          !isActive(world.hosts[other].host)
+        );
+      },
+      strike: (world) => {
+        if (kind === 'current') world.ledger = { ...world.ledger, lacking: null };
+        give(world, site, event);
+      },
+    };
+  });
+
 export const ALL_FAULTS: readonly Fault[] = [
   ...CUTS.map(cutOf),
   drop,
@@ -169,6 +215,7 @@ export const ALL_FAULTS: readonly Fault[] = [
     ...changesOf(site),
     ...suspensionsOf(site),
     ...requestsOf(site),
+    ...copiesOf(site),
   ]),
 ];
 

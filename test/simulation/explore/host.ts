@@ -19,7 +19,16 @@ import type { TicketContext, TicketStops } from '../../../core/ring/ticket/turn.
 import type { Handover } from '../../../core/ring/wire/handover.ts';
 import { impliedHandover } from '../../../core/ring/wire/undeclared.ts';
 import { msOfValidFor, validForOfMs } from '../../../core/ring/wire/valid-for.ts';
-import { MEMBERS, type Name, RING, SLOW_LOOK_MS, STOP_MS, TICKET, nameOfId } from './bounds.ts';
+import {
+  COPY_REQUESTS,
+  MEMBERS,
+  type Name,
+  RING,
+  SLOW_LOOK_MS,
+  STOP_MS,
+  TICKET,
+  nameOfId,
+} from './bounds.ts';
 import {
   type Cluster,
   type ClusterChange,
@@ -67,6 +76,8 @@ export interface Reaction {
   readonly sent: readonly { readonly to: Name; readonly datagram: Datagram }[];
   /** The last grant that the cluster has stored; null: none. */
   readonly grant: { readonly token: number; readonly isForced: boolean } | null;
+  /** A quorum has stored that the other site is behind, so the service continues without it. */
+  readonly isAlone: boolean;
   /** The journal or the cluster has changed. */
   readonly isNews: boolean;
 }
@@ -76,6 +87,7 @@ interface Work {
   readonly host: Host;
   readonly sent: Reaction['sent'][number][];
   grant: Reaction['grant'];
+  isAlone: boolean;
   isNews: boolean;
 }
 
@@ -97,7 +109,7 @@ export const hostDueAt = ({ wakeAt, readAt, cluster, now }: Host): Instant | nul
   earliest([wakeAt, readAt, cluster === null ? null : clusterDueAt(cluster, now)]);
 
 export function react(host: Host, event: HostEvent): Reaction {
-  const work: Work = { host: { ...host }, sent: [], grant: null, isNews: false };
+  const work: Work = { host: { ...host }, sent: [], grant: null, isAlone: false, isNews: false };
   switch (event.kind) {
     case 'elapse':
       elapse(work, event.spanMs);
@@ -186,6 +198,8 @@ function give(work: Work, input: TicketInput): void {
   update(work, { ticket: state, wakeAt });
   for (const effect of effects) {
     if (effect.kind === 'send') send(work, effect, handoverOf(state, context));
+    if (effect.kind === 'answer' && effect.request === COPY_REQUESTS.behind)
+      work.isAlone ||= effect.result === 'success';
     if (effect.kind !== 'persist') continue;
     work.isNews = true;
     update(work, { journal: effect.record });

@@ -11,6 +11,10 @@ export interface Ledger {
   readonly holder: Site | null;
   readonly token: number;
   readonly isTokenStale: boolean;
+  /** The site that lacks an acknowledged write, and the members that have lost their journals since. */
+  readonly lacking: { readonly site: Site; readonly forgetful: readonly Name[] } | null;
+  /** That site has got a grant that no exception covers. */
+  readonly isWriteLost: boolean;
   /** Why the service at each site may overlap with that of the other one. */
   readonly excuses: Readonly<Record<Site, readonly ExceptionName[]>>;
 }
@@ -19,6 +23,8 @@ export const emptyLedger: Ledger = {
   holder: null,
   token: 0,
   isTokenStale: false,
+  lacking: null,
+  isWriteLost: false,
   excuses: { A: [], B: [] },
 };
 
@@ -33,7 +39,7 @@ export function recorded(
   site: Site,
   { event, transition, other }: { event: HostEvent; transition: Transition; other: Host },
 ): Ledger {
-  const ledger = withoutEndedExcuses(before, site, event, transition);
+  const ledger = withWrites(withoutEndedExcuses(before, site, event, transition), site, transition);
   const { grant } = transition;
   // A machine that was suspended may write its old grant again.
   if (grant === null || ledger.excuses[site].includes('suspended-machine')) return ledger;
@@ -45,6 +51,22 @@ export function recorded(
   const isSkipped = isForced && isActive(other) && !hasGrant(other);
   return isSkipped ? withExcuse(next, otherSite(site), 'forced-grant') : next;
 }
+
+function withWrites(ledger: Ledger, site: Site, { isAlone, grant }: Transition): Ledger {
+  if (isAlone) return { ...ledger, lacking: { site: otherSite(site), forgetful: [] } };
+  if (grant === null || ledger.lacking?.site !== site) return ledger;
+  return {
+    ...ledger,
+    lacking: null,
+    isWriteLost: !grant.isForced && ledger.lacking.forgetful.length < 2,
+  };
+}
+
+/** A mark is lost if two members, which are a quorum, lose their journals. */
+export const withLostJournal = (ledger: Ledger, name: Name): Ledger =>
+  ledger.lacking === null || ledger.lacking.forgetful.includes(name)
+    ? ledger
+    : { ...ledger, lacking: { ...ledger.lacking, forgetful: [...ledger.lacking.forgetful, name] } };
 
 function withoutEndedExcuses(
   ledger: Ledger,
@@ -96,6 +118,8 @@ export function judge({ hosts, ledger, suspended }: Scene): Verdict | null {
     return { kind: 'violation', text: `an assertion froze the ticket: ${reasons.join(', ')}` };
   }
   if (ledger.isTokenStale) return { kind: 'violation', text: 'the token has not grown' };
+  if (ledger.isWriteLost)
+    return { kind: 'violation', text: 'the holder lacks an acknowledged write' };
   if (suspended !== null || !isActive(A.host) || !isActive(B.host)) return null;
   const [exception] = SITES.flatMap((site) => ledger.excuses[site]);
   return exception === undefined

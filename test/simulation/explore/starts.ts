@@ -67,8 +67,9 @@ function onOtherNode(before: Before, cluster: Cluster, hasStopped: boolean): Sta
     lists: null,
     cluster: new Map([[TICKET.name, stored]]),
   };
+  const hasSharedCopies = ticket.copies !== undefined && ticket.promise?.to === MEMBERS[name].id;
   const memory: SiteMemory = {
-    tickets: new Map(hasStopped ? [[TICKET.name, durableOf(ticket)]] : []),
+    tickets: new Map(hasStopped || hasSharedCopies ? [[TICKET.name, durableOf(ticket)]] : []),
     lists: listsAfter(null, RING.members),
     lastStart: 1,
     startedEpochMs: startedAt === null ? 0 : epochOf(startedAt),

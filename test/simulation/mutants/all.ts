@@ -1,6 +1,7 @@
 /** Every mutant, those that matter most first. */
 import { claimMutants } from './claims.ts';
 import { clientMutants } from './clients.ts';
+import { copyMutants } from './copies.ts';
 import { gateMutants } from './gate.ts';
 import { grantMutants } from './grants.ts';
 import { historyMutants } from './history.ts';
@@ -16,6 +17,7 @@ import { voteMutants } from './votes.ts';
 export const allMutants: readonly Mutant[] = [
   ...leaseMutants,
   ...gateMutants,
+  ...copyMutants,
   ...voteMutants,
   ...grantMutants,
   ...quorumMutants,

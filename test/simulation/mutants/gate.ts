@@ -137,7 +137,11 @@ const mutants: readonly (Pick<Mutant, 'name' | 'recreates' | 'edits'> & { search
     name: 'gate-blind-election',
     recreates: 'a grant wins beside a silent holder although the only witness has lost its journal',
     edits: [
-      edit('election', '|| meetsEveryQuorum(context, sure)) return null;', '|| true) return null;'),
+      edit(
+        'objections',
+        '|| meetsEveryQuorum(context, sure)) return null;',
+        '|| true) return null;',
+      ),
     ],
     search: along(
       'only B is isolated',

@@ -125,9 +125,14 @@ export const quorumMutants: readonly Mutant[] = [
         replace: 'ids.filter((id) => list.includes(id)).length >=',
       },
       {
-        file: 'core/ring/ticket/election.ts',
+        file: 'core/ring/ticket/objections.ts',
         find: '|| meetsEveryQuorum(context, sure)) return null;',
         replace: '|| isQuorum(context, sure)) return null;',
+      },
+      {
+        file: 'core/ring/ticket/objections.ts',
+        find: 'import { meetsEveryQuorum }',
+        replace: 'import { isQuorum }',
       },
     ],
     scenarios: ['voted-twice-by-one'],

@@ -238,6 +238,11 @@ const rows: Readonly<Record<Trouble, Row>> = {
     at2,
   ],
   'site-standby': [() => daemon({}, {}, goIntoStandby), at2],
+  'copy-behind': [() => told({ copies: [{ site: at2, isBehind: true }] }), at2],
+  'copy-unusable': [
+    () => told({ copies: [{ site: at2, isBehind: true, state: 'unusable' }] }),
+    at2,
+  ],
   'ticket-missing': [() => ({ members: { 2: { report: { tickets: [] } } } }), at2],
   'webhook-failing': [
     () => daemon({}, { shortcomings: [{ code: 'webhook-failing', message: 'it keeps failing' }] }),

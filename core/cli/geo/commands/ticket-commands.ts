@@ -86,6 +86,15 @@ export const ticketCommands: readonly Command[] = [
     run: async (...call) => (await states()).ticketCleanup(...call),
   },
   {
+    name: 'booth ticket copy',
+    takes: '<ticket> <site> behind|current',
+    does: 'at the holder: record whether the data at another site lacks acknowledged writes; a site that is behind does not take over',
+    flags: [...askFlags, '--term', '--state-dir'],
+    memberAt: 1,
+    example: 'booth ticket copy ticket-a 192.0.2.12 behind',
+    run: async (...call) => (await import('../ticket/ticket-copy.ts')).ticketCopy(...call),
+  },
+  {
     name: 'booth ticket grant',
     takes: '<ticket> [<site>]',
     does: 'grant a ticket to a site, given by address, name or "other"; default: this site. --force: do not wait for unreachable sites, which must not hold it',

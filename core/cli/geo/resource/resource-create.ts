@@ -7,7 +7,8 @@ import { readPairs, splitAt, wordsBehind } from '../../terminal/options.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { readOperations, readParameters, readResourceWords } from './resource-words.ts';
 import { changeCib } from '../cib/change-cib.ts';
-import type { ExitCode } from '../../../client/exit-code.ts';
+import { hintAtTicket } from './untied-hint.ts';
+import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { ok } from '../../../base/problem.ts';
 import { cloneAround, findResource, idOf } from '../../../cluster/cib/edit/document.ts';
@@ -65,26 +66,36 @@ async function create(
     onlyMonitor: call.flags.has('--no-default-ops'),
   };
   const [ticket, isForced] = [call.flags.get('--ticket'), call.flags.has('--force')];
-  return changeCib(call, terminal, (root) => {
+  const exit = await changeCib(call, terminal, (root) => {
     const created = createResource(root, wanted, isForced);
     if (!created.ok || ticket === undefined) return created;
     const { root: next, warnings } = created.value;
-    const constraint = { ticket, ...subjectOf(next, wanted), options: new Map<string, string>() };
+    const constraint = { ticket, ...subjectOf(next, wanted) };
     const tied = addTicketConstraint(next, constraint, isForced);
     return tied.ok ? ok({ ...tied.value, warnings: [...warnings, ...tied.value.warnings] }) : tied;
   });
+  const isLive = !wanted.isDisabled && !call.flags.has('-f') && !call.flags.has('--dry-run');
+  if (
+    exit === exitCode.success &&
+    ticket === undefined &&
+    isLive &&
+    agent.value.standard !== 'stonith'
+  )
+    await hintAtTicket(call, terminal, id);
+  return exit;
 }
 
 /** A clone is tied as a whole. A promotable one may run at every site, and needs the ticket only to be promoted. */
 function subjectOf(
   root: XmlElement,
   { id, place }: NewResource,
-): Pick<NewTicketConstraint, 'resource' | 'role'> {
+): Pick<NewTicketConstraint, 'resource' | 'role' | 'options'> {
   const found = findResource(root, id);
   const clone = found === null ? null : cloneAround(found);
-  if (clone === null) return { resource: id, role: null };
+  if (clone === null) return { resource: id, role: null, options: new Map() };
   const isPromotable = place.kind === 'clone' && place.isPromotable;
-  return { resource: idOf(clone), role: isPromotable ? 'Promoted' : null };
+  const options = new Map(isPromotable ? [['loss-policy', 'demote']] : []);
+  return { resource: idOf(clone), role: isPromotable ? 'Promoted' : null, options };
 }
 
 /** Changes parameters, operations and meta attributes of a resource. */

@@ -8,11 +8,13 @@ import { addPageRoutes } from './page-and-login.ts';
 import { addReloadRoutes } from './reload.ts';
 import { addReportRoutes } from './reports.ts';
 import { addHistoryRoutes, addRingRoutes } from './ring.ts';
+import { addServiceRoutes } from './services.ts';
 import type { RoutedApp } from '../route-options.ts';
 import type { ApiWorld } from '../world.ts';
 
 export function addMemberRoutes(app: RoutedApp, world: ApiWorld, snapshotMs: number): void {
   addRingRoutes(app, world, snapshotMs);
+  addServiceRoutes(app, world);
   addReportRoutes(app, world, snapshotMs);
   addHistoryRoutes(app, world);
   addChangeRoutes(app, world);

@@ -67,7 +67,7 @@ describe('geo booth setup', () => {
     const key = readFileSync(at('ring.key'));
     expect(key).toHaveLength(64);
     expect(key[0]).not.toBe(0);
-    expect(names()).toEqual(['ring.conf', 'ring.key']);
+    expect(names()).toEqual(['ring.conf', 'ring.key', 'ring.local.conf']);
   });
 
   test('arbitrators may come first, or not at all', async () => {
@@ -275,7 +275,7 @@ describe('with --output-format json', () => {
   test('what was written is told, and what was found', async () => {
     expect(await accountOf(`setup ${MEMBERS}`)).toEqual({
       code: 0,
-      changes: written('ring.key', 'ring.conf'),
+      changes: written('ring.key', 'ring.conf', 'ring.local.conf'),
       findings: [],
     });
     expect(await accountOf('ticket add T expire=300 --dry-run')).toEqual({

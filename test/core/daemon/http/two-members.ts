@@ -201,6 +201,7 @@ async function meet(second: SecondSite): Promise<TwoMembers> {
     local: () => mergeLocalConfig({ cluster: 'none' }, {}),
     webhookTrouble: () => null,
     yieldTickets: () => undefined,
+    onSight: () => undefined,
     member: one.member,
     clock,
     log: { write: () => undefined },

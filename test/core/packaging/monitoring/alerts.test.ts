@@ -52,6 +52,10 @@ const level = (spanS: number, name: string, isManual = false): Story =>
     [series('ticket_level', member, { ...ticket, level: name }), during(spanS, 1, null)],
     ...(isManual ? [[series('ticket_expire_seconds', member, ticket), () => null] as const] : []),
   ]);
+const behind = (spanS: number): Story =>
+  atAll((member) => [
+    [series('copy_behind', member, { ...ticket, site: 'b' }), during(spanS, 1, 0)],
+  ]);
 const failures = (course: Course): Story =>
   ringWith([series('resource_failures', 'a', { ...ticket, resource: 'web' }), course]);
 const webhookFailing = (spanS: number): Story =>
@@ -123,6 +127,10 @@ const cases: Readonly<Record<string, readonly Row[]>> = {
     ['unprotected for 6 min', level(6 * MIN, 'unprotected'), 1],
     ['unprotected for 4 min', level(4 * MIN, 'unprotected'), 0],
     ['a manual ticket', level(30 * MIN, 'unprotected', true), 0],
+  ],
+  CopyBehind: [
+    ['behind for 6 min', behind(6 * MIN), 1],
+    ['behind for 4 min', behind(4 * MIN), 0],
   ],
   ResourceFailing: [
     ['a failure of a resource', failures((atS) => Number(atS >= START_S)), 1],

@@ -1,0 +1,53 @@
+/** Runs `geo postgres release TICKET`, which hands the server of this host back to whatever ran it before. */
+import { rmSync } from 'node:fs';
+import { readCopies } from '../../../client/ask-copies.ts';
+import { asOwner } from '../../../host/postgres/owner.ts';
+import { writeRecord } from '../../../host/postgres/record.ts';
+import { passwordFile } from '../../../host/postgres/replication-settings.ts';
+import { PostgresFailure, postmasterOf } from '../../../host/postgres/server.ts';
+import { tell } from '../../terminal/terminal.ts';
+import { setAccess } from './access.ts';
+import { findServer } from './find-server.ts';
+import { leaveReplication, markOtherSites } from './own-use.ts';
+import { deleteResource, resourceId } from './resource.ts';
+import { type Step, must, postgresCommand, runSteps } from './session.ts';
+import { handBack } from './starter.ts';
+
+/** No step is rolled back. Each can be repeated, so the same command finishes a release that has failed. */
+export const postgresRelease = postgresCommand(async (session) => {
+  const { call, terminal, ticket, self, copies, record } = session;
+  if (record === null)
+    return tell(terminal, 'info', `this host has no PostgreSQL server for ticket "${ticket}"`);
+  const server = await findServer(record.pgdata, null);
+  const isPrimary = copies.holder === self;
+  const keepOthersDown: Step = {
+    what: 'record that the other sites are behind, so that none of them takes over',
+    run: async () => {
+      if (!must(await readCopies(session)).isGranted)
+        throw new PostgresFailure('this site has lost the ticket; run the command again');
+      await markOtherSites(session);
+    },
+  };
+  const isDone = await runSteps(session, [
+    {
+      what: `stop the server, and delete the resource ${resourceId(session)}`,
+      run: () => deleteResource(session),
+    },
+    ...(isPrimary ? [keepOthersDown] : []),
+    {
+      what: `start the server in ${server.pgdata} without geobooth, ${isPrimary ? 'writable' : 'read-only'}`,
+      run: async () => {
+        if (postmasterOf(server) === null) leaveReplication(server, isPrimary);
+        await setAccess(server, false);
+        asOwner(server.owner, () => rmSync(passwordFile(server), { force: true }));
+        await handBack(server, record.starter, true);
+        await writeRecord(call.here.stateDir, ticket, null);
+      },
+    },
+  ]);
+  if (!isDone) return;
+  const state = isPrimary
+    ? 'it is writable, and has no standby'
+    : 'it is read-only, and no longer receives changes';
+  tell(terminal, 'info', `geobooth no longer runs the server in ${server.pgdata}: ${state}`);
+});

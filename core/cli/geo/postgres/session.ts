@@ -1,0 +1,152 @@
+/** What the commands of `geo postgres` share: their checks, their steps, and the rollback after a failure. */
+import { problem, type Problem, type Result } from '../../../base/problem.ts';
+import { type CopyAsker, readCopies } from '../../../client/ask-copies.ts';
+import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
+import type { OwnRing } from '../../../client/here/own-ring.ts';
+import { type PostgresRecord, readRecord } from '../../../host/postgres/record.ts';
+import { PostgresFailure } from '../../../host/postgres/server.ts';
+import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
+import type { CopiesDocument } from '../../../ring/member/copies-document.ts';
+import { type Call, misusedBecause } from '../../terminal/command.ts';
+import { untilSignalled } from '../../terminal/interruption.ts';
+import { runLine } from '../../terminal/run-program.ts';
+import { tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
+
+export interface Session extends CopyAsker {
+  readonly call: Call;
+  readonly terminal: Terminal;
+  /** The address of this site. */
+  readonly self: string;
+  /** The record of copies when the command began. */
+  readonly copies: CopiesDocument;
+  /** null: this host has no server for the ticket yet. */
+  readonly record: PostgresRecord | null;
+}
+
+export function must<T>(result: Result<T, Problem | readonly Problem[]>): T {
+  if (result.ok) return result.value;
+  throw new PostgresFailure(
+    [result.error]
+      .flat()
+      .map(({ message }) => message)
+      .join('; '),
+  );
+}
+
+const messageOf = (thrown: unknown): string =>
+  thrown instanceof Error ? thrown.message : String(thrown);
+
+/** Makes the handler of a command. `work` throws the reason of a failure. */
+export const postgresCommand =
+  (work: (session: Session) => Promise<void>) =>
+  async (call: Call, terminal: Terminal): Promise<ExitCode> => {
+    const [ticket, surplus] = call.words;
+    if (ticket === undefined || surplus !== undefined)
+      return misusedBecause(call, terminal, 'name one ticket');
+    const ring = await call.here.ring();
+    if (!ring.ok) return tellErrors(terminal, ring.error);
+    try {
+      const self = ownSite(ring.value, ticket);
+      const asker = { ring: ring.value, ticket };
+      const record = readRecord(call.here.stateDir, ticket);
+      await work({ ...asker, call, terminal, self, record, copies: must(await readCopies(asker)) });
+      return exitCode.success;
+    } catch (thrown) {
+      return tellErrors(terminal, [problem('postgres-failed', messageOf(thrown))]);
+    }
+  };
+
+function ownSite({ config: { tickets }, self, isPassiveNode }: OwnRing, name: string): string {
+  const [ticket, { role, address }] = [tickets.find((one) => one.name === name), must(self)];
+  if (ticket === undefined)
+    throw new PostgresFailure(
+      unknownTicket(
+        name,
+        tickets.map((one) => one.name),
+      ).message,
+    );
+  if (ticket.mode === 'manual')
+    throw new PostgresFailure(
+      `ticket "${name}" is manual; only a quorum can decide which copy of the data is current`,
+    );
+  if (role !== 'site')
+    throw new PostgresFailure('this host is an arbitrator; run the command at a site');
+  if (isPassiveNode)
+    throw new PostgresFailure(
+      'the database must be on the node that has the address of the site; move the booth group to this node first',
+    );
+  if (process.getuid?.() !== 0)
+    throw new PostgresFailure('this command needs root; run it with sudo');
+  return address.text;
+}
+
+export interface Step {
+  /** Completes "would ...". */
+  readonly what: string;
+  readonly run: () => Promise<void> | void;
+  /** Also called if `run` has failed, so it must cope with any part of the work. */
+  readonly undo?: () => Promise<void> | void;
+}
+
+/** False with `--dry-run`, which only lists the steps. After a failure or Ctrl-C, the steps are undone in reverse order. */
+export async function runSteps(
+  { call, terminal }: Session,
+  steps: readonly Step[],
+): Promise<boolean> {
+  if (call.flags.has('--dry-run')) {
+    for (const { what } of steps) tell(terminal, 'info', `would ${what}`);
+    return false;
+  }
+  const begun: Step[] = [];
+  const interruption = untilSignalled();
+  const stop = new AbortController();
+  void interruption.signalled.then(() => stop.abort());
+  try {
+    for (const step of steps) {
+      if (stop.signal.aborted) throw new PostgresFailure('interrupted');
+      tell(
+        terminal,
+        'info',
+        `step ${String(begun.unshift(step))} of ${String(steps.length)}: ${step.what}`,
+      );
+      await step.run();
+    }
+    return true;
+  } catch (thrown) {
+    throw new PostgresFailure(
+      `cannot ${begun[0]?.what ?? 'begin'}: ${messageOf(thrown)}${await rollBack(begun)}`,
+    );
+  } finally {
+    interruption.forget();
+  }
+}
+
+/** Stops at the first failure: a later step could start a server that must not run. */
+async function rollBack(begun: readonly Step[]): Promise<string> {
+  for (const { what, undo } of begun) {
+    try {
+      await undo?.();
+    } catch (thrown) {
+      return `; the rollback has failed too, at the step "${what}": ${messageOf(thrown)}; fix that, and run the command again`;
+    }
+  }
+  return begun.some(({ undo }) => undo !== undefined) ? '; the changes were rolled back' : '';
+}
+
+/** Runs another command of geo for the same ring. What it prints is shown only if it fails. */
+export async function geo({ call }: Session, ...words: readonly string[]): Promise<void> {
+  const shared = (['--name', '--config', '--state-dir'] as const).flatMap((flag) => {
+    const value = call.flags.get(flag);
+    return value === undefined ? [] : [flag, value];
+  });
+  let said = '';
+  const collect = (text: string): void => void (said += text);
+  const quiet = { out: collect, err: collect, isWatched: false, isOutWatched: false };
+  if ((await runLine(call.program, [...words, ...shared], quiet)) === exitCode.success) return;
+  throw new PostgresFailure(
+    said
+      .replaceAll(/^(?:Error|Warning|info): /gm, '')
+      .replaceAll(/\s+/g, ' ')
+      .trim(),
+  );
+}

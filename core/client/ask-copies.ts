@@ -1,0 +1,120 @@
+/** Reads and changes what the ring knows about the copies of a ticket's data. The requests go over port 9929, like a grant. */
+import { Check } from 'typebox/schema';
+import { problem, type Problem, err, ok, type Result } from '../base/problem.ts';
+import { CopiesDocument } from '../ring/member/copies-document.ts';
+import { CHANGE_COPY, COPIES, REPLICA, type ReplicaState } from '../ring/member/copy-attributes.ts';
+import type { ClientAnswer, ResultCode } from '../ring/wire/message.ts';
+import { commandDial } from './command-dial.ts';
+import { REQUEST_MS } from './dial.ts';
+import { clientId, findServer } from './find-server.ts';
+import type { OwnRing } from './here/own-ring.ts';
+
+export interface CopyAsker {
+  readonly ring: OwnRing;
+  readonly ticket: string;
+  /** The site whose daemon is asked; absent: that of this host. */
+  readonly at?: string;
+  readonly timeoutMs?: number;
+}
+
+export type WantedCopy =
+  | { readonly kind: 'behind' | 'current'; readonly site: string }
+  | { readonly kind: 'generation'; readonly value: number };
+
+async function ask(
+  { ring, ticket, at, timeoutMs = REQUEST_MS }: CopyAsker,
+  attribute: string,
+  value: string | null,
+): Promise<Result<ClientAnswer, Problem>> {
+  const { config, self } = ring;
+  if (!self.ok) return self;
+  const server = await findServer(config, {
+    site: at ?? self.value.address.text,
+    self,
+    onlySites: null,
+  });
+  const from = clientId(config, self);
+  if (!server.ok) return server;
+  if (!from.ok) return from;
+  const command = value === null ? 'attr-get' : 'attr-set';
+  const request = { command, from: from.value, ticket, attribute, value: value ?? '' } as const;
+  const conversation = commandDial(ring)(server.value, request);
+  const answer = await conversation.next(timeoutMs);
+  conversation.close();
+  return answer;
+}
+
+export async function readCopies(asker: CopyAsker): Promise<Result<CopiesDocument, Problem>> {
+  const answer = await ask(asker, COPIES, null);
+  if (!answer.ok) return answer;
+  const document = answer.value.form === 'text' ? jsonOf(answer.value.text) : null;
+  if (Check(CopiesDocument, document)) return ok(document);
+  const result = answer.value.form === 'text' ? null : answer.value.result;
+  const why =
+    result === 'invalid-argument'
+      ? 'does not have that ticket'
+      : result === 'auth-failed'
+        ? 'refuses the key of this host, or its time'
+        : 'keeps no record of copies: upgrade it to this release of geobooth';
+  return err(
+    problem('copy-not-stored', `${asker.ticket}: the daemon of ${asker.at ?? 'this site'} ${why}`),
+  );
+}
+
+function jsonOf(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return null;
+  }
+}
+
+const REFUSALS: Partial<Readonly<Record<ResultCode, string>>> = {
+  redirect: 'only the site that holds the ticket can change that, and this site does not hold it',
+  'term-outdated':
+    'the request is from an earlier term, and the ticket has been granted again since',
+  'prerequisite-failed':
+    'a member runs booth or an earlier release, which keeps no record of copies; upgrade all members',
+  'invalid-argument':
+    'the ticket must be automatic, and the site must be another one than its holder',
+};
+
+/**
+ * Succeeds only when a quorum has stored the change. After a failure it may be stored nevertheless. Call `readCopies`
+ * first: booth would store the request as a geo attribute. `token`: the fencing token of the caller; null: any.
+ */
+export async function changeCopy(
+  asker: CopyAsker,
+  wanted: WantedCopy,
+  token: number | null,
+): Promise<Result<null, Problem>> {
+  const subject = wanted.kind === 'generation' ? String(wanted.value) : wanted.site;
+  const words = [wanted.kind, subject, ...(token === null ? [] : [String(token)])];
+  const answer = await ask(asker, CHANGE_COPY, words.join(' '));
+  if (answer.ok && answer.value.form === 'ticket' && answer.value.result === 'success')
+    return ok(null);
+  const refusal =
+    answer.ok && answer.value.form !== 'text' ? REFUSALS[answer.value.result] : undefined;
+  const why =
+    refusal ??
+    `no quorum has confirmed it${answer.ok ? '' : ` (${answer.error.message})`}; see "geo status"`;
+  const what =
+    wanted.kind === 'generation'
+      ? `the generation ${subject}`
+      : `that ${subject} is ${wanted.kind}`;
+  return err(problem('copy-not-stored', `${asker.ticket}: cannot store ${what}: ${why}`));
+}
+
+export interface ReplicaNews {
+  readonly site: string;
+  readonly state: ReplicaState;
+  readonly lagBytes: number | null;
+}
+
+/** For `geo status`. A failure is ignored, because the news is repeated. */
+export async function reportReplica(
+  asker: CopyAsker,
+  { site, state, lagBytes }: ReplicaNews,
+): Promise<void> {
+  await ask(asker, REPLICA, `${site} ${state}${lagBytes === null ? '' : ` ${String(lagBytes)}`}`);
+}

@@ -1,0 +1,33 @@
+/** Answers `held-here` and `up-here`, by which load balancers find the site that runs a service. */
+import { keptFor } from '../../host/timed-cache.ts';
+import type { Member, Moment } from '../../ring/member/model.ts';
+import { type ClusterTicketReport, isUp } from '../../ring/view/member-report.ts';
+import type { UpDocument } from '../../ring/view/ring-documents.ts';
+import { heldDocument } from '../../ring/view/ring-view.ts';
+import type { OpenedCluster } from '../settings.ts';
+
+/** Resolves with null if the ring has no such ticket. */
+export type UpCheck = (ticket: string) => Promise<UpDocument | null>;
+
+/** Anybody may ask, so the cluster is read at most this often. */
+const KEPT_MS = 200;
+
+export function upCheck(
+  member: Member,
+  moment: () => Moment,
+  cluster: Pick<OpenedCluster, 'report'> | null,
+): UpCheck {
+  const reports = keptFor(KEPT_MS, async () => cluster?.report([...member.tickets.keys()]));
+  return async (ticket) => {
+    const isHeld = heldDocument(member, ticket, moment())?.isHeldHere === true;
+    const report = isHeld ? (await reports())?.get(ticket) : undefined;
+    // The lease may have ended while the cluster was read.
+    const held = heldDocument(member, ticket, moment());
+    return (
+      held && { ...held, isUpHere: held.isHeldHere && report !== undefined && isServing(report) }
+    );
+  };
+}
+
+const isServing = ({ resources, standby }: ClusterTicketReport): boolean =>
+  resources.length > 0 && resources.every(isUp) && standby?.isOn !== true;

@@ -1,0 +1,29 @@
+/** HTTP requests about the service of a ticket: whether it is up here, and how another site can replicate its database. */
+import { routes } from '../../../api/routes.ts';
+import { readRecord } from '../../../host/postgres/record.ts';
+import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
+import { sendProblem } from '../refusal.ts';
+import { optionsOf, type RoutedApp } from '../route-options.ts';
+import type { ApiWorld } from '../world.ts';
+
+export function addServiceRoutes(app: RoutedApp, world: ApiWorld): void {
+  app.route({
+    ...optionsOf(routes.upHere),
+    handler: async ({ params: { ticket } }, reply) => {
+      const up = await world.upHere(ticket);
+      if (up !== null) return reply.code(up.isUpHere ? 200 : 503).send(up);
+      sendProblem(reply, 404, 'ticket-unknown', unknownTicket(ticket, []).message);
+      return reply;
+    },
+  });
+  app.route({
+    ...optionsOf(routes.postgresOffer),
+    handler: ({ params: { ticket } }, reply) => {
+      const record = world.member.tickets.has(ticket) ? readRecord(world.stateDir, ticket) : null;
+      if (record !== null) return reply.send(record.offer);
+      const message = `${world.server} has no PostgreSQL server for this ticket; at the site that has the data, run: geo postgres primary TICKET`;
+      sendProblem(reply, 404, 'postgres-failed', message);
+      return reply;
+    },
+  });
+}

@@ -1,0 +1,42 @@
+/** The reasons why a site that has won an election does not take the ticket, unless an operator forces the grant. */
+import type { MemberId } from '../../base/address.ts';
+import type { AnswerReason } from '../wire/message.ts';
+import { copyObjection } from './copies.ts';
+import type { Declaration } from './declarations.ts';
+import { lastLedTerm, pausedBy } from './gate.ts';
+import { meetsEveryQuorum } from './quorum.ts';
+import type { Election } from './state.ts';
+import { type TicketContext, type Turn, isSiteId, nameOf } from './turn.ts';
+
+export interface Objection {
+  readonly reason: AnswerReason;
+  readonly text: string;
+}
+
+/** Why a site with enough votes does not take the ticket: nobody knows when it could start the service (R9), or it lacks data (R20). */
+export function findObjection(
+  turn: Turn,
+  { votes }: Election,
+  missing: readonly MemberId[],
+): Objection | null {
+  const { state, context } = turn;
+  if (state.lease !== null || state.grantRequest?.isForced === true) return null;
+  const blocking = pausedBy(state, context);
+  if (blocking !== undefined) return { reason: 'step-down', text: pauseText(blocking, context) };
+  const silent = missing.find((id) => isSiteId(context, id));
+  const sure = votes.flatMap(({ voter, isSure }) => (isSure ? voter : []));
+  const stale = copyObjection(turn, sure, missing);
+  if (stale !== null) return { reason: 'split', text: stale };
+  // The members of a new ring have no journals either. Its first grant only waits for silent sites (R10).
+  const wasHeld = state.holder.kind !== 'unknown' || lastLedTerm(state.gate, context.self.id) > 0;
+  if (silent === undefined || !wasHeld || meetsEveryQuorum(context, sure)) return null;
+  const text = `${nameOf(context, silent)} does not answer, and too many members have lost their journals to know how long its resources may run; ${FORCE_ADVICE}`;
+  return { reason: 'ticket-lost', text };
+}
+
+const FORCE_ADVICE = 'when you know that they have stopped, grant the ticket with --force';
+
+export const pauseText = ({ site, overrunMs }: Declaration, context: TicketContext): string =>
+  overrunMs === Infinity
+    ? `${nameOf(context, site)} cannot stop the resources of the ticket (maintenance mode, unmanaged or blocked); ${FORCE_ADVICE}`
+    : `resources of the ticket do not stop at ${nameOf(context, site)}; see "geo status" there`;

@@ -1,0 +1,38 @@
+/** The requests of clients that wait for their outcome. */
+import type { MemberId } from '../../base/address.ts';
+import type { Instant } from '../../base/instant.ts';
+
+export interface GrantRequest {
+  readonly id: number;
+  readonly isForced: boolean;
+  /** The grant ends a move, which has seen that the last holder has stopped everything. */
+  readonly isHandedOver: boolean;
+  /** `-C`: the client waits for the commit; otherwise it stops waiting when the commit is delayed. */
+  readonly isWaitingForCommit: boolean;
+  readonly since: Instant;
+  readonly givesUpAt: Instant;
+  /** The term in which this grant won an election; other members may know this site as the holder since. */
+  readonly electedTerm: number | null;
+}
+
+export interface RevokeRequest {
+  readonly id: number;
+  readonly tellMoreAt: Instant | null;
+  /** The revoke cancels a grant that won its election in that term; null: it revokes a held ticket. */
+  readonly electedTerm: number | null;
+  /** The client asked for that grant, which failed because another site does not stop its resources. */
+  readonly isFailedGrant?: boolean;
+}
+
+export type CopyChange =
+  | { readonly kind: 'behind' | 'current'; readonly site: MemberId }
+  | { readonly kind: 'generation'; readonly value: number };
+
+export interface CopyRequest {
+  readonly request: number;
+  readonly wanted: CopyChange;
+  /** The record said something else before, so the change is logged. */
+  readonly isNews: boolean;
+  /** The record has the change, and the present round carries it. */
+  readonly isSent: boolean;
+}

@@ -1,0 +1,104 @@
+/** The parameters of one resource of the agent, and the small files in which its processes keep their state. */
+import {
+  mkdirSync,
+  openSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { isAbsolute, join, resolve } from 'node:path';
+import { bytesOfSize } from '../../core/base/byte-size.ts';
+import { usualFolders } from '../../core/host/agent-folders.ts';
+import { asOwner } from '../../core/host/postgres/owner.ts';
+import { type Server, PostgresFailure, ownFolder } from '../../core/host/postgres/server.ts';
+
+export interface Resource extends Server {
+  readonly id: string;
+  readonly ticket: string;
+  /** The name or path of booth.conf. */
+  readonly ring: string;
+  /** The same at all sites. */
+  readonly port: number;
+  readonly log: string;
+  /** null: replication is synchronous. */
+  readonly maxLagBytes: number | null;
+  readonly keepWalBytes: number;
+  /** For files that must not survive a reboot. */
+  readonly runtime: string;
+}
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+export class InvalidParameter extends PostgresFailure {}
+
+/** Returns null if the data directory does not exist. */
+export function resourceOf(env: Environment): Resource | null {
+  const given = (name: string): string | null => env[`OCF_RESKEY_${name}`] || null;
+  const invalid = (name: string, form: string): never => {
+    throw new InvalidParameter(`${name} must be ${form}, found "${given(name) ?? ''}"`);
+  };
+  const path = (name: string, byDefault = ''): string => {
+    const value = given(name) ?? byDefault;
+    return isAbsolute(value) ? resolve(value) : invalid(name, 'an absolute path');
+  };
+  const size = (name: string, text: string): number =>
+    bytesOfSize(text) ?? invalid(name, 'a size such as 64MB');
+  const [pgdata, maxLag, port] = [path('pgdata'), given('max_lag'), Number(given('port') ?? 5432)];
+  const fields = {
+    id: (env['OCF_RESOURCE_INSTANCE'] ?? 'postgres').replace(/:\d+$/, ''),
+    ticket: given('ticket') ?? invalid('ticket', 'the name of a ticket'),
+    ring: given('ring') ?? env['GEOBOOTH_CONFIG'] ?? 'booth',
+    pgdata,
+    bindir: path('bindir'),
+    config: path('config', join(pgdata, 'postgresql.conf')),
+    port:
+      Number.isInteger(port) && port > 0 && port < 65_536
+        ? port
+        : invalid('port', 'a number from 1 to 65535'),
+    log: path('log', join(ownFolder({ pgdata }), 'server.log')),
+    maxLagBytes: maxLag === null ? null : size('max_lag', maxLag),
+    keepWalBytes: size('keep_wal', given('keep_wal') ?? '1GB'),
+    runtime: env['HA_RSCTMP'] ?? usualFolders.runtime,
+  };
+  const folder = statSync(pgdata, { throwIfNoEntry: false });
+  if (folder?.uid === 0)
+    throw new InvalidParameter(`${pgdata} belongs to root, which must not run PostgreSQL`);
+  return folder === undefined ? null : { ...fields, owner: { uid: folder.uid, gid: folder.gid } };
+}
+
+/** `restarting`: a standby whose server is down on purpose, after a demote or for a rewind. The keeper starts it. */
+export type Phase = 'standby' | 'restarting' | 'promoted';
+
+type Note = 'phase' | 'keeper';
+
+const noteFile = ({ runtime, id }: Resource, note: Note): string =>
+  join(runtime, `geobooth-postgres-${id}.${note}`);
+
+export function readNote(resource: Resource, note: Note): string | null {
+  try {
+    return readFileSync(noteFile(resource, note), 'utf8');
+  } catch {
+    return null;
+  }
+}
+
+/** null removes the note. */
+export function writeNote(resource: Resource, note: Note, text: string | null): void {
+  const path = noteFile(resource, note);
+  if (text === null) return rmSync(path, { force: true });
+  mkdirSync(resource.runtime, { recursive: true });
+  writeFileSync(`${path}.new`, text);
+  renameSync(`${path}.new`, path);
+}
+
+export const setPhase = (resource: Resource, phase: Phase | null): void =>
+  writeNote(resource, 'phase', phase);
+
+/** Returns a descriptor for appending. */
+export const openLog = (resource: Resource, path: string): number =>
+  asOwner(resource.owner, () => {
+    mkdirSync(ownFolder(resource), { recursive: true, mode: 0o700 });
+    return openSync(path, 'a', 0o640);
+  });

@@ -1,0 +1,149 @@
+/** The recipes of the manual's page on clients, with real HAProxy, libpq and BIND, and a service that cannot be restarted. */
+import { readFileSync } from 'node:fs';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { describeWith } from '../../support/requirements.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import { clientsPage } from '../chapter/typed-pages.ts';
+import {
+  PATIENCE,
+  addresses,
+  installDebianClusters,
+  lostCommits,
+  makeDatabaseHosts,
+  setUpRing,
+  sites,
+  untilStatus,
+  type DatabaseHosts,
+  type Site,
+} from './database-hosts.ts';
+
+const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql', 'clients'] as const;
+const STORY = { timeout: 300_000, retry: 0 };
+const [one, two] = sites;
+const block = (kind: string): string =>
+  new RegExp(`^\`\`\`${kind}\\n([^]*?)^\`\`\`$`, 'm').exec(
+    readFileSync('docs/clients.md', 'utf8'),
+  )?.[1] ?? '';
+
+const ZONE = `$TTL 60
+@ SOA ns root 1 60 60 600 5
+@ NS ns
+ns A ${addresses.client}
+`;
+
+describeWith(needs, 'clients of a database', () => {
+  let hosts: DatabaseHosts;
+  const [checks = [], libpq = [], dns = []] = clientsPage;
+  const type = async (lines: typeof checks): Promise<string> => {
+    let said = '';
+    expect(lines).not.toEqual([]);
+    for (const { host, command } of lines)
+      said = await hosts.say(host, command.replaceAll('sudo ', ''));
+    return said;
+  };
+  const check = (site: Site, path: string): Promise<string> =>
+    hosts.say(
+      'client',
+      `wget -S -O /dev/null -t 1 http://${addresses[site]}:19930${path} 2>&1 | awk '/HTTP\\/1/ { print $2 }'`,
+    );
+
+  async function expectClientsAt(site: Site): Promise<void> {
+    const ways = {
+      libpq: () => type(libpq),
+      HAProxy: () =>
+        hosts.say(
+          'client',
+          "psql 'host=127.0.0.1 user=app dbname=postgres' -Atc 'select inet_server_addr()'",
+        ),
+      DNS: () => hosts.say('client', `dig +short @${addresses.client} db.example.com`),
+    };
+    for (const [way, ask] of Object.entries(ways))
+      await waitUntil(
+        `${way} to lead to ${site}`,
+        async () => (await ask()) === addresses[site],
+        PATIENCE,
+      );
+  }
+
+  beforeAll(async () => {
+    hosts = await makeDatabaseHosts();
+    await installDebianClusters(hosts);
+    await setUpRing(hosts, 'expire=30 renewal-freq=5 timeout=1 retries=3');
+    await hosts.say(one, 'geo postgres primary db');
+    await hosts.say(two, 'geo postgres standby db --replace-data');
+    const key = await hosts.say('client', 'tsig-keygen db');
+    for (const site of sites) await hosts.say(site, 'cat >/etc/booth/db.key', key);
+    const options =
+      'options { directory "/run/zones"; pid-file none; recursion no; dnssec-validation no; notify no; }; controls { };';
+    await hosts.say('client', 'mkdir /run/zones && cat >/run/zones/example.com.zone', ZONE);
+    await hosts.say(
+      'client',
+      'cat >/run/named.conf && named -n 1 -c /run/named.conf',
+      `${options}\n${key}\n${block('named')}`,
+    );
+    await hosts.say(
+      'client',
+      'cat >/run/haproxy.cfg && haproxy -D -f /run/haproxy.cfg >/dev/null 2>&1',
+      block('haproxy'),
+    );
+    await hosts.startWriter();
+  }, STORY.timeout);
+  afterAll(() => hosts.dispose(), STORY.timeout);
+
+  test('the plain port serves the two checks, and nothing else', STORY, async () => {
+    await type(checks);
+    await untilStatus(hosts, one, /^db up at cluster1-node1.*in sync/);
+    const paths = [
+      '/tickets/db/held-here',
+      '/tickets/db/up-here',
+      '/tickets/other/up-here',
+      '/tickets/db/postgres',
+      '/ring',
+    ];
+    const answers = (site: Site) => Promise.all(paths.map((path) => check(site, path)));
+    expect(await answers(one)).toEqual(['200', '200', '404', '404', '404']);
+    expect(await answers(two)).toEqual(['503', '503', '404', '404', '404']);
+    expect(await hosts.say(one, 'cd /; runuser -u postgres -- geo booth ticket held db')).toBe(
+      'db is held here',
+    );
+  });
+
+  test('all recipes follow a move', STORY, async () => {
+    await type(dns);
+    await expectClientsAt(one);
+    await untilStatus(hosts, one, /in sync/);
+    await hosts.say(one, `geo move db ${two}`);
+    await expectClientsAt(two);
+  });
+
+  test('a resource without a ticket gets a hint if another site ties it', STORY, async () => {
+    await hosts.say(
+      one,
+      'geo resource create extra ocf:geobooth:dummy op stop timeout=2s --ticket db',
+    );
+    await untilStatus(hosts, two, /extra/);
+    const said = await hosts.say(two, 'geo resource create extra ocf:geobooth:dummy');
+    expect(said.replaceAll(/\s+/g, ' ')).toContain('geo constraint ticket add db extra');
+    for (const site of sites) await hosts.say(site, 'geo resource delete extra');
+  });
+
+  test('a server that cannot be restarted fails over, and no commit is lost', STORY, async () => {
+    await untilStatus(hosts, two, /^db up at cluster2-node1.*in sync/);
+    await hosts.say(
+      two,
+      `echo 'shared_preload_libraries = missing' >>$(ls /etc/postgresql/*/main/postgresql.conf)
+kill -9 $(head -qn 1 /var/lib/postgresql/*/main/postmaster.pid)`,
+    );
+    await expectClientsAt(one);
+    await hosts.nextCommit(one);
+    expect(await lostCommits(hosts, one)).toEqual([]);
+    await untilStatus(
+      hosts,
+      one,
+      /^db up at cluster1-node1.*UNPROTECTED.*could not access file "missing"/,
+    );
+    expect(await hosts.say(one, 'geo history')).toMatch(
+      /moved to cluster1-node1, term \d+, by failover/,
+    );
+  });
+});

@@ -1,0 +1,144 @@
+// The hosts of the manual with PostgreSQL at both sites, and a client that records every acknowledged commit.
+import { existsSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { waitUntil } from '../../support/wait-until.ts';
+import { chapterAddresses, hostNames, makeHosts, type Hosts } from '../chapter/hosts.ts';
+
+export const addresses = { ...chapterAddresses, client: '192.168.33.100' } as const;
+export type Name = keyof typeof addresses;
+export const sites = ['cluster1-node1', 'cluster2-node1'] as const;
+export type Site = (typeof sites)[number];
+export const otherThan = (site: Site): Site => (site === sites[0] ? sites[1] : sites[0]);
+
+export const TABLES = `create role app login; create table commits (id text primary key); create table probes (id text);
+grant all on commits, probes to app;`;
+export const CLIENT_LINE = `host postgres app ${addresses.client}/32 trust`;
+
+export interface Write {
+  readonly kind: string;
+  readonly address: string;
+  readonly id: string;
+  readonly timeline: number;
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+export interface DatabaseHosts extends Hosts<Name> {
+  /** Returns all that the line prints; throws unless it succeeds. */
+  say(host: Name, line: string, input?: string): Promise<string>;
+  sql(site: Site, text: string): Promise<string>;
+  startWriter(): Promise<void>;
+  writes(): readonly Write[];
+  /** Waits for a commit that begins after this call. */
+  nextCommit(site: Site): Promise<Write>;
+}
+
+export const PATIENCE = { timeoutMs: 120_000, everyMs: 250 };
+
+export async function makeDatabaseHosts(): Promise<DatabaseHosts> {
+  const hosts = await makeHosts(addresses, [...hostNames, 'client']);
+  for (const unit of ['booth@.service', 'geobooth-host.service']) {
+    const text = readFileSync(`core/packaging/units/${unit}`, 'utf8');
+    for (const host of hostNames) hosts.write(host, `etc-systemd-system/${unit}`, text);
+  }
+  const say = async (host: Name, line: string, input = ''): Promise<string> => {
+    const { code, stdout, stderr } = await hosts.run(host, line, input);
+    if (code !== 0) throw new Error(`${host}: ${line}\n${stdout}${stderr}`);
+    return `${stdout}${stderr}`.trim();
+  };
+  const ledger = join(hosts.folderOf('client'), 'writes');
+  const writes = (): readonly Write[] =>
+    (existsSync(ledger) ? readFileSync(ledger, 'utf8') : '')
+      .split('\n')
+      .slice(0, -1)
+      .map((line) => {
+        const [kind = '', address = '', id = '', timeline = '', startMs, endMs] = line.split(' ');
+        const times = { startMs: Number(startMs), endMs: Number(endMs) };
+        return { kind, address, id, timeline: Number.parseInt(timeline, 16), ...times };
+      });
+  return {
+    ...hosts,
+    say,
+    sql: (site, text) =>
+      say(
+        site,
+        'cd /; runuser -u postgres -- psql -XAtq -v ON_ERROR_STOP=1 -h /run/postgresql -p 5432',
+        text,
+      ),
+    startWriter: async () => {
+      const writer = resolve('test/interop/postgres/writer.mjs');
+      const targets = sites.map((site) => addresses[site]).join(' ');
+      await say(
+        'client',
+        `${process.execPath} ${writer} ${targets} >>${ledger} 2>/dev/null </dev/null &`,
+      );
+    },
+    writes,
+    nextCommit: (site) => {
+      const sinceMs = Date.now();
+      const isNext = ({ kind, address, startMs }: Write): boolean =>
+        kind === 'commit' && address === addresses[site] && startMs >= sinceMs;
+      return waitUntil(`a commit at ${site}`, () => writes().find(isNext), PATIENCE);
+    },
+  };
+}
+
+/** As after `apt install postgresql`, with the tables of the client at site 1. */
+export async function installDebianClusters(hosts: DatabaseHosts): Promise<void> {
+  const create = `version=$(ls /usr/lib/postgresql | sort -n | tail -n 1)
+pg_createcluster $version main -- --no-sync && echo '${CLIENT_LINE}' >>/etc/postgresql/$version/main/pg_hba.conf
+pg_ctlcluster $version main start`;
+  await Promise.all(sites.map((site) => hosts.say(site, create)));
+  await hosts.sql(sites[0], TABLES);
+}
+
+/** The lines of Getting started, with the ticket `db`. */
+export async function setUpRing(hosts: DatabaseHosts, options: string): Promise<void> {
+  const [first, ...others] = hostNames;
+  const members = `sites ${addresses[sites[0]]} ${addresses[sites[1]]} arbitrators ${addresses['arbitrator-node']}`;
+  await hosts.say(first ?? sites[0], `geo booth setup ${members} tickets db ${options}`);
+  for (const host of others) {
+    const invitation = await hosts.say(sites[0], `geo booth invite ${addresses[host]} 2>/dev/null`);
+    await hosts.say(host, 'geo booth join', invitation.split(' ').at(-1));
+  }
+}
+
+/** Waits until the first line of `geo status` at that host matches, and returns all of it as one line. */
+export const untilStatus = (hosts: DatabaseHosts, host: Name, expected: RegExp): Promise<string> =>
+  waitUntil(
+    `the status at ${host} to match ${String(expected)}`,
+    async () => {
+      const { stdout, stderr } = await hosts.run(host, 'geo status db');
+      const text = `${stdout}${stderr}`.replaceAll(/\s+/g, ' ');
+      if (expected.test(text)) return text;
+      throw new Error(text);
+    },
+    { ...PATIENCE, everyMs: 1000 },
+  );
+
+/** How long an older timeline still accepted writes after a newer one had accepted its first. */
+export function twoPrimariesMs(writes: readonly Write[]): number {
+  let [newest, sinceMs, longestMs] = [0, 0, 0];
+  for (const { timeline, startMs, endMs } of writes.toSorted((a, b) => a.endMs - b.endMs)) {
+    if (timeline > newest) [newest, sinceMs] = [timeline, endMs];
+    else if (timeline < newest && startMs >= sinceMs)
+      longestMs = Math.max(longestMs, endMs - sinceMs, 1);
+  }
+  return longestMs;
+}
+
+/** The acknowledged commits that the server of this site does not have. */
+export async function lostCommits(hosts: DatabaseHosts, site: Site): Promise<readonly Write[]> {
+  const acknowledged = hosts.writes().filter(({ kind }) => kind === 'commit');
+  const stored = new Set((await hosts.sql(site, 'select id from commits')).split('\n'));
+  return acknowledged.filter(({ id }) => !stored.has(id));
+}
+
+/** The longest time between two acknowledged commits since then. */
+export function longestGapMs(writes: readonly Write[], sinceMs: number): number {
+  const ends = writes.filter(({ kind }) => kind === 'commit').map(({ endMs }) => endMs);
+  return Math.max(
+    0,
+    ...ends.map((endMs, index) => (endMs < sinceMs ? 0 : endMs - (ends[index - 1] ?? endMs))),
+  );
+}

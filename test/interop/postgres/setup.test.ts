@@ -1,0 +1,157 @@
+/** `geo postgres` with a second major version and a data directory of its own: refusals, rollback, asynchronous mode, release. */
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { otherPostgres } from '../../support/machine.ts';
+import { describeWith } from '../../support/requirements.ts';
+import {
+  CLIENT_LINE,
+  TABLES,
+  lostCommits,
+  makeDatabaseHosts,
+  setUpRing,
+  sites,
+  twoPrimariesMs,
+  untilStatus,
+  type DatabaseHosts,
+  type Name,
+} from './database-hosts.ts';
+
+const needs = [
+  'linux',
+  'root',
+  'namespaces',
+  'geobooth-build',
+  'postgresql',
+  'other-postgresql',
+] as const;
+const STORY = { timeout: 300_000, retry: 0 };
+const [one, two] = sites;
+const DATA = '/var/lib/postgresql/own data';
+const PLACE = `--pgdata '${DATA}'`;
+
+describeWith(needs, 'geo postgres with another major version', () => {
+  let hosts: DatabaseHosts;
+  const refusal = async (host: Name, line: string): Promise<string> => {
+    const { code, stderr } = await hosts.run(host, line);
+    expect(code, stderr).toBe(1);
+    return stderr.replaceAll(/\s+/g, ' ');
+  };
+  const files = (host: Name) =>
+    hosts.say(host, `ls /var/lib/postgresql; cat '${DATA}/pg_hba.conf'; geo resource config`);
+
+  beforeAll(async () => {
+    hosts = await makeDatabaseHosts();
+    const create = `cd /; runuser -u postgres -- sh -e -c "${otherPostgres}/initdb -N -D '${DATA}'
+echo '${CLIENT_LINE}' >>'${DATA}/pg_hba.conf'; echo \\"unix_socket_directories = '/run/postgresql'\\" >>'${DATA}/postgresql.conf'
+${otherPostgres}/pg_ctl start -D '${DATA}' -l /var/log/postgresql/own.log"`;
+    await Promise.all(sites.map((site) => hosts.say(site, create)));
+    await hosts.sql(one, TABLES);
+    await hosts.sql(two, "create table precious as select 'kept' as word");
+    await setUpRing(hosts, 'expire=15 renewal-freq=5 timeout=1 retries=3');
+  }, STORY.timeout);
+  afterAll(() => hosts.dispose(), STORY.timeout);
+
+  test('mistakes are refused, and a dry run changes nothing', STORY, async () => {
+    const before = await files(one);
+    expect(await refusal(one, 'geo postgres primary db')).toContain(
+      'name the data directory with --pgdata',
+    );
+    expect(await refusal(one, `geo postgres primary db ${PLACE} --async`)).toContain('go together');
+    expect(await refusal(two, `geo postgres standby db ${PLACE}`)).toContain(
+      'no site holds ticket "db"',
+    );
+    expect(await refusal('arbitrator-node', 'geo postgres primary db')).toContain(
+      'is an arbitrator',
+    );
+    expect(await hosts.say(one, `geo postgres primary db ${PLACE} --dry-run`)).toContain(
+      'would stop the server',
+    );
+    expect(await files(one)).toBe(before);
+    expect(await hosts.say(one, 'booth list')).toContain('NONE');
+  });
+
+  test('a setup that fails leaves the server writable and as it was', STORY, async () => {
+    const log = `${DATA}.geobooth/keeper.log`;
+    await hosts.say(
+      one,
+      `install -d -o postgres '${DATA}.geobooth' && ln -s /nowhere/log '${log}'`,
+    );
+    const before = await files(one);
+    expect(await refusal(one, `geo postgres primary db ${PLACE}`)).toMatch(
+      /cannot start the server as the primary.*keeper\.log.*the changes were rolled back/,
+    );
+    expect(await files(one)).toBe(before);
+    await hosts.sql(one, "insert into commits values ('rolled back')");
+    expect(await hosts.say(one, 'booth list')).toMatch(/leader: none/i);
+    await hosts.say(one, `rm '${log}'`);
+  });
+
+  test('the primary can be set up twice, and the standby keeps its old data', STORY, async () => {
+    for (let run = 0; run < 2; run += 1)
+      await hosts.say(one, `geo postgres primary db ${PLACE} --async --max-lag 16MB`);
+    expect(await refusal(two, `geo postgres primary db ${PLACE}`)).toContain('holds ticket "db"');
+    expect(await refusal(two, `geo postgres standby db ${PLACE}`)).toContain('add --replace-data');
+    expect(await hosts.sql(two, 'table precious')).toBe('kept');
+    for (let run = 0; run < 2; run += 1)
+      await hosts.say(two, `geo postgres standby db ${PLACE} --replace-data`);
+    expect(
+      (await hosts.say(two, 'ls /var/lib/postgresql')).match(/own data\.before-/g),
+    ).toHaveLength(1);
+    await untilStatus(
+      hosts,
+      one,
+      /next: cluster2-node1 \(ready, asynchronous: would lose \d+ \w+ now\)/,
+    );
+  });
+
+  test(
+    'the password is in no log, argument list or configuration of the cluster',
+    STORY,
+    async () => {
+      const password = await hosts.say(two, `cut -d: -f5 '${DATA}.geobooth/pgpass'`);
+      expect(password).toHaveLength(43);
+      for (const site of sites) {
+        const found = await hosts.say(
+          site,
+          'grep -rlsFf - /var/lib/geobooth /var/lib/postgresql /var/log/postgresql /proc/[0-9]*/cmdline | sort',
+          password,
+        );
+        expect(found.split('\n')).toEqual([
+          '/var/lib/geobooth/booth/postgres/db.json',
+          `${DATA}.geobooth/pgpass`,
+        ]);
+      }
+    },
+  );
+
+  test(
+    'a move loses nothing, and a former primary is rewound after a power cut',
+    STORY,
+    async () => {
+      await hosts.startWriter();
+      await hosts.nextCommit(one);
+      await hosts.say(one, `geo move db ${two}`);
+      await hosts.nextCommit(two);
+      expect(await lostCommits(hosts, two)).toEqual([]);
+      await untilStatus(hosts, two, /next: cluster1-node1 \(ready, asynchronous/);
+      // What the primary writes between these two cuts reaches nobody.
+      await hosts.cutPower('arbitrator-node');
+      await hosts.cutPower(one);
+      await hosts.sql(two, 'create table diverged ()');
+      await hosts.cutPower(two);
+      for (const host of ['arbitrator-node', one] as const) await hosts.restorePower(host);
+      await hosts.nextCommit(one);
+      await hosts.restorePower(two);
+      await untilStatus(hosts, one, /next: cluster2-node1 \(ready, asynchronous/);
+      expect(await hosts.sql(two, "select to_regclass('diverged') is null")).toBe('t');
+      expect(await hosts.say(two, `ls '${DATA}.geobooth'/diverged-*`)).toMatch(/^[0-9A-F]{24}\.gz/);
+      expect(twoPrimariesMs(hosts.writes())).toBe(0);
+    },
+  );
+
+  test('a release leaves the primary writable, and the standby read-only', STORY, async () => {
+    for (const site of [two, two, one]) await hosts.say(site, 'geo postgres release db');
+    await hosts.sql(one, "insert into commits values ('released')");
+    expect(await hosts.sql(two, 'select pg_is_in_recovery()')).toBe('t');
+    expect(await files(one)).not.toMatch(/# geobooth|postgres-db/);
+  });
+});
