@@ -34,6 +34,13 @@ export interface ConfigFile {
 export const localConfigPath = (path: string): string =>
   `${path.replace(/(?<=[^/])\.[^./]*$/, '')}.local.conf`;
 
+/**
+ * `NAME.defaults` has what `geo booth setup` has chosen for a new ring. It is a file of its own, because an earlier release
+ * does not start with a setting that it does not know in `NAME.local.conf`.
+ */
+export const defaultsPath = (path: string): string =>
+  localConfigPath(path).replace(/local\.conf$/, 'defaults');
+
 /** Both files as read, before booth.conf is parsed. */
 export interface ReadFiles {
   readonly bytes: Result<Uint8Array, Problem>;
@@ -141,9 +148,16 @@ export function readRingFile(path: string): Result<Uint8Array, Problem> {
   return err(problem(read.error.code, `${read.error.message}; ${remedy}`));
 }
 
-/** Reads NAME.local.conf; no settings if the file does not exist. */
+/** Reads NAME.local.conf, on top of NAME.defaults. Either file may be missing. */
 export function readLocalFile(configPath: string): ParsedLocalSettings {
-  const path = localConfigPath(configPath);
+  const { settings, problems } = readSettingsFile(localConfigPath(configPath));
+  // Nothing else is taken from there, so that the file needs no check of who may write it.
+  const { movesOnFailure } = readSettingsFile(defaultsPath(configPath)).settings;
+  const defaults = movesOnFailure === undefined ? {} : { movesOnFailure };
+  return { settings: { ...defaults, ...settings }, problems };
+}
+
+function readSettingsFile(path: string): ParsedLocalSettings {
   const read = readBounded(path, { bytesMax: FILE_BYTES_MAX });
   if (read.ok) return parseLocalConfig(read.value, path);
   const isAbsent = read.error.reason === 'missing';

@@ -9,7 +9,7 @@ import { authFileOf } from '../../../ring/config/edit/authfile.ts';
 import { readLines } from '../../../ring/config/edit/text.ts';
 import { ticketNames } from '../../../ring/config/edit/ticket.ts';
 import { isThere, removeBoothFile } from '../../../client/here/booth-files.ts';
-import { readConfigBytes } from '../../../client/here/config-file.ts';
+import { defaultsPath, readConfigBytes } from '../../../client/here/config-file.ts';
 import { lockFolder } from '../../../host/lock-file.ts';
 import type { Call } from '../../terminal/command.ts';
 import { boothPlace, type BoothPlace } from '../../terminal/booth-place.ts';
@@ -20,7 +20,7 @@ import { keptKeysIn } from '../../../client/here/member-and-key.ts';
 import { type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { instanceOf } from '../service/booth-resource.ts';
 
-/** Deletes both files, their backups, and the copies of the key in the state directory. */
+/** Deletes the files that `geo booth setup` writes, their backups, and the copies of the key in the state directory. */
 export async function boothDestroy(call: Call, terminal: Terminal): Promise<ExitCode> {
   const place = boothPlace(call);
   if (!place.ok) return tellErrors(terminal, [place.error]);
@@ -31,8 +31,9 @@ export async function boothDestroy(call: Call, terminal: Terminal): Promise<Exit
   if (hasErrors(findings)) return exitCode.failure;
   tellErrors(terminal, await leftLeaseEnds(call, place.value));
   const { stateDir } = call.here;
-  const kept = Object.values(keptKeysIn(stateDir)).filter((path) => existsSync(path));
-  for (const path of [...kept, ...key.paths, place.value.configPath]) {
+  const { configPath } = place.value;
+  const optional = [...Object.values(keptKeysIn(stateDir)), defaultsPath(configPath)];
+  for (const path of [...optional.filter((one) => existsSync(one)), ...key.paths, configPath]) {
     const removed = await removeBoothFile(path);
     if (!removed.ok) return tellErrors(terminal, [removed.error]);
     terminal.account?.changes.push({ kind: 'file', name: path, state: 'removed' });

@@ -27,7 +27,7 @@ import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { newKey } from '../../booth/keygen-program.ts';
 import { lockFolderOf } from '../../../host/lock-file.ts';
 import { ringWords, showDiff, tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
-import { localConfigPath, readConfigBytes } from '../../../client/here/config-file.ts';
+import { defaultsPath } from '../../../client/here/config-file.ts';
 import { lookUpNames } from '../../../client/here/host-names.ts';
 import { hereOf } from '../../terminal/run-program.ts';
 
@@ -75,19 +75,18 @@ function ticketsIn(words: readonly string[]): Result<readonly NewTicket[], reado
 const judge = async ({ flags }: Call, ring: NewRing): Promise<ConfigEdit> =>
   newRing(ring, await lookUpNames(ringText(ring)), flags.has('--force'));
 
-const MOVE_ON_FAILURE = `# A ticket moves to a ready site if its resources cannot be restarted. The other members follow this setting.
+const DEFAULTS = `# Written by geo booth setup. To override a setting, put it in NAME.local.conf.
+# A ticket moves to a ready site if its resources cannot be restarted. The other members follow this setting.
 move-on-failure = on
 `;
 
-/** The setting is not in booth.conf, which booth and pcs must be able to read. An operator's own choice stays. */
-function localSettings({ here: { configPath, local } }: Call): readonly BoothFile[] {
-  const path = localConfigPath(configPath);
-  const old = existsSync(path) ? readConfigBytes(path) : ok(new Uint8Array());
-  if (!old.ok || local.movesOnFailure !== undefined) return [];
-  const gap = old.value.length === 0 ? '' : '\n';
-  const bytes = Buffer.concat([old.value, Buffer.from(`${gap}${MOVE_ON_FAILURE}`)]);
-  return [{ path, bytes, mode: CONFIG_MODE, owner: null }];
-}
+/** The setting is not in booth.conf, which booth and pcs must be able to read. */
+const defaultsFile = ({ configPath }: BoothPlace): BoothFile => ({
+  path: defaultsPath(configPath),
+  bytes: Buffer.from(DEFAULTS),
+  mode: CONFIG_MODE,
+  owner: null,
+});
 
 interface Wanted {
   readonly place: BoothPlace;
@@ -115,7 +114,7 @@ async function setUp(call: Call, terminal: Terminal, wanted: Wanted): Promise<Ex
       showDiff(terminal, configDiff(place.configPath, new Uint8Array(), bytes));
       return exitCode.success;
     }
-    const settings = place.isDetached ? [] : localSettings(call);
+    const settings = place.isDetached ? [] : [defaultsFile(place)];
     const written = await writeBoothFiles([
       newKeyFile(place.keyPath, newKey()),
       configFile(place, bytes),

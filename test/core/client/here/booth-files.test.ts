@@ -12,6 +12,7 @@ import {
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { geo as geoTable, geoProgram } from '../../../../core/cli/geo/geo-program.ts';
+import { readLocalFile } from '../../../../core/client/here/config-file.ts';
 import { lockFolder } from '../../../../core/host/lock-file.ts';
 import {
   makeTemporaryDirectory,
@@ -67,7 +68,16 @@ describe('geo booth setup', () => {
     const key = readFileSync(at('ring.key'));
     expect(key).toHaveLength(64);
     expect(key[0]).not.toBe(0);
-    expect(names()).toEqual(['ring.conf', 'ring.key', 'ring.local.conf']);
+    expect(names()).toEqual(['ring.conf', 'ring.defaults', 'ring.key']);
+  });
+
+  test('turns move-on-failure on without a setting that an earlier release would refuse', async () => {
+    const isOn = () => readLocalFile(at('ring.conf')).settings.movesOnFailure;
+    expect(isOn()).toBeUndefined();
+    await line(`setup ${MEMBERS}`);
+    expect([isOn(), names().includes('ring.local.conf')]).toEqual([true, false]);
+    writeFileSync(at('ring.local.conf'), 'move-on-failure = off\n');
+    expect(isOn()).toBe(false);
   });
 
   test('arbitrators may come first, or not at all', async () => {
@@ -275,7 +285,7 @@ describe('with --output-format json', () => {
   test('what was written is told, and what was found', async () => {
     expect(await accountOf(`setup ${MEMBERS}`)).toEqual({
       code: 0,
-      changes: written('ring.key', 'ring.conf', 'ring.local.conf'),
+      changes: written('ring.key', 'ring.conf', 'ring.defaults'),
       findings: [],
     });
     expect(await accountOf('ticket add T expire=300 --dry-run')).toEqual({
