@@ -45,6 +45,9 @@ export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
       'no-site',
       `${idle.address} is not ready, but may take over first because it runs an earlier release`,
     );
+  const stopping = otherStoppingSite(facts);
+  if (stopping !== undefined)
+    return none('paused', `a failover would wait until ${stopping} has stopped the service`);
   const waitMs = gateWaitMs(facts);
   if (waitMs === Infinity) return none('paused', PAUSED);
   const ordered = elected.toSorted((a, b) => standsMs(a, facts) - standsMs(b, facts));
@@ -59,6 +62,12 @@ export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
 /** It would win the election, but start the service only after a stop of unknown length. */
 const isStillStopping = ({ report }: SeenMember, { ticket, holder }: SiteFacts): boolean =>
   holder !== null && (ticketIn(report, ticket.ticket)?.waitingFor.length ?? 0) > 0;
+
+/** Every new holder would wait for it. It may be out of reach for reports, and still be heard by a voter. */
+const otherStoppingSite = ({ ticket, ring, holder }: SiteFacts): string | undefined =>
+  ring.present
+    .flatMap(({ report }) => report?.takeovers?.[ticket.ticket]?.stopping ?? [])
+    .find((address) => holder !== null && address !== holder.address);
 
 /** A site of an earlier release stands for election even if another one would run more of the service. */
 const neverYields = (site: SeenMember, facts: SiteFacts): boolean =>
@@ -78,7 +87,10 @@ const votersOf = (site: SeenMember, facts: SiteFacts): readonly SeenMember[] =>
 function wouldAnswer(voter: SeenMember, site: SeenMember): boolean {
   const { isAnswering = true, isAsking = false } = contactIn(site.report, voter.address) ?? {};
   const isReached = (isAnswering || isAsking) && linkState(site, voter) !== 'down';
-  return isReached && contactIn(voter.report, site.address)?.isOutsider !== true;
+  // A voter that has removed the site no longer lists it.
+  const contact = contactIn(voter.report, site.address);
+  const isKnown = voter.report === null || contact !== undefined;
+  return isReached && isKnown && contact?.isOutsider !== true;
 }
 
 /** Members of earlier releases, and booth, do not say whether they would vote. */

@@ -59,6 +59,13 @@ export function startWaitOf(member: Member, slot: TicketSlot, moment: Moment): S
   return { site: addressOf(member, by.site), cause: causes[by.state], leftMs };
 }
 
+/** The other sites that say that they still stop the service. Each repetition extends the wait of a new holder. */
+export const stoppingSites = (member: Member, { state }: TicketSlot, { now }: Moment): string[] =>
+  state.gate.declarations
+    .filter((one) => one.state === 'stopping' || one.state === 'stuck')
+    .filter(({ site, until }) => site !== member.setup.self.id && until > now)
+    .map(({ site }) => addressOf(member, site));
+
 /** If the holder died now: how long a new one would wait because of what this member knows; null: for ever. */
 export function takeoverWaitMs(member: Member, slot: TicketSlot, moment: Moment): number | null {
   const { state, config } = slot;

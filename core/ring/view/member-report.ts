@@ -242,6 +242,9 @@ const PartInTakeover = Type.Object({
         'how long its promise, and what it knows of stops, would delay the start; null: for ever',
     }),
   ),
+  stopping: Type.Optional(
+    Type.Array(Type.String(), { description: 'other sites that still stop the service' }),
+  ),
 });
 export type PartInTakeover = Static<typeof PartInTakeover>;
 

@@ -24,7 +24,7 @@ import type {
   SiteTicketReport,
 } from './member-report.ts';
 import { copiesKnownHere } from './copy-report.ts';
-import { startWaitOf, takeoverWaitMs } from './gate-view.ts';
+import { startWaitOf, stoppingSites, takeoverWaitMs } from './gate-view.ts';
 import { changeUnderWay } from './members-change.ts';
 import { isHeldHere } from './ring-view.ts';
 import { shortLease } from './short-lease.ts';
@@ -112,7 +112,9 @@ const takeoversOf = (member: Member, moment: Moment): Record<string, PartInTakeo
       .filter(([, { config }]) => config.mode === 'automatic')
       .map(([name, slot]) => {
         const wouldVote = slot.state.frozen === null && !slot.state.isUnconfirmed;
-        return [name, { wouldVote, waitMs: takeoverWaitMs(member, slot, moment) }];
+        const part = { wouldVote, waitMs: takeoverWaitMs(member, slot, moment) };
+        const stopping = stoppingSites(member, slot, moment);
+        return [name, stopping.length === 0 ? part : { ...part, stopping }];
       }),
   );
 

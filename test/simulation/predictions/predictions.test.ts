@@ -32,6 +32,9 @@ test.each([
   [52_458, 'votes take longer than an election'],
   [53_209, 'a site with more resources than the holder cannot run them'],
   [53_730, 'a new site does not know the former members'],
+  [70_875, 'the voters have removed the site, but the member that is asked has not'],
+  [71_121, 'a third site is still stopping, and can send but not receive'],
+  [71_860, 'a third site is still stopping after a failed stop'],
 ])('seed %i, kept for what it found: %s', async (seed) => {
   expect(await tryPrediction(seed)).not.toMatchObject({ kind: 'wrong' });
 });
