@@ -84,6 +84,9 @@ export const codes = {
     'config-exposed': 'A configuration file that must be secret is readable by other users.',
   },
   'Starting the daemon': {
+    'ring-without-key': 'An arbitrator that serves many rings needs a key for each. Add `authfile` to this ring.',
+    'ring-key-shared': 'Two rings of one arbitrator have the same key. Give one of them a new key.',
+    'too-many-rings': 'The arbitrator serves too many rings, or too many with the same member. Use another arbitrator.',
     'wrong-role': 'This program does not support the role of this member. Use `boothd daemon`.',
     'daemon-program': 'A program is missing or has a different version. Install all programs again.',
     'daemon-not-started': 'The daemon did not start in the background. Run it with `-S` to see why.',

@@ -102,7 +102,7 @@ export async function settingsFor(
   const flagged = { ...told.settings, selfFence: flags.selfFence ?? undefined };
   const local = mergeLocalConfig(flagged, file.local);
   const key = sent.key === null ? await readKey(config) : sentKey(config, sent.key);
-  const self = whoAmI(config, local.self);
+  const self = selfIn(config, local, role);
   if (!key.ok) problems.push(key.error);
   if (!self.ok) problems.push(self.error);
   else problems.push(...refusalsOf(self.value, role, file));
@@ -115,6 +115,18 @@ export async function settingsFor(
   const own = { ...local, cluster: cluster.kind };
   const listenAddress = await listenAddressOf(self.value, own);
   return ok({ flags, local: own, ...ring, ...places, listenAddress, warnings });
+}
+
+/** An arbitrator in a container has none of the ring's addresses. If it is told where to listen, it is the only arbitrator. */
+function selfIn(
+  config: RingConfig,
+  { self, listen }: LocalConfig,
+  runnable: MemberRole | null,
+): Result<RingMember, Problem> {
+  const found = whoAmI(config, self);
+  const [only, other] = config.members.filter(({ role }) => role === 'arbitrator');
+  const isImplied = runnable === 'arbitrator' && self === null && listen !== null;
+  return !found.ok && isImplied && only !== undefined && other === undefined ? ok(only) : found;
 }
 
 /** `runnable`: the role that this program can run; null: any. */
@@ -171,7 +183,7 @@ const placesOf = (
   lockPath: found.flags.lockFile ?? lockPathOf(found.config.name),
 });
 
-const localFlags = (flags: DaemonArguments): ReturnType<typeof readLocalFlags> =>
+export const localFlags = (flags: DaemonArguments): ReturnType<typeof readLocalFlags> =>
   readLocalFlags({
     self: flags.self ?? undefined,
     cluster: flags.cluster ?? undefined,

@@ -25,8 +25,6 @@ export const STEP_MS = 5000;
 const CLUSTER_STEP_MS = 60_000;
 /** A Pacemaker site stores its memory, perhaps after another write that hangs. */
 const MEMBER_STEP_MS = 10_000;
-/** At most five reports a second, however many members request one. */
-const REPORT_GAP_MS = 200;
 
 export interface DaemonStart {
   readonly settings: DaemonSettings;
@@ -74,7 +72,7 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   if (cluster !== null) closeLater('cluster', cluster.close, CLUSTER_STEP_MS);
   const { handlers, follow } = configuredHandlers(settings);
   closeLater('handlers', handlers.close);
-  const reportRequests = reportQueue(REPORT_GAP_MS);
+  const reportRequests = reportQueue();
   const { datagrams, clients } = sockets.value;
   const health = await healthOf(settings, closeLater);
   const ports = { clock, datagrams, clients, handlers, report: reportRequests, log, ...health };
@@ -114,7 +112,7 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   return declared.ok ? ok({ running, cluster, reloads }) : declared;
 }
 
-function keepAddresses(settings: DaemonSettings, log: Log): Promise<void> {
+export function keepAddresses(settings: DaemonSettings, log: Log): Promise<void> {
   const { stateDir, config, addresses, self, local } = settings;
   const isPacemakerSite = self.role === 'site' && local.cluster === 'pacemaker';
   const memory = { stateDir, ring: config.name };

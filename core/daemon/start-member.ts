@@ -84,8 +84,7 @@ export async function startMember(start: MemberStart): Promise<Result<StartedMem
   running = runMember({ setup, ports: allPorts, bootId: bootId(), defer }, recollection);
   memory.keepFrom(running.snapshot);
   memory.declareComplete(() => void seat?.keep());
-  maintainKeyFiles(stateDir, running.member, clock);
-  return ok(closable(running, keeper, log));
+  return ok(closable(running, keeper, log, maintainKeyFiles(stateDir, running.member, clock)));
 }
 
 /** The daemon may have run on another host of the site since (R7). */
@@ -103,11 +102,13 @@ const closable = (
   running: RunningMember,
   keeper: MemoryKeeper | null,
   log: Log,
+  leaveKeyFiles: () => void,
 ): StartedMember => ({
   running,
   close: () =>
     new Promise((resolve) => {
       running.stop();
+      leaveKeyFiles();
       if (keeper === null) return resolve();
       keeper.handOver(running.snapshot(), (failure) => {
         if (failure !== null) logWarning(log, notHandedOver(failure));

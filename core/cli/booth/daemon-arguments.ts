@@ -30,13 +30,16 @@ export async function readSettings(
 }
 
 /** Parses everything after `daemon`. */
-export function readDaemonLine(argv: readonly string[]): Result<DaemonRequest, Problem> {
+export function readDaemonLine(
+  argv: readonly string[],
+  allowed: readonly FlagName[] = daemonFlags,
+): Result<DaemonRequest, Problem> {
   const line = readLine(argv);
   if (!line.ok) return line;
   const { words, flags, given } = line.value;
   if (flags.has('--help')) return ok('help');
   if (flags.has('--version')) return ok('version');
-  const refused = refusalOf(words, flags);
+  const refused = refusalOf(words, flags, allowed);
   if (refused !== null) return err(usage(refused));
   const cluster = oneOf(flags, '--cluster', ['embedded', 'pacemaker', 'none'] as const);
   if (!cluster.ok) return cluster;
@@ -67,9 +70,13 @@ const usage = (message: string): Problem => problem('usage', message);
 const switches: readonly FlagName[] = ['-S', '-D'];
 
 /** The reason why the line cannot start a daemon; null: it can. */
-function refusalOf(words: readonly string[], flags: Flags): string | null {
+function refusalOf(
+  words: readonly string[],
+  flags: Flags,
+  allowed: readonly FlagName[],
+): string | null {
   if (words.length > 0) return `unexpected "${words.join(' ')}": name the configuration with -c`;
-  const foreign = [...flags.keys()].filter((name) => !daemonFlags.includes(name));
+  const foreign = [...flags.keys()].filter((name) => !allowed.includes(name));
   if (foreign.length > 0) return `unknown option '${foreign.join("', '")}' of a daemon`;
   if (flags.has('-s') && !flags.has('-D')) {
     return '-s works only together with -D; to name the member on this host, use --self ADDRESS';

@@ -59,8 +59,10 @@ async function beginInBackground(
 
 function textAsked(asked: 'help' | 'version', role: MemberRole): string {
   if (asked === 'version') return `geobooth-${role} ${version} (geobooth)\n`;
+  const more = role === 'arbitrator' ? (['--rings'] as const) : [];
   return boothdProgram.commands
     .filter(({ name }) => name.startsWith('daemon|'))
+    .map((command) => ({ ...command, flags: [...command.flags, ...more] }))
     .map((command) => commandHelp(boothdProgram, command))
     .join('');
 }

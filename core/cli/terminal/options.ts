@@ -175,6 +175,10 @@ const optionTable = {
     value: 'PLACE',
     help: 'where to serve HTTPS: PORT, ADDRESS, ADDRESS:PORT or off; default: port 19929',
   },
+  '--rings': {
+    value: 'FOLDER',
+    help: 'serve every NAME.conf in this folder, in the foreground; SIGHUP reads the folder again',
+  },
   '--watchdog': {
     value: 'DEVICE',
     help: 'watchdog device that resets this host if resources do not stop',

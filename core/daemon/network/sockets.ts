@@ -13,8 +13,8 @@ export interface Sockets {
 
 /** Receives what arrives; its functions are replaced once the member runs. */
 export interface SocketListener {
-  datagram: (bytes: Uint8Array) => void;
-  /** `client`: address of the sender. */
+  /** `source`, `client`: address of the sender. */
+  datagram: (bytes: Uint8Array, source: string) => void;
   request: (connection: number, bytes: Uint8Array, client: string) => void;
   failure: (failure: Problem) => void;
 }
@@ -29,8 +29,8 @@ export async function openSockets(
   const udp = await openUdp({
     address,
     port,
-    onDatagram: (bytes) => {
-      listener.datagram(bytes);
+    onDatagram: (bytes, from) => {
+      listener.datagram(bytes, from.address);
     },
     onError: (failure) => {
       listener.failure(failure);

@@ -127,13 +127,14 @@ const removeFormerKey = (stateDir: string): Promise<void> =>
 
 const KEY_CHECK_MS = 60_000;
 
-/** Every minute marks the key as in use, and removes the previous key once it is no longer accepted. */
-export function maintainKeyFiles(stateDir: string, member: Member, clock: Clock): void {
+/** Every minute marks the key as in use, and removes the previous key once it is no longer accepted. Returns what ends that. */
+export function maintainKeyFiles(stateDir: string, member: Member, clock: Clock): () => void {
   let isStored = true;
-  setInterval(() => {
+  const timer = setInterval(() => {
     void touchKeyInUse(stateDir, clock);
     const isAccepted = formerKey(member, clock.now()) !== null;
     if (isStored && !isAccepted) void removeFormerKey(stateDir);
     isStored = isAccepted;
   }, KEY_CHECK_MS).unref();
+  return () => clearInterval(timer);
 }

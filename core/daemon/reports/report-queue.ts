@@ -12,8 +12,11 @@ export interface ReportQueue extends OwnReport {
 /** The text of one report, with the part of the history that the request asked for. */
 export type ReportText = (historyFrom: number | null) => string;
 
+/** At most five reports a second, however many members request one. */
+const REPORT_GAP_MS = 200;
+
 /** `gapMs`: least time between the starts of two reports. */
-export function reportQueue(gapMs: number): ReportQueue {
+export function reportQueue(gapMs: number = REPORT_GAP_MS): ReportQueue {
   let make: (() => Promise<ReportText>) | null = null;
   let waiting: ((text: ReportText | null) => void)[] = [];
   let isBusy = false;

@@ -39,7 +39,7 @@ export function contents({ dist, node, licence, run, format, texts }) {
       places.set(`/usr/share/${name}.gz`, { text: gzipSync(text(), { level: 9 }) });
     else places.set(`${HOME}/${name}`, { text: withOwnNode(text()), mode: modeOf(name) });
   }
-  for (const name of ['geo', 'boothd', 'booth', 'geostore', 'booth-keygen'])
+  for (const name of ['geo', 'boothd', 'booth', 'geostore', 'booth-keygen', 'geobooth-arbitrator'])
     link(`/usr/sbin/${name}`, `../libexec/geobooth/${name}`);
 
   link('/usr/lib/ocf/resource.d/geobooth', '../../../libexec/geobooth/agents');

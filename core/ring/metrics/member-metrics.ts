@@ -85,7 +85,7 @@ function peerMetrics(sight: RingSight, { peers }: Readiness): Metrics {
 }
 
 /** Packets of unknown senders have no label `peer`. */
-const refusals = ({ peers, strangers }: Member): readonly Series[] => [
+export const refusals = ({ peers, strangers }: Member): readonly Series[] => [
   ...[...peers.values()].flatMap(({ member, refused }) =>
     [...refused].map(([reason, value]): Series => [{ peer: member.address.text, reason }, value]),
   ),

@@ -6,15 +6,21 @@ import { families, type Labels, type Metrics, type Series } from './families.ts'
 export const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
 /** Every series gets the label `ring`. */
-export function metricsText(ring: string, metrics: Metrics): string {
+export const metricsText = (ring: string, metrics: Metrics): string =>
+  metricsTextOfRings([[ring, metrics]]);
+
+/** The format wants all series of a metric in one group. */
+export function metricsTextOfRings(rings: readonly (readonly [string, Metrics])[]): string {
   const lines: string[] = [];
   for (const name of namesIn(families)) {
-    const series = metrics[name] ?? [];
+    const series = rings.flatMap(([ring, metrics]) =>
+      (metrics[name] ?? []).map(([labels, value]): Series => [{ ring, ...labels }, value]),
+    );
     if (series.length === 0) continue;
     const [type, help] = families[name];
     const whole = `geobooth_${name}`;
     lines.push(`# HELP ${whole} ${help}`, `# TYPE ${whole} ${type}`);
-    for (const [labels, value] of series) addLines(lines, whole, [{ ring, ...labels }, value]);
+    for (const one of series) addLines(lines, whole, one);
   }
   return `${lines.join('\n')}\n`;
 }

@@ -1,0 +1,180 @@
+/** Keeps the served rings in step with the files of a folder. Whatever goes wrong with one ring leaves the others alone. */
+import { existsSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { problem, type Problem, err, ok, type Result } from '../../core/base/problem.ts';
+import { STATE_ROOT } from '../../core/client/here/state-dir.ts';
+import { logProblem, logWarning } from '../../core/daemon/daemon-log.ts';
+import { isSameKey } from '../../core/daemon/reload/compare-settings.ts';
+import {
+  type DaemonArguments,
+  type DaemonSettings,
+  settingsFor,
+} from '../../core/daemon/settings.ts';
+import { errnoText } from '../../core/host/errno.ts';
+import type { Log } from '../../core/ring/member/ports.ts';
+import { type Admission, type Claim, admission } from './admission.ts';
+import { type ServedRing, ringLog, startRing } from './served-ring.ts';
+import { type SharedPorts, sharedPorts } from './shared-ports.ts';
+
+export interface RingFolder {
+  readonly rings: ReadonlyMap<string, ServedRing>;
+  /** The rings whose files were refused at the last reading. Some of them may run with their previous files. */
+  readonly refused: ReadonlySet<string>;
+  /** Reads the folder again. If that fails, nothing changes. Call it only when the previous call has resolved. */
+  readonly read: () => Promise<Result<null, Problem>>;
+  readonly close: () => Promise<void>;
+}
+
+interface Folder {
+  readonly path: string;
+  readonly flags: DaemonArguments;
+  readonly log: Log;
+  readonly ports: SharedPorts;
+  readonly rings: Map<string, ServedRing>;
+  readonly refused: Set<string>;
+  isClosed: boolean;
+}
+
+/** A start writes to the disk and runs a program. The rings that run already must not wait behind hundreds of those. */
+const AT_ONCE = 3;
+
+export function ringFolder(path: string, flags: DaemonArguments, log: Log): RingFolder {
+  const ports = sharedPorts((found) => logWarning(log, found));
+  const [rings, refused] = [new Map<string, ServedRing>(), new Set<string>()];
+  const folder: Folder = { path, flags, log, ports, rings, refused, isClosed: false };
+  return {
+    rings,
+    refused,
+    read: () => readFolder(folder),
+    close: async () => {
+      folder.isClosed = true;
+      await Promise.all([...rings.keys()].map((name) => stopRing(folder, name)));
+      await ports.closeUnused([]);
+    },
+  };
+}
+
+const stateDirOf = ({ flags }: Folder, name: string): string =>
+  join(flags.stateDir ?? STATE_ROOT, name);
+
+async function readFolder(folder: Folder): Promise<Result<null, Problem>> {
+  const { rings, refused, ports, log } = folder;
+  const names = await namesIn(folder);
+  if (!names.ok) return names;
+  refused.clear();
+  for (const name of [...rings.keys()].filter((one) => !names.value.includes(one))) {
+    await stopRing(folder, name);
+    const message = 'is no longer served, because its file has gone; its journal is kept';
+    ringLog(log, name).write({ level: 'info', event: 'ring-removed', message, fields: {} });
+  }
+  const admit = admission();
+  for (const ring of rings.values())
+    admit({ ...claimOf(ring.name, ring.settings()), keys: ring.keys() });
+  // If two rings conflict, the one that has been served before wins, also after a restart.
+  const isKnown = (name: string): boolean => existsSync(stateDirOf(folder, name));
+  const [known, fresh] = [names.value.filter(isKnown), names.value.filter((one) => !isKnown(one))];
+  for (const waiting of [known, fresh]) {
+    const work = async (): Promise<void> => {
+      for (let name = waiting.shift(); name !== undefined; name = waiting.shift())
+        if (!folder.isClosed) await readRing(folder, name, admit);
+    };
+    await Promise.all(Array.from({ length: AT_ONCE }, work));
+  }
+  await ports.closeUnused([...rings.values()]);
+  return ok(null);
+}
+
+/** Hidden files are skipped, because editors and Kubernetes keep their own there. */
+async function namesIn({ path }: Folder): Promise<Result<readonly string[], Problem>> {
+  try {
+    const files = (await readdir(path)).filter((file) => /^[^.].*(?<!\.local)\.conf$/.test(file));
+    return ok(files.map((file) => file.slice(0, -'.conf'.length)).toSorted());
+  } catch (thrown) {
+    const message = `cannot read the folder of the rings, ${path}: ${errnoText(thrown)}`;
+    return err(problem('file-io-error', message));
+  }
+}
+
+const claimOf = (name: string, { key, config, self }: DaemonSettings): Claim => ({
+  name,
+  keys: key === null ? [] : [key],
+  peers: config.members.filter(({ id }) => id !== self.id),
+});
+
+async function readRing(folder: Folder, name: string, admit: Admission): Promise<void> {
+  const problems = await applyFile(folder, name, admit).catch((thrown: unknown) => [
+    problem('file-io-error', errnoText(thrown)),
+  ]);
+  if (problems.length === 0) return;
+  const log = ringLog(folder.log, name);
+  folder.refused.add(name);
+  for (const found of problems) logProblem(log, withPlace(found));
+  const message = folder.rings.has(name)
+    ? 'keeps its previous configuration; correct its files, and send SIGHUP'
+    : 'is not served; correct its files, and send SIGHUP';
+  log.write({ level: 'error', event: 'ring-refused', message, fields: {} });
+}
+
+function withPlace(found: Problem): Problem {
+  const { file, line } = found.where ?? {};
+  const place = [file, line].filter((part) => part !== undefined).join(':');
+  return place === '' ? found : { ...found, message: `${place}: ${found.message}` };
+}
+
+/** Returns the reasons why the file is not in force. */
+async function applyFile(
+  folder: Folder,
+  name: string,
+  admit: Admission,
+): Promise<readonly Problem[]> {
+  const config = join(folder.path, `${name}.conf`);
+  const flags = { ...folder.flags, config, stateDir: stateDirOf(folder, name) };
+  const read = await settingsFor(flags, 'arbitrator', { text: null, key: null });
+  if (!read.ok) return read.error;
+  const refusal = admit(claimOf(name, read.value));
+  if (refusal !== null) return [refusal];
+  const ring = folder.rings.get(name);
+  if (ring === undefined) return begin(folder, name, read.value, admit);
+  if (isUnchanged(ring.settings(), read.value)) return [];
+  const obstacles = await ring.reload(read.value);
+  folder.ports.route([...folder.rings.values()]);
+  if (obstacles.length === 0 || obstacles.some(({ code }) => code !== 'reload-needs-restart'))
+    return obstacles;
+  await stopRing(folder, name);
+  return begin(folder, name, read.value, admit);
+}
+
+const isUnchanged = (before: DaemonSettings, next: DaemonSettings): boolean =>
+  Buffer.compare(before.configBytes, next.configBytes) === 0 &&
+  isSameKey(before.key, next.key) &&
+  JSON.stringify([before.local, before.addresses]) === JSON.stringify([next.local, next.addresses]);
+
+async function begin(
+  folder: Folder,
+  name: string,
+  settings: DaemonSettings,
+  admit: Admission,
+): Promise<readonly Problem[]> {
+  const sockets = await folder.ports.open(settings);
+  if (!sockets.ok) return [sockets.error];
+  const started = await startRing(name, settings, sockets.value, folder.log);
+  if (!started.ok) return [started.error];
+  // Only the state directory knows whether the ring still accepts a former key.
+  const refusal = admit({ ...claimOf(name, settings), keys: started.value.keys() });
+  if (refusal !== null || folder.isClosed) {
+    await started.value.close();
+    return refusal === null ? [] : [refusal];
+  }
+  folder.ports.route([...folder.rings.set(name, started.value).values()]);
+  const message = `is served at port ${String(settings.self.port)}`;
+  ringLog(folder.log, name).write({ level: 'info', event: 'ring-added', message, fields: {} });
+  return [];
+}
+
+async function stopRing({ rings, ports, isClosed }: Folder, name: string): Promise<void> {
+  const ring = rings.get(name);
+  rings.delete(name);
+  if (!isClosed) ports.route([...rings.values()]);
+  await ring?.close();
+}
