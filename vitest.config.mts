@@ -127,7 +127,7 @@ export default defineConfig({
       project(
         'packages',
         [
-          `test/packages/{npm,node-archive,place-of-booth${wholeHosts ? ',hosts,two-nodes,rpm,postgres' : ''}}.test.ts`,
+          `test/packages/{npm,node-archive,place-of-booth${wholeHosts ? ',hosts,two-nodes,rpm,postgres,image' : ''}}.test.ts`,
         ],
         600_000,
         {

@@ -1,4 +1,4 @@
-// npm run package [-- deb|rpm] [-- all|amd64|arm64] [-- --node-archive=FILE]: builds the packages. That for `all`
+// npm run package [-- deb|rpm|image] [-- all|amd64|arm64] [-- --node-archive=FILE]: builds the packages. That for `all`
 // architectures uses the Node of the distribution; the others have a Node of their own.
 // A list of places (contents.mjs) becomes a tree, and each format packs that tree. Two builds are byte-identical.
 import { execFileSync } from 'node:child_process';
@@ -20,6 +20,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { contents } from './contents.mjs';
 import { deb } from './deb.mjs';
+import { packImage } from './image.mjs';
 import { rpm } from './rpm.mjs';
 
 const calledIn = process.cwd();
@@ -27,7 +28,7 @@ process.chdir(join(import.meta.dirname, '../../..'));
 const { version: nodeVersion, sha256 } = JSON.parse(
   readFileSync('core/packaging/package/node.json', 'utf8'),
 );
-const formats = { deb, rpm };
+const formats = { deb, rpm, image: null };
 const machines = { all: null, amd64: 'x64', arm64: 'arm64' };
 const { values: options, positionals: only } = parseArgs({
   allowPositionals: true,
@@ -37,7 +38,10 @@ const { values: options, positionals: only } = parseArgs({
 const chosen = (all) =>
   Object.keys(all).filter((name) => !only.some((word) => word in all) || only.includes(name));
 const unknown = only.filter((word) => !(word in formats) && !(word in machines));
-if (unknown.length > 0) fail(`unknown: ${unknown.join(' ')}; use deb, rpm, all, amd64, arm64`);
+if (unknown.length > 0)
+  fail(`unknown: ${unknown.join(' ')}; use deb, rpm, image, all, amd64, arm64`);
+if (only.includes('image') && (only.includes('all') || options['node-archive'] !== undefined))
+  fail("an image has Debian's Node, and is for amd64 or arm64");
 const isQuick = options.quick === true;
 
 process.umask(0o022);
@@ -52,17 +56,23 @@ const stamp = new Date(epoch * 1000).toISOString().replaceAll(/\D/g, '').slice(0
 const official = options['node-archive'] === undefined ? null : unpackNode(options['node-archive']);
 
 for (const arch of official === null ? chosen(machines) : [official.arch]) {
-  const { node, licence } = official ?? nodeFor(machines[arch]);
   for (const format of chosen(formats)) {
+    if (format === 'image' && (arch === 'all' || official !== null)) continue;
     const tree = join(work, `${format}-${arch}`);
     const about = { arch, tree, out, isQuick, epoch, version: `${version}+${stamp}` };
-    const runProgram = (name, args) => run(process.execPath, [join(dist, name), ...args]);
-    const { texts, pack } = formats[format];
-    const listed = contents({ dist, node, licence, run: runProgram, format, texts: texts(about) });
-    const sizeBytes = plant(tree, listed);
-    const place = pack(about, { places: listed.map(([name]) => name), sizeBytes, run });
+    const place = format === 'image' ? packImage(about, { dist, run }) : packPackage(format, about);
     say(`${place}: ${(statSync(place).size / 1e6).toFixed(1)} MB`);
   }
+}
+
+/** Returns the path of the package. */
+function packPackage(format, about) {
+  const { node, licence } = official ?? nodeFor(machines[about.arch]);
+  const runProgram = (name, args) => run(process.execPath, [join(dist, name), ...args]);
+  const { texts, pack } = formats[format];
+  const listed = contents({ dist, node, licence, run: runProgram, format, texts: texts(about) });
+  const sizeBytes = plant(about.tree, listed);
+  return pack(about, { places: listed.map(([name]) => name), sizeBytes, run });
 }
 
 /** Makes the tree; gives the bytes in it. */
