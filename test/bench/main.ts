@@ -6,6 +6,7 @@ import { loadPart } from './parts/load.ts';
 import { pacemakerPart } from './parts/pacemaker.ts';
 import { postgresPart } from './parts/postgres.ts';
 import { resourcesPart } from './parts/resources.ts';
+import { ringsPart } from './parts/rings.ts';
 import { schedulerPart } from './parts/scheduler.ts';
 import { wirePart } from './parts/wire.ts';
 import { readOptions, usage } from './options.ts';
@@ -23,6 +24,7 @@ const parts: readonly Part[] = [
   postgresPart,
   pacemakerPart,
   resourcesPart,
+  ringsPart,
   loadPart,
 ];
 const partNames = parts.map(({ name }) => name);

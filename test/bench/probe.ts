@@ -6,11 +6,13 @@ import { parseTicketList } from '../../core/client/ticket-list.ts';
 import type { LabHost } from '../lab/ring-lab.ts';
 import { distDirectory } from '../support/machine.ts';
 import { waitUntil } from '../support/wait-until.ts';
+import { type HoldersPlan, playHolders } from './many-holders.ts';
 import { timeOf } from './measure.ts';
 import { openRingClient, type RingClient } from './ring-client.ts';
 
 /** What can be measured from inside. Times are in milliseconds. */
 export type ProbePlan =
+  | HoldersPlan
   /** Waits until all members list all tickets; nothing is measured. */
   | { readonly kind: 'serving'; readonly addresses: readonly string[] }
   /** Grants tickets, `atOnce` at a time: `total`. Fails at the end if any was refused. */
@@ -82,6 +84,7 @@ export async function probeMain(text: string): Promise<number> {
 }
 
 async function measure(plan: ProbePlan): Promise<ProbeSamples> {
+  if (plan.kind === 'holders') return playHolders(plan);
   const client = await openRingClient(CONFIGURATION);
   switch (plan.kind) {
     case 'serving':
