@@ -50,7 +50,7 @@ export function ringFolder(path: string, flags: DaemonArguments, log: Log): Ring
     close: async () => {
       folder.isClosed = true;
       await Promise.all([...rings.keys()].map((name) => stopRing(folder, name)));
-      await ports.closeUnused([]);
+      await ports.closeUnused();
     },
   };
 }
@@ -63,7 +63,8 @@ async function readFolder(folder: Folder): Promise<Result<null, Problem>> {
   const names = await namesIn(folder);
   if (!names.ok) return names;
   refused.clear();
-  for (const name of [...rings.keys()].filter((one) => !names.value.includes(one))) {
+  const present = new Set(names.value);
+  for (const name of [...rings.keys()].filter((one) => !present.has(one))) {
     await stopRing(folder, name);
     const message = 'is no longer served, because its file has gone; its journal is kept';
     ringLog(log, name).write({ level: 'info', event: 'ring-removed', message, fields: {} });
@@ -81,7 +82,7 @@ async function readFolder(folder: Folder): Promise<Result<null, Problem>> {
     };
     await Promise.all(Array.from({ length: AT_ONCE }, work));
   }
-  await ports.closeUnused([...rings.values()]);
+  await ports.closeUnused();
   return ok(null);
 }
 
@@ -137,8 +138,10 @@ async function applyFile(
   const ring = folder.rings.get(name);
   if (ring === undefined) return begin(folder, name, read.value, admit);
   if (isUnchanged(ring.settings(), read.value)) return [];
-  const obstacles = await ring.reload(read.value);
-  folder.ports.route([...folder.rings.values()]);
+  // The ring stays at its socket, even if the host has got or lost its address since.
+  const { listenAddress } = ring.settings();
+  const obstacles = await ring.reload({ ...read.value, listenAddress });
+  folder.ports.routerOf(ring)?.add(ring);
   if (obstacles.length === 0 || obstacles.some(({ code }) => code !== 'reload-needs-restart'))
     return obstacles;
   await stopRing(folder, name);
@@ -166,15 +169,17 @@ async function begin(
     await started.value.close();
     return refusal === null ? [] : [refusal];
   }
-  folder.ports.route([...folder.rings.set(name, started.value).values()]);
+  folder.rings.set(name, started.value);
+  folder.ports.routerOf(started.value)?.add(started.value);
   const message = `is served at port ${String(settings.self.port)}`;
   ringLog(folder.log, name).write({ level: 'info', event: 'ring-added', message, fields: {} });
   return [];
 }
 
-async function stopRing({ rings, ports, isClosed }: Folder, name: string): Promise<void> {
+async function stopRing({ rings, ports }: Folder, name: string): Promise<void> {
   const ring = rings.get(name);
+  if (ring === undefined) return;
   rings.delete(name);
-  if (!isClosed) ports.route([...rings.values()]);
-  await ring?.close();
+  ports.routerOf(ring)?.remove(ring);
+  await ring.close();
 }

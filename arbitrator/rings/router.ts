@@ -18,8 +18,10 @@ export interface RoutedRing {
 }
 
 export interface Router<Ring> {
-  /** Call it after each change of the rings or of their members. */
-  readonly use: (rings: readonly Ring[]) => void;
+  /** Call it again when the members of the ring have changed. */
+  readonly add: (ring: Ring) => void;
+  readonly remove: (ring: Ring) => void;
+  readonly isEmpty: () => boolean;
   /** null: drop it. `source`: the address from which it came. */
   readonly ringOfDatagram: (bytes: Uint8Array, source: string) => Ring | null;
   readonly ringOfRequest: (bytes: Uint8Array, source: string) => Ring | null;
@@ -32,13 +34,21 @@ export const LIMITS = { datagrams: 500, requests: 50, perTicket: 10, forged: 10,
 export const RINGS_PER_ADDRESS_MAX = 64;
 
 export function router<Ring extends RoutedRing>(isAllowed: Allowance): Router<Ring> {
-  let all: readonly Ring[] = [];
-  let byPeer = new Map<MemberId, Ring[]>();
-  /** Where the last authentic datagram of each ring and member came from. */
-  let sources = new Map<Ring, Map<MemberId, string>>();
+  const byPeer = new Map<MemberId, readonly Ring[]>();
+  /** For each ring and member: where its last authentic datagram came from. */
+  const sources = new Map<Ring, Map<MemberId, string | null>>();
+
+  const remove = (ring: Ring): void => {
+    for (const id of sources.get(ring)?.keys() ?? []) {
+      const others = (byPeer.get(id) ?? []).filter((one) => one !== ring);
+      if (others.length === 0) byPeer.delete(id);
+      else byPeer.set(id, others);
+    }
+    sources.delete(ring);
+  };
 
   /** Tries the keys of each ring, as far as `payer` can afford that. */
-  const search = (rings: readonly Ring[], bytes: Uint8Array, payer: string): Ring | undefined => {
+  const search = (rings: Iterable<Ring>, bytes: Uint8Array, payer: string): Ring | undefined => {
     for (const ring of rings) {
       if (!isAllowed(`keys ${payer}`, LIMITS.keys)) return undefined;
       if (fits(ring, bytes)) return ring;
@@ -60,13 +70,15 @@ export function router<Ring extends RoutedRing>(isAllowed: Allowance): Router<Ri
   };
 
   return {
-    use: (rings) => {
-      all = rings;
-      sources = new Map(rings.map((ring) => [ring, sources.get(ring) ?? new Map()]));
-      byPeer = new Map();
-      for (const ring of rings)
-        for (const id of ring.peers()) byPeer.set(id, [...(byPeer.get(id) ?? []), ring]);
+    add: (ring) => {
+      const known = sources.get(ring);
+      remove(ring);
+      const ids = [...ring.peers()];
+      sources.set(ring, new Map(ids.map((id) => [id, known?.get(id) ?? null])));
+      for (const id of ids) byPeer.set(id, [...(byPeer.get(id) ?? []), ring]);
     },
+    remove,
+    isEmpty: () => sources.size === 0,
     ringOfDatagram: (bytes, source) => {
       if (bytes.length < HEADER_BYTES) return null;
       const { from } = readHeader(bytes);
@@ -89,7 +101,8 @@ export function router<Ring extends RoutedRing>(isAllowed: Allowance): Router<Ri
       const rings = byPeer.get(from) ?? [];
       // A client need not be a member.
       const found =
-        search(rings, signed, `client ${source}`) ?? search(all, signed, `stranger ${source}`);
+        search(rings, signed, `client ${source}`) ??
+        search(sources.keys(), signed, `stranger ${source}`);
       return admit(found, rings, 'requests');
     },
   };

@@ -12,10 +12,10 @@ import { type Router, router } from './router.ts';
 
 export interface SharedPorts {
   readonly open: (settings: DaemonSettings) => Promise<Result<Sockets, Problem>>;
-  /** From now on these rings get their packets. */
-  readonly route: (rings: readonly ServedRing[]) => void;
-  /** Closes the ports that none of these rings uses. */
-  readonly closeUnused: (rings: readonly ServedRing[]) => Promise<void>;
+  /** The router of the ring's port; undefined: that is not open. */
+  readonly routerOf: (ring: ServedRing) => Router<ServedRing> | undefined;
+  /** Closes the ports whose routers have no ring. */
+  readonly closeUnused: () => Promise<void>;
 }
 
 interface Port {
@@ -53,20 +53,16 @@ function openPort(settings: DaemonSettings, failure: (found: Problem) => void): 
 
 export function sharedPorts(onFailure: (found: Problem) => void): SharedPorts {
   const ports = new Map<string, Port>();
-  const ringsAt = (place: string, rings: readonly ServedRing[]): readonly ServedRing[] =>
-    rings.filter((ring) => placeOf(ring.settings()) === place);
   return {
     open: (settings) => {
       const port = ports.get(placeOf(settings)) ?? openPort(settings, onFailure);
       ports.set(placeOf(settings), port);
       return port.sockets;
     },
-    route: (rings) => {
-      for (const [place, { routes }] of ports) routes.use(ringsAt(place, rings));
-    },
-    closeUnused: async (rings) => {
-      for (const [place, { sockets }] of ports) {
-        if (ringsAt(place, rings).length > 0) continue;
+    routerOf: (ring) => ports.get(placeOf(ring.settings()))?.routes,
+    closeUnused: async () => {
+      for (const [place, { routes, sockets }] of ports) {
+        if (!routes.isEmpty()) continue;
         ports.delete(place);
         const opened = await sockets;
         if (opened.ok) await opened.value.close();

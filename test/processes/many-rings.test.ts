@@ -193,6 +193,18 @@ describeWith(['linux', 'geobooth-build'], 'an arbitrator of many rings', () => {
     expect(said).not.toContain('journal-new');
   });
 
+  test('a ring that changes its port is served there, and the port closes with it', async () => {
+    const before = readFileSync(configOf('new'), 'utf8');
+    const other = `port = ${String(await freePort([ARBITRATOR]))}`;
+    writeFileSync(configOf('new'), before.replace(/^port.*/, other));
+    await reload();
+    expect(await booth('new', 'list', ARBITRATOR)).toMatchObject({ code: 0 });
+    renameSync(configOf('new'), path('new.conf'));
+    await reload();
+    const args = ['list', '-c', path('new.conf'), '-s', ARBITRATOR];
+    expect((await runCommand(join(distDirectory, 'booth'), args)).stderr).toContain('refused');
+  });
+
   test('a ring gets a new key and a new ticket while its site still has the old key', async () => {
     writeKey(path('rings', 'bolt.key'), 'the second key of bolt');
     writeFileSync(configOf('bolt'), 'ticket = more\n', { flag: 'a' });

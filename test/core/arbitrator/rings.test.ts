@@ -23,10 +23,10 @@ const packet = (from, key) =>
 function routerOf(rings) {
   const clock = { nowMs: 0 };
   const routes = router(allowance(() => clock.nowMs));
-  routes.use(rings);
+  for (const ring of rings) routes.add(ring);
   const datagram = (bytes, source = 'site') => routes.ringOfDatagram(bytes, source)?.name ?? null;
   const request = (bytes, source = 'site') => routes.ringOfRequest(bytes, source)?.name ?? null;
-  return { clock, datagram, request };
+  return { clock, routes, datagram, request };
 }
 const times = (count, call) => Array.from({ length: count }, (_, index) => call(index));
 
@@ -53,6 +53,16 @@ describe('the router', () => {
     expect(
       new Set([...cut.map((one) => datagram(one)), ...cut.map((one) => request(one))]),
     ).toEqual(new Set([null]));
+  });
+
+  test('forgets a removed ring, and a removed member', () => {
+    const changing = ringOf('d', 3);
+    const { routes, datagram, request } = routerOf([...rings, changing]);
+    routes.remove(rings[2]);
+    const removed = packet(2, 'the key of c');
+    expect([datagram(removed), request(removed)]).toEqual([null, null]);
+    routes.add(Object.assign(changing, { peers: () => [memberIdOf(4)] }));
+    expect([3, 4].map((from) => datagram(packet(from, 'the key of d')))).toEqual([null, 'd']);
   });
 
   test('limits a ring that floods, for that second only', () => {
