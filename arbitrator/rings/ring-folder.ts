@@ -1,5 +1,4 @@
 /** Keeps the served rings in step with the files of a folder. Whatever goes wrong with one ring leaves the others alone. */
-import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { problem, type Problem, err, ok, type Result } from '../../core/base/problem.ts';
@@ -11,6 +10,8 @@ import {
   type DaemonSettings,
   settingsFor,
 } from '../../core/daemon/settings.ts';
+import { storedKeys } from '../../core/daemon/reload/former-key.ts';
+import { bootClock } from '../../core/host/boot-clock.ts';
 import { errnoText } from '../../core/host/errno.ts';
 import type { Log } from '../../core/ring/member/ports.ts';
 import { type Admission, type Claim, admission } from './admission.ts';
@@ -72,16 +73,16 @@ async function readFolder(folder: Folder): Promise<Result<null, Problem>> {
   const admit = admission();
   for (const ring of rings.values())
     admit({ ...claimOf(ring.name, ring.settings()), keys: ring.keys() });
-  // If two rings conflict, the one that has been served before wins, also after a restart.
-  const isKnown = (name: string): boolean => existsSync(stateDirOf(folder, name));
-  const [known, fresh] = [names.value.filter(isKnown), names.value.filter((one) => !isKnown(one))];
-  for (const waiting of [known, fresh]) {
-    const work = async (): Promise<void> => {
-      for (let name = waiting.shift(); name !== undefined; name = waiting.shift())
-        if (!folder.isClosed) await readRing(folder, name, admit);
-    };
-    await Promise.all(Array.from({ length: AT_ONCE }, work));
+  // If two rings have the same key, the one that has used it before wins, also after a restart.
+  for (const name of names.value.filter((one) => !rings.has(one))) {
+    const keys = await storedKeys(stateDirOf(folder, name), bootClock());
+    if (keys.length > 0) admit({ name, keys, peers: [] });
   }
+  const waiting = names.value.values();
+  const work = async (): Promise<void> => {
+    for (const name of waiting) if (!folder.isClosed) await readRing(folder, name, admit);
+  };
+  await Promise.all(Array.from({ length: AT_ONCE }, work));
   await ports.closeUnused();
   return ok(null);
 }
@@ -135,18 +136,26 @@ async function applyFile(
   if (!read.ok) return read.error;
   const refusal = admit(claimOf(name, read.value));
   if (refusal !== null) return [refusal];
+  // Rings share their sockets, so only the flag decides the address: one ring on all addresses would take the port from the others.
+  const { self, listenAddress } = read.value;
+  const next = {
+    ...read.value,
+    listenAddress: flags.listen === null ? self.address.text : listenAddress,
+  };
   const ring = folder.rings.get(name);
-  if (ring === undefined) return begin(folder, name, read.value, admit);
-  if (isUnchanged(ring.settings(), read.value)) return [];
-  // The ring stays at its socket, even if the host has got or lost its address since.
-  const { listenAddress } = ring.settings();
-  const obstacles = await ring.reload({ ...read.value, listenAddress });
+  if (ring === undefined) return begin(folder, name, next);
+  if (isUnchanged(ring.settings(), next)) return [];
+  const obstacles = await ring.reload(next);
   folder.ports.routerOf(ring)?.add(ring);
-  if (obstacles.length === 0 || obstacles.some(({ code }) => code !== 'reload-needs-restart'))
-    return obstacles;
-  await stopRing(folder, name);
-  return begin(folder, name, read.value, admit);
+  return obstacles.some(({ code }) => code === 'reload-needs-restart')
+    ? [...obstacles, RESTART_ONE]
+    : obstacles;
 }
+
+const RESTART_ONE = problem(
+  'reload-needs-restart',
+  'to restart only this ring, move its file away and back, and send SIGHUP after each step',
+);
 
 const isUnchanged = (before: DaemonSettings, next: DaemonSettings): boolean =>
   Buffer.compare(before.configBytes, next.configBytes) === 0 &&
@@ -157,18 +166,12 @@ async function begin(
   folder: Folder,
   name: string,
   settings: DaemonSettings,
-  admit: Admission,
 ): Promise<readonly Problem[]> {
   const sockets = await folder.ports.open(settings);
   if (!sockets.ok) return [sockets.error];
   const started = await startRing(name, settings, sockets.value, folder.log);
   if (!started.ok) return [started.error];
-  // Only the state directory knows whether the ring still accepts a former key.
-  const refusal = admit({ ...claimOf(name, settings), keys: started.value.keys() });
-  if (refusal !== null || folder.isClosed) {
-    await started.value.close();
-    return refusal === null ? [] : [refusal];
-  }
+  if (folder.isClosed) return started.value.close().then(() => []);
   folder.rings.set(name, started.value);
   folder.ports.routerOf(started.value)?.add(started.value);
   const message = `is served at port ${String(settings.self.port)}`;

@@ -17,14 +17,17 @@ export interface RoutedRing {
   readonly tickets: () => number;
 }
 
+/** `no-ring`: no key fits. `busy`: the sender or its ring is above a limit. */
+export type Route<Ring> = Ring | 'no-ring' | 'busy';
+
 export interface Router<Ring> {
   /** Call it again when the members of the ring have changed. */
   readonly add: (ring: Ring) => void;
   readonly remove: (ring: Ring) => void;
   readonly isEmpty: () => boolean;
-  /** null: drop it. `source`: the address from which it came. */
-  readonly ringOfDatagram: (bytes: Uint8Array, source: string) => Ring | null;
-  readonly ringOfRequest: (bytes: Uint8Array, source: string) => Ring | null;
+  /** `source`: the address from which it came. */
+  readonly ringOfDatagram: (bytes: Uint8Array, source: string) => Route<Ring>;
+  readonly ringOfRequest: (bytes: Uint8Array, source: string) => Route<Ring>;
 }
 
 /** Each second. A ring gets `perTicket` more packets and requests for each of its tickets. */
@@ -33,7 +36,8 @@ export const LIMITS = { datagrams: 500, requests: 50, perTicket: 10, forged: 10,
 /** So many rings may have a member with the same address. */
 export const RINGS_PER_ADDRESS_MAX = 64;
 
-export function router<Ring extends RoutedRing>(isAllowed: Allowance): Router<Ring> {
+export function router<Ring extends RoutedRing>(spend: Allowance): Router<Ring> {
+  /** The ring of the last authentic packet comes first, so that a ring that floods costs one key a packet. */
   const byPeer = new Map<MemberId, readonly Ring[]>();
   /** For each ring and member: where its last authentic datagram came from. */
   const sources = new Map<Ring, Map<MemberId, string | null>>();
@@ -47,28 +51,6 @@ export function router<Ring extends RoutedRing>(isAllowed: Allowance): Router<Ri
     sources.delete(ring);
   };
 
-  /** Tries the keys of each ring, as far as `payer` can afford that. */
-  const search = (rings: Iterable<Ring>, bytes: Uint8Array, payer: string): Ring | undefined => {
-    for (const ring of rings) {
-      if (!isAllowed(`keys ${payer}`, LIMITS.keys)) return undefined;
-      if (fits(ring, bytes)) return ring;
-    }
-    return undefined;
-  };
-  /** The only possible ring also gets a few packets that it refuses, so that it can report a wrong key. */
-  const admit = (
-    found: Ring | undefined,
-    [only, other]: readonly Ring[],
-    kind: 'datagrams' | 'requests',
-  ): Ring | null => {
-    if (found !== undefined) {
-      const limit = LIMITS[kind] + LIMITS.perTicket * found.tickets();
-      return isAllowed(`${kind} ${found.name}`, limit) ? found : null;
-    }
-    if (only === undefined || other !== undefined) return null;
-    return isAllowed(`forged ${kind} ${only.name}`, LIMITS.forged) ? only : null;
-  };
-
   return {
     add: (ring) => {
       const known = sources.get(ring);
@@ -80,33 +62,62 @@ export function router<Ring extends RoutedRing>(isAllowed: Allowance): Router<Ri
     remove,
     isEmpty: () => sources.size === 0,
     ringOfDatagram: (bytes, source) => {
-      if (bytes.length < HEADER_BYTES) return null;
+      if (bytes.length < HEADER_BYTES) return 'no-ring';
       const { from } = readHeader(bytes);
       const rings = byPeer.get(from) ?? [];
       // Anybody can name an id, so a flood from elsewhere must not use up the allowance of its usual source.
-      const usual = rings.filter((ring) => sources.get(ring)?.get(from) === source);
-      const others = rings.filter((ring) => !usual.includes(ring));
-      const found =
-        rings.length === 1
-          ? rings.find((ring) => fits(ring, bytes))
-          : (search(usual, bytes, `${String(from)} ${source}`) ??
-            search(others, bytes, String(from)));
-      if (found !== undefined) sources.get(found)?.set(from, source);
-      return admit(found, rings, 'datagrams');
+      const isUsual = rings.some((ring) => sources.get(ring)?.get(from) === source);
+      const payer = isUsual ? `${String(from)} ${source}` : String(from);
+      const found = search(rings, bytes, payer, spend);
+      if (typeof found !== 'string') {
+        sources.get(found)?.set(from, source);
+        byPeer.set(from, [found, ...rings.filter((ring) => ring !== found)]);
+      }
+      return admit(found, rings, 'datagrams', spend);
     },
     ringOfRequest: (bytes, source) => {
-      if (bytes.length < HEADER_BYTES) return null;
+      if (bytes.length < HEADER_BYTES) return 'no-ring';
       const { from, length } = readHeader(bytes);
       const signed = bytes.subarray(0, length);
       const rings = byPeer.get(from) ?? [];
-      // A client need not be a member.
-      const found =
-        search(rings, signed, `client ${source}`) ??
-        search(sources.keys(), signed, `stranger ${source}`);
-      return admit(found, rings, 'requests');
+      const asMember = search(rings, signed, `member ${source}`, spend);
+      if (asMember !== 'no-ring') return admit(asMember, rings, 'requests', spend);
+      // A client need not be a member. Trying every ring is expensive, so the client pays even if a key fits.
+      if (spend(`client ${source}`, sources.size) > LIMITS.keys) return 'busy';
+      const found = [...sources.keys()].find((ring) => fits(ring, signed));
+      return admit(found ?? 'no-ring', rings, 'requests', spend);
     },
   };
 }
 
 const fits = (ring: RoutedRing, signed: Uint8Array): boolean =>
   ring.keys().some((key) => verify(signed, key, signed.length - TRAILER_BYTES).ok);
+
+/** Only a search that fails is counted, so authentic packets never use up what other rings need. */
+function search<Ring extends RoutedRing>(
+  rings: readonly Ring[],
+  signed: Uint8Array,
+  payer: string,
+  spend: Allowance,
+): Route<Ring> {
+  const isShared = rings.length > 1;
+  if (isShared && spend(`keys ${payer}`, 0) >= LIMITS.keys) return 'busy';
+  const found = rings.find((ring) => fits(ring, signed));
+  if (isShared && found === undefined) spend(`keys ${payer}`, rings.length);
+  return found ?? 'no-ring';
+}
+
+/** The only possible ring also gets a few packets that it refuses, so that it can report a wrong key. */
+function admit<Ring extends RoutedRing>(
+  found: Route<Ring>,
+  [only, other]: readonly Ring[],
+  kind: 'datagrams' | 'requests',
+  spend: Allowance,
+): Route<Ring> {
+  if (typeof found !== 'string') {
+    const limit = LIMITS[kind] + LIMITS.perTicket * found.tickets();
+    return spend(`${kind} ${found.name}`, 1) <= limit ? found : 'busy';
+  }
+  if (found === 'busy' || only === undefined || other !== undefined) return found;
+  return spend(`forged ${kind} ${only.name}`, 1) <= LIMITS.forged ? only : 'no-ring';
+}

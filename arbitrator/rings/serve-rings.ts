@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { problem, type Problem } from '../../core/base/problem.ts';
 import { version } from '../../core/base/version.ts';
 import { STATE_ROOT } from '../../core/client/here/state-dir.ts';
-import { logProblem, logWarning } from '../../core/daemon/daemon-log.ts';
+import { logProblem, logTickets, logWarning } from '../../core/daemon/daemon-log.ts';
 import { type DaemonArguments, localFlags, refuseToStart } from '../../core/daemon/settings.ts';
 import { makeFolder } from '../../core/host/atomic-file.ts';
 import { errnoText } from '../../core/host/errno.ts';
@@ -14,6 +14,7 @@ import { mergeLocalConfig } from '../../core/ring/config/local-config.ts';
 import type { Log } from '../../core/ring/member/ports.ts';
 import { type RingFolder, ringFolder } from './ring-folder.ts';
 import { serveMetrics } from './ring-metrics.ts';
+import { ringLog } from './served-ring.ts';
 
 const STEP_MS = 30_000;
 /** No ring has a name that begins with a dot. */
@@ -38,6 +39,10 @@ export async function serveRings(path: string, flags: DaemonArguments): Promise<
   const stopped = new Promise<number>((exit) => installShutdown({ steps: () => steps, log, exit }));
   const first = folder.read();
   readAgainOnHangUp(folder, first, log);
+  // Without a listener, this signal would open Node's debugger.
+  process.on('SIGUSR1', () => {
+    for (const [name, { running }] of folder.rings) logTickets(running.member, ringLog(log, name));
+  });
   // A folder without rings must not end the process.
   setInterval(() => undefined, STEP_MS);
   const read = await Promise.race([first, stopped]);

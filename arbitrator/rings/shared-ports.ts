@@ -37,14 +37,15 @@ const refusal = (): Uint8Array =>
 function openPort(settings: DaemonSettings, failure: (found: Problem) => void): Port {
   const routes = router<ServedRing>(allowance(() => performance.now()));
   const sockets: Port['sockets'] = openSockets(settings, {
-    datagram: (bytes, source) =>
-      routes.ringOfDatagram(bytes, source)?.running.receiveDatagram(bytes),
+    datagram: (bytes, source) => {
+      const ring = routes.ringOfDatagram(bytes, source);
+      if (typeof ring !== 'string') ring.running.receiveDatagram(bytes);
+    },
     request: (connection, bytes, client) => {
       const ring = routes.ringOfRequest(bytes, client);
-      if (ring !== null) return ring.running.receiveRequest(connection, bytes);
-      void sockets.then(
-        (open) => open.ok && open.value.clients.answer(connection, refusal(), true),
-      );
+      if (typeof ring !== 'string') return ring.running.receiveRequest(connection, bytes);
+      const answer = ring === 'busy' ? new Uint8Array(0) : refusal();
+      void sockets.then((open) => open.ok && open.value.clients.answer(connection, answer, true));
     },
     failure,
   });

@@ -27,6 +27,7 @@ import type { ReadyReport } from './process/daemonize.ts';
 import type { StandIn } from './process/stand-in.ts';
 import type { StartDaemon } from './process/daemon-process.ts';
 import type { Clock, ClusterPort, Log } from '../ring/member/ports.ts';
+import { impliedSelf } from './implied-self.ts';
 import type { SharedMemory } from './site-memory.ts';
 import { stateDirOf } from '../client/here/state-dir.ts';
 import { anyAddress, canListenAt } from '../host/local-address.ts';
@@ -69,6 +70,8 @@ export interface DaemonSettings {
   readonly configBytes: Uint8Array;
   readonly local: LocalConfig;
   readonly self: RingMember;
+  /** Neither an address of this host nor a setting says which member it is (`implied-self.ts`). */
+  readonly isSelfImplied: boolean;
   /** null: the ring runs without authentication. */
   readonly key: AuthKey | null;
   /** The addresses of the members that booth.conf names by a host name. */
@@ -102,31 +105,31 @@ export async function settingsFor(
   const flagged = { ...told.settings, selfFence: flags.selfFence ?? undefined };
   const local = mergeLocalConfig(flagged, file.local);
   const key = sent.key === null ? await readKey(config) : sentKey(config, sent.key);
-  const self = selfIn(config, local, role);
+  const places = placesOf({ flags, config, local });
+  const { self, isSelfImplied } = selfIn(config, local, role, places.stateDir);
   if (!key.ok) problems.push(key.error);
   if (!self.ok) problems.push(self.error);
   else problems.push(...refusalsOf(self.value, role, file));
   if (!key.ok || !self.ok || hasErrors(problems)) return err(problems);
   const ring = { config, configBytes, addresses: file.addresses, self: self.value, key: key.value };
-  const places = placesOf({ flags, config, local });
   const cluster = clusterFor(self.value, flagged.cluster ?? file.local.cluster, places.stateDir);
   const warnings = [...problems, ...cluster.findings, ...watchdogDoubts(local, config.tickets)];
   if (hasErrors(warnings)) return err(warnings);
   const own = { ...local, cluster: cluster.kind };
   const listenAddress = await listenAddressOf(self.value, own);
-  return ok({ flags, local: own, ...ring, ...places, listenAddress, warnings });
+  return ok({ flags, local: own, ...ring, ...places, isSelfImplied, listenAddress, warnings });
 }
 
-/** An arbitrator in a container has none of the ring's addresses. If it is told where to listen, it is the only arbitrator. */
+/** An arbitrator that is told only where to listen need not have an address of the ring. */
 function selfIn(
   config: RingConfig,
   { self, listen }: LocalConfig,
   runnable: MemberRole | null,
-): Result<RingMember, Problem> {
+  stateDir: string,
+): { readonly self: Result<RingMember, Problem>; readonly isSelfImplied: boolean } {
   const found = whoAmI(config, self);
-  const [only, other] = config.members.filter(({ role }) => role === 'arbitrator');
-  const isImplied = runnable === 'arbitrator' && self === null && listen !== null;
-  return !found.ok && isImplied && only !== undefined && other === undefined ? ok(only) : found;
+  const isSelfImplied = !found.ok && runnable === 'arbitrator' && self === null && listen !== null;
+  return { self: isSelfImplied ? impliedSelf(config, stateDir) : found, isSelfImplied };
 }
 
 /** `runnable`: the role that this program can run; null: any. */
@@ -147,6 +150,8 @@ const isStartedByPacemaker = (): boolean => (process.env['OCF_RESOURCE_INSTANCE'
  * Pacemaker site looks the same, but must not run a second daemon of its site.
  */
 async function listenAddressOf({ address, role }: RingMember, local: LocalConfig): Promise<string> {
+  // A socket for all addresses must be of the ring's IP version.
+  if (local.listen === '0.0.0.0' || local.listen === '::') return anyAddress(address);
   if (local.listen !== null) return local.listen;
   const mayBePassive = role === 'site' && local.cluster === 'pacemaker' && !isStartedByPacemaker();
   const isTranslated = local.self !== null && !mayBePassive && !(await canListenAt(address.text));

@@ -9,6 +9,7 @@ import { modeObstacles } from '../ring/member/mode-change.ts';
 import type { Recollection } from '../ring/member/model.ts';
 import type { ClusterTicket, Log, MemberPorts } from '../ring/member/ports.ts';
 import { listsAtStart } from './journal/accepted-members.ts';
+import { rememberSelf } from './implied-self.ts';
 import { logProblem, logWarning } from './daemon-log.ts';
 import { formerKeyAtStart, maintainKeyFiles } from './reload/former-key.ts';
 import { withoutHangs } from './journal/journal-hang.ts';
@@ -47,6 +48,8 @@ export async function startMember(start: MemberStart): Promise<Result<StartedMem
     // Pacemaker notices that the daemon has ended here, and systemd does not start it again.
     process.kill(process.pid, 'SIGTERM');
   });
+  const remembered = settings.isSelfImplied ? await rememberSelf(stateDir, self) : ok(null);
+  if (!remembered.ok) return remembered;
   const recalled = await recall(start);
   const lists = await listsAtStart(recalled.lists, { stateDir, members: config.members }, log);
   if (!lists.ok) return lists;

@@ -88,6 +88,15 @@ describeWith(
       expect(await say('geo doctor || :')).toMatch(/^ok +daemon: /m);
     });
 
+    test('in a container it is the only arbitrator, but never its own successor', async () => {
+      const start = 'geobooth-arbitrator --listen 0.0.0.0';
+      await write('booth.conf', ring('203.0.113.7'));
+      await say(`${start} && grep 203.0.113.7 /run/booth/booth.pid`);
+      await say('geo booth stop');
+      await write('booth.conf', ring('203.0.113.8'));
+      expect(await refused(start)).toContain('this host was the arbitrator 203.0.113.7');
+    });
+
     test('waits for an address that comes up after the boot', async () => {
       await write('booth.conf', ring('192.0.2.77'));
       await say('boothd daemon -S >/run/log 2>&1 &');

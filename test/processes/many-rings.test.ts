@@ -193,16 +193,24 @@ describeWith(['linux', 'geobooth-build'], 'an arbitrator of many rings', () => {
     expect(said).not.toContain('journal-new');
   });
 
-  test('a ring that changes its port is served there, and the port closes with it', async () => {
+  test('a ring changes its port when it is removed and added again', async () => {
     const before = readFileSync(configOf('new'), 'utf8');
     const other = `port = ${String(await freePort([ARBITRATOR]))}`;
     writeFileSync(configOf('new'), before.replace(/^port.*/, other));
-    await reload();
-    expect(await booth('new', 'list', ARBITRATOR)).toMatchObject({ code: 0 });
-    renameSync(configOf('new'), path('new.conf'));
-    await reload();
-    const args = ['list', '-c', path('new.conf'), '-s', ARBITRATOR];
-    expect((await runCommand(join(distDirectory, 'booth'), args)).stderr).toContain('refused');
+    expect(await reload()).toContain('ring new: keeps its previous configuration');
+    for (const isServed of [false, true, false]) {
+      if (isServed) renameSync(path('new.conf'), configOf('new'));
+      else renameSync(configOf('new'), path('new.conf'));
+      await reload();
+      const args = ['list', '-c', isServed ? configOf('new') : path('new.conf'), '-s', ARBITRATOR];
+      const { stderr } = await runCommand(join(distDirectory, 'booth'), args);
+      expect(stderr).toMatch(isServed ? /^$/ : /refused/);
+    }
+  });
+
+  test('SIGUSR1 logs the tickets of each ring', async () => {
+    arbitrator.signal('SIGUSR1');
+    await waitUntil('the line', () => arbitrator.output().includes('ring twin: t: '), LONG);
   });
 
   test('a ring gets a new key and a new ticket while its site still has the old key', async () => {
@@ -237,7 +245,13 @@ describeWith(['linux', 'geobooth-build'], 'an arbitrator of many rings', () => {
     expect(vote).toMatchObject({ candidate: idOfAddress(acme2) });
     const journal = readFileSync(path('state', 'bolt', 'journal'));
     writeFileSync(path('state', 'bolt', 'journal'), journal.fill(0x21, 100, 140));
+    // A ring cannot choose where the arbitrator listens, nor take the key of a ring that is read later.
+    writeFileSync(path('rings', 'acme.local.conf'), `listen = ${NETWORK}.30\n`);
+    writeRing('aa-known', at(5, 6), 'the key of twin');
+    renameSync(path('state', 'new'), path('state', 'aa-known'));
     await startArbitrator();
+    expect(arbitrator.output()).toContain('ring aa-known: ring twin has');
+    expect(arbitrator.output()).toContain('ring twin: is served');
     expect(arbitrator.output()).toMatch(/ring bolt: [^\n]*is damaged/);
     expect(arbitrator.output()).toContain('ring aaa-same-key: ring acme has');
     const text = await metrics();

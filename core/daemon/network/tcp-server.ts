@@ -128,10 +128,10 @@ const inPhase = (
     (connection) => (connection.phase() === 'reading') === isReading,
   );
 
-/** Drops the oldest client that closed its side while waiting: it is most likely gone. */
+/** Drops the oldest client that closed its side while waiting, which is most likely gone, or that has its answer and stays. */
 function makeRoom(connections: ReadonlyMap<number, ClientConnection>): boolean {
   const gone = inPhase(connections, false).find(
-    (connection) => connection.phase() === 'waiting' && connection.hasEnded(),
+    (connection) => connection.phase() === 'closing' || connection.hasEnded(),
   );
   gone?.drop('too-many-requests');
   return gone !== undefined;

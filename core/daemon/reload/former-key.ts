@@ -40,6 +40,12 @@ export async function formerKeyAtStart(
   return readFormerKey(stateDir, clock);
 }
 
+/** The keys that the last daemon with this state directory has accepted. */
+export async function storedKeys(stateDir: string, clock: Clock): Promise<readonly AuthKey[]> {
+  const stored = [await readKeyInUse(stateDir), await readFormerKey(stateDir, clock)];
+  return stored.flatMap((one) => one?.key ?? []);
+}
+
 /** `epochMs`: when the key was last used. */
 async function readKeyInUse(
   stateDir: string,

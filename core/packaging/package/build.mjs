@@ -1,7 +1,7 @@
 // npm run package [-- deb|rpm|image] [-- all|amd64|arm64] [-- --node-archive=FILE]: builds the packages. That for `all`
 // architectures uses the Node of the distribution; the others have a Node of their own.
 // A list of places (contents.mjs) becomes a tree, and each format packs that tree. Two builds are byte-identical.
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
   chmodSync,
@@ -57,12 +57,20 @@ const official = options['node-archive'] === undefined ? null : unpackNode(optio
 
 for (const arch of official === null ? chosen(machines) : [official.arch]) {
   for (const format of chosen(formats)) {
-    if (format === 'image' && (arch === 'all' || official !== null)) continue;
+    if (format === 'image' && !isImageWanted(arch)) continue;
     const tree = join(work, `${format}-${arch}`);
     const about = { arch, tree, out, isQuick, epoch, version: `${version}+${stamp}` };
     const place = format === 'image' ? packImage(about, { dist, run }) : packPackage(format, about);
     say(`${place}: ${(statSync(place).size / 1e6).toFixed(1)} MB`);
   }
+}
+
+function isImageWanted(arch) {
+  if (arch === 'all' || official !== null) return false;
+  const hasTool = spawnSync('mmdebstrap', ['--version']).status === 0;
+  if (!hasTool && only.includes('image')) fail('an image needs mmdebstrap; install it');
+  if (!hasTool) say(`no image for ${arch}, because mmdebstrap is not installed`);
+  return hasTool;
 }
 
 /** Returns the path of the package. */

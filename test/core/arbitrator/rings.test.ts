@@ -20,12 +20,14 @@ const ringOf = (name, peer, keys = [`the key of ${name}`]) => ({
 const packet = (from, key) =>
   encodeRequest({ command: 'list', from: memberIdOf(from) }, { secs: 1, usecs: 0 }, keyOf(key));
 
+const nameOf = (route) => (route === 'no-ring' ? null : (route.name ?? route));
+
 function routerOf(rings) {
   const clock = { nowMs: 0 };
   const routes = router(allowance(() => clock.nowMs));
   for (const ring of rings) routes.add(ring);
-  const datagram = (bytes, source = 'site') => routes.ringOfDatagram(bytes, source)?.name ?? null;
-  const request = (bytes, source = 'site') => routes.ringOfRequest(bytes, source)?.name ?? null;
+  const datagram = (bytes, source = 'site') => nameOf(routes.ringOfDatagram(bytes, source));
+  const request = (bytes, source = 'site') => nameOf(routes.ringOfRequest(bytes, source));
   return { clock, routes, datagram, request };
 }
 const times = (count, call) => Array.from({ length: count }, (_, index) => call(index));
@@ -68,11 +70,21 @@ describe('the router', () => {
   test('limits a ring that floods, for that second only', () => {
     const { clock, datagram } = routerOf(rings);
     const loud = packet(1, 'the key of a');
-    const passed = times(20_000, () => datagram(loud)).filter(Boolean);
+    const passed = times(20_000, () => datagram(loud)).filter((ring) => ring !== 'busy');
     expect(passed).toHaveLength(LIMITS.datagrams + LIMITS.perTicket);
-    expect(datagram(packet(2, 'the key of c'))).toBe('c');
+    expect([datagram(packet(1, 'the key of b')), datagram(packet(2, 'the key of c'))]).toEqual([
+      'b',
+      'c',
+    ]);
     clock.nowMs = 1000;
     expect(datagram(loud)).toBe('a');
+  });
+
+  test('serves a burst from all rings that may share a member', () => {
+    const crowd = times(RINGS_PER_ADDRESS_MAX, (index) => ringOf(`r${index}`, 1));
+    const { datagram } = routerOf(crowd);
+    const names = times(10, () => crowd.map(({ name }) => name)).flat();
+    expect(names.map((name) => datagram(packet(1, `the key of ${name}`)))).toEqual(names);
   });
 
   test('serves a member while others forge its id', () => {
@@ -89,7 +101,7 @@ describe('the router', () => {
     const wrong = packet(9, 'a wrong key');
     times(LIMITS.keys, () => request(wrong, 'loud'));
     const right = packet(9, 'the key of c');
-    expect([request(right, 'loud'), request(right, 'quiet')]).toEqual([null, 'c']);
+    expect([request(right, 'loud'), request(right, 'quiet')]).toEqual(['busy', 'c']);
   });
 });
 
