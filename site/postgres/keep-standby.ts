@@ -12,7 +12,8 @@ import {
 import type { CopiesDocument } from '../../core/ring/member/copies-document.ts';
 import type { Keeper, Round } from './keeper-round.ts';
 import { type Resource, readNote, setPhase } from './resource.ts';
-import { rewind } from './rewind.ts';
+import { forgetCrash, isCrashedPrimary } from './crashed-primary.ts';
+import { rewind, stopForWork, writeCheckpoint } from './rewind.ts';
 import { standbyName } from './standby-rules.ts';
 import { startServer, walFiles, walFolder } from './start-server.ts';
 import {
@@ -78,7 +79,11 @@ export function keepStandby(keeper: Keeper): Round {
 
   return async () => {
     await restartIfWanted(resource);
-    if (postmasterOf(resource)?.isReady !== true) return 'calm';
+    if (postmasterOf(resource)?.isReady !== true) {
+      await openCrashedPrimary(keeper);
+      return 'calm';
+    }
+    forgetCrash(resource);
     const [seen, own] = await Promise.all([ring.read(), sql(resource, OWN_STATE)]);
     const [received = '', event = '', ...rest] = own.split('|');
     const self = seen.sites.find(({ isSelf }) => isSelf);
@@ -91,6 +96,15 @@ export function keepStandby(keeper: Keeper): Round {
       await follow({ self, holder, conninfo, isIdle: isIdle(event), isStreaming: received !== '' });
     return performance.now() - sinceMs < EAGER_MS ? 'busy' : 'calm';
   };
+}
+
+/** The keeper begins after the start has waited for the server, so this costs only a server that is slow to open. */
+async function openCrashedPrimary({ resource, say }: Keeper): Promise<void> {
+  if (postmasterOf(resource) === null || !isCrashedPrimary(resource)) return;
+  say('the server does not open after its crash; finishing its recovery in single-user mode');
+  await stopForWork(resource);
+  await writeCheckpoint(resource);
+  forgetCrash(resource);
 }
 
 /** If the start fails, the next monitor finds a standby without a server, and the cluster recovers it. */
@@ -179,9 +193,10 @@ async function compare(resource: Resource, primary: Primary, now: Following): Pr
     ? null
     : firstDivergence(own, laterHistories(resource, timeline), primary);
   const last = segmentAt(own.lsn, primary.segmentBytes);
-  if (from !== null)
-    return { kind: 'diverged', first: segmentAt(from, primary.segmentBytes), last };
-  return now.isIdle && !now.isStreaming && last < primary.oldestSegment
-    ? unusable('it no longer has the WAL that this standby needs')
-    : { kind: 'follow' };
+  const first = segmentAt(from ?? own.lsn, primary.segmentBytes);
+  // A rewind would succeed without that WAL, but the server could not start afterwards.
+  const isNeeded = from !== null || (now.isIdle && !now.isStreaming);
+  if (isNeeded && first < primary.oldestSegment)
+    return unusable('it no longer has the WAL that this standby needs');
+  return from === null ? { kind: 'follow' } : { kind: 'diverged', first, last };
 }

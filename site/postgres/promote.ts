@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { writeAsOwner } from '../../core/host/postgres/owner.ts';
 import { alterSettings } from '../../core/host/postgres/replication-settings.ts';
 import { PostgresFailure, postmasterOf, sql, waitFor } from '../../core/host/postgres/server.ts';
+import { forgetCrash } from './crashed-primary.ts';
 import type { Resource } from './resource.ts';
 import { linkToRing } from './ring-link.ts';
 import { standbyName, waitingFor } from './standby-rules.ts';
@@ -14,6 +15,7 @@ const DISCONNECT_MS = 10_000;
 export async function promoteServer(resource: Resource, limitMs: number): Promise<void> {
   await startServer(resource, limitMs);
   await waitFor(() => postmasterOf(resource)?.isReady !== false, limitMs);
+  forgetCrash(resource);
   const ring = linkToRing(resource);
   const [seen] = await Promise.all([ring.read(), disconnect(resource)]);
   const newest = newestTimeline(walFiles(resource));

@@ -36,6 +36,19 @@ const SHUTDOWN_MS = 60_000;
 const REPORT_MS = 2000;
 const BEGINNING_MAX = 65_536;
 
+/** The next round of the keeper starts the server again. */
+export async function stopForWork(resource: Resource): Promise<void> {
+  setPhase(resource, 'restarting');
+  await shutDown(resource, SHUTDOWN_MS);
+}
+
+/** Finishes the recovery of a stopped server in single-user mode, where no client can reach it. */
+export async function writeCheckpoint(resource: Resource): Promise<void> {
+  asOwner(resource.owner, () => rmSync(join(resource.pgdata, STANDBY_SIGNAL), { force: true }));
+  const options = [...placeOptions(resource), ...walOptions(resource)];
+  await mustRun(resource, 'postgres', ['--single', ...options, 'template1']);
+}
+
 /** Leaves the server stopped. The next round of the keeper starts it. */
 export async function rewind({ resource, ring, say }: Keeper, order: Rewind): Promise<void> {
   const { owner, pgdata } = resource;
@@ -43,19 +56,12 @@ export async function rewind({ resource, ring, say }: Keeper, order: Rewind): Pr
     ring.report({ site: order.self, state, lagBytes: null }).catch(() => undefined);
   const timer = setInterval(() => void report('rewinding'), REPORT_MS);
   try {
-    setPhase(resource, 'restarting');
-    await shutDown(resource, SHUTDOWN_MS);
+    await stopForWork(resource);
     say(
       `rewinding to ${order.holder}; the WAL that it does not have is kept in ${await keepWal(resource, order)}`,
     );
     // pg_rewind takes the timeline of its target from the last checkpoint, which a standby cannot write.
-    asOwner(owner, () => rmSync(join(pgdata, STANDBY_SIGNAL), { force: true }));
-    await mustRun(resource, 'postgres', [
-      '--single',
-      ...placeOptions(resource),
-      ...walOptions(resource),
-      'template1',
-    ]);
+    await writeCheckpoint(resource);
     writeAsOwner(owner, rewindMark(resource), '');
     const source = `${connectionTo(resource, order.holder, resource.port)} dbname=postgres`;
     const args = ['--progress', '--no-ensure-shutdown', '-D', pgdata, '--source-server', source];

@@ -18,6 +18,7 @@ import {
   postmasterOf,
   waitFor,
 } from '../../core/host/postgres/server.ts';
+import { noteCrash } from './crashed-primary.ts';
 import { type Resource, openLog } from './resource.ts';
 import { NO_STANDBY } from './standby-rules.ts';
 import { unusedHistories } from './timelines.ts';
@@ -68,6 +69,7 @@ async function prepareStandby(resource: Resource): Promise<void> {
   writeAsOwner(owner, join(pgdata, STANDBY_SIGNAL), '');
   writeSettings(resource, { synchronous_standby_names: NO_STANDBY, primary_slot_name: undefined });
   const control = await mustRun(resource, 'pg_controldata', [pgdata], { timeoutMs: 10_000 });
+  noteCrash(resource, control);
   const timelines = [...control.matchAll(/(?:TimeLineID|timeline): +(\d+)$/gm)].map(([, one]) =>
     Number(one),
   );
@@ -86,6 +88,8 @@ async function serverOptions(resource: Resource): Promise<readonly string[]> {
   const settings = [
     `port=${String(resource.port)}`,
     'hot_standby=on',
+    // From a shared archive, a former primary would fetch the history of a timeline that it cannot follow, and not start.
+    'restore_command=',
     // Commits at a new primary wait until the standby has connected.
     'wal_retrieve_retry_interval=500ms',
     'wal_receiver_timeout=10s',

@@ -151,6 +151,20 @@ export const faults: Readonly<Record<string, Fault>> = {
     );
     return primary;
   },
+  'postgres crashes during a transaction with many subtransactions': async (hosts, primary) => {
+    const { timeline } = await hosts.nextCommit(primary);
+    const savepoints = 'savepoint s; insert into batch default values;'.repeat(100);
+    const crash =
+      '\\! psql -c checkpoint && kill -9 $(head -qn 1 /var/lib/postgresql/*/main/postmaster.pid)';
+    const script = `create table if not exists batch (); begin; ${savepoints}\n${crash}\nselect pg_sleep(5);\n`;
+    await hosts.run(primary, 'cd /; runuser -u postgres -- psql -q', script);
+    await waitUntil(
+      'a restart',
+      async () => (await hosts.nextCommit(primary)).timeline > timeline,
+      PATIENCE,
+    );
+    return primary;
+  },
   'both sites reboot, the primary first': rebootBoth(true),
   'both sites reboot, the standby first': rebootBoth(false),
   'the target of a move loses its power during its promotion': cutTargetOfMove(BEFORE_FIRST_RECORD),

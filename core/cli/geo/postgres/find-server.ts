@@ -102,6 +102,16 @@ export async function findServer(
   return { ...place, owner, version, bindir: await programsFor(version, pgdata, owner) };
 }
 
+/** geobooth keeps its files beside the data directory, as the owner of the server. */
+export function checkParent({ pgdata, owner }: Server): void {
+  const { uid, gid, mode = 0 } = statSync(dirname(pgdata), { throwIfNoEntry: false }) ?? {};
+  const writeBit = uid === owner.uid ? 0o200 : gid === owner.gid ? 0o020 : 0o002;
+  if ((mode & writeBit) === 0)
+    throw new PostgresFailure(
+      `the owner of the server must be able to create folders in ${dirname(pgdata)}; give it that folder, or move the data directory into one that it owns`,
+    );
+}
+
 function ownerOf(pgdata: string): FileOwner {
   const owner = statSync(pgdata, { throwIfNoEntry: false }) ?? findAccount('postgres');
   if (owner === null)

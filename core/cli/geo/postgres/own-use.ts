@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { changeCopy } from '../../../client/ask-copies.ts';
-import { asOwner } from '../../../host/postgres/owner.ts';
+import { asOwner, writeAsOwner } from '../../../host/postgres/owner.ts';
 import { writeSettings } from '../../../host/postgres/replication-settings.ts';
 import { type Server, STANDBY_SIGNAL } from '../../../host/postgres/server.ts';
 import { type Session, must } from './session.ts';
@@ -15,6 +15,8 @@ export async function markOtherSites(session: Session): Promise<void> {
 /** Removes the agent's settings from a stopped server. Unless it is made writable, it starts as a standby without a primary. */
 export function leaveReplication(server: Server, isWritable: boolean): void {
   writeSettings(server, { primary_conninfo: undefined, synchronous_standby_names: undefined });
-  if (isWritable)
-    asOwner(server.owner, () => rmSync(join(server.pgdata, STANDBY_SIGNAL), { force: true }));
+  const signal = join(server.pgdata, STANDBY_SIGNAL);
+  // A primary that was stopped and has not started since lacks the file.
+  if (isWritable) asOwner(server.owner, () => rmSync(signal, { force: true }));
+  else writeAsOwner(server.owner, signal, '');
 }

@@ -17,7 +17,7 @@ import {
 import type { Flags } from '../../terminal/options.ts';
 import { ringWords, tell } from '../../terminal/terminal.ts';
 import { createRole, newPassword, setAccess, writePassword } from './access.ts';
-import { type FoundServer, findServer } from './find-server.ts';
+import { type FoundServer, checkParent, findServer } from './find-server.ts';
 import { leaveReplication, markOtherSites } from './own-use.ts';
 import {
   createResource,
@@ -83,7 +83,9 @@ async function setUpSteps(
   const { stateDir } = call.here;
   // A run that was killed has left its record, and perhaps a stopped server.
   if (left !== null && !call.flags.has('--dry-run')) await handBack(server, left.starter, true);
+  checkParent(server);
   await checkServer(server, maxLag === undefined);
+  await checkListening(server);
   const offer = await offerOf(server, left?.offer.password ?? newPassword(), maxLag);
   const record: PostgresRecord = {
     offer,
@@ -198,6 +200,19 @@ async function checkServer(server: FoundServer, isSynchronous: boolean): Promise
   if (wanted.length > 0)
     throw new PostgresFailure(
       `replication needs other settings; set these in ${server.config}, and restart the server: ${wanted.join(', ')}`,
+    );
+}
+
+/** Files in the data directory are copied to the other sites, which do not have the addresses of this one. */
+async function checkListening(server: FoundServer): Promise<void> {
+  const query = "select setting, sourcefile from pg_settings where name = 'listen_addresses'";
+  const [setting = '', file = ''] = (await sql(server, query)).split('|');
+  const isPortable = setting
+    .split(',')
+    .every((one) => /^\s*(?:localhost|127\.[\d.]+|::1?|\*|0\.0\.0\.0|)\s*$/.test(one));
+  if (!isPortable && file.startsWith(`${server.pgdata}/`))
+    throw new PostgresFailure(
+      `listen_addresses in ${file} names addresses of this host, but that file is copied to the other sites; set it to '*', and restart the server`,
     );
 }
 

@@ -1,9 +1,9 @@
 /** Runs `geo postgres release TICKET`, which hands the server of this host back to whatever ran it before. */
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { readCopies } from '../../../client/ask-copies.ts';
 import { asOwner } from '../../../host/postgres/owner.ts';
 import { writeRecord } from '../../../host/postgres/record.ts';
-import { passwordFile } from '../../../host/postgres/replication-settings.ts';
+import { passwordFile, rewindMark } from '../../../host/postgres/replication-settings.ts';
 import { PostgresFailure, postmasterOf } from '../../../host/postgres/server.ts';
 import { tell } from '../../terminal/terminal.ts';
 import { setAccess } from './access.ts';
@@ -37,6 +37,10 @@ export const postgresRelease = postgresCommand(async (session) => {
     {
       what: `start the server in ${server.pgdata} without geobooth, ${isPrimary ? 'writable' : 'read-only'}`,
       run: async () => {
+        if (existsSync(rewindMark(server)))
+          throw new PostgresFailure(
+            `a rewind was interrupted, so the data is unusable; first copy it again: geo postgres standby ${ticket} --replace-data`,
+          );
         if (postmasterOf(server) === null) leaveReplication(server, isPrimary);
         await setAccess(server, false);
         asOwner(server.owner, () => rmSync(passwordFile(server), { force: true }));

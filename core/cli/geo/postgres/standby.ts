@@ -24,7 +24,7 @@ import {
 import { whileWaiting } from '../../terminal/progress.ts';
 import { tell, type Terminal } from '../../terminal/terminal.ts';
 import { setAccess, writePassword } from './access.ts';
-import { type FoundServer, findServer } from './find-server.ts';
+import { type FoundServer, checkParent, findServer } from './find-server.ts';
 import {
   createResource,
   deleteResource,
@@ -98,6 +98,7 @@ const hasData = ({ pgdata }: FoundServer): boolean =>
 
 function checkPlace({ call }: Session, server: FoundServer, offer: PostgresOffer): void {
   const { pgdata } = server;
+  checkParent(server);
   if (hasData(server) && !call.flags.has('--replace-data'))
     throw new PostgresFailure(
       `${pgdata} has data that does not follow the primary; add --replace-data to copy the primary's data here, and to keep the present data under another name`,
@@ -156,12 +157,14 @@ function cloneSteps(session: Session, { server, holder, record, isSetUp }: Clone
     {
       what: `stop the server in ${pgdata}, and keep ${starter.unit ?? 'the system'} from starting it`,
       run: async () => {
+        if (must(await readCopies(session)).holder === self)
+          throw new PostgresFailure('this site has taken the ticket during the copy');
         await writeRecord(call.here.stateDir, ticket, record);
         await stopResource(session);
         await takeOver(server, starter);
       },
       undo: async () => {
-        if (isSetUp) return;
+        if (isSetUp) return wasRunning ? startResource(session) : undefined;
         await handBack(server, starter, wasRunning);
         await writeRecord(call.here.stateDir, ticket, null);
       },
