@@ -4,6 +4,8 @@ import { msBetween } from '../../base/instant.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { declarationOf } from '../ticket/declarations.ts';
 import { assumedOverrunMs, isAtGate, pausedBy, waitAtGate } from '../ticket/gate.ts';
+import { contextOf } from '../member/run-ticket.ts';
+import { unreachableMs } from '../ticket/lease-times.ts';
 import { shownHolder, type TicketState } from '../ticket/state.ts';
 import type { StartWait } from './member-report.ts';
 import type { TicketDocument } from './ring-documents.ts';
@@ -78,9 +80,15 @@ export function takeoverWaitMs(member: Member, slot: TicketSlot, moment: Moment)
     state.abstainUntil === null
       ? 0
       : msBetween(scene.now, state.abstainUntil) + assumedOverrunMs(state.gate, scene);
+  // A grant that is pending here would win the election, and then wait for the silent holder (R10).
+  const { since = null } = state.grantRequest ?? {};
+  const grantMs =
+    since === null
+      ? 0
+      : msBetween(scene.now, since) + unreachableMs(contextOf(member, moment, slot));
   return until === null
     ? null
-    : Math.ceil(Math.max(leaseMs, forgottenMs, msBetween(scene.now, until)));
+    : Math.ceil(Math.max(leaseMs, forgottenMs, grantMs, msBetween(scene.now, until)));
 }
 
 /** A site whose last word was that it holds the ticket has not been heard since it lost it. */

@@ -35,6 +35,8 @@ test.each([
   [70_875, 'the voters have removed the site, but the member that is asked has not'],
   [71_121, 'a third site is still stopping, and can send but not receive'],
   [71_860, 'a third site is still stopping after a failed stop'],
+  [80_166, 'a site that is cut off from itself still has its own report'],
+  [82_040, 'a pending grant wins the election, and waits for the dead holder'],
 ])('seed %i, kept for what it found: %s', async (seed) => {
   expect(await tryPrediction(seed)).not.toMatchObject({ kind: 'wrong' });
 });

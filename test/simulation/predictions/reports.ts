@@ -47,7 +47,9 @@ export function startReporting(ring: Ring, handicapOf: ReadonlyMap<string, Handi
     );
   const reaches = (one: Host, address: string): boolean => {
     const other = hosts.find(({ member }) => member.address.text === address);
-    return other !== undefined && answering(other) !== null && !isCut(one, other);
+    // A member makes its own report without the network.
+    const isLinked = other !== undefined && (other === one || !isCut(one, other));
+    return isLinked && answering(other) !== null;
   };
   const reportOf = (host: Host, member: Member): MemberReport => {
     const made = ownReport(ring, host, member, handicapOf.get(host.name));
