@@ -114,12 +114,32 @@ describeWith(['linux', 'geobooth-build', 'promtool'], 'metrics of a ring', () =>
     expect([await idAt(1), await idAt(2)]).toEqual([id, id]);
   });
 
+  /** The metrics of the holder while an agent there says that the other site lags. */
+  async function withCopyBehind(): Promise<string> {
+    const holder = (await textAt(1)).match(/^geobooth_ticket_held\{.*\} 1$/m) === null ? 2 : 1;
+    const other = ring.addressOf(3 - holder);
+    const set = async (attribute: string, value: string): Promise<void> => {
+      const request = { command: 'attr-set', from: ring.idOf(holder), ticket: TICKET } as const;
+      expect(finalResult(await ask(ring, holder, { ...request, attribute, value }))).toBe(
+        'success',
+      );
+    };
+    await set('geobooth:copy', `behind ${other}`);
+    await set('geobooth:replica', `${other} catching-up 4096`);
+    await until(holder, `copy_lag_bytes{ticket="t",site="${other}"} 4096`);
+    await until(holder, `copy_behind{ticket="t",site="${other}"} 1`);
+    const text = await textAt(holder);
+    await set('geobooth:copy', `current ${other}`);
+    return text;
+  }
+
   test('every metric is there, no series twice, and all members name the same ring', async () => {
     const stranger = await openPeer(`${NETWORK}.9`, 0, ring.port);
     await stranger.send(ring.addressOf(1), Buffer.from('no message'));
     await stranger.close();
     await until(1, 'packets_refused_total{reason="too-short"} 1');
     const texts = await Promise.all([1, 2, 3].map(textAt));
+    texts.push(await withCopyBehind());
     // With a resource at one site only, no failover is predicted any more.
     await geo(1, 'resource', 'create', 'web', 'ocf:geobooth:dummy', '--disabled');
     await geo(1, 'constraint', 'ticket', 'add', 't', 'web');
