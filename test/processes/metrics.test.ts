@@ -186,14 +186,14 @@ describeWith(['linux', 'geobooth-build'], 'metrics of 100 tickets', () => {
     assert(holder !== undefined, 'a ring has members');
     expect(finalResult(await ask(ring, 1, grantOf(ring, 1), 30_000))).toBe('success');
     const renewals = watchRenewals(holder, { expireMs: 20_000, renewalMs: 4000 });
-    const statuses: number[] = [];
+    const scrapes: Promise<{ readonly status: number }>[] = [];
     const timer = setInterval(() => {
-      const asked = askHttp(localPlace(holder.stateDir), { path: '/metrics' });
-      void asked.then(({ status }) => statuses.push(status));
+      scrapes.push(askHttp(localPlace(holder.stateDir), { path: '/metrics' }));
     }, 1000);
     await renewals.untilRenewed(5);
     clearInterval(timer);
     renewals.stop();
+    const statuses = (await Promise.all(scrapes)).map(({ status }) => status);
     expect(statuses.length).toBeGreaterThan(5);
     expect(new Set(statuses)).toEqual(new Set([200]));
     expect(renewals.worstOwnLateMs()).toBeLessThan(300);
