@@ -17,6 +17,8 @@ interface Asking {
   hasLed: boolean;
   /** Ended, as far as its member says: the next request is another one. */
   isOver: boolean;
+  /** Its site led already and has held no election since, so it refuses the request. A slow disk can delay that answer. */
+  isAtLeader: boolean;
 }
 
 export const unreachableSites: CheckerKind = {
@@ -35,6 +37,7 @@ export const unreachableSites: CheckerKind = {
       ]),
     );
     const asking = new Map<string, Asking>();
+    const leading = new Set<string>();
     const sites = hosts
       .filter(({ isSite, name }) => isSite && isAlwaysMember(plan, name))
       .map(({ name }) => name);
@@ -42,6 +45,7 @@ export const unreachableSites: CheckerKind = {
       const asked = asking.get(`${host} ${ticket}`);
       const waitMs = waitsMs.get(ticket);
       if (asked === undefined || waitMs === undefined || asked.unheard.size === 0) return;
+      if (asked.isAtLeader && !asked.isUnderWay) return;
       const sinceMs = nowMs() - asked.atMs;
       if (sinceMs < waitMs * (1 - drift))
         report(
@@ -54,7 +58,7 @@ export const unreachableSites: CheckerKind = {
       if (asking.get(key)?.isOver === false && !isForced) return;
       const unheard = new Set(sites.filter((name) => name !== host && !isForced));
       const fresh = { isUnderWay: false, hasLed: false, isOver: false };
-      asking.set(key, { atMs: nowMs(), unheard, request, ...fresh });
+      asking.set(key, { atMs: nowMs(), unheard, request, isAtLeader: leading.has(key), ...fresh });
     };
     /**
      * A final word without a grant leaves what the ring does by itself. Who hung up has it from
@@ -84,6 +88,14 @@ export const unreachableSites: CheckerKind = {
           else asking.delete(key);
         }
     };
+    const onSent = (key: string, command: string): void => {
+      if (command === 'heartbeat') leading.add(key);
+      if (command === 'req-vote') leading.delete(key);
+      const asked = asking.get(key);
+      if (asked === undefined) return;
+      asked.hasLed ||= command === 'heartbeat';
+      asked.isAtLeader &&= leading.has(key);
+    };
     const forget = (host: string): void => {
       for (const key of [...asking.keys()]) if (key.startsWith(`${host} `)) asking.delete(key);
     };
@@ -98,11 +110,9 @@ export const unreachableSites: CheckerKind = {
           case 'arrived':
             asking.get(`${seen.host} ${seen.message.ticket}`)?.unheard.delete(seen.from);
             break;
-          case 'sent': {
-            const asked = asking.get(`${seen.host} ${seen.message.ticket}`);
-            if (asked !== undefined) asked.hasLed ||= seen.message.command === 'heartbeat';
+          case 'sent':
+            onSent(`${seen.host} ${seen.message.ticket}`, seen.message.command);
             break;
-          }
           case 'process':
             if (seen.what === 'ended') onRestart(seen.host);
             break;
