@@ -71,7 +71,8 @@ const joinedTypebox = {
 const laterFiles = {
   'geo-commands.cjs': /^core\/cli\/geo\//,
   'daemon-http.cjs': /^core\/daemon\/http\/app\.ts$/,
-  'http-client.cjs': /^(?:undici|core\/daemon\/alert\/post-webhook\.ts)$/,
+  'http-client.cjs':
+    /^(?:undici|core\/daemon\/alert\/post-webhook\.ts|core\/client\/witness\/http-store\.ts)$/,
 };
 /** By file: what the programs and the files before it import from there. */
 const partsOf = new Map(Object.keys(laterFiles).map((file) => [file, new Set()]));

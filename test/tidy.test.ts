@@ -260,7 +260,7 @@ describe('pages', () => {
 });
 
 describe('the protocol', () => {
-  test.each(Array.from({ length: 20 }, (_, index) => `R${String(index + 1)}`))(
+  test.each(Array.from({ length: 21 }, (_, index) => `R${String(index + 1)}`))(
     '%s has its place in the code and a test by its name',
     (rule) => {
       const named = new RegExp(`\\b${rule}\\b`);

@@ -50,6 +50,7 @@ import { ReportsDocument } from '../ring/view/heard-reports.ts';
 import { DrillRequest, DrillsDocument } from './drill-documents.ts';
 import { MovePlanDocument, MoveQuery, MoveRequest } from './move-documents.ts';
 import { pageRoutes } from './page-routes.ts';
+import { WitnessSet, WitnessSetting } from './witness-documents.ts';
 import type { Need } from './caller-rights.ts';
 
 export interface Route {
@@ -287,6 +288,15 @@ export const routes = {
     body: ConfigPush,
     bodyBytesMax: CONFIG_BODY_BYTES_MAX,
     answers: { 200: ConfigPushed },
+  },
+  setWitness: {
+    method: 'PUT',
+    url: '/config/witness',
+    need: 'administer',
+    summary: 'Store the settings of a witness if they lead to its object, or remove them',
+    body: WitnessSetting,
+    bodyBytesMax: 32 << 10,
+    answers: { 200: WitnessSet },
   },
   reloadConfig: {
     method: 'POST',

@@ -20,7 +20,6 @@ import {
 } from '../ring/member/model.ts';
 import type {
   CommitOutcome,
-  HandlerExit,
   JournalEntry,
   LogEvent,
   MemberPorts,
@@ -39,7 +38,6 @@ import {
   stepTicket,
 } from '../ring/member/run-ticket.ts';
 import { runShown } from '../ring/member/advertised-state.ts';
-import type { ClientAnswer } from '../ring/wire/message.ts';
 import {
   answerClient,
   answerWithReport,
@@ -58,10 +56,13 @@ import {
   type EffectQueue,
   type Gate,
 } from './journal/effect-queue.ts';
+import { giveUp, handlerExited } from './journal/dropped-effects.ts';
+import { witnessesInLoop, type WitnessLoop, type Witnesses } from './witness/in-member-loop.ts';
 
 export interface RunningMember {
   /** For reading only: status, metrics and tests. */
   readonly member: Member;
+  readonly witnesses: Witnesses['running'];
   receiveDatagram(bytes: Uint8Array): void;
   receiveRequest(connection: number, bytes: Uint8Array): void;
   /** Sets the tickets for which this site lets other sites stand for election first. */
@@ -81,7 +82,7 @@ export interface RunningMember {
 
 const JOURNAL_RETRY_MS = 1000;
 
-export interface RunOptions {
+export interface RunOptions extends Pick<WitnessLoop, 'openWitness'> {
   readonly setup: MemberSetup;
   readonly ports: MemberPorts;
   readonly bootId: string | null;
@@ -106,6 +107,7 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
   const loop: Loop = {
     options,
     member,
+    witnesses: witnessesInLoop({ ...options, member, react: (input) => react(loop, input) }),
     queue: createEffectQueue(),
     commits: [],
     handlerRuns: new Map(),
@@ -122,6 +124,7 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
   rememberLists(loop);
   loop.capacity.tell();
   react(loop, (moment) => startMember(member, moment, recollection));
+  loop.witnesses.start();
   ports.cluster?.onGivingUp?.((tickets, reason) => {
     react(loop, (moment) =>
       tickets.flatMap((ticket) => stepTicket(member, moment, ticket, { kind: 'give-up', reason })),
@@ -136,6 +139,7 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
   });
   return {
     member,
+    witnesses: loop.witnesses.running,
     receiveDatagram: (bytes) => {
       react(loop, (moment) => onDatagram(member, moment, bytes));
     },
@@ -149,6 +153,7 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
       const { defer } = options;
       const give: RunningLoop['react'] = (input) => {
         react(loop, input);
+        loop.witnesses.start();
         loop.capacity.tell();
       };
       reloadInLoop({ member, cluster, defer, react: give }, next, done);
@@ -156,6 +161,7 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
     snapshot: () => [ownEntry(loop), ...ticketEntries(member)],
     stop: () => {
       loop.isStopped = true;
+      loop.witnesses.stop();
       ports.clock.setAlarm(null, () => undefined);
     },
   };
@@ -305,42 +311,6 @@ function flushCommits(loop: Loop): void {
 /** False for a grant that waited for the disk while a later revoke was already committed. */
 const isNewest = (loop: Loop, { ticket, sequence }: { ticket: string; sequence: number }) =>
   loop.member.tickets.get(ticket)?.state.commit.sequence === sequence;
-
-function handlerExited(member: Member, moment: Moment, ticket: string, exit: HandlerExit) {
-  const isSuccess = exit.code === 0;
-  return stepTicket(member, moment, ticket, {
-    kind: 'handler-exited',
-    isSuccess,
-    detail: exit.detail,
-  });
-}
-
-const journalFailed: ClientAnswer = { form: 'header', result: 'failed', reason: 'local-fail' };
-
-/** Reports the failure of an effect that was dropped because its journal record was not written. */
-function giveUp(loop: Loop, effect: MemberEffect): readonly MemberEffect[] {
-  const { ports } = loop.options;
-  const moment: Moment = { now: ports.clock.now(), epochMs: ports.clock.epochMs() };
-  const detail = 'the journal could not be written';
-  switch (effect.kind) {
-    case 'commit': {
-      const { ticket, sequence } = effect;
-      return stepTicket(loop.member, moment, ticket, {
-        kind: 'committed',
-        sequence,
-        failure: detail,
-      });
-    }
-    case 'run-handler':
-      return handlerExited(loop.member, moment, effect.ticket, { code: null, detail });
-    case 'answer':
-      // Interim answers are repeated anyway, but the client must get a final one (R17).
-      if (effect.isFinal) execute(loop, { ...effect, answer: journalFailed });
-      return [];
-    default:
-      return [];
-  }
-}
 
 /** R3: without a journal the member neither votes, acknowledges nor renews; logs that once, and retries. */
 function loseJournal(loop: Loop, reason: string): void {

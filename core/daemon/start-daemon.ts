@@ -18,6 +18,7 @@ import { startMember } from './start-member.ts';
 import { rememberAddresses } from '../client/here/host-names.ts';
 import { errnoText } from '../host/errno.ts';
 import { changeUser } from './process/change-user.ts';
+import { siteWitnesses } from './witness/site-witnesses.ts';
 
 /** Time limit of one shutdown step. */
 export const STEP_MS = 5000;
@@ -43,7 +44,7 @@ export interface RunningDaemon {
 /** After a failure, run the steps to close what was opened. */
 export async function startDaemon(start: DaemonStart): Promise<Result<RunningDaemon, Problem>> {
   const { settings, role, events } = start;
-  const { log, history } = events;
+  const { log, history, tally } = events;
   const closeLater = (name: string, run: () => Promise<void>, boundMs = STEP_MS): void => {
     start.steps.push({ name, boundMs, run });
   };
@@ -51,22 +52,19 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   const lock = await lockDaemon(settings);
   if (!lock.ok) return lock;
   closeLater('lock file', lock.value.release);
-  const memory = await openMemory(settings.stateDir, events.tally.onFlush);
+  const memory = await openMemory(settings.stateDir, tally.onFlush);
   if (!memory.ok) return memory;
   closeLater('journal', memory.value.close);
   for (const found of memory.value.findings) logProblem(log, found);
   closeLater('history', events.openHistory());
-  const requests = earlyRequests((failure) => {
-    logWarning(log, failure);
-  });
+  const requests = earlyRequests((failure) => logWarning(log, failure));
   const clock = bootClock();
   const servesSince = clock.now();
   const sockets = await openSockets(settings, requests.listener);
   if (!sockets.ok) return sockets;
   closeLater('sockets', sockets.value.close);
   const changed = changeUser(settings);
-  if (!changed.ok) return changed;
-  const opened = await role.openCluster(settings, { clock, log });
+  const opened = changed.ok ? await role.openCluster(settings, { clock, log }) : changed;
   if (!opened.ok) return opened;
   const cluster = opened.value;
   if (cluster !== null) closeLater('cluster', cluster.close, CLUSTER_STEP_MS);
@@ -76,15 +74,17 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   const { datagrams, clients } = sockets.value;
   const health = await healthOf(settings, closeLater);
   const ports = { clock, datagrams, clients, handlers, report: reportRequests, log, ...health };
-  const known = { memory: memory.value, cluster, servesSince };
+  const witnesses = siteWitnesses(settings, log);
+  closeLater('witnesses', witnesses.close);
+  const known = { memory: memory.value, cluster, servesSince, openWitness: witnesses.open };
   const started = await startMember({ settings, ...known, ports });
   if (!started.ok) return started;
   const { running, close } = started.value;
   closeLater('member', close, MEMBER_STEP_MS);
   requests.passTo(running, history);
-  const remember = (next: DaemonSettings): void => void keepAddresses(next, log);
   const onChange = (next: DaemonSettings): void => {
-    for (const heed of [follow, events.follow, remember]) heed(next);
+    for (const heed of [follow, events.follow]) heed(next);
+    void keepAddresses(next, log);
   };
   const remembered = keepAddresses(settings, log);
   const reloads = reloading(settings, { running, clock, log, onChange });
@@ -95,12 +95,13 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
     clock,
     log,
     events: events.stream,
-    tally: events.tally,
+    tally,
     reportRequests,
     handlers,
     askers: history.askers,
     cluster,
     member: running.member,
+    witnesses: witnesses.view(running.witnesses),
     yieldTickets: running.yieldTickets,
     webhookTrouble: events.webhookTrouble,
     reloading: reloads,

@@ -16,7 +16,7 @@ import { withoutHangs } from './journal/journal-hang.ts';
 import { keepRevokeCost, readRevokeCost } from './journal/revoke-cost.ts';
 import type { Memory } from './journal/restore-state.ts';
 import type { OpenedCluster, DaemonSettings } from './settings.ts';
-import { runMember, type RunningMember } from './run-member.ts';
+import { runMember, type RunningMember, type RunOptions } from './run-member.ts';
 import { keepSiteMemory, type MemoryKeeper, recallSite } from './site-memory.ts';
 
 export interface MemberStart {
@@ -25,6 +25,8 @@ export interface MemberStart {
   readonly cluster: OpenedCluster | null;
   /** When the daemon began to accept requests. */
   readonly servesSince: Instant;
+  /** Absent at an arbitrator that serves many rings. */
+  readonly openWitness?: RunOptions['openWitness'];
   readonly ports: Omit<MemberPorts, 'random' | 'journal' | 'cluster'>;
 }
 
@@ -84,7 +86,11 @@ export async function startMember(start: MemberStart): Promise<Result<StartedMem
     cluster: cluster?.port ?? null,
     keepRevokeCost: (costMs: number): void => keepRevokeCost(stateDir, costMs),
   };
-  running = runMember({ setup, ports: allPorts, bootId: bootId(), defer }, recollection);
+  const { openWitness } = start;
+  running = runMember(
+    { setup, ports: allPorts, bootId: bootId(), defer, openWitness },
+    recollection,
+  );
   memory.keepFrom(running.snapshot);
   memory.declareComplete(() => void seat?.keep());
   return ok(closable(running, keeper, log, maintainKeyFiles(stateDir, running.member, clock)));

@@ -6,7 +6,7 @@ import { configOfRoles, readConfig } from './ring-config.ts';
 
 export const configOfPlan = ({ hosts, tickets }: Pick<Plan, 'hosts' | 'tickets'>): RingConfig =>
   configOfRoles(
-    hosts.map(({ role }) => role),
+    hosts.map(({ role, isWitness }) => (isWitness === true ? 'witness' : role)),
     tickets.flatMap(ticketLines),
   );
 

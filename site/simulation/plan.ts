@@ -54,7 +54,20 @@ export interface HostPlan {
   readonly ring?: readonly string[];
   /** Set up only later: it comes with its first `members`. */
   readonly isAbsent?: boolean;
+  /** An arbitrator that is an object in a store. It can have only the faults of `strike-witness.ts`. */
+  readonly isWitness?: boolean;
 }
+
+export const storeTroubles = [
+  'slow-answers',
+  'late-writes',
+  'unanswered-writes',
+  'read-only',
+  'missing',
+  'garbled',
+] as const;
+
+export type StoreTrouble = (typeof storeTroubles)[number];
 
 /** How long the site believes its resources to take at most when they stop. */
 export const plannedStopMs = ({ stopMs, stopTimeoutMs }: HostPlan): number =>
@@ -140,6 +153,13 @@ export type Fault = { readonly forMs: number } & (
   | { readonly kind: 'restore'; readonly host: string; readonly isBooted: boolean }
   /** A copy of its machine runs as the same member, and is reached by `hearing` instead; only arbitrators have one. */
   | { readonly kind: 'copy'; readonly host: string; readonly hearing: readonly string[] }
+  /** The store of a witness misbehaves, but keeps its object. Slow answers and late writes are delayed by `lateMs`. */
+  | {
+      readonly kind: 'store';
+      readonly host: string;
+      readonly trouble: StoreTrouble;
+      readonly lateMs: number;
+    }
   | { readonly kind: 'slow-disk'; readonly host: string; readonly fsyncMs: number }
   | { readonly kind: 'full-disk'; readonly host: string }
   | { readonly kind: 'failing-disk'; readonly host: string }

@@ -1,6 +1,5 @@
 /** booth.conf of a ring for scenarios and simulations, read as a daemon reads it. */
 import { assert } from '../../core/base/assert.ts';
-import { parseAddress, memberIdOfAddress } from '../../core/base/address.ts';
 import type { MemberRole } from '../../core/base/role.ts';
 import type { RingConfig } from '../../core/ring/config/model.ts';
 import { parseConfig } from '../../core/ring/config/parse.ts';
@@ -20,16 +19,14 @@ export const ringConfig = (
 
 /** Members of these roles at 192.0.2.11, .12, …, and the lines of their tickets. */
 export function configOfRoles(
-  roles: readonly MemberRole[],
+  roles: readonly (MemberRole | 'witness')[],
   ticketLines: readonly string[],
 ): RingConfig {
   const members = roles.map((role, index) => {
-    const address = parseAddress(`192.0.2.${String(11 + index)}`);
-    assert(address !== null, 'a documentation address');
-    return { id: memberIdOfAddress(address), role, address, port: 9929 };
+    const number = String(11 + index);
+    return role === 'witness' ? `arbitrator = 100::${number}` : `${role} = 192.0.2.${number}`;
   });
-  const text = [...members.map(({ role, address }) => `${role} = ${address.text}`), ...ticketLines];
-  return readConfig(text.join('\n'));
+  return readConfig([...members, ...ticketLines].join('\n'));
 }
 
 /** What a daemon reads in that booth.conf, which must be good. */

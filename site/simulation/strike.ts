@@ -18,6 +18,7 @@ import type { Ring } from './engine/ring.ts';
 import { withMembers, withTicket, withValues } from './plan-config.ts';
 import { HOLDER, OTHERS, type Fault } from './plan.ts';
 import { shutDown } from './shut-down.ts';
+import { strikeWitness } from './strike-witness.ts';
 
 const REPAIR_EVERY_MS = 30_000;
 
@@ -28,15 +29,18 @@ export function strike(ring: Ring, fault: Fault): () => void {
       return blow(ring, fault);
     case 'cut':
       return cutOff(ring, fault);
-    default:
-      return strikeHost(ring, fault);
+    default: {
+      const host = hostOf(ring, fault.host);
+      if (host.store !== null) return strikeWitness(ring, host, host.store, fault);
+      assert(fault.kind !== 'store', 'only a witness has a store');
+      return strikeHost(ring, host, fault);
+    }
   }
 }
 
-type HostFault = Extract<Fault, { readonly host: string }>;
+type HostFault = Exclude<Extract<Fault, { readonly host: string }>, { readonly kind: 'store' }>;
 
-function strikeHost(ring: Ring, fault: HostFault): () => void {
-  const host = hostOf(ring, fault.host);
+function strikeHost(ring: Ring, host: Host, fault: HostFault): () => void {
   switch (fault.kind) {
     case 'pause':
       return pause(ring, host);

@@ -9,6 +9,7 @@ import { resourcesPart } from './parts/resources.ts';
 import { ringsPart } from './parts/rings.ts';
 import { schedulerPart } from './parts/scheduler.ts';
 import { wirePart } from './parts/wire.ts';
+import { witnessPart } from './parts/witness.ts';
 import { readOptions, usage } from './options.ts';
 import { runPart, type Part, type PartResult } from './part.ts';
 import { probeMain, probeWord } from './probe.ts';
@@ -21,6 +22,7 @@ const parts: readonly Part[] = [
   journalPart,
   schedulerPart,
   failoverPart,
+  witnessPart,
   postgresPart,
   pacemakerPart,
   resourcesPart,

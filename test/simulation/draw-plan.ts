@@ -30,12 +30,38 @@ const HOUR_MS = 3_600_000;
 /** As healthy clocks are; `hazards/slews.ts` has the others. */
 export const RATE_SPREAD = 0.0049;
 
+export interface RingShape {
+  /** The numbers of sites and arbitrators to draw from. */
+  readonly sizes: readonly (readonly [sites: number, arbitrators: number])[];
+  /** The plan lasts an hour, or so many of its longest lease if that is less. */
+  readonly leasesMax: number;
+}
+
+const anyRing: RingShape = {
+  sizes: [
+    [2, 1],
+    [2, 1],
+    [3, 0],
+    [2, 0],
+    [3, 2],
+    [2, 2],
+    [2, 3],
+    [4, 0],
+    [4, 1],
+    [5, 0],
+    [3, 4],
+  ],
+  leasesMax: Infinity,
+};
+
 /** The same seed gives the same plan on every machine. */
-export function drawPlan(seed: number): Plan {
+export function drawPlan(seed: number, shape = anyRing): Plan {
   const random = stream(seed, 'plan');
   const tickets = drawTickets(random);
-  const hosts = drawHosts(random, tickets);
-  const faultsUntilMs = HOUR_MS - Math.max(...tickets.map(healingMs));
+  const hosts = drawHosts(random, tickets, shape);
+  const leaseMs = Math.max(...tickets.map(({ expireMs }) => expireMs));
+  const wholeMs = Math.min(HOUR_MS, shape.leasesMax * leaseMs);
+  const faultsUntilMs = wholeMs - Math.max(...tickets.map(healingMs));
   // A slow way, but one on which an election still comes to an end.
   const drawnOutMs = Math.min(
     ...tickets.map((one) => Math.min(one.expireMs / 40, one.timeoutMs / 5)),
@@ -56,12 +82,12 @@ export function drawPlan(seed: number): Plan {
       ...common,
       faultKinds: [],
       recipes: [],
-      endsAtMs: HOUR_MS,
+      endsAtMs: wholeMs,
       isRoutine: true,
       ...drawRoutine(drawn),
     };
   const hazardous = withHazards({ ...drawn, items: takenOut });
-  const endsAtMs = HOUR_MS + lastStopsMs(hazardous);
+  const endsAtMs = wholeMs + lastStopsMs(hazardous);
   return { ...common, faultKinds: kinds, recipes: shapes, endsAtMs, ...hazardous };
 }
 
@@ -103,20 +129,12 @@ function drawTicket(random: Random, name: string): TicketPlan {
   };
 }
 
-function drawHosts(random: Random, tickets: readonly TicketPlan[]): HostPlan[] {
-  const [sites, arbitrators] = pick(random, [
-    [2, 1],
-    [2, 1],
-    [3, 0],
-    [2, 0],
-    [3, 2],
-    [2, 2],
-    [2, 3],
-    [4, 0],
-    [4, 1],
-    [5, 0],
-    [3, 4],
-  ] as const);
+function drawHosts(
+  random: Random,
+  tickets: readonly TicketPlan[],
+  { sizes }: RingShape,
+): HostPlan[] {
+  const [sites, arbitrators] = pick(random, sizes);
   const areClocksSteady = chance(random, 0.2);
   return Array.from({ length: sites + arbitrators }, (_, index) => {
     const rate = 1 + between(random, -RATE_SPREAD, RATE_SPREAD);

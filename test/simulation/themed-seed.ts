@@ -1,18 +1,21 @@
 /** What a seed stands for: a plan drawn freely, or around a directed plan. */
 import { drawPlan } from './draw-plan.ts';
+import { WITNESS_THEME, drawWitnessPlan } from './draw-witness.ts';
 import type { Plan } from '../../site/simulation/plan.ts';
 import { allScenarios, scenarioNamed } from './scenarios/all.ts';
 import { drawThemed } from './themes/draw-theme.ts';
 
 export interface ThemedSeed {
   readonly seed: number;
-  /** The directed plan that it is drawn around; null: none. */
+  /** The directed plan that it is drawn around, or `WITNESS_THEME`; null: none. */
   readonly theme: string | null;
 }
 
 /** The same for the same seed, on every machine. */
-export const planOfSeed = ({ seed, theme }: ThemedSeed): Plan =>
-  theme === null ? drawPlan(seed) : drawThemed(scenarioNamed(theme), seed);
+export function planOfSeed({ seed, theme }: ThemedSeed): Plan {
+  if (theme === WITNESS_THEME) return drawWitnessPlan(seed);
+  return theme === null ? drawPlan(seed) : drawThemed(scenarioNamed(theme), seed);
+}
 
 /** For people: `seed 17`, `seed 17 of late-acks`. */
 export const seedText = ({ seed, theme }: ThemedSeed): string =>
@@ -20,6 +23,10 @@ export const seedText = ({ seed, theme }: ThemedSeed): string =>
 
 /** So many seeds without a theme before each one with a theme. */
 export const SEEDS_A_THEMED_ONE = 2;
+
+export function* seedsOfTheme(theme: string, from: number): Generator<ThemedSeed, never> {
+  for (let seed = from; ; seed += 1) yield { seed, theme };
+}
 
 /**
  * The seeds of a run, without end: `from` and those behind it, and between them those of the themes,

@@ -14,10 +14,18 @@ const ownBuild = (): string | null => {
   }
 };
 
-/** Folder with the programs under test: GEOBOOTH_DIST, else that of the running program, else dist/ of this repository. */
 /** The programs of a PostgreSQL that is not Debian's. `.ci/run` installs it there. */
 export const otherPostgres = process.env['GEOBOOTH_OTHER_POSTGRES'] ?? '/opt/postgresql-18/bin';
 
+/** Object stores for the witness. `.ci/run` installs them there. */
+export const storePrograms = {
+  seaweed: '/opt/seaweedfs/bin/weed',
+  /** Its conditional writes are not atomic. */
+  oldSeaweed: '/opt/seaweedfs-4.09/bin/weed',
+  azurite: '/opt/azurite/node_modules/.bin/azurite-blob',
+};
+
+/** Folder with the programs under test: GEOBOOTH_DIST, else that of the running program, else dist/ of this repository. */
 export const distDirectory = resolve(
   process.env['GEOBOOTH_DIST'] ?? ownBuild() ?? join(import.meta.dirname, '..', '..', 'dist'),
 );
@@ -147,6 +155,12 @@ const checks = {
     existsSync(join(otherPostgres, 'postgres'))
       ? null
       : `no PostgreSQL in ${otherPostgres}: install a second major version, and name its programs in GEOBOOTH_OTHER_POSTGRES`,
+  'object-stores': () => {
+    const missing = Object.values(storePrograms).filter((path) => !existsSync(path));
+    return missing.length === 0
+      ? needPrograms(['curl', 'openssl'], 'install curl and openssl')
+      : `no ${missing.join(', ')}: install them as .ci/run does`;
+  },
   patroni: () => needPrograms(['patroni', 'etcd'], 'install patroni, python3-etcd and etcd-server'),
   clients: () =>
     needPrograms(['haproxy', 'named', 'nsupdate'], 'install haproxy, bind9 and bind9-dnsutils'),

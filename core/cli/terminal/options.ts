@@ -77,6 +77,15 @@ const optionTable = {
   '--no-expire-check': { value: null, help: 'do not check whether a rule has expired' },
   '--activate': { value: null, help: 'activate the configuration on all members, or on none' },
   '--skip-offline': { value: null, help: 'skip unreachable members' },
+  '--credentials': {
+    value: 'FILE',
+    help: 'credentials for the store; only its owner may read FILE',
+  },
+  '--region': {
+    value: 'REGION',
+    help: 'region of the bucket; default: from the URL, else us-east-1',
+  },
+  '--replace': { value: 'MEMBER', help: 'arbitrator or witness that the new witness replaces' },
   '--pgdata': { value: 'FOLDER', help: 'data directory; default: that of the only cluster here' },
   '--replace-data': { value: null, help: 'replace existing data, and keep it under another name' },
   '--async': { value: null, help: 'commits do not wait for a standby; needs --max-lag' },

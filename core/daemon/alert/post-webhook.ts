@@ -4,10 +4,10 @@
  */
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { EnvHttpProxyAgent, request } from 'undici';
-import { type Problem, ok, type Result } from '../../base/problem.ts';
+import { ok, type Result } from '../../base/problem.ts';
 import type { WebhookMessage } from '../../ring/alert/webhook.ts';
-import { errnoCode, errnoText } from '../../host/errno.ts';
-import { trustedAuthorities } from './trusted-authorities.ts';
+import { errnoText } from '../../host/errno.ts';
+import { isUntrustedCertificate, trustedAuthorities } from '../../host/trusted-authorities.ts';
 
 /** Time from the connection to the end of the answer. */
 const POST_MS = 10_000;
@@ -28,7 +28,7 @@ export async function postWebhook(
 ): Promise<string | null> {
   const isSecure = new URL(url).protocol === 'https:';
   const context = isSecure ? contextFor(route) : ok(null);
-  if (!context.ok) return context.error.message;
+  if (!context.ok) return `webhook-ca: ${context.error}`;
   const httpsProxy = isSecure ? proxyIn(route.environment) : '';
   // The address of a proxy may hold a password, so no message repeats it.
   if (httpsProxy !== '' && !URL.canParse(httpsProxy)) return 'HTTPS_PROXY is not a valid address';
@@ -83,10 +83,7 @@ function proxyIn({ https_proxy: lower, HTTPS_PROXY: upper }: NodeJS.ProcessEnv):
 let last: { readonly text: string; readonly context: SecureContext } | null = null;
 
 /** Parsing a whole store keeps the daemon busy, so that is repeated only when the store has changed. */
-function contextFor({
-  authoritiesPath,
-  environment,
-}: WebhookRoute): Result<SecureContext, Problem> {
+function contextFor({ authoritiesPath, environment }: WebhookRoute): Result<SecureContext, string> {
   const ca = trustedAuthorities(authoritiesPath, environment);
   if (!ca.ok) return ca;
   const text = ca.value.join('');
@@ -96,7 +93,8 @@ function contextFor({
 
 function failureText(thrown: unknown): string {
   const cause = thrown instanceof Error && thrown.cause !== undefined ? thrown.cause : thrown;
-  const isUntrusted = /SELF_SIGNED|UNABLE_TO_(?:VERIFY|GET_ISSUER)/.test(errnoCode(cause));
-  const hint = isUntrusted ? '; name its authority with webhook-ca in NAME.local.conf' : '';
+  const hint = isUntrustedCertificate(cause)
+    ? '; name its authority with webhook-ca in NAME.local.conf'
+    : '';
   return `${errnoText(cause)}${hint}`;
 }

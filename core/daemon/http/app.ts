@@ -18,6 +18,7 @@ import { addMemberRoutes } from './routes/with-member.ts';
 import { addPcsdRoutes } from './routes/pcsd.ts';
 import { sendProblem } from './refusal.ts';
 import { addTokenRoutes } from './routes/tokens.ts';
+import { addWitnessRoute } from './routes/witness.ts';
 import type { ApiWorld, HostWorld } from './world.ts';
 
 declare module 'fastify' {
@@ -60,6 +61,7 @@ export async function buildApp(world: ApiWorld | HostWorld, options: AppOptions 
   });
   if ('member' in world) addMemberRoutes(app, world, limits.snapshotMs);
   addConfigRoutes(app, world);
+  addWitnessRoute(app, world);
   addTokenRoutes(app, world);
   addJoinRoutes(app, world);
   await addPcsdRoutes(app, world);

@@ -1,4 +1,5 @@
 /** Sends what a member has to say: messages to other members, and answers to clients. */
+import { isWitness } from '../../ring/config/witness-address.ts';
 import type { MemberEffect } from '../../ring/member/effect.ts';
 import type { Member } from '../../ring/member/model.ts';
 import type { MemberPorts } from '../../ring/member/ports.ts';
@@ -7,10 +8,12 @@ import { keysTo } from '../../ring/member/key-rotation.ts';
 import { encodeAnswer, encodeRingMessage } from '../../ring/wire/encode.ts';
 import type { ClientAnswer, SentAt } from '../../ring/wire/message.ts';
 import { nextSentAt } from '../../ring/wire/sent-at.ts';
+import type { Witnesses } from '../witness/in-member-loop.ts';
 
 export interface Speaker {
   readonly options: { readonly ports: MemberPorts };
   readonly member: Member;
+  readonly witnesses: Witnesses;
   /** The time in the last message; it differs in each. */
   sentAt: SentAt | null;
 }
@@ -24,8 +27,10 @@ export function sendMessage(
     const peer = speaker.member.peers.get(to);
     if (peer === undefined) continue;
     const message = messageFor(peer, effect.message);
-    for (const key of keysTo(speaker.member, to, ports.clock.now()))
-      ports.datagrams.send(peer.member, encodeRingMessage(message, stamp(speaker), key));
+    if (isWitness(peer.member)) speaker.witnesses.ask(to, message);
+    else
+      for (const key of keysTo(speaker.member, to, ports.clock.now()))
+        ports.datagrams.send(peer.member, encodeRingMessage(message, stamp(speaker), key));
     peer.sent += 1;
     if (effect.isResend) peer.resends += 1;
   }

@@ -11,6 +11,7 @@ import {
 import { tcpDial } from '../../client/tcp-dial.ts';
 import { untilNextLookMs } from '../../host/boot-clock.ts';
 import type { RingMember } from '../../ring/config/model.ts';
+import { isWitness } from '../../ring/config/witness-address.ts';
 import type { Member } from '../../ring/member/model.ts';
 import { hasSpoken, isGeobooth, type Peer } from '../../ring/member/peer.ts';
 import type { Clock } from '../../ring/member/ports.ts';
@@ -20,6 +21,7 @@ import type { MemberReport } from '../../ring/view/member-report.ts';
 import { KEY_REFUSED } from '../../ring/view/reachability.ts';
 import { otherPortOf } from './ask-port.ts';
 import type { Askers } from '../history/follow-log.ts';
+import type { WitnessView } from '../witness/site-witnesses.ts';
 
 export interface PeerReports {
   /** Requests a new report; resolves when the answer is stored, or the request has failed. */
@@ -41,6 +43,7 @@ export interface PeerReportsOptions {
   readonly clock: Clock;
   readonly askers: Askers;
   readonly dial: Dial;
+  readonly witnesses: WitnessView;
   /** Where other members are likely to serve HTTPS. */
   readonly apiPort: number;
 }
@@ -95,7 +98,7 @@ export function peerReports(options: PeerReportsOptions): PeerReports {
   /** One request at a time per member, so that no older answer arrives after a newer one. */
   const renew = (of: RingMember): Promise<void> => {
     const before = heardOf(of);
-    if (before.asking !== null) return before.asking;
+    if (before.asking !== null || isWitness(of)) return before.asking ?? Promise.resolve();
     const peer = member.peers.get(of.id);
     const question = peer === undefined || canReport(peer) ? ask : knock;
     const asking = question(options, of, before).then((next) => void heard.set(of.id, next));
@@ -110,6 +113,7 @@ export function peerReports(options: PeerReportsOptions): PeerReports {
   const firstKnockAtMs = performance.now() + heartbeatMs(member);
   const dueAtMs = (peer: Peer): number => {
     const { nextAtMs, knockAtMs } = heardOf(peer.member);
+    if (isWitness(peer.member)) return Infinity;
     if (canReport(peer)) return nextAtMs;
     return hasSpoken(peer) ? Infinity : (knockAtMs ?? firstKnockAtMs);
   };
@@ -199,6 +203,7 @@ async function ask(options: PeerReportsOptions, of: RingMember, before: Heard): 
     return { ...before, ...next, problem: found, failed, wall: error.clock ?? before.wall };
   }
   const { value: fresh } = answer;
+  for (const told of fresh.report.witnesses ?? []) options.witnesses.hear(told);
   const reading = { ...between, theirMs: fresh.report.upMs };
   const wall = { ...fresh, theirEpochMs: fresh.report.takenEpochMs };
   const known = readClock(before.clock, reading);

@@ -3,11 +3,12 @@
  * other, new ones are requested first, because the contradiction may only come from their age.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { problem, type Problem, err, ok, receivedCode, type Result } from '../../base/problem.ts';
 import { requestMemberReport } from '../../client/request-member-report.ts';
 import { keptFor } from '../../host/timed-cache.ts';
 import type { RingMember } from '../../ring/config/model.ts';
 import type { ConfigRevision } from '../../ring/config/revision.ts';
+import { isWitness } from '../../ring/config/witness-address.ts';
 import { doubtsIn } from '../../ring/view/explain.ts';
 import type { HeardReport, ReportsDocument } from '../../ring/view/heard-reports.ts';
 import type { MemberReport } from '../../ring/view/member-report.ts';
@@ -25,6 +26,7 @@ import {
   type PeerReportsOptions,
 } from './peer-reports.ts';
 import { keptRingId } from './ring-id.ts';
+import { witnessReport } from './witness-reports.ts';
 import { apiPortOf } from '../../client/here/api-port.ts';
 
 export interface RingReports {
@@ -39,7 +41,7 @@ export interface RingReports {
 
 export type RingReportsOptions = OwnReportOptions &
   MemberWatchOptions &
-  Pick<PeerReportsOptions, 'askers'>;
+  Pick<PeerReportsOptions, 'askers' | 'witnesses'>;
 
 /** How long a request for all reports waits for new answers. */
 const RENEWED_MS = 3000;
@@ -80,6 +82,7 @@ export function ringReports(options: RingReportsOptions): RingReports {
     ask: async (of, timeoutMs) => {
       const peer = member.peers.get(of.id);
       if (peer === undefined) return ok(await own());
+      if (isWitness(of)) return reportOfWitness(options, of);
       if (!peers.canReport(peer)) return err(noReport(peer));
       const from = member.setup.self.id;
       const fresh = await requestMemberReport(of, { dial, from, timeoutMs });
@@ -109,6 +112,17 @@ export function ringReports(options: RingReportsOptions): RingReports {
   };
 }
 
+function reportOfWitness(
+  { witnesses, clock }: RingReportsOptions,
+  of: RingMember,
+): Result<MemberReport, Problem> {
+  const moment = { now: clock.now(), epochMs: clock.epochMs() };
+  const { report, problem: found } = witnessReport(witnesses, of, moment);
+  if (found === null && report !== null) return ok(report);
+  const message = `the witness gives no vote: ${found?.message ?? ''}`;
+  return err(problem(receivedCode(found?.code ?? 'report-unheard'), message));
+}
+
 interface OwnReports {
   /** Made now. */
   readonly own: () => Promise<MemberReport>;
@@ -132,7 +146,11 @@ function ownReports(
     const found = watchFailures(failures, [made, ...theirs], clock.epochMs());
     failures = found.watch;
     for (const event of found.events) log.write(event);
-    const report = { ...made, ring: ringId(theirs.flatMap((one) => one.ring ?? [])) };
+    const witnesses = member.setup.config.members.flatMap(
+      (one) => options.witnesses.of(one)?.report ?? [],
+    );
+    const ring = ringId(theirs.flatMap((one) => one.ring ?? []));
+    const report = { ...made, ring, ...(witnesses.length === 0 ? {} : { witnesses }) };
     last = { report, atMs: performance.now() };
     return report;
   };
@@ -169,15 +187,17 @@ const configsOf = (members: ReportsDocument['members']): readonly ConfigRevision
   });
 
 function reportsOf(
-  { member, clock }: RingReportsOptions,
+  { member, clock, witnesses }: RingReportsOptions,
   peers: PeerReports,
   mine: MemberReport | null,
 ): ReportsDocument {
   const { config, self } = member.setup;
   const takenEpochMs = clock.epochMs();
-  const members = config.members.map(({ id, role, address }): HeardReport => {
-    const place = { address: address.text, role };
-    const peer = member.peers.get(id);
+  const members = config.members.map((one): HeardReport => {
+    const place = { address: one.address.text, role: one.role };
+    const moment = { now: clock.now(), epochMs: takenEpochMs };
+    if (isWitness(one)) return { ...place, ...witnessReport(witnesses, one, moment) };
+    const peer = member.peers.get(one.id);
     if (peer !== undefined) return { ...place, ...peers.latest(peer, takenEpochMs) };
     const agoMs = mine === null ? null : takenEpochMs - mine.takenEpochMs;
     return { ...place, report: mine, agoMs, problem: null, clock: null };

@@ -85,6 +85,14 @@ groups:
           summary: 'The webhook of {{ $labels.instance }} gets no events'
           description: 'Failovers are not reported to the webhook. On that host, "geo status" says why it fails.'
 
+      - alert: WitnessFailing
+        expr: geobooth_findings{state=~"witness-.+"} > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The witness needs attention: {{ $labels.state }}'
+          description: 'Without the vote of the witness, no site can take over. On {{ $labels.instance }}, "geo status" names the cause and suggests a command.'
+
       - alert: NoStandbySite
         expr: |
           geobooth_ticket_held == 1 and geobooth_ticket_standby_sites == 0

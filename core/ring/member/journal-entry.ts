@@ -102,7 +102,8 @@ export function remember(
   return { tickets, isSameBoot, lastStart, lists };
 }
 
-function readRecord(entry: JournalEntry): DurableTicket | null {
+/** null: damaged. */
+export function readRecord(entry: JournalEntry): DurableTicket | null {
   const term = numberOf(entry['term']);
   const holder = readHolder(entry['holder']);
   const vote = readOptional(entry['vote'], readVote);

@@ -12,6 +12,7 @@ import type { Result } from '../../base/problem.ts';
 import type { AuthKey } from '../wire/authentication.ts';
 import type { RefusalReason } from '../wire/message.ts';
 import { askStatus } from './ask-status.ts';
+import { isWitness } from '../config/witness-address.ts';
 import type { MemberEffect } from './effect.ts';
 import type { Member, Moment } from './model.ts';
 
@@ -78,7 +79,7 @@ export function changeKey(member: Member, { now }: Moment, key: AuthKey): readon
   if (setup.key === null || setup.key.secret.equals(key.secret)) return [];
   member.formerKey = { key: setup.key, until: after(now, FORMER_KEY_MS) };
   member.setup = { ...setup, key };
-  for (const peer of peers.values()) peer.hasNewKey = false;
+  for (const peer of peers.values()) peer.hasNewKey = isWitness(peer.member);
   const message =
     'a new key is in use; the old key is accepted as well until every member uses the new one, for at most 24 h';
   // The answers show who uses the new key, also in a ring at rest.

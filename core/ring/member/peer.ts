@@ -2,6 +2,7 @@
 import { type FreshnessMemory, emptyFreshness } from '../wire/replay-protection.ts';
 import type { RefusalReason, Shown } from '../wire/message.ts';
 import type { RingMember } from '../config/model.ts';
+import { isWitness } from '../config/witness-address.ts';
 import type { Instant } from '../../base/instant.ts';
 import type { PeerClock } from './peer-clock.ts';
 
@@ -51,7 +52,7 @@ export interface PeerRuns {
   readonly areTwins: boolean;
 }
 
-/** A peer that nothing was sent to or received from yet. */
+/** A peer that nothing was sent to or received from yet. A witness runs the code of this member, and needs no key. */
 export const newPeer = (member: RingMember): Peer => ({
   member,
   lastReceivedEpochMs: 0,
@@ -61,12 +62,12 @@ export const newPeer = (member: RingMember): Peer => ({
   received: 0,
   refused: new Map(),
   freshness: emptyFreshness(),
-  isMarked: false,
+  isMarked: isWitness(member),
   ignoresDeclarations: false,
   ignoresCopies: false,
   hasAskedForReport: false,
   lastAskedEpochMs: 0,
-  hasNewKey: false,
+  hasNewKey: isWitness(member),
   shown: null,
   clock: null,
   runs: { heard: [], areTwins: false },

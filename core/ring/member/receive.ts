@@ -1,5 +1,6 @@
 /** Checks each datagram of another member and gives its message to the ticket. */
 import { type OpenedDatagram, openDatagram } from '../wire/decode-datagram.ts';
+import type { RingMessage } from '../wire/message.ts';
 import { judgeFreshness } from '../wire/replay-protection.ts';
 import { msOfValidFor } from '../wire/valid-for.ts';
 import type { MemberEffect } from './effect.ts';
@@ -38,6 +39,14 @@ export function onDatagram(
   }
   return takeIn(member, moment, opened.value, key === member.setup.key);
 }
+
+/** A message between a site and a witness. It never leaves the process, so it has neither a signature nor a time. */
+export const onLocalMessage = (
+  member: Member,
+  moment: Moment,
+  message: RingMessage,
+): readonly MemberEffect[] =>
+  takeIn(member, moment, { message, mac: null, sentAt: { secs: 0, usecs: 0 } }, true);
 
 /** After all checks, because a replayed or garbled packet must not change what is known of its sender. */
 function takeIn(

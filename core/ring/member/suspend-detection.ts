@@ -3,6 +3,7 @@
  * believes in its lease for as long again. But the wall clocks of the other members have gone on further than the
  * boot clock here. Two members have to show that, because one may only have set its clock.
  */
+import { isWitness } from '../config/witness-address.ts';
 import type { OpenedDatagram } from '../wire/decode-datagram.ts';
 import type { RefusalReason } from '../wire/message.ts';
 import { microsecondsOf } from '../wire/sent-at.ts';
@@ -12,7 +13,7 @@ import { readPeerClock } from './peer-clock.ts';
 import { askStatus } from './ask-status.ts';
 import { stepTicket } from './run-ticket.ts';
 
-const WITNESSES = 2;
+const CLOCKS_NEEDED = 2;
 
 /** Reads the clock of the sender, and has every ticket doubt its lease when this host must have stood still. */
 export function noteTime(
@@ -32,8 +33,9 @@ export function noteTime(
   peer.clock = clock;
   if (clock === null || clock.leaptAt === null) return [];
   const { peers, tickets } = member;
-  const witnesses = [...peers.values()].filter((one) => (one.clock?.leaptAt ?? null) !== null);
-  if (witnesses.length < Math.min(WITNESSES, peers.size)) {
+  const hosts = [...peers.values()].filter((one) => !isWitness(one.member));
+  const leapt = hosts.filter((one) => (one.clock?.leaptAt ?? null) !== null);
+  if (leapt.length < Math.min(CLOCKS_NEEDED, hosts.length)) {
     // The answers show whether the other clocks have leapt, too.
     const isHolding = [...tickets.values()].some(({ state }) => state.lease !== null);
     return isHolding && before?.leaptAt === null ? askStatus(member, now, [...peers.keys()]) : [];

@@ -117,6 +117,7 @@ function react(turn: Turn, input: TicketInput, frozen: Freeze): void {
     case 'handler-exited':
     case 'refused-claim':
     case 'stood-still':
+    case 'doubted':
     case 'unfreeze':
       return;
     default:

@@ -32,6 +32,8 @@ export type TicketInput =
   | CopyInput
   /** While this host was suspended its clocks did not go on: leases ended earlier than it believes. */
   | { readonly kind: 'stood-still'; readonly stoodMs: number }
+  /** Another sign that this host may have been suspended. */
+  | { readonly kind: 'doubted'; readonly why: string }
   | RingChangedInput
   | CommittedInput;
 

@@ -112,6 +112,8 @@ function react(turn: Turn, input: TicketInput): void {
       return onRefusedClaim(turn, input);
     case 'stood-still':
       return doubtLease(turn, stoodStillText(input.stoodMs));
+    case 'doubted':
+      return doubtLease(turn, input.why);
     case 'committed':
       return onCommitted(turn, input);
     default:

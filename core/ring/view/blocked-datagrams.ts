@@ -1,4 +1,5 @@
 /** Finds members that run, but whose datagrams from or to a holder are lost. */
+import { isWitness } from '../config/witness-address.ts';
 import { finding, type Finding } from './explanation.ts';
 import { contactIn } from './member-report.ts';
 import { runsTwice, silenceMs, type RingSight, type SeenMember } from './reachability.ts';
@@ -20,7 +21,7 @@ export function blockedDatagrams(sight: RingSight, seen: readonly SeenMember[]):
     const heard = contactIn(one.report, other.address);
     return heard === undefined ? null : heard.agoMs !== null && heard.agoMs <= limitMs;
   };
-  const present = seen.filter(({ isThere }) => isThere);
+  const present = seen.filter(({ isThere, member }) => isThere && !isWitness(member));
   const links = present
     .filter(({ address }) => holders.has(address))
     .flatMap((holder) =>

@@ -1,4 +1,5 @@
 /** Finds what all members should have in common and do not: clock, release, key, booth.conf. */
+import { isWitness } from '../config/witness-address.ts';
 import { MAX_DRIFT } from '../ticket/clock-drift.ts';
 import { configFindings } from './config-differs.ts';
 import { finding, type Finding } from './explanation.ts';
@@ -44,8 +45,8 @@ export function differenceFindings(
   sight: RingSight,
   seen: readonly SeenMember[],
 ): readonly Finding[] {
-  const reports = seen.flatMap(({ address, report }) =>
-    report === null ? [] : [{ address, report }],
+  const reports = seen.flatMap(({ address, report, member }) =>
+    report === null || isWitness(member) ? [] : [{ address, report }],
   );
   const own = reports.find(({ address }) => address === sight.ring.server)?.report ?? null;
   if (own === null) return [];

@@ -23,6 +23,7 @@ import type { TicketConfig } from '../config/model.ts';
 import { assert } from '../../base/assert.ts';
 import { ringState, withoutVotes, type RingState } from './readiness.ts';
 import { contactAgoMs, type RingSight, type SeenMember } from './reachability.ts';
+import { witnessUses } from './witness-findings.ts';
 import { ringMap } from './ring-map.ts';
 import { untiedHere } from './tied-resources.ts';
 import { untriedHandler } from './untried-handler.ts';
@@ -101,6 +102,7 @@ export function readiness(
     }),
   );
   const absent = ring.seen.filter((one) => !ring.present.includes(one));
+  const witnesses = [...witnessUses(ring.seen)];
   return {
     server,
     takenEpochMs,
@@ -110,6 +112,7 @@ export function readiness(
     members: ring.seen.length,
     present: ring.present.length,
     absent: absent.map(({ address }) => address),
+    ...(witnesses.length === 0 ? {} : { witnesses }),
     peers: ring.seen
       .filter(({ isSelf }) => !isSelf)
       .map((one) => ({

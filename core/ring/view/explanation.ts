@@ -7,6 +7,7 @@ import { Capacity } from './member-report.ts';
 import { namesIn, standings, troubles, type Trouble } from './named-state.ts';
 import { severities, type Problem, type Severity } from '../../base/problem.ts';
 import { orNull } from './or-null.ts';
+import { WitnessUse } from './witness-report.ts';
 
 const standing = Type.Enum(namesIn(standings));
 const addresses = Type.Array(Type.String());
@@ -236,6 +237,11 @@ export const Readiness = Type.Object(
       Type.Boolean({ description: 'false: all tickets are manual, and work without a quorum' }),
     ),
     absent: addresses,
+    witnesses: Type.Optional(
+      Type.Array(WitnessUse, {
+        description: 'what each site that answers reports about the witness',
+      }),
+    ),
     peers: Type.Array(
       Type.Object({
         address: Type.String(),

@@ -1,5 +1,6 @@
 /** Answers what would happen if the holder of a ticket died now: which sites would take over and when, or why none would. */
 import type { TicketConfig } from '../config/model.ts';
+import { isWitness } from '../config/witness-address.ts';
 import { longestElectionMs, splitVoteMs } from '../ticket/election.ts';
 import { standsAfterMs } from '../ticket/election-times.ts';
 import { allBehindText } from './copies.ts';
@@ -151,5 +152,8 @@ const WRITES_MS = 500;
 function electionMs({ config, ring, holder }: OutlookFacts): number {
   const sites = ring.present.filter((one) => one.member.role === 'site' && one !== holder);
   const rivals = Math.max(0, sites.length - 1);
-  return longestElectionMs(config) + config.timeoutMs + WRITES_MS + rivals * splitVoteMs(config);
+  // A site sees the last promise of a witness late, and has to pause between its vote and its first heartbeat.
+  const witnessMs = ring.seen.some(({ member }) => isWitness(member)) ? 2 * config.timeoutMs : 0;
+  const ownMs = longestElectionMs(config) + config.timeoutMs + WRITES_MS;
+  return ownMs + witnessMs + rivals * splitVoteMs(config);
 }

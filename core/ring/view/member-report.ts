@@ -10,6 +10,7 @@ import { MembersChange } from './members-change.ts';
 import type { Problem } from '../../base/problem.ts';
 import type { Trouble } from './named-state.ts';
 import { orNull } from './or-null.ts';
+import { WitnessReport } from './witness-report.ts';
 
 const text = Type.String({ maxLength: 1000 });
 const spanMs = Type.Number({ minimum: 0 });
@@ -348,6 +349,7 @@ export const MemberReport = Type.Object(
         'one report for each ticket of a site; an arbitrator reports only tickets for which it does not vote',
     }),
     membersChange: Type.Optional(MembersChange),
+    witnesses: Type.Optional(Type.Array(WitnessReport, { maxItems: 16 })),
     moves: Type.Optional(
       Type.Array(MoveUnderWay, { maxItems: 64, description: 'moves that this member is running' }),
     ),

@@ -59,6 +59,48 @@ export const troubles = {
     means: 'the number of members is even: 1 member fewer would tolerate as many losses',
   },
   'member-silent': { severity: 'error', means: 'a member does not answer' },
+  'witness-unset': {
+    severity: 'error',
+    means: 'a site lacks the settings of the witness, or cannot use them',
+  },
+  'witness-unreachable': {
+    severity: 'error',
+    means: 'the store of the witness does not answer, or fails',
+  },
+  'witness-denied': {
+    severity: 'error',
+    means: 'the store of the witness refuses the credentials',
+  },
+  'witness-expired': { severity: 'error', means: 'the credentials for the witness have expired' },
+  'witness-clock': {
+    severity: 'error',
+    means: 'the store of the witness refuses the time of a site',
+  },
+  'witness-deleted': {
+    severity: 'error',
+    means: 'the object of the witness, or its bucket, does not exist',
+  },
+  'witness-garbled': {
+    severity: 'error',
+    means: 'the object of the witness is damaged, or is not that of this witness',
+  },
+  'witness-restored': {
+    severity: 'error',
+    means:
+      'the object of the witness went back to an older version: the witness is never used again',
+  },
+  'witness-unsafe': {
+    severity: 'error',
+    means: 'the store has broken a rule for conditional writes: the witness is never used again',
+  },
+  'witness-outdated': {
+    severity: 'error',
+    means: 'the witness has missed a change of the members, and cannot catch up',
+  },
+  'witness-expiring': {
+    severity: 'warning',
+    means: 'the SAS token of the witness expires within 14 days',
+  },
   'one-way': {
     severity: 'error',
     means: 'packets between two members arrive in one direction only',

@@ -1,5 +1,6 @@
 /** Decides from all that one member knows of its ring which members are reachable. */
 import type { RingConfig, RingMember } from '../config/model.ts';
+import { isWitness } from '../config/witness-address.ts';
 import type { RingDocument } from './ring-documents.ts';
 import type { HeardReport, ReportsDocument } from './heard-reports.ts';
 import type { MemberReport } from './member-report.ts';
@@ -54,6 +55,7 @@ function presenceOf(
 ): Pick<SeenMember, 'isThere' | 'isAssumed'> {
   const { told, address, isGeobooth, heardAgoMs } = seen;
   const known = (isThere: boolean) => ({ isThere, isAssumed: false });
+  if (isWitness(seen.member)) return known(told?.problem === null);
   if (told?.problem?.otherPort !== undefined) return known(false);
   if (isGeobooth) {
     const isAsking = told?.problem?.isAsking === true;

@@ -1,4 +1,5 @@
 /** Finds what is wrong with the ring as a whole: missing members, differences, and how many more losses it tolerates. */
+import { isWitness } from '../config/witness-address.ts';
 import { quorumOf } from '../ticket/quorum.ts';
 import { cutOffFrom, type CutOff } from './without-quorum.ts';
 import type { MemberReport } from './member-report.ts';
@@ -25,6 +26,7 @@ import { clockFindings, differenceFindings } from './differences.ts';
 import { blockedDatagrams } from './blocked-datagrams.ts';
 import { toleranceText } from './tolerance.ts';
 import { unreachedFinding } from './unreached-members.ts';
+import { witnessFindings } from './witness-findings.ts';
 
 /** `present`: the members that can vote; `spare`: as in `Readiness`. */
 export interface RingState {
@@ -75,6 +77,7 @@ export function ringState(sight: RingSight): RingState {
       ...(needsQuorum ? quorumFindings(seen, voters, quorum) : []),
       ...otherKeyFindings(seen, ownFault, sight),
       ...seen.flatMap((one) => (blameless.includes(one) ? [] : memberFindings(sight, one, seen))),
+      ...witnessFindings(sight, seen),
       ...blocked.findings,
       ...differenceFindings(sight, seen),
     ],
@@ -93,6 +96,8 @@ const ABOUT_QUORUM: readonly Trouble[] = ['no-quorum', 'no-spare-member', 'even-
 
 /** What a member that is not among `present` has done `since` a time. */
 export function lossText(one: SeenMember): string {
+  if (isWitness(one.member))
+    return `(the witness: ${one.told?.problem?.message ?? 'cause unknown'}) has given this host no vote`;
   if (!one.isThere) return 'has not answered this host';
   if (one.told?.problem?.code === KEY_REFUSED) return 'has had a different key than this host';
   if (one.told?.problem?.code === CLOCK_REFUSED) return 'has had a different time than this host';
@@ -112,7 +117,7 @@ function quorumFindings(
           finding(
             'even-members',
             null,
-            `the ring tolerates the loss of ${String(seen.length / 2 - 1)} of its ${String(seen.length)} members; with 1 more arbitrator it tolerates the loss of ${String(seen.length / 2)}`,
+            `the ring tolerates the loss of ${String(seen.length / 2 - 1)} of its ${String(seen.length)} members; with 1 more arbitrator, or a witness, it tolerates the loss of ${String(seen.length / 2)}`,
           ),
         ]
       : [];
@@ -132,7 +137,7 @@ function memberFindings(
 ): readonly Finding[] {
   const { address, report } = one;
   const journal = report?.isJournalUsable === false ? [journalFinding(address, report)] : [];
-  const absence = unreachedFinding(one, seen);
+  const absence = isWitness(one.member) ? null : unreachedFinding(one, seen);
   const talk = absence === null ? [] : [absence];
   const lacks = one.isThere ? shortcomingsOf(one) : [];
   const change = one.isThere ? changeFindings(one) : [];

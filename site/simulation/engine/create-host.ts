@@ -19,6 +19,7 @@ import { type HostTime, createHostTime } from './host-time.ts';
 import { createPacemakerCluster } from './pacemaker-cluster.ts';
 import { createResources, type ResourceState } from './resources.ts';
 import type { ClusterScene } from './site-cluster.ts';
+import { createObject, newStore } from './store.ts';
 
 /** What all hosts of a ring share. */
 export interface HostWorld {
@@ -67,6 +68,8 @@ export function createHost(world: HostWorld, index: number, plan: HostPlan): Hos
     cluster: pacemaker ?? embedded,
     embedded,
     pacemaker,
+    store: plan.isWitness === true ? newStore() : null,
+    trusts: new Map(),
     service: {
       stopMs: plan.stopMs,
       stopTimeoutMs: plannedStopMs(plan),
@@ -95,6 +98,7 @@ export function createHost(world: HostWorld, index: number, plan: HostPlan): Hos
     downs: plan.isAbsent === true ? 1 : 0,
     pauses: 0,
   };
+  if (host.store !== null && plan.isAbsent !== true) createObject(host.store, member, own);
   return host;
 }
 

@@ -16,6 +16,7 @@ import { bootMs, momentOf, wallMs } from './host-clock.ts';
 import { type Host, reach } from './host.ts';
 import type { Seat } from './pacemaker-cluster.ts';
 import type { Ring } from './ring.ts';
+import { witnessPort } from './store-port.ts';
 import { stream } from './streams.ts';
 
 export const STATE_DIR = '/var/lib/geobooth/sim';
@@ -24,7 +25,7 @@ const RESTART_MS = 1000;
 
 /** Starts the daemon, unless it is up or something keeps it down. */
 export function startDaemon(ring: Ring, host: Host): void {
-  if (host.isUp || host.downs > 0 || host.isSuspended) return;
+  if (host.isUp || host.downs > 0 || host.isSuspended || host.store !== null) return;
   host.isUp = true;
   host.run += 1;
   ring.isSettling = true;
@@ -243,6 +244,7 @@ function runDaemon(
       ports: { ...ports, journal: keeper?.journal ?? ports.journal },
       bootId: host.bootId,
       defer,
+      openWitness: (witness) => witnessPort(scene, witness),
     },
     recollection,
   );

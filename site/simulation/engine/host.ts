@@ -1,4 +1,6 @@
 /** One host of the ring: its persistent state, its daemon and its current faults. */
+import type { MemberId } from '../../../core/base/address.ts';
+import type { WitnessTrust } from '../../../core/daemon/witness/run-witness.ts';
 import type { RingConfig, RingMember } from '../../../core/ring/config/model.ts';
 import type { RunningMember } from '../../../core/daemon/run-member.ts';
 import type { Ailment } from './ailments.ts';
@@ -9,6 +11,7 @@ import type { HostTime } from './host-time.ts';
 import type { PacemakerCluster } from './pacemaker-cluster.ts';
 import type { ServiceSettings } from './resources.ts';
 import type { SiteCluster } from './site-cluster.ts';
+import type { Store } from './store.ts';
 
 export interface Host {
   readonly name: string;
@@ -24,6 +27,10 @@ export interface Host {
   readonly pacemaker: PacemakerCluster | null;
   /** The same cluster, if it is an embedded one. */
   readonly embedded: EmbeddedCluster | null;
+  /** null: it is not a witness. */
+  readonly store: Store | null;
+  /** What its state directory has about each witness. */
+  readonly trusts: Map<MemberId, WitnessTrust>;
   readonly service: ServiceSettings;
   /** Where the daemon of a Pacemaker site can run instead. */
   otherNode: OtherNode;

@@ -31,6 +31,8 @@ export interface Links {
   readonly cuts: Set<Cut>;
   readonly cutsChanged: () => void;
   readonly send: (from: string, to: MemberId, bytes: Uint8Array) => void;
+  /** Takes a request to a store, or its answer, the same way as a datagram. */
+  readonly carry: (from: string, to: string, arrive: () => void) => void;
 }
 
 export interface LinksScene {
@@ -54,9 +56,13 @@ export function createLinks(scene: LinksScene): Links {
     streams.set(link, found);
     return found;
   };
-  const arrive = (from: string, to: string, bytes: Uint8Array): void => {
-    if (cutLinks.has(`${from}>${to}`)) scene.onLost(from, to, bytes);
-    else scene.deliver(from, to, bytes);
+  const travel = (from: string, to: string, arrive: (isCut: boolean) => void): void => {
+    const end = (): void => arrive(cutLinks.has(`${from}>${to}`));
+    if (weathers.size === 0) return void time.after(baseLatencyMs, end);
+    const random = streamOf(`${from}>${to}`);
+    // As many draws for every datagram, whatever becomes of it.
+    const draws = [random.next(), random.next(), random.next(), random.next()] as const;
+    for (const lateMs of fate([...weathers], from, draws)) time.after(baseLatencyMs + lateMs, end);
   };
   return {
     weathers,
@@ -70,21 +76,9 @@ export function createLinks(scene: LinksScene): Links {
       const to = nameOf.get(id);
       if (to === undefined) return;
       scene.onSent(from, to, bytes);
-      if (weathers.size === 0) {
-        time.after(baseLatencyMs, () => {
-          arrive(from, to, bytes);
-        });
-        return;
-      }
-      const random = streamOf(`${from}>${to}`);
-      // As many draws for every datagram, whatever becomes of it.
-      const draws = [random.next(), random.next(), random.next(), random.next()] as const;
-      for (const lateMs of fate([...weathers], from, draws)) {
-        time.after(baseLatencyMs + lateMs, () => {
-          arrive(from, to, bytes);
-        });
-      }
+      travel(from, to, (isCut) => (isCut ? scene.onLost : scene.deliver)(from, to, bytes));
     },
+    carry: (from, to, arrive) => travel(from, to, (isCut) => (isCut ? undefined : arrive())),
   };
 }
 

@@ -1,4 +1,6 @@
 // The faults that a database under a ticket must survive. Each ends with its repair, and returns the site that then has the primary.
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect } from 'vitest';
 import { waitUntil } from '../../support/wait-until.ts';
 import {
@@ -14,6 +16,10 @@ import {
 export type Fault = (hosts: DatabaseHosts, primary: Site) => Promise<Site>;
 
 const ARBITRATOR = 'arbitrator-node';
+
+/** In a ring with a witness, the third host runs the store and no daemon. */
+const observerOr = (hosts: DatabaseHosts, site: Site) =>
+  existsSync(join(hosts.folderOf(ARBITRATOR), 'etc-booth/booth.conf')) ? ARBITRATOR : site;
 
 const drop = (hosts: DatabaseHosts, site: Site, match: string) =>
   hosts.say(
@@ -34,7 +40,7 @@ async function breakReplication(hosts: DatabaseHosts, primary: Site): Promise<vo
 }
 
 const holderAt = async (hosts: DatabaseHosts): Promise<Site> => {
-  const status = await untilStatus(hosts, ARBITRATOR, /^db up at /);
+  const status = await untilStatus(hosts, observerOr(hosts, sites[0]), /^db up at /);
   return sites.find((site) => status.startsWith(`db up at ${site}`)) ?? sites[0];
 };
 
@@ -106,7 +112,7 @@ export const faults: Readonly<Record<string, Fault>> = {
   'the standby is lost, and returns': async (hosts, primary) => {
     await hosts.cutPower(otherThan(primary));
     await hosts.nextCommit(primary);
-    await untilStatus(hosts, ARBITRATOR, /UNPROTECTED: \S+ is .*behind/);
+    await untilStatus(hosts, observerOr(hosts, primary), /UNPROTECTED: \S+ is .*behind/);
     await hosts.restorePower(otherThan(primary));
     return primary;
   },
@@ -183,7 +189,7 @@ export const furtherFaults: Readonly<Record<string, Fault>> = {
   },
   'the link between the sites is cut': async (hosts, primary) => {
     await drop(hosts, primary, `ip saddr ${addresses[otherThan(primary)]}`);
-    await untilStatus(hosts, ARBITRATOR, /behind/);
+    await untilStatus(hosts, observerOr(hosts, primary), /behind/);
     await hosts.nextCommit(primary);
     await heal(hosts, primary);
     return primary;

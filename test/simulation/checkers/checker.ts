@@ -3,6 +3,12 @@
  * nothing of how a member decides.
  */
 import { assert } from '../../../core/base/assert.ts';
+import { instantOf } from '../../../core/base/instant.ts';
+import { readJournal } from '../../../core/daemon/journal/journal-format.ts';
+import { remember } from '../../../core/ring/member/journal-entry.ts';
+import type { DurableTicket } from '../../../core/ring/ticket/state.ts';
+import { readMemory } from '../../../core/ring/witness/memory.ts';
+import { LOCATION } from '../../../site/simulation/engine/store.ts';
 import { journalPath } from '../../../core/daemon/journal/journal.ts';
 import { STATE_DIR } from '../../../site/simulation/engine/daemon.ts';
 import type { Host } from '../../../site/simulation/engine/host.ts';
@@ -60,6 +66,7 @@ export interface ObservedHost {
   readonly memberId: number;
   readonly isSite: boolean;
   readonly isPacemaker: boolean;
+  readonly isWitness: boolean;
   /** What the configuration of its cluster allows the demotes and stops under a ticket now. */
   readonly stopTimeoutMs: () => number;
   /** Its cluster may begin a stop this late. */
@@ -83,6 +90,11 @@ export interface ObservedHost {
   readonly isUnguarded: (ticket: string) => boolean;
   /** The journal as it would be found if the power failed now. */
   readonly durableJournal: () => Uint8Array | null;
+  /** What that journal, or the object of a witness, has of the ticket, and how long it is. */
+  readonly durableRecord: (ticket: string) => {
+    readonly bytes: number;
+    readonly read: () => DurableTicket | undefined;
+  };
   /** True time at which its cluster has written all that it was told of the ticket so far. */
   readonly busyUntilMs: (ticket: string) => number;
 }
@@ -123,7 +135,9 @@ const observed = (host: Host): ObservedHost => ({
       ({ commitMs, commitFailure, trouble }) =>
         commitMs !== undefined || commitFailure !== undefined || trouble === 'no-controller',
     ),
-  isServing: () => host.running !== null && host.paused === null,
+  isWitness: host.store !== null,
+  isServing: () =>
+    host.store === null ? host.running !== null && host.paused === null : host.downs === 0,
   isAlone: () => host.configInForce.members.length === 1,
   isAiling: (ticket) =>
     [...host.ailments].some(
@@ -138,8 +152,24 @@ const observed = (host: Host): ObservedHost => ({
   stopsAtMs: (ticket) => host.cluster?.resources.stopsAtMs(ticket) ?? null,
   isUnguarded: (ticket) => host.pacemaker?.isUnguarded(ticket) ?? false,
   durableJournal: () => host.disk.durableContent(journalPath(STATE_DIR)),
+  durableRecord: (ticket) => durableRecord(host, ticket),
   busyUntilMs: (ticket) => host.cluster?.freeAtMs(ticket) ?? 0,
 });
+
+function durableRecord({ store, disk, member }: Host, ticket: string) {
+  if (store === null) {
+    const bytes = disk.durableContent(journalPath(STATE_DIR)) ?? new Uint8Array(0);
+    const read = () => remember(readJournal(bytes).entries, null)?.tickets.get(ticket);
+    return { bytes: bytes.length, read };
+  }
+  const text = store.text ?? '';
+  const sight = { witness: member.address.text, answeredAt: instantOf(0), known: null };
+  const read = () => {
+    const memory = readMemory({ text, location: LOCATION }, sight);
+    return memory.ok ? memory.value.tickets.get(ticket)?.value : undefined;
+  };
+  return { bytes: text.length, read };
+}
 
 /** The service runs there by the daemon's will, not because maintenance mode keeps the cluster from obeying a revoke. */
 export const runsByGrant = (host: ObservedHost, ticket: string): boolean =>

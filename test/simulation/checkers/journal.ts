@@ -2,8 +2,7 @@
  * R3: nothing leaves a member ahead of its disk. What the disk would still have if the power failed
  * at that moment, read as a daemon reads it, bears out every vote, ack and heartbeat.
  */
-import { readJournal } from '../../../core/daemon/journal/journal-format.ts';
-import { remember } from '../../../core/ring/member/journal-entry.ts';
+import type { DurableTicket } from '../../../core/ring/ticket/state.ts';
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
 
@@ -28,9 +27,8 @@ export const journal: CheckerKind = {
       return isShort && count % SAMPLED_OTHERS === 0;
     };
     /** What the disk says against the message; null: nothing. */
-    const objection = (bytes: Uint8Array, message: RingMessage): string | null => {
-      const { command, ticket, term, leader, from } = message;
-      const record = remember(readJournal(bytes).entries, null)?.tickets.get(ticket);
+    const objection = (record: DurableTicket | undefined, message: RingMessage): string | null => {
+      const { command, term, leader, from } = message;
       if (record === undefined) return 'nothing of the ticket';
       const votedIn = record.vote?.term ?? 0;
       if (record.term < term || votedIn < term)
@@ -47,9 +45,9 @@ export const journal: CheckerKind = {
     const objectionToRevoke = (
       name: string,
       { ticket, term: ackedTerm }: RingMessage,
-      bytes: Uint8Array,
+      record: DurableTicket | undefined,
     ): string | null => {
-      const holder = remember(readJournal(bytes).entries, null)?.tickets.get(ticket)?.holder;
+      const holder = record?.holder;
       if (holder?.kind === 'nobody') return null;
       // A later one may have come in since, before this ack could leave.
       const term = Math.min(ackedTerm, revokedIn.get(`${name} ${ticket}`) ?? 0);
@@ -65,9 +63,12 @@ export const journal: CheckerKind = {
       if (command === 'vote-for' && request !== 'req-vote') return;
       const isRevoked = request === 'revoke';
       if (isRevoked && !unacked.delete(`${name} ${ticket}`)) return;
-      const bytes = byName.get(name)?.durableJournal() ?? new Uint8Array(0);
-      if (!isLookedAt(message, bytes.length)) return;
-      const found = isRevoked ? objectionToRevoke(name, message, bytes) : objection(bytes, message);
+      const stored = byName.get(name)?.durableRecord(ticket);
+      if (!isLookedAt(message, stored?.bytes ?? 0)) return;
+      const record = stored?.read();
+      const found = isRevoked
+        ? objectionToRevoke(name, message, record)
+        : objection(record, message);
       if (found !== null)
         report(
           `${name} sends ${command}${isRevoked ? ' to a revoke' : ''} of term ${String(term)} of ${ticket}, its disk knows ${found}`,

@@ -13,11 +13,13 @@ import { quorumMutants } from './quorums.ts';
 import { reloadMutants } from './reloads.ts';
 import { singleLineMutants } from './single-lines.ts';
 import { voteMutants } from './votes.ts';
+import { witnessMutants } from './witness.ts';
 
 export const allMutants: readonly Mutant[] = [
   ...leaseMutants,
   ...gateMutants,
   ...copyMutants,
+  ...witnessMutants,
   ...voteMutants,
   ...grantMutants,
   ...quorumMutants,

@@ -9,7 +9,7 @@ import { BROKEN_MAX, type SimulatorOptions } from './options.ts';
 import { createProgress } from './progress.ts';
 import { keptAs, storyOfSeed, type Story } from './story.ts';
 import { planWith } from '../shrink.ts';
-import { seedsFrom, seedText, type ThemedSeed } from '../themed-seed.ts';
+import { seedsFrom, seedsOfTheme, seedText, type ThemedSeed } from '../themed-seed.ts';
 import {
   addReport,
   emptySummary,
@@ -42,13 +42,14 @@ export async function runMany(options: ManyOptions): Promise<number> {
     if (first !== undefined) progress.say(`${story.name}: ${violationLine(first).trim()}`);
   });
   const directedMs = processorMs();
-  const seeds = seedsFrom(from);
+  const theme = mode === 'seeds' ? (options.theme ?? null) : null;
+  const seeds = theme === null ? seedsFrom(from) : seedsOfTheme(theme, from);
   let left = count ?? Infinity;
   const next = (): ThemedSeed | null => {
     if (stop.isAsked() || summary.broken.length >= BROKEN_MAX) return null;
     const { value } = seeds.next();
     // Those of themes come on top of what was asked for, the last one behind the last seed.
-    if (value.theme === null) left -= 1;
+    if (value.theme === theme) left -= 1;
     return left < 0 ? null : value;
   };
   await createCrew(process.argv[1] ?? '', jobs).run(next, (report) => {
@@ -75,7 +76,8 @@ export async function runMany(options: ManyOptions): Promise<number> {
 function headText({ from, jobs, ...options }: ManyOptions): string {
   const head = `from seed ${String(from)}, ${String(jobs)} at a time`;
   if (options.mode === 'nightly') return `${head}\n`;
-  return `${head}; the same again: npm run sim -- --seeds ${String(options.count)} --from ${String(from)}\n`;
+  const theme = options.theme === undefined ? '' : ` --theme ${options.theme}`;
+  return `${head}; the same again: npm run sim -- --seeds ${String(options.count)}${theme} --from ${String(from)}\n`;
 }
 
 /** What this process has used so far, whatever else the machine does. */

@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { crc32 } from '../../../core/base/address.ts';
 import { outputFormatOf, type OutputFormat } from '../../support/output-format.ts';
+import { WITNESS_THEME } from '../draw-witness.ts';
 import { allScenarios } from '../scenarios/all.ts';
 import { allScenes } from '../scenarios/scenes.ts';
 import type { ThemedSeed } from '../themed-seed.ts';
@@ -14,6 +15,8 @@ export type SimulatorOptions = Output &
         readonly mode: 'seeds';
         readonly from: number;
         readonly count: number;
+        /** Only seeds of this theme; absent: the usual mix. */
+        readonly theme?: string;
         readonly jobs: number;
         readonly keepIn: string | null;
       }
@@ -54,7 +57,7 @@ interface Output {
 
 export const usage = `\
 Usage:
-  npm run sim -- --seeds COUNT [--from SEED|--commit ID] [--jobs N] [--keep FILE]
+  npm run sim -- --seeds COUNT [--theme NAME] [--from SEED|--commit ID] [--jobs N] [--keep FILE]
   npm run sim -- --nightly [--from SEED] [--jobs N] [--keep FILE]
   npm run sim -- --seed SEED [--theme NAME] [--trace] [--only ITEM,...] [--keep FILE]
   npm run sim -- --plan NAME|FILE.json [--trace] [--only ITEM,...]
@@ -81,8 +84,9 @@ Options:
                    it to the folder kept-plans beside FILE; test:system replays
                    test/simulation/seeds.txt and the plans there
   --seed SEED      one seed, its plan printed first
-  --theme NAME     with --seed: that seed of the theme; themes and directed plans
-                   have the same names
+  --theme NAME     with --seed: that seed of the theme; with --seeds: only seeds
+                   of the theme. Themes and directed plans have the same names.
+                   The theme "witness" has freely drawn rings with a witness
   --plan NAME      one directed plan; with FILE.json, one that was kept
   --trace          with every event: true time, member, ticket, state and term,
                    what happened and why
@@ -160,11 +164,14 @@ export function readOptions(
         wrong: 'say what to run: --seeds COUNT, --nightly, --seed SEED, --plan NAME or --speed',
       };
     const count = whole('seeds', values.seeds, 1);
-    return { mode: 'seeds', from: from ?? 0, count, ...many };
+    return { mode: 'seeds', from: from ?? 0, count, ...themeIn(values), ...many };
   } catch (thrown) {
     return { wrong: thrown instanceof Error ? thrown.message : String(thrown) };
   }
 }
+
+const themeIn = ({ theme }: OneValues) =>
+  theme === undefined ? {} : { theme: planNamed('theme', theme) };
 
 function firstSeed({ from, commit }: { readonly from?: string; readonly commit?: string }) {
   if (commit === undefined) return from === undefined ? null : whole('from', from, 0);
@@ -179,19 +186,20 @@ const placesIn = (text: string): number[] =>
 
 interface OneValues {
   readonly seed?: string;
+  readonly seeds?: string;
   readonly theme?: string;
   readonly plan?: string;
 }
 
 /** The one plan that is asked for; null: none is. */
-function oneOf({ seed, theme, plan }: OneValues): ThemedSeed | string | null {
+function oneOf({ seed, seeds, theme, plan }: OneValues): ThemedSeed | string | null {
   if (seed !== undefined)
     return {
       seed: whole('seed', seed, 0),
       theme: theme === undefined ? null : planNamed('theme', theme),
     };
-  if (theme !== undefined)
-    throw new Error('--theme goes with --seed, which says which one of the theme');
+  if (theme !== undefined && seeds === undefined)
+    throw new Error('--theme goes with --seed or --seeds');
   return plan === undefined ? null : planNamed('plan', plan);
 }
 
@@ -200,7 +208,10 @@ function planNamed(option: string, name = ''): string {
     if (existsSync(name)) return name;
     throw new Error(`--plan: there is no file ${name}`);
   }
-  const named = option === 'plan' ? [...allScenarios, ...allScenes] : allScenarios;
+  const named =
+    option === 'plan'
+      ? [...allScenarios, ...allScenes]
+      : [...allScenarios, { name: WITNESS_THEME }];
   const names = named.map((scenario) => scenario.name);
   if (names.includes(name)) return name;
   throw new Error(`--${option} must be one of ${names.join(', ')}, got "${name}"`);

@@ -1,4 +1,5 @@
 /** A plan that can be run again by name: that of a seed, or a directed one. */
+import { WITNESS_THEME } from '../draw-witness.ts';
 import { readKeptPlan } from '../kept-plan.ts';
 import type { Plan } from '../../../site/simulation/plan.ts';
 import { scenarioNamed } from '../scenarios/all.ts';
@@ -27,10 +28,11 @@ export const seedOption = ({ seed, theme }: ThemedSeed): string =>
 
 export function storyOfSeed(of: ThemedSeed): Story {
   const { theme } = of;
+  const isFree = theme === null || theme === WITNESS_THEME;
   return {
     name: seedText(of),
     option: seedOption(of),
-    told: theme === null ? null : `drawn around the plan ${theme}: ${scenarioNamed(theme).story}`,
+    told: isFree ? null : `drawn around the plan ${theme}: ${scenarioNamed(theme).story}`,
     plan: planOfSeed(of),
     keptAs: keptAs(of),
   };

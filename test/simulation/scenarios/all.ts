@@ -18,6 +18,7 @@ import { rolloutScenarios } from './rollouts.ts';
 import { shutdownScenarios } from './shutdowns.ts';
 import type { Scenario } from './scenario.ts';
 import { suspensionScenarios } from './suspensions.ts';
+import { witnessScenarios } from './witness.ts';
 
 export const allScenarios: readonly Scenario[] = [
   ...leaseScenarios,
@@ -37,6 +38,7 @@ export const allScenarios: readonly Scenario[] = [
   ...pacemakerScenarios,
   ...copyScenarios,
   ...idleSiteScenarios,
+  ...witnessScenarios,
 ];
 
 export function scenarioNamed(name: string): Scenario {

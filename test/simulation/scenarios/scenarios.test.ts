@@ -54,15 +54,29 @@ test.each([
   ['standby-site-stands-back', 'C', 145],
   ['standby-site-is-the-last', 'B', 225],
   ['pacemaker-successor-moves-before-a-failover', 'B', 105],
+  ['witness-holder-dies', 'B', 96],
+  ['witness-misses-the-end-of-a-change', 'D', 340],
 ] as const)('%s: %s runs the service in time', async (name, site, untilS) => {
   const lines: string[] = [];
   await runPlan(scenarioNamed(name).plan, { onLine: (line) => lines.push(line) });
   const starts = lines.flatMap((line) => {
-    const [, at, where] = /^ *(\S+) ([ABC]) .*RESOURCES running/.exec(line) ?? [];
+    const [, at, where] = /^ *(\S+) ([A-E]) .*RESOURCES running/.exec(line) ?? [];
     return at === undefined ? [] : [{ atS: Number(at), where }];
   });
   expect(starts.map(({ where }) => where)).toEqual(['A', site]);
   expect(starts[1]?.atS).toBeLessThan(untilS);
+});
+
+test('with a witness, a cut between the sites stops nothing', async () => {
+  expect((await runPlan(scenarioNamed('witness-link-cut').plan)).counts['runs']).toBe(1);
+});
+
+test('a resumed holder learns of its successor from the witness within one timeout', async () => {
+  const lines: string[] = [];
+  const { plan } = scenarioNamed('witness-holder-suspended');
+  await runPlan(plan, { onLine: (line) => lines.push(line) });
+  const stops = lines.flatMap((line) => /^ *(\S+) A .*RESOURCES stopped/.exec(line)?.[1] ?? []);
+  expect(Number(stops[0])).toBeLessThan(123 + 2);
 });
 
 test('scenarios have names of their own', () => {

@@ -7,6 +7,7 @@ import type { Random } from '../../../core/base/random.ts';
 import { drawAct } from '../draw-acts.ts';
 import { drawFault, faultKinds, type FaultKind } from '../draw-faults.ts';
 import { RATE_SPREAD, healingMs, lastStopsMs } from '../draw-plan.ts';
+import { withStoreFaults } from '../draw-witness.ts';
 import { between, chance, pick, stream } from '../../../site/simulation/engine/streams.ts';
 import {
   valuesIn,
@@ -102,7 +103,7 @@ function drawOthers(random: Random, plan: Plan): PlanItem[] {
     atMs: Math.round(between(random, lastMs + spanMs, faultsUntilMs)),
     ...drawAct(random, scope),
   }));
-  return [...faults, ...acts];
+  return withStoreFaults(random, hosts, [...faults, ...acts], spanMs);
 }
 
 /**

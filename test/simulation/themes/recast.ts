@@ -22,7 +22,9 @@ export function drawCast(random: Random, { hosts, items }: Plan): Cast {
     for (const [index, name] of names.entries()) cast.set(name, [players[index] ?? name]);
   }
   // A quorum must never lose its memory (R7), so nobody who may lose it is doubled. Lists of members change by one.
-  const isFixed = items.some(isForgetting) || hosts.some(({ ring }) => ring !== undefined);
+  const isFixed =
+    items.some(isForgetting) ||
+    hosts.some(({ ring, isWitness }) => ring !== undefined || isWitness === true);
   const [first] = arbitrators;
   if (first !== undefined && chance(random, 0.25) && !isFixed)
     cast.set(first, [...playersOf(cast, first), String.fromCharCode(65 + hosts.length)]);

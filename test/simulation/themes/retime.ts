@@ -50,6 +50,8 @@ function atPace(item: PlanItem, pace: number): PlanItem {
       return { ...item, latencyMs: item.latencyMs * pace, jitterMs: item.jitterMs * pace };
     case 'suspend':
       return { ...item, behindMs: item.behindMs * pace };
+    case 'store':
+      return { ...item, lateMs: item.lateMs * pace };
     case 'slow-disk':
       return { ...item, fsyncMs: item.fsyncMs * pace };
     case 'slow-commits':

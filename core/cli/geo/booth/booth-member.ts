@@ -19,6 +19,9 @@ import { readRingKey, type KeyFile } from '../../../client/here/ring-files.ts';
 import { commandDial } from '../../../client/command-dial.ts';
 import { editMember, type MemberEdit } from '../../../ring/config/edit/member.ts';
 import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
+import { hostsAmong, isWitness, isWitnessAddress } from '../../../ring/config/witness-address.ts';
+import { PROBE_SUFFIX } from '../../../client/witness/probe.ts';
+import { ownSettings, sendSettings } from './witness-settings.ts';
 import type { RingDocument } from '../../../ring/view/ring-documents.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { whileWaiting, type Waiting } from '../../terminal/progress.ts';
@@ -47,6 +50,20 @@ const START_MS = 600_000;
 export async function changeMembers(call: Call, terminal: Terminal): Promise<ExitCode> {
   const edit = editIn(call);
   if (edit === null) return misusedBecause(call, terminal, `expected: ${call.command.takes}`);
+  if (edit.kind !== 'remove' && isWitnessAddress(edit.kind === 'add' ? edit.address : edit.by))
+    return misusedBecause(
+      call,
+      terminal,
+      'that is the address of a witness: use "geo booth witness add"',
+    );
+  return changeMembersBy(edit, call, terminal);
+}
+
+export async function changeMembersBy(
+  edit: MemberEdit,
+  call: Call,
+  terminal: Terminal,
+): Promise<ExitCode> {
   const planned = await planChange(edit, call);
   if (!planned.ok) return tellErrors(terminal, planned.error);
   const plan = planned.value;
@@ -55,6 +72,11 @@ export async function changeMembers(call: Call, terminal: Terminal): Promise<Exi
     showDiff(terminal, plan.diff);
     return exitCode.success;
   }
+  return finishChange(plan, call, terminal);
+}
+
+/** Carries the change out, and prints its outcome. */
+export async function finishChange(plan: Plan, call: Call, terminal: Terminal): Promise<ExitCode> {
   const done = await carryOut(plan, call, terminal);
   if (call.format === 'json')
     printJson(terminal, {
@@ -64,8 +86,42 @@ export async function changeMembers(call: Call, terminal: Terminal): Promise<Exi
   if (done.length > 0) return tellErrors(terminal, done);
   tell(terminal, 'info', `the change has ended: ${namesOf(plan.after.members)}`);
   for (const name of plan.removed)
-    tell(terminal, 'info', `on ${name} run now: geo booth stop && geo booth disable`);
+    if (isWitnessAddress(name)) await forgetWitness(name, plan, { call, terminal });
+    else tell(terminal, 'info', `on ${name} run now: geo booth stop && geo booth disable`);
   return exitCode.success;
+}
+
+interface Session {
+  readonly call: Call;
+  readonly terminal: Terminal;
+}
+
+const asWarning = (one: Problem): Problem => ({ ...one, severity: 'warning' });
+
+async function forgetWitness(
+  address: string,
+  plan: Plan,
+  { call, terminal }: Session,
+): Promise<void> {
+  const url = ownSettings(call, address)?.['url'];
+  const found = await sendSettings({ address, settings: null }, plan.after.members, call);
+  tellErrors(terminal, found.map(asWarning));
+  if (url !== undefined)
+    tell(terminal, 'info', `you can delete the objects ${url} and ${url}${PROBE_SUFFIX} now`);
+}
+
+/** A new site needs the settings of the witness. Without them it only lacks that vote, which `geo status` shows. */
+async function introduceWitness(
+  site: RingMember,
+  plan: Plan,
+  { call, terminal }: Session,
+): Promise<void> {
+  for (const { address } of plan.after.members.filter(isWitness)) {
+    const settings = ownSettings(call, address.text);
+    const sent = { address: address.text, settings };
+    const found = settings === null ? [] : await sendSettings(sent, [site], call);
+    tellErrors(terminal, found.map(asWarning));
+  }
 }
 
 /** null: the words are not those of the command. */
@@ -83,7 +139,7 @@ function editIn({ verb, words }: Call): MemberEdit | null {
   }
 }
 
-interface Plan {
+export interface Plan {
   readonly edit: MemberEdit;
   readonly text: string;
   /** What changes in booth.conf. */
@@ -99,7 +155,7 @@ interface Plan {
 }
 
 /** Checks everything that can be checked before anything changes. */
-async function planChange(
+export async function planChange(
   edit: MemberEdit,
   { here, flags }: Call,
 ): Promise<Result<Plan, readonly Problem[]>> {
@@ -117,7 +173,7 @@ async function planChange(
   const remembered = lookUpOrRemember({ stateDir: here.stateDir, ring: here.ringName });
   // A new member must have an address. One that leaves may have lost its name already.
   const lookUp = edit.kind === 'remove' ? withUnreachable(remembered) : remembered;
-  const isRepeated = to.length > 0 && isMadeBy(edit, from, to);
+  const isRepeated = isListedWitness(edit, config) || (to.length > 0 && isMadeBy(edit, from, to));
   const edited = isRepeated
     ? ok({ bytes: file.bytes, warnings: [] })
     : editMember(file, edit, {
@@ -133,7 +189,8 @@ async function planChange(
   if (after === null) return err(problems);
   const key = await readRingKey(here.configPath, bytes);
   if (!key.ok) return err([key.error]);
-  const before = isRepeated ? from : config.members.map(({ address }) => address.text);
+  const before =
+    isRepeated && to.length > 0 ? from : config.members.map(({ address }) => address.text);
   const removed = before.filter((one) =>
     after.members.every(({ address }) => address.text !== one),
   );
@@ -152,6 +209,10 @@ async function planChange(
     local,
   });
 }
+
+/** A witness has a new address each time, so one that booth.conf lists was added by an earlier run of the same command. */
+const isListedWitness = (edit: MemberEdit, { members }: RingConfig): boolean =>
+  edit.kind === 'add' && members.some((one) => isWitness(one) && one.address.text === edit.address);
 
 /** The change that is under way is the one that is asked for. */
 function isMadeBy(edit: MemberEdit, from: readonly string[], to: readonly string[]): boolean {
@@ -176,9 +237,10 @@ function obstaclesAt(site: string, ring: RingDocument): readonly Problem[] {
 
 /** Returns what keeps the change from its end; empty: it has ended. */
 async function carryOut(plan: Plan, call: Call, terminal: Terminal): Promise<readonly Problem[]> {
-  for (const member of plan.added) {
+  for (const member of hostsAmong(plan.added)) {
     const missing = await bringIn(member, plan, { call, terminal });
     if (missing !== null) return [missing];
+    await introduceWitness(member, plan, { call, terminal });
   }
   const own = await takeOver(plan.local, plan);
   if (!own.ok) return own.error;
@@ -188,17 +250,14 @@ async function carryOut(plan: Plan, call: Call, terminal: Terminal): Promise<rea
   if (copied?.ok === false) tellErrors(terminal, [{ ...copied.error, severity: 'warning' }]);
   const { self } = plan.ring;
   const here = self.ok ? self.value.id : null;
-  for (const member of plan.after.members) {
+  for (const member of hostsAmong(plan.after.members)) {
     if (member.id === here || plan.added.includes(member)) continue;
     const address = member.address.text;
     const peer = await remotePeer(address, call.flags.get('--known-hosts'));
     const done = peer.ok ? await takeOver(peer.value, plan) : err([peer.error]);
     if (done.ok) tell(terminal, 'info', `${address} has the new members`);
     else {
-      tellErrors(
-        terminal,
-        done.error.map((one): Problem => ({ ...one, severity: 'warning' })),
-      );
+      tellErrors(terminal, done.error.map(asWarning));
       tell(terminal, 'info', `on ${address} run now: ${pullText(plan)} && geo booth reload`);
     }
   }
@@ -212,7 +271,7 @@ const pullText = ({ ring: { self } }: Plan): string =>
 async function bringIn(
   member: RingMember,
   plan: Plan,
-  { call, terminal }: { readonly call: Call; readonly terminal: Terminal },
+  { call, terminal }: Session,
 ): Promise<Problem | null> {
   const address = member.address.text;
   if (await isAnswering(member, plan)) return null;

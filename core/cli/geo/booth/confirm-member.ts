@@ -7,6 +7,7 @@ import { acceptMembers } from '../../../daemon/journal/accepted-members.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { clientId } from '../../../client/find-server.ts';
 import { commandDial } from '../../../client/command-dial.ts';
+import { hostsAmong } from '../../../ring/config/witness-address.ts';
 import { CONFIRM_MEMBER } from '../../../ring/member/geo-attributes.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { printJson, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
@@ -30,7 +31,7 @@ export async function confirmMember(call: Call, terminal: Terminal): Promise<Exi
   if (ticket === undefined) return tellErrors(terminal, [nobodyWaits(address)]);
   const request = { command: 'attr-set', ticket: ticket.name, attribute: CONFIRM_MEMBER } as const;
   const told = await Promise.all(
-    config.members.map(async (member) => {
+    hostsAmong(config.members).map(async (member) => {
       const conversation = commandDial(ring.value)(member, { ...request, value, from: from.value });
       const answer = await conversation.next(call.requestTimeoutMs ?? REQUEST_MS);
       conversation.close();

@@ -3,6 +3,7 @@ import type { FlagName } from '../../terminal/options.ts';
 import { editFlags, ringFlags, type Command } from '../../terminal/command.ts';
 import { askFlags, fileFlags, ticketCommands } from './ticket-commands.ts';
 import { joinCommands } from './join-commands.ts';
+import { witnessCommands } from './witness-commands.ts';
 
 const setup = () => import('../config/booth-setup.ts');
 const editing = () => import('../config/booth-edit.ts');
@@ -260,6 +261,7 @@ export const boothCommands: readonly Command[] = [
   ...joinCommands,
   ...remoteCommands,
   ...memberCommands,
+  ...witnessCommands,
   ...resourceCommands,
   ...unitCommands,
   ...daemonCommands,

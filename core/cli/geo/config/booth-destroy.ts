@@ -15,6 +15,7 @@ import type { Call } from '../../terminal/command.ts';
 import { boothPlace, type BoothPlace } from '../../terminal/booth-place.ts';
 import { findBoothSource } from '../cib/booth-source.ts';
 import { unitOf, unitState } from '../service/booth-unit.ts';
+import { witnessFilePath } from '../../../client/witness/settings-file.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { keptKeysIn } from '../../../client/here/member-and-key.ts';
 import { type Terminal, tellErrors } from '../../terminal/terminal.ts';
@@ -32,7 +33,11 @@ export async function boothDestroy(call: Call, terminal: Terminal): Promise<Exit
   tellErrors(terminal, await leftLeaseEnds(call, place.value));
   const { stateDir } = call.here;
   const { configPath } = place.value;
-  const optional = [...Object.values(keptKeysIn(stateDir)), defaultsPath(configPath)];
+  const optional = [
+    ...Object.values(keptKeysIn(stateDir)),
+    defaultsPath(configPath),
+    witnessFilePath(configPath),
+  ];
   for (const path of [...optional.filter((one) => existsSync(one)), ...key.paths, configPath]) {
     const removed = await removeBoothFile(path);
     if (!removed.ok) return tellErrors(terminal, [removed.error]);

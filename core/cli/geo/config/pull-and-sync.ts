@@ -18,6 +18,7 @@ import {
 } from '../../../base/problem.ts';
 import { configNameOf } from '../../../ring/config/config-name.ts';
 import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
+import { hostsAmong } from '../../../ring/config/witness-address.ts';
 import { readAuthFile, readConfigFile, type ConfigFile } from '../../../client/here/config-file.ts';
 import {
   fileFingerprint,
@@ -125,7 +126,7 @@ export async function syncConfig(call: Call, terminal: Terminal): Promise<ExitCo
   const sent = { ring: configNameOf(here.configPath), text, key: key.value, timeoutMs };
   const nodes = await nodesOfSite(own, call, terminal);
   if (nodes === null) return exitCode.failure;
-  const others = config.members.filter(({ id }) => id !== own?.id);
+  const others = hostsAmong(config.members).filter(({ id }) => id !== own?.id);
   const addresses = others.map(({ address }) => address.text);
   const newer = isDetached ? [] : await newerThere(addresses, bytes, call);
   if (newer.length > 0) return tellErrors(terminal, newer);
@@ -185,7 +186,7 @@ async function keyToSend(
 /** The connection to each member: for the daemon of this host its unix socket, for others HTTPS. */
 const peersIn = (config: RingConfig, self: RingMember, { here, flags }: Call) =>
   Promise.all(
-    config.members.map(async (member) => ({
+    hostsAmong(config.members).map(async (member) => ({
       member,
       isHere: member.id === self.id,
       peer:

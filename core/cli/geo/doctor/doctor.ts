@@ -10,6 +10,7 @@ import { findCluster } from '../fetch/cluster-state.ts';
 import { bad, good, ofProblem, type Diagnosis, reportedCheck } from './diagnosis.ts';
 import { eventChecks, historyCheck, hostChecks } from './host-checks.ts';
 import { lateStops } from '../status/late-stops.ts';
+import { witnessChecks } from './witness-checks.ts';
 import { ringChecks } from './ring-checks.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { ringReadiness } from '../fetch/ring-from-http.ts';
@@ -101,6 +102,7 @@ export async function examine(call: Pick<Call, 'flags' | 'here'>): Promise<reado
     await historyCheck(stateDir),
     ...eventChecks(local),
     ...ring,
+    ...(role === 'site' ? await witnessChecks(config) : []),
   ];
 }
 

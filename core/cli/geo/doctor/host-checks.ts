@@ -7,7 +7,7 @@ import type { LocalConfig, RingConfig } from '../../../ring/config/model.ts';
 import { errnoCode, errnoText } from '../../../host/errno.ts';
 import { readGuardTrouble } from '../../../client/here/status-files.ts';
 import { watchdogDoubts } from '../../../client/here/watchdog-doubts.ts';
-import { readPrivateAuthorities } from '../../../daemon/alert/trusted-authorities.ts';
+import { readPrivateAuthorities } from '../../../host/trusted-authorities.ts';
 import { readWebhookSecret } from '../../../daemon/alert/webhook-secret.ts';
 import { identityPath } from '../../../daemon/http/load-certificate.ts';
 import { readHistory } from '../../../daemon/history/read-history.ts';
@@ -158,7 +158,7 @@ export function eventChecks({
     checks.push(
       found.ok
         ? good('webhook-ca', `${webhookCa} can be used`)
-        : ofProblem('webhook-ca', found.error),
+        : bad('webhook-ca', 'error', `webhook-ca: ${found.error}`),
     );
   }
   return checks;

@@ -3,6 +3,7 @@ import { stepText } from '../../../ring/view/headline-without-daemon.ts';
 import type { Readiness } from '../../../ring/view/explanation.ts';
 import type { Problem, Result } from '../../../base/problem.ts';
 import type { RingMember } from '../../../ring/config/model.ts';
+import { hostsAmong } from '../../../ring/config/witness-address.ts';
 import type { OwnRing } from '../../../client/here/own-ring.ts';
 import type { SitePeer } from '../../../client/site-peer.ts';
 import { inspectDaemon } from '../../../client/here/inspect-daemon.ts';
@@ -27,7 +28,7 @@ export async function ringChecks(ring: RingToCheck): Promise<readonly Diagnosis[
   const { self, active } = ring;
   const { config, listenAddress } = ring.ring;
   const told = self.address.text;
-  const others = config.members.filter(({ id }) => id !== self.id);
+  const others = hostsAmong(config.members).filter(({ id }) => id !== self.id);
   const [daemon, ready, ...members] = await Promise.all([
     inspectDaemon({ config, told, listenAddress, lockFile: null }),
     ring.readiness(),

@@ -20,6 +20,7 @@ import { changeKnownHosts, readKnownHosts } from '../../../client/known-hosts.ts
 import { knownHostsPath } from '../../../client/known-hosts-path.ts';
 import { readSecrets } from '../../../client/read-secrets.ts';
 import { tryPort } from '../../../daemon/http/try-ports.ts';
+import { hostsAmong } from '../../../ring/config/witness-address.ts';
 import type { RingMember } from '../../../ring/config/model.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { hereOf } from '../../terminal/run-program.ts';
@@ -231,7 +232,7 @@ async function trustAll(join: Join): Promise<Result<null, readonly Problem[]>> {
   const trusted = await exchangeTrust(join, inviter);
   if (!trusted.ok) return trusted;
   const isOther = ({ id }: RingMember): boolean => id !== self.id && id !== inviter.id;
-  for (const other of config.members.filter(isOther)) {
+  for (const other of hostsAmong(config.members).filter(isOther)) {
     const introduced = await exchangeTrust(join, other);
     if (introduced.ok) continue;
     await withdrawTokens(join.call.here, other.address.text);

@@ -11,6 +11,7 @@ import { pastDrains } from './past-drains.ts';
 import { oneLine, problemLines } from '../text/problem-lines.ts';
 import type { ShownResource } from '../../../cluster/scheduler/shown-resources.ts';
 import type { ClusterState, ShownRing, ShownStatus, TicketVerdict } from '../fetch/shown-status.ts';
+import { isWitnessAddress } from '../../../ring/config/witness-address.ts';
 import { spanText } from '../../../base/span.ts';
 
 /** The whole output. */
@@ -136,6 +137,8 @@ function memberLines({ ring, readiness }: ShownStatus, paint: Paint): readonly s
     paint(tone, folded(`${head}: ${marginText(readiness)}`, 2)),
     ...peers.map(({ address, isThere, isAssumed, heardAgoMs = null }) => {
       const name = nameOf(names, address);
+      if (isWitnessAddress(address))
+        return entryText({ name, ...witnessEntry(address, isThere, readiness) }, 2, column, paint);
       const role = ring.peers.find((one) => one.address === address)?.role ?? '';
       const place = name === address ? role : `${role} ${address}`;
       const [state, weight] =
@@ -149,6 +152,26 @@ function memberLines({ ring, readiness }: ShownStatus, paint: Paint): readonly s
       return entryText({ name, text: `${place}: ${state}`, weight }, 2, column, paint);
     }),
   ];
+}
+
+function witnessEntry(
+  address: string,
+  isThere: boolean,
+  { witnesses = [], memberNames = {}, takenEpochMs }: NonNullable<ShownStatus['readiness']>,
+): Pick<Entry, 'text' | 'weight'> {
+  const ago = (epochMs: number): string => `${spanText(Math.max(0, takenEpochMs - epochMs))} ago`;
+  const uses = witnesses
+    .filter((one) => one.address === address)
+    .map(({ site, writtenEpochMs, probedEpochMs }) => {
+      const written =
+        writtenEpochMs === null
+          ? 'has not written since its start'
+          : `wrote ${ago(writtenEpochMs)}`;
+      const probed = probedEpochMs === null ? 'no probe yet' : `probed ${ago(probedEpochMs)}`;
+      return `${nameOf(memberNames, site)} ${written}, ${probed}`;
+    });
+  const text = `${address}: ${[isThere ? 'answers' : 'GIVES NO VOTE', ...uses].join('; ')}`;
+  return { text, weight: isThere ? 'good' : 'error' };
 }
 
 /** A member that has just died differs from a living one only in this; null: from a daemon of an earlier release. */

@@ -12,8 +12,8 @@ import type { HostWorld } from '../world.ts';
 const unquoted = (tag: string): string => tag.trim().replace(/^"(.*)"$/, '$1');
 
 /** Caller and address for log lines; IPv4 without the prefix `::ffff:` of a dual-stack socket. */
-export const callerText = (caller: Caller, address: string): string =>
-  `${nameOf(caller)} (${address.replace(/^::ffff:/, '')})`;
+export const callerText = (caller: Caller, address: string | undefined): string =>
+  `${nameOf(caller)} (${address?.replace(/^::ffff:/, '') ?? 'local socket'})`;
 
 export const nameOf = (caller: Caller): string => (caller.kind === 'token' ? caller.user : 'root');
 

@@ -53,7 +53,7 @@ function ringFindings({ sites, arbitrators, authFile }: NewRing): readonly Probl
   }
   if (sites.length === 2 && arbitrators.length === 0) {
     const message =
-      'two sites without an arbitrator cannot fail over automatically, and an automatic ticket stops when either site is lost; give each ticket mode=manual, or add an arbitrator';
+      'two sites without an arbitrator cannot fail over automatically, and an automatic ticket stops when either site is lost; add a bucket as the third vote when both sites run (geo booth witness add), add an arbitrator, or give each ticket mode=manual';
     findings.push(warning('booth-no-arbitrator', message));
   } else if (peers.length % 2 === 0) {
     const message = `the number of sites and arbitrators must be odd, found ${peers.length}: add or remove an arbitrator`;

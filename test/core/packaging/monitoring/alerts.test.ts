@@ -60,6 +60,11 @@ const failures = (course: Course): Story =>
   ringWith([series('resource_failures', 'a', { ...ticket, resource: 'web' }), course]);
 const webhookFailing = (spanS: number): Story =>
   ringWith([series('webhook_failing', 'a'), during(spanS, 1, 0)]);
+const witnessDeleted = (spanS: number): Story =>
+  ringWith([
+    series('findings', 'a', { state: 'witness-deleted', weight: 'error' }),
+    during(spanS, 1, 0),
+  ]);
 const zeroAtA = (name: string, spanS: number, labels = {}): Story =>
   ringWith([series(name, 'a', labels), during(spanS, 0, 1)]);
 const unrenewed = (spanS: number): Story =>
@@ -139,6 +144,10 @@ const cases: Readonly<Record<string, readonly Row[]>> = {
   WebhookFailing: [
     ['a failing webhook for 6 min', webhookFailing(6 * MIN), 1],
     ['a failing webhook for 4 min', webhookFailing(4 * MIN), 0],
+  ],
+  WitnessFailing: [
+    ['a deleted witness for 6 min', witnessDeleted(6 * MIN), 1],
+    ['a deleted witness for 4 min', witnessDeleted(4 * MIN), 0],
   ],
   NoStandbySite: [
     ['no standby site for 20 min', noStandby(20 * MIN), 1],

@@ -1,9 +1,9 @@
-/** Collects the certificate authorities that the webhook may use: those of the system, of Node, and private ones. */
+/** Collects the certificate authorities that a webhook or a store may use: those of the system, of Node, and private ones. */
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { rootCertificates } from 'node:tls';
-import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
-import { errnoText } from '../../host/errno.ts';
+import { err, ok, type Result } from '../base/problem.ts';
+import { errnoCode, errnoText } from './errno.ts';
 
 /** Where Debian, Red Hat and SUSE keep their store as one file. */
 const SYSTEM_STORES = [
@@ -29,10 +29,9 @@ function storeAt(path: string | undefined): readonly string[] {
   }
 }
 
-/** The certificates in the file that `webhook-ca` names: PEM, also as Windows saves text, or DER. */
-export function readPrivateAuthorities(path: string): Result<readonly string[], Problem> {
-  const refuse = (why: string): Result<never, Problem> =>
-    err(problem('webhook-ca-unusable', `webhook-ca: ${path} ${why}`));
+/** The certificates in a file: PEM, also as Windows saves text, or DER. The error begins with the path. */
+export function readPrivateAuthorities(path: string): Result<readonly string[], string> {
+  const refuse = (why: string): Result<never, string> => err(`${path} ${why}`);
   let bytes: Buffer;
   try {
     bytes = readFileSync(path);
@@ -48,11 +47,14 @@ export function readPrivateAuthorities(path: string): Result<readonly string[], 
   }
 }
 
-/** Read for each request, so that a repaired store or file needs no restart. */
+export const isUntrustedCertificate = (thrown: unknown): boolean =>
+  /SELF_SIGNED|UNABLE_TO_(?:VERIFY|GET_ISSUER)/.test(errnoCode(thrown));
+
+/** Reads the files at each call, so that a repaired file needs no restart. */
 export function trustedAuthorities(
   privatePath: string | null,
   environment: NodeJS.ProcessEnv,
-): Result<readonly string[], Problem> {
+): Result<readonly string[], string> {
   const own = privatePath === null ? ok([]) : readPrivateAuthorities(privatePath);
   if (!own.ok) return own;
   const named = [environment['SSL_CERT_FILE'], environment['NODE_EXTRA_CA_CERTS']];

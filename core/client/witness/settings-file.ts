@@ -1,0 +1,63 @@
+/**
+ * Reads and writes `NAME.witness` beside booth.conf, which has one profile for each witness, named by its address. It is a
+ * file of its own because it contains secrets, and because earlier releases refuse unknown keys in `NAME.local.conf`.
+ */
+import { join, parse } from 'node:path';
+import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { writeFileAtomic } from '../../host/atomic-file.ts';
+import { readBounded } from '../../host/bounded-file.ts';
+import { errnoText } from '../../host/errno.ts';
+import { newKeyFile, removeBoothFile } from '../here/booth-files.ts';
+import { profilesText, readProfiles, type Profile, type Profiles } from './profiles.ts';
+import { credentialKeys } from './settings.ts';
+
+const FILE_BYTES_MAX = 64 << 10;
+
+export function witnessFilePath(configPath: string): string {
+  const { dir, name } = parse(configPath);
+  return join(dir, `${name}.witness`);
+}
+
+/** A missing file has no profiles. The error begins with the path. */
+export function readWitnessFile(path: string): Result<Profiles, string> {
+  const bytes = readBounded(path, { bytesMax: FILE_BYTES_MAX, isSecret: true });
+  if (bytes.ok) return profilesIn(bytes.value, path);
+  return bytes.error.reason === 'missing' ? ok(new Map()) : err(bytes.error.message);
+}
+
+function profilesIn(bytes: Uint8Array, path: string): Result<Profiles, string> {
+  const profiles = readProfiles(bytes);
+  if (profiles.ok) return profiles;
+  return err(`${path}: line ${String(profiles.error)} is neither "key = value" nor "[name]"`);
+}
+
+/** The known keys of the only profile in the file, or of `default`. */
+export function readCredentials(path: string): Result<Profile, string> {
+  const bytes = readBounded(path, { bytesMax: FILE_BYTES_MAX, isSecret: true, mayBePipe: true });
+  const profiles = bytes.ok ? profilesIn(bytes.value, path) : err(bytes.error.message);
+  if (!profiles.ok) return profiles;
+  const [only = {}, second] = profiles.value.values();
+  const profile = second === undefined ? only : profiles.value.get('default');
+  if (profile === undefined) return err(`${path} has several profiles, and none is [default]`);
+  const known = credentialKeys.flatMap((key) => {
+    const value = profile[key] ?? '';
+    return value === '' ? [] : [[key, value] as const];
+  });
+  return ok(Object.fromEntries(known));
+}
+
+/** Keeps no old copy, so that replaced credentials are gone. Without profiles, deletes the file. */
+export async function writeWitnessFile(
+  path: string,
+  profiles: Profiles,
+): Promise<Result<null, Problem>> {
+  if (profiles.size === 0) return removeBoothFile(path);
+  const { bytes, mode, owner } = newKeyFile(path, Buffer.from(profilesText(profiles)));
+  try {
+    await writeFileAtomic(path, bytes, mode, owner ?? undefined);
+    return ok(null);
+  } catch (thrown) {
+    const message = `cannot write the file: ${errnoText(thrown)}`;
+    return err(problem('file-io-error', message, { file: path }));
+  }
+}

@@ -1,0 +1,120 @@
+/** The settings with which a site reaches the object of a witness. No message repeats a value that may be a secret. */
+import { err, ok, type Result } from '../../base/problem.ts';
+import type { Profile } from './profiles.ts';
+
+/** Keys of the file that `--credentials` names. All but `sas_token` and `proxy` mean the same as for the AWS tools. */
+export const credentialKeys = [
+  'aws_access_key_id',
+  'aws_secret_access_key',
+  'aws_session_token',
+  'credential_process',
+  'sas_token',
+  'region',
+  'ca_bundle',
+  'proxy',
+] as const;
+
+export interface AccessKeys {
+  readonly accessKeyId: string;
+  readonly secretAccessKey: string;
+  readonly sessionToken?: string;
+}
+
+export type Access =
+  | { readonly kind: 'keys'; readonly keys: AccessKeys }
+  | { readonly kind: 'program'; readonly argv: readonly string[] }
+  /** Azure. `expiresEpochMs` null: the token does not say. */
+  | { readonly kind: 'sas'; readonly query: string; readonly expiresEpochMs: number | null };
+
+export interface WitnessSettings {
+  readonly url: string;
+  readonly region: string;
+  readonly access: Access;
+  readonly authoritiesPath: string | null;
+  readonly proxy: string | null;
+  /** Some versions of Ceph refuse an ETag in quotes. */
+  readonly quotesVersions: boolean;
+}
+
+/** The error says what is wrong. */
+export function settingsOf(profile: Profile): Result<WitnessSettings, string> {
+  const url = objectUrl(profile['url'] ?? '');
+  if (!url.ok) return url;
+  const access = accessIn(profile);
+  if (!access.ok) return access;
+  const { region = regionIn(url.value), ca_bundle: authoritiesPath = null, proxy = null } = profile;
+  if (!/^[\w.-]{1,64}$/.test(region)) return err('the region must be a name such as eu-central-1');
+  if (authoritiesPath?.startsWith('/') === false) return err('ca_bundle must be an absolute path');
+  if (proxy !== null && !(/^https?:\/\//.test(proxy) && URL.canParse(proxy)))
+    return err('proxy must be an address such as http://proxy.example.com:3128');
+  const quotesVersions = profile['etag_quotes'] !== 'off';
+  return ok({
+    url: url.value,
+    region,
+    access: access.value,
+    authoritiesPath,
+    proxy,
+    quotesVersions,
+  });
+}
+
+/** The URL in its one spelling. */
+export function objectUrl(text: string): Result<string, string> {
+  const url = URL.canParse(text) ? new URL(text) : null;
+  if (url === null || !['https:', 'http:'].includes(url.protocol))
+    return err('the URL of the object must have the form https://HOST/BUCKET/KEY');
+  if (url.search !== '' || url.username !== '' || url.password !== '')
+    return err('the URL must contain no token or password; put them into the credentials file');
+  if (url.hash !== '' || !/^(?:\/[\w.~-]+)+$/.test(url.pathname))
+    return err('the URL must end in the name of an object, made of letters, digits and . _ ~ - /');
+  if (/^169\.254\.|^\[fe80:|^\[fd00:ec2::/.test(url.hostname))
+    return err('the URL names a link-local or metadata address, which cannot be a store');
+  return ok(`${url.origin}${url.pathname}`);
+}
+
+/** Other stores ignore the region, or accept this default. */
+function regionIn(url: string): string {
+  const pattern =
+    /(?:^|\.)s3[.-](?:dualstack\.)?([a-z]{2}(?:-[a-z]+)+-\d)\.amazonaws\.com(?:\.cn)?$/;
+  return pattern.exec(new URL(url).hostname)?.[1] ?? 'us-east-1';
+}
+
+function accessIn(profile: Profile): Result<Access, string> {
+  const { aws_access_key_id: id, credential_process: program, sas_token: token } = profile;
+  const given = [id, program, token].filter((one) => one !== undefined);
+  if (given.length !== 1)
+    return err('exactly one of aws_access_key_id, credential_process and sas_token is needed');
+  if (token !== undefined) return sasAccess(token);
+  if (program !== undefined) {
+    const argv = [...program.matchAll(/"([^"]*)"|\S+/g)].map(([word, quoted]) => quoted ?? word);
+    return argv.length > 0 ? ok({ kind: 'program', argv }) : err('credential_process is empty');
+  }
+  const keys = accessKeys(id, profile['aws_secret_access_key'], profile['aws_session_token']);
+  return keys === null
+    ? err('aws_access_key_id and aws_secret_access_key must both be set, in ASCII without spaces')
+    : ok({ kind: 'keys', keys });
+}
+
+const isToken = (value: unknown): value is string =>
+  typeof value === 'string' && /^[!-~]+$/.test(value);
+
+/** null: a part is missing, or would not fit into an HTTP header. */
+export function accessKeys(id: unknown, secret: unknown, session: unknown): AccessKeys | null {
+  if (!isToken(id) || !isToken(secret)) return null;
+  const keys = { accessKeyId: id, secretAccessKey: secret };
+  if (session === undefined || session === null || session === '') return keys;
+  return isToken(session) ? { ...keys, sessionToken: session } : null;
+}
+
+function sasAccess(token: string): Result<Access, string> {
+  const query = token.replace(/^\?/, '');
+  const fields = new URLSearchParams(query);
+  if (!isToken(query) || !fields.has('sig') || query.includes('://'))
+    return err('sas_token must be the part of a SAS URL after the question mark');
+  const expiresEpochMs = Date.parse(fields.get('se') ?? '');
+  return ok({
+    kind: 'sas',
+    query,
+    expiresEpochMs: Number.isNaN(expiresEpochMs) ? null : expiresEpochMs,
+  });
+}
