@@ -171,7 +171,7 @@ export const codes = {
     'witness-unsafe': 'The store has broken a rule for conditional writes, and cannot be a witness.',
     'witness-outdated': 'The witness has missed a change of the members. Replace it.',
     'witness-exists': '`witness add`: the URL names an object that exists already.',
-    'witness-beside-arbitrator': '`witness add`: the ring has an arbitrator or a witness. Use `--replace`.',
+    'witness-beside-arbitrator': 'A witness must be the only member that is not a site. Replace the other one.',
     'witness-none': 'The ring has no witness.',
     'witness-not-encrypted': '`witness add`: the URL begins with http://.',
     'witness-short-timeout': '`witness add`: with a `timeout` below 5 s the store gets more requests, and must be faster.',

@@ -4,6 +4,7 @@
  */
 import { assert } from '../../core/base/assert.ts';
 import type { MemberId } from '../../core/base/address.ts';
+import { isWitness } from '../../core/ring/config/witness-address.ts';
 import type { RingConfig } from '../../core/ring/config/model.ts';
 import { loadKey, type AuthKey } from '../../core/ring/wire/authentication.ts';
 import { decodeAnswer } from '../../core/ring/wire/decode-answer.ts';
@@ -67,7 +68,10 @@ const host = (index: number, role: HostPlan['role'], stopMs: number): HostPlan =
 /** Opens the ring; none of its daemons runs yet. */
 export function openStage(options: StageOptions): Stage {
   const { config, seed, hasKey, stopMs, onSeen } = options;
-  const hosts = config.members.map(({ role }, index) => host(index, role, stopMs));
+  const hosts = config.members.map((member, index) => ({
+    ...host(index, member.role, stopMs),
+    isWitness: isWitness(member),
+  }));
   const say = (name: string, text: string): void => {
     onSeen(`${(ring.time.nowMs() / 1000).toFixed(3)} ${name} ${text}`);
   };

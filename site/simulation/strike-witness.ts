@@ -12,6 +12,7 @@ const nothing = (): void => undefined;
 export function strikeWitness(ring: Ring, host: Host, store: Store, fault: Fault): () => void {
   switch (fault.kind) {
     case 'kill':
+    case 'power-loss':
       host.downs += 1;
       return () => void (host.downs -= 1);
     case 'store':

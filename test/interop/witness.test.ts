@@ -34,7 +34,7 @@ const PATIENCE = { timeoutMs: 90_000, everyMs: 500 };
 const sites = ['cluster1-node1', 'cluster2-node1'] as const;
 const [first, second] = sites;
 type Site = (typeof sites)[number];
-const TIMING = 'expire = 10\nrenewal-freq = 4100ms\ntimeout = 1\nretries = 3';
+const QUICK = 'geo booth ticket update db expire=10 renewal-freq=4100ms timeout=1';
 
 describeWith(needs, 'a ring with a witness', () => {
   let hosts: ChapterHosts;
@@ -138,6 +138,7 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
     expect(witnessPage).toHaveLength(5);
     for (const { host, command } of witnessPage) {
       const line = command.replace(/^sudo /, '').replace('witness.ini', store.credentials);
+      if (line.includes(' grant ')) await say(host, `${QUICK} && geo booth sync --activate`);
       said = await say(host, line, /geobooth1\.\S+/.exec(said)?.[0]);
     }
     const script = join(hosts.folderOf(STORE_HOST), 'service');
@@ -153,7 +154,7 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
         `geo resource create service ocf:geobooth:command command=${script} op stop timeout=2s --ticket db`,
       );
     await untilProtected();
-    expect(await say(second, 'geo doctor')).toContain('its store passes the probe');
+    expect(await output(second, 'geo doctor')).toContain('its store passes the probe');
     await until(
       second,
       'geo status --full',
@@ -164,8 +165,7 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
   test('sync and a new key skip the witness, and a repeated command changes nothing', STORY, () =>
     withoutStop(async () => {
       const path = join(hosts.folderOf(first), 'etc-booth/booth.conf');
-      const text = readFileSync(path, 'utf8').replace(/expire[^]*/, `${TIMING}\n`);
-      hosts.write(first, 'etc-booth/booth.conf', text);
+      const text = readFileSync(path, 'utf8');
       await say(
         first,
         'booth-keygen /etc/booth/new.key && mv /etc/booth/new.key /etc/booth/booth.key',

@@ -69,7 +69,7 @@ export function httpStore(settings: WitnessSettings): ObjectStore {
       // 409 is a concurrent write in S3, and an existing blob in Azure.
       return status === 412 || status === 409 ? ok(null) : versionIn(connection, answer.value);
     },
-    close: async () => connection.dispatcher?.destroy(),
+    close: () => disconnect(connection),
   };
 }
 
@@ -106,7 +106,15 @@ async function exchange(connection: Connection, request: Request): Promise<Outco
   );
   const outcome = await Promise.race([late, sent]);
   clearTimeout(timer);
+  // undici keeps an aborted request that has no connection yet, and reconnects for it without end if a proxy hangs up.
+  if (abort.signal.aborted) await disconnect(connection);
   return outcome;
+}
+
+async function disconnect(connection: Connection): Promise<void> {
+  const { dispatcher } = connection;
+  connection.dispatcher = null;
+  await dispatcher?.destroy();
 }
 
 function causeText(thrown: unknown, { proxy }: WitnessSettings): string {
@@ -124,6 +132,7 @@ async function send(
   const url = new URL(`${connection.settings.url}${suffix}`);
   const signed = await sign(connection, url, request);
   if (!signed.ok) return signed;
+  signal.throwIfAborted();
   const dispatcher =
     connection.dispatcher === null ? connect(connection) : ok(connection.dispatcher);
   if (!dispatcher.ok) return dispatcher;

@@ -7,8 +7,13 @@ import type { WitnessTrouble } from '../../ring/witness/store.ts';
 import { PATIENT_MS } from './object-store.ts';
 import { withStore } from './open-store.ts';
 import type { Profile } from './profiles.ts';
-import { readWitnessFile, witnessFilePath, writeWitnessFile } from './settings-file.ts';
-import { settingsOf, type WitnessSettings } from './settings.ts';
+import {
+  readWitnessFile,
+  settingsHere,
+  witnessFilePath,
+  writeWitnessFile,
+} from './settings-file.ts';
+import type { WitnessSettings } from './settings.ts';
 
 export const problemOf = ({ code, message }: WitnessTrouble): Problem => problem(code, message);
 
@@ -20,13 +25,13 @@ export async function installWitness(
 ): Promise<Result<null, Problem>> {
   if (!isWitnessAddress(address))
     return err(problem('witness-unset', 'the address of a witness must begin with 100::'));
+  const path = witnessFilePath(configPath);
   if (profile !== null) {
-    const settings = settingsOf(profile);
+    const settings = settingsHere(path, profile);
     if (!settings.ok) return err(problem('witness-unset', settings.error));
     const trouble = await troubleWithObject(settings.value, address);
     if (trouble !== null) return err(problemOf(trouble));
   }
-  const path = witnessFilePath(configPath);
   // A file that cannot be used is replaced, because that is how an operator repairs it.
   const before = readWitnessFile(path);
   const profiles = new Map(before.ok ? before.value : []);

@@ -39,7 +39,9 @@ export async function probeStore(
   count = RACES,
 ): Promise<WitnessTrouble | null> {
   const created = await write(store, null);
-  if (!created.ok) return created.error;
+  // A refusal alone does not prove that the object exists, because S3 also refuses writes that race.
+  const found = created.ok ? await readVersion(store) : created;
+  if (!found.ok) return found.error;
   return (
     (await mustFail(write(store, null), 'created an object that exists (If-None-Match)')) ??
     (await mustFail(

@@ -7,9 +7,10 @@ import { problem, type Problem, err, ok, type Result } from '../../base/problem.
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { readBounded } from '../../host/bounded-file.ts';
 import { errnoText } from '../../host/errno.ts';
-import { newKeyFile, removeBoothFile } from '../here/booth-files.ts';
+import type { WitnessTrouble } from '../../ring/witness/store.ts';
+import { removeBoothFile } from '../here/booth-files.ts';
 import { profilesText, readProfiles, type Profile, type Profiles } from './profiles.ts';
-import { credentialKeys } from './settings.ts';
+import { credentialKeys, settingsOf, type WitnessSettings } from './settings.ts';
 
 const FILE_BYTES_MAX = 64 << 10;
 
@@ -23,6 +24,27 @@ export function readWitnessFile(path: string): Result<Profiles, string> {
   const bytes = readBounded(path, { bytesMax: FILE_BYTES_MAX, isSecret: true });
   if (bytes.ok) return profilesIn(bytes.value, path);
   return bytes.error.reason === 'missing' ? ok(new Map()) : err(bytes.error.message);
+}
+
+/** Adds what `[default]` in the file sets for this host alone, such as its proxy. No command changes that profile. */
+export function settingsHere(path: string, shared: Profile): Result<WitnessSettings, string> {
+  const profiles = readWitnessFile(path);
+  return settingsOf({ ...shared, ...(profiles.ok ? profiles.value.get('default') : {}) });
+}
+
+/** The settings with which this host reaches a witness. */
+export function readWitnessSettings(
+  path: string,
+  address: string,
+): Result<WitnessSettings, WitnessTrouble> {
+  const unset = (message: string): Result<never, WitnessTrouble> =>
+    err({ code: 'witness-unset', message });
+  const profiles = readWitnessFile(path);
+  if (!profiles.ok) return unset(profiles.error);
+  const shared = profiles.value.get(address);
+  if (shared === undefined) return unset(`${path} has no settings for this witness`);
+  const settings = settingsOf({ ...shared, ...profiles.value.get('default') });
+  return settings.ok ? settings : unset(`${path}: ${settings.error}`);
 }
 
 function profilesIn(bytes: Uint8Array, path: string): Result<Profiles, string> {
@@ -40,8 +62,8 @@ export function readCredentials(path: string): Result<Profile, string> {
   const profile = second === undefined ? only : profiles.value.get('default');
   if (profile === undefined) return err(`${path} has several profiles, and none is [default]`);
   const known = credentialKeys.flatMap((key) => {
-    const value = profile[key] ?? '';
-    return value === '' ? [] : [[key, value] as const];
+    const value = profile[key];
+    return value === undefined ? [] : [[key, value] as const];
   });
   return ok(Object.fromEntries(known));
 }
@@ -52,9 +74,8 @@ export async function writeWitnessFile(
   profiles: Profiles,
 ): Promise<Result<null, Problem>> {
   if (profiles.size === 0) return removeBoothFile(path);
-  const { bytes, mode, owner } = newKeyFile(path, Buffer.from(profilesText(profiles)));
   try {
-    await writeFileAtomic(path, bytes, mode, owner ?? undefined);
+    await writeFileAtomic(path, profilesText(profiles), 0o600);
     return ok(null);
   } catch (thrown) {
     const message = `cannot write the file: ${errnoText(thrown)}`;

@@ -2,7 +2,7 @@
 import { err, ok, type Result } from '../../base/problem.ts';
 import type { Profile } from './profiles.ts';
 
-/** Keys of the file that `--credentials` names. All but `sas_token` and `proxy` mean the same as for the AWS tools. */
+/** Keys of the file that `--credentials` names. Those that the AWS tools know have the same meaning there. */
 export const credentialKeys = [
   'aws_access_key_id',
   'aws_secret_access_key',
@@ -12,6 +12,7 @@ export const credentialKeys = [
   'region',
   'ca_bundle',
   'proxy',
+  'etag_quotes',
 ] as const;
 
 export interface AccessKeys {
@@ -36,8 +37,9 @@ export interface WitnessSettings {
   readonly quotesVersions: boolean;
 }
 
-/** The error says what is wrong. */
-export function settingsOf(profile: Profile): Result<WitnessSettings, string> {
+/** A key with an empty value is not set. The error says what is wrong. */
+export function settingsOf(written: Profile): Result<WitnessSettings, string> {
+  const profile = Object.fromEntries(Object.entries(written).filter(([, value]) => value !== ''));
   const url = objectUrl(profile['url'] ?? '');
   if (!url.ok) return url;
   const access = accessIn(profile);

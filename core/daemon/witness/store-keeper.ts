@@ -6,8 +6,8 @@ import { type Result, err, ok, warning } from '../../base/problem.ts';
 import type { ObjectStore } from '../../client/witness/object-store.ts';
 import { openStore } from '../../client/witness/open-store.ts';
 import { probeStore } from '../../client/witness/probe.ts';
-import { readWitnessFile } from '../../client/witness/settings-file.ts';
-import { settingsOf, type WitnessSettings } from '../../client/witness/settings.ts';
+import { readWitnessSettings } from '../../client/witness/settings-file.ts';
+import type { WitnessSettings } from '../../client/witness/settings.ts';
 import { errnoText } from '../../host/errno.ts';
 import type { RingMember } from '../../ring/config/model.ts';
 import type { Log } from '../../ring/member/ports.ts';
@@ -111,16 +111,10 @@ function use<T>(
 
 function currentStore(keeper: Keeper): Result<Promise<ObjectStore>, WitnessTrouble> {
   const { path, address, opened } = keeper;
-  const unset = (message: string): Result<never, WitnessTrouble> =>
-    err({ code: 'witness-unset', message });
-  const profiles = readWitnessFile(path);
-  if (!profiles.ok) return unset(profiles.error);
-  const profile = profiles.value.get(address);
-  if (profile === undefined) return unset(`${path} has no settings for it`);
-  const text = JSON.stringify(profile);
+  const settings = readWitnessSettings(path, address);
+  if (!settings.ok) return settings;
+  const text = JSON.stringify(settings.value);
   if (opened?.text === text) return ok(opened.store);
-  const settings = settingsOf(profile);
-  if (!settings.ok) return unset(`${path}: ${settings.error}`);
   // Other credentials may have other rights.
   if (opened !== null) [keeper.probeAtMs, keeper.denial] = [0, null];
   void closeStore(keeper);

@@ -7,6 +7,7 @@ import type { RingSight, SeenMember } from './reachability.ts';
 import type { WitnessUse } from './witness-report.ts';
 
 const NEW_CREDENTIALS = 'geo booth witness update --credentials FILE';
+const SET_AGAIN = 'geo booth witness update URL --credentials FILE';
 const REPLACE = 'geo booth witness add NEW-URL --credentials FILE --replace witness';
 
 /** null: the cause in the message has to be removed outside of geobooth. */
@@ -62,7 +63,7 @@ function troubleFindings(troubles: readonly SiteTrouble[], uses: readonly Witnes
     // Settings are sent from a site that has them.
     const helper = uses.find((one) => one.trouble?.code !== 'witness-unset')?.site ?? null;
     const where = code === 'witness-clock' ? site : code === 'witness-unset' ? helper : null;
-    const next = code === 'witness-unset' && helper === null ? REPLACE : witnessRemedies[code];
+    const next = code === 'witness-unset' && helper === null ? SET_AGAIN : witnessRemedies[code];
     return [finding(code, where, message, next)];
   });
 }

@@ -8,6 +8,7 @@ import type { Random } from '../../base/random.ts';
 import type { RingMember, TicketConfig } from '../config/model.ts';
 import { askStatus } from '../member/ask-status.ts';
 import type { MemberEffect } from '../member/effect.ts';
+import { isBlockNeeded } from '../member/handover-on-wire.ts';
 import { mayLagBehind, showLists } from '../member/member-list.ts';
 import { createMember, type Member, type Moment } from '../member/model.ts';
 import { onLocalMessage } from '../member/receive.ts';
@@ -45,14 +46,14 @@ export interface Decision {
 }
 
 export function decide(question: Question): Decision {
-  const { site, memory, moment } = question;
+  const { site, memory, messages, moment } = question;
   const witness = arbitratorOf(question);
   const { brought, hasSkipped, isOutdated } = followSite(witness, site, memory, moment);
   if (hasSkipped) doubtAllTickets(witness);
   meetSite(witness, site);
   const effects = [
     ...onAlarm(witness, moment),
-    ...[...question.messages, ...questionsAboutLaterHolders(question)].flatMap((message) =>
+    ...[...messages, ...questionsAboutLaterHolders(question)].flatMap((message) =>
       isUnsupported(witness, message) ? [] : onLocalMessage(witness, moment, message),
     ),
   ];
@@ -60,12 +61,15 @@ export function decide(question: Question): Decision {
   const sound = effects.filter(({ ticket }) => ticket === null || !fault.tickets.includes(ticket));
   const tickets = new Map([
     ...(hasSkipped ? doubtedRecords(memory) : []),
-    ...changedRecords(witness, sound),
+    ...changedRecords(witness, sound, messages.filter(isStillStopping)),
   ]);
-  const members = changedMembers(witness, brought, memory.members.value);
-  const isChanged = tickets.size > 0 || members !== null;
+  const members = { lists: witness.lists, progress: witness.listProgress, brought };
+  // This site may count the bound late, so that it needs no extension here although it ends sooner at another site.
+  const isBoundAgain = isBound(witness) && messages.some((one) => isOfFormerList(witness, one));
+  const areMembersNew = isBoundAgain || !isSame(members, memory.members.value);
+  const changes = { tickets, members: areMembersNew ? members : null };
   return {
-    next: isChanged ? withChanges(memory, { tickets, members }, moment.now) : null,
+    next: tickets.size > 0 || areMembersNew ? withChanges(memory, changes, moment.now) : null,
     answers: sound.flatMap((one) =>
       one.kind === 'send' && one.to.includes(site.setup.self.id) ? one.message : [],
     ),
@@ -116,14 +120,23 @@ function meetSite(witness: Member, site: Member): void {
 
 const isBound = ({ listProgress }: Member): boolean => (listProgress?.boundUntil ?? null) !== null;
 
+const isOfFormerList = ({ counted }: Member, { command, shown }: RingMessage): boolean =>
+  (command === 'heartbeat' || command === 'update' || command === 'req-vote') &&
+  mayLagBehind(counted, shown);
+
 /**
  * R18: a member renews a lease of the former list only while its promise lasts, and says that it follows the change only
  * after that. A site that counts late would still see the promise after another site has said so for the witness.
  */
-const isUnsupported = (witness: Member, { command, shown }: RingMessage): boolean =>
-  (command === 'heartbeat' || command === 'update' || command === 'req-vote') &&
-  !isBound(witness) &&
-  mayLagBehind(witness.counted, shown);
+const isUnsupported = (witness: Member, message: RingMessage): boolean =>
+  !isBound(witness) && isOfFormerList(witness, message);
+
+/**
+ * R9: a former holder repeats that its service may still run. An arbitrator prolongs that wait without its disk, but
+ * another site learns of it only from a new stamp.
+ */
+const isStillStopping = (message: RingMessage): boolean =>
+  message.command !== 'heartbeat' && isBlockNeeded(message);
 
 /** A holder whose machine was suspended believes in its old lease. The answer to STATUS tells it of its successor. */
 function questionsAboutLaterHolders({ self, site, memory, moment }: Question): RingMessage[] {
@@ -166,20 +179,14 @@ function dropFrozenTickets(
 function changedRecords(
   { tickets }: Member,
   effects: readonly MemberEffect[],
+  repeated: readonly RingMessage[],
 ): [string, DurableTicket][] {
-  const names = new Set(effects.flatMap((one) => (one.kind === 'persist' ? one.ticket : [])));
+  const persisted = effects.filter(({ kind }) => kind === 'persist');
+  const names = new Set([...persisted, ...repeated].map(({ ticket }) => ticket));
   return [...tickets]
     .filter(([name]) => names.has(name))
     .map(([name, { state }]) => [name, durableOf(state)]);
 }
 
-/** null: they are as stored. */
-function changedMembers(
-  { lists, listProgress: progress }: Member,
-  brought: WitnessMembers['brought'],
-  stored: WitnessMembers,
-): WitnessMembers | null {
-  const members = { lists, progress, brought };
-  const isSame = JSON.stringify(writeMembers(members)) === JSON.stringify(writeMembers(stored));
-  return isSame ? null : members;
-}
+const isSame = (one: WitnessMembers, other: WitnessMembers): boolean =>
+  JSON.stringify(writeMembers(one)) === JSON.stringify(writeMembers(other));

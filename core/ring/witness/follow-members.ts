@@ -31,7 +31,9 @@ export function followSite(
   takeConfirmations(witness, site.lists);
   // A site that only lags behind must not lead the witness back. A removed witness keeps its list, as an arbitrator does.
   const isListed = present.some(({ id }) => id === witness.setup.self.id);
-  if (brought.get(siteId) === digest || !isListed) return unchanged;
+  // A new site starts before the change begins, and the operator may still abandon it.
+  const isMember = witness.lists.present.some(({ id }) => id === siteId);
+  if (brought.get(siteId) === digest || !isListed || !isMember) return unchanged;
   const hasSkipped =
     listProblem(witness.lists, present) !== null && hasMovedOn(site, witness.lists);
   const lists = hasSkipped ? { ...witness.lists, isChanging: false } : witness.lists;

@@ -80,7 +80,7 @@ const rows: readonly (readonly [name: string, recreates: string, plan: string, .
   [
     'witness-renews-a-former-list',
     'a site that counts a promise late gets a lease with the former list after the witness has left it',
-    'witness-and-a-replaced-holder',
+    'witness-and-a-lagging-holder',
     edit(DECIDE, 'isUnsupported(witness, message) ? [] : ', ''),
   ],
 ];

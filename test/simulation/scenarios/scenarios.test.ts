@@ -55,6 +55,7 @@ test.each([
   ['standby-site-is-the-last', 'B', 225],
   ['pacemaker-successor-moves-before-a-failover', 'B', 105],
   ['witness-holder-dies', 'B', 96],
+  ['witness-and-an-abandoned-change', 'B', 156],
   ['witness-misses-the-end-of-a-change', 'D', 340],
 ] as const)('%s: %s runs the service in time', async (name, site, untilS) => {
   const lines: string[] = [];

@@ -119,6 +119,20 @@ export const witnessScenarios: readonly Scenario[] = [
     }),
   },
   {
+    name: 'witness-and-an-abandoned-change',
+    story:
+      'A new site starts, but no member ever gets the new list. Later the holder dies, and the other site takes over.',
+    plan: planOf({
+      hosts: [...atFirst, added('D', 'site', 'ABCD')],
+      items: [
+        grant('A'),
+        ...reloads('D', 'ABCD', 10_000),
+        ...reloads('D', 'ABC', 20_000),
+        { atMs: 92_000, kind: 'power-loss', host: 'A', draw: 0, forMs: LONG_MS },
+      ],
+    }),
+  },
+  {
     name: 'witness-restored',
     story:
       'The object is put back to a version from before the grant to the present holder, while the sites cannot reach each ' +
@@ -165,22 +179,34 @@ export const witnessScenarios: readonly Scenario[] = [
     }),
   },
   {
-    name: 'witness-and-a-replaced-holder',
+    name: 'witness-and-a-lagging-holder',
     story:
-      'The holder is cut off and replaced, and the witness follows the change when its promise has ended. The old site ' +
+      'The holder misses a change of the members, which the witness follows when its promise has ended. The holder ' +
       'restarts, so it counts that promise again. It must not get a lease with the former list.',
     plan: planOf({
-      hosts: [...atFirst, added('D', 'arbitrator', 'BCD')],
+      hosts: [
+        ...[...hosts, host('D', 'site'), host('E', 'site')].map((one) => ({
+          ...one,
+          ring: [...'ABCDE'],
+        })),
+        added('F', 'site', 'ABCDF'),
+      ],
       ticket: { hasHandler: true },
       items: [
         grant('A'),
-        cut('A', 'BD', 35_000, 4.5 * LEASE_MS),
-        cut('A', 'C', 10_000, 120_000),
-        { atMs: 10_000, kind: 'handler-refuses', host: 'B', forMs: 75_000 },
-        ...reloads('DB', 'BCD', 20_000),
-        cut('B', 'C', 80_000, 3 * LEASE_MS),
+        cut('AE', 'C', 10_000, 120_000),
+        // No other site asks the witness for its vote, which would store that the promise has ended.
+        ...[...'BDFE'].map((name): PlanItem => ({
+          atMs: 10_000,
+          kind: 'handler-refuses',
+          host: name,
+          forMs: name === 'E' ? LONG_MS : 75_000,
+        })),
+        ...reloads('FBD', 'ABCDF', 20_000),
+        cut('AE', 'BDF', 35_000, LONG_MS),
+        cut('BDF', 'C', 80_000, 3 * LEASE_MS),
         kill('A', 128_000, 2500),
-        ...reloads('A', 'BCD', 300_000),
+        ...reloads('AE', 'ABCDF', 300_000),
       ],
     }),
   },

@@ -20,8 +20,7 @@ import { commandDial } from '../../../client/command-dial.ts';
 import { editMember, type MemberEdit } from '../../../ring/config/edit/member.ts';
 import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
 import { hostsAmong, isWitness, isWitnessAddress } from '../../../ring/config/witness-address.ts';
-import { PROBE_SUFFIX } from '../../../client/witness/probe.ts';
-import { ownSettings, sendSettings } from './witness-settings.ts';
+import { forgetFormerWitnesses, ownSettings, sendSettings } from './witness-settings.ts';
 import type { RingDocument } from '../../../ring/view/ring-documents.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { whileWaiting, type Waiting } from '../../terminal/progress.ts';
@@ -67,6 +66,10 @@ export async function changeMembersBy(
   const planned = await planChange(edit, call);
   if (!planned.ok) return tellErrors(terminal, planned.error);
   const plan = planned.value;
+  if (plan.after.members.some(isWitness) && plan.added.some(({ role }) => role === 'arbitrator')) {
+    const message = `a witness must be the only member that is not a site; to exchange it for the arbitrator: geo booth member replace witness ${edit.address}`;
+    return tellErrors(terminal, [problem('witness-beside-arbitrator', message)]);
+  }
   tellErrors(terminal, plan.warnings);
   if (call.flags.has('--dry-run')) {
     showDiff(terminal, plan.diff);
@@ -85,9 +88,9 @@ export async function finishChange(plan: Plan, call: Call, terminal: Terminal): 
     });
   if (done.length > 0) return tellErrors(terminal, done);
   tell(terminal, 'info', `the change has ended: ${namesOf(plan.after.members)}`);
-  for (const name of plan.removed)
-    if (isWitnessAddress(name)) await forgetWitness(name, plan, { call, terminal });
-    else tell(terminal, 'info', `on ${name} run now: geo booth stop && geo booth disable`);
+  for (const name of plan.removed.filter((one) => !isWitnessAddress(one)))
+    tell(terminal, 'info', `on ${name} run now: geo booth stop && geo booth disable`);
+  await forgetFormerWitnesses(plan.after.members, call, terminal);
   return exitCode.success;
 }
 
@@ -97,18 +100,6 @@ interface Session {
 }
 
 const asWarning = (one: Problem): Problem => ({ ...one, severity: 'warning' });
-
-async function forgetWitness(
-  address: string,
-  plan: Plan,
-  { call, terminal }: Session,
-): Promise<void> {
-  const url = ownSettings(call, address)?.['url'];
-  const found = await sendSettings({ address, settings: null }, plan.after.members, call);
-  tellErrors(terminal, found.map(asWarning));
-  if (url !== undefined)
-    tell(terminal, 'info', `you can delete the objects ${url} and ${url}${PROBE_SUFFIX} now`);
-}
 
 /** A new site needs the settings of the witness. Without them it only lacks that vote, which `geo status` shows. */
 async function introduceWitness(

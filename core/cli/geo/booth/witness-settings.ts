@@ -5,11 +5,14 @@ import { askApi, type ApiPeer } from '../../../client/ask-api.ts';
 import { remotePeer } from '../../../client/find-peer.ts';
 import { installWitness } from '../../../client/witness/install.ts';
 import { PATIENT_MS } from '../../../client/witness/object-store.ts';
+import { PROBE_SUFFIX } from '../../../client/witness/probe.ts';
 import type { Profile } from '../../../client/witness/profiles.ts';
 import { readWitnessFile, witnessFilePath } from '../../../client/witness/settings-file.ts';
 import type { RingMember } from '../../../ring/config/model.ts';
+import { isWitnessAddress } from '../../../ring/config/witness-address.ts';
 import type { Call } from '../../terminal/command.ts';
 import { peerOfSite } from '../../terminal/selected-peer.ts';
+import { tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { otherNodes } from '../cib/cluster-nodes.ts';
 
 export interface SentSettings {
@@ -42,6 +45,27 @@ export async function sendSettings(
     ),
   );
   return found.flat();
+}
+
+/** Removes the settings of witnesses that are not among these members from all sites. False: this host had none. */
+export async function forgetFormerWitnesses(
+  members: readonly RingMember[],
+  call: Call,
+  terminal: Terminal,
+): Promise<boolean> {
+  const profiles = readWitnessFile(witnessFilePath(call.here.configPath));
+  const former = [...(profiles.ok ? profiles.value : [])].filter(
+    ([name]) => isWitnessAddress(name) && members.every(({ address }) => address.text !== name),
+  );
+  for (const [address, { url = '' }] of former) {
+    const found = await sendSettings({ address, settings: null }, members, call);
+    tellErrors(
+      terminal,
+      found.map(({ code, message }) => warning(code, message)),
+    );
+    tell(terminal, 'info', `you can delete the objects ${url} and ${url}${PROBE_SUFFIX} now`);
+  }
+  return former.length > 0;
 }
 
 async function sendTo(host: string, sent: SentSettings, call: Call): Promise<readonly Problem[]> {

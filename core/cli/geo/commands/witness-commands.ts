@@ -21,7 +21,7 @@ export const witnessCommands: readonly Command[] = [
   },
   {
     name: 'booth witness update',
-    takes: '',
+    takes: '[<url>]',
     does: 'send new credentials for the witness, or the settings of this host, to all sites',
     flags: [...flags, '--credentials', '--region'],
     example: 'booth witness update --credentials witness.ini',

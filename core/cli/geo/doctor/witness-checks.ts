@@ -2,8 +2,7 @@
 import { troubleWithObject } from '../../../client/witness/install.ts';
 import { withStore } from '../../../client/witness/open-store.ts';
 import { FEW_RACES, probeStore } from '../../../client/witness/probe.ts';
-import { readWitnessFile, witnessFilePath } from '../../../client/witness/settings-file.ts';
-import { settingsOf } from '../../../client/witness/settings.ts';
+import { readWitnessSettings, witnessFilePath } from '../../../client/witness/settings-file.ts';
 import type { RingConfig } from '../../../ring/config/model.ts';
 import { isWitness } from '../../../ring/config/witness-address.ts';
 import { witnessRemedies } from '../../../ring/view/witness-findings.ts';
@@ -16,13 +15,8 @@ export const witnessChecks = ({ members, path }: RingConfig): Promise<readonly D
   );
 
 async function check(path: string, address: string): Promise<Diagnosis> {
-  const profiles = readWitnessFile(path);
-  if (!profiles.ok) return failed({ code: 'witness-unset', message: profiles.error });
-  const profile = profiles.value.get(address);
-  if (profile === undefined)
-    return failed({ code: 'witness-unset', message: `${path} has no settings for the witness` });
-  const settings = settingsOf(profile);
-  if (!settings.ok) return failed({ code: 'witness-unset', message: `${path}: ${settings.error}` });
+  const settings = readWitnessSettings(path, address);
+  if (!settings.ok) return failed(settings.error);
   const trouble =
     (await troubleWithObject(settings.value, address)) ??
     (await withStore(settings.value, (store) => probeStore(store, FEW_RACES)));
@@ -33,5 +27,12 @@ async function check(path: string, address: string): Promise<Diagnosis> {
 function failed({ code, message }: WitnessTrouble): Diagnosis {
   const where = code === 'witness-unset' ? 'on a host that has the settings: ' : '';
   const remedy = witnessRemedies[code];
-  return bad('witness', 'error', message, remedy === null ? null : `${where}${remedy}`);
+  const urgency =
+    code === 'witness-unsafe' ? '; the sites may still use it, so replace it now' : '';
+  return bad(
+    'witness',
+    'error',
+    `${message}${urgency}`,
+    remedy === null ? null : `${where}${remedy}`,
+  );
 }

@@ -1,5 +1,6 @@
 /** Formats the explanation of a ticket and the readiness of its ring as text. */
 import { stepText } from '../../../ring/view/headline-without-daemon.ts';
+import { isWitnessAddress } from '../../../ring/config/witness-address.ts';
 import type { Explanation, ReportedFinding, Readiness } from '../../../ring/view/explanation.ts';
 import { withNames } from '../../../ring/view/member-names.ts';
 import { outlookText } from '../../../ring/view/outlook-text.ts';
@@ -93,6 +94,8 @@ function peerLine({
   clock,
   ...of
 }: Readiness['peers'][number]) {
+  if (isWitnessAddress(address))
+    return `${address}: witness, ${isThere ? 'reachable' : 'gives no vote'}`;
   const release =
     of.version === null
       ? isGeobooth

@@ -1,8 +1,12 @@
 /** Makes the settings of a witness from the options of a command. */
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import type { Profile } from '../../../client/witness/profiles.ts';
-import { readCredentials } from '../../../client/witness/settings-file.ts';
-import { settingsOf, type WitnessSettings } from '../../../client/witness/settings.ts';
+import {
+  readCredentials,
+  settingsHere,
+  witnessFilePath,
+} from '../../../client/witness/settings-file.ts';
+import type { WitnessSettings } from '../../../client/witness/settings.ts';
 import type { Call } from '../../terminal/command.ts';
 
 export interface GivenSettings {
@@ -21,7 +25,10 @@ const PLACE_KEYS: ReadonlySet<string> = new Set([
 ]);
 
 /** `before`: what the options do not replace. */
-export function givenSettings({ flags }: Call, before: Profile): Result<GivenSettings, Problem> {
+export function givenSettings(
+  { flags, here }: Call,
+  before: Profile,
+): Result<GivenSettings, Problem> {
   const [path, region] = [flags.get('--credentials'), flags.get('--region')];
   const credentials = path === undefined ? ok(before) : readCredentials(path);
   if (!credentials.ok) return err(problem('witness-unset', credentials.error));
@@ -31,7 +38,7 @@ export function givenSettings({ flags }: Call, before: Profile): Result<GivenSet
     ...credentials.value,
     ...(region === undefined ? {} : { region }),
   };
-  const settings = settingsOf(profile);
+  const settings = settingsHere(witnessFilePath(here.configPath), profile);
   if (settings.ok) return ok({ profile, settings: settings.value });
   return err(problem('witness-unset', `${path === undefined ? '' : `${path}: `}${settings.error}`));
 }

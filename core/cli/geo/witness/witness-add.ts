@@ -35,13 +35,20 @@ import {
   newWitnessAddress,
 } from './create-object.ts';
 import { givenSettings, type GivenSettings } from './given-settings.ts';
-import { tellOfOtherClusters } from './witness-change.ts';
+import { reportsAt, tellOfOtherClusters } from './witness-change.ts';
 
 interface Addition extends GivenSettings {
   readonly address: string;
   readonly plan: Plan;
   readonly isCreated: boolean;
 }
+
+/** With these, the same URL is not a repeated command but an attempt to replace the witness by itself. */
+const BEYOND_REPAIR: ReadonlySet<string> = new Set([
+  'witness-restored',
+  'witness-unsafe',
+  'witness-outdated',
+]);
 
 export async function addWitness(call: Call, terminal: Terminal): Promise<ExitCode> {
   const [typed, surplus] = call.words;
@@ -54,6 +61,10 @@ export async function addWitness(call: Call, terminal: Terminal): Promise<ExitCo
   const planned = await planAddition(given.value, call);
   if (!planned.ok) return tellErrors(terminal, planned.error);
   const { plan, settings } = planned.value;
+  const reports = await reportsAt(plan.local);
+  const known = reports?.members.find(({ address }) => address === planned.value.address);
+  if (BEYOND_REPAIR.has(known?.problem?.code ?? ''))
+    return tellErrors(terminal, [keyInUse(settings)]);
   tellErrors(terminal, [...plan.warnings, ...cautions(settings.url, plan.after)]);
   if (call.flags.has('--dry-run')) {
     showDiff(terminal, plan.diff);
@@ -69,7 +80,7 @@ export async function addWitness(call: Call, terminal: Terminal): Promise<ExitCo
     );
     return exitCode.failure;
   }
-  await tellOfOtherClusters(plan.local, terminal);
+  tellOfOtherClusters(reports, terminal);
   return finishChange(plan, call, terminal);
 }
 

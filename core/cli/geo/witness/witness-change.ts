@@ -8,14 +8,15 @@ import { problemOf, troubleWithObject } from '../../../client/witness/install.ts
 import { withStore } from '../../../client/witness/open-store.ts';
 import { FEW_RACES, probeStore } from '../../../client/witness/probe.ts';
 import { witnessFilePath } from '../../../client/witness/settings-file.ts';
+import { objectUrl } from '../../../client/witness/settings.ts';
 import { isWitnessAddress } from '../../../ring/config/witness-address.ts';
 import { ReportsDocument } from '../../../ring/view/heard-reports.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { peerOfSite } from '../../terminal/selected-peer.ts';
 import { printJson, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { changeMembersBy } from '../booth/booth-member.ts';
-import { ownSettings, sendSettings } from '../booth/witness-settings.ts';
-import { givenSettings } from './given-settings.ts';
+import { forgetFormerWitnesses, ownSettings, sendSettings } from '../booth/witness-settings.ts';
+import { givenSettings, type GivenSettings } from './given-settings.ts';
 
 export async function removeWitness(call: Call, terminal: Terminal): Promise<ExitCode> {
   if (call.words.length > 0) return misusedBecause(call, terminal, 'expected no arguments');
@@ -28,8 +29,13 @@ export async function removeWitness(call: Call, terminal: Terminal): Promise<Exi
     ...members.map((one) => one.address),
     ...(membersChange?.from ?? []),
   ]);
-  if (!address.ok) return tellErrors(terminal, [address.error]);
-  return changeMembersBy({ kind: 'remove', address: address.value }, call, terminal);
+  if (address.ok)
+    return changeMembersBy({ kind: 'remove', address: address.value }, call, terminal);
+  // The daemons may have ended the change after an earlier command was interrupted.
+  const ring = await call.here.ring();
+  const isForgotten =
+    ring.ok && (await forgetFormerWitnesses(ring.value.config.members, call, terminal));
+  return isForgotten ? exitCode.success : tellErrors(terminal, [address.error]);
 }
 
 function witnessAmong(addresses: readonly string[]): Result<string, Problem> {
@@ -41,17 +47,14 @@ function witnessAmong(addresses: readonly string[]): Result<string, Problem> {
 
 /** Sends new credentials, or the settings of this host, to all sites. */
 export async function updateWitness(call: Call, terminal: Terminal): Promise<ExitCode> {
-  if (call.words.length > 0) return misusedBecause(call, terminal, 'expected no arguments');
+  if (call.words.length > 1) return misusedBecause(call, terminal, 'expected at most a URL');
   const ring = await call.here.ring();
   if (!ring.ok) return tellErrors(terminal, ring.error);
   const { members } = ring.value.config;
   const found = witnessAmong(members.map((one) => one.address.text));
   if (!found.ok) return tellErrors(terminal, [found.error]);
   const address = found.value;
-  const before = ownSettings(call, address);
-  const message = `${witnessFilePath(call.here.configPath)} has no usable settings for the witness: run this command as root on a host that has them`;
-  const given =
-    before === null ? err(problem('witness-unset', message)) : givenSettings(call, before);
+  const given = updatedSettings(call, address);
   if (!given.ok) return tellErrors(terminal, [given.error]);
   const { profile, settings } = given.value;
   const trouble = await troubleWithObject(settings, address);
@@ -66,17 +69,35 @@ export async function updateWitness(call: Call, terminal: Terminal): Promise<Exi
   if (!isSent) return exitCode.partly;
   tell(terminal, 'info', 'all sites have the settings of the witness');
   const peer = await peerOfSite(call.here);
-  if (peer.ok && call.flags.has('--credentials')) await tellOfOtherClusters(peer.value, terminal);
+  if (peer.ok && call.flags.has('--credentials'))
+    tellOfOtherClusters(await reportsAt(peer.value), terminal);
   return exitCode.success;
 }
 
-/** Only a node of a Pacemaker cluster can reach the other nodes of that cluster. */
-export async function tellOfOtherClusters(peer: ApiPeer, terminal: Terminal): Promise<void> {
+function updatedSettings(call: Call, address: string): Result<GivenSettings, Problem> {
+  const [typed] = call.words;
+  const own = ownSettings(call, address);
+  if (own === null && (typed === undefined || !call.flags.has('--credentials'))) {
+    const message = `${witnessFilePath(call.here.configPath)} has no usable settings for the witness: run this command as root on a host that has them, or run: geo booth witness update URL --credentials FILE`;
+    return err(problem('witness-unset', message));
+  }
+  const url = objectUrl(typed ?? own?.['url'] ?? '');
+  return url.ok
+    ? givenSettings(call, { ...own, url: url.value })
+    : err(problem('usage', url.error));
+}
+
+/** null: the daemon gives none. */
+export async function reportsAt(peer: ApiPeer): Promise<ReportsDocument | null> {
   const question = { method: 'GET', path: '/reports', timeoutMs: REQUEST_MS } as const;
   const reports = await askApi(peer, { ...question, answer: ReportsDocument });
-  if (!reports.ok) return;
-  for (const { address, report } of reports.value.members) {
-    if (address === reports.value.server || report?.cluster !== 'pacemaker') continue;
+  return reports.ok ? reports.value : null;
+}
+
+/** Only a node of a Pacemaker cluster can reach the other nodes of that cluster. */
+export function tellOfOtherClusters(reports: ReportsDocument | null, terminal: Terminal): void {
+  for (const { address, report } of reports?.members ?? []) {
+    if (address === reports?.server || report?.cluster !== 'pacemaker') continue;
     const step =
       'afterwards, on the node that runs its daemon: geo booth sync && geo booth witness update';
     tell(terminal, 'info', `the other nodes of ${address} need the settings too; ${step}`);

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { createServer as createTcpServer, type AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
 import { checkStore } from '../../../../core/cli/geo/witness/create-object.ts';
@@ -68,6 +68,25 @@ test.each([
 ] as const)('a store that %s is refused', async (flaw, why) => {
   expect(await checkStore(await serve(storeWith(flaw)))).toMatchObject({
     error: { code: 'witness-unsafe', message: expect.stringContaining(why) as string },
+  });
+});
+
+test('a proxy that hangs up is left alone after the time limit', async () => {
+  let connections = 0;
+  const proxy = createTcpServer((socket) => {
+    connections += 1;
+    socket.on('error', () => undefined).once('data', () => socket.end());
+  }).listen(0, '127.0.0.1');
+  await once(proxy, 'listening');
+  onTestFinished(() => void proxy.close());
+  const direct = await serve(storeWith('none'));
+  const address = `http://127.0.0.1:${String((proxy.address() as AddressInfo).port)}`;
+  await withStore({ ...direct, proxy: address }, async (store) => {
+    expect(await store.get({ known: null, limitMs: 300 })).toMatchObject({ ok: false });
+    const before = connections;
+    // A whole probe of another store gives a loop of reconnections time to show.
+    await checkStore(direct);
+    expect(connections - before).toBeLessThanOrEqual(1);
   });
 });
 
