@@ -52,6 +52,7 @@ const sharedModules: Apart = { isolate: false };
 /** Files that take minutes, the longest first. Begun as the last one, each would keep the other workers waiting. */
 const longest = [
   'simulation/seeds.',
+  ...['interop/witness.', 'interop/postgres/failover.', 'interop/postgres/witness.'],
   ...['interop/pacemaker/', 'interop/chapter/', 'processes/move.', 'processes/flood.'],
   ...['processes/handover.', 'processes/upgrade.'],
   ...['processes/page.', 'processes/dead-man.', 'processes/control-plane.', 'processes/crash.'],

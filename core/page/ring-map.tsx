@@ -1,5 +1,6 @@
 /** The members of the ring and their links, drawn small, with a list that says the same in words. */
 import type { RingMap } from '../ring/view/explanation.ts';
+import { isWitnessAddress } from '../ring/config/witness-address.ts';
 import { withNames, type MemberNames } from '../ring/view/member-names.ts';
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
@@ -68,7 +69,7 @@ export function RingMapView({ map, held }: MapProps) {
           <li key={address} class={state}>
             <Place address={address} />
             <span>
-              {role}
+              {isWitnessAddress(address) ? 'object store' : role}
               {named(address) !== address && ` ${address}`}
               {isServer && ', this page'}
               {held(address) > 0 && `, holds ${String(held(address))}`}

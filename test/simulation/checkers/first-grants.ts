@@ -2,8 +2,8 @@
  * R7, R12: the first grant of a ticket waits for nobody. In a ring whose members all serve nothing
  * was promised yet, however lately they came up and whatever they have to ask each other first.
  */
-import { paceOf } from '../../../core/ring/witness/pace.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
+import { witnessDelayMs } from './witness-delay.ts';
 
 /** Members ask each other again every second, and so does a candidate that was put off. */
 const ASKED_AGAIN_MS = 5000;
@@ -32,10 +32,7 @@ export const firstGrants: CheckerKind = {
       const { acquireAfterMs, timeoutMs } = valuesOf(host, ticket);
       // The other site may not have read its cluster yet, and acknowledges the next repetition.
       const readingMs = plan.hosts.some(({ pacemaker }) => pacemaker !== undefined) ? timeoutMs : 0;
-      // An answer of a witness can need two round trips more than that of a host, and a pause. Three answers are needed.
-      const { afterWriteMs } = paceOf({ tickets: [{ timeoutMs }] });
-      const hasWitness = hosts.some(({ isWitness }) => isWitness);
-      const witnessMs = hasWitness ? 3 * (4 * plan.latencyMs + afterWriteMs) : 0;
+      const witnessMs = witnessDelayMs(plan, 3);
       const boundMs =
         askedAgainMs + 2 * acquireAfterMs + 10 * plan.latencyMs + readingMs + witnessMs;
       after(boundMs, () => {

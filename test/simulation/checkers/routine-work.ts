@@ -5,6 +5,7 @@
 import type { Observation } from '../../../site/simulation/observation.ts';
 import type { PlanItem } from '../../../site/simulation/plan.ts';
 import type { CheckerKind } from './checker.ts';
+import { witnessDelayMs } from './witness-delay.ts';
 
 /** Asking the sites, the election and its heartbeat, with room for one more exchange. */
 const ROUND_TRIPS = 4;
@@ -26,7 +27,10 @@ export const routineWork: CheckerKind = {
     const [ticket] = plan.tickets;
     if (plan.isRoutine !== true || ticket === undefined) return { observe: () => undefined };
     const hasPacemaker = hosts.some(({ isPacemaker }) => isPacemaker);
-    const moveMs = 2 * ROUND_TRIPS * plan.latencyMs + WRITES_MS + (hasPacemaker ? PACEMAKER_MS : 0);
+    // Two sites are a quorum by themselves. With more, the revoke, the vote and the heartbeat may need the witness.
+    const witnessMs = hosts.filter(({ isSite }) => isSite).length > 2 ? witnessDelayMs(plan, 3) : 0;
+    const moveMs =
+      2 * ROUND_TRIPS * plan.latencyMs + WRITES_MS + witnessMs + (hasPacemaker ? PACEMAKER_MS : 0);
     let holder: string | null = null;
     let token: number | null = null;
     let isMoving = false;

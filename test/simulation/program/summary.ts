@@ -63,7 +63,7 @@ const hoursPerMinute = ({ simulatedMs, busyMs }: Summary): number =>
 
 /** One line while it runs. */
 export const progressText = (summary: Summary, wanted: number | null): string =>
-  `${String(summary.seeds)}${wanted === null ? '' : ` of ${String(wanted)}`} seeds, ` +
+  `${String(summary.seeds || summary.themed)}${wanted === null ? '' : ` of ${String(wanted)}`} seeds, ` +
   `${years(summary)} simulated, ${String(summary.broken.length)} broken, ` +
   `${(summary.wallMs / 1000).toFixed(0)} s`;
 
