@@ -148,7 +148,7 @@ groups:
 
       # These findings have alerts of their own.
       - alert: ErrorFinding
-        expr: geobooth_findings{weight="error",state!~"member-silent|no-quorum|no-standby-site|no-guard"} > 0
+        expr: geobooth_findings{weight="error",state!~"member-silent|no-quorum|no-standby-site|no-guard|witness-.+"} > 0
         for: 5m
         labels: { severity: critical }
         annotations:
