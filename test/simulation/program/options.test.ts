@@ -43,7 +43,7 @@ test.for([
   [['--plan', 'no-such'], /^--plan must be one of late-acks, .*, got "no-such"$/],
   [['--plan', 'no-such.json'], '--plan: there is no file no-such.json'],
   [['--seed', '1', '--theme', 'x'], /^--theme must be one of late-acks, .*, got "x"$/],
-  [['--seeds', '9', '--theme', 'flip'], /^--theme goes with --seed, /],
+  [['--theme', 'flip'], '--theme goes with --seed or --seeds'],
   [['--seed', '1', '--only', '1,x'], '--only must be a whole number from 0 on, got "x"'],
   [['--seeds', '0'], '--seeds must be a whole number from 1 on, got "0"'],
 ] as const)('%j is wrong, and says how', ([argv, wrong]) => {

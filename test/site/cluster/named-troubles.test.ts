@@ -10,6 +10,8 @@ import { namesIn, troubles, type Trouble } from '../../../core/ring/view/named-s
 import { memberReport, type Surroundings } from '../../../core/ring/view/own-report.ts';
 import type { RingSight } from '../../../core/ring/view/reachability.ts';
 import { ticketDocuments } from '../../../core/ring/view/ring-view.ts';
+import type { WitnessReport } from '../../../core/ring/view/witness-report.ts';
+import type { WitnessCode } from '../../../core/ring/witness/store.ts';
 import { assert } from '../../../core/base/assert.ts';
 import { after } from '../../../core/base/instant.ts';
 import { err, ok } from '../../../core/base/problem.ts';
@@ -218,7 +220,37 @@ const needing = (prerequisite: string): SightPlan =>
   daemon({ config: ringConfig(2, 1, [...lines, `attr-prereq = ${prerequisite}`]) });
 
 /** How to provoke the trouble, and the member that it names. */
+/** A ring whose second site reports this about its use of the witness. */
+const witnessUse = (use: Partial<WitnessReport>): SightPlan => {
+  const times = { readEpochMs: 1, writtenEpochMs: 1, probedEpochMs: 1, expiresEpochMs: null };
+  const sound = { address: '100::13', serial: 1, ...times, trouble: null };
+  const members = {
+    1: { report: { witnesses: [sound] } },
+    2: { report: { witnesses: [{ ...sound, ...use }] } },
+  };
+  return { hasWitness: true, members };
+};
+/** The tests of the witness provoke these at a store. `member`: where the remedy is to be applied. */
+const noVote = (code: WitnessCode, member: string | null = null): Row => [
+  () => witnessUse({ trouble: { code, message: 'the cause' } }),
+  member,
+];
+
 const rows: Readonly<Record<Trouble, Row>> = {
+  'witness-unset': noVote('witness-unset', '192.0.2.11'),
+  'witness-unreachable': noVote('witness-unreachable'),
+  'witness-denied': noVote('witness-denied'),
+  'witness-expired': noVote('witness-expired'),
+  'witness-clock': noVote('witness-clock', at2),
+  'witness-deleted': noVote('witness-deleted'),
+  'witness-garbled': noVote('witness-garbled'),
+  'witness-restored': noVote('witness-restored'),
+  'witness-unsafe': noVote('witness-unsafe'),
+  'witness-outdated': noVote('witness-outdated'),
+  'witness-expiring': [
+    () => witnessUse({ expiresEpochMs: sightOf().ring.takenEpochMs + 13 * 86_400_000 }),
+    null,
+  ],
   'no-quorum': [() => ({ members: { 2: silent(null), 3: silent(null) } }), null],
   'no-spare-member': [() => ({ members: { 3: silent(null) } }), null],
   'even-members': [() => ({ arbitrators: 0 }), null],

@@ -213,6 +213,7 @@ async function meet(second: SecondSite): Promise<TwoMembers> {
       isUnknown: () => false,
       close: () => Promise.resolve(),
     },
+    witnesses: { of: () => null },
     askers: { from: () => [], wantedOf: () => null, learn: () => undefined },
     config: configFiles(config, first, () => bytes),
   });

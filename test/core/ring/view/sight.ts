@@ -3,7 +3,7 @@ import type { RingDocument, TicketDocument } from '../../../../core/ring/view/ri
 import type { HeardReport } from '../../../../core/ring/view/heard-reports.ts';
 import type { MemberReport, SiteTicketReport } from '../../../../core/ring/view/member-report.ts';
 import type { RingSight } from '../../../../core/ring/view/reachability.ts';
-import { ringConfig } from '../../../../site/simulation/ring-config.ts';
+import { configOfRoles, ringConfig } from '../../../../site/simulation/ring-config.ts';
 
 export const TICKET = 'db';
 const NOW = 1_795_178_304_693;
@@ -11,6 +11,8 @@ const NOW = 1_795_178_304_693;
 export interface SightPlan {
   readonly sites?: number;
   readonly arbitrators?: number;
+  /** Two sites and a witness. */
+  readonly hasWitness?: boolean;
   readonly ticket?: Partial<TicketDocument>;
   /** By number, from 1. */
   readonly members?: Readonly<Record<number, MemberPlan>>;
@@ -30,9 +32,11 @@ export const unreachable = {
 } as const;
 
 export function sightOf(plan: SightPlan = {}): RingSight {
-  const config = ringConfig(plan.sites ?? 2, plan.arbitrators ?? 1, [
-    ...['expire = 30', 'renewal-freq = 15', 'timeout = 1', 'retries = 3'],
-  ]);
+  const lines = ['expire = 30', 'renewal-freq = 15', 'timeout = 1', 'retries = 3'];
+  const config =
+    plan.hasWitness === true
+      ? configOfRoles(['site', 'site', 'witness'], [`ticket = "${TICKET}"`, ...lines])
+      : ringConfig(plan.sites ?? 2, plan.arbitrators ?? 1, lines);
   const addresses = config.members.map(({ address }) => address.text);
   const [holder = ''] = addresses;
   const planOf = (index: number): MemberPlan => plan.members?.[index + 1] ?? {};
