@@ -67,7 +67,9 @@ export function createExcuses(scene: CheckScene, runs: ServiceRuns): Excuses {
     stop !== null || site.isInMaintenance();
   const ofLeftOver = (old: ServiceRun, next: ServiceRun): ExceptionName | null => {
     if (forced.isSkipped(old)) return 'forced-grant';
-    if (delays.isUnacknowledged(old)) return 'unacknowledged-change';
+    // If the old site wins the ticket back, its change is acknowledged, but the overlap lasts until the other one has stopped.
+    const judgedAtMs = next.stop === null ? nowMs() : next.startedAtMs;
+    if (delays.isUnacknowledged(old, judgedAtMs)) return 'unacknowledged-change';
     if (!wasSilent(old, next)) return null;
     if (hasFailed(old)) return 'failed-stop';
     if (old.stop !== null && isAcquireAfterShort(old)) return 'short-acquire-after';

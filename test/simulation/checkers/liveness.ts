@@ -6,6 +6,7 @@
 import type { Observation } from '../../../site/simulation/observation.ts';
 import { isLeaving, type PlanItem } from '../../../site/simulation/plan.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
+import { createNewWitness } from './new-witness.ts';
 import { createOperatorBook } from './operator-book.ts';
 
 /** The part of the time behind the faults in which members may find out how things stand. */
@@ -27,6 +28,8 @@ export const liveness: CheckerKind = {
   create: ({ plan, nowMs, hosts, report }) => {
     const book = createOperatorBook(nowMs, {});
     const tickets = automaticTickets(plan);
+    const witness = createNewWitness(plan);
+    const isOneGone = hosts.some(({ name }) => isLeaving(plan, name));
     const holdersOf = (ticket: string) =>
       hosts.filter((host) => host.resource(ticket) === 'running');
     const addressOf = (name: string): string =>
@@ -72,7 +75,8 @@ export const liveness: CheckerKind = {
       for (const { name, prerequisite } of tickets) {
         if (book.belief(name) === 'revoked') judgeRevoked(name);
         const holders = holdersOf(name);
-        const mayWait = doubtful.has(name) || isPastUnknown(name);
+        const mayWait =
+          doubtful.has(name) || isPastUnknown(name) || witness.blocks(name, isOneGone);
         const isHeld = holders.length === 1 || (holders.length === 0 && mayWait);
         if (book.belief(name) === 'held' && prerequisite === null && !isHeld)
           report(`after healing ${name} is held at ${String(holders.length)} sites`);
@@ -122,6 +126,7 @@ export const liveness: CheckerKind = {
     return {
       observe: (seen) => {
         book.observe(seen);
+        witness.observe(seen);
         if (seen.kind === 'forgot' && isOtherSiteAiling(seen.host))
           for (const { name } of tickets) doubtful.add(name);
         if (seen.kind === 'logged') onLogged(seen);

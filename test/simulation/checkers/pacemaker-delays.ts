@@ -8,8 +8,8 @@ export interface PacemakerDelays {
   readonly observe: (seen: Observation) => void;
   /** For how long a busy cluster has delayed the stop of the run so far. */
   readonly busyMs: (run: ServiceRun) => number;
-  /** The stops of the run became longer or impossible, and a fault kept a quorum from acknowledging that. */
-  readonly isUnacknowledged: (run: ServiceRun) => boolean;
+  /** The stops of the run became longer or impossible, and a fault kept a quorum from acknowledging that before `atMs`. */
+  readonly isUnacknowledged: (run: ServiceRun, atMs: number) => boolean;
 }
 
 /** A busy cluster is asked again this late, and checks dates once a second. */
@@ -29,8 +29,8 @@ interface StopChange {
   isHindered: boolean;
   /** The site has sent a heartbeat since; before that, every ack is a late one. */
   isAnnounced: boolean;
-  /** By ticket: the members that have acknowledged a heartbeat since the daemon could know. */
-  readonly acks: Map<string, Set<string>>;
+  /** By ticket: the members that have acknowledged a heartbeat since the daemon could know, and when they first did. */
+  readonly acks: Map<string, Map<string, number>>;
 }
 
 export function createPacemakerDelays({ plan, hosts, nowMs }: CheckScene): PacemakerDelays {
@@ -61,7 +61,8 @@ export function createPacemakerDelays({ plan, hosts, nowMs }: CheckScene): Pacem
     const change = changes.get(host);
     if (change?.isAnnounced !== true || nowMs() < change.atMs + NOTICE_MS) return;
     if (message.command !== 'ack' || message.request !== 'heartbeat') return;
-    change.acks.set(message.ticket, (change.acks.get(message.ticket) ?? new Set()).add(from));
+    const acks = change.acks.get(message.ticket) ?? new Map<string, number>();
+    change.acks.set(message.ticket, acks.set(from, acks.get(from) ?? nowMs()));
   };
   return {
     observe: (seen) => {
@@ -79,9 +80,10 @@ export function createPacemakerDelays({ plan, hosts, nowMs }: CheckScene): Pacem
       );
       return Math.max(0, ...inForce.map(({ fromMs }) => atMs - fromMs));
     },
-    isUnacknowledged: ({ site, ticket }) => {
+    isUnacknowledged: ({ site, ticket }, atMs) => {
       const change = changes.get(site.name);
-      return change?.isHindered === true && 1 + (change.acks.get(ticket)?.size ?? 0) < quorum;
+      const acks = [...(change?.acks.get(ticket)?.values() ?? [])].filter((one) => one <= atMs);
+      return change?.isHindered === true && 1 + acks.length < quorum;
     },
   };
 }

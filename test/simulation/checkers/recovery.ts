@@ -8,6 +8,7 @@ import type { Observation } from '../../../site/simulation/observation.ts';
 import { type PlanItem, type TicketValues, valuesIn } from '../../../site/simulation/plan.ts';
 import { automaticTickets, type CheckerKind, type ObservedHost } from './checker.ts';
 import { driftOf } from './drift.ts';
+import { createNewWitness } from './new-witness.ts';
 import { createOperatorBook } from './operator-book.ts';
 import { createPauses } from './pauses.ts';
 
@@ -64,6 +65,7 @@ export const recovery: CheckerKind = {
     let changes = 0;
     const delayed = new WeakSet<RingMessage>();
     const pauses = createPauses(scene);
+    const witness = createNewWitness(plan);
     /** The members that serve and reach each other; null: the faults in force leave no such clear picture. */
     const healthyOnes = (): readonly ObservedHost[] | null => {
       if (![...faults].every(({ kind }) => SILENCING.has(kind))) return null;
@@ -95,6 +97,7 @@ export const recovery: CheckerKind = {
       if (healthy?.some(knows) !== true || book.belief(ticket) !== 'held') return;
       const isWhole = healthy.length === members.length;
       if (!isWhole && pauses.mayBePaused(ticket)) return;
+      if (witness.blocks(ticket, !isWhole)) return;
       if (!isWhole) measure('recoveries beside a silent member', 1);
       if (healthy.some((host) => host.resource(ticket) !== 'stopped')) return;
       report(
@@ -144,6 +147,7 @@ export const recovery: CheckerKind = {
         if (seen.kind === 'fault' && seen.isOver) endFault(seen.item);
         else if (seen.kind === 'fault') faults.add(seen.item);
         pauses.observe(seen);
+        witness.observe(seen);
         noteDelay(seen);
         // The stop of a silent site delays nothing, but a site that is heard keeps the gate shut until it has stopped.
         const isHeardStop =

@@ -50,7 +50,7 @@ export function createServiceRuns({ hosts, nowMs }: CheckScene): ServiceRuns {
     host,
     ticket,
     state,
-  }: Extract<Observation, { kind: 'resource' }>): void => {
+  }: Pick<Extract<Observation, { kind: 'resource' }>, 'host' | 'ticket' | 'state'>): void => {
     const site = sites.get(host);
     if (site === undefined) return;
     const others = of(ticket).filter((run) => run.site !== site);
@@ -75,6 +75,10 @@ export function createServiceRuns({ hosts, nowMs }: CheckScene): ServiceRuns {
         tokens.set(key, seen.term);
         const senders = [...(heard.get(key) ?? [])];
         silences.set(key, new Map(senders.map(([from, atMs]) => [from, nowMs() - atMs])));
+        // A service that maintenance mode has kept running is the newest run once its site holds the ticket again.
+        const older = of(seen.ticket).slice(0, -1);
+        if (older.some(({ site, stop }) => site.name === seen.host && stop === null))
+          onResource({ host: seen.host, ticket: seen.ticket, state: 'running' });
       }
     },
   };
