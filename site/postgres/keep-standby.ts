@@ -14,6 +14,7 @@ import type { Keeper, Round } from './keeper-round.ts';
 import { type Resource, readNote, setPhase } from './resource.ts';
 import { forgetCrash, isCrashedPrimary } from './crashed-primary.ts';
 import { rewind, stopForWork, writeCheckpoint } from './rewind.ts';
+import { limitsToRaise } from './standby-limits.ts';
 import { standbyName } from './standby-rules.ts';
 import { startServer, walFiles, walFolder } from './start-server.ts';
 import {
@@ -86,6 +87,7 @@ export function keepStandby(keeper: Keeper): Round {
     forgetCrash(resource);
     const [seen, own] = await Promise.all([ring.read(), sql(resource, OWN_STATE)]);
     const [received = '', event = '', ...rest] = own.split('|');
+    if (event === 'RecoveryPause' && (await stopForHigherLimits(keeper))) return 'busy';
     const self = seen.sites.find(({ isSelf }) => isSelf);
     const [holder, conninfo] = [seen.holder ?? '', rest.join('|')];
     if (self === undefined) return 'calm';
@@ -105,6 +107,15 @@ async function openCrashedPrimary({ resource, say }: Keeper): Promise<void> {
   await stopForWork(resource);
   await writeCheckpoint(resource);
   forgetCrash(resource);
+}
+
+/** The next round starts the server with the limits that it needs. A replay that an operator has paused is left alone. */
+async function stopForHigherLimits({ resource, say }: Keeper): Promise<boolean> {
+  const raised = await limitsToRaise(resource, (setting) => sql(resource, `show ${setting}`));
+  if (raised.length === 0) return false;
+  say(`the primary has higher limits; restarting with ${raised.join(', ')}`);
+  await stopForWork(resource);
+  return true;
 }
 
 /** If the start fails, the next monitor finds a standby without a server, and the cluster recovers it. */

@@ -13,13 +13,13 @@ import {
   PostgresFailure,
   STANDBY_SIGNAL,
   configured,
-  mustRun,
   placeOptions,
   postmasterOf,
   waitFor,
 } from '../../core/host/postgres/server.ts';
 import { noteCrash } from './crashed-primary.ts';
 import { type Resource, openLog } from './resource.ts';
+import { controlData, limitsToRaise } from './standby-limits.ts';
 import { NO_STANDBY } from './standby-rules.ts';
 import { unusedHistories } from './timelines.ts';
 
@@ -50,25 +50,46 @@ export async function startServer(resource: Resource, patienceMs: number): Promi
     throw new PostgresFailure(
       `a rewind was interrupted, so the data is unusable; copy it again: geo postgres standby ${resource.ticket} --replace-data`,
     );
+  const endMs = performance.now() + patienceMs;
+  // Reading the limits would slow down every start. They change only as the replay advances, so this loop ends.
+  for (let raised: readonly string[] = []; ;) {
+    const reason = await tryStart(resource, raised, Math.max(0, endMs - performance.now()));
+    if (reason === null) return;
+    const valueOf = (setting: string): Promise<string> => configured(resource, setting);
+    const needed = await limitsToRaise(resource, valueOf).catch(() => raised);
+    if (needed.join() === raised.join())
+      throw new PostgresFailure(`the server does not start: ${reason}`);
+    raised = needed;
+  }
+}
+
+/** Returns why the server has ended; null: it runs. */
+async function tryStart(
+  resource: Resource,
+  limits: readonly string[],
+  patienceMs: number,
+): Promise<string | null> {
   const [options] = await Promise.all([serverOptions(resource), prepareStandby(resource)]);
   const log = openLog(resource, resource.log);
   const logStart = fstatSync(log).size;
-  const line = [join(resource.bindir, 'postgres'), ...options];
+  const line = [join(resource.bindir, 'postgres'), ...options, ...asOptions(limits)];
   const child = spawnAsOwner(resource.owner, line, { stdio: ['ignore', log, log], detached: true });
   closeSync(log);
   child.on('error', () => undefined).unref();
   const hasEnded = (): boolean =>
     child.pid === undefined || child.exitCode !== null || child.signalCode !== null;
   await waitFor(() => hasEnded() || postmasterOf(resource)?.isReady === true, patienceMs);
-  if (hasEnded())
-    throw new PostgresFailure(`the server does not start: ${reasonInLog(resource, logStart)}`);
+  return hasEnded() ? reasonInLog(resource, logStart) : null;
 }
+
+const asOptions = (settings: readonly string[]): readonly string[] =>
+  settings.flatMap((one) => ['-c', one]);
 
 async function prepareStandby(resource: Resource): Promise<void> {
   const { owner, pgdata } = resource;
   writeAsOwner(owner, join(pgdata, STANDBY_SIGNAL), '');
   writeSettings(resource, { synchronous_standby_names: NO_STANDBY, primary_slot_name: undefined });
-  const control = await mustRun(resource, 'pg_controldata', [pgdata], { timeoutMs: 10_000 });
+  const control = await controlData(resource);
   noteCrash(resource, control);
   const timelines = [...control.matchAll(/(?:TimeLineID|timeline): +(\d+)$/gm)].map(([, one]) =>
     Number(one),
@@ -97,11 +118,7 @@ async function serverOptions(resource: Resource): Promise<readonly string[]> {
     // Debian names a folder in /run that only its own scripts create.
     ...(version === '14' ? ['stats_temp_directory=pg_stat_tmp'] : []),
   ];
-  return [
-    ...placeOptions(resource),
-    ...walOptions(resource),
-    ...settings.flatMap((one) => ['-c', one]),
-  ];
+  return [...placeOptions(resource), ...walOptions(resource), ...asOptions(settings)];
 }
 
 const LOG_BYTES_MAX = 16_384;

@@ -2,12 +2,16 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { seededRandom } from '../../../core/base/random.ts';
 import { describeWith } from '../../support/requirements.ts';
+import { waitUntil } from '../../support/wait-until.ts';
 import { postgresPage } from '../chapter/typed-pages.ts';
 import {
+  PATIENCE,
   installDebianClusters,
   makeDatabaseHosts,
+  otherThan,
   sites,
   type DatabaseHosts,
+  type Site,
 } from './database-hosts.ts';
 import { faults, furtherFaults, type Fault } from './faults.ts';
 import { ordealOf } from './ordeal.ts';
@@ -54,4 +58,27 @@ describeWith(needs, 'PostgreSQL under a ticket', () => {
 
   test.each(Object.entries(faults))('%s', STORY, suffer);
   test.each(drawn)('random fault %#: %s', STORY, suffer);
+
+  test('limits that differ between the sites, or are lowered, stop no server', STORY, async () => {
+    const limitAt = (site: Site) => hosts.sql(site, 'show max_connections');
+    const restartWith = async (site: Site, limit: number) => {
+      await hosts.sql(site, `alter system set max_connections = ${limit}`);
+      await hosts.say(site, 'geo resource restart postgres-db-clone');
+      await hosts.nextCommit(site);
+    };
+    await suffer('a higher limit at the primary, then a move', async (_, primary) => {
+      const standby = otherThan(primary);
+      await restartWith(primary, 130);
+      const isRaised = async () => (await limitAt(standby)) === '130';
+      await waitUntil('the standby to raise its limit', isRaised, PATIENCE);
+      await ordeal.expectNoHarm();
+      await hosts.say(primary, `geo move db ${standby}`);
+      return standby;
+    });
+    await suffer('a lower limit at the primary', async (_, primary) => {
+      await restartWith(primary, 50);
+      expect(await limitAt(primary)).toBe('130');
+      return primary;
+    });
+  });
 });
