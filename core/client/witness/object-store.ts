@@ -3,7 +3,7 @@ import type { Result } from '../../base/problem.ts';
 import type { StoredObject, WitnessTrouble } from '../../ring/witness/store.ts';
 
 export interface StoreFailure extends WitnessTrouble {
-  /** The store asks for fewer requests. */
+  /** The store asks for the request to be repeated later. */
   readonly isBusy?: true;
 }
 

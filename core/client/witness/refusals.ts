@@ -35,7 +35,8 @@ export function failureOf(refusal: Refusal, settings: WitnessSettings): StoreFai
   const denial = denialOf({ ...refusal, code, said }, settings);
   if (denial !== null) return denial;
   const message = `the store failed to ${method === 'GET' ? 'read' : 'write'} ${url} ${said}`;
-  const isBusy = status === 429 || status === 503;
+  // S3 and Azure both tell clients to repeat a request after 500. SeaweedFS sometimes sends it to racing writes.
+  const isBusy = status === 429 || status === 500 || status === 503;
   return { code: 'witness-unreachable', message, ...(isBusy ? { isBusy } : {}) };
 }
 

@@ -60,6 +60,19 @@ test.each([
   });
 });
 
+test('a store is accepted although it answers some writes with an internal error', async () => {
+  const sound = storeWith('none');
+  // The first write, and all four of the first race.
+  const failing = [1, 6, 7, 8, 9];
+  let writes = 0;
+  const settings = await serve((request, response) => {
+    if (request.method === 'PUT' && failing.includes((writes += 1)))
+      return void response.writeHead(500).end();
+    sound(request, response);
+  });
+  expect(await checkStore(settings)).toEqual({ ok: true, value: true });
+});
+
 test.each([
   ['creates-twice', 'created an object that exists'],
   ['ignores-if-match', 'with a wrong ETag'],
