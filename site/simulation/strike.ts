@@ -142,8 +142,10 @@ function changeService(
   service[count] += 1;
   embedded?.reconfigure();
   const end = (): void => {
-    // An operator changes an embedded cluster through its daemon, and has to wait while that is stopped.
-    if (embedded !== null && host.paused !== null) return void ring.time.after(100, end);
+    // An operator changes an embedded cluster through its daemon, and has to wait while that is paused or down.
+    const isDown = fault.kind === 'maintenance' && host.running === null;
+    if (embedded !== null && (host.paused !== null || isDown))
+      return void ring.time.after(100, end);
     service[count] -= 1;
     pacemaker?.noteConfiguration();
     embedded?.reconfigure();
