@@ -2,6 +2,7 @@
  * R7, R12: the first grant of a ticket waits for nobody. In a ring whose members all serve nothing
  * was promised yet, however lately they came up and whatever they have to ask each other first.
  */
+import { paceOf } from '../../../core/ring/witness/pace.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
 import { witnessDelayMs } from './witness-delay.ts';
 
@@ -26,13 +27,15 @@ export const firstGrants: CheckerKind = {
     const granted = new Set<string>();
     let faults = 0;
     let troubledAtMs = -Infinity;
+    /** A site waits for a request that a store has dropped, also after the store has recovered. */
+    let requestEndsAtMs = 0;
     const isCalm = (): boolean => faults === 0 && hosts.every((host) => host.isServing());
     const judge = (host: string, ticket: string): void => {
       const askedAtMs = nowMs();
       const { acquireAfterMs, timeoutMs } = valuesOf(host, ticket);
       // The other site may not have read its cluster yet, and acknowledges the next repetition.
       const readingMs = plan.hosts.some(({ pacemaker }) => pacemaker !== undefined) ? timeoutMs : 0;
-      const witnessMs = witnessDelayMs(plan, 3);
+      const witnessMs = witnessDelayMs(plan, 3) + Math.max(0, requestEndsAtMs - askedAtMs);
       const boundMs =
         askedAgainMs + 2 * acquireAfterMs + 10 * plan.latencyMs + readingMs + witnessMs;
       after(boundMs, () => {
@@ -47,6 +50,7 @@ export const firstGrants: CheckerKind = {
         if (seen.kind === 'fault') {
           // Until a change of the members has ended, some vote for no new holder (R18).
           if (seen.item.kind === 'members') unasked.clear();
+          if (seen.item.kind === 'store') requestEndsAtMs = nowMs() + paceOf(plan).limitMs;
           faults += seen.isOver ? -1 : 1;
           troubledAtMs = nowMs();
         } else if (seen.kind === 'written') {
