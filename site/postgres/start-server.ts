@@ -19,6 +19,7 @@ import {
 } from '../../core/host/postgres/server.ts';
 import { noteCrash } from './crashed-primary.ts';
 import { type Resource, openLog } from './resource.ts';
+import { removeStaleLocks } from './stale-locks.ts';
 import { controlData, limitsToRaise } from './standby-limits.ts';
 import { NO_STANDBY } from './standby-rules.ts';
 import { unusedHistories } from './timelines.ts';
@@ -70,6 +71,7 @@ async function tryStart(
   patienceMs: number,
 ): Promise<string | null> {
   const [options] = await Promise.all([serverOptions(resource), prepareStandby(resource)]);
+  await removeStaleLocks(resource);
   const log = openLog(resource, resource.log);
   const logStart = fstatSync(log).size;
   const line = [join(resource.bindir, 'postgres'), ...options, ...asOptions(limits)];

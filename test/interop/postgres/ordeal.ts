@@ -46,7 +46,11 @@ export function ordealOf(hosts: DatabaseHosts) {
       const logs =
         'tail -n 25 /var/lib/postgresql/*/*.geobooth/*.log /var/log/postgresql/*.log; geo history | tail -n 20';
       for (const site of sites) console.log(site, await hosts.say(site, logs).catch(String));
-      throw thrown;
+      // The end of a long run shows only the error, so it must say what the sites knew.
+      const statuses = sites.map((site) => hosts.say(site, 'geo status').catch(String));
+      throw new Error([String(thrown), ...(await Promise.all(statuses))].join('\n\n'), {
+        cause: thrown,
+      });
     }
     console.log(`${name}: no commit for ${String(longestGapMs(hosts.writes(), sinceMs))} ms`);
   }
