@@ -7,6 +7,7 @@ import { postgresPage } from '../chapter/typed-pages.ts';
 import {
   PATIENCE,
   installDebianClusters,
+  lostCommits,
   makeDatabaseHosts,
   otherThan,
   sites,
@@ -58,6 +59,20 @@ describeWith(needs, 'PostgreSQL under a ticket', () => {
 
   test.each(Object.entries(faults))('%s', STORY, suffer);
   test.each(drawn)('random fault %#: %s', STORY, suffer);
+
+  test('a standby whose replay is paused is ready, and takes over with every commit', STORY, () =>
+    suffer('a paused replay, then a move', async (_, primary) => {
+      const standby = otherThan(primary);
+      await hosts.sql(standby, 'select pg_wal_replay_pause()');
+      const isPaused = async () =>
+        (await hosts.sql(standby, 'select pg_get_wal_replay_pause_state()')) === 'paused';
+      await waitUntil('the replay to pause', isPaused, PATIENCE);
+      await hosts.nextCommit(primary);
+      expect(await lostCommits(hosts, standby)).not.toEqual([]);
+      await hosts.say(primary, `geo move db ${standby}`);
+      return standby;
+    }),
+  );
 
   test('limits that differ between the sites, or are lowered, stop no server', STORY, async () => {
     const limitAt = (site: Site) => hosts.sql(site, 'show max_connections');

@@ -5,6 +5,7 @@ import { describeWith } from '../../support/requirements.ts';
 import {
   CLIENT_LINE,
   TABLES,
+  addresses,
   lostCommits,
   makeDatabaseHosts,
   setUpRing,
@@ -67,6 +68,25 @@ ${otherPostgres}/pg_ctl start -D '${DATA}' -l /var/log/postgresql/own.log"`;
     );
     expect(await files(one)).toBe(before);
     expect(await hosts.say(one, 'booth list')).toContain('NONE');
+  });
+
+  test('a folder or a setting that would fail later is refused', STORY, async () => {
+    const setUp = `geo postgres primary db ${PLACE}`;
+    await hosts.say(one, 'chown root:root /var/lib/postgresql');
+    expect(await refusal(one, setUp)).toContain(
+      'must be able to create folders in /var/lib/postgresql',
+    );
+    await hosts.say(one, 'chown postgres:postgres /var/lib/postgresql');
+    const restartAfter = async (change: string) => {
+      await hosts.sql(one, `alter system ${change}`);
+      await hosts.say(
+        one,
+        `cd /; runuser -u postgres -- ${otherPostgres}/pg_ctl restart -D '${DATA}' -l /var/log/postgresql/own.log`,
+      );
+    };
+    await restartAfter(`set listen_addresses = '${addresses[one]}'`);
+    expect(await refusal(one, setUp)).toContain('that file is copied to the other sites');
+    await restartAfter('reset listen_addresses');
   });
 
   test('a setup that fails leaves the server writable and as it was', STORY, async () => {
@@ -148,7 +168,21 @@ ${otherPostgres}/pg_ctl start -D '${DATA}' -l /var/log/postgresql/own.log"`;
     },
   );
 
+  test('data whose rewind was interrupted is not released, but copied again', STORY, async () => {
+    await hosts.say(two, `runuser -u postgres -- touch '${DATA}.geobooth/rewinding'`);
+    expect(await refusal(two, 'geo postgres release db')).toContain(
+      'first copy it again: geo postgres standby db --replace-data',
+    );
+    await hosts.say(two, 'geo postgres standby db --replace-data');
+    await untilStatus(hosts, one, /next: cluster2-node1 \(ready, asynchronous/);
+  });
+
   test('a release leaves the primary writable, and the standby read-only', STORY, async () => {
+    // A former primary that has not started since its demotion lacks this file.
+    await hosts.say(
+      two,
+      `geo resource disable postgres-db-clone --wait && rm '${DATA}/standby.signal'`,
+    );
     for (const site of [two, two, one]) await hosts.say(site, 'geo postgres release db');
     await hosts.sql(one, "insert into commits values ('released')");
     expect(await hosts.sql(two, 'select pg_is_in_recovery()')).toBe('t');
