@@ -27,13 +27,13 @@ function reasonOf(
 ): string {
   if (underWay !== null && underWay.intervalMs === 0) {
     const since = new Date(underWay.begunEpochMs).toISOString();
-    const limit = `${secondsText(underWay.timeoutMs)}`;
+    const limit = secondsText(underWay.timeoutMs);
     const what = underWay.operation === 'monitor' ? 'probe' : underWay.operation;
     return `its ${what} has been running since ${since} (timeout ${limit})`;
   }
   if (plan === null) return 'it is no longer configured';
   if (plan.isBlocked)
-    return `${plan.reason}; it is not tried again until you run: geo resource cleanup ${plan.resource}`;
+    return `${plan.reason}; fix the cause, then run: geo resource cleanup ${plan.resource}`;
   if (!plan.isManaged)
     return `it is not managed: ${unmanagedBy(state, plan.resource) ?? plan.reason}`;
   return plan.now === 'unknown' ? 'its state is still unknown' : 'it is waiting to be stopped';

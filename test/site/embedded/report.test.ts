@@ -75,7 +75,7 @@ describe('what is told of a lost ticket', () => {
     commit(host, 'T', true);
     commit(host, 'T', false);
     const reason =
-      'blocked: its stop on alpha failed (code 1, error); it is not tried again until you run: geo resource cleanup httpd';
+      'blocked: its stop on alpha failed (code 1, error); fix the cause, then run: geo resource cleanup httpd';
     expect(lossIn(host)).toMatchObject({
       tookMs: null,
       waitingFor: [
