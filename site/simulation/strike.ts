@@ -147,6 +147,7 @@ function changeService(
     if (embedded !== null && (host.paused !== null || isDown))
       return void ring.time.after(100, end);
     service[count] -= 1;
+    if (fault.kind === 'maintenance') service.maintenanceEndedAtMs = ring.time.nowMs();
     pacemaker?.noteConfiguration();
     embedded?.reconfigure();
     cluster?.resources.catchUp();

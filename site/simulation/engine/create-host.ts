@@ -74,6 +74,7 @@ export function createHost(world: HostWorld, index: number, plan: HostPlan): Hos
       stopMs: plan.stopMs,
       stopTimeoutMs: plannedStopMs(plan),
       maintenances: 0,
+      maintenanceEndedAtMs: null,
       stopFaults: 0,
       lossPolicy: plan.lossPolicy ?? null,
       firstLookMs: plan.firstLookMs ?? 0,

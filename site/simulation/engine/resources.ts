@@ -17,6 +17,8 @@ export interface ServiceSettings {
   stopTimeoutMs: number;
   /** Faults that keep the cluster in maintenance mode. */
   maintenances: number;
+  /** The true time at which the last of them ended; null: none has. */
+  maintenanceEndedAtMs: number | null;
   /** Faults that make stops fail. */
   stopFaults: number;
   /** That of a promotable resource; null: the resource is a plain one, and stops. */

@@ -72,6 +72,7 @@ export interface ObservedHost {
   /** Its cluster may begin a stop this late. */
   readonly stopDelayMs: number;
   readonly hasStopFailed: (ticket: string) => boolean;
+  /** Also in the instant in which it ends, because other events of that instant may be observed before the stops begin. */
   readonly isInMaintenance: () => boolean;
   /** Its cluster stores a revoke late or not at all. */
   readonly isRefusingWrites: () => boolean;
@@ -129,7 +130,8 @@ const observed = (host: Host): ObservedHost => ({
   stopTimeoutMs: () => host.service.stopTimeoutMs,
   stopDelayMs: host.pacemaker === null ? 0 : PACEMAKER_LATE_MS,
   hasStopFailed: (ticket) => host.cluster?.resources.hasFailed(ticket) ?? false,
-  isInMaintenance: () => host.service.maintenances > 0,
+  isInMaintenance: () =>
+    host.service.maintenances > 0 || host.service.maintenanceEndedAtMs === host.time.nowMs(),
   isRefusingWrites: () =>
     [...host.ailments].some(
       ({ commitMs, commitFailure, trouble }) =>

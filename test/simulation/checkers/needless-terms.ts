@@ -35,7 +35,12 @@ export const needlessTerms: CheckerKind = {
     const mayClose = (host: string, message: RingMessage): boolean => {
       const { command, request, result, leader, term, ticket } = message;
       const own = candidacies.get(`${host} ${ticket}`)?.term ?? 0;
-      if (command === 'status') return false;
+      // A request for the status closes a term only by passing on that a site has led in it.
+      if (command === 'status')
+        return (
+          message.handover?.statements.some((one) => one.state !== 'assumed' && one.term >= own) ===
+          true
+        );
       if (command === 'vote-for' && request === 'req-vote')
         return term > own || leader !== idOf(host);
       const isRefusal = command === 'rejected' && request === 'req-vote';

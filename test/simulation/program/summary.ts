@@ -75,12 +75,13 @@ export const inOrder = (broken: readonly SeedReport[]): SeedReport[] =>
 
 export function summaryText(summary: Summary): string {
   const { from, directed, seeds, themed, wallMs, processorMs, counts } = summary;
+  const range = `seeds ${String(from)} to ${String(from + seeds - 1)}: ${String(seeds)} seeds, `;
   const sorted = Object.entries(counts).sort(([a], [b]) => (a < b ? -1 : 1));
   return [
     `directed plans: ${String(directed.played)}`,
     `scenes: ${String(directed.scenes.length)}`,
     `seeds of themes: ${String(themed)}`,
-    `seeds ${String(from)} to ${String(from + seeds - 1)}: ${String(seeds)} seeds, ${years(summary)} simulated in ${(wallMs / 1000).toFixed(0)} s`,
+    `${seeds === 0 ? '' : range}${years(summary)} simulated in ${(wallMs / 1000).toFixed(0)} s`,
     `speed: ${hoursPerMinute(summary).toFixed(0)} simulated hours per minute and processor`,
     `processor time: ${(processorMs / 60_000).toFixed(1)} minutes, directed plans included`,
     `seen: ${sorted.map(([what, count]) => `${what} ${String(count)}`).join(', ')}`,

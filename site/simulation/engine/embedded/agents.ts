@@ -153,8 +153,10 @@ function lower(scene: AgentsScene, service: Service, done: (hasSucceeded: boolea
 function act(scene: AgentsScene, service: Service, action: string, agent: Agent): void {
   const { end, isKilled } = agent;
   const goOn = (hasSucceeded: boolean): void => {
-    if (hasSucceeded) act(scene, service, action, agent);
-    else end(OCF.generic);
+    if (!hasSucceeded) end(OCF.generic);
+    // The demote has ended, even if another agent that waited for it has gone on to stop the service.
+    else if (action === 'demote' && service.role !== 'promoted') end(OCF.success);
+    else act(scene, service, action, agent);
   };
   service.isProbed ||= action === 'monitor';
   if (action === 'monitor' && service.state === 'stopped') service.hasFailed = false;
