@@ -2,7 +2,7 @@
  * Reads the state of the cluster regularly, as somebody may have changed it: reports tickets that others have granted or
  * revoked there, and repairs the lease rules.
  */
-import { after } from '../../core/base/instant.ts';
+import { after, earlier } from '../../core/base/instant.ts';
 import { ok, type Problem, type Result } from '../../core/base/problem.ts';
 import { hasLeaseRules, leaseAttributeOf } from '../../core/cluster/cib/edit/lease-end.ts';
 import { element } from '../../core/cluster/xml/element.ts';
@@ -78,6 +78,22 @@ function look(turn: Turn, load: Load | null): void {
   );
 }
 
+/** Not a whole number of seconds, which the interval of the renewals may be. */
+const REPEAT_MS = 700;
+
+/**
+ * A poll says nothing about a ticket that is written meanwhile. Renewals are regular too, so they could coincide with every
+ * poll. One repetition in each interval moves the polls away from them.
+ */
+function repeatIfOutdated({ state, moment: { now } }: Turn, callId: number): void {
+  const { lookAt, lookEveryMs, repeatedAt, tickets } = state;
+  if (lookAt === null || (repeatedAt !== null && now < after(repeatedAt, lookEveryMs))) return;
+  const isSettled = settledSince(state, callId);
+  if ([...tickets].every(([name, { held }]) => held === null || isSettled(name))) return;
+  state.lookAt = earlier(lookAt, after(now, REPEAT_MS));
+  state.repeatedAt = now;
+}
+
 const parsedBefore = <Found>(
   last: Parsed<Found> | null,
   exit: ToolExit,
@@ -102,6 +118,7 @@ export function endLook(turn: Turn, load: Load | null, exit: ToolExit, callId: n
   if (isSeatLost(turn, stored.value.seat)) return;
   state.looked = { text: exit.stdout, found: stored.value };
   state.stored = stored.value;
+  repeatIfOutdated(turn, callId);
   compare(turn, callId);
   const { constraints } = stored.value;
   if (load !== null) settleLoad(turn, load, ok({ tickets: withDates(stored.value, exit) }));
@@ -222,6 +239,7 @@ function ruledTickets(turn: Turn, since: number): readonly string[] {
 export function repairLeases(turn: Turn, leases: NodeLeases, since: number): void {
   const { state, moment } = turn;
   if (state.stored === null) return;
+  repeatIfOutdated(turn, since);
   const ruled = ruledTickets(turn, since);
   for (const ticket of ruled) {
     const { held } = ticketIn(state, ticket);

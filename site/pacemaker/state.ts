@@ -29,6 +29,8 @@ export interface PacemakerState {
   readonly queried: Parsed<TicketsInCluster> | null;
   /** When the tickets are read again; null: the ring has none. */
   readonly lookAt: Instant | null;
+  /** When a poll was last brought forward, because a write had outdated the one before; null: never. */
+  readonly repeatedAt: Instant | null;
   /** Why the cluster does not enforce leases at this time; null: it does. */
   readonly notEnforced: Obstacle | null;
   readonly seat: Seat | null;

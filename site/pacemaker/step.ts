@@ -55,6 +55,7 @@ export const startPacemaker = ({
   looked: null,
   queried: null,
   lookAt: null,
+  repeatedAt: null,
   notEnforced: null,
   seat: null,
   answers: [],
