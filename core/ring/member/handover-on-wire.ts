@@ -5,7 +5,7 @@ import { declarationOf } from '../ticket/declarations.ts';
 import { assumedOverrunMs } from '../ticket/gate.ts';
 import type { PeerMessage } from '../ticket/input.ts';
 import { promiseSpanMs } from '../ticket/lease-times.ts';
-import type { Handover } from '../wire/handover.ts';
+import { type Handover, isStopping } from '../wire/handover.ts';
 import type { RingMessage } from '../wire/message.ts';
 import { type Assumptions, fieldsForReleases, impliedHandover } from '../wire/undeclared.ts';
 import type { Member, TicketSlot } from './model.ts';
@@ -59,11 +59,17 @@ export function withFieldsForReleases(
 export const isBlockNeeded = ({
   command,
   from,
+  term,
   handover,
-}: Pick<RingMessage, 'command' | 'from' | 'handover'>): boolean =>
+}: Pick<RingMessage, 'command' | 'from' | 'term' | 'handover'>): boolean =>
   command === 'heartbeat' ||
   (handover?.statements ?? []).some(
-    ({ site, term, state }) => site === from && term > 0 && state !== 'held' && state !== 'stopped',
+    (one) =>
+      one.site === from &&
+      // After a lost journal, only the term that the cluster has stored shows that the ticket was ever held.
+      (one.term > 0
+        ? one.state !== 'held' && one.state !== 'stopped'
+        : term > 0 && isStopping(one)),
   );
 
 /** booth gets messages of its own length. A peer that was never heard gets the block where it is needed; booth ignores those bytes. */

@@ -11,7 +11,7 @@
 import type { MemberId } from '../../base/address.ts';
 import { type Instant, after, earlier, later, msBetween } from '../../base/instant.ts';
 import type { RingMember } from '../config/model.ts';
-import type { Handover, ServiceState, Statement } from '../wire/handover.ts';
+import { type Handover, type ServiceState, type Statement, isStopping } from '../wire/handover.ts';
 import { STATEMENTS_SENT_MAX } from '../wire/byte-layout.ts';
 import { MAX_DRIFT } from './clock-drift.ts';
 import { type Declaration, type Gate, declarationOf } from './declarations.ts';
@@ -158,7 +158,7 @@ const newerBy = (told: Statement, known: Statement | undefined): number =>
 /** What takes the place of the known declaration of that site; null: it stays. */
 function replacement(
   { state, context }: Turn,
-  { from, request }: PeerMessage,
+  message: PeerMessage,
   { leftMs, ...told }: Handover['statements'][number],
 ): Declaration | null {
   const known = declarationOf(state.gate, told.site);
@@ -170,11 +170,23 @@ function replacement(
     const own = { serial: told.serial + 1, state: known?.state ?? 'unknown', until: context.now };
     return { ...heard, ...own };
   }
-  if (known === undefined || order !== 0) return order > 0 ? heard : null;
+  if (known === undefined || order > 0) return heard;
+  if (order < 0) return prolonged(known, heard, message);
   // A renewal keeps the number. Times that a leader passes on are ignored, or each echo would add its delay.
-  const isRenewal = told.site === from || request !== null || state.isUnconfirmed;
+  const isRenewal = told.site === message.from || message.request !== null || state.isUnconfirmed;
   const isLonger = known.state === 'stopped' || heard.until > known.until;
   return isRenewal && told.state !== 'stopped' && isLonger ? heard : null;
+}
+
+/** A site that has lost its journal uses old numbers until it hears an answer. Its reports of stops still prolong the wait. */
+function prolonged(
+  known: Declaration,
+  older: Declaration,
+  { from, handover }: PeerMessage,
+): Declaration | null {
+  const { site, until, spanMs } = older;
+  const isStillStopping = site === from && !handover.isSure && isStopping(older);
+  return isStillStopping && until > known.until ? { ...known, until, spanMs } : null;
 }
 
 /** Stores these declarations, and notes which times have run out: those must not start again after a reboot. */
@@ -210,8 +222,7 @@ export function assumedOverrunMs(gate: Gate, { config }: Pick<Scene, 'config'>):
 function endOf(one: Declaration, { gate, grantRequest }: TicketState, scene: Scene): number {
   if (one.site === scene.self.id || one.state === 'stopped') return -Infinity;
   // A later start has waited for this declaration, or was forced past it. Only a site that says it still stops may have outlasted that.
-  if (one.term < gate.clearedTerm)
-    return one.state === 'stopping' || one.state === 'stuck' ? one.until : -Infinity;
+  if (one.term < gate.clearedTerm) return isStopping(one) ? one.until : -Infinity;
   if (one.state !== 'assumed') return one.overrunMs === Infinity ? Infinity : one.until;
   // A move has watched the stops of a site that cannot report them itself.
   if (grantRequest?.isHandedOver === true) return -Infinity;

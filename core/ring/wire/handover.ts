@@ -44,6 +44,10 @@ export interface Handover {
   readonly copies?: Copies | null;
 }
 
+/** The site has seen that its service has not stopped yet. */
+export const isStopping = ({ state }: Statement): boolean =>
+  state === 'stopping' || state === 'stuck';
+
 /** Offsets from the end of the ticket payload. Every field has 32 bits. */
 const HEAD = { flags: 0, clearedTerm: 4, unnamedLeftMs: 8, count: 12 } as const;
 const HEAD_BYTES = 16;

@@ -75,7 +75,7 @@ const mutants: readonly (Pick<Mutant, 'name' | 'recreates' | 'edits'> & { search
   {
     name: 'gate-older-declaration-wins',
     recreates: 'the declaration that was heard last counts, even if it is the older one',
-    edits: [edit('gate', 'return order > 0 ? heard : null;', 'return heard;')],
+    edits: [edit('gate', 'return prolonged(known, heard, message);', 'return heard;')],
     search: within(2, 'cut'),
   },
   {
