@@ -8,11 +8,14 @@ import { automaticTickets, type CheckerKind, type ObservedHost } from './checker
 const EXCUSE_MS = 3000;
 /** So often the daemon compares the dates of its cluster with the clock, which somebody may have set. */
 const LOOK_MS = 10_000;
+/** The daemon does not correct a date in Pacemaker that is at most this early. */
+const EARLY_DATE_MS = 2000;
 
 export const leaseEnd: CheckerKind = {
   name: 'lease-end',
   create: ({ plan, nowMs, after, hosts, report }) => {
     const excusedUntilMs = new Map<string, number>();
+    const resumedAtMs = new Map<string, number>();
     const byName = new Map(hosts.map((host) => [host.name, host]));
     const tickets = automaticTickets(plan).map(({ name }) => name);
     const excuse = (host: string, ticket: string | null = null, forMs = EXCUSE_MS): void => {
@@ -52,8 +55,10 @@ export const leaseEnd: CheckerKind = {
         // A daemon does not know what was granted under a ticket that left its booth.conf while it was down.
         if (seen.kind === 'fault' && seen.item.kind === 'reload' && seen.item.values === null)
           excuse(seen.item.host, seen.item.ticket, Infinity);
-        if (seen.kind === 'fault' && seen.isOver && seen.item.kind === 'suspend')
+        if (seen.kind === 'fault' && seen.isOver && seen.item.kind === 'suspend') {
           excuse(seen.item.host, null, seen.item.behindMs + LOOK_MS + EXCUSE_MS);
+          resumedAtMs.set(seen.item.host, nowMs());
+        }
         if (seen.kind !== 'written' || !seen.change.granted) return;
         const { host: name, ticket } = seen;
         // The guard is told in the same write.
@@ -61,8 +66,12 @@ export const leaseEnd: CheckerKind = {
           const host = byName.get(name);
           const endMs = host?.guardedUntilMs(ticket) ?? null;
           if (host === undefined || endMs === null || endMs < nowMs()) return;
+          const writtenAtMs = nowMs();
           after(endMs - nowMs(), () => {
-            judge(host, ticket, endMs);
+            // A suspension delays the end of the lease, but not the date at which the cluster stops the resources.
+            if (host.isPacemaker && (resumedAtMs.get(name) ?? 0) > writtenAtMs)
+              after(EARLY_DATE_MS, () => judge(host, ticket, endMs));
+            else judge(host, ticket, endMs);
           });
         });
       },

@@ -59,7 +59,7 @@ export const recovery: CheckerKind = {
     const book = createOperatorBook(nowMs, {});
     const faults = new Set<PlanItem>();
     const lookMs = Math.max(...plan.hosts.map(({ firstLookMs = 0 }) => firstLookMs));
-    /** A site that has not heard of a holder since the last revoke does not take the ticket over (R15). */
+    /** A site that has not heard of a holder since the last revoke, or since it lost its journal, does not take the ticket over (R15). */
     const informed = new Map(tickets.map(({ name }) => [name, new Set<string>()]));
     let longestStopMs = 0;
     let changes = 0;
@@ -138,12 +138,16 @@ export const recovery: CheckerKind = {
       const isPassedOn = seen.message.request !== null && silent.length > 0;
       if (isPassedOn || silent.some(({ name }) => name === seen.from)) noteChange();
     };
+    const inform = (seen: Observation): void => {
+      if (seen.kind === 'asked' && seen.verb === 'revoke') informed.get(seen.ticket)?.clear();
+      if (seen.kind === 'forgot') for (const sites of informed.values()) sites.delete(seen.host);
+      if (seen.kind === 'sent' && isOfLease(seen.message))
+        informed.get(seen.message.ticket)?.add(seen.host);
+    };
     return {
       observe: (seen) => {
         book.observe(seen);
-        if (seen.kind === 'asked' && seen.verb === 'revoke') informed.get(seen.ticket)?.clear();
-        if (seen.kind === 'sent' && isOfLease(seen.message))
-          informed.get(seen.message.ticket)?.add(seen.host);
+        inform(seen);
         if (seen.kind === 'fault' && seen.isOver) endFault(seen.item);
         else if (seen.kind === 'fault') faults.add(seen.item);
         pauses.observe(seen);

@@ -25,6 +25,8 @@ export const releasedTerms: CheckerKind = {
     /** The term in which each host follows whom. */
     const followed = new Map<string, number>();
     const releasedAtMs = new Map<string, number>();
+    /** A heartbeat of that term has arrived after its release. A witness may answer an earlier one late. */
+    const outdated = new Set<string>();
     const keyOf = (host: string, ticket: string, leader: number): string =>
       `${host} ${ticket} ${String(leader)}`;
     const onAck = (host: string, { ticket, leader, term }: RingMessage): void => {
@@ -32,10 +34,22 @@ export const releasedTerms: CheckerKind = {
       followed.set(key, term);
       const atMs = releasedAtMs.get(`${key} ${String(term)}`);
       if (atMs === undefined || nowMs() - atMs < WRITE_MS) return;
+      if (!outdated.has(`${key} ${String(term)}`)) return;
       const name = hosts.find(({ memberId }) => memberId === leader)?.name ?? '';
       report(
         `${host} follows ${name} in term ${String(term)} of ${ticket}, which ${name} gave away in it ${String(Math.round(nowMs() - atMs))} ms ago`,
       );
+    };
+    const onArrival = (
+      host: string,
+      { command, leader, ticket, from, term }: RingMessage,
+    ): void => {
+      const key = keyOf(host, ticket, from);
+      const ofTerm = `${key} ${String(term)}`;
+      if ((command === 'heartbeat' || command === 'update') && releasedAtMs.has(ofTerm))
+        outdated.add(ofTerm);
+      if (command === 'vote-for' && leader === null && followed.get(key) === term)
+        releasedAtMs.set(ofTerm, nowMs());
     };
     return {
       observe: (seen) => {
@@ -45,14 +59,10 @@ export const releasedTerms: CheckerKind = {
         }
         if (seen.kind !== 'sent' && seen.kind !== 'arrived') return;
         const { host, message } = seen;
-        const { command, request, leader, ticket, from, term } = message;
+        const { command, request, leader, ticket } = message;
         if (!automatic.has(ticket)) return;
-        if (seen.kind === 'sent') {
-          if (command === 'ack' && request !== 'revoke' && leader !== null) onAck(host, message);
-        } else if (command === 'vote-for' && leader === null) {
-          const key = keyOf(host, ticket, from);
-          if (followed.get(key) === term) releasedAtMs.set(`${key} ${String(term)}`, nowMs());
-        }
+        if (seen.kind === 'arrived') onArrival(host, message);
+        else if (command === 'ack' && request !== 'revoke' && leader !== null) onAck(host, message);
       },
     };
   },
