@@ -38,14 +38,14 @@ export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
   }
   const elected = able.filter((site) => wouldBeElected(site, facts));
   if (elected.length === 0) return none('no-quorum', withoutQuorumText(able, facts));
-  const idle = ring.present.find(
-    (one) => one !== holder && !able.includes(one) && neverYields(one, facts),
-  );
-  if (idle !== undefined)
-    return none(
-      'no-site',
-      `${idle.address} is not ready, but may take over first because it runs an earlier release`,
-    );
+  for (const site of ring.present.filter((one) => one !== holder && !able.includes(one))) {
+    const why = whyNotYielding(site, elected, facts);
+    if (why !== null)
+      return none(
+        'no-site',
+        `${site.address} is not ready, but may take over first because ${why}`,
+      );
+  }
   const stopping = otherStoppingSite(facts);
   if (stopping !== undefined)
     return none('paused', `a failover would wait until ${stopping} has stopped the service`);
@@ -70,9 +70,20 @@ const otherStoppingSite = ({ ticket, ring, holder }: SiteFacts): string | undefi
     .flatMap(({ report }) => report?.takeovers?.[ticket.ticket]?.stopping ?? [])
     .find((address) => holder !== null && address !== holder.address);
 
-/** A site of an earlier release stands for election even if another one would run more of the service. */
-const neverYields = (site: SeenMember, facts: SiteFacts): boolean =>
-  site.member.role === 'site' && site.report?.takeovers === undefined && wouldStand(site, facts);
+/** Why a site would stand for election although the `ready` ones would run more of the service; null: it lets them go first. */
+function whyNotYielding(
+  site: SeenMember,
+  ready: readonly SeenMember[],
+  facts: SiteFacts,
+): string | null {
+  if (site.member.role !== 'site' || !wouldStand(site, facts)) return null;
+  if (site.report?.takeovers === undefined) return 'it runs an earlier release';
+  const addresses = ready.map(({ address }) => address);
+  const isCutOff = addresses.every((one) => contactIn(site.report, one)?.isAnswering === false);
+  return isCutOff && wouldBeElected(site, facts)
+    ? `it cannot reach ${addresses.join(' or ')}`
+    : null;
+}
 
 /** The members that would vote for the site, itself included. */
 const votersOf = (site: SeenMember, facts: SiteFacts): readonly SeenMember[] =>

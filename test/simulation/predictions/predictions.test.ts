@@ -37,6 +37,7 @@ test.each([
   [71_860, 'a third site is still stopping after a failed stop'],
   [80_166, 'a site that is cut off from itself still has its own report'],
   [82_040, 'a pending grant wins the election, and waits for the dead holder'],
+  [1_229_507, 'a site that is not ready is cut off from the one that is'],
 ])('seed %i, kept for what it found: %s', async (seed) => {
   expect(await tryPrediction(seed)).not.toMatchObject({ kind: 'wrong' });
 });

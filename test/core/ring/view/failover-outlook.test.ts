@@ -138,6 +138,24 @@ test('a site of an earlier release that would run nothing may come first', () =>
   ).toContain(`${two} is not ready, but may take over first`);
 });
 
+test.each([
+  [true, undefined],
+  [false, `${two} is not ready, but may take over first because it cannot reach ${three}`],
+])(
+  'a site that would run nothing, and whose ready rival answers it: %s',
+  (isAnswering, message) => {
+    const others = [11, 14, 15, 16, 17].flatMap((last) => hearing(`192.0.2.${last}`, {}).heard);
+    const report = {
+      ...part(true).report,
+      heard: [...others, ...hearing(three, { isAnswering }).heard],
+    };
+    const members = { 2: { ticket: obstacle('nothing-tied'), report }, 3: { ticket: standby } };
+    const ticket = ticketOf(ring(members, { sites: 3, arbitrators: 4 }));
+    expect(ticket?.failover?.obstacle?.message).toBe(message);
+    expect(ticket?.level).toBe(isAnswering ? 'protected' : 'unprotected');
+  },
+);
+
 test('a holder without resources is down if a site had some when it last answered', () => {
   const remembered = { cluster: 'embedded' as const, tiedTickets: [TICKET] };
   const dead = { ...silent, report: null, told: { ...silent.told, remembered } };
