@@ -115,6 +115,8 @@ export const liveness: CheckerKind = {
       for (const { name } of tickets) {
         const holder = holdersOf(name)[0];
         if (holder === undefined || frozen.has(`${host} ${name}`)) continue;
+        // Its service keeps running, but it holds no lease any more.
+        if (isLeaving(plan, holder.name) && holder.isInMaintenance()) continue;
         const line = text.split('\n').find((one) => one.startsWith(`ticket: ${name},`));
         if (line === undefined && removed.has(`${host} ${name}`)) continue;
         if (line?.includes(`leader: ${addressOf(holder.name)}`) !== true)
