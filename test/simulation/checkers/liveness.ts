@@ -106,7 +106,10 @@ export const liveness: CheckerKind = {
     };
     /** `C db`: the last change of that member's booth.conf removed the ticket. */
     const removed = new Set<string>();
+    /** The members in each changed booth.conf. */
+    const lists = new Map<string, readonly string[]>();
     const onFault = (item: PlanItem): void => {
+      if (item.kind === 'members') lists.set(item.host, item.ring);
       if (item.kind !== 'reload') return;
       removed[item.values === null ? 'add' : 'delete'](`${item.host} ${item.ticket}`);
     };
@@ -115,8 +118,10 @@ export const liveness: CheckerKind = {
       for (const { name } of tickets) {
         const holder = holdersOf(name)[0];
         if (holder === undefined || frozen.has(`${host} ${name}`)) continue;
-        // Its service keeps running, but it holds no lease any more.
-        if (isLeaving(plan, holder.name) && holder.isInMaintenance()) continue;
+        // A member follows no site that it has removed. Such a site may run the service only while it has not left the ring, or
+        // if it has left in maintenance mode.
+        const mayStillRun = !isLeaving(plan, holder.name) || holder.isInMaintenance();
+        if (lists.get(host)?.includes(holder.name) === false && mayStillRun) continue;
         const line = text.split('\n').find((one) => one.startsWith(`ticket: ${name},`));
         if (line === undefined && removed.has(`${host} ${name}`)) continue;
         if (line?.includes(`leader: ${addressOf(holder.name)}`) !== true)
