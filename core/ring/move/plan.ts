@@ -8,7 +8,7 @@ import {
   type ReportedObstacle,
 } from '../view/member-report.ts';
 import { behindText } from '../view/copies.ts';
-import { copyAt } from '../view/copy-report.ts';
+import { type Copy, copyAt } from '../view/copy-report.ts';
 import { untiedHere } from '../view/tied-resources.ts';
 import { untriedHandler } from '../view/untried-handler.ts';
 import { UNMANAGED } from '../view/service-state.ts';
@@ -188,11 +188,15 @@ function obstaclesOf(order: MoveOrder, { holder, from, to }: Seen): readonly Obs
   return [...found, ...lasting.map((one) => withRemedy(one, order.to))];
 }
 
+/** The copy at that address, if one of the sites reports that it is behind. */
+export const copyBehind = (address: string, sites: readonly SiteSight[]): Copy | undefined =>
+  sites
+    .map((site) => (site.kind === 'report' ? copyAt(site.ticket.copies, address) : undefined))
+    .find((one) => one?.isBehind === true);
+
 /** No force overrides this: while the holder answers, there is no reason to lose its writes. */
 function behindAt({ to }: MoveOrder, sites: readonly SiteSight[]): readonly Obstacle[] {
-  const copy = sites
-    .map((site) => (site.kind === 'report' ? copyAt(site.ticket.copies, to) : undefined))
-    .find((one) => one?.isBehind === true);
+  const copy = copyBehind(to, sites);
   if (copy === undefined) return [];
   const message = `${behindText(copy)}, so a move would lose acknowledged writes; move the ticket when that site has caught up`;
   return [{ code: 'copy-behind', message }];

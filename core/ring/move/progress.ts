@@ -107,7 +107,9 @@ function messageOf({ order, returning }: MoveState, outcome: MoveOutcome, reason
     case 'returned':
       return `not moved, ${ticket} is at ${from} again${because}`;
     case 'elsewhere':
-      return `${ticket} is now at ${reason}, but this move did not bring it there`;
+      return reason === to
+        ? `${ticket} stays at ${to} although the move has failed, because ${from} lacks the newest writes: ${returning?.reason ?? ''}`
+        : `${ticket} is now at ${reason}, but this move did not bring it there`;
     case 'nowhere':
       return `no site holds ${ticket}${because}; to grant it again after its resources have stopped everywhere: geo booth ticket grant ${ticket} SITE`;
     case 'unclear':

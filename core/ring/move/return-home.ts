@@ -2,8 +2,8 @@
  * Returns the ticket home when a move fails or is cancelled. The ticket may have changed its holder meanwhile, so each
  * step first finds out which site holds it.
  */
-import type { MoveState, Return, Sight } from './model.ts';
-import { stopsFirst } from './plan.ts';
+import type { MoveState, Return, Side, Sight } from './model.ts';
+import { copyBehind, stopsFirst } from './plan.ts';
 import { ask, end, enter, lookLater, stay, setStepMessage, type Decision } from './progress.ts';
 
 /** Extra time to wait, in addition to what the ring needs to grant a lost ticket to another site. */
@@ -34,9 +34,19 @@ export function sendHome(
   return stay({ ...enter(turned, { kind: 'look' }, now), retryAtMs: now.nowMs });
 }
 
+/** Once the target has accepted writes that home lacks, only the target can run the service. */
+export const returnSide = ({ order }: MoveState, { from, to }: Pick<Sight, Side>): Side =>
+  copyBehind(order.from, [to, from]) === undefined ? 'from' : 'to';
+
 /** Resources at the target also have to stop before the ticket leaves. */
-const takeBack = (state: MoveState, now: Omit<Sight, 'answer'>): Decision =>
-  ask(state, stoppingThere(now) === '' ? 'revoke' : 'standby', 'to', now);
+function takeBack(state: MoveState, now: Omit<Sight, 'answer'>): Decision {
+  const { to } = now;
+  const isAtWork = to.kind === 'report' && to.ticket.isHeldHere && to.ticket.standby?.isOn !== true;
+  // A revoke without an answer may still take effect.
+  if (isAtWork && state.revokes.to !== 'asked' && returnSide(state, now) === 'to')
+    return end(state, now, 'elsewhere', state.order.to);
+  return ask(state, stoppingThere(now) === '' ? 'revoke' : 'standby', 'to', now);
+}
 
 /** Resources that the target can stop while it holds the ticket; empty: none. */
 const stoppingThere = ({ to }: Pick<Sight, 'to'>): string =>
@@ -66,11 +76,12 @@ export function revokeAtTarget(state: MoveState, sight: Sight): Decision {
   return lookLater(setStepMessage(state, answer.comment, true), sight);
 }
 
-/** Grants the ticket to home. */
-export function grantToHome(state: MoveState, sight: Sight): Decision {
+/** Grants the ticket to home, or to the target again if home is behind. */
+export function grantOnReturn(state: MoveState, site: Side, sight: Sight): Decision {
   const { answer } = sight;
   if (answer === null) return isLate(state, sight) ? lookLater(state, sight) : stay(state);
-  if (answer.isDone) return atHome(state, sight, 'returned', '');
+  if (answer.isDone)
+    return site === 'from' ? atHome(state, sight, 'returned', '') : lookLater(state, sight);
   return lookLater(setStepMessage(state, answer.comment, true), sight);
 }
 
@@ -111,7 +122,7 @@ function fromNobody(state: MoveState, term: number, sight: Sight): Decision {
   const isHopeless = sight.nowMs > returningSince(state) + refusedMs;
   return isHopeless
     ? end(state, sight, 'nowhere', lastMessage(state))
-    : ask(state, 'grant', 'from', sight);
+    : ask(state, 'grant', returnSide(state, sight), sight);
 }
 
 export const byOthers = 'somebody else revoked it during the move';

@@ -40,7 +40,8 @@ import {
   STANDBY_AGAIN_MS,
   stopAtTarget,
   revokeAtTarget,
-  grantToHome,
+  grantOnReturn,
+  returnSide,
 } from './return-home.ts';
 
 /** After this many refusals, the move gives up. */
@@ -87,7 +88,9 @@ export function stepMove(before: MoveState, sight: Sight): Decision {
     case 'drain':
       return drain(state, stage, sight);
     case 'grant':
-      return returning === null ? grantToTarget(state, sight) : grantToHome(state, sight);
+      return returning === null
+        ? grantToTarget(state, sight)
+        : grantOnReturn(state, stage.site, sight);
     case 'start':
       return start(state, sight);
     case 'look':
@@ -197,7 +200,7 @@ function drain(
   const watched = isReturning ? stay(before) : watchTarget(before, sight);
   const { state } = watched;
   if (state.stage !== stage) return watched;
-  const next = isReturning ? 'from' : 'to';
+  const next = isReturning ? returnSide(state, sight) : 'to';
   const waiting = waitingAt(sight[stage.site]);
   if (waiting === '') return ask(setStepMessage(state, ''), 'grant', next, sight);
   if (waiting === null) {

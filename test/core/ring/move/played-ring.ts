@@ -88,6 +88,8 @@ export class PlayedRing {
   holder: Side | 'C' | null = 'from';
   term = 5;
   quorum = 2;
+  /** The target has marked home as behind. */
+  isHomeBehind = false;
   others: Sight['others'] = [];
   readonly sites: Record<Side, PlayedSite> = { from: newSite('started'), to: newSite('stopped') };
   readonly asked: string[] = [];
@@ -164,9 +166,10 @@ export class PlayedRing {
     const running = state === 'stopped' ? [] : [{ resource: 'web', reason: 'it takes its time' }];
     const harsh = policy === 'stop' ? [] : [`web (loss-policy=${policy})`];
     const standby = isOlder ? {} : { standby: { isOn: isStandby, running, harsh } };
+    const copies = [{ site: 'A', isBehind: this.isHomeBehind }];
     return {
       kind: 'report',
-      ticket: { ticket: 't', isHeldHere, resources, waitingFor, obstacles, ...standby },
+      ticket: { ticket: 't', isHeldHere, resources, waitingFor, obstacles, copies, ...standby },
     };
   }
 
@@ -192,6 +195,7 @@ export class PlayedRing {
     }
     if (this.holder !== null) return no('already granted');
     if (site.refuses) return no('before-acquire-handler failed');
+    if (side === 'from' && this.isHomeBehind) return no('its copy is behind');
     this.term += 1;
     this.holder = side;
     return { isDone: true, wasIdle: false, comment: 'grant succeeded' };

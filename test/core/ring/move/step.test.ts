@@ -251,6 +251,29 @@ describe('a move', () => {
     expect(ring.nowMs - begunMs).toBeLessThan(10_000);
   });
 
+  test.each([
+    ['start', []],
+    ['standby', ['standby B', 'revoke B', 'grant B']],
+    ['revoke', ['standby B', 'revoke B', 'grant B']],
+  ] as const)(
+    'leaves the ticket at the target if home falls behind in the stage %s',
+    (at, more) => {
+      const ring = new PlayedRing();
+      Object.assign(ring.sites.to, { isBroken: true, isFinal: true });
+      ring.run('start');
+      const forward = [...ring.asked];
+      ring.run(at);
+      ring.isHomeBehind = true;
+      expectEnd(ring, 'elsewhere', 'to');
+      expect(ring.asked).toEqual([...forward, ...more]);
+      expect(ring.sites.to.isStandby).toBe(false);
+      expect(ring.state.stage).toHaveProperty(
+        'message',
+        't stays at B although the move has failed, because A lacks the newest writes: B cannot run web (no disk)',
+      );
+    },
+  );
+
   test('waits until an instance of a promotable clone is promoted at the target', () => {
     const ring = new PlayedRing();
     ring.sites.to.unpromotedSteps = 8;
