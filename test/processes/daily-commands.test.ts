@@ -149,6 +149,28 @@ describeWith(['linux', 'geobooth-build'], 'daily commands', () => {
     await until(3, 'history', /t: web has failed at paris, 2 times/);
   });
 
+  test('only the holder marks a copy as behind, and a forced grant to it warns of the loss', async () => {
+    const refused = (why: string) => ({ code: 1, text: expect.stringContaining(why) });
+    expect(await geo(2, 'booth ticket copy t other behind')).toMatchObject(
+      refused('this site does not hold it'),
+    );
+    expect(await geo(1, 'booth ticket copy t other behind --term 1')).toMatchObject(
+      refused('from an earlier term'),
+    );
+    expect(await geo(1, 'booth ticket copy t other behind')).toMatchObject({ code: 0 });
+    await until(3, 'status', /UNPROTECTED: lyon is behind/);
+    expect(await geo(1, 'booth ticket copy t lyon current')).toMatchObject({ code: 0 });
+    await until(3, 'status', /next: lyon \(ready/);
+
+    expect(await geo(1, 'booth ticket copy t lyon behind')).toMatchObject({ code: 0 });
+    expect(await geo(1, 'booth ticket revoke t -w')).toMatchObject({ code: 0 });
+    expect(await geo(3, 'booth ticket grant t lyon')).toMatchObject(refused('is behind'));
+    expect(await geo(3, 'booth ticket grant t lyon --force')).toMatchObject({
+      code: 0,
+      text: expect.stringContaining('the copy of the data at lyon is behind; a forced grant loses'),
+    });
+  });
+
   test('without its daemon, an arbitrator says so and names the next step', async () => {
     await ring.member(3).kill();
     expect(await geo(3, 'status')).toMatchObject({

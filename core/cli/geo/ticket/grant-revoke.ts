@@ -1,4 +1,5 @@
 /** Runs `geo booth ticket grant|revoke TICKET [SITE]`. */
+import { readCopies, type CopyAsker } from '../../../client/ask-copies.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { ticketHint } from '../../../ring/config/unknown-ticket.ts';
 import { changeDocument, changeTicket } from '../../booth/client-commands.ts';
@@ -7,6 +8,19 @@ import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts
 import { type Call, misused } from '../../terminal/command.ts';
 import { tellNews } from './print-consequences.ts';
 import { ticketAndSite } from './ticket-and-site.ts';
+
+/** A forced grant is urgent, and does not depend on the answer. */
+const COPIES_MS = 1000;
+
+/** An operator who only wants to skip the wait for a silent site may not know what else is overridden. */
+async function warnOfLoss(asker: CopyAsker, terminal: Terminal): Promise<void> {
+  const copies = await readCopies({ ...asker, timeoutMs: COPIES_MS });
+  const target = copies.ok ? copies.value.sites.find(({ isSelf }) => isSelf) : undefined;
+  if (target?.isBehind === true)
+    terminal.err(
+      `Warning: the copy of the data at ${target.address} is behind; a forced grant loses the acknowledged writes that it lacks\n`,
+    );
+}
 
 /**
  * Prints nothing on stdout.
@@ -23,6 +37,11 @@ export const changeCommand =
     if (!ring.ok) return tellErrors(terminal, ring.error);
     const { flags, requestTimeoutMs } = call;
     const isImmediate = flags.has('--force') || flags.has('-F');
+    if (change === 'grant' && isImmediate)
+      await warnOfLoss(
+        { ring: ring.value, ticket, ...(site === null ? {} : { at: site }) },
+        terminal,
+      );
     const wait = { isImmediate, isWaiting: flags.has('-w'), isWaitingForCommit: false };
     const asked = { change, ticket, site, wait, requestTimeoutMs };
     const report = await withProgress(terminal, change, (comment) =>
