@@ -113,6 +113,12 @@ async function serverOptions(resource: Resource): Promise<readonly string[]> {
     'hot_standby=on',
     // From a shared archive, a former primary would fetch the history of a timeline that it cannot follow, and not start.
     'restore_command=',
+    // A target that is left from a restore would end the replay early, and a promotion would discard the later commits.
+    ...['', '_lsn', '_name', '_time', '_xid'].map((kind) => `recovery_target${kind}=`),
+    'recovery_target_timeline=latest',
+    // A standby confirms commits as flushed even without these. On Debian its configuration is not that of the primary.
+    'fsync=on',
+    'full_page_writes=on',
     // Commits at a new primary wait until the standby has connected.
     'wal_retrieve_retry_interval=500ms',
     'wal_receiver_timeout=10s',

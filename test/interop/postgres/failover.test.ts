@@ -74,6 +74,20 @@ describeWith(needs, 'PostgreSQL under a ticket', () => {
     }),
   );
 
+  test('a recovery target and fsync = off at the standby lose no commit', STORY, () =>
+    suffer('settings that are left from a restore, then a move', async (_, primary) => {
+      const standby = otherThan(primary);
+      const now = await hosts.sql(primary, "select now() + interval '1 s'");
+      await hosts.sql(standby, `alter system set recovery_target_time = '${now}'`);
+      await hosts.sql(standby, 'alter system set fsync = off');
+      await hosts.say(standby, 'geo resource restart postgres-db-clone');
+      await ordeal.expectNoHarm();
+      await hosts.say(primary, `geo move db ${standby}`);
+      expect(await hosts.sql(standby, 'show fsync')).toBe('on');
+      return standby;
+    }),
+  );
+
   test('limits that differ between the sites, or are lowered, stop no server', STORY, async () => {
     const limitAt = (site: Site) => hosts.sql(site, 'show max_connections');
     const restartWith = async (site: Site, limit: number) => {

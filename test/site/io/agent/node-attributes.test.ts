@@ -57,6 +57,7 @@ describe('what agents say of their host', () => {
     ['crm_attribute --promotion -v 5', 'master-web', '5'],
     ['"$HA_SBIN_DIR"/crm_attribute -p -v 10', 'master-web', '10'],
     ['crm_attribute --promotion=db -v 7', 'master-db', '7'],
+    ['crm_attribute -p db -v 8', 'master-db', '8'],
     ['crm_master -l reboot -v 100', 'master-web', '100'],
     ['crm_master -Q -l reboot -v -INFINITY', 'master-web', '-INFINITY'],
     [
