@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import {
   ACCOUNT,
+  BUCKET,
   KEYS,
   READ_ONLY_KEYS,
   azuriteLine,
@@ -217,6 +218,17 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
       await until(holder, 'geo status --full', /witness gives no vote to .*: .*s3.example.com/);
       expect(await output(holder, 'geo status db')).toContain('UNPROTECTED');
       await heal(STORE_HOST);
+    }),
+  );
+
+  test('the store refuses all writes, and the site that only reads notices', STORY, () =>
+    withoutStop(async () => {
+      const denial = { Effect: 'Deny', Principal: '*', Action: 's3:PutObject' };
+      const Statement = [{ ...denial, Resource: `arn:aws:s3:::${BUCKET}/*` }];
+      await store.request('PUT', '?policy=', JSON.stringify({ Version: '2012-10-17', Statement }));
+      await until(standby(), 'geo status db', /^db up at \S+ .*UNPROTECTED/);
+      await store.request('DELETE', '?policy=');
+      await until(standby(), 'geo status db', /^db up at [^;]*; next: \S+ \(ready\)/);
     }),
   );
 

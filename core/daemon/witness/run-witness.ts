@@ -54,6 +54,8 @@ export interface WitnessState {
 
 export interface RunningWitness {
   readonly ask: (message: RingMessage) => void;
+  /** Follows the next read with a write, to find out whether the store still accepts one. */
+  readonly doubtWrites: () => void;
   readonly state: () => WitnessState;
 }
 
@@ -71,7 +73,7 @@ interface Loop extends WitnessOptions {
   /** The last decision that has taken effect, and what it was based on. */
   last: (Decision & Pick<Member, 'lists' | 'setup'> & { readonly serial: number }) | null;
   state: WitnessState;
-  /** A write has failed. Only another write can show that the trouble is over. */
+  /** A write has failed, here or at another site. Only another write can show that the trouble is over. */
   isWriteInDoubt: boolean;
   isBusy: boolean;
   /** The earliest start of the next turn, and its start if no message waits. */
@@ -109,6 +111,9 @@ export function runWitness(options: WitnessOptions): RunningWitness {
       const isFirst = loop.inbox.size === 0;
       addToInbox(loop.inbox, message);
       if (isFirst && !loop.isBusy) planTurn(loop);
+    },
+    doubtWrites: () => {
+      loop.isWriteInDoubt = true;
     },
     state: () => ({ ...loop.state, trouble: loop.trust.verdict ?? loop.state.trouble }),
   };

@@ -26,6 +26,7 @@ export interface KeeperOptions {
 }
 
 export interface StoreKeeper extends Pick<TrustFile, 'trust' | 'save'> {
+  readonly id: RingMember['id'];
   readonly store: WitnessStore;
   /** When the credentials expire; null: unknown. */
   readonly expiresEpochMs: () => number | null;
@@ -63,6 +64,7 @@ export function keepStore(options: KeeperOptions, { id, address }: RingMember): 
     denial: null,
   };
   return {
+    id,
     trust: file.trust,
     save: file.save,
     store: {
