@@ -9,6 +9,7 @@ import { readBounded } from '../../host/bounded-file.ts';
 import { errnoText } from '../../host/errno.ts';
 import type { WitnessTrouble } from '../../ring/witness/store.ts';
 import { removeBoothFile } from '../here/booth-files.ts';
+import { untrustedFiles } from '../here/untrusted-files.ts';
 import { profilesText, readProfiles, type Profile, type Profiles } from './profiles.ts';
 import { credentialKeys, settingsOf, type WitnessSettings } from './settings.ts';
 
@@ -21,6 +22,9 @@ export function witnessFilePath(configPath: string): string {
 
 /** A missing file has no profiles. The error begins with the path. */
 export function readWitnessFile(path: string): Result<Profiles, string> {
+  // `credential_process` names a program.
+  const [untrusted] = untrustedFiles([path]);
+  if (untrusted !== undefined) return err(`${path}: ${untrusted.message}`);
   const bytes = readBounded(path, { bytesMax: FILE_BYTES_MAX, isSecret: true });
   if (bytes.ok) return profilesIn(bytes.value, path);
   return bytes.error.reason === 'missing' ? ok(new Map()) : err(bytes.error.message);
