@@ -43,7 +43,7 @@ export async function shareWithNodes(options: SharingOptions): Promise<Sharing> 
     if (merged.ok) state = merged.value;
     // A cluster without cibadmin has no way to share anything, which the daemon has logged already.
     const reason = merged.ok || merged.error.cause === 'ENOENT' ? '' : merged.error.message;
-    if (reason !== '' && reason !== logged) options.onFinding(notShared(reason));
+    if (reason !== '' && reason !== logged) options.onFinding(notShared(reason, occasion));
     logged = reason;
   };
   // Requests that arrive during a merge are served together by the next one.
@@ -89,8 +89,11 @@ function sharedStore(store: TokenStore, share: () => Promise<void>): TokenStore 
 const failed = (thrown: unknown): Result<never, Problem> =>
   err(problem('site-not-shared', errnoText(thrown)));
 
-const notShared = (reason: string): Problem =>
+/** Only a daemon that starts takes over the work of another node. */
+const notShared = (reason: string, occasion: FileMerge['occasion']): Problem =>
   warning(
     'site-not-shared',
-    `the other nodes of this site may lack its newest certificate, tokens, moves and drills: ${reason}; trying again every 10 s`,
+    occasion === 'takeover'
+      ? `cannot take over the state of this site from the node that last ran the daemon: ${reason}; trying again every 10 s for the certificate and the tokens, but you must repeat any planned drill or unfinished move`
+      : `the other nodes of this site may lack its newest certificate, tokens, moves and drills: ${reason}; trying again every 10 s`,
   );
