@@ -90,7 +90,7 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
     const { fingerprint = null } = own.certificate() ?? {};
     const known = { address: apiListen?.address ?? null, challenge: credentials.challenge };
     if (place !== null && fingerprint !== null)
-      access = { ...known, port: place.port, fingerprint, node: hostname() };
+      access = { ...known, port: place.port, fingerprint, node: nodeName() };
     return {
       ...own,
       member,
@@ -158,6 +158,9 @@ async function openCheckPort(
   if (!opened.ok) onFinding(opened.error);
   return opened.ok ? opened.value : null;
 }
+
+/** Pacemaker passes its name for this node, which may differ from the host name, to the agent that starts the daemon. */
+const nodeName = (): string => process.env['OCF_RESKEY_CRM_meta_on_node'] ?? hostname();
 
 /** null: this member has only one host. */
 async function sharingOf({

@@ -131,6 +131,8 @@ async function startSite(
 ): Promise<RingSite> {
   const site = await startPacemakerSite(name, nodes);
   for (const node of nodes) {
+    // As at many sites, the name of a node is not its host name.
+    expect(await node.exec('hostname', [`${node.name}.example.com`])).toMatchObject({ code: 0 });
     await node.writeConfiguration('booth.conf', ringOf(tickets));
     const own = `cluster = pacemaker\nstate-dir = ${stateDirectoryOf(node)}\n`;
     await node.writeConfiguration('booth.local.conf', own);

@@ -54,9 +54,10 @@ async function askPassiveNode(ring: ClusterRing): Promise<void> {
   await ring.say(passive, geo, 'booth', 'ticket', 'held', ticket.name);
   expect(await ring.say(passive, geo, 'history')).toContain(`${ticket.name}: granted`);
   const { stdout } = await passive.exec(geo, ['doctor']);
-  expect(stdout).toContain(`is running on ${active.name}`);
+  expect(stdout).toMatch(new RegExp(`is running on ${active.name}(?![.\\w])`));
   expect(stdout).not.toMatch(/^ERROR +(?:member|daemon)/m);
   expect((await passive.exec(geo, ['booth', 'health'])).code).toBe(7);
+  expect(await ring.say(passive, geo, 'node', 'standby', '--dry-run')).toContain(passive.name);
 }
 
 async function keepServing(ring: ClusterRing): Promise<void> {

@@ -39,6 +39,8 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
         { name: two, address: addresses[two], folder: hosts.folderOf(two), exec },
       ]);
       await installDebianClusters(hosts);
+      // The resource must be tied to the name of the node, which need not be the host name.
+      await hosts.say(two, `hostname ${two}.example.com`);
       // These hosts have no systemd that would start it.
       await hosts.say(two, 'geo host serve >/dev/null 2>&1 </dev/null &');
       await waitUntil('geo host serve', () => hosts.say(two, 'ss -Hltn sport 19929 | grep LISTEN'));

@@ -1,10 +1,10 @@
 /** Names the other nodes of this site's Pacemaker cluster, which need the same booth.conf. */
-import { hostname } from 'node:os';
 import { type Problem, ok, type Result } from '../../../base/problem.ts';
 import { nodeName, nodesOf } from '../../../cluster/cib/edit/node.ts';
 import { attribute } from '../../../cluster/xml/element.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { clusterOf } from '../../../client/here/member-and-key.ts';
+import { ownNodeName } from './own-node.ts';
 
 /** Names from the CIB; none without a Pacemaker cluster. Remote nodes are left out, as they run no booth. */
 export async function otherNodes({
@@ -16,5 +16,6 @@ export async function otherNodes({
   const source = openPacemaker();
   if (!source.ok) return source;
   const nodes = nodesOf(source.value.root).filter((node) => attribute(node, 'type') !== 'remote');
-  return ok(nodes.map(nodeName).filter((name) => name !== hostname()));
+  const own = ownNodeName();
+  return ok(nodes.map(nodeName).filter((name) => name !== own));
 }

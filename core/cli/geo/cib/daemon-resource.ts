@@ -1,10 +1,10 @@
 /** Finds out whether Pacemaker runs the daemon of this site, and how to get it running then. */
-import { hostname } from 'node:os';
 import type { Here } from '../../../client/here/here.ts';
 import { idOf, type FoundResource } from '../../../cluster/cib/edit/document.ts';
 import { pairsOf } from '../../../cluster/cib/edit/name-values.ts';
 import { childrenNamed, type XmlElement } from '../../../cluster/xml/element.ts';
 import { nodesOfResource } from './resource-nodes.ts';
+import { ownNodeName } from './own-node.ts';
 import { openPacemaker } from './pacemaker-cib.ts';
 import { boothResourceIn } from '../../../client/here/booth-group.ts';
 
@@ -39,8 +39,9 @@ export function activeDaemonResource({
 
 function stepFor(root: XmlElement, { element, around }: FoundResource): DaemonStep {
   const resource = idOf(element);
-  const [node = hostname()] = nodesOfResource(root, resource);
-  if (node !== hostname()) return { resource, node, command: 'geo status' };
+  const [node] = nodesOfResource(root, resource);
+  if (node !== undefined && node !== ownNodeName())
+    return { resource, node, command: 'geo status' };
   const disabled = [...around, element].filter(isDisabled).map(idOf);
   const command =
     disabled.length > 0

@@ -1,8 +1,8 @@
 /** The resource with which the cluster of this site runs the server. */
-import { hostname } from 'node:os';
 import type { PostgresOffer } from '../../../api/postgres-offer.ts';
 import { findResource } from '../../../cluster/cib/edit/document.ts';
 import { openSource } from '../cib/cib-source.ts';
+import { ownNodeName } from '../cib/own-node.ts';
 import type { FoundServer } from './find-server.ts';
 import { type Session, geo, must } from './session.ts';
 import { logOf } from './starter.ts';
@@ -59,7 +59,7 @@ export async function createResource(
       'score=-INFINITY',
       '#uname',
       'ne',
-      hostname(),
+      ownNodeName(),
     );
 }
 

@@ -1,5 +1,4 @@
 /** Changes cluster properties, nodes, and defaults of resources and operations. */
-import { hostname } from 'node:os';
 import { problem, type Problem, ok } from '../../../base/problem.ts';
 import {
   addDefaults,
@@ -22,6 +21,7 @@ import { readRule } from '../rule/rule-words.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { parseBoolean } from '../../../cluster/cib/value.ts';
 import { changeCib } from '../cib/change-cib.ts';
+import { ownNodeName } from '../cib/own-node.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { runningHere } from '../fetch/stopping-text.ts';
 import { tell, type Terminal } from '../../terminal/terminal.ts';
@@ -69,9 +69,8 @@ const nodeVerb =
     });
   };
 
-/** The node that is this host: the only node, or the node with the name of this host. */
 const thisNode = (root: XmlElement): NodeChoice =>
-  nodesOf(root).length === 1 ? nodesOf(root).map(nodeName) : [hostname()];
+  nodesOf(root).length === 1 ? nodesOf(root).map(nodeName) : [ownNodeName()];
 
 const setStandby = nodeVerb('standby', 'on');
 
