@@ -14,7 +14,7 @@ import type { RunningMember } from '../../core/daemon/run-member.ts';
 import type { DaemonSettings } from '../../core/daemon/settings.ts';
 import { keepAddresses } from '../../core/daemon/start-daemon.ts';
 import { startMember } from '../../core/daemon/start-member.ts';
-import { bootClock } from '../../core/host/boot-clock.ts';
+import { bootClock, withOwnAlarm } from '../../core/host/boot-clock.ts';
 import { formerKey } from '../../core/ring/member/key-rotation.ts';
 import type { Log } from '../../core/ring/member/ports.ts';
 import { reportText } from '../../core/ring/view/own-report.ts';
@@ -37,6 +37,8 @@ export const ringLog = (log: Log, name: string, isVerbose = (): boolean => false
   },
 });
 
+const time = bootClock();
+
 export async function startRing(
   name: string,
   settings: DaemonSettings,
@@ -48,7 +50,8 @@ export async function startRing(
   const memory = await openMemory(settings.stateDir);
   if (!memory.ok) return memory;
   for (const found of [...settings.warnings, ...memory.value.findings]) logProblem(log, found);
-  const [clock, report, { handlers }] = [bootClock(), reportQueue(), configuredHandlers(settings)];
+  const clock = withOwnAlarm(time);
+  const [report, { handlers }] = [reportQueue(), configuredHandlers(settings)];
   const ports = { clock, datagrams, clients, handlers, report, log };
   const known = { memory: memory.value, cluster: null, servesSince: clock.now() };
   const started = await startMember({ settings, ...known, ports });

@@ -48,8 +48,11 @@ export const untilNextLookMs = (now: Instant): number =>
   Math.ceil(LONGEST_TIMER_MS - (now % LONGEST_TIMER_MS));
 
 /** The clock with its one alarm. A set alarm keeps the process alive. */
-export function bootClock(sources: TimeSources = systemTime): Clock {
-  const now = bootTime(sources);
+export const bootClock = (sources: TimeSources = systemTime): Clock =>
+  withOwnAlarm({ now: bootTime(sources), epochMs: () => sources.epochMs() });
+
+/** For many members in one process, which then read the uptime together. */
+export function withOwnAlarm({ now, epochMs }: Pick<Clock, 'now' | 'epochMs'>): Clock {
   let timer: NodeJS.Timeout | undefined;
   let alarm: { readonly at: Instant; readonly call: () => void } | null = null;
 
@@ -69,7 +72,7 @@ export function bootClock(sources: TimeSources = systemTime): Clock {
 
   return {
     now,
-    epochMs: () => sources.epochMs(),
+    epochMs,
     setAlarm: (at, call) => {
       const isArmed = alarm?.at === at;
       alarm = at === null ? null : { at, call };
