@@ -51,7 +51,7 @@ const sharedModules: Apart = { isolate: false };
 
 /** Files that take minutes, the longest first. Begun as the last one, each would keep the other workers waiting. */
 const longest = [
-  'simulation/seeds.',
+  ...['simulation/seeds.', 'simulation/fixed-seeds.'],
   ...['interop/witness.', 'interop/postgres/failover.', 'interop/postgres/witness.'],
   ...['interop/pacemaker/', 'interop/chapter/', 'processes/move.', 'processes/flood.'],
   ...['processes/handover.', 'processes/upgrade.'],
@@ -77,8 +77,8 @@ const mixedRings = 'test/interop/ring-mixes*.test.ts';
 const judged = 'test/interop/{scheduler-oracle,cib-schema,cib-faults,bundle-under-ticket}.test.ts';
 /** Compares the CIBs that geo and pcs write. */
 const equalToPcs = 'test/core/cli/geo/pcs/equality.test.ts';
-/** Replays every seed that has ever failed, which takes minutes. */
-const keptSeeds = 'test/simulation/seeds.test.ts';
+/** Every seed that has ever failed, and a fixed sample of others. Each file takes minutes. */
+const keptSeeds = 'test/simulation/{seeds,fixed-seeds}.test.ts';
 /** Runs a ring under load for minutes. */
 const soak = 'test/processes/soak.test.ts';
 /** Takes pictures for people. */
