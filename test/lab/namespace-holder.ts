@@ -2,7 +2,7 @@
 // belongs to the test's process, the namespaces and all that runs in them go when the test's process goes,
 // even if it is killed. They have no names, so tests that run side by side cannot collide.
 import { spawn } from 'node:child_process';
-import { killTree, onlyChildOf } from '../support/process-tree.ts';
+import { killTree, onlyChildOf, signalProcess, treeOf } from '../support/process-tree.ts';
 
 /** `pid` of the first process inside, as seen from outside. */
 export interface NamespaceHolder {
@@ -37,7 +37,11 @@ export const holdNamespaces = async (
   child.stdin.on('error', () => undefined);
   const dispose = async (): Promise<void> => {
     child.stdin.end();
-    if (wrapperPid !== undefined) killTree(wrapperPid);
+    if (wrapperPid !== undefined) {
+      // As in a power cut, no process may react to the end of another. PostgreSQL would remove its lock files.
+      for (const pid of treeOf(wrapperPid)) signalProcess(pid, 'SIGSTOP');
+      killTree(wrapperPid);
+    }
     await ended;
   };
   try {
