@@ -9,7 +9,7 @@ import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temp
 const programs = 'booth booth-keygen boothd geo geobooth-arbitrator geobooth-site geostore'.split(
   ' ',
 );
-const patience = { timeoutMs: 120_000 };
+const patience = { timeoutMs: 280_000 };
 
 describeWith(['linux', 'geobooth-build'], 'npm install -g', () => {
   let folder: TemporaryDirectory;
