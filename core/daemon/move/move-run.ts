@@ -50,18 +50,16 @@ const observeAgainMs = ({ stageSinceMs }: MoveState, { now }: Moment): number =>
 export function runMove(first: MoveState, ports: MovePorts): MoveRun {
   const bell = newBell();
   let state = first;
-  let answer: Answer | null = null;
+  /** Each request has its own inbox, so that a late answer cannot count for a later request. */
+  let inbox: { answer: Answer | null } = { answer: null };
   let cancelReason: string | null = null;
-  let requests = 0;
   const send = ({ change, site }: SiteRequest): void => {
-    requests += 1;
-    const request = requests;
+    const own: typeof inbox = { answer: null };
+    inbox = own;
     const at = memberAt(ports.member, state.order[site]);
     if (at === null) return;
-    void ports.ask(change, state.order, at).then((outcome) => {
-      // A newer request has replaced this one.
-      if (request !== requests) return;
-      answer = outcome;
+    void ports.ask(change, state.order, at).then((answer) => {
+      own.answer = answer;
       bell.ring();
     });
   };
@@ -71,9 +69,9 @@ export function runMove(first: MoveState, ports: MovePorts): MoveRun {
       cancelReason = null;
       return sendHome(state, { cause: 'called-off', reason }, sight);
     }
-    const heard = answer;
-    answer = null;
-    return stepMove(state, { ...sight, answer: heard });
+    const { answer } = inbox;
+    inbox.answer = null;
+    return stepMove(state, { ...sight, answer });
   };
   const run = async (): Promise<void> => {
     while (state.stage.kind !== 'ended') {
