@@ -10,6 +10,8 @@ import type { Member, Moment } from '../../ring/member/model.ts';
 import type { Log } from '../../ring/member/ports.ts';
 import { excludedBecause } from '../../ring/ticket/election-times.ts';
 import {
+  foundReady,
+  isAway,
   isDue,
   leaveIt,
   newWatch,
@@ -17,6 +19,7 @@ import {
   watchHolder,
   type Watch,
 } from '../../ring/move/failback.ts';
+import { heartbeatMs } from '../reports/peer-reports.ts';
 import { holderOf } from './move-run.ts';
 
 export interface FailbackOptions {
@@ -24,7 +27,7 @@ export interface FailbackOptions {
   readonly prefer: () => readonly TicketPreference[];
   readonly member: Member;
   readonly moment: () => Moment;
-  readonly moves: Moves;
+  readonly moves: Pick<Moves, 'plan' | 'begin'>;
   readonly log: Log;
 }
 
@@ -67,6 +70,18 @@ function isExcluded({ setup: { self }, tickets, unfit, stops }: Member, ticket: 
   );
 }
 
+/** Whether a move to the site could begin at once, and would start the whole service. */
+async function isReady(
+  moves: FailbackOptions['moves'],
+  ticket: string,
+  site: string,
+): Promise<boolean> {
+  const plan = await moves.plan({ ticket, site });
+  if (!plan.ok) return false;
+  const { obstacles, waits = [], isIncomplete = false } = plan.value;
+  return !isIncomplete && obstacles.length === 0 && waits.length === 0;
+}
+
 type Check = (failback: Failback) => void;
 
 /** Keeps its observations when only the configured time of the return changes. */
@@ -75,19 +90,22 @@ function watchTicket(
   home: string,
   { member, moment, moves, log }: FailbackOptions,
 ): Check {
-  let watch: Watch = newWatch(moment().now);
-  let isReturning = false;
+  let watch: Watch = newWatch();
+  let activity: 'idle' | 'polling' | 'returning' = 'idle';
+  let polledInterval: number | null = null;
+  /** Checks what this member knows without a request. Returns whether the ticket could return. */
+  const checkLocally = (): boolean => {
+    const holder = holderOf(member, ticket, moment());
+    watch = watchHolder(watch, holder, home);
+    const couldReturn = isAway(watch, holder, home) && !isExcluded(member, ticket);
+    if (!couldReturn) watch = unsettled(watch);
+    return couldReturn;
+  };
   const bringBack = async (): Promise<void> => {
-    const plan = await moves.plan({ ticket, site: home });
-    const { obstacles = [], waits = [], isIncomplete = false } = plan.ok ? plan.value : {};
-    const isReady = plan.ok && !isIncomplete && [...obstacles, ...waits].length === 0;
-    if (!isReady || isExcluded(member, ticket)) {
-      watch = unsettled(watch, moment().now);
-      return;
-    }
+    activity = 'returning';
     const begun = await moves.begin({ ticket, site: home, user: 'failback' });
     if (!begun.ok) {
-      watch = unsettled(watch, moment().now);
+      watch = unsettled(watch);
       return;
     }
     await begun.value.ended;
@@ -97,17 +115,22 @@ function watchTicket(
     const text = `${ticket}: could not be moved back to ${home}: ${message ?? ''}; the next automatic attempt follows only after ${home} has held the ticket again`;
     log.write({ level: 'warning', event: 'failback-failed', message: text, fields: { ticket } });
   };
+  const poll = async (failback: Failback): Promise<void> => {
+    activity = 'polling';
+    const isStillReady = (await isReady(moves, ticket, home)) && checkLocally();
+    const { now, epochMs } = moment();
+    watch = isStillReady ? foundReady(watch, now) : unsettled(watch);
+    const time = new Date(epochMs);
+    if (isDue(failback, watch, time.getHours() * 60 + time.getMinutes())) await bringBack();
+  };
   return (failback) => {
-    const now = moment();
-    const holder = holderOf(member, ticket, now);
-    if (isReturning) return;
-    watch = watchHolder(watch, holder, home, now.now);
-    const time = new Date(now.epochMs);
-    const minute = time.getHours() * 60 + time.getMinutes();
-    if (!isDue(failback, watch, { nowMs: now.now, minute, holder, home })) return;
-    isReturning = true;
-    void bringBack().finally(() => {
-      isReturning = false;
+    if (activity === 'returning' || !checkLocally()) return;
+    // All tickets poll at the same moments, so that they share the reports of the sites.
+    const interval = Math.floor(moment().now / heartbeatMs(member));
+    if (activity === 'polling' || interval === polledInterval) return;
+    polledInterval = interval;
+    void poll(failback).finally(() => {
+      activity = 'idle';
     });
   };
 }

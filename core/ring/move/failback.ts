@@ -8,42 +8,47 @@ import type { HolderSight } from './model.ts';
 export interface Watch {
   /** Identifies the holder and its term, so that it changes with every grant. */
   readonly holder: string;
-  readonly sinceMs: number;
+  /** The first and the last of the consecutive polls that found the preferred site ready; null: it is not ready. */
+  readonly ready: { readonly firstMs: number; readonly lastMs: number } | null;
   /** The ticket stays where it is, because an operator moved it or a return has failed. */
   readonly isLeft: boolean;
 }
 
 /** The start of a watch. After a restart, the daemon no longer knows that an operator moved the ticket. */
-export const newWatch = (nowMs: number): Watch => ({ holder: '', sinceMs: nowMs, isLeft: false });
+export const newWatch = (): Watch => ({ holder: '', ready: null, isLeft: false });
 
 /** Call it often enough to see every holder. */
-export function watchHolder(watch: Watch, holder: HolderSight, home: string, nowMs: number): Watch {
+export function watchHolder(watch: Watch, holder: HolderSight, home: string): Watch {
   const text = holder.kind === 'site' ? `${holder.address} ${String(holder.term)}` : holder.kind;
   if (text === watch.holder) return watch;
   const isHome = holder.kind === 'site' && holder.address === home;
   const isLeft = holder.kind === 'nobody' || (watch.isLeft && !isHome);
-  return { holder: text, sinceMs: nowMs, isLeft };
+  return { holder: text, ready: null, isLeft };
 }
 
 /** Restarts the waiting time, because the preferred site was not ready or the holder did not answer. */
-export const unsettled = (watch: Watch, nowMs: number): Watch => ({ ...watch, sinceMs: nowMs });
+export const unsettled = (watch: Watch): Watch => ({ ...watch, ready: null });
+
+/** Polls start at most 10 s apart, and may wait twice 5 s for reports. A longer gap means that the site was not observed. */
+const POLL_GAP_MS_MAX = 25_000;
+
+/** Records a poll that found the preferred site ready. */
+export function foundReady(watch: Watch, nowMs: number): Watch {
+  const { ready } = watch;
+  const isConsecutive = ready !== null && nowMs - ready.lastMs <= POLL_GAP_MS_MAX;
+  return { ...watch, ready: { firstMs: isConsecutive ? ready.firstMs : nowMs, lastMs: nowMs } };
+}
 
 /** No automatic return until the ticket has been at its preferred site again. */
 export const leaveIt = (watch: Watch): Watch => ({ ...watch, isLeft: true });
 
-export interface FailbackMoment {
-  readonly nowMs: number;
-  /** Minute of the day, by the clock of this host. */
-  readonly minute: number;
-  readonly holder: HolderSight;
-  readonly home: string;
-}
+/** Whether another site holds the ticket because of a failover. */
+export const isAway = (watch: Watch, holder: HolderSight, home: string): boolean =>
+  !watch.isLeft && holder.kind === 'site' && holder.address !== home;
 
-/** Whether the ticket has to return to its preferred site now. */
-export function isDue(failback: Failback, watch: Watch, moment: FailbackMoment): boolean {
-  const { holder, home, nowMs, minute } = moment;
-  if (failback.kind !== 'automatic' || watch.isLeft) return false;
-  if (holder.kind !== 'site' || holder.address === home) return false;
-  if (nowMs < watch.sinceMs + failback.stableMs) return false;
+/** Whether a ticket that is away has to return now. `minute` is the minute of the day, by the clock of this host. */
+export function isDue(failback: Failback, { ready }: Watch, minute: number): boolean {
+  if (failback.kind !== 'automatic' || ready === null) return false;
+  if (ready.lastMs - ready.firstMs < failback.stableMs) return false;
   return failback.window === null || isWithin(failback.window, minute);
 }

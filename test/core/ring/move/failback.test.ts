@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Failback } from '../../../../core/ring/config/preferred-site.ts';
 import {
+  foundReady,
+  isAway,
   isDue,
   leaveIt,
   newWatch,
@@ -15,7 +17,7 @@ const nobody: HolderSight = { kind: 'nobody', term: 4 };
 const unknown: HolderSight = { kind: 'unknown' };
 
 const watched = (...holders: readonly HolderSight[]): Watch =>
-  holders.reduce((watch, holder, index) => watchHolder(watch, holder, 'A', index), newWatch(0));
+  holders.reduce((watch, holder) => watchHolder(watch, holder, 'A'), newWatch());
 
 const automatic = (window: string | null = null): Failback => ({
   kind: 'automatic',
@@ -23,14 +25,24 @@ const automatic = (window: string | null = null): Failback => ({
   window: window === null ? null : { fromMinute: 1380, toMinute: 60 },
 });
 
-const due = (watch: Watch, holder: HolderSight, more = {}, failback = automatic()): boolean =>
-  isDue(failback, watch, { nowMs: 5000, minute: 720, holder, home: 'A', ...more });
+const polled = (watch: Watch, ...times: readonly number[]): Watch =>
+  times.reduce(foundReady, watch);
 
-test('returns what a failover took away, once all has been stable for long enough', () => {
-  const away = watched(at('A', 3), unknown, at('B', 4));
-  expect(due(away, at('B', 4))).toBe(true);
-  expect(due(away, at('B', 4), { nowMs: 1001 })).toBe(false);
-  expect(due(unsettled(away, 4500), at('B', 4))).toBe(false);
+const due = (
+  watch: Watch,
+  holder: HolderSight,
+  { minute = 720 } = {},
+  failback = automatic(),
+): boolean => isAway(watch, holder, 'A') && isDue(failback, polled(watch, 4000, 5000), minute);
+
+test('the period counts only consecutive polls that found the site ready under one holder', () => {
+  const ready = polled(watched(at('A', 3), unknown, at('B', 4)), 4000);
+  const isDueAt = (watch: Watch, nowMs: number) => isDue(automatic(), polled(watch, nowMs), 720);
+  expect(isDueAt(ready, 5000)).toBe(true);
+  expect(isDueAt(ready, 4999)).toBe(false);
+  expect(isDueAt(ready, 60_000)).toBe(false);
+  expect(isDueAt(unsettled(ready), 5000)).toBe(false);
+  expect(isDueAt(watchHolder(ready, at('C', 5), 'A'), 5000)).toBe(false);
 });
 
 test.each<readonly [string, readonly HolderSight[], boolean]>([
@@ -51,7 +63,7 @@ test.each<readonly [string, readonly HolderSight[], boolean]>([
 test('a return that has failed is not tried again', () => {
   const away = leaveIt(watched(at('B', 4)));
   expect(due(away, at('B', 4))).toBe(false);
-  expect(due(watchHolder(away, at('B', 6), 'A', 9), at('B', 6))).toBe(false);
+  expect(due(watchHolder(away, at('B', 6), 'A'), at('B', 6))).toBe(false);
 });
 
 test('only within its window, which may pass midnight', () => {
