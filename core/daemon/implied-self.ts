@@ -3,13 +3,13 @@
  * and it remembers that. Otherwise a replaced arbitrator would start again as its successor, which would then vote twice.
  */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { problem, type Problem, err, ok, type Result } from '../base/problem.ts';
 import { writeFileAtomic } from '../host/atomic-file.ts';
 import { errnoCode, errnoText } from '../host/errno.ts';
 import type { RingConfig, RingMember } from '../ring/config/model.ts';
+import { statePath } from '../host/state-files.ts';
 
-const pathIn = (stateDir: string): string => join(stateDir, 'implied-self');
+const pathIn = (stateDir: string): string => statePath(stateDir, 'implied-self');
 
 const unknown = (reason: string): Result<never, Problem> =>
   err(problem('self-not-found', `${reason}; name the member on this host with --self ADDRESS`));

@@ -17,6 +17,7 @@ import {
   ticketLines,
   ticketValue,
 } from './answers.ts';
+import { statePath } from '../../core/host/state-files.ts';
 
 /** Pacemaker's exit codes. */
 const EXIT = { ok: 0, usage: 64, disconnected: 102, noSuch: 105 } as const;
@@ -122,7 +123,7 @@ async function main([name = '', ...args]: readonly string[]): Promise<number> {
   const [tool, stateDir] = [tools.get(name), process.env['GEOBOOTH_STATE_DIR']];
   if (tool === undefined || stateDir === undefined)
     return fail(EXIT.disconnected, 'only agents that geobooth runs may call this');
-  const source = await readOwn(join(stateDir, 'cib.xml'));
+  const source = await readOwn(statePath(stateDir, 'cib.xml'));
   if (!source.ok)
     return fail(
       EXIT.disconnected,

@@ -1,7 +1,7 @@
 /** The messages between daemon and guard: one JSON value for each line, over the guard's socket. */
-import { join } from 'node:path';
 import type { GuardWord } from '../embedded/contract.ts';
 import type { AgentFolders } from '../../core/host/agent-folders.ts';
+import { statePath } from '../../core/host/state-files.ts';
 
 /** Version of the protocol. The daemon replaces a guard with another version. */
 export const GUARD_PROTOCOL = 4;
@@ -58,9 +58,9 @@ export interface GuardReport {
 }
 
 /** The log of the guard. */
-export const guardLogPath = (stateDir: string): string => join(stateDir, 'guard.log');
+export const guardLogPath = (stateDir: string): string => statePath(stateDir, 'guard.log');
 /** Records of running operations. */
-export const operationsPath = (stateDir: string): string => join(stateDir, 'operations');
+export const operationsPath = (stateDir: string): string => statePath(stateDir, 'operations/');
 
 /** Describes a report in one line. */
 export function reportText(report: GuardReport): string {

@@ -14,6 +14,7 @@ import { exitCodeTable, meaningWithCommands } from '../../core/client/exit-code.
 import { keywordMarkdown } from '../../core/ring/config/keyword-help.ts';
 import { localKeys } from '../../core/ring/config/local-config.ts';
 import { codes } from '../../core/base/codes.ts';
+import { stateFiles, type InReport } from '../../core/host/state-files.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
@@ -37,12 +38,30 @@ const table = (heads: readonly string[], rows: readonly (readonly string[])[]): 
     .map((cells) => `| ${cells.map(cell).join(' | ')} |\n`)
     .join('');
 
+const inReport: Readonly<Record<InReport, string>> = {
+  text: 'yes',
+  log: 'yes',
+  decoded: 'yes',
+  unneeded: 'no',
+  secret: 'never',
+};
+
 const generated: Readonly<Record<string, () => string>> = {
   keywords: keywordMarkdown,
   'local-settings': () =>
     table(
       ['key and flag', 'meaning'],
       Object.entries(localKeys).map(([key, help]) => [`\`${key}\``, help]),
+    ),
+  'state-files': () =>
+    table(
+      ['File', 'Content', 'If it is lost', 'In `geo report`'],
+      Object.entries(stateFiles).map(([name, { content, ifLost, report }]) => [
+        `\`${name}\``,
+        content,
+        ifLost,
+        inReport[report],
+      ]),
     ),
   'exit-codes': () =>
     table(

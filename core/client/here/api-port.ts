@@ -1,14 +1,14 @@
 /** Finds the HTTPS port of a ring on this host. If another ring has the default port, this one takes a free port and keeps it. */
 import { createServer } from 'node:net';
-import { join } from 'node:path';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { readBounded } from '../../host/bounded-file.ts';
 import { errnoCode } from '../../host/errno.ts';
 import { localAddresses } from '../../host/local-address.ts';
 import { API_PORT } from '../../ring/config/local-config.ts';
 import type { ApiPlace } from '../../ring/config/model.ts';
+import { statePath } from '../../host/state-files.ts';
 
-const portIn = (stateDir: string): string => join(stateDir, 'api-port');
+const portIn = (stateDir: string): string => statePath(stateDir, 'api-port');
 
 /** The port of `api-listen` if that is not the default, else the one that the daemon has taken. */
 export function apiPortOf(setting: ApiPlace | null | undefined, stateDir: string): number {

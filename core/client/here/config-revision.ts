@@ -1,10 +1,10 @@
 /** Keeps the revisions of booth.conf in the state directory of the daemon. */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { ConfigRevision } from '../../ring/config/revision.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
+import { statePath } from '../../host/state-files.ts';
 
-const pathIn = (stateDir: string): string => join(stateDir, 'config-revisions');
+const pathIn = (stateDir: string): string => statePath(stateDir, 'config-revisions');
 
 /** The revision in force, then the one before it; empty: no daemon has noted one, or the file is damaged. */
 export function readRevisions(stateDir: string): readonly ConfigRevision[] {

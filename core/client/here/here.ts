@@ -2,7 +2,6 @@
  * Finds out which ring, member and cluster a command works with, from its options, booth.conf and NAME.local.conf.
  * Each file is read once per command; slow parts, such as host names, are resolved when first needed.
  */
-import { join } from 'node:path';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { ringNameIn } from '../../ring/config/config-name.ts';
 import type { LocalSettings } from '../../ring/config/local-config.ts';
@@ -13,6 +12,7 @@ import { stateDirOf } from './state-dir.ts';
 import { type LookUp, lookUpOrRemember, withUnreachable } from './host-names.ts';
 import { ringIn, type OwnRing } from './own-ring.ts';
 import { isPacemakerNode } from './pacemaker-node.ts';
+import { statePath } from '../../host/state-files.ts';
 
 /** Options of a command; null: not given. */
 export interface HereOptions {
@@ -107,7 +107,7 @@ export function resolveHere({ configPath, ...told }: HereOptions): Here {
 
 const embedded = (stateDir: string): OwnCluster => ({
   kind: 'embedded',
-  cibPath: join(stateDir, 'cib.xml'),
+  cibPath: statePath(stateDir, 'cib.xml'),
 });
 
 /** Follows the same rules as the daemon: NAME.local.conf decides, else whether this host is a Pacemaker node. */

@@ -1,7 +1,6 @@
 /** Resolves the host names in booth.conf, and remembers their addresses for a day on which they do not resolve. */
 import { createHash } from 'node:crypto';
 import { networkInterfaces } from 'node:os';
-import { join } from 'node:path';
 import { parseAddress, type IpAddress } from '../../base/address.ts';
 import { parseJsonObject } from '../../base/json.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
@@ -9,6 +8,7 @@ import { readBounded } from '../../host/bounded-file.ts';
 import type { NamedAddress, ResolveHostName } from '../../ring/config/members.ts';
 import { hostNamesOf } from '../../ring/config/parse.ts';
 import { isPacemakerNode } from './pacemaker-node.ts';
+import { statePath } from '../../host/state-files.ts';
 
 export type LookUp = (hostName: string) => Promise<NamedAddress | null>;
 
@@ -56,7 +56,7 @@ export async function lookUpNames(
   return (name) => addressOf.get(name) ?? null;
 }
 
-const memoryIn = (stateDir: string): string => join(stateDir, 'member-addresses.json');
+const memoryIn = (stateDir: string): string => statePath(stateDir, 'member-addresses.json');
 const MEMORY_BYTES_MAX = 16 << 10;
 /** A silent name server must not delay the restart of a daemon until its leases have expired. */
 const REMEMBERED_LOOKUP_MS = 2000;

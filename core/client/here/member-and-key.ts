@@ -1,6 +1,5 @@
 /** Which member and cluster this host is, the key it shares with the ring, and where a daemon keeps its files. */
 import { existsSync, statSync } from 'node:fs';
-import { join } from 'node:path';
 import { type Problem, err, ok, type Result, problem, warning } from '../../base/problem.ts';
 import type { RingConfig, RingMember, LocalConfig } from '../../ring/config/model.ts';
 import {
@@ -17,6 +16,7 @@ import type { LocalSettings } from '../../ring/config/local-config.ts';
 import { errnoCode } from '../../host/errno.ts';
 import { isSameAddress } from '../../base/address.ts';
 import { isPacemakerNode, PACEMAKER_CIB } from './pacemaker-node.ts';
+import { stateName, statePath } from '../../host/state-files.ts';
 
 /** null: the configuration names no key. */
 export async function readKey(
@@ -79,7 +79,7 @@ export function doubtOf(
   isStartedByPacemaker = false,
 ): readonly Problem[] {
   if (cluster !== undefined || !isPacemakerNode() || !hasOwnCib(stateDir)) return [];
-  const own = join(stateDir, 'cib.xml');
+  const own = statePath(stateDir, 'cib.xml');
   const remedy = 'write "cluster = pacemaker" or "cluster = embedded" into NAME.local.conf';
   const code = 'cluster-doubtful';
   return isStartedByPacemaker
@@ -118,7 +118,7 @@ function isHidden(path: string): boolean {
 
 /** Ignores an old embedded cluster: a daemon on a Pacemaker cluster writes `seat`, which is then newer than cib.xml. */
 function hasOwnCib(stateDir: string): boolean {
-  const [own, seat] = [join(stateDir, 'cib.xml'), join(stateDir, 'seat')];
+  const [own, seat] = [statePath(stateDir, 'cib.xml'), statePath(stateDir, 'seat')];
   return existsSync(own) && !(existsSync(seat) && statSync(seat).mtimeMs > statSync(own).mtimeMs);
 }
 
@@ -130,10 +130,10 @@ export const lockPathOf = (ring: string): string => `/var/run/booth/${ring}.pid`
  * configuration is not confirmed.
  */
 export const keptKeysIn = (stateDir: string) => ({
-  inUse: `${stateDir}/key-in-use`,
-  former: `${stateDir}/former-key`,
-  probation: `${stateDir}/probation`,
+  inUse: statePath(stateDir, 'key-in-use'),
+  former: statePath(stateDir, 'former-key'),
+  probation: statePath(stateDir, 'probation'),
 });
 
 /** The socket on which a daemon answers HTTP requests of its own host. */
-export const localSocketIn = (stateDir: string): string => `${stateDir}/api.sock`;
+export const localSocketIn = (stateDir: string): string => `${stateDir}/${stateName('api.sock')}`;

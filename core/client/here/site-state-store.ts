@@ -1,5 +1,4 @@
 /** Reads and writes the state that the nodes of a Pacemaker site share: in the CIB, and this node's copy of it. */
-import { join } from 'node:path';
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { Check } from 'typebox/schema';
@@ -11,6 +10,7 @@ import { readBounded } from '../../host/bounded-file.ts';
 import type { AuthKey } from '../../ring/wire/authentication.ts';
 import { openSiteState, sealSiteState } from './sealed-state.ts';
 import { readProperty, writeProperties } from './ring-properties.ts';
+import { statePath } from '../../host/state-files.ts';
 
 const idOf = (ring: string): string => `geobooth-site-${ring}`;
 
@@ -40,7 +40,7 @@ const NodeCopy = Type.Object({
 });
 export type NodeCopy = Static<typeof NodeCopy>;
 
-const copyIn = (stateDir: string): string => join(stateDir, 'site-state.json');
+const copyIn = (stateDir: string): string => statePath(stateDir, 'site-state.json');
 const COPY_BYTES_MAX = 4 << 20;
 
 /** null: this node has never shared anything, or its copy is damaged. The CIB then replaces it. */

@@ -3,7 +3,6 @@
  * report of its cluster, and why the guard does not work. Write errors are ignored, because the log has the same.
  */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { rm, writeFile } from 'node:fs/promises';
 import {
   type ClusterReport,
@@ -14,8 +13,9 @@ import {
 } from '../../cluster/cib/cluster-report.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { isRecord } from '../../base/json.ts';
+import { statePath } from '../../host/state-files.ts';
 
-const pathIn = (stateDir: string): string => join(stateDir, 'cluster-report.json');
+const pathIn = (stateDir: string): string => statePath(stateDir, 'cluster-report.json');
 
 export interface ReportKeeper {
   /** Writes the report in the background; skips reports that a newer one has replaced. */
@@ -85,7 +85,7 @@ const isFencing = (value: unknown): value is FencingReport =>
   typeof value['phase'] === 'string' &&
   typeof value['detail'] === 'string';
 
-const guardPathIn = (stateDir: string): string => join(stateDir, 'guard-trouble');
+const guardPathIn = (stateDir: string): string => statePath(stateDir, 'guard-trouble');
 
 /** `trouble`: one line; null: the guard works. */
 export async function keepGuardTrouble(stateDir: string, trouble: string | null): Promise<void> {

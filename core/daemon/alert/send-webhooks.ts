@@ -2,7 +2,6 @@
  * Sends ticket events to a webhook in order, each repeatedly until it is accepted. The events come from
  * the history, so that a restarted daemon continues after the last accepted one.
  */
-import { join } from 'node:path';
 import {
   webhookMessage,
   webhookPauseMs,
@@ -13,6 +12,7 @@ import { warning, type Problem } from '../../base/problem.ts';
 import type { HistoryRecord } from '../../ring/history/record.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import type { Files } from '../../host/files.ts';
+import { statePath } from '../../host/state-files.ts';
 
 export interface WebhookQueue {
   /** Call once with the history at the start. */
@@ -46,7 +46,7 @@ export const WEBHOOKS_WAITING_MAX = 1000;
 const FAILING_FROM = 3;
 
 /** File with the number of the last event that was accepted or dropped. */
-export const toldPath = (dir: string): string => join(dir, 'webhook-told');
+export const toldPath = (dir: string): string => statePath(dir, 'webhook-told');
 
 /** A new webhook starts with the next event. */
 async function unsent(

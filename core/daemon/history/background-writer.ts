@@ -8,6 +8,7 @@ import type { HistoryDraft, HistoryRecord } from '../../ring/history/record.ts';
 import { errnoText } from '../../host/errno.ts';
 import type { Files } from '../../host/files.ts';
 import { openHistoryStore, type HistoryStore, type OpenedStore } from './history-store.ts';
+import { statePath } from '../../host/state-files.ts';
 
 export interface HistoryKeeper {
   /** Returns at once. */
@@ -166,7 +167,7 @@ function neverWritten(lastEpochMs: number | undefined, timeEpochMs: number): His
 const torn = (dir: string, { tornBytes }: OpenedStore): Problem =>
   warning(
     'history-torn',
-    `${dir}/history: removed the last ${String(tornBytes)} bytes, which were being written when this member or its host went down`,
+    `${statePath(dir, 'history')}: removed the last ${String(tornBytes)} bytes, which were being written when this member or its host went down`,
   );
 
 const notWritten = (dir: string, thrown: unknown): Problem =>

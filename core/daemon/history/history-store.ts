@@ -25,6 +25,7 @@ import {
   knownEnd,
   READ_BYTES_MAX,
 } from './read-history.ts';
+import { stateName, statePath } from '../../host/state-files.ts';
 
 export interface HistoryStore {
   /** Resolves when all are on disk; if it rejects, none is recorded. Wait for each call. */
@@ -136,7 +137,7 @@ function historyStore(place: Place, from: ChainEnd, wasBehind: boolean): History
 
 /** Replaces the newest file as a whole, and leaves it open. */
 async function writeAnew({ files, dir }: Place, bytes: Uint8Array): Promise<OpenFile> {
-  const temporary = `${dir}/history.new`;
+  const temporary = statePath(dir, '*.new', stateName('history'));
   const file = await files.create(temporary);
   try {
     await file.append(bytes);
@@ -174,7 +175,7 @@ function behindNote({ files, dir }: Place, wasBehind: boolean): (is: boolean) =>
 const encoder = new TextEncoder();
 
 async function writeEnd({ files, dir }: Place, end: ChainEnd): Promise<void> {
-  const temporary = `${historyEndPath(dir)}.new`;
+  const temporary = statePath(dir, '*.new', stateName('history.end'));
   const file = await files.create(temporary);
   try {
     await file.append(encoder.encode(endText(end)));

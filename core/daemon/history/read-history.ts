@@ -9,6 +9,7 @@ import {
 } from '../../ring/history/verify-files.ts';
 import { errnoText } from '../../host/errno.ts';
 import type { Files } from '../../host/files.ts';
+import { statePath } from '../../host/state-files.ts';
 
 /** Number of files kept, including the newest. */
 export const HISTORY_FILES_MAX = 8;
@@ -19,12 +20,12 @@ export const READ_BYTES_MAX = 8 * HISTORY_FILE_BYTES;
 
 /** `history` is the newest file, `history.1` the one before it, and so on. */
 export const historyPath = (dir: string, age: number): string =>
-  age === 0 ? `${dir}/history` : `${dir}/history.${String(age)}`;
+  age === 0 ? statePath(dir, 'history') : statePath(dir, 'history.*', age);
 
 /** Holds the number and hash of the last record. */
-export const historyEndPath = (dir: string): string => `${dir}/history.end`;
+export const historyEndPath = (dir: string): string => statePath(dir, 'history.end');
 /** Name of the same file while events wait that cannot be written: renaming works on a full disk. */
-export const historyBehindPath = (dir: string): string => `${dir}/history.behind`;
+export const historyBehindPath = (dir: string): string => statePath(dir, 'history.behind');
 
 /**
  * Reads and verifies the whole history; each change appears once, with the user who asked for it. A fault

@@ -3,11 +3,11 @@
  * daemon runs. The daemon claims that by an open connection, which also ends when the daemon crashes.
  */
 import { connect, createServer, type Socket } from 'node:net';
-import { join } from 'node:path';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { listenPrivately } from '../../host/private-socket.ts';
+import { statePath } from '../../host/state-files.ts';
 
-const claimPath = (stateDir: string): string => join(stateDir, 'host.sock');
+const claimPath = (stateDir: string): string => statePath(stateDir, 'host.sock');
 
 /** Sent by a daemon. Connections that only test whether a program listens send nothing. */
 const CLAIM = 'mine\n';

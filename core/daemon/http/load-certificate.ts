@@ -4,11 +4,11 @@
  */
 import { createHash, createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
-import { join } from 'node:path';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { errnoCode, errnoText } from '../../host/errno.ts';
 import { makePem } from './make-certificate.ts';
+import { statePath } from '../../host/state-files.ts';
 
 export interface Identity {
   /** PEM: private key, then certificate. */
@@ -19,10 +19,11 @@ export interface Identity {
   readonly isNew: boolean;
 }
 
-export const identityPath = (stateDir: string): string => join(stateDir, 'api-identity.pem');
+export const identityPath = (stateDir: string): string => statePath(stateDir, 'api-identity.pem');
 
 /** The certificate that a node had before it took over that of its Pacemaker site. */
-export const nodeIdentityPath = (stateDir: string): string => join(stateDir, 'node-identity.pem');
+export const nodeIdentityPath = (stateDir: string): string =>
+  statePath(stateDir, 'node-identity.pem');
 
 const BYTES_MAX = 16 << 10;
 

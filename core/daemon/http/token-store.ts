@@ -1,7 +1,6 @@
 /** Stores the tokens of this member in one file of the state directory that only its owner can read. */
 import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import * as Type from 'typebox';
 import { Check } from 'typebox/schema';
 import {
@@ -18,6 +17,7 @@ import { problem, type Problem, err, ok, type Result } from '../../base/problem.
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { errnoCode, errnoText } from '../../host/errno.ts';
 import { StoredTokens, TOKENS_MAX } from '../../api/stored-tokens.ts';
+import { statePath } from '../../host/state-files.ts';
 
 export interface TokenStore {
   /** The presented token if it is valid now, else null. */
@@ -41,7 +41,7 @@ type WantedToken = Pick<TokenRecord, 'user' | 'rights' | 'purpose'> & {
   readonly lifetimeMs: number | null;
 };
 
-export const tokensPath = (stateDir: string): string => join(stateDir, 'api-tokens.json');
+export const tokensPath = (stateDir: string): string => statePath(stateDir, 'api-tokens.json');
 
 /** How long an invitation is remembered after its end. */
 const REMEMBERED_MS = 7 * 86_400_000;

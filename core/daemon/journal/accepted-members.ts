@@ -3,7 +3,6 @@
  * It counts for one start, and for these members only.
  */
 import { readFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { errnoText } from '../../host/errno.ts';
@@ -15,8 +14,9 @@ import {
   type MemberLists,
 } from '../../ring/member/member-list.ts';
 import type { Log } from '../../ring/member/ports.ts';
+import { statePath } from '../../host/state-files.ts';
 
-const pathIn = (stateDir: string): string => join(stateDir, 'accepted-members');
+const pathIn = (stateDir: string): string => statePath(stateDir, 'accepted-members');
 
 /** Writes the word down for the next start. */
 export async function acceptMembers(

@@ -14,6 +14,7 @@ import { errnoCode, errnoText } from '../../host/errno.ts';
 import type { Files, WritableFile } from '../../host/files.ts';
 import type { BootNote } from './boot-note.ts';
 import { encodeEntries, encodeHeader, markOf } from './journal-format.ts';
+import { stateName, statePath } from '../../host/state-files.ts';
 
 export interface JournalSettings {
   readonly files: Files;
@@ -72,7 +73,7 @@ const FIRST_PAUSE_MS = 100;
 const LONGEST_PAUSE_MS = 5000;
 
 /** Path of a member's journal. */
-export const journalPath = (dir: string): string => `${dir}/journal`;
+export const journalPath = (dir: string): string => statePath(dir, 'journal');
 
 /** Continues an opened file; appends are written in their order, waiting ones together. */
 export function runJournal(settings: JournalSettings, start: JournalStart): DurableJournal {
@@ -208,7 +209,7 @@ export async function writeFresh(
   header: { readonly isComplete: boolean },
   entries: readonly JournalEntry[],
 ): Promise<FreshFile> {
-  const temporary = `${journalPath(dir)}.new`;
+  const temporary = statePath(dir, '*.new', stateName('journal'));
   const frame = encodeEntries(1, entries);
   const bytes = Buffer.concat([encodeHeader(header), frame]);
   const fail = (thrown: unknown) => ({

@@ -15,6 +15,7 @@ import {
   type JournalStart,
 } from './journal.ts';
 import { readJournal, type ReadJournal } from './journal-format.ts';
+import { statePath } from '../../host/state-files.ts';
 
 export interface JournalOptions extends Pick<
   JournalSettings,
@@ -108,8 +109,8 @@ const start = (options: JournalOptions, from: JournalStart): DurableJournal =>
 /** Renames the file to `journal.corrupt-<epochMs>`, without replacing an existing one. */
 async function setAside(files: Files, dir: string, epochMs: () => number): Promise<string> {
   let stamp = epochMs();
-  while (await files.exists(`${journalPath(dir)}.corrupt-${stamp}`)) stamp += 1;
-  const aside = `${journalPath(dir)}.corrupt-${stamp}`;
+  while (await files.exists(statePath(dir, 'journal.corrupt-*', stamp))) stamp += 1;
+  const aside = statePath(dir, 'journal.corrupt-*', stamp);
   await files.rename(journalPath(dir), aside);
   await files.syncDirectory(dir);
   return aside;

@@ -1,9 +1,9 @@
 /** Keeps how long the cluster needs to revoke one of many tickets, as most starts have nothing to revoke and cannot measure it. */
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
+import { statePath } from '../../host/state-files.ts';
 
-const pathIn = (stateDir: string): string => join(stateDir, 'revoke-cost');
+const pathIn = (stateDir: string): string => statePath(stateDir, 'revoke-cost');
 
 /** In milliseconds; null: never measured, or the file is damaged. */
 export function readRevokeCost(stateDir: string): number | null {

@@ -1,9 +1,9 @@
 /** Saves what this daemon has under way in a file of the state directory, so that a restarted daemon continues it. */
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { errnoCode, errnoText } from '../../host/errno.ts';
+import { statePath } from '../../host/state-files.ts';
 
 export interface SavedList<T> {
   /** Replaces the file; resolves when it is on disk. Writes are done in their order. */
@@ -24,7 +24,7 @@ export interface ListPlace<T> {
 
 export function savedList<T>(place: ListPlace<T>): SavedList<T> {
   const { stateDir, what, readRecord, share } = place;
-  const path = join(stateDir, `${what}.json`);
+  const path = statePath(stateDir, `${what}.json`);
   let last: Promise<unknown> = Promise.resolve();
   const write = async (text: string): Promise<Result<null, Problem>> => {
     try {

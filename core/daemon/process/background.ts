@@ -6,6 +6,7 @@ import { errnoText } from '../../host/errno.ts';
 import { makeFolder } from '../../host/atomic-file.ts';
 import type { StartDaemon } from './daemon-process.ts';
 import { lineOf, type DaemonSettings } from '../settings.ts';
+import { statePath } from '../../host/state-files.ts';
 
 /** A log file longer than this is renamed to `daemon.log.1` at the next start. */
 const LOG_BYTES_MAX = 16 << 20;
@@ -28,14 +29,14 @@ export async function runInBackground(
 }
 
 /** Log file of a daemon in the background. */
-export const backgroundLogPath = (stateDir: string): string => `${stateDir}/daemon.log`;
+export const backgroundLogPath = (stateDir: string): string => statePath(stateDir, 'daemon.log');
 
 async function openLog(stateDir: string): Promise<Result<number, Problem>> {
   const path = backgroundLogPath(stateDir);
   try {
     await makeFolder(stateDir, 0o700);
     const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-    if (size > LOG_BYTES_MAX) renameSync(path, `${path}.1`);
+    if (size > LOG_BYTES_MAX) renameSync(path, statePath(stateDir, 'daemon.log.1'));
     return ok(openSync(path, 'a', 0o600));
   } catch (thrown) {
     const reason = `cannot write the log ${path}: ${errnoText(thrown)}`;

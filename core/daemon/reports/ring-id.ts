@@ -1,11 +1,11 @@
 /** Keeps the id of the ring in the state directory. */
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { agreedRingId, isRingId, newRingId } from '../../ring/metrics/ring-id.ts';
+import { statePath } from '../../host/state-files.ts';
 
-const pathIn = (stateDir: string): string => join(stateDir, 'ring-id');
+const pathIn = (stateDir: string): string => statePath(stateDir, 'ring-id');
 
 /** Returns a function that gives the id; `others`: what the other members have said. */
 export function keptRingId(

@@ -2,7 +2,6 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readFile, rm, rename } from 'node:fs/promises';
-import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { emptySiteState, mergeSiteStates, type SiteState } from '../../api/site-state.ts';
 import { SECRET_BYTES } from '../../api/token.ts';
@@ -19,6 +18,7 @@ import { errnoCode } from '../../host/errno.ts';
 import type { AuthKey } from '../../ring/wire/authentication.ts';
 import { identityPath, nodeIdentityPath } from '../http/load-certificate.ts';
 import type { TokenStore } from '../http/token-store.ts';
+import { statePath } from '../../host/state-files.ts';
 
 export interface FileMerge {
   readonly stateDir: string;
@@ -35,7 +35,7 @@ export interface FileMerge {
   readonly occasion: 'restart' | 'takeover' | 'change' | 'poll';
 }
 
-const WORK_FILES = ['moves.json', 'drills.json'];
+const WORK_FILES = ['moves.json', 'drills.json'] as const;
 const RUNS_MAX = 50;
 
 /** Resolves with the merged state. Rejects if a file cannot be read or written. */
@@ -43,7 +43,7 @@ export async function mergeFiles(merge: FileMerge): Promise<Result<SiteState, Pr
   const { ring, key, daemonNode, occasion } = merge;
   // They may be long finished or cancelled, so they must be gone even if the cluster does not answer.
   if (occasion === 'takeover')
-    for (const name of WORK_FILES) await rm(join(merge.stateDir, name), { force: true });
+    for (const name of WORK_FILES) await rm(statePath(merge.stateDir, name), { force: true });
   const found = await readStateInCib(ring, key);
   if (!found.ok) return found;
   const merged = await mergeWith(typeof found.value === 'string' ? null : found.value, merge);
@@ -146,8 +146,8 @@ async function workOf(
   const work: Record<string, string> = {};
   for (const name of WORK_FILES) {
     const left = occasion === 'takeover' ? inCib?.work[name] : undefined;
-    if (left !== undefined) await writeFileAtomic(join(stateDir, name), left, 0o600);
-    const text = await textOf(join(stateDir, name));
+    if (left !== undefined) await writeFileAtomic(statePath(stateDir, name), left, 0o600);
+    const text = await textOf(statePath(stateDir, name));
     if (text !== null) work[name] = text;
   }
   // Later, an old copy of the CIB must not shorten the list.

@@ -1,11 +1,11 @@
 /** Keeps in the state directory what this site has found out about the store of a witness. */
-import { join } from 'node:path';
 import type { MemberId } from '../../base/address.ts';
 import { isRecord, parseJsonObject } from '../../base/json.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { readBounded } from '../../host/bounded-file.ts';
 import { verdictIn } from '../../ring/witness/store.ts';
 import type { WitnessTrust } from './run-witness.ts';
+import { statePath } from '../../host/state-files.ts';
 
 export interface KeptTrust extends WitnessTrust {
   /** When the store last passed the probe; null: never. */
@@ -25,7 +25,7 @@ export function openTrustFile(
   witness: MemberId,
   onFailure: (path: string, thrown: unknown) => void,
 ): TrustFile {
-  const path = join(stateDir, `witness-${String(witness)}.json`);
+  const path = statePath(stateDir, 'witness-*.json', witness);
   const read = readBounded(path, { bytesMax: 16_384 });
   const { serial, verdict, probedEpochMs } = parseJsonObject(
     read.ok ? Buffer.from(read.value).toString() : '',

@@ -1,13 +1,14 @@
 /** The file in which `geo postgres` notes the server that follows a ticket on this host. Only root can read it. */
 import { readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { Check } from 'typebox/schema';
 import { PostgresOffer } from '../../api/postgres-offer.ts';
 import { makeFolder, writeFileAtomic } from '../atomic-file.ts';
 import { errnoCode } from '../errno.ts';
+import { statePath } from '../state-files.ts';
 
 /** What started the server before geobooth did. */
 const Starter = Type.Object({
@@ -26,7 +27,7 @@ const PostgresRecord = Type.Object({
 export type PostgresRecord = Static<typeof PostgresRecord>;
 
 const recordPath = (stateDir: string, ticket: string): string =>
-  join(stateDir, 'postgres', `${encodeURIComponent(ticket)}.json`);
+  statePath(stateDir, 'postgres/*.json', encodeURIComponent(ticket));
 
 /** null: there is none. Throws if the file is damaged. */
 export function readRecord(stateDir: string, ticket: string): PostgresRecord | null {

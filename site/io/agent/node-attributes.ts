@@ -8,6 +8,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AgentOperation, NodeAttribute } from '../../../core/cluster/transition/operation.ts';
 import type { AgentFolders } from '../../../core/host/agent-folders.ts';
+import { statePath } from '../../../core/host/state-files.ts';
 
 export interface AttributeStore {
   /** Prepares one operation: run it with the returned operation and folders. */
@@ -34,7 +35,7 @@ export function openAttributeStore(stateDir: string, folders: AgentFolders): Att
   const folder = join(folders.runtime, `geobooth-${digest}`);
   const values = join(folder, 'attributes');
   const notes = join(folder, 'notes');
-  const kept = join(stateDir, 'attributes');
+  const kept = statePath(stateDir, 'attributes/');
   const tools = join(folders.shipped, '..', 'agent-tools');
   const front = { ...folders, path: `${tools}:${folders.path}` };
   let isHearing: boolean | null = null;

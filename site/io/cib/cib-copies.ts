@@ -10,6 +10,7 @@ import {
 import { writeFileAtomic } from '../../../core/host/atomic-file.ts';
 import { dropOldest, numberedFiles } from '../../../core/host/numbered-files.ts';
 import { readCibFile } from './read-cib-file.ts';
+import { affixesOf, stateName, statePath } from '../../../core/host/state-files.ts';
 
 /**
  * Backup copies beside `cib.xml`: the last valid configurations as `cib-N.raw` with rising N, as in Pacemaker, and
@@ -31,9 +32,13 @@ export async function keepCopy(
   const { adminEpoch, epoch } = readVersion(root);
   const version = `${adminEpoch}.${epoch}`;
   if (version === newest) return version;
-  const copies = await numberedFiles(folder, 'cib-', '.raw');
+  const copies = await numberedFiles(folder, ...affixesOf('cib-*.raw'));
   const next = (copies.at(-1)?.number ?? 0) + 1;
-  await writeFileAtomic(join(folder, `cib-${next}.raw`), formatXml(withoutStatus(root)), 0o600);
+  await writeFileAtomic(
+    statePath(folder, 'cib-*.raw', next),
+    formatXml(withoutStatus(root)),
+    0o600,
+  );
   await dropOldest(folder, copies, COPIES_MAX - 1);
   return version;
 }
@@ -42,7 +47,7 @@ export async function keepCopy(
 export async function lastGoodCopy(
   folder: string,
 ): Promise<{ readonly name: string; readonly root: XmlElement } | null> {
-  for (const { name } of (await numberedFiles(folder, 'cib-', '.raw')).toReversed()) {
+  for (const { name } of (await numberedFiles(folder, ...affixesOf('cib-*.raw'))).toReversed()) {
     const content = await readCibFile(join(folder, name));
     if (content.kind === 'valid') return { name, root: withoutStatus(content.root) };
   }
@@ -51,10 +56,10 @@ export async function lastGoodCopy(
 
 /** Renames an unusable `cib.xml`; returns the new name. */
 export async function setAside(folder: string, reason: SetAsideReason): Promise<string> {
-  const prefix = `cib.xml.${reason}-`;
-  const older = await numberedFiles(folder, prefix, '');
-  const name = `${prefix}${(older.at(-1)?.number ?? 0) + 1}`;
-  await rename(join(folder, 'cib.xml'), join(folder, name));
+  const pattern = `cib.xml.${reason}-*` as const;
+  const older = await numberedFiles(folder, ...affixesOf(pattern));
+  const name = stateName(pattern, (older.at(-1)?.number ?? 0) + 1);
+  await rename(statePath(folder, 'cib.xml'), join(folder, name));
   await dropOldest(folder, older, COPIES_MAX - 1);
   return name;
 }

@@ -1,6 +1,5 @@
 import { type FSWatcher, watch } from 'node:fs';
 import { mkdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
 import {
   type Problem,
   problem,
@@ -17,6 +16,7 @@ import { keepCopy, setAside } from './cib-copies.ts';
 import { type CibFileOptions, openCib } from './open-cib.ts';
 import { readCibFile } from './read-cib-file.ts';
 import type { Code } from '../../../core/base/codes.ts';
+import { stateName, statePath } from '../../../core/host/state-files.ts';
 
 /**
  * The file `cib.xml` of an embedded site. It keeps the cluster's document across restarts, and lets an administrator
@@ -62,7 +62,7 @@ export async function openCibFile(options: CibFileOptions): Promise<Result<CibFi
     if (!opened.ok) return opened;
     const session: Session = {
       ...options,
-      path: join(options.folder, 'cib.xml'),
+      path: statePath(options.folder, 'cib.xml'),
       current: opened.value.root,
       wanted: opened.value.root,
       identity: null,
@@ -194,7 +194,7 @@ function startWatching(session: Session, check: () => Promise<void>): { stop: ()
     if (timer !== null) clearTimeout(timer);
   };
   const onNotice = (_event: string, name: string | null): void => {
-    if (name !== null && name !== 'cib.xml') return;
+    if (name !== null && name !== stateName('cib.xml')) return;
     stopTimer();
     timer = setTimeout(() => void check(), SETTLE_MS).unref();
   };

@@ -3,11 +3,12 @@
  * that the daemon is another release, where it would otherwise wait for a lock and then blame another `geo`.
  */
 import { rm, symlink } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { basename } from 'node:path';
 import { localSocketIn } from '../../../core/client/here/member-and-key.ts';
+import { statePath } from '../../../core/host/state-files.ts';
 
 export async function redirectFormerSocket(stateDir: string): Promise<void> {
-  const path = join(stateDir, 'cib.sock');
+  const path = statePath(stateDir, 'cib.sock');
   try {
     await rm(path, { force: true });
     await symlink(basename(localSocketIn(stateDir)), path);

@@ -1,5 +1,4 @@
 /** Finds the document that an embedded cluster starts with: `cib.xml`, a backup copy, or an empty one. */
-import { join } from 'node:path';
 import {
   type Problem,
   problem,
@@ -14,6 +13,7 @@ import { withConfigurationChange } from '../../../core/cluster/cib/version.ts';
 import type { XmlElement } from '../../../core/cluster/xml/element.ts';
 import { type SetAsideReason, lastGoodCopy, setAside } from './cib-copies.ts';
 import { readCibFile } from './read-cib-file.ts';
+import { statePath } from '../../../core/host/state-files.ts';
 
 /** What `openCibFile` needs from the cluster that uses the file. */
 export interface CibFileOptions {
@@ -43,7 +43,7 @@ export interface OpenedCib {
  * configuration that somebody wrote.
  */
 export async function openCib(options: CibFileOptions): Promise<Result<OpenedCib, Problem>> {
-  const path = join(options.folder, 'cib.xml');
+  const path = statePath(options.folder, 'cib.xml');
   const content = await readCibFile(path);
   switch (content.kind) {
     case 'valid':

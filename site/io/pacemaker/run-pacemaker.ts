@@ -1,7 +1,6 @@
 /** Runs a Pacemaker site on this host, with the tools of Pacemaker. All decisions are made in `site/pacemaker`. */
 import { randomUUID } from 'node:crypto';
 import { type FSWatcher, readFileSync, watch } from 'node:fs';
-import { join } from 'node:path';
 import { type Problem, type Result, err, ok } from '../../../core/base/problem.ts';
 import { XML_MAX_CHARACTERS } from '../../../core/cluster/xml/read.ts';
 import type { OpenedCluster, Seat } from '../../../core/daemon/settings.ts';
@@ -15,6 +14,7 @@ import { type StopsWorld, watchStops } from '../../pacemaker/watch-stops.ts';
 import type { Report } from '../cluster-report.ts';
 import { startTool } from './tool.ts';
 import { seatToken } from '../../pacemaker/seat.ts';
+import { statePath } from '../../../core/host/state-files.ts';
 
 export interface PacemakerOptions {
   /** Its alarm belongs to this site alone. */
@@ -105,7 +105,7 @@ function takeSeat(
   { stateDir, ring }: SeatOptions,
   log: Log,
 ): Promise<Result<Seat, Problem>> {
-  const path = join(stateDir, 'seat');
+  const path = statePath(stateDir, 'seat');
   const kept = tokensIn(path);
   const claim = { ring, kept, token: seatToken(Date.now(), randomUUID()) };
   const keep = async (tokens: readonly string[]): Promise<void> => {

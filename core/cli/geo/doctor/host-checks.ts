@@ -1,7 +1,7 @@
 /** Checks this host for `geo doctor`: state directory, disk, journal, history, guard, watchdog, event targets. */
 import { X509Certificate } from 'node:crypto';
 import { accessSync, constants, readFileSync, statfsSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import type { MemberRole } from '../../../base/role.ts';
 import type { LocalConfig, RingConfig } from '../../../ring/config/model.ts';
 import { errnoCode, errnoText } from '../../../host/errno.ts';
@@ -15,6 +15,7 @@ import { readJournal } from '../../../daemon/journal/journal-format.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { nodeFiles } from '../../../host/node-files.ts';
 import { bad, good, ofProblem, type Diagnosis } from './diagnosis.ts';
+import { statePath } from '../../../host/state-files.ts';
 
 /** The checks that need no other member. */
 export function hostChecks(
@@ -28,7 +29,7 @@ export function hostChecks(
   return [
     state,
     diskCheck(state.severity === 'good' ? stateDir : existingAbove(stateDir)),
-    journalCheck(join(stateDir, 'journal')),
+    journalCheck(statePath(stateDir, 'journal')),
     ...certificateCheck(identityPath(stateDir)),
     ...(isEmbedded ? [guardCheck(stateDir), lastResortCheck(local, tickets)] : []),
   ];

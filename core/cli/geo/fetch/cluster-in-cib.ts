@@ -1,6 +1,5 @@
 /** Reads the state of a cluster from its CIB: Pacemaker's, or an embedded one whose daemon does not answer. */
 import { readFileSync, type Stats } from 'node:fs';
-import { join } from 'node:path';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import type { HeldBack } from '../../../cluster/cib/cluster-report.ts';
 import { heldBack } from '../../../cluster/scheduler/explain/held-back.ts';
@@ -27,6 +26,7 @@ import { readXml, XML_MAX_CHARACTERS } from '../../../cluster/xml/read.ts';
 import { momentHere } from '../../../host/named-time.ts';
 import { withBundles } from '../cib/bundle-status.ts';
 import type { ClusterState } from './shown-status.ts';
+import { statePath } from '../../../host/state-files.ts';
 
 /** `file`: status of `cib.xml`. `doubts`: why the daemon does not answer; undefined: none runs, or one of an older release. */
 export async function readEmbeddedCib(
@@ -34,7 +34,7 @@ export async function readEmbeddedCib(
   file: Stats,
   doubts: ClusterState['doubts'],
 ): Promise<Result<ClusterState, Problem>> {
-  const path = join(stateDir, 'cib.xml');
+  const path = statePath(stateDir, 'cib.xml');
   if (!file.isFile() || file.size > XML_MAX_CHARACTERS) {
     return err(problem('cluster-unreadable', `${path} is not a regular file, or is too large`));
   }

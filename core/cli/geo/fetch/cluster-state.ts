@@ -1,12 +1,12 @@
 /** Asks the daemon of this host for the state of its cluster; without one, its CIB is read. */
 import { statSync } from 'node:fs';
-import { join } from 'node:path';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { readRunningCluster } from '../../../client/here/cib-requests.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { readGuardTrouble } from '../../../client/here/status-files.ts';
 import { errnoCode, errnoText } from '../../../host/errno.ts';
 import type { ClusterState } from './shown-status.ts';
+import { statePath } from '../../../host/state-files.ts';
 
 /** Reads the state of this site's cluster; null: there is no cluster, or it is unknown which one is used. */
 export async function findCluster({
@@ -28,7 +28,7 @@ export async function findCluster({
 export async function readClusterState(
   stateDir: string,
 ): Promise<Result<ClusterState | null, Problem>> {
-  const path = join(stateDir, 'cib.xml');
+  const path = statePath(stateDir, 'cib.xml');
   try {
     const file = statSync(path);
     const { told, doubts } = await readRunningCluster(stateDir);

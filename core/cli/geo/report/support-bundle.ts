@@ -1,7 +1,6 @@
 /** Collects the contents of a support bundle: files, answers and log of this member, without secrets. */
 import { readFileSync } from 'node:fs';
 import { release, type } from 'node:os';
-import { join } from 'node:path';
 import * as Type from 'typebox';
 import type { RingConfig } from '../../../ring/config/model.ts';
 import { errnoText } from '../../../host/errno.ts';
@@ -20,6 +19,7 @@ import { nodeFiles } from '../../../host/node-files.ts';
 import { historyLines } from '../history/history-text.ts';
 import { localPeer } from '../../../client/find-peer.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
+import { statePath } from '../../../host/state-files.ts';
 
 export interface BundleSource {
   readonly configPath: string;
@@ -35,7 +35,7 @@ const FILE_CHARACTERS_MAX = 8 << 20;
 /** The files of the archive. A file that could not be read contains the reason. */
 export async function bundleOf(source: BundleSource): Promise<readonly TarFile[]> {
   const { configPath, config, stateDir, checks } = source;
-  const cib = cibText(join(stateDir, 'cib.xml'));
+  const cib = cibText(statePath(stateDir, 'cib.xml'));
   const secrets = [...cib.secrets, ...keyTexts(config)];
   const name = config?.name ?? 'booth';
   const texts: readonly (readonly [string, string])[] = [
@@ -47,9 +47,9 @@ export async function bundleOf(source: BundleSource): Promise<readonly TarFile[]
     ['booth.conf', fileText(configPath)],
     ['local.conf', fileText(localConfigPath(configPath))],
     ['cib.xml', cib.text],
-    ['journal.json', journalText(join(stateDir, 'journal'))],
+    ['journal.json', journalText(statePath(stateDir, 'journal'))],
     ['history.txt', await historyText(stateDir)],
-    ['cluster-report.json', fileText(join(stateDir, 'cluster-report.json'))],
+    ['cluster-report.json', fileText(statePath(stateDir, 'cluster-report.json'))],
     ...(await Promise.all(
       (['ring', 'reports', 'readiness'] as const).map(
         async (path) => [`${path}.json`, await answerText(stateDir, path)] as const,
