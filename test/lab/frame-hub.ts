@@ -57,7 +57,11 @@ interface Link {
 }
 
 /** Starts the hub with `portCount` devices, at most 9. The caller moves them to the hosts. */
-export const startHub = async (portCount: number, seed: number): Promise<FrameHub> => {
+export const startHub = async (
+  portCount: number,
+  seed: number,
+  onFrame?: (frame: Buffer) => void,
+): Promise<FrameHub> => {
   const script = join(import.meta.dirname, 'tap-pump.pl');
   const child = spawn(
     'unshare',
@@ -100,6 +104,7 @@ export const startHub = async (portCount: number, seed: number): Promise<FrameHu
     for (const delayMs of delaysMs) deliver(to, frame, delayMs);
   };
   const take = (from: number, frame: Buffer): void => {
+    onFrame?.(frame);
     const isBroadcast = ((frame[0] ?? 0) & 1) === 1;
     for (let to = 0; to < portCount; to += 1) {
       if (to !== from && (isBroadcast || frame[5] === to)) pass(from, to, frame);

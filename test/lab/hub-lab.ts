@@ -46,6 +46,8 @@ const memoryFolder = '/dev/shm';
 export const createHubLab = async (plan: {
   readonly hosts: readonly HostPlan[];
   readonly seed: number;
+  /** Sees every Ethernet frame that a host sends, even if the hub then drops it. */
+  readonly onFrame?: (frame: Buffer) => void;
 }): Promise<HubLab> => {
   const directory = await makeTemporaryDirectory(
     'hub-lab',
@@ -65,7 +67,7 @@ export const createHubLab = async (plan: {
     return holder;
   };
   try {
-    const hub = await startHub(plan.hosts.length, plan.seed);
+    const hub = await startHub(plan.hosts.length, plan.seed, plan.onFrame);
     disposals.push(() => hub.dispose());
     const held = await Promise.all(plan.hosts.map((one) => holdHost(one, directory.path, hold)));
     await plugIn(hub, held);

@@ -7,7 +7,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { seededRandom, type Random } from '../../core/base/random.ts';
 import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
-import { bytesOf, vectors } from '../core/ring/wire/vectors.ts';
+import { recordedPackets } from '../booth-recording/recording.ts';
+import { bytesOf } from '../core/ring/wire/hex.ts';
 import { playMember, type ForgedPeer } from './forged-peer.ts';
 import { makeRing, type MemberProcess, type Ring } from './member-process.ts';
 import { residentMbOf } from './process-size.ts';
@@ -139,7 +140,7 @@ describeWith(['linux', 'geobooth-build'], 'a flood', () => {
           ? listener.peer.received()
           : null,
       );
-      const captured = vectors.rings.flatMap((one) => one.messages.map(({ hex }) => bytesOf(hex)));
+      const captured = recordedPackets.map(({ hex }) => bytesOf(hex));
       // As many of the live ones as of the others: they come further before they are refused.
       const repeated = Array.from(captured, (_, index) => live[index % live.length] ?? live[0]);
       corpus = [...captured, ...repeated, ...live].filter((bytes) => bytes !== undefined);
@@ -196,8 +197,8 @@ describeWith(['linux', 'geobooth-build'], 'a flood', () => {
     test(`of ${String(STREAMS)} streams changes nothing`, async () => {
       const random = seededRandom(SEED + 1);
       const before = await stateOf(ring, members);
-      const requests = vectors.rings
-        .flatMap((one) => one.messages.filter(({ direction }) => direction === 'client to server'))
+      const requests = recordedPackets
+        .filter(({ kind }) => kind === 'request')
         .map(({ hex }) => bytesOf(hex));
       const own = requestBytes(ring, { command: 'list', from: ring.idOf(1) });
       let begun = 0;

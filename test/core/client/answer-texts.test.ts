@@ -1,10 +1,9 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parseAttributeList } from '../../../core/client/attribute-list.ts';
 import { parseStatusLine, renderStatusLine } from '../../../core/client/daemon-status-line.ts';
 import { parsePeerList } from '../../../core/client/peer-list.ts';
 import { parseTicketList } from '../../../core/client/ticket-list.ts';
+import { runsOf } from '../../booth-recording/recording.ts';
 
 const unheld = {
   state: 'nobody',
@@ -153,26 +152,11 @@ describe('the line of status', () => {
   });
 });
 
-const vectors = join(import.meta.dirname, '../../../../shared/vectors/booth-packets.json');
-
-describe.skipIf(!existsSync(vectors))('texts captured from C daemons (needs the vectors)', () => {
-  const texts = existsSync(vectors) ? capturedTexts(readFileSync(vectors, 'utf8')) : [];
-
-  test('every list and peers text is understood', () => {
-    expect(texts.filter((text) => text.startsWith('ticket: ')).length).toBeGreaterThan(10);
-    for (const text of texts) {
-      const parsed = /^(site|arbitrator) /.test(text) ? parsePeerList(text) : parseTicketList(text);
-      expect(parsed, text).toMatchObject({ ok: true });
-    }
-  });
+test.each([
+  ['booth list', parseTicketList],
+  ['booth peers', parsePeerList],
+  ['geostore list', parseAttributeList],
+])('every recorded output of %s is understood', (command, parse) => {
+  for (const { stdout } of runsOf(command))
+    expect(parse(stdout), stdout).toMatchObject({ ok: true });
 });
-
-/** Texts of list and peers answers, found by their first words in the packets' bytes. */
-function capturedTexts(json: string): readonly string[] {
-  return [...json.matchAll(/"([0-9a-f]{100,})"/g)].flatMap((match) => {
-    const bytes = Buffer.from(match[1] ?? '', 'hex');
-    if (bytes.readUInt32BE(28) !== 0x524c7374) return [];
-    const text = bytes.subarray(bytes.readUInt32BE(0) & 1 ? 76 : 48).toString('latin1');
-    return text === '' ? [] : [text];
-  });
-}

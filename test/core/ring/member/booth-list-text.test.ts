@@ -1,4 +1,4 @@
-/** list and peers, byte for byte as real daemons printed them (../shared/vectors). */
+/** list and peers, byte for byte as real daemons printed them. */
 import { describe, expect, test } from 'vitest';
 import { assert } from '../../../../core/base/assert.ts';
 import { instantOf } from '../../../../core/base/instant.ts';
@@ -12,7 +12,7 @@ import {
 } from '../../../../core/ring/member/booth-list-text.ts';
 import { countRefusal, newPeer } from '../../../../core/ring/member/peer.ts';
 import { type TicketState, initialState } from '../../../../core/ring/ticket/state.ts';
-import { recordedLists } from './recorded-lists.ts';
+import { runsOf } from '../../../booth-recording/recording.ts';
 
 const formatTime = (epochMs: number): string =>
   new Date(epochMs).toISOString().slice(0, 19).replace('T', ' ');
@@ -59,9 +59,16 @@ function stateOf(line: string, view: ListView): TicketState {
   };
 }
 
-describe.skipIf(recordedLists.length === 0)('recorded by booth daemons (needs ../shared)', () => {
-  test.each(recordedLists.filter(({ verb }) => verb === 'list'))(
-    'list of $ring, step $step: $label',
+describe('recorded from booth', () => {
+  test.each(['leader: NONE', 'leader: none', 'commit pending', 'INF [manual mode]', 'WARNING'])(
+    'a list contains "%s"',
+    (text) => {
+      expect(runsOf('booth list').some(({ stdout }) => stdout.includes(text))).toBe(true);
+    },
+  );
+
+  test.each(runsOf('booth list'))(
+    'list of $ring, step $step',
     ({ config: text, server, stdout }) => {
       const config = configOf(text);
       const view = viewOf(config, server);
@@ -78,8 +85,8 @@ describe.skipIf(recordedLists.length === 0)('recorded by booth daemons (needs ..
     },
   );
 
-  test.each(recordedLists.filter(({ verb }) => verb === 'peers'))(
-    'peers of $ring, step $step: $label',
+  test.each(runsOf('booth peers'))(
+    'peers of $ring, step $step',
     ({ config: text, server, stdout }) => {
       const config = configOf(text);
       const view = viewOf(config, server);
@@ -93,6 +100,8 @@ describe.skipIf(recordedLists.length === 0)('recorded by booth daemons (needs ..
             ...newPeer(member),
             lastReceivedEpochMs: readTime(/recv: (.*)$/.exec(recv)?.[1] ?? ''),
             sent: count(sent),
+            sendErrors: Number(/error:(\d+)/.exec(sent)?.[1]),
+            resends: Number(/resends:(\d+)/.exec(sent)?.[1]),
             received: count(received),
           };
         });

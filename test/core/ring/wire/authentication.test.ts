@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { assert } from '../../../../core/base/assert.ts';
 import { loadKey, sign, verify } from '../../../../core/ring/wire/authentication.ts';
 import { keyOf } from './keys.ts';
-import { bytesOf, hexOf } from './vectors.ts';
+import { bytesOf, hexOf } from './hex.ts';
 
 const ascii = (text: string) => new TextEncoder().encode(text);
 const loaded = (content: Uint8Array) => {

@@ -1,10 +1,7 @@
-/**
- * The crafted requests boothd was asked to swallow, given to ours in the same order with the clock
- * of that moment. What boothd answered we accept and what it refused we refuse, except where the
- * tables below say so.
- */
+/** Gives the packets of `probes.ts` to the decoders and the replay protection. */
 import { describe, expect, test } from 'vitest';
 import { memberIdOf } from '../../../../core/base/address.ts';
+import type { AuthKey } from '../../../../core/ring/wire/authentication.ts';
 import { openDatagram } from '../../../../core/ring/wire/decode-datagram.ts';
 import { authFailedAnswer, decodeRequest } from '../../../../core/ring/wire/decode-request.ts';
 import { encodeAnswer } from '../../../../core/ring/wire/encode.ts';
@@ -13,68 +10,26 @@ import {
   judgeFreshness,
   type FreshnessMemory,
 } from '../../../../core/ring/wire/replay-protection.ts';
-import type { ClientAnswer, RefusalReason, SentAt } from '../../../../core/ring/wire/message.ts';
+import type { ClientAnswer, SentAt } from '../../../../core/ring/wire/message.ts';
 import { feed, requestStream, type StreamOutcome } from '../../../../core/ring/wire/stream.ts';
-import {
-  leftToTheMember,
-  refusedByBoth,
-  sameBytesAsTheFirst,
-  stricterThanBooth,
-} from './probe-verdicts.ts';
-import {
-  bytesOf,
-  hasVectors,
-  hexOf,
-  keyNamed,
-  unlessAbsent,
-  vectors,
-  type Probe,
-} from './vectors.ts';
+import { buildPacket } from './build-packet.ts';
+import { hexOf } from './hex.ts';
+import { keyOf } from './keys.ts';
+import { datagramProbes, requestProbes, type Probe, type Verdict } from './probes.ts';
 
-type Outcome = 'accepted' | 'incomplete' | RefusalReason;
+const now = { secs: 1_800_000_000, usecs: 0 };
 
-/** One receiver, remembering what it has seen, as boothd's process did. */
-function receiver(configOf: string) {
-  const key = keyNamed(configOf === 'ipv4-auth' ? 'k1' : null);
-  const peer: FreshnessMemory = emptyFreshness();
-  const clients: FreshnessMemory = emptyFreshness();
+const freshnessOf = (
+  memory: FreshnessMemory,
+  { sentAt, mac }: { readonly sentAt: SentAt; readonly mac: string | null },
+): Verdict =>
+  (mac === null ? null : judgeFreshness(memory, { sentAt, mac }, now.secs * 1000, 600)) ??
+  'accepted';
 
-  const judge = (
-    memory: FreshnessMemory,
-    opened: { readonly sentAt: SentAt; readonly mac: string | null },
-    probe: Probe,
-  ) => {
-    const { sentAt, mac } = opened;
-    if (mac === null) return null;
-    return judgeFreshness(memory, { sentAt, mac }, probe.sent_at_epoch * 1000, 600);
-  };
-
-  const receiveDatagram = (probe: Probe): Outcome => {
-    const opened = openDatagram(bytesOf(probe.request_hex), key);
-    if (!opened.ok) return opened.error.reason;
-    return judge(peer, opened.value, probe) ?? 'accepted';
-  };
-
-  const receiveRequest = (probe: Probe): { outcome: Outcome; answer: ClientAnswer | null } => {
-    const framed = stream(probe);
-    if (framed.kind === 'needs-more') return { outcome: 'incomplete', answer: null };
-    if (framed.kind === 'refused') return { outcome: framed.reason, answer: null };
-    const opened = decodeRequest(framed.bytes, key);
-    if (!opened.ok) return { outcome: opened.error.reason, answer: opened.error.answer };
-    const verdict = judge(clients, opened.value, probe);
-    return verdict === null
-      ? { outcome: 'accepted', answer: null }
-      : { outcome: verdict, answer: authFailedAnswer };
-  };
-
-  return { key, receiveDatagram, receiveRequest };
-}
-
-function stream(probe: Probe): StreamOutcome {
-  const bytes = bytesOf(probe.request_hex);
+function stream({ bytes, pieces = [bytes.length] }: Probe): StreamOutcome {
   let outcome: StreamOutcome = { kind: 'needs-more', state: requestStream };
   let offset = 0;
-  for (const size of probe.sent_in_pieces ?? [bytes.length]) {
+  for (const size of pieces) {
     if (outcome.kind !== 'needs-more') break;
     outcome = feed(outcome.state, bytes.subarray(offset, offset + size));
     offset += size;
@@ -82,43 +37,50 @@ function stream(probe: Probe): StreamOutcome {
   return outcome;
 }
 
-function expectedOutcome({ label, config_of: configOf }: Probe): Outcome {
-  if (sameBytesAsTheFirst.has(label) && configOf === 'ipv4-auth') return 'replayed';
-  return stricterThanBooth[label] ?? refusedByBoth[label] ?? 'accepted';
+function receiveRequest(
+  probe: Probe,
+  key: AuthKey | null,
+  memory: FreshnessMemory,
+): { readonly verdict: Verdict; readonly refusal: ClientAnswer | null } {
+  const framed = stream(probe);
+  if (framed.kind === 'needs-more') return { verdict: 'incomplete', refusal: null };
+  if (framed.kind === 'refused') return { verdict: framed.reason, refusal: null };
+  const opened = decodeRequest(framed.bytes, key);
+  if (!opened.ok) return { verdict: opened.error.reason, refusal: opened.error.answer };
+  const verdict = freshnessOf(memory, opened.value);
+  return { verdict, refusal: verdict === 'accepted' ? null : authFailedAnswer };
 }
 
-describe.skipIf(!hasVectors)(`probes${unlessAbsent}`, () => {
-  test.each(['ipv4-auth', 'ipv4-noauth'])('%s: each is taken as the tables say', (configOf) => {
-    const { key, receiveDatagram, receiveRequest } = receiver(configOf);
-    const probes = vectors.probes.filter((probe) => probe.config_of === configOf);
-    expect(probes.length).toBeGreaterThanOrEqual(39);
-    for (const probe of probes) {
-      if (probe.transport === 'udp') {
-        expect(receiveDatagram(probe), probe.label).toBe(expectedOutcome(probe));
-        continue;
-      }
-      const { outcome, answer } = receiveRequest(probe);
-      expect(outcome, probe.label).toBe(expectedOutcome(probe));
-      const reply = probe.replies[0];
-      if (!(probe.label in refusedByBoth)) continue;
-      const { from = '0', secs = 0, usecs = 0 } = reply?.decoded.header ?? {};
-      const sender = { from: memberIdOf(Number(from)), sentAt: { secs, usecs }, key };
-      const ours = answer === null ? null : hexOf(encodeAnswer(answer, sender));
-      expect(ours, `answer to ${probe.label}`).toBe(reply?.hex ?? null);
+describe.each([
+  ['with a key', 'a shared secret'],
+  ['without a key', null],
+])('unusual and invalid packets %s', (_title, secret) => {
+  const key = secret === null ? null : keyOf(secret);
+  const setting = { secret, nowSecs: now.secs, sender: 2, receiver: 1 };
+  const from = memberIdOf(setting.receiver);
+
+  test('each datagram is accepted, or refused for the right reason', () => {
+    const memory = emptyFreshness();
+    for (const { title, bytes, verdict } of datagramProbes(setting)) {
+      const opened = openDatagram(bytes, key);
+      expect(opened.ok ? freshnessOf(memory, opened.value) : opened.error.reason, title).toBe(
+        verdict,
+      );
     }
   });
 
-  test('the tables agree with what boothd did', () => {
-    const refusals = new Set(['IArg', 'Auth', 'NAtr']);
-    for (const { id, label, replies } of vectors.probes) {
-      const result = String(replies[0]?.decoded.header.result ?? 'silence');
-      const isRefusedByBooth = result === 'silence' || refusals.has(result);
-      const isExpectedRefused = label in refusedByBoth || leftToTheMember.has(label);
-      expect(isExpectedRefused, `${id} ${label}`).toBe(isRefusedByBooth);
+  test('each request is accepted, or refused with the right reason and answer', () => {
+    const memory = emptyFreshness();
+    for (const probe of requestProbes(setting)) {
+      const { title, answer } = probe;
+      const { verdict, refusal } = receiveRequest(probe, key, memory);
+      expect(verdict, title).toBe(probe.verdict);
+      if (verdict === 'accepted') continue;
+      const [command = '', result = ''] = answer?.codes.split(' ') ?? [];
+      expect(refusal && hexOf(encodeAnswer(refusal, { from, sentAt: now, key })), title).toBe(
+        answer &&
+          hexOf(buildPacket({ ...now, secret, from, command, result, size: answer.size ?? 0 })),
+      );
     }
-    const labels = new Set(vectors.probes.map((probe) => probe.label));
-    const listed = [stricterThanBooth, refusedByBoth].flatMap((table) => Object.keys(table));
-    const all = [...listed, ...leftToTheMember, ...sameBytesAsTheFirst];
-    expect(all.filter((label) => !labels.has(label))).toEqual([]);
   });
 });

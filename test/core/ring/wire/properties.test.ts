@@ -19,7 +19,8 @@ import type {
 import { answerStream, feed, requestStream } from '../../../../core/ring/wire/stream.ts';
 import { fitsName, fitsValue } from '../../../../core/ring/wire/text-field.ts';
 import { keyOf } from './keys.ts';
-import { bytesOf, hasVectors, keyNamed, unlessAbsent, vectors } from './vectors.ts';
+import { keyNamed, recordedPackets } from '../../../booth-recording/recording.ts';
+import { bytesOf } from './hex.ts';
 
 const authKey = keyOf('a shared secret');
 const key = fc.constantFrom<AuthKey | null>(null, authKey);
@@ -240,36 +241,32 @@ describe('no input throws', () => {
     );
   });
 
-  test.skipIf(!hasVectors)(
-    `captured messages, mutated; signed ones are refused${unlessAbsent}`,
-    () => {
-      const everyMessage = vectors.rings.flatMap((ring) => ring.messages);
-      const mutations = fc.array(fc.tuple(fc.nat(), fc.integer({ min: 1, max: 255 })), {
-        minLength: 1,
-        maxLength: 8,
-      });
-      fc.assert(
-        fc.property(fc.nat(), mutations, fc.nat({ max: 400 }), (pick, changes, size) => {
-          const vector = everyMessage[pick % everyMessage.length];
-          assert(vector !== undefined, 'a message');
-          const holder = keyNamed(vector.hmac?.verifies_with_key ?? null);
-          const original = bytesOf(vector.hex);
-          const changed = original.slice();
-          for (const [place, change] of changes) {
-            const index = place % changed.length;
-            changed[index] = (changed[index] ?? 0) ^ change;
-          }
-          readEveryWay(changed, holder);
-          readEveryWay(original.subarray(0, size), holder);
-          const isChanged = Buffer.compare(changed, original) !== 0;
-          if (vector.transport === 'udp' && holder !== null && isChanged) {
-            expect(openDatagram(changed, holder).ok).toBe(false);
-          }
-        }),
-        { numRuns: 3000 },
-      );
-    },
-  );
+  test('recorded packets with changed bytes; signed datagrams are refused', () => {
+    const mutations = fc.array(fc.tuple(fc.nat(), fc.integer({ min: 1, max: 255 })), {
+      minLength: 1,
+      maxLength: 8,
+    });
+    fc.assert(
+      fc.property(fc.nat(), mutations, fc.nat({ max: 400 }), (pick, changes, size) => {
+        const vector = recordedPackets[pick % recordedPackets.length];
+        assert(vector !== undefined, 'a message');
+        const holder = keyNamed(vector.key);
+        const original = bytesOf(vector.hex);
+        const changed = original.slice();
+        for (const [place, change] of changes) {
+          const index = place % changed.length;
+          changed[index] = (changed[index] ?? 0) ^ change;
+        }
+        readEveryWay(changed, holder);
+        readEveryWay(original.subarray(0, size), holder);
+        const isChanged = Buffer.compare(changed, original) !== 0;
+        if (vector.kind === 'datagram' && holder !== null && isChanged) {
+          expect(openDatagram(changed, holder).ok).toBe(false);
+        }
+      }),
+      { numRuns: 3000 },
+    );
+  });
 });
 
 describe('one flipped bit anywhere in a signed message', () => {

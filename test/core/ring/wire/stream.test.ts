@@ -11,7 +11,7 @@ import {
   type StreamOutcome,
   type StreamState,
 } from '../../../../core/ring/wire/stream.ts';
-import { hexOf } from './vectors.ts';
+import { hexOf } from './hex.ts';
 
 const from = memberIdOf(7);
 const sentAt = { secs: 0, usecs: 0 };
