@@ -4,8 +4,7 @@
  */
 import { spawn } from 'node:child_process';
 import { closeSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { ownFolder, signal, waitFor } from '../../core/host/postgres/server.ts';
+import { keeperLog, signal, waitFor } from '../../core/host/postgres/server.ts';
 import { type Resource, openLog, readNote, writeNote } from './resource.ts';
 
 export const KEEP = 'keep';
@@ -24,7 +23,7 @@ function keeperOf(resource: Resource): number | null {
 
 export function ensureKeeper(resource: Resource): void {
   if (keeperOf(resource) !== null) return;
-  const log = openLog(resource, join(ownFolder(resource), 'keeper.log'));
+  const log = openLog(resource, keeperLog(resource));
   const args = ['--max-semi-space-size=1', process.argv[1] ?? '', KEEP, resource.id];
   const child = spawn(process.execPath, args, {
     cwd: '/',

@@ -10,7 +10,8 @@ export interface Replication {
   readonly synchronous_standby_names?: string;
 }
 
-export const passwordFile = (server: Server): string => join(ownFolder(server), 'pgpass');
+export const passwordFile = (server: Pick<Server, 'pgdata'>): string =>
+  join(ownFolder(server), 'pgpass');
 
 /** It exists while pg_rewind changes the data, which is unusable if that is interrupted. */
 export const rewindMark = (server: Server): string => join(ownFolder(server), 'rewinding');

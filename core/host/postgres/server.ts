@@ -19,6 +19,9 @@ export class PostgresFailure extends Error {}
 /** Beside the data directory, because pg_rewind and pg_basebackup replace everything in it. */
 export const ownFolder = ({ pgdata }: Pick<Server, 'pgdata'>): string => `${pgdata}.geobooth`;
 
+export const keeperLog = (server: Pick<Server, 'pgdata'>): string =>
+  join(ownFolder(server), 'keeper.log');
+
 export const hasFile = ({ owner, pgdata }: Server, name: string): boolean =>
   asOwner(owner, () => existsSync(join(pgdata, name)));
 

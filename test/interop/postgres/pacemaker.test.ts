@@ -63,4 +63,67 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
       expect(twoPrimariesMs(hosts.writes())).toBe(0);
     },
   );
+
+  /** Unpacks a new report in /run/geobooth-report, and returns all its text. */
+  const report = (site: typeof one | typeof two) =>
+    hosts.say(
+      site,
+      'cd /run && rm -rf geobooth-report && geo report r.tgz >/dev/null 2>&1 && tar -xzf r.tgz && tar -xzOf r.tgz',
+    );
+  const keeperFolder = (site: typeof one | typeof two) =>
+    hosts.say(site, 'ls -d /var/lib/postgresql/*/main.geobooth');
+
+  test(
+    'geo report has the CIB and the logs of both sites, without secrets',
+    { timeout: 120_000 },
+    async () => {
+      await hosts.say(two, 'crm_attribute --name db_password --update planted-in-cib');
+      await hosts.say(two, 'echo planted-in-cib >>/var/lib/geobooth/booth/daemon.log');
+      const sealed = await hosts.say(
+        two,
+        'crm_attribute --name geobooth-site-booth --query --quiet',
+      );
+      for (const site of sites) {
+        const folder = await keeperFolder(site);
+        const password = await hosts.say(
+          site,
+          `cut -d: -f5 ${folder}/pgpass | tee -a ${folder}/keeper.log`,
+        );
+        const all = await report(site);
+        for (const secret of [password, sealed, 'planted-in-cib', 'PRIVATE KEY'])
+          expect(all).not.toContain(secret);
+        const read = (name: string) => hosts.say(site, `cat /run/geobooth-report/${name}`);
+        expect(await read('cib.xml')).toContain('<lrm_resource id="postgres-db');
+        expect(await read('postgres-1-main/keeper.log')).toContain('(removed)');
+        expect(await read(site === two ? 'daemon.log' : 'guard.log')).toContain(
+          site === two ? '"started"' : 'guard:',
+        );
+      }
+    },
+  );
+
+  test('geo report reads the saved CIB if cibadmin fails', { timeout: 120_000 }, async () => {
+    const cib = await hosts.say(
+      two,
+      'cd /run && CIB_file=/run/missing geo report r.tgz >/dev/null 2>&1 && tar -xzOf r.tgz geobooth-report/cib.xml',
+    );
+    expect(cib).toContain('name="db_password" value="(removed)"');
+    expect(cib).not.toContain('<lrm_resource');
+  });
+
+  test('geo report follows no link of the database user', { timeout: 120_000 }, async () => {
+    const folder = await keeperFolder(one);
+    await hosts.say(one, 'mkdir -m 700 /run/closed && echo only-for-root >/run/closed/keeper.log');
+    for (const [link, target] of [
+      [`${folder}/keeper.log`, '/run/closed/keeper.log'],
+      [folder, '/run/closed'],
+    ]) {
+      await hosts.say(
+        one,
+        `mv ${link} ${link}.real && runuser -u postgres -- ln -s ${target} ${link}`,
+      );
+      expect(await report(one)).not.toContain('only-for-root');
+      expect(await hosts.say(one, 'cat /run/geobooth-report/omitted.txt')).toContain(link);
+    }
+  });
 });

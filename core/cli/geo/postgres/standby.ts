@@ -17,6 +17,7 @@ import {
   PostgresFailure,
   STANDBY_SIGNAL,
   mustRun,
+  keeperLog,
   ownFolder,
   postmasterOf,
   waitFor,
@@ -71,7 +72,7 @@ export const postgresStandby = postgresCommand(async (session) => {
     const expected = { what: 'the standby to catch up', leftMs: CATCH_UP_MS };
     if (!(await whileWaiting(terminal, expected, () => waitFor(isCurrent, CATCH_UP_MS, 250))))
       throw new PostgresFailure(
-        `the data is copied, but the standby has not caught up yet; it keeps trying; see "geo status ${ticket}" and ${ownFolder(server)}/keeper.log`,
+        `the data is copied, but the standby has not caught up yet; it keeps trying; see "geo status ${ticket}" and ${keeperLog(server)}`,
       );
   }
   tell(

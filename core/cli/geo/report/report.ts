@@ -15,9 +15,7 @@ import { type Call, misusedBecause } from '../../terminal/command.ts';
 export async function supportReport(call: Call, terminal: Terminal): Promise<ExitCode> {
   const [file = null, surplus] = call.words;
   if (surplus !== undefined) return misusedBecause(call, terminal, 'name at most one file');
-  const { configPath, stateDir } = call.here;
-  const { config } = await call.here.file();
-  const files = await bundleOf({ configPath, config, checks: await examine(call), stateDir });
+  const { files, omitted } = await bundleOf(call.here, await examine(call));
   const now = new Date();
   const path =
     file ?? `geobooth-report-${hostname()}-${now.toISOString().replace(/[:.]/g, '')}.tar.gz`;
@@ -28,10 +26,12 @@ export async function supportReport(call: Call, terminal: Terminal): Promise<Exi
     return tellErrors(terminal, [problem('report-write', `${path}: ${errnoText(thrown)}`)]);
   }
   if (call.format === 'json') {
-    printJson(terminal, { path, files: files.map(({ name }) => name) });
+    printJson(terminal, { path, files: files.map(({ name }) => name), omitted });
     return exitCode.success;
   }
   terminal.out(`${path}\n`);
+  for (const { name, reason } of omitted)
+    tell(terminal, 'info', `missing or incomplete: ${name} (${reason})`);
   tell(
     terminal,
     'info',

@@ -1,124 +1,103 @@
-/** Collects the contents of a support bundle: files, answers and log of this member, without secrets. */
-import { readFileSync } from 'node:fs';
+/** Assembles a support bundle: files, answers and logs of this member, without secrets. */
 import { release, type } from 'node:os';
+import { parse } from 'node:path';
 import * as Type from 'typebox';
-import type { RingConfig } from '../../../ring/config/model.ts';
-import { errnoText } from '../../../host/errno.ts';
-import { readConfigBytes, localConfigPath } from '../../../client/here/config-file.ts';
-import { readJournal } from '../../../daemon/journal/journal-format.ts';
-import type { TarFile } from '../../../host/tar.ts';
-import { readXml } from '../../../cluster/xml/read.ts';
-import { formatXml } from '../../../cluster/xml/element.ts';
-import { askApi } from '../../../client/ask-api.ts';
-import { askTool } from '../../terminal/system-tool.ts';
 import { version } from '../../../base/version.ts';
-import { type Diagnosis, reportedCheck } from '../doctor/diagnosis.ts';
-import { takeSecrets, withoutSecrets } from './without-secrets.ts';
-import { readHistory } from '../../../daemon/history/read-history.ts';
-import { nodeFiles } from '../../../host/node-files.ts';
-import { historyLines } from '../history/history-text.ts';
-import { localPeer } from '../../../client/find-peer.ts';
+import { askApi } from '../../../client/ask-api.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
+import { localPeer } from '../../../client/find-peer.ts';
+import { readConfigBytes, localConfigPath } from '../../../client/here/config-file.ts';
+import type { Here } from '../../../client/here/here.ts';
+import { clusterOf } from '../../../client/here/member-and-key.ts';
+import { formatXml } from '../../../cluster/xml/element.ts';
 import { statePath } from '../../../host/state-files.ts';
+import type { TarFile } from '../../../host/tar.ts';
+import { type Diagnosis, reportedCheck } from '../doctor/diagnosis.ts';
+import { collected, collectedJson, notCollected, type BundlePart } from './bundle-part.ts';
+import { cibWithoutSecrets, secretsOfCib } from './cib-secrets.ts';
+import { collectCibFile, collectPacemakerCib } from './collect-cib.ts';
+import { collectSystemdLog } from './collect-logs.ts';
+import { collectPostgres } from './collect-postgres.ts';
+import { collectState } from './collect-state.ts';
+import { openFolder } from './owned-folder.ts';
+import { secretsOfConfiguration, secretsOfState } from './stored-secrets.ts';
+import { secretRemover, type RemoveSecrets } from './without-secrets.ts';
 
-export interface BundleSource {
-  readonly configPath: string;
-  /** null: the configuration is invalid or unreadable. */
-  readonly config: RingConfig | null;
-  readonly stateDir: string;
-  readonly checks: readonly Diagnosis[];
+export interface Bundle {
+  readonly files: readonly TarFile[];
+  /** The files that are missing or incomplete. */
+  readonly omitted: readonly { readonly name: string; readonly reason: string }[];
 }
 
-const TOOL_MS = 10_000;
-const FILE_CHARACTERS_MAX = 8 << 20;
-
-/** The files of the archive. A file that could not be read contains the reason. */
-export async function bundleOf(source: BundleSource): Promise<readonly TarFile[]> {
-  const { configPath, config, stateDir, checks } = source;
-  const cib = cibText(statePath(stateDir, 'cib.xml'));
-  const secrets = [...cib.secrets, ...keyTexts(config)];
-  const name = config?.name ?? 'booth';
-  const texts: readonly (readonly [string, string])[] = [
-    [
-      'versions.json',
-      json({ geobooth: version, node: process.version, os: type(), release: release() }),
-    ],
-    ['doctor.json', json(checks.map(reportedCheck))],
-    ['booth.conf', fileText(configPath)],
-    ['local.conf', fileText(localConfigPath(configPath))],
-    ['cib.xml', cib.text],
-    ['journal.json', journalText(statePath(stateDir, 'journal'))],
-    ['history.txt', await historyText(stateDir)],
-    ['cluster-report.json', fileText(statePath(stateDir, 'cluster-report.json'))],
+export async function bundleOf(here: Here, checks: readonly Diagnosis[]): Promise<Bundle> {
+  const { configPath, stateDir, local } = here;
+  const { config } = await here.usableFile();
+  const cluster = clusterOf(local, stateDir);
+  const state = openFolder(stateDir);
+  const cib =
+    cluster === 'pacemaker'
+      ? collectPacemakerCib()
+      : collectCibFile(statePath(stateDir, 'cib.xml'));
+  const postgres = collectPostgres(stateDir, cib.content);
+  const parts = [
+    collectedJson('versions.json', {
+      geobooth: version,
+      node: process.version,
+      os: type(),
+      release: release(),
+    }),
+    collectedJson('doctor.json', checks.map(reportedCheck)),
+    collectConfig('booth.conf', configPath),
+    collectConfig('local.conf', localConfigPath(configPath)),
+    cib,
+    ...(state.ok
+      ? await collectState(state.value, cluster === 'embedded')
+      : [notCollected('state directory', state.error)]),
     ...(await Promise.all(
-      (['ring', 'reports', 'readiness'] as const).map(
-        async (path) => [`${path}.json`, await answerText(stateDir, path)] as const,
-      ),
+      ['ring', 'reports', 'readiness'].map((route) => collectAnswer(stateDir, route)),
     )),
-    ['log.txt', logText(name)],
+    collectSystemdLog([here.ringName, parse(configPath).name]),
+    ...postgres.parts,
   ];
-  return texts.map(([file, text]) => ({
-    name: `geobooth-report/${file}`,
-    bytes: new TextEncoder().encode(withoutSecrets(text.slice(-FILE_CHARACTERS_MAX), secrets)),
-  }));
+  const keyFiles = [config?.authFile, local.webhookSecret].flatMap((path) => path ?? []);
+  const secrets = [
+    ...secretsOfConfiguration(configPath, keyFiles),
+    ...(state.ok ? secretsOfState(state.value) : []),
+    ...(cib.content === null ? [] : secretsOfCib(cib.content)),
+    ...postgres.secrets,
+  ];
+  return withoutSecrets(parts, secretRemover(secrets));
 }
 
-const json = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
-
-function fileText(path: string): string {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (thrown) {
-    return `${path}: ${errnoText(thrown)}\n`;
-  }
+function withoutSecrets(parts: readonly BundlePart[], remove: RemoveSecrets): Bundle {
+  const omitted = parts.flatMap(({ name, reason }) =>
+    reason === null ? [] : { name, reason: remove(reason) },
+  );
+  const list = collected(
+    'omitted.txt',
+    omitted.map(({ name, reason }) => `${name}: ${reason}\n`).join(''),
+  );
+  const files = [...parts, list].flatMap(({ name, content }) => {
+    if (content === null) return [];
+    const text =
+      typeof content === 'string' ? remove(content) : formatXml(cibWithoutSecrets(content, remove));
+    return { name: `geobooth-report/${name}`, bytes: Buffer.from(text) };
+  });
+  return { files, omitted };
 }
 
-/** Leaves out a CIB that is not valid XML, because its secrets could not be found. */
-function cibText(path: string): { readonly text: string; readonly secrets: readonly string[] } {
-  const read = readXml(fileText(path), path);
-  if (!read.ok) return { text: `${read.error.message}\n`, secrets: [] };
-  const { clean, secrets } = takeSecrets(read.value);
-  return { text: formatXml(clean), secrets };
+function collectConfig(name: string, path: string): BundlePart {
+  const bytes = readConfigBytes(path);
+  return bytes.ok
+    ? collected(name, Buffer.from(bytes.value).toString())
+    : notCollected(name, bytes.error.message);
 }
 
-/** The spellings in which the key could appear in a file: as text, hexadecimal, and base64. */
-function keyTexts(config: RingConfig | null): readonly string[] {
-  if (config === null || config.authFile === null) return [];
-  const bytes = readConfigBytes(config.authFile);
-  if (!bytes.ok) return [];
-  const key = Buffer.from(bytes.value);
-  return [key.toString('latin1').trim(), key.toString('hex'), key.toString('base64')];
-}
-
-function journalText(path: string): string {
-  try {
-    return json(readJournal(readFileSync(path)));
-  } catch (thrown) {
-    return `${path}: ${errnoText(thrown)}\n`;
-  }
-}
-
-async function historyText(stateDir: string): Promise<string> {
-  const whole = await readHistory(nodeFiles, stateDir);
-  if (!whole.ok) return `${whole.error.message}\n`;
-  const { records, faults } = whole.value;
-  return `${historyLines(records)}${faults.map(({ message }) => `${message}\n`).join('')}`;
-}
-
-async function answerText(stateDir: string, path: string): Promise<string> {
-  const peer = localPeer(stateDir);
-  const question = { method: 'GET', path: `/${path}`, timeoutMs: REQUEST_MS } as const;
-  const answer = await askApi(peer, { ...question, answer: Type.Unknown() });
-  return answer.ok ? json(answer.value) : json(answer.error);
-}
-
-/** The log of the units from the README. */
-function logText(name: string): string {
-  const units = ['geobooth-host', `booth@${name}`, 'booth-arbitrator'].flatMap((unit) => [
-    '--unit',
-    unit,
-  ]);
-  const args = ['--no-pager', '--lines', '20000', '--output', 'short-iso', ...units];
-  const { code, stdout, said } = askTool('journalctl', args, { timeoutMs: TOOL_MS });
-  return code === 0 ? stdout : `journalctl: ${said}\n`;
+async function collectAnswer(stateDir: string, route: string): Promise<BundlePart> {
+  const question = { method: 'GET', path: `/${route}`, timeoutMs: REQUEST_MS } as const;
+  const answer = await askApi(localPeer(stateDir), { ...question, answer: Type.Unknown() });
+  const name = `${route}.json`;
+  return answer.ok
+    ? collectedJson(name, answer.value)
+    : notCollected(name, answer.error.problems.map(({ message }) => message).join('; '));
 }

@@ -1,6 +1,6 @@
 /** What is taken out of a text before somebody else sees it. */
 import { expect, test } from 'vitest';
-import { withoutSecrets } from '../../../../../core/cli/geo/report/without-secrets.ts';
+import { secretRemover } from '../../../../../core/cli/geo/report/without-secrets.ts';
 
 const rows: readonly (readonly [string, string])[] = [
   ['it said s3cret!, twice: s3cret!', 'it said (removed), twice: (removed)'],
@@ -14,9 +14,30 @@ const rows: readonly (readonly [string, string])[] = [
   ['webhook = "https://x.example?t=x1"', 'webhook = "https://x.example?(removed)"'],
   ['webhook = https://x.example', 'webhook = https://x.example'],
   ['authfile = /etc/booth/booth.key', 'authfile = /etc/booth/booth.key'],
+  ['password="x y" user=me', 'password="(removed)" user=me'],
+  ['{"message":"password=\\"x y\\""}', '{"message":"password=\\"(removed)\\""}'],
+  ['url=https://db/a?password=x,y', 'url=https://db/a?password=(removed)'],
+  ['postgres://me:x@y/z@db', 'postgres://me:(removed)@db'],
+  ['sent a%20%22b%22%20c', 'sent (removed)'],
+  ['passphrase=x1', '(removed)=(removed)'],
+  ['password=a "b" c', 'password=(removed)'],
+  ["alter role a password 'x''y';", "alter role a password '(removed)';"],
+  [
+    'curl -u me:x1 -H "Authorization: Bearer x2"',
+    'curl -u me:(removed) -H "Authorization: Bearer (removed)"',
+  ],
+  [`got ${'i'.repeat(12)}.${'s'.repeat(43)}`, `got ${'i'.repeat(12)}.(removed)`],
+  ['-----BEGIN EC PRIVATE KEY-----\nAAAA', '-----BEGIN EC PRIVATE KEY-----(removed)'],
+  ['AAAA\n-----END PRIVATE KEY-----', '(removed)-----END PRIVATE KEY-----'],
+  [
+    '{"token":7,"secret":"x1","isHeldHere":true}',
+    '{"token":7,"secret":"(removed)","isHeldHere":true}',
+  ],
+  ['said gru\u0308n and gr\ufffdn', 'said (removed) and (removed)'],
+  ['former-key is gone', 'former-key is gone'],
   ['expire = 30', 'expire = 30'],
 ];
 
 test.each(rows)('%s', (text, clean) => {
-  expect(withoutSecrets(text, ['s3cret!', 'a "b" c'])).toBe(clean);
+  expect(secretRemover(['s3cret!', 'a "b" c', 'passphrase', 'true', 'grün'])(text)).toBe(clean);
 });
