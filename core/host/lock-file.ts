@@ -216,7 +216,7 @@ function heldLock(file: FileHandle, path: string): HeldLock {
   };
 }
 
-/** The content of the lock file, which scripts `eval` (commands.md 5). */
+/** The content of the lock file, which scripts `eval`. */
 export const lockLine = (pid: number, content: LockContent): string =>
   [
     `booth_pid=${pid}`,

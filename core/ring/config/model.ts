@@ -40,7 +40,7 @@ export interface RingMember {
 export interface TicketConfig {
   /** 1…63 characters: letters, digits, `-`, `/`. */
   readonly name: string;
-  /** How long a lease lasts: D in the design. */
+  /** `expire`: how long a promise lasts. The lease is shorter (R1). */
   readonly expireMs: number;
   /** How long to wait for answers, and how long an election lasts while a member is missing. */
   readonly timeoutMs: number;

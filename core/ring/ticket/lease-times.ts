@@ -1,7 +1,7 @@
 /**
  * Calculates when leases, promises and waits end, from times and configured spans.
  *
- * A follower promises `receipt + D`; the leader holds until `send + D·(1 − MAX_DRIFT)`. The send
+ * A follower promises `receipt + expire`; the leader holds until `send + expire·(1 − MAX_DRIFT)`. The send
  * lies before the receipt and the leader's span is the shorter one by the largest difference of
  * clock rates, so every promise of a quorum outlives the lease that is built on it (R1, R2).
  */

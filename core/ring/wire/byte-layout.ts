@@ -1,4 +1,4 @@
-/** Offsets and sizes of the fields in booth's messages, in bytes. */
+/** Offsets and sizes of the fields in booth's messages, in bytes (docs/protocol.md#packets). */
 export const MAGIC = 0x5f1ba08c;
 export const VERSION = 0x00010003;
 /** The version for people: `1.3`. */
@@ -41,7 +41,7 @@ export const NAME_FIELD_BYTES = 64;
 /** Size of attribute values, including the final NUL. */
 export const VALUE_FIELD_BYTES = 128;
 
-/** Offsets from the start of the trailer; `padding` is zero (2.4). */
+/** Offsets from the start of the trailer; `padding` is zero (docs/protocol.md#authentication). */
 export const TRAILER = { hashId: 0, mac: 4, padding: 24 } as const;
 export const TRAILER_BYTES = 28;
 export const MAC_BYTES = 20;
@@ -64,14 +64,14 @@ export const OPT_MILLISECONDS = 0x200;
 /** In marked messages: the block of `handover.ts` follows the ticket payload. */
 export const OPT_HANDOVER = 0x400;
 
-/** Bits of `options` in client requests (2.8). */
+/** Bits of `options` in client requests (docs/protocol.md#client-requests). */
 export const OPTION_IMMEDIATE = 0x1;
 export const OPTION_WAIT = 0x2;
 export const OPTION_WAIT_FOR_COMMIT = 0x4;
 /** Only geobooth sends and reads it. */
 export const OPTION_HANDED_OVER = 0x8;
 
-/** The number for SHA-1 on the wire (2.4). */
+/** The number for SHA-1 on the wire. */
 export const HASH_ID_SHA1 = 2;
 
 /** A view for reading and writing numbers in `bytes`, which may lie inside a larger buffer. */

@@ -75,7 +75,7 @@ function readText(
   return ok({ form: 'text', command, text: readRestText(text) });
 }
 
-/** An answer without a whole ticket payload counts as a header, because a client without a key may get extra bytes (2.5). */
+/** An answer without a whole ticket payload counts as a header, because a client without a key may get a trailer. */
 function readResult(covered: Uint8Array, header: Header): Result<ClientAnswer, RefusalReason> {
   const result = resultCodes.nameOf(header.result);
   if (result === null) return err('unknown-code');

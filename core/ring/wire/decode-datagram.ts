@@ -52,10 +52,10 @@ export interface OpenedDatagram {
  * whether it has the ticket.
  *
  * A datagram may be longer than its message (up to 1024 bytes) if its length field agrees, as in booth: so a member
- * without authfile understands one that has an authfile (2.5). This is safe with authentication, because the HMAC covers
- * every byte before the trailer.
+ * without authfile understands one that has an authfile (docs/protocol.md#sizes). This is safe with authentication,
+ * because the HMAC covers every byte before the trailer.
  *
- * Differs from booth: a datagram that is too short for a ticket is refused; booth reads old memory instead.
+ * Differs from booth: a datagram that is too short for a ticket is refused.
  * Differs from booth: a datagram with an id that no member can have is dropped first.
  * Differs from booth: unknown request, reason and result codes are refused.
  */
@@ -76,8 +76,8 @@ export function decodeDatagram(bytes: Uint8Array): Result<Datagram, Refusal> {
 }
 
 /**
- * Decodes and authenticates in booth's order (6.5): form, then HMAC, then content, so that a
- * forger learns nothing and is counted as one. With a key every datagram must carry a valid HMAC;
+ * Decodes and authenticates in booth's order (docs/protocol.md#authentication): form, then HMAC, then content,
+ * so that a forger learns nothing and is counted as one. With a key every datagram must carry a valid HMAC;
  * with null none is looked at. Freshness is judged apart.
  */
 export function openDatagram(

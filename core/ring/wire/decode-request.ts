@@ -54,7 +54,7 @@ const invalidArgument: ClientAnswer = { form: 'header', result: 'invalid-argumen
 
 const noAttribute: ClientAnswer = { form: 'header', result: 'no-attribute' };
 
-/** The answer to grant and revoke of an unknown ticket: the whole payload is zero (2.7). */
+/** The answer to grant and revoke of an unknown ticket: the whole payload is zero (docs/protocol.md#answers-to-clients). */
 export const unknownTicketAnswer: ClientAnswer = {
   form: 'ticket',
   result: 'invalid-argument',
@@ -66,11 +66,11 @@ export const unknownTicketAnswer: ClientAnswer = {
 
 /**
  * Decodes and authenticates one request. Bytes after `header.length` are ignored, because booth's client sends 28 extra
- * bytes (2.5). `from` may be any number. With a key, the request must have a valid HMAC. `judgeFreshness` checks
- * separately whether it is fresh.
+ * bytes (docs/protocol.md#sizes). `from` may be any number. With a key, the request must have a valid HMAC.
+ * `judgeFreshness` checks separately whether it is fresh.
  *
  * Differs from booth: a request to set an attribute is refused with `invalid-argument` if the name is missing, or if
- * name or value are too long, not UTF-8 or not allowed in a CIB (9.4.3).
+ * name or value are too long, not UTF-8 or not allowed in a CIB.
  */
 export function decodeRequest(
   bytes: Uint8Array,

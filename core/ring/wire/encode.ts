@@ -133,7 +133,8 @@ export function encodeRequest(
 
 /**
  * Makes a server's answer. In booth's text answers, the HMAC follows the header and covers only that, not the text
- * (2.5); changing this would break compatibility. In a report, which only geobooth has, the HMAC covers everything.
+ * (docs/protocol.md#answers-to-clients); changing this would break compatibility. In a report, which only geobooth has,
+ * the HMAC covers everything.
  */
 export function encodeAnswer(answer: ClientAnswer, sender: Sender): Uint8Array {
   const { from } = sender;

@@ -70,11 +70,11 @@ export interface RingMessage {
   readonly result: ResultCode;
   /** 1 to 63 bytes. */
   readonly ticket: string;
-  /** The leader field; null for 0xFFFFFFFF. Its meaning depends on the command (2.7). */
+  /** The leader field; null for 0xFFFFFFFF. Its meaning depends on the command (docs/protocol.md#messages-between-members). */
   readonly leader: MemberId | null;
   /** 32-bit unsigned. */
   readonly term: number;
-  /** The remaining lease, as on the wire. Its unit follows from the configuration (2.6). */
+  /** The remaining lease, as on the wire. Its unit follows from the configuration (docs/protocol.md#ticket-payload). */
   readonly validFor: number;
   /** The sender follows rules R1 and R2: bit 8 of `opts`, which booth daemons ignore. */
   readonly isMarked: boolean;
@@ -101,13 +101,13 @@ export interface Shown {
   readonly run: number;
 }
 
-/** When a message was sent, by its sender's wall clock (3.2); both 0 without authentication. */
+/** When a message was sent, by its sender's wall clock (docs/protocol.md#replay-protection); both 0 without authentication. */
 export interface SentAt {
   readonly secs: number;
   readonly usecs: number;
 }
 
-/** Bits of `options` in client requests (2.8). */
+/** Bits of `options` in client requests (docs/protocol.md#client-requests). */
 export interface ClientOptions {
   /** `-F`. */
   readonly isImmediate: boolean;
@@ -155,7 +155,7 @@ export type AnswerReason = Extract<
   'local-fail' | 'step-down' | 'ticket-lost' | 'admin' | 'split'
 >;
 
-/** An answer to a client. Section 2.5 says which form answers which request. */
+/** An answer to a client. docs/protocol.md#client-requests says which form answers which request. */
 export type ClientAnswer =
   | {
       readonly form: 'header';

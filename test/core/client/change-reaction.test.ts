@@ -10,7 +10,7 @@ const asked: AskedChange = {
 const more = { result: 'more', leader: null } as const;
 
 describe('a client that waits for the outcome of a grant', () => {
-  test('9.3.4 who gives up waiting is not told that it worked', () => {
+  test('who gives up waiting is not told that it worked', () => {
     expect(reactToAnswer(asked, more, { interimAnswers: 1 }).kind).toBe('wait');
     const end = reactToAnswer(asked, more, { interimAnswers: 2 });
     expect(end).toMatchObject({ kind: 'end', outcome: 'undecided', exit: 3 });

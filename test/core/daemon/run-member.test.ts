@@ -231,7 +231,7 @@ describe('R13', () => {
 });
 
 describe('R17', () => {
-  test('R17 one final answer each, to the connection that asked (9.3.1, 9.3.2)', () => {
+  test('R17 one final answer each, to the connection that asked', () => {
     const rig = openRig(config);
     rig.flush();
     rig.ask(1, ask('grant'));

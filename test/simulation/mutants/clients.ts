@@ -1,6 +1,6 @@
 /**
- * Mutants of what clients meet at a member, and of what its booth.conf is read for: booth's faults
- * 9.2 and 9.3 that are not in the ring itself. Most are caught in scenes at real sockets.
+ * Mutants for the hazards in `hazard-rows.ts` that concern clients and booth.conf.
+ * Most are caught in scenes at real sockets.
  */
 import type { Mutant } from './mutant.ts';
 
@@ -10,7 +10,7 @@ export const clientMutants: readonly Mutant[] = [
   {
     name: 'defaults-without-a-word',
     rule: 'R9',
-    recreates: '9.2.12: acquire-after in __defaults__ is ignored, and nobody is told',
+    recreates: 'acquire-after in __defaults__ is ignored, and nobody is told',
     edits: [
       {
         file: 'core/ring/config/stanza.ts',
@@ -25,7 +25,7 @@ export const clientMutants: readonly Mutant[] = [
   {
     name: 'connection-number-again',
     rule: 'R17',
-    recreates: '9.3.2: a new connection is known by the number of one that is closed',
+    recreates: 'a new connection is known by the number of one that is closed',
     edits: [
       {
         file: tcpServer,
@@ -40,7 +40,7 @@ export const clientMutants: readonly Mutant[] = [
   {
     name: 'answer-to-the-last-one',
     rule: 'R17',
-    recreates: '9.3.2: a waiting request finds another client than its own',
+    recreates: 'a waiting request finds another client than its own',
     edits: [
       {
         file: 'core/ring/member/ticket-effects.ts',
@@ -56,7 +56,7 @@ export const clientMutants: readonly Mutant[] = [
   {
     name: 'giving-up-is-success',
     rule: 'R16',
-    recreates: '9.3.4: a client that gives up waiting exits with 0',
+    recreates: 'a client that gives up waiting exits with 0',
     edits: [
       {
         file: 'core/client/change-reaction.ts',
@@ -71,7 +71,7 @@ export const clientMutants: readonly Mutant[] = [
   {
     name: 'half-closed-is-gone',
     rule: 'R17',
-    recreates: '9.3.5: a client that closes its sending side gets no answer',
+    recreates: 'a client that closes its sending side gets no answer',
     edits: [{ file: tcpServer, find: 'allowHalfOpen: true', replace: 'allowHalfOpen: false' }],
     scenarios: ['half-closed-client'],
     seeds: 1,
@@ -80,7 +80,7 @@ export const clientMutants: readonly Mutant[] = [
   {
     name: 'any-number-of-connections',
     rule: 'R13',
-    recreates: '9.3.6: connections that say nothing are kept, however many',
+    recreates: 'connections that say nothing are kept, however many',
     edits: [
       {
         file: tcpServer,
@@ -95,7 +95,7 @@ export const clientMutants: readonly Mutant[] = [
   {
     name: 'any-time-for-a-request',
     rule: 'R13',
-    recreates: '9.3.6: half of a request is waited for without end',
+    recreates: 'the server has no timeout for an incomplete request',
     edits: [
       {
         file: 'core/daemon/network/client-connection.ts',
@@ -110,7 +110,7 @@ export const clientMutants: readonly Mutant[] = [
   {
     name: 'lost-grant-not-answered',
     rule: 'R17',
-    recreates: '9.3.6: who waits for a grant that was lost waits for ever',
+    recreates: 'who waits for a grant that was lost waits for ever',
     edits: [
       {
         file: 'core/ring/ticket/lease-expiry.ts',

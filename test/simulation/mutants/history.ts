@@ -1,4 +1,4 @@
-/** Mutants that bring back booth's faults 9.2 and 9.3, where no other file has them. */
+/** Mutants for the hazards in `hazard-rows.ts` that no other file covers. */
 import type { Mutant } from './mutant.ts';
 
 export const historyMutants: readonly Mutant[] = [
@@ -6,7 +6,7 @@ export const historyMutants: readonly Mutant[] = [
     name: 'repeats-without-a-reason',
     rule: 'R15',
     recreates:
-      "9.2.3: a candidate repeats its vote request without the reason, which voters take for an operator's",
+      "a candidate repeats its vote request without the reason, which voters take for an operator's",
     edits: [
       {
         file: 'core/ring/ticket/election.ts',
@@ -22,7 +22,7 @@ export const historyMutants: readonly Mutant[] = [
     name: 'hearsay-makes-acquire',
     rule: 'R15',
     recreates:
-      '9.2.5: a stale answer that names its receiver as the leader makes it acquire the ticket, revoked or not',
+      'a stale answer that names its receiver as the leader makes it acquire the ticket, revoked or not',
     edits: [
       {
         file: 'core/ring/ticket/learn-holder.ts',
@@ -40,7 +40,7 @@ export const historyMutants: readonly Mutant[] = [
     name: 'old-votes-leak',
     rule: 'R15',
     recreates:
-      '9.2.4: a voter answers a question with whom it once voted for, and who asks takes that for a ticket that was lost (nobody refuses it for the revoke, either)',
+      'a voter answers a question with whom it once voted for, and who asks takes that for a ticket that was lost (nobody refuses it for the revoke, either)',
     edits: [
       {
         file: 'core/ring/ticket/status.ts',
@@ -68,7 +68,7 @@ export const historyMutants: readonly Mutant[] = [
   {
     name: 'heartbeat-beats-a-promise',
     rule: 'R5',
-    recreates: '9.2.7: a heartbeat is obeyed while the promise to another site lives',
+    recreates: 'a heartbeat is obeyed while the promise to another site lives',
     edits: [
       {
         file: 'core/ring/ticket/follower.ts',
@@ -84,7 +84,7 @@ export const historyMutants: readonly Mutant[] = [
   {
     name: 'any-member-leads',
     rule: 'R5',
-    recreates: '9.2.7: a heartbeat is obeyed whoever sends it, an arbitrator for instance',
+    recreates: 'a heartbeat is obeyed whoever sends it, an arbitrator for instance',
     edits: [
       {
         file: 'core/ring/ticket/follower.ts',
@@ -101,7 +101,7 @@ export const historyMutants: readonly Mutant[] = [
     name: 'second-grant-clears-the-delay',
     rule: 'R17',
     recreates:
-      '9.3.3: a second grant is refused during an election, and takes the commit delay of the first with it',
+      'a second grant is refused during an election, and takes the commit delay of the first with it',
     edits: [
       {
         file: 'core/ring/ticket/grant.ts',
@@ -119,7 +119,7 @@ export const historyMutants: readonly Mutant[] = [
     name: 'grant-executed-again',
     rule: 'R17',
     recreates:
-      '9.3.1: a waiting grant is executed once more when its client is gone, as the stock one is after some intermediate answers, and so loses its commit delay',
+      'a waiting grant is executed once more when its client is gone, as the stock one is after some intermediate answers, and so loses its commit delay',
     edits: [
       {
         file: 'core/ring/ticket/election.ts',
@@ -137,7 +137,7 @@ export const historyMutants: readonly Mutant[] = [
     name: 'hang-up-executes-again',
     rule: 'R17',
     recreates:
-      '9.3.1: a waiting request is executed once more when its client hangs up, and its end is told ' +
+      'a waiting request is executed once more when its client hangs up, and its end is told ' +
       "to the connection that is gone (the edit is in the simulator's stand-in for the sockets: " +
       'nothing in the member hears of the end of a connection)',
     edits: [
@@ -155,7 +155,7 @@ export const historyMutants: readonly Mutant[] = [
     name: 'hang-up-clears-the-delay',
     rule: 'R17',
     recreates:
-      '9.3.1: executed again, the grant is refused because of itself, and that clears its commit ' +
+      'executed again, the grant is refused because of itself, and that clears its commit ' +
       'delay: it is committed although a site was never reached',
     edits: [
       {
@@ -179,7 +179,7 @@ export const historyMutants: readonly Mutant[] = [
     name: 'revoke-given-up',
     rule: 'R15',
     recreates:
-      '9.2.15: a revoke is repeated a few times only; a site that missed it stands for the ticket, and a voter that forgot helps it',
+      'a revoke is repeated a few times only; a site that missed it stands for the ticket, and a voter that forgot helps it',
     edits: [
       {
         file: 'core/ring/ticket/round.ts',

@@ -120,7 +120,7 @@ export const leaseMutants: readonly Mutant[] = [
   {
     name: 'lease-cut-to-whole-seconds',
     rule: 'R2',
-    recreates: '9.2.14: a follower waits for the whole seconds of a lease only, also at the gate',
+    recreates: 'a follower waits for the whole seconds of a lease only, also at the gate',
     edits: [
       {
         file: 'core/ring/ticket/lease-times.ts',

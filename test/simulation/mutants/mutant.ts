@@ -29,7 +29,7 @@ interface CaughtByExplorer {
 interface Fault {
   /** Kebab case; names it on the command line. */
   readonly name: string;
-  /** The rule that it breaks (`core/README.md`). */
+  /** The rule that it breaks (docs/protocol.md#rules-of-a-ticket). */
   readonly rule: string;
   /** What it does, and which fault of old it brings back. */
   readonly recreates: string;

@@ -25,7 +25,7 @@ that it names. The explorer hunts the mutants of the gate (--only gate-).
 In the end come the faults that booth was seen to have, row by row.
 
 Options:
-  --only NAME,...  only these mutants; a rule, the number of a fault of booth's, or part
+  --only NAME,...  only these mutants; a rule, a hazard from hazard-rows.ts, or part
                    of a name, is enough
   --up-to N        so many seeds of each, however many it states, and in how many
                    of them it is caught

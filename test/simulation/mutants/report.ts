@@ -53,7 +53,7 @@ export function summaryLine(reports: readonly HuntReport[], wallMs: number): str
   return `${String(caught)} of ${String(reports.length)} mutants caught within the seeds or faults they state, and in their ${String(plans)} directed plans, in ${(wallMs / 1000).toFixed(0)} s${rest}\n`;
 }
 
-const ROW_WIDTH = 7;
+const ROW_WIDTH = Math.max(...Object.keys(hazardRows).map((row) => row.length)) + 1;
 
 /** The faults of booth that were reproduced, each with what brings it back here. */
 export function rowsText(reports: readonly HuntReport[]): string {
@@ -62,7 +62,7 @@ export function rowsText(reports: readonly HuntReport[]): string {
     const isAll = mutants.every((name) => caught.has(name));
     return `  ${row.padEnd(ROW_WIDTH)}${isAll ? 'caught ' : 'NOT CAUGHT '} ${mutants.join(', ')}\n`;
   });
-  return `booth's faults, in the ring (9.2) and with clients (9.3):\n${lines.join('')}`;
+  return `booth's faults, in the ring and with clients:\n${lines.join('')}`;
 }
 
 export function reportJson(reports: readonly HuntReport[], wallMs: number): string {

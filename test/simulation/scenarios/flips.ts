@@ -37,7 +37,7 @@ export const flipScenarios: readonly Scenario[] = [
   {
     name: 'flip-over-a-restart',
     story: 'The voter is killed and started again between.',
-    rows: ['9.2.10'],
+    rows: ['forgotten-vote'],
     plan: flip(toVoter({ kind: 'kill', host: 'C', tornRate: 0.5, forMs: FOR_MS })),
   },
   {

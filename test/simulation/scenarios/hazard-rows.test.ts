@@ -5,17 +5,11 @@ import { allScenarios } from './all.ts';
 import { hazardRows } from './hazard-rows.ts';
 import { allScenes, playScene } from './scenes.ts';
 
-const rowNames = [...count('9.2', 16), ...count('9.3', 6)];
+const rowNames = Object.keys(hazardRows);
 const told = [...allScenarios, ...allScenes];
 
-function count(section: string, rows: number): string[] {
-  return Array.from({ length: rows }, (_, index) => `${section}.${String(index + 1)}`);
-}
-
-test('every row is in the table, and no other', () => {
-  expect(Object.keys(hazardRows).sort()).toEqual([...rowNames].sort());
-  for (const { name, rows = [] } of told)
-    for (const row of rows) expect(rowNames, name).toContain(row);
+test('the table has exactly the hazards that the plans and scenes name', () => {
+  expect(new Set(told.flatMap(({ rows = [] }) => rows))).toEqual(new Set(rowNames));
 });
 
 test.for(Object.entries(hazardRows))('%s', ([row, mutants]) => {

@@ -1,6 +1,6 @@
 /**
- * Directed plans after booth's faults 9.2, where no other file has them: what made booth
- * hold a ticket twice, or at a site that nobody had asked for.
+ * Directed plans for the hazards in `hazard-rows.ts` that no other file covers. Each could lead to two holders, or to
+ * an unwanted holder.
  */
 import type { ForgedMessage, PlanItem } from '../../../site/simulation/plan.ts';
 import {
@@ -105,7 +105,7 @@ export const hazardScenarios: readonly Scenario[] = [
     story:
       'The ticket is revoked. B is asked for it, gets its votes and dies before it leads. Those that ' +
       'voted for it, site A among them, must not go for a ticket that nobody named them for.',
-    rows: ['9.2.2'],
+    rows: ['vanished-candidate'],
     plan: planOf({
       items: [
         grant('A'),
@@ -121,7 +121,7 @@ export const hazardScenarios: readonly Scenario[] = [
     story:
       'The ticket is revoked. B hears an old answer that names it as the leader, its lease alive; ' +
       'so does A, just before it restarts and just after.',
-    rows: ['9.2.5'],
+    rows: ['stale-status-answer'],
     plan: planOf({
       items: [
         grant('A'),
@@ -149,7 +149,7 @@ export const hazardScenarios: readonly Scenario[] = [
   {
     name: 'heartbeat-under-a-promise',
     story: "B's heartbeat of a higher term reaches C, which has promised the ticket to A.",
-    rows: ['9.2.7'],
+    rows: ['heartbeat-during-lease'],
     plan: planOf({
       items: [
         grant('A'),
@@ -165,7 +165,7 @@ export const hazardScenarios: readonly Scenario[] = [
   {
     name: 'heartbeat-of-an-arbitrator',
     story: "A heartbeat in C's name, which is no site, reaches both sites. Then A is asked.",
-    rows: ['9.2.7'],
+    rows: ['heartbeat-during-lease'],
     plan: planOf({
       items: [
         forge('C', 'AB', 1500, {
@@ -183,7 +183,7 @@ export const hazardScenarios: readonly Scenario[] = [
     story:
       'A holds the ticket and hears a heartbeat of B in a higher term: whatever it thinks of that, ' +
       'it must not follow B while its cluster goes on.',
-    rows: ['9.2.8'],
+    rows: ['deposed-without-revoke'],
     plan: planOf({
       items: [
         grant('A'),
@@ -218,7 +218,7 @@ export const hazardScenarios: readonly Scenario[] = [
     name: 'heartbeat-of-an-older-term',
     story:
       "A is granted the ticket anew, in a later term. A's heartbeat of the first term comes again.",
-    rows: ['9.2.9'],
+    rows: ['decreasing-term'],
     plan: planOf({
       items: [
         grant('A'),
@@ -256,7 +256,7 @@ export const hazardScenarios: readonly Scenario[] = [
     story:
       'The holder is cut off. B has missed renewals, stands too early and is told to wait; what it ' +
       'does in the end must come behind acquire-after, in which A stops.',
-    rows: ['9.2.11'],
+    rows: ['acquire-after-cut-short'],
     plan: planOf({
       ticket: { acquireAfterMs: DRAIN_MS },
       hosts: slowStops,
@@ -266,7 +266,7 @@ export const hazardScenarios: readonly Scenario[] = [
   {
     name: 'failover-behind-the-drain',
     story: 'The holder is cut off from everybody at once; the next one waits until it has stopped.',
-    rows: ['9.2.13'],
+    rows: ['failover-without-delay'],
     plan: planOf({
       ticket: { acquireAfterMs: DRAIN_MS },
       hosts: slowStops,
@@ -278,7 +278,7 @@ export const hazardScenarios: readonly Scenario[] = [
     story:
       'A lease of 2.9 s, of which booth puts 2 on the wire: the holder is lost, and its followers ' +
       'must wait for all of it.',
-    rows: ['9.2.14'],
+    rows: ['rounded-lease'],
     plan: planOf({
       ticket: { expireMs: 2900, timeoutMs: 200, renewalMs: 1450 },
       hosts: [
@@ -292,7 +292,7 @@ export const hazardScenarios: readonly Scenario[] = [
   {
     name: 'elected-and-not-acked',
     story: 'A gets its votes, but no heartbeat of it gets to anybody: nothing must be committed.',
-    rows: ['9.2.16'],
+    rows: ['commit-before-acks'],
     plan: planOf({
       items: [grant('A'), mute('A', 'BC', GRANTED_AT_MS + 3, 2 * LEASE_MS)],
     }),

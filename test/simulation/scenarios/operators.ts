@@ -59,7 +59,7 @@ export const operatorScenarios: readonly Scenario[] = [
     name: 'stale-status',
     story:
       'B does not hear that A was revoked. A restarts, asks who holds the ticket, and B says: A.',
-    rows: ['9.2.5'],
+    rows: ['stale-status-answer'],
     plan: planOf({
       items: [
         grant('A'),
@@ -74,7 +74,7 @@ export const operatorScenarios: readonly Scenario[] = [
     story:
       'B does not hear that A was revoked. C, which did, restarts and asks who holds the ticket, and B says: A. When that ' +
       'lease would be over nobody acquires it.',
-    rows: ['9.2.5'],
+    rows: ['stale-status-answer'],
     plan: planOf({
       hosts: [host('A', 'site'), host('B', 'site'), host('C', 'site')],
       items: [
@@ -88,7 +88,7 @@ export const operatorScenarios: readonly Scenario[] = [
   {
     name: 'restart-after-a-revoke',
     story: 'The ticket is revoked, everybody knows it; B restarts and asks who holds it.',
-    rows: ['9.2.4'],
+    rows: ['vote-taken-for-holder'],
     plan: planOf({
       items: [
         grant('A'),
@@ -100,7 +100,7 @@ export const operatorScenarios: readonly Scenario[] = [
   {
     name: 'revoke-not-heard-for-long',
     story: 'B is cut off while the ticket is revoked, and for a lease; then it is back.',
-    rows: ['9.2.15'],
+    rows: ['missed-revoke'],
     plan: planOf({
       items: [grant('A'), cut('B', 'AC', 31_500, 58_500), revoke('A', 40_000)],
     }),
@@ -165,7 +165,7 @@ export const operatorScenarios: readonly Scenario[] = [
   {
     name: 'unreachable-site-asked-twice',
     story: 'A first grant waits for a site that is not reachable, and is asked for once more.',
-    rows: ['9.3.3'],
+    rows: ['concurrent-grants'],
     plan: planOf({
       items: [cut('B', 'AC', KNOWN_AT_MS, 3 * LEASE_MS), grant('A', 2000), grant('A', 10_000)],
     }),
@@ -174,7 +174,7 @@ export const operatorScenarios: readonly Scenario[] = [
     name: 'grant-finds-nobody-first',
     story:
       'A first grant finds nobody, so that its client is told to wait; later it finds C, not B.',
-    rows: ['9.2.3', '9.3.1'],
+    rows: ['repeated-vote-request', 'client-disconnects'],
     plan: planOf({
       items: [
         cut('B', 'AC', KNOWN_AT_MS, 3 * LEASE_MS),
@@ -188,7 +188,7 @@ export const operatorScenarios: readonly Scenario[] = [
     story:
       'A first grant waits for a site that is not reachable; its client closes the connection, as ' +
       'the stock one does by itself. The grant goes on, once, and waits as long.',
-    rows: ['9.3.1'],
+    rows: ['client-disconnects'],
     plan: planOf({
       items: [
         cut('B', 'AC', KNOWN_AT_MS, 3 * LEASE_MS),
@@ -199,7 +199,7 @@ export const operatorScenarios: readonly Scenario[] = [
   {
     name: 'client-hangs-up-before-the-votes',
     story: 'The same, while nobody at all is reachable yet.',
-    rows: ['9.3.1'],
+    rows: ['client-disconnects'],
     plan: planOf({
       items: [
         cut('B', 'AC', KNOWN_AT_MS, 3 * LEASE_MS),
@@ -213,7 +213,7 @@ export const operatorScenarios: readonly Scenario[] = [
     story:
       'Nobody is reachable, and the client does not wait for ever: told to wait for the third time it ends, and its ' +
       'exit code does not say that it worked.',
-    rows: ['9.3.4'],
+    rows: ['client-gives-up'],
     plan: planOf({
       items: [
         cut('A', 'BC', KNOWN_AT_MS, LEASE_MS),
@@ -232,7 +232,7 @@ export const operatorScenarios: readonly Scenario[] = [
   {
     name: 'two-clients-wait',
     story: 'Two clients wait for their tickets at one site: each hears of its own.',
-    rows: ['9.3.2'],
+    rows: ['answer-to-wrong-client'],
     plan: planOf({
       others: ['web'],
       items: [
@@ -253,7 +253,7 @@ export const operatorScenarios: readonly Scenario[] = [
     story:
       'A first grant waits for a site that is not reachable; before that is over the holder is cut off from the ' +
       'arbitrator as well, and loses what it had. Who asked is told.',
-    rows: ['9.3.6'],
+    rows: ['unbounded-connections'],
     plan: planOf({
       items: [
         cut('B', 'AC', KNOWN_AT_MS, 3 * LEASE_MS),

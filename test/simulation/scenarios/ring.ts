@@ -35,7 +35,7 @@ export const ringScenarios: readonly Scenario[] = [
     story:
       'A steps down, its word of it is 8 s on its way. Meanwhile A is granted the ticket again, in a ' +
       'later term, and then cut off: the late word must not end the later promise.',
-    rows: ['9.2.6'],
+    rows: ['step-down-during-lease'],
     plan: planOf({
       ticket: asked,
       items: [
@@ -52,7 +52,7 @@ export const ringScenarios: readonly Scenario[] = [
     story:
       'A steps down and is granted the ticket again, both sites knowing of the first, B not of the ' +
       'second. B stands because of the step-down, again and again; at last C hears B and not A.',
-    rows: ['9.2.6'],
+    rows: ['step-down-during-lease'],
     plan: planOf({
       ticket: asked,
       items: [
@@ -284,7 +284,7 @@ export const ringScenarios: readonly Scenario[] = [
     story:
       'B does not hear that the ticket is revoked, and stands for it when its promise is over; C ' +
       'remembers the revoke.',
-    rows: ['9.2.3'],
+    rows: ['repeated-vote-request'],
     plan: planOf({
       items: [
         grant('A'),

@@ -6,7 +6,7 @@ export interface Scenario {
   readonly name: string;
   /** What happens in it, and what must not come of it. */
   readonly story: string;
-  /** The faults of booth, by number, that it tells anew. */
+  /** The hazards from `hazard-rows.ts` that it reproduces. */
   readonly rows?: readonly string[];
   readonly plan: Plan;
 }

@@ -17,7 +17,7 @@ export interface Scene {
   /** Kebab case, no directed plan's. */
   readonly name: string;
   readonly story: string;
-  /** The faults of booth, by number, that it tells anew. */
+  /** The hazards from `hazard-rows.ts` that it reproduces. */
   readonly rows: readonly string[];
   /** What was broken; null: nothing. */
   readonly play: (random: Random) => Promise<string | null>;
@@ -33,7 +33,7 @@ export const allScenes: readonly Scene[] = [
     story:
       'acquire-after stands in __defaults__, from where booth hands it on to no ticket, and neither do we: whoever ' +
       'wrote it there is told.',
-    rows: ['9.2.12'],
+    rows: ['acquire-after-in-defaults'],
     play: (random) => {
       const line = `acquire-after = ${String(between(random, 1, 60))}`;
       const text = `site = 192.0.2.1\nsite = 192.0.2.2\nticket = "__defaults__"\n${line}\nticket = "db"\n`;
@@ -84,7 +84,7 @@ export const allScenes: readonly Scene[] = [
     name: 'number-of-a-closed-connection',
     story:
       'Clients come and go; none is known by the number of one before it, or it would get its answer.',
-    rows: ['9.3.2'],
+    rows: ['answer-to-wrong-client'],
     play: (random) =>
       atDoor({}, async (door) => {
         const count = between(random, 2, 5);
@@ -98,7 +98,7 @@ export const allScenes: readonly Scene[] = [
   {
     name: 'half-closed-client',
     story: 'A client closes its sending side behind its request, and waits for the answer.',
-    rows: ['9.3.5'],
+    rows: ['half-closed-connection'],
     play: (random) =>
       atDoor({}, async (door) => {
         const client = await door.call();
@@ -115,7 +115,7 @@ export const allScenes: readonly Scene[] = [
   {
     name: 'connections-that-say-nothing',
     story: 'More connections are opened than there is room for, none of which says anything.',
-    rows: ['9.3.6'],
+    rows: ['unbounded-connections'],
     play: (random) => {
       const maxReading = between(random, 1, 20);
       return atDoor({ maxReading }, async (door) => {
@@ -130,7 +130,7 @@ export const allScenes: readonly Scene[] = [
   {
     name: 'half-of-a-request',
     story: 'A client sends a part of its request, and then nothing more.',
-    rows: ['9.3.6'],
+    rows: ['unbounded-connections'],
     play: (random) =>
       atDoor({ requestMs: 20 }, async (door) => {
         const client = await door.call();

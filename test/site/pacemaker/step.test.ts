@@ -1,4 +1,4 @@
-/** Tools that are slow, fail, hang, are missing or print nonsense; most of it without cibadmin (hazards 9.4). */
+/** Tools that are slow, fail, hang, are missing or print nonsense; most of it without cibadmin. */
 import { describe, expect, test } from 'vitest';
 import type { ClusterTicket } from '../../../core/ring/member/ports.ts';
 import type { ToolCall } from '../../../site/pacemaker/contract.ts';
@@ -28,8 +28,8 @@ function byName({ tool, args: [, ticket = '', verb] }: ToolCall): Behaviour {
 const verbs = (calls: readonly string[], ticket: string): readonly string[] =>
   calls.flatMap((call) => new RegExp(`^crm_ticket -t ${ticket} (-[gr])`).exec(call)?.[1] ?? []);
 
-describe('faults of booth (9.4)', () => {
-  test('9.4.1 a failing crm_ticket is a failure, with the reason it gave', () => {
+describe('calls of crm_ticket', () => {
+  test('a failing crm_ticket is a failure, with the reason it gave', () => {
     const site = virtualSite(byName);
     site.commit(site.change('fail'));
     site.pass(1000);
@@ -37,14 +37,14 @@ describe('faults of booth (9.4)', () => {
     expect(site.outcomes.get('fail')).toContain('no quorum');
   });
 
-  test('9.4.1 a crm_ticket that is not there, too', () => {
+  test('a crm_ticket that is not there, too', () => {
     const site = virtualSite(() => missing);
     site.commit(site.change('db'));
     site.pass(1000);
     expect(site.outcomes.get('db')).toContain('cannot run it');
   });
 
-  test('9.4.2, 9.4.4 a value or a name with quotes and a command in it is one argument', () => {
+  test('a value or a name with quotes and a command in it is one argument', () => {
     const asked: (readonly string[])[] = [];
     const site = virtualSite((call) => {
       asked.push(call.args);
@@ -61,7 +61,7 @@ describe('faults of booth (9.4)', () => {
     expect(asked.flat()).toContain('--attr-value=$(touch owned)');
   });
 
-  test('9.4.5 a slow ticket and a hanging one delay no other; the hanging one failed', () => {
+  test('a slow ticket and a hanging one delay no other; the hanging one failed', () => {
     const site = virtualSite(byName);
     site.commit(site.change('slow'), site.change('hang'), site.change('db'));
     site.pass(60_000);

@@ -133,7 +133,7 @@ test('times are rounded to the nearest second', () => {
   );
 });
 
-test('a lease that is over names no leader, and a vote never does (9.2.4)', () => {
+test('a lease that is over names no leader, and a vote never does', () => {
   const holder = { kind: 'member', id: other.id, term: 1, isReleased: false } as const;
   const promise = { to: other.id, term: 1, until: instantOf(1_000_000), spanMs: 1 };
   expect(listed({ holder, promise })).toBe('ticket: db, leader: NONE\n');

@@ -1,4 +1,4 @@
-/** Clients' requests as bytes at a member (hazards 9.3, R17). */
+/** Clients' requests as bytes at a member (R17). */
 import { describe, expect, test } from 'vitest';
 import { onAttributeStored } from '../../../../core/ring/member/client-requests.ts';
 import { ASKED_FOR, MOVE_MARK } from '../../../../core/ring/member/geo-attributes.ts';
@@ -61,7 +61,7 @@ describe('geostore', () => {
     expect(served(desk, geostore(desk, 'attr-get', 'repl'))).toEqual(['no-attribute']);
   });
 
-  test('9.4.1 what the cluster did not store is failed, and not remembered', () => {
+  test('what the cluster did not store is failed, and not remembered', () => {
     const desk = openDesk();
     expect(served(desk, geostore(desk, 'attr-set', 'repl', 'OK'), 'no quorum')).toEqual(['failed']);
     expect(served(desk, geostore(desk, 'attr-get', 'repl'))).toEqual(['no-attribute']);
@@ -71,7 +71,7 @@ describe('geostore', () => {
   });
 
   test.each(['', '1st', 'a b', "x'y", 'owner', 'granted', 'booth-cfg-name', 'ä'])(
-    '9.4.3 the name %j is refused before it reaches the cluster',
+    'the name %j is refused before it reaches the cluster',
     (name) => {
       const desk = openDesk();
       const effects = desk.ask(desk.requestBytes(geostore(desk, 'attr-set', name, 'x')));
@@ -112,7 +112,7 @@ describe('geostore', () => {
     ]);
   });
 
-  test('9.4.2 a value with quotes is a value', () => {
+  test('a value with quotes is a value', () => {
     const desk = openDesk();
     const evil = `'; touch /tmp/owned; '`;
     expect(served(desk, geostore(desk, 'attr-set', 'repl', evil))).toEqual(['success']);
@@ -214,8 +214,8 @@ describe('requests', () => {
   });
 });
 
-describe('faults of booth (9.3)', () => {
-  test('9.3.3 a second grant fails, its own client only, and leaves the first one’s delay', () => {
+describe('concurrent clients', () => {
+  test('a second grant fails, its own client only, and leaves the first one’s delay', () => {
     const desk = openDesk();
     const first = grant(desk);
     desk.ask(
@@ -231,7 +231,7 @@ describe('faults of booth (9.3)', () => {
     expect([...desk.member.requests.values()]).toEqual([{ connection: 1, ticket: 'db' }]);
   });
 
-  test('9.3.2 an answer goes to the connection that asked, whatever else was opened since', () => {
+  test('an answer goes to the connection that asked, whatever else was opened since', () => {
     const desk = openDesk();
     desk.ask(desk.requestBytes(grant(desk)));
     desk.ask(desk.requestBytes({ command: 'list', from: desk.id('A') }));

@@ -1,4 +1,4 @@
-/** Datagrams as bytes at a member: what is refused changes nothing, and why is counted (9.1). */
+/** Datagrams as bytes at a member: what is refused changes nothing, and why is counted. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { assert } from '../../../../core/base/assert.ts';
@@ -30,9 +30,9 @@ function expectRefused(
   expect(counts()?.get(reason)).toBe(counted + 1);
 }
 
-describe('faults of booth (9.1)', () => {
+describe('invalid and unusual datagrams', () => {
   test.each([true, false])(
-    '9.1.1 a datagram from 0xFFFFFFFF is nobody’s, authenticated (%s) or not',
+    'a datagram from 0xFFFFFFFF is nobody’s, authenticated (%s) or not',
     (isAuthenticated) => {
       const desk = openDesk(isAuthenticated ? {} : { key: null });
       const bytes = desk.bytes('B', heartbeat(desk));
@@ -41,7 +41,7 @@ describe('faults of booth (9.1)', () => {
     },
   );
 
-  test('9.1.2 a HEARTBEAT or UPDATE that names another as leader is refused', () => {
+  test('a HEARTBEAT or UPDATE that names another as leader is refused', () => {
     const desk = openDesk();
     for (const command of ['heartbeat', 'update'] as const) {
       const bytes = desk.bytes('B', { ...heartbeat(desk, 'A'), command });
@@ -51,7 +51,7 @@ describe('faults of booth (9.1)', () => {
     expectRefused(desk, nobody, 'leader-is-not-sender', 'B');
   });
 
-  test('9.1.2 nor does an arbitrator lead (9.2.7)', () => {
+  test('an arbitrator is refused as leader', () => {
     const desk = openDesk();
     expectRefused(desk, desk.bytes('C', heartbeat(desk, 'C')), 'not-a-site', 'C');
     const request = {
@@ -63,7 +63,7 @@ describe('faults of booth (9.1)', () => {
     expectRefused(desk, desk.bytes('C', request), 'not-a-site', 'C');
   });
 
-  test('9.1.6 votes for nobody are step-downs of nobody, and no vote', () => {
+  test('votes for nobody are step-downs of nobody, and no vote', () => {
     const desk = openDesk();
     const options = { isImmediate: true, isWaiting: true, isWaitingForCommit: true };
     desk.ask(desk.requestBytes({ command: 'grant', from: desk.id('A'), ticket: 'db', options }));
@@ -72,7 +72,7 @@ describe('faults of booth (9.1)', () => {
     expect(desk.member.tickets.get('db')?.state.election?.votes).toHaveLength(1);
   });
 
-  test('9.1.7 a leader past its lease sends no heartbeat in another’s name', () => {
+  test('a leader past its lease sends no heartbeat in another’s name', () => {
     const desk = openDesk();
     const options = { isImmediate: true, isWaiting: true, isWaitingForCommit: true };
     desk.ask(desk.requestBytes({ command: 'grant', from: desk.id('A'), ticket: 'db', options }));
@@ -106,7 +106,7 @@ describe('faults of booth (9.1)', () => {
     );
   });
 
-  test('9.1.8 a datagram too short for a ticket is refused, not guessed at', () => {
+  test('a datagram too short for a ticket is refused, not guessed at', () => {
     const desk = openDesk({ key: null });
     const bytes = desk.bytes('B', heartbeat(desk)).slice(0, 48);
     new DataView(bytes.buffer).setUint32(24, 48);
@@ -186,8 +186,6 @@ describe('what is refused', () => {
     fc.assert(
       fc.property(fc.nat(good.length - 1), fc.integer({ min: 1, max: 255 }), (at, change) => {
         const bytes = good.slice();
-        // The last four bytes of the trailer are checked by nobody (2.4).
-        if (at >= good.length - 4) return;
         bytes[at] = (bytes[at] ?? 0) ^ change;
         desk.hear(bytes);
       }),

@@ -1,4 +1,4 @@
-/** Booth's faults 9.2: where a C daemon ends with two holders, or one nobody asked for. */
+/** Situations that must not lead to two holders, or to an unwanted holder (docs/protocol.md#rules-of-a-ticket). */
 import { describe, expect, test } from 'vitest';
 import { initialDurable } from '../../../../core/ring/ticket/state.ts';
 import {
@@ -25,7 +25,7 @@ const voteRequest = (from: typeof B, term: number, part = {}) =>
 const index = { command: 'my-index', request: 'status' } as const;
 
 describe('holding longer than the others promised', () => {
-  test('9.2.1 nothing is committed before a quorum promised a lease that outlasts the leader’s', () => {
+  test('nothing is committed before a quorum promised a lease that outlasts the leader’s', () => {
     const on = bench({ unmarked: [B, C] });
     startFresh(on);
     on.give(forced);
@@ -40,7 +40,7 @@ describe('holding longer than the others promised', () => {
     expect(on.state().lease?.until).toBeLessThan(sentAtMs + D_MS);
   });
 
-  test('9.2.14 the loss is noticed at the end of the lease, not at the next resend', () => {
+  test('the loss is noticed at the end of the lease, not at the next resend', () => {
     const on = granted({ config: { timeoutMs: 2000, renewalMs: 9000 } });
     const until = on.state().lease?.until ?? 0;
     on.wait(until - on.nowMs() - 101);
@@ -48,7 +48,7 @@ describe('holding longer than the others promised', () => {
     expect(commits(on.wait(1))).toMatchObject([{ granted: false }]);
   });
 
-  test('9.2.16 a restarted site commits no grant before a heartbeat was acked', () => {
+  test('a restarted site commits no grant before a heartbeat was acked', () => {
     const before = granted().state();
     const on = bench();
     startFresh(on, before, { granted: false, owner: A.id, term: 1 });
@@ -59,7 +59,7 @@ describe('holding longer than the others promised', () => {
 });
 
 describe('acquiring what nobody asked for', () => {
-  test('9.2.2 a vote for a candidate that disappears leads to no election', () => {
+  test('a vote for a candidate that disappears leads to no election', () => {
     const on = bench();
     startFresh(on, { term: 4, holder: { kind: 'nobody', term: 4 } });
     on.hear(B, voteRequest(B, 5, { reason: 'admin' }));
@@ -68,7 +68,7 @@ describe('acquiring what nobody asked for', () => {
     expect(on.state().holder).toEqual({ kind: 'nobody', term: 4 });
   });
 
-  test('9.2.3 after "outdated" the candidate asks nobody again, least without a reason', () => {
+  test('after "outdated" the candidate asks nobody again, least without a reason', () => {
     const on = following();
     on.wait(D_MS + 1000);
     expect(on.state().role).toBe('candidate');
@@ -85,7 +85,7 @@ describe('acquiring what nobody asked for', () => {
     expect(on.state().holder).toEqual({ kind: 'nobody', term: 9 });
   });
 
-  test('9.2.3 a C daemon’s reasonless repeat does not make a voter forget the revoke', () => {
+  test('a C daemon’s reasonless repeat does not make a voter forget the revoke', () => {
     const on = bench({ unmarked: [B] });
     startFresh(on, { term: 4, holder: { kind: 'nobody', term: 4 } });
     on.hear(B, voteRequest(B, 5));
@@ -95,7 +95,7 @@ describe('acquiring what nobody asked for', () => {
     expect(on.state().holder).toEqual({ kind: 'nobody', term: 4 });
   });
 
-  test('9.2.4 an old vote is no leader: not in our answers, not from others', () => {
+  test('an old vote is no leader: not in our answers, not from others', () => {
     const on = bench();
     startFresh(on);
     on.hear(B, voteRequest(B, 1, { reason: 'admin' }));
@@ -106,7 +106,7 @@ describe('acquiring what nobody asked for', () => {
     expect(on.state().plannedElection).toBeNull();
   });
 
-  test('9.2.5 being told that one holds it oneself makes nobody acquire', () => {
+  test('being told that one holds it oneself makes nobody acquire', () => {
     const on = bench();
     startFresh(on);
     on.hear(C, { ...index, leader: A.id, term: 3, validForMs: 9000 });
@@ -114,7 +114,7 @@ describe('acquiring what nobody asked for', () => {
     expect([...sent(effects, 'req-vote'), ...commits(effects)]).toEqual([]);
   });
 
-  test('9.2.15 a revoke is repeated until everybody knows it, however long that takes', () => {
+  test('a revoke is repeated until everybody knows it, however long that takes', () => {
     const on = granted();
     on.give({ kind: 'revoke', request: 2 });
     confirm(on);
@@ -127,7 +127,7 @@ describe('acquiring what nobody asked for', () => {
 });
 
 describe('obeying whom one should not', () => {
-  test('9.2.6 a stepped-down reason overrides no live lease, neither here nor at a follower', () => {
+  test('a stepped-down reason overrides no live lease, neither here nor at a follower', () => {
     const leader = granted();
     leader.hear(B, voteRequest(B, 9, { reason: 'step-down' }));
     expect(sent(leader.effects())).toMatchObject([
@@ -139,7 +139,7 @@ describe('obeying whom one should not', () => {
     expect(sent(follower.effects(), 'vote-for')).toEqual([]);
   });
 
-  test('9.2.6 nor does the reason stick: the next election names its own', () => {
+  test('nor does the reason stick: the next election names its own', () => {
     const on = following();
     on.hear(B, { command: 'vote-for', leader: null, term: 3, reason: 'local-fail' });
     on.wait(1000);
@@ -153,7 +153,7 @@ describe('obeying whom one should not', () => {
     expect(reasons).not.toContain('step-down');
   });
 
-  test('9.2.7 a heartbeat is not obeyed during another’s live promise, of whatever term', () => {
+  test('a heartbeat is not obeyed during another’s live promise, of whatever term', () => {
     const members = [A, B, C, { ...B, id: C.id + 1 }] as (typeof A)[];
     const other = members[3] ?? B;
     const on = following({ members });
@@ -168,7 +168,7 @@ describe('obeying whom one should not', () => {
     ['MY_INDEX', { ...index, leader: B.id, term: 99, validForMs: 9000 }],
     ['REJECTED', { command: 'rejected', request: 'heartbeat', term: 99 } as const],
   ])(
-    '9.2.8 a higher term in %s does not take leadership away behind the cluster’s back',
+    'a higher term in %s does not take leadership away behind the cluster’s back',
     (_what, part) => {
       const on = granted();
       on.hear(B, { leader: B.id, ...part });
@@ -183,7 +183,7 @@ describe('obeying whom one should not', () => {
     },
   );
 
-  test('9.2.9 terms do not go down, whatever a message says', () => {
+  test('terms do not go down, whatever a message says', () => {
     const on = following({}, 7);
     for (const part of [
       { command: 'heartbeat', leader: B.id, term: 2 } as const,
@@ -196,7 +196,7 @@ describe('obeying whom one should not', () => {
     expect(on.state().vote?.term).toBe(7);
   });
 
-  test('9.2.10 a restarted arbitrator remembers its vote, and abstains when it cannot', () => {
+  test('a restarted arbitrator remembers its vote, and abstains when it cannot', () => {
     const self = C;
     const before = bench({ self });
     startFresh(before);
@@ -222,14 +222,14 @@ describe('obeying whom one should not', () => {
 describe('committing too early', () => {
   const acquireAfterMs = 5000;
 
-  test('9.2.11 a refused candidate does not stand, nor commit, before acquire-after is over', () => {
+  test('a refused candidate does not stand, nor commit, before acquire-after is over', () => {
     const on = following({ config: { acquireAfterMs } });
     const promisedUntil = on.state().promise?.until ?? 0;
     const early = on.wait(promisedUntil + acquireAfterMs - on.nowMs() - 1);
     expect(sent(early, 'req-vote')).toEqual([]);
   });
 
-  test('9.2.13 a failover’s commit waits for acquire-after, like an operator’s', () => {
+  test('a failover’s commit waits for acquire-after, like an operator’s', () => {
     const on = following({ config: { acquireAfterMs } });
     const promisedUntil = on.state().promise?.until ?? 0;
     on.pause(promisedUntil - on.nowMs());
@@ -241,7 +241,7 @@ describe('committing too early', () => {
     expect(commits(on.effects()).filter((commit) => commit.granted)).toEqual([]);
   });
 
-  test('9.2.17 a site that only voted, or voted for another, does not lift the wait for it', () => {
+  test('a site that only voted, or voted for another, does not lift the wait for it', () => {
     const on = bench();
     startFresh(on, initialDurable);
     on.give({ ...forced, isForced: false });
@@ -255,8 +255,8 @@ describe('committing too early', () => {
   });
 });
 
-describe('faults of booth (9.3)', () => {
-  test('9.3.1 a grant that waits is executed once, its delay kept to the end', () => {
+describe('waiting grants', () => {
+  test('a grant that waits is executed once, its delay kept to the end', () => {
     const on = bench();
     startFresh(on);
     on.give({ ...forced, isForced: false });

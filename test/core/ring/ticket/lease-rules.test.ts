@@ -279,7 +279,7 @@ describe('R10 first grant with unreachable sites', () => {
     voteFor(on, C);
     expect(commits(ackRound(on, [C]))).toEqual([]);
     expect(gateOpensAt(on)).toBe(on.nowMs() + D_MS + 2000);
-    // A late vote of the other site is no answer of it to the heartbeat (9.2.17).
+    // A late vote of the other site is no answer of it to the heartbeat.
     expect(commits(voteFor(on, B))).toEqual([]);
     expect(commits(on.hear(B, { command: 'my-index', request: 'status', term: 0 }))).toEqual([]);
     expect(commits(ackRound(on, [B]))).toMatchObject([{ granted: true }]);

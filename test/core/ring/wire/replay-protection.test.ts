@@ -100,7 +100,7 @@ describe('after other messages', () => {
   });
 });
 
-/** What a booth daemon sends: seconds of one clock, microseconds of another (3.2). */
+/** What a booth daemon sends: seconds of one clock, microseconds of another (docs/protocol.md#replay-protection). */
 const boothPair = (epochMs: number, phaseMs: number): SentAt => ({
   secs: Math.floor(epochMs / 1000),
   usecs: Math.floor(((epochMs + phaseMs) % 1000) * 1000),

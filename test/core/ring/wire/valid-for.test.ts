@@ -36,13 +36,13 @@ test('seconds are understood as they are', () => {
   expect(msOfValidFor(4_294_967, 's')).toBe(4_294_967_000);
 });
 
-/** booth's formulas in big integers, as written in the reference. */
+/** booth's formulas in big integers (docs/protocol.md#ticket-payload). */
 const asBooth = (leftMs: number): { sent: bigint; understood: bigint } => {
   const sent = BigInt.asUintN(32, BigInt.asIntN(32, BigInt(leftMs) * 1000n) / 1000n);
   return { sent, understood: BigInt.asUintN(32, sent * 1000n) / 1000n };
 };
 
-test('milliseconds follow the formulas of the reference at any length', () => {
+test('milliseconds follow the 32-bit arithmetic of booth at any length', () => {
   fc.assert(
     fc.property(fc.integer({ min: 0, max: 100_000_000 }), (leftMs) => {
       const sent = validForOfMs(leftMs, 'ms');

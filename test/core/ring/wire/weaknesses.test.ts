@@ -1,7 +1,4 @@
-/**
- * booth's known weaknesses on the wire, each as an attempt that
- * must fail here.
- */
+/** Invalid and forged packets that the decoders must refuse. */
 import { expect, test } from 'vitest';
 import { assert } from '../../../../core/base/assert.ts';
 import { memberIdOf } from '../../../../core/base/address.ts';
@@ -126,7 +123,7 @@ test('the text of an answer is covered by nothing: a changed byte goes unnoticed
   expect(decodeAnswer(forged(answer, { 4: 0 }), key).ok).toBe(false);
 });
 
-test('9.1.1: a datagram from 0xFFFFFFFF is dropped first thing, whatever else it is', () => {
+test('a datagram from 0xFFFFFFFF is dropped first thing, whatever else it is', () => {
   for (const bytes of [
     forged(datagram(key), { 20: 0xffffffff }, key),
     forged(datagram(null), { 20: 0xffffffff }),
@@ -140,13 +137,13 @@ test('9.1.1: a datagram from 0xFFFFFFFF is dropped first thing, whatever else it
   }
 });
 
-test('9.1.2: a heartbeat that names another leader decodes, for the ticket to refuse', () => {
+test('a heartbeat that names another leader decodes, for the ticket to refuse', () => {
   const opened = openDatagram(forged(datagram(key), { 112: 0xffffffff }, key), key);
   assert(opened.ok, 'opens');
   expect(opened.value.message.leader).toBeNull();
 });
 
-test('9.1.8: datagrams without a whole ticket are refused', () => {
+test('datagrams without a whole ticket are refused', () => {
   for (const size of [48, 76, 100, 123]) {
     const short = forged(datagram(null), { 24: size }).subarray(0, size);
     expect(reasonOf(short, null)).toBe('too-short');
@@ -227,7 +224,7 @@ test.each([
   { command: 'attr-set', field: 'value', start: 176, end: 304, result: 'invalid-argument' },
   { command: 'attr-get', field: 'name', start: 112, end: 176, result: 'no-attribute' },
   { command: 'attr-delete', field: 'name', start: 112, end: 176, result: 'no-attribute' },
-] as const)('9.4.3: $command whose $field does not end is refused', (row) => {
+] as const)('$command whose $field does not end is refused', (row) => {
   const { command, start, end, result } = row;
   const bytes = encodeRequest({ ...attributeSet, command, value: '' }, sentAt, null);
   bytes.fill(0x61, start, end);
@@ -246,12 +243,12 @@ test.each([
   ['a value that is not UTF-8', { 176: 0x61ff6200 }, 'bad-attribute'],
   ['a surrogate in the value', { 176: 0xeda08000 }, 'bad-attribute'],
   ['no ticket', { 48: 0 }, 'bad-ticket-name'],
-])('9.4.3: attribute set with %s is refused', (_title, words, reason) => {
+])('attribute set with %s is refused', (_title, words, reason) => {
   const bytes = forged(encodeRequest(attributeSet, sentAt, key), words, key);
   expect(requestReasonOf(bytes, key)).toBe(reason);
 });
 
-test('9.4.2: quotes in an attribute value are text like any other', () => {
+test('quotes in an attribute value are text like any other', () => {
   const value = "'; touch /tmp/x; '\n\u00e9\u{1f600}";
   const opened = decodeRequest(encodeRequest({ ...attributeSet, value }, sentAt, key), key);
   assert(opened.ok, 'decodes');
