@@ -1,4 +1,4 @@
-/** Clients that misbehave, each of booth's faults 9.3: nobody is disturbed, and no request is lost or done twice (R17). */
+/** Clients that misbehave: nobody is disturbed, and no request is lost or done twice (R17). */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -37,7 +37,7 @@ describeWith(['linux', 'geobooth-build'], 'a site whose clients misbehave', () =
     await ring.close();
   });
 
-  test('9.3.1–9.3.3: a waiting grant whose client hangs up goes on, once, with its delay', async () => {
+  test('a waiting grant whose client hangs up goes on, once, with its delay', async () => {
     const client = await openConnection(place());
     client.socket.write(requestBytes(ring, grantOf(ring, 1)));
     const until = await waitUntil('the commit to be delayed', pendingUntil);
@@ -57,7 +57,7 @@ describeWith(['linux', 'geobooth-build'], 'a site whose clients misbehave', () =
     idle.socket.destroy();
   });
 
-  test('9.3.5: a client that closes its side gets every answer', async () => {
+  test('a client that closes its side gets every answer', async () => {
     const isEnding = { isEnding: true, timeoutMs: 15_000 };
     const listed = await exchange(
       place(),
@@ -88,7 +88,7 @@ describeWith(['linux', 'geobooth-build'], 'a site whose clients misbehave', () =
     expect(await leaderAt(ring, 1)).toBe(ring.addressOf(1));
   });
 
-  test('9.3.6: 300 connections that say nothing, or half of something, disturb nobody', async () => {
+  test('300 connections that say nothing, or half of something, disturb nobody', async () => {
     const half = requestBytes(ring, revokeOf(ring, 1)).subarray(0, 100);
     const connections: RawConnection[] = [];
     for (let one = 0; one < 300; one += 1) {

@@ -1,4 +1,4 @@
-/** Booth's faults 9.4: what a client may make the site's cluster do, and what the cluster may do to the site. */
+/** What a client may make the site's cluster do, and what the cluster may do to the site. */
 import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -61,7 +61,7 @@ describeWith(['linux', 'geobooth-build'], 'a site with a cluster of its own', ()
   beforeAll(async () => {
     const ticket = ['expire = 4', 'timeout = 400ms', 'retries = 3'];
     ring = await makeRing({ name: 'cluster', network: '127.0.60', key: 'a shared secret', ticket });
-    // What a shell would make of it (9.4.4).
+    // What a shell would make of it.
     writeFileSync(
       ring.config,
       `name = a$(touch\${IFS}pwned)\n${readFileSync(ring.config, 'utf8')}`,
@@ -87,13 +87,13 @@ describeWith(['linux', 'geobooth-build'], 'a site with a cluster of its own', ()
     'a\nb',
     '\\',
     '| touch pwned',
-  ])('9.4.2: the value %j reaches the cluster as it is', async (value) => {
+  ])('the value %j reaches the cluster as it is', async (value) => {
     expect(finalResult(await ask(ring, 1, attribute('repl', value)))).toBe('success');
     expect(calls().at(-1)).toEqual(['-t', TICKET, '-S', 'repl', `--attr-value=${value}`]);
     expect(existsSync(inside('pwned'))).toBe(false);
   });
 
-  test('9.4.3: names that would damage the CIB never reach the cluster', async () => {
+  test('names that would damage the CIB never reach the cluster', async () => {
     const before = calls().length;
     for (const name of ['1st', 'a b', 'a=b', "a'", '<a>', 'owner', 'granted', '-D', 'é']) {
       expect(finalResult(await ask(ring, 1, attribute(name, 'x'))), name).toBe('invalid-argument');
@@ -108,7 +108,7 @@ describeWith(['linux', 'geobooth-build'], 'a site with a cluster of its own', ()
     expect(calls()).toHaveLength(before);
   });
 
-  test('9.4.1: a grant the cluster refuses is no success, and the site does not keep the ticket', async () => {
+  test('a grant the cluster refuses is no success, and the site does not keep the ticket', async () => {
     writeFileSync(inside('refuse'), '');
     expect(finalResult(await ask(ring, 1, grantOf(ring, 1), 30_000))).toBe('failed');
     await waitUntil(
@@ -127,13 +127,13 @@ describeWith(['linux', 'geobooth-build'], 'a site with a cluster of its own', ()
     rmSync(inside('refuse'));
   });
 
-  test('9.4.4: the name of the configuration reaches the cluster as it is', () => {
+  test('the name of the configuration reaches the cluster as it is', () => {
     const commit = calls().find((call) => call.includes('-r'));
     expect(commit).toContain('--attr-value=a$(touch${IFS}pwned)');
     expect(existsSync(inside('pwned'))).toBe(false);
   });
 
-  test('9.4.5: a slow cluster at a follower delays no acknowledgement', async () => {
+  test('a slow cluster at a follower delays no acknowledgement', async () => {
     // Site 2 may be about to take by itself what site 1 has just given up.
     const result = finalResult(await ask(ring, 2, grantOf(ring, 2), 20_000));
     expect(['success', 'overgrant']).toContain(result);

@@ -1,6 +1,6 @@
 /**
- * Messages that kill or confuse a booth daemon, each of booth's faults 9.1, at a running member
- * of ours. The other members are played by the test, which holds the key.
+ * Sends invalid and unusual messages to a running geobooth member.
+ * The other members are played by the test, which holds the key.
  */
 import { networkInterfaces } from 'node:os';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -64,7 +64,7 @@ describeWith(['linux', 'geobooth-build'], 'a member among hostile peers', () => 
     ['with', 'a shared secret', '127.0.55'],
     ['without', null, '127.0.56'],
   ] as const)(
-    '9.1.1, 9.1.2, 9.1.8: unknown senders, borrowed leaders and short datagrams change nothing, %s authfile',
+    'unknown senders, borrowed leaders and short datagrams change nothing, %s authfile',
     async (_title, key, network) => {
       await setUp(network, shortTimes, key);
       const before = site.record();
@@ -94,7 +94,7 @@ describeWith(['linux', 'geobooth-build'], 'a member among hostile peers', () => 
     },
   );
 
-  test('9.1.6: votes for nobody elect nobody', async () => {
+  test('votes for nobody elect nobody', async () => {
     await setUp('127.0.57');
     for (const peer of peers) {
       peer.answer((message) =>
@@ -115,7 +115,7 @@ describeWith(['linux', 'geobooth-build'], 'a member among hostile peers', () => 
     client.socket.destroy();
   });
 
-  test('9.1.7: a leader asked for its vote around the end of its lease leads in nobody else’s name', async () => {
+  test('a leader asked for its vote around the end of its lease leads in nobody else’s name', async () => {
     await setUp('127.0.58', [...shortTimes, 'renewal-freq = 20']);
     let isObeyed = true;
     for (const peer of peers) peer.answer((message) => (isObeyed ? obey(message) : null));
@@ -159,7 +159,7 @@ describeWith(['linux', 'geobooth-build'], 'a member among hostile peers', () => 
     infos?.some(({ address }) => address === '::1'),
   );
   test.skipIf(!hasIpv6)(
-    `9.1.9: a member finds its own IPv6 address and starts${hasIpv6 ? '' : ' (skipped: no ::1 here)'}`,
+    `a member finds its own IPv6 address and starts${hasIpv6 ? '' : ' (skipped: no ::1 here)'}`,
     async () => {
       ring = await makeRing({ name: 'ipv6', network: '127.0.59', key: null, ticket: [] });
       peers = [];
