@@ -1,7 +1,7 @@
 // npm run package [-- deb|rpm|image] [-- all|amd64|arm64] [-- --node-archive=FILE]: builds the packages. That for `all`
 // architectures uses the Node of the distribution; the others have a Node of their own.
 // A list of places (contents.mjs) becomes a tree, and each format packs that tree. Two builds are byte-identical.
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
   chmodSync,
@@ -22,6 +22,7 @@ import { contents } from './contents.mjs';
 import { deb } from './deb.mjs';
 import { packImage } from './image.mjs';
 import { rpm } from './rpm.mjs';
+import { isInstalled, missingTools } from './tools.mjs';
 
 const calledIn = process.cwd();
 process.chdir(join(import.meta.dirname, '../../..'));
@@ -33,7 +34,12 @@ const machines = { all: null, amd64: 'x64', arm64: 'arm64' };
 const { values: options, positionals: only } = parseArgs({
   allowPositionals: true,
   // `quick` is for tests: it packs the Node that runs this script, without compression.
-  options: { quick: { type: 'boolean' }, 'node-archive': { type: 'string' } },
+  // `set-up` builds the programs first, once all tools are known to be there.
+  options: {
+    quick: { type: 'boolean' },
+    'set-up': { type: 'boolean' },
+    'node-archive': { type: 'string' },
+  },
 });
 const chosen = (all) =>
   Object.keys(all).filter((name) => !only.some((word) => word in all) || only.includes(name));
@@ -43,6 +49,25 @@ if (unknown.length > 0)
 if (only.includes('image') && (only.includes('all') || options['node-archive'] !== undefined))
   fail("an image has Debian's Node, and is for amd64 or arm64");
 const isQuick = options.quick === true;
+
+const hasOwnNode = chosen(machines).some((arch) => arch !== 'all');
+const missing = missingTools({
+  // An image that was not asked for by name is skipped without mmdebstrap.
+  formats: chosen(formats).filter((format) => format !== 'image' || only.includes('image')),
+  archive: options['node-archive'],
+  fetchesNode: hasOwnNode && !isQuick && chosen(formats).some((format) => format !== 'image'),
+  asksGit: process.env.SOURCE_DATE_EPOCH === undefined,
+});
+for (const message of missing) say(message);
+if (missing.length > 0)
+  fail(
+    'nothing was built; install these tools, or name fewer formats, as in: npm run package -- deb',
+  );
+if (process.env.SOURCE_DATE_EPOCH === undefined && !existsSync('.git'))
+  fail(
+    'the date of the sources is unknown, because they are not a Git clone; set SOURCE_DATE_EPOCH to it, in seconds since 1970',
+  );
+if (options['set-up'] === true) run(process.execPath, ['.ci/set-up.mjs', '--quiet']);
 
 process.umask(0o022);
 const out = resolve(process.env.GEOBOOTH_PACKAGES ?? 'dist-packages');
@@ -67,8 +92,7 @@ for (const arch of official === null ? chosen(machines) : [official.arch]) {
 
 function isImageWanted(arch) {
   if (arch === 'all' || official !== null) return false;
-  const hasTool = spawnSync('mmdebstrap', ['--version']).status === 0;
-  if (!hasTool && only.includes('image')) fail('an image needs mmdebstrap; install it');
+  const hasTool = isInstalled('mmdebstrap');
   if (!hasTool) say(`no image for ${arch}, because mmdebstrap is not installed`);
   return hasTool;
 }
@@ -151,12 +175,17 @@ function fetchNode(machine) {
 }
 
 function run(command, args, options = {}) {
-  return execFileSync(command, args, {
+  const { error, status, signal, stdout } = spawnSync(command, args, {
     encoding: 'utf8',
     maxBuffer: 1 << 26,
     stdio: ['ignore', 'pipe', 'inherit'],
     ...options,
   });
+  if (status !== 0)
+    fail(
+      `${command} ${args.join(' ')} failed: ${error?.message ?? signal ?? `exit code ${status}`}`,
+    );
+  return stdout;
 }
 
 function say(message) {

@@ -1,0 +1,31 @@
+/** `npm run package` on a machine that has no tools. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { runCommand } from '../../support/run-command.ts';
+import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
+
+test.each([
+  [[], ['dpkg-deb', 'rpmbuild', 'npm', 'tar', 'gzip']],
+  [['rpm', 'all'], ['rpmbuild']],
+  [['image'], ['mmdebstrap', 'tar', 'gzip']],
+  [
+    ['deb', '--node-archive=node-v22.1.0-linux-x64.tar.xz'],
+    ['dpkg-deb', 'tar', 'xz'],
+  ],
+])('with the arguments %j it names %j and builds nothing', async (args, tools) => {
+  const folder = await makeTemporaryDirectory('tools');
+  onTestFinished(() => folder.remove());
+  const env = {
+    PATH: folder.path,
+    SOURCE_DATE_EPOCH: '1700000000',
+    GEOBOOTH_DIST: join(folder.path, 'dist'),
+    GEOBOOTH_PACKAGES: join(folder.path, 'packages'),
+  };
+  const line = ['core/packaging/package/build.mjs', '--set-up', ...args];
+  const { code, stderr } = await runCommand(process.execPath, line, { env });
+  expect(code).toBe(1);
+  expect(stderr.match(/\S+(?= is missing)/g)).toEqual(tools);
+  expect(stderr).toMatch(/^(?:package: .*\n)+$/);
+  expect(readdirSync(folder.path)).toEqual([]);
+});
