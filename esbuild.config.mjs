@@ -15,6 +15,7 @@ import {
 } from 'node:fs/promises';
 import { existsSync, rmSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
+import { sourceCommit } from './core/packaging/source-commit.mjs';
 
 /** Program name → source file. Guard, demo, bench, simulator, explorer and fuzzer are built beside, but are no bin entries. */
 const programs = {
@@ -39,6 +40,7 @@ const programs = {
 };
 
 const { version } = JSON.parse(await readFile('package.json', 'utf8'));
+const commit = sourceCommit('.');
 const entryPoints = Object.entries(programs).map(([name, source]) => ({ in: source, out: name }));
 
 /** These programs can become a daemon. Without the option, V8 keeps up to 48 MB for garbage that it has not collected yet. */
@@ -119,12 +121,17 @@ const settings = {
   supported: { 'dynamic-import': false },
   define: {
     GEOBOOTH_VERSION: JSON.stringify(version),
+    GEOBOOTH_COMMIT: JSON.stringify(commit),
     // CommonJS has no `import.meta`. Only the demo and the bench use it, to find the scripts of the lab.
     'import.meta.dirname': JSON.stringify(resolve('test/lab')),
   },
   // Less to read and parse at every start; names stay, so that stack traces do.
   minifySyntax: true,
   minifyWhitespace: true,
+  // Node prints the whole line in which a program crashes.
+  lineLimit: 200,
+  sourcemap: 'external',
+  sourcesContent: false,
   legalComments: 'none',
   logLevel: 'warning',
   metafile: true,
@@ -135,10 +142,25 @@ const noteModules = ({ metafile }) => {
   for (const input of Object.keys(metafile.inputs))
     modules.add(/^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input)?.[0]);
 };
+/** Writes the map of `file` for core/host/source-stack.ts, with paths that do not depend on this machine. */
+async function finishMap(file, { builtAs = file, addedLines = 0 } = {}) {
+  const built = join(outDir, `${builtAs}.map`);
+  const map = JSON.parse(await readFile(built, 'utf8'));
+  await rm(built);
+  const sources = map.sources.map((source) =>
+    source.includes(':') && !source.startsWith('.')
+      ? source
+      : relative('.', resolve(outDir, source)).replace(/^.*?(?=node_modules\/)/, ''),
+  );
+  const mappings = ';'.repeat(addedLines) + map.mappings;
+  const finished = { ...map, sources, mappings, x_version: version, x_commit: commit };
+  await writeFile(join(outDir, `${file}.map`), JSON.stringify(finished));
+}
 noteModules(
   await build({
     ...settings,
     entryPoints,
+    inject: ['core/host/crash-trace.ts'],
     outdir: outDir,
   }),
 );
@@ -146,11 +168,19 @@ for (const { out } of entryPoints) {
   const text = await readFile(join(outDir, `${out}.js`), 'utf8');
   await writeFile(join(outDir, out), `${firstLineOf(out)}\n${text}`, { mode: 0o755 });
   await rm(join(outDir, `${out}.js`));
+  await finishMap(out, { builtAs: `${out}.js`, addedLines: 1 });
 }
+// The tools of developers are not shipped, so their maps are not either.
+const tools = Object.keys(programs).filter((name) => programs[name].startsWith('test/'));
+await writeFile(
+  join(outDir, '.npmignore'),
+  tools.flatMap((name) => [`/${name}\n`, `/${name}.map\n`]).join(''),
+);
 for (const file of partsOf.keys()) {
   const plugins = [loadedLater(file)];
   const stdin = { contents: partsText(file), resolveDir: '.', sourcefile: file };
   noteModules(await build({ ...settings, plugins, stdin, outfile: join(outDir, file) }));
+  await finishMap(file);
 }
 const pageBuild = await build({
   entryPoints: { page: 'core/page/app.tsx' },
@@ -173,6 +203,7 @@ await build({
   ...settings,
   entryPoints: ['core/cli/geo/manual/write-manual-pages.ts'],
   outfile: writer,
+  sourcemap: false,
 });
 const written = spawnSync(process.execPath, [writer, join(outDir, 'man')], { timeout: 60_000 });
 if (written.status !== 0) throw new Error(`no manual pages: ${written.stderr}`);

@@ -13,6 +13,7 @@ import {
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { sourceCommit } from '../core/packaging/source-commit.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const isQuiet = process.argv.includes('--quiet');
@@ -61,7 +62,9 @@ if (!isInstalled && (!existsSync(stamp) || readFileSync(stamp, 'utf8') !== lockD
 
 /** Of all that dist/ is made of; programs for these sources only know this Node and this folder. */
 function digestOfSources() {
-  const digest = createHash('sha256').update([process.version, root, lockDigest].join('\n'));
+  const digest = createHash('sha256').update(
+    [process.version, root, lockDigest, sourceCommit(root)].join('\n'),
+  );
   const files = ['core', 'site', 'arbitrator', 'test'].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
       .filter((entry) => !entry.isDirectory())

@@ -1,7 +1,7 @@
 /** Runs `geobooth-arbitrator --rings FOLDER` from its start to its end, always in the foreground. */
 import { join, resolve } from 'node:path';
 import { problem, type Problem } from '../../core/base/problem.ts';
-import { version } from '../../core/base/version.ts';
+import { commit, version } from '../../core/base/version.ts';
 import { STATE_ROOT } from '../../core/client/here/state-dir.ts';
 import { logProblem, logTickets, logWarning } from '../../core/daemon/daemon-log.ts';
 import { type DaemonArguments, localFlags, refuseToStart } from '../../core/daemon/settings.ts';
@@ -59,7 +59,7 @@ export async function serveRings(path: string, flags: DaemonArguments): Promise<
     else logWarning(log, served.error);
   }
   const message = `the arbitrator has started: geobooth ${version}, ${countsOf(folder)}`;
-  log.write({ level: 'info', event: 'started', message, fields: { version } });
+  log.write({ level: 'info', event: 'started', message, fields: { version, commit } });
   service.ready(countsOf(folder));
   service.startWatchdog(() => true);
   return stopped;

@@ -1,6 +1,6 @@
 /** The daemon's log: its level, its format, and the lines that signals ask for. */
 import type { Problem } from '../base/problem.ts';
-import { version } from '../base/version.ts';
+import { commit, version } from '../base/version.ts';
 import { createLogger, type Logger } from '../host/logger.ts';
 import { systemLog } from '../host/system-log.ts';
 import type { Member } from '../ring/member/model.ts';
@@ -33,7 +33,7 @@ export const logWarning = (log: Log, found: Problem): void => {
 
 export function logStart(log: Log, name: string, { config }: DaemonSettings): void {
   const message = `${name} has started: geobooth ${version}, ${config.path}`;
-  log.write({ level: 'info', event: 'started', message, fields: { version } });
+  log.write({ level: 'info', event: 'started', message, fields: { version, commit } });
 }
 
 /** SIGUSR1: logs the state of every ticket, as booth does. */

@@ -7,7 +7,7 @@ import type { StartDaemon } from '../../daemon/process/daemon-process.ts';
 import { commandHelp } from '../terminal/command-tree.ts';
 import { boothdProgram } from './booth-commands.ts';
 import { readDaemonLine, readSettings } from './daemon-arguments.ts';
-import { version } from '../../base/version.ts';
+import { commit, versionLine } from '../../base/version.ts';
 import { runInBackground } from '../../daemon/process/background.ts';
 import { runInForeground } from '../../daemon/process/foreground.ts';
 import {
@@ -58,7 +58,7 @@ async function beginInBackground(
 }
 
 function textAsked(asked: 'help' | 'version', role: MemberRole): string {
-  if (asked === 'version') return `geobooth-${role} ${version} (geobooth)\n`;
+  if (asked === 'version') return versionLine(`geobooth-${role}`, commit);
   const more = role === 'arbitrator' ? (['--rings'] as const) : [];
   return boothdProgram.commands
     .filter(({ name }) => name.startsWith('daemon|'))

@@ -3,7 +3,7 @@
  * starts its handler. `help` may come first, or after a group of commands.
  */
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
-import { version } from '../../base/version.ts';
+import { commit, versionLine } from '../../base/version.ts';
 import { configPath } from '../../base/config-path.ts';
 import { resolveHere, type Here } from '../../client/here/here.ts';
 import { exitCode, type ExitCode } from '../../client/exit-code.ts';
@@ -43,7 +43,8 @@ async function runWords(
   const { words, isHelp } = withoutHelp(program, line.value);
   const [first] = words;
   if (first === 'version' || (first === undefined && line.value.flags.has('--version'))) {
-    terminal.out(`${program.name} ${version} (geobooth)\n`);
+    // The output of booth's commands keeps its exact form.
+    terminal.out(versionLine(program.name, program.manner === 'booth' ? null : commit));
     return exitCode.success;
   }
   if (first === undefined) return helpOfProgram(program, isHelp, terminal);

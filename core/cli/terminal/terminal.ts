@@ -3,6 +3,9 @@
  * an argument, so that tests can read the output.
  */
 import { fstatSync, writeSync } from 'node:fs';
+import { AssertionFailure } from '../../base/assert.ts';
+import { systemErrorCode } from '../../host/errno.ts';
+import { sourceStack } from '../../host/source-stack.ts';
 import { fileBytes } from '../../base/file-text.ts';
 import { renderProblem, type Problem, problem, type Result } from '../../base/problem.ts';
 import { exitCode, type ExitCode } from '../../client/exit-code.ts';
@@ -173,9 +176,15 @@ export async function runProgram(
     process.exitCode = isOutputLost ? 1 : code;
   } catch (thrown) {
     tell(terminal, 'error', thrown instanceof Error ? thrown.message : String(thrown));
+    if (isBug(thrown)) terminal.err(`${printable(sourceStack(thrown.stack ?? ''))}\n`);
     process.exitCode = 1;
   }
 }
+
+/** Node's own errors have a code, and are usually caused by the input. */
+const isBug = (thrown: unknown): thrown is Error =>
+  [AssertionFailure, TypeError, ReferenceError].some((kind) => thrown instanceof kind) &&
+  systemErrorCode(thrown) === undefined;
 
 /** Prints one indented JSON document. */
 export const printJson = (terminal: Terminal, document: unknown): void => {

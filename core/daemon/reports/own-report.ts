@@ -1,6 +1,6 @@
 /** Makes the report of this member about itself. */
 import { hostname } from 'node:os';
-import { version } from '../../base/version.ts';
+import { commit, version } from '../../base/version.ts';
 import { configFingerprint } from '../../client/here/replace-config.ts';
 import type { Member } from '../../ring/member/model.ts';
 import type { Clock } from '../../ring/member/ports.ts';
@@ -55,6 +55,7 @@ export async function ownReport(
     refusals: new Map(refusals),
     unaskedHandlers: new Map(unknown.map(({ ticket, handler }) => [ticket, handler.path])),
     version,
+    commit,
     config: { ...describeConfig(config.inForce(others), settings), file },
     cluster: isSite ? settings.local.cluster : null,
     shortcomings: [

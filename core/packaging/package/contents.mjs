@@ -30,7 +30,7 @@ export function contents({ dist, node, licence, run, format, texts }) {
   file(`${HOME}/package-event`, 'core/packaging/package/package-event.sh');
   for (const name of filesIn(dist)) {
     const [folder] = name.split('/');
-    if ([...tools, modulesText].includes(folder)) continue;
+    if ([...tools, modulesText, '.npmignore'].includes(folder.replace(/\.map$/, ''))) continue;
     const text = () => readFileSync(join(dist, name));
     if (folder === 'units')
       for (const [unit, unitText] of unitsOf(name.slice(6), text().toString(), { dist, isDeb }))
@@ -78,7 +78,7 @@ export function contents({ dist, node, licence, run, format, texts }) {
 /** The packaged unit of a ring prepares itself for an arbitrator. The RPM also has the unit of booth's arbitrator. */
 function unitsOf(name, text, { dist, isDeb }) {
   if (name !== 'booth@.service') return [[name, text]];
-  // The tests also pack earlier releases.
+  // The tests also pack release 213be57, which lacks this program.
   const prepare = existsSync(join(dist, 'geobooth-unit'))
     ? `ExecStartPre=+${HOME}/geobooth-unit %n %i\n`
     : '';

@@ -69,7 +69,9 @@ function settings() {
 
 function plantProgram(tree, dist) {
   const isNeeded = (name) =>
-    /^(?:geobooth-arbitrator|page|package\.json|licenses-of-modules\.txt|.*\.cjs)$/.test(name);
+    /^(?:geobooth-arbitrator|page|package\.json|licenses-of-modules\.txt|.*\.cjs)(?:\.map)?$/.test(
+      name,
+    );
   for (const name of readdirSync(dist).filter(isNeeded))
     cpSync(join(dist, name), join(tree, HOME, name), { recursive: true });
   cpSync(join(FOLDER, 'health.cjs'), join(tree, HOME, 'health.cjs'));

@@ -122,6 +122,7 @@ export function readiness(
         heardAgoMs: contactAgoMs(one),
         isGeobooth: one.isGeobooth,
         version: one.report?.version ?? null,
+        ...(one.report?.commit === undefined ? {} : { commit: one.report.commit }),
         protocol: one.report?.protocol ?? null,
         clock: one.told?.clock ?? null,
       })),

@@ -3,7 +3,7 @@ import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { copiesField } from './copy-report.ts';
 import { ClockDocument } from './heard-reports.ts';
-import { Capacity } from './member-report.ts';
+import { Capacity, buildCommit } from './member-report.ts';
 import { namesIn, standings, troubles, type Trouble } from './named-state.ts';
 import { severities, type Problem, type Severity } from '../../base/problem.ts';
 import { orNull } from './or-null.ts';
@@ -261,6 +261,7 @@ export const Readiness = Type.Object(
           description: 'false: a booth daemon, or a member that has not been heard yet',
         }),
         version: orNull(Type.String()),
+        commit: buildCommit,
         protocol: orNull(Type.String()),
         clock: ClockDocument,
       }),

@@ -15,6 +15,13 @@ import { WitnessReport } from './witness-report.ts';
 const text = Type.String({ maxLength: 1000 });
 const spanMs = Type.Number({ minimum: 0 });
 
+export const buildCommit = Type.Optional(
+  Type.String({
+    maxLength: 64,
+    description: 'commit of the build, with -dirty if it had uncommitted changes; absent: unknown',
+  }),
+);
+
 /** A longer booth.conf is not part of the report. */
 export const CONFIG_TEXT_MAX = 8000;
 
@@ -261,6 +268,7 @@ export const MemberReport = Type.Object(
     ),
     role: Type.Enum(['site', 'arbitrator']),
     version: text,
+    commit: buildCommit,
     protocol: Type.String({
       maxLength: 16,
       description: "version of booth's protocol, for instance 1.3",

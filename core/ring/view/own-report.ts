@@ -36,6 +36,8 @@ export interface Surroundings {
   /** `move-on-failure` is on in its local settings. */
   readonly movesOnFailure?: boolean;
   readonly version: string;
+  /** Absent or null: unknown. */
+  readonly commit?: string | null;
   readonly config: MemberReport['config'];
   readonly cluster: MemberReport['cluster'];
   readonly shortcomings: readonly Obstacle[];
@@ -52,7 +54,7 @@ export interface Surroundings {
 
 export function memberReport(member: Member, moment: Moment, around: Surroundings): MemberReport {
   const { self, key } = member.setup;
-  const { name, version, config, cluster, shortcomings } = around;
+  const { name, version, commit = null, config, cluster, shortcomings } = around;
   const why = fullBecause(member);
   const full: Obstacle[] = why === null ? [] : [{ code: 'cluster-full', message: why }];
   return {
@@ -60,6 +62,7 @@ export function memberReport(member: Member, moment: Moment, around: Surrounding
     ...(name === undefined ? {} : { name }),
     role: self.role,
     version,
+    ...(commit === null ? {} : { commit }),
     protocol: PROTOCOL,
     takenEpochMs: moment.epochMs,
     upMs: moment.now,

@@ -96,12 +96,13 @@ function peerLine({
 }: Readiness['peers'][number]) {
   if (isWitnessAddress(address))
     return `${address}: witness, ${isThere ? 'reachable' : 'gives no vote'}`;
+  const commit = of.commit === undefined ? '' : ` (${of.commit})`;
   const release =
     of.version === null
       ? isGeobooth
         ? 'geobooth'
         : 'booth'
-      : `geobooth ${of.version}, protocol ${of.protocol ?? 'unknown'}`;
+      : `geobooth ${of.version}${commit}, protocol ${of.protocol ?? 'unknown'}`;
   const presence = isAssumed === true ? 'unknown' : isThere ? 'reachable' : 'unreachable';
   const facts = [presence, release];
   if (clock !== null) {

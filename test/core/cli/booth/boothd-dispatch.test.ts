@@ -139,7 +139,10 @@ describeWith(['linux', 'geobooth-build'], 'boothd', () => {
     expect(help).toMatchObject({ code: 0, stderr: '' });
     expect(help.stdout).toMatch(/^Usage: boothd [^]*Examples:\n[^]*Exit codes:\n {2}0 /);
     const version = await runCommand(program, ['-V']);
-    expect(version).toMatchObject({ code: 0, stdout: expect.stringMatching(/ \(geobooth\)\n$/) });
+    expect(version).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/ \(geobooth\)(?: commit [\da-f]{8}(?:-dirty)?)?\n$/),
+    });
   });
 
   test('without arguments it explains itself', async () => {
