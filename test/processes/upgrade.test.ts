@@ -1,7 +1,9 @@
 // The daemons of the last release beside today's, with embedded clusters whose ledgers are the judge.
 import { beforeAll, expect, test, vi } from 'vitest';
 import { buildRelease } from '../released/build-release.ts';
+import { LAST_RELEASE } from '../released/releases.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
+import { waitUntil } from '../support/wait-until.ts';
 import { TICKET, type ChaosMember, type ChaosRing } from './chaos/chaos-ring.ts';
 import {
   expectUndisturbed,
@@ -17,12 +19,9 @@ import {
   type Cast,
 } from './chaos/scene.ts';
 
-const RELEASE = '0eebd09a';
-
 // Each test has a ring of its own, and mostly waits for it.
 vi.setConfig({ maxConcurrency: 3, testTimeout: LIMIT_MS });
 
-/** Alike at both sites, because the release waits for as long as its own stops would take. */
 const stop = { takesMs: 1000, timeoutMs: 3000 };
 const times = { renewalMs: 1250, timeoutMs: 300, stops: [stop, stop] };
 
@@ -35,6 +34,18 @@ async function switchTo(dist: string, member: ChaosMember): Promise<void> {
   expect(member.isRunning(), `${member.name} runs`).toBe(true);
   // A member that cannot read its journal starts, too, but abstains.
   expect(member.log().slice(length)).not.toMatch(/"event":"(?:journal-|abstaining)/);
+}
+
+/** Old and new members understand each other's reports, and notice that their releases differ. */
+async function untilReleasesDiffer(members: readonly ChaosMember[]): Promise<void> {
+  for (const member of members) {
+    const isNoticed = async (): Promise<boolean> =>
+      (await geoAt(member, 'status', '--json')).includes('"version-differs"');
+    await waitUntil(`version-differs at ${member.name}`, isNoticed, {
+      timeoutMs: 60_000,
+      everyMs: 500,
+    });
+  }
 }
 
 async function failOver(ring: ChaosRing, from: ChaosMember, to: ChaosMember): Promise<void> {
@@ -52,27 +63,24 @@ async function move(ring: ChaosRing, from: ChaosMember, to: ChaosMember): Promis
   await waitForLeader(ring, to.name, ring.members);
 }
 
-describeWith(needs, `a ring of ${RELEASE}`, () => {
+describeWith(needs, `a ring of ${LAST_RELEASE}`, () => {
   let released: string;
   beforeAll(async () => {
-    released = await buildRelease(RELEASE);
+    released = await buildRelease(LAST_RELEASE);
   }, 600_000);
 
   test.concurrent('is upgraded one member at a time, and back, while the service runs', () => {
     const scene = async (cast: Cast): Promise<void> => {
       const { ring, holder, other, arbitrator } = cast;
-      let token = await tokenAt(holder);
+      const token = await tokenAt(holder);
       // In this order the holder is once the only new member, and once the only old member.
       for (const dist of [distDirectory, released]) {
         for (const member of [holder, arbitrator, other]) {
           await switchTo(dist, member);
           await untilRenewed(ring, holder);
           await waitForLeader(ring, holder.name, [member]);
-          const [before, after] = [token, await tokenAt(holder)];
-          token = after;
-          // The release takes a new token whenever the daemon of the holder starts.
-          if (member === holder && dist === released) expect(after).toBeGreaterThanOrEqual(before);
-          else expect(after, `after the restart of ${member.name}`).toBe(before);
+          expect(await tokenAt(holder), `after the restart of ${member.name}`).toBe(token);
+          if (member === holder) await untilReleasesDiffer([holder, other]);
         }
       }
       await expectUndisturbed(cast);

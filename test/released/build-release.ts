@@ -9,17 +9,27 @@ import {
   symlinkSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { noHurry, runOrThrow } from '../support/run-command.ts';
+import { noHurry, runCommand, runOrThrow } from '../support/run-command.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const cache = join(root, 'node_modules', '.cache', 'geobooth-released');
 
-const lockIn = (folder: string): string => readFileSync(join(folder, 'package-lock.json'), 'utf8');
+/** The locked dependencies, without the entry of geobooth itself, whose number changes with each release. */
+function lockIn(folder: string): string {
+  const text = readFileSync(join(folder, 'package-lock.json'), 'utf8');
+  return text.slice(text.indexOf('"node_modules/'));
+}
 
 /** Returns the folder of the programs. They are built once for each clone. */
 export async function buildRelease(commit: string): Promise<string> {
   const sources = join(cache, commit);
   if (existsSync(sources)) return join(sources, 'dist');
+  const found = await runCommand('git', ['-C', root, 'cat-file', '-t', commit], noHurry);
+  if (found.code !== 0)
+    throw new Error(
+      `cannot build release ${commit}, because Git does not find that commit (${found.stderr.trim()}); ` +
+        'this test needs the full history, so in a shallow clone run: git fetch --unshallow',
+    );
   mkdirSync(cache, { recursive: true });
   const making = mkdtempSync(`${sources}.new-`);
   try {

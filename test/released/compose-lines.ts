@@ -39,13 +39,21 @@ const values: Readonly<Record<string, string>> = {
   '--stay': '10m',
   '--target': '60s',
   '--at': '03:00',
+  '--ticket': 'ticket-a',
+  '--site': '127.0.213.1',
+  '--term': '1',
+  '--credentials': 'token',
+  '--region': 'eu-west-1',
+  '--replace': '127.0.213.3',
+  '--pgdata': 'data',
+  '--max-lag': '64MB',
 };
 
 /** Which files a command works on, and how it answers: the lines without further options show these. */
 const always = ['-f', '--config', '--state-dir', '--known-hosts', '--output-format'];
 
-/** A service: ring.test.ts runs it. */
-const unending: readonly string[] = ['host serve'];
+/** A command and an option that run until they are interrupted. boot.test.ts runs the command. */
+const unending: readonly string[] = ['host serve', '--watch'];
 
 interface Plan {
   readonly row: CommandRow;
@@ -55,7 +63,8 @@ interface Plan {
 
 const longName = (option: string): string => {
   const words = option.split(' ').filter((word) => word.startsWith('-'));
-  return words.at(-1) ?? '';
+  // The help shows an optional value as in `--wait[=<seconds>]`.
+  return words.at(-1)?.replace(/\[=.*/, '') ?? '';
 };
 
 const withValue = (name: string): readonly string[] => {
@@ -99,6 +108,7 @@ const loners: readonly string[] = ['--dry-run', '--before'];
 const companions: Readonly<Record<string, readonly string[]>> = {
   '--before': ['--group'],
   '--after': ['--group'],
+  '--max-lag': ['--async'],
   '--booth-conf': ['--booth-key'],
   '--booth-key': ['--booth-conf'],
 };
@@ -164,7 +174,7 @@ async function withOptions(plans: readonly Plan[], ask: Ask) {
   const taken: Line[] = [];
   let left: readonly Trial[] = plans.map((plan) => {
     const names = plan.row.options.map(longName);
-    return { plan, options: names.filter((option) => !always.includes(option)) };
+    return { plan, options: names.filter((option) => ![...always, ...unending].includes(option)) };
   });
   for (const setting of settings) {
     const lineWith = ({ plan, options }: Trial): Line =>

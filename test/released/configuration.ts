@@ -61,7 +61,7 @@ function readingOf(config: Answer | undefined, check: Answer | undefined): ReadC
 export function keysOf(manual: string): readonly string[] {
   const plain = manual.replaceAll('\\-', '-');
   return plain.split('\n.SH ').flatMap((section) => {
-    const scope = /^OF (?:THE )?(RING|A TICKET|ONE HOST)/.exec(section)?.[1];
+    const scope = /^(?:OPTIONS )?OF (?:THE )?(RING|A TICKET|ONE HOST)/.exec(section)?.[1];
     if (scope === undefined) return [];
     return [...section.matchAll(/\.TP\n\\fB(.+)\\fR\n(.*)/g)].map(([, key = '', text = '']) => {
       const [, takes = '', byDefault = ''] =

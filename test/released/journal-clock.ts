@@ -45,13 +45,23 @@ export function movedToNow(journal: string, stored: StoredClock): string {
   const moved = (key: string, value: unknown): unknown => {
     if (key === 'bootId') return bootId();
     if (key === 'epochMs' && typeof value === 'number') return value + now.epochMs - stored.epochMs;
-    const isInstant = /until$/i.test(key) && typeof value === 'number';
+    const isInstant = /(?:until|^stopAt)$/i.test(key) && typeof value === 'number';
     return isInstant ? value + now.sinceBootMs - stored.sinceBootMs : value;
   };
+  return rewritten(journal, moved);
+}
+
+/** The stored boot may still be running, on the machine that has recorded the release. */
+export const ofOtherBoot = (journal: string): string =>
+  rewritten(journal, (key, value) =>
+    key === 'bootId' ? '00000000-0000-4000-8000-000000000000' : value,
+  );
+
+function rewritten(journal: string, change: (key: string, value: unknown) => unknown): string {
   return journal
     .split('\n')
     .map((line) =>
-      line === '' ? '' : frame(line.split(' ')[1] ?? '', JSON.parse(jsonIn(line), moved)),
+      line === '' ? '' : frame(line.split(' ')[1] ?? '', JSON.parse(jsonIn(line), change)),
     )
     .join('\n');
 }

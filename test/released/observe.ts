@@ -29,11 +29,30 @@ const answersTo = (ring: OpenedRing, dist: string, lines: readonly Line[]) =>
 export const questions = (file: 'ring-lines.txt' | 'requests.txt'): readonly string[] =>
   linesIn(join(import.meta.dirname, file));
 
+/** Throws unless every line succeeds. */
+export async function runWhenReady(
+  ring: OpenedRing,
+  dist: string,
+  lines: readonly string[],
+): Promise<void> {
+  await untilReported(ring, dist);
+  await untilStarted(ring, dist);
+  const answers = await answersTo(
+    ring,
+    dist,
+    lines.map((line) => line.split(' ')),
+  );
+  for (const [index, { exit, out, err }] of answers.entries())
+    if (exit !== 0) throw new Error(`${lines[index] ?? ''}: exit code ${exit}\n${out}${err}`);
+}
+
 export async function observe(
   ring: OpenedRing,
   dist: string,
   asked: { readonly lines: readonly string[]; readonly requests: readonly string[] },
 ): Promise<Observed> {
+  // This comes first, because the daemon waits twice as long after each post that has failed.
+  const posted = await firstPost(ring);
   await untilReported(ring, dist);
   await untilStarted(ring, dist);
   const own = (line: string): Line =>
@@ -72,7 +91,7 @@ export async function observe(
       api,
       new Map(rights.map((right, index) => [right, single[index - 1] ?? null])),
     );
-    return { entries: [...lines, ...requests, await eventEntry(ring)], routes };
+    return { entries: [...lines, ...requests, await eventEntry(ring, posted)], routes };
   } finally {
     api.close();
   }
@@ -144,7 +163,7 @@ async function servedRoutes(
 }
 
 /** What the program of `event-agent` is told, and what is posted to the webhook. */
-async function eventEntry(ring: OpenedRing): Promise<Entry> {
+async function eventEntry(ring: OpenedRing, posted: unknown): Promise<Entry> {
   const path = join(ring.folder, '1', 'told');
   const text = await waitUntil(
     'an event to be told',
@@ -152,17 +171,16 @@ async function eventEntry(ring: OpenedRing): Promise<Entry> {
     { timeoutMs: 120_000 },
   );
   const names = text.split('\n').map((line) => line.split('=')[0] ?? '');
-  const posted = await postedTo(ring);
   return {
     line: ['events'],
     exit: 0,
     told: [...new Set(names)].filter((name) => name !== '').sort(),
-    document: shapeOf(...posted),
+    document: shapeOf(posted),
   };
 }
 
-/** The events that wait for somebody who takes them. */
-async function postedTo({ ports }: OpenedRing): Promise<readonly unknown[]> {
+/** The oldest event that the webhook has not received. How many others follow at once depends on timing. */
+async function firstPost({ ports }: OpenedRing): Promise<unknown> {
   const posted: unknown[] = [];
   const server = createServer((request, reply) => {
     let text = '';
@@ -179,7 +197,7 @@ async function postedTo({ ports }: OpenedRing): Promise<readonly unknown[]> {
   server.listen(ports.hook, addressOf(1));
   try {
     await waitUntil('an event to be posted', () => posted.length > 0, { timeoutMs: 120_000 });
-    return posted;
+    return posted[0];
   } finally {
     server.closeAllConnections();
     server.close();

@@ -57,3 +57,7 @@ export async function startAll(ring: Ring): Promise<void> {
     timeoutMs: 120_000,
   });
 }
+
+/** What a daemon says of state that it cannot use, or does without. */
+export const complaint =
+  /^(?:abstaining|certificate-made|(?:journal|history|cib-file|api-identity|api-tokens|move-file|probation)\b)/;

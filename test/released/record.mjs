@@ -2,8 +2,11 @@
 // It is bundled beside its sources, because they look for files there.
 import { build } from 'esbuild';
 import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+
+// The hosts of the lab take their programs from there.
+process.env.GEOBOOTH_DIST = resolve(process.argv[2] ?? '');
 
 const folder = import.meta.dirname;
 const bundle = join(folder, `.record-${process.pid}.mjs`);

@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { commandsOf, printCommands } from './commands.ts';
 import { composeLines } from './compose-lines.ts';
 import { keysOf, readConfigurations } from './configuration.ts';
+import { recordDatabaseRing } from './database-ring.ts';
 import { factsOf } from './facts.ts';
 import { makeState } from './make-state.ts';
 import { observe, questions, type Observed } from './observe.ts';
@@ -16,15 +17,24 @@ import { printTranscript, type Entry } from './transcript.ts';
 
 const here = import.meta.dirname;
 
-/** `DIST RELEASE`: the folder of built programs, and the name that the release gets here. */
-export async function record([dist = '', release = '']: readonly string[]): Promise<void> {
-  if (release === '') throw new Error('usage: node test/released/record.mjs DIST RELEASE');
+const parts: Readonly<Record<string, (dist: string, folder: string) => Promise<void>>> = {
+  lines: recordLines,
+  configurations: recordConfigurations,
+  state: (dist, folder) => makeState(dist, join(folder, 'state')),
+  ring: recordRing,
+  database: (_, folder) => recordDatabaseRing(join(folder, 'database')),
+};
+
+/** `DIST RELEASE [PART...]`: the folder of built programs, the name that the release gets here, and by default all parts. */
+export async function record([dist = '', release = '', ...only]: readonly string[]): Promise<void> {
+  if (release === '' || only.some((name) => !(name in parts)))
+    throw new Error(
+      `usage: node test/released/record.mjs DIST RELEASE [${Object.keys(parts).join('|')}]...`,
+    );
   const folder = join(here, release);
   mkdirSync(folder, { recursive: true });
-  await recordLines(resolve(dist), folder);
-  await recordConfigurations(resolve(dist), folder);
-  await makeState(resolve(dist), join(folder, 'state'));
-  await recordRing(resolve(dist), folder);
+  for (const [name, recordPart] of Object.entries(parts))
+    if (only.length === 0 || only.includes(name)) await recordPart(resolve(dist), folder);
 }
 
 /** Every key that the manual page of the release has must be in the files here. */
@@ -32,6 +42,8 @@ async function recordConfigurations(dist: string, folder: string): Promise<void>
   const target = join(folder, 'configurations');
   cpSync(join(here, 'configurations'), target, { recursive: true });
   const keys = keysOf(readFileSync(join(dist, 'man', 'man5', 'booth.conf.5'), 'utf8'));
+  if (keys.length === 0)
+    throw new Error('no keys found in booth.conf.5; adapt keysOf to its layout');
   const files = ['every.conf', 'every.local.conf'].map((name) =>
     readFileSync(join(target, name), 'utf8'),
   );

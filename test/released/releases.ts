@@ -9,6 +9,9 @@ export const releases: readonly string[] = readdirSync(import.meta.dirname).filt
   existsSync(join(import.meta.dirname, name, 'commands.txt')),
 );
 
+/** The name of its folder, and its commit or tag. */
+export const LAST_RELEASE = '8a2e4991';
+
 export const fileOf = (release: string, name: string): string =>
   join(import.meta.dirname, release, name);
 
@@ -31,7 +34,10 @@ const NULL_AT_TIMES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** What a script would trip over; one text for each line that has changed. */
-export function lossesIn(released: readonly Entry[], today: readonly Facts[]): readonly string[] {
+export function lossesIn(
+  released: readonly Entry[],
+  today: readonly (Facts | undefined)[],
+): readonly string[] {
   const nullable = nullableIn(released.flatMap(({ document }) => document ?? []));
   return released.flatMap((entry, index) => {
     const now = today[index];

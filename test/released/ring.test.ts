@@ -8,12 +8,20 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { apiOf } from './http.ts';
 import { entriesOf as journalEntries } from './journal-clock.ts';
-import { observe, type Observed } from './observe.ts';
-import { changeKey, eventsOf, placeRing, startAll, type OpenedRing } from './opened-ring.ts';
-import { entriesOf, fileOf, lossesIn, readOf, releases } from './releases.ts';
+import { observe, runWhenReady, type Observed } from './observe.ts';
+import {
+  changeKey,
+  complaint,
+  eventsOf,
+  placeRing,
+  startAll,
+  type OpenedRing,
+} from './opened-ring.ts';
+import { LAST_RELEASE, entriesOf, fileOf, lossesIn, readOf, releases } from './releases.ts';
 import { addressOf, members } from './ring.ts';
 import { runLines } from './run-lines.ts';
 import { lossesIn as routesLost, readRoutes } from './schema.ts';
+import type { Entry } from './transcript.ts';
 
 /** Ticket → term, of the newest entries. */
 const termsIn = (journal: string): ReadonlyMap<unknown, number> =>
@@ -58,9 +66,27 @@ const isSameEvent = (one: HistoryRecord, other: HistoryRecord): boolean =>
     (field) => one[field] === other[field],
   );
 
-/** What a daemon says of state that it cannot use, or does without. */
-const complaint =
-  /^(?:abstaining|certificate-made|(?:journal|history|cib-file|api-identity|api-tokens|move-file|probation)\b)/;
+/** These use the stored key, known hosts, tokens and resources. */
+const linesOnState = [
+  'booth list -c ./old.conf -s 127.0.213.1',
+  'geo status -c ./ring.conf --node site-2 --known-hosts known-hosts.json',
+  'geo token list -c ../2/ring.conf',
+  'geo booth ticket held ticket-b -c ../2/ring.conf',
+  'geo resource restart web -c ./ring.conf --wait',
+  'geo booth ticket move ticket-a -c ./ring.conf',
+];
+
+/** Finds today's answer to each recorded line. A line that is repeated gets the next answer each time. */
+function answersFor(
+  recorded: readonly Entry[],
+  today: readonly Entry[],
+): readonly (Entry | undefined)[] {
+  const left = [...today];
+  return recorded.map(({ line }) => {
+    const index = left.findIndex((one) => one.line.join(' ') === line.join(' '));
+    return index < 0 ? undefined : left.splice(index, 1)[0];
+  });
+}
 
 const stored = (release: string): string => fileOf(release, 'state');
 
@@ -72,6 +98,8 @@ describeWith(['linux', 'geobooth-build'], 'state of releases', () => {
       ring = await placeRing(distDirectory, stored(release), 'same');
       changeKey(ring);
       await startAll(ring);
+      // The lines of the last release include those of all others, so they run only once.
+      if (release !== LAST_RELEASE) return runWhenReady(ring, distDirectory, linesOnState);
       const entries = entriesOf(release, 'ring').map(({ line }) => line.join(' '));
       const requests = entries.filter((line) => /^[A-Z]/.test(line));
       const lines = entries.filter((line) => /^(?:geo|booth)/.test(line));
@@ -100,13 +128,16 @@ describeWith(['linux', 'geobooth-build'], 'state of releases', () => {
       expect(termsBack(release, ring)).toEqual([]);
     });
 
-    test('lines and requests are answered as scripts know it', () => {
-      expect(lossesIn(entriesOf(release, 'ring'), observed.entries)).toEqual([]);
-    });
+    if (release === LAST_RELEASE) {
+      test.each(releases)('lines and requests give the answers that %s gave', (other) => {
+        const recorded = entriesOf(other, 'ring');
+        expect(lossesIn(recorded, answersFor(recorded, observed.entries))).toEqual([]);
+      });
 
-    test('every route is served, to the same rights, with the same fields', () => {
-      expect(routesLost(readRoutes(readOf(release, 'routes.txt')), observed.routes)).toEqual([]);
-    });
+      test.each(releases)('every route of %s has the same rights and fields', (other) => {
+        expect(routesLost(readRoutes(readOf(other, 'routes.txt')), observed.routes)).toEqual([]);
+      });
+    }
 
     test('the history is whole, with all that was in it', async () => {
       const line = 'geo booth history --limit 5000 --output-format json -c'.split(' ');
@@ -126,7 +157,7 @@ describeWith(['linux', 'geobooth-build'], 'state of releases', () => {
       }
     });
 
-    test('its tokens open the door, and its move can be looked at', async () => {
+    test('its tokens are accepted, and its interrupted move has ended', async () => {
       const token = readOf(release, 'state/1/token').trim().split('.').slice(-2).join('.');
       const there = apiOf(addressOf(2), ring.ports.api);
       const { status, text } = await there.ask('GET /caller', token).finally(there.close);

@@ -6,7 +6,6 @@ import { dirname, join } from 'node:path';
 import vm from 'node:vm';
 
 const { folder, files, lines, place = '.' } = JSON.parse(fs.readFileSync(0, 'utf8'));
-const require = createRequire(import.meta.url);
 const { writeSync } = fs;
 let answered = 0;
 let said = { 1: '', 2: '' };
@@ -30,25 +29,15 @@ syncBuiltinESMExports();
 
 /** What a program compiles is kept from line to line: reading and compiling it again would take most of the time. */
 const compiled = new Map();
-let starting = '';
-vm.Script = class extends vm.Script {
-  runInThisContext(...options) {
-    const main = super.runInThisContext(...options);
-    // What it loads later comes the same way.
-    if (!compiled.has(starting)) compiled.set(starting, main);
-    return main;
-  }
-};
 
-/** Begins a program anew, as a process of its own would. */
+/** Starts a program again, as a process of its own would. */
 function start(program) {
-  const main = compiled.get(program);
-  if (main === undefined) {
-    starting = program;
-    delete require.cache[program];
-    require(program);
-    return;
+  if (!compiled.has(program)) {
+    const names = ['exports', 'require', 'module', '__filename', '__dirname'];
+    const text = fs.readFileSync(program, 'utf8');
+    compiled.set(program, vm.compileFunction(text, names, { filename: program }));
   }
+  const main = compiled.get(program);
   const module = { exports: {} };
   main(module.exports, createRequire(program), module, program, dirname(program));
 }

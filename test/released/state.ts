@@ -2,7 +2,7 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
-import { clockNow, movedToNow, type StoredClock } from './journal-clock.ts';
+import { clockNow, movedToNow, ofOtherBoot, type StoredClock } from './journal-clock.ts';
 import { addressOf, members, type MemberNumber, type Ports } from './ring.ts';
 
 /** They are told apart by checksums, and hold nothing of the host. */
@@ -116,6 +116,7 @@ export function installState(
     const text = readFileSync(join(source, name), 'utf8');
     const isJournal = name.endsWith('/journal');
     const own = asWritten.test(name) ? text : filled(text, folder, ports);
-    write(join(folder, name), isJournal && boot === 'same' ? movedToNow(text, clock) : own);
+    const move = boot === 'same' ? movedToNow : ofOtherBoot;
+    write(join(folder, name), isJournal ? move(text, clock) : own);
   }
 }
