@@ -313,7 +313,7 @@ export const codes = {
     'known-hosts': 'The list of trusted hosts cannot be used.',
     'report-unheard': 'There is no report, because no message from the member has arrived yet.',
     'report-booth': 'The member runs booth, which sends no reports.',
-    'report-none': 'The member runs an older release, which sends no reports.',
+    'report-none': 'The member runs release 213be57, which sends no reports.',
     'report-not-ready': 'The member has just started and has no report yet.',
     'report-clock-refused': 'The clocks differ by more than `maxtimeskew`.',
     'report-unreadable': 'The report comes from a release that this one does not understand.',

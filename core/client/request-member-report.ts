@@ -19,7 +19,7 @@ export interface FreshReport {
   readonly answeredEpochMs: number;
   /** Records of its history that name the users who requested changes, if `historyFrom` was given. */
   readonly told: readonly HistoryRecord[];
-  /** A `SiteAccess`, not checked yet; absent: the member has no HTTPS, or runs an earlier release. */
+  /** A `SiteAccess`, not checked yet; absent: the member has no HTTPS, or runs a release before 8a2e4991. */
   readonly access?: unknown;
 }
 
@@ -118,5 +118,5 @@ function refusalOf(
   }
   return result === 'failed'
     ? problem('report-not-ready', `${text} has just started and has no report yet`)
-    : problem('report-none', `${text} runs an older release, which gives no reports`);
+    : problem('report-none', `${text} runs release 213be57, which gives no reports`);
 }

@@ -6,7 +6,8 @@ export const EXCEPTIONS = {
   'forced-grant': 'An operator forced a grant. This covers only the stop that the grant skipped.',
   'manual-ticket': 'The ticket is manual, so the operator decides where it runs.',
   'false-messages': 'A member, or somebody who can send in its name, sent false messages.',
-  'booth-member': 'A member runs booth or an earlier release, which does not declare its stops.',
+  'booth-member':
+    'A member runs booth or a release before 8a2e4991, which does not declare its stops.',
   'suspended-machine':
     'A machine was suspended with its clocks. This lasts until the first message that can tell it, plus its stop.',
   'failed-stop':

@@ -78,7 +78,7 @@ export interface Program {
 
 /** Options that select a ring. */
 export const ringFlags: readonly FlagName[] = ['--name', '--config'];
-/** Options that name the site of a ticket as well as a word does: `--to` of earlier releases, `-s` of booth. */
+/** Options that name the site of a ticket as well as a word does: `--to` of release 213be57, `-s` of booth. */
 export const siteFlags: readonly FlagName[] = ['--to', '-s'];
 /** Options that select a CIB. */
 export const cibFlags: readonly FlagName[] = ['-f', '--state-dir', '--config', '--name'];

@@ -43,8 +43,7 @@ async function runWords(
   const { words, isHelp } = withoutHelp(program, line.value);
   const [first] = words;
   if (first === 'version' || (first === undefined && line.value.flags.has('--version'))) {
-    // The output of booth's commands keeps its exact form.
-    terminal.out(versionLine(program.name, program.manner === 'booth' ? null : commit));
+    terminal.out(versionOf(program));
     return exitCode.success;
   }
   if (first === undefined) return helpOfProgram(program, isHelp, terminal);
@@ -60,6 +59,10 @@ async function runWords(
   }
   return run({ ...line.value, ...found }, { program, argv }, terminal);
 }
+
+/** The output of booth's commands keeps its exact form. */
+const versionOf = ({ name, manner }: Program): string =>
+  versionLine(name, manner === 'booth' ? null : commit);
 
 const emptyLine: Omit<Line, 'words'> = { flags: new Map(), given: [] };
 

@@ -208,7 +208,7 @@ export const readRunningCluster = (stateDir: string): Promise<Told<SeenCluster>>
 export const readRunningCib = (stateDir: string): Promise<Told<ShownCib>> =>
   askToShow(stateDir, 'show', (answer) => (answer?.kind === 'shown' ? answer : null));
 
-/** A daemon of an older release refuses the request. */
+/** A daemon of release 213be57 refuses the request. */
 async function askToShow<T>(
   stateDir: string,
   kind: 'look' | 'show',

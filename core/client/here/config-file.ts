@@ -35,7 +35,7 @@ export const localConfigPath = (path: string): string =>
   `${path.replace(/(?<=[^/])\.[^./]*$/, '')}.local.conf`;
 
 /**
- * `NAME.defaults` has what `geo booth setup` has chosen for a new ring. It is a file of its own, because an earlier release
+ * `NAME.defaults` has what `geo booth setup` has chosen for a new ring. It is a file of its own, because a release before 8a2e4991
  * does not start with a setting that it does not know in `NAME.local.conf`.
  */
 export const defaultsPath = (path: string): string =>

@@ -48,7 +48,7 @@ groups:
           summary: 'The service of ticket {{ $labels.ticket }} is down'
           description: '{{ $labels.instance }} holds the ticket, but some of its resources have been down for 5 minutes. No other site takes over while it holds the ticket. On any member, "geo status {{ $labels.ticket }}" says why, and suggests a command.'
 
-      # A manual ticket is never protected, and earlier releases export no level. NoStandbySite watches those instead.
+      # A manual ticket is never protected, and releases before 8a2e4991 export no level. NoStandbySite watches those instead.
       - alert: TicketUnprotected
         expr: |
           geobooth_ticket_level{level="unprotected"}

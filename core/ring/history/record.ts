@@ -8,7 +8,7 @@ import type { LogEvent } from '../../base/log-event.ts';
 export const memberEvents = ['member-lost', 'member-back', 'quorum-lost', 'quorum-back'] as const;
 type MemberEvent = (typeof memberEvents)[number];
 
-/** Events that release 0.1.0 does not know. */
+/** Events that release 213be57 does not know. */
 const laterEvents = [...memberEvents, 'drill', 'resource-failed'] as const;
 type LaterEvent = (typeof laterEvents)[number];
 const laterEventOf = (name: unknown): LaterEvent | null =>
@@ -77,7 +77,7 @@ export function memberDrafts(
 }
 
 /**
- * A record as it is stored and sent. Release 0.1.0 takes a history with an event that it does not know for damaged, so
+ * A record as it is stored and sent. Release 213be57 takes a history with an event that it does not know for damaged, so
  * a later event is written as a `gap`, and `about` has its name.
  */
 export type WrittenRecord<T extends HistoryDraft> = Omit<T, 'event'> & {
@@ -100,8 +100,8 @@ export const FREEZE = 'freeze';
 
 /**
  * Whether the record says that its member froze the ticket, or that an operator cleared that; null:
- * neither. It is written as a loss that failed, which nothing else is: older releases take a
- * history with an event that they do not know for damaged.
+ * neither. It is written as a loss that failed, which nothing else is: release 213be57 takes a
+ * history with an event that it does not know for damaged.
  */
 export function freezeIn({ event, outcome, by }: HistoryDraft): 'frozen' | 'unfrozen' | null {
   if (event !== 'loss' || outcome !== 'failed') return null;

@@ -1,6 +1,6 @@
 /**
  * The requests by which agents read and change what the ring knows about the copies of a ticket's data. They have the form of
- * booth's attribute requests. No geo attribute may have a colon in its name, so an earlier release refuses them.
+ * booth's attribute requests. No geo attribute may have a colon in its name, so a release before 8a2e4991 refuses them.
  */
 import type { Instant } from '../../base/instant.ts';
 

@@ -40,7 +40,7 @@ export function handoverWithout(
   );
 }
 
-/** A vote or an ack also says in its own fields what earlier releases expect there. */
+/** A vote or an ack also says in its own fields what releases before 8a2e4991 expect there. */
 export function withFieldsForReleases(
   { member, slot }: { readonly member: Member; readonly slot: TicketSlot },
   [to]: readonly MemberId[],

@@ -20,9 +20,9 @@ export interface Peer {
   readonly freshness: FreshnessMemory;
   /** Its last authentic packet carried the mark of geobooth, so it keeps R1 and R2. */
   isMarked: boolean;
-  /** Its last ack had no handover block: it runs booth or an earlier release, which never pause a failover. */
+  /** Its last ack had no handover block: it runs booth or a release before 8a2e4991, which never pause a failover. */
   ignoresDeclarations: boolean;
-  /** Its last ack shows that it keeps no record of copies: it runs booth or an earlier release. */
+  /** Its last ack shows that it keeps no record of copies: it runs booth or a release before 8a2e4991. */
   ignoresCopies: boolean;
   /** It has asked for a report since its last packet; only geobooth does that. */
   hasAskedForReport: boolean;
@@ -30,7 +30,7 @@ export interface Peer {
   lastAskedEpochMs: number;
   /** Its last authentic packet was signed with the present key; counts while a new one is rolled out. */
   hasNewKey: boolean;
-  /** What it has shown last; null: nothing, as booth and release 0.1.0. */
+  /** What it has shown last; null: nothing, as booth and release 213be57. */
   shown: Shown | null;
   /** null: not read yet, because the ring has no key or the peer runs booth. */
   clock: PeerClock | null;

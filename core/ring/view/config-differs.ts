@@ -33,7 +33,7 @@ export function configFindings(
   return [finding('config-differs', address, message, 'geo booth sync --activate')];
 }
 
-/** Members of earlier releases do not number their versions. */
+/** Members of release 213be57 do not number their versions. */
 const revisionOf = ({ config }: Version): number => config.revision ?? 0;
 
 function withoutNewest(versions: readonly Version[]): string {

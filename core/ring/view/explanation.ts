@@ -110,7 +110,7 @@ export const Verdict = Type.Object(
       description: 'one line without the name of the ticket: state, cause, and who would take over',
     }),
   },
-  { description: 'absent: the member runs an older release' },
+  { description: 'absent: the member runs release 213be57' },
 );
 export type Verdict = Static<typeof Verdict>;
 
@@ -134,7 +134,7 @@ export const FailoverOutlook = Type.Object(
   },
   {
     description:
-      'what would happen if the holder died now; absent: the member runs an older release',
+      'what would happen if the holder died now; absent: the member runs a release before 8a2e4991',
   },
 );
 export type FailoverOutlook = Static<typeof FailoverOutlook>;

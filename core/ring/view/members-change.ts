@@ -68,7 +68,7 @@ function missingText(
   formerDigest: number | null,
 ): string {
   if (lastReceivedEpochMs === 0) return 'it does not answer';
-  if (shown === null) return 'it cannot show its list: it runs booth or geobooth 0.1.0';
+  if (shown === null) return 'it cannot show its list: it runs booth or geobooth 213be57';
   const isFollowing =
     shown.list === digest || (shown.otherList === digest && shown.list !== formerDigest);
   return isFollowing

@@ -20,7 +20,7 @@ export const otherSites = ({ ring, holder }: SiteFacts): readonly SeenMember[] =
 export const sitesThatCanRun = (facts: SiteFacts): readonly SeenMember[] =>
   otherSites(facts).filter((site) => canRun(site, facts));
 
-/** Booth, and the first releases of geobooth, give no reports. Such a site counts as ready while it is reachable. */
+/** Booth and release 213be57 give no reports. Such a site counts as ready while it is reachable. */
 export const cannotReport = ({ isGeobooth, told }: SeenMember): boolean =>
   !isGeobooth || told?.problem?.code === 'report-none';
 

@@ -29,7 +29,7 @@ export function linkState(one: SeenMember, other: SeenMember): RingMap['links'][
   return told.includes(true) ? 'up' : 'unknown';
 }
 
-/** null: this is not known here, as `from` is silent, or runs booth or an older release. */
+/** null: this is not known here, as `from` is silent, or runs booth or release 213be57. */
 function reaches(from: SeenMember, to: SeenMember): boolean | null {
   if (from.isSelf) return to.isAssumed ? null : to.isThere;
   if (!from.isThere || from.told?.problem !== null) return null;

@@ -28,7 +28,7 @@ import { withBundles } from '../cib/bundle-status.ts';
 import type { ClusterState } from './shown-status.ts';
 import { statePath } from '../../../host/state-files.ts';
 
-/** `file`: status of `cib.xml`. `doubts`: why the daemon does not answer; undefined: none runs, or one of an older release. */
+/** `file`: status of `cib.xml`. `doubts`: why the daemon does not answer; undefined: none runs, or one of release 213be57. */
 export async function readEmbeddedCib(
   stateDir: string,
   file: Stats,

@@ -63,6 +63,6 @@ export interface ShownStatus {
   readonly ring: ShownRing | null;
   /** null: this host has no cluster, or its state is unreadable. */
   readonly cluster: ClusterState | null;
-  /** null: the daemon did not answer over HTTP, or is an older release. */
+  /** null: the daemon did not answer over HTTP, or is release 213be57. */
   readonly readiness: Readiness | null;
 }

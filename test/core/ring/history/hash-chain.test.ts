@@ -97,7 +97,7 @@ describe('a file of the history', () => {
     },
   );
 
-  it('has events about members in words that release 0.1.0 does not take for damage', () => {
+  it('has events about members in words that release 213be57 does not take for damage', () => {
     const lost: HistoryDraft = { ...draft('it is lost'), event: 'member-lost', ticket: null };
     const { text, records } = chainLine([lost], chainStart);
     expect(text).toMatch(/"event":"gap",.*"about":"member-lost"/);

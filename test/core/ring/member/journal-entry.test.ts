@@ -61,7 +61,7 @@ const boot = bootEntry('boot-1', 1, 1);
 const onDisk = (entries: readonly JournalEntry[]): JournalEntry[] =>
   JSON.parse(JSON.stringify(entries)) as JournalEntry[];
 
-test('the number of the last start is remembered; release 0.1.0 wrote none', () => {
+test('the number of the last start is remembered; release 213be57 wrote none', () => {
   const old = { kind: 'boot', bootId: 'boot-0', epochMs: 1 };
   expect(remember([old], 'boot-1')?.lastStart).toBe(0);
   expect(remember([old, bootEntry('boot-1', 1, 7)], 'boot-1')?.lastStart).toBe(7);
@@ -134,10 +134,10 @@ const missing = (field: string): [string, JournalEntry] => [
   Object.fromEntries(Object.entries(full).filter(([key]) => key !== field)),
 ];
 
-/** Fields that release 0.1.0 does not write. */
+/** Fields that release 213be57 does not write. */
 const newer = { frozen: null, isManual: false, isUnconfirmed: false };
 
-test('an entry of release 0.1.0 is whole', () => {
+test('an entry of release 213be57 is whole', () => {
   const entry = Object.fromEntries(Object.entries(full).filter(([key]) => !(key in newer)));
   expect(remember([boot, entry], 'boot-1')?.tickets.get('a')).toMatchObject({ term: 3, ...newer });
 });

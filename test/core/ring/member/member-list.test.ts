@@ -125,7 +125,7 @@ describe('whom a member supports anew', () => {
     expect(mayLagBehind(back, shownBy('ABC→ABD'))).toBe(true);
   });
 
-  test('those that show nothing, as booth and release 0.1.0', () => {
+  test('those that show nothing, as booth and release 213be57', () => {
     expect(knowsLists(countedFrom(lists('ABC→ABD')), null)).toBe(true);
   });
 });
