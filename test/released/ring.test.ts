@@ -68,7 +68,7 @@ const isSameEvent = (one: HistoryRecord, other: HistoryRecord): boolean =>
 
 /** These use the stored key, known hosts, tokens and resources. */
 const linesOnState = [
-  'booth list -c ./old.conf -s 127.0.213.1',
+  `booth list -c ./old.conf -s ${addressOf(1)}`,
   'geo status -c ./ring.conf --node site-2 --known-hosts known-hosts.json',
   'geo token list -c ../2/ring.conf',
   'geo booth ticket held ticket-b -c ../2/ring.conf',
