@@ -7,6 +7,8 @@ import { readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import { parts } from '../.ci/release/parts.mjs';
+import { tiers } from './tiers.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
 const tracked = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
@@ -202,13 +204,20 @@ const anchorsOf = (path: string): readonly string[] =>
   );
 
 describe('tests', () => {
-  test('every project of vitest is run by a script', () => {
-    const projects = [...read('vitest.config.mts').matchAll(/\bproject\(\s*'(\w+)'/g)];
-    const left = projects
-      .map(([, name]) => name)
-      .filter((name) => !read('package.json').includes(`--project ${name}`));
-    expect(projects.length).toBeGreaterThan(10);
-    expect(left).toEqual([]);
+  test('.ci/run runs every suite of its tier', () => {
+    const run = [...read('.ci/run').matchAll(/--project (\S+)/g)].map(([, name]) => name);
+    expect(run).toEqual(Object.keys(tiers.ci));
+  });
+
+  test('the test guide describes every part of test:release', () => {
+    const guide = read('test/README.md');
+    expect(parts.filter(({ name }) => !guide.includes(`| \`${name}\` |`))).toEqual([]);
+  });
+
+  test('no test is retried, and only describeWith skips tests, because it reports why', () => {
+    const forbidden = /\bretry: |\.(?:skipIf|runIf)\(/;
+    const tests = code.filter((path) => path.endsWith('.test.ts') && path !== 'test/tidy.test.ts');
+    expect([...tests, 'vitest.config.mts'].filter((path) => forbidden.test(read(path)))).toEqual([]);
   });
 
   test('no two files use one network: they may run at the same time', () => {

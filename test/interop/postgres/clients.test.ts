@@ -18,7 +18,7 @@ import {
 } from './database-hosts.ts';
 
 const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql', 'clients'] as const;
-const STORY = { timeout: 300_000, retry: 0 };
+const STORY = { timeout: 300_000 };
 const [one, two] = sites;
 const block = (kind: string): string =>
   new RegExp(`^\`\`\`${kind}\\n([^]*?)^\`\`\`$`, 'm').exec(

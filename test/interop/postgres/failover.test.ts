@@ -20,7 +20,7 @@ import { ordealOf } from './ordeal.ts';
 const needs = ['linux', 'root', 'namespaces', 'nft', 'geobooth-build', 'postgresql'] as const;
 const RANDOM_FAULTS = Number(process.env['GEOBOOTH_POSTGRES_FAULTS'] ?? 2);
 const SEED = Number(process.env['GEOBOOTH_POSTGRES_SEED'] ?? 1);
-const STORY = { timeout: 400_000, retry: 0 };
+const STORY = { timeout: 400_000 };
 
 const all = Object.entries({ ...faults, ...furtherFaults });
 const random = seededRandom(SEED);

@@ -25,7 +25,7 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
 
   test(
     'is cloned, promoted and demoted without a lost commit',
-    { timeout: 400_000, retry: 0 },
+    { timeout: 400_000 },
     async () => {
       hosts = await makeDatabaseHosts();
       const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;

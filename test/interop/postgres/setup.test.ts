@@ -24,7 +24,7 @@ const needs = [
   'postgresql',
   'other-postgresql',
 ] as const;
-const STORY = { timeout: 300_000, retry: 0 };
+const STORY = { timeout: 300_000 };
 const [one, two] = sites;
 const DATA = '/var/lib/postgresql/own data';
 const PLACE = `--pgdata '${DATA}'`;

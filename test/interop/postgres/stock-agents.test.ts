@@ -13,7 +13,7 @@ import {
 } from './database-hosts.ts';
 
 const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql', 'pacemaker'] as const;
-const STORY = { timeout: 200_000, retry: 0 };
+const STORY = { timeout: 200_000 };
 const [site] = sites;
 /** The folder /usr/lib/ocf of another release of resource-agents, to test that one instead. */
 const OTHER_AGENTS = process.env['GEOBOOTH_OCF_ROOT'];

@@ -21,7 +21,7 @@ const needs = [
   'postgresql',
   'object-stores',
 ] as const;
-const STORY = { timeout: 400_000, retry: 0 };
+const STORY = { timeout: 400_000 };
 /** Those in which the vote of the witness decides. `GEOBOOTH_POSTGRES_FAULTS=all` runs the others too. */
 const DECISIVE = /^a power cut|cut off|standby is lost|then a power cut|link between/;
 const isAll = process.env['GEOBOOTH_POSTGRES_FAULTS'] === 'all';

@@ -67,7 +67,6 @@ export const play = async (
       failures.push(error instanceof Error ? (error.stack ?? error.message) : String(error));
     }
     const evidence = await ring.evidence();
-    // Violations come first, because a failure that begins with a timeout is retried.
     const problems = [...findViolations(evidence), ...failures];
     const timeline = printTimeline(evidence, ring.members).join('\n');
     if (problems.length > 0) throw new Error([...problems, timeline].join('\n'));

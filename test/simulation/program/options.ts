@@ -81,7 +81,7 @@ Options:
   --jobs N         how many at the same time; default: one a processor
   --keep FILE      adds each broken seed to FILE, with what it broke, unless it is
                    there, and in the end the plan with the fewest faults that break
-                   it to the folder kept-plans beside FILE; test:system replays
+                   it to the folder kept-plans beside FILE; the tests replay
                    test/simulation/seeds.txt and the plans there
   --seed SEED      one seed, its plan printed first
   --theme NAME     with --seed: that seed of the theme; with --seeds: only seeds

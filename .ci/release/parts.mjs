@@ -1,0 +1,51 @@
+// The parts of `npm run test:release`. Each has a function that returns its commands, and groups for .ci/install.
+import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { tiers } from '../../test/tiers.mjs';
+
+const git = (...args) => execFileSync('git', args, { encoding: 'utf8' }).trim();
+const npmRun = (script, ...args) => ['npm', 'run', '--silent', script, '--', ...args];
+const vitest = (...args) => ['npx', 'vitest', 'run', ...args];
+
+/** Seeds follow the product's sources, so an amended, rebased or empty commit gets the seeds that have just failed. */
+function newSeeds() {
+  const trees = git('rev-parse', 'HEAD:core', 'HEAD:site', 'HEAD:arbitrator');
+  const sources = createHash('sha1').update(trees).digest('hex');
+  const seed = String(Number.parseInt(sources.slice(0, 7), 16));
+  const options = ['--commit', sources, '--keep', 'test/simulation/seeds.txt'];
+  const properties = git('grep', '-l', '-F', 'fc.assert(', '--', '*.test.ts').split('\n');
+  return [
+    npmRun('sim', '--seeds', '200', ...options),
+    npmRun('sim', '--seeds', '60', '--theme', 'witness', ...options),
+    npmRun('fuzz', '--seconds', '30', '--seed', seed),
+    // Some of these files also have tests that need system packages, which `.ci/run` requires.
+    ['env', 'GEOBOOTH_REQUIRE_ALL=', `GEOBOOTH_PROPERTY_SEED=${seed}`, ...vitest(...properties)],
+  ];
+}
+
+const onNode = (name) => ({
+  name,
+  installs: ['ci', name],
+  env: { PATH: `/opt/${name}/bin:${process.env.PATH}` },
+  commands: () => [['node', '--version'], ['npm', 'test'], npmRun('demo', '--once')],
+});
+
+const installsOfSuite = { seeds: [], fuzz: [], hosts: ['ci', 'hosts'] };
+const suite = (name) => ({
+  name,
+  installs: installsOfSuite[name] ?? ['ci', 'release'],
+  commands: () => [vitest('--project', name)],
+});
+
+export const parts = [
+  { name: 'new-seeds', installs: [], commands: newSeeds },
+  { name: 'mutants', installs: [], commands: () => [npmRun('sim:mutants')] },
+  ...[1, 2].map((half) => ({
+    name: `explore-${half}`,
+    installs: [],
+    commands: () => [npmRun('explore', '--faults', '3', '--part', `${half}/2`)],
+  })),
+  ...Object.keys(tiers.release).map(suite),
+  onNode('node-22'),
+  onNode('node-24'),
+];

@@ -1,0 +1,362 @@
+/** Two real sites and a real store: the page of the manual, the failures of the ring, and those of the store. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import {
+  ACCOUNT,
+  BUCKET,
+  KEYS,
+  READ_ONLY_KEYS,
+  azuriteLine,
+  credentialsText,
+  sasToken,
+} from '../../lab/object-stores.ts';
+import { describeWith } from '../../support/requirements.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import {
+  chapterAddresses,
+  hostNames,
+  makeChapterHosts,
+  type ChapterHosts,
+  type HostName,
+} from '../chapter/hosts.ts';
+import {
+  STORE_HOST,
+  STORE_URL,
+  hostStore,
+  shellLine,
+  type HostedStore,
+} from '../chapter/store-host.ts';
+import { unitFile, witnessPage } from '../chapter/typed-pages.ts';
+
+const needs = ['linux', 'root', 'namespaces', 'nft', 'geobooth-build', 'object-stores'] as const;
+const STORY = { timeout: 300_000 };
+const PATIENCE = { timeoutMs: 90_000, everyMs: 500 };
+const sites = ['cluster1-node1', 'cluster2-node1'] as const;
+const [first, second] = sites;
+type Site = (typeof sites)[number];
+const QUICK = 'geo booth ticket update db expire=10 renewal-freq=4100ms timeout=1';
+
+describeWith(needs, 'a ring with a witness', () => {
+  let hosts: ChapterHosts;
+  let store: HostedStore;
+  let holder: Site = first;
+  let objects = 0;
+  const standby = (): Site => (holder === first ? second : first);
+
+  async function say(host: HostName, line: string, input = ''): Promise<string> {
+    const { code, stdout, stderr } = await hosts.run(host, line, input);
+    expect(code, `${host}: ${line}\n${stdout}${stderr}`).toBe(0);
+    return `${stdout}${stderr}`.replaceAll(/\s+/g, ' ');
+  }
+  async function output(host: HostName, line: string): Promise<string> {
+    const { stdout, stderr } = await hosts.run(host, line);
+    return `${stdout}${stderr}`.replaceAll(/\s+/g, ' ');
+  }
+  const until = (host: HostName, line: string, expected: RegExp): Promise<string> =>
+    waitUntil(
+      `"${line}" at ${host} to match ${String(expected)}`,
+      async () => {
+        const text = await output(host, line);
+        if (expected.test(text)) return text;
+        throw new Error(text);
+      },
+      PATIENCE,
+    );
+  const untilProtected = (): Promise<string> =>
+    until(
+      holder,
+      'geo status db',
+      new RegExp(`^db up at ${holder}[^;]*; next: ${standby()} \\(ready\\)`),
+    );
+  const drop = (host: HostName, ...from: HostName[]) =>
+    say(
+      host,
+      'nft -f -',
+      `add table ip lab\nadd chain ip lab input { type filter hook input priority 0 ; }
+add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join(', ')} } drop\n`,
+    );
+  const heal = (host: HostName) => say(host, 'nft delete table ip lab');
+
+  /** The service writes its host and its pid ten times a second. */
+  const ledger = (): string => join(hosts.folderOf(STORE_HOST), 'ledger');
+  const ticks = (): readonly string[] => readFileSync(ledger(), 'utf8').trim().split('\n');
+  /** Each start of the service once. Two that overlap would appear many times. */
+  const runs = (): readonly string[] =>
+    ticks().filter((line, index, all) => line !== all[index - 1]);
+  /** Longer than a lease. */
+  const untilLeasePassed = (): Promise<unknown> => {
+    const wanted = ticks().length + 110;
+    return waitUntil(
+      'the service to run for a whole lease',
+      () => ticks().length > wanted,
+      PATIENCE,
+    );
+  };
+  async function withoutStop(act: () => Promise<unknown>): Promise<void> {
+    const before = runs();
+    await act();
+    await untilProtected();
+    expect(runs()).toEqual(before);
+  }
+  async function failsOver(
+    strike: () => Promise<unknown>,
+    repair: (site: Site) => Promise<unknown>,
+  ): Promise<void> {
+    const [before, lost] = [runs(), holder];
+    await strike();
+    holder = standby();
+    await waitUntil('a takeover', () => ticks().at(-1)?.startsWith(holder), PATIENCE);
+    await repair(lost);
+    await untilProtected();
+    expect(runs().slice(before.length)).toEqual([expect.stringContaining(holder)]);
+  }
+  const key = (): string => `ring${objects === 0 ? '' : String(objects)}`;
+  function replaceWitness(old = 'witness'): Promise<string> {
+    objects += 1;
+    return say(
+      holder,
+      `geo booth witness add ${STORE_URL}/${key()} --credentials ${store.credentials} --replace ${old}`,
+    );
+  }
+  async function expectTrouble(state: string, cause: RegExp): Promise<void> {
+    for (const site of sites) await until(site, 'geo status --full', cause);
+    expect(await output(holder, 'geo status db')).toMatch(/^db up at \S+ .*UNPROTECTED/);
+    expect(await output(holder, 'geo doctor')).toContain(`ERROR ${state}: `);
+    expect(await output(holder, 'geo metrics')).toContain(`state="${state}",weight="error"} 1`);
+  }
+
+  beforeAll(async () => {
+    hosts = await makeChapterHosts();
+    for (const unit of ['booth@.service', 'geobooth-host.service'] as const)
+      for (const host of hostNames) hosts.write(host, `etc-systemd-system/${unit}`, unitFile(unit));
+    store = await hostStore(hosts);
+  }, STORY.timeout);
+  afterAll(() => hosts.dispose(), STORY.timeout);
+
+  test('the manual sets it up', STORY, async () => {
+    let said = '';
+    expect(witnessPage).toHaveLength(5);
+    for (const { host, command } of witnessPage) {
+      const line = command.replace(/^sudo /, '').replace('witness.ini', store.credentials);
+      if (line.includes(' grant ')) await say(host, `${QUICK} && geo booth sync --activate`);
+      said = await say(host, line, /geobooth1\.\S+/.exec(said)?.[0]);
+    }
+    const script = join(hosts.folderOf(STORE_HOST), 'service');
+    hosts.write(
+      STORE_HOST,
+      'service',
+      `#!/bin/sh\nwhile echo "$(hostname) $$" >>${ledger()}; do sleep 0.1; done\n`,
+    );
+    await say(STORE_HOST, `chmod +x ${script}`);
+    for (const site of sites)
+      await say(
+        site,
+        `geo resource create service ocf:geobooth:command command=${script} op stop timeout=2s --ticket db`,
+      );
+    await untilProtected();
+    expect(await output(second, 'geo doctor')).toContain('its store passes the probe');
+    await until(
+      second,
+      'geo status --full',
+      /witness 100::\S+: answers; cluster1-node1 wrote .* ago, probed .* ago/,
+    );
+  });
+
+  test('sync and a new key skip the witness, and a repeated command changes nothing', STORY, () =>
+    withoutStop(async () => {
+      const path = join(hosts.folderOf(first), 'etc-booth/booth.conf');
+      const text = readFileSync(path, 'utf8');
+      await say(
+        first,
+        'booth-keygen /etc/booth/new.key && mv /etc/booth/new.key /etc/booth/booth.key',
+      );
+      await say(first, 'geo booth sync --activate');
+      await say(
+        second,
+        `geo booth witness add ${STORE_URL}/ring --credentials ${store.credentials}`,
+      );
+      expect(readFileSync(path, 'utf8')).toBe(text);
+      expect(
+        await output(
+          first,
+          `geo booth witness add ${STORE_URL}/other --credentials ${store.credentials}`,
+        ),
+      ).toContain('add --replace witness');
+      expect(
+        await output(
+          first,
+          `geo booth witness add ${STORE_URL}/ready --credentials ${store.credentials} --replace witness`,
+        ),
+      ).toContain('exists already');
+    }),
+  );
+
+  test('the holder loses its power, and the other site takes over', STORY, () =>
+    failsOver(
+      () => hosts.cutPower(holder),
+      (site) => hosts.restorePower(site),
+    ),
+  );
+
+  test('the link between the sites is cut, and the holder keeps running', STORY, () =>
+    withoutStop(async () => {
+      await drop(holder, standby());
+      await untilLeasePassed();
+      await heal(holder);
+    }),
+  );
+
+  test('the holder is cut off from both, and stops in time', STORY, () =>
+    failsOver(() => drop(holder, standby(), STORE_HOST), heal),
+  );
+
+  test('the store is down, and nothing stops', STORY, () =>
+    withoutStop(async () => {
+      await drop(STORE_HOST, ...sites);
+      await untilLeasePassed();
+      await until(holder, 'geo status --full', /witness gives no vote to .*: .*s3.example.com/);
+      expect(await output(holder, 'geo status db')).toContain('UNPROTECTED');
+      await heal(STORE_HOST);
+    }),
+  );
+
+  test('the store refuses all writes, and the site that only reads notices', STORY, () =>
+    withoutStop(async () => {
+      const denial = { Effect: 'Deny', Principal: '*', Action: 's3:PutObject' };
+      const Statement = [{ ...denial, Resource: `arn:aws:s3:::${BUCKET}/*` }];
+      await store.request('PUT', '?policy=', JSON.stringify({ Version: '2012-10-17', Statement }));
+      await until(standby(), 'geo status db', /^db up at \S+ .*UNPROTECTED/);
+      await store.request('DELETE', '?policy=');
+      await until(standby(), 'geo status db', /^db up at [^;]*; next: \S+ \(ready\)/);
+    }),
+  );
+
+  test('a planned move works', STORY, () =>
+    failsOver(
+      () => say(holder, `geo move db ${standby()}`),
+      () => Promise.resolve(),
+    ),
+  );
+
+  test(
+    'credentials that cannot write are refused, and a site without settings gets them again',
+    STORY,
+    () =>
+      withoutStop(async () => {
+        const readOnly = store.credentialsWith('read-only.ini', credentialsText(READ_ONLY_KEYS));
+        expect(
+          await output(holder, `geo booth witness update --credentials ${readOnly}`),
+        ).toContain('refuses the credentials to write');
+        await say(standby(), 'rm /etc/booth/booth.witness');
+        await until(
+          holder,
+          'geo status --full',
+          /no vote to \S+: \S+ has no settings.*geo booth witness update/,
+        );
+        await say(holder, 'geo booth witness update');
+      }),
+  );
+
+  test('a garbled and a deleted object are named, and are not written', STORY, () =>
+    withoutStop(async () => {
+      await store.request('PUT', key(), '{"some":"thing"}');
+      await expectTrouble('witness-garbled', /is not that of a witness/);
+      expect(await store.request('GET', key())).toBe('{"some":"thing"}');
+      await store.request('DELETE', key());
+      await expectTrouble('witness-deleted', /ring does not exist/);
+      await expect(store.request('GET', key())).rejects.toThrow('404');
+      await replaceWitness();
+    }),
+  );
+
+  test('a restored object is never used again, also after a restart', STORY, async () => {
+    const old = await store.request('GET', key());
+    let newer = old;
+    await waitUntil(
+      'a renewal',
+      async () => (newer = await store.request('GET', key())) !== old,
+      PATIENCE,
+    );
+    await store.request('PUT', key(), old);
+    await expectTrouble('witness-restored', /went back from version \d+ to \d+/);
+    await store.request('PUT', key(), newer);
+    await say(standby(), 'geo booth restart');
+    await until(standby(), 'geo status --full', /no vote to \S+ and \S+: .*went back/);
+  });
+
+  test('an arbitrator replaces the witness, and Azure replaces the arbitrator', STORY, () =>
+    withoutStop(async () => {
+      const address = chapterAddresses[STORE_HOST];
+      const log = join(hosts.folderOf(STORE_HOST), 'replace.log');
+      const replaced = say(holder, `geo booth member replace witness ${address} 2>${log}`);
+      const invitation = await waitUntil(
+        'an invitation',
+        () => /geobooth1\.\S+/.exec(readFileSync(log, 'utf8'))?.[0],
+        PATIENCE,
+      );
+      await say(STORE_HOST, 'geo booth join', invitation);
+      await replaced;
+      expect(await output(standby(), 'ls /etc/booth')).not.toContain('witness');
+      await say(
+        STORE_HOST,
+        `${shellLine(azuriteLine({ folder: '', address, port: 10_000 }))} >/dev/null 2>&1 </dev/null &`,
+      );
+      const container = `http://${address}:10000/${ACCOUNT}/ring`;
+      const token = sasToken('rcw', Date.now() + 86_400_000);
+      await until(
+        STORE_HOST,
+        `curl -sS -o /dev/null -w '%{http_code}' -X PUT -d '' '${container}?restype=container&${token}'`,
+        /^201/,
+      );
+      const file = store.credentialsWith('azure.ini', `${token}\n`);
+      const said = await say(
+        holder,
+        `geo booth witness add ${container}/witness --credentials ${file} --replace ${STORE_HOST}`,
+      );
+      expect(said).toContain('http:// is not encrypted');
+      await say(STORE_HOST, 'geo booth stop && geo booth disable');
+      await until(holder, 'geo status --full', /the SAS token of the witness expires in/);
+    }),
+  );
+
+  test('the other site takes over with the vote of Azure', STORY, () =>
+    failsOver(
+      () => hosts.cutPower(holder),
+      (site) => hosts.restorePower(site),
+    ),
+  );
+
+  test('an expired token is named, and no secret is in a log or a report', STORY, async () => {
+    const [good, expired] = [86_400_000, -1000].map((ms) => sasToken('rcw', Date.now() + ms));
+    for (const site of sites) {
+      const text = readFileSync(join(hosts.folderOf(site), 'etc-booth/booth.witness'), 'utf8');
+      hosts.write(
+        site,
+        'etc-booth/booth.witness',
+        text.replace(/(?<=sas_token = ).*/, expired ?? ''),
+      );
+    }
+    await expectTrouble('witness-expired', /the SAS token expired at/);
+    const told = await output(
+      holder,
+      'cd /run && geo report >/dev/null 2>&1; tar -xzOf geobooth-report*; ps -eo args; geo doctor --json',
+    );
+    expect(told).toContain('witness-expired');
+    for (const secret of [KEYS.secret, 'sig='])
+      expect([told, ...sites.map((site) => hosts.logs(site))].join()).not.toContain(secret);
+    await say(
+      holder,
+      `geo booth witness update --credentials ${store.credentialsWith('new.ini', `sas_token = ${good ?? ''}\n`)}`,
+    );
+    await untilProtected();
+  });
+
+  test('the witness can be removed', STORY, async () => {
+    const before = runs();
+    expect(await say(holder, 'geo booth witness remove')).toContain('you can delete the objects');
+    for (const site of sites)
+      expect(await output(site, 'cat /etc/booth/booth.{conf,witness}')).not.toContain('100::');
+    expect(runs()).toEqual(before);
+  });
+});

@@ -1,0 +1,302 @@
+/**
+ * The whole life of a package, on three fresh Debian hosts without Node: installed, a ring set up by the README's lines, a
+ * failover, changed for the package of a release and back while a ticket is held, and removed at the holder. Then a ring
+ * whose hosts got that release by hand, as its README said, is upgraded.
+ */
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { HostName } from '../../interop/chapter/hosts.ts';
+import { tellStory, type Story } from '../../interop/chapter/story.ts';
+import { ring, unitFile, wayBack } from '../../interop/chapter/typed-pages.ts';
+import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
+import { buildRelease } from '../../released/build-release.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import { boot, type Container } from '../container.ts';
+import { freshHosts, systemOf, type FreshHosts, install, makePackage } from '../hosts.ts';
+import { apacheConfig } from '../../support/apache-config.ts';
+
+const RELEASED = '213be57';
+const [one, two, arbitrator] = ['cluster1-node1', 'cluster2-node1', 'arbitrator-node'] as const;
+const STORY_MS = 1_800_000;
+const patience = { timeoutMs: 240_000, everyMs: 500 };
+const LEADER = 'ticket: apacheticket, leader: 192.168.11.100';
+
+let folder: TemporaryDirectory;
+const place = (name: string): string => join(folder.path, name);
+const packageOf = (name: string, words: readonly string[], env = {}): Promise<string> =>
+  makePackage({ work: place(name), given: place('given') }, ['deb', 'amd64', ...words], env);
+
+/** The hosts of the README, without Node. */
+const plans = {
+  [one]: { address: '192.168.11.100', system: () => systemOf('bookworm') },
+  [two]: { address: '192.168.22.100', system: () => systemOf('trixie') },
+  [arbitrator]: { address: '192.168.99.100', system: () => systemOf('bookworm') },
+};
+const names = [one, two, arbitrator];
+type Hosts = FreshHosts<HostName>;
+
+let today = '';
+let released = '';
+beforeAll(async () => {
+  folder = await makeTemporaryDirectory('hosts');
+  mkdirSync(place('given'));
+  const programs = join(place('given'), 'released');
+  cpSync(await buildRelease(RELEASED), programs, { recursive: true });
+  cpSync('core/packaging/units', join(programs, 'units'), { recursive: true });
+  writeFileSync(join(programs, 'licenses-of-modules.txt'), '');
+  const env = { GEOBOOTH_DIST: programs, SOURCE_DATE_EPOCH: '1700000000' };
+  released = await packageOf('old', ['--quick'], env);
+  today = await packageOf('new', []);
+}, STORY_MS);
+afterAll(() => folder.remove(), STORY_MS);
+
+/** Three hosts, and a watch on the web server at site 1. */
+function scene(name: string): { hosts: () => Hosts; story: () => Story } {
+  let hosts: Hosts | null = null;
+  const found = (): Hosts => {
+    if (hosts === null) throw new Error('the hosts did not start');
+    return hosts;
+  };
+  beforeAll(async () => {
+    hosts = await freshHosts(plans, { folder: place(name), given: place('given') });
+    const apache = apacheConfig({ folder: '/run', port: 80, documents: '/usr/share' });
+    for (const host of names)
+      await hosts.host(host).say(`cat >/etc/apache2/apache2.conf <<'END'\n${apache}END`);
+  }, STORY_MS);
+  afterAll(() => hosts?.dispose(), STORY_MS);
+  const run = (host: HostName, line: string, input = '') => found().host(host).run(line, input);
+  return { hosts: found, story: () => tellStory({ run, logs: () => '' }) };
+}
+
+/** Does something to each host in turn; the lease is renewed after each, and the web server never stops. */
+async function keepHeld(
+  hosts: Hosts,
+  order: readonly HostName[],
+  act: (host: HostName) => Promise<unknown>,
+): Promise<void> {
+  // It serves pages before it writes that file.
+  const pid = await waitUntil('the pid of the web server', async () => {
+    const { code, stdout } = await hosts.host(one).run('cat /run/apache.pid');
+    return code === 0 && stdout;
+  });
+  const page = 'wget -q -O /dev/null -T 2 -t 1 http://192.168.11.100/server-status';
+  const look = `if ${page}; then echo >>/run/served; else date >>/run/lost; fi`;
+  const watch = `touch /run/watch; while [ -e /run/watch ]; do ${look}; sleep 0.2; done`;
+  await hosts.host(arbitrator).say(`rm -f /run/lost /run/served; (${watch}) >/dev/null 2>&1 &`);
+  const list = async (): Promise<string> => (await hosts.host(one).run('booth list')).stdout;
+  for (const host of order) {
+    await act(host);
+    const before = await waitUntil(
+      `the ticket at site 1 after ${host}`,
+      async () => {
+        const line = await list();
+        return line.includes(LEADER) ? line : null;
+      },
+      patience,
+    );
+    await waitUntil(
+      `a renewal after ${host}`,
+      async () => {
+        const line = await list();
+        return line.includes(LEADER) && line !== before;
+      },
+      patience,
+    );
+    await hosts.host(host).say('booth status');
+  }
+  await hosts
+    .host(arbitrator)
+    .say('rm /run/watch; test ! -e /run/lost && test $(wc -l </run/served) -gt 20');
+  expect(await hosts.host(one).say('cat /run/apache.pid')).toBe(pid);
+}
+
+async function expectConfined(host: Container, unit = 'booth@booth'): Promise<void> {
+  const pid = `$(systemctl show --property=MainPID --value ${unit})`;
+  expect(await host.say(`ps -o user= -p ${pid}`)).toBe('geobooth\n');
+  const status = await host.say(`cat /proc/${pid}/status`);
+  expect(status).toMatch(/^CapBnd:\s+0+\nCapAmb:\s+0+\nNoNewPrivs:\s+1\nSeccomp:\s+2$/m);
+}
+
+describe('a ring of packages', () => {
+  const { hosts, story } = scene('packages');
+
+  test(
+    'a service follows its ticket after twelve commands and 3 minutes at most',
+    async () => {
+      const begunAt = performance.now();
+      for (const name of names) {
+        expect((await hosts().host(name).run('command -v node')).code).toBe(1);
+        await hosts().host(name).say(install(today));
+      }
+      await story().type(ring);
+      await story().untilOnlyAt(1);
+      expect(performance.now() - begunAt).toBeLessThan(180_000);
+      expect(ring.length + names.length).toBeLessThanOrEqual(12);
+    },
+    STORY_MS,
+  );
+
+  test(
+    'the arbitrator runs without privileges, and still takes a new ticket and a new key',
+    async () => {
+      await expectConfined(hosts().host(arbitrator));
+      expect(await hosts().host(one).say('ps -o user= -C boothd | sort -u')).toBe('root\n');
+      const change =
+        'geo booth ticket add db && booth-keygen /root/new.key && mv /root/new.key /etc/booth/booth.key';
+      await hosts().host(one).say(`${change} && geo booth sync --activate`);
+      await story().untilListed(arbitrator, 'ticket: db');
+      await hosts().host(arbitrator).say('geo booth ticket remove db && geo booth sync --activate');
+      expect(await hosts().host(arbitrator).say('geo doctor || test $? = 5')).not.toMatch(
+        /^ERROR/m,
+      );
+    },
+    STORY_MS,
+  );
+
+  test(
+    'an arbitrator cannot make its host run anything as root',
+    async () => {
+      const host = hosts().host(arbitrator);
+      const asDaemon = 'setpriv --reuid=geobooth --regid=geobooth --clear-groups sh -c';
+      await host.say(`${asDaemon} 'echo event-agent = /bin/true >/etc/booth/booth.local.conf'`);
+      expect((await host.run('systemctl restart booth@booth')).code).toBe(1);
+      expect(await host.say('journalctl -u booth@booth')).toContain('config-untrusted');
+      // The unit keeps trying.
+      await host.say('rm /etc/booth/booth.local.conf');
+      await waitUntil('the arbitrator to be back', () => host.say('booth status'), patience);
+      await expectConfined(host);
+    },
+    STORY_MS,
+  );
+
+  test(
+    'an earlier release takes its place and gives it back, and the ticket stays',
+    async () => {
+      const change = (file: string) => (host: HostName) => hosts().host(host).say(install(file));
+      await keepHeld(hosts(), [arbitrator, one, two], change(released));
+      await keepHeld(hosts(), [one, two, arbitrator], change(today));
+    },
+    STORY_MS,
+  );
+
+  test(
+    'the ticket moves when the power of its site is cut, and comes home',
+    async () => {
+      await hosts().cutPower(one);
+      await story().untilOnlyAt(2);
+      await hosts().restorePower(one);
+      await story().untilListed(one, 'leader: 192.168.22.100');
+      await story().untilReady(two);
+      await story().type(wayBack);
+      await story().untilOnlyAt(1);
+    },
+    STORY_MS,
+  );
+
+  test(
+    'a holder that loses the package gives its ticket away first',
+    async () => {
+      const said = await hosts().host(one).say('apt-get remove --yes geobooth');
+      expect(said).toContain('this site holds apacheticket');
+      expect(await hosts().host(one).say('pgrep apache2 boothd geobooth || echo none')).toBe(
+        'none\n',
+      );
+      await story().untilOnlyAt(2);
+      await hosts().host(one).say('dpkg --purge geobooth && test -e /etc/booth/booth.conf');
+    },
+    STORY_MS,
+  );
+});
+
+describe('a ring that was installed by hand', () => {
+  const { hosts, story } = scene('by-hand');
+
+  test(
+    'is upgraded with its ticket held',
+    async () => {
+      cpSync(process.execPath, join(place('given'), 'node'));
+      const units = ['booth@.service', 'geobooth-host.service'] as const;
+      for (const unit of units) {
+        const text = unitFile(unit).replace('ExecStart=', 'ExecStart=/usr/local/sbin/');
+        writeFileSync(join(place('given'), unit), text);
+      }
+      const config = `authfile = /etc/booth/booth.key
+site = 192.168.11.100
+site = 192.168.22.100
+arbitrator = 192.168.99.100
+ticket = apacheticket
+  expire = 60
+  timeout = 5
+  retries = 3
+`;
+      for (const name of names)
+        await hosts().host(name).say(`cp /srv/node /usr/local/bin
+cp -a /srv/released /usr/local/lib/geobooth
+cd /usr/local/sbin && ln -s ../lib/geobooth/{geo,boothd,booth,geostore,booth-keygen} .
+cp /srv/*.service /etc/systemd/system && systemctl daemon-reload && mkdir /etc/booth
+echo a-key-of-the-ring >/etc/booth/booth.key && chmod 600 /etc/booth/booth.key
+echo '${config}' >/etc/booth/booth.conf && systemctl enable --now booth@booth`);
+      // That release has no --ticket.
+      const tie =
+        '--disabled && geo constraint ticket add $1 website && geo resource enable website';
+      await story().type(
+        ring
+          .filter(({ command }) => / (?:resource|grant) /.test(command))
+          .map((line) => ({ ...line, command: line.command.replace(/--ticket (\S+)/, tie) })),
+      );
+      await story().untilOnlyAt(1);
+      await keepHeld(hosts(), [two, one, arbitrator], async (host) => {
+        const said = await hosts().host(host).say(install(today));
+        const [, line = 'false'] = /^geobooth: {3}(cd .*)$/m.exec(said) ?? [];
+        await hosts().host(host).say(line);
+        expect(await hosts().host(host).say('readlink /proc/$(pgrep -o boothd)/exe')).toContain(
+          '/usr/libexec/',
+        );
+      });
+      await expectConfined(hosts().host(arbitrator));
+      const journal = await hosts().host(arbitrator).say('journalctl -u booth@booth');
+      expect(journal.match(/no journal in/g), 'only at its very first start').toHaveLength(1);
+    },
+    STORY_MS,
+  );
+});
+
+describe('a host with booth', () => {
+  let host: Container | null = null;
+  const say = (line: string): Promise<string> =>
+    host?.say(line) ?? Promise.reject(new Error('no host'));
+  const boots = async (): Promise<void> => {
+    const system = await systemOf('bookworm', 'booth');
+    host = await boot({ name: 'alpha', system, own: place('alpha'), given: place('given') });
+    await say('ip addr add 192.0.2.3/24 dev lo');
+  };
+  afterAll(() => host?.dispose(), STORY_MS);
+
+  test(
+    'the package starts the rings that booth would start, and refuses to leave Pacemaker without a daemon',
+    async () => {
+      await boots();
+      await say(`printf '%s\\n' 'site = 192.0.2.1' 'site = 192.0.2.2' 'arbitrator = 192.0.2.3' 'ticket = "T"' \\
+        >/etc/booth/one.conf && systemctl enable --now booth`);
+      const daemon = await say('pidof boothd');
+      expect(await say(install(today))).toContain('run: geo booth restart --name one');
+      expect(await say('pidof boothd')).toBe(daemon);
+      await host?.dispose();
+      await boots();
+      await waitUntil('the daemon to serve', () => say('booth status -c one'), patience);
+      await say('dpkg --purge booth && systemctl stop booth@one');
+      await say('systemd-run --unit=pacemaker /usr/sbin/boothd daemon -S -c one');
+      await waitUntil(
+        'the daemon of Pacemaker to serve',
+        () => say('booth status -c one'),
+        patience,
+      );
+      await expect(say('apt-get remove --yes geobooth')).rejects.toThrow(
+        'Pacemaker runs the daemon',
+      );
+      await say('booth status -c one && systemctl stop pacemaker && apt-get remove --yes geobooth');
+    },
+    STORY_MS,
+  );
+});

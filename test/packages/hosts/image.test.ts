@@ -1,0 +1,98 @@
+/** The arbitrator's image, read by skopeo and unpacked by umoci, runs under chroot between two real sites. No container engine runs here. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { timings } from '../../interop/mixed-ring.ts';
+import { runClient, startMember, waitUntilVoting } from '../../lab/members.ts';
+import { createLab, type Lab } from '../../lab/ring-lab.ts';
+import { addressOf, configureRing, memberPlan, standardHosts } from '../../lab/standard-ring.ts';
+import { runOrThrow } from '../../support/run-command.ts';
+import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+
+const LONG = { timeoutMs: 60_000, everyMs: 250 };
+let folder: TemporaryDirectory;
+let lab: Lab;
+let config: { User: string; Entrypoint: string[]; Cmd: string[]; Healthcheck: { Test: string[] } };
+const path = (...names: readonly string[]): string => join(folder.path, ...names);
+
+beforeAll(async () => {
+  folder = await makeTemporaryDirectory('image');
+  const env = { GEOBOOTH_PACKAGES: path('out') };
+  const build = ['core/packaging/package/build.mjs', 'image', 'amd64', '--quick'];
+  await runOrThrow(process.execPath, build, { env, timeoutMs: 1_200_000 });
+  const file = readdirSync(path('out')).find((name) => name.endsWith('.tar')) ?? '';
+  const [archive, layout] = [`docker-archive:${path('out', file)}`, `${path('oci')}:latest`];
+  const slow = { timeoutMs: 300_000 };
+  await runOrThrow('skopeo', ['copy', archive, `oci:${layout}`], slow);
+  await runOrThrow('umoci', ['unpack', '--image', layout, path('bundle')], slow);
+  await runOrThrow('tar', ['xf', path('out', file), '-C', folder.path, 'config.json']);
+  ({ config } = JSON.parse(readFileSync(path('config.json'), 'utf8')));
+  lab = await createLab({ hosts: standardHosts });
+  await configureRing(lab, { tickets: ['first'], timings }, 'the key of the ring\n');
+}, 1_800_000);
+afterAll(async () => {
+  await lab.dispose();
+  await folder.remove();
+});
+
+const inImage = (...line: readonly string[]): readonly string[] => [
+  `--userspec=${config.User}`,
+  path('bundle', 'rootfs'),
+  ...line,
+];
+
+/** What an engine does for the examples: a read-only root, two writable folders, and the key from a secret. */
+const MOUNTS = `set -e; cd "$1"; mkdir secret; cp /etc/booth/* secret; chmod 644 secret/*
+mount --bind . .; cd "$1"; mount -t proc proc proc; mount --rbind /dev dev
+for own in etc/booth var/lib/geobooth; do mount --bind $own $own; done
+mount -o remount,bind,ro .`;
+
+test('it votes without privileges, reports its health, and keeps its journal', async () => {
+  const host = lab.host('arbitrator');
+  const mounted = await host.exec('bash', ['-c', MOUNTS, '-', path('bundle', 'rootfs')]);
+  expect(mounted.code, mounted.stderr).toBe(0);
+  const copy = /command: \[(.*)\]/.exec(
+    readFileSync('core/packaging/container/kubernetes.yaml', 'utf8'),
+  );
+  const copied = await host.exec(
+    'chroot',
+    inImage(...(copy?.[1] ?? '').replaceAll("'", '').split(', ')),
+  );
+  expect(copied.code, copied.stderr).toBe(0);
+  const health = async () =>
+    (await host.exec('chroot', inImage(...config.Healthcheck.Test.slice(1)))).code;
+  const start = (words: readonly string[]) =>
+    host.spawn('chroot', inImage(...config.Entrypoint, ...words));
+  expect(await health()).toBe(1);
+  const arbitrator = await start(config.Cmd);
+  await waitUntil(
+    'it to be healthy',
+    async () => (await health()) === 0 || expect.unreachable(arbitrator.output()),
+    LONG,
+  );
+  expect(readFileSync(`/proc/${String(arbitrator.pid)}/status`, 'utf8')).toMatch(/^Uid:\s+9929\s/m);
+
+  const [one, two] = await Promise.all([
+    startMember(memberPlan(lab, 'site1', 'geobooth')),
+    startMember(memberPlan(lab, 'site2', 'geobooth')),
+  ]);
+  for (const site of [one, two]) await waitUntilVoting(site, { ticketCount: 1, expireMs: 30_000 });
+  expect(await runClient('geobooth', one.host, ['booth', 'grant', '-w', 'first'])).toMatchObject({
+    code: 0,
+  });
+  arbitrator.signal('SIGTERM');
+  expect(await arbitrator.ended).toMatchObject({ code: 0 });
+
+  // The same volume also serves the other way to start it.
+  const again = await start(['--rings', '/etc/booth']);
+  await waitUntil('it to be healthy again', async () => (await health()) === 0, LONG);
+  expect(again.output()).not.toContain('journal-new');
+  await one.process.kill();
+  const list = () => runClient('geobooth', two.host, ['booth', 'list']);
+  await waitUntil(
+    'the failover',
+    async () => (await list()).stdout.includes(`leader: ${addressOf.site2}`),
+    LONG,
+  );
+});

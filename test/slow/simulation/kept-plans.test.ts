@@ -1,0 +1,38 @@
+/** Replays every plan that has ever failed, and a small fixed sample of seeds. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { violationLine } from '../../simulation/checkers/checker.ts';
+import { drawPlan } from '../../simulation/draw-plan.ts';
+import { allHazards, seedsWith } from '../../simulation/hazards/all.ts';
+import { readKeptPlan } from '../../simulation/kept-plan.ts';
+import type { Plan } from '../../../site/simulation/plan.ts';
+import { runPlan } from '../../simulation/run-seed.ts';
+import { planOfSeed } from '../../simulation/themed-seed.ts';
+import { keptSeeds } from '../../simulation/kept-seeds.ts';
+
+const plansDir = join(import.meta.dirname, '../../simulation/kept-plans');
+
+/** The fields of a plan, its hosts and its tickets. An old plan may lack a field that was added later. */
+const partsOf = ({ hosts, tickets, ...rest }: Plan): string[] =>
+  [rest, ...hosts, ...tickets].map((part) => Object.keys(part).sort().join(' '));
+const parts = new Set(
+  [
+    ...keptSeeds.map(planOfSeed),
+    ...Array.from({ length: 200 }, (_, seed) => drawPlan(seed)),
+    ...allHazards.flatMap((hazard) => seedsWith(hazard, 0, 5)).map((seed) => drawPlan(seed)),
+  ].flatMap(partsOf),
+);
+
+test.for(readdirSync(plansDir))('kept plan %s causes no violation', async (file) => {
+  const { found, ...plan } = readKeptPlan(join(plansDir, file));
+  expect(found).toMatch(/^[a-z-]+: ./);
+  expect(partsOf(plan).filter((part) => !parts.has(part))).toEqual([]);
+  const { violations } = await runPlan(plan);
+  expect(violations.map(violationLine)).toEqual([]);
+});
+
+test.for(Array.from({ length: 20 }, (_, index) => 2_000_000 + index))('seed %i causes no violation', async (seed) => {
+  const { violations } = await runPlan(drawPlan(seed));
+  expect(violations.map(violationLine)).toEqual([]);
+});

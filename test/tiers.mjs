@@ -1,0 +1,34 @@
+// Assigns test files to suites by their folder. A file belongs to the deepest folder that is listed here.
+// `workers` limits how many files run at once, because daemons lose their leases on an overloaded machine.
+
+export const tiers = {
+  /** `npm test`. Its files share their modules, so a file that mocks one must call `vi.resetModules` first. */
+  quick: {
+    quick: { folder: 'test', workers: '100%', isolate: false },
+  },
+  /** `.ci/run` */
+  ci: {
+    slow: { folder: 'test/slow', workers: 2, isolate: false },
+    released: { folder: 'test/released', workers: 2 },
+    smoke: { folder: 'test/smoke', workers: 3 },
+  },
+  /** `npm run test:release`, in which each suite is a part. */
+  release: {
+    seeds: { folder: 'test/seeds', workers: '100%' },
+    fuzz: { folder: 'test/fuzz', workers: 1 },
+    oracles: { folder: 'test/interop/oracles', workers: '100%' },
+    processes: { folder: 'test/processes', workers: 3 },
+    timing: { folder: 'test/bench/timing', workers: 1 },
+    chaos: { folder: 'test/processes/chaos', workers: 1, maxConcurrency: 4 },
+    soak: { folder: 'test/processes/soak', workers: 1 },
+    pictures: { folder: 'test/processes/pictures', workers: 1 },
+    interop: { folder: 'test/interop', workers: 3 },
+    rings: { folder: 'test/interop/rings', workers: 1 },
+    chapter: { folder: 'test/interop/chapter', workers: 3 },
+    pacemaker: { folder: 'test/interop/pacemaker', workers: 3 },
+    postgres: { folder: 'test/interop/postgres', workers: 3 },
+    witness: { folder: 'test/interop/witness', workers: 2 },
+    packages: { folder: 'test/packages', workers: 2 },
+    hosts: { folder: 'test/packages/hosts', workers: 2 },
+  },
+};
