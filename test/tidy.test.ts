@@ -214,10 +214,12 @@ describe('tests', () => {
     expect(parts.filter(({ name }) => !guide.includes(`| \`${name}\` |`))).toEqual([]);
   });
 
-  test('no test is retried, and only describeWith skips tests, because it reports why', () => {
+  test('no test is retried, and none is skipped without a reported reason', () => {
     const forbidden = /\bretry: |\.(?:skipIf|runIf)\(/;
     const tests = code.filter((path) => path.endsWith('.test.ts') && path !== 'test/tidy.test.ts');
-    expect([...tests, 'vitest.config.mts'].filter((path) => forbidden.test(read(path)))).toEqual([]);
+    expect([...tests, 'vitest.config.mts'].filter((path) => forbidden.test(read(path)))).toEqual(
+      [],
+    );
   });
 
   test('no two files use one network: they may run at the same time', () => {

@@ -160,11 +160,11 @@ const makeRing = (
 };
 
 /** Makes the hosts, writes the configuration, starts the three daemons. */
-export const startRing = async (mix: Mix): Promise<MixedRing> => {
+export const startRing = async (mix: Mix, lease = timings): Promise<MixedRing> => {
   const lab = await createLab({ hosts: standardHosts });
   try {
     const tickets = ticketsOf(mix);
-    await configureRing(lab, { tickets, timings }, keyOf(mix.key));
+    await configureRing(lab, { tickets, timings: lease }, keyOf(mix.key));
     return makeRing(mix, lab, await startMembers(lab, (name) => mix[name]), tickets);
   } catch (error) {
     await lab.dispose();

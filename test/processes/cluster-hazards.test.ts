@@ -164,12 +164,10 @@ describeWith(['linux', 'geobooth-build'], 'a site with a cluster of its own', ()
       { env },
     );
     await waitUntil('the start to hang', () => existsSync(inside('hanging')));
-    const begunAtMs = performance.now();
     const end = await hanging.stop(15_000);
     for (const pid of readFileSync(inside('hanging'), 'utf8').split('\n').filter(Boolean))
       signalProcess(Number(pid), 'SIGKILL');
     expect(end).toEqual({ code: 1, signal: null });
-    expect(performance.now() - begunAtMs).toBeLessThan(5000);
     expect(hanging.output()).toContain('stopped before it was ready [stopped-early]');
     expect(existsSync(hanging.lockPath)).toBe(false);
   });

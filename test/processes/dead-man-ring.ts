@@ -26,6 +26,8 @@ export interface DeadManPlan {
   readonly network: string;
   readonly expireMs: number;
   readonly acquireAfterMs: number;
+  /** The ticket's `timeout`; default: 200. */
+  readonly timeoutMs?: number;
   /** How long each of both stops takes; default: no time. */
   readonly stopMs?: number;
   /** Of the group; default: `stop`. */
@@ -79,12 +81,16 @@ export interface DeadManRing {
 }
 
 const resources = ['first', 'second'];
-const WAIT = { timeoutMs: 30_000, everyMs: 20 };
+const WAIT = { timeoutMs: 90_000, everyMs: 20 };
 
 /** Starts the ring, and resolves when site 1 has the ticket and runs the group. */
 export async function startDeadManRing(plan: DeadManPlan): Promise<DeadManRing> {
-  const { name, network, expireMs, acquireAfterMs, more = [] } = plan;
-  const times = [`expire = ${String(expireMs)}ms`, 'timeout = 200ms', 'retries = 3'];
+  const { name, network, expireMs, acquireAfterMs, timeoutMs = 200, more = [] } = plan;
+  const times = [
+    `expire = ${String(expireMs)}ms`,
+    `timeout = ${String(timeoutMs)}ms`,
+    'retries = 3',
+  ];
   const ticket = [...times, `acquire-after = ${String(acquireAfterMs)}ms`, ...more];
   const ring = await makeRing({ name, network, key: 'a shared secret', ticket });
   try {

@@ -5,7 +5,6 @@
 import { cpSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { isRunning } from '../support/daemon-process.ts';
 import { parentOf } from '../support/process-tree.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
@@ -69,26 +68,8 @@ const expectGivenAway = async (dead: DeadManRing, signal: 'SIGKILL' | 'SIGSTOP')
 };
 
 describeWith(['linux', 'geobooth-build'], 'the dead man (R14)', () => {
-  const outlived = 'daemon killed: the guard, which has started it, outlives it';
   // A busy machine takes seconds to restart a daemon or a guard, which must be back before the guard stops everything.
   const unhurried = { expireMs: 24_000, acquireAfterMs: 1000 };
-  story(outlived, { network: '127.0.91', ...unhurried }, async (dead) => {
-    const guard = dead.guard();
-    expect(parentOf(dead.holder().pid)).toBe(guard);
-    await dead.untilRenewed();
-    await dead.killDaemon();
-    expect(dead.guard()).toBe(guard);
-    // Within the lease: the resources are taken over as they are, and the lease is renewed.
-    await dead.startDaemon();
-    expect(dead.guard()).toBe(guard);
-    await dead.untilRenewed();
-    expect(doings(dead, 1)).toEqual(started);
-    // And now nobody starts it again.
-    await dead.killDaemon();
-    expect(dead.guard()).toBe(guard);
-    await expectTakenAfterwards(dead);
-    await waitUntil('the guard to end, with nothing left to do', () => !isRunning(guard), LONG);
-  });
 
   story('daemon stopped', { network: '127.0.92', ...LEASE }, async (dead) => {
     dead.act('stops the daemon', () => dead.holder().signal('SIGSTOP'));

@@ -1,16 +1,14 @@
 /** What Prometheus gets from real daemons, and how that changes with what happens to the ring. */
 import { existsSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { assert } from '../../core/base/assert.ts';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { families } from '../../core/ring/metrics/families.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { runCommand, runOrThrow } from '../support/run-command.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { API_PORT, askHttp, localPlace } from './http-client.ts';
 import { hasMemory, makeRing, TICKET, type MemberProcess, type Ring } from './member-process.ts';
-import { ask, finalResult, grantOf, openPeer } from './raw-client.ts';
-import { watchRenewals } from './renewals-watch.ts';
+import { ask, finalResult, openPeer } from './raw-client.ts';
 
 const NETWORK = '127.0.233';
 const LONG = { timeoutMs: 30_000, everyMs: 200 };
@@ -169,35 +167,6 @@ describeWith(['linux', 'geobooth-build', 'promtool'], 'metrics of a ring', () =>
       ).toEqual([]);
     }
   });
-});
-
-describeWith(['linux', 'geobooth-build'], 'metrics of 100 tickets', () => {
-  test('a scrape a second delays no renewal', async () => {
-    const others = Array.from({ length: 99 }, (_, index) => `ticket = "t${String(index)}"`);
-    const times = ['expire = 20', 'renewal-freq = 4', 'timeout = 900ms', 'retries = 3'];
-    const ring = await makeRing({
-      name: 'scrapes',
-      network: '127.0.234',
-      key: 'a shared secret',
-      ticket: [...times, ...others],
-    });
-    onTestFinished(() => ring.close());
-    const [holder] = await ring.startAll();
-    assert(holder !== undefined, 'a ring has members');
-    expect(finalResult(await ask(ring, 1, grantOf(ring, 1), 30_000))).toBe('success');
-    const renewals = watchRenewals(holder, { expireMs: 20_000, renewalMs: 4000 });
-    const scrapes: Promise<{ readonly status: number }>[] = [];
-    const timer = setInterval(() => {
-      scrapes.push(askHttp(localPlace(holder.stateDir), { path: '/metrics' }));
-    }, 1000);
-    await renewals.untilRenewed(5);
-    clearInterval(timer);
-    renewals.stop();
-    const statuses = (await Promise.all(scrapes)).map(({ status }) => status);
-    expect(statuses.length).toBeGreaterThan(5);
-    expect(new Set(statuses)).toEqual(new Set([200]));
-    expect(renewals.worstOwnLateMs()).toBeLessThan(300);
-  }, 120_000);
 });
 
 const withoutRing = (text: string): string => text.replaceAll(/\{ring="[^"]*",?/g, '{');

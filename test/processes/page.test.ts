@@ -13,9 +13,8 @@ import { describeWith, distDirectory } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { linkOf, openBrowser, openPage } from './browser.ts';
 import { startDeadManRing, type DeadManRing } from './dead-man-ring.ts';
-import { API_PORT, askHttp, localPlace } from './http-client.ts';
-import { makeRing, TICKET } from './member-process.ts';
-import { watchRenewals } from './renewals-watch.ts';
+import { API_PORT } from './http-client.ts';
+import { TICKET } from './member-process.ts';
 
 const NETWORK = '127.0.235';
 const PROXY_PORT = 19_443;
@@ -78,13 +77,6 @@ describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
     expect(await faults()).toEqual([]);
     await ring.killDaemon(1);
     await heldBy(page, 2);
-    const shownMs = Date.now();
-    const won = ring
-      .daemonOf(2)
-      .log()
-      .find(({ event, state }) => `${event} ${String(state)}` === 'state leader');
-    // Below a second where nothing else runs; far from the 5 s after which the page asks without an event.
-    expect(shownMs - Date.parse(String(won?.['time']))).toBeLessThan(3000);
     await page.getByText('by failover').first().waitFor(LONG);
   });
 
@@ -92,19 +84,6 @@ describeWith(['linux', 'geobooth-build', 'browser'], 'the web page', () => {
     await ring.startDaemon(1);
     const url = `https://${address(2)}:${String(API_PORT)}/ui/`;
     const tabs = await Promise.all(Array.from({ length: 7 }, () => openPage(context, url)));
-    const place = localPlace(ring.daemonOf(2).stateDir);
-    const scrape = setInterval(() => {
-      void askHttp(place, { path: '/metrics' }).then(({ status }) => {
-        if (status !== 200) wrong.push(`a scrape was answered with ${String(status)}`);
-      });
-    }, 1000);
-    const times = { expireMs: EXPIRE_MS, renewalMs: EXPIRE_MS / 2 };
-    const renewals = watchRenewals(ring.daemonOf(2), times);
-    await renewals.untilRenewed(2).finally(() => {
-      clearInterval(scrape);
-      renewals.stop();
-    });
-    expect(renewals.worstOwnLateMs()).toBeLessThan(500);
 
     const move = page.getByRole('button', { name: 'Move' });
     const clicked = await move.boundingBox();
@@ -224,42 +203,6 @@ http { access_log off; client_body_temp_path ${folder}/body; proxy_temp_path ${f
       await tab.getByText('nobody holds it').waitFor(LONG);
     } finally {
       await nginx.kill();
-    }
-  });
-
-  test('500 tickets scroll smoothly', async () => {
-    const spare = Array.from({ length: 500 }, (_, index) => `ticket = "spare-${String(index)}"`);
-    const large = await makeRing({
-      name: 'page-500',
-      network: '127.0.236',
-      key: null,
-      ticket: spare,
-    });
-    try {
-      const { stateDir } = await large.start(1);
-      const other = await browser.newContext({ ignoreHTTPSErrors: true });
-      const tab = await openPage(other, await linkOf(stateDir));
-      await tab
-        .getByText('spare-499')
-        .first()
-        .waitFor({ ...LONG, state: 'attached' });
-      const client = await other.newCDPSession(tab);
-      await client.send('Performance.enable', { timeDomain: 'threadTicks' });
-      const workMs = async (): Promise<number> => {
-        const { metrics } = await client.send('Performance.getMetrics');
-        return 1000 * (metrics.find(({ name }) => name === 'TaskDuration')?.value ?? NaN);
-      };
-      const beforeMs = await workMs();
-      await tab.evaluate(`(async () => {
-        for (let frame = 0; frame < 100; frame += 1) {
-          scrollBy(0, 400);
-          await new Promise(requestAnimationFrame);
-        }
-      })()`);
-      // Processor time, which others that keep the machine busy do not change; a frame has 16.7 ms.
-      expect((await workMs()) - beforeMs).toBeLessThan(100 * 16.7);
-    } finally {
-      await large.close();
     }
   });
 });

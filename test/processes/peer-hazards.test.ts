@@ -2,13 +2,12 @@
  * Sends invalid and unusual messages to a running geobooth member.
  * The other members are played by the test, which holds the key.
  */
-import { networkInterfaces } from 'node:os';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterEach, expect, test } from 'vitest';
 import { memberIdOf } from '../../core/base/address.ts';
 import { sign } from '../../core/ring/wire/authentication.ts';
 import type { RingMessage } from '../../core/ring/wire/message.ts';
-import { describeWith } from '../support/requirements.ts';
+import { describeWith, testWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { giveMemory, obey, playMember, type ForgedPeer } from './forged-peer.ts';
 import {
@@ -155,20 +154,14 @@ describeWith(['linux', 'geobooth-build'], 'a member among hostile peers', () => 
     expect(site.end()).toBeUndefined();
   });
 
-  const hasIpv6 = Object.values(networkInterfaces()).some((infos) =>
-    infos?.some(({ address }) => address === '::1'),
-  );
-  test.skipIf(!hasIpv6)(
-    `a member finds its own IPv6 address and starts${hasIpv6 ? '' : ' (skipped: no ::1 here)'}`,
-    async () => {
-      ring = await makeRing({ name: 'ipv6', network: '127.0.59', key: null, ticket: [] });
-      peers = [];
-      writeFileSync(ring.config, readFileSync(ring.config, 'utf8').replace(one(), '::1'));
-      const args = ring.argumentsOf(1).filter((word) => word !== '--self' && word !== one());
-      const member = await startMember(one(), ring.folder, args);
-      await waitForStart(member).finally(() => member.stop());
-      expect(readFileSync(ring.config, 'utf8')).toContain('::1');
-      expect(await member.ended).toEqual({ code: 0, signal: null });
-    },
-  );
+  testWith(['ipv6'], 'a member finds its own IPv6 address and starts', async () => {
+    ring = await makeRing({ name: 'ipv6', network: '127.0.59', key: null, ticket: [] });
+    peers = [];
+    writeFileSync(ring.config, readFileSync(ring.config, 'utf8').replace(one(), '::1'));
+    const args = ring.argumentsOf(1).filter((word) => word !== '--self' && word !== one());
+    const member = await startMember(one(), ring.folder, args);
+    await waitForStart(member).finally(() => member.stop());
+    expect(readFileSync(ring.config, 'utf8')).toContain('::1');
+    expect(await member.ended).toEqual({ code: 0, signal: null });
+  });
 });

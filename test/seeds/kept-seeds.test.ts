@@ -10,4 +10,3 @@ test.for(keptSeeds)('a kept seed causes no violation: $line', async ({ theme, se
   const { violations } = await runPlan(planOfSeed({ theme, seed }));
   expect(violations.map(violationLine)).toEqual([]);
 });
-

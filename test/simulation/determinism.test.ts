@@ -13,11 +13,13 @@ async function traceOf(seed: number, theme: string | null): Promise<string> {
 }
 
 test.for([null, 'late-acks', 'flip-over-damaged-memory', 'forged-with-another-key'])(
-  'two concurrent runs of a seed with theme %s give the same trace', async (theme) => {
-  const [first, second] = await Promise.all([traceOf(1, theme), traceOf(1, theme)]);
-  expect(first.length).toBeGreaterThan(1000);
-  expect(second).toBe(first);
-});
+  'two concurrent runs of a seed with theme %s give the same trace',
+  async (theme) => {
+    const [first, second] = await Promise.all([traceOf(1, theme), traceOf(1, theme)]);
+    expect(first.length).toBeGreaterThan(1000);
+    expect(second).toBe(first);
+  },
+);
 
 test('a plan without its last item gives the same trace up to that item', async () => {
   const plan = drawPlan(2);

@@ -9,4 +9,3 @@ export const keptSeeds = readFileSync(join(import.meta.dirname, 'seeds.txt'), 'u
     const [, theme = null, seed] = /^(?:([a-z-]+) )?(\d+) /.exec(line) ?? [];
     return { theme, seed: Number(seed), line };
   });
-

@@ -2,6 +2,7 @@
 // which skip what cannot run here, and by the bench, which does the same without a test runner.
 import { accessSync, constants, existsSync, readdirSync, realpathSync } from 'node:fs';
 import { spawnSync } from 'node:child_process';
+import { networkInterfaces } from 'node:os';
 import { delimiter, dirname, join, resolve } from 'node:path';
 
 /** The folder of the running program, when that is a build with its daemon beside it. */
@@ -14,10 +15,10 @@ const ownBuild = (): string | null => {
   }
 };
 
-/** The programs of a PostgreSQL that is not Debian's. `.ci/run` installs it there. */
+/** The programs of a PostgreSQL that is not Debian's. `.ci/install` installs it there. */
 export const otherPostgres = process.env['GEOBOOTH_OTHER_POSTGRES'] ?? '/opt/postgresql-18/bin';
 
-/** Object stores for the witness. `.ci/run` installs them there. */
+/** Object stores for the witness. `.ci/install` installs them there. */
 export const storePrograms = {
   seaweed: '/opt/seaweedfs/bin/weed',
   /** Its conditional writes are not atomic. */
@@ -29,6 +30,23 @@ export const storePrograms = {
 export const distDirectory = resolve(
   process.env['GEOBOOTH_DIST'] ?? ownBuild() ?? join(import.meta.dirname, '..', '..', 'dist'),
 );
+
+/** A folder that was named is never skipped: if it is missing or incomplete, the tests that read it fail. */
+const outsideFolder = (setting: string, besideClone: string): string | null => {
+  const named = process.env[setting] ?? '';
+  if (named !== '') return resolve(named);
+  const usual = join(import.meta.dirname, '../../..', besideClone);
+  return existsSync(usual) ? usual : null;
+};
+
+/** Pacemaker's regression cases are under the GPL, so they stay outside this repository. */
+export const pacemakerCases = outsideFolder(
+  'GEOBOOTH_PACEMAKER_CASES',
+  'shared/conformance/scheduler',
+);
+
+/** Further CIBs to validate, such as those of bug reports. */
+export const moreCibs = outsideFolder('GEOBOOTH_MORE_CIBS', 'shared/reports');
 
 const isExecutable = (path: string): boolean => {
   try {
@@ -48,6 +66,13 @@ const missingPrograms = (programs: readonly string[]): readonly string[] =>
 const needPrograms = (programs: readonly string[], origin: string): string | null => {
   const missing = missingPrograms(programs);
   return missing.length === 0 ? null : `${missing.join(', ')} not found, ${origin}`;
+};
+
+const needStores = (paths: readonly string[]): string | null => {
+  const missing = paths.filter((path) => !existsSync(path));
+  return missing.length === 0
+    ? needPrograms(['curl', 'openssl'], 'install curl and openssl')
+    : `no ${missing.join(', ')}, run .ci/install ci release`;
 };
 
 const checkNamespaces = (): string | null => {
@@ -155,12 +180,23 @@ const checks = {
     existsSync(join(otherPostgres, 'postgres'))
       ? null
       : `no PostgreSQL in ${otherPostgres}: install a second major version, and name its programs in GEOBOOTH_OTHER_POSTGRES`,
-  'object-stores': () => {
-    const missing = Object.values(storePrograms).filter((path) => !existsSync(path));
-    return missing.length === 0
-      ? needPrograms(['curl', 'openssl'], 'install curl and openssl')
-      : `no ${missing.join(', ')}: install them as .ci/run does`;
-  },
+  's3-store': () => needStores([storePrograms.seaweed]),
+  'object-stores': () => needStores(Object.values(storePrograms)),
+  'pacemaker-cases': () =>
+    pacemakerCases === null
+      ? "name the folder of Pacemaker's regression cases in GEOBOOTH_PACEMAKER_CASES, see test/README.md"
+      : null,
+  xmllint: () => needPrograms(['xmllint'], 'install libxml2-utils'),
+  ipv6: () =>
+    Object.values(networkInterfaces())
+      .flat()
+      .some((one) => one?.address === '::1')
+      ? null
+      : 'this machine does not have the address ::1',
+  'idle-systemctl': () =>
+    existsSync('/usr/bin/systemctl') && !existsSync('/run/systemd/system')
+      ? null
+      : 'needs a machine that has systemctl but was not booted with systemd',
   patroni: () => needPrograms(['patroni', 'etcd'], 'install patroni, python3-etcd and etcd-server'),
   clients: () =>
     needPrograms(['haproxy', 'named', 'nsupdate'], 'install haproxy, bind9 and bind9-dnsutils'),
@@ -179,8 +215,13 @@ const checks = {
 /** Something a test may need. */
 export type Requirement = keyof typeof checks;
 
-/** What no package brings: a suite that lacks only this is skipped everywhere. */
-export const ofTheKernel: ReadonlySet<Requirement> = new Set(['control-groups']);
+/** No package provides these, so a test that lacks only these is skipped even in CI. */
+export const notInstallable: ReadonlySet<Requirement> = new Set([
+  'control-groups',
+  'ipv6',
+  'idle-systemctl',
+  'pacemaker-cases',
+]);
 
 /** Reasons why the given needs are not met; empty when all are. */
 export const unmetRequirements = (needs: readonly Requirement[]): readonly string[] =>

@@ -1,33 +1,28 @@
-// Suites that need something of the machine. One whose needs are not met is skipped under a title
-// that says why; where GEOBOOTH_REQUIRE_ALL is set (continuous integration) it fails instead.
-import { describe, it } from 'vitest';
-import { ofTheKernel, unmetRequirements, type Requirement } from './machine.ts';
+// Declares what tests need from the machine. If something is missing, they are skipped, and their title says why.
+// With GEOBOOTH_REQUIRE_ALL, they fail instead, unless no package could provide what is missing.
+import { describe, test } from 'vitest';
+import { notInstallable, unmetRequirements, type Requirement } from './machine.ts';
 
 export { distDirectory } from './machine.ts';
 export type { Requirement } from './machine.ts';
 
-/**
- * Declares a suite that needs something of the machine. Unmet, the suite is reported as skipped with the reason in
- * its title, or as failed when GEOBOOTH_REQUIRE_ALL is set to anything but nothing.
- */
-export const describeWith = (
-  needs: readonly Requirement[],
-  title: string,
-  suite: () => void,
-): void => {
-  const unmet = unmetRequirements(needs);
-  if (unmet.length === 0) {
-    describe(title, suite);
-    return;
-  }
-  const reason = unmet.join('; ');
-  const isInstallable =
-    unmetRequirements(needs.filter((need) => !ofTheKernel.has(need))).length > 0;
-  if ((process.env['GEOBOOTH_REQUIRE_ALL'] ?? '') === '' || !isInstallable) {
-    describe.skip(`${title} (skipped: ${reason})`, suite);
-    return;
-  }
-  it(title, () => {
-    throw new Error(`this run must not skip, but: ${reason}`);
-  });
-};
+type Declare = (title: string, body: () => void | Promise<void>) => void;
+
+const requiring =
+  (declare: Declare & { readonly skip: Declare }) =>
+  (needs: readonly Requirement[], ...[title, body]: Parameters<Declare>): void => {
+    const unmet = needs.filter((need) => unmetRequirements([need]).length > 0);
+    const reason = unmetRequirements(unmet).join('; ');
+    const maySkip =
+      (process.env['GEOBOOTH_REQUIRE_ALL'] ?? '') === '' ||
+      unmet.every((need) => notInstallable.has(need));
+    if (unmet.length === 0) declare(title, body);
+    else if (maySkip) declare.skip(`${title} (skipped: ${reason})`, body);
+    else
+      test(title, () => {
+        throw new Error(`this run must not skip tests, but: ${reason}`);
+      });
+  };
+
+export const describeWith = requiring(describe);
+export const testWith = requiring(test);

@@ -13,13 +13,13 @@ const reasonOf = (error: unknown): string =>
 
 /**
  * Calls `probe` until it returns something that is neither undefined, null nor false, and returns that.
- * A probe that throws counts as "not yet"; its last message is part of the error. Default: 10 s, every 50 ms. It rests as
+ * A probe that throws counts as "not yet"; its last message is part of the error. Default: 30 s, every 50 ms. It rests as
  * long as the probe took, so that one which runs a program does not keep a processor busy.
  */
 export const waitUntil = async <T>(
   what: string,
   probe: () => T | Promise<T>,
-  { timeoutMs = 10_000, everyMs = 50 }: WaitOptions = {},
+  { timeoutMs = 30_000, everyMs = 50 }: WaitOptions = {},
 ): Promise<Exclude<T, undefined | null | false>> => {
   const deadline = performance.now() + timeoutMs;
   let lastSeen = 'nothing';

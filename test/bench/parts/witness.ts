@@ -23,7 +23,7 @@ const TICKET = `expire=${String(EXPIRE_MS / 1000)} timeout=${String(TIMEOUT_MS /
 export const witnessPart: Part = {
   name: 'witness',
   title: 'The holder loses its power, in a ring with a witness',
-  needs: ['linux', 'root', 'namespaces', 'geobooth-build', 'object-stores'],
+  needs: ['linux', 'root', 'namespaces', 'geobooth-build', 's3-store'],
   limitSecs: { full: 600, quick: 240 },
   run: async (context) => {
     const [witness, arbitrator] = await Promise.all([

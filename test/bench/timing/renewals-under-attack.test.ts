@@ -7,7 +7,10 @@ import { join } from 'node:path';
 import { afterEach, expect, test } from 'vitest';
 import type { ClientRequest } from '../../../core/ring/wire/message.ts';
 import { describeWith } from '../../support/requirements.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
+import {
+  makeTemporaryDirectory,
+  type TemporaryDirectory,
+} from '../../support/temporary-directory.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { heldRings, heldTicket, heldTimes, type HeldRing } from '../../processes/held-ring.ts';
 import { TICKET, type Ring } from '../../processes/member-process.ts';

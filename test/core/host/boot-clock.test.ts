@@ -36,8 +36,11 @@ afterEach(() => {
 
 describe('the boot clock', () => {
   it('tells milliseconds since boot', () => {
-    const uptimeMs = Number(readFileSync('/proc/uptime', 'utf8').split(' ')[0]) * 1000;
-    expect(Math.abs(clockOn(systemTime).now() - uptimeMs)).toBeLessThan(1000);
+    const uptimeMs = () => Number(readFileSync('/proc/uptime', 'utf8').split(' ')[0]) * 1000;
+    const [before, now, after] = [uptimeMs(), clockOn(systemTime).now(), uptimeMs()];
+    // The kernel rounds the uptime.
+    expect(now).toBeGreaterThan(before - 100);
+    expect(now).toBeLessThan(after + 100);
   });
 
   it('never goes back over 100 000 readings', () => {

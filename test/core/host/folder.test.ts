@@ -7,6 +7,7 @@ import {
   makeTemporaryDirectory,
   type TemporaryDirectory,
 } from '../../support/temporary-directory.ts';
+import { testWith } from '../../support/requirements.ts';
 
 let root: TemporaryDirectory;
 beforeEach(async () => {
@@ -31,11 +32,11 @@ test.each([
   await expect(makeFolder(join(root.path, path), 0o700)).rejects.toMatchObject({ code });
 });
 
-test.runIf(process.platform === 'linux')('ends where nothing can be made', async () => {
+testWith(['linux'], 'ends where nothing can be made', async () => {
   await expect(makeFolder('/proc/geobooth/state', 0o700)).rejects.toMatchObject({ code: 'ENOENT' });
 });
 
-test.runIf(process.platform === 'linux')('a folder is locked once, until released', async () => {
+testWith(['linux'], 'a folder is locked once, until released', async () => {
   const path = join(root.path, 'state');
   mkdirSync(path);
   const first = await lockFolder(path);

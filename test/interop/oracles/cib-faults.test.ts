@@ -1,5 +1,5 @@
 // Pacemaker's schemas and crm_verify judge how we judge CIBs: all documents of the tests, and each with mistakes.
-import { existsSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,11 +20,13 @@ import {
   writeXml,
 } from '../../../core/cluster/xml/element.ts';
 import { xml } from '../../core/cluster/cib/cib-text.ts';
-import { describeWith } from '../../support/requirements.ts';
+import { describeWith, testWith } from '../../support/requirements.ts';
 import { noHurry, runCommand } from '../../support/run-command.ts';
 import { type NamedCib, cibsIn, cibsOfTests } from '../cibs-of-tests.ts';
 import { withMistake } from '../mistake.ts';
 import { drawFrom } from '../random-cib/draw.ts';
+import { moreCibs } from '../../support/machine.ts';
+import { casePath } from '../../support/pacemaker-cases.ts';
 
 const SEED = 20_270_104;
 const MISTAKES = 3;
@@ -57,11 +59,6 @@ function withoutFencing(root: XmlElement): XmlElement {
   const edit = setProperties(root, new Map(names.map((name) => [name, 'false'])), true);
   return edit.ok ? edit.value.root : root;
 }
-
-/** Documents that are not part of this repository: Pacemaker's regression suite, and what people reported. */
-const others = ['conformance', 'reports']
-  .map((name) => join(import.meta.dirname, '../../../../shared', name))
-  .filter((folder) => existsSync(folder));
 
 describeWith(['pacemaker-schemas', 'crm-simulate'], 'Pacemaker and we', () => {
   let documents: readonly NamedCib[] = [];
@@ -98,12 +95,19 @@ describeWith(['pacemaker-schemas', 'crm-simulate'], 'Pacemaker and we', () => {
     return /Errors found|validity error/.test(stderr) ? stderr : '';
   }
 
-  it('take and refuse the same documents, also with a mistake', async () => {
+  it('accept and refuse the same documents, with and without a mistake', () =>
+    expectSameVerdicts([...documents, ...(moreCibs === null ? [] : cibsIn(moreCibs))]));
+
+  testWith(
+    ['pacemaker-cases'],
+    "accept and refuse the same documents among Pacemaker's cases",
+    () => expectSameVerdicts(cibsIn(casePath('xml'))),
+  );
+
+  async function expectSameVerdicts(cibs: readonly NamedCib[]): Promise<void> {
     const draw = drawFrom(SEED, []);
     const known = schemaNames();
-    const judged = [...documents, ...others.flatMap(cibsIn)].filter(({ root }) =>
-      known.includes(schemaIn(root)),
-    );
+    const judged = cibs.filter(({ root }) => known.includes(schemaIn(root)));
     const cases = judged.flatMap(({ name, root }) => {
       const own = known.filter((schema) => faultsIn(root, schemaOf(schema) ?? 0).length === 0);
       const mistaken = Array.from({ length: MISTAKES }, () => ({
@@ -128,7 +132,7 @@ describeWith(['pacemaker-schemas', 'crm-simulate'], 'Pacemaker and we', () => {
       different.push(`${one.name}: ${first?.message ?? 'taken'}\n${writeXml(one.root)}`);
     }
     expect(different).toEqual([]);
-  });
+  }
 
   const oldCib = (resources: string, more = ''): string =>
     `<cib validate-with="pacemaker-1.2" epoch="1" num_updates="0" admin_epoch="0"><configuration>

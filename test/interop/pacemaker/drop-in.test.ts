@@ -196,8 +196,7 @@ describeWith(needs, 'in place of booth', () => {
     // As if it were older still.
     const over = '/geobooth-lease-T-until-end/s/ end="[^"]*"/ end="2026-01-01T00:00:00Z"/';
     await say(node, `sed -i '${over}; s/ expires="[0-9]*"/ expires="1767225600"/' ${copy}`);
-    // A second try finds what the first one has made.
-    const more = `more-${String(Date.now())}`;
+    const more = 'more';
     await say(node, `pcs -f ${copy} resource create ${more} ocf:pacemaker:Dummy`);
     await say(node, `pcs cluster cib-push ${copy}`);
     await waitUntil(

@@ -3,19 +3,18 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { seededRandom } from '../../../core/base/random.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { postgresPage } from '../chapter/typed-pages.ts';
 import {
   PATIENCE,
   installDebianClusters,
   lostCommits,
   makeDatabaseHosts,
   otherThan,
-  sites,
   type DatabaseHosts,
   type Site,
 } from './database-hosts.ts';
 import { faults, furtherFaults, type Fault } from './faults.ts';
 import { ordealOf } from './ordeal.ts';
+import { typePostgresPage } from './manual-setup.ts';
 
 const needs = ['linux', 'root', 'namespaces', 'nft', 'geobooth-build', 'postgresql'] as const;
 const RANDOM_FAULTS = Number(process.env['GEOBOOTH_POSTGRES_FAULTS'] ?? 2);
@@ -39,21 +38,7 @@ describeWith(needs, 'PostgreSQL under a ticket', () => {
   afterAll(() => hosts.dispose(), STORY.timeout);
 
   test('the manual sets it up, and rehearses a failover', STORY, async () => {
-    let [said, invitations] = ['', new Map<string, string>()];
-    expect(postgresPage.length).toBeGreaterThan(6);
-    for (const { host, command } of postgresPage) {
-      if (command.includes(' move ') && hosts.writes().length === 0) {
-        await hosts.startWriter();
-        await hosts.nextCommit(sites[0]);
-      }
-      said = await hosts.say(host, command.replace(/^sudo /, ''), invitations.get(host));
-      const [second, third] = said.match(/geobooth1\.\S+/g) ?? [];
-      if (second !== undefined && third !== undefined)
-        invitations = new Map([
-          [sites[1], second],
-          ['arbitrator-node', third],
-        ]);
-    }
+    await typePostgresPage(hosts);
     await ordeal.expectNoHarm();
   });
 

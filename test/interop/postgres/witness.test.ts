@@ -19,7 +19,7 @@ const needs = [
   'nft',
   'geobooth-build',
   'postgresql',
-  'object-stores',
+  's3-store',
 ] as const;
 const STORY = { timeout: 400_000 };
 /** Those in which the vote of the witness decides. `GEOBOOTH_POSTGRES_FAULTS=all` runs the others too. */

@@ -9,7 +9,12 @@ import {
   readTicketCalls,
   ticketOf,
 } from '../../lab/cluster-shim.ts';
-import { readList, waitUntilServing, waitUntilVoting, type ProgramKind } from '../../lab/members.ts';
+import {
+  readList,
+  waitUntilServing,
+  waitUntilVoting,
+  type ProgramKind,
+} from '../../lab/members.ts';
 import { hostNames } from '../../lab/standard-ring.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import {

@@ -15,27 +15,25 @@ import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import {
   chapterAddresses,
-  hostNames,
   makeChapterHosts,
   type ChapterHosts,
   type HostName,
 } from '../chapter/hosts.ts';
+import { STORE_HOST, STORE_URL, shellLine, type HostedStore } from '../chapter/store-host.ts';
 import {
-  STORE_HOST,
-  STORE_URL,
-  hostStore,
-  shellLine,
-  type HostedStore,
-} from '../chapter/store-host.ts';
-import { unitFile, witnessPage } from '../chapter/typed-pages.ts';
+  prepareHosts,
+  runOn,
+  serviceRuns,
+  serviceTicks,
+  sites,
+  typeWitnessPage,
+} from './manual-setup.ts';
 
 const needs = ['linux', 'root', 'namespaces', 'nft', 'geobooth-build', 'object-stores'] as const;
 const STORY = { timeout: 300_000 };
 const PATIENCE = { timeoutMs: 90_000, everyMs: 500 };
-const sites = ['cluster1-node1', 'cluster2-node1'] as const;
 const [first, second] = sites;
 type Site = (typeof sites)[number];
-const QUICK = 'geo booth ticket update db expire=10 renewal-freq=4100ms timeout=1';
 
 describeWith(needs, 'a ring with a witness', () => {
   let hosts: ChapterHosts;
@@ -44,11 +42,7 @@ describeWith(needs, 'a ring with a witness', () => {
   let objects = 0;
   const standby = (): Site => (holder === first ? second : first);
 
-  async function say(host: HostName, line: string, input = ''): Promise<string> {
-    const { code, stdout, stderr } = await hosts.run(host, line, input);
-    expect(code, `${host}: ${line}\n${stdout}${stderr}`).toBe(0);
-    return `${stdout}${stderr}`.replaceAll(/\s+/g, ' ');
-  }
+  const say = (host: HostName, line: string, input = '') => runOn(hosts, host, line, input);
   async function output(host: HostName, line: string): Promise<string> {
     const { stdout, stderr } = await hosts.run(host, line);
     return `${stdout}${stderr}`.replaceAll(/\s+/g, ' ');
@@ -78,12 +72,8 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
     );
   const heal = (host: HostName) => say(host, 'nft delete table ip lab');
 
-  /** The service writes its host and its pid ten times a second. */
-  const ledger = (): string => join(hosts.folderOf(STORE_HOST), 'ledger');
-  const ticks = (): readonly string[] => readFileSync(ledger(), 'utf8').trim().split('\n');
-  /** Each start of the service once. Two that overlap would appear many times. */
-  const runs = (): readonly string[] =>
-    ticks().filter((line, index, all) => line !== all[index - 1]);
+  const ticks = () => serviceTicks(hosts);
+  const runs = () => serviceRuns(hosts);
   /** Longer than a lease. */
   const untilLeasePassed = (): Promise<unknown> => {
     const wanted = ticks().length + 110;
@@ -128,32 +118,12 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
 
   beforeAll(async () => {
     hosts = await makeChapterHosts();
-    for (const unit of ['booth@.service', 'geobooth-host.service'] as const)
-      for (const host of hostNames) hosts.write(host, `etc-systemd-system/${unit}`, unitFile(unit));
-    store = await hostStore(hosts);
+    store = await prepareHosts(hosts);
   }, STORY.timeout);
   afterAll(() => hosts.dispose(), STORY.timeout);
 
   test('the manual sets it up', STORY, async () => {
-    let said = '';
-    expect(witnessPage).toHaveLength(5);
-    for (const { host, command } of witnessPage) {
-      const line = command.replace(/^sudo /, '').replace('witness.ini', store.credentials);
-      if (line.includes(' grant ')) await say(host, `${QUICK} && geo booth sync --activate`);
-      said = await say(host, line, /geobooth1\.\S+/.exec(said)?.[0]);
-    }
-    const script = join(hosts.folderOf(STORE_HOST), 'service');
-    hosts.write(
-      STORE_HOST,
-      'service',
-      `#!/bin/sh\nwhile echo "$(hostname) $$" >>${ledger()}; do sleep 0.1; done\n`,
-    );
-    await say(STORE_HOST, `chmod +x ${script}`);
-    for (const site of sites)
-      await say(
-        site,
-        `geo resource create service ocf:geobooth:command command=${script} op stop timeout=2s --ticket db`,
-      );
+    await typeWitnessPage(hosts, store, 'expire=10 renewal-freq=4100ms timeout=1');
     await untilProtected();
     expect(await output(second, 'geo doctor')).toContain('its store passes the probe');
     await until(

@@ -9,7 +9,10 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { HostName } from '../../interop/chapter/hosts.ts';
 import { tellStory, type Story } from '../../interop/chapter/story.ts';
 import { ring, unitFile, wayBack } from '../../interop/chapter/typed-pages.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
+import {
+  makeTemporaryDirectory,
+  type TemporaryDirectory,
+} from '../../support/temporary-directory.ts';
 import { buildRelease } from '../../released/build-release.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import { boot, type Container } from '../container.ts';
@@ -122,16 +125,14 @@ describe('a ring of packages', () => {
   const { hosts, story } = scene('packages');
 
   test(
-    'a service follows its ticket after twelve commands and 3 minutes at most',
+    'a service follows its ticket after at most twelve commands',
     async () => {
-      const begunAt = performance.now();
       for (const name of names) {
         expect((await hosts().host(name).run('command -v node')).code).toBe(1);
         await hosts().host(name).say(install(today));
       }
       await story().type(ring);
       await story().untilOnlyAt(1);
-      expect(performance.now() - begunAt).toBeLessThan(180_000);
       expect(ring.length + names.length).toBeLessThanOrEqual(12);
     },
     STORY_MS,

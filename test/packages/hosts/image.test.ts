@@ -7,7 +7,10 @@ import { runClient, startMember, waitUntilVoting } from '../../lab/members.ts';
 import { createLab, type Lab } from '../../lab/ring-lab.ts';
 import { addressOf, configureRing, memberPlan, standardHosts } from '../../lab/standard-ring.ts';
 import { runOrThrow } from '../../support/run-command.ts';
-import { makeTemporaryDirectory, type TemporaryDirectory } from '../../support/temporary-directory.ts';
+import {
+  makeTemporaryDirectory,
+  type TemporaryDirectory,
+} from '../../support/temporary-directory.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 
 const LONG = { timeoutMs: 60_000, everyMs: 250 };

@@ -31,7 +31,6 @@ export const runSchedule = async (schedule: Schedule): Promise<readonly Overlap[
   }
   try {
     const evidence = { ...(await ring.evidence()), outages };
-    // Violations come first, because a failure that begins with a timeout is retried.
     problems.unshift(...findViolations(evidence));
     if (problems.length === 0) return findOverlaps(evidence);
     const timeline = printTimeline(evidence, ring.members);

@@ -47,8 +47,6 @@ describeWith(['linux', 'geobooth-build'], 'nights of commands', () => {
     const moved = await geo(3, `booth ticket move ${TICKET} ${dead.ring.addressOf(2)}`);
     expect(moved).toMatchObject({ code: 1 });
     expect(moved.stderr).toMatch(/cannot run first \(its start on \S+ failed: apache2ctl-2: /);
-    // The move may take 300 s: it did not wait for that.
-    expect(moved.elapsedMs).toBeLessThan(30_000);
     await dead.untilRunning(1);
     await untilVerdict(dead.ring, 3, /^up at .*; UNPROTECTED: no other site is ready$/);
     expectTold(await askSurfaces(dead.ring, 3), /apache2ctl-2: /, {

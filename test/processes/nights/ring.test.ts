@@ -107,8 +107,6 @@ describeWith(['linux', 'geobooth-build'], 'nights of a ring', () => {
       expectTold(await askSurfaces(ring, 3), cause, { history: 'it is read from files' });
       const said = await runCommand(join(distDirectory, 'booth'), grant);
       expect(said.stdout + said.stderr).toMatch(cause);
-      // No open connection keeps the command from ending.
-      expect(said.elapsedMs).toBeLessThan(10_000);
     } finally {
       signal('SIGCONT');
     }

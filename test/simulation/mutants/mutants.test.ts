@@ -1,5 +1,5 @@
 /** That the mutants fit the sources they break; whether they are caught, `npm run sim:mutants` shows. */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { scenarioNamed } from '../scenarios/all.ts';
@@ -7,6 +7,7 @@ import { sceneNamed } from '../scenarios/scenes.ts';
 import { allMutants } from './all.ts';
 import { historicFaults } from './historic-faults.ts';
 import { applyEdits, MOST_SEEDS } from './mutant.ts';
+import { testWith } from '../../support/requirements.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
@@ -62,7 +63,7 @@ describe('mutants', () => {
 /** What no edit's text can have in common with the sources. */
 const marks = ['geobooth-mutants', ...allMutants.map(({ recreates }) => recreates)];
 
-test.skipIf(!existsSync(join(root, 'dist')))('no built program contains a mutant', () => {
+testWith(['geobooth-build'], 'no built program contains a mutant', () => {
   const programs = readdirSync(join(root, 'dist'), { recursive: true, encoding: 'utf8' })
     .map((name) => join(root, 'dist', name))
     .filter((path) => statSync(path).isFile());

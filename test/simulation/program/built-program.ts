@@ -32,17 +32,11 @@ const fewDirectedPlans: Edit = {
 };
 
 /** `mutant`: the rule that is broken in it; null: none. */
-export async function buildProgram(
-  mutant: string | null,
-  source = 'main.ts',
-): Promise<BuiltProgram> {
+export async function buildProgram(mutant: string | null): Promise<BuiltProgram> {
   const folder = await mkdtemp(join(tmpdir(), 'geobooth-sim-'));
   const outfile = join(folder, 'sim.cjs');
-  const entry = `test/simulation/program/${source}`;
-  await buildMutant(
-    { edits: [...editsOf(mutant), ...(source === 'main.ts' ? [fewDirectedPlans] : [])] },
-    { root, outfile, entry },
-  );
+  const entry = 'test/simulation/program/main.ts';
+  await buildMutant({ edits: [...editsOf(mutant), fewDirectedPlans] }, { root, outfile, entry });
   return {
     run: (args) => runProgram(outfile, args),
     remove: () => rm(folder, { recursive: true, force: true }),

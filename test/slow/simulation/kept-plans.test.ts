@@ -32,7 +32,10 @@ test.for(readdirSync(plansDir))('kept plan %s causes no violation', async (file)
   expect(violations.map(violationLine)).toEqual([]);
 });
 
-test.for(Array.from({ length: 20 }, (_, index) => 2_000_000 + index))('seed %i causes no violation', async (seed) => {
-  const { violations } = await runPlan(drawPlan(seed));
-  expect(violations.map(violationLine)).toEqual([]);
-});
+test.for(Array.from({ length: 20 }, (_, index) => 2_000_000 + index))(
+  'seed %i causes no violation',
+  async (seed) => {
+    const { violations } = await runPlan(drawPlan(seed));
+    expect(violations.map(violationLine)).toEqual([]);
+  },
+);

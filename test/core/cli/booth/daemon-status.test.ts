@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
@@ -67,14 +66,6 @@ describe('a lock file', () => {
   });
 });
 
-const hasFlock = (() => {
-  try {
-    return execFileSync('flock', ['--version'], { encoding: 'utf8' }) !== '';
-  } catch {
-    return false;
-  }
-})();
-
 describeWith(['linux', 'geobooth-build'], 'booth status', () => {
   let folder: TemporaryDirectory;
   let holder: BackgroundProcess | undefined;
@@ -96,7 +87,7 @@ describeWith(['linux', 'geobooth-build'], 'booth status', () => {
     await folder.remove();
   });
 
-  test.skipIf(!hasFlock)('follows lock and port (needs flock)', async () => {
+  test('follows lock and port', async () => {
     const server = createServer();
     await new Promise<void>((resolve) => server.listen(0, address, resolve));
     const bound = server.address();

@@ -39,6 +39,7 @@ import {
   writeXml,
 } from '../../../../core/cluster/xml/element.ts';
 import { cibDocument, lines, webServer, xml } from './cib-text.ts';
+import { testWith } from '../../../support/requirements.ts';
 
 const nowEpochMs = 1_795_178_304_693;
 const node = { id: '1', name: 'alpha' };
@@ -365,8 +366,6 @@ describe('a foreign edit', () => {
 });
 
 describe('what we make', () => {
-  const hasCrmVerify = spawnSync('crm_verify', ['--version']).error === undefined;
-
   test('a fresh cib has its node online and no problem', () => {
     const { cib, problems } = readCib(emptyCib(node, nowEpochMs));
     expect(problems).toEqual([]);
@@ -374,37 +373,34 @@ describe('what we make', () => {
     expect(cib.hasQuorum).toBe(true);
   });
 
-  test.skipIf(!hasCrmVerify)(
-    `is accepted by Pacemaker's crm_verify${hasCrmVerify ? '' : ' (skipped: crm_verify is not installed)'}`,
-    () => {
-      const folder = mkdtempSync(join(tmpdir(), 'cib-'));
-      try {
-        const fresh = emptyCib(node, nowEpochMs);
-        const granted = changed(fresh, 'T', { granted: 'true', owner: '-1' });
-        const full = [result, failedMonitor].reduce(
-          (root, one) => withOperationResult(root, node, web, one),
-          withStatusChange(granted),
-        );
-        const adopted = adoptConfiguration(
-          full,
-          cibDocument({
-            resources: webServer,
-            constraints: '<rsc_ticket id="t" ticket="T" rsc="web" loss-policy="stop"/>',
-          }),
-          nowEpochMs,
-        );
-        if (adopted.kind !== 'adopted') throw new Error(adopted.kind);
-        for (const root of [fresh, granted, adopted.root]) {
-          const file = join(folder, 'cib.xml');
-          writeFileSync(file, formatXml(root));
-          const { status, stderr } = spawnSync('crm_verify', ['-V', '-x', file], {
-            encoding: 'utf8',
-          });
-          expect([status, stderr.includes('error')]).toEqual([0, false]);
-        }
-      } finally {
-        rmSync(folder, { recursive: true });
+  testWith(['pacemaker-tools'], "is accepted by Pacemaker's crm_verify", () => {
+    const folder = mkdtempSync(join(tmpdir(), 'cib-'));
+    try {
+      const fresh = emptyCib(node, nowEpochMs);
+      const granted = changed(fresh, 'T', { granted: 'true', owner: '-1' });
+      const full = [result, failedMonitor].reduce(
+        (root, one) => withOperationResult(root, node, web, one),
+        withStatusChange(granted),
+      );
+      const adopted = adoptConfiguration(
+        full,
+        cibDocument({
+          resources: webServer,
+          constraints: '<rsc_ticket id="t" ticket="T" rsc="web" loss-policy="stop"/>',
+        }),
+        nowEpochMs,
+      );
+      if (adopted.kind !== 'adopted') throw new Error(adopted.kind);
+      for (const root of [fresh, granted, adopted.root]) {
+        const file = join(folder, 'cib.xml');
+        writeFileSync(file, formatXml(root));
+        const { status, stderr } = spawnSync('crm_verify', ['-V', '-x', file], {
+          encoding: 'utf8',
+        });
+        expect([status, stderr.includes('error')]).toEqual([0, false]);
       }
-    },
-  );
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  });
 });

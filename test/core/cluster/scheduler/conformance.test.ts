@@ -1,17 +1,14 @@
 // Pacemaker's own regression suite: every case, its plan and the state after it, compared by the
 // suite's own comparator. The data are not part of this repository.
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { executionEpochSOf, readCib } from '../../../../core/cluster/cib/read/read.ts';
 import { epochSOf } from '../../../../core/cluster/cib/date-expression.ts';
 import { simulate, type Simulation } from '../../../../core/cluster/scheduler/result/simulation.ts';
 import { readXml } from '../../../../core/cluster/xml/read.ts';
-
-const folder = join(import.meta.dirname, '../../../../../shared/conformance/scheduler');
-const isHere = existsSync(folder);
-const skipped = isHere ? '' : ' (skipped: the conformance data are not here)';
+import { pacemakerCases } from '../../../support/machine.ts';
+import { casePath, readCaseFile } from '../../../support/pacemaker-cases.ts';
+import { describeWith } from '../../../support/requirements.ts';
 
 interface Case {
   readonly case: string;
@@ -22,20 +19,13 @@ interface Case {
 type Differences = Readonly<Record<string, readonly string[]>>;
 type Compare = (expected: unknown, actual: unknown, options: object) => Differences;
 
-const read = (path: string): string => readFileSync(join(folder, path), 'utf8');
-
-const cases: readonly Case[] = isHere
-  ? (JSON.parse(read('index.json')) as { readonly cases: readonly Case[] }).cases
-  : [];
-
-const comparator: Promise<Compare> = isHere
-  ? import(pathToFileURL(join(folder, 'compare.mjs')).href).then(
-      (module: { readonly compareResults: Compare }) => module.compareResults,
-    )
-  : Promise.resolve(() => ({}));
+const cases: readonly Case[] =
+  pacemakerCases === null
+    ? []
+    : (JSON.parse(readCaseFile('index.json')) as { readonly cases: readonly Case[] }).cases;
 
 function simulationOf({ case: name, time }: Case): Simulation {
-  const document = readXml(read(`xml/${name}.xml`), name);
+  const document = readXml(readCaseFile(`xml/${name}.xml`), name);
   if (!document.ok) throw new Error(document.error.message);
   const at = time === undefined ? null : epochSOf(time);
   const moment = { nowEpochS: at ?? executionEpochSOf(document.value) ?? 1_795_000_000 };
@@ -44,13 +34,14 @@ function simulationOf({ case: name, time }: Case): Simulation {
 
 /** What differs in the plan and in the state after it; empty when nothing does. */
 async function differencesOf(one: Case): Promise<Differences> {
-  const compare = await comparator;
-  return compare(JSON.parse(read(`expected/${one.case}.json`)), simulationOf(one), {
+  const comparator = pathToFileURL(casePath('compare.mjs')).href;
+  const { compareResults } = (await import(comparator)) as { readonly compareResults: Compare };
+  return compareResults(JSON.parse(readCaseFile(`expected/${one.case}.json`)), simulationOf(one), {
     parts: ['actions', 'revised'],
   });
 }
 
-describe.skipIf(!isHere)(`the scheduler decides as Pacemaker does${skipped}`, () => {
+describeWith(['pacemaker-cases'], 'the scheduler decides as Pacemaker does', () => {
   test.each(cases.map((one) => [String(one.tier), one.case, one] as const))(
     'tier %s: %s',
     async (_tier, _name, one) => {
@@ -58,7 +49,8 @@ describe.skipIf(!isHere)(`the scheduler decides as Pacemaker does${skipped}`, ()
     },
   );
 
-  test('each change says why', { timeout: 240_000 }, () => {
+  test('every planned action has a reason', () => {
+    expect(cases).not.toEqual([]);
     const silent = cases.flatMap((one) =>
       simulationOf(one)
         .actions.filter((change) => change.action !== 'Fence' && change.why.length === 0)

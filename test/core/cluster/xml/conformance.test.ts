@@ -1,7 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect } from 'vitest';
 import {
   type XmlElement,
   formatXml,
@@ -9,37 +7,45 @@ import {
   writeXml,
 } from '../../../../core/cluster/xml/element.ts';
 import { readXml } from '../../../../core/cluster/xml/read.ts';
+import { readCib } from '../../../../core/cluster/cib/read/read.ts';
+import { caseCibs } from '../../../support/pacemaker-cases.ts';
+import { testWith } from '../../../support/requirements.ts';
 
-/** CIBs of Pacemaker's scheduler regression suite; data that is not part of this repository. */
-const folder = join(import.meta.dirname, '../../../../../shared/conformance/scheduler/xml');
-const files = existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith('.xml')) : [];
-const skipped = files.length === 0 ? ' (skipped: the conformance data are not here)' : '';
+testWith(['pacemaker-cases'], "Pacemaker's CIBs are read without errors", () => {
+  const errors = documents().flatMap(([name, , root]) =>
+    readCib(root)
+      .problems // A few name agents by their path, which is refused.
+      .filter(({ severity, code }) => severity === 'error' && code !== 'cib-bad-agent')
+      .map(({ message }) => `${name}: ${message}`),
+  );
+  expect(errors).toEqual([]);
+});
 
-const hasXmllint = spawnSync('xmllint', ['--version']).error === undefined;
-const unlinted = hasXmllint ? skipped : ' (skipped: xmllint is not installed)';
-
-test.skipIf(skipped !== '')(`scheduler CIBs are written as they were read${skipped}`, () => {
+testWith(['pacemaker-cases'], "Pacemaker's CIBs are written as they were read", () => {
   const changed = documents().filter(([, text, root]) => writeXml(root) !== onLines(text));
   expect(changed.map(([name]) => name)).toEqual([]);
 });
 
-test.skipIf(unlinted !== '')(`scheduler CIBs are formatted as libxml2 does${unlinted}`, () => {
-  const differing = documents().filter(([, text, root]) => {
-    const pretty = formatXml(withoutFormatting(root));
-    if (pretty === text) return false;
-    const { stdout } = spawnSync('xmllint', ['--format', '--encode', 'utf-8', '-'], {
-      input: text,
-      encoding: 'utf8',
-      maxBuffer: 1 << 26,
+testWith(
+  ['pacemaker-cases', 'xmllint'],
+  "Pacemaker's CIBs are formatted as libxml2 formats them",
+  () => {
+    const differing = documents().filter(([, text, root]) => {
+      const pretty = formatXml(withoutFormatting(root));
+      if (pretty === text) return false;
+      const { stdout } = spawnSync('xmllint', ['--format', '--encode', 'utf-8', '-'], {
+        input: text,
+        encoding: 'utf8',
+        maxBuffer: 1 << 26,
+      });
+      return stdout.replace(/^<\?xml.*\?>\n/, '') !== pretty;
     });
-    return stdout.replace(/^<\?xml.*\?>\n/, '') !== pretty;
-  });
-  expect(differing.map(([name]) => name)).toEqual([]);
-});
+    expect(differing.map(([name]) => name)).toEqual([]);
+  },
+);
 
 function documents(): readonly (readonly [string, string, XmlElement])[] {
-  return files.map((name) => {
-    const text = readFileSync(join(folder, name), 'utf8');
+  return caseCibs().map(({ name, text }) => {
     const read = readXml(text, name);
     if (!read.ok) throw new Error(`${name}: ${read.error.message}`);
     return [name, text, read.value];

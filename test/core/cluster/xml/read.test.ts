@@ -10,6 +10,7 @@ import {
 } from '../../../../core/cluster/xml/element.ts';
 import { readXml, XML_MAX_CHARACTERS } from '../../../../core/cluster/xml/read.ts';
 import { xmlTree } from './arbitrary.ts';
+import { testWith } from '../../../support/requirements.ts';
 
 describe('what is refused, with code and place', () => {
   const nested = (depth: number): string => '<a>'.repeat(depth) + '</a>'.repeat(depth);
@@ -183,30 +184,23 @@ describe('any text', () => {
     );
   });
 
-  const hasXmllint = spawnSync('xmllint', ['--version']).error === undefined;
-  test.skipIf(!hasXmllint)(
-    `is refused when libxml2 refuses it${hasXmllint ? '' : ' (skipped: xmllint is not installed)'}`,
-    () => {
-      const texts = fc.sample(soup, { numRuns: 300, seed: 7 });
-      const accepted = texts.filter((text) => readXml(text).ok);
-      const refused = accepted.filter(
-        (text) => spawnSync('xmllint', ['--noout', '-'], { input: text }).status !== 0,
-      );
-      expect(refused).toEqual([]);
-      expect(accepted.length).toBeGreaterThan(20);
-    },
-  );
+  testWith(['xmllint'], 'is refused when libxml2 refuses it', () => {
+    const texts = fc.sample(soup, { numRuns: 300, seed: 7 });
+    const accepted = texts.filter((text) => readXml(text).ok);
+    const refused = accepted.filter(
+      (text) => spawnSync('xmllint', ['--noout', '-'], { input: text }).status !== 0,
+    );
+    expect(refused).toEqual([]);
+    expect(accepted.length).toBeGreaterThan(20);
+  });
 
-  test.skipIf(!hasXmllint)(
-    `has the canonical form libxml2 gives it${hasXmllint ? '' : ' (skipped: xmllint is not installed)'}`,
-    () => {
-      for (const text of fc.sample(xmlTree.map(writeXml), { numRuns: 60, seed: 11 })) {
-        if (text.includes('x:y')) continue;
-        const read = readXml(text);
-        const canonical = (input: string): string =>
-          spawnSync('xmllint', ['--c14n', '-'], { input, encoding: 'utf8' }).stdout;
-        expect(read.ok && canonical(writeXml(read.value))).toBe(canonical(text));
-      }
-    },
-  );
+  testWith(['xmllint'], 'has the canonical form libxml2 gives it', () => {
+    for (const text of fc.sample(xmlTree.map(writeXml), { numRuns: 60, seed: 11 })) {
+      if (text.includes('x:y')) continue;
+      const read = readXml(text);
+      const canonical = (input: string): string =>
+        spawnSync('xmllint', ['--c14n', '-'], { input, encoding: 'utf8' }).stdout;
+      expect(read.ok && canonical(writeXml(read.value))).toBe(canonical(text));
+    }
+  });
 });

@@ -1,7 +1,6 @@
 /** HTTPS at an address that another program has at first, over both families. */
 import { createServer, type Server } from 'node:net';
-import { networkInterfaces } from 'node:os';
-import { expect, test } from 'vitest';
+import { expect } from 'vitest';
 import { parseAddress } from '../../../../core/base/address.ts';
 import { assert } from '../../../../core/base/assert.ts';
 import { connectionGate } from '../../../../core/daemon/http/connection-limit.ts';
@@ -13,10 +12,7 @@ import { askHttp } from '../../../processes/http-client.ts';
 import { freePort } from '../../../support/free-port.ts';
 import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
-
-const hasIpv6 = Object.values(networkInterfaces()).some((infos) =>
-  infos?.some(({ address }) => address === '::1'),
-);
+import { testWith } from '../../../support/requirements.ts';
 
 const occupy = (host: string, port: number): Promise<Server> =>
   new Promise((resolve, reject) => {
@@ -25,9 +21,9 @@ const occupy = (host: string, port: number): Promise<Server> =>
   });
 
 for (const host of ['127.0.0.1', '::1']) {
-  const isThere = host !== '::1' || hasIpv6;
-  test.skipIf(!isThere)(
-    `is tried again until it can be had: ${host}${isThere ? '' : ' (skipped: no ::1 here)'}`,
+  testWith(
+    host === '::1' ? ['ipv6'] : [],
+    `is tried again until it can be had: ${host}`,
     async () => {
       const folder = await makeTemporaryDirectory('listen-again');
       const address = parseAddress(host);

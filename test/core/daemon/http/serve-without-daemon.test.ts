@@ -1,5 +1,5 @@
 /** Who answers for a host: the service, or a daemon that claims the place. */
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { askToLeave } from '../../../../core/daemon/http/host-claim.ts';
 import { takeTurns, type Turns } from '../../../../core/daemon/http/serve-without-daemon.ts';
 import { listenLocally } from '../../../../core/daemon/http/listen.ts';
@@ -61,11 +61,11 @@ test('a daemon that was there first is left alone until it has gone', async () =
   await waitUntil('the service to answer', () => isServing);
 });
 
-test('where there is no service the place is free at once', async () => {
-  const fromMs = performance.now();
+test('without a service, a daemon does not wait for a timeout', async ({ onTestFinished }) => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
   (await askToLeave(folder.path)).release();
-  // Far from the patience with a service that has hung.
-  expect(performance.now() - fromMs).toBeLessThan(4000);
+  expect(vi.getTimerCount()).toBe(0);
 });
 
 test('a second service is refused', async () => {

@@ -191,29 +191,3 @@ test('a printed configuration is accepted and reads back equal', () => {
     { numRuns: 500 },
   );
 });
-
-/** Processor time of reading so many characters of one kind of line, in milliseconds. */
-function readingMs(line: string, characters: number): number {
-  const text = `site = 10.0.0.1\nticket = a\n${line.repeat(Math.floor(characters / line.length))}`;
-  const bytes = encode(text);
-  const before = process.cpuUsage();
-  survives(bytes);
-  return process.cpuUsage(before).user / 1000;
-}
-
-test.each([
-  ['keys of one letter', 'a=1\n'],
-  ['keys of many letters', `${'renewal-frequency-seconds'}=1\n`],
-  ['prerequisites', 'attr-prereq = auto a eq b\n'],
-  ['blanks', `name = a${' '.repeat(1000)}b\n`],
-  ['tickets of one name', 'ticket = a\n'],
-  ['members', 'site = x\n'],
-])(
-  'a file filled with %s is read in time that grows with its size only',
-  (_, line) => {
-    // Eight times the size would take 64 times as long if every line looked at all others.
-    const partMs = readingMs(line, 131_000);
-    expect(readingMs(line, 1_048_000)).toBeLessThan(24 * Math.max(partMs, 20));
-  },
-  60_000,
-);

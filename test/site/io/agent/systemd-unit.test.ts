@@ -14,6 +14,7 @@ import {
 } from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { foldersIn, installScript, operationOf, outcomeIn } from '../agents-on-disk.ts';
+import { testWith } from '../../../support/requirements.ts';
 
 let folder: TemporaryDirectory;
 let folders: AgentFolders;
@@ -189,7 +190,8 @@ describe('a host without systemd', () => {
     expect((await outcomeIn(bare, unit('stop'))).returnCode).toBe(0);
   });
 
-  it.skipIf(existsSync('/run/systemd/system') || !existsSync('/usr/bin/systemctl'))(
+  testWith(
+    ['idle-systemctl'],
     'was not booted with it: the real systemctl refuses, and that is said',
     async () => {
       rmSync(join(folder.path, 'bin'), { recursive: true, force: true });

@@ -35,9 +35,10 @@ describeWith(['linux', 'pacemaker-tools'], 'the end of the lease', () => {
     constrain(tie('T', 'a'));
     const { commit, load } = open();
     await load('T');
+    const grantedAt = Date.now();
     await commit(change('T'));
     const before = endOf('T');
-    expect(before - Date.now()).toBeGreaterThan(40_000);
+    expect(before - grantedAt).toBeGreaterThan(40_000);
     expect(before - Date.now()).toBeLessThan(60_000);
     await commit(renewal('T'));
     expect(endOf('T')).toBeGreaterThan(before);

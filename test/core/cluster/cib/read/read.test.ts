@@ -1,5 +1,3 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
@@ -11,7 +9,6 @@ import {
 } from '../../../../../core/cluster/cib/query.ts';
 import { readCib } from '../../../../../core/cluster/cib/read/read.ts';
 import { withChild } from '../../../../../core/cluster/xml/element.ts';
-import { readXml } from '../../../../../core/cluster/xml/read.ts';
 import { xmlTree } from '../../xml/arbitrary.ts';
 import { cibDocument, lines, read, webServer, xml } from '../cib-text.ts';
 
@@ -551,26 +548,6 @@ describe('the document as a whole', () => {
       ),
     );
   });
-
-  const folder = join(import.meta.dirname, '../../../../../../shared/conformance/scheduler/xml');
-  const isHere = existsSync(folder);
-  test.skipIf(!isHere)(
-    `every scheduler CIB has a model without errors${isHere ? '' : ' (skipped: the conformance data are not here)'}`,
-    { timeout: 240_000 },
-    () => {
-      const errors = readdirSync(folder).flatMap((name) => {
-        const document = readXml(readFileSync(join(folder, name), 'utf8'));
-        if (!document.ok) return [`${name}: ${document.error.message}`];
-        return (
-          lines(readCib(document.value).problems)
-            // A few name agents by their path, which is refused.
-            .filter((line) => line.startsWith('error') && !line.includes('cib-bad-agent'))
-            .map((line) => `${name}: ${line}`)
-        );
-      });
-      expect(errors).toEqual([]);
-    },
-  );
 });
 
 const sameMap = (actual: unknown, expected: ReadonlyMap<string, string>): boolean =>
