@@ -24,7 +24,7 @@ export interface RunningProgram {
   readonly ended: Promise<number | null>;
 }
 
-/** All directed plans take half a minute, and `scenarios.test.ts` already plays them. */
+/** All directed plans take half a minute, and `directed-plans.test.ts` already plays them. */
 const fewDirectedPlans: Edit = {
   file: 'test/simulation/program/directed.ts',
   find: 'of allScenarios)',

@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import { assertions } from '../simulation/checkers/assertions.ts';
+import { mutualExclusion } from '../simulation/checkers/mutual-exclusion.ts';
+import { explore } from '../simulation/explore/explore.ts';
+import { violationText } from '../simulation/explore/report.ts';
+import { runSeed } from '../simulation/run-seed.ts';
+import { replicatedWrites } from '../simulation/copies/replicated-writes.ts';
+
+const FROM = Number(process.env['GEOBOOTH_COPY_FROM'] ?? 1);
+const SEEDS = Number(process.env['GEOBOOTH_COPY_SEEDS'] ?? 8);
+
+const play = (seed: number) =>
+  runSeed(seed, { checkers: [mutualExclusion, assertions], actors: [replicatedWrites] });
+
+test(
+  'R20: no site starts the service without an acknowledged write',
+  async () => {
+    const totals: Record<string, number> = {};
+    const failures: string[] = [];
+    for (let seed = FROM; seed < FROM + SEEDS; seed += 1) {
+      const { violations, counts } = await play(seed);
+      failures.push(
+        ...violations.map(
+          ({ atMs, text }) => `seed ${String(seed)} at ${String(atMs)} ms: ${text}`,
+        ),
+      );
+      for (const [what, count] of Object.entries(counts))
+        if (/^(?:marks|starts)/.test(what)) totals[what] = (totals[what] ?? 0) + count;
+    }
+    if (SEEDS > 8) console.log(totals);
+    expect(failures).toEqual([]);
+    expect(totals['marks']).toBeGreaterThan(SEEDS);
+    expect(totals['starts with all writes']).toBeGreaterThan(SEEDS);
+  },
+  15_000 * SEEDS,
+);
+
+test('R20: no schedule of three marks, lost journals and moves loses a write', () => {
+  const findings = explore({ faults: 3, kinds: ['copy', 'lost-journal', 'move'] });
+  expect(findings.violations.map(violationText).join('')).toBe('');
+}, 300_000);

@@ -1,0 +1,55 @@
+// Every command has its place in the manual, and man shows the pages without a complaint.
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { allCommands } from '../../../../../../core/cli/geo/completion/command-facts.ts';
+import { geo } from '../../../../../../core/cli/geo/geo-program.ts';
+import { manualPages } from '../../../../../../core/cli/geo/manual/manual-pages.ts';
+import { describeWith, distDirectory } from '../../../../../support/requirements.ts';
+import { makeTemporaryDirectory } from '../../../../../support/temporary-directory.ts';
+
+test('has every command with all its options', () => {
+  const pages = manualPages(geo, '1.2.3');
+  for (const { names, options } of allCommands(geo)) {
+    const [noun = ''] = names[0].split(' ');
+    const page = pages.get(`geo-${noun}.8`) ?? '';
+    const [, text = ''] = page.split(`.SS "geo ${names[0].replaceAll('-', '\\-')}"\n`);
+    expect(text, names[0]).not.toBe('');
+    const [own = ''] = text.split('\n.SS ');
+    for (const { spellings } of options)
+      expect(own, names[0]).toContain(spellings.join(', ').replaceAll('-', '\\-'));
+  }
+});
+
+describeWith(['linux', 'geobooth-build', 'man'], 'the pages of the build', () => {
+  test('are shown by man, and hold no error', { timeout: 120_000 }, async () => {
+    const folder = await makeTemporaryDirectory('manual');
+    mkdirSync(join(folder.path, 'home'));
+    const pages = readdirSync(join(distDirectory, 'man'), { recursive: true, encoding: 'utf8' });
+    const files = pages.filter((name) => /\.\d$/.test(name));
+    expect(files.length).toBeGreaterThan(10);
+    try {
+      for (const file of files) {
+        const shown = spawnSync('man', ['--warnings', '-l', join(distDirectory, 'man', file)], {
+          encoding: 'utf8',
+          env: {
+            ...process.env,
+            HOME: join(folder.path, 'home'),
+            MANWIDTH: '80',
+            LC_ALL: 'C.UTF-8',
+          },
+          cwd: join(distDirectory, 'man'),
+          timeout: 60_000,
+        });
+        expect(shown.stderr, file).toBe('');
+        expect(shown.stdout, file).toContain('NAME');
+      }
+      expect(readFileSync(join(distDirectory, 'man/man8/geo.8'), 'utf8')).toContain(
+        'geo\\-booth(8)',
+      );
+    } finally {
+      await folder.remove();
+    }
+  });
+});

@@ -1,0 +1,126 @@
+/** The servers behind both listeners are made for the first connection, and have all their limits from then on. */
+import { once } from 'node:events';
+import { writeFile } from 'node:fs/promises';
+import type { RequestListener } from 'node:http';
+import { connect, type Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { connect as connectTls } from 'node:tls';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { assert } from '../../../../../core/base/assert.ts';
+import { localSocketIn } from '../../../../../core/client/here/member-and-key.ts';
+import { connectionGate } from '../../../../../core/daemon/http/connection-limit.ts';
+import { apiLimits } from '../../../../../core/daemon/http/limits.ts';
+import { listenLocally, listenRemotely } from '../../../../../core/daemon/http/listen.ts';
+import { identityPath, openIdentity } from '../../../../../core/daemon/http/load-certificate.ts';
+import { makePem } from '../../../../../core/daemon/http/make-certificate.ts';
+import { freePort } from '../../../../support/free-port.ts';
+import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
+
+const host = '127.0.0.1';
+const answer: RequestListener = (_, reply) => reply.end('here');
+
+async function newFolder(): Promise<string> {
+  const folder = await makeTemporaryDirectory('listen');
+  onTestFinished(() => folder.remove());
+  return folder.path;
+}
+
+const listeners = {
+  'the unix socket': async () => {
+    const folder = await newFolder();
+    const dial = (): Socket => connect(localSocketIn(folder));
+    return { listening: await listenLocally(folder, answer), dial };
+  },
+  HTTPS: async () => {
+    const port = await freePort(host);
+    const gate = connectionGate(apiLimits, () => performance.now());
+    const dial = (): Socket => connectTls({ host, port, rejectUnauthorized: false });
+    const listening = await listenRemotely(
+      { address: host, port },
+      { pem: makePem(host), gate },
+      answer,
+    );
+    return { listening, dial };
+  },
+};
+
+describe.each(Object.entries(listeners))('%s', (_, listen) => {
+  const open = async (): Promise<{ dial: () => Socket; close: () => Promise<void> }> => {
+    const { listening, dial } = await listen();
+    assert(listening.ok, 'it listens');
+    onTestFinished(listening.value.close);
+    return { dial, close: listening.value.close };
+  };
+
+  test('answers all of the first requests that come together', async () => {
+    const { dial } = await open();
+    const sockets = [dial(), dial(), dial()];
+    for (const one of sockets) one.write('GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n');
+    for (const one of sockets) expect(await text(one)).toMatch(/^HTTP\/1.1 200 [^]*here$/);
+  });
+
+  test('ends a first request whose headers never end', { timeout: 30_000 }, async () => {
+    const socket = (await open()).dial();
+    socket.write('GET / HTTP/1.1\r\nHost: ');
+    expect(await text(socket)).toMatch(/^HTTP\/1.1 408 /);
+  });
+
+  test('closes with a connection that is still open', async () => {
+    const { dial, close } = await open();
+    const socket = dial().on('error', () => undefined);
+    socket.write('GET / HTTP/1.1\r\nHost: x\r\n\r\n');
+    await once(socket, 'data');
+    const closed = new Promise((resolve) => socket.once('close', resolve));
+    await close();
+    await closed;
+    await expect(once(dial(), 'connect')).rejects.toThrow(/ENOENT|ECONNREFUSED/);
+  });
+});
+
+test('a client that begins no handshake is dropped', { timeout: 30_000 }, async () => {
+  const port = await freePort(host);
+  const https = { pem: makePem(host), gate: connectionGate(apiLimits, () => performance.now()) };
+  const listening = await listenRemotely({ address: host, port }, https, answer);
+  assert(listening.ok, 'it listens');
+  onTestFinished(listening.value.close);
+  expect(await text(connect(port, host))).toBe('');
+});
+
+test('refused clients that keep their connections open leave room for the next', async () => {
+  const folder = await newFolder();
+  const listening = await listenLocally(folder, answer);
+  assert(listening.ok, 'it listens');
+  onTestFinished(listening.value.close);
+  for (let count = 0; count <= apiLimits.localConnectionsMax; count += 1) {
+    const socket = connect({ path: localSocketIn(folder), allowHalfOpen: true });
+    onTestFinished(() => void socket.destroy());
+    socket.write('no HTTP\r\n\r\n');
+    expect(String(await once(socket, 'data'))).toMatch(/^HTTP\/1.1 400 /);
+  }
+});
+
+test('a certificate that TLS refuses is told once, and every connection is closed', async () => {
+  const port = await freePort(host);
+  const gate = connectionGate(apiLimits, () => performance.now());
+  const told: unknown[] = [];
+  const https = { pem: 'none', gate, onFailure: (thrown: unknown) => void told.push(thrown) };
+  const listening = await listenRemotely({ address: host, port }, https, answer);
+  assert(listening.ok, 'it listens');
+  onTestFinished(listening.value.close);
+  expect([await text(connect(port, host)), await text(connect(port, host))]).toEqual(['', '']);
+  expect(told).toEqual([expect.any(Error)]);
+});
+
+const certificateAt = (pem: string): number => pem.indexOf('-----BEGIN CERTIFICATE');
+
+test.each([
+  ['without its key', ''],
+  ['with the key of another', makePem(host)],
+])('a certificate %s is refused at the start, not at the first connection', async (_, other) => {
+  const [folder, own] = [await newFolder(), makePem(host)];
+  const pem = other.slice(0, certificateAt(other)) + own.slice(certificateAt(own));
+  await writeFile(identityPath(folder), pem, { mode: 0o600 });
+  expect(await openIdentity(folder, host)).toMatchObject({
+    error: { code: 'api-identity', message: expect.stringContaining('HTTPS is off') },
+  });
+});
