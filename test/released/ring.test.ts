@@ -129,6 +129,17 @@ describeWith(['linux', 'geobooth-build'], 'state of releases', () => {
     });
 
     if (release === LAST_RELEASE) {
+      test('members report the commit that geo --version gives', async () => {
+        const sandbox = { folder: ring.folder, files: null, place: '1' };
+        const lines = ['geo --version', 'geo status -c ./ring.conf --json'].map((line) =>
+          line.split(' '),
+        );
+        const [version, status] = await runLines({ dist: distDirectory, lines, sandbox });
+        expect(status?.out.match(/"commit": "(.*)"/)?.[1]).toBe(
+          version?.out.match(/ commit (.*)/)?.[1],
+        );
+      });
+
       test.each(releases)('lines and requests give the answers that %s gave', (other) => {
         const recorded = entriesOf(other, 'ring');
         expect(lossesIn(recorded, answersFor(recorded, observed.entries))).toEqual([]);

@@ -1,4 +1,4 @@
-<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="34" num_updates="0" admin_epoch="0" cib-last-written="Tue Dec 29 06:04:48 2026">
+<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="34" num_updates="0" admin_epoch="0" cib-last-written="Tue Dec 29 06:14:50 2026">
   <configuration>
     <crm_config>
       <cluster_property_set id="cib-bootstrap-options">
