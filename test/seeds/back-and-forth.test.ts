@@ -1,4 +1,5 @@
-// R18: members turn between two lists several times, each at its own pace or not at all, and then the ring falls apart.
+// R18: members switch between two member lists several times, each at its own pace or not at all. Then the network
+// is partitioned.
 import { expect, test } from 'vitest';
 import { type Random, seededRandom } from '../../core/base/random.ts';
 import { violationLine } from '../simulation/checkers/checker.ts';
@@ -53,7 +54,7 @@ function planOfTurns(random: Random): Plan {
   return planOf({ hosts, items, ticket, faultsUntilMs: atMs + LEASE_MS });
 }
 
-test('R18 no order of turns between two lists of members breaks a promise', async () => {
+test('R18: switching back and forth between two member lists causes no violation', async () => {
   for (let seed = 0; seed < SEEDS; seed += 1) {
     const { violations } = await runPlan(planOfTurns(seededRandom(seed)));
     expect(violations.map(violationLine), `seed ${String(seed)}`).toEqual([]);

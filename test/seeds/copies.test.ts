@@ -13,7 +13,7 @@ const play = (seed: number) =>
   runSeed(seed, { checkers: [mutualExclusion, assertions], actors: [replicatedWrites] });
 
 test(
-  'R20: no site starts the service without an acknowledged write',
+  'R20: no site starts the service while it lacks an acknowledged write',
   async () => {
     const totals: Record<string, number> = {};
     const failures: string[] = [];

@@ -1,4 +1,4 @@
-/** What every seed of a theme has in common with its directed plan, and what not. */
+/** Checks which properties of a directed plan every seed of its theme preserves, and which vary. */
 import { expect, test } from 'vitest';
 import { isForgetting, type Plan } from '../../site/simulation/plan.ts';
 import { allScenarios, scenarioNamed } from '../simulation/scenarios/all.ts';
@@ -9,7 +9,7 @@ const SEEDS = Array.from({ length: 40 }, (_, seed) => seed);
 const kindsIn = ({ items }: Plan): string[] => items.map(({ kind }) => kind);
 
 test.for(allScenarios.map((scenario) => [scenario.name, scenario] as const))(
-  '%s: the story is whole, its members are of the ring, and it comes to an end',
+  '%s: every seed keeps all kinds of events, uses only its own hosts, and ends its faults in time',
   ([, scenario]) => {
     const drawn = SEEDS.map((seed) => drawThemed(scenario, seed));
     for (const plan of drawn) {
@@ -35,7 +35,7 @@ test.for(allScenarios.map((scenario) => [scenario.name, scenario] as const))(
   },
 );
 
-test('members, rings, pace and company change from seed to seed', () => {
+test('the granting site, ring size, lease time and extra events vary between seeds', () => {
   const { plan } = scenarioNamed('flip');
   const drawn = SEEDS.map((seed) => drawThemed(scenarioNamed('flip'), seed));
   const first = drawn.map(({ items }) => items.find(({ kind }) => kind === 'grant'));
@@ -47,7 +47,7 @@ test('members, rings, pace and company change from seed to seed', () => {
   expect(drawn.some(({ items }) => items.length === plan.items.length)).toBe(true);
 });
 
-test('a run has seeds without a theme in their order, and themes in turn between them', () => {
+test('a run interleaves consecutive plain seeds with each theme in turn', () => {
   const seeds = seedsFrom(100);
   const run = Array.from({ length: 3 * allScenarios.length + 3 }, () => seeds.next().value);
   expect(run.slice(0, 6)).toEqual([

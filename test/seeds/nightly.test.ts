@@ -1,4 +1,4 @@
-/** `npm run sim -- --nightly` as a process: it goes on until told to stop, and says what it came to. */
+/** Runs `npm run sim -- --nightly` as a process. It continues until it receives a signal, then prints a summary. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -35,7 +35,7 @@ async function runUntilStopped(
 
 const progress = /^\d+ seeds, \d+\.\d hours \(\d\.\d{4} years\) simulated, \d+ broken, \d+ s$/m;
 
-test('nightly: progress while it runs; told to stop, it says the years, and that nothing broke', async () => {
+test('nightly: prints progress, and reports the simulated time and no violations when stopped', async () => {
   const { code, out } = await runUntilStopped(['--nightly', '--from', '4000'], (run) =>
     progress.test(run.err()),
   );
@@ -47,7 +47,7 @@ test('nightly: progress while it runs; told to stop, it says the years, and that
   expect(out).toContain('violations: none\n');
 });
 
-test('nightly: goes on after a broken seed, tells it, and keeps it and what it was shrunk to', async ({
+test('nightly: reports a failing seed, continues, and saves the seed and its reduced plan', async ({
   onTestFinished,
 }) => {
   const folder = mkdtempSync(join(tmpdir(), 'geobooth-kept-'));
@@ -80,7 +80,7 @@ test('nightly: goes on after a broken seed, tells it, and keeps it and what it w
   expect(drawn.items).toEqual(expect.arrayContaining([...items]));
 });
 
-test('a count of seeds that is cut short is no success', async () => {
+test('an interrupted run with --seeds exits with 130', async () => {
   const { code, out } = await runUntilStopped(['--seeds', '100000'], (run) =>
     run.out().includes('from seed'),
   );
@@ -88,7 +88,7 @@ test('a count of seeds that is cut short is no success', async () => {
   expect(out).toContain('violations: none\n');
 });
 
-test('a second request ends it at once; the same Ctrl-C from terminal and npm is one', () => {
+test('a second signal exits immediately, but a Ctrl-C that npm also forwards counts once', () => {
   const calls: (() => void)[] = [];
   const codes: number[] = [];
   let nowMs = 5000;
@@ -107,7 +107,7 @@ test('a second request ends it at once; the same Ctrl-C from terminal and npm is
   expect(codes).toEqual([130]);
 });
 
-test('npm hands its signals to the program itself, not to a shell before it', () => {
+test('the npm script uses exec, so that signals reach the simulator', () => {
   const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
     readonly scripts: Readonly<Record<string, string>>;
   };

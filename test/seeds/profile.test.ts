@@ -8,7 +8,7 @@ function workHard(): number {
   return sum;
 }
 
-test('names what takes the time, in shares of all of it', async () => {
+test('a profile lists functions by their share of the total time', async () => {
   const lines = await profileOf(() => {
     workHard();
     return Promise.resolve();
@@ -20,7 +20,7 @@ test('names what takes the time, in shares of all of it', async () => {
   );
 });
 
-test('is told by its largest shares', () => {
+test('the printed profile is limited to the 15 largest shares', () => {
   const lines = Array.from({ length: 40 }, (_, index) => ({
     what: `f${String(index)}`,
     share: 0.1,

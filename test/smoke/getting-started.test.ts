@@ -22,7 +22,7 @@ const all = [...sites, 'arbitrator-node'] as const;
 /** Some 40 commands, a lease, and a machine that others keep busy. */
 const STORY_MS = 1_200_000;
 
-test('a ring takes fewer than ten lines', () => {
+test('setting up a ring takes fewer than ten distinct commands', () => {
   expect(new Set(ring.map(({ command }) => command)).size).toBeLessThan(10);
 });
 
@@ -31,7 +31,7 @@ describeWith(needs, 'a ring of three hosts', () => {
   afterEach(() => hosts?.dispose());
 
   test(
-    'runs the service at site 1, at site 2 when that is lost, and at site 1 again',
+    'runs the service at site 1, fails over to site 2, and moves back',
     async () => {
       hosts = await makeChapterHosts();
       const story = await begin(hosts);

@@ -18,7 +18,7 @@ test.each([
   ['keys of many letters', `${'renewal-frequency-seconds'}=1\n`],
   ['prerequisites', 'attr-prereq = auto a eq b\n'],
   ['blanks', `name = a${' '.repeat(1000)}b\n`],
-  ['tickets of one name', 'ticket = a\n'],
+  ['tickets with the same name', 'ticket = a\n'],
   ['members', 'site = x\n'],
 ])(
   'a file filled with %s is read in linear time',

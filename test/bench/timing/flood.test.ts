@@ -1,6 +1,6 @@
 /**
- * A flood of random and mutated datagrams and streams at a ring whose ticket is granted and is
- * being renewed: nobody ends, nothing changes, memory stays flat, the ticket stays renewed.
+ * Floods a ring with random and mutated datagrams and streams while it renews a ticket. No daemon may exit, the
+ * state must not change, memory must not grow, and renewals must continue.
  */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -109,7 +109,7 @@ describeWith(['linux', 'geobooth-build'], 'a flood', () => {
   describe.each([
     ['with authfile', '127.0.46', 'a shared secret'],
     ['without authfile', '127.0.47', null],
-  ] as const)('at a ring %s', (_title, network, key) => {
+  ] as const)('against a ring %s', (_title, network, key) => {
     let ring: Ring;
     let members: readonly MemberProcess[];
     let listener: ForgedPeer;

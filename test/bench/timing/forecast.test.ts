@@ -1,4 +1,4 @@
-/** What `geo simulate ring` says of a ring is what the same ring of real daemons does. */
+/** Checks the forecast of `geo simulate ring`, and compares it with a ring of real daemons. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

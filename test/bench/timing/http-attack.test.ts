@@ -1,8 +1,7 @@
 /**
- * Hostile clients of the HTTP interface: as many requests as the daemon can take over several renewals, 10,000 and
- * more in a second that it has a processor; slow ones, large ones, garbage in place of HTTP and of TLS. No
- * renewal is late, honest clients are answered, memory stays flat. A ring that is left alone is watched beside the
- * one under attack.
+ * Attacks the HTTP interface with a flood (at least 10,000 requests per second of the daemon's processor time),
+ * slow requests, large requests, and invalid HTTP and TLS. Renewals must be on time, legitimate clients must get
+ * answers, and memory must stay bounded. An undisturbed ring serves as the baseline.
  */
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
@@ -102,7 +101,7 @@ function answerTo(host: string, bytes: string | Buffer): Promise<string> {
 }
 
 describeWith(['linux', 'geobooth-build'], 'hostile clients of the HTTP interface', () => {
-  test('delay no renewal, and are bounded', async () => {
+  test('do not delay renewals, and cause only limited memory use and logging', async () => {
     const [held, calm] = await Promise.all([
       startHeldRing('127.0.191'),
       startHeldRing('127.0.192'),

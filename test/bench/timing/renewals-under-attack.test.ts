@@ -1,6 +1,6 @@
 /**
- * What strangers at the ports and hostile handlers of other tickets may cost a ticket that is held: nothing (R13).
- * A ring that is left alone is watched beside the one under attack, so that a slow machine is told from a slow daemon.
+ * Hostile clients and misbehaving handlers of other tickets must not delay the renewals of a ticket (R13). An
+ * undisturbed ring serves as the baseline, to distinguish a slow machine from a slow daemon.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -46,13 +46,13 @@ const expectUnhurt = ({ holder, renewals }: HeldRing, calm: HeldRing): void => {
   expect(holder.end()).toBeUndefined();
 };
 
-describeWith(['linux', 'geobooth-build'], 'strangers at the ports', () => {
+describeWith(['linux', 'geobooth-build'], 'hostile traffic on the ring ports', () => {
   /** As many connections as the daemon keeps, each a byte of half a request at a time. */
   const SLOW_CLIENTS = 256;
   const FLOODERS = 12;
   const DATAGRAMS_AT_ONCE = 100;
 
-  test('a slow-loris and a flood delay no renewal, and honest clients are answered', async () => {
+  test('a slow-loris attack and a flood do not delay renewals, and legitimate clients get answers', async () => {
     const [held, calm] = await Promise.all([startHeldRing('127.0.68'), startHeldRing('127.0.69')]);
     const { ring } = held;
     const place = { address: ring.addressOf(1), port: ring.port };
@@ -144,7 +144,7 @@ describeWith(['linux', 'geobooth-build'], 'handlers of other tickets', () => {
     }
   };
 
-  test('that hang, fork, flood their output or ignore SIGTERM delay no renewal, and nothing of them is left', async () => {
+  test('that hang, fork, flood their output or ignore SIGTERM do not delay renewals or outlive the daemon', async () => {
     folder = await makeTemporaryDirectory('handlers');
     for (const name of names) {
       const text = `#!/bin/sh\necho $$ >> "$0.pids"\n${handlers[name]}\n`;

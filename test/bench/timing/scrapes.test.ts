@@ -8,7 +8,7 @@ import { ask, finalResult, grantOf } from '../../processes/raw-client.ts';
 import { watchRenewals } from '../../processes/renewals-watch.ts';
 
 describeWith(['linux', 'geobooth-build'], 'metrics of 100 tickets', () => {
-  test('a scrape a second delays no renewal', async () => {
+  test('one scrape per second does not delay renewals', async () => {
     const others = Array.from({ length: 99 }, (_, index) => `ticket = "t${String(index)}"`);
     const times = ['expire = 20', 'renewal-freq = 4', 'timeout = 900ms', 'retries = 3'];
     const ring = await makeRing({

@@ -1,4 +1,4 @@
-// What a Pacemaker site reports of a bundle that is tied to a ticket, in states that Pacemaker itself has made.
+// Checks how a Pacemaker site reports a bundle that depends on a ticket. Pacemaker generates the cluster states.
 import { expect, test } from 'vitest';
 import { ok } from '../../../core/base/problem.ts';
 import { withBundles } from '../../../core/cli/geo/cib/bundle-status.ts';
@@ -33,12 +33,16 @@ async function seen(text: string) {
 const ONLINE = ['--quorum', 'true', '-u', 'n1', '-u', 'n2'];
 const stops = 'loss-policy="stop"';
 
-describeWith(['crm-simulate'], 'a bundle under a ticket', () => {
+describeWith(['crm-simulate'], 'a bundle that depends on a ticket', () => {
   test.each([
     ['with a resource inside', cibWith('replicas="2"', inside, stops), 260_000],
-    ['of containers alone', cibWith('replicas="2"', '', stops), 80_000],
-    ['with two on a host', cibWith('replicas="3" replicas-per-host="2"', inside, stops), 390_000],
-    ['with a replica too many', cibWith('replicas="3"', inside, stops), 390_000],
+    ['with only containers', cibWith('replicas="2"', '', stops), 80_000],
+    [
+      'with two replicas per host',
+      cibWith('replicas="3" replicas-per-host="2"', inside, stops),
+      390_000,
+    ],
+    ['with more replicas than hosts', cibWith('replicas="3"', inside, stops), 390_000],
   ])('%s is waited for until Pacemaker has stopped it', async (_, text, longestStopMs) => {
     const never = settled(text, ...ONLINE);
     expect(await seen(never)).toMatchObject({ waitingFor: [], obstacles: [], longestStopMs });
@@ -55,7 +59,7 @@ describeWith(['crm-simulate'], 'a bundle under a ticket', () => {
     expect((await seen(settled(revoked))).waitingFor).toEqual([]);
   });
 
-  test('that names only its promoted role is promoted without the ticket, which is said', async () => {
+  test('only in its promoted role is promoted without the ticket, and the problem is reported', async () => {
     const text = cibWith('replicas="2" promoted-max="1"', inside, 'rsc-role="Promoted"');
     const { shown, waitingFor, problems } = await seen(settled(text, ...ONLINE));
     expect(shown).toMatchObject([{ id: 'box', state: 'promoted' }]);

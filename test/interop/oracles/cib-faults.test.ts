@@ -1,4 +1,5 @@
-// Pacemaker's schemas and crm_verify judge how we judge CIBs: all documents of the tests, and each with mistakes.
+// Compares geobooth's CIB validation with Pacemaker's schemas and crm_verify. Every CIB of the tests is checked
+// unchanged and with injected mistakes.
 import { readdirSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -60,7 +61,7 @@ function withoutFencing(root: XmlElement): XmlElement {
   return edit.ok ? edit.value.root : root;
 }
 
-describeWith(['pacemaker-schemas', 'crm-simulate'], 'Pacemaker and we', () => {
+describeWith(['pacemaker-schemas', 'crm-simulate'], 'Pacemaker and geobooth', () => {
   let documents: readonly NamedCib[] = [];
   let folder = '';
   beforeAll(async () => {
@@ -147,7 +148,7 @@ describeWith(['pacemaker-schemas', 'crm-simulate'], 'Pacemaker and we', () => {
     return root;
   }
 
-  it('bring old access rules forward alike', async () => {
+  it('upgrade old access rules in the same way', async () => {
     const text = oldCib(
       '',
       `<acls><acl_role id="look"><read id="all" xpath="/cib"/><deny id="no" xpath="//op" attribute="timeout"/></acl_role>
@@ -173,14 +174,14 @@ describeWith(['pacemaker-schemas', 'crm-simulate'], 'Pacemaker and we', () => {
     op('start', '', pair('instance', 'timeout', '77s')),
     pair('meta', 'isolation-wrapper', 'docker-wrapper'),
     pair('instance', 'pcmk_off_cmd', 'halt'),
-  ])('give the same meaning to %s of Pacemaker 1', async (inside) => {
+  ])('interpret the Pacemaker 1 syntax %s in the same way', async (inside) => {
     const text = oldCib(`<primitive id="a" class="lsb" type="x">${inside}</primitive>`);
     const { cib, problems } = checkCib(xml(text));
     expect(cib.resources).toEqual(checkCib(await upgraded(text)).cib.resources);
     expect(problems.map(({ code }) => code)).toContain('cib-older-words');
   });
 
-  it('complain both where a cluster would do something else than is written', async () => {
+  it('both report a problem if crm_verify rejects a CIB', async () => {
     const silent: string[] = [];
     for (const { name, root: found } of documents.filter((_, index) => index % VERIFIED === 0)) {
       const root = withoutFencing(found);

@@ -1,5 +1,4 @@
-// Everything we write is what Pacemaker's schemas admit: CIBs that geo changed, and those of an
-// embedded cluster in the course of its life.
+// Validates the CIBs that geo and the embedded cluster write against Pacemaker's schema.
 import { readFileSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -39,7 +38,7 @@ const scripts = readFileSync(
     return { title, lines: lines.filter((line) => /^[a-z]/.test(line)) };
   });
 
-describeWith(['pacemaker-schemas', 'ocf-agents'], 'what we write', () => {
+describeWith(['pacemaker-schemas', 'ocf-agents'], 'a CIB that geobooth writes', () => {
   let folder = '';
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'geobooth-schema-'));
@@ -57,7 +56,7 @@ describeWith(['pacemaker-schemas', 'ocf-agents'], 'what we write', () => {
   const fresh = (): XmlElement => emptyCib({ id: '1', name: 'alpha' }, 1_795_000_000_000);
 
   it.each(scripts.map(({ title, lines }) => [title, lines] as const))(
-    'validates after geo: %s',
+    'is valid after geo commands: %s',
     async (title, lines) => {
       const path = join(folder, `${title.replace(/[^a-z0-9]/gi, '-')}.xml`);
       await writeFile(path, base);
@@ -71,7 +70,7 @@ describeWith(['pacemaker-schemas', 'ocf-agents'], 'what we write', () => {
     },
   );
 
-  it('validates in every state of an embedded cluster', async () => {
+  it('is valid in every state that an embedded cluster saves', async () => {
     const resources = readXml(
       `<resources><group id="web"><primitive id="ip" class="ocf" provider="geobooth" type="dummy"><operations><op id="ip-m" name="monitor" interval="10s"/></operations></primitive>
         <primitive id="httpd" class="ocf" provider="geobooth" type="dummy"/></group></resources>`,

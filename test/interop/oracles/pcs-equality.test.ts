@@ -1,4 +1,4 @@
-// The same command lines through pcs and through geo: the same CIB, byte for byte in what counts.
+// Runs the same commands through pcs and geo, and compares the resulting configurations.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -83,7 +83,7 @@ describeWith(['linux', 'pcs', 'ocf-agents'], 'geo and pcs', () => {
     return wrong;
   }
 
-  test('make the same CIB of the same lines', { timeout: 1_500_000 }, async () => {
+  test('produce the same CIB from the same commands', { timeout: 1_500_000 }, async () => {
     const only = process.env['PCS_SCRIPT'] ?? '';
     // The longest first: at the end of it no process has many lines while the other has none.
     const queue = readScripts()

@@ -1,5 +1,5 @@
-// CIBs nobody has thought of, decided by us and by the installed Pacemaker: the same changes, and the
-// same state after them.
+// Runs random CIBs through geobooth's scheduler and the installed Pacemaker, and compares the actions and the
+// resulting state.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -34,9 +34,9 @@ interface Kind {
 }
 
 const kinds: readonly Kind[] = [
-  { what: 'all kinds of things', textOf: randomCib, seeds: 120, different: [] },
+  { what: 'general configurations', textOf: randomCib, seeds: 120, different: [] },
   {
-    what: 'nodes that can be full',
+    what: 'nodes with limited capacity',
     textOf: (seed) => withUtilization(randomCib(seed), seed),
     seeds: 60,
     different: [],
@@ -48,7 +48,7 @@ const kinds: readonly Kind[] = [
     different: [],
   },
   {
-    what: 'nodes that must be let back to their disks',
+    what: 'nodes that need unfencing',
     textOf: (seed) => withUnfencing(randomCib(seed), seed),
     seeds: 60,
     different: [],
@@ -67,7 +67,7 @@ const kinds: readonly Kind[] = [
     different: [],
   },
   {
-    what: 'clusters at work with bundles, guests and remote nodes',
+    what: 'running clusters with bundles, guests and remote nodes',
     textOf: (index) => clusterAtWork(AT_WORK[index] ?? index),
     seeds: 30,
     // A colocation with the promoted role of a bundle, of which `geo simulate` warns.
@@ -80,7 +80,7 @@ const parts = kinds.flatMap((kind) =>
   Array.from({ length: kind.seeds / PART }, (_, index) => [kind.what, index * PART, kind] as const),
 );
 
-describeWith(['crm-simulate'], 'Pacemaker and we', () => {
+describeWith(['crm-simulate'], 'Pacemaker and geobooth', () => {
   let folder = '';
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), 'geobooth-oracle-'));
@@ -89,7 +89,7 @@ describeWith(['crm-simulate'], 'Pacemaker and we', () => {
     rmSync(folder, { recursive: true });
   });
 
-  it.each(parts)('decide alike about %s: seeds %i and the nine after it', async (_, from, kind) => {
+  it.each(parts)('make the same decisions for %s: ten seeds from %i', async (_, from, kind) => {
     let compared = 0;
     for (let seed = from; seed < from + PART; seed += 1) {
       const text = kind.textOf(seed);

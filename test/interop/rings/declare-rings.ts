@@ -1,6 +1,6 @@
-// Rings of two sites and an arbitrator with every mix of Debian's daemons and geobooth's, through one scenario. The
-// rings of one file run side by side, because they spend their time waiting for leases; rings with and without a key
-// are in two files, because all at once are too many for a machine with two cores.
+// Runs one scenario on rings of two sites and an arbitrator, with every mix of Debian's and geobooth's daemons.
+// The rings of one file run concurrently, because they mostly wait for leases. Rings with and without a key are in
+// separate files, because a machine with two cores cannot run them all at once.
 import { afterAll, beforeAll, describe, it, vi } from 'vitest';
 import type { ProgramKind } from '../../lab/members.ts';
 import { describeWith, type Requirement } from '../../support/requirements.ts';

@@ -1,5 +1,5 @@
-// What every ring is taken through, in this order. The steps ask only what an operator can see: exit codes, printed
-// text, what the sites' clusters were told and when.
+// The steps that every mixed ring runs, in order. They check only what an operator can see: exit codes, output,
+// and the ticket changes that each site sends to its cluster.
 import { expect } from 'vitest';
 import { MAX_DRIFT } from '../../../core/ring/ticket/clock-drift.ts';
 import {
@@ -83,7 +83,7 @@ const sameFromAllClients = async (
 };
 
 const start: ScenarioStep = {
-  title: 'starts, and every member answers both clients alike',
+  title: 'starts, and every member gives both clients the same answer',
   run: async (ring) => {
     const members = hostNames.map((name) => ring.member(name));
     await Promise.all(members.map((member) => waitUntilServing(member)));
@@ -194,12 +194,12 @@ const expectCleanPeers = async (ring: MixedRing): Promise<void> => {
 };
 
 const peers: ScenarioStep = {
-  title: 'shows peers that hear each other and refuse nothing',
+  title: 'shows that every member receives packets from its peers and rejects none',
   run: expectCleanPeers,
 };
 
 const overgrant: ScenarioStep = {
-  title: 'refuses to grant a granted ticket, at its site and at the other',
+  title: 'refuses at both sites to grant a ticket that is already granted',
   run: async (ring) => {
     for (const site of siteNames) {
       const ticket = longLived(site);
@@ -220,7 +220,7 @@ const overgrant: ScenarioStep = {
 };
 
 const geostore: ScenarioStep = {
-  title: 'keeps attributes of a ticket at each site, through either client',
+  title: 'sets, reads and deletes ticket attributes at each site, through either client',
   run: async (ring) => {
     const ticket = longLived('site1');
     for (const site of siteNames) {
@@ -261,7 +261,7 @@ const expectRevoked = async (ring: MixedRing, ticket: string): Promise<void> => 
 };
 
 const redirect: ScenarioStep = {
-  title: 'revokes by way of the wrong site, which redirects either client',
+  title: 'redirects a revoke from either client to the holder',
   run: async (ring) => {
     for (const site of siteNames) {
       for (const client of ring.mix.clients) {
@@ -345,7 +345,7 @@ const renew: ScenarioStep = {
 };
 
 const restart: ScenarioStep = {
-  title: 'takes a crashed daemon back within its lease, each in turn',
+  title: 'keeps its holders while each daemon in turn crashes and restarts within the lease',
   run: async (ring) => {
     for (const name of hostNames) {
       const crashedAt = Date.now();
@@ -372,7 +372,7 @@ const restart: ScenarioStep = {
 const failover = (from: SiteName): ScenarioStep => {
   const to = otherSite(from);
   return {
-    title: `fails over from ${from} to ${to} and back into the ring`,
+    title: `fails over from ${from} to ${to}, and the isolated site rejoins the ring`,
     run: async (ring) => {
       const moving: string[] = [];
       for (const site of siteNames) {
@@ -421,7 +421,7 @@ const revokeAfterFailovers = async (
 };
 
 const revoke: ScenarioStep = {
-  title: 'revokes where the tickets went, and nobody acquires them again',
+  title: 'revokes the tickets after the failovers, and no site acquires them again',
   run: async (ring) => {
     const [client = 'c'] = [...ring.mix.clients].reverse();
     for (const ticket of siteNames.map(longLived)) {
@@ -444,7 +444,7 @@ const revoke: ScenarioStep = {
 const allowedOverlapMs = (earlier: ProgramKind): number => (earlier === 'c' ? timeoutMs + 200 : 0);
 
 const exclusive: ScenarioStep = {
-  title: 'had every ticket granted at one site at a time',
+  title: 'granted each ticket to only one site at a time',
   run: async (ring) => {
     const sites = await Promise.all(
       siteNames.map(async (site) => ({
@@ -480,7 +480,7 @@ const ordinaryErrors =
 const olderPacket = /WARN: (\S+): packet timestamp older than previous one/;
 
 const complaints: ScenarioStep = {
-  title: 'gave no C daemon cause to complain of geobooth',
+  title: 'caused no unexpected errors in the logs of the C daemons',
   run: (ring) => {
     const ours = hostNames.filter((name) => ring.mix[name] === 'geobooth').map(ring.address);
     for (const member of hostNames.map(ring.member).filter(({ kind }) => kind === 'c')) {
@@ -496,7 +496,7 @@ const complaints: ScenarioStep = {
 };
 
 const stop: ScenarioStep = {
-  title: 'stops in order when asked to',
+  title: 'shuts down cleanly on request',
   run: async (ring) => {
     await expectCleanPeers(ring);
     for (const name of hostNames) {

@@ -1,4 +1,4 @@
-/** The client and the probe of the witness against real stores on loopback. */
+/** Tests the witness client and its probe against real object stores on loopback. */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { connect } from 'node:net';
@@ -44,7 +44,7 @@ function use<T>(profile: Profile, action: Parameters<typeof withStore<T>>[1]): P
 }
 const read = (profile: Profile) => use(profile, (store) => store.get({ known: null, limitMs }));
 
-describeWith(['linux', 'object-stores'], 'real stores', () => {
+describeWith(['linux', 'object-stores'], 'real object stores', () => {
   const servers: BackgroundProcess[] = [];
   let directory: Awaited<ReturnType<typeof makeTemporaryDirectory>>;
 
@@ -98,7 +98,7 @@ describeWith(['linux', 'object-stores'], 'real stores', () => {
   test.each([
     ['SeaweedFS', s3],
     ['Azurite', azure],
-  ])('%s keeps the conditions, also for two probes at once', async (_, profile) => {
+  ])('%s enforces conditional requests, and passes two concurrent probes', async (_, profile) => {
     expect(await Promise.all([use(profile, probeStore), use(profile, probeStore)])).toEqual([
       null,
       null,
@@ -143,13 +143,13 @@ describeWith(['linux', 'object-stores'], 'real stores', () => {
       'InvalidAccessKeyId',
     ],
     [
-      'keys that only read',
+      'a read-only key',
       { ...s3, aws_access_key_id: READ_ONLY_KEYS.id, aws_secret_access_key: READ_ONLY_KEYS.secret },
       'witness-denied',
       'to write',
     ],
     [
-      'a token that only reads',
+      'a read-only token',
       { ...azure, sas_token: sasToken('r', Date.now() + DAY_MS) },
       'witness-denied',
       'to write',
@@ -172,13 +172,13 @@ describeWith(['linux', 'object-stores'], 'real stores', () => {
       'witness-unreachable',
       'ECONNREFUSED',
     ],
-  ])('%s is named, without a secret', async (_, profile, code, cause) => {
+  ])('%s is reported without revealing a secret', async (_, profile, code, cause) => {
     const trouble = await use(profile, probeStore);
     expect(trouble).toMatchObject({ code, message: expect.stringContaining(cause) as string });
     expect(trouble?.message).not.toMatch(/sig=|EXAMPLE/);
   });
 
-  test('credential_process gives the keys', async () => {
+  test('credential_process supplies the keys', async () => {
     const program = join(directory.path, 'print keys');
     const printed = { Version: 1, AccessKeyId: KEYS.id, SecretAccessKey: KEYS.secret };
     writeFileSync(program, `#!/bin/sh\n[ "$1" = ring ] && echo '${JSON.stringify(printed)}'\n`, {

@@ -1,4 +1,7 @@
-/** Two real sites and a real store: the page of the manual, the failures of the ring, and those of the store. */
+/**
+ * Sets up two real sites and a real object store as the manual describes, then tests failures of the ring and of
+ * the store.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -122,7 +125,7 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
   }, STORY.timeout);
   afterAll(() => hosts.dispose(), STORY.timeout);
 
-  test('the manual sets it up', STORY, async () => {
+  test('can be set up with the commands in the manual', STORY, async () => {
     await typeWitnessPage(hosts, store, 'expire=10 renewal-freq=4100ms timeout=1');
     await untilProtected();
     expect(await output(second, 'geo doctor')).toContain('its store passes the probe');
@@ -162,7 +165,7 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
     }),
   );
 
-  test('the holder loses its power, and the other site takes over', STORY, () =>
+  test('the holder loses power, and the other site takes over', STORY, () =>
     failsOver(
       () => hosts.cutPower(holder),
       (site) => hosts.restorePower(site),
@@ -177,11 +180,13 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
     }),
   );
 
-  test('the holder is cut off from both, and stops in time', STORY, () =>
-    failsOver(() => drop(holder, standby(), STORE_HOST), heal),
+  test(
+    'the holder is cut off from the other site and the store, and stops before the takeover',
+    STORY,
+    () => failsOver(() => drop(holder, standby(), STORE_HOST), heal),
   );
 
-  test('the store is down, and nothing stops', STORY, () =>
+  test('the store is down, and the service keeps running', STORY, () =>
     withoutStop(async () => {
       await drop(STORE_HOST, ...sites);
       await untilLeasePassed();
@@ -191,7 +196,7 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
     }),
   );
 
-  test('the store refuses all writes, and the site that only reads notices', STORY, () =>
+  test('the store refuses all writes, and the standby site detects it', STORY, () =>
     withoutStop(async () => {
       const denial = { Effect: 'Deny', Principal: '*', Action: 's3:PutObject' };
       const Statement = [{ ...denial, Resource: `arn:aws:s3:::${BUCKET}/*` }];
@@ -210,7 +215,7 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
   );
 
   test(
-    'credentials that cannot write are refused, and a site without settings gets them again',
+    'read-only credentials are refused, and an update restores the missing settings of a site',
     STORY,
     () =>
       withoutStop(async () => {
@@ -228,7 +233,7 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
       }),
   );
 
-  test('a garbled and a deleted object are named, and are not written', STORY, () =>
+  test('a corrupt or deleted object is reported, and is not rewritten', STORY, () =>
     withoutStop(async () => {
       await store.request('PUT', key(), '{"some":"thing"}');
       await expectTrouble('witness-garbled', /is not that of a witness/);
@@ -240,20 +245,24 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
     }),
   );
 
-  test('a restored object is never used again, also after a restart', STORY, async () => {
-    const old = await store.request('GET', key());
-    let newer = old;
-    await waitUntil(
-      'a renewal',
-      async () => (newer = await store.request('GET', key())) !== old,
-      PATIENCE,
-    );
-    await store.request('PUT', key(), old);
-    await expectTrouble('witness-restored', /went back from version \d+ to \d+/);
-    await store.request('PUT', key(), newer);
-    await say(standby(), 'geo booth restart');
-    await until(standby(), 'geo status --full', /no vote to \S+ and \S+: .*went back/);
-  });
+  test(
+    'an object restored to an old version is never used again, even after a restart',
+    STORY,
+    async () => {
+      const old = await store.request('GET', key());
+      let newer = old;
+      await waitUntil(
+        'a renewal',
+        async () => (newer = await store.request('GET', key())) !== old,
+        PATIENCE,
+      );
+      await store.request('PUT', key(), old);
+      await expectTrouble('witness-restored', /went back from version \d+ to \d+/);
+      await store.request('PUT', key(), newer);
+      await say(standby(), 'geo booth restart');
+      await until(standby(), 'geo status --full', /no vote to \S+ and \S+: .*went back/);
+    },
+  );
 
   test('an arbitrator replaces the witness, and Azure replaces the arbitrator', STORY, () =>
     withoutStop(async () => {
@@ -297,30 +306,34 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
     ),
   );
 
-  test('an expired token is named, and no secret is in a log or a report', STORY, async () => {
-    const [good, expired] = [86_400_000, -1000].map((ms) => sasToken('rcw', Date.now() + ms));
-    for (const site of sites) {
-      const text = readFileSync(join(hosts.folderOf(site), 'etc-booth/booth.witness'), 'utf8');
-      hosts.write(
-        site,
-        'etc-booth/booth.witness',
-        text.replace(/(?<=sas_token = ).*/, expired ?? ''),
+  test(
+    'an expired token is reported, and no secret appears in a log or a support bundle',
+    STORY,
+    async () => {
+      const [good, expired] = [86_400_000, -1000].map((ms) => sasToken('rcw', Date.now() + ms));
+      for (const site of sites) {
+        const text = readFileSync(join(hosts.folderOf(site), 'etc-booth/booth.witness'), 'utf8');
+        hosts.write(
+          site,
+          'etc-booth/booth.witness',
+          text.replace(/(?<=sas_token = ).*/, expired ?? ''),
+        );
+      }
+      await expectTrouble('witness-expired', /the SAS token expired at/);
+      const told = await output(
+        holder,
+        'cd /run && geo report >/dev/null 2>&1; tar -xzOf geobooth-report*; ps -eo args; geo doctor --json',
       );
-    }
-    await expectTrouble('witness-expired', /the SAS token expired at/);
-    const told = await output(
-      holder,
-      'cd /run && geo report >/dev/null 2>&1; tar -xzOf geobooth-report*; ps -eo args; geo doctor --json',
-    );
-    expect(told).toContain('witness-expired');
-    for (const secret of [KEYS.secret, 'sig='])
-      expect([told, ...sites.map((site) => hosts.logs(site))].join()).not.toContain(secret);
-    await say(
-      holder,
-      `geo booth witness update --credentials ${store.credentialsWith('new.ini', `sas_token = ${good ?? ''}\n`)}`,
-    );
-    await untilProtected();
-  });
+      expect(told).toContain('witness-expired');
+      for (const secret of [KEYS.secret, 'sig='])
+        expect([told, ...sites.map((site) => hosts.logs(site))].join()).not.toContain(secret);
+      await say(
+        holder,
+        `geo booth witness update --credentials ${store.credentialsWith('new.ini', `sas_token = ${good ?? ''}\n`)}`,
+      );
+      await untilProtected();
+    },
+  );
 
   test('the witness can be removed', STORY, async () => {
     const before = runs();

@@ -1,7 +1,7 @@
 /**
- * The whole life of a package, on three fresh Debian hosts without Node: installed, a ring set up by the README's lines, a
- * failover, changed for the package of a release and back while a ticket is held, and removed at the holder. Then a ring
- * whose hosts got that release by hand, as its README said, is upgraded.
+ * Tests the life cycle of the package on three fresh Debian hosts without Node: installation, setup as in the
+ * README, downgrade and upgrade while a ticket is held, failover, and removal at the holder. Also upgrades a
+ * manual installation and replaces booth.
  */
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -121,7 +121,7 @@ async function expectConfined(host: Container, unit = 'booth@booth'): Promise<vo
   expect(status).toMatch(/^CapBnd:\s+0+\nCapAmb:\s+0+\nNoNewPrivs:\s+1\nSeccomp:\s+2$/m);
 }
 
-describe('a ring of packages', () => {
+describe('a ring that was installed from packages', () => {
   const { hosts, story } = scene('packages');
 
   test(
@@ -139,7 +139,7 @@ describe('a ring of packages', () => {
   );
 
   test(
-    'the arbitrator runs without privileges, and still takes a new ticket and a new key',
+    'the arbitrator runs without privileges, and still accepts a new ticket and a new key',
     async () => {
       await expectConfined(hosts().host(arbitrator));
       expect(await hosts().host(one).say('ps -o user= -C boothd | sort -u')).toBe('root\n');
@@ -172,7 +172,7 @@ describe('a ring of packages', () => {
   );
 
   test(
-    'an earlier release takes its place and gives it back, and the ticket stays',
+    'the service keeps running through a downgrade and an upgrade',
     async () => {
       const change = (file: string) => (host: HostName) => hosts().host(host).say(install(file));
       await keepHeld(hosts(), [arbitrator, one, two], change(released));
@@ -182,7 +182,7 @@ describe('a ring of packages', () => {
   );
 
   test(
-    'the ticket moves when the power of its site is cut, and comes home',
+    'the ticket fails over after a power cut, and can be moved back',
     async () => {
       await hosts().cutPower(one);
       await story().untilOnlyAt(2);
@@ -196,7 +196,7 @@ describe('a ring of packages', () => {
   );
 
   test(
-    'a holder that loses the package gives its ticket away first',
+    'removing the package from the holder hands the ticket over first',
     async () => {
       const said = await hosts().host(one).say('apt-get remove --yes geobooth');
       expect(said).toContain('this site holds apacheticket');
@@ -210,11 +210,11 @@ describe('a ring of packages', () => {
   );
 });
 
-describe('a ring that was installed by hand', () => {
+describe('a ring that was installed manually', () => {
   const { hosts, story } = scene('by-hand');
 
   test(
-    'is upgraded with its ticket held',
+    'is upgraded while its ticket is held',
     async () => {
       cpSync(process.execPath, join(place('given'), 'node'));
       const units = ['booth@.service', 'geobooth-host.service'] as const;
@@ -275,7 +275,7 @@ describe('a host with booth', () => {
   afterAll(() => host?.dispose(), STORY_MS);
 
   test(
-    'the package starts the rings that booth would start, and refuses to leave Pacemaker without a daemon',
+    'the package starts the rings that booth would start, and cannot be removed while Pacemaker runs the daemon',
     async () => {
       await boots();
       await say(`printf '%s\\n' 'site = 192.0.2.1' 'site = 192.0.2.2' 'arbitrator = 192.0.2.3' 'ticket = "T"' \\

@@ -1,4 +1,7 @@
-/** The arbitrator's image, read by skopeo and unpacked by umoci, runs under chroot between two real sites. No container engine runs here. */
+/**
+ * Unpacks the arbitrator's image with skopeo and umoci, and runs it under chroot in a ring with two real sites. No
+ * container engine is used.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -51,7 +54,7 @@ mount --bind . .; cd "$1"; mount -t proc proc proc; mount --rbind /dev dev
 for own in etc/booth var/lib/geobooth; do mount --bind $own $own; done
 mount -o remount,bind,ro .`;
 
-test('it votes without privileges, reports its health, and keeps its journal', async () => {
+test('the arbitrator image votes without privileges, reports its health, and keeps its journal', async () => {
   const host = lab.host('arbitrator');
   const mounted = await host.exec('bash', ['-c', MOUNTS, '-', path('bundle', 'rootfs')]);
   expect(mounted.code, mounted.stderr).toBe(0);

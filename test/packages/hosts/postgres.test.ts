@@ -66,7 +66,7 @@ test('a restart of the daemon does not restart the server', async () => {
   expect(await say(pid)).toBe(before);
 });
 
-test('after a release, systemd runs it again', async () => {
+test('systemd runs the server again after geo postgres release', async () => {
   await say('geo postgres release db');
   await write();
   expect(await unitState()).toBe('active');

@@ -1,4 +1,7 @@
-/** dnf replaces stand-ins for Fedora's booth packages by the RPM, while booth's daemons run, and brings them back. */
+/**
+ * Uses dnf to replace stand-ins for Fedora's booth packages with the RPM while booth's daemons run, then rolls
+ * back.
+ */
 import { cpSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -52,7 +55,7 @@ afterAll(async () => {
   await folder.remove();
 }, STORY_MS);
 
-test('dnf install takes the place of all packages of booth', async () => {
+test('dnf install replaces all booth packages', async () => {
   await host.say(`${DNF} install /srv/${rpm}`);
   expect(await host.say("rpm -qa --qf '%{NAME}\\n' | sort")).toBe('base\ngeobooth\n');
   await host.say('rpm -q --whatprovides booth booth-site booth-arbitrator');
@@ -88,7 +91,7 @@ boothd daemon -c other --self 192.0.2.2 --state-dir /run/second -l /run/second.p
   expect((await host.run(get)).code).toBe(1);
 });
 
-test('booth comes back as the manual says', async () => {
+test('the rollback to booth works as the manual describes', async () => {
   const back = `install --allowerasing --setopt=obsoletes=0 ${STAND_INS}/booth-{core,site,arbitrator}-1*.rpm`;
   await host.say(`GEOBOOTH_KEEP_RUNNING=yes ${DNF} ${back} && systemctl restart booth-arbitrator`);
   expect(await host.say('rpm -qa')).not.toContain('geobooth');

@@ -94,7 +94,7 @@ describe.each(['geo', 'pcs'])('a ring that is set up with %s', (tool) => {
   afterAll(() => hosts.dispose(), STORY_MS);
 
   test(
-    'the commands of the chapter start the service at site 1',
+    'the commands of the Red Hat chapter start the service at site 1',
     async () => {
       await on(a1, `${tool} booth setup sites ${SITE_1} ${SITE_2} arbitrators 192.168.99.100`);
       // Shorter times than the defaults, so that a saved configuration is soon out of date.
@@ -135,7 +135,7 @@ describe.each(['geo', 'pcs'])('a ring that is set up with %s', (tool) => {
   );
 
   test(
-    'the passive node knows its site',
+    'commands on the passive node report the state of its site',
     async () => {
       const { active, passive } = await nodes();
       const doctor = await on(passive, 'geo doctor || test $? = 5');
@@ -183,7 +183,7 @@ describe.each(['geo', 'pcs'])('a ring that is set up with %s', (tool) => {
   );
 
   test(
-    'an old configuration stops nothing if geo pushes it, and is logged if pcs does',
+    'pushing an old configuration does not stop the service with geo, and is logged with pcs',
     async () => {
       const expired = `test $(date +%s) -gt $(date +%s -d $(grep -o -m1 'start="20[^"]*' /srv/old.xml | cut -c8-))`;
       await until(a1, expired);
@@ -230,7 +230,7 @@ describe.each(['geo', 'pcs'])('a ring that is set up with %s', (tool) => {
   );
 
   test(
-    'a move causes no election of the DC, and takes seconds',
+    'a move causes no DC election, and completes within 30 s',
     async () => {
       const elections = () => count([a1, a2, b1, b2], 'Populating nodes and starting an election');
       const before = await elections();
@@ -245,7 +245,7 @@ describe.each(['geo', 'pcs'])('a ring that is set up with %s', (tool) => {
     STORY_MS,
   );
 
-  test('settings that Pacemaker 3 has added or removed', async () => {
+  test('geo recognizes settings that Pacemaker 3 has added or removed', async () => {
     await on(a1, 'geo property set no-quorum-policy=fence');
     const { stderr } = await hosts.host(a1).run('geo property set stonith-action=poweroff');
     expect(stderr).toContain('Pacemaker 3 has removed stonith-action=poweroff');

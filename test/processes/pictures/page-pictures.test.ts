@@ -1,6 +1,6 @@
 /**
- * Pictures of the web page in six states of the demo's ring, light and dark, on a phone and on a large screen, for people
- * to look at: `GEOBOOTH_PICTURES=FOLDER npx vitest run --project pictures`.
+ * Takes screenshots of the web page for manual review: six states of the demo ring, in light and dark mode, at
+ * phone and desktop size. Run `GEOBOOTH_PICTURES=FOLDER npx vitest run --project pictures`.
  */
 import { mkdirSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
@@ -70,7 +70,7 @@ const listenAt = (port: number, address: string): Promise<Server> =>
     { everyMs: 10 },
   );
 
-test('six states', async () => {
+test('takes screenshots of the web page in six states', async () => {
   const first = await pageAt('site-1');
   const state = (page: Page, word: string) =>
     page.locator('.ticket .state', { hasText: word }).waitFor(LONG);

@@ -1,6 +1,6 @@
 /**
- * A ring at work for GEOBOOTH_SOAK_MINUTES (default 10): operators move the ticket, clients ask, strangers send
- * what is no message; two embedded sites start, watch and stop their resources. Memory and descriptors stay flat.
+ * Runs a ring with two embedded sites for GEOBOOTH_SOAK_MINUTES (default 10) under ticket moves, client requests
+ * and invalid packets. Memory use and the number of file descriptors must not grow.
  */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -128,9 +128,9 @@ function lineOf(sample: number, samples: Samples): string {
   return `minute ${String(elapsedMinutes)}: ${[...sizes, ...done].join('; ')}`;
 }
 
-describeWith(['linux', 'geobooth-build'], 'a ring at work', () => {
+describeWith(['linux', 'geobooth-build'], 'a ring under load', () => {
   test(
-    `for ${String(minutes)} minutes keeps nothing of it, seed ${String(SEED)}`,
+    `leaks no memory or file descriptors in ${String(minutes)} minutes, seed ${String(SEED)}`,
     async () => {
       const plan = { network: '127.0.62', expireMs: 10_000, acquireAfterMs: 0 };
       vi.stubEnv('NODE_OPTIONS', SMALL_YOUNG_GENERATION);

@@ -1,4 +1,4 @@
-/** No directed plan breaks a promise, and in each of them somebody holds the ticket at some time. */
+/** Runs every directed plan. No plan may cause a violation, and the service must run at least once in each. */
 import { expect, test } from 'vitest';
 import { violationLine } from '../../simulation/checkers/checker.ts';
 import { runPlan } from '../../simulation/run-seed.ts';
@@ -16,12 +16,12 @@ test.for(allScenarios.map((scenario) => [scenario.name, scenario] as const))(
   },
 );
 
-test('a reboot of the arbitrator beside a dead site stops nothing', async () => {
+test('the service keeps running if the arbitrator reboots while the other site is down', async () => {
   const { counts } = await runPlan(scenarioNamed('arbitrator-reboots-beside-a-dead-site').plan);
   expect(counts['runs']).toBe(1);
 });
 
-test('the daemon of a Pacemaker holder that moves beside a dead arbitrator stops nothing', async () => {
+test('the service keeps running if the daemon of a Pacemaker holder moves while the arbitrator is down', async () => {
   const { plan } = scenarioNamed('pacemaker-holder-moves-without-the-arbitrator');
   expect((await runPlan(plan)).counts['runs']).toBe(1);
 });
@@ -34,7 +34,7 @@ test('a Pacemaker holder whose daemon moves while it is cut off has stopped befo
   expect(states).toEqual(['running', 'stopping', 'stopped', 'running']);
 });
 
-test('another site runs the service before a host that shuts down is back, and keeps it', async () => {
+test('another site takes over before a host that shut down returns, and keeps the service', async () => {
   const lines: string[] = [];
   await runPlan(scenarioNamed('host-shuts-down').plan, { onLine: (line) => lines.push(line) });
   const seen = lines.flatMap((line) => {
@@ -68,7 +68,7 @@ test.each([
   expect(starts[1]?.atS).toBeLessThan(untilS);
 });
 
-test('with a witness, a cut between the sites stops nothing', async () => {
+test('with a witness, the service keeps running if the link between the sites is cut', async () => {
   expect((await runPlan(scenarioNamed('witness-link-cut').plan)).counts['runs']).toBe(1);
 });
 
@@ -80,7 +80,7 @@ test('a resumed holder learns of its successor from the witness within one timeo
   expect(Number(stops[0])).toBeLessThan(123 + 2);
 });
 
-test('scenarios have names of their own', () => {
+test('scenario names are unique', () => {
   const names = allScenarios.map(({ name }) => name);
   expect(new Set(names).size).toBe(names.length);
 });

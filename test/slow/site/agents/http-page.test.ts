@@ -49,7 +49,7 @@ const call = (action: string, parameters: Readonly<Record<string, string>> = {})
   });
 const pidFile = (): string => join(folder.path, 'http-page-page.pid');
 
-it('answers its page between start and stop, both of which may be repeated', async () => {
+it('serves its page between start and stop, and both actions are idempotent', async () => {
   const codes: (number | null)[] = [];
   for (const action of ['monitor', 'start', 'start', 'monitor']) {
     codes.push((await call(action)).code);
@@ -62,7 +62,7 @@ it('answers its page between start and stop, both of which may be repeated', asy
   expect(existsSync(pidFile())).toBe(false);
 });
 
-it('does not take the pid of another process for its own', async () => {
+it('ignores a pid file that names an unrelated process', async () => {
   const other = spawn('sleep', ['60']);
   writeFileSync(pidFile(), String(other.pid));
   expect((await call('monitor')).code).toBe(7);
@@ -71,7 +71,7 @@ it('does not take the pid of another process for its own', async () => {
   other.kill('SIGKILL');
 });
 
-it('finds a server that no longer answers failed', async () => {
+it('reports an unresponsive server as failed', async () => {
   await call('start');
   const pid = Number(readFileSync(pidFile(), 'utf8'));
   process.kill(pid, 'SIGSTOP');
@@ -93,10 +93,10 @@ it('says why it cannot start on a port in use', async () => {
 });
 
 it.each([
-  ['a port that is no number', { OCF_RESKEY_port: '80a' }, 2],
+  ['a non-numeric port', { OCF_RESKEY_port: '80a' }, 2],
   ['a port out of range', { OCF_RESKEY_port: '65536' }, 2],
   ['a relative state folder', { OCF_RESKEY_state_dir: 'here' }, 2],
-  ['a node that is not there', { OCF_RESKEY_node: '/no/such/node' }, 5],
+  ['a missing Node executable', { OCF_RESKEY_node: '/no/such/node' }, 5],
 ])('refuses %s', async (_, parameters, code) => {
   for (const action of ['validate-all', 'start']) {
     const refused = await call(action, parameters);
@@ -105,7 +105,7 @@ it.each([
   }
 });
 
-it('describes itself, and refuses what it does not know', async () => {
+it('prints its metadata, and refuses an unsupported action', async () => {
   const { code, stdout } = await call('meta-data');
   expect(code).toBe(0);
   for (const action of ['start', 'stop', 'monitor', 'meta-data', 'validate-all']) {

@@ -1,4 +1,5 @@
-// More stops at once than a guard can start in one second, after which its daemon would kill it as hanging.
+// Gives the guard more stops than it can start in one second. It must stay responsive, or its daemon would kill
+// it.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -47,7 +48,7 @@ const stopOf = (resource: string) => ({
   parameters: {},
 });
 
-it('a guard with hundreds of stops to make at once is not ended for hung', async () => {
+it('a guard that runs hundreds of stops at once is not killed as unresponsive', async () => {
   const program = await bundleGuard(folder.path);
   mkdirSync(at('ocf/resource.d/test'), { recursive: true });
   const agent = `#!/bin/sh\necho $OCF_RESOURCE_INSTANCE >>${at('stops')}\n`;

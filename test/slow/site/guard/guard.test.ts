@@ -110,14 +110,14 @@ describe('the guard (R14)', () => {
     ]);
   });
 
-  it('acts for a daemon that is stopped but not dead', async () => {
+  it('stops the resources when the daemon is suspended', async () => {
     const started = await startDaemon(1500);
     started.signal('SIGSTOP');
     await waitForStops();
     expect(linesOf(calls())).toEqual(stopped);
   });
 
-  it('does nothing before the deadline, and a restarted daemon goes on where it was', async () => {
+  it('does nothing before the deadline, and a restarted daemon adopts the running resources', async () => {
     const started = await startDaemon(20_000);
     const guard = guardPid();
     await killAlone(started);
@@ -132,7 +132,7 @@ describe('the guard (R14)', () => {
     expect(linesOf(calls())).toEqual(stopped);
   });
 
-  it('feeds the watchdog while all is well, and calls it off when nothing is owed', async () => {
+  it('feeds the watchdog, and disarms it once the resources have stopped', async () => {
     const device = join(folder.path, 'watchdog');
     writeFileSync(device, '');
     const started = await startDaemon(2500, { watchdog: device });
@@ -143,7 +143,7 @@ describe('the guard (R14)', () => {
     await waitUntil('it to be called off', () => /^\0+V$/.test(readFileSync(device, 'latin1')));
   });
 
-  it('lets the watchdog fire when something cannot be stopped', async () => {
+  it('lets the watchdog fire when a resource cannot be stopped', async () => {
     const device = join(folder.path, 'watchdog');
     writeFileSync(device, '');
     const started = await startDaemon(1500, { watchdog: device });
@@ -155,12 +155,12 @@ describe('the guard (R14)', () => {
     writeFileSync(join(folder.path, 'fail'), '');
   });
 
-  it('with a watchdog that is not there keeps the cluster from starting', async () => {
+  it('prevents the cluster from starting if the watchdog is missing', async () => {
     const broken = { ...site, watchdog: join(folder.path, 'no-such-device') };
     await expect(open(broken, logs)).rejects.toThrow(/cannot use the watchdog/);
   });
 
-  it('that dies is replaced, and the new one knows the deadline', async () => {
+  it('is replaced if it dies, and the resources still stop at the deadline', async () => {
     cluster = await open(site, logs);
     await commit(opened(), grantOf('T', 3000));
     const first = await waitUntil('a guard', guardPid);
@@ -176,7 +176,7 @@ describe('the guard (R14)', () => {
     expect(logs.map(({ event }) => event)).toContain('lease-lapsed');
   });
 
-  it('that is gone while the daemon is stopped is waited for, and stops what is left at the deadline', async () => {
+  it('is replaced before the daemon shuts down, and the new guard stops the resources at the deadline', async () => {
     cluster = await open(site, logs);
     await commit(opened(), grantOf('T', 4000));
     const first = await waitUntil('a guard', guardPid);
@@ -191,7 +191,7 @@ describe('the guard (R14)', () => {
     expect(linesOf(calls())).toEqual(stopped);
   });
 
-  it('that hangs is ended and replaced', async () => {
+  it('is killed and replaced if it hangs', async () => {
     cluster = await open(site, logs);
     await commit(opened(), grantOf('T', 20_000));
     const first = await waitUntil('a guard', guardPid);
@@ -204,7 +204,7 @@ describe('the guard (R14)', () => {
     await letGo();
   });
 
-  it('that hung while its daemon was away is ended and replaced by the next daemon', async () => {
+  it('is killed and replaced by the next daemon if it hung while no daemon was running', async () => {
     const started = await startDaemon(20_000);
     const first = await waitUntil('a guard', guardPid);
     signalProcess(first, 'SIGSTOP');
@@ -218,7 +218,7 @@ describe('the guard (R14)', () => {
     await letGo();
   });
 
-  it('ends when the daemon ends and nothing is owed', async () => {
+  it('exits with the daemon if there are no resources to stop', async () => {
     cluster = await open(site, logs);
     const pid = await waitUntil('a guard', guardPid);
     expect(isGuard(pid)).toBe(true);
@@ -227,7 +227,7 @@ describe('the guard (R14)', () => {
     await waitUntil('the guard to end', () => !isGuard(pid));
   });
 
-  it('that cannot listen says why and ends', async () => {
+  it('reports the reason and exits if it cannot listen', async () => {
     mkdirSync(join(folder.path, 'state/guard.sock'));
     const state = join(folder.path, 'state');
     const guard = await startProcess(process.execPath, [guardProgram, state]);
@@ -235,7 +235,7 @@ describe('the guard (R14)', () => {
     expect(await guard.ended).toEqual({ code: 1, signal: null });
   });
 
-  it('that cannot be had keeps the cluster from starting', async () => {
+  it('prevents the cluster from starting if its program is missing', async () => {
     const broken = { ...site, guardProgram: join(folder.path, 'no-such-program') };
     await expect(open(broken, logs)).rejects.toThrow(/the guard does not answer/);
   });

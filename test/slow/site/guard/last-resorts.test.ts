@@ -127,7 +127,7 @@ const resorts = () => {
 };
 
 describe('at the end of the lease', () => {
-  it('a stop that works fences nothing and calls the watchdog off', async () => {
+  it('a successful stop disarms the watchdog and does not fence the host', async () => {
     writeSite(`rm -f ${at('running')}`);
     await loseDaemon(resorts());
     expect(await reports()).toMatchObject([{ stopped: ['web'], failed: [], isFenced: false }]);
@@ -136,7 +136,7 @@ describe('at the end of the lease', () => {
     expect(isFenced()).toBe(false);
   });
 
-  it('a stop that fails is tried again, then the host is fenced and the watchdog left to fire', async () => {
+  it('a failed stop is retried, then the host is fenced and the watchdog stays armed', async () => {
     writeSite('exit 1');
     await loseDaemon(resorts());
     expect(await reports()).toMatchObject([{ failed: ['web'], isFenced: true }]);
@@ -146,7 +146,7 @@ describe('at the end of the lease', () => {
     expect(device()).toMatch(armed);
   });
 
-  it('a stop that hangs has its timeout and no more: acquire-after covers no second one', async () => {
+  it('a stop that times out is not retried, because acquire-after covers only one timeout', async () => {
     writeSite('exec sleep 1000');
     await loseDaemon(resorts());
     expect(await reports()).toMatchObject([{ failed: ['web'], isFenced: true }]);
@@ -157,7 +157,7 @@ describe('at the end of the lease', () => {
   });
 
   // Like a process that waits for a dead disk: it ignores TERM, and KILL comes only much later.
-  it('a stop that is not even ended is not waited for', async () => {
+  it('a stop that cannot be killed does not delay fencing', async () => {
     writeSite('trap "" TERM; sleep 16');
     await loseDaemon({ ...resorts(), agentGraceMs: 60_000 });
     await waitUntil('the self-fence command', isFenced, { timeoutMs: 30_000 });
@@ -171,7 +171,7 @@ describe('at the end of the lease', () => {
   }, 60_000);
 });
 
-it('a disk that takes no line of the log delays no stop', async () => {
+it('a blocked log write does not delay the stop', async () => {
   writeSite(`rm -f ${at('running')}`);
   // Nobody reads this pipe: once it is full, writes to it hang, as on a frozen file system.
   const log = at('state/guard.log');
@@ -202,7 +202,7 @@ function fill(pipe: number): void {
   }
 }
 
-it('a guard killed with its daemon leaves the watchdog to fire', async () => {
+it('the watchdog stays armed if both the guard and the daemon are killed', async () => {
   writeSite(`rm -f ${at('running')}`);
   await loseDaemon(resorts(), () => {
     signalProcess(newestGuardOf(folder.path) ?? expect.unreachable('a guard'), 'SIGKILL');
@@ -212,7 +212,7 @@ it('a guard killed with its daemon leaves the watchdog to fire', async () => {
   expect(existsSync(at('stops'))).toBe(false);
 });
 
-it('a watchdog that cannot be disarmed keeps its guard, which feeds it', async () => {
+it('the guard keeps running to feed a watchdog that cannot be disarmed', async () => {
   writeSite(`rm -f ${at('running')}`);
   mkdirSync(at('class/watchdog0'), { recursive: true });
   writeFileSync(at('class/watchdog0/nowayout'), '1\n');
@@ -229,7 +229,7 @@ it('a watchdog that cannot be disarmed keeps its guard, which feeds it', async (
 });
 
 describeWith(['root', 'namespaces'], 'when the host shuts down', () => {
-  it('a guard without a daemon stops the resources at once, and ends', async () => {
+  it('a guard without a daemon stops the resources immediately, and exits', async () => {
     writeSite(`rm -f ${at('running')}`);
     // The name by which a guard knows the last phase of a shutdown: the first process has it.
     const init = at('systemd-shutdown');
@@ -273,38 +273,41 @@ describe('a watchdog', () => {
   it.each([
     ['cannot be opened', () => undefined, 'cannot open the watchdog: no such file'],
     [
-      'takes no writes',
+      'rejects writes',
       (path: string) => symlinkSync('/dev/full', path),
       'cannot write to the watchdog: no space',
     ],
-  ])('that %s has the ticket given away before anything starts', async (_title, put, reason) => {
-    rmSync(at('watchdog'));
-    put(at('watchdog'));
-    const givenAway = new Promise<readonly string[]>((resolve) => {
-      cluster.onGivingUp?.((tickets) => {
-        resolve(tickets);
+  ])(
+    'that %s makes the site give up the ticket before any resource starts',
+    async (_title, put, reason) => {
+      rmSync(at('watchdog'));
+      put(at('watchdog'));
+      const givenAway = new Promise<readonly string[]>((resolve) => {
+        cluster.onGivingUp?.((tickets) => {
+          resolve(tickets);
+        });
       });
-    });
-    await commit(cluster, grantOf('T', 60_000));
-    expect(await givenAway).toEqual(['T']);
-    expect(logs.find(({ event }) => event === 'watchdog-unusable')).toMatchObject({
-      level: 'error',
-      message: expect.stringContaining(reason),
-    });
-    expect(readGuardTrouble(at('state'))).toContain(reason);
-    expect(roles(cluster)).toEqual(['web stopped']);
-    expect((await commit(cluster, revokeOf('T')))[0]?.failure).toBe(null);
-    const [refused] = await commit(cluster, grantOf('T', 60_000));
-    expect(refused?.failure).toMatchObject({ code: 'guard-not-there' });
+      await commit(cluster, grantOf('T', 60_000));
+      expect(await givenAway).toEqual(['T']);
+      expect(logs.find(({ event }) => event === 'watchdog-unusable')).toMatchObject({
+        level: 'error',
+        message: expect.stringContaining(reason),
+      });
+      expect(readGuardTrouble(at('state'))).toContain(reason);
+      expect(roles(cluster)).toEqual(['web stopped']);
+      expect((await commit(cluster, revokeOf('T')))[0]?.failure).toBe(null);
+      const [refused] = await commit(cluster, grantOf('T', 60_000));
+      expect(refused?.failure).toMatchObject({ code: 'guard-not-there' });
 
-    rmSync(at('watchdog'), { force: true });
-    writeFileSync(at('watchdog'), '');
-    await waitUntil('the guard to be relied on again', () => has('guard-back'));
-    await waitUntil('geo status to know', () => readGuardTrouble(at('state')) === null);
-    expect((await commit(cluster, grantOf('T', 60_000)))[0]?.failure).toBe(null);
-    await waitUntil('the resource to run', () => roles(cluster)[0] === 'web started');
-    await waitUntil('it to be fed', () => device().endsWith('\0'));
-    await commit(cluster, revokeOf('T'));
-    await waitUntil('it to be called off', () => device().endsWith('V'));
-  });
+      rmSync(at('watchdog'), { force: true });
+      writeFileSync(at('watchdog'), '');
+      await waitUntil('the guard to be relied on again', () => has('guard-back'));
+      await waitUntil('geo status to know', () => readGuardTrouble(at('state')) === null);
+      expect((await commit(cluster, grantOf('T', 60_000)))[0]?.failure).toBe(null);
+      await waitUntil('the resource to run', () => roles(cluster)[0] === 'web started');
+      await waitUntil('it to be fed', () => device().endsWith('\0'));
+      await commit(cluster, revokeOf('T'));
+      await waitUntil('it to be called off', () => device().endsWith('V'));
+    },
+  );
 });

@@ -1,4 +1,4 @@
-// A guard that takes long to start, as on an overloaded host.
+// Tests a guard that starts slowly, as on an overloaded host.
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
@@ -44,7 +44,7 @@ function writeProgram(): void {
   writeFileSync(at('program'), script, { mode: 0o755 });
 }
 
-it('is waited for: a second one would take its place, and it would act on its own later', async () => {
+it('the daemon waits for a slow guard instead of starting a second one', async () => {
   writeProgram();
   const logs: LogEvent[] = [];
   const seen = (event: string): number => logs.filter((one) => one.event === event).length;

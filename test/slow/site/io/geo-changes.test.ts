@@ -1,4 +1,4 @@
-// geo changes a running embedded cluster: real agents, real files, the daemon in this process.
+// Tests how geo changes an embedded cluster, with real agents and files. The cluster runs in this process.
 import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -90,7 +90,7 @@ const reach = (opened: EmbeddedCluster, ...expected: readonly string[]): Promise
   });
 
 describe('geo and the running cluster', () => {
-  test('maintenance mode is answered when a quorum has acknowledged it', async () => {
+  test('setting maintenance mode returns once a quorum has acknowledged it', async () => {
     const running = await start();
     await line(`resource create web ocf:geobooth:dummy ${state('web')}`);
     await line('constraint ticket add T web loss-policy=stop');
@@ -108,7 +108,7 @@ describe('geo and the running cluster', () => {
     expect(running.snapshot().cib.properties.get('maintenance-mode')).toBe('true');
   });
 
-  test('a service is made, tied to its ticket, follows it, and goes', async () => {
+  test('a service is created, tied to a ticket, started by a grant, and deleted', async () => {
     const opened = await start();
     for (const words of [
       `resource create web ocf:geobooth:dummy ${state('web')} --group shop`,
@@ -130,7 +130,7 @@ describe('geo and the running cluster', () => {
     expect(stored()).not.toContain('rsc_ticket');
   });
 
-  test('--wait ends when the cluster has settled, or says what is still to be done', async () => {
+  test('--wait returns when the cluster is idle, or lists the pending actions on a timeout', async () => {
     const opened = await start();
     const slow = join(folder.path, 'ocf/resource.d/slow');
     mkdirSync(slow);
@@ -155,7 +155,7 @@ describe('geo and the running cluster', () => {
     expect(roles(opened)).toEqual(['web stopped']);
   });
 
-  test('--wait names what has failed, and what a command was to start and could not', async () => {
+  test('--wait reports resources that failed or could not start', async () => {
     await start();
     const fail = join(folder.path, 'fail');
     writeFileSync(fail, 'start\n');
@@ -188,7 +188,7 @@ describe('geo and the running cluster', () => {
     expect(left.text).toContain('Error: web is still running: it is unmanaged (is-managed=false)');
   });
 
-  test('--wait says that what cannot be stopped may still run, deleted or not', async () => {
+  test('--wait reports that a resource may still run after a failed stop, even if it is deleted', async () => {
     await start();
     const fail = join(folder.path, 'fail');
     writeFileSync(fail, '');
@@ -204,7 +204,7 @@ describe('geo and the running cluster', () => {
     expect(await line('resource delete web --wait')).toEqual(mayRun);
   });
 
-  test('what others stand on is not disabled by --safe, and --simulate says who they are', async () => {
+  test('--safe refuses to disable a resource with dependents, and --simulate lists them', async () => {
     await start();
     const [web, ip] = ['web', 'ip'].map((id) => `${id} ocf:geobooth:dummy ${state(id)}`);
     expect(await line(`resource create ${ip ?? ''} --group shop --wait`)).toMatchObject({
@@ -233,7 +233,7 @@ describe('geo and the running cluster', () => {
     expect(await line('resource disable ip --safe --wait')).toEqual({ code: 0, text: '' });
   });
 
-  test('a restart stops and starts what runs, with what stands on it, and leaves it as it was', async () => {
+  test('a restart stops and starts a running resource and its dependents, and leaves no target-role', async () => {
     await start();
     const calls = join(folder.path, 'calls');
     for (const id of ['ip', 'web']) {
@@ -265,7 +265,7 @@ describe('geo and the running cluster', () => {
     expect(stored()).toBe(before);
   });
 
-  test('changes at the same time are all made, one after the other, and tickets are not lost', async () => {
+  test('concurrent changes are all applied, and a concurrent grant is not lost', async () => {
     const opened = await start();
     const names = Array.from({ length: 8 }, (_, index) => `p${index}`);
     const [, ...answers] = await Promise.all([
@@ -277,7 +277,7 @@ describe('geo and the running cluster', () => {
     expect(stored()).toContain('granted="true"');
   });
 
-  test('what cannot come into force is refused, and the old is kept', async () => {
+  test('an invalid or outdated configuration is refused, and the active one is kept', async () => {
     writeCib(folder.path, primitive('web', 'dummy', { state: join(folder.path, 'web') }), '');
     const opened = await start();
     await reach(opened, 'web started');
@@ -305,7 +305,7 @@ describe('geo and the running cluster', () => {
     expect(roles(opened)).toEqual(['web started']);
   });
 
-  test('a failure is counted, shown, and forgotten by a cleanup', async () => {
+  test('a failure is counted, shown, and cleared by a cleanup', async () => {
     const [fail, calls] = [join(folder.path, 'fail'), join(folder.path, 'calls')];
     writeFileSync(fail, 'start\n');
     const parameters = { state: join(folder.path, 'web'), log: calls, fail };
@@ -326,7 +326,7 @@ describe('geo and the running cluster', () => {
     expect(linesOf(calls).filter((call) => call === 'start web').length).toBeGreaterThan(1);
   });
 
-  test('a ticket that no booth.conf knows, and a node in standby, are told', async () => {
+  test('a ticket that is not in booth.conf causes a warning, and node standby can be set and cleared', async () => {
     const ring = join(folder.path, 'ring.conf');
     writeFileSync(ring, 'site = 127.0.0.1\nsite = 127.0.0.2\nticket = "T"\n  expire = 600\n');
     writeCib(folder.path, primitive('web', 'dummy', { state: join(folder.path, 'web') }), '');
@@ -344,7 +344,7 @@ describe('geo and the running cluster', () => {
     expect(stored()).not.toContain('name="standby"');
   });
 
-  test('a ticket in standby runs nothing, whoever holds it, and is back at work', async () => {
+  test('ticket standby stops the resources despite renewals, and unstandby starts them again', async () => {
     const web = primitive('web', 'dummy', { state: join(folder.path, 'web') });
     const needs = '<rsc_ticket id="n" rsc="web" ticket="T" loss-policy="fence"/>';
     writeCib(folder.path, web, needs);
@@ -370,7 +370,7 @@ describe('geo and the running cluster', () => {
     expect(logs.filter(({ event }) => /fenc/.test(event))).toEqual([]);
   });
 
-  test('tickets that are configured no more are forgotten, once nothing runs under them', async () => {
+  test('cleanup deletes tickets that are no longer configured, after their resources have stopped', async () => {
     const ring = join(folder.path, 'ring.conf');
     writeFileSync(ring, 'site = 127.0.0.1\nsite = 127.0.0.2\nticket = "kept"\n');
     const web = primitive('web', 'dummy', { state: join(folder.path, 'web'), op_sleep: '1' });
@@ -403,7 +403,7 @@ describe('geo and the running cluster', () => {
     expect(logs.filter(({ event }) => /fenc/.test(event))).toEqual([]);
   });
 
-  test('a copy is taken out, worked on, and pushed back', async () => {
+  test('a copy of the CIB is exported, edited, and pushed back', async () => {
     const opened = await start();
     const copy = join(folder.path, 'copy.xml');
     expect(await geo('cluster', 'cib', copy)).toEqual({ code: 0, text: '' });
@@ -431,8 +431,8 @@ describe('geo and the running cluster', () => {
   });
 });
 
-describe('geo where no daemon runs', () => {
-  test('changes the file itself, one geo at a time, and leaves no lock', async () => {
+describe('geo without a running daemon', () => {
+  test('serializes concurrent changes to the file, and leaves no lock', async () => {
     writeCib(folder.path, '', '');
     const names = Array.from({ length: 6 }, (_, index) => `p${index}`);
     const answers = await Promise.all(names.map((name) => line(`property set ${name}=1 --force`)));
@@ -441,7 +441,7 @@ describe('geo where no daemon runs', () => {
     expect(readdirSync(stateDir())).toEqual(['cib.xml']);
   });
 
-  test('changes what is stored of a ticket, and forgets it', async () => {
+  test('changes and deletes the stored state of a ticket', async () => {
     writeCib(folder.path, '', '');
     writeFileSync(
       join(stateDir(), 'cib.xml'),
@@ -460,7 +460,7 @@ describe('geo where no daemon runs', () => {
     expect(await line('booth ticket cleanup T U')).toMatchObject({ code: 1 });
   });
 
-  test('waits for who has the folder locked, and says what a cleanup needs', async () => {
+  test('waits for the folder lock, and reports that a cleanup needs a daemon', async () => {
     writeCib(folder.path, primitive('web', 'dummy', {}), '');
     const lock = await lockFolder(stateDir());
     if (!lock.ok || lock.value === null) throw new Error('the folder cannot be locked');
@@ -477,7 +477,7 @@ describe('geo where no daemon runs', () => {
     expect(readXml(stored()).ok).toBe(true);
   });
 
-  test('there is nothing to wait for, and the change is made', async () => {
+  test('makes the change, but fails on --wait', async () => {
     writeCib(folder.path, '', '');
     expect(await line('property set batch-limit=3 --wait')).toMatchObject({
       code: 1,

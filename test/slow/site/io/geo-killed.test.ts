@@ -17,7 +17,7 @@ import { writeCib } from '../../../site/io/embedded-site.ts';
 const geoPath = join(distDirectory, 'geo');
 const KILLS = 16;
 
-describeWith(['linux', 'geobooth-build'], 'a geo that is killed', () => {
+describeWith(['linux', 'geobooth-build'], 'a geo process that is killed', () => {
   let folder: TemporaryDirectory;
   beforeEach(async () => {
     folder = await makeTemporaryDirectory('geo-killed');
@@ -37,7 +37,7 @@ describeWith(['linux', 'geobooth-build'], 'a geo that is killed', () => {
   ];
 
   test(
-    'leaves the old version or the new one, and nothing in the way',
+    'leaves either the old or the new CIB, and does not block the next command',
     { timeout: 60_000 },
     async () => {
       const whole = await runCommand(geoPath, words('0'), { timeoutMs: 20_000 });

@@ -114,7 +114,7 @@ describe('the embedded cluster with real agents', () => {
     );
   });
 
-  it('restarts a server that was killed, and what stands on it', async () => {
+  it('restarts a killed server and the resources that depend on it', async () => {
     const opened = await start();
     await commit(opened, grantOf('T', null));
     await reachExactly(opened, allStarted);
@@ -131,7 +131,7 @@ describe('the embedded cluster with real agents', () => {
     expect(storedCib()).toMatch(/fail-count-page#monitor_300" value="1"/);
   });
 
-  it('stopped and started again adopts what runs', async () => {
+  it('adopts running resources after a restart', async () => {
     const before = await start();
     await commit(before, grantOf('T', null));
     await reachExactly(before, allStarted);
@@ -145,7 +145,7 @@ describe('the embedded cluster with real agents', () => {
     expect(await fetchPage()).toContain('berlin');
   });
 
-  it('started again after the ticket was lost stops what runs without it', async () => {
+  it('stops running resources after a restart if their ticket was lost', async () => {
     const before = await start();
     await commit(before, grantOf('T', null));
     await reachExactly(before, allStarted);
@@ -157,7 +157,7 @@ describe('the embedded cluster with real agents', () => {
     expect(linesOf(calls)).toEqual(['stop mail', 'stop ip']);
   });
 
-  it('tells the ring what it stored of a ticket', async () => {
+  it('returns the stored state of a ticket after a restart', async () => {
     const opened = await start();
     await commit(opened, grantOf('T', null));
     const stored = await new Promise((done) => {
@@ -187,7 +187,7 @@ describe('the embedded cluster with real agents', () => {
     });
   });
 
-  it('follows an edit of the cib file', async () => {
+  it('applies an edit of the CIB file', async () => {
     const opened = await start();
     await reachExactly(opened, allStopped);
     writeCib(folder.path, primitive('solo', 'dummy', { state: join(folder.path, 'solo') }), '');

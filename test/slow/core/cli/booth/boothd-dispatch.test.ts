@@ -1,4 +1,4 @@
-// boothd as built: it finds out which daemon this host needs and runs that program in its own process.
+// Tests the built boothd, which determines the role of this host and runs the matching daemon in the same process.
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -52,13 +52,13 @@ describeWith(['linux', 'geobooth-build'], 'boothd', () => {
 
   test.each([
     ['its own address', ['daemon', '-c', './ring.conf', '-S'], 'site'],
-    ['the word site', ['site', '-c', './ring.conf'], 'site'],
-    ['the word arbitrator, which does not choose', ['arbitrator', '-c', './ring.conf'], 'site'],
+    ['the address, with the site command', ['site', '-c', './ring.conf'], 'site'],
+    ['the address, despite the arbitrator command', ['arbitrator', '-c', './ring.conf'], 'site'],
     ['--self', ['daemon', '-c', './ring.conf', '--self', '127.0.0.3'], 'arbitrator'],
     ['-D -s', ['start', '-D', '-s', '127.0.0.3', '-c', './ring.conf'], 'arbitrator'],
     ['NAME.local.conf', ['daemon', '-c', './told.conf'], 'arbitrator'],
     [
-      '--self over NAME.local.conf',
+      '--self, which overrides NAME.local.conf',
       ['daemon', '-c', './told.conf', '--self', '203.0.113.1'],
       'site',
     ],
@@ -69,7 +69,7 @@ describeWith(['linux', 'geobooth-build'], 'boothd', () => {
     expect(JSON.parse(outcome.stdout)).toMatchObject({ role, argv: args.slice(1) });
   });
 
-  test('runs it in its own process, under its own process line', async () => {
+  test('runs the daemon in the same process, and keeps the command line', async () => {
     const outcome = await boothd('daemon', '-c', './ring.conf');
     const { line } = JSON.parse(outcome.stdout) as { readonly line: readonly string[] };
     expect(line.slice(0, -1).join(' ')).toMatch(/\bboothd daemon -c \.\/ring\.conf$/);
@@ -91,7 +91,7 @@ describeWith(['linux', 'geobooth-build'], 'boothd', () => {
     }
   });
 
-  test('starts nothing where no address is its own, and says what it looked for', async () => {
+  test('does not start if the host has no member address, and lists the addresses', async () => {
     const outcome = await boothd('daemon', '-c', './far.conf');
     expect(outcome).toMatchObject({ code: 1, stdout: '' });
     expect(outcome.stderr).toMatch(
@@ -99,7 +99,7 @@ describeWith(['linux', 'geobooth-build'], 'boothd', () => {
     );
   });
 
-  test('tells all that is wrong at once, and starts nothing', async () => {
+  test('reports all configuration errors together, and does not start', async () => {
     write('wrong.conf', 'site = 127.0.0.1\nexpire = 3\nsight = 1\nauthfile = /nonexistent/key\n');
     write('wrong.local.conf', 'cluster = corosync\n');
     const outcome = await boothd('daemon', '-c', './wrong.conf');
@@ -111,20 +111,28 @@ describeWith(['linux', 'geobooth-build'], 'boothd', () => {
   });
 
   test.each([
-    ['a key that is missing', ['-c', './keyless.conf'], /authfile .*does not exist/],
+    ['a missing key', ['-c', './keyless.conf'], /authfile .*does not exist/],
     ['a missing file', ['-c', './nope.conf'], /nope\.conf does not exist/],
     ['-s without -D', ['-c', './ring.conf', '-s', '127.0.0.1'], /-s works only together with -D/],
     ['a relative state folder', ['-c', './ring.conf', '--state-dir', 'x'], /absolute path/],
-    ['a listen that is no address', ['-c', './ring.conf', '--listen', 'lo'], /IP address/],
-    ['a --self that is no member', ['-c', './ring.conf', '--self', '127.0.0.9'], /not a member/],
-  ])('starts nothing with %s', async (_, args, says) => {
+    [
+      'a --listen value that is not an address',
+      ['-c', './ring.conf', '--listen', 'lo'],
+      /IP address/,
+    ],
+    [
+      'a --self value that is not a member',
+      ['-c', './ring.conf', '--self', '127.0.0.9'],
+      /not a member/,
+    ],
+  ])('does not start with %s', async (_, args, says) => {
     write('keyless.conf', 'site = 127.0.0.1\nauthfile = /nonexistent/key\n');
     const outcome = await boothd('daemon', ...args);
     expect(outcome).toMatchObject({ code: 1, stdout: '' });
     expect(outcome.stderr).toMatch(says);
   });
 
-  test('says so when the program of its role is not beside it', async () => {
+  test('reports that the program for its role is not installed', async () => {
     const alone = join(folder.path, 'alone');
     copyPrograms(alone, ['boothd']);
     const args = ['daemon', '-c', join(folder.path, 'ring.conf')];
@@ -133,7 +141,7 @@ describeWith(['linux', 'geobooth-build'], 'boothd', () => {
     expect(outcome.stderr).toMatch(/cannot load .*geobooth-site.*install all programs/);
   });
 
-  test.each(['site', 'arbitrator'])('geobooth-%s explains itself too', async (role) => {
+  test.each(['site', 'arbitrator'])('geobooth-%s prints its help and version', async (role) => {
     const program = join(distDirectory, `geobooth-${role}`);
     const help = await runCommand(program, ['--help']);
     expect(help).toMatchObject({ code: 0, stderr: '' });
@@ -145,7 +153,7 @@ describeWith(['linux', 'geobooth-build'], 'boothd', () => {
     });
   });
 
-  test('without arguments it explains itself', async () => {
+  test('prints help without arguments or on request', async () => {
     for (const args of [[], ['-h'], ['help'], ['daemon', '--help']]) {
       const outcome = await boothd(...args);
       expect(outcome).toMatchObject({ code: 0, stderr: '' });

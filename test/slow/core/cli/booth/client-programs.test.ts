@@ -1,4 +1,4 @@
-// booth and geostore as built, run as processes against a server that gives prepared answers.
+// Runs the built booth and geostore programs against a server with scripted answers.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
@@ -91,7 +91,7 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
     expect(server.requests).toMatchObject([{ command: 'list' }]);
   });
 
-  test('list as JSON', async () => {
+  test('list prints JSON', async () => {
     script(text(listText));
     const { code, stdout } = await booth('list', '--output-format', 'json');
     expect(code).toBe(0);
@@ -104,14 +104,14 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
     });
   });
 
-  test('list as JSON of a text that is none of booth', async () => {
+  test('list with JSON output fails on an answer that it cannot parse', async () => {
     script(text('ticket: web, leader: somebody else\n'));
     const outcome = await booth('list', '--output-format', 'json');
     expect(outcome).toMatchObject({ code: 1, stdout: '' });
     expect(outcome.stderr).toContain('unexpected line 1');
   });
 
-  test('peers asks for peers, through "client" too', async () => {
+  test('"client peers" sends a peers request', async () => {
     script(text(''));
     expect(await booth('client', 'peers')).toMatchObject({ code: 0, stdout: '' });
     expect(server.requests).toMatchObject([{ command: 'peers' }]);
@@ -152,7 +152,7 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
       code: 0,
       says: /the cluster has not stored the ticket yet/,
     },
-    'grant -C through a delayed commit': {
+    'grant -C with a delayed commit': {
       args: ['grant', '-C', 'web'],
       steps: [more, result('pending'), result('success')],
       code: 0,
@@ -164,7 +164,7 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
       code: 3,
       says: /the outcome of the \w+ of ticket "\w+" is not known yet; /,
     },
-    'grant -w through many interim answers': {
+    'grant -w with many interim answers': {
       args: ['grant', '-w', 'web'],
       steps: [more, more, more, more, result('success')],
       code: 0,
@@ -189,13 +189,13 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
       code: 1,
       says: /the site cannot write its journal/,
     },
-    'grant the handler denies': {
+    'grant denied by the handler': {
       args: grant,
       steps: [more, result('handler-failed')],
       code: 1,
       says: /before-acquire-handler/,
     },
-    'grant a prerequisite denies': {
+    'grant denied by a prerequisite': {
       args: grant,
       steps: [result('prerequisite-failed')],
       code: 1,
@@ -213,7 +213,7 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
       code: 1,
       says: /not owned/,
     },
-    'grant answered with a code of another place': {
+    'grant answered with an unexpected code': {
       args: grant,
       steps: [result('busy')],
       code: 1,
@@ -237,7 +237,7 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
       code: 1,
       says: /outcome of the grant is unknown/,
     },
-    'grant whose answer is cut': {
+    'grant whose answer is truncated': {
       args: grant,
       steps: [{ kind: 'bytes', bytes: new Uint8Array(20) }],
       code: 1,
@@ -255,7 +255,7 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
       code: 1,
       says: /does not come from a booth daemon \(too-long\)/,
     },
-    'grant answered with a length below a header': {
+    'grant answered with a length shorter than a header': {
       args: grant,
       steps: [{ kind: 'bytes', bytes: headerWithLength(4) }],
       code: 1,
@@ -285,19 +285,19 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
       code: 0,
       says: /not owned by any site/,
     },
-    'revoke redirected to nobody': {
+    'revoke redirected without a target': {
       args: revoke,
       steps: [result('redirect')],
       code: 1,
       says: /does not say which site does/,
     },
-    'revoke redirected to a stranger': {
+    'revoke redirected to a non-member': {
       args: revoke,
       steps: [result('redirect', '192.0.2.99')],
       code: 1,
       says: /not in \.\/open\.conf/,
     },
-    'revoke redirected in circles': {
+    'revoke redirected in a loop': {
       args: revoke,
       steps: [result('redirect', site)],
       code: 1,
@@ -312,7 +312,7 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
     expect(outcome).toMatchObject({ code, stdout: '' });
   });
 
-  test('redirects are followed, at most three', async () => {
+  test('at most three redirects are followed', async () => {
     script(result('redirect', site));
     await booth('revoke', 'web');
     expect(server.requests).toHaveLength(4);
@@ -341,7 +341,7 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
     ]);
   });
 
-  test('the result of a change as JSON, also when it failed', async () => {
+  test('the result of a failed grant is printed as JSON', async () => {
     script(result('overgrant'));
     const { code, stdout } = await booth('grant', 'web', '--output-format=json');
     expect(code).toBe(1);
@@ -354,7 +354,7 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
     });
   });
 
-  test('silence ends in time: before any answer a failure, after one an open outcome', async () => {
+  test('a timeout is a failure before the first answer, and an unknown outcome after it', async () => {
     script({ kind: 'silence' });
     const limit = ['--request-timeout', '0.3'];
     const first = await booth('grant', 'web', ...limit);
@@ -372,7 +372,7 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
     expect(await booth('list')).toMatchObject({ code: 2, stdout: '' });
   });
 
-  test('nobody listens', async () => {
+  test('a refused connection is reported with exit code 1', async () => {
     const outcome = await booth('list', '-s', otherSite);
     expect(outcome.code).toBe(1);
     expect(outcome.stderr).toMatch(/cannot connect to 127\.0\.0\.42:\d+: .*ECONNREFUSED/);
@@ -386,21 +386,21 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
     [['revoke', '-s', arbitrator, 'web'], 1, /is an arbitrator/],
     [['grant'], 1, /no ticket given: name one of web, db/],
     [['grant', '-Z'], 1, /unknown option '-Z'/],
-  ])('%j exits with %i and asks nobody', async (args, code, says) => {
+  ])('%j exits with %i and sends no request', async (args, code, says) => {
     const outcome = await booth(...args);
     expect(outcome).toMatchObject({ code, stdout: '' });
     expect(outcome.stderr).toMatch(says);
     expect(server.requests).toEqual([]);
   });
 
-  test('"-s other" is the one other site', async () => {
+  test('"-s other" selects the only other site', async () => {
     script(text(''));
     const args = ['list', '-s', 'other', '-c', './open.conf', '--self', otherSite];
     expect(await run('booth', ...args)).toMatchObject({ code: 0 });
     expect(server.requests).toHaveLength(1);
   });
 
-  test('the only ticket need not be named; with none there is nothing to grant', async () => {
+  test('grant defaults to the only ticket, and fails if no ticket is configured', async () => {
     script(result('success'));
     expect(await run('booth', 'grant', '-c', './one.conf', '--self', site)).toMatchObject({
       code: 0,
@@ -411,7 +411,7 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
     expect(none.stderr).toContain('has none');
   });
 
-  test('a host that is no member can ask with -s, and is told to without', async () => {
+  test('a non-member can query with -s, and gets a hint without it', async () => {
     const stray = write(
       'stray.conf',
       'site = 203.0.113.91\nsite = 203.0.113.92\nsite = 203.0.113.93\n',
@@ -424,7 +424,7 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
     expect(await run('booth', ...asked)).toMatchObject({ code: 0 });
   });
 
-  test('with a key everything is signed and checked', async () => {
+  test('with a key, requests are signed and answers are verified', async () => {
     script(text(listText));
     const locked = (...args: readonly string[]) =>
       run('booth', ...args, '-c', './locked.conf', '--self', site);
@@ -448,7 +448,7 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
     ['short', Buffer.from('1234567'), 0o600, /at least 8 are needed/],
     ['long', Buffer.alloc(65, 200), 0o600, /more than 64 bytes/],
     ['nul', Buffer.alloc(64, 0), 0o600, /begins with a NUL byte/],
-  ])('a %s key stops the client before it asks', async (name, content, mode, says) => {
+  ])('the client sends no request with an unusable key: %s', async (name, content, mode, says) => {
     const keyFile = join(folder.path, `key-${name}`);
     if (content !== null) write(`key-${name}`, content, mode);
     const path = write(`${name}.conf`, ring(server.port, 'ticket = "web"', keyFile));
@@ -458,7 +458,7 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
     expect(server.requests).toEqual([]);
   });
 
-  test('all mistakes of a configuration are told at once', async () => {
+  test('all configuration errors are reported together', async () => {
     const path = write('wrong.conf', 'sight = 192.0.2.1\nport = 9929\nticket = "a b"\n');
     const outcome = await run('booth', 'list', '-c', path);
     expect(outcome).toMatchObject({ code: 1, stdout: '' });
@@ -525,7 +525,7 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
     [['get', '-t', 'web', '-s', '192.0.2.99', 'x'], 2, /is not a member/],
     [['get', 'x'], 1, /no ticket given/],
     [['set', '-t', 'web'], 1, /set needs an attribute and a value/],
-  ])('geostore %j exits with %i and asks nobody', async (args, code, says) => {
+  ])('geostore %j exits with %i and sends no request', async (args, code, says) => {
     const outcome = await geostore(...args);
     expect(outcome).toMatchObject({ code, stdout: '' });
     expect(outcome.stderr).toMatch(says);

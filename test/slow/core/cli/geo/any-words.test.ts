@@ -1,4 +1,4 @@
-// Whatever somebody types: an answer, never a crash; and a CIB that can be read, or none at all.
+// Runs geo with random arguments. It must never crash or write an invalid CIB.
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -140,7 +140,7 @@ function repeatedIds(root: XmlElement): readonly string[] {
 }
 
 test(
-  'any words of any commands, one after the other on one CIB',
+  'random command sequences never crash geo or corrupt the CIB',
   { timeout: 120_000 },
   async () => {
     const wild = fc

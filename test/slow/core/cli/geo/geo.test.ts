@@ -1,4 +1,4 @@
-// geo: its grammar in this process, its commands as built against a server of prepared answers.
+// Tests geo's argument parsing in this process, and the built program against a server with scripted answers.
 import { copyFileSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
@@ -46,7 +46,7 @@ describe('geo', () => {
     expect(out).toMatch(/\nExamples:\n {2}geo /);
   });
 
-  test('tells its version and its exit codes', async () => {
+  test('prints its version, and lists its exit codes in the help', async () => {
     expect(await geo('--version')).toMatchObject({
       code: 0,
       out: expect.stringMatching(/^geo \S+ \(geobooth\)\n$/),
@@ -113,7 +113,7 @@ const cib = `<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_
 </cib>
 `;
 
-describeWith(['linux', 'geobooth-build'], 'geo as built', () => {
+describeWith(['linux', 'geobooth-build'], 'the built geo program', () => {
   let folder: TemporaryDirectory;
   let server: CannedServer;
   const geo = (...args: readonly string[]) =>
@@ -149,7 +149,7 @@ describeWith(['linux', 'geobooth-build'], 'geo as built', () => {
   });
   const ring = ['-c', './ring.conf'];
 
-  test('booth config prints the file as it stands, a broken one too', async () => {
+  test('booth config prints the file unchanged, even if it is invalid', async () => {
     const outcome = await geo('booth', 'config', ...ring);
     expect(outcome).toMatchObject({ code: 0, stderr: '' });
     expect(outcome.stdout).toMatch(/^# the ring\n[^]*ticket = "db"\n$/);
@@ -162,7 +162,7 @@ describeWith(['linux', 'geobooth-build'], 'geo as built', () => {
     });
   });
 
-  test('booth ticket grant and revoke: silent when done, an error with its reason when not', async () => {
+  test('booth ticket grant and revoke print nothing on success, and the reason on failure', async () => {
     server.script([result('success')]);
     for (const change of ['grant', 'revoke']) {
       const done = await geo('booth', 'ticket', change, 'web', ...ring);
@@ -203,7 +203,7 @@ describeWith(['linux', 'geobooth-build'], 'geo as built', () => {
     });
   });
 
-  test('booth status fails as a whole when the daemon does not answer', async () => {
+  test('booth status fails without partial output when the daemon does not answer', async () => {
     server.script([]);
     const outcome = await geo('booth', 'status', ...ring);
     expect(outcome).toMatchObject({ code: 1, stdout: '' });
@@ -241,7 +241,7 @@ describeWith(['linux', 'geobooth-build'], 'geo as built', () => {
     });
   });
 
-  test('status shows what runs here although the daemon does not answer', async () => {
+  test('status shows the local resources even if the daemon does not answer', async () => {
     server.script([]);
     const args = ['status', ...ring, '--state-dir', './state'];
     const page = await geo(...args);
@@ -258,7 +258,7 @@ describeWith(['linux', 'geobooth-build'], 'geo as built', () => {
     expect(json.code).toBe(1);
   });
 
-  test('status says why there is no guard to rely on', async () => {
+  test('status reports why the guard does not work', async () => {
     answerBoth();
     const args = ['status', ...ring, '--state-dir', './state'];
     const trouble = join(folder.path, 'state', 'guard-trouble');
@@ -274,7 +274,7 @@ describeWith(['linux', 'geobooth-build'], 'geo as built', () => {
     expect((await geo(...args)).stdout).not.toContain('no guard');
   });
 
-  test('status says how lost tickets are let go of', async () => {
+  test('status lists the resources that may still run after a ticket was lost', async () => {
     answerBoth();
     const args = ['status', ...ring, '--state-dir', './state'];
     const drain = {
@@ -293,14 +293,14 @@ describeWith(['linux', 'geobooth-build'], 'geo as built', () => {
     rmSync(report);
   });
 
-  test('status says what is wrong with answers it cannot read', async () => {
+  test('status reports an answer that it cannot parse', async () => {
     server.script([text(listText)]);
     const outcome = await geo('status', ...ring);
     expect(outcome).toMatchObject({ code: 1, stdout: '' });
     expect(outcome.stderr).toMatch(/^Error: the answer to peers has an unexpected line 1/);
   });
 
-  test('check finds everything, with exit code 1 for errors', async () => {
+  test('check reports all errors, and exits with 1 if there are any', async () => {
     const sound = await geo('check', ...ring);
     expect(sound).toMatchObject({ code: 0, stderr: '' });
     expect(sound.stdout).toMatch(

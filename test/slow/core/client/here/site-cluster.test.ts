@@ -1,4 +1,5 @@
-// Which cluster is meant on a host that is a node of Pacemaker's, which it seems to be in a mount namespace of its own.
+// Checks which cluster geobooth selects on a Pacemaker node. A mount namespace makes the host look like such a
+// node.
 import { chmodSync, mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { build } from 'esbuild';
@@ -50,7 +51,7 @@ describeWith(['linux', 'root', 'namespaces'], 'on a node of a Pacemaker cluster'
   });
   afterAll(() => folder.remove());
 
-  test("a site has that one, unless it was at work with its own last; an arbitrator's daemon has none", async () => {
+  test('a site uses Pacemaker unless it last used the embedded cluster, and an arbitrator daemon does not use Pacemaker', async () => {
     expect(await clusters('192.0.2.1')).toBe('pacemaker pacemaker');
     expect(await clusters('192.0.2.3')).toBe('pacemaker embedded');
     // Who may not look there is told so.

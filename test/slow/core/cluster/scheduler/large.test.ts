@@ -1,4 +1,4 @@
-// Constraints between many resources, which once were more than the stack holds.
+// Constraints between many resources must not overflow the stack of the scheduler.
 import { expect, test } from 'vitest';
 import { readCib } from '../../../../../core/cluster/cib/read/read.ts';
 import { simulate } from '../../../../../core/cluster/scheduler/result/simulation.ts';

@@ -1,4 +1,4 @@
-/** The servers behind both listeners are made for the first connection, and have all their limits from then on. */
+/** Both listeners create their server on the first connection. All limits must already apply to that connection. */
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import type { RequestListener } from 'node:http';
@@ -52,20 +52,20 @@ describe.each(Object.entries(listeners))('%s', (_, listen) => {
     return { dial, close: listening.value.close };
   };
 
-  test('answers all of the first requests that come together', async () => {
+  test('answers concurrent first requests', async () => {
     const { dial } = await open();
     const sockets = [dial(), dial(), dial()];
     for (const one of sockets) one.write('GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n');
     for (const one of sockets) expect(await text(one)).toMatch(/^HTTP\/1.1 200 [^]*here$/);
   });
 
-  test('ends a first request whose headers never end', { timeout: 30_000 }, async () => {
+  test('times out a first request with incomplete headers', { timeout: 30_000 }, async () => {
     const socket = (await open()).dial();
     socket.write('GET / HTTP/1.1\r\nHost: ');
     expect(await text(socket)).toMatch(/^HTTP\/1.1 408 /);
   });
 
-  test('closes with a connection that is still open', async () => {
+  test('closes even if a connection is still open', async () => {
     const { dial, close } = await open();
     const socket = dial().on('error', () => undefined);
     socket.write('GET / HTTP/1.1\r\nHost: x\r\n\r\n');
@@ -77,16 +77,20 @@ describe.each(Object.entries(listeners))('%s', (_, listen) => {
   });
 });
 
-test('a client that begins no handshake is dropped', { timeout: 30_000 }, async () => {
-  const port = await freePort(host);
-  const https = { pem: makePem(host), gate: connectionGate(apiLimits, () => performance.now()) };
-  const listening = await listenRemotely({ address: host, port }, https, answer);
-  assert(listening.ok, 'it listens');
-  onTestFinished(listening.value.close);
-  expect(await text(connect(port, host))).toBe('');
-});
+test(
+  'a client that does not start the TLS handshake is disconnected',
+  { timeout: 30_000 },
+  async () => {
+    const port = await freePort(host);
+    const https = { pem: makePem(host), gate: connectionGate(apiLimits, () => performance.now()) };
+    const listening = await listenRemotely({ address: host, port }, https, answer);
+    assert(listening.ok, 'it listens');
+    onTestFinished(listening.value.close);
+    expect(await text(connect(port, host))).toBe('');
+  },
+);
 
-test('refused clients that keep their connections open leave room for the next', async () => {
+test('rejected clients that keep their connections open do not exhaust the connection limit', async () => {
   const folder = await newFolder();
   const listening = await listenLocally(folder, answer);
   assert(listening.ok, 'it listens');
@@ -99,7 +103,7 @@ test('refused clients that keep their connections open leave room for the next',
   }
 });
 
-test('a certificate that TLS refuses is told once, and every connection is closed', async () => {
+test('a certificate that TLS rejects is reported once, and every connection is closed', async () => {
   const port = await freePort(host);
   const gate = connectionGate(apiLimits, () => performance.now());
   const told: unknown[] = [];
@@ -115,8 +119,8 @@ const certificateAt = (pem: string): number => pem.indexOf('-----BEGIN CERTIFICA
 
 test.each([
   ['without its key', ''],
-  ['with the key of another', makePem(host)],
-])('a certificate %s is refused at the start, not at the first connection', async (_, other) => {
+  ['with the wrong key', makePem(host)],
+])('a certificate %s is rejected at startup, before the first connection', async (_, other) => {
   const [folder, own] = [await newFolder(), makePem(host)];
   const pem = other.slice(0, certificateAt(other)) + own.slice(certificateAt(own));
   await writeFile(identityPath(folder), pem, { mode: 0o600 });

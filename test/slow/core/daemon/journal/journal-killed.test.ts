@@ -1,5 +1,5 @@
-// Real processes over real files, killed with SIGKILL at every change of the disk and at any moment
-// in between; and real small disks that run out of pages and of names (R3, R7).
+// Kills real processes with SIGKILL at every disk operation and at random times. Also tests the journal on small
+// file systems that run out of space or inodes (R3, R7).
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -76,7 +76,7 @@ const LIVES_MAX = 120;
 
 describe('a member killed', () => {
   it.concurrent.each(['before', 'half', 'after'])(
-    '%s every change of the disk loses nothing it acknowledged',
+    'at each disk operation (%s) loses no acknowledged entry',
     async (when) => {
       const dir = join(folder.path, when);
       const lives = lineage(dir);
@@ -101,7 +101,7 @@ describe('a member killed', () => {
     600_000,
   );
 
-  it('at any moment loses nothing it acknowledged', async () => {
+  it('at a random time loses no acknowledged entry', async () => {
     const dir = join(folder.path, 'moments');
     const lives = lineage(dir);
     const random = seededRandom(7);
@@ -120,7 +120,7 @@ describe('a member killed', () => {
     }
   }, 600_000);
 
-  it('while it sets a damaged journal aside keeps it by name, and goes on abstaining', async () => {
+  it('while it sets a damaged journal aside preserves the file, and continues to abstain', async () => {
     const damaged = Buffer.from('0badc0de 0 2 {}\nnothing of this is true\n');
     for (const when of ['before', 'after']) {
       for (let stopAt = 1; stopAt <= 6; stopAt += 1) {
@@ -153,7 +153,7 @@ describeWith(['linux', 'root'], 'a small disk', () => {
     }
   };
 
-  it('that fills up at any page loses nothing acknowledged, and heals', async () => {
+  it('that fills up at any page loses no acknowledged entry, and writes resume when space is freed', async () => {
     for (let pages = 0; pages <= 13; pages += 1) {
       await onDisk('size=64k', async (dir) => {
         let nowMs = 0;
@@ -176,7 +176,7 @@ describeWith(['linux', 'root'], 'a small disk', () => {
     }
   }, 600_000);
 
-  it('without room for another name acknowledges nothing until there is', async () => {
+  it('without a free inode makes appends fail until an inode is freed', async () => {
     // One name is the folder's own, one is the journal's.
     await onDisk('size=64k,nr_inodes=3', async (dir) => {
       const first = await openSession({ files: nodeFiles, dir });

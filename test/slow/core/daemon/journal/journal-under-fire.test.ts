@@ -1,5 +1,5 @@
-// The journal on files that are cut, flipped, full, failing, killed and unplugged, everywhere and in
-// any mix (R3, R7). What is looked at is the next start; journal-killed.test.ts has real processes.
+// Tests the journal on simulated files with truncation, bit flips, full disks, I/O errors, crashes and power loss
+// (R3, R7). The tests check what the next start recovers. journal-killed.test.ts uses real processes.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { seededRandom } from '../../../../../core/base/random.ts';
@@ -62,8 +62,8 @@ const expectSetAside = async (files: MemoryFiles, damaged: Uint8Array): Promise<
   return session;
 };
 
-describe('a journal cut at any byte', () => {
-  it('gives its whole frames; without its header it is set aside', async () => {
+describe('a journal truncated at any byte', () => {
+  it('returns its complete frames, or is set aside if its header is incomplete', async () => {
     const good = bytesOf(await lived());
     const all = (await openSession({ files: await lived() })).opened.entries;
     const headerBytes = good.indexOf(10) + 1;
@@ -88,7 +88,7 @@ describe('a journal cut at any byte', () => {
 });
 
 describe('a journal with any bit flipped', () => {
-  it('is set aside whole, under a name of its own, and its member abstains', async () => {
+  it('is set aside unchanged under a new name, and the member abstains', async () => {
     const good = bytesOf(await lived());
     const all = (await openSession({ files: await lived() })).opened.entries;
     for (let bit = 0; bit < good.length * 8; bit += 1) {
@@ -100,7 +100,7 @@ describe('a journal with any bit flipped', () => {
     }
   });
 
-  it('abstains at every start until it has declared itself complete', async () => {
+  it('makes the member abstain at every start until the journal is declared complete', async () => {
     const files = await lived();
     files.damage(PATH, (bytes) => bytes.with(100, 0));
     const first = await openSession({ files });
@@ -115,7 +115,7 @@ describe('a journal with any bit flipped', () => {
     expect((await openSession({ files: files.loseProcess() })).opened.isComplete).toBe(false);
   });
 
-  it('keeps what was set aside, wherever the next start is killed or power fails', async () => {
+  it('is preserved if the next start crashes or loses power at any step', async () => {
     const random = seededRandom(3);
     for (let stopAt = 1; stopAt <= 9; stopAt += 1) {
       const files = await lived();
@@ -133,7 +133,7 @@ describe('a journal with any bit flipped', () => {
     }
   });
 
-  it('is where it was when it cannot be set aside, and the member does not start', async () => {
+  it('is preserved if it cannot be set aside, and the member does not start', async () => {
     for (const at of ['rename', 'syncDirectory'] as const) {
       const files = await lived();
       files.damage(PATH, (bytes) => bytes.with(100, 0));
@@ -153,7 +153,7 @@ describe('a journal with any bit flipped', () => {
 });
 
 describe('a disk that is full at any byte', () => {
-  it('loses nothing acknowledged, says so, and heals when there is room', async () => {
+  it('loses no acknowledged entry, is reported, and accepts writes again when space is freed', async () => {
     const most = 2 * bytesOf(await lived()).length + 200;
     let refusals = 0;
     for (let room = 0; room <= most; room += 1) {
@@ -190,7 +190,7 @@ const failAt = (files: MemoryFiles, numbers: readonly number[], has: 'not' | 'ye
   else files.onOutcome = fail;
 };
 
-describe('an operation that fails, whichever it is', () => {
+describe('a failure of any file operation', () => {
   /** Works on, heals, and is looked at after each way to go down. */
   const survive = async (numbers: readonly number[], has: 'not' | 'yet'): Promise<number> => {
     const files = await lived();
@@ -208,7 +208,7 @@ describe('an operation that fails, whichever it is', () => {
     return files.operations();
   };
 
-  it('loses nothing acknowledged, with one failure', async () => {
+  it('loses no acknowledged entry', async () => {
     const count = await survive([], 'not');
     expect(count).toBeGreaterThan(25);
     for (let number = 1; number <= count; number += 1) {
@@ -217,7 +217,7 @@ describe('an operation that fails, whichever it is', () => {
     }
   });
 
-  it('loses nothing acknowledged, with any two failures', async () => {
+  it('loses no acknowledged entry if a second failure follows', async () => {
     const count = await survive([], 'not');
     for (let first = 1; first <= count; first += 1) {
       for (let second = first + 1; second <= first + 8; second += 1) {
@@ -227,7 +227,7 @@ describe('an operation that fails, whichever it is', () => {
     }
   });
 
-  it('loses nothing acknowledged, and is killed a little later', async () => {
+  it('loses no acknowledged entry if a crash follows', async () => {
     for (let number = 1; number <= 30; number += 1) {
       for (const has of ['not', 'yet'] as const) {
         for (let later = 1; later <= 6; later += 1) {
@@ -245,7 +245,7 @@ describe('an operation that fails, whichever it is', () => {
 });
 
 describe('entries that were refused', () => {
-  it('with a declaration on a full disk are in the file before anything later', async () => {
+  it('on a full disk during a completeness declaration are written before later entries', async () => {
     const files = await lived();
     let nowMs = 0;
     const session = await openSession({ files, monotonicMs: () => nowMs });
@@ -260,7 +260,7 @@ describe('entries that were refused', () => {
     expect(next.opened.entries).toEqual(session.state);
   });
 
-  it('because the disk hangs are in the file before anything later', async () => {
+  it('because the disk hangs are written before later entries', async () => {
     const files = await lived();
     const hang: { over: Promise<void>; end: () => void } = { over: Promise.resolve(), end: String };
     const slowFiles: Files = {
@@ -416,8 +416,8 @@ const goDown = async (
   return { files: next, past: { ...past, ...found, completeness, aside: asideIn(next) } };
 };
 
-describe('any life of any member', () => {
-  it('loses nothing acknowledged, believes nothing torn, knows when it has forgotten', async () => {
+describe('a journal under random faults and restarts', () => {
+  it('keeps acknowledged entries, rejects torn writes, and detects data loss', async () => {
     let [setAside, kept] = [0, 0];
     await fc.assert(
       fc.asyncProperty(story, async (lives) => {

@@ -1,6 +1,6 @@
 /**
- * Another configuration for members that run in this process: what is on probation, the way back from
- * it, and `geo booth sync --activate` over three of them. With daemons: test/processes/reload.test.ts.
+ * Tests configuration reloads on members that run in this process: probation, rollback, and `geo booth sync
+ * --activate` across three members. test/processes/reload.test.ts uses real daemons.
  */
 import {
   existsSync,
@@ -103,11 +103,11 @@ const codesOf = (done: Awaited<ReturnType<Reloading['revert']>>): readonly strin
 
 const unconfirmed = { error: { code: 'reload-nothing-to-confirm' } };
 
-describe('what is on probation', () => {
+describe('a configuration on probation', () => {
   test.each([
     ['sent again', { text: B, revertAfterMs: HOUR_MS }, B],
     ['replaced by another on probation', { text: C, revertAfterMs: HOUR_MS }, C],
-  ])('and is %s leads back to what was before all of it', async (_, again, now) => {
+  ])('that is %s rolls back to the original configuration', async (_, again, now) => {
     const host = await start();
     await host.reloads.reload({ text: B, revertAfterMs: HOUR_MS });
     await host.reloads.reload(again);
@@ -117,7 +117,7 @@ describe('what is on probation', () => {
     expect(host.seen()).toEqual([A, A]);
   });
 
-  test('stays so over a plain reload, as SIGHUP does it', async () => {
+  test('stays on probation after a plain reload, as on SIGHUP', async () => {
     const host = await start();
     await host.reloads.reload({ text: B, revertAfterMs: 1000 });
     expect(await host.reloads.reload({})).toMatchObject({ ok: true });
@@ -125,7 +125,7 @@ describe('what is on probation', () => {
     expect(host.seen()).toEqual([A, A]);
   });
 
-  test('cannot be confirmed any more when the way back has begun', async () => {
+  test('cannot be confirmed once the rollback has begun', async () => {
     const host = await start();
     await host.reloads.reload({ text: B, revertAfterMs: HOUR_MS });
     const fingerprint = printOf(B);
@@ -134,7 +134,7 @@ describe('what is on probation', () => {
     expect(await back).toMatchObject({ ok: true });
   });
 
-  test('is taken back by a daemon that was started anew meanwhile, unless it was confirmed', async () => {
+  test('is rolled back by a restarted daemon, unless it was confirmed', async () => {
     const before = await start();
     await before.reloads.reload({ text: B, revertAfterMs: HOUR_MS });
     const after = await start('host', HOUR_MS);
@@ -147,7 +147,7 @@ describe('what is on probation', () => {
     expect(existsSync(join(after.stateDir, 'probation'))).toBe(false);
   });
 
-  test('is not confirmed while a restart would take it back all the same', async () => {
+  test('cannot be confirmed while the probation file cannot be removed', async () => {
     const host = await start();
     await host.reloads.reload({ text: B, revertAfterMs: HOUR_MS });
     const kept = join(host.stateDir, 'probation');
@@ -159,7 +159,7 @@ describe('what is on probation', () => {
     expect(await confirm()).toEqual(ok(null));
   });
 
-  test('is taken back again by the next start where its files could not be', async () => {
+  test('is rolled back again at the next start if its files could not be restored', async () => {
     const host = await start();
     await host.reloads.reload({ text: B, revertAfterMs: HOUR_MS });
     const makeRoom = refuseCopies(host.path);
@@ -172,7 +172,7 @@ describe('what is on probation', () => {
     expect(after.seen()).toEqual([A, A]);
   });
 
-  test('is left alone, and that is told, when a restart finds something else', async () => {
+  test('is not rolled back if a restart finds a different configuration, and this is logged', async () => {
     const before = await start();
     await before.reloads.reload({ text: B, revertAfterMs: HOUR_MS });
     writeFileSync(before.path, C);
@@ -183,7 +183,7 @@ describe('what is on probation', () => {
     expect(existsSync(join(after.stateDir, 'probation'))).toBe(false);
   });
 
-  test('is not begun where a restart would forget it', async () => {
+  test('is refused if the probation file cannot be written', async () => {
     const host = await start();
     mkdirSync(join(host.stateDir, 'probation'));
     const done = await host.reloads.reload({ text: B, revertAfterMs: 1000 });
@@ -191,7 +191,7 @@ describe('what is on probation', () => {
     expect(host.seen()).toEqual([A, A]);
   });
 
-  test('what is in force, but not what was before it, is another answer than what never was', async () => {
+  test('a rollback without a previous configuration and a rollback of an inactive one give different errors', async () => {
     const host = await start();
     const revert = async (text: string) =>
       codesOf(await host.reloads.revert({ fingerprint: printOf(text) }));
@@ -200,7 +200,7 @@ describe('what is on probation', () => {
   });
 });
 
-describe('a key that comes along', () => {
+describe('a new key', () => {
   const [first, second] = ['the first key', 'the second key'];
   const printOfKey = (key: string): string => {
     const loaded = loadKey(Buffer.from(key));
@@ -224,7 +224,7 @@ describe('a key that comes along', () => {
     return [keyFingerprint(key), printOfKey(readFileSync(keyPath(), 'utf8'))];
   };
 
-  test('is tried, put in force and taken back with the configuration', async () => {
+  test('is checked, activated and rolled back with the configuration', async () => {
     const host = await startWithKey();
     const [old, now] = [printOfKey(first), printOfKey(second)];
     const named = { fingerprint: printOf(withKey().text), keyFingerprint: now };
@@ -241,7 +241,7 @@ describe('a key that comes along', () => {
     expect(await host.reloads.confirm(named)).toMatchObject(unconfirmed);
   });
 
-  test('is taken back by a daemon that was started anew meanwhile', async () => {
+  test('is rolled back by a restarted daemon', async () => {
     await (await startWithKey()).reloads.reload({ ...withKey(), revertAfterMs: HOUR_MS });
     const after = await start('host', HOUR_MS);
     await happened(after, 'reload-taken-back');
@@ -249,7 +249,7 @@ describe('a key that comes along', () => {
   });
 
   test.each(['ring.conf', 'ring.key'])(
-    'is taken back at once when a daemon ended with %s as it was before, and the other file new',
+    'is rolled back immediately if the daemon exited with only %s still unchanged',
     async (old) => {
       const before = await startWithKey();
       const path = join(folder, 'host', old);
@@ -264,7 +264,7 @@ describe('a key that comes along', () => {
     },
   );
 
-  test('is not followed by a third one before it is confirmed', async () => {
+  test('cannot be replaced by a third key before it is confirmed', async () => {
     const host = await startWithKey();
     await host.reloads.reload({ ...withKey(), revertAfterMs: HOUR_MS });
     // All have it, so that they would take a third one, and the first one no more.
@@ -277,7 +277,7 @@ describe('a key that comes along', () => {
     expect(codesOf(await host.reloads.reload(third))).toEqual([]);
   });
 
-  test('that a restart finds in place of the last one leaves that one good, as a reload does', async () => {
+  test('that is found at a restart leaves the previous key valid, as a reload does', async () => {
     const { stateDir } = await startWithKey();
     let later = 0;
     const clock = {
@@ -307,7 +307,7 @@ describe('a key that comes along', () => {
     expect(existsSync(join(stateDir, 'former-key'))).toBe(false);
   });
 
-  test('must be the one that the configuration names, and come with it', async () => {
+  test('must be sent with the configuration, and match its authfile name', async () => {
     const host = await startWithKey();
     const elsewhere = await host.reloads.reload(withKey('other.key'));
     expect(codesOf(elsewhere)).toEqual(['booth-unsupported-file-location']);
@@ -317,14 +317,14 @@ describe('a key that comes along', () => {
   });
 });
 
-test('where Pacemaker moves the daemon, its other nodes need what has changed', async () => {
+test('a reload at a Pacemaker site reports that the other nodes need the changed configuration', async () => {
   const host = await start('host', 0, 'pacemaker');
   const other = { value: { findings: [{ code: 'config-of-other-nodes' }] } };
   expect(await host.reloads.reload({ text: B })).toMatchObject(other);
   expect(await host.reloads.reload({})).toMatchObject({ value: { findings: [] } });
 });
 
-test('where a ticket belongs is taken over, and outlives a way back; what else is of this host is not', async () => {
+test('a reloaded site preference survives a rollback, but a changed watchdog is refused', async () => {
   const host = await start();
   const local = host.path.replace(/conf$/, 'local.conf');
   const home = (failback: string): string => `prefer = one 192.0.2.11 ${failback}\n`;
@@ -343,7 +343,7 @@ test('where a ticket belongs is taken over, and outlives a way back; what else i
   });
 });
 
-test('sync --activate with a long patience: where one fails, JSON says that the others are back', async () => {
+test('sync --activate with a long timeout rolls back all members if one fails, and reports this in JSON', async () => {
   const hosts = await Promise.all(['one', 'two', 'three'].map((name) => start(name)));
   const world = apiWorld();
   const apps = await Promise.all(

@@ -49,7 +49,7 @@ async function node(name: string, ringKey: AuthKey | null = keyOf('the key of th
 describeWith(['linux', 'pacemaker-tools'], 'the state of a site', () => {
   useCibOnFile();
 
-  test("the daemon's certificate wins, and the other node keeps its own beside it", async () => {
+  test("the daemon's certificate is shared, and the other node keeps its own in a separate file", async () => {
     const [one, two] = [await node('one'), await node('two')];
     const [own, other] = [makePem('one'), makePem('two')];
     one.write(PEM, own);
@@ -67,7 +67,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the state of a site', () => {
     expect(cib()).not.toContain(own.split('\n')[1]);
   });
 
-  test('a certificate that is deleted and made again replaces that of the site', async () => {
+  test('a deleted and recreated certificate replaces the certificate of the site', async () => {
     const [one, two] = [await node('one'), await node('two')];
     one.write(PEM, makePem('one'));
     await one.start();
@@ -96,7 +96,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the state of a site', () => {
     expect([one.users(), two.users()]).toEqual([['stays'], ['stays']]);
   });
 
-  test('drills follow the daemon, and a cancelled one does not come back with it', async () => {
+  test('drills move with the daemon, and a cancelled drill stays cancelled', async () => {
     const [one, two] = [await node('one'), await node('two')];
     one.write('drills.json', 'planned');
     await one.start('restart');
@@ -110,7 +110,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the state of a site', () => {
     expect(runsElsewhere(state, 'one')).toMatchObject([{ node: 'two' }]);
   });
 
-  test('old drills are not resumed if the cluster does not say what has become of them', async () => {
+  test('old drills are not resumed if their state cannot be read from the cluster', async () => {
     const one = await node('one');
     one.write('drills.json', 'planned');
     await one.start('restart');
@@ -128,7 +128,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the state of a site', () => {
     expect(cib()).toBe(before);
   });
 
-  test('a node with the old key waits, and the state survives the new one', async () => {
+  test('a node with the old key changes nothing, and the state survives the key change', async () => {
     const [one, two] = [await node('one'), await node('two')];
     await one.tokens.make(wanted);
     await one.start();

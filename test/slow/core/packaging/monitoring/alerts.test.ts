@@ -1,4 +1,4 @@
-/** Every alert fires when it should, and stays quiet when it should, as Prometheus' own `promtool` sees it. */
+/** Uses Prometheus' `promtool` to check when each alert fires and when it does not. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -274,7 +274,7 @@ describeWith(['promtool'], 'alerts', () => {
   });
 
   test(
-    'each fires in its cases, and none in any other, nor when a ring does what it is for',
+    'each alert fires only in its own cases, and none fires during normal operation',
     async () => {
       const quiet = Object.entries(normal).map(([what, story]): Row => [what, story, 0]);
       await expectFired([...Object.values(cases).flat(), ...quiet], cases);
@@ -282,6 +282,6 @@ describeWith(['promtool'], 'alerts', () => {
     PLAY_MS,
   );
 
-  test('without any metrics, one says so', () =>
+  test('MetricsMissing fires if there are no metrics', () =>
     expectFired([], { MetricsMissing: [['', new Map(), 1]] }));
 });

@@ -23,7 +23,7 @@ const states = (events: readonly LogEvent[]) =>
 describeWith(['linux', 'pacemaker-tools'], 'in a Pacemaker cluster', () => {
   useCibOnFile();
 
-  test('a renewal is one change; what an operator has revoked there meanwhile stays so, and is told', async () => {
+  test('a renewal takes one write, and preserves and logs a revoke by an operator', async () => {
     const { commit, load, events } = open();
     await load('T');
     await commit(change('T'));
@@ -38,7 +38,7 @@ describeWith(['linux', 'pacemaker-tools'], 'in a Pacemaker cluster', () => {
   });
 
   test.each(['refuses', 'is missing'])(
-    'a renewal leaves a revoke alone and makes a forgotten grant anew where cibadmin %s, too',
+    'a renewal preserves a revoke and restores a lost grant even if cibadmin %s',
     async (how) => {
       const { commit, load } = open(
         how === 'is missing' ? withCibadminAt(inFolder('missing')) : {},
@@ -55,7 +55,7 @@ describeWith(['linux', 'pacemaker-tools'], 'in a Pacemaker cluster', () => {
     },
   );
 
-  test('what somebody changes is noticed without a renewal', async () => {
+  test('an external change is detected without a renewal', async () => {
     const { commit, load, events, changedThere } = open({ lookEveryMs: 50 });
     await load('T', 'U');
     await commit(change('T'), change('U'));
@@ -72,7 +72,7 @@ describeWith(['linux', 'pacemaker-tools'], 'in a Pacemaker cluster', () => {
     await waitUntil('the grant to be seen', () => changedThere().size === 0, WAIT);
   });
 
-  test('a grant that is none of the ring’s is told, and left to who made it', async () => {
+  test('a grant from outside the ring is reported, but not revoked', async () => {
     const { commit, load, events, changedThere } = open({ lookEveryMs: 500 });
     await load('T', 'U');
     await commit(change('T'), change('U'));
@@ -89,7 +89,7 @@ describeWith(['linux', 'pacemaker-tools'], 'in a Pacemaker cluster', () => {
     await waitUntil('the revoke to be seen', () => changedThere().size === 0, WAIT);
   });
 
-  test('a ticket that has left the ring is for others to grant, until it comes back', async () => {
+  test('a ticket that was removed from the ring is not monitored until it is added again', async () => {
     const { commit, load, follow, events, changedThere } = open({ lookEveryMs: 50 });
     await load('T', 'U');
     await commit(change('T'), change('U'));
@@ -104,7 +104,7 @@ describeWith(['linux', 'pacemaker-tools'], 'in a Pacemaker cluster', () => {
     await waitUntil('the revoke to be told', () => changedThere().has('T'), WAIT);
   });
 
-  test('what the ring itself does is no change by others, however often the cluster is asked', async () => {
+  test('changes by the ring are never reported as external, even with frequent polling', async () => {
     const before = open();
     await before.load('T');
     await before.commit(change('T'));
@@ -121,7 +121,7 @@ describeWith(['linux', 'pacemaker-tools'], 'in a Pacemaker cluster', () => {
     expect(events).toEqual([]);
   });
 
-  test('an answer from before a grant says nothing of it', async () => {
+  test('a query result from before a grant is not mistaken for a revoke', async () => {
     await crmTicket('-t', 'T', '-r', '--force');
     const { commit, load, events } = open({ lookEveryMs: 50 });
     await load('T');
@@ -142,8 +142,8 @@ describeWith(['linux', 'pacemaker-tools'], 'in a Pacemaker cluster', () => {
     expect(events).toEqual([]);
   });
 
-  test.each(['a renewal', 'the next look'])(
-    'a grant that a cluster has forgotten is made again at %s, and told',
+  test.each(['a renewal', 'the next poll'])(
+    'a grant that the cluster has lost is restored at %s, and logged',
     async (at) => {
       const { commit, load, events } = open(at === 'a renewal' ? {} : { lookEveryMs: 50 });
       await load('T');

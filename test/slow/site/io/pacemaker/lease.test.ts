@@ -28,10 +28,10 @@ const renewal = (ticket: string) => ({ ...change(ticket), leaseUntil: after(cloc
 const isWhole = (): boolean => cib().trimEnd().endsWith('</cib>');
 const hasNoEnd = (ticket: string) => (): boolean => isWhole() && Number.isNaN(endOf(ticket));
 
-describeWith(['linux', 'pacemaker-tools'], 'the end of the lease', () => {
+describeWith(['linux', 'pacemaker-tools'], 'the lease expiry rule', () => {
   useCibOnFile();
 
-  test('stands with what is tied, moves with the lease, and goes with the ticket', async () => {
+  test('is created by a grant, extended by a renewal, and removed by a revoke', async () => {
     constrain(tie('T', 'a'));
     const { commit, load } = open();
     await load('T');
@@ -47,7 +47,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the end of the lease', () => {
     expect(cib()).toContain('<rsc_ticket id="tie-T"');
   });
 
-  test('stays over the start of a daemon that holds nothing yet, while the ticket is granted', async () => {
+  test('survives a daemon restart while the ticket is granted', async () => {
     constrain(tie('T', 'a'), tie('U', 'b'));
     const killed = open();
     await killed.load('T', 'U');
@@ -69,7 +69,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the end of the lease', () => {
     expect(cib()).toMatch(/id="T" granted="true" last-granted="1700000000"/);
   });
 
-  test('goes when it is over and its ticket has left the ring, unless that is granted to something still', async () => {
+  test('is removed once it has expired and its ticket has left the ring, unless the ticket is granted and has resources', async () => {
     const rule = (ticket: string): string => `<rsc_location id="geobooth-lease-${ticket}-1">
       <resource_set id="${ticket}-set"><resource_ref id="a"/></resource_set>
       <rule id="${ticket}-rule" score="-INFINITY">
@@ -99,7 +99,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the end of the lease', () => {
     expect(endOf('later')).toBeGreaterThan(Date.now());
   });
 
-  test('goes at once where the operator wants none, as before a return to booth', async () => {
+  test('is removed immediately if enforcement is disabled, as before a rollback to booth', async () => {
     constrain(tie('T', 'a'));
     const before = open();
     await before.load('T');
@@ -110,7 +110,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the end of the lease', () => {
     expect(endOf('T')).toBeNaN();
   });
 
-  test('moves on where somebody has deleted a resource since the cluster was asked', async () => {
+  test('is extended even if a resource was deleted since the last poll', async () => {
     constrain(tie('T', 'a'), tie('U', 'b'));
     const { commit, load, shortcomings } = open();
     await load('T', 'U');
@@ -126,7 +126,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the end of the lease', () => {
     expect(shortcomings()).toEqual([]);
   });
 
-  test('goes, and that is told, as long as the cluster does not take it', async () => {
+  test('is removed, and the problem is reported, while the cluster rejects updates to it', async () => {
     constrain(tie('T', 'a'));
     const { commit, load, shortcomings, events } = open({ lookEveryMs: 50 });
     await load('T');
@@ -146,11 +146,14 @@ describeWith(['linux', 'pacemaker-tools'], 'the end of the lease', () => {
   });
 
   test.each([
-    ['is cut off from it', '[ "$1" != --modify ] || exit 71'],
-    ['is told that it is busy', '[ "$1" != --modify ] || exit 113'],
-    ['finds it gone after a refusal', 'case "$1" in --modify) exit 78;; *) exit 102;; esac'],
-    ['cannot delete it', 'case "$1" in --modify) exit 78;; --delete-all) exit 102;; esac'],
-  ])('stays while the cluster is away, and the renewal fails: who writes %s', async (_, lines) => {
+    ['loses its connection', '[ "$1" != --modify ] || exit 71'],
+    ['finds the cluster busy', '[ "$1" != --modify ] || exit 113'],
+    [
+      'cannot connect after a rejected update',
+      'case "$1" in --modify) exit 78;; *) exit 102;; esac',
+    ],
+    ['cannot delete the rule', 'case "$1" in --modify) exit 78;; --delete-all) exit 102;; esac'],
+  ])('is kept, and the renewal fails, if cibadmin %s', async (_, lines) => {
     constrain(tie('T', 'a'));
     const { commit, load, shortcomings } = open();
     await load('T');
@@ -165,7 +168,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the end of the lease', () => {
     expect(endOf('T')).toBeGreaterThan(before);
   });
 
-  test('goes with its own ticket, and not with one whose name begins like it', async () => {
+  test('is removed only for its own ticket, even if another name has the same prefix', async () => {
     constrain(tie('shop', 'a'), tie('shop-on-call', 'b'));
     const { commit, load } = open();
     await load('shop', 'shop-on-call');
@@ -177,7 +180,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the end of the lease', () => {
     expect(cib()).toContain('id-ref="geobooth-lease-shop-on-call-until"');
   });
 
-  test('moves on without a change of the configuration', async () => {
+  test('is extended without a configuration change', async () => {
     constrain(tie('T', 'a'));
     const { commit, load } = open();
     await load('T');
@@ -189,7 +192,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the end of the lease', () => {
     expect(/epoch="\d+"/.exec(cib())?.[0]).toBe(epoch);
   });
 
-  test('is left to the configuration, and tickets to crm_ticket, where the cluster guards its status', async () => {
+  test('is stored in the configuration on Pacemaker 3, which protects its status section', async () => {
     constrain(tie('T', 'a'));
     first('cibadmin', '[ "$1" != --version ] || { echo "Pacemaker 3.0.0"; exit; }');
     const { commit, load, takeSeat } = open();
@@ -218,7 +221,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the end of the lease', () => {
     ['2.1.5', '3.0.0'],
     ['3.0.0', '2.1.5'],
   ])(
-    'is the newer one when Pacemaker %s has become %s under a held ticket',
+    'uses the later expiry after a change from Pacemaker %s to %s while the ticket is held',
     async (older, newer) => {
       constrain(tie('T', 'a'));
       for (const [version, held] of [
@@ -246,7 +249,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the end of the lease', () => {
     },
   );
 
-  test('comes to a node that has joined since', async () => {
+  test('is applied to a node that joins later', async () => {
     constrain(tie('T', 'a'));
     const { commit, load } = open({ lookEveryMs: 50 });
     await load('T');
@@ -257,7 +260,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the end of the lease', () => {
     await waitUntil('its lease', () => lease.test(cib()), WAIT);
   });
 
-  test('is put right where somebody has put an older one into force', async () => {
+  test('is repaired if it was overwritten with an older date', async () => {
     constrain(tie('T', 'a'));
     const { commit, load } = open({ lookEveryMs: 50 });
     await load('T');

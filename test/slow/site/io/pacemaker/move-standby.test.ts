@@ -1,4 +1,4 @@
-/** Standby for a move, on a CIB in a file that Pacemaker's own tools change. */
+/** Tests ticket standby during a move, using Pacemaker's own tools on a CIB file. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { problem, err } from '../../../../../core/base/problem.ts';
@@ -47,7 +47,7 @@ const load = (port: ClusterPort) =>
 describeWith(['linux', 'pacemaker-tools'], 'standby for a move', () => {
   useCibOnFile();
 
-  test('ends with the revoke, or when it is called off', async () => {
+  test('ends with the revoke, or when it is cancelled', async () => {
     const port = withMoveStandby(open().port, { log });
     await commit(port, true);
     expect(await tell(port, 'begin')).toBeNull();
@@ -67,7 +67,7 @@ describeWith(['linux', 'pacemaker-tools'], 'standby for a move', () => {
     expect(written.join(' ')).not.toContain('granted');
   });
 
-  test('ends by itself when nobody asks again, also over a restart of the daemon', async () => {
+  test('ends automatically unless it is requested again, even after a daemon restart', async () => {
     const { port: cluster } = open();
     const port = withMoveStandby(cluster, { log });
     await commit(port, true);
@@ -78,7 +78,7 @@ describeWith(['linux', 'pacemaker-tools'], 'standby for a move', () => {
     expect(await untilOver()).toContain('granted="true"');
   });
 
-  test('ends although the cluster did not answer when the daemon began, and refused at first', async () => {
+  test('ends even if the cluster was unavailable at startup and refused the first attempt', async () => {
     const { port: cluster } = open();
     await commit(cluster, true);
     await tell(cluster, 'begin');
@@ -102,7 +102,7 @@ describeWith(['linux', 'pacemaker-tools'], 'standby for a move', () => {
     expect(await untilOver()).toContain('granted="true"');
   });
 
-  test("is an operator's from the moment that one says so", async () => {
+  test('is kept once an operator has also set standby', async () => {
     const port = withMoveStandby(open().port, { log });
     await commit(port, true);
     await tell(port, 'begin');
@@ -112,7 +112,7 @@ describeWith(['linux', 'pacemaker-tools'], 'standby for a move', () => {
     expect(state()).toMatch(/granted="true".* standby="true"/);
   });
 
-  test('leaves that of an operator as it is', async () => {
+  test('does not change a standby that an operator set earlier', async () => {
     const port = withMoveStandby(open().port, { log });
     await commit(port, true);
     await crmTicket('-t', 'T', '-s');

@@ -1,4 +1,4 @@
-/** When the CIB is read for reports, and what they say if the cluster does not answer. */
+/** Checks when reports read the CIB, and what they contain if the cluster does not answer. */
 import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -26,7 +26,7 @@ touch pid
 head -c 300000 /dev/zero | tr '\\0' ' '
 `;
 
-test('geobooth-look reports a slow cluster by itself, and leaves no cibadmin running', async () => {
+test('geobooth-look reports a slow cluster after its own timeout, and leaves no cibadmin running', async () => {
   const folder = await withCibadmin(longThenHanging);
   const look = await bundle(folder, 'look', `import '../../../site/look.ts';`);
   // The program may take long to start on a busy machine.
@@ -39,7 +39,7 @@ test('geobooth-look reports a slow cluster by itself, and leaves no cibadmin run
   await waitUntil('it to be gone', () => !existsSync(`/proc/${String(pid)}`));
 });
 
-describe('reports are kept', () => {
+describe('reports are cached', () => {
   const cib = `<cib epoch="1"><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>`;
 
   /** A test sets what cibadmin does when it is asked for the `root` or the `whole` CIB. */
@@ -62,7 +62,7 @@ describe('reports are kept', () => {
     return { does, ask };
   }
 
-  test('until the CIB changes, or other tickets are asked for', async () => {
+  test('until the CIB changes, or other tickets are requested', async () => {
     const { does, ask } = await cluster();
     expect(await ask()).toEqual([1]);
     does('root', `echo '<cib num_updates="2"/>'`);
@@ -70,7 +70,7 @@ describe('reports are kept', () => {
     expect(await ask('U')).toEqual([3]);
   });
 
-  test('for 30 s, as dates in rules pass without a change', async () => {
+  test('for 30 s, because date rules take effect without a CIB change', async () => {
     vi.useFakeTimers({ toFake: ['performance'] });
     onTestFinished(() => void vi.useRealTimers());
     const { ask } = await cluster();
@@ -80,7 +80,7 @@ describe('reports are kept', () => {
     expect(await ask()).toEqual([2]);
   });
 
-  test('but not shown for a cluster that has stopped, or does not tell its version in time', async () => {
+  test('but not used if the cluster has stopped or does not report its CIB version in time', async () => {
     const { does, ask } = await cluster();
     does('root', 'exit 102');
     expect(await ask()).toEqual([1, 'cluster-unseen']);

@@ -34,7 +34,7 @@ describeWith(['linux', 'pacemaker-tools'], 'a Pacemaker cluster', () => {
     expect(await load(...names)).toHaveLength(500);
   });
 
-  test('with more constraints than 1 MiB', async () => {
+  test('stores a ticket when the constraints exceed 1 MiB', async () => {
     const node = 'n'.repeat(1000);
     const location = (_: unknown, index: number) =>
       `<rsc_location id="place-${String(index)}" rsc="a" node="${node}" score="100"/>`;
@@ -45,7 +45,7 @@ describeWith(['linux', 'pacemaker-tools'], 'a Pacemaker cluster', () => {
     expect((await commit(change('T'))).get('T')).toBeNull();
   });
 
-  test('a revoke waits for no grant that hangs, and others in the same write are stored', async () => {
+  test('a revoke does not wait for a hanging grant, and other grants in the same write are stored', async () => {
     const { commit, load } = open();
     await load('a', 'b');
     const hanging = hangOnce('cibadmin', '[ "$1" != --modify ]');
@@ -59,7 +59,7 @@ describeWith(['linux', 'pacemaker-tools'], 'a Pacemaker cluster', () => {
     expect(cib()).toMatch(/id="b" granted="true"/);
   });
 
-  test('a renewal that hangs keeps no other ticket from being renewed', async () => {
+  test('a hanging renewal does not block the renewal of another ticket', async () => {
     const { commit, load } = open();
     await load('a', 'b');
     await commit(change('a'), change('b'));
@@ -73,7 +73,7 @@ describeWith(['linux', 'pacemaker-tools'], 'a Pacemaker cluster', () => {
     expect((await stuck).get('a')).toContain('cancelled');
   });
 
-  test('a renewal does not wait for what must go before a grant', async () => {
+  test('a renewal does not wait for a rule removal that delays the grant of another ticket', async () => {
     constrain('<rsc_ticket id="tie" ticket="a" rsc="a"/>');
     const { commit, load } = open();
     await load('a', 'b');
@@ -93,7 +93,7 @@ describeWith(['linux', 'pacemaker-tools'], 'a Pacemaker cluster', () => {
     expect([...(await both).values()]).toEqual([null, null]);
   });
 
-  test('a revoke calls off a grant that has gone to crm_ticket, and no other', async () => {
+  test('a revoke cancels only the grant of its own ticket after a fallback to crm_ticket', async () => {
     const { commit, load } = open();
     await load('a', 'b');
     first('cibadmin', '[ "$1" != --modify ] || exit 76');
@@ -109,7 +109,7 @@ describeWith(['linux', 'pacemaker-tools'], 'a Pacemaker cluster', () => {
     expect(cib()).toMatch(/id="b" granted="true"/);
   });
 
-  test('an attribute cannot bring back what is revoked meanwhile', async () => {
+  test('setting an attribute cannot undo a concurrent revoke', async () => {
     const { port, commit, load } = open();
     await load('a');
     await commit(change('a'));
@@ -128,14 +128,14 @@ describeWith(['linux', 'pacemaker-tools'], 'a Pacemaker cluster', () => {
     expect(cib()).toMatch(/id="a" granted="false".* colour="green"/);
   });
 
-  test('a cluster that is not there is a failure with a reason', async () => {
+  test('a commit fails with the reason if the cluster is unreachable', async () => {
     const { commit, load } = open();
     await load('T');
     first('cibadmin', 'echo "no connection" >&2; exit 102');
     expect((await commit(change('T'))).get('T')).toMatch(/ended with code 102.*no connection/);
   });
 
-  test('what cibadmin refuses to write is written by crm_ticket', async () => {
+  test('crm_ticket is used if cibadmin refuses a write', async () => {
     const { commit, load } = open();
     await load('T');
     first('cibadmin', '[ "$1" != --modify ] || exit 76');
@@ -143,7 +143,7 @@ describeWith(['linux', 'pacemaker-tools'], 'a Pacemaker cluster', () => {
     expect(cib()).toMatch(/id="T" granted="true"/);
   });
 
-  test('without cibadmin there is crm_ticket, and a word that nothing ends the lease, until it is installed', async () => {
+  test('until cibadmin is installed, crm_ticket is used and the lease is reported as not enforced', async () => {
     const cibadmin = inFolder('installed-later');
     const { commit, load, events, shortcomings } = open({
       ...withCibadminAt(cibadmin),
@@ -161,7 +161,7 @@ describeWith(['linux', 'pacemaker-tools'], 'a Pacemaker cluster', () => {
     expect(events).toHaveLength(1);
   });
 
-  test('a new configuration is looked at without waiting, also in a folder that was not there yet', async () => {
+  test('a configuration change triggers an immediate poll, even if the CIB folder was created later', async () => {
     const cibFolder = inFolder('cib');
     const { commit, load } = open({ cibFolder, lookEveryMs: 3_600_000 });
     await load('T');
@@ -172,7 +172,7 @@ describeWith(['linux', 'pacemaker-tools'], 'a Pacemaker cluster', () => {
     await waitUntil('a look for the change', () => calls().length > before, WAIT);
   });
 
-  test('a cluster that does not answer for a moment has its rules still: nothing is missing', async () => {
+  test('a brief cluster outage is not reported as missing lease rules', async () => {
     const { load, events, shortcomings } = open({ lookEveryMs: 50 });
     await load('T');
     first('cibadmin', 'echo "no connection" >&2; exit 102');
@@ -198,7 +198,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the seat of a ring in its cluster', 
     return taken?.isOwn;
   };
 
-  test('is known again, another host takes it, and one that is not stored is not taken', async () => {
+  test('is recognized after a restart, can move to another host, and is not taken if it cannot be stored', async () => {
     for (const host of ['a', 'b']) mkdirSync(inFolder(host));
     expect([await serve('a'), await serve('a'), await serve('b')]).toEqual([false, true, false]);
     expect(await serve('a')).toBe(false);
@@ -220,14 +220,14 @@ describeWith(['linux', 'pacemaker-tools'], 'the seat of a ring in its cluster', 
     await waitUntil('the loss', () => isLost, WAIT);
   });
 
-  test('is still known when the cluster is away for a moment', async () => {
+  test('is still recognized after a brief cluster outage', async () => {
     mkdirSync(inFolder('a'));
     await serve('a');
     first('cibadmin', '[ "$1" = --version ] || { rm "$here/cibadmin.first"; exit 102; }');
     expect((await take('a')).taken?.isOwn).toBe(true);
   });
 
-  test('is still known after a start that stored it, and was told that this failed', async () => {
+  test('is still recognized after a write that succeeded but reported a failure', async () => {
     mkdirSync(inFolder('a'));
     await serve('a');
     copyFileSync(inFolder('cibadmin'), inFolder('cibadmin.real'));
@@ -237,7 +237,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the seat of a ring in its cluster', 
     expect((await take('a')).taken?.isOwn).toBe(true);
   });
 
-  test('is nobody’s while a daemon has not noted what it may have forgotten', async () => {
+  test('belongs to no host until the daemon has recorded that its journal may be outdated', async () => {
     for (const host of ['a', 'b']) mkdirSync(inFolder(host));
     await serve('a');
     await serve('b');
@@ -247,7 +247,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the seat of a ring in its cluster', 
     expect(await serve('b')).toBe(false);
   });
 
-  test('that cannot be written down is told, and not known again', async () => {
+  test('causes a log event if it cannot be saved locally', async () => {
     const { taken, events } = await take('a', inFolder('missing'));
     await taken?.keep();
     expect(events.map(({ event }) => event)).toEqual(['cluster-tools', 'seat-not-kept']);

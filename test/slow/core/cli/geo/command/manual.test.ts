@@ -1,4 +1,4 @@
-// Every command has its place in the manual, and man shows the pages without a complaint.
+// Checks that the manual pages cover every command, and that man renders them without warnings.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { manualPages } from '../../../../../../core/cli/geo/manual/manual-pages.
 import { describeWith, distDirectory } from '../../../../../support/requirements.ts';
 import { makeTemporaryDirectory } from '../../../../../support/temporary-directory.ts';
 
-test('has every command with all its options', () => {
+test('the manual lists every command with all its options', () => {
   const pages = manualPages(geo, '1.2.3');
   for (const { names, options } of allCommands(geo)) {
     const [noun = ''] = names[0].split(' ');
@@ -22,8 +22,8 @@ test('has every command with all its options', () => {
   }
 });
 
-describeWith(['linux', 'geobooth-build', 'man'], 'the pages of the build', () => {
-  test('are shown by man, and hold no error', { timeout: 120_000 }, async () => {
+describeWith(['linux', 'geobooth-build', 'man'], 'the built manual pages', () => {
+  test('are rendered by man without warnings', { timeout: 120_000 }, async () => {
     const folder = await makeTemporaryDirectory('manual');
     mkdirSync(join(folder.path, 'home'));
     const pages = readdirSync(join(distDirectory, 'man'), { recursive: true, encoding: 'utf8' });

@@ -1,4 +1,4 @@
-// Real shells at a terminal of their own: the tab key completes lines of geo.
+// Tests tab completion for geo in real shells, each on its own pseudo-terminal.
 import { spawn } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

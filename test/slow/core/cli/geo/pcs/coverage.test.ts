@@ -1,4 +1,4 @@
-// What equality.test.ts compares is all that can be compared: no command is forgotten, on either side.
+// Checks that pcs-equality.test.ts covers every comparable command, and that geo recognizes every pcs command.
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -50,7 +50,7 @@ const commandIn = (names: readonly string[], words: readonly string[]): string |
   return names.filter(isIn).toSorted((a, b) => b.length - a.length)[0];
 };
 
-test('every command on a CIB, under each of its names, is compared with pcs, or it is said why not', () => {
+test('every CIB command and alias is compared with pcs, or has a documented exception', () => {
   const onFiles = namesOf(geoTable.commands.filter(({ flags }) => flags.includes('-f')));
   const lines = readScripts().flatMap((script) => script.lines);
   const compared = new Set(
@@ -62,8 +62,8 @@ test('every command on a CIB, under each of its names, is compared with pcs, or 
   expect(missing.toSorted()).toEqual(Object.values(notCompared).flat().toSorted());
 });
 
-describeWith(['linux', 'pcs'], 'every command of pcs', () => {
-  test('is one of geo, or geo says what to do in its place', { timeout: 120_000 }, () => {
+describeWith(['linux', 'pcs'], 'every pcs command', () => {
+  test('exists in geo, or geo suggests an alternative', { timeout: 120_000 }, () => {
     const program = join(import.meta.dirname, '../../../../../core/cli/geo/pcs/pcs-commands.py');
     const commands = execFileSync('/usr/bin/python3', [program], { encoding: 'utf8' }).trim();
     const known = namesOf([...geoTable.commands, unsupportedCommands]);
