@@ -55,7 +55,7 @@ export function readRecord(value: unknown): MoveRecord | null {
     isRevokes(revokes) &&
     isListOf(expected, isText) &&
     isOrNull(reason, 'string');
-  // Earlier releases had no standby.
+  // Builds before 213be57 had no standby.
   const isInStandby = value['isInStandby'] === true;
   return isWhole
     ? { order, steps, heldTerm, placedTerm, revokes, expected, isInStandby, reason }

@@ -152,7 +152,7 @@ function readRingMessage(bytes: Uint8Array, header: Header): Result<RingMessage,
   });
 }
 
-/** A digest is never 0, so zeros are those of an earlier release. */
+/** A digest is never 0, so zeros come from release 213be57. */
 function readShown(bytes: Uint8Array): Shown | null {
   const view = viewOf(bytes);
   const list = view.getUint32(SHOWN.list);

@@ -1,6 +1,6 @@
 /**
  * The block that geobooth members append to their messages: what the sender knows about where the service of the ticket
- * may still run (`ticket/gate.ts`). booth and earlier releases ignore everything after the ticket payload.
+ * may still run (`ticket/gate.ts`). booth and releases before 8a2e4991 ignore everything after the ticket payload.
  */
 import { type MemberId, memberIdOf } from '../../base/address.ts';
 import { STATEMENTS_MAX, TICKET_MESSAGE_BYTES, viewOf } from './byte-layout.ts';
@@ -8,7 +8,7 @@ import { type Copies, copiesBytes, readCopies, writeCopies } from './copies.ts';
 
 /**
  * What a site says of its service. `stuck`: a stop has failed or is overdue. `unknown`: the site has not read its cluster
- * yet. `assumed`: the site declares nothing, because it runs booth or an earlier release.
+ * yet. `assumed`: the site declares nothing, because it runs booth or a release before 8a2e4991.
  */
 export type ServiceState = (typeof STATES)[number];
 
@@ -40,7 +40,7 @@ export interface Handover {
   readonly unnamedLeftMs: number | null;
   /** False: the sender may have forgotten a statement. */
   readonly isSure: boolean;
-  /** null: the sender knows no record. Absent: it runs an earlier release, which keeps none. */
+  /** null: the sender knows no record. Absent: it runs a release before 8a2e4991, which keeps none. */
   readonly copies?: Copies | null;
 }
 

@@ -85,7 +85,7 @@ export interface RingMessage {
   readonly leaseUnit: LeaseUnit | null;
   /** null: the sender does not run this release, or the ticket's name leaves no room for it. */
   readonly shown: Shown | null;
-  /** Absent: the ticket is manual, or the sender or the receiver runs booth, or the sender runs an earlier release. */
+  /** Absent: the ticket is manual, or the sender or the receiver runs booth, or the sender runs a release before 8a2e4991. */
   readonly handover?: Handover | undefined;
 }
 

@@ -2,7 +2,7 @@
 import { release, type } from 'node:os';
 import { parse } from 'node:path';
 import * as Type from 'typebox';
-import { version } from '../../../base/version.ts';
+import { commit, version } from '../../../base/version.ts';
 import { askApi } from '../../../client/ask-api.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
 import { localPeer } from '../../../client/find-peer.ts';
@@ -42,6 +42,7 @@ export async function bundleOf(here: Here, checks: readonly Diagnosis[]): Promis
   const parts = [
     collectedJson('versions.json', {
       geobooth: version,
+      commit,
       node: process.version,
       os: type(),
       release: release(),
