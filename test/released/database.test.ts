@@ -57,7 +57,7 @@ describe.each(releases.filter((release) => existsSync(fileOf(release, 'database'
       );
     });
 
-    describeWith([...needs, 'object-stores'], 'after a power cut', () => {
+    describeWith([...needs, 's3-store'], 'after a power cut', () => {
       let hosts: DatabaseHosts;
       let store: HostedStore;
       let primary: Site;

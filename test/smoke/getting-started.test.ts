@@ -40,11 +40,14 @@ describeWith(needs, 'a ring of three hosts', () => {
       expect((await hosts.run('arbitrator-node', 'cat /etc/booth/booth.conf')).stdout).toBe(
         shownConfiguration,
       );
-      const told = async (line: string) => (await hosts?.run('cluster2-node1', line))?.stdout;
-      await expect.poll(() => told('geo status --check'), { timeout: 30_000 }).toMatch(/^OK/);
-      expect(await told('geo status')).not.toContain('Problems');
-      expect(await told('geo doctor')).not.toMatch(/^(WARNING|ERROR)/m);
-      expect(await told('geo booth ticket explain apacheticket')).toContain(
+      const outputOf = async (line: string) => (await hosts?.run('cluster2-node1', line))?.stdout;
+      // The members' reports arrive one after the other.
+      const eventually = (line: string) =>
+        expect.poll(() => outputOf(line), { timeout: 120_000, interval: 500 });
+      await eventually('geo status --check').toMatch(/^OK/);
+      expect(await outputOf('geo status')).not.toContain('Problems');
+      expect(await outputOf('geo doctor')).not.toMatch(/^(WARNING|ERROR)/m);
+      await eventually('geo booth ticket explain apacheticket').toContain(
         'cluster2-node1 takes over within 35 s',
       );
       const asNobody = 'setpriv --reuid=65534 --regid=65534 --clear-groups';

@@ -5,10 +5,13 @@ import type { BackgroundProcess } from '../../support/background-process.ts';
 import { bundle, bundleGuard } from '../io/bundle.ts';
 import { linesOf } from '../io/embedded-site.ts';
 
+/** A lease whose end a test can wait for, and which a daemon still renews in time on a busy machine. */
+export const SHORT_LEASE_MS = 4000;
+
 export interface GuardPrograms {
   readonly guardProgram: string;
   /**
-   * Takes ticket T for one lease, prints `all started`, and then does nothing. Arguments: folder, program of the guard,
+   * Takes ticket T, prints `all started`, and renews the lease until it is killed. Arguments: folder, program of the guard,
    * length of the lease in ms, and further options of the site as JSON.
    */
   readonly daemonProgram: string;
@@ -27,7 +30,10 @@ export const buildGuardPrograms = async (folder: string): Promise<GuardPrograms>
        cluster.onChange(() => {
          if (roles(cluster).every((one) => one.endsWith('started'))) console.log('all started');
        });
-       await commit(cluster, grantOf('T', Number(leaseMs)));
+       for (;;) {
+         await commit(cluster, grantOf('T', Number(leaseMs)));
+         await new Promise((resolve) => setTimeout(resolve, 500));
+       }
      })();`,
   ),
 });

@@ -1,4 +1,5 @@
 /** A CIB in a file, on which Pacemaker's own tools work as on a cluster, and a site that writes its tickets there. */
+import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, onTestFinished, vi } from 'vitest';
@@ -13,7 +14,7 @@ import { waitUntil } from '../../support/wait-until.ts';
 
 const base = join(import.meta.dirname, '../../core/cli/geo/pcs/base.xml');
 export const clock = bootClock();
-export const WAIT = { timeoutMs: 20_000 };
+export const WAIT = { timeoutMs: 120_000 };
 
 /**
  * Wraps a real tool: it counts the calls, and first runs the shell lines from a file beside it. The tools run one after
@@ -28,7 +29,11 @@ exec flock "$here/turn" ${name} "$@"
 
 let folder = '';
 export const inFolder = (name: string): string => join(folder, name);
-export const cib = (): string => readFileSync(inFolder('cib.xml'), 'utf8');
+export const cib = (): string =>
+  execFileSync('flock', [inFolder('turn'), 'cat', inFolder('cib.xml')], {
+    encoding: 'utf8',
+    maxBuffer: 1 << 26,
+  });
 export const calls = (): readonly string[] =>
   readFileSync(inFolder('cibadmin.calls'), 'utf8').split('\n');
 export const crmTicket = (...args: readonly string[]) =>

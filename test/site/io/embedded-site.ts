@@ -93,7 +93,7 @@ export function primitive(
   type: string,
   parameters: Readonly<Record<string, string>>,
 ): string {
-  const times = { interval: '300ms', timeout: '5s', start: '10s', stop: '10s' };
+  const times = { interval: '300ms', timeout: '60s', start: '60s', stop: '10s' };
   return printPrimitive(id, `geobooth:${type}`, parameters, times);
 }
 

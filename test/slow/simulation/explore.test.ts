@@ -12,4 +12,4 @@ test('R9: no schedule with two faults runs the service at two sites outside the 
     'suspended-machine',
   ]);
   expect(findings.levels.at(-1)?.states).toBeGreaterThan(10_000);
-}, 300_000);
+});

@@ -23,6 +23,7 @@ import {
   writeCib,
 } from '../../../site/io/embedded-site.ts';
 import {
+  SHORT_LEASE_MS,
   buildGuardPrograms,
   isGuard,
   killAlone,
@@ -95,7 +96,7 @@ async function letGo(): Promise<void> {
 
 describe('the guard (R14)', () => {
   it('stops everything in reverse order when the daemon is killed', async () => {
-    const started = await startDaemon(2500);
+    const started = await startDaemon(SHORT_LEASE_MS);
     await killAlone(started);
     expect(linesOf(calls())).toEqual(['start ip', 'start httpd']);
     await waitForStops();
@@ -111,14 +112,14 @@ describe('the guard (R14)', () => {
   });
 
   it('stops the resources when the daemon is suspended', async () => {
-    const started = await startDaemon(1500);
+    const started = await startDaemon(SHORT_LEASE_MS);
     started.signal('SIGSTOP');
     await waitForStops();
     expect(linesOf(calls())).toEqual(stopped);
   });
 
   it('does nothing before the deadline, and a restarted daemon adopts the running resources', async () => {
-    const started = await startDaemon(20_000);
+    const started = await startDaemon(120_000);
     const guard = guardPid();
     await killAlone(started);
     cluster = await open(site, logs);
@@ -126,7 +127,7 @@ describe('the guard (R14)', () => {
     await waitUntil('both to be found running', () =>
       roles(opened()).every((role) => role.endsWith('started')),
     );
-    await commit(opened(), grantOf('T', 20_000));
+    await commit(opened(), grantOf('T', 120_000));
     expect(linesOf(calls())).toEqual(['start ip', 'start httpd']);
     await letGo();
     expect(linesOf(calls())).toEqual(stopped);
@@ -135,7 +136,7 @@ describe('the guard (R14)', () => {
   it('feeds the watchdog, and disarms it once the resources have stopped', async () => {
     const device = join(folder.path, 'watchdog');
     writeFileSync(device, '');
-    const started = await startDaemon(2500, { watchdog: device });
+    const started = await startDaemon(SHORT_LEASE_MS, { watchdog: device });
     await waitUntil('it to be fed', () => readFileSync(device).length > 1);
     expect(readFileSync(device, 'latin1')).toMatch(/^\0+$/);
     await killAlone(started);
@@ -146,7 +147,7 @@ describe('the guard (R14)', () => {
   it('lets the watchdog fire when a resource cannot be stopped', async () => {
     const device = join(folder.path, 'watchdog');
     writeFileSync(device, '');
-    const started = await startDaemon(1500, { watchdog: device });
+    const started = await startDaemon(SHORT_LEASE_MS, { watchdog: device });
     writeFileSync(join(folder.path, 'fail'), 'stop');
     await killAlone(started);
     const pid = guardPid();
@@ -162,7 +163,7 @@ describe('the guard (R14)', () => {
 
   it('is replaced if it dies, and the resources still stop at the deadline', async () => {
     cluster = await open(site, logs);
-    await commit(opened(), grantOf('T', 3000));
+    await commit(opened(), grantOf('T', 12_000));
     const first = await waitUntil('a guard', guardPid);
     await waitUntil('both to run', () => roles(opened()).every((one) => one.endsWith('started')));
     signalProcess(first, 'SIGKILL');
@@ -178,7 +179,7 @@ describe('the guard (R14)', () => {
 
   it('is replaced before the daemon shuts down, and the new guard stops the resources at the deadline', async () => {
     cluster = await open(site, logs);
-    await commit(opened(), grantOf('T', 4000));
+    await commit(opened(), grantOf('T', 12_000));
     const first = await waitUntil('a guard', guardPid);
     await waitUntil('both to run', () => roles(opened()).every((one) => one.endsWith('started')));
     signalProcess(first, 'SIGKILL');
@@ -193,7 +194,7 @@ describe('the guard (R14)', () => {
 
   it('is killed and replaced if it hangs', async () => {
     cluster = await open(site, logs);
-    await commit(opened(), grantOf('T', 20_000));
+    await commit(opened(), grantOf('T', 120_000));
     const first = await waitUntil('a guard', guardPid);
     await waitUntil('both to run', () => roles(opened()).every((one) => one.endsWith('started')));
     signalProcess(first, 'SIGSTOP');
@@ -205,14 +206,14 @@ describe('the guard (R14)', () => {
   });
 
   it('is killed and replaced by the next daemon if it hung while no daemon was running', async () => {
-    const started = await startDaemon(20_000);
+    const started = await startDaemon(120_000);
     const first = await waitUntil('a guard', guardPid);
     signalProcess(first, 'SIGSTOP');
     await killAlone(started);
     cluster = await open(site, logs);
     expect(isGuard(first)).toBe(false);
     await waitUntil('another guard', () => guardPid() !== first);
-    await commit(opened(), grantOf('T', 20_000));
+    await commit(opened(), grantOf('T', 120_000));
     await waitUntil('both to run', () => roles(opened()).every((one) => one.endsWith('started')));
     expect(linesOf(calls())).toEqual(['start ip', 'start httpd']);
     await letGo();

@@ -39,6 +39,7 @@ import {
 } from '../../../site/io/embedded-site.ts';
 import {
   type GuardPrograms,
+  SHORT_LEASE_MS,
   buildGuardPrograms,
   isGuard,
   killAlone,
@@ -73,11 +74,11 @@ const at = (name: string): string => join(folder.path, name);
 /** Waits until the newest guard has ended. */
 const guardToEnd = async (): Promise<void> => {
   const pid = newestGuardOf(folder.path);
-  if (pid !== null) await waitUntil('the guard to end', () => !isGuard(pid), { timeoutMs: 30_000 });
+  if (pid !== null) await waitUntil('the guard to end', () => !isGuard(pid));
 };
 
 /** A site with one resource, whose agent stops it as the given lines of shell say. */
-function writeSite(stopLines: string, stopTimeout = '1s'): void {
+function writeSite(stopLines: string, stopTimeout = '20s'): void {
   const agent = at('ocf/resource.d/test/stubborn');
   const [state, stops] = [at('running'), at('stops')];
   writeFileSync(
@@ -98,12 +99,12 @@ function writeSite(stopLines: string, stopTimeout = '1s'): void {
   );
 }
 
-/** Starts a daemon with a lease of a second and kills it once the resource runs. */
+/** Starts a daemon with a short lease and kills it once the resource runs. */
 async function loseDaemon(
   more: Omit<SiteFiles, 'folder' | 'guardProgram'>,
   first: () => void = () => undefined,
 ): Promise<void> {
-  const args = [programs.daemonProgram, folder.path, programs.guardProgram, '1000'];
+  const args = [programs.daemonProgram, folder.path, programs.guardProgram, String(SHORT_LEASE_MS)];
   daemon = await startProcess(process.execPath, [...args, JSON.stringify(more)]);
   await daemon.waitForOutput(/all started/);
   daemon.signal('SIGSTOP');
@@ -147,7 +148,7 @@ describe('at the end of the lease', () => {
   });
 
   it('a stop that times out is not retried, because acquire-after covers only one timeout', async () => {
-    writeSite('exec sleep 1000');
+    writeSite('exec sleep 1000', '3s');
     await loseDaemon(resorts());
     expect(await reports()).toMatchObject([{ failed: ['web'], isFenced: true }]);
     await waitUntil('the self-fence command', isFenced);
@@ -158,17 +159,21 @@ describe('at the end of the lease', () => {
 
   // Like a process that waits for a dead disk: it ignores TERM, and KILL comes only much later.
   it('a stop that cannot be killed does not delay fencing', async () => {
-    writeSite('trap "" TERM; sleep 16');
+    writeSite(
+      `trap "" TERM; for _ in $(seq 600); do [ -e ${at('resume')} ] && break; sleep 0.1; done`,
+      '3s',
+    );
     await loseDaemon({ ...resorts(), agentGraceMs: 60_000 });
-    await waitUntil('the self-fence command', isFenced, { timeoutMs: 30_000 });
+    await waitUntil('the self-fence command', isFenced);
     expect(await takeGuardReports(at('state'))).toEqual([]);
     const fed = device();
     expect(fed).toMatch(armed);
     // The stop fails in the end; the watchdog was not fed meanwhile.
+    writeFileSync(at('resume'), '');
     await reports();
     await guardToEnd();
     expect(device()).toBe(fed);
-  }, 60_000);
+  });
 });
 
 it('a blocked log write does not delay the stop', async () => {

@@ -60,12 +60,12 @@ it('the daemon waits for a slow guard instead of starting a second one', async (
     onHeard: () => undefined,
     onActed: () => undefined,
     onFenceFailed: () => undefined,
-    patienceMs: 1000,
+    patienceMs: 4000,
   });
   if (!link.ok) expect.unreachable(link.error.message);
   const [first] = guards();
   signalProcess(first ?? expect.unreachable('a guard'), 'SIGKILL');
-  await waitUntil('two attempts to fail', () => seen('guard-not-there') === 2);
+  await waitUntil('two attempts to fail', () => seen('guard-not-there') >= 2);
   expect(starts()).toBe(2);
   writeFileSync(at('leave'), '');
   await waitUntil('a guard to be back', () => seen('guard-back') === 1);

@@ -138,7 +138,9 @@ describe('geo and the running cluster', () => {
     const gate = join(folder.path, 'gate');
     writeFileSync(gate, '');
     const create = `resource create web ocf:slow:tortoise gate=${gate}`;
-    const impatient = await line(`${create} --wait=300ms`);
+    expect(await line(create)).toMatchObject({ code: 0 });
+    await waitUntil('the start to begin', () => roles(opened)[0] === 'web starting');
+    const impatient = await line('resource meta web priority=2 --wait=300ms');
     expect(impatient).toMatchObject({
       code: 1,
       text: expect.stringMatching(/is made, .* not idle after 0\.3 s; still to do: .*start web/),

@@ -36,31 +36,27 @@ describeWith(['linux', 'geobooth-build'], 'a geo process that is killed', () => 
     ...['--state-dir', join(folder.path, 'state')],
   ];
 
-  test(
-    'leaves either the old or the new CIB, and does not block the next command',
-    { timeout: 60_000 },
-    async () => {
-      const whole = await runCommand(geoPath, words('0'), { timeoutMs: 20_000 });
-      expect(whole).toMatchObject({ code: 0, stderr: '' });
-      let before = limitInForce();
-      const seen = new Set<string>();
-      for (let kill = 1; kill <= KILLS; kill += 1) {
-        const child = spawn(geoPath, words(String(kill)), { stdio: 'ignore' });
-        const ended = new Promise((resolve) => child.once('exit', resolve));
-        await Promise.race([ended, sleep((whole.elapsedMs * 1.2 * kill) / KILLS)]);
-        child.kill('SIGKILL');
-        await ended;
-        const after = limitInForce();
-        expect([before, String(kill)]).toContain(after);
-        seen.add(after === before ? 'old' : 'new');
-        before = after;
-      }
-      expect(seen).toContain('old');
-      const last = await runCommand(geoPath, words('99'), { timeoutMs: 20_000 });
-      expect(last).toMatchObject({ code: 0, stderr: '' });
-      expect(limitInForce()).toBe('99');
-      const left = readdirSync(join(folder.path, 'state')).filter((name) => !name.endsWith('.tmp'));
-      expect(left).toEqual(['cib.xml']);
-    },
-  );
+  test('leaves either the old or the new CIB, and does not block the next command', async () => {
+    const whole = await runCommand(geoPath, words('0'));
+    expect(whole).toMatchObject({ code: 0, stderr: '' });
+    let before = limitInForce();
+    const seen = new Set<string>();
+    for (let kill = 1; kill <= KILLS; kill += 1) {
+      const child = spawn(geoPath, words(String(kill)), { stdio: 'ignore' });
+      const ended = new Promise((resolve) => child.once('exit', resolve));
+      await Promise.race([ended, sleep((whole.elapsedMs * 1.2 * (kill - 1)) / KILLS)]);
+      child.kill('SIGKILL');
+      await ended;
+      const after = limitInForce();
+      expect([before, String(kill)]).toContain(after);
+      seen.add(after === before ? 'old' : 'new');
+      before = after;
+    }
+    expect(seen).toContain('old');
+    const last = await runCommand(geoPath, words('99'));
+    expect(last).toMatchObject({ code: 0, stderr: '' });
+    expect(limitInForce()).toBe('99');
+    const left = readdirSync(join(folder.path, 'state')).filter((name) => !name.endsWith('.tmp'));
+    expect(left).toEqual(['cib.xml']);
+  });
 });

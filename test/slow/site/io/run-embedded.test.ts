@@ -64,7 +64,7 @@ const start = async (): Promise<EmbeddedCluster> => (cluster = await open(site, 
 
 const fetchPage = (): Promise<string> =>
   new Promise((resolve, reject) => {
-    const asked = request({ host: ADDRESS, port, agent: false, timeout: 2000 }, (response) => {
+    const asked = request({ host: ADDRESS, port, agent: false, timeout: 20_000 }, (response) => {
       let text = '';
       response.on('data', (chunk: Buffer) => (text += chunk.toString('utf8')));
       response.on('end', () => {

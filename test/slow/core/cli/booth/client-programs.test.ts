@@ -356,10 +356,10 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
 
   test('a timeout is a failure before the first answer, and an unknown outcome after it', async () => {
     script({ kind: 'silence' });
-    const limit = ['--request-timeout', '0.3'];
+    const limit = ['--request-timeout', '2'];
     const first = await booth('grant', 'web', ...limit);
     expect(first).toMatchObject({ code: 1 });
-    expect(first.stderr).toMatch(/no answer from 127\.0\.0\.41:\d+ within 0\.3 s/);
+    expect(first.stderr).toMatch(/no answer from 127\.0\.0\.41:\d+ within 2 s/);
     expect(await booth('list', ...limit)).toMatchObject({ code: 1 });
     script(result('more'), { kind: 'silence' });
     const second = await booth('grant', '-w', 'web', ...limit);

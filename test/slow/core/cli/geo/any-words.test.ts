@@ -139,45 +139,41 @@ function repeatedIds(root: XmlElement): readonly string[] {
   return repeated;
 }
 
-test(
-  'random command sequences never crash geo or corrupt the CIB',
-  { timeout: 120_000 },
-  async () => {
-    const wild = fc
-      .tuple(fc.constantFrom(...names), fc.array(fc.constantFrom(...vocabulary), { maxLength: 7 }))
-      .map(([name, words]) => [...name.split(' '), ...words]);
-    const line = fc.oneof(
-      wild,
-      fc.constantFrom(...sensible).map((words) => words.split(' ')),
-    );
-    await fc.assert(
-      fc.asyncProperty(fc.array(line, { minLength: 1, maxLength: 12 }), async (lines) => {
-        const path = join(folder, 'cib.xml');
-        writeFileSync(path, base);
-        for (const words of lines) {
-          const before = readFileSync(path, 'utf8');
-          let said = '';
-          const say = (part: string): void => void (said += part);
-          const terminal = {
-            out: () => undefined,
-            err: say,
-            isWatched: false,
-            isOutWatched: false,
-          };
-          const code = await geoProgram(['-f', path, ...words], terminal);
-          const after = readFileSync(path, 'utf8');
-          const what = JSON.stringify(words);
-          expect([0, 1], what).toContain(code);
-          if (code === 1) expect(said, what).toMatch(/^(?:Warning|Error|info|Usage)/);
-          if (code === 1) expect(after, what).toBe(before);
-          if (after === before) continue;
-          const root = readXml(after);
-          if (!root.ok) throw new Error(`${what}: ${root.error.message}`);
-          expect(hasErrors(readCib(root.value).problems), what).toBe(false);
-          expect(repeatedIds(root.value), what).toEqual([]);
-        }
-      }),
-      { numRuns: 120 },
-    );
-  },
-);
+test('random command sequences never crash geo or corrupt the CIB', async () => {
+  const wild = fc
+    .tuple(fc.constantFrom(...names), fc.array(fc.constantFrom(...vocabulary), { maxLength: 7 }))
+    .map(([name, words]) => [...name.split(' '), ...words]);
+  const line = fc.oneof(
+    wild,
+    fc.constantFrom(...sensible).map((words) => words.split(' ')),
+  );
+  await fc.assert(
+    fc.asyncProperty(fc.array(line, { minLength: 1, maxLength: 12 }), async (lines) => {
+      const path = join(folder, 'cib.xml');
+      writeFileSync(path, base);
+      for (const words of lines) {
+        const before = readFileSync(path, 'utf8');
+        let said = '';
+        const say = (part: string): void => void (said += part);
+        const terminal = {
+          out: () => undefined,
+          err: say,
+          isWatched: false,
+          isOutWatched: false,
+        };
+        const code = await geoProgram(['-f', path, ...words], terminal);
+        const after = readFileSync(path, 'utf8');
+        const what = JSON.stringify(words);
+        expect([0, 1], what).toContain(code);
+        if (code === 1) expect(said, what).toMatch(/^(?:Warning|Error|info|Usage)/);
+        if (code === 1) expect(after, what).toBe(before);
+        if (after === before) continue;
+        const root = readXml(after);
+        if (!root.ok) throw new Error(`${what}: ${root.error.message}`);
+        expect(hasErrors(readCib(root.value).problems), what).toBe(false);
+        expect(repeatedIds(root.value), what).toEqual([]);
+      }
+    }),
+    { numRuns: 120 },
+  );
+});

@@ -26,7 +26,7 @@ test.each([
       )
       .join(''),
   ],
-])('%s is planned', { timeout: 120_000 }, (_, count, constraints) => {
+])('%s is planned', (_, count, constraints) => {
   const resources = numbers(0, count)
     .map((one) => `<primitive id="r${one}" class="ocf" provider="pacemaker" type="Dummy"/>`)
     .join('');

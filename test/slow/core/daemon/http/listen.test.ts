@@ -59,7 +59,7 @@ describe.each(Object.entries(listeners))('%s', (_, listen) => {
     for (const one of sockets) expect(await text(one)).toMatch(/^HTTP\/1.1 200 [^]*here$/);
   });
 
-  test('times out a first request with incomplete headers', { timeout: 30_000 }, async () => {
+  test('times out a first request with incomplete headers', async () => {
     const socket = (await open()).dial();
     socket.write('GET / HTTP/1.1\r\nHost: ');
     expect(await text(socket)).toMatch(/^HTTP\/1.1 408 /);
@@ -77,18 +77,14 @@ describe.each(Object.entries(listeners))('%s', (_, listen) => {
   });
 });
 
-test(
-  'a client that does not start the TLS handshake is disconnected',
-  { timeout: 30_000 },
-  async () => {
-    const port = await freePort(host);
-    const https = { pem: makePem(host), gate: connectionGate(apiLimits, () => performance.now()) };
-    const listening = await listenRemotely({ address: host, port }, https, answer);
-    assert(listening.ok, 'it listens');
-    onTestFinished(listening.value.close);
-    expect(await text(connect(port, host))).toBe('');
-  },
-);
+test('a client that does not start the TLS handshake is disconnected', async () => {
+  const port = await freePort(host);
+  const https = { pem: makePem(host), gate: connectionGate(apiLimits, () => performance.now()) };
+  const listening = await listenRemotely({ address: host, port }, https, answer);
+  assert(listening.ok, 'it listens');
+  onTestFinished(listening.value.close);
+  expect(await text(connect(port, host))).toBe('');
+});
 
 test('rejected clients that keep their connections open do not exhaust the connection limit', async () => {
   const folder = await newFolder();

@@ -118,7 +118,7 @@ describe('a member killed', () => {
       const output = member.output();
       expect(lives.add(output.slice(0, output.lastIndexOf('\n') + 1)).isDone).toBe(false);
     }
-  }, 600_000);
+  });
 
   it('while it sets a damaged journal aside preserves the file, and continues to abstain', async () => {
     const damaged = Buffer.from('0badc0de 0 2 {}\nnothing of this is true\n');
@@ -138,7 +138,7 @@ describe('a member killed', () => {
         expect(await readFile(join(dir, aside[0] ?? ''))).toEqual(damaged);
       }
     }
-  }, 600_000);
+  });
 });
 
 describeWith(['linux', 'root'], 'a small disk', () => {
@@ -174,7 +174,7 @@ describeWith(['linux', 'root'], 'a small disk', () => {
         await next.opened.journal.close();
       });
     }
-  }, 600_000);
+  });
 
   it('without a free inode makes appends fail until an inode is freed', async () => {
     // One name is the folder's own, one is the journal's.

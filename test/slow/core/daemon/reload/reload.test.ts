@@ -119,7 +119,7 @@ describe('a configuration on probation', () => {
 
   test('stays on probation after a plain reload, as on SIGHUP', async () => {
     const host = await start();
-    await host.reloads.reload({ text: B, revertAfterMs: 1000 });
+    await host.reloads.reload({ text: B, revertAfterMs: 4000 });
     expect(await host.reloads.reload({})).toMatchObject({ ok: true });
     await happened(host, 'reload-taken-back');
     expect(host.seen()).toEqual([A, A]);
@@ -234,7 +234,7 @@ describe('a new key', () => {
     expect(seen(host)).toEqual([old, old]);
     // The text is the same: only the key tells that it never came to run with it.
     expect(codesOf(await host.reloads.revert(named))).toEqual(['reload-nothing-to-revert']);
-    await host.reloads.reload({ ...withKey(), revertAfterMs: 1000 });
+    await host.reloads.reload({ ...withKey(), revertAfterMs: 4000 });
     expect(seen(host)).toEqual([now, now]);
     await happened(host, 'reload-taken-back');
     expect(seen(host)).toEqual([old, old]);

@@ -224,6 +224,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the lease expiry rule', () => {
     'uses the later expiry after a change from Pacemaker %s to %s while the ticket is held',
     async (older, newer) => {
       constrain(tie('T', 'a'));
+      const startedAt = Date.now();
       for (const [version, held] of [
         [older, change],
         [newer, renewal],
@@ -236,7 +237,7 @@ describeWith(['linux', 'pacemaker-tools'], 'the lease expiry rule', () => {
         close();
       }
       const endMs = Math.max(endOf('T'), Date.parse(/ start="([^"]+)"/.exec(cib())?.[1] ?? ''));
-      expect(endMs - Date.now()).toBeGreaterThan(60_000);
+      expect(endMs - startedAt).toBeGreaterThan(60_000);
       const online = 'uname="alpha" crmd="online" join="member" expected="member"';
       writeFileSync(inFolder('online.xml'), cib().replace('uname="n1"', online));
       const startsAt = async (epochMs: number): Promise<boolean> => {

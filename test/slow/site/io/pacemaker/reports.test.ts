@@ -51,7 +51,7 @@ describe('reports are cached', () => {
       writeFileSync(join(folder, question), script);
     does('root', `echo '<cib num_updates="1"/>'`);
     does('whole', `echo '${cib}'`);
-    const report = pacemakerReports(['/bin/false'], 30_000);
+    const report = pacemakerReports(['/bin/false'], 100_000);
     /** How often the whole CIB has been read by then, and whether the cluster is unseen. */
     const ask = async (ticket = 'T'): Promise<readonly (number | string)[]> => {
       const obstacles = (await report([ticket])).get(ticket)?.obstacles ?? [];

@@ -23,7 +23,7 @@ test('the manual lists every command with all its options', () => {
 });
 
 describeWith(['linux', 'geobooth-build', 'man'], 'the built manual pages', () => {
-  test('are rendered by man without warnings', { timeout: 120_000 }, async () => {
+  test('are rendered by man without warnings', async () => {
     const folder = await makeTemporaryDirectory('manual');
     mkdirSync(join(folder.path, 'home'));
     const pages = readdirSync(join(distDirectory, 'man'), { recursive: true, encoding: 'utf8' });

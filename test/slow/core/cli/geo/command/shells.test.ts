@@ -47,7 +47,7 @@ describeWith(['linux', 'geobooth-build', 'shells'], 'completion', () => {
   });
   afterAll(() => folder.remove());
 
-  test.each(shells)('in $shell', { timeout: 90_000 }, async ({ shell, setUp }) => {
+  test.each(shells)('in $shell', async ({ shell, setUp }) => {
     const terminal = spawn('script', ['-qec', shell, '/dev/null'], {
       stdio: ['pipe', 'pipe', 'ignore'],
       cwd: folder.path,

@@ -63,7 +63,7 @@ test('every CIB command and alias is compared with pcs, or has a documented exce
 });
 
 describeWith(['linux', 'pcs'], 'every pcs command', () => {
-  test('exists in geo, or geo suggests an alternative', { timeout: 120_000 }, () => {
+  test('exists in geo, or geo suggests an alternative', () => {
     const program = join(import.meta.dirname, '../../../../../core/cli/geo/pcs/pcs-commands.py');
     const commands = execFileSync('/usr/bin/python3', [program], { encoding: 'utf8' }).trim();
     const known = namesOf([...geoTable.commands, unsupportedCommands]);
