@@ -14,10 +14,17 @@ const isDigest = (name: string): boolean => /^op-(?:\w+-)?digest$|^#digests-/.te
 const isSiteState = (name: string, value: string): boolean =>
   name.startsWith('geobooth-site-') && /^[\w-]{38}/.test(value);
 
+/** The names of these counters contain the name of a resource, which may be `passbolt` or `token-service`. */
+const isAboutResource = (name: string, value: string): boolean =>
+  /^(?:master|fail-count|last-failure)-/.test(name) &&
+  /^-?(?:\d+|INFINITY)$/.test(value) &&
+  !/pass(?:word|wd)?$|pin$/i.test(name);
+
 function isSecret(of: XmlElement, [key, value]: XmlAttribute): boolean {
   if (key !== 'value')
     return isSecretName(key) && !['operation_key', 'transition-key'].includes(key);
   const name = attribute(of, 'name') ?? attribute(of, 'attribute') ?? '';
+  if (isAboutResource(name, value)) return false;
   const isWebhook = (of.name === 'recipient' || /hook/i.test(name)) && /^https?:/i.test(value);
   return isWebhook || isSecretName(name) || isDigest(name) || isSiteState(name, value);
 }

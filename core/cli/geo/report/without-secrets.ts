@@ -4,7 +4,7 @@ import { unescape } from 'node:querystring';
 export const REMOVED = '(removed)';
 
 /** The end of a name whose value is secret. Every repetition is bounded, because logs can contain anything. */
-const NAME = String.raw`(?:(?:pass|pwd|secret|token|credential|private|community)[\w.-]{0,64}|(?:api|access|account|auth)key|access_key_id|(?<![a-z0-9])(?:key|pw|pin|auth|sig|signature))`;
+const NAME = String.raw`(?:(?:pass(?!ive|through)|pwd|secret|token|credential|private|community)[\w.-]{0,64}(?<!timeout|interval|ttl|retries)|(?:api|access|account|auth)key|access_key_id|(?<![a-z0-9])(?:key|pw|pin|auth|sig|signature))`;
 const secretName = new RegExp(`${NAME}$`, 'i');
 
 export const isSecretName = (name: string): boolean => secretName.test(name);
@@ -19,7 +19,10 @@ const patterns: readonly RegExp[] = [
   String.raw`(?<![\w-])-[\w-]{0,64}?${NAME}[ \t]{1,64}(?![-=])${VALUE}`,
   // Only strings are removed from JSON, because a fencing token is a number and no secret.
   String.raw`${NAME}\\?": ?(?:${QUOTED})`,
-  String.raw`\bname=\\?["'][\w.-]{0,64}?${NAME}\\?["']\s{1,64}value=(?:${QUOTED})`,
+  String.raw`\bname=\\?["'][\w.-]{0,64}?${NAME}\\?["'][^<>]{0,256}?\svalue=(?:${QUOTED})`,
+  String.raw`pass(?:word|wd|phrase): ${VALUE}`,
+  String.raw`\b(?:mysql|mariadb)[^\n]{0,256}? -p(?!\d{1,5}\b)${VALUE}`,
+  String.raw`\bhttps?://([^\s:/"@]{1,1024})@`,
   String.raw`\b(?:password|identified by) (?='|\\")(?:${QUOTED})`,
   String.raw`(?:\bauthorization: ?(?:\w{1,16} )?|\bx-[\w-]{0,32}${NAME}: ?)([\w.~+/=-]{1,4096})`,
   String.raw`://[^\s:/"]{0,256}:([^\s"]{1,1024})@`,
@@ -54,6 +57,10 @@ export const secretsIn = (text: string): readonly string[] =>
 const isDistinctive = (value: string): boolean =>
   value.length >= 4 && !/^(?:true|false|null|none)$/i.test(value);
 
+/** A numeric password also occurs by chance within times and sizes. */
+const isPartOfNumber = (text: string, at: number, secret: string): boolean =>
+  /^\d+$/.test(secret) && /\d/.test(text.charAt(at - 1) + text.charAt(at + secret.length));
+
 export type RemoveSecrets = (text: string) => string;
 
 /** Returns a function that removes the known secrets, and whatever `secretsIn` finds. */
@@ -69,7 +76,7 @@ export function secretRemover(secrets: readonly string[]): RemoveSecrets {
     for (const range of secretRanges(text)) isSecret.fill(1, ...range);
     for (const secret of known) {
       for (let at = text.indexOf(secret); at >= 0; at = text.indexOf(secret, at + secret.length))
-        isSecret.fill(1, at, at + secret.length);
+        if (!isPartOfNumber(text, at, secret)) isSecret.fill(1, at, at + secret.length);
     }
     const kept: string[] = [];
     let from = 0;

@@ -1,6 +1,8 @@
 /** What is taken out of a text before somebody else sees it. */
 import { expect, test } from 'vitest';
 import { secretRemover } from '../../../../../core/cli/geo/report/without-secrets.ts';
+import { secretsOfCib } from '../../../../../core/cli/geo/report/cib-secrets.ts';
+import { xml } from '../../../cluster/cib/cib-text.ts';
 
 const rows: readonly (readonly [string, string])[] = [
   ['it said s3cret!, twice: s3cret!', 'it said (removed), twice: (removed)'],
@@ -34,10 +36,26 @@ const rows: readonly (readonly [string, string])[] = [
     '{"token":7,"secret":"(removed)","isHeldHere":true}',
   ],
   ['said gru\u0308n and gr\ufffdn', 'said (removed) and (removed)'],
+  ['password: x1', 'password: (removed)'],
+  ['<nvpair name="passwd" id="a" value="x1"/>', '<nvpair name="passwd" id="a" value="(removed)"/>'],
+  ['https://x1@git.example/a', 'https://(removed)@git.example/a'],
+  ['mysql -uroot -P3306 -px1 shop', 'mysql -uroot -P3306 -p(removed) shop'],
+  ['run --passive start --token-timeout 5000', 'run --passive start --token-timeout 5000'],
+  ['sent 4711 in {"ms": 147110}', 'sent (removed) in {"ms": 147110}'],
   ['former-key is gone', 'former-key is gone'],
   ['expire = 30', 'expire = 30'],
 ];
 
 test.each(rows)('%s', (text, clean) => {
-  expect(secretRemover(['s3cret!', 'a "b" c', 'passphrase', 'true', 'grün'])(text)).toBe(clean);
+  expect(secretRemover(['s3cret!', 'a "b" c', 'passphrase', 'true', '4711', 'grün'])(text)).toBe(
+    clean,
+  );
+});
+
+test.each([
+  ['master-passbolt', []],
+  ['fail-count-token-service#start_0', []],
+  ['master-password', ['1000']],
+])('the secrets of %s=1000 in a CIB are %j', (name, secrets) => {
+  expect(secretsOfCib(xml(`<nvpair name="${name}" value="1000"/>`))).toEqual(secrets);
 });
