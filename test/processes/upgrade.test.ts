@@ -16,7 +16,7 @@ import {
   waitForLeader,
   type Cast,
 } from './chaos/scene.ts';
-import { switchTo } from './switch-release.ts';
+import { switchTo, upgradeAndDowngrade } from './switch-release.ts';
 
 // Each test has a ring of its own, and mostly waits for it.
 vi.setConfig({ maxConcurrency: 3, testTimeout: LIMIT_MS });
@@ -46,6 +46,13 @@ for (const release of ['0eebd09a', LAST_RELEASE])
     beforeAll(async () => {
       released = await buildRelease(release);
     }, 600_000);
+
+    // test/smoke does this with the last release.
+    if (release !== LAST_RELEASE)
+      test.concurrent(
+        'is upgraded one member at a time, and downgraded, while the service runs',
+        () => upgradeAndDowngrade(release),
+      );
 
     test.concurrent.for(['old', 'new'])(
       'with one new site and an arbitrator that is %s fails over and moves in both directions',

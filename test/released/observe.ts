@@ -29,23 +29,6 @@ const answersTo = (ring: OpenedRing, dist: string, lines: readonly Line[]) =>
 export const questions = (file: 'ring-lines.txt' | 'requests.txt'): readonly string[] =>
   linesIn(join(import.meta.dirname, file));
 
-/** Throws unless every line succeeds. */
-export async function runWhenReady(
-  ring: OpenedRing,
-  dist: string,
-  lines: readonly string[],
-): Promise<void> {
-  await untilReported(ring, dist);
-  await untilStarted(ring, dist);
-  const answers = await answersTo(
-    ring,
-    dist,
-    lines.map((line) => line.split(' ')),
-  );
-  for (const [index, { exit, out, err }] of answers.entries())
-    if (exit !== 0) throw new Error(`${lines[index] ?? ''}: exit code ${exit}\n${out}${err}`);
-}
-
 export async function observe(
   ring: OpenedRing,
   dist: string,

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { apiOf } from './http.ts';
 import { entriesOf as journalEntries } from './journal-clock.ts';
-import { observe, runWhenReady, type Observed } from './observe.ts';
+import { observe, type Observed } from './observe.ts';
 import {
   changeKey,
   complaint,
@@ -21,7 +21,6 @@ import { LAST_RELEASE, entriesOf, fileOf, lossesIn, readOf, releases } from './r
 import { addressOf, members } from './ring.ts';
 import { runLines } from './run-lines.ts';
 import { lossesIn as routesLost, readRoutes } from './schema.ts';
-import type { Entry } from './transcript.ts';
 
 /** Ticket → term, of the newest entries. */
 const termsIn = (journal: string): ReadonlyMap<unknown, number> =>
@@ -66,28 +65,6 @@ const isSameEvent = (one: HistoryRecord, other: HistoryRecord): boolean =>
     (field) => one[field] === other[field],
   );
 
-/** These use the stored key, known hosts, tokens and resources. */
-const linesOnState = [
-  `booth list -c ./old.conf -s ${addressOf(1)}`,
-  'geo status -c ./ring.conf --node site-2 --known-hosts known-hosts.json',
-  'geo token list -c ../2/ring.conf',
-  'geo booth ticket held ticket-b -c ../2/ring.conf',
-  'geo resource restart web -c ./ring.conf --wait',
-  'geo booth ticket move ticket-a -c ./ring.conf',
-];
-
-/** Finds today's answer to each recorded line. A line that is repeated gets the next answer each time. */
-function answersFor(
-  recorded: readonly Entry[],
-  today: readonly Entry[],
-): readonly (Entry | undefined)[] {
-  const left = [...today];
-  return recorded.map(({ line }) => {
-    const index = left.findIndex((one) => one.line.join(' ') === line.join(' '));
-    return index < 0 ? undefined : left.splice(index, 1)[0];
-  });
-}
-
 const stored = (release: string): string => fileOf(release, 'state');
 
 describeWith(['linux', 'geobooth-build'], 'state of releases', () => {
@@ -98,8 +75,6 @@ describeWith(['linux', 'geobooth-build'], 'state of releases', () => {
       ring = await placeRing(distDirectory, stored(release), 'same');
       changeKey(ring);
       await startAll(ring);
-      // The lines of the last release include those of all others, so they run only once.
-      if (release !== LAST_RELEASE) return runWhenReady(ring, distDirectory, linesOnState);
       const entries = entriesOf(release, 'ring').map(({ line }) => line.join(' '));
       const requests = entries.filter((line) => /^[A-Z]/.test(line));
       const lines = entries.filter((line) => /^(?:geo|booth)/.test(line));
@@ -139,16 +114,15 @@ describeWith(['linux', 'geobooth-build'], 'state of releases', () => {
           version?.out.match(/ commit (.*)/)?.[1],
         );
       });
-
-      test.each(releases)('lines and requests give the answers that %s gave', (other) => {
-        const recorded = entriesOf(other, 'ring');
-        expect(lossesIn(recorded, answersFor(recorded, observed.entries))).toEqual([]);
-      });
-
-      test.each(releases)('every route of %s has the same rights and fields', (other) => {
-        expect(routesLost(readRoutes(readOf(other, 'routes.txt')), observed.routes)).toEqual([]);
-      });
     }
+
+    test('commands and requests give the recorded answers', () => {
+      expect(lossesIn(entriesOf(release, 'ring'), observed.entries)).toEqual([]);
+    });
+
+    test('every route has the same rights and fields', () => {
+      expect(routesLost(readRoutes(readOf(release, 'routes.txt')), observed.routes)).toEqual([]);
+    });
 
     test('the history is whole, with all that was in it', async () => {
       const line = 'geo booth history --limit 5000 --output-format json -c'.split(' ');
