@@ -31,7 +31,7 @@ export const distDirectory = resolve(
   process.env['GEOBOOTH_DIST'] ?? ownBuild() ?? join(import.meta.dirname, '..', '..', 'dist'),
 );
 
-/** A folder that was named is never skipped: if it is missing or incomplete, the tests that read it fail. */
+/** A folder that was named is never skipped: if it is missing, the tests that read it fail. */
 const outsideFolder = (setting: string, besideClone: string): string | null => {
   const named = process.env[setting] ?? '';
   if (named !== '') return resolve(named);
@@ -44,6 +44,10 @@ export const pacemakerCases = outsideFolder(
   'GEOBOOTH_PACEMAKER_CASES',
   'shared/conformance/scheduler',
 );
+
+/** Pacemaker's own tree has the CIBs, but not the expected plans as JSON. */
+export const hasPacemakerPlans =
+  pacemakerCases !== null && existsSync(join(pacemakerCases, 'index.json'));
 
 /** Further CIBs to validate, such as those of bug reports. */
 export const moreCibs = outsideFolder('GEOBOOTH_MORE_CIBS', 'shared/reports');
@@ -186,6 +190,10 @@ const checks = {
     pacemakerCases === null
       ? "name the folder of Pacemaker's regression cases in GEOBOOTH_PACEMAKER_CASES, see test/README.md"
       : null,
+  'pacemaker-plans': () =>
+    hasPacemakerPlans
+      ? null
+      : 'GEOBOOTH_PACEMAKER_CASES names no folder with index.json and the expected plans, see test/README.md',
   xmllint: () => needPrograms(['xmllint'], 'install libxml2-utils'),
   ipv6: () =>
     Object.values(networkInterfaces())
@@ -221,6 +229,7 @@ export const notInstallable: ReadonlySet<Requirement> = new Set([
   'ipv6',
   'idle-systemctl',
   'pacemaker-cases',
+  'pacemaker-plans',
 ]);
 
 /** Reasons why the given needs are not met; empty when all are. */

@@ -17,7 +17,7 @@ createServer().listen(process.argv[1], () =>
   }));
 `;
 
-describeWith(['linux'], 'who listens at a socket', () => {
+describeWith(['linux', 'ipv6'], 'who listens at a socket', () => {
   test('is named if it is stopped, and only for its own addresses', async () => {
     const folder = await makeTemporaryDirectory('listener');
     const path = join(folder.path, 'socket');

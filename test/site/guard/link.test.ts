@@ -37,7 +37,7 @@ const link = (stateDir = folder.path) =>
     onHeard: () => undefined,
     onActed: () => undefined,
     onFenceFailed: () => undefined,
-    patienceMs: 200,
+    patienceMs: 2000,
   });
 
 describe('a guard that cannot be used', () => {

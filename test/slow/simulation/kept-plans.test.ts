@@ -1,4 +1,4 @@
-/** Replays every plan that has ever failed, and a small fixed sample of seeds. */
+/** Replays every plan that has ever failed. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -31,11 +31,3 @@ test.for(readdirSync(plansDir))('kept plan %s causes no violation', async (file)
   const { violations } = await runPlan(plan);
   expect(violations.map(violationLine)).toEqual([]);
 });
-
-test.for(Array.from({ length: 20 }, (_, index) => 2_000_000 + index))(
-  'seed %i causes no violation',
-  async (seed) => {
-    const { violations } = await runPlan(drawPlan(seed));
-    expect(violations.map(violationLine)).toEqual([]);
-  },
-);

@@ -6,7 +6,7 @@ import { executionEpochSOf, readCib } from '../../../../core/cluster/cib/read/re
 import { epochSOf } from '../../../../core/cluster/cib/date-expression.ts';
 import { simulate, type Simulation } from '../../../../core/cluster/scheduler/result/simulation.ts';
 import { readXml } from '../../../../core/cluster/xml/read.ts';
-import { pacemakerCases } from '../../../support/machine.ts';
+import { hasPacemakerPlans } from '../../../support/machine.ts';
 import { casePath, readCaseFile } from '../../../support/pacemaker-cases.ts';
 import { describeWith } from '../../../support/requirements.ts';
 
@@ -19,10 +19,9 @@ interface Case {
 type Differences = Readonly<Record<string, readonly string[]>>;
 type Compare = (expected: unknown, actual: unknown, options: object) => Differences;
 
-const cases: readonly Case[] =
-  pacemakerCases === null
-    ? []
-    : (JSON.parse(readCaseFile('index.json')) as { readonly cases: readonly Case[] }).cases;
+const cases: readonly Case[] = !hasPacemakerPlans
+  ? []
+  : (JSON.parse(readCaseFile('index.json')) as { readonly cases: readonly Case[] }).cases;
 
 function simulationOf({ case: name, time }: Case): Simulation {
   const document = readXml(readCaseFile(`xml/${name}.xml`), name);
@@ -41,7 +40,7 @@ async function differencesOf(one: Case): Promise<Differences> {
   });
 }
 
-describeWith(['pacemaker-cases'], 'the scheduler decides as Pacemaker does', () => {
+describeWith(['pacemaker-plans'], 'the scheduler decides as Pacemaker does', () => {
   test.each(cases.map((one) => [String(one.tier), one.case, one] as const))(
     'tier %s: %s',
     async (_tier, _name, one) => {

@@ -8,6 +8,7 @@ import {
   type TemporaryDirectory,
 } from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
+import { freezeTimers } from '../../../support/frozen-timers.ts';
 
 let folder: TemporaryDirectory;
 let turns: Turns | null = null;
@@ -61,9 +62,8 @@ test('a daemon that was there first is left alone until it has gone', async () =
   await waitUntil('the service to answer', () => isServing);
 });
 
-test('without a service, a daemon does not wait for a timeout', async ({ onTestFinished }) => {
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-  onTestFinished(() => void vi.useRealTimers());
+test('without a service, a daemon does not wait for a timeout', async () => {
+  freezeTimers();
   (await askToLeave(folder.path)).release();
   expect(vi.getTimerCount()).toBe(0);
 });

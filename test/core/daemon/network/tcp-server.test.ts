@@ -1,5 +1,5 @@
 import { connect, type Socket } from 'node:net';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import {
   openTcpServer,
   type TcpLimits,
@@ -9,6 +9,8 @@ import type { Remote } from '../../../../core/daemon/network/udp.ts';
 import { HEADER, MAGIC, VERSION } from '../../../../core/ring/wire/byte-layout.ts';
 import { freePort } from '../../../support/free-port.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
+import { freezeTimers } from '../../../support/frozen-timers.ts';
+import { testWith } from '../../../support/requirements.ts';
 
 /** A request of booth's framing: magic, version, length; the rest does not matter here. */
 const request = (sizeBytes: number, fill = 7): Buffer => {
@@ -77,7 +79,7 @@ const dial = (to: Remote, allowHalfOpen = false): Promise<Client> =>
 
 const text = (words: string): Uint8Array => new TextEncoder().encode(words);
 const until = (what: string, probe: () => boolean): Promise<true> =>
-  waitUntil(what, probe, { everyMs: 5, timeoutMs: 5000 });
+  waitUntil(what, probe, { everyMs: 5 });
 
 /** The client may see its end before the server has noted it. */
 const hasDropped = async (server: TcpServer, dropped: Readonly<Record<string, number>>) => {
@@ -92,19 +94,24 @@ const hasDropped = async (server: TcpServer, dropped: Readonly<Record<string, nu
 };
 
 describe('the server of the client protocol', () => {
-  it.each(['127.0.0.2', '::1'])('serves one request and closes after the answer: %s', async (a) => {
-    const { server, at, requests, gone } = await serve({}, a);
-    const client = await dial(at);
-    client.socket.write(request(152));
-    await until('the request', () => requests.length === 1);
-    expect(requests[0]?.bytes).toEqual(new Uint8Array(request(152)));
-    expect(requests[0]?.from.port).toBe(client.socket.localPort);
-    server.answer(requests[0]?.connection ?? 0, text('answer'), true);
-    expect(await client.closed).toBe('end');
-    expect(client.received()).toBe('answer');
-    await until('the close', () => server.counters().requests === 1);
-    expect(gone).toEqual([]);
-  });
+  for (const a of ['127.0.0.2', '::1'])
+    testWith(
+      a === '::1' ? ['ipv6'] : [],
+      `serves one request and closes after the answer: ${a}`,
+      async () => {
+        const { server, at, requests, gone } = await serve({}, a);
+        const client = await dial(at);
+        client.socket.write(request(152));
+        await until('the request', () => requests.length === 1);
+        expect(requests[0]?.bytes).toEqual(new Uint8Array(request(152)));
+        expect(requests[0]?.from.port).toBe(client.socket.localPort);
+        server.answer(requests[0]?.connection ?? 0, text('answer'), true);
+        expect(await client.closed).toBe('end');
+        expect(client.received()).toBe('answer');
+        await until('the close', () => server.counters().requests === 1);
+        expect(gone).toEqual([]);
+      },
+    );
 
   it('puts together a request that comes byte by byte', async () => {
     const { at, requests } = await serve();
@@ -206,15 +213,14 @@ describe('a connection that does not behave', () => {
   });
 
   it('may wait for its answer longer than for anything else', async () => {
+    freezeTimers();
     const { server, at, requests } = await serve({ requestMs: 30, answerMs: 30 });
     const client = await dial(at);
     client.socket.write(request(124));
     await until('the request', () => requests.length === 1);
     server.answer(requests[0]?.connection ?? 0, text('wait '), false);
-    const slow = await dial(at);
-    await slow.closed;
-    const slower = await dial(at);
-    await slower.closed;
+    await until('the interim answer', () => client.received() === 'wait ');
+    vi.advanceTimersByTime(1000);
     server.answer(requests[0]?.connection ?? 0, text('done'), true);
     expect(await client.closed).toBe('end');
     expect(client.received()).toBe('wait done');

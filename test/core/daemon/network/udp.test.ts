@@ -4,6 +4,7 @@ import type { Problem } from '../../../../core/base/problem.ts';
 import { openUdp, type Remote, type UdpPort } from '../../../../core/daemon/network/udp.ts';
 import { freePort } from '../../../support/free-port.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
+import { testWith } from '../../../support/requirements.ts';
 
 interface Member {
   readonly port: UdpPort;
@@ -44,17 +45,22 @@ const refusal = async (address: string, port: number): Promise<Problem> => {
 };
 
 describe('the datagram port', () => {
-  it.each([['127.0.0.2', '127.0.0.3'] as const, ['::1', '::1'] as const])(
-    'sends from exactly its own address: %s to %s',
-    async (mine, yours) => {
-      const [a, b] = [await member(mine), await member(yours)];
-      a.port.send(b.at, Uint8Array.of(1, 2, 3));
-      await waitUntil('the datagram', () => b.seen.length > 0, { everyMs: 5 });
-      expect([...(b.seen[0]?.bytes ?? [])]).toEqual([1, 2, 3]);
-      expect(b.seen[0]?.from).toEqual(a.at);
-      expect(a.port.counters()).toMatchObject({ sent: 1, sendFailures: {} });
-    },
-  );
+  for (const [mine, yours] of [
+    ['127.0.0.2', '127.0.0.3'],
+    ['::1', '::1'],
+  ] as const)
+    testWith(
+      mine === '::1' ? ['ipv6'] : [],
+      `sends from exactly its own address: ${mine} to ${yours}`,
+      async () => {
+        const [a, b] = [await member(mine), await member(yours)];
+        a.port.send(b.at, Uint8Array.of(1, 2, 3));
+        await waitUntil('the datagram', () => b.seen.length > 0, { everyMs: 5 });
+        expect([...(b.seen[0]?.bytes ?? [])]).toEqual([1, 2, 3]);
+        expect(b.seen[0]?.from).toEqual(a.at);
+        expect(a.port.counters()).toMatchObject({ sent: 1, sendFailures: {} });
+      },
+    );
 
   it('hands up 1024 bytes, counts and drops 1025', async () => {
     const [a, b] = [await member('127.0.0.2'), await member('127.0.0.3')];

@@ -1,6 +1,6 @@
 import { chmodSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type {
   AgentOperation,
   OperationOutcome,
@@ -14,6 +14,7 @@ import {
 } from '../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../support/wait-until.ts';
 import { foldersIn, installOcf, operationOf, outcomeIn } from '../agents-on-disk.ts';
+import { freezeTimers } from '../../../support/frozen-timers.ts';
 
 let folder: TemporaryDirectory;
 let folders: AgentFolders;
@@ -27,6 +28,23 @@ afterEach(() => folder.remove());
 /** Installs an agent made of one shell script. */
 const install = (type: string, script: string): string => installOcf(folders, type, script);
 const run = (operation: AgentOperation): Promise<OperationOutcome> => outcomeIn(folders, operation);
+
+/** Lets the operation time out, but only after its agent has written so many lines to the file. */
+async function timeOut(
+  operation: AgentOperation,
+  file: string,
+  lines = 1,
+): Promise<OperationOutcome> {
+  freezeTimers();
+  const outcome = run(operation);
+  await waitUntil(
+    'the agent to be ready',
+    () => readFileSync(file, 'utf8').split('\n').length > lines,
+  );
+  vi.advanceTimersByTime(operation.timeoutMs + folders.graceMs);
+  vi.useRealTimers();
+  return outcome;
+}
 
 const isAlive = (pid: number): boolean => {
   try {
@@ -115,7 +133,7 @@ describe('running an OCF agent', () => {
       'hang',
       `trap '' TERM; sh -c 'trap "" TERM; echo $$ >${pidFile}; while :; do sleep 1; done'`,
     );
-    const result = await run(operationOf('hang', 'start', { timeoutMs: 300 }));
+    const result = await timeOut(operationOf('hang', 'start', { timeoutMs: 300 }), pidFile);
     expect(result).toMatchObject({ status: 'timeout', returnCode: 1 });
     expect(result.exitReason).toBe('did not finish within 0.3 s');
     const child = Number(readFileSync(pidFile, 'utf8'));
@@ -232,8 +250,9 @@ describe('an agent that misbehaves', () => {
   });
 
   it('that floods both streams for ever is ended in time, and its end is kept', async () => {
-    install('flood', 'trap "" PIPE; yes >&2 & yes');
-    const outcome = await run(operationOf('flood', 'monitor', { timeoutMs: 400 }));
+    const ready = join(folder.path, 'ready');
+    install('flood', `trap "" PIPE; yes >&2 & seq 500000; echo >${ready}; yes`);
+    const outcome = await timeOut(operationOf('flood', 'monitor', { timeoutMs: 400 }), ready);
     expect(outcome.status).toBe('timeout');
     expect(outcome.output.length).toBeGreaterThan(4000);
     expect(outcome.output.length).toBeLessThanOrEqual(8192);
@@ -243,7 +262,7 @@ describe('an agent that misbehaves', () => {
     const pids = join(folder.path, 'pids');
     const child = `sh -c 'trap "" TERM; echo $$ >>${pids}; while :; do sleep 1; done' &`;
     install('forks', `${child}\n${child}\n${child}\nwait`);
-    const outcome = await run(operationOf('forks', 'monitor', { timeoutMs: 500 }));
+    const outcome = await timeOut(operationOf('forks', 'monitor', { timeoutMs: 500 }), pids, 3);
     expect(outcome.status).toBe('timeout');
     const children = readFileSync(pids, 'utf8').trim().split('\n').map(Number);
     expect(children).toHaveLength(3);
