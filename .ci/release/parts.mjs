@@ -40,11 +40,7 @@ const suite = (name) => ({
 export const parts = [
   { name: 'new-seeds', installs: [], commands: newSeeds },
   { name: 'mutants', installs: [], commands: () => [npmRun('sim:mutants')] },
-  ...[1, 2].map((half) => ({
-    name: `explore-${half}`,
-    installs: [],
-    commands: () => [npmRun('explore', '--faults', '3', '--part', `${half}/2`)],
-  })),
+  { name: 'explore', installs: [], commands: () => [npmRun('explore', '--faults', '3')] },
   ...Object.keys(tiers.release).map(suite),
   onNode('node-22'),
   onNode('node-24'),
