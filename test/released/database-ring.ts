@@ -4,16 +4,15 @@
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { STORE_URL, hostStore, type HostedStore } from '../interop/chapter/store-host.ts';
+import { hostStore, type HostedStore } from '../interop/chapter/store-host.ts';
 import {
-  addresses,
-  installDebianClusters,
   makeDatabaseHosts,
   sites,
   untilStatus,
   type DatabaseHosts,
 } from '../interop/postgres/database-hosts.ts';
 import { ofOtherBoot } from './journal-clock.ts';
+import { setUpWithWitness } from '../interop/postgres/witness-setup.ts';
 
 const isKept =
   /^(?:etc-booth\/|var-lib-geobooth\/|.*\/(?:main\.geobooth\/.*|postgresql\.auto\.conf|pg_hba\.conf|start\.conf|standby\.signal)$)/;
@@ -34,22 +33,8 @@ function write(path: string, text: string): void {
 export async function recordDatabaseRing(target: string): Promise<void> {
   const hosts = await makeDatabaseHosts();
   try {
-    const [store] = await Promise.all([hostStore(hosts), installDebianClusters(hosts)]);
-    const [first, second] = sites;
-    const ticket = 'db expire=20 renewal-freq=5 timeout=1 retries=3';
-    await hosts.say(
-      first,
-      `geo booth setup sites ${addresses[first]} ${addresses[second]} tickets ${ticket}`,
-    );
-    const invitation = await hosts.say(first, `geo booth invite ${addresses[second]} 2>/dev/null`);
-    await hosts.say(second, 'geo booth join', invitation.split(' ').at(-1));
-    await hosts.say(
-      first,
-      `geo booth witness add ${STORE_URL}/db --credentials ${store.credentials}`,
-    );
-    await hosts.say(first, 'geo postgres primary db');
-    await hosts.say(second, 'geo postgres standby db --replace-data');
-    await untilStatus(hosts, first, /ready, in sync/);
+    const store = await setUpWithWitness(hosts);
+    await untilStatus(hosts, sites[0], /ready, in sync/);
     await Promise.all(sites.map((site) => hosts.cutPower(site)));
     rmSync(target, { recursive: true, force: true });
     write(join(target, 'witness-object'), await store.request('GET', 'db'));

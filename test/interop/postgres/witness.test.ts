@@ -1,16 +1,11 @@
 /** The faults of `failover.test.ts`, with a witness in place of the arbitrator. */
 import { afterAll, beforeAll, test } from 'vitest';
 import { describeWith } from '../../support/requirements.ts';
-import { STORE_HOST, STORE_URL, hostStore, type HostedStore } from '../chapter/store-host.ts';
-import {
-  addresses,
-  installDebianClusters,
-  makeDatabaseHosts,
-  sites,
-  type DatabaseHosts,
-} from './database-hosts.ts';
+import { STORE_HOST, type HostedStore } from '../chapter/store-host.ts';
+import { makeDatabaseHosts, type DatabaseHosts } from './database-hosts.ts';
 import { faults, furtherFaults, type Fault } from './faults.ts';
 import { ordealOf } from './ordeal.ts';
+import { setUpWithWitness } from './witness-setup.ts';
 
 const needs = [
   'linux',
@@ -46,21 +41,7 @@ describeWith(needs, 'PostgreSQL with a witness', () => {
   beforeAll(async () => {
     hosts = await makeDatabaseHosts();
     ordeal = ordealOf(hosts);
-    [store] = await Promise.all([hostStore(hosts), installDebianClusters(hosts)]);
-    const [first, second] = sites;
-    const ticket = 'db expire=20 renewal-freq=5 timeout=1 retries=3';
-    await hosts.say(
-      first,
-      `geo booth setup sites ${addresses[first]} ${addresses[second]} tickets ${ticket}`,
-    );
-    const invitation = await hosts.say(first, `geo booth invite ${addresses[second]} 2>/dev/null`);
-    await hosts.say(second, 'geo booth join', invitation.split(' ').at(-1));
-    await hosts.say(
-      first,
-      `geo booth witness add ${STORE_URL}/db --credentials ${store.credentials}`,
-    );
-    await hosts.say(first, 'geo postgres primary db');
-    await hosts.say(second, 'geo postgres standby db --replace-data');
+    store = await setUpWithWitness(hosts);
     await hosts.startWriter();
     await ordeal.expectNoHarm();
   }, STORY.timeout);

@@ -1,4 +1,4 @@
-/** Keeps a failing seed and its shrunk plan, so that `npm run test:system` replays them. */
+/** Keeps a failing seed and its shrunk plan, so that the tests replay them. */
 import { createHash } from 'node:crypto';
 import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
