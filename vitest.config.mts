@@ -3,6 +3,8 @@ import { tiers } from './test/tiers.mjs';
 
 // Reading these takes a third of Node's start time, and the tests start Node thousands of times.
 delete process.env['NODE_EXTRA_CA_CERTS'];
+// Pacemaker's tools work without root, but Debian leaves their folder out of an ordinary user's PATH.
+process.env['PATH'] += ':/usr/sbin:/sbin';
 
 const suites = Object.entries({ ...tiers.quick, ...tiers.ci, ...tiers.release });
 const folders = suites.map(([, { folder }]) => folder);
