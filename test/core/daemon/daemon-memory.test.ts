@@ -10,6 +10,7 @@ import type { Files } from '../../../core/host/files.ts';
 import { nodeFiles } from '../../../core/host/node-files.ts';
 import { openMemory } from '../../../core/daemon/journal/restore-state.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
+import { testWith } from '../../support/requirements.ts';
 
 /** Opens the memory of a member as its next run does. */
 async function openIn(path: string) {
@@ -39,31 +40,36 @@ test('the memory of a member is complete once that is on disk, and not where it 
   await third.close();
 });
 
-test('a journal that is put back from a backup while the host runs is not believed', async () => {
-  const { path, remove } = await makeTemporaryDirectory('memory');
-  onTestFinished(remove);
-  const [journal, backup] = [join(path, 'journal'), join(path, 'backup')];
-  const run = async (start: number) => {
-    const memory = await openIn(path);
-    await new Promise<void>((resolve) => {
-      memory.declareComplete(resolve);
-    });
-    await new Promise((resolve) => {
-      memory.journal.append([bootEntry(bootId(), 0, start, null)], resolve);
-    });
-    await memory.close();
-    return memory;
-  };
-  await run(1);
-  await copyFile(journal, backup);
-  expect((await run(2)).recollection.isMemoryComplete).toBe(true);
-  // Over the same file, as `cp` does.
-  await writeFile(journal, await readFile(backup));
-  const fooled = await run(3);
-  expect(fooled.recollection.isMemoryComplete).toBe(false);
-  expect(fooled.findings.map(({ code }) => code)).toEqual(['journal-put-back']);
-  expect((await run(4)).recollection.isMemoryComplete).toBe(true);
-});
+// Only root can write the note in /run/geobooth that reveals the restore.
+testWith(
+  ['root'],
+  'a journal that is restored from a backup while the host runs is not trusted',
+  async () => {
+    const { path, remove } = await makeTemporaryDirectory('memory');
+    onTestFinished(remove);
+    const [journal, backup] = [join(path, 'journal'), join(path, 'backup')];
+    const run = async (start: number) => {
+      const memory = await openIn(path);
+      await new Promise<void>((resolve) => {
+        memory.declareComplete(resolve);
+      });
+      await new Promise((resolve) => {
+        memory.journal.append([bootEntry(bootId(), 0, start, null)], resolve);
+      });
+      await memory.close();
+      return memory;
+    };
+    await run(1);
+    await copyFile(journal, backup);
+    expect((await run(2)).recollection.isMemoryComplete).toBe(true);
+    // Over the same file, as `cp` does.
+    await writeFile(journal, await readFile(backup));
+    const fooled = await run(3);
+    expect(fooled.recollection.isMemoryComplete).toBe(false);
+    expect(fooled.findings.map(({ code }) => code)).toEqual(['journal-put-back']);
+    expect((await run(4)).recollection.isMemoryComplete).toBe(true);
+  },
+);
 
 test('what is noted for this boot is whole, whatever was there, and nothing where no file can be', async () => {
   const { path, remove } = await makeTemporaryDirectory('notes');

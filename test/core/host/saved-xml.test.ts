@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readSavedXml } from '../../../core/host/saved-xml.ts';
+import { testWith } from '../../support/requirements.ts';
 
 const plain = '<?xml version="1.0" encoding="UTF-8"?>\n<cib><note>Büro 7</note></cib>\n';
 const declared = (encoding: string): string => plain.replace('UTF-8', encoding);
@@ -31,11 +32,18 @@ describe('a saved XML file', () => {
     ['UTF-16, little endian', utf16(declared('UTF-16')), `\ufeff${plain}`],
     ['UTF-16, big endian', utf16(declared('UTF-16')).swap16(), `\ufeff${plain}`],
     ['an empty line before the declaration', `\n${plain}`, plain.replace('?>', '?>\n')],
-    ['bzip2', compressed('bzip2'), plain],
     ['gzip', compressed('gzip'), plain],
-    ['xz', compressed('xz'), plain],
   ])('is read from %s', (_form, content, text) => {
     expect(read(content)).toMatchObject({ ok: true, value: { text } });
+  });
+
+  testWith(['compressors'], 'is read from bzip2 and xz, and refused if it is truncated', () => {
+    for (const program of ['bzip2', 'xz'])
+      expect(read(compressed(program))).toMatchObject({ ok: true, value: { text: plain } });
+    expect(read(compressed('bzip2').subarray(0, -9))).toMatchObject({
+      ok: false,
+      error: { why: expect.stringContaining('it is damaged: bzip2 cannot') },
+    });
   });
 
   it('names the program that decompressed it, because it cannot be changed in place', () => {
@@ -45,7 +53,6 @@ describe('a saved XML file', () => {
 
   it.each([
     ['has bytes that its encoding lacks', Buffer.from(plain, 'latin1'), 'it is not UTF-8: save'],
-    ['is cut off', compressed('bzip2').subarray(0, -9), 'it is damaged: bzip2 cannot'],
     ['is too large', 'x'.repeat(1001), 'it is larger than 1000 bytes'],
     [
       'becomes too large when it is decompressed',

@@ -6,6 +6,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { changesCib } from '../../../../../core/cli/terminal/command.ts';
 import { geo as geoTable, geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
 import { accountLines } from './account-lines.ts';
+import { testWith } from '../../../../support/requirements.ts';
 
 const base = readFileSync(join(import.meta.dirname, '../pcs/base.xml'), 'utf8');
 let folder = '';
@@ -65,16 +66,20 @@ test('every command that changes the CIB is among the lines', () => {
   );
 });
 
-test('what was made, changed and removed is told, and a trial shows the diff', async () => {
-  for (const [line, ...changes] of accountLines) {
-    const trial = await accountOf(`${line} --dry-run`);
-    expect(trial, line).toMatchObject({ code: 0, changes: [] });
-    expect(trial.diff, line).toBe((await geo(`${line} --dry-run`)).out);
-    const told = await accountOf(line);
-    const found = told.changes.map(({ kind, name, state }) => `${kind} ${name} ${state}`);
-    expect({ code: told.code, found }, line).toEqual({ code: 0, found: changes });
-  }
-});
+testWith(
+  ['ocf-agents'],
+  'commands report what they created, changed and removed, and a dry run shows the diff',
+  async () => {
+    for (const [line, ...changes] of accountLines) {
+      const trial = await accountOf(`${line} --dry-run`);
+      expect(trial, line).toMatchObject({ code: 0, changes: [] });
+      expect(trial.diff, line).toBe((await geo(`${line} --dry-run`)).out);
+      const told = await accountOf(line);
+      const found = told.changes.map(({ kind, name, state }) => `${kind} ${name} ${state}`);
+      expect({ code: told.code, found }, line).toEqual({ code: 0, found: changes });
+    }
+  },
+);
 
 test('a pushed configuration is told by what is different in it', async () => {
   writeFileSync(join(folder, 'new.xml'), base.replace('id="a"', 'id="d"'));

@@ -7,6 +7,7 @@ import {
   type TemporaryDirectory,
 } from '../../../../support/temporary-directory.ts';
 import { geo } from '../run-geo.ts';
+import { describeWith } from '../../../../support/requirements.ts';
 
 let folder: TemporaryDirectory;
 beforeAll(async () => void (folder = await makeTemporaryDirectory('offered')));
@@ -56,16 +57,8 @@ test.each([
   ['configure location l ip rule -inf: not_defined p or p number:lte 0', /-INF.*p lte number 0/],
   ['configure location l db rule $role=Slave p: defined p', /Unpromoted.*score-attribute=p/],
   ['configure location l ip role=Started -inf: n1', /'ip' avoids node 'n1' with score INFINITY/],
-  [
-    'configure primitive v Delay operations $id=v-ops op monitor interval=7',
-    /heartbeat.*interval=7/,
-  ],
   ['configure property cib-bootstrap-options: batch-limit=4', /batch-limit: 4/],
   ['configure rsc_defaults rsc-options: priority=3', /Defaults.*priority=3/],
-  [
-    'configure primitive v Delay op monitor interval=7 op_params OCF_CHECK_LEVEL=20',
-    /^(?!.*start:).*OCF_CHECK_LEVEL=20/,
-  ],
   ['configure property dc-version=2 have-watchdog=false batch-limit=4', /batch-limit: 4/],
   [
     "configure location l ip role=Started rule -inf: #uname eq n1 and date lt '2099-01-01 10:00:00 +01:00'",
@@ -82,12 +75,27 @@ test.each([
   ['resource migrate web n2 PT2H', /#uname eq string n2.*date lt/],
   ['crm_resource -r web -M -N n2', /'web' prefers node 'n2'/],
   ['crm_resource -r web --meta -p target-role -v Stopped', /web-meta\S+ target-role=Stopped/],
-  ["crm_resource -r fs --set-parameter=fake -v 'x y'", /fs-instance\S+ fake="x y"/],
   ['crm_resource -r ip -m --delete-parameter priority', /^(?!.*priority)/],
   ['crm_attribute -n maintenance-mode -v true', /Properties: maintenance-mode: true/],
   ['crm_attribute -t rsc_defaults -n priority -v 3', /Defaults.*priority=3/],
 ])('geo %s', async (typed, expected) => {
   expect(await written(typed)).toMatch(expected);
+});
+
+describeWith(['ocf-agents'], 'commands that read the metadata of an agent', () => {
+  test.each([
+    [
+      'configure primitive v Delay operations $id=v-ops op monitor interval=7',
+      /heartbeat.*interval=7/,
+    ],
+    [
+      'configure primitive v Delay op monitor interval=7 op_params OCF_CHECK_LEVEL=20',
+      /^(?!.*start:).*OCF_CHECK_LEVEL=20/,
+    ],
+    ["crm_resource -r fs --set-parameter=fake -v 'x y'", /fs-instance\S+ fake="x y"/],
+  ])('geo %s', async (typed, expected) => {
+    expect(await written(typed)).toMatch(expected);
+  });
 });
 
 test('-f FILE among the words of crmsh stays in every offered command', async () => {

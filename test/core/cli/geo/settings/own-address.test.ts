@@ -1,11 +1,12 @@
 /** Changes that take the address of the ring from the host of an embedded site. */
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect } from 'vitest';
 import { geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
 import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
+import { testWith } from '../../../../support/requirements.ts';
 
-test('are warned of before: the others could not reach this site any more', async () => {
+testWith(['ocf-agents'], 'a change that makes this site unreachable gives a warning', async () => {
   const folder = await makeTemporaryDirectory('own-address');
   const [state, config] = [join(folder.path, 'state'), join(folder.path, 'ring.conf')];
   const geo = async (line: string): Promise<string> => {
