@@ -79,7 +79,7 @@ const hardening = [
 ];
 
 /** The drop-in for the unit. The configuration stays writable, because `geo booth sync` replaces it through the daemon. */
-export const dropInText = ({ stateDir, lockPath }: DaemonSettings): string =>
+export const dropInText = ({ config, stateDir, lockPath }: DaemonSettings): string =>
   [
     '# Written at each start by geobooth-unit. To run the arbitrator as root, set User=root with "systemctl edit".',
     '[Service]',
@@ -89,6 +89,9 @@ export const dropInText = ({ stateDir, lockPath }: DaemonSettings): string =>
     // The daemon cannot write root's list of trusted hosts, so it keeps one of its own.
     `Environment=XDG_CONFIG_HOME=${stateDir}`,
     `ReadWritePaths=${CONFIG_FOLDER} ${stateDir} ${dirname(lockPath)}`,
+    // The note that reveals a restored journal must outlive the daemon.
+    `RuntimeDirectory=geobooth-arbitrator/${config.name}`,
+    'RuntimeDirectoryPreserve=yes',
     ...hardening,
     '',
   ].join('\n');

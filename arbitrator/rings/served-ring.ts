@@ -47,7 +47,7 @@ export async function startRing(
 ): Promise<Result<ServedRing, Problem>> {
   const active: ActiveConfig = { current: settings, undo: null };
   const log = ringLog(shared, name, () => levelOf(active.current) === 'debug');
-  const memory = await openMemory(settings.stateDir);
+  const memory = await openMemory(settings.stateDir, 'arbitrator');
   if (!memory.ok) return memory;
   for (const found of [...settings.warnings, ...memory.value.findings]) logProblem(log, found);
   const clock = withOwnAlarm(time);

@@ -52,7 +52,7 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   const lock = await lockDaemon(settings);
   if (!lock.ok) return lock;
   closeLater('lock file', lock.value.release);
-  const memory = await openMemory(settings.stateDir, tally.onFlush);
+  const memory = await openMemory(settings.stateDir, settings.self.role, tally.onFlush);
   if (!memory.ok) return memory;
   closeLater('journal', memory.value.close);
   for (const found of memory.value.findings) logProblem(log, found);

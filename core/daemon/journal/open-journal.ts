@@ -3,6 +3,7 @@
  * are used, because the data that was read may never have been fsynced.
  */
 import { problem, warning, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { withoutBootId } from '../../ring/member/journal-entry.ts';
 import type { JournalEntry } from '../../ring/member/ports.ts';
 import { errnoText } from '../../host/errno.ts';
 import type { Files } from '../../host/files.ts';
@@ -21,6 +22,8 @@ export interface JournalOptions extends Pick<
   JournalSettings,
   'dir' | 'files' | 'snapshot' | 'note' | 'onFlush'
 > {
+  /** Without a note, the journal is doubted as it is after a boot. */
+  readonly needsNote?: boolean;
   /** A longer file is rewritten; default 4 MiB. */
   readonly maxBytes?: number;
   /** Any clock that does not step; default: the clock of the process. */
@@ -61,7 +64,7 @@ export async function openJournal(
     const place = isKept ? '' : await setAside(files, dir, options.epochMs ?? Date.now);
     const findings = [...describe(found, dir, place), ...(isPutBack ? [putBack(dir)] : [])];
     const isComplete = isUsable && found.header.isComplete && !isPutBack;
-    const entries = found?.entries ?? [];
+    const entries = entriesToKeep(found, options);
     const fresh = await writeFresh(options, { isComplete }, entries);
     if (fresh.kind === 'fresh') {
       const journal = start(options, { current: fresh.current, isComplete });
@@ -79,6 +82,15 @@ export async function openJournal(
       ),
     );
   }
+}
+
+/** The doubt is stored in the entries, because this start writes a note even if it fails later. */
+function entriesToKeep(
+  found: ReadJournal | null,
+  { needsNote, note }: JournalOptions,
+): readonly JournalEntry[] {
+  const entries = found?.entries ?? [];
+  return needsNote === true && (note?.read() ?? '') === '' ? withoutBootId(entries) : entries;
 }
 
 /** Marks of frames, one of which was the last in this journal since the host was booted. */

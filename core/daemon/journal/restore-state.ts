@@ -1,5 +1,6 @@
 /** Locks the state directory, and reads from the journal what the member must remember (R3, R7). */
 import { problem, warning, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import type { MemberRole } from '../../base/role.ts';
 import { bootId } from '../../host/boot-clock.ts';
 import { errnoText } from '../../host/errno.ts';
 import { lockFolder, type HeldFolder } from '../../host/lock-file.ts';
@@ -26,11 +27,12 @@ export interface Memory {
 /** Opens the journal in the state directory. A damaged one is renamed and reported. `onFlush`: see `JournalSettings`. */
 export async function openMemory(
   stateDir: string,
+  role: MemberRole,
   onFlush?: (tookMs: number) => void,
 ): Promise<Result<Memory, Problem>> {
   const lock = await lockState(stateDir);
   if (!lock.ok) return lock;
-  const opened = await openLocked(stateDir, lock.value, onFlush);
+  const opened = await openLocked(stateDir, role, lock.value, onFlush);
   if (!opened.ok) await lock.value.release();
   return opened;
 }
@@ -64,6 +66,7 @@ const stateUnusable = (stateDir: string, reason: string): Problem =>
 
 async function openLocked(
   stateDir: string,
+  role: MemberRole,
   lock: HeldFolder,
   onFlush: ((tookMs: number) => void) | undefined,
 ): Promise<Result<Memory, Problem>> {
@@ -73,6 +76,8 @@ async function openLocked(
     dir: stateDir,
     files: nodeFiles,
     note,
+    // A new container has no note. A site would lose its leases in an upgrade from a release that wrote none.
+    needsNote: role === 'arbitrator',
     snapshot: () => snapshot?.() ?? [],
     onFlush,
   });

@@ -36,6 +36,10 @@ export const bootEntry = (
   ...(lists === null ? {} : { lists: writeLists(lists) }),
 });
 
+/** Makes the entries count as those of an earlier boot, which may have been restored from a backup. */
+export const withoutBootId = (entries: readonly JournalEntry[]): readonly JournalEntry[] =>
+  entries.map((entry) => (entry['kind'] === 'boot' ? { ...entry, bootId: null } : entry));
+
 /** All that must survive a crash; the last entry of a ticket counts. */
 export const ticketEntry = (ticket: string, record: DurableTicket): JournalEntry => ({
   kind: 'ticket',

@@ -140,7 +140,7 @@ function abstain(turn: Turn, memory: 'lost' | 'old'): void {
   const [level, why, who] =
     memory === 'lost'
       ? (['warning', 'no journal of earlier votes', 'member'] as const)
-      : (['info', 'this host was rebooted, possibly from a backup', 'site'] as const);
+      : (['info', 'the journal may come from a backup, as after any reboot', 'site'] as const);
   tell(turn, level, {
     event: 'abstaining',
     message: `${why}: this member votes again in ${seconds} s, or when every other ${who} has answered`,

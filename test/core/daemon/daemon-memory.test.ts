@@ -1,20 +1,21 @@
 /** What a daemon may rely on at its next start is on disk before anybody is told so (R7). */
-import { copyFile, readFile, rm, writeFile } from 'node:fs/promises';
+import { chmod, copyFile, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import type { MemberRole } from '../../../core/base/role.ts';
 import { bootNote } from '../../../core/daemon/journal/boot-note.ts';
 import { bootId } from '../../../core/host/boot-clock.ts';
-import { bootEntry } from '../../../core/ring/member/journal-entry.ts';
+import { bootEntry, ticketEntry } from '../../../core/ring/member/journal-entry.ts';
+import { initialDurable } from '../../../core/ring/ticket/state.ts';
 import { openJournal } from '../../../core/daemon/journal/open-journal.ts';
 import type { Files } from '../../../core/host/files.ts';
 import { nodeFiles } from '../../../core/host/node-files.ts';
 import { openMemory } from '../../../core/daemon/journal/restore-state.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
-import { testWith } from '../../support/requirements.ts';
 
 /** Opens the memory of a member as its next run does. */
-async function openIn(path: string) {
-  const opened = await openMemory(path);
+async function openIn(path: string, role: MemberRole = 'site') {
+  const opened = await openMemory(path, role);
   if (!opened.ok) throw new Error(opened.error.message);
   return opened.value;
 }
@@ -40,36 +41,78 @@ test('the memory of a member is complete once that is on disk, and not where it 
   await third.close();
 });
 
-// Only root can write the note in /run/geobooth that reveals the restore.
-testWith(
-  ['root'],
-  'a journal that is restored from a backup while the host runs is not trusted',
-  async () => {
+test('a journal that is restored from a backup while the host runs is not trusted', async () => {
+  const { path, remove } = await makeTemporaryDirectory('memory');
+  onTestFinished(remove);
+  const [journal, backup] = [join(path, 'journal'), join(path, 'backup')];
+  const run = async (start: number) => {
+    const memory = await openIn(path);
+    await new Promise<void>((resolve) => {
+      memory.declareComplete(resolve);
+    });
+    await new Promise((resolve) => {
+      memory.journal.append([bootEntry(bootId(), 0, start, null)], resolve);
+    });
+    await memory.close();
+    return memory;
+  };
+  await run(1);
+  await copyFile(journal, backup);
+  expect((await run(2)).recollection.isMemoryComplete).toBe(true);
+  // Over the same file, as `cp` does.
+  await writeFile(journal, await readFile(backup));
+  const fooled = await run(3);
+  expect(fooled.recollection.isMemoryComplete).toBe(false);
+  expect(fooled.findings.map(({ code }) => code)).toEqual(['journal-put-back']);
+  expect((await run(4)).recollection.isMemoryComplete).toBe(true);
+});
+
+test.each([
+  { role: 'arbitrator', hasNote: true, isSameBoot: true },
+  { role: 'arbitrator', hasNote: false, isSameBoot: false },
+  { role: 'site', hasNote: false, isSameBoot: true },
+] as const)(
+  'the journal of this boot counts as such: $isSameBoot (role: $role, note: $hasNote)',
+  async ({ role, hasNote, isSameBoot }) => {
     const { path, remove } = await makeTemporaryDirectory('memory');
     onTestFinished(remove);
-    const [journal, backup] = [join(path, 'journal'), join(path, 'backup')];
-    const run = async (start: number) => {
-      const memory = await openIn(path);
-      await new Promise<void>((resolve) => {
-        memory.declareComplete(resolve);
-      });
-      await new Promise((resolve) => {
-        memory.journal.append([bootEntry(bootId(), 0, start, null)], resolve);
-      });
-      await memory.close();
-      return memory;
-    };
-    await run(1);
-    await copyFile(journal, backup);
-    expect((await run(2)).recollection.isMemoryComplete).toBe(true);
-    // Over the same file, as `cp` does.
-    await writeFile(journal, await readFile(backup));
-    const fooled = await run(3);
-    expect(fooled.recollection.isMemoryComplete).toBe(false);
-    expect(fooled.findings.map(({ code }) => code)).toEqual(['journal-put-back']);
-    expect((await run(4)).recollection.isMemoryComplete).toBe(true);
+    const first = await openIn(join(path, 'old'), role);
+    const entries = [bootEntry(bootId(), 0, 1), ticketEntry('db', { ...initialDurable, term: 7 })];
+    await new Promise((resolve) => {
+      first.journal.append(entries, resolve);
+    });
+    await first.close();
+    // A note belongs to the path of a state directory.
+    const stateDir = join(path, hasNote ? 'old' : 'new');
+    await rename(join(path, 'old'), stateDir);
+    for (const start of ['a start that fails', 'the next start']) {
+      const { recollection, close } = await openIn(stateDir, role);
+      await close();
+      expect(recollection.isSameBoot, start).toBe(isSameBoot);
+      expect(recollection.tickets.get('db')?.term, start).toBe(7);
+    }
   },
 );
+
+test('a note is neither read nor written behind a link, or in a folder that other users can change', async () => {
+  const { path, remove } = await makeTemporaryDirectory('notes');
+  onTestFinished(remove);
+  const [folder, link] = [join(path, 'run'), join(path, 'link')];
+  const replace = (where: string, text: string) => {
+    const note = bootNote('/some/state', where);
+    const before = note.read();
+    note.write(text);
+    note.close();
+    return before;
+  };
+  replace(folder, 'first');
+  await symlink(folder, link);
+  expect(replace(link, 'second')).toBe('');
+  await chmod(folder, 0o777);
+  expect(replace(folder, 'third')).toBe('');
+  await chmod(folder, 0o700);
+  expect(replace(folder, 'fourth')).toBe('first');
+});
 
 test('what is noted for this boot is whole, whatever was there, and nothing where no file can be', async () => {
   const { path, remove } = await makeTemporaryDirectory('notes');

@@ -156,6 +156,26 @@ describe('a ring that was installed from packages', () => {
   );
 
   test(
+    'the arbitrator notices a journal that was restored from a backup',
+    async () => {
+      const host = hosts().host(arbitrator);
+      const journal = '/var/lib/geobooth/booth/journal';
+      await host.say(`cp ${journal} /root/backup && systemctl restart booth@booth`);
+      await host.say('systemctl stop booth@booth');
+      expect(await host.say('journalctl -u booth@booth')).not.toContain('journal-put-back');
+      await host.say(`cp /root/backup ${journal} && systemctl start booth@booth`);
+      await waitUntil(
+        'the arbitrator to report the restore, and to vote again',
+        async () =>
+          /journal-put-back.*abstention-ended/s.test(await host.say('journalctl -u booth@booth')),
+        patience,
+      );
+      await expectConfined(host);
+    },
+    STORY_MS,
+  );
+
+  test(
     'an arbitrator cannot make its host run anything as root',
     async () => {
       const host = hosts().host(arbitrator);
