@@ -2,7 +2,8 @@
 import { assert } from '../../core/base/assert.ts';
 import type { MemberId } from '../../core/base/address.ts';
 import { bootId } from '../../core/host/boot-clock.ts';
-import { encodeEntries, encodeHeader } from '../../core/daemon/journal/journal-format.ts';
+import { bootNote } from '../../core/daemon/journal/boot-note.ts';
+import { encodeEntries, encodeHeader, markOf } from '../../core/daemon/journal/journal-format.ts';
 import { bootEntry, ticketEntry } from '../../core/ring/member/journal-entry.ts';
 import { initialDurable } from '../../core/ring/ticket/state.ts';
 import { openDatagram } from '../../core/ring/wire/decode-datagram.ts';
@@ -111,7 +112,12 @@ export function giveMemory(ring: Ring, members: readonly number[]): void {
   for (const member of members) {
     const stateDir = ring.stateDirOf(member);
     mkdirSync(stateDir, { mode: 0o700 });
-    writeFileSync(join(stateDir, 'journal'), blankJournal());
+    const journal = blankJournal();
+    writeFileSync(join(stateDir, 'journal'), journal);
+    // A daemon would also have left a note, without which an arbitrator doubts its journal.
+    const note = bootNote(stateDir);
+    note.write(markOf(journal.subarray(encodeHeader({ isComplete: true }).length)));
+    note.close();
   }
 }
 

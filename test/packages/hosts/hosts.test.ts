@@ -162,12 +162,12 @@ describe('a ring that was installed from packages', () => {
       const journal = '/var/lib/geobooth/booth/journal';
       await host.say(`cp ${journal} /root/backup && systemctl restart booth@booth`);
       await host.say('systemctl stop booth@booth');
-      expect(await host.say('journalctl -u booth@booth')).not.toContain('journal-put-back');
+      // The lines in systemd's journal have no event codes.
+      expect(await host.say('journalctl -u booth@booth')).not.toContain('was restored');
       await host.say(`cp /root/backup ${journal} && systemctl start booth@booth`);
       await waitUntil(
         'the arbitrator to report the restore, and to vote again',
-        async () =>
-          /journal-put-back.*abstention-ended/s.test(await host.say('journalctl -u booth@booth')),
+        async () => /was restored.*votes again:/s.test(await host.say('journalctl -u booth@booth')),
         patience,
       );
       await expectConfined(host);
