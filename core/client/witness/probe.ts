@@ -13,7 +13,7 @@ import { PATIENT_MS, type ObjectStore, type StoreFailure } from './object-store.
 
 export const PROBE_SUFFIX = '.probe';
 const RACES = 20;
-/** For commands that must answer soon, in a store that has passed the whole probe. A race takes some stores 2 s. */
+/** For commands that must answer soon, in a store that has passed the whole probe. A race can take SeaweedFS 8 s. */
 export const FEW_RACES = 2;
 const WRITERS = 4;
 /** Rounds that prove nothing, because the store is busy or another probe has written first. */

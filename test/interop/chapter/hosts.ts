@@ -48,7 +48,8 @@ export interface Hosts<Name extends string> {
 const apache = apacheConfig({ folder: '/run', port: 80, documents: '/usr/share' });
 const flags = ['--mount', '--net', '--pid', '--uts', '--ipc', '--mount-proc'];
 const enter = ['--mount', '--net', '--pid', '--uts', '--ipc'];
-const LINE_MS = 120_000;
+/** Ends a command that hangs. The slowest is `witness add`, whose probe can take SeaweedFS three minutes. */
+const LINE_MS = 400_000;
 
 export type ChapterHosts = Hosts<HostName>;
 

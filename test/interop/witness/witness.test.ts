@@ -33,8 +33,10 @@ import {
 } from './manual-setup.ts';
 
 const needs = ['linux', 'root', 'namespaces', 'nft', 'geobooth-build', 'object-stores'] as const;
-const STORY = { timeout: 300_000 };
+const STORY = { timeout: 900_000 };
 const PATIENCE = { timeoutMs: 90_000, everyMs: 500 };
+/** Both sites probe the same object, and each must win 20 races, which can take SeaweedFS 8 s each. */
+const BOTH_PROBES = { ...PATIENCE, timeoutMs: 500_000 };
 const [first, second] = sites;
 type Site = (typeof sites)[number];
 
@@ -50,7 +52,7 @@ describeWith(needs, 'a ring with a witness', () => {
     const { stdout, stderr } = await hosts.run(host, line);
     return `${stdout}${stderr}`.replaceAll(/\s+/g, ' ');
   }
-  const until = (host: HostName, line: string, expected: RegExp): Promise<string> =>
+  const until = (host: HostName, line: string, expected: RegExp, patience = PATIENCE) =>
     waitUntil(
       `"${line}" at ${host} to match ${String(expected)}`,
       async () => {
@@ -58,7 +60,7 @@ describeWith(needs, 'a ring with a witness', () => {
         if (expected.test(text)) return text;
         throw new Error(text);
       },
-      PATIENCE,
+      patience,
     );
   const untilProtected = (): Promise<string> =>
     until(
@@ -133,6 +135,7 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
       second,
       'geo status --full',
       /witness 100::\S+: answers; cluster1-node1 wrote .* ago, probed .* ago/,
+      BOTH_PROBES,
     );
   });
 
