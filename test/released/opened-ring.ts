@@ -2,6 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { bootNote } from '../../core/daemon/journal/boot-note.ts';
 import type { LogLine } from '../support/ring-daemon.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { freePorts, members, ringIn, type Ring } from './ring.ts';
@@ -42,6 +43,17 @@ export function changeKey({ folder }: Ring): void {
   write('1/old.key', read('1/ring.key'));
   write('1/old.conf', read('1/ring.conf').replace('ring.key', 'old.key'));
   for (const member of members) write(`${String(member)}/ring.key`, 'the second key of the ring');
+}
+
+/** A killed daemon also leaves a note outside its state directory, with the checksum and number of its last frame. */
+export function leaveNotes({ folder }: Ring): void {
+  for (const member of members) {
+    const stateDir = join(folder, String(member), 'state');
+    const frames = readFileSync(join(stateDir, 'journal'), 'utf8').trimEnd().split('\n');
+    const note = bootNote(stateDir);
+    note.write(frames.at(-1)?.split(' ', 2).join(' ') ?? '');
+    note.close();
+  }
 }
 
 export const eventsOf = (

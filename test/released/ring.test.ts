@@ -13,6 +13,7 @@ import {
   changeKey,
   complaint,
   eventsOf,
+  leaveNotes,
   placeRing,
   startAll,
   type OpenedRing,
@@ -69,10 +70,12 @@ const stored = (release: string): string => fileOf(release, 'state');
 
 describeWith(['linux', 'geobooth-build'], 'state of releases', () => {
   describe.each(releases)('%s, killed just now', (release) => {
+    const wroteNotes = release !== '213be57';
     let ring: OpenedRing;
     let observed: Observed;
     beforeAll(async () => {
       ring = await placeRing(distDirectory, stored(release), 'same');
+      if (wroteNotes) leaveNotes(ring);
       changeKey(ring);
       await startAll(ring);
       const entries = entriesOf(release, 'ring').map(({ line }) => line.join(' '));
@@ -82,11 +85,22 @@ describeWith(['linux', 'geobooth-build'], 'state of releases', () => {
     });
     afterAll(() => ring.remove());
 
-    test('nothing of it is damaged, missing or not understood', () => {
+    test('nothing of it is damaged, missing or not understood', async () => {
       const complaints = members.flatMap((member) =>
         ring.log(member).filter(({ event }) => complaint.test(String(event))),
       );
-      expect(complaints).toEqual([]);
+      // Without a note, the arbitrator behaves as after a boot. A lost or damaged journal would give a warning.
+      const doubted = wroteNotes ? [] : ['ticket-a', 'ticket-c', 'ticket-d'];
+      expect(complaints).toMatchObject(
+        doubted.map((ticket) => ({
+          event: 'abstaining',
+          level: 'info',
+          member: addressOf(3),
+          ticket,
+        })),
+      );
+      const ended = () => eventsOf(ring, 3, 'abstention-ended').map(({ ticket }) => ticket);
+      await expect.poll(() => ended().sort(), { timeout: 120_000 }).toEqual(doubted);
     });
 
     test('the site that was killed with its ticket has it again, before anybody else', () => {
