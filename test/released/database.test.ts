@@ -25,7 +25,7 @@ interface WitnessObject {
   readonly members: object;
   readonly tickets: readonly {
     readonly term: number;
-    readonly copies: { readonly generation: number };
+    readonly copies: { readonly term: number; readonly generation: number };
   }[];
 }
 
@@ -100,9 +100,11 @@ describe.each(releases.filter((release) => existsSync(fileOf(release, 'database'
           const { tickets } = JSON.parse(await store.request('GET', 'db')) as WitnessObject;
           return tickets.find(({ copies }) => copies.generation > before.copies.generation);
         };
-        expect((await waitUntil('the next timeline', isLater, PATIENCE)).term).toBeGreaterThan(
-          before.term,
-        );
+        const { copies } = await waitUntil('the next timeline', isLater, PATIENCE);
+        expect(copies.term).toBeGreaterThan(before.term);
+        // The witness stores that record at once, but follows a new holder only when its promise to the old one has ended.
+        const follows = async () => ((await isLater())?.term ?? 0) >= copies.term;
+        await waitUntil('the witness to follow the new holder', follows, PATIENCE);
       });
 
       test.each(sites)('%s finds no file damaged or missing', (site) => {
