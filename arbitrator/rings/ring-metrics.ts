@@ -11,7 +11,7 @@ import type { Moment } from '../../core/ring/member/model.ts';
 import type { Metrics, Series } from '../../core/ring/metrics/families.ts';
 import { refusals } from '../../core/ring/metrics/member-metrics.ts';
 import { METRICS_TYPE, metricsTextOfRings } from '../../core/ring/metrics/text.ts';
-import { readyDocument } from '../../core/ring/view/ring-view.ts';
+import { readyDocument } from '../../core/ring/report/ring-snapshot.ts';
 import type { RingFolder } from './ring-folder.ts';
 
 const KEPT_MS = 1000;

@@ -17,7 +17,7 @@ import { startMember } from '../../core/daemon/start-member.ts';
 import { bootClock, withOwnAlarm } from '../../core/host/boot-clock.ts';
 import { formerKey } from '../../core/ring/member/key-rotation.ts';
 import type { Log } from '../../core/ring/member/ports.ts';
-import { reportText } from '../../core/ring/view/own-report.ts';
+import { reportText } from '../../core/ring/report/own-report.ts';
 import type { RoutedRing } from './router.ts';
 
 export interface ServedRing extends RoutedRing {

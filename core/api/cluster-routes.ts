@@ -1,7 +1,7 @@
 /** The requests with which `geo` reads and changes the cluster that the daemon of an embedded site runs. */
 import * as Type from 'typebox';
 import { FindingDocument, TicketName } from './documents.ts';
-import { orNull } from '../ring/view/or-null.ts';
+import { orNull } from '../ring/report/or-null.ts';
 
 const closed = { additionalProperties: false };
 const ids = Type.Array(Type.String());

@@ -8,7 +8,7 @@ import { REVERT_AFTER_MS } from './config-limits.ts';
 import { moveFailures, MoveStepDocument } from './move-documents.ts';
 import { ticketEvents } from '../ring/history/record.ts';
 import { purposes, rights } from './caller-rights.ts';
-import { orNull } from '../ring/view/or-null.ts';
+import { orNull } from '../ring/report/or-null.ts';
 
 const right = Type.Enum(rights);
 const closed = { additionalProperties: false };

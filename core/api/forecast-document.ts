@@ -1,7 +1,7 @@
 /** Schemas of what `geo simulate ring` asks its simulator, and of the answer. */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
-import { orNull } from '../ring/view/or-null.ts';
+import { orNull } from '../ring/report/or-null.ts';
 
 export const ForecastQuestion = Type.Object({
   /** booth.conf with addresses only. */

@@ -1,7 +1,7 @@
 /** Schemas of the documents about moves of tickets between sites. */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
-import { orNull } from '../ring/view/or-null.ts';
+import { orNull } from '../ring/report/or-null.ts';
 
 /**
  * Where the ticket is after a failed move. `stayed`: it never left its site; `returned`: it is back there;

@@ -2,7 +2,7 @@
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { OperationDocument, TokenRequest } from './documents.ts';
-import { orNull } from '../ring/view/or-null.ts';
+import { orNull } from '../ring/report/or-null.ts';
 
 /** Makes a link. `rights`: what its session may do. */
 export const LinkRequest = Type.Pick(TokenRequest, ['user', 'rights'], {

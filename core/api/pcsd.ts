@@ -17,7 +17,7 @@ import {
   type Credential,
 } from './token.ts';
 import { parseJson } from '../base/json.ts';
-import { orNull } from '../ring/view/or-null.ts';
+import { orNull } from '../ring/report/or-null.ts';
 
 const closed = { additionalProperties: true };
 

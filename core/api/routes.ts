@@ -44,9 +44,9 @@ import {
   RingDocument,
   TicketDocument,
   TicketListDocument,
-} from '../ring/view/ring-documents.ts';
+} from '../ring/report/ring-documents.ts';
 import { Explanation, Readiness } from '../ring/view/explanation.ts';
-import { ReportsDocument } from '../ring/view/heard-reports.ts';
+import { ReportsDocument } from '../ring/report/heard-reports.ts';
 import { DrillRequest, DrillsDocument } from './drill-documents.ts';
 import { MovePlanDocument, MoveQuery, MoveRequest } from './move-documents.ts';
 import { pageRoutes } from './page-routes.ts';

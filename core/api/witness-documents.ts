@@ -1,6 +1,6 @@
 /** Schemas of the request that gives a host the settings of a witness. */
 import * as Type from 'typebox';
-import { orNull } from '../ring/view/or-null.ts';
+import { orNull } from '../ring/report/or-null.ts';
 
 const address = Type.String({ maxLength: 64, description: 'of the witness in booth.conf' });
 

@@ -2,8 +2,9 @@
 import { Check } from 'typebox/schema';
 import { problem, type Problem, err, ok, type Result } from '../base/problem.ts';
 import { CopiesDocument } from '../ring/member/copies-document.ts';
-import { CHANGE_COPY, COPIES, REPLICA, type ReplicaState } from '../ring/member/copy-attributes.ts';
+import type { RequestContent, WantedCopy } from '../ring/wire/extended-requests.ts';
 import type { ClientAnswer, ResultCode } from '../ring/wire/message.ts';
+import type { ReplicaState } from '../ring/wire/replica-states.ts';
 import { commandDial } from './command-dial.ts';
 import { REQUEST_MS } from './dial.ts';
 import { clientId, findServer } from './find-server.ts';
@@ -17,14 +18,9 @@ export interface CopyAsker {
   readonly timeoutMs?: number;
 }
 
-export type WantedCopy =
-  | { readonly kind: 'behind' | 'current'; readonly site: string }
-  | { readonly kind: 'generation'; readonly value: number };
-
 async function ask(
   { ring, ticket, at, timeoutMs = REQUEST_MS }: CopyAsker,
-  attribute: string,
-  value: string | null,
+  content: RequestContent,
 ): Promise<Result<ClientAnswer, Problem>> {
   const { config, self } = ring;
   if (!self.ok) return self;
@@ -36,8 +32,7 @@ async function ask(
   const from = clientId(config, self);
   if (!server.ok) return server;
   if (!from.ok) return from;
-  const command = value === null ? 'attr-get' : 'attr-set';
-  const request = { command, from: from.value, ticket, attribute, value: value ?? '' } as const;
+  const request = { ...content, from: from.value, ticket };
   const conversation = commandDial(ring)(server.value, request);
   const answer = await conversation.next(timeoutMs);
   conversation.close();
@@ -45,7 +40,7 @@ async function ask(
 }
 
 export async function readCopies(asker: CopyAsker): Promise<Result<CopiesDocument, Problem>> {
-  const answer = await ask(asker, COPIES, null);
+  const answer = await ask(asker, { command: 'read-copies' });
   if (!answer.ok) return answer;
   const document = answer.value.form === 'text' ? jsonOf(answer.value.text) : null;
   if (Check(CopiesDocument, document)) return ok(document);
@@ -89,8 +84,7 @@ export async function changeCopy(
   token: number | null,
 ): Promise<Result<null, Problem>> {
   const subject = wanted.kind === 'generation' ? String(wanted.value) : wanted.site;
-  const words = [wanted.kind, subject, ...(token === null ? [] : [String(token)])];
-  const answer = await ask(asker, CHANGE_COPY, words.join(' '));
+  const answer = await ask(asker, { command: 'change-copy', wanted, token });
   if (answer.ok && answer.value.form === 'ticket' && answer.value.result === 'success')
     return ok(null);
   const refusal =
@@ -116,5 +110,5 @@ export async function reportReplica(
   asker: CopyAsker,
   { site, state, lagBytes }: ReplicaNews,
 ): Promise<void> {
-  await ask(asker, REPLICA, `${site} ${state}${lagBytes === null ? '' : ` ${String(lagBytes)}`}`);
+  await ask(asker, { command: 'report-replica', site, state, lagBytes });
 }

@@ -1,6 +1,6 @@
 /** Asks a member over HTTP what it knows of the ring. */
 import { type Problem, err, type Result } from '../base/problem.ts';
-import { RingDocument } from '../ring/view/ring-documents.ts';
+import { RingDocument } from '../ring/report/ring-documents.ts';
 import { askApi, type ApiPeer } from './ask-api.ts';
 import { REQUEST_MS } from './dial.ts';
 

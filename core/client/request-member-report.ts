@@ -1,12 +1,12 @@
 /** Requests a member's report about its own state, which only geobooth members can give. */
 import { Compile, type Validator } from 'typebox/schema';
-import { MemberReport } from '../ring/view/member-report.ts';
+import { MemberReport } from '../ring/report/member-report.ts';
 import type { MemberId } from '../base/address.ts';
 import { problem, type Problem, err, ok, type Result } from '../base/problem.ts';
 import type { RingMember } from '../ring/config/model.ts';
 import { historyRecord } from '../ring/history/hash-chain.ts';
 import type { HistoryRecord } from '../ring/history/record.ts';
-import { CLOCK_REFUSED, KEY_REFUSED } from '../ring/view/reachability.ts';
+import { CLOCK_REFUSED, KEY_REFUSED } from '../ring/readiness/reachability.ts';
 import type { ClientAnswer } from '../ring/wire/message.ts';
 import { microsecondsOf } from '../ring/wire/sent-at.ts';
 import type { Dial } from './dial.ts';

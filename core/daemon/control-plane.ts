@@ -9,11 +9,11 @@ import { problem, type Problem, ok } from '../base/problem.ts';
 import { nodeFiles } from '../host/node-files.ts';
 import type { Log } from '../ring/member/ports.ts';
 import type { Tally } from '../ring/metrics/tally.ts';
-import { reportText } from '../ring/view/own-report.ts';
+import { reportText } from '../ring/report/own-report.ts';
 import { ringChanges } from './grant/grant-and-revoke.ts';
 import { historyReader } from './history/read-history.ts';
 import type { Moment } from '../ring/member/model.ts';
-import { heldDocument } from '../ring/view/ring-view.ts';
+import { heldDocument } from '../ring/report/ring-snapshot.ts';
 import type { Checks } from './http/check-port.ts';
 import { upCheck } from './http/client-checks.ts';
 import type { Listening } from './http/listen.ts';
@@ -41,7 +41,7 @@ export interface ControlPlane {
 
 export interface ControlPlaneOptions extends Omit<
   RingReportsOptions,
-  'settings' | 'config' | 'moves' | 'local' | 'onSight'
+  'settings' | 'config' | 'moves' | 'local' | 'onKnowledge'
 > {
   readonly settings: DaemonSettings;
   readonly reloading: Reloading;
@@ -60,10 +60,10 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
   let underWay: Moves['underWay'] = () => [];
   let access: SiteAccess | null = null;
   const moving = () => underWay().map((move) => reportedMove(move, clock.epochMs()));
-  let onSight: RingReportsOptions['onSight'] = () => undefined;
+  let onKnowledge: RingReportsOptions['onKnowledge'] = () => undefined;
   const reports = openReports(
     options,
-    { moves: moving, onSight: (sight) => onSight(sight) },
+    { moves: moving, onKnowledge: (knowledge) => onKnowledge(knowledge) },
     () => access,
   );
   const live = liveSettings(settings, member, clock);
@@ -71,7 +71,7 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
   const started = await startMoves({ ...options, settings: live, reports, share: sharing?.share });
   const { moves, drills } = started;
   ({ underWay } = moves);
-  ({ onSight } = started);
+  ({ onKnowledge } = started);
   const moment = (): Moment => ({ now: clock.now(), epochMs: clock.epochMs() });
   const upHere = upCheck(member, moment, options.cluster);
   const checks = await openCheckPort(options, upHere, moment);
@@ -126,7 +126,7 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
 /** Also answers other members' requests for the report of this one. */
 function openReports(
   options: ControlPlaneOptions,
-  moves: Pick<RingReportsOptions, 'moves' | 'onSight'>,
+  moves: Pick<RingReportsOptions, 'moves' | 'onKnowledge'>,
   access: () => SiteAccess | null,
 ): RingReports {
   const { reloading, reportRequests, askers, onFinding } = options;

@@ -37,7 +37,7 @@ import {
   startMember,
   stepTicket,
 } from '../ring/member/run-ticket.ts';
-import { runShown } from '../ring/member/advertised-state.ts';
+import { runInfo } from '../ring/member/advertised-state.ts';
 import {
   answerClient,
   answerWithReport,
@@ -119,7 +119,7 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
   const { ports } = options;
   const { bootId } = options;
   const epochMs = ports.clock.epochMs();
-  member.shown = { ...member.shown, ...runShown({ ...recollection, bootId, epochMs }) };
+  member.senderInfo = { ...member.senderInfo, ...runInfo({ ...recollection, bootId, epochMs }) };
   member.hasCluster = ports.cluster?.onStops !== undefined;
   rememberLists(loop);
   loop.capacity.tell();
@@ -357,7 +357,7 @@ function rememberLists(loop: Loop): void {
 }
 
 const ownEntry = ({ member, options: { bootId, ports } }: Loop): JournalEntry =>
-  bootEntry(bootId, ports.clock.epochMs(), member.shown.start, member.lists);
+  bootEntry(bootId, ports.clock.epochMs(), member.senderInfo.start, member.lists);
 
 function tell(loop: Loop, level: LogEvent['level'], event: string, message: string): void {
   loop.options.ports.log.write({ level, event, message, fields: {} });

@@ -22,7 +22,7 @@ import { watchdogDoubts } from '../client/here/watchdog-doubts.ts';
 import { processLine } from '../host/process-line.ts';
 import { clusterOf, doubtOf, readKey, whoAmI, lockPathOf } from '../client/here/member-and-key.ts';
 import type { AuthKey } from '../ring/wire/authentication.ts';
-import type { ClusterTicketReport, Obstacle } from '../ring/view/member-report.ts';
+import type { ClusterTicketReport, Obstacle } from '../ring/report/member-report.ts';
 import type { ReadyReport } from './process/daemonize.ts';
 import type { StandIn } from './process/stand-in.ts';
 import type { StartDaemon } from './process/daemon-process.ts';

@@ -3,7 +3,7 @@ import type {
   ClusterTicketReport,
   Obstacle,
   ResourcePlaces,
-} from '../../core/ring/view/member-report.ts';
+} from '../../core/ring/report/member-report.ts';
 import type { HeldBack } from '../../core/cluster/cib/cluster-report.ts';
 import { effectText, hasFailed, lastFailed } from '../../core/cluster/cib/failed-operation.ts';
 import { membersOf } from '../../core/cluster/scheduler/host-primitives.ts';

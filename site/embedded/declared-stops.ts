@@ -52,7 +52,7 @@ function allowedMs(state: EmbeddedState, ticket: string): number {
   const grant = state.grants.get(ticket);
   if (grant !== undefined) return grant.declaredStopMs ?? Infinity;
   // After a restart, only the ring's first commit says what was declared.
-  return state.toldStops.watched.has(ticket) && isHeldNow(state, ticket) ? 0 : Infinity;
+  return state.reportedStops.watched.has(ticket) && isHeldNow(state, ticket) ? 0 : Infinity;
 }
 
 /**

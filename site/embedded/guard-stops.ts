@@ -9,7 +9,7 @@ import type { GuardStop } from './contract.ts';
 import { configuredLimit } from './declared-stops.ts';
 import { memberFor, operationOf } from './operations.ts';
 import type { Draining, EmbeddedState } from './state.ts';
-import { stoppedBy } from './told-stops.ts';
+import { stoppedBy } from './reported-stops.ts';
 
 type Lists = readonly (readonly Dependent[])[];
 

@@ -1,6 +1,6 @@
 /** Makes the snapshot of the embedded cluster that reports are based on. */
 import { fencingText } from '../../core/cluster/cib/cluster-report.ts';
-import type { Obstacle } from '../../core/ring/view/member-report.ts';
+import type { Obstacle } from '../../core/ring/report/member-report.ts';
 import { withoutNumber } from '../../core/cluster/scheduler/cluster/model.ts';
 import { instancesIn } from '../../core/cluster/scheduler/instances.ts';
 import {

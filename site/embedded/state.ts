@@ -44,7 +44,7 @@ export interface EmbeddedState {
   /** Counts the changes that require new lists of stops for the guard. */
   readonly basis: number;
   /** What the ring knows of the stops of each ticket. */
-  readonly toldStops: ToldStops;
+  readonly reportedStops: ReportedStops;
   readonly walk: Walk;
   readonly transition: number;
   readonly underWay: ReadonlyMap<number, Underway>;
@@ -105,7 +105,7 @@ export interface WaitingChange {
   readonly stopLimits: ReadonlyMap<string, StopLimit>;
 }
 
-export interface ToldStops {
+export interface ReportedStops {
   /** The tickets of the ring. */
   readonly watched: ReadonlySet<string>;
   readonly byTicket: ReadonlyMap<string, TicketStops>;

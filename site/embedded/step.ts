@@ -57,7 +57,7 @@ import {
   nextStopWithoutGuardAt,
 } from './shutdown.ts';
 import { noteOutcome } from './outcome.ts';
-import { tellStops, watchTickets } from './told-stops.ts';
+import { tellStops, watchTickets } from './reported-stops.ts';
 import { type EmbeddedState, indexOf } from './state.ts';
 import { forgetTicket, setStandby } from './ticket-commands.ts';
 import { type Turn, beginTurn, changeStatus, log } from './turn.ts';
@@ -98,7 +98,7 @@ export function startEmbedded(start: EmbeddedStart, moment: Moment): StepResult 
       renewals: new Map(),
       ...indexOf(cib, start.node),
       basis: 0,
-      toldStops: { watched: new Set(), byTicket: new Map() },
+      reportedStops: { watched: new Set(), byTicket: new Map() },
       walk: beginWalk({ resources: [], actions: [], expired: [], recheckAtEpochS: null }),
       transition: 0,
       underWay: new Map(),

@@ -7,12 +7,12 @@ import type { TicketChange } from '../../core/cluster/cib/patch-ticket.ts';
 import {
   isForMove,
   MOVE_MARK,
-  moveStandby,
   moveStandbyEvent,
   notGranted,
   operatorStandby,
 } from '../../core/ring/member/geo-attributes.ts';
 import type { TicketCommit } from '../../core/ring/member/ports.ts';
+import { moveStandby } from '../../core/ring/wire/extended-requests.ts';
 import { alertTicket } from './alert.ts';
 import { neededMs } from './declared-stops.ts';
 import { awaitDisk } from './disk.ts';
@@ -67,7 +67,7 @@ export function commitTickets(turn: Turn, request: number, asked: readonly Ticke
 /** If shorter stops were reported after the ring began this renewal, its next renewal declares those. */
 function declaredIn({ state }: Turn, { ticket, declaredStopMs }: TicketCommit): number | null {
   if (declaredStopMs === undefined) return null;
-  const told = state.toldStops.byTicket.get(ticket);
+  const told = state.reportedStops.byTicket.get(ticket);
   return Math.min(declaredStopMs, told === undefined ? 0 : neededMs(told));
 }
 

@@ -3,7 +3,7 @@
  * ticket. Plans are cached, and the daemon does its other work between two of them.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { ClusterTicketReport } from '../../core/ring/view/member-report.ts';
+import type { ClusterTicketReport } from '../../core/ring/report/member-report.ts';
 import type { Problem, Result } from '../../core/base/problem.ts';
 import type { HeldBack } from '../../core/cluster/cib/cluster-report.ts';
 import { clusterOption } from '../../core/cluster/cib/query.ts';

@@ -202,7 +202,7 @@ function portOf(run: Run): EmbeddedCluster {
         if (change.kind === 'stops') listener(change.ticket, change.stops);
       });
       // Read now, so that a later report cannot overtake the changes that lead to it.
-      const { byTicket } = run.state.toldStops;
+      const { byTicket } = run.state.reportedStops;
       setImmediate(() => {
         for (const [ticket, stops] of byTicket) listener(ticket, stops);
       });

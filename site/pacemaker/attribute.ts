@@ -1,10 +1,7 @@
 /** Stores geo attributes with a ticket, and begins or ends its standby for a move. */
 import { problem } from '../../core/base/problem.ts';
-import {
-  moveStandby,
-  moveStandbyEvent,
-  notGranted,
-} from '../../core/ring/member/geo-attributes.ts';
+import { moveStandbyEvent, notGranted } from '../../core/ring/member/geo-attributes.ts';
+import { moveStandby } from '../../core/ring/wire/extended-requests.ts';
 import type { PacemakerInput } from './contract.ts';
 import { attributeArguments, failureOf, isAbsent, type ToolExit } from './crm-ticket-arguments.ts';
 import { runInTurn, runFirst } from './queue.ts';

@@ -4,7 +4,7 @@
  */
 import type { Problem, Result } from '../../core/base/problem.ts';
 import type { ToolExit } from './crm-ticket-arguments.ts';
-import type { Obstacle } from '../../core/ring/view/member-report.ts';
+import type { Obstacle } from '../../core/ring/report/member-report.ts';
 
 /** The program does not exist or cannot be run. */
 export const isToolMissing = ({ code, cannotRun }: ToolExit): boolean =>

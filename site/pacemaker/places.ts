@@ -11,7 +11,7 @@ import {
   resourceIdOf,
 } from '../../core/cluster/scheduler/resource-state.ts';
 import { ticketDependents } from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
-import type { ResourcePlaces } from '../../core/ring/view/member-report.ts';
+import type { ResourcePlaces } from '../../core/ring/report/member-report.ts';
 
 /** Returns a lookup by ticket. */
 export function placesIn(run: Run): (ticket: string) => ResourcePlaces {

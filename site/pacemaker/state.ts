@@ -1,7 +1,7 @@
 /** The complete state of a Pacemaker site, as one immutable value. */
 import type { Instant } from '../../core/base/instant.ts';
 import type { TicketCommit } from '../../core/ring/member/ports.ts';
-import type { Obstacle } from '../../core/ring/view/member-report.ts';
+import type { Obstacle } from '../../core/ring/report/member-report.ts';
 import type { StoredTickets, TicketWrite } from './cibadmin-tickets.ts';
 import type { PacemakerEffect, RunEffect, SeatClaim } from './contract.ts';
 import type { TicketsInCluster, ToolExit } from './crm-ticket-arguments.ts';

@@ -6,7 +6,7 @@
  */
 import { unreachable } from '../../core/base/assert.ts';
 import { type Instant, earliest } from '../../core/base/instant.ts';
-import type { Obstacle } from '../../core/ring/view/member-report.ts';
+import type { Obstacle } from '../../core/ring/report/member-report.ts';
 import { endAttribute, setAttribute } from './attribute.ts';
 import type { Moment, PacemakerEffect, PacemakerInput } from './contract.ts';
 import type { ToolExit } from './crm-ticket-arguments.ts';

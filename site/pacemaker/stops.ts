@@ -4,7 +4,7 @@
  */
 import { type Instant, after } from '../../core/base/instant.ts';
 import type { TicketStops } from '../../core/ring/member/ports.ts';
-import type { ClusterTicketReport } from '../../core/ring/view/member-report.ts';
+import type { ClusterTicketReport } from '../../core/ring/report/member-report.ts';
 
 /** The cluster reacts to a date up to 1 s late, and dates are in whole seconds. */
 const LATE_MS = 2000;

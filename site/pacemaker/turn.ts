@@ -1,7 +1,7 @@
 /** The working state while one input is handled: a copy of the state that may be changed, and the effects. */
 import { msBetween } from '../../core/base/instant.ts';
 import type { LogEvent } from '../../core/base/log-event.ts';
-import type { Obstacle } from '../../core/ring/view/member-report.ts';
+import type { Obstacle } from '../../core/ring/report/member-report.ts';
 import type { Moment, PacemakerEffect, RunEffect, ToolCall } from './contract.ts';
 import { type PacemakerState, type Task, type TicketState, ticketIn } from './state.ts';
 import type { StoredTickets } from './cibadmin-tickets.ts';

@@ -5,7 +5,7 @@
  */
 import { type Instant, after, earliest, later, msBetween } from '../../core/base/instant.ts';
 import type { ClusterPort, TicketCommit, TicketStops } from '../../core/ring/member/ports.ts';
-import type { ClusterTicketReport } from '../../core/ring/view/member-report.ts';
+import type { ClusterTicketReport } from '../../core/ring/report/member-report.ts';
 import type { PacemakerDriver } from './drive.ts';
 import { isGrantedThere } from './state.ts';
 import {

@@ -4,7 +4,6 @@ import type { Problem, Result } from '../../core/base/problem.ts';
 import {
   type CopyAsker,
   type ReplicaNews,
-  type WantedCopy,
   changeCopy,
   readCopies,
   reportReplica,
@@ -12,7 +11,8 @@ import {
 import { resolveHere } from '../../core/client/here/here.ts';
 import { PostgresFailure } from '../../core/host/postgres/server.ts';
 import type { CopiesDocument } from '../../core/ring/member/copies-document.ts';
-import { REPLICA_KEPT_MS } from '../../core/ring/member/copy-attributes.ts';
+import { REPLICA_KEPT_MS } from '../../core/ring/member/replica.ts';
+import type { WantedCopy } from '../../core/ring/wire/extended-requests.ts';
 import type { Resource } from './resource.ts';
 
 export interface RingLink {

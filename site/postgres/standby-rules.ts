@@ -4,7 +4,7 @@
  * wait for it again, and it has all earlier ones.
  */
 import { createHash } from 'node:crypto';
-import type { ReplicaState } from '../../core/ring/member/copy-attributes.ts';
+import type { ReplicaState } from '../../core/ring/wire/replica-states.ts';
 
 /**
  * The name under which a standby connects. It has the primary's timeline, and a standby takes it only after it has compared its

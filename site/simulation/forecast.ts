@@ -6,7 +6,7 @@ import type { Forecast } from '../../core/api/forecast-document.ts';
 import type { MemberId } from '../../core/base/address.ts';
 import { seededRandom } from '../../core/base/random.ts';
 import type { RingConfig, TicketConfig } from '../../core/ring/config/model.ts';
-import { missingTime } from '../../core/ring/view/missing-time.ts';
+import { missingTime } from '../../core/ring/report/missing-time.ts';
 import type { Fault } from './plan.ts';
 import { openStage, UNTIL_LIFTED, type Stage } from './stage.ts';
 

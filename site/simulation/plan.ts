@@ -77,7 +77,7 @@ export const plannedStopMs = ({ stopMs, stopTimeoutMs }: HostPlan): number =>
 export const PACEMAKER_LATE_MS = 2000;
 
 /** How long the site tells the ring that its stops may take. */
-export function toldStopMs(plan: HostPlan): number {
+export function declaredStopMsOf(plan: HostPlan): number {
   const plannedMs = plannedStopMs(plan);
   return plannedMs === 0 || plan.pacemaker === undefined
     ? plannedMs
@@ -87,7 +87,7 @@ export function toldStopMs(plan: HostPlan): number {
 /** The longest time that any site's stops take or declare in the course of the plan. */
 export const longestStopMsOf = ({ hosts, items }: Pick<Plan, 'hosts' | 'items'>): number =>
   Math.max(
-    ...hosts.map((host) => Math.max(host.stopMs, toldStopMs(host))),
+    ...hosts.map((host) => Math.max(host.stopMs, declaredStopMsOf(host))),
     ...items.map((item) =>
       item.kind === 'stop-timeout' ? item.stopTimeoutMs + PACEMAKER_LATE_MS : 0,
     ),

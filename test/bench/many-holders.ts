@@ -49,7 +49,7 @@ async function openHolder(path: string, withReports: boolean, ackMs: number[]) {
     options: 0,
     isMarked: false,
     leaseUnit: null,
-    shown: null,
+    senderInfo: null,
   } as const;
   const renew = async (): Promise<void> => {
     sentAtMs = performance.now();

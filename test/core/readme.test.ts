@@ -6,7 +6,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { standings, troubles } from '../../core/ring/view/named-state.ts';
+import { standings, troubles } from '../../core/ring/report/named-state.ts';
 import { routes } from '../../core/api/routes.ts';
 import { boothCommands } from '../../core/cli/geo/commands/booth-commands.ts';
 import { geo as geoTable } from '../../core/cli/geo/geo-program.ts';

@@ -2,7 +2,7 @@
 import { appendFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Explanation } from '../../core/ring/view/explanation.ts';
-import type { Trouble } from '../../core/ring/view/named-state.ts';
+import type { Trouble } from '../../core/ring/report/named-state.ts';
 import { describeWith } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { startDeadManRing, type DeadManRing } from './dead-man-ring.ts';

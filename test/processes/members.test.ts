@@ -5,7 +5,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { RingDocument } from '../../core/ring/view/ring-documents.ts';
+import type { RingDocument } from '../../core/ring/report/ring-documents.ts';
 import { startProcess } from '../support/background-process.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { runCommand, type CommandOutcome } from '../support/run-command.ts';

@@ -2,7 +2,7 @@
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { HeardReport, ReportsDocument } from '../../core/ring/view/heard-reports.ts';
+import type { HeardReport, ReportsDocument } from '../../core/ring/report/heard-reports.ts';
 import { requestMemberReport } from '../../core/client/request-member-report.ts';
 import { tcpDial } from '../../core/client/tcp-dial.ts';
 import type { RingMember } from '../../core/ring/config/model.ts';

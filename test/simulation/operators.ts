@@ -5,7 +5,6 @@
 import { assert } from '../../core/base/assert.ts';
 import { instantOf } from '../../core/base/instant.ts';
 import { reactToAnswer } from '../../core/client/change-reaction.ts';
-import { UNFREEZE } from '../../core/ring/member/geo-attributes.ts';
 import type { ClientAnswer } from '../../core/ring/wire/message.ts';
 import { createClients, type ClientAnswered } from './clients.ts';
 import { hand } from '../../site/simulation/engine/daemon.ts';
@@ -153,8 +152,7 @@ export function createOperators(ring: Ring): Operators {
       if (act.kind === 'unfreeze') {
         const { host, ticket } = act;
         const from = hostOf(ring, host).member.id;
-        const value = 'yes';
-        clients.send(host, { command: 'attr-set', from, ticket, attribute: UNFREEZE, value });
+        clients.send(host, { command: 'unfreeze', from, ticket });
         return;
       }
       if (act.kind === 'set-ready') {

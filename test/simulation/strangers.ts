@@ -45,7 +45,7 @@ function messageOf(ring: Ring, { host, ticket, message }: Forged): RingMessage {
     validFor: validForOfMs(validForMs, leaseUnit),
     isMarked: true,
     leaseUnit,
-    shown: null,
+    senderInfo: null,
   };
 }
 

@@ -13,5 +13,5 @@ export const blankMessage = (ticket: string): Omit<RingMessage, 'from' | 'comman
   validFor: 0,
   isMarked: true,
   leaseUnit: 's',
-  shown: null,
+  senderInfo: null,
 });

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import * as Type from 'typebox';
 import { Check } from 'typebox/schema';
 import { parseJson } from '../../base/json.ts';
-import { Remembered } from '../../ring/view/heard-reports.ts';
+import { Remembered } from '../../ring/report/heard-reports.ts';
 import type { RememberedMembers } from '../../ring/view/remembered-members.ts';
 import { statePath } from '../../host/state-files.ts';
 

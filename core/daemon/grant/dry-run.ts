@@ -5,10 +5,10 @@ import { unknownTicket } from '../../ring/config/unknown-ticket.ts';
 import { findMember } from '../../ring/config/own-member.ts';
 import { isRunning } from '../../ring/move/plan.ts';
 import type { PlannedChange } from '../http/world.ts';
-import type { MoveSight } from '../move/plan-move.ts';
+import type { PlanWorld } from '../move/plan-move.ts';
 
 export async function planChange(
-  { member, observe }: MoveSight,
+  { member, observe }: PlanWorld,
   { change, ticket, site }: PlannedChange,
 ): Promise<Result<ChangePlanDocument, Problem>> {
   if (!member.tickets.has(ticket)) return err(unknownTicket(ticket, member.tickets.keys()));

@@ -5,7 +5,6 @@ import { requestChange } from '../../client/change-request.ts';
 import type { Dial } from '../../client/dial.ts';
 import { requestText } from '../../client/text-request.ts';
 import type { RingMember } from '../../ring/config/model.ts';
-import { ASKED_FOR, moveStandby } from '../../ring/member/geo-attributes.ts';
 import type { Log } from '../../ring/member/ports.ts';
 import type { ClientOptions } from '../../ring/wire/message.ts';
 import type { WantedChange } from '../http/world.ts';
@@ -35,9 +34,9 @@ export async function requestChangeAt(
   record(log, { ...wanted, to }, `sent to ${to}`);
   const server = reachable({ self, listenAddress }, site);
   if (isGeobooth(site)) {
-    const told = { command: 'attr-set', ticket, attribute: ASKED_FOR, value: user } as const;
+    const naming = { command: 'name-user', ticket, user } as const;
     // A failure only costs the user's name in the site's history.
-    await requestText({ ...told, from: self.id }, server, { dial, requestTimeoutMs: NAME_MS });
+    await requestText({ ...naming, from: self.id }, server, { dial, requestTimeoutMs: NAME_MS });
   }
   const options = {
     isImmediate: isForced ?? false,
@@ -59,8 +58,7 @@ export function requestStandbyAt(
   { ticket, isOn }: { readonly ticket: string; readonly isOn: boolean },
   site: RingMember,
 ) {
-  const value = isOn ? moveStandby.begin : moveStandby.end;
-  const request = { command: 'attr-set', ticket, attribute: 'standby', value } as const;
+  const request = { command: 'move-standby', ticket, isOn } as const;
   const server = reachable(settings, site);
   const ways = { dial: settings.dial, requestTimeoutMs: STANDBY_MS };
   return requestText({ ...request, from: settings.self.id }, server, ways);

@@ -3,7 +3,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { isIpv6 } from '../../base/address.ts';
 import { type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { bindProblem } from '../../host/bind-problem.ts';
-import type { HeldDocument } from '../../ring/view/ring-documents.ts';
+import type { HeldDocument } from '../../ring/report/ring-documents.ts';
 import type { UpCheck } from './client-checks.ts';
 import type { Listening } from './listen.ts';
 

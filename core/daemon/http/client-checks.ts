@@ -1,9 +1,9 @@
 /** Answers `held-here` and `up-here`, by which load balancers find the site that runs a service. */
 import { keptFor } from '../../host/timed-cache.ts';
 import type { Member, Moment } from '../../ring/member/model.ts';
-import { type ClusterTicketReport, isUp } from '../../ring/view/member-report.ts';
-import type { UpDocument } from '../../ring/view/ring-documents.ts';
-import { heldDocument } from '../../ring/view/ring-view.ts';
+import { type ClusterTicketReport, isUp } from '../../ring/report/member-report.ts';
+import type { UpDocument } from '../../ring/report/ring-documents.ts';
+import { heldDocument } from '../../ring/report/ring-snapshot.ts';
 import type { OpenedCluster } from '../settings.ts';
 
 /** Resolves with null if the ring has no such ticket. */

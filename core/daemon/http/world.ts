@@ -7,7 +7,7 @@ import type {
   OperationDocument,
   RunElsewhere,
 } from '../../api/documents.ts';
-import type { ReportsDocument } from '../../ring/view/heard-reports.ts';
+import type { ReportsDocument } from '../../ring/report/heard-reports.ts';
 import type { DrillRequest, DrillsDocument } from '../../api/drill-documents.ts';
 import type {
   ChangePlanDocument,

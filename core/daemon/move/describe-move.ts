@@ -3,7 +3,7 @@ import type { OperationDocument } from '../../api/documents.ts';
 import { presentStepText } from '../../api/move-step-text.ts';
 import type { Log } from '../../ring/member/ports.ts';
 import type { MoveOrder, MoveState } from '../../ring/move/model.ts';
-import type { MoveUnderWay } from '../../ring/view/member-report.ts';
+import type { MoveUnderWay } from '../../ring/report/member-report.ts';
 
 export const moveDocument = ({ order, stage, steps, returning }: MoveState): OperationDocument => ({
   id: order.id,

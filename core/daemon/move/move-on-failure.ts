@@ -2,7 +2,7 @@
 import type { Log } from '../../ring/member/ports.ts';
 import { type ServiceWatch, deadResource, watchService } from '../../ring/move/dead-service.ts';
 import { readiness } from '../../ring/view/explain.ts';
-import { membersSeen, type RingSight } from '../../ring/view/reachability.ts';
+import { membersSeen, type RingKnowledge } from '../../ring/readiness/reachability.ts';
 import type { Moves } from '../http/world.ts';
 
 export interface FailureOptions {
@@ -19,12 +19,16 @@ export function moveOnFailure({
   moves,
   nowMs,
   log,
-}: FailureOptions): (sight: RingSight) => void {
+}: FailureOptions): (knowledge: RingKnowledge) => void {
   const watches = new Map<string, ServiceWatch>();
   const planning = new Set<string>();
-  const moveAway = async (ticket: string, resource: string, sight: RingSight): Promise<void> => {
+  const moveAway = async (
+    ticket: string,
+    resource: string,
+    knowledge: RingKnowledge,
+  ): Promise<void> => {
     const [site] =
-      readiness(sight).tickets.find((one) => one.ticket === ticket)?.failover?.sites ?? [];
+      readiness(knowledge).tickets.find((one) => one.ticket === ticket)?.failover?.sites ?? [];
     if (site === undefined || moves.underWay().some((move) => move.ticket === ticket)) return;
     const plan = await moves.plan({ ticket, site });
     const watch = watches.get(ticket);
@@ -39,8 +43,8 @@ export function moveOnFailure({
     });
     await moves.begin({ ticket, site, user: 'failover' });
   };
-  return (sight) => {
-    const seen = membersSeen(sight);
+  return (knowledge) => {
+    const seen = membersSeen(knowledge);
     if (!(isOn() ?? seen.some(({ report }) => report?.movesOnFailure === true))) return;
     for (const report of seen.find(({ isSelf }) => isSelf)?.report?.tickets ?? []) {
       const { ticket } = report;
@@ -49,7 +53,7 @@ export function moveOnFailure({
       const resource = deadResource(watch, report);
       if (resource === null || planning.has(ticket)) continue;
       planning.add(ticket);
-      void moveAway(ticket, resource, sight).finally(() => planning.delete(ticket));
+      void moveAway(ticket, resource, knowledge).finally(() => planning.delete(ticket));
     }
   };
 }

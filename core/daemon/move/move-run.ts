@@ -4,10 +4,10 @@ import { shownHolding } from '../../ring/member/booth-list-text.ts';
 import type { Member, Moment } from '../../ring/member/model.ts';
 import type {
   Answer,
-  HolderSight,
+  KnownHolder,
   MoveOrder,
   MoveState,
-  Sight,
+  MoveFacts,
   SiteRequest,
 } from '../../ring/move/model.ts';
 import { sendHome } from '../../ring/move/return-home.ts';
@@ -63,15 +63,15 @@ export function runMove(first: MoveState, ports: MovePorts): MoveRun {
       bell.ring();
     });
   };
-  const decide = (sight: Omit<Sight, 'answer'>): Decision => {
+  const decide = (facts: Omit<MoveFacts, 'answer'>): Decision => {
     if (cancelReason !== null) {
       const reason = cancelReason;
       cancelReason = null;
-      return sendHome(state, { cause: 'called-off', reason }, sight);
+      return sendHome(state, { cause: 'called-off', reason }, facts);
     }
     const { answer } = inbox;
     inbox.answer = null;
-    return stepMove(state, { ...sight, answer });
+    return stepMove(state, { ...facts, answer });
   };
   const run = async (): Promise<void> => {
     while (state.stage.kind !== 'ended') {
@@ -101,7 +101,7 @@ export function runMove(first: MoveState, ports: MovePorts): MoveRun {
 export async function observeMove(
   { order, stage }: Pick<MoveState, 'order' | 'stage'>,
   { member, moment, observe }: Pick<MovePorts, 'member' | 'moment' | 'observe'>,
-): Promise<Omit<Sight, 'answer'>> {
+): Promise<Omit<MoveFacts, 'answer'>> {
   const seen = (address: string) => {
     const site = memberAt(member, address);
     if (site !== null) return observe(site, order.ticket);
@@ -128,7 +128,7 @@ const memberAt = (member: Member, address: string): RingMember | null =>
   member.setup.config.members.find((one) => one.address.text === address) ?? null;
 
 /** The holder that `booth list` shows, with the term. */
-export function holderOf(member: Member, ticket: string, { now }: Moment): HolderSight {
+export function holderOf(member: Member, ticket: string, { now }: Moment): KnownHolder {
   const slot = member.tickets.get(ticket);
   if (slot === undefined) return { kind: 'unknown' };
   const { config, self } = member.setup;

@@ -13,12 +13,12 @@ import type { ChangeSettings } from '../grant/send-to-site.ts';
 import { logMoveEnd, logMoveStart, moveDocument } from './describe-move.ts';
 import { apiLimits } from '../http/limits.ts';
 import type { Begun, Moves, WantedMove } from '../http/world.ts';
-import { orderMove, planDocument, type MoveSight } from './plan-move.ts';
+import { orderMove, planDocument, type PlanWorld } from './plan-move.ts';
 import { moveRequests } from './move-requests.ts';
 import { holderOf, runMove, type MoveRun } from './move-run.ts';
 import { savedList, type SavedList } from './saved-under-way.ts';
 
-export interface MoveWorld extends MoveSight {
+export interface MoveWorld extends PlanWorld {
   /** The settings in force; read them at each use. */
   readonly settings: ChangeSettings & { readonly stateDir: string };
   readonly log: Log;

@@ -2,13 +2,13 @@
 import type { RingMember } from '../../ring/config/model.ts';
 import type { Member } from '../../ring/member/model.ts';
 import type { Clock } from '../../ring/member/ports.ts';
-import type { SiteSight } from '../../ring/move/model.ts';
+import type { SiteObservation } from '../../ring/move/model.ts';
 import { silence } from '../../client/dial.ts';
 import { memberDial } from '../network/member-dial.ts';
 import type { RingReports } from '../reports/ring-reports.ts';
 
 /** Observes one site with respect to one ticket. */
-export type ObserveSite = (site: RingMember, ticket: string) => Promise<SiteSight>;
+export type ObserveSite = (site: RingMember, ticket: string) => Promise<SiteObservation>;
 
 interface Here {
   readonly member: Member;
@@ -51,7 +51,7 @@ async function testReachability(
   { member, clock }: Here,
   site: RingMember,
   reason: string,
-): Promise<SiteSight> {
+): Promise<SiteObservation> {
   const dial = memberDial(member, clock);
   const conversation = dial(site, { command: 'peers', from: member.setup.self.id });
   const answer = await conversation.next(ANSWER_MS);

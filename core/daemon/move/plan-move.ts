@@ -10,17 +10,17 @@ import { isAbstaining } from '../../ring/ticket/lease-times.ts';
 import type { WantedMove } from '../http/world.ts';
 import { holderOf, observeMove, type MovePorts } from './move-run.ts';
 
-export type MoveSight = Pick<MovePorts, 'member' | 'moment' | 'observe'>;
+export type PlanWorld = Pick<MovePorts, 'member' | 'moment' | 'observe'>;
 
 /** Time limit of a move, in addition to acquire-after of the ticket. */
 const TIMEOUT_MS = 300_000;
 
 /** The order for a wanted move, or why the ticket cannot be moved there. */
 export async function orderMove(
-  sight: MoveSight,
+  world: PlanWorld,
   { ticket, site, user, timeoutMs, isForced = false }: WantedMove,
 ): Promise<Result<MoveOrder, Problem>> {
-  const { member, moment } = sight;
+  const { member, moment } = world;
   const { config, self } = member.setup;
   const slot = member.tickets.get(ticket);
   if (slot === undefined) return err(unknownTicket(ticket, member.tickets.keys()));
@@ -38,7 +38,7 @@ export async function orderMove(
     startedEpochMs: moment().epochMs,
     timeoutMs: timeoutMs ?? TIMEOUT_MS + slot.config.acquireAfterMs,
   };
-  if (site === undefined) return chooseTarget(sight, order);
+  if (site === undefined) return chooseTarget(world, order);
   const found = findMember(config.members, site, self);
   if (!found.ok) return found;
   const to = found.value.address.text;
@@ -60,16 +60,16 @@ function notHeld(ticket: string, kind: 'nobody' | 'unknown'): Problem {
 
 /** The first site in booth.conf that can take the ticket; sites that lack resources, need a wait or have an incomplete plan come last. */
 async function chooseTarget(
-  sight: MoveSight,
+  world: PlanWorld,
   order: Omit<MoveOrder, 'to'>,
 ): Promise<Result<MoveOrder, Problem>> {
-  const sites = sight.member.setup.config.members.filter(
+  const sites = world.member.setup.config.members.filter(
     ({ role, address }) => role === 'site' && address.text !== order.from,
   );
   const plans = await Promise.all(
     sites.map(async ({ address: { text: to } }) => ({
       to,
-      plan: await planOf(sight, { ...order, to }),
+      plan: await planOf(world, { ...order, to }),
     })),
   );
   const possible = plans.filter(({ plan }) => plan.obstacles.length === 0);
@@ -83,13 +83,13 @@ async function chooseTarget(
   return err(problem('move-no-target', message));
 }
 
-const planOf = async (sight: MoveSight, order: MoveOrder): Promise<MovePlan> =>
-  planMove(order, await observeMove({ order, stage: { kind: 'check' } }, sight));
+const planOf = async (world: PlanWorld, order: MoveOrder): Promise<MovePlan> =>
+  planMove(order, await observeMove({ order, stage: { kind: 'check' } }, world));
 
 /** What the move would do at both sites. */
-export async function planDocument(sight: MoveSight, order: MoveOrder): Promise<MovePlanDocument> {
+export async function planDocument(world: PlanWorld, order: MoveOrder): Promise<MovePlanDocument> {
   const { obstacles, waits, stops, starts, lacking, isIncomplete, unknown, warnings, gapMs } =
-    await planOf(sight, order);
+    await planOf(world, order);
   return {
     ticket: order.ticket,
     from: order.from,

@@ -6,7 +6,7 @@ import { nextDrill, watchCalendar } from './drill-calendar.ts';
 import { ringDrills } from './drills.ts';
 import { watchFailback } from './failback.ts';
 import type { ApiWorld, Moves } from '../http/world.ts';
-import type { RingSight } from '../../ring/view/reachability.ts';
+import type { RingKnowledge } from '../../ring/readiness/reachability.ts';
 import { moveOnFailure } from './move-on-failure.ts';
 import { ringMoves } from './moves.ts';
 import type { Reloading } from '../reload/reload.ts';
@@ -28,7 +28,7 @@ export interface StartedMoves {
   readonly moves: Moves;
   readonly drills: ApiWorld['drills'];
   /** To be called with each new view of the ring. */
-  readonly onSight: (sight: RingSight) => void;
+  readonly onKnowledge: (knowledge: RingKnowledge) => void;
   /** Stops the calendar and the automatic returns. */
   readonly close: () => void;
 }
@@ -55,7 +55,7 @@ export async function startMoves(options: MoveOptions): Promise<StartedMoves> {
   return {
     moves,
     drills: { ...drills, dates: next },
-    onSight: moveOnFailure({
+    onKnowledge: moveOnFailure({
       isOn: () => reloading.local().movesOnFailure,
       moves,
       nowMs: () => clock.now(),

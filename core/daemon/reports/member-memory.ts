@@ -1,8 +1,8 @@
 /** Keeps the names of the members, and what they run, in the state directory. */
 import { readRemembered, rememberedPath } from '../../client/here/remembered-file.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
-import type { HeardReport, Remembered } from '../../ring/view/heard-reports.ts';
-import type { MemberReport } from '../../ring/view/member-report.ts';
+import type { HeardReport, Remembered } from '../../ring/report/heard-reports.ts';
+import type { MemberReport } from '../../ring/report/member-report.ts';
 import { remember } from '../../ring/view/remembered-members.ts';
 
 /** Returns a function that learns from the reports of all members, and adds what is remembered to each. */

@@ -2,7 +2,7 @@
 import { version } from '../../base/version.ts';
 import type { RingMember } from '../../ring/config/model.ts';
 import type { Moment } from '../../ring/member/model.ts';
-import { memberReport, type Surroundings } from '../../ring/view/own-report.ts';
+import { memberReport, type Surroundings } from '../../ring/report/own-report.ts';
 import type { WitnessView } from '../witness/site-witnesses.ts';
 import type { LatestReport } from './peer-reports.ts';
 

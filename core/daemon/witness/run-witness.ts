@@ -175,8 +175,8 @@ function takeIn(
   answeredAt: Instant,
 ): Result<Known, WitnessTrouble> {
   if (object === null) return known === null ? err(unasked) : ok(known);
-  const sight = { witness: self.address.text, answeredAt, known: known?.memory ?? null };
-  const memory = readMemory(object, sight);
+  const context = { witness: self.address.text, answeredAt, known: known?.memory ?? null };
+  const memory = readMemory(object, context);
   return memory.ok ? ok({ memory: memory.value, version: object.version }) : memory;
 }
 

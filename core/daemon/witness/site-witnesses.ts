@@ -3,7 +3,7 @@ import type { MemberId } from '../../base/address.ts';
 import { witnessFilePath } from '../../client/witness/settings-file.ts';
 import type { RingMember } from '../../ring/config/model.ts';
 import type { Log } from '../../ring/member/ports.ts';
-import type { WitnessReport } from '../../ring/view/witness-report.ts';
+import type { WitnessReport } from '../../ring/report/witness-report.ts';
 import { verdictIn } from '../../ring/witness/store.ts';
 import type { DaemonSettings } from '../settings.ts';
 import type { RunningWitness, WitnessPort, WitnessState } from './run-witness.ts';

@@ -40,7 +40,7 @@ export function askStatus(
         leader: liveHolder(slot.state, now),
         isMarked: true,
         leaseUnit: config.leaseUnit,
-        shown: member.shown,
+        senderInfo: member.senderInfo,
       },
     },
   ];

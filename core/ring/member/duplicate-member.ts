@@ -21,15 +21,15 @@ export function noteRun(
   { now }: Moment,
   message: RingMessage,
 ): readonly MemberEffect[] {
-  const { from, shown } = message;
+  const { from, senderInfo } = message;
   const peer = member.peers.get(from);
-  if (peer === undefined || shown === null) return [];
+  if (peer === undefined || senderInfo === null) return [];
   const { areTwins, heard } = peer.runs;
   const recent = heard.filter(
-    ({ run, lastAt }) => run === shown.run || after(lastAt, silentMs(member)) > now,
+    ({ run, lastAt }) => run === senderInfo.run || after(lastAt, silentMs(member)) > now,
   );
-  const known = recent.find(({ run }) => run === shown.run);
-  const { run, start } = shown;
+  const known = recent.find(({ run }) => run === senderInfo.run);
+  const { run, start } = senderInfo;
   const mine: PeerRun = { run, start, since: known?.since ?? now, lastAt: now };
   const others = recent.filter((one) => one !== known).slice(1 - RUNS_MAX);
   const answeredAt = sendingOf(member, message);

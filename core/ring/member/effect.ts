@@ -42,6 +42,8 @@ export type MemberEffect =
       /** null: without its history. */
       readonly historyFrom: number | null;
     }
+  /** Another member announces that its report has changed. */
+  | { readonly kind: 'peer-changed'; readonly ticket: null; readonly peer: MemberId }
   /** Write to the journal whom this member counts on (R18). */
   | { readonly kind: 'remember-lists'; readonly ticket: null }
   | { readonly kind: 'event'; readonly ticket: string | null; readonly event: LogEvent };

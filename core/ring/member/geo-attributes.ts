@@ -2,6 +2,7 @@
 
 import type { LogEvent } from '../../base/log-event.ts';
 import { problem, type Problem } from '../../base/problem.ts';
+import { reservedNames } from '../wire/extended-requests.ts';
 
 /** One attribute that `geostore` keeps with a ticket. */
 export interface GeoAttribute {
@@ -22,28 +23,8 @@ export const ticketOwnNames: ReadonlySet<string> = new Set([
   'booth-cfg-name',
 ]);
 
-/** Values of `standby` that a move sends to the holder: stop all resources under the ticket, and run them again. */
-export const moveStandby = { begin: 'move', end: 'none' } as const;
-
 /** Marks a standby that a move has set, so that the move does not end one that an operator has set. */
 export const MOVE_MARK = 'standby-for-move';
-
-/**
- * Never stored. A member sets it to tell a site for which user its next grant or revoke is, because those
- * requests have no field for a name.
- */
-export const ASKED_FOR = 'geobooth-asked-for';
-
-/** Never stored: setting it asks this member to take a frozen ticket into service again. */
-export const UNFREEZE = 'geobooth-unfreeze';
-
-/**
- * Never stored: setting it to the address of a member and a reason confirms that this member follows a change of the
- * members, or is gone for good (R18).
- */
-export const CONFIRM_MEMBER = 'geobooth-confirm-member';
-
-export const isUserName = (text: string): boolean => /^[A-Za-z0-9_.@-]{1,64}$/.test(text);
 
 export const isForMove = (attributes: ReadonlyMap<string, string>): boolean =>
   attributes.get(MOVE_MARK) === 'true';
@@ -53,9 +34,6 @@ export const operatorStandby = (isOn: boolean): Readonly<Record<string, string |
   standby: String(isOn),
   [MOVE_MARK]: null,
 });
-
-export const isMoveStandby = (name: string, value: string): boolean =>
-  name === 'standby' && (value === moveStandby.begin || value === moveStandby.end);
 
 /** Logged when the cluster has stored the standby of a move, or its end. */
 export const moveStandbyEvent = (ticket: string, isOn: boolean): LogEvent => ({
@@ -85,7 +63,7 @@ export function judgeAttributeName(
 ): string | null {
   if (!/^[A-Za-z_][A-Za-z0-9_.-]{0,62}$/.test(name))
     return `"${name}" is not a valid attribute name: use at most 63 letters, digits, "_", "-" and ".", and start with a letter or "_"`;
-  if (ticketOwnNames.has(name) || [MOVE_MARK, ASKED_FOR, UNFREEZE].includes(name))
+  if (ticketOwnNames.has(name) || [MOVE_MARK, ...reservedNames].includes(name))
     return `the ticket itself uses "${name}"; choose another name`;
   if (!others.has(name) && others.size >= ATTRIBUTES_PER_TICKET_MAX)
     return `the ticket already has ${String(ATTRIBUTES_PER_TICKET_MAX)} attributes, the most that are allowed; delete one first`;

@@ -18,7 +18,7 @@ function assumptionsOf(
 ): Assumptions {
   const { expireMs, timeoutMs, acquireAfterMs, name } = config;
   return {
-    reportsStops: (peers.get(id)?.shown ?? null) !== null,
+    reportsStops: (peers.get(id)?.senderInfo ?? null) !== null,
     expireMs,
     timeoutMs,
     acquireAfterMs,

@@ -65,7 +65,7 @@ export function watchLists(member: Member, { now }: Moment): readonly MemberEffe
   member.areListsStored = false;
   member.listProgress = null;
   const isWatched = lists.isChanging || isForgetful;
-  member.shown = { ...member.shown, ...showLists(lists, isWatched) };
+  member.senderInfo = { ...member.senderInfo, ...showLists(lists, isWatched) };
   if (!isWatched) return [];
   const nonce = lists.isChanging ? setup.random.nextU32() || 1 : 0;
   member.listProgress = {
@@ -84,7 +84,7 @@ export function followChange(member: Member, { now }: Moment): readonly MemberEf
   if (progress === null || progress.askAt > now) return [];
   const { boundUntil } = progress;
   const isBound = boundUntil !== null && (boundUntil > now || !member.areListsStored);
-  member.shown = { ...member.shown, ...showLists(lists, isBound) };
+  member.senderInfo = { ...member.senderInfo, ...showLists(lists, isBound) };
   const askAt = after(now, ASK_MS);
   member.listProgress = { ...progress, boundUntil: isBound ? boundUntil : null, askAt };
   if (!lists.isChanging) {
@@ -127,17 +127,16 @@ function askMissing(member: Member, now: Instant): readonly MemberEffect[] {
 export function confirmFollower(
   member: Member,
   { now }: Moment,
-  said: string,
+  { address, reason }: { readonly address: string; readonly reason: string },
 ): readonly MemberEffect[] {
   const { lists, listProgress: progress, setup } = member;
-  const [address = '', ...reason] = said.split(' ');
   const found = lists.former?.find((one) => one.address.text === address);
   if (found === undefined || !lists.isChanging || progress === null) return [];
   if (found.id === setup.self.id || lists.confirmed.includes(found.id)) return [];
   member.lists = { ...lists, confirmed: [...lists.confirmed, found.id] };
   member.areListsStored = false;
   member.listProgress = { ...progress, askAt: now };
-  const message = `an operator confirmed that ${address} follows the membership change: ${reason.join(' ')}`;
+  const message = `an operator confirmed that ${address} follows the membership change: ${reason}`;
   return [{ kind: 'remember-lists', ticket: null }, tell('member-confirmed', message)];
 }
 
@@ -156,12 +155,12 @@ function endChange(member: Member): readonly MemberEffect[] {
 export function noteLists(member: Member, { now }: Moment, message: RingMessage): void {
   const { listProgress: progress, lists, counted } = member;
   if (progress === null || !lists.isChanging) return;
-  const { command, request, shown, options } = message;
+  const { command, request, senderInfo, options } = message;
   const isAnswer = command === 'my-index' && request === 'status' && options === progress.nonce;
-  if (isAnswer && shown?.list === listDigest(lists.present))
+  if (isAnswer && senderInfo?.list === listDigest(lists.present))
     member.listProgress = withAnswer(member, progress, message);
   const isLeading = command === 'heartbeat' || command === 'update';
-  if (!isLeading || progress.boundUntil === null || !mayLagBehind(counted, shown)) return;
+  if (!isLeading || progress.boundUntil === null || !mayLagBehind(counted, senderInfo)) return;
   const longestMs = Math.max(...[...member.tickets.values()].map(({ config }) => config.expireMs));
   const boundUntil = later(progress.boundUntil, after(now, longestMs));
   member.listProgress = { ...progress, boundUntil };

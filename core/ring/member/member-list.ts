@@ -16,7 +16,7 @@ import type { Instant } from '../../base/instant.ts';
 import { problem, type Problem } from '../../base/problem.ts';
 import type { RingMember } from '../config/model.ts';
 import { quorumOf } from '../ticket/quorum.ts';
-import type { Shown } from '../wire/message.ts';
+import type { SenderInfo } from '../wire/message.ts';
 
 export interface MemberLists {
   /** The members of booth.conf. */
@@ -142,7 +142,7 @@ export const UNSURE_LIST = 0xffff_ffff;
 export function showLists(
   { present, former }: MemberLists,
   isBound: boolean,
-): Pick<Shown, 'list' | 'otherList'> {
+): Pick<SenderInfo, 'list' | 'otherList'> {
   const [now, before] = [listDigest(present), former === null ? 0 : listDigest(former)];
   if (!isBound) return { list: now, otherList: before };
   return { list: before === 0 ? UNSURE_LIST : inverted(before), otherList: now };
@@ -154,20 +154,22 @@ const inverted = (digest: number): number => ~digest >>> 0 || 1;
  * The sender knows every list that this member counts on: it needs a quorum of each, or has seen the end of the change.
  * Members that show nothing, as those of release 213be57, cannot be judged.
  */
-export function knowsLists(counted: Counted, shown: Shown | null): boolean {
+export function knowsLists(counted: Counted, senderInfo: SenderInfo | null): boolean {
   const { digests, formerDigest, isOnWayBack } = counted;
-  if (shown === null || formerDigest === null) return true;
-  if (isOnWayBack || presentOf(counted, shown) === formerDigest) return false;
-  const { list, otherList } = shown;
+  if (senderInfo === null || formerDigest === null) return true;
+  if (isOnWayBack || presentOf(counted, senderInfo) === formerDigest) return false;
+  const { list, otherList } = senderInfo;
   return digests.every((one) => one === list || inverted(one) === list || one === otherList);
 }
 
 /** A lease of the sender may rest on the former list alone. */
-export const mayLagBehind = (counted: Counted, shown: Shown | null): boolean =>
-  shown !== null && !knowsLists(counted, shown) && presentOf(counted, shown) !== counted.digests[0];
+export const mayLagBehind = (counted: Counted, senderInfo: SenderInfo | null): boolean =>
+  senderInfo !== null &&
+  !knowsLists(counted, senderInfo) &&
+  presentOf(counted, senderInfo) !== counted.digests[0];
 
 /** The digest of the list in the sender's booth.conf. */
-const presentOf = ({ digests }: Counted, { list, otherList }: Shown): number =>
+const presentOf = ({ digests }: Counted, { list, otherList }: SenderInfo): number =>
   digests.some((one) => inverted(one) === list) ? otherList : list;
 
 /** Every message shows them, and a list never changes. */

@@ -10,8 +10,8 @@ import type { RingConfig, RingMember, TicketConfig } from '../config/model.ts';
 import { type DurableTicket, type TicketState, initialState } from '../ticket/state.ts';
 import type { AuthKey } from '../wire/authentication.ts';
 import { type FreshnessMemory, emptyFreshness } from '../wire/replay-protection.ts';
-import type { RefusalReason, Shown } from '../wire/message.ts';
-import type { Replica } from './copy-attributes.ts';
+import type { RefusalReason, SenderInfo } from '../wire/message.ts';
+import type { Replica } from './replica.ts';
 import type { GeoAttribute } from './geo-attributes.ts';
 import { COMMIT_MARGIN_MS_INITIAL } from './commit-margin.ts';
 import {
@@ -123,7 +123,7 @@ export interface Member {
   /** Tickets for which this site lets others stand for election first. */
   yielded: ReadonlySet<string>;
   /** What this member shows of itself in each message. */
-  shown: Shown;
+  senderInfo: SenderInfo;
   nextRequest: number;
   /** Replay memory of all clients together. */
   readonly clientFreshness: FreshnessMemory;
@@ -171,7 +171,7 @@ export function createMember(setup: MemberSetup, known: MemberLists | null = nul
     hasCluster: false,
     unfit: null,
     yielded: new Set(),
-    shown: { list: UNSURE_LIST, otherList: 0, start: 0, run: 0 },
+    senderInfo: { list: UNSURE_LIST, otherList: 0, start: 0, run: 0 },
     nextRequest: 1,
     clientFreshness: emptyFreshness(),
     servesSince: null,

@@ -1,6 +1,6 @@
 /** Statistics and facts about one other member. */
 import { type FreshnessMemory, emptyFreshness } from '../wire/replay-protection.ts';
-import type { RefusalReason, Shown } from '../wire/message.ts';
+import type { RefusalReason, SenderInfo } from '../wire/message.ts';
 import type { RingMember } from '../config/model.ts';
 import { isWitness } from '../config/witness-address.ts';
 import type { Instant } from '../../base/instant.ts';
@@ -31,7 +31,7 @@ export interface Peer {
   /** Its last authentic packet was signed with the present key; counts while a new one is rolled out. */
   hasNewKey: boolean;
   /** What it has shown last; null: nothing, as booth and release 213be57. */
-  shown: Shown | null;
+  senderInfo: SenderInfo | null;
   /** null: not read yet, because the ring has no key or the peer runs booth. */
   clock: PeerClock | null;
   runs: PeerRuns;
@@ -68,7 +68,7 @@ export const newPeer = (member: RingMember): Peer => ({
   hasAskedForReport: false,
   lastAskedEpochMs: 0,
   hasNewKey: isWitness(member),
-  shown: null,
+  senderInfo: null,
   clock: null,
   runs: { heard: [], areTwins: false },
 });

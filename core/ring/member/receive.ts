@@ -62,7 +62,7 @@ function takeIn(
   const peer = member.peers.get(from);
   if (peer === undefined) return [];
   // A long name of a ticket leaves no room to show anything.
-  peer.shown = message.shown ?? (isMarked ? peer.shown : null);
+  peer.senderInfo = message.senderInfo ?? (isMarked ? peer.senderInfo : null);
   peer.isMarked = isMarked;
   peer.hasAskedForReport = false;
   peer.hasNewKey = hasNewKey;

@@ -136,8 +136,8 @@ const peersWith = ({ peers }: Member, isOne: (peer: Peer) => boolean): SomeMembe
 });
 
 /** R18: the peer counts on other members than this one does. */
-export const isOutsider = ({ counted }: Member, { shown }: Peer): boolean =>
-  counted.digests.length > 0 && !knowsLists(counted, shown);
+export const isOutsider = ({ counted }: Member, { senderInfo }: Peer): boolean =>
+  counted.digests.length > 0 && !knowsLists(counted, senderInfo);
 
 export function contextOf(
   member: Member,

@@ -35,14 +35,14 @@ export function translate(
       const { config, self } = member.setup;
       const validFor = validForOfMs(validForMs, config.leaseUnit);
       const { leaseUnit } = config;
-      const { shown } = member;
+      const { senderInfo } = member;
       const whole = {
         from: self.id,
         ticket,
         validFor,
         isMarked: true,
         leaseUnit,
-        shown,
+        senderInfo,
         handover: handover ?? undefined,
         // Last, as with keys after a spread Node 20 leaves 700 bytes of old garbage each time.
         ...message,

@@ -3,9 +3,9 @@ import type { Member, Moment } from '../member/model.ts';
 import { renewalSpanMs } from '../ticket/lease-times.ts';
 import { readiness } from '../view/explain.ts';
 import type { Readiness } from '../view/explanation.ts';
-import type { MemberReport } from '../view/member-report.ts';
-import { contactAgoMs, membersSeen, type RingSight } from '../view/reachability.ts';
-import { readyDocument } from '../view/ring-view.ts';
+import type { MemberReport } from '../report/member-report.ts';
+import { contactAgoMs, membersSeen, type RingKnowledge } from '../readiness/reachability.ts';
+import { readyDocument } from '../report/ring-snapshot.ts';
 import type { Metrics, Series } from './families.ts';
 import type { Tally } from './tally.ts';
 
@@ -20,19 +20,19 @@ export interface ProcessFacts {
 export interface MetricsSources {
   readonly member: Member;
   readonly moment: Moment;
-  readonly sight: RingSight;
+  readonly knowledge: RingKnowledge;
   readonly own: MemberReport;
   readonly tally: Tally;
   readonly process: ProcessFacts;
 }
 
 export function memberMetrics(sources: MetricsSources): Metrics {
-  const { member, moment, sight, own, tally, process } = sources;
-  const state = readiness(sight);
+  const { member, moment, knowledge, own, tally, process } = sources;
+  const state = readiness(knowledge);
   const { address: server, role, version } = own;
   return {
-    build_info: one(1, { name: sight.ring.name, member: server, role, version }),
-    time_seconds: one(sight.ring.takenEpochMs / 1000),
+    build_info: one(1, { name: knowledge.ring.name, member: server, role, version }),
+    time_seconds: one(knowledge.ring.takenEpochMs / 1000),
     ready: one(readyDocument(member, moment).isReady),
     guard_up: own.cluster === 'embedded' ? one(!hasObstacle(own, 'no-guard')) : [],
     webhook_failing: one(own.shortcomings?.some(({ code }) => code === 'webhook-failing') === true),
@@ -43,11 +43,13 @@ export function memberMetrics(sources: MetricsSources): Metrics {
     certificate_expiry_timestamp_seconds: seconds(process.certificateEndsEpochMs),
     members: one(state.members),
     spare_members: one(state.spare),
-    ...peerMetrics(sight, state),
+    ...peerMetrics(knowledge, state),
     packets_refused_total: refusals(member),
-    ...ticketMetrics(sight, state),
-    ticket_changes_total: sight.ring.tickets.flatMap(({ ticket }) => tally.changes(ticket)),
-    elections_failed_total: sight.ring.tickets.map(({ ticket }) => tally.electionsFailed(ticket)),
+    ...ticketMetrics(knowledge, state),
+    ticket_changes_total: knowledge.ring.tickets.flatMap(({ ticket }) => tally.changes(ticket)),
+    elections_failed_total: knowledge.ring.tickets.map(({ ticket }) =>
+      tally.electionsFailed(ticket),
+    ),
     renewal_duration_seconds: [[{}, tally.renewals()]],
     journal_flush_duration_seconds: [[{}, tally.flushes()]],
     moves_total: tally.moves(),
@@ -66,14 +68,14 @@ const seconds = (ms: number | null, labels: Series[0] = {}): readonly Series[] =
 const hasObstacle = ({ tickets }: MemberReport, wanted: string): boolean =>
   tickets.some(({ obstacles }) => obstacles.some(({ code }) => code === wanted));
 
-function peerMetrics(sight: RingSight, { peers }: Readiness): Metrics {
-  const { takenEpochMs } = sight.ring;
+function peerMetrics(knowledge: RingKnowledge, { peers }: Readiness): Metrics {
+  const { takenEpochMs } = knowledge.ring;
   return {
     // A booth daemon without a reason to send anything may be lost or not.
     peer_up: peers
       .filter(({ isAssumed }) => isAssumed !== true)
       .map(({ address, isThere }) => [{ peer: address }, Number(isThere)]),
-    peer_last_heard_timestamp_seconds: membersSeen(sight).flatMap((peer) => {
+    peer_last_heard_timestamp_seconds: membersSeen(knowledge).flatMap((peer) => {
       const agoMs = contactAgoMs(peer);
       const heard = peer.isSelf || agoMs === null ? null : takenEpochMs - agoMs;
       return seconds(heard, { peer: peer.address });
@@ -92,7 +94,7 @@ export const refusals = ({ peers, strangers }: Member): readonly Series[] => [
   ...[...strangers].map(([reason, value]): Series => [{ reason }, value]),
 ];
 
-function ticketMetrics({ config, ring }: RingSight, state: Readiness): Metrics {
+function ticketMetrics({ config, ring }: RingKnowledge, state: Readiness): Metrics {
   const about = ring.tickets.map((found) => ({ labels: { ticket: found.ticket }, ...found }));
   // A manual ticket has no lease.
   const leases = config.tickets.filter(({ mode }) => mode === 'automatic');

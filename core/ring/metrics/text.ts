@@ -1,5 +1,5 @@
 /** Writes metrics in the text format of Prometheus, version 0.0.4. */
-import { namesIn } from '../view/named-state.ts';
+import { namesIn } from '../report/named-state.ts';
 import { families, type Labels, type Metrics, type Series } from './families.ts';
 
 /** Prometheus 3 refuses an answer without it. */

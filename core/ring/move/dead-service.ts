@@ -1,5 +1,5 @@
 /** Decides when a holder moves a ticket away because it cannot run the service (`move-on-failure`). */
-import { isUp, type SiteTicketReport } from '../view/member-report.ts';
+import { isUp, type SiteTicketReport } from '../report/member-report.ts';
 
 export interface ServiceWatch {
   /** The failures of all resources when the service was last up here, or not held here. */

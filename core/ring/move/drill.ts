@@ -7,7 +7,7 @@
  * A drill that is called off, or whose daemon restarts, ends early: the ticket goes home at once.
  */
 import { unreachable } from '../../base/assert.ts';
-import type { HolderSight, MoveOutcome, MoveStep } from './model.ts';
+import type { KnownHolder, MoveOutcome, MoveStep } from './model.ts';
 import { spanText } from '../../base/span.ts';
 
 export interface DrillOrder {
@@ -56,11 +56,11 @@ export interface DrillMove {
   readonly message: string;
 }
 
-export interface DrillSight {
+export interface DrillFacts {
   /** A clock that never steps. */
   readonly nowMs: number;
   readonly epochMs: number;
-  readonly holder: HolderSight;
+  readonly holder: KnownHolder;
   /** The move of this stage; null: this daemon knows none. */
   readonly move: DrillMove | null;
 }
@@ -95,17 +95,17 @@ export const newDrill = (order: DrillOrder, nowMs: number): DrillState => ({
 });
 
 /** Makes one decision. A drill that has ended does not change. */
-export function stepDrill(state: DrillState, sight: DrillSight): DrillDecision {
+export function stepDrill(state: DrillState, facts: DrillFacts): DrillDecision {
   const { stage } = state;
   switch (stage.kind) {
     case 'planned':
-      return begin(state, sight);
+      return begin(state, facts);
     case 'there':
-      return goThere(state, stage.move, sight);
+      return goThere(state, stage.move, facts);
     case 'stay':
-      return wait(state, stage.untilMs, sight);
+      return wait(state, stage.untilMs, facts);
     case 'back':
-      return goBack(state, stage.move, sight);
+      return goBack(state, stage.move, facts);
     case 'ended':
       return keep(state);
     default:
@@ -142,81 +142,81 @@ export function isTargetMet({ order, downMs }: DrillState): boolean | null {
 
 const keep = (state: DrillState): DrillDecision => ({ state, request: null });
 
-const enter = (state: DrillState, stage: DrillStage, { nowMs }: DrillSight): DrillState => ({
+const enter = (state: DrillState, stage: DrillStage, { nowMs }: DrillFacts): DrillState => ({
   ...state,
   stage,
   stageSinceMs: nowMs,
   retryAtMs: nowMs,
 });
 
-function begin(state: DrillState, sight: DrillSight): DrillDecision {
+function begin(state: DrillState, facts: DrillFacts): DrillDecision {
   const { order, callOff } = state;
   if (callOff !== null) return end(state, 'stayed', callOff);
-  if (sight.epochMs < order.startEpochMs) return keep(state);
-  const { holder } = sight;
+  if (facts.epochMs < order.startEpochMs) return keep(state);
+  const { holder } = facts;
   const isHome = holder.kind === 'site' && holder.address === order.home;
   if (!isHome) return end(state, 'stayed', `${order.home} no longer holds ${order.ticket}`);
-  const going = enter(state, { kind: 'there', move: null }, sight);
+  const going = enter(state, { kind: 'there', move: null }, facts);
   return { state: going, request: { kind: 'move', to: order.to } };
 }
 
-function goThere(state: DrillState, id: string | null, sight: DrillSight): DrillDecision {
+function goThere(state: DrillState, id: string | null, facts: DrillFacts): DrillDecision {
   const { order, callOff } = state;
-  const { move, holder } = sight;
-  if (move === null) return findTicket(state, holder, sight);
+  const { move, holder } = facts;
+  if (move === null) return findTicket(state, holder, facts);
   if (move.outcome === null) {
-    const isTold = move.steps.some(({ hasFailed }) => hasFailed);
-    if (callOff === null || id === null || isTold) return keep(state);
+    const hasTurnedBack = move.steps.some(({ hasFailed }) => hasFailed);
+    if (callOff === null || id === null || hasTurnedBack) return keep(state);
     return { state, request: { kind: 'call-off', move: id, reason: callOff } };
   }
-  const told = { ...state, steps: [...state.steps, ...move.steps] };
-  if (move.outcome !== 'succeeded') return endAs(told, move.outcome, move.message);
-  const arrived = { ...told, downMs: { ...told.downMs, there: interruptionMs(move.steps) } };
-  const stay = { kind: 'stay', untilMs: sight.nowMs + order.stayMs } as const;
+  const updated = { ...state, steps: [...state.steps, ...move.steps] };
+  if (move.outcome !== 'succeeded') return endAs(updated, move.outcome, move.message);
+  const arrived = { ...updated, downMs: { ...updated.downMs, there: interruptionMs(move.steps) } };
+  const stay = { kind: 'stay', untilMs: facts.nowMs + order.stayMs } as const;
   return keep({
-    ...enter(arrived, stay, sight),
-    steps: [...arrived.steps, stayStep(order, sight.epochMs)],
+    ...enter(arrived, stay, facts),
+    steps: [...arrived.steps, stayStep(order, facts.epochMs)],
   });
 }
 
 /** The daemon was restarted, and the move there has ended since, or never began. */
-function findTicket(state: DrillState, holder: HolderSight, sight: DrillSight): DrillDecision {
+function findTicket(state: DrillState, holder: KnownHolder, facts: DrillFacts): DrillDecision {
   const { home, to } = state.order;
-  if (holder.kind === 'site' && holder.address === to) return turnHome(state, sight);
+  if (holder.kind === 'site' && holder.address === to) return turnHome(state, facts);
   const reason = state.callOff ?? '';
   if (holder.kind === 'site') {
     return holder.address === home
       ? end(state, 'returned', reason)
       : end(state, 'elsewhere', holder.address);
   }
-  if (sight.nowMs < state.stageSinceMs + PATIENCE_MS) return keep(state);
+  if (facts.nowMs < state.stageSinceMs + PATIENCE_MS) return keep(state);
   return end(state, holder.kind === 'nobody' ? 'nowhere' : 'unclear', reason);
 }
 
 /** The ticket works at the other site. */
-function wait(state: DrillState, untilMs: number, sight: DrillSight): DrillDecision {
+function wait(state: DrillState, untilMs: number, facts: DrillFacts): DrillDecision {
   const { home, to } = state.order;
-  const { holder, nowMs } = sight;
+  const { holder, nowMs } = facts;
   if (holder.kind === 'nobody') return end(state, 'nowhere', 'somebody revoked it');
   if (holder.kind === 'site' && holder.address !== to) {
     return holder.address === home
       ? end(state, 'returned', `${to} has lost it`)
       : end(state, 'elsewhere', holder.address);
   }
-  return nowMs >= untilMs || state.callOff !== null ? turnHome(state, sight) : keep(state);
+  return nowMs >= untilMs || state.callOff !== null ? turnHome(state, facts) : keep(state);
 }
 
-function turnHome(state: DrillState, sight: DrillSight): DrillDecision {
+function turnHome(state: DrillState, facts: DrillFacts): DrillDecision {
   const steps = state.steps.map((step) =>
-    step.endedEpochMs === null ? { ...step, endedEpochMs: sight.epochMs } : step,
+    step.endedEpochMs === null ? { ...step, endedEpochMs: facts.epochMs } : step,
   );
-  const turned = enter({ ...state, steps }, { kind: 'back', move: null }, sight);
+  const turned = enter({ ...state, steps }, { kind: 'back', move: null }, facts);
   return { state: turned, request: { kind: 'move', to: state.order.home } };
 }
 
-function goBack(state: DrillState, id: string | null, sight: DrillSight): DrillDecision {
+function goBack(state: DrillState, id: string | null, facts: DrillFacts): DrillDecision {
   const { order, retryAtMs } = state;
-  const { move, holder, nowMs } = sight;
+  const { move, holder, nowMs } = facts;
   if (id === null || move === null) {
     if (holder.kind === 'site' && holder.address === order.home) return atHome(state);
     return nowMs < retryAtMs
@@ -227,17 +227,17 @@ function goBack(state: DrillState, id: string | null, sight: DrillSight): DrillD
         };
   }
   if (move.outcome === null) return keep(state);
-  const told = { ...state, steps: [...state.steps, ...move.steps] };
+  const updated = { ...state, steps: [...state.steps, ...move.steps] };
   if (move.outcome === 'succeeded') {
     const back = interruptionMs(move.steps);
-    return atHome({ ...told, downMs: { ...told.downMs, back } });
+    return atHome({ ...updated, downMs: { ...updated.downMs, back } });
   }
   // For a move home, the site that it starts from is the one where the drill took place.
   if (move.outcome !== 'stayed' && move.outcome !== 'returned') {
-    return endAs(told, move.outcome, move.message);
+    return endAs(updated, move.outcome, move.message);
   }
-  if (state.tries >= TRIES_MAX) return stranded(told, move.message);
-  return keep({ ...told, stage: { kind: 'back', move: null }, retryAtMs: nowMs + RETRY_MS });
+  if (state.tries >= TRIES_MAX) return stranded(updated, move.message);
+  return keep({ ...updated, stage: { kind: 'back', move: null }, retryAtMs: nowMs + RETRY_MS });
 }
 
 const atHome = (state: DrillState): DrillDecision =>

@@ -3,7 +3,7 @@
  * that an operator moved stays until it has been at its preferred site again.
  */
 import { isWithin, type Failback } from '../config/preferred-site.ts';
-import type { HolderSight } from './model.ts';
+import type { KnownHolder } from './model.ts';
 
 export interface Watch {
   /** Identifies the holder and its term, so that it changes with every grant. */
@@ -18,7 +18,7 @@ export interface Watch {
 export const newWatch = (): Watch => ({ holder: '', ready: null, isLeft: false });
 
 /** Call it often enough to see every holder. */
-export function watchHolder(watch: Watch, holder: HolderSight, home: string): Watch {
+export function watchHolder(watch: Watch, holder: KnownHolder, home: string): Watch {
   const text = holder.kind === 'site' ? `${holder.address} ${String(holder.term)}` : holder.kind;
   if (text === watch.holder) return watch;
   const isHome = holder.kind === 'site' && holder.address === home;
@@ -43,7 +43,7 @@ export function foundReady(watch: Watch, nowMs: number): Watch {
 export const leaveIt = (watch: Watch): Watch => ({ ...watch, isLeft: true });
 
 /** Whether another site holds the ticket because of a failover. */
-export const isAway = (watch: Watch, holder: HolderSight, home: string): boolean =>
+export const isAway = (watch: Watch, holder: KnownHolder, home: string): boolean =>
   !watch.isLeft && holder.kind === 'site' && holder.address !== home;
 
 /** Whether a ticket that is away has to return now. `minute` is the minute of the day, by the clock of this host. */

@@ -2,7 +2,7 @@
  * The data of a move: what the operator ordered, how far the move is, and what is known of both sites. `stepMove`
  * returns a new state for each step.
  */
-import type { SiteTicketReport } from '../view/member-report.ts';
+import type { SiteTicketReport } from '../report/member-report.ts';
 import type { TicketConfig } from '../config/model.ts';
 
 /** `from` is home: the site that holds the ticket when the move begins, and gets it back if the move fails. */
@@ -71,7 +71,7 @@ export interface MoveState {
   readonly order: MoveOrder;
   readonly stage: Stage;
   readonly steps: readonly MoveStep[];
-  /** Start of the time limit, which restarts after the check. All times here that end in `Ms` use the clock of `Sight`. */
+  /** Start of the time limit, which restarts after the check. All times here that end in `Ms` use the clock of `MoveFacts`. */
   readonly sinceMs: number;
   readonly stageSinceMs: number;
   /** null: the ticket is on its way to the target. */
@@ -97,7 +97,7 @@ export interface MoveState {
 }
 
 /** What is known of a site. */
-export type SiteSight =
+export type SiteObservation =
   | { readonly kind: 'report'; readonly ticket: SiteTicketReport }
   /** The site should answer, but does not. */
   | { readonly kind: 'silent'; readonly reason: string }
@@ -105,7 +105,7 @@ export type SiteSight =
   | { readonly kind: 'mute'; readonly reason: string };
 
 /** The holder of the ticket, as the member that carries out the move knows it. */
-export type HolderSight =
+export type KnownHolder =
   | { readonly kind: 'unknown' }
   | { readonly kind: 'nobody'; readonly term: number }
   | { readonly kind: 'site'; readonly address: string; readonly term: number };
@@ -118,18 +118,18 @@ export interface Answer {
 }
 
 /** All facts that a step decides on. */
-export interface Sight {
+export interface MoveFacts {
   /** A clock that never steps. */
   readonly nowMs: number;
   readonly epochMs: number;
   readonly timing: Pick<TicketConfig, 'expireMs' | 'acquireAfterMs'>;
-  readonly holder: HolderSight;
-  readonly from: SiteSight;
-  readonly to: SiteSight;
+  readonly holder: KnownHolder;
+  readonly from: SiteObservation;
+  readonly to: SiteObservation;
   /** The votes that a grant needs; 0: none, because the ticket is manual. */
   readonly quorum: number;
   /** The other members. They are observed only before the move begins, and only if the two sites are no quorum. */
-  readonly others: readonly { readonly address: string; readonly seen: SiteSight }[];
+  readonly others: readonly { readonly address: string; readonly seen: SiteObservation }[];
   /** The answer to the request in `asked`, given to one step only; null: none since the last step. */
   readonly answer: Answer | null;
 }

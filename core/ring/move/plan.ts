@@ -6,15 +6,15 @@ import {
   type Obstacle,
   type SiteTicketReport,
   type ReportedObstacle,
-} from '../view/member-report.ts';
-import { behindText } from '../view/copies.ts';
-import { type Copy, copyAt } from '../view/copy-report.ts';
-import { untiedHere } from '../view/tied-resources.ts';
-import { untriedHandler } from '../view/untried-handler.ts';
+} from '../report/member-report.ts';
+import { behindText } from '../readiness/copies.ts';
+import { type Copy, copyAt } from '../report/copy-report.ts';
+import { untiedHere } from '../readiness/tied-resources.ts';
+import { untriedHandler } from '../report/untried-handler.ts';
 import { UNMANAGED } from '../view/service-state.ts';
-import type { MoveOrder, Sight, SiteSight } from './model.ts';
+import type { MoveOrder, MoveFacts, SiteObservation } from './model.ts';
 import { isTemporary, waitsOf } from './voters.ts';
-import { isOnlyPartOf } from '../view/ready-sites.ts';
+import { isOnlyPartOf } from '../readiness/ready-sites.ts';
 import { receivedCode } from '../../base/problem.ts';
 
 export interface MovePlan {
@@ -81,14 +81,14 @@ export function named(resource: string, reason: string): string {
  * Resources that have to stop before the ticket leaves the site; empty: none; null: the site cannot stop them while it
  * holds the ticket.
  */
-export function stopsFirst(seen: SiteSight): string | null {
+export function stopsFirst(seen: SiteObservation): string | null {
   if (seen.kind !== 'report' || seen.ticket.standby === undefined) return null;
   const { isOn, running } = seen.ticket.standby;
   if (!isOn) return 'the cluster of that site';
   return running.map(({ resource, reason }) => named(resource, reason)).join(', ');
 }
 
-type Seen = Pick<Sight, 'holder' | 'from' | 'to' | 'timing' | 'quorum' | 'others'>;
+type Seen = Pick<MoveFacts, 'holder' | 'from' | 'to' | 'timing' | 'quorum' | 'others'>;
 
 export function planMove(order: MoveOrder, seen: Seen): MovePlan {
   const { from, to } = seen;
@@ -114,28 +114,28 @@ const isStopConfirmed = ({ from, to }: Seen): boolean =>
       site.kind === 'report' && site.ticket.declaresStops === true && !isUnseen(site.ticket),
   );
 
-const tiedAt = (site: SiteSight): readonly string[] =>
+const tiedAt = (site: SiteObservation): readonly string[] =>
   site.kind === 'report' ? site.ticket.resources.map(idOf) : [];
 
 /** Resources that run at home and exist at the target by the same name: they have to run there. */
-export function expectedAt(from: SiteSight, to: SiteSight): readonly string[] {
+export function expectedAt(from: SiteObservation, to: SiteObservation): readonly string[] {
   if (to.kind !== 'report' || from.kind !== 'report') return [];
   const ran = new Set(from.ticket.resources.filter(isUp).map(idOf));
   return to.ticket.resources.map(idOf).filter((id) => ran.has(id));
 }
 
 /** If the sites have no resource name in common: all resources tied to the ticket at the target. */
-function startsAt(from: SiteSight, to: SiteSight): readonly string[] {
+function startsAt(from: SiteObservation, to: SiteObservation): readonly string[] {
   const expected = expectedAt(from, to);
   return expected.length > 0 ? expected : tiedAt(to);
 }
 
 const idOf = ({ id }: Resource): string => id;
 
-const unknownOf = (address: string, seen: SiteSight): string =>
+const unknownOf = (address: string, seen: SiteObservation): string =>
   seen.kind === 'mute' ? `${address}: ${seen.reason}` : '';
 
-const untriedAt = (address: string, seen: SiteSight): string =>
+const untriedAt = (address: string, seen: SiteObservation): string =>
   seen.kind === 'report' ? (untriedHandler(seen.ticket, address) ?? '') : '';
 
 /** Obstacles that `--force` cannot override. */
@@ -189,13 +189,13 @@ function obstaclesOf(order: MoveOrder, { holder, from, to }: Seen): readonly Obs
 }
 
 /** The copy at that address, if one of the sites reports that it is behind. */
-export const copyBehind = (address: string, sites: readonly SiteSight[]): Copy | undefined =>
+export const copyBehind = (address: string, sites: readonly SiteObservation[]): Copy | undefined =>
   sites
     .map((site) => (site.kind === 'report' ? copyAt(site.ticket.copies, address) : undefined))
     .find((one) => one?.isBehind === true);
 
 /** No force overrides this: while the holder answers, there is no reason to lose its writes. */
-function behindAt({ to }: MoveOrder, sites: readonly SiteSight[]): readonly Obstacle[] {
+function behindAt({ to }: MoveOrder, sites: readonly SiteObservation[]): readonly Obstacle[] {
   const copy = copyBehind(to, sites);
   if (copy === undefined) return [];
   const message = `${behindText(copy)}, so a move would lose acknowledged writes; move the ticket when that site has caught up`;
@@ -203,7 +203,7 @@ function behindAt({ to }: MoveOrder, sites: readonly SiteSight[]): readonly Obst
 }
 
 /** What home neither stops nor may leave running: it would run at two sites. */
-function unmanagedAt(home: string, from: SiteSight): readonly Obstacle[] {
+function unmanagedAt(home: string, from: SiteObservation): readonly Obstacle[] {
   if (from.kind !== 'report' || !from.ticket.resources.some((one) => one.isUnmanaged && isUp(one)))
     return [];
   const { obstacles, warnings = [] } = from.ticket;
@@ -213,7 +213,7 @@ function unmanagedAt(home: string, from: SiteSight): readonly Obstacle[] {
 }
 
 /** A move would stop the other resources, fail at this one, and start them again. */
-function blockedAt(home: string, from: SiteSight): readonly Obstacle[] {
+function blockedAt(home: string, from: SiteObservation): readonly Obstacle[] {
   const blocked = from.kind === 'report' ? unstoppable(from.ticket) : '';
   const message = `${home} cannot stop ${blocked}; fix that, then run on ${home}: geo resource cleanup`;
   return blocked === '' ? [] : [{ code: 'holder-blocked', message }];
@@ -232,7 +232,7 @@ function withRemedy(reported: ReportedObstacle, site: string): Obstacle {
  */
 function harshLoss(
   { ticket, from }: MoveOrder,
-  seen: SiteSight,
+  seen: SiteObservation,
   { standby }: SiteTicketReport,
 ): readonly Obstacle[] {
   const harsh = standby?.harsh ?? [];

@@ -1,5 +1,13 @@
 /** Takes a move from one stage to the next, and writes the steps and messages that people see. */
-import type { MoveOutcome, MoveState, MoveStep, Side, Sight, SiteRequest, Stage } from './model.ts';
+import type {
+  MoveOutcome,
+  MoveState,
+  MoveStep,
+  Side,
+  MoveFacts,
+  SiteRequest,
+  Stage,
+} from './model.ts';
 
 export interface Decision {
   readonly state: MoveState;
@@ -7,7 +15,7 @@ export interface Decision {
   readonly request: SiteRequest | null;
 }
 
-type Now = Pick<Sight, 'nowMs' | 'epochMs'>;
+type Now = Pick<MoveFacts, 'nowMs' | 'epochMs'>;
 
 /** Time before a request is repeated or the holder is checked again. */
 export const RETRY_MS = 2000;
@@ -90,9 +98,9 @@ export function end(
   const message = messageOf(state, outcome, reason);
   const last = state.steps.at(-1);
   const hasFailed = last?.hasFailed === true || (outcome !== 'succeeded' && outcome !== 'returned');
-  const told = hasFailed ? setStepMessage(state, last?.message ?? '', true) : state;
-  const steps = closed(told.steps, epochMs);
-  return stay({ ...told, steps, asked: null, stage: { kind: 'ended', outcome, message } });
+  const updated = hasFailed ? setStepMessage(state, last?.message ?? '', true) : state;
+  const steps = closed(updated.steps, epochMs);
+  return stay({ ...updated, steps, asked: null, stage: { kind: 'ended', outcome, message } });
 }
 
 function messageOf({ order, returning }: MoveState, outcome: MoveOutcome, reason: string): string {

@@ -14,11 +14,11 @@
 import { unreachable } from '../../base/assert.ts';
 import type {
   Answer,
-  HolderSight,
+  KnownHolder,
   MoveOrder,
   MoveState,
-  Sight,
-  SiteSight,
+  MoveFacts,
+  SiteObservation,
   Stage,
 } from './model.ts';
 import {
@@ -30,7 +30,7 @@ import {
   stopsFirst,
   unstoppable,
 } from './plan.ts';
-import { isUnseen, isUp, type SiteTicketReport } from '../view/member-report.ts';
+import { isUnseen, isUp, type SiteTicketReport } from '../report/member-report.ts';
 import { ask, end, enter, siteOf, stay, setStepMessage, type Decision } from './progress.ts';
 import {
   byOthers,
@@ -75,26 +75,26 @@ export function newMove(order: MoveOrder, nowMs: number): MoveState {
 }
 
 /** Makes one decision. A move that has ended does not change. */
-export function stepMove(before: MoveState, sight: Sight): Decision {
-  const state = sight.answer === null ? before : withAnswer(before, sight.answer);
+export function stepMove(before: MoveState, facts: MoveFacts): Decision {
+  const state = facts.answer === null ? before : withAnswer(before, facts.answer);
   const { stage, returning } = state;
   switch (stage.kind) {
     case 'check':
-      return check(state, sight);
+      return check(state, facts);
     case 'standby':
-      return returning === null ? stopFirst(state, sight) : stopAtTarget(state, sight);
+      return returning === null ? stopFirst(state, facts) : stopAtTarget(state, facts);
     case 'revoke':
-      return returning === null ? revokeAtHome(state, sight) : revokeAtTarget(state, sight);
+      return returning === null ? revokeAtHome(state, facts) : revokeAtTarget(state, facts);
     case 'drain':
-      return drain(state, stage, sight);
+      return drain(state, stage, facts);
     case 'grant':
       return returning === null
-        ? grantToTarget(state, sight)
-        : grantOnReturn(state, stage.site, sight);
+        ? grantToTarget(state, facts)
+        : grantOnReturn(state, stage.site, facts);
     case 'start':
-      return start(state, sight);
+      return start(state, facts);
     case 'look':
-      return look(state, sight);
+      return look(state, facts);
     case 'ended':
       return stay(state);
     default:
@@ -111,127 +111,127 @@ function withAnswer(state: MoveState, answer: Answer): MoveState {
 }
 
 /** Waits, while the service still runs, until the ring could grant the ticket to the target at once. */
-function check(state: MoveState, sight: Sight): Decision {
-  const { obstacles, waits } = planMove(state.order, sight);
-  const { holder, from, to } = sight;
+function check(state: MoveState, facts: MoveFacts): Decision {
+  const { obstacles, waits } = planMove(state.order, facts);
+  const { holder, from, to } = facts;
   if (obstacles.length > 0 || holder.kind !== 'site') {
-    return end(state, sight, 'stayed', obstacleText(obstacles));
+    return end(state, facts, 'stayed', obstacleText(obstacles));
   }
-  const told = setStepMessage(
+  const updated = setStepMessage(
     state,
     waits.length === 0 ? '' : `waiting, because ${waits.join('; ')}`,
   );
-  if (waits.length > 0) return isOverdue(told, sight) ? tooLong(told, sight) : stay(told);
+  if (waits.length > 0) return isOverdue(updated, facts) ? tooLong(updated, facts) : stay(updated);
   // A long wait must not leave the move too little time once the service has stopped.
-  const sinceMs = sight.nowMs;
-  const begun = { ...told, sinceMs, heldTerm: holder.term, expected: expectedAt(from, to) };
-  return ask(begun, firstRequest(from), 'from', sight);
+  const sinceMs = facts.nowMs;
+  const begun = { ...updated, sinceMs, heldTerm: holder.term, expected: expectedAt(from, to) };
+  return ask(begun, firstRequest(from), 'from', facts);
 }
 
-const firstRequest = (from: SiteSight): 'standby' | 'revoke' =>
+const firstRequest = (from: SiteObservation): 'standby' | 'revoke' =>
   (stopsFirst(from) ?? '') === '' ? 'revoke' : 'standby';
 
 /** Waits until all resources have stopped at home, and then revokes the ticket. */
-function stopFirst(before: MoveState, sight: Sight): Decision {
-  const { answer, holder, from, nowMs } = sight;
-  const gone = givenByRing(before, sight);
+function stopFirst(before: MoveState, facts: MoveFacts): Decision {
+  const { answer, holder, from, nowMs } = facts;
+  const gone = givenByRing(before, facts);
   if (gone !== null) return gone;
-  if (holder.kind === 'nobody') return end(before, sight, 'nowhere', byOthers);
-  const watched = watchTarget(before, sight);
+  if (holder.kind === 'nobody') return end(before, facts, 'nowhere', byOthers);
+  const watched = watchTarget(before, facts);
   if (watched.state.stage !== before.stage) return watched;
   if (answer?.isDone === false && before.tries >= TRIES_MAX && from.kind !== 'silent') {
-    return turnBack(watched.state, sight, answer.comment);
+    return turnBack(watched.state, facts, answer.comment);
   }
   const state =
     answer?.isDone === true
       ? { ...watched.state, tries: 0, retryAtMs: nowMs + STANDBY_AGAIN_MS }
       : watched.state;
   const waiting = stopsFirst(from);
-  if (waiting === '') return ask(setStepMessage(state, ''), 'revoke', 'from', sight);
-  const told = setStepMessage(state, `waiting for ${waiting ?? 'an answer from that site'}`);
-  const stuck = stuckAtHome(told, sight);
+  if (waiting === '') return ask(setStepMessage(state, ''), 'revoke', 'from', facts);
+  const updated = setStepMessage(state, `waiting for ${waiting ?? 'an answer from that site'}`);
+  const stuck = stuckAtHome(updated, facts);
   if (stuck !== null) return stuck;
-  if (isOverdue(told, sight)) return tooLong(told, sight);
-  const isDue = !isAwaited(state, sight) && nowMs >= state.retryAtMs;
-  return isDue ? ask(told, 'standby', 'from', sight) : stay(told);
+  if (isOverdue(updated, facts)) return tooLong(updated, facts);
+  const isDue = !isAwaited(state, facts) && nowMs >= state.retryAtMs;
+  return isDue ? ask(updated, 'standby', 'from', facts) : stay(updated);
 }
 
 /** Revokes the ticket at home. */
-function revokeAtHome(before: MoveState, sight: Sight): Decision {
-  const { answer, holder, nowMs } = sight;
+function revokeAtHome(before: MoveState, facts: MoveFacts): Decision {
+  const { answer, holder, nowMs } = facts;
   const drained = { kind: 'drain', site: 'from', ranAtMs: nowMs } as const;
   if (answer?.isDone === true) {
     // If the resources stopped earlier, one more check is enough, and no new step is shown.
     const hasStopped = before.steps.some(({ step }) => step === 'drain');
-    return stay(hasStopped ? { ...before, stage: drained } : enter(before, drained, sight));
+    return stay(hasStopped ? { ...before, stage: drained } : enter(before, drained, facts));
   }
   if (answer?.wasIdle === true && before.tries === 1) {
-    return end(before, sight, 'nowhere', byOthers);
+    return end(before, facts, 'nowhere', byOthers);
   }
   const state = answer === null ? before : setStepMessage(before, answer.comment);
-  const gone = givenByRing(state, sight);
+  const gone = givenByRing(state, facts);
   if (gone !== null) return gone;
-  if (isOverdue(state, sight)) return tooLong(state, sight);
+  if (isOverdue(state, facts)) return tooLong(state, facts);
   if (state.asked !== null || nowMs < state.retryAtMs) return stay(state);
   // The answer to an earlier revoke was lost.
-  if (holder.kind === 'nobody') return stay(enter(state, drained, sight));
+  if (holder.kind === 'nobody') return stay(enter(state, drained, facts));
   // An election may be under way: wait for its result.
   if (holder.kind === 'unknown') return stay(state);
-  return ask(state, firstRequest(sight.from), 'from', sight);
+  return ask(state, firstRequest(facts.from), 'from', facts);
 }
 
 /** The ring has granted the ticket to another site without this move; null: it has not. */
-function givenByRing(state: MoveState, sight: Sight): Decision | null {
-  const { holder } = sight;
+function givenByRing(state: MoveState, facts: MoveFacts): Decision | null {
+  const { holder } = facts;
   const { from, to } = state.order;
   if (holder.kind !== 'site' || holder.address === from) return null;
   return holder.address === to
-    ? stay(enter(state, { kind: 'start' }, sight))
-    : end(state, sight, 'elsewhere', holder.address);
+    ? stay(enter(state, { kind: 'start' }, facts))
+    : end(state, facts, 'elsewhere', holder.address);
 }
 
 /** Waits until no resource runs at the old site, and then grants the ticket to the next one. */
 function drain(
   before: MoveState,
   stage: Extract<Stage, { kind: 'drain' }>,
-  sight: Sight,
+  facts: MoveFacts,
 ): Decision {
   const isReturning = before.returning !== null;
-  const watched = isReturning ? stay(before) : watchTarget(before, sight);
+  const watched = isReturning ? stay(before) : watchTarget(before, facts);
   const { state } = watched;
   if (state.stage !== stage) return watched;
-  const next = isReturning ? returnSide(state, sight) : 'to';
-  const waiting = waitingAt(sight[stage.site]);
-  if (waiting === '') return ask(setStepMessage(state, ''), 'grant', next, sight);
+  const next = isReturning ? returnSide(state, facts) : 'to';
+  const waiting = waitingAt(facts[stage.site]);
+  if (waiting === '') return ask(setStepMessage(state, ''), 'grant', next, facts);
   if (waiting === null) {
     // The site cannot report when its resources have stopped, so wait for the configured time.
-    const told = setStepMessage(
+    const updated = setStepMessage(
       state,
       'unknown whether its resources have stopped: waiting for acquire-after',
     );
-    const isOver = sight.nowMs >= stage.ranAtMs + sight.timing.acquireAfterMs;
-    return isOver ? ask(told, 'grant', next, sight) : stay(told);
+    const isOver = facts.nowMs >= stage.ranAtMs + facts.timing.acquireAfterMs;
+    return isOver ? ask(updated, 'grant', next, facts) : stay(updated);
   }
-  const told = setStepMessage(state, `waiting for ${waiting}`);
-  const ranOn: MoveState = { ...told, stage: { ...stage, ranAtMs: sight.nowMs } };
+  const updated = setStepMessage(state, `waiting for ${waiting}`);
+  const ranOn: MoveState = { ...updated, stage: { ...stage, ranAtMs: facts.nowMs } };
   if (!isReturning) {
-    const stuck = stuckAtHome(ranOn, sight);
-    return stuck ?? (isOverdue(ranOn, sight) ? tooLong(ranOn, sight) : stay(ranOn));
+    const stuck = stuckAtHome(ranOn, facts);
+    return stuck ?? (isOverdue(ranOn, facts) ? tooLong(ranOn, facts) : stay(ranOn));
   }
-  const isStuck = sight.nowMs > state.stageSinceMs + state.order.timeoutMs;
+  const isStuck = facts.nowMs > state.stageSinceMs + state.order.timeoutMs;
   if (!isStuck) return stay(ranOn);
   const reason = `${siteOf(state, stage.site)} has not stopped ${waiting}`;
-  return end(ranOn, sight, 'nowhere', reason);
+  return end(ranOn, facts, 'nowhere', reason);
 }
 
 /** Turns back if a stop at home has failed for good, because waiting would only leave the service down; null: none has. */
-function stuckAtHome(state: MoveState, sight: Sight): Decision | null {
-  const stuck = sight.from.kind === 'report' ? unstoppable(sight.from.ticket) : '';
-  return stuck === '' ? null : turnBack(state, sight, `${state.order.from} cannot stop ${stuck}`);
+function stuckAtHome(state: MoveState, facts: MoveFacts): Decision | null {
+  const stuck = facts.from.kind === 'report' ? unstoppable(facts.from.ticket) : '';
+  return stuck === '' ? null : turnBack(state, facts, `${state.order.from} cannot stop ${stuck}`);
 }
 
 /** Resources that may still run there, as text; empty: none; null: unknown. */
-function waitingAt(seen: SiteSight): string | null {
+function waitingAt(seen: SiteObservation): string | null {
   if (seen.kind !== 'report') return null;
   const running = mayStillRun(seen.ticket);
   if (isUnseen(seen.ticket) && !seen.ticket.isHeldHere) return null;
@@ -241,98 +241,98 @@ function waitingAt(seen: SiteSight): string | null {
 }
 
 /** Grants the ticket to the target. */
-function grantToTarget(state: MoveState, sight: Sight): Decision {
-  const { answer } = sight;
-  if (answer?.isDone === true) return stay(enter(state, { kind: 'start' }, sight));
-  if (answer !== null) return turnBack(state, sight, answer.comment);
-  return isOverdue(state, sight) ? tooLong(state, sight) : watchTarget(state, sight);
+function grantToTarget(state: MoveState, facts: MoveFacts): Decision {
+  const { answer } = facts;
+  if (answer?.isDone === true) return stay(enter(state, { kind: 'start' }, facts));
+  if (answer !== null) return turnBack(state, facts, answer.comment);
+  return isOverdue(state, facts) ? tooLong(state, facts) : watchTarget(state, facts);
 }
 
 /** Waits until all resources run at the target. */
-function start(before: MoveState, sight: Sight): Decision {
-  const state = withPlacedTerm(before, sight.holder);
-  const { to } = sight;
-  const lost = lostAtTarget(state, sight);
+function start(before: MoveState, facts: MoveFacts): Decision {
+  const state = withPlacedTerm(before, facts.holder);
+  const { to } = facts;
+  const lost = lostAtTarget(state, facts);
   if (lost !== null) return lost;
   if (to.kind === 'mute')
-    return end(setStepMessage(state, to.reason), sight, 'succeeded', to.reason);
-  if (to.kind === 'silent') return watchTarget(state, sight);
+    return end(setStepMessage(state, to.reason), facts, 'succeeded', to.reason);
+  if (to.kind === 'silent') return watchTarget(state, facts);
   const { isHeldHere, resources } = to.ticket;
   const { expected } = state;
   const idle = resources.filter(
     (one) => !isUp(one) && (expected.length === 0 || expected.includes(one.id)),
   );
   if (isHeldHere && idle.length === 0)
-    return end(setStepMessage(state, ''), sight, 'succeeded', '');
+    return end(setStepMessage(state, ''), facts, 'succeeded', '');
   const failed = idle.filter(({ state: is }) => is === 'failed');
   const final = idle.filter(({ isFinal }) => isFinal === true);
   const resourceText = (some: typeof idle): string =>
     some.map(({ id, state: is, reason }) => named(id, is === 'starting' ? '' : reason)).join(', ');
   if (isHeldHere && final.length > 0)
-    return turnBack(state, sight, `${state.order.to} cannot run ${resourceText(final)}`);
-  const isThrough = sight.nowMs >= state.stageSinceMs + QUIET_MS;
+    return turnBack(state, facts, `${state.order.to} cannot run ${resourceText(final)}`);
+  const isThrough = facts.nowMs >= state.stageSinceMs + QUIET_MS;
   const mayStayIdle = expected.length === 0 && idle.every(isLeftIdle);
   if (isHeldHere && mayStayIdle && isThrough) {
-    return end(state, sight, 'succeeded', `not started there: ${resourceText(idle)}`);
+    return end(state, facts, 'succeeded', `not started there: ${resourceText(idle)}`);
   }
-  const told = setStepMessage(
+  const updated = setStepMessage(
     state,
     `waiting for ${idle.length === 0 ? 'the cluster of that site' : resourceText(idle)}`,
   );
-  if (isOverdue(told, sight)) return tooLong(told, sight);
-  if (failed.length === 0) return stay({ ...told, troubleSinceMs: null });
-  return trouble(told, sight, `${state.order.to} cannot run ${resourceText(failed)}`);
+  if (isOverdue(updated, facts)) return tooLong(updated, facts);
+  if (failed.length === 0) return stay({ ...updated, troubleSinceMs: null });
+  return trouble(updated, facts, `${state.order.to} cannot run ${resourceText(failed)}`);
 }
 
 /** The cluster has nothing more to do for it: it is stopped, or none of its instances is promoted. */
 const isLeftIdle = ({ state, isUnpromoted }: SiteTicketReport['resources'][number]): boolean =>
   state === 'stopped' || isUnpromoted === true;
 
-function withPlacedTerm(state: MoveState, holder: HolderSight): MoveState {
+function withPlacedTerm(state: MoveState, holder: KnownHolder): MoveState {
   const isThere = holder.kind === 'site' && holder.address === state.order.to;
   return isThere && state.placedTerm === null ? { ...state, placedTerm: holder.term } : state;
 }
 
 /** Ends the move if the target held the ticket and has lost it; null: it has not. */
-function lostAtTarget(state: MoveState, sight: Sight): Decision | null {
-  const { holder } = sight;
+function lostAtTarget(state: MoveState, facts: MoveFacts): Decision | null {
+  const { holder } = facts;
   const { order, placedTerm } = state;
   if (placedTerm === null || holder.kind === 'unknown' || holder.term < placedTerm) return null;
-  if (holder.kind === 'nobody') return end(state, sight, 'nowhere', byOthers);
+  if (holder.kind === 'nobody') return end(state, facts, 'nowhere', byOthers);
   if (holder.address === order.to) return null;
   return holder.address === order.from
-    ? end(state, sight, 'returned', `${order.to} has lost it`)
-    : end(state, sight, 'elsewhere', holder.address);
+    ? end(state, facts, 'returned', `${order.to} has lost it`)
+    : end(state, facts, 'elsewhere', holder.address);
 }
 
 /** Sends the ticket home if the target stays silent. */
-function watchTarget(state: MoveState, sight: Sight): Decision {
-  const { to } = sight;
+function watchTarget(state: MoveState, facts: MoveFacts): Decision {
+  const { to } = facts;
   if (to.kind !== 'silent') {
     return stay(state.troubleSinceMs === null ? state : { ...state, troubleSinceMs: null });
   }
-  return trouble(state, sight, `${state.order.to} no longer answers: ${to.reason}`);
+  return trouble(state, facts, `${state.order.to} no longer answers: ${to.reason}`);
 }
 
 /** Gives up when the problem has lasted longer than `TROUBLE_MS`. */
-function trouble(state: MoveState, sight: Sight, reason: string): Decision {
-  const sinceMs = state.troubleSinceMs ?? sight.nowMs;
-  if (sight.nowMs >= sinceMs + TROUBLE_MS) return turnBack(state, sight, reason);
+function trouble(state: MoveState, facts: MoveFacts, reason: string): Decision {
+  const sinceMs = state.troubleSinceMs ?? facts.nowMs;
+  if (facts.nowMs >= sinceMs + TROUBLE_MS) return turnBack(state, facts, reason);
   return stay({ ...state, troubleSinceMs: sinceMs });
 }
 
-const turnBack = (state: MoveState, sight: Sight, reason: string): Decision =>
-  sendHome(state, { cause: 'trouble', reason }, sight);
+const turnBack = (state: MoveState, facts: MoveFacts, reason: string): Decision =>
+  sendHome(state, { cause: 'trouble', reason }, facts);
 
-const isOverdue = ({ sinceMs, order }: MoveState, { nowMs }: Sight): boolean =>
+const isOverdue = ({ sinceMs, order }: MoveState, { nowMs }: MoveFacts): boolean =>
   nowMs >= sinceMs + order.timeoutMs;
 
-function tooLong(state: MoveState, sight: Sight): Decision {
+function tooLong(state: MoveState, facts: MoveFacts): Decision {
   const { message = '' } = state.steps.at(-1) ?? {};
   const seconds = String(Math.round(state.order.timeoutMs / 1000));
   return turnBack(
     state,
-    sight,
+    facts,
     `not finished within ${seconds} s${message === '' ? '' : `: ${message}`}`,
   );
 }

@@ -2,16 +2,16 @@
  * Finds out whether the ring could grant a ticket to the target of a move right now. If it could not, the move waits
  * while the service still runs.
  */
-import { waitCause } from '../view/gate-text.ts';
-import type { ReportedObstacle } from '../view/member-report.ts';
-import type { MoveOrder, Sight, SiteSight } from './model.ts';
+import type { ReportedObstacle } from '../report/member-report.ts';
+import { waitCause } from '../report/wait-cause.ts';
+import type { MoveOrder, MoveFacts, SiteObservation } from './model.ts';
 
 /** Obstacles that a member overcomes without an operator, soon after its start. */
 const TEMPORARY: readonly string[] = ['abstaining', 'cluster-unread'];
 /** Obstacles with which a member does not vote. */
 const NOT_VOTING: readonly string[] = ['abstaining', 'journal-unusable', 'ticket-frozen'];
 
-type Seen = Pick<Sight, 'from' | 'to' | 'others' | 'quorum'>;
+type Seen = Pick<MoveFacts, 'from' | 'to' | 'others' | 'quorum'>;
 
 /** What the move has to wait for before it stops anything; empty: nothing. */
 export function waitsOf(order: MoveOrder, seen: Seen): readonly string[] {
@@ -43,13 +43,13 @@ export const isTemporary = (
     all.some((one) => one.code === 'cluster-unread'));
 
 /** A booth daemon that answers also votes. */
-export const canVote = (seen: SiteSight): boolean =>
+export const canVote = (seen: SiteObservation): boolean =>
   seen.kind !== 'silent' && reasonsIn(seen, NOT_VOTING).length === 0;
 
-const absenceOf = (seen: SiteSight): string =>
+const absenceOf = (seen: SiteObservation): string =>
   seen.kind === 'silent' ? seen.reason : reasonsIn(seen, NOT_VOTING).join(', ');
 
-const reasonsIn = (seen: SiteSight, codes: readonly string[]): readonly string[] =>
+const reasonsIn = (seen: SiteObservation, codes: readonly string[]): readonly string[] =>
   seen.kind === 'report'
     ? seen.ticket.obstacles.filter(({ code }) => codes.includes(code)).map(({ message }) => message)
     : [];

@@ -139,7 +139,7 @@ export function hearHandover(turn: Turn, message: PeerMessage): void {
   const mayDeclare = isSiteId(context, from) || declarationOf(gate, from) !== undefined;
   const heard = handover.statements
     .filter(({ site, term }) => isPlausible(term) && (site !== from || mayDeclare))
-    .flatMap((told) => replacement(turn, message, told) ?? []);
+    .flatMap((received) => replacement(turn, message, received) ?? []);
   keep(turn, heard);
   if (handover.clearedTerm > gate.clearedTerm && isPlausible(handover.clearedTerm))
     change(turn, { gate: { ...turn.state.gate, clearedTerm: handover.clearedTerm } });
@@ -152,30 +152,35 @@ export function hearHandover(turn: Turn, message: PeerMessage): void {
   if (turn.state.gate.declarations.some(isNews) && context.isJournalUsable) persist(turn);
 }
 
-const newerBy = (told: Statement, known: Statement | undefined): number =>
-  known === undefined ? 1 : told.term - known.term || told.serial - known.serial;
+const newerBy = (received: Statement, known: Statement | undefined): number =>
+  known === undefined ? 1 : received.term - known.term || received.serial - known.serial;
 
 /** What takes the place of the known declaration of that site; null: it stays. */
 function replacement(
   { state, context }: Turn,
   message: PeerMessage,
-  { leftMs, ...told }: Handover['statements'][number],
+  { leftMs, ...received }: Handover['statements'][number],
 ): Declaration | null {
-  const known = declarationOf(state.gate, told.site);
-  const order = newerBy(told, known);
-  const heard = { until: after(context.now, leftMs), spanMs: Math.max(0, leftMs), ...told };
-  if (told.site === context.self.id) {
-    if (order < 0 || (order === 0 && isSameContent(known, told))) return null;
+  const known = declarationOf(state.gate, received.site);
+  const order = newerBy(received, known);
+  const heard = { until: after(context.now, leftMs), spanMs: Math.max(0, leftMs), ...received };
+  if (received.site === context.self.id) {
+    if (order < 0 || (order === 0 && isSameContent(known, received))) return null;
     // This site continues above the number that it has forgotten, with what it knows itself.
-    const own = { serial: told.serial + 1, state: known?.state ?? 'unknown', until: context.now };
+    const own = {
+      serial: received.serial + 1,
+      state: known?.state ?? 'unknown',
+      until: context.now,
+    };
     return { ...heard, ...own };
   }
   if (known === undefined || order > 0) return heard;
   if (order < 0) return prolonged(known, heard, message);
   // A renewal keeps the number. Times that a leader passes on are ignored, or each echo would add its delay.
-  const isRenewal = told.site === message.from || message.request !== null || state.isUnconfirmed;
+  const isRenewal =
+    received.site === message.from || message.request !== null || state.isUnconfirmed;
   const isLonger = known.state === 'stopped' || heard.until > known.until;
-  return isRenewal && told.state !== 'stopped' && isLonger ? heard : null;
+  return isRenewal && received.state !== 'stopped' && isLonger ? heard : null;
 }
 
 /** A site that has lost its journal uses old numbers until it hears an answer. Its reports of stops still prolong the wait. */

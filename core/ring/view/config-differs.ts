@@ -1,7 +1,7 @@
 /** Compares the booth.conf of all members: which of them has the newest one, and what differs. */
 import { comparedLines } from '../../base/line-diff.ts';
 import { finding, type Finding } from './explanation.ts';
-import type { MemberReport } from './member-report.ts';
+import type { MemberReport } from '../report/member-report.ts';
 
 interface Version {
   readonly config: MemberReport['config'];

@@ -3,16 +3,16 @@ import { isWitness } from '../config/witness-address.ts';
 import { MAX_DRIFT } from '../ticket/clock-drift.ts';
 import { configFindings } from './config-differs.ts';
 import { finding, type Finding } from './explanation.ts';
-import type { MemberReport } from './member-report.ts';
-import type { RingSight, SeenMember } from './reachability.ts';
+import type { MemberReport } from '../report/member-report.ts';
+import type { RingKnowledge, SeenMember } from '../readiness/reachability.ts';
 import { spanText } from '../../base/span.ts';
 
 /** How far the clock of a member is off, and how much faster or slower it runs. */
 export function clockFindings(
-  { config, ring: { server } }: RingSight,
-  { address, told }: SeenMember,
+  { config, ring: { server } }: RingKnowledge,
+  { address, latest }: SeenMember,
 ): readonly Finding[] {
-  const clock = told?.clock ?? null;
+  const clock = latest?.clock ?? null;
   if (clock === null) return [];
   const limitMs = config.maxTimeSkewSecs * 1000;
   // The clock was read at an unknown moment between question and answer: this much is certain.
@@ -42,13 +42,13 @@ function rateFindings(
 
 /** Finds members whose release, key or booth.conf differs from the most common one. */
 export function differenceFindings(
-  sight: RingSight,
+  knowledge: RingKnowledge,
   seen: readonly SeenMember[],
 ): readonly Finding[] {
   const reports = seen.flatMap(({ address, report, member }) =>
     report === null || isWitness(member) ? [] : [{ address, report }],
   );
-  const own = reports.find(({ address }) => address === sight.ring.server)?.report ?? null;
+  const own = reports.find(({ address }) => address === knowledge.ring.server)?.report ?? null;
   if (own === null) return [];
   const commonValue = <T>(valueOf: (report: MemberReport) => T): T =>
     mostCommon(

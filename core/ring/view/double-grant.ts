@@ -1,7 +1,7 @@
 /** Helps with a manual ticket that is granted to several sites. */
-import { ticketIn } from './member-report.ts';
-import type { SeenMember } from './reachability.ts';
-import type { TicketDocument } from './ring-documents.ts';
+import { ticketIn } from '../report/member-report.ts';
+import type { SeenMember } from '../readiness/reachability.ts';
+import type { TicketDocument } from '../report/ring-documents.ts';
 
 /** Sites that were granted the ticket and do not answer. The ticket cannot be revoked there now. */
 export const silentClaims = (

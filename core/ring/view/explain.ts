@@ -2,8 +2,9 @@
  * Explains where a ticket is, why, and what an operator can do about it. It compares what one member knows
  * with the reports that all members give of themselves.
  */
-import type { TicketDocument } from './ring-documents.ts';
-import { ticketIn, type SiteTicketReport } from './member-report.ts';
+import type { TicketDocument } from '../report/ring-documents.ts';
+import { ticketIn, type SiteTicketReport } from '../report/member-report.ts';
+import { copyFindings } from './copy-findings.ts';
 import {
   finding,
   type Explanation,
@@ -12,36 +13,36 @@ import {
   type Readiness,
   reportedFinding,
 } from './explanation.ts';
-import { PAUSED, pauseText, waitAt } from './gate-text.ts';
-import { isTrouble, type Standing, type Trouble } from './named-state.ts';
-import { copyFindings, otherCopies } from './copies.ts';
-import { failoverOutlook } from './failover-outlook.ts';
+import { pauseText, waitAt } from './gate-text.ts';
+import { isTrouble, type Standing, type Trouble } from '../report/named-state.ts';
+import { otherCopies } from '../readiness/copies.ts';
+import { failoverOutlook, PAUSED } from '../readiness/failover-outlook.ts';
 import { levelOf } from './level.ts';
 import { distinctNames, type MemberNames } from './member-names.ts';
-import { sitesThatCanRun } from './ready-sites.ts';
+import { sitesThatCanRun } from '../readiness/ready-sites.ts';
 import type { TicketConfig } from '../config/model.ts';
 import { assert } from '../../base/assert.ts';
-import { ringState, withoutVotes, type RingState } from './readiness.ts';
-import { contactAgoMs, type RingSight, type SeenMember } from './reachability.ts';
+import { ringState, withoutVotes, type RingState } from './ring-findings.ts';
+import { contactAgoMs, type RingKnowledge, type SeenMember } from '../readiness/reachability.ts';
 import { witnessUses } from './witness-findings.ts';
 import { ringMap } from './ring-map.ts';
-import { untiedHere } from './tied-resources.ts';
-import { untriedHandler } from './untried-handler.ts';
+import { untiedHere } from '../readiness/tied-resources.ts';
+import { untriedHandler } from '../report/untried-handler.ts';
 import { FENCED, verdictOf } from './status-headline.ts';
 import { nextStep } from './next-step.ts';
 import { summaryOf } from './ticket-summary.ts';
 
 /** null: the ring has no such ticket. */
 export function explainTicket(
-  sight: RingSight,
+  knowledge: RingKnowledge,
   name: string,
   since: Origin | null,
 ): Explanation | null {
-  const ticket = sight.ring.tickets.find((one) => one.ticket === name);
+  const ticket = knowledge.ring.tickets.find((one) => one.ticket === name);
   if (ticket === undefined) return null;
-  const ring = ringFor(ringState(sight), ticket);
-  const { server, takenEpochMs } = sight.ring;
-  const { about, next, findings } = ticketState(ring, ticket, configOf(sight)(name), {
+  const ring = ringFor(ringState(knowledge), ticket);
+  const { server, takenEpochMs } = knowledge.ring;
+  const { about, next, findings } = ticketState(ring, ticket, configOf(knowledge)(name), {
     origin: since,
     takenEpochMs,
   });
@@ -59,7 +60,7 @@ export function explainTicket(
   };
 }
 
-function configOf({ config }: RingSight): (ticket: string) => TicketConfig {
+function configOf({ config }: RingKnowledge): (ticket: string) => TicketConfig {
   const byName = new Map(config.tickets.map((one) => [one.name, one]));
   return (ticket) => {
     const found = byName.get(ticket);
@@ -69,7 +70,7 @@ function configOf({ config }: RingSight): (ticket: string) => TicketConfig {
 }
 
 const namesOf = ({ seen }: RingState): MemberNames =>
-  distinctNames(seen.map(({ address, told }) => ({ address, name: told?.remembered?.name })));
+  distinctNames(seen.map(({ address, latest }) => ({ address, name: latest?.remembered?.name })));
 
 const ringFor = (ring: RingState, ticket: TicketDocument): RingState =>
   ticket.mode === 'manual' ? withoutVotes(ring, ticket) : ring;
@@ -89,13 +90,13 @@ function resourcesAt({ seen }: RingState, { ticket, leader }: TicketDocument) {
  * event that led to its state.
  */
 export function readiness(
-  sight: RingSight,
+  knowledge: RingKnowledge,
   origins: ReadonlyMap<string, Origin> = new Map(),
 ): Readiness {
-  const ring = ringState(sight);
-  const { server, takenEpochMs } = sight.ring;
-  const configFor = configOf(sight);
-  const tickets = sight.ring.tickets.map((ticket) =>
+  const ring = ringState(knowledge);
+  const { server, takenEpochMs } = knowledge.ring;
+  const configFor = configOf(knowledge);
+  const tickets = knowledge.ring.tickets.map((ticket) =>
     ticketState(ringFor(ring, ticket), ticket, configFor(ticket.ticket), {
       origin: origins.get(ticket.ticket) ?? null,
       takenEpochMs,
@@ -124,7 +125,7 @@ export function readiness(
         version: one.report?.version ?? null,
         ...(one.report?.commit === undefined ? {} : { commit: one.report.commit }),
         protocol: one.report?.protocol ?? null,
-        clock: one.told?.clock ?? null,
+        clock: one.latest?.clock ?? null,
       })),
     findings: [
       ...ring.findings.map(reportedFinding),
@@ -140,9 +141,9 @@ export function readiness(
       ...about,
       next,
       since: origins.get(about.ticket) ?? null,
-      leaseLeftMs: sight.ring.tickets[index]?.leaseLeftMs ?? null,
+      leaseLeftMs: knowledge.ring.tickets[index]?.leaseLeftMs ?? null,
     })),
-    name: sight.ring.name,
+    name: knowledge.ring.name,
     map: ringMap(ring),
     memberNames: namesOf(ring),
     capacity: ring.seen.find(({ isSelf }) => isSelf)?.report?.capacity ?? null,
@@ -171,8 +172,8 @@ const mayBeOutdated: ReadonlySet<Trouble> = new Set([
 ]);
 
 /** What has to be checked with new reports before it is shown: some findings, tickets that are held twice, and services that start or stop. */
-export function doubtsIn(sight: RingSight): readonly string[] {
-  const { findings, tickets } = readiness(sight);
+export function doubtsIn(knowledge: RingKnowledge): readonly string[] {
+  const { findings, tickets } = readiness(knowledge);
   return [
     ...findings.flatMap(({ state, message }) => (mayBeOutdated.has(state) ? [message] : [])),
     ...tickets.flatMap((one) =>
@@ -319,8 +320,8 @@ function findingsAt(site: SeenMember, ticket: string): readonly Finding[] {
   const report = ticketIn(site.report, ticket);
   if (!site.isThere) return [];
   if (report === undefined) return withoutTicket(site);
-  const told = [...report.obstacles, ...(report.warnings ?? [])];
-  const obstacles = told.map(({ code, message, next = null }) =>
+  const reported = [...report.obstacles, ...(report.warnings ?? [])];
+  const obstacles = reported.map(({ code, message, next = null }) =>
     finding(isTrouble(code) ? code : 'other-obstacle', site.address, message, next),
   );
   return [...obstacles, ...untestedHandler(site, report), ...stillStopping(site, report)];

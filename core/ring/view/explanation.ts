@@ -1,13 +1,14 @@
 /** Schemas of the answers that explain a ticket and the readiness of the ring. */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
-import { copiesField } from './copy-report.ts';
-import { ClockDocument } from './heard-reports.ts';
-import { Capacity, buildCommit } from './member-report.ts';
-import { namesIn, standings, troubles, type Trouble } from './named-state.ts';
+import { FailoverOutlook } from '../readiness/outlook-document.ts';
+import { copiesField } from '../report/copy-report.ts';
+import { ClockDocument } from '../report/heard-reports.ts';
+import { Capacity, buildCommit } from '../report/member-report.ts';
+import { namesIn, standings, troubles, type Trouble } from '../report/named-state.ts';
 import { severities, type Problem, type Severity } from '../../base/problem.ts';
-import { orNull } from './or-null.ts';
-import { WitnessUse } from './witness-report.ts';
+import { orNull } from '../report/or-null.ts';
+import { WitnessUse } from '../report/witness-report.ts';
 
 const standing = Type.Enum(namesIn(standings));
 const addresses = Type.Array(Type.String());
@@ -113,31 +114,6 @@ export const Verdict = Type.Object(
   { description: 'absent: the member runs release 213be57' },
 );
 export type Verdict = Static<typeof Verdict>;
-
-export const FailoverOutlook = Type.Object(
-  {
-    sites: Type.Array(Type.String(), {
-      description: 'one of these sites would take over and run the service; the first choice first',
-    }),
-    withinMs: orNull(
-      Type.Number({
-        description:
-          'until that site begins to start the service at the latest, without the time of its handler; null: no site would',
-      }),
-    ),
-    obstacle: orNull(
-      Type.Object(
-        { cause: Type.Enum(['manual', 'paused', 'no-site', 'no-quorum']), message: Type.String() },
-        { description: 'why no site would take over' },
-      ),
-    ),
-  },
-  {
-    description:
-      'what would happen if the holder died now; absent: the member runs a release before 8a2e4991',
-  },
-);
-export type FailoverOutlook = Static<typeof FailoverOutlook>;
 
 export const levels = {
   protected: 'the service is up, and a failover would work',

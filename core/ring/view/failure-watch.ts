@@ -1,6 +1,6 @@
 /** Notices new failures of resources in the reports of all sites, so that they reach the history and the alerts. */
 import type { LogEvent } from '../../base/log-event.ts';
-import type { MemberReport, SiteTicketReport } from './member-report.ts';
+import type { MemberReport, SiteTicketReport } from '../report/member-report.ts';
 
 export interface FailureWatch {
   /** Earlier failures are not news: they stay in the reports until a cleanup. */

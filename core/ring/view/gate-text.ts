@@ -1,10 +1,9 @@
 /** Says why automatic failover is paused, and why a site does not start the service yet. */
-import { ticketIn, type StartWait } from './member-report.ts';
-import type { SeenMember } from './reachability.ts';
-import type { TicketDocument } from './ring-documents.ts';
+import { ticketIn, type StartWait } from '../report/member-report.ts';
+import type { SeenMember } from '../readiness/reachability.ts';
+import type { TicketDocument } from '../report/ring-documents.ts';
 import { spanText } from '../../base/span.ts';
-
-export const PAUSED = 'automatic failover is paused';
+import { waitCause } from '../report/wait-cause.ts';
 
 export interface PauseFacts {
   readonly ticket: TicketDocument;
@@ -37,27 +36,13 @@ export function pauseText({ ticket, seen, standby }: PauseFacts): string | null 
 export const forcedGrant = (ticket: string, site: string): string =>
   `geo booth ticket grant ${ticket} ${site} --force`;
 
-const causes: Readonly<Record<StartWait['cause'], string>> = {
-  stopping: 'is still stopping the service',
-  stuck: 'has failed to stop the service',
-  unread: 'has not read its cluster yet and may still run the service',
-  silent: 'has not confirmed that the service has stopped there',
-  undeclared: 'cannot confirm that the service has stopped there',
-};
-
-/** `192.0.2.1 is still stopping the service`. */
-export const waitCause = ({ site, cause }: StartWait): string =>
-  site === null
-    ? 'a site that does not answer may still run the service'
-    : `${site} ${causes[cause]}`;
-
 /** When the holder starts, and why not now. A site that keeps reporting puts the end off, so no time is promised then. */
 export function startWaitText(holder: SeenMember, ticket: string, wait: StartWait): string {
-  const { address, told } = holder;
+  const { address, latest } = holder;
   const { site, cause, leftMs } = wait;
   const isTimed = leftMs !== null && (cause === 'silent' || cause === 'undeclared');
   if (isTimed) {
-    const span = spanText(Math.max(0, leftMs - (told?.agoMs ?? 0)));
+    const span = spanText(Math.max(0, leftMs - (latest?.agoMs ?? 0)));
     return `starts at ${address} in ${span} at the latest; ${waitCause(wait)}`;
   }
   const head = `starts at ${address} when ${site ?? 'the last holder'} has stopped: ${waitCause(wait)}`;

@@ -1,7 +1,8 @@
 /** Calculates the level of a ticket, which status, checks, metrics and the page all show. */
-import type { FailoverOutlook, Level, Verdict } from './explanation.ts';
-import { isUnseen, ticketIn } from './member-report.ts';
-import { cannotReport, hasCurrentReport, type SiteFacts } from './ready-sites.ts';
+import { FailoverOutlook } from '../readiness/outlook-document.ts';
+import type { Level, Verdict } from './explanation.ts';
+import { isUnseen, ticketIn } from '../report/member-report.ts';
+import { cannotReport, hasCurrentReport, type SiteFacts } from '../readiness/ready-sites.ts';
 
 export function levelOf(
   { state, weight }: Verdict,

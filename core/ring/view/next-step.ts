@@ -2,8 +2,8 @@
 import type { CutOff } from './without-quorum.ts';
 import type { Explanation, Finding, Readiness } from './explanation.ts';
 import { revokeSurplus, silentClaims } from './double-grant.ts';
-import type { SeenMember } from './reachability.ts';
-import type { TicketDocument } from './ring-documents.ts';
+import type { SeenMember } from '../readiness/reachability.ts';
+import type { TicketDocument } from '../report/ring-documents.ts';
 import { FENCED, STUCK } from './status-headline.ts';
 
 type Step = Explanation['next'];

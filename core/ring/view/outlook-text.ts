@@ -1,5 +1,5 @@
 /** Says in one sentence what would happen if the holder of a ticket died now. */
-import type { FailoverOutlook } from './explanation.ts';
+import { FailoverOutlook } from '../readiness/outlook-document.ts';
 
 export function outlookText(
   holder: string,

@@ -5,11 +5,11 @@
 import { finding, type Finding } from './explanation.ts';
 import {
   CLOCK_REFUSED,
-  isRefusal,
+  isRefused,
   KEY_REFUSED,
-  type RingSight,
+  type RingKnowledge,
   type SeenMember,
-} from './reachability.ts';
+} from '../readiness/reachability.ts';
 import { spanText } from '../../base/span.ts';
 
 export interface OwnFault {
@@ -18,10 +18,8 @@ export interface OwnFault {
   readonly against: readonly SeenMember[];
 }
 
-/** Reachable, but its messages and ours are refused, because of the key or the clocks. */
-export const isRefused = ({ told }: SeenMember): boolean => told !== null && isRefusal(told);
-
-const isRefusedFor = ({ told }: SeenMember, code: string): boolean => told?.problem?.code === code;
+const isRefusedFor = ({ latest }: SeenMember, code: string): boolean =>
+  latest?.problem?.code === code;
 
 /** null: nothing is known to be wrong with this host. */
 export function ownFaultIn(seen: readonly SeenMember[]): OwnFault | null {
@@ -37,7 +35,7 @@ export function ownFaultIn(seen: readonly SeenMember[]): OwnFault | null {
 export function ownFaultText({ kind, against }: OwnFault): string {
   const others = `that of ${against.map(({ address }) => address).join(' and ')}`;
   if (kind === 'key') return `the key here differs from ${others}`;
-  const [aheadMs] = against.flatMap(({ told }) => told?.clock?.aheadMs ?? []);
+  const [aheadMs] = against.flatMap(({ latest }) => latest?.clock?.aheadMs ?? []);
   if (aheadMs === undefined) return `the clock here differs too much from ${others}`;
   const direction = aheadMs < 0 ? 'ahead of' : 'behind';
   return `the clock here is ${spanText(Math.abs(aheadMs))} ${direction} ${others}`;
@@ -47,7 +45,7 @@ export function ownFaultText({ kind, against }: OwnFault): string {
 export function otherKeyFindings(
   seen: readonly SeenMember[],
   ownFault: OwnFault | null,
-  { ring: { server } }: RingSight,
+  { ring: { server } }: RingKnowledge,
 ): readonly Finding[] {
   if (ownFault?.kind === 'key') return [];
   const isMost = seen.some((one) => !one.isSelf && one.report !== null && !isRefused(one));
@@ -68,7 +66,7 @@ export function otherKeyFindings(
 
 export function ownFaultFinding(
   fault: OwnFault,
-  { config: { authFile }, ring: { server } }: RingSight,
+  { config: { authFile }, ring: { server } }: RingKnowledge,
 ): Finding {
   const text = ownFaultText(fault);
   if (fault.kind === 'clock') {

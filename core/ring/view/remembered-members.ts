@@ -1,7 +1,7 @@
 /** Decides what a member remembers of all members across its own restarts, for the time when they do not answer. */
 import { distinctNames, type MemberNames } from './member-names.ts';
-import type { Remembered } from './heard-reports.ts';
-import { isUnseen, type MemberReport } from './member-report.ts';
+import type { Remembered } from '../report/heard-reports.ts';
+import { isUnseen, type MemberReport } from '../report/member-report.ts';
 
 /** By address. */
 export type RememberedMembers = Readonly<Record<string, Remembered>>;

@@ -5,9 +5,9 @@
 import { msBetween } from '../../base/instant.ts';
 import type { LogEvent } from '../../base/log-event.ts';
 import type { Moment } from '../member/model.ts';
-import { lossText, type RingState } from './readiness.ts';
+import { lossText, type RingState } from './ring-findings.ts';
 import { ownFaultText } from './own-fault.ts';
-import { contactAgoMs, type SeenMember } from './reachability.ts';
+import { contactAgoMs, type SeenMember } from '../readiness/reachability.ts';
 import { NO_QUORUM_NEEDED, toleranceText } from './tolerance.ts';
 
 export interface RingWatch {
@@ -59,14 +59,14 @@ export function watchRing(
   const spare = tolerated - lostSince.length;
   const withQuorum = spare < 0 ? 'this host reaches no quorum' : toleranceText(spare);
   const tolerance = ring.needsQuorum ? withQuorum : NO_QUORUM_NEEDED;
-  const told = { spare, tolerance, formatTime: options.formatTime };
+  const context = { spare, tolerance, formatTime: options.formatTime };
   const members = seen.flatMap(({ one, last, next }) =>
     // This member logs by itself why it does not vote.
     one.isSelf || last.isBlameless || next.isBlameless
       ? []
-      : memberEvent(one, last.lostSinceEpochMs, next.lostSinceEpochMs, told),
+      : memberEvent(one, last.lostSinceEpochMs, next.lostSinceEpochMs, context),
   );
-  return { watch, events: [...members, ...quorumEvent(before, watch, ring, told)] };
+  return { watch, events: [...members, ...quorumEvent(before, watch, ring, context)] };
 }
 
 function follow(
@@ -86,7 +86,7 @@ function follow(
   return isLost ? { lostSinceEpochMs: sinceEpochMs, isBlameless, changing: null } : unchanged;
 }
 
-interface Told extends Pick<WatchOptions, 'formatTime'> {
+interface EventContext extends Pick<WatchOptions, 'formatTime'> {
   /** How many more members may be lost; below 0: this host reaches no quorum. */
   readonly spare: number;
   /** What that means for the tickets. */
@@ -97,7 +97,7 @@ function memberEvent(
   one: SeenMember,
   before: number | null,
   now: number | null,
-  { spare, tolerance, formatTime }: Told,
+  { spare, tolerance, formatTime }: EventContext,
 ): readonly LogEvent[] {
   const sinceEpochMs = now ?? before;
   if (sinceEpochMs === null || (before === null) === (now === null)) return [];
@@ -116,7 +116,7 @@ function quorumEvent(
   before: RingWatch,
   { members, noQuorumSinceEpochMs: now }: RingWatch,
   { quorum, ownFault }: RingState,
-  { spare, formatTime }: Told,
+  { spare, formatTime }: EventContext,
 ): readonly LogEvent[] {
   const was = before.noQuorumSinceEpochMs;
   const sinceEpochMs = now ?? was;

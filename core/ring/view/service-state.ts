@@ -2,9 +2,9 @@
 import type { Severity } from '../../base/problem.ts';
 import { spanText } from '../../base/span.ts';
 import type { Verdict, VerdictState } from './explanation.ts';
-import { isUnseen, isUp, ticketIn, type SiteTicketReport } from './member-report.ts';
-import type { SeenMember } from './reachability.ts';
-import { runsNothing, type SiteFacts } from './ready-sites.ts';
+import { isUnseen, isUp, ticketIn, type SiteTicketReport } from '../report/member-report.ts';
+import type { SeenMember } from '../readiness/reachability.ts';
+import { runsNothing, type SiteFacts } from '../readiness/ready-sites.ts';
 
 interface ServiceFacts extends Pick<SiteFacts, 'ticket' | 'ring'> {
   readonly takenEpochMs: number;

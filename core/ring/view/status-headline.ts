@@ -3,24 +3,26 @@
  * over. Every surface shows this text. What another member may know better is called unknown.
  */
 import { askerText } from '../history/record-text.ts';
+import { PAUSED } from '../readiness/failover-outlook.ts';
+import { FailoverOutlook } from '../readiness/outlook-document.ts';
+import { dataLossText } from './copy-findings.ts';
 import { mayRunText } from './without-quorum.ts';
-import { forcedGrant, overrunText, PAUSED, pauseText, startWaitText, waitAt } from './gate-text.ts';
-import { allBehindText, lossText } from './copies.ts';
+import { forcedGrant, overrunText, pauseText, startWaitText, waitAt } from './gate-text.ts';
+import { allBehindText } from '../readiness/copies.ts';
 import { silentClaims } from './double-grant.ts';
-import { cannotReport, hasCurrentReport } from './ready-sites.ts';
+import { cannotReport, hasCurrentReport } from '../readiness/ready-sites.ts';
 import { serviceAt, UNMANAGED, verdict } from './service-state.ts';
-import type { FailoverOutlook, Origin, Verdict } from './explanation.ts';
+import type { Origin, Verdict } from './explanation.ts';
 import {
   furtherReason,
   ticketIn,
   type MoveUnderWay,
   type SiteTicketReport,
-} from './member-report.ts';
-import type { Standing } from './named-state.ts';
-import { isRefused } from './own-fault.ts';
-import type { RingState } from './readiness.ts';
-import type { TicketDocument } from './ring-documents.ts';
-import { hasNoDaemon, type SeenMember } from './reachability.ts';
+} from '../report/member-report.ts';
+import type { Standing } from '../report/named-state.ts';
+import type { RingState } from './ring-findings.ts';
+import type { TicketDocument } from '../report/ring-documents.ts';
+import { hasNoDaemon, isRefused, type SeenMember } from '../readiness/reachability.ts';
 import { spanText } from '../../base/span.ts';
 
 export interface VerdictFacts {
@@ -67,8 +69,8 @@ export function verdictOf(facts: VerdictFacts): Verdict {
 
 /** A member that has missed a change keeps showing the former holder until its promise ends; null: no sign of that. */
 function rivalOf({ ticket, ring, holder }: VerdictFacts): SeenMember | null {
-  const isHeldAt = ({ isThere, told, report }: SeenMember): boolean | undefined =>
-    isThere && told?.problem === null ? ticketIn(report, ticket.ticket)?.isHeldHere : undefined;
+  const isHeldAt = ({ isThere, latest, report }: SeenMember): boolean | undefined =>
+    isThere && latest?.problem === null ? ticketIn(report, ticket.ticket)?.isHeldHere : undefined;
   // Of itself, a member knows more than its last report says.
   if (holder === null || holder.isSelf || isHeldAt(holder) === true) return null;
   return ring.seen.find((one) => one !== holder && !one.isSelf && isHeldAt(one) === true) ?? null;
@@ -203,10 +205,10 @@ function unrenewed(
 const FRESH_MS = 1000;
 
 /** The service may have stopped since the last report of its site, or the whole host. */
-const ageText = ({ told, isSelf }: SeenMember): string =>
-  isSelf || told === null || told.agoMs === null || told.agoMs < FRESH_MS
+const ageText = ({ latest, isSelf }: SeenMember): string =>
+  isSelf || latest === null || latest.agoMs === null || latest.agoMs < FRESH_MS
     ? ''
-    : `, as of ${spanText(told.agoMs)} ago`;
+    : `, as of ${spanText(latest.agoMs)} ago`;
 
 /** While the holder has the ticket, no site takes it automatically, even if the service is down there. */
 function withSuccessor(facts: VerdictFacts, service: Verdict, isDown: boolean): Verdict {
@@ -243,7 +245,7 @@ function readyText(facts: VerdictFacts): string {
   const isUntried = next.every(
     ({ report }) => ticketIn(report, ticket.ticket)?.unaskedHandler !== undefined,
   );
-  const loss = lossText(next, facts);
+  const loss = dataLossText(next, facts);
   return `${isUntried ? 'if its handler succeeds' : 'ready'}${loss === '' ? '' : `, ${loss}`}`;
 }
 

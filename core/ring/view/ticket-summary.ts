@@ -1,11 +1,12 @@
 /** Says in one sentence who holds a ticket, and what happens to it next. */
 import { spanText } from '../../base/span.ts';
-import type { FailoverOutlook } from './explanation.ts';
-import { overrunText, PAUSED, startWaitText, waitAt } from './gate-text.ts';
-import type { Standing } from './named-state.ts';
-import type { SeenMember } from './reachability.ts';
-import type { RingState } from './readiness.ts';
-import type { TicketDocument } from './ring-documents.ts';
+import { PAUSED } from '../readiness/failover-outlook.ts';
+import { FailoverOutlook } from '../readiness/outlook-document.ts';
+import { overrunText, startWaitText, waitAt } from './gate-text.ts';
+import type { Standing } from '../report/named-state.ts';
+import type { SeenMember } from '../readiness/reachability.ts';
+import type { RingState } from './ring-findings.ts';
+import type { TicketDocument } from '../report/ring-documents.ts';
 import { mayRunText } from './without-quorum.ts';
 
 interface Successors {

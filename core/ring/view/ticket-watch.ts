@@ -1,9 +1,9 @@
 /** Notices tickets that have no holder or two. No single message tells a member that, so it judges by the reports. */
 import type { LogEvent } from '../../base/log-event.ts';
 import { revokeSurplus, silentClaims } from './double-grant.ts';
-import type { RingSight } from './reachability.ts';
-import type { RingState } from './readiness.ts';
-import { unheldTickets } from './unheld-tickets.ts';
+import type { RingKnowledge } from '../readiness/reachability.ts';
+import type { RingState } from './ring-findings.ts';
+import { unheldTickets } from '../readiness/unheld-tickets.ts';
 
 /** By ticket, what has been reported last. Tickets that are in order have no entry. */
 export type TicketWatch = ReadonlyMap<string, 'unheld' | 'held-twice'>;
@@ -11,12 +11,12 @@ export type TicketWatch = ReadonlyMap<string, 'unheld' | 'held-twice'>;
 /** Call it regularly; each change is reported once. */
 export function watchTickets(
   before: TicketWatch,
-  sight: RingSight,
+  knowledge: RingKnowledge,
   ring: RingState,
 ): { readonly watch: TicketWatch; readonly events: readonly LogEvent[] } {
-  const unheld = unheldTickets(sight, ring);
+  const unheld = unheldTickets(knowledge, ring);
   const watch = new Map<string, 'unheld' | 'held-twice'>();
-  const events = sight.ring.tickets.flatMap((document): readonly LogEvent[] => {
+  const events = knowledge.ring.tickets.flatMap((document): readonly LogEvent[] => {
     const { ticket, claims, leader: site } = document;
     const last = before.get(ticket);
     const tell = (event: string, level: LogEvent['level'], text: string): readonly LogEvent[] => [

@@ -1,13 +1,18 @@
 /** Says why a member does not answer or gives no report, and what helps. */
 import { spanText } from '../../base/span.ts';
 import { finding, type Finding } from './explanation.ts';
-import { CLOCK_REFUSED, hasNoDaemon, KEY_REFUSED, type SeenMember } from './reachability.ts';
+import {
+  CLOCK_REFUSED,
+  hasNoDaemon,
+  KEY_REFUSED,
+  type SeenMember,
+} from '../readiness/reachability.ts';
 
 /** null: the member answers and reports. */
 export const unreachedFinding = (one: SeenMember, seen: readonly SeenMember[]): Finding | null =>
   one.isThere ? missingReportFinding(one) : (otherPortFinding(one, seen) ?? silenceFinding(one));
 
-const portOf = ({ told }: SeenMember): number | undefined => told?.problem?.otherPort;
+const portOf = ({ latest }: SeenMember): number | undefined => latest?.problem?.otherPort;
 
 /** Both ends see the same difference. So that they do not send the operator to each other, only a minority is to change. */
 function otherPortFinding(one: SeenMember, seen: readonly SeenMember[]): Finding | null {
@@ -25,16 +30,16 @@ function otherPortFinding(one: SeenMember, seen: readonly SeenMember[]): Finding
 }
 
 function silenceFinding(one: SeenMember): Finding {
-  const { address, told, heardAgoMs, member } = one;
+  const { address, latest, heardAgoMs, member } = one;
   const ago = heardAgoMs === null ? 'never heard' : `last heard ${spanText(heardAgoMs)} ago`;
   if (hasNoDaemon(one)) {
     const hint = heardAgoMs === null ? '; if one runs there, compare the port in booth.conf' : '';
     const message = `no daemon answers at ${address} (port ${String(member.port)}: connection refused; ${ago})${hint}`;
     // Only that site knows whether Pacemaker runs its daemon, and on which node.
-    const next = told?.remembered?.cluster === 'pacemaker' ? 'geo status' : 'geo booth start';
+    const next = latest?.remembered?.cluster === 'pacemaker' ? 'geo status' : 'geo booth start';
     return finding('member-silent', address, message, next);
   }
-  const why = told?.problem ?? null;
+  const why = latest?.problem ?? null;
   const more = why === null || why.code.startsWith('report-') ? '' : `: ${why.message}`;
   // A timeout says nothing of a firewall there: the whole host may be down.
   return finding('member-silent', address, `${address} does not answer (${ago})${more}`);
@@ -42,12 +47,13 @@ function silenceFinding(one: SeenMember): Finding {
 
 /** Why a reachable member has no up-to-date report; null: it has one. */
 function missingReportFinding(one: SeenMember): Finding | null {
-  const { address, told, isGeobooth, report, member } = one;
-  const { code = '', message = `${address} has not reported its state yet` } = told?.problem ?? {};
+  const { address, latest, isGeobooth, report, member } = one;
+  const { code = '', message = `${address} has not reported its state yet` } =
+    latest?.problem ?? {};
   if (code === KEY_REFUSED) return null;
   if (code === CLOCK_REFUSED) {
     // Where its clock could be read, `clockFindings` says how far it is off.
-    return (told?.clock ?? null) === null
+    return (latest?.clock ?? null) === null
       ? finding('clock-skew', address, message, 'chronyc makestep')
       : null;
   }

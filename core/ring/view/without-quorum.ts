@@ -2,10 +2,10 @@
  * Says what a member without a quorum cannot know: members that it does not reach may have given a ticket to a site that
  * it does not reach either.
  */
-import { isUnseen, ticketIn } from './member-report.ts';
+import { isUnseen, ticketIn } from '../report/member-report.ts';
 import { ownFaultText, type OwnFault } from './own-fault.ts';
-import type { TicketDocument } from './ring-documents.ts';
-import { contactAgoMs, hasNoDaemon, type SeenMember } from './reachability.ts';
+import type { TicketDocument } from '../report/ring-documents.ts';
+import { contactAgoMs, hasNoDaemon, type SeenMember } from '../readiness/reachability.ts';
 import { spanText } from '../../base/span.ts';
 
 export interface CutOff {

@@ -3,8 +3,8 @@ import { spanText } from '../../base/span.ts';
 import { isWitness } from '../config/witness-address.ts';
 import { witnessCodes, type WitnessCode } from '../witness/store.ts';
 import { finding, type Finding } from './explanation.ts';
-import type { RingSight, SeenMember } from './reachability.ts';
-import type { WitnessUse } from './witness-report.ts';
+import type { RingKnowledge, SeenMember } from '../readiness/reachability.ts';
+import type { WitnessUse } from '../report/witness-report.ts';
 
 const NEW_CREDENTIALS = 'geo booth witness update --credentials FILE';
 const SET_AGAIN = 'geo booth witness update URL --credentials FILE';
@@ -34,15 +34,15 @@ export const witnessUses = (seen: readonly SeenMember[]): readonly WitnessUse[] 
       .map((one) => ({ site, ...one })),
   );
 
-export function witnessFindings({ ring }: RingSight, seen: readonly SeenMember[]): Finding[] {
+export function witnessFindings({ ring }: RingKnowledge, seen: readonly SeenMember[]): Finding[] {
   const uses = witnessUses(seen);
   return seen
     .filter(({ member }) => isWitness(member))
-    .flatMap(({ address, told }) => {
+    .flatMap(({ address, latest }) => {
       const own = uses.filter((one) => one.address === address);
       // The own report may be missing or a second old.
       const troubles = [
-        { site: ring.server, trouble: told?.problem ?? null },
+        { site: ring.server, trouble: latest?.problem ?? null },
         ...own.filter(({ site }) => site !== ring.server),
       ];
       return [...troubleFindings(troubles, own), ...expiryFindings(own, ring.takenEpochMs)];

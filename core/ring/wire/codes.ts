@@ -96,3 +96,6 @@ function tableOf<Name extends string>(codes: Readonly<Record<Name, number>>): Co
     nameOf: (code) => names.get(code) ?? null,
   };
 }
+
+/** `Chng`, as the reason of a request for a report. Releases before 0.3.0 ignore it, and answer with their report. */
+export const REPORT_CHANGED = 0x4368_6e67;

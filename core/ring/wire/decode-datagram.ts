@@ -21,7 +21,7 @@ import {
   TRAILER_BYTES,
   viewOf,
 } from './byte-layout.ts';
-import type { RefusalReason, RingMessage, SentAt, Shown } from './message.ts';
+import type { RefusalReason, RingMessage, SentAt, SenderInfo } from './message.ts';
 import { readTicketName } from './text-field.ts';
 
 /** Why a datagram was refused, and which member it names as its sender, for the counters; null: none. */
@@ -147,13 +147,13 @@ function readRingMessage(bytes: Uint8Array, header: Header): Result<RingMessage,
     term: view.getUint32(TICKET.term),
     validFor: view.getUint32(TICKET.validFor),
     ...readMark(header.opts),
-    shown: (header.opts & OPT_MARKED) === 0 ? null : readShown(bytes),
+    senderInfo: (header.opts & OPT_MARKED) === 0 ? null : readSenderInfo(bytes),
     ...(handover === undefined ? {} : { handover }),
   });
 }
 
 /** A digest is never 0, so zeros come from release 213be57. */
-function readShown(bytes: Uint8Array): Shown | null {
+function readSenderInfo(bytes: Uint8Array): SenderInfo | null {
   const view = viewOf(bytes);
   const list = view.getUint32(SHOWN.list);
   if (bytes[SHOWN.list - 1] !== 0 || list === 0) return null;

@@ -5,7 +5,8 @@
 import { memberIdOf, type MemberId } from '../../base/address.ts';
 import { err, ok, type Result } from '../../base/problem.ts';
 import { verify, type AuthKey } from './authentication.ts';
-import { clientCommands } from './codes.ts';
+import { clientCommands, REPORT_CHANGED } from './codes.ts';
+import { fromAttribute } from './extended-requests.ts';
 import { judgeMagicAndVersion, readHeader, type Header } from './header.ts';
 import {
   ATTRIBUTE,
@@ -115,7 +116,8 @@ function readRequest(payload: Uint8Array, header: Header): Result<ClientRequest,
     case 'peers':
       return ok({ command, from });
     case 'report': {
-      const { options } = header;
+      const { options, reason } = header;
+      if (reason === REPORT_CHANGED) return ok({ command: 'report-changed', from });
       return ok({ command, from, ...(options === 0 ? {} : { historyFrom: options }) });
     }
     case 'grant':
@@ -141,7 +143,8 @@ function readAttributeRequest(
   const value = command === 'attr-set' ? readAttributeValue(payload, ATTRIBUTE.value) : '';
   const isNameless = command === 'attr-set' && attribute === '';
   if (attribute !== null && value !== null && !isNameless) {
-    return ok({ command, from, ticket, attribute, value });
+    const fields = { command, attribute, value };
+    return ok({ from, ticket, ...(fromAttribute(fields) ?? fields) });
   }
   const answer = command === 'attr-set' ? invalidArgument : noAttribute;
   return err({ reason: 'bad-attribute', from, answer });

@@ -5,7 +5,15 @@
 import { NO_MEMBER_ON_WIRE, type MemberId } from '../../base/address.ts';
 import { unreachable } from '../../base/assert.ts';
 import { sign, type AuthKey } from './authentication.ts';
-import { answerCommands, clientCommands, reasons, resultCodes, ringCommands } from './codes.ts';
+import {
+  answerCommands,
+  clientCommands,
+  reasons,
+  REPORT_CHANGED,
+  resultCodes,
+  ringCommands,
+} from './codes.ts';
+import { asAttribute, isExtended } from './extended-requests.ts';
 import { handoverBytes, writeHandover } from './handover.ts';
 import { writeHeader } from './header.ts';
 import {
@@ -36,7 +44,7 @@ import type {
   ResultCode,
   RingMessage,
   SentAt,
-  Shown,
+  SenderInfo,
 } from './message.ts';
 import { bytesOfText, writeText } from './text-field.ts';
 
@@ -82,12 +90,12 @@ export function encodeRingMessage(
   return assemble(sizeBytes, content, { sentAt, key }, (bytes) => {
     writeTicket(bytes, message);
     if (handover !== undefined) writeHandover(bytes, handover);
-    if (message.shown !== null) writeShown(bytes, message.shown);
+    if (message.senderInfo !== null) writeSenderInfo(bytes, message.senderInfo);
   });
 }
 
 /** Left out where the ticket's name, with its NUL, reaches into that place. */
-function writeShown(bytes: Uint8Array, { list, otherList, start, run }: Shown): void {
+function writeSenderInfo(bytes: Uint8Array, { list, otherList, start, run }: SenderInfo): void {
   if (bytes[SHOWN.list - 1] !== 0) return;
   const view = viewOf(bytes);
   view.setUint32(SHOWN.list, list);
@@ -114,10 +122,16 @@ export function encodeRequest(
   sentAt: SentAt,
   key: AuthKey | null,
 ): Uint8Array {
+  if (isExtended(request)) {
+    const { from, ticket } = request;
+    return encodeRequest({ from, ticket, ...asAttribute(request) }, sentAt, key);
+  }
   const content: Content = {
     ...plain,
     from: request.from,
-    command: clientCommands.codeOf(request.command),
+    ...(request.command === 'report-changed'
+      ? { command: clientCommands.codeOf('report'), reason: REPORT_CHANGED }
+      : { command: clientCommands.codeOf(request.command) }),
     options: optionsIn(request),
   };
   const sizeBytes = 'attribute' in request ? ATTRIBUTE_MESSAGE_BYTES : TICKET_MESSAGE_BYTES;

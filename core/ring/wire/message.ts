@@ -2,6 +2,7 @@
  * The types of booth's messages. Only the decoders and encoders handle their bytes.
  */
 import type { MemberId } from '../../base/address.ts';
+import type { AttributeFields, ExtendedRequest } from './extended-requests.ts';
 import type { Handover } from './handover.ts';
 import type { LeaseUnit } from './valid-for.ts';
 
@@ -84,13 +85,13 @@ export interface RingMessage {
    */
   readonly leaseUnit: LeaseUnit | null;
   /** null: the sender does not run this release, or the ticket's name leaves no room for it. */
-  readonly shown: Shown | null;
+  readonly senderInfo: SenderInfo | null;
   /** Absent: the ticket is manual, or the sender or the receiver runs booth, or the sender runs a release before 8a2e4991. */
   readonly handover?: Handover | undefined;
 }
 
 /** What a member shows of itself in each message, behind the ticket's name, where booth reads nothing. */
-export interface Shown {
+export interface SenderInfo {
   /** Digest of the member list on which every lease rests that it supports; anything else while it is bound (`showLists`). */
   readonly list: number;
   /** The other list that it counts on, or counted on before; 0: none (`ring/member/member-list.ts`). */
@@ -134,15 +135,10 @@ export type ClientRequest =
       readonly ticket: string;
       readonly options: ClientOptions;
     }
-  | {
-      readonly command: 'attr-set' | 'attr-get' | 'attr-delete' | 'attr-list';
-      readonly from: MemberId;
-      readonly ticket: string;
-      /** At most 63 bytes; empty for `attr-list`. */
-      readonly attribute: string;
-      /** At most 127 bytes. */
-      readonly value: string;
-    };
+  /** The sender's own report has changed. */
+  | { readonly command: 'report-changed'; readonly from: MemberId }
+  | (AttributeFields & { readonly from: MemberId; readonly ticket: string })
+  | ExtendedRequest;
 
 /**
  * More about why a request failed or waits. `local-fail`: the member cannot write its journal; `step-down`: another site

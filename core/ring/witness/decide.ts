@@ -112,17 +112,17 @@ function recordFor({ mode }: TicketConfig, stored: DurableTicket | undefined): D
 /** Sets what an arbitrator would know from its start and from earlier datagrams. */
 function meetSite(witness: Member, site: Member): void {
   const peer = witness.peers.get(site.setup.self.id);
-  if (peer !== undefined) [peer.isMarked, peer.shown] = [true, site.shown];
+  if (peer !== undefined) [peer.isMarked, peer.senderInfo] = [true, site.senderInfo];
   // No answer leaves before the lists are stored.
   witness.areListsStored = true;
-  witness.shown = { ...witness.shown, ...showLists(witness.lists, isBound(witness)) };
+  witness.senderInfo = { ...witness.senderInfo, ...showLists(witness.lists, isBound(witness)) };
 }
 
 const isBound = ({ listProgress }: Member): boolean => (listProgress?.boundUntil ?? null) !== null;
 
-const isOfFormerList = ({ counted }: Member, { command, shown }: RingMessage): boolean =>
+const isOfFormerList = ({ counted }: Member, { command, senderInfo }: RingMessage): boolean =>
   (command === 'heartbeat' || command === 'update' || command === 'req-vote') &&
-  mayLagBehind(counted, shown);
+  mayLagBehind(counted, senderInfo);
 
 /**
  * R18: a member renews a lease of the former list only while its promise lasts, and says that it follows the change only

@@ -123,7 +123,7 @@ export function memoryText({ witness, location, serial, members, tickets }: Witn
 const checksumOf = (content: JournalEntry): number =>
   crc32(new TextEncoder().encode(JSON.stringify(content)));
 
-export interface Sight {
+export interface ReadContext {
   /** The address of the witness that the object must belong to. */
   readonly witness: string;
   /** When the answer of the store arrived. */
@@ -135,7 +135,7 @@ export interface Sight {
 /** Reads the object. The waits of records that this site has seen before keep running. */
 export function readMemory(
   { text, location }: Pick<StoredObject, 'text' | 'location'>,
-  sight: Sight,
+  context: ReadContext,
 ): Result<WitnessMemory, WitnessTrouble> {
   const garbled = (why: string): Result<never, WitnessTrouble> =>
     err({ code: 'witness-garbled', message: `the object ${location} ${why}` });
@@ -143,12 +143,12 @@ export function readMemory(
   if (checksum === undefined) return garbled('is not that of a witness, or is damaged');
   if (checksum !== checksumOf(content)) return garbled('is damaged: its checksum is wrong');
   if (content['format'] !== FORMAT) return garbled('has the format of a later release');
-  const { witness } = sight;
+  const { witness } = context;
   if (content['witness'] !== witness) return garbled('belongs to another witness');
   if (content['location'] !== location) return garbled('is a copy of an object at another URL');
   const serial = numberOf(content['serial']);
-  const members = readStampedMembers(content['members'], sight);
-  const tickets = readStampedTickets(content['tickets'], sight);
+  const members = readStampedMembers(content['members'], context);
+  const tickets = readStampedTickets(content['tickets'], context);
   if (serial === null || members === null || tickets === null) return garbled('is incomplete');
   return ok({ witness, location, serial, members, tickets });
 }
@@ -163,7 +163,7 @@ function parsedObject(text: string): JournalEntry | null {
 
 function readStampedMembers(
   stored: JsonValue | undefined,
-  { answeredAt, known }: Sight,
+  { answeredAt, known }: ReadContext,
 ): Stamped<WitnessMembers> | null {
   const entry = fieldsOf(stored) ?? {};
   const stamp = numberOf(entry['stamp']);
@@ -175,7 +175,7 @@ function readStampedMembers(
 
 function readStampedTickets(
   stored: JsonValue | undefined,
-  sight: Sight,
+  context: ReadContext,
 ): WitnessMemory['tickets'] | null {
   if (!Array.isArray(stored)) return null;
   const tickets = new Map<string, Stamped<DurableTicket>>();
@@ -183,7 +183,11 @@ function readStampedTickets(
     const entry = fieldsOf(one) ?? {};
     const { ticket } = entry;
     if (typeof ticket !== 'string') return null;
-    const stamped = readStampedTicket(entry, sight.known?.tickets.get(ticket), sight.answeredAt);
+    const stamped = readStampedTicket(
+      entry,
+      context.known?.tickets.get(ticket),
+      context.answeredAt,
+    );
     if (stamped === null) return null;
     tickets.set(ticket, stamped);
   }

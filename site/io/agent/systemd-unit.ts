@@ -73,7 +73,7 @@ async function orderUnit(call: UnitCall): Promise<void> {
 /** Queries the state of the unit. `after` names a finished action after which the unit must be active. */
 async function monitorUnit(call: UnitCall, after: string | null = null): Promise<OperationOutcome> {
   const shown = await settledState(call);
-  if (!isShown(shown)) return shown;
+  if (!isUnitState(shown)) return shown;
   const { active, load, result } = shown;
   if (active === 'active' || active === 'reloading' || active === 'refreshing') {
     return answered(OCF.success);
@@ -88,13 +88,13 @@ async function monitorUnit(call: UnitCall, after: string | null = null): Promise
 /** After a stop, a failed unit counts as stopped too. */
 async function stoppedUnit(call: UnitCall): Promise<OperationOutcome> {
   const shown = await settledState(call);
-  if (!isShown(shown)) return shown;
+  if (!isUnitState(shown)) return shown;
   return shown.active === 'inactive' || shown.active === 'failed'
     ? answered(OCF.success)
     : answered(OCF.generic, `${call.unit} is ${shown.active} after its stop`);
 }
 
-interface Shown {
+interface UnitState {
   /** `LoadState`. */
   readonly load: string;
   /** `ActiveState`. */
@@ -103,17 +103,17 @@ interface Shown {
   readonly result: string;
 }
 
-const isShown = (shown: Shown | OperationOutcome): shown is Shown => 'active' in shown;
+const isUnitState = (shown: UnitState | OperationOutcome): shown is UnitState => 'active' in shown;
 
 /** The state of the unit once no change is pending, or why it is unknown. */
-async function settledState(call: UnitCall): Promise<Shown | OperationOutcome> {
+async function settledState(call: UnitCall): Promise<UnitState | OperationOutcome> {
   let seen: string | null = null;
   for (;;) {
     const end = await systemctl(call, ['show', '-p', SHOWN, '--', call.unit]);
     if (seen !== null && call.sequence.cause() === 'timeout') return tooLong(call, seen);
     const refusal = refusalOf(call, end);
     if (refusal !== null) return refusal;
-    const shown = readShown(end);
+    const shown = readUnitState(end);
     if (shown === null) return answered(OCF.generic, 'systemctl show printed no state', 'error');
     if (!onItsWay.has(shown.active)) return shown;
     seen = shown.active;
@@ -124,7 +124,7 @@ async function settledState(call: UnitCall): Promise<Shown | OperationOutcome> {
 const SHOWN = 'LoadState,ActiveState,SubState,Result';
 const onItsWay: ReadonlySet<string> = new Set(['activating', 'deactivating']);
 
-function readShown(end: ProgramEnd): Shown | null {
+function readUnitState(end: ProgramEnd): UnitState | null {
   if (end.kind !== 'ended') return null;
   const values = new Map(
     end.stdout.split('\n').map((line): [string, string] => {

@@ -5,8 +5,9 @@
  * this module keeps the timers. Ending a standby that does not exist changes nothing.
  */
 import { type Problem, ok } from '../../../core/base/problem.ts';
-import { isForMove, MOVE_MARK, moveStandby } from '../../../core/ring/member/geo-attributes.ts';
+import { isForMove, MOVE_MARK } from '../../../core/ring/member/geo-attributes.ts';
 import type { ClusterPort, ClusterTicket, Log } from '../../../core/ring/member/ports.ts';
+import { moveStandby } from '../../../core/ring/wire/extended-requests.ts';
 
 /** A move repeats its request every 15 s; this leaves time for a restart of its daemon. */
 const SILENCE_MS = 90_000;

@@ -2,7 +2,7 @@
  * Reports on the tickets of a Pacemaker cluster. Reading a large CIB and planning with it would block the daemon for
  * too long (R13), so the program `geobooth-look` does that in a process of its own.
  */
-import type { ClusterTicketReport } from '../../../core/ring/view/member-report.ts';
+import type { ClusterTicketReport } from '../../../core/ring/report/member-report.ts';
 import type { ToolExit } from '../../pacemaker/crm-ticket-arguments.ts';
 import { clusterUnreadable } from '../../pacemaker/cluster-unreadable.ts';
 import { clusterReports, PLAN_KEPT_S, type Report } from '../cluster-report.ts';

@@ -5,7 +5,7 @@
  */
 import type { SharedMemory } from '../../../core/daemon/site-memory.ts';
 import type { ClusterPort, ClusterTicket, TicketCommit } from '../../../core/ring/member/ports.ts';
-import type { ClusterTicketReport } from '../../../core/ring/view/member-report.ts';
+import type { ClusterTicketReport } from '../../../core/ring/report/member-report.ts';
 import type { ToolCall } from '../../pacemaker/contract.ts';
 import type { ToolExit } from '../../pacemaker/crm-ticket-arguments.ts';
 import { drivePacemaker, type PacemakerDriver } from '../../pacemaker/drive.ts';

@@ -20,7 +20,7 @@ const message: RingMessage = {
   validFor: 600,
   isMarked: true,
   leaseUnit: 's',
-  shown: null,
+  senderInfo: null,
 };
 
 /** Different datagrams, so that nothing is measured that only a repeated one would allow. */

@@ -55,7 +55,7 @@ function dropsAt(ring: Ring, member: number): number {
 /** What holder and term every member has on disk and shows. */
 async function stateOf(ring: Ring, members: readonly MemberProcess[]): Promise<unknown> {
   return {
-    shown: await Promise.all([1, 2, 3].map((member) => leaderAt(ring, member))),
+    senderInfo: await Promise.all([1, 2, 3].map((member) => leaderAt(ring, member))),
     kept: members.map((member) => {
       const { term, vote, holder } = member.record();
       return { term, vote, holder };

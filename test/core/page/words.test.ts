@@ -2,20 +2,20 @@
 import { expect, test } from 'vitest';
 import { isMoving, leftText, timeText, wordsOf } from '../../../core/page/words.ts';
 import { readiness } from '../../../core/ring/view/explain.ts';
-import { sightOf, TICKET, unreachable, type SightPlan } from '../ring/view/sight.ts';
+import { knowledgeOf, TICKET, unreachable, type KnowledgePlan } from '../ring/view/knowledge.ts';
 
 const [one, two] = ['192.0.2.11', '192.0.2.12'];
 const silent = { agoMs: 60_000, told: { ...unreachable, agoMs: 60_000 } };
 const move = { ticket: TICKET, from: one, to: two, user: 'alice', doing: 'revoking' };
 
-const rows: readonly (readonly [string, SightPlan])[] = [
+const rows: readonly (readonly [string, KnowledgePlan])[] = [
   ['up', {}],
   ['moving', { members: { 1: { report: { moves: [move] } } } }],
   ['failing over', { ticket: { leader: two, isHeldHere: false }, members: { 2: silent } }],
   ['in danger', { members: { 2: silent, 3: silent } }],
 ];
 test.each(rows)('%s', (word, plan) => {
-  const ring = readiness(sightOf(plan));
+  const ring = readiness(knowledgeOf(plan));
   const [ticket] = ring.tickets;
   if (ticket === undefined) throw new Error('there is a ticket');
   expect(wordsOf(ticket, ring.findings).word).toBe(word);

@@ -30,7 +30,7 @@ const ringMessages = ringCommands.flatMap((command, index): RingMessage[] => [
     validFor: 60,
     isMarked: false,
     leaseUnit: null,
-    shown: null,
+    senderInfo: null,
   },
   {
     from,
@@ -45,7 +45,7 @@ const ringMessages = ringCommands.flatMap((command, index): RingMessage[] => [
     validFor: 60_000,
     isMarked: true,
     leaseUnit: index % 2 === 0 ? 's' : 'ms',
-    shown: null,
+    senderInfo: null,
   },
 ]);
 

@@ -165,9 +165,9 @@ function durableRecord({ store, disk, member }: Host, ticket: string) {
     return { bytes: bytes.length, read };
   }
   const text = store.text ?? '';
-  const sight = { witness: member.address.text, answeredAt: instantOf(0), known: null };
+  const context = { witness: member.address.text, answeredAt: instantOf(0), known: null };
   const read = () => {
-    const memory = readMemory({ text, location: LOCATION }, sight);
+    const memory = readMemory({ text, location: LOCATION }, context);
     return memory.ok ? memory.value.tickets.get(ticket)?.value : undefined;
   };
   return { bytes: text.length, read };

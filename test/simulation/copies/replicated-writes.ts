@@ -2,10 +2,10 @@
  * Plays a seed with a service that replicates its writes as the agent for PostgreSQL does, and checks that no acknowledged write
  * is missing when a site starts the service (R20). Replication breaks and recovers at random, whatever the network does.
  */
-import { CHANGE_COPY } from '../../../core/ring/member/copy-attributes.ts';
 import type { Ring } from '../../../site/simulation/engine/ring.ts';
 import { chance, stream } from '../../../site/simulation/engine/streams.ts';
 import type { Observation } from '../../../site/simulation/observation.ts';
+import { hostOf } from '../../../site/simulation/strike.ts';
 import { automaticTickets, type CheckScene, type CheckerKind } from '../checkers/checker.ts';
 import { createClients } from '../clients.ts';
 
@@ -54,14 +54,11 @@ function watch(
     scene.measure('marks', 1);
     if (!lacking.has(site)) lacking.set(site, { excuse: null, forgetful: new Set() });
   });
-  const ask = (host: string, kind: string, site: string): number | null => {
-    const [from, value] = [
-      ring.hosts.get(host)?.member.id,
-      `${kind} ${ring.hosts.get(site)?.member.address.text ?? ''}`,
-    ];
-    if (from === undefined) return null;
+  const ask = (host: string, kind: 'behind' | 'current', site: string): number | null => {
+    const from = hostOf(ring, host).member.id;
+    const wanted = { kind, site: hostOf(ring, site).member.address.text };
     return (
-      clients.send(host, { command: 'attr-set', from, ticket, attribute: CHANGE_COPY, value })
+      clients.send(host, { command: 'change-copy', from, ticket, wanted, token: null })
         ?.connection ?? null
     );
   };

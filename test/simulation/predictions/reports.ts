@@ -1,13 +1,13 @@
 /** Lets the simulated members request reports from each other, and makes of them what `geo status` works with. */
 import { instantOf } from '../../../core/base/instant.ts';
 import type { Member } from '../../../core/ring/member/model.ts';
-import type { HeardReport } from '../../../core/ring/view/heard-reports.ts';
-import type { ClusterTicketReport, MemberReport } from '../../../core/ring/view/member-report.ts';
-import { memberReport } from '../../../core/ring/view/own-report.ts';
-import type { RingSight } from '../../../core/ring/view/reachability.ts';
-import { ringState } from '../../../core/ring/view/readiness.ts';
-import { ticketsToYield } from '../../../core/ring/view/yielded-tickets.ts';
-import { ringDocument } from '../../../core/ring/view/ring-view.ts';
+import type { HeardReport } from '../../../core/ring/report/heard-reports.ts';
+import type { ClusterTicketReport, MemberReport } from '../../../core/ring/report/member-report.ts';
+import { memberReport } from '../../../core/ring/report/own-report.ts';
+import type { RingKnowledge } from '../../../core/ring/readiness/reachability.ts';
+import { ringState } from '../../../core/ring/view/ring-findings.ts';
+import { ticketsToYield } from '../../../core/ring/readiness/yielded-tickets.ts';
+import { ringDocument } from '../../../core/ring/report/ring-snapshot.ts';
 import { printConfig } from '../../../core/ring/config/print.ts';
 import { worst } from '../../../site/simulation/engine/ailments.ts';
 import { hand } from '../../../site/simulation/engine/daemon.ts';
@@ -21,7 +21,7 @@ export type Handicap = (typeof handicaps)[number];
 
 export interface Reporting {
   /** Requests all reports now, and returns what the member then knows; null: its daemon does not answer. */
-  readonly sightOf: (host: Host) => RingSight | null;
+  readonly knowledgeOf: (host: Host) => RingKnowledge | null;
 }
 
 interface Answer {
@@ -56,7 +56,7 @@ export function startReporting(ring: Ring, handicapOf: ReadonlyMap<string, Handi
     const heard = made.heard.map((one) => ({ ...one, isAnswering: reaches(host, one.address) }));
     return { ...made, heard };
   };
-  const sightOf: Reporting['sightOf'] = (host) => {
+  const knowledgeOf: Reporting['knowledgeOf'] = (host) => {
     const own = answering(host);
     if (own === null) return null;
     const nowMs = ring.time.nowMs();
@@ -83,13 +83,15 @@ export function startReporting(ring: Ring, handicapOf: ReadonlyMap<string, Handi
   };
   const everyMs = Math.min(...ring.options.config.tickets.map(({ renewalMs }) => renewalMs));
   const look = (host: Host): void => {
-    const sight = sightOf(host);
-    if (sight !== null)
-      hand(ring, host, (running) => running.yieldTickets(ticketsToYield(sight, ringState(sight))));
+    const knowledge = knowledgeOf(host);
+    if (knowledge !== null)
+      hand(ring, host, (running) =>
+        running.yieldTickets(ticketsToYield(knowledge, ringState(knowledge))),
+      );
     ring.time.after(everyMs, () => look(host));
   };
   for (const host of hosts) look(host);
-  return { sightOf };
+  return { knowledgeOf };
 }
 
 function momentOf(ring: Ring, host: Host) {

@@ -45,8 +45,8 @@ export async function tryPrediction(
   for (const atMs of momentsMs) {
     await runUntil(ring, atMs);
     const asker = pick(random, [...ring.hosts.values()]);
-    const sight = isCalm(scene) ? reporting.sightOf(asker) : null;
-    const ready = sight === null ? null : readiness(sight);
+    const knowledge = isCalm(scene) ? reporting.knowledgeOf(asker) : null;
+    const ready = knowledge === null ? null : readiness(knowledge);
     const ticket = ready?.tickets.find(({ verdict }) => verdict?.text.endsWith('(ready)'));
     if (ready === null || ticket === undefined) continue;
     onLine?.(`${asker.name} says: ${JSON.stringify(ticket)}`);

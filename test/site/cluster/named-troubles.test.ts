@@ -5,12 +5,12 @@
 import { expect, test, vi } from 'vitest';
 import { explainTicket } from '../../../core/ring/view/explain.ts';
 import { listsAfter } from '../../../core/ring/member/member-list.ts';
-import type { SiteTicketReport } from '../../../core/ring/view/member-report.ts';
-import { namesIn, troubles, type Trouble } from '../../../core/ring/view/named-state.ts';
-import { memberReport, type Surroundings } from '../../../core/ring/view/own-report.ts';
-import type { RingSight } from '../../../core/ring/view/reachability.ts';
-import { ticketDocuments } from '../../../core/ring/view/ring-view.ts';
-import type { WitnessReport } from '../../../core/ring/view/witness-report.ts';
+import type { SiteTicketReport } from '../../../core/ring/report/member-report.ts';
+import { namesIn, troubles, type Trouble } from '../../../core/ring/report/named-state.ts';
+import { memberReport, type Surroundings } from '../../../core/ring/report/own-report.ts';
+import type { RingKnowledge } from '../../../core/ring/readiness/reachability.ts';
+import { ticketDocuments } from '../../../core/ring/report/ring-snapshot.ts';
+import type { WitnessReport } from '../../../core/ring/report/witness-report.ts';
 import type { WitnessCode } from '../../../core/ring/witness/store.ts';
 import { assert } from '../../../core/base/assert.ts';
 import { after } from '../../../core/base/instant.ts';
@@ -24,7 +24,12 @@ import { readPacemakerSnapshot } from '../../../site/io/pacemaker/snapshot.ts';
 import { whyNotEnforced } from '../../../site/pacemaker/lease-enforcement.ts';
 import { snapshotOfCib } from '../../../site/pacemaker/snapshot.ts';
 import { clusterUnreadable } from '../../../site/pacemaker/cluster-unreadable.ts';
-import { sightOf, TICKET, unreachable, type SightPlan } from '../../core/ring/view/sight.ts';
+import {
+  knowledgeOf,
+  TICKET,
+  unreachable,
+  type KnowledgePlan,
+} from '../../core/ring/view/knowledge.ts';
 import { FIRST, SECOND, seenWith, type SecondSite } from '../../core/daemon/http/two-members.ts';
 import { cibDocument } from '../../core/cluster/cib/cib-text.ts';
 import {
@@ -45,15 +50,15 @@ import { change, crmTicket, open, useCibOnFile, WAIT } from '../io/cib-on-file.t
 const at2 = '192.0.2.12';
 const silent = (agoMs: number | null) => ({ agoMs, told: unreachable });
 
-type Row = readonly [() => SightPlan | Promise<SightPlan | RingSight>, string | null];
+type Row = readonly [() => KnowledgePlan | Promise<KnowledgePlan | RingKnowledge>, string | null];
 /** A ring whose second site has this trouble. */
 const heardOf = (name: Trouble, second: SecondSite): Row => [() => seenWith(name, second), SECOND];
 
 /** A ring whose second site sends this report on the ticket. */
-const told = (ticket: Partial<SiteTicketReport>): SightPlan => ({ members: { 2: { ticket } } });
+const told = (ticket: Partial<SiteTicketReport>): KnowledgePlan => ({ members: { 2: { ticket } } });
 
 /** A ring whose second site has this cluster. */
-async function cluster(look: Parameters<typeof clusterReports>[0]): Promise<SightPlan> {
+async function cluster(look: Parameters<typeof clusterReports>[0]): Promise<KnowledgePlan> {
   const found = (await clusterReports(look)([TICKET])).get(TICKET);
   assert(found !== undefined, 'the cluster was asked about the ticket');
   return told(found);
@@ -81,7 +86,7 @@ function host(document: XmlElement, options: HostOptions, happens: (on: Host) =>
 }
 
 /** Runs without the Pacemaker tools that this machine may have. */
-async function withoutPacemaker(): Promise<SightPlan> {
+async function withoutPacemaker(): Promise<KnowledgePlan> {
   vi.stubEnv('PATH', '/nowhere');
   try {
     return await cluster(readPacemakerSnapshot);
@@ -96,7 +101,7 @@ function daemon(
   options: DeskOptions,
   around: Partial<Surroundings> = {},
   happens: (on: Desk) => void = () => undefined,
-): SightPlan {
+): KnowledgePlan {
   const desk = openDesk(options);
   happens(desk);
   const { member, moment } = desk;
@@ -193,13 +198,13 @@ const byOthers = { code: 'granted-in-cluster', message: 'by somebody else' } as 
 const grantedThere = (
   happens: (on: Desk) => void,
   changedThere: Surroundings['changedThere'] = new Map([[TICKET, byOthers]]),
-): SightPlan => {
+): KnowledgePlan => {
   const recollection = { cluster: new Map([[TICKET, stillGranted]]) };
   return daemon({ recollection }, { changedThere }, happens);
 };
 
 /** The holder's cluster goes into maintenance mode. */
-function pausedHolder(): SightPlan {
+function pausedHolder(): KnowledgePlan {
   const desk = openDesk({});
   const { member, moment } = desk;
   hold(desk);
@@ -210,18 +215,18 @@ function pausedHolder(): SightPlan {
 }
 
 /** A site whose booth.conf has one arbitrator more than at its last start. */
-function changingMembers(): SightPlan {
+function changingMembers(): KnowledgePlan {
   const config = ringConfig(2, 1, lines);
   const lists = listsAfter(null, config.members.slice(0, 2));
   return daemon({ config, recollection: { lists } });
 }
 
-const needing = (prerequisite: string): SightPlan =>
+const needing = (prerequisite: string): KnowledgePlan =>
   daemon({ config: ringConfig(2, 1, [...lines, `attr-prereq = ${prerequisite}`]) });
 
 /** How to provoke the trouble, and the member that it names. */
 /** A ring whose second site reports this about its use of the witness. */
-const witnessUse = (use: Partial<WitnessReport>): SightPlan => {
+const witnessUse = (use: Partial<WitnessReport>): KnowledgePlan => {
   const times = { readEpochMs: 1, writtenEpochMs: 1, probedEpochMs: 1, expiresEpochMs: null };
   const sound = { address: '100::13', serial: 1, ...times, trouble: null };
   const members = {
@@ -248,7 +253,7 @@ const rows: Readonly<Record<Trouble, Row>> = {
   'witness-unsafe': noVote('witness-unsafe'),
   'witness-outdated': noVote('witness-outdated'),
   'witness-expiring': [
-    () => witnessUse({ expiresEpochMs: sightOf().ring.takenEpochMs + 13 * 86_400_000 }),
+    () => witnessUse({ expiresEpochMs: knowledgeOf().ring.takenEpochMs + 13 * 86_400_000 }),
     null,
   ],
   'no-quorum': [() => ({ members: { 2: silent(null), 3: silent(null) } }), null],
@@ -425,8 +430,8 @@ const rows: Readonly<Record<Trouble, Row>> = {
   'other-obstacle': [() => told({ obstacles: [{ code: 'invented-later', message: 'x' }] }), at2],
 };
 
-const explain = (plan: SightPlan | RingSight) =>
-  explainTicket('ring' in plan ? plan : sightOf(plan), TICKET, null)?.findings;
+const explain = (plan: KnowledgePlan | RingKnowledge) =>
+  explainTicket('ring' in plan ? plan : knowledgeOf(plan), TICKET, null)?.findings;
 
 async function expectNamed(name: Trouble): Promise<void> {
   const [happens, member] = rows[name];

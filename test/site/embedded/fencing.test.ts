@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { readAgentMetadata } from '../../../core/cluster/cib/agent-metadata.ts';
 import { readCib } from '../../../core/cluster/cib/read/read.ts';
-import { isForMove, moveStandby } from '../../../core/ring/member/geo-attributes.ts';
+import { isForMove } from '../../../core/ring/member/geo-attributes.ts';
 import type { XmlElement } from '../../../core/cluster/xml/element.ts';
+import { moveStandby } from '../../../core/ring/wire/extended-requests.ts';
 import { fenceCalls, rebootCall } from '../../../site/embedded/fence-device.ts';
 import { cibDocument } from '../../core/cluster/cib/cib-text.ts';
 import { type Host, type HostOptions, boot, commit, finish, give, pass } from './host.ts';

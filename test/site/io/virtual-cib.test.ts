@@ -1,6 +1,6 @@
 /** The virtual CIB, on which the simulator and other tests run a Pacemaker site, answers as Pacemaker's tools do. */
 import { expect, test } from 'vitest';
-import { moveStandby } from '../../../core/ring/member/geo-attributes.ts';
+import { moveStandby } from '../../../core/ring/wire/extended-requests.ts';
 import { runTool } from '../../../site/io/pacemaker/tool.ts';
 import { readStored } from '../../../site/pacemaker/cibadmin-tickets.ts';
 import type { ToolCall } from '../../../site/pacemaker/contract.ts';

@@ -1,7 +1,7 @@
 /** A site whose Pacemaker holds an election after most changes of its status, and whose configuration is restored. */
 import { expect, test } from 'vitest';
 import { ringPropertyText } from '../../../core/cluster/cib/edit/ring-property.ts';
-import { moveStandby } from '../../../core/ring/member/geo-attributes.ts';
+import { moveStandby } from '../../../core/ring/wire/extended-requests.ts';
 import { seatToken } from '../../../site/pacemaker/seat.ts';
 import { virtualSite } from './virtual-site.ts';
 

@@ -1,7 +1,7 @@
 /** What the ring hears about stops at a Pacemaker site. */
 import { expect, test } from 'vitest';
 import type { TicketStops } from '../../../core/ring/member/ports.ts';
-import type { ClusterTicketReport } from '../../../core/ring/view/member-report.ts';
+import type { ClusterTicketReport } from '../../../core/ring/report/member-report.ts';
 import { watchStops } from '../../../site/pacemaker/watch-stops.ts';
 import { missing, virtualSite } from './virtual-site.ts';
 

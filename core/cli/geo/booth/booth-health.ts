@@ -1,6 +1,6 @@
 /** Runs `geo booth health`, by which a cluster monitors the daemon of this host. */
 import type { ReportedFinding, Readiness } from '../../../ring/view/explanation.ts';
-import type { Trouble } from '../../../ring/view/named-state.ts';
+import type { Trouble } from '../../../ring/report/named-state.ts';
 import { printJson, tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import type { Call } from '../../terminal/command.ts';

@@ -21,7 +21,7 @@ import { editMember, type MemberEdit } from '../../../ring/config/edit/member.ts
 import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
 import { hostsAmong, isWitness, isWitnessAddress } from '../../../ring/config/witness-address.ts';
 import { forgetFormerWitnesses, ownSettings, sendSettings } from './witness-settings.ts';
-import type { RingDocument } from '../../../ring/view/ring-documents.ts';
+import type { RingDocument } from '../../../ring/report/ring-documents.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { whileWaiting, type Waiting } from '../../terminal/progress.ts';
 import {

@@ -8,7 +8,6 @@ import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { clientId } from '../../../client/find-server.ts';
 import { commandDial } from '../../../client/command-dial.ts';
 import { hostsAmong } from '../../../ring/config/witness-address.ts';
-import { CONFIRM_MEMBER } from '../../../ring/member/geo-attributes.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { printJson, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
@@ -29,10 +28,15 @@ export async function confirmMember(call: Call, terminal: Terminal): Promise<Exi
   const [ticket] = config.tickets;
   if (!from.ok) return tellErrors(terminal, [from.error]);
   if (ticket === undefined) return tellErrors(terminal, [nobodyWaits(address)]);
-  const request = { command: 'attr-set', ticket: ticket.name, attribute: CONFIRM_MEMBER } as const;
+  const request = {
+    command: 'confirm-member',
+    ticket: ticket.name,
+    address,
+    reason: reason.join(' '),
+  } as const;
   const told = await Promise.all(
     hostsAmong(config.members).map(async (member) => {
-      const conversation = commandDial(ring.value)(member, { ...request, value, from: from.value });
+      const conversation = commandDial(ring.value)(member, { ...request, from: from.value });
       const answer = await conversation.next(call.requestTimeoutMs ?? REQUEST_MS);
       conversation.close();
       const isTold = answer.ok && answer.value.form !== 'text' && answer.value.result === 'success';

@@ -6,7 +6,7 @@ import { openSource, type CibSource } from './cib-source.ts';
 import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 
-export interface Shown {
+export interface CibDisplay {
   readonly text: (source: CibSource) => string;
   readonly json: (source: CibSource) => unknown;
   /** Commands that create the same again; absent if the command has no such format. */
@@ -16,7 +16,11 @@ export interface Shown {
 }
 
 /** Reads the CIB and prints it in the format of the call. */
-export async function showCib(call: Call, terminal: Terminal, shown: Shown): Promise<ExitCode> {
+export async function showCib(
+  call: Call,
+  terminal: Terminal,
+  shown: CibDisplay,
+): Promise<ExitCode> {
   const { format } = call;
   const opened = await openSource(call);
   if (!opened.ok) return tellErrors(terminal, opened.error);

@@ -19,7 +19,7 @@ import {
   tooManyText,
 } from '../../../ring/member/capacity.ts';
 import type { Readiness } from '../../../ring/view/explanation.ts';
-import { shortLease } from '../../../ring/view/short-lease.ts';
+import { shortLease } from '../../../ring/report/short-lease.ts';
 import { localSocketIn, readKey } from '../../../client/here/member-and-key.ts';
 import { printJson, type Terminal } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';

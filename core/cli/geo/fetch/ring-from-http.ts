@@ -1,6 +1,6 @@
 /** Asks a daemon over HTTP how the ring is: the one of this host, or the one named by `--node`. */
 import { Readiness } from '../../../ring/view/explanation.ts';
-import type { RingDocument, TicketDocument } from '../../../ring/view/ring-documents.ts';
+import type { RingDocument, TicketDocument } from '../../../ring/report/ring-documents.ts';
 import { type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { askApi, type ApiPeer } from '../../../client/ask-api.ts';

@@ -1,6 +1,6 @@
 /** Warns if a new resource has no ticket although another site ties a resource of that name to one: it would run at both. */
 import { askApi } from '../../../client/ask-api.ts';
-import { ReportsDocument } from '../../../ring/view/heard-reports.ts';
+import { ReportsDocument } from '../../../ring/report/heard-reports.ts';
 import type { Call } from '../../terminal/command.ts';
 import { peerOfSite } from '../../terminal/selected-peer.ts';
 import { tell, type Terminal } from '../../terminal/terminal.ts';

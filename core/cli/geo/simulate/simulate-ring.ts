@@ -13,7 +13,7 @@ import { programFolder } from '../../../daemon/process/program.ts';
 import { printSpan } from '../../../ring/config/duration.ts';
 import type { RingConfig, TicketConfig } from '../../../ring/config/model.ts';
 import { printConfig } from '../../../ring/config/print.ts';
-import { shortLease } from '../../../ring/view/short-lease.ts';
+import { shortLease } from '../../../ring/report/short-lease.ts';
 import type { Call } from '../../terminal/command.ts';
 import { askTool } from '../../terminal/system-tool.ts';
 import {

@@ -1,6 +1,6 @@
 /** Runs `geo booth ticket move` and `geo booth site drain`: a daemon moves the tickets, and this command shows the progress. */
 import { OperationDocument } from '../../../api/documents.ts';
-import type { RingDocument } from '../../../ring/view/ring-documents.ts';
+import type { RingDocument } from '../../../ring/report/ring-documents.ts';
 import { MovePlanDocument } from '../../../api/move-documents.ts';
 import {
   problem,

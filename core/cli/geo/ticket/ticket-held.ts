@@ -4,7 +4,7 @@ import { Check } from 'typebox/schema';
 import { listeningUsers } from '../../../host/socket-holder.ts';
 import { whoAmI } from '../../../client/here/member-and-key.ts';
 import { mergeLocalConfig } from '../../../ring/config/local-config.ts';
-import { HeldDocument } from '../../../ring/view/ring-documents.ts';
+import { HeldDocument } from '../../../ring/report/ring-documents.ts';
 import { askApi } from '../../../client/ask-api.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';

@@ -28,7 +28,7 @@ export async function rehearseTicket(call: Call, terminal: Terminal): Promise<Ex
   const nowEpochS = Date.now() / 1000;
   const { root, isPacemaker } = source.value;
   const read = readCib(root, momentHere(nowEpochS)).cib;
-  const cib = isPacemaker === true ? read : ownSight(read);
+  const cib = isPacemaker === true ? read : ownKnowledge(read);
   const unknown = resources.filter((id) => wantedOf(cib, id) === null);
   if (unknown.length > 0) {
     const message = `unknown resource in ${source.value.path}: ${unknown.join(', ')}`;
@@ -46,7 +46,7 @@ export async function rehearseTicket(call: Call, terminal: Terminal): Promise<Ex
 }
 
 /** The CIB as an embedded cluster uses it for planning: with this host as its only node. */
-function ownSight(cib: Cib): Cib {
+function ownKnowledge(cib: Cib): Cib {
   const [node, ...others] = cib.nodes;
   const name = node === undefined || others.length > 0 ? hostname() : node.name;
   return hostCib(cib, { node: name, inFlight: [] });

@@ -7,7 +7,6 @@ import { describeFailure } from '../../../client/change-reaction.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { clientId, findServer } from '../../../client/find-server.ts';
 import { commandDial } from '../../../client/command-dial.ts';
-import { UNFREEZE } from '../../../ring/member/geo-attributes.ts';
 import type { ClientAnswer } from '../../../ring/wire/message.ts';
 import { checkedName, MAX_NAME_BYTES } from '../../booth/name-field.ts';
 import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';
@@ -52,7 +51,7 @@ async function ask(
   const server = await findServer(config, { site: member, self, onlySites: null });
   if (!from.ok) return from;
   if (!server.ok) return server;
-  const request = { command: 'attr-set', ticket, attribute: UNFREEZE, value: 'yes' } as const;
+  const request = { command: 'unfreeze', ticket } as const;
   const conversation = commandDial(ring)(server.value, { ...request, from: from.value });
   const answer = await conversation.next(timeoutMs);
   conversation.close();

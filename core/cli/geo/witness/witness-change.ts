@@ -10,7 +10,7 @@ import { FEW_RACES, probeStore } from '../../../client/witness/probe.ts';
 import { witnessFilePath } from '../../../client/witness/settings-file.ts';
 import { objectUrl } from '../../../client/witness/settings.ts';
 import { isWitnessAddress } from '../../../ring/config/witness-address.ts';
-import { ReportsDocument } from '../../../ring/view/heard-reports.ts';
+import { ReportsDocument } from '../../../ring/report/heard-reports.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { peerOfSite } from '../../terminal/selected-peer.ts';
 import { printJson, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';

@@ -5,7 +5,7 @@ import { assert } from '../../../base/assert.ts';
 import { keptFor } from '../../../host/timed-cache.ts';
 import { memberMetrics } from '../../../ring/metrics/member-metrics.ts';
 import { METRICS_TYPE, metricsText } from '../../../ring/metrics/text.ts';
-import type { RingSight } from '../../../ring/view/reachability.ts';
+import type { RingKnowledge } from '../../../ring/readiness/reachability.ts';
 import { optionsOf, type RoutedApp } from '../route-options.ts';
 import type { ApiWorld } from '../world.ts';
 
@@ -13,16 +13,21 @@ import type { ApiWorld } from '../world.ts';
 export function addMetricsRoute(
   app: RoutedApp,
   { member, moment, tally, certificate }: ApiWorld,
-  { look, snapshotMs }: { readonly look: () => Promise<RingSight>; readonly snapshotMs: number },
+  {
+    look,
+    snapshotMs,
+  }: { readonly look: () => Promise<RingKnowledge>; readonly snapshotMs: number },
 ): void {
   const eventLoopDelayMs = delayMeter();
   const text = keptFor(snapshotMs, async () => {
-    const sight = await look();
-    const own = sight.reports.members.find(({ address }) => address === sight.ring.server)?.report;
+    const knowledge = await look();
+    const own = knowledge.reports.members.find(
+      ({ address }) => address === knowledge.ring.server,
+    )?.report;
     assert(own?.ring !== undefined, 'a member reports about itself');
     const certificateEndsEpochMs = certificate()?.endsEpochMs ?? null;
     const process = { certificateEndsEpochMs, eventLoopDelayMs: eventLoopDelayMs() };
-    const sources = { member, moment: moment(), sight, own, tally, process };
+    const sources = { member, moment: moment(), knowledge, own, tally, process };
     return metricsText(own.ring, memberMetrics(sources));
   });
   app.route({

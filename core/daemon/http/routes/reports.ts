@@ -1,7 +1,7 @@
 /** HTTP requests for the reports of all members, and for what they mean for the ring and each ticket. */
 import { explainTicket, readiness } from '../../../ring/view/explain.ts';
-import { ringDocument } from '../../../ring/view/ring-view.ts';
-import type { RingSight } from '../../../ring/view/reachability.ts';
+import { ringDocument } from '../../../ring/report/ring-snapshot.ts';
+import type { RingKnowledge } from '../../../ring/readiness/reachability.ts';
 import { routes } from '../../../api/routes.ts';
 import { keptFor } from '../../../host/timed-cache.ts';
 import { originOf, originsIn } from '../../history/held-since.ts';
@@ -16,18 +16,18 @@ import type { ApiWorld } from '../world.ts';
 export function addReportRoutes(app: RoutedApp, world: ApiWorld, snapshotMs: number): void {
   const { member, moment, history } = world;
   // Take the state of the ring after the reports arrive, so that the two do not contradict each other.
-  const look = keptFor(snapshotMs, async (): Promise<RingSight> => {
+  const look = keptFor(snapshotMs, async (): Promise<RingKnowledge> => {
     const reports = await world.reports();
     await letRingWork();
     return { config: member.setup.config, ring: ringDocument(member, moment()), reports };
   });
   const whole = keptFor(snapshotMs, async () => JSON.stringify((await look()).reports));
   const ready = keptFor(snapshotMs, async () => {
-    const [sight, past] = await Promise.all([look(), history()]);
+    const [knowledge, past] = await Promise.all([look(), history()]);
     const records = past.ok ? past.value.records : [];
     const origins = originsIn(records, [...member.tickets.keys()]);
     const lastEventId = String(records.at(-1)?.number ?? 0);
-    return JSON.stringify({ ...readiness(sight, origins), lastEventId });
+    return JSON.stringify({ ...readiness(knowledge, origins), lastEventId });
   });
   app.route({
     ...optionsOf(routes.reports),

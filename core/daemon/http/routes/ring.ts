@@ -6,7 +6,7 @@ import {
   readyDocument,
   ringDocument,
   ticketDocument,
-} from '../../../ring/view/ring-view.ts';
+} from '../../../ring/report/ring-snapshot.ts';
 import { chooseRecords, writtenRecord } from '../../../ring/history/record.ts';
 import { timeLine } from '../../../ring/history/time-line.ts';
 import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';

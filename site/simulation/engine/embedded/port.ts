@@ -82,7 +82,7 @@ export function embeddedPort(
       listeners.stops = (ticket, stops) => {
         listener(ticket, { ...stops, isIdle, longestMs: scene.isInstant() ? 0 : stops.longestMs });
       };
-      const { byTicket } = run.state().toldStops;
+      const { byTicket } = run.state().reportedStops;
       run.later(() => {
         for (const [ticket, stops] of byTicket) listeners.stops(ticket, stops);
       });

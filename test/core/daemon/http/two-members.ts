@@ -3,10 +3,10 @@
  * everything said of site 2 is asked for and judged by the code of the daemons.
  */
 import { explainTicket } from '../../../../core/ring/view/explain.ts';
-import { memberReport, reportText } from '../../../../core/ring/view/own-report.ts';
-import type { RingSight } from '../../../../core/ring/view/reachability.ts';
-import { ringDocument } from '../../../../core/ring/view/ring-view.ts';
-import type { Trouble } from '../../../../core/ring/view/named-state.ts';
+import { memberReport, reportText } from '../../../../core/ring/report/own-report.ts';
+import type { RingKnowledge } from '../../../../core/ring/readiness/reachability.ts';
+import { ringDocument } from '../../../../core/ring/report/ring-snapshot.ts';
+import type { Trouble } from '../../../../core/ring/report/named-state.ts';
 import { assert } from '../../../../core/base/assert.ts';
 import { after, instantOf } from '../../../../core/base/instant.ts';
 import { seededRandom } from '../../../../core/base/random.ts';
@@ -70,7 +70,7 @@ const KEY = 'a secret of two members';
 const START_MS = 5_000_000;
 
 /** Until site 1 names the trouble. */
-export async function seenWith(name: Trouble, second: SecondSite): Promise<RingSight> {
+export async function seenWith(name: Trouble, second: SecondSite): Promise<RingKnowledge> {
   const two = await meet(second);
   hold(two.one, two.clock);
   const callOff = second.isTarget === true ? await two.move() : () => undefined;
@@ -78,10 +78,10 @@ export async function seenWith(name: Trouble, second: SecondSite): Promise<RingS
     return await waitUntil(
       name,
       async () => {
-        const sight = await two.look();
-        const found = explainTicket(sight, TICKET, null)?.findings ?? [];
-        if (found.some(({ state }) => state === name)) return sight;
-        if (sight.reports.members[1]?.report !== null) two.skip(60_000);
+        const knowledge = await two.look();
+        const found = explainTicket(knowledge, TICKET, null)?.findings ?? [];
+        if (found.some(({ state }) => state === name)) return knowledge;
+        if (knowledge.reports.members[1]?.report !== null) two.skip(60_000);
         throw new Error(JSON.stringify(found));
       },
       { timeoutMs: 30_000 },
@@ -95,7 +95,7 @@ export async function seenWith(name: Trouble, second: SecondSite): Promise<RingS
 const QUIET_MS = 3_600_000;
 
 /** Nobody had anything to say for an hour, as both members know; then site 1 gets the ticket, and all speak. */
-export async function seenAfterGrant(): Promise<RingSight> {
+export async function seenAfterGrant(): Promise<RingKnowledge> {
   const two = await meet({});
   const lastHeard = (lastReceivedEpochMs: number): void => {
     for (const { peers } of [two.one.member, two.other.member]) {
@@ -105,14 +105,14 @@ export async function seenAfterGrant(): Promise<RingSight> {
     }
   };
   /** Once that site has told that it has heard the other one before or after the grant. */
-  const toldBy = (site: 0 | 1, when: 'before' | 'after'): Promise<RingSight> =>
+  const toldBy = (site: 0 | 1, when: 'before' | 'after'): Promise<RingKnowledge> =>
     waitUntil(`site ${String(site + 1)} to tell of the time ${when}`, async () => {
-      const sight = await two.look();
-      const heard = sight.reports.members[site]?.report?.heard ?? [];
+      const knowledge = await two.look();
+      const heard = knowledge.reports.members[site]?.report?.heard ?? [];
       const isSo = heard.some(
         ({ agoMs }) => agoMs !== null && agoMs >= QUIET_MS === (when === 'before'),
       );
-      return isSo ? sight : null;
+      return isSo ? knowledge : null;
     });
   try {
     lastHeard(Date.now() - QUIET_MS);
@@ -158,7 +158,7 @@ interface TwoMembers {
   /** How often site 2 was asked for its report. */
   readonly asked: () => number;
   /** What site 1 knows now. */
-  readonly look: () => Promise<RingSight>;
+  readonly look: () => Promise<RingKnowledge>;
   readonly close: () => Promise<void>;
 }
 
@@ -201,7 +201,7 @@ async function meet(second: SecondSite): Promise<TwoMembers> {
     local: () => mergeLocalConfig({ cluster: 'none' }, {}),
     webhookTrouble: () => null,
     yieldTickets: () => undefined,
-    onSight: () => undefined,
+    onKnowledge: () => undefined,
     member: one.member,
     clock,
     log: { write: () => undefined },

@@ -3,10 +3,10 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { err, ok, problem } from '../../../../core/base/problem.ts';
 import { watchFailback } from '../../../../core/daemon/move/failback.ts';
 import { orderMove, planDocument } from '../../../../core/daemon/move/plan-move.ts';
-import type { SiteSight } from '../../../../core/ring/move/model.ts';
+import type { SiteObservation } from '../../../../core/ring/move/model.ts';
 import { openDesk } from '../../ring/member/desk.ts';
 
-const reportWith = (...codes: readonly string[]): SiteSight => {
+const reportWith = (...codes: readonly string[]): SiteObservation => {
   const obstacles = codes.map((code) => ({ code, message: code }));
   const ticket = { ticket: 'db', isHeldHere: false, resources: [], waitingFor: [], obstacles };
   return { kind: 'report', ticket };
@@ -20,7 +20,7 @@ function startWatch() {
   const { self } = member.setup;
   const site = { report: Promise.resolve(reportWith()), moves: 0 };
   const observe = async ({ id }: typeof self) => (id === self.id ? site.report : reportWith());
-  const sight = { member, moment, observe };
+  const knowledge = { member, moment, observe };
   const failback = { kind: 'automatic', stableMs: 120_000, window: null } as const;
   const stop = watchFailback({
     member,
@@ -29,8 +29,8 @@ function startWatch() {
     log: { write: () => undefined },
     moves: {
       plan: async (wanted) => {
-        const order = await orderMove(sight, { ...wanted, user: '' });
-        return order.ok ? ok(await planDocument(sight, order.value)) : order;
+        const order = await orderMove(knowledge, { ...wanted, user: '' });
+        return order.ok ? ok(await planDocument(knowledge, order.value)) : order;
       },
       begin: async () => {
         site.moves += 1;
@@ -56,7 +56,7 @@ function startWatch() {
 type Interruption = (watch: ReturnType<typeof startWatch>) => Promise<void>;
 
 const reporting =
-  (report: SiteSight): Interruption =>
+  (report: SiteObservation): Interruption =>
   async ({ site, pass }) => {
     site.report = Promise.resolve(report);
     await pass(15);
@@ -80,7 +80,7 @@ test.each<readonly [string, Interruption]>([
   [
     'a report took very long',
     async ({ site, pass }) => {
-      let answer = (_: SiteSight): void => undefined;
+      let answer = (_: SiteObservation): void => undefined;
       site.report = new Promise((resolve) => (answer = resolve));
       await pass(40);
       answer(reportWith());

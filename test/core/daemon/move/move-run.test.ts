@@ -1,7 +1,7 @@
 /** The runner of a move passes an answer only to the request that it answers. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { runMove } from '../../../../core/daemon/move/move-run.ts';
-import type { Answer, SiteSight } from '../../../../core/ring/move/model.ts';
+import type { Answer, SiteObservation } from '../../../../core/ring/move/model.ts';
 import { newMove } from '../../../../core/ring/move/step.ts';
 import { openDesk } from '../../ring/member/desk.ts';
 import { order } from '../../ring/move/played-ring.ts';
@@ -17,7 +17,7 @@ async function startMove() {
   desk.hear(desk.bytes('B', { command: 'heartbeat', leader: desk.id('B'), term: 7, validFor: 10 }));
   const [to = '', from = ''] = desk.config.members.map(({ address }) => address.text);
   const holder = { isInStandby: false, isHolding: true };
-  const reportOf = (isHeldHere: boolean, isOn: boolean): SiteSight => ({
+  const reportOf = (isHeldHere: boolean, isOn: boolean): SiteObservation => ({
     kind: 'report',
     ticket: {
       ticket: 'db',

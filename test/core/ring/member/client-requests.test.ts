@@ -1,7 +1,7 @@
 /** Clients' requests as bytes at a member (R17). */
 import { describe, expect, test } from 'vitest';
 import { onAttributeStored } from '../../../../core/ring/member/client-requests.ts';
-import { ASKED_FOR, MOVE_MARK } from '../../../../core/ring/member/geo-attributes.ts';
+import { MOVE_MARK } from '../../../../core/ring/member/geo-attributes.ts';
 import type { ClientRequest } from '../../../../core/ring/wire/message.ts';
 import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 import { keyOf } from '../wire/keys.ts';
@@ -96,7 +96,9 @@ describe('geostore', () => {
 
   test('for whom a member asks next is told, and nothing is stored', () => {
     const desk = openDesk();
-    const effects = desk.ask(desk.requestBytes(geostore(desk, 'attr-set', ASKED_FOR, 'ops')));
+    const effects = desk.ask(
+      desk.requestBytes(geostore(desk, 'attr-set', 'geobooth-asked-for', 'ops')),
+    );
     expect(resultsOf(effects)).toEqual(['success']);
     expect(effects).toContainEqual(
       expect.objectContaining({
@@ -107,7 +109,7 @@ describe('geostore', () => {
       }),
     );
     expect(effects.some(({ kind }) => kind === 'store-attribute')).toBe(false);
-    expect(served(desk, geostore(desk, 'attr-set', ASKED_FOR, 'a\nb'))).toEqual([
+    expect(served(desk, geostore(desk, 'attr-set', 'geobooth-asked-for', 'a\nb'))).toEqual([
       'invalid-argument',
     ]);
   });

@@ -22,7 +22,7 @@ import type {
   ClientAnswer,
   ClientRequest,
   RingMessage,
-  Shown,
+  SenderInfo,
 } from '../../../../core/ring/wire/message.ts';
 import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 import { blankMessage } from '../../../support/blank-message.ts';
@@ -156,8 +156,8 @@ export const leading = (id: MemberId, until: Instant) =>
   }) as const satisfies Partial<TicketState>;
 
 /** What a member shows in the given start and run. */
-export const shownIn = ({ member }: Desk, start: number, run: number): Shown => ({
-  ...member.shown,
+export const shownIn = ({ member }: Desk, start: number, run: number): SenderInfo => ({
+  ...member.senderInfo,
   start,
   run,
 });
@@ -172,14 +172,14 @@ export function ackFrom(desk: Desk, from: string, start: number, run: number) {
   const rest = { resendAt: now, resendsLeft: 0, stopMs: 0, acked: [], isCounted: true };
   slot.state = { ...slot.state, round: { ...sent, ...rest } };
   const ack = { command: 'ack', request: 'heartbeat', options } as const;
-  return desk.hear(desk.bytes(from, { ...ack, shown: shownIn(desk, start, run) }));
+  return desk.hear(desk.bytes(from, { ...ack, senderInfo: shownIn(desk, start, run) }));
 }
 
 /** Two hosts run as member C. */
 export function hearTwins(desk: Desk): void {
   ackFrom(desk, 'C', 4, 1);
   desk.wait(1);
-  desk.hear(desk.bytes('C', { command: 'status', shown: shownIn(desk, 5, 2) }));
+  desk.hear(desk.bytes('C', { command: 'status', senderInfo: shownIn(desk, 5, 2) }));
   desk.wait(1);
   ackFrom(desk, 'C', 4, 1);
 }

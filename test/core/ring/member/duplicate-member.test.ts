@@ -14,7 +14,7 @@ function play(desk: Desk, story: readonly string[]): void {
     const [start = 0, run = 0] = part.split(/[: ]/).map(Number);
     desk.wait(1);
     if (part.endsWith('late'))
-      desk.hear(desk.bytes('C', { command: 'status', shown: shownIn(desk, start, run) }));
+      desk.hear(desk.bytes('C', { command: 'status', senderInfo: shownIn(desk, start, run) }));
     else ackFrom(desk, 'C', start, run);
   }
 }
@@ -44,7 +44,7 @@ describe('of twins', () => {
   test('neither is listened to, and that is told once', () => {
     const desk = openDesk();
     hearTwins(desk);
-    const request = { command: 'status', options: 7, shown: shownIn(desk, 5, 2) } as const;
+    const request = { command: 'status', options: 7, senderInfo: shownIn(desk, 5, 2) } as const;
     expect(desk.hear(desk.bytes('C', request)).filter(({ kind }) => kind !== 'event')).toEqual([]);
     expect(events(ackFrom(desk, 'C', 4, 1))).not.toContain('member-runs-twice');
     const again = openDesk();

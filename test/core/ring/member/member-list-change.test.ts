@@ -1,8 +1,7 @@
 /** R18: how one member carries a change of the members to its end. */
 import { describe, expect, test } from 'vitest';
 import { listDigest, listsAfter } from '../../../../core/ring/member/member-list.ts';
-import { CONFIRM_MEMBER } from '../../../../core/ring/member/geo-attributes.ts';
-import { ringDocument } from '../../../../core/ring/view/ring-view.ts';
+import { ringDocument } from '../../../../core/ring/report/ring-snapshot.ts';
 import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 import { openDesk, resultsOf, sentOf, type Desk } from './desk.ts';
 
@@ -30,8 +29,8 @@ const questionsOf = (effects: ReturnType<Desk['wait']>) =>
 
 /** B answers the question of the member, with these lists. */
 function answer(desk: Desk, options: number, list: number, otherList: number): void {
-  const shown = { list, otherList, start: 1, run: 1 };
-  const reply = { command: 'my-index', request: 'status', options, shown } as const;
+  const senderInfo = { list, otherList, start: 1, run: 1 };
+  const reply = { command: 'my-index', request: 'status', options, senderInfo } as const;
   desk.hear(desk.bytes('B', reply));
 }
 
@@ -43,7 +42,7 @@ test('it asks whether the others follow, and says for whom it waits', () => {
     waitsFor: [{ address: '192.0.2.11' }, { address: '192.0.2.12', why: 'it does not answer' }],
   });
   const [question] = questionsOf(desk.wait(2000));
-  expect(question).toMatchObject({ shown: { list: newList, otherList: oldList } });
+  expect(question).toMatchObject({ senderInfo: { list: newList, otherList: oldList } });
   answer(desk, question?.options ?? 0, newList, oldList);
   desk.wait(2000);
   expect(change(desk)).toBeNull();
@@ -68,19 +67,19 @@ describe('the change goes on', () => {
     const desk = changing();
     desk.member.areListsStored = false;
     const [question] = questionsOf(desk.wait(2000));
-    expect(question).toMatchObject({ shown: { list: ~oldList >>> 0, otherList: newList } });
+    expect(question).toMatchObject({ senderInfo: { list: ~oldList >>> 0, otherList: newList } });
   });
 
   test('while a holder that knows only the former list renews with its help', () => {
     const desk = changing();
-    const shown = { list: oldList, otherList: 0, start: 1, run: 1 };
+    const senderInfo = { list: oldList, otherList: 0, start: 1, run: 1 };
     const leader = desk.id('B');
-    const renewal = { command: 'heartbeat', leader, term: 3, validFor: 10, shown } as const;
+    const renewal = { command: 'heartbeat', leader, term: 3, validFor: 10, senderInfo } as const;
     desk.hear(desk.bytes('B', renewal));
     const [question] = questionsOf(desk.wait(9000));
-    expect(question).toMatchObject({ shown: { list: ~oldList >>> 0, otherList: newList } });
+    expect(question).toMatchObject({ senderInfo: { list: ~oldList >>> 0, otherList: newList } });
     const [later] = questionsOf(desk.wait(2000));
-    expect(later).toMatchObject({ shown: { list: newList, otherList: oldList } });
+    expect(later).toMatchObject({ senderInfo: { list: newList, otherList: oldList } });
   });
 });
 
@@ -92,7 +91,7 @@ describe('an operator confirms', () => {
           command: 'attr-set',
           from: desk.id('A'),
           ticket: 'db',
-          attribute: CONFIRM_MEMBER,
+          attribute: 'geobooth-confirm-member',
           value,
         }),
       ),

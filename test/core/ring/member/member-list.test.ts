@@ -107,8 +107,8 @@ describe('whom a member supports anew', () => {
   ];
   test.each(cases)('%s, the other shows %s', (...[, , own, other, isSupported]) => {
     for (const isBound of [true, false]) {
-      const shown = { ...showLists(other, isBound), start: 1, run: 1 };
-      expect(knowsLists(countedFrom(own), shown)).toBe(isSupported);
+      const senderInfo = { ...showLists(other, isBound), start: 1, run: 1 };
+      expect(knowsLists(countedFrom(own), senderInfo)).toBe(isSupported);
     }
   });
 

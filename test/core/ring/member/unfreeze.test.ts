@@ -1,7 +1,7 @@
 /** An operator clears a frozen ticket over port 9929, like a grant; every surface says what to type until then. */
 import { expect, test } from 'vitest';
-import { memberReport } from '../../../../core/ring/view/own-report.ts';
-import { readyDocument, ticketDocument } from '../../../../core/ring/view/ring-view.ts';
+import { memberReport } from '../../../../core/ring/report/own-report.ts';
+import { readyDocument, ticketDocument } from '../../../../core/ring/report/ring-snapshot.ts';
 import { breakTicket, openDesk, type Desk } from './desk.ts';
 
 const ask = (desk: Desk) => {

@@ -9,7 +9,7 @@ const faults: Readonly<Record<string, (ring: PlayedRing) => void>> = {
   ...siteFaults('from'),
   ...siteFaults('to'),
   'called off': (ring) => {
-    ring.step((state, sight) => sendHome(state, { cause: 'called-off', reason: 'no' }, sight));
+    ring.step((state, facts) => sendHome(state, { cause: 'called-off', reason: 'no' }, facts));
   },
   'daemon killed': (ring) => {
     ring.answer = null;

@@ -15,7 +15,7 @@ import {
   readDrillRecord,
   resumeDrill,
 } from '../../../../core/ring/move/drill-record.ts';
-import type { HolderSight, MoveOutcome, MoveStep } from '../../../../core/ring/move/model.ts';
+import type { KnownHolder, MoveOutcome, MoveStep } from '../../../../core/ring/move/model.ts';
 
 const order: DrillOrder = {
   id: 'one',
@@ -50,7 +50,7 @@ class PlayedDrill {
     const { state, request } = stepDrill(this.state, {
       nowMs: this.nowMs,
       epochMs: 1_000_000 + this.nowMs,
-      holder: this.sight(),
+      holder: this.facts(),
       move: this.seen(),
     });
     this.state = state;
@@ -77,7 +77,7 @@ class PlayedDrill {
     return this.state.stage;
   }
 
-  private sight(): HolderSight {
+  private facts(): KnownHolder {
     return this.holder === null
       ? { kind: 'nobody', term: 1 }
       : { kind: 'site', address: this.holder, term: 1 };

@@ -10,13 +10,13 @@ import {
   watchHolder,
   type Watch,
 } from '../../../../core/ring/move/failback.ts';
-import type { HolderSight } from '../../../../core/ring/move/model.ts';
+import type { KnownHolder } from '../../../../core/ring/move/model.ts';
 
-const at = (address: string, term: number): HolderSight => ({ kind: 'site', address, term });
-const nobody: HolderSight = { kind: 'nobody', term: 4 };
-const unknown: HolderSight = { kind: 'unknown' };
+const at = (address: string, term: number): KnownHolder => ({ kind: 'site', address, term });
+const nobody: KnownHolder = { kind: 'nobody', term: 4 };
+const unknown: KnownHolder = { kind: 'unknown' };
 
-const watched = (...holders: readonly HolderSight[]): Watch =>
+const watched = (...holders: readonly KnownHolder[]): Watch =>
   holders.reduce((watch, holder) => watchHolder(watch, holder, 'A'), newWatch());
 
 const automatic = (window: string | null = null): Failback => ({
@@ -30,7 +30,7 @@ const polled = (watch: Watch, ...times: readonly number[]): Watch =>
 
 const due = (
   watch: Watch,
-  holder: HolderSight,
+  holder: KnownHolder,
   { minute = 720 } = {},
   failback = automatic(),
 ): boolean => isAway(watch, holder, 'A') && isDue(failback, polled(watch, 4000, 5000), minute);
@@ -45,7 +45,7 @@ test('the period counts only consecutive polls that found the site ready under o
   expect(isDueAt(watchHolder(ready, at('C', 5), 'A'), 5000)).toBe(false);
 });
 
-test.each<readonly [string, readonly HolderSight[], boolean]>([
+test.each<readonly [string, readonly KnownHolder[], boolean]>([
   ['it is at home', [at('B', 3), at('A', 4)], false],
   ['who has it is not known', [at('B', 3), unknown], false],
   ['an operator has revoked it', [at('A', 3), nobody], false],

@@ -1,7 +1,7 @@
 /** What a move would do, as people are told of it before. */
 import { expect, test } from 'vitest';
-import { untiedHere } from '../../../../core/ring/view/tied-resources.ts';
-import type { SiteSight } from '../../../../core/ring/move/model.ts';
+import { untiedHere } from '../../../../core/ring/readiness/tied-resources.ts';
+import type { SiteObservation } from '../../../../core/ring/move/model.ts';
 import { obstacleText, planMove } from '../../../../core/ring/move/plan.ts';
 import { order } from './played-ring.ts';
 
@@ -12,7 +12,7 @@ const ring = {
   others: [],
 } as const;
 
-const siteWith = (state: 'started' | 'stopped', ...ids: readonly string[]): SiteSight => {
+const siteWith = (state: 'started' | 'stopped', ...ids: readonly string[]): SiteObservation => {
   const resources = ids.map((id) => ({ id, state, reason: '' }));
   const ticket = { ticket: 't', isHeldHere: state === 'started', waitingFor: [], obstacles: [] };
   return { kind: 'report', ticket: { ...ticket, resources } };
@@ -102,9 +102,9 @@ test('a third site that still stops the service is waited for before anything st
 });
 
 test('acquire-after is downtime only where the stop cannot be confirmed', () => {
-  const declaring = (site: SiteSight): SiteSight =>
+  const declaring = (site: SiteObservation): SiteObservation =>
     site.kind === 'report' ? { ...site, ticket: { ...site.ticket, declaresStops: true } } : site;
-  const gapMs = (from: SiteSight): number =>
+  const gapMs = (from: SiteObservation): number =>
     planMove(order, {
       from,
       to: declaring(siteWith('stopped', 'web')),

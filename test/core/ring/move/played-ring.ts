@@ -2,15 +2,15 @@
  * A ring of two sites as a move sees it: who holds the ticket, what runs where, who answers. Steps of
  * half a second; every request takes one. What is granted and revoked is as the ring does it.
  */
-import type { SiteTicketReport } from '../../../../core/ring/view/member-report.ts';
+import type { SiteTicketReport } from '../../../../core/ring/report/member-report.ts';
 import type {
   Answer,
   MoveOrder,
   MoveState,
   Side,
-  Sight,
+  MoveFacts,
   SiteRequest,
-  SiteSight,
+  SiteObservation,
 } from '../../../../core/ring/move/model.ts';
 import type { Decision } from '../../../../core/ring/move/progress.ts';
 import { newMove, stepMove } from '../../../../core/ring/move/step.ts';
@@ -90,7 +90,7 @@ export class PlayedRing {
   quorum = 2;
   /** The target has marked home as behind. */
   isHomeBehind = false;
-  others: Sight['others'] = [];
+  others: MoveFacts['others'] = [];
   readonly sites: Record<Side, PlayedSite> = { from: newSite('started'), to: newSite('stopped') };
   readonly asked: string[] = [];
   state: MoveState = newMove(order, this.nowMs);
@@ -99,7 +99,7 @@ export class PlayedRing {
   private lostAtMs: number | null = null;
   private revokingSide: Side | null = null;
 
-  sight(): Sight {
+  facts(): MoveFacts {
     const address = { from: 'A', to: 'B', C: 'C' } as const;
     return {
       nowMs: this.nowMs,
@@ -118,10 +118,10 @@ export class PlayedRing {
   }
 
   /** One look, one decision, and what the ring makes of it. */
-  step(decide: (state: MoveState, sight: Sight) => Decision = stepMove): void {
-    const sight = this.sight();
+  step(decide: (state: MoveState, facts: MoveFacts) => Decision = stepMove): void {
+    const facts = this.facts();
     this.answer = null;
-    const { state, request } = decide(this.state, sight);
+    const { state, request } = decide(this.state, facts);
     this.state = state;
     this.nowMs += STEP_MS;
     if (request !== null) {
@@ -145,7 +145,7 @@ export class PlayedRing {
     return this.sites.from.state !== 'stopped' && this.sites.to.state !== 'stopped';
   }
 
-  private seen(side: Side): SiteSight {
+  private seen(side: Side): SiteObservation {
     const { isUp, isMute, isUnseen, isOlder, isStandby, policy, state, obstacles, ...site } =
       this.sites[side];
     const { isStuck, isFinal } = site;

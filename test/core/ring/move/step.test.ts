@@ -35,7 +35,7 @@ describe('a move to a site that cannot get the ticket yet', () => {
   test.each(['abstaining', 'cluster-unread'])('waits while the service runs: %s', (code) => {
     const ring = new PlayedRing();
     ring.sites.to.obstacles = [{ ...abstaining, code }];
-    expect(planMove(order, ring.sight())).toMatchObject({
+    expect(planMove(order, ring.facts())).toMatchObject({
       obstacles: [],
       waits: ['B is not ready: it does not vote for 50 s'],
     });
@@ -122,9 +122,9 @@ describe('a move', () => {
       const ring = new PlayedRing();
       ring.sites.from[why] = true;
       ring.sites.to.policy = 'fence';
-      const { obstacles } = planMove(order, ring.sight());
+      const { obstacles } = planMove(order, ring.facts());
       expect(obstacles).toMatchObject([{ code: 'loss-policy' }]);
-      expect(planMove({ ...order, isForced: true }, ring.sight()).obstacles).toEqual([]);
+      expect(planMove({ ...order, isForced: true }, ring.facts()).obstacles).toEqual([]);
       expectEnd(ring, 'stayed', 'from');
       expect(ring.asked).toEqual([]);
       expect(ring.state.stage).toHaveProperty('message', expect.stringContaining('--standby'));
@@ -142,7 +142,7 @@ describe('a move', () => {
     const ring = new PlayedRing();
     ring.run('standby');
     ring.sites.from.refusesWork = true;
-    ring.step((state, sight) => sendHome(state, { cause: 'called-off', reason: 'no' }, sight));
+    ring.step((state, facts) => sendHome(state, { cause: 'called-off', reason: 'no' }, facts));
     expectEnd(ring, 'returned', 'from');
     expect(ring.state.stage).toHaveProperty(
       'message',
@@ -158,7 +158,7 @@ describe('a move', () => {
       const ring = new PlayedRing();
       ring.sites.to.policy = policy;
       ring.run('start');
-      ring.step((state, sight) => sendHome(state, { cause: 'called-off', reason: 'no' }, sight));
+      ring.step((state, facts) => sendHome(state, { cause: 'called-off', reason: 'no' }, facts));
       expectEnd(ring, 'returned', 'from');
       expect(ring.sites.to).toMatchObject({ isFenced: false, isStuck: false, state: 'stopped' });
       expect(ring.asked.slice(-3)).toEqual(['standby B', 'revoke B', 'grant A']);
@@ -204,7 +204,7 @@ describe('a move', () => {
   test.each(stages)('that is called off at "%s" returns', (stage) => {
     const ring = new PlayedRing();
     ring.run(stage);
-    ring.step((state, sight) => sendHome(state, { cause: 'called-off', reason: 'no' }, sight));
+    ring.step((state, facts) => sendHome(state, { cause: 'called-off', reason: 'no' }, facts));
     expectEnd(ring, 'returned', 'from');
     expect(ring.state.stage).toHaveProperty('message', expect.stringContaining('again: no'));
   });

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { after, instantOf } from '../../../../core/base/instant.ts';
 import { leaseEnd } from '../../../../core/ring/ticket/lease-times.ts';
 import { beginStopAt, overrunMs, type Timing } from '../../../../core/ring/ticket/stop-in-time.ts';
-import { missingTime } from '../../../../core/ring/view/missing-time.ts';
+import { missingTime } from '../../../../core/ring/report/missing-time.ts';
 
 const timing = (expireS: number, acquireAfterS = 0, renewalS = expireS / 2): Timing => ({
   expireMs: expireS * 1000,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { changedLines, configFindings } from '../../../../core/ring/view/config-differs.ts';
-import type { MemberReport } from '../../../../core/ring/view/member-report.ts';
+import type { MemberReport } from '../../../../core/ring/report/member-report.ts';
 import { reportedFinding } from '../../../../core/ring/view/explanation.ts';
 
 const ring = 'site = 192.0.2.1\nsite = 192.0.2.2\nticket = "db"\n  expire = 60\n';

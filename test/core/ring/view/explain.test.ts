@@ -3,25 +3,25 @@
  * test/site/cluster/named-troubles, real rings are in test/processes/explain.
  */
 import { expect, test } from 'vitest';
-import type { TicketDocument } from '../../../../core/ring/view/ring-documents.ts';
+import type { TicketDocument } from '../../../../core/ring/report/ring-documents.ts';
 import { doubtsIn, explainTicket, readiness } from '../../../../core/ring/view/explain.ts';
-import { namesIn, standings, type Standing } from '../../../../core/ring/view/named-state.ts';
-import { ticketDocument } from '../../../../core/ring/view/ring-view.ts';
+import { namesIn, standings, type Standing } from '../../../../core/ring/report/named-state.ts';
+import { ticketDocument } from '../../../../core/ring/report/ring-snapshot.ts';
 import { stepTicket } from '../../../../core/ring/member/run-ticket.ts';
 import type { RingMessage } from '../../../../core/ring/wire/message.ts';
 import { marginText } from '../../../../core/cli/geo/text/explanation-text.ts';
 import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 import { breakTicket, openDesk, type Desk } from '../member/desk.ts';
 import { questionsWhileDiffering, seenAfterGrant } from '../../daemon/http/two-members.ts';
-import { sightOf, TICKET, unreachable, type SightPlan } from './sight.ts';
+import { knowledgeOf, TICKET, unreachable, type KnowledgePlan } from './knowledge.ts';
 
-const explain = (plan: SightPlan) => {
-  const found = explainTicket(sightOf(plan), TICKET, null);
+const explain = (plan: KnowledgePlan) => {
+  const found = explainTicket(knowledgeOf(plan), TICKET, null);
   if (found === null) throw new Error('the ticket is there');
   return found;
 };
 
-const silent = (agoMs: number | null) => ({ agoMs, told: unreachable });
+const silent = (agoMs: number | null) => ({ agoMs, latest: unreachable });
 const at2 = '192.0.2.12';
 
 /** What site 1 says of the ticket after all that, by the code that makes its answers. */
@@ -77,7 +77,7 @@ function claimOfB(desk: Desk): void {
   desk.hear(desk.bytes('B', claim));
 }
 
-const standingRows: Readonly<Record<Standing, readonly [SightPlan, string]>> = {
+const standingRows: Readonly<Record<Standing, readonly [KnowledgePlan, string]>> = {
   held: [
     {
       ticket: shown((desk) => {
@@ -156,13 +156,13 @@ test.each(namesIn(standings))('a ticket that is %s', (name) => {
   expect(explain(plan)).toMatchObject({ standing: name, summary });
 });
 
-const obstacle = (code: string): SightPlan => ({
+const obstacle = (code: string): KnowledgePlan => ({
   members: {
     2: { ticket: { obstacles: [{ code, message: `what ${code} says`, next: 'geo x' }] } },
   },
 });
-const clock = (aheadMs: number, driftPpm = 0): SightPlan => ({
-  members: { 2: { told: { clock: { aheadMs, withinMs: 5, driftPpm } } } },
+const clock = (aheadMs: number, driftPpm = 0): KnowledgePlan => ({
+  members: { 2: { latest: { clock: { aheadMs, withinMs: 5, driftPpm } } } },
 });
 
 test('without a key nothing is refused for its time, and the clocks are compared', () => {
@@ -172,56 +172,56 @@ test('without a key nothing is refused for its time, and the clocks are compared
 
 test('who could take over, and how many members may go', () => {
   expect(explain({}).standbySites).toEqual([at2]);
-  expect(readiness(sightOf())).toMatchObject({ members: 3, present: 3, quorum: 2, spare: 1 });
-  expect(readiness(sightOf({ sites: 3, arbitrators: 2 })).spare).toBe(2);
-  const lost = readiness(sightOf({ members: { 2: silent(null), 3: silent(null) } }));
+  expect(readiness(knowledgeOf())).toMatchObject({ members: 3, present: 3, quorum: 2, spare: 1 });
+  expect(readiness(knowledgeOf({ sites: 3, arbitrators: 2 })).spare).toBe(2);
+  const lost = readiness(knowledgeOf({ members: { 2: silent(null), 3: silent(null) } }));
   expect(lost).toMatchObject({ spare: -1, absent: [at2, '192.0.2.13'] });
   expect(lost.tickets).toMatchObject([{ standbySites: [] }]);
   const refused = {
-    told: { problem: { code: 'answer-not-authentic', message: 'no' } },
+    latest: { problem: { code: 'answer-not-authentic', message: 'no' } },
     report: null,
   };
-  const alien = readiness(sightOf({ members: { 2: refused } }));
+  const alien = readiness(knowledgeOf({ members: { 2: refused } }));
   expect(alien).toMatchObject({ present: 2, spare: 0 });
   expect(alien.tickets).toMatchObject([{ standbySites: [] }]);
 });
 
 test('a member without a quorum does not know who holds a ticket', () => {
-  const lost = (agoMs: number) => ({ agoMs, told: { ...unreachable, agoMs } });
+  const lost = (agoMs: number) => ({ agoMs, latest: { ...unreachable, agoMs } });
   const alone = { members: { 2: lost(35_000), 3: lost(50_000) } };
   const why = 'this host has reached no other member for';
-  const told = (plan: SightPlan) => {
+  const latest = (plan: KnowledgePlan) => {
     const { standing, summary, next, unknownSinceEpochMs } = explain(plan);
     return [standing, summary, next?.member, unknownSinceEpochMs !== undefined];
   };
   for (const name of ['unheld', 'electing', 'revoked', 'never-granted'] as const)
-    expect(told({ ...standingRows[name][0], ...alone })).toEqual([
+    expect(latest({ ...standingRows[name][0], ...alone })).toEqual([
       'holder-silent',
       `the holder of db is unknown here: ${why} 35 s; another site may hold it`,
       ...[at2, true],
     ]);
-  expect(told({ ...standingRows['holder-silent'][0], ...alone })[1]).toBe(
+  expect(latest({ ...standingRows['holder-silent'][0], ...alone })[1]).toBe(
     `the holder of db is unknown here: ${why} 35 s; 192.0.2.12 or another site may hold it`,
   );
-  expect(told({ ...standingRows.held[0], ...alone })).toEqual([
+  expect(latest({ ...standingRows.held[0], ...alone })).toEqual([
     'held',
     `db is held by 192.0.2.11; the lease expires in 15 s unless it is renewed, which needs a quorum: ${why} 35 s`,
     ...[undefined, false],
   ]);
   // Every site says that it does not hold the ticket: only the votes are missing.
   const votes = { sites: 2, arbitrators: 3, members: { 3: silent(9), 4: silent(9), 5: silent(9) } };
-  expect(told({ ...standingRows.unheld[0], ...votes })[0]).toBe('unheld');
+  expect(latest({ ...standingRows.unheld[0], ...votes })[0]).toBe('unheld');
 });
 
 test('several members that refuse one are right, a single one may be wrong itself', () => {
   const refusing = (code: string, aheadMs: number | null = null) => ({
     report: null,
-    told: {
+    latest: {
       problem: { code, message: code },
       clock: aheadMs === null ? null : { aheadMs, withinMs: 1, driftPpm: null },
     },
   });
-  const first = (members: SightPlan['members'] = {}, sites = 2) => {
+  const first = (members: KnowledgePlan['members'] = {}, sites = 2) => {
     const { findings, next } = explain({ sites, members });
     return [findings[0]?.state, findings[0]?.member, findings[0]?.message, next?.command];
   };
@@ -243,9 +243,9 @@ test('several members that refuse one are right, a single one may be wrong itsel
 
 test('a member that leaves the packets of a holder unanswered does not count, though no question has failed yet', () => {
   // The renewals are 15 s apart.
-  const quiet = (agoMs: number) => ({ agoMs, told: { agoMs } });
+  const quiet = (agoMs: number) => ({ agoMs, latest: { agoMs } });
   const ring = (agoMs: number, ticket = {}) =>
-    readiness(sightOf({ ticket, members: { 2: quiet(agoMs), 3: quiet(agoMs) } }));
+    readiness(knowledgeOf({ ticket, members: { 2: quiet(agoMs), 3: quiet(agoMs) } }));
   expect(ring(16_000)).toMatchObject({ present: 3, findings: [] });
   const lost = ring(17_000);
   expect(lost).toMatchObject({ present: 1, spare: -1 });
@@ -258,8 +258,8 @@ test('a member that leaves the packets of a holder unanswered does not count, th
 
 test('who takes a connection and says nothing is not there when no ticket is renewed', () => {
   const problem = { code: 'no-answer-in-time', message: 'no answer in 5 s' };
-  const frozen = { agoMs: 60_000, told: { problem } };
-  const ring = sightOf({ ...standingRows.unheld[0], members: { 2: frozen, 3: frozen } });
+  const frozen = { agoMs: 60_000, latest: { problem } };
+  const ring = knowledgeOf({ ...standingRows.unheld[0], members: { 2: frozen, 3: frozen } });
   expect(readiness(ring)).toMatchObject({ present: 1, spare: -1, tickets: [{ standbySites: [] }] });
 });
 
@@ -267,7 +267,7 @@ test('a booth daemon that answers no election is not there; without one it is no
   const booth = { isGeobooth: false, report: null };
   const margin = (agoMs: number, failedElections: number) => {
     const ring = readiness(
-      sightOf({
+      knowledgeOf({
         ticket: { ...standingRows.unheld[0].ticket, failedElections },
         members: { 1: { report: { heard: [] } }, 2: { ...booth, agoMs }, 3: { ...booth, agoMs } },
       }),
@@ -296,11 +296,11 @@ test('a booth daemon that acknowledges to another one is not taken for silent', 
     3: { ...booth, agoMs: 600_000 },
   });
   const ticket = { leader: at2, isHeldHere: false, role: 'follower' } as const;
-  const ring = readiness(sightOf({ ticket, members: members(1000) }));
+  const ring = readiness(knowledgeOf({ ticket, members: members(1000) }));
   expect(ring).toMatchObject({ absent: [], present: 3, spare: 0 });
   expect(ring.findings.map(({ state }) => state)).not.toContain('member-silent');
   // Who holds a ticket speaks to all.
-  expect(readiness(sightOf({ ticket, members: members(60_000) })).absent).toEqual([at2]);
+  expect(readiness(knowledgeOf({ ticket, members: members(60_000) })).absent).toEqual([at2]);
 });
 
 test('elections are in vain only while the member goes on standing for them', () => {
@@ -350,22 +350,24 @@ test('what may have changed between two reports is in doubt, another release is 
   const tied = (...ids: readonly string[]) => ({
     ticket: { resources: ids.map((id) => ({ id, state: 'started' as const, reason: '' })) },
   });
-  expect(doubtsIn(sightOf({ members: { 1: tied('ip', 'web'), 2: tied('ip') } }))).toEqual([
+  expect(doubtsIn(knowledgeOf({ members: { 1: tied('ip', 'web'), 2: tied('ip') } }))).toEqual([
     'db: not tied to the ticket at this site, but at another site: web',
     `db: no site can take over if 192.0.2.11 fails; not ready: ${at2}`,
   ]);
   const untied = { code: 'nothing-tied', message: 'no resource is tied to it' };
-  expect(doubtsIn(sightOf({ members: { 2: { ticket: { obstacles: [untied] } } } }))).toEqual([
+  expect(doubtsIn(knowledgeOf({ members: { 2: { ticket: { obstacles: [untied] } } } }))).toEqual([
     'db: no resource is tied to it',
   ]);
   const move = { ticket: TICKET, from: at2, to: '192.0.2.11', user: 'ops', doing: 'draining' };
-  expect(doubtsIn(sightOf({ members: { 2: { report: { moves: [move] } } } }))).toEqual([
+  expect(doubtsIn(knowledgeOf({ members: { 2: { report: { moves: [move] } } } }))).toEqual([
     `db: the ticket is being moved from ${at2} to 192.0.2.11, started by ops; now: draining`,
   ]);
   const starting = { id: 'web', state: 'starting', reason: '' } as const;
   const held = { isHeldHere: true, resources: [starting] };
-  expect(doubtsIn(sightOf({ members: { 1: { ticket: held } } }))).toEqual([`${TICKET}: starting`]);
-  expect(doubtsIn(sightOf({ members: { 2: { report: { version: '0.9.0' } } } }))).toEqual([]);
+  expect(doubtsIn(knowledgeOf({ members: { 1: { ticket: held } } }))).toEqual([
+    `${TICKET}: starting`,
+  ]);
+  expect(doubtsIn(knowledgeOf({ members: { 2: { report: { version: '0.9.0' } } } }))).toEqual([]);
 });
 
 test('members that do differ are not asked anew for everyone who wants to know', async () => {
@@ -374,7 +376,7 @@ test('members that do differ are not asked anew for everyone who wants to know',
 
 test('a member that only others have heard yet is what they know it to be', () => {
   const problem = { code: 'report-unheard', message: 'nothing has been heard of it yet' };
-  const unheard = { report: null, isGeobooth: false, agoMs: null, told: { problem } };
+  const unheard = { report: null, isGeobooth: false, agoMs: null, latest: { problem } };
   expect(explain({ members: { 3: unheard } }).findings).toMatchObject([
     { state: 'report-missing', member: '192.0.2.13', message: problem.message },
   ]);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { newFailureWatch, watchFailures } from '../../../../core/ring/view/failure-watch.ts';
-import { sightOf } from './sight.ts';
+import { knowledgeOf } from './knowledge.ts';
 
 /** Each step: the second at which a report is made, its count, and the second of its last failure. Returns the logged counts. */
 function logged(steps: readonly (readonly [number, number, number])[]): readonly unknown[] {
@@ -8,7 +8,7 @@ function logged(steps: readonly (readonly [number, number, number])[]): readonly
   return steps.flatMap(([nowS, count, lastS]) => {
     const failures = { count, lastEpochMs: lastS * 1000 };
     const resources = [{ id: 'web', state: 'started' as const, reason: '', failures }];
-    const { members } = sightOf({ members: { 1: { ticket: { resources } } } }).reports;
+    const { members } = knowledgeOf({ members: { 1: { ticket: { resources } } } }).reports;
     const found = watchFailures(
       watch,
       members.flatMap(({ report }) => report ?? []),

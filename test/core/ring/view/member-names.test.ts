@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { addressNamed, distinctNames, withNames } from '../../../../core/ring/view/member-names.ts';
 import { remember } from '../../../../core/ring/view/remembered-members.ts';
-import { sightOf, TICKET } from './sight.ts';
+import { knowledgeOf, TICKET } from './knowledge.ts';
 
 const names = { '192.0.2.1': 'paris', '2001:db8::2': 'lyon' };
 
@@ -20,8 +20,8 @@ test.each([
 });
 
 test('a name that does not tell members apart, or is none, is not used', () => {
-  const told = ['paris', 'node', 'Node', 'localhost', 'other', '10', 'a b', undefined];
-  const members = told.map((name, index) => ({ address: `192.0.2.${String(index + 1)}`, name }));
+  const latest = ['paris', 'node', 'Node', 'localhost', 'other', '10', 'a b', undefined];
+  const members = latest.map((name, index) => ({ address: `192.0.2.${String(index + 1)}`, name }));
   expect(distinctNames(members)).toEqual({ '192.0.2.1': 'paris' });
 });
 
@@ -33,7 +33,7 @@ test('while a cluster does not answer, its name and its tickets are remembered',
   const unseen = { obstacles: [{ code: 'cluster-unseen', message: 'no answer' }] };
   const before = { name: 'paris', cluster: 'embedded' as const, tiedTickets: [TICKET] };
   const after = (ticket: object) => {
-    const report = sightOf({ members: { 1: { ticket } } }).reports.members[0]?.report;
+    const report = knowledgeOf({ members: { 1: { ticket } } }).reports.members[0]?.report;
     return report && remember(before, report);
   };
   expect(after(unseen)).toEqual(before);

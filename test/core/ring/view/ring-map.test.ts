@@ -1,7 +1,7 @@
 /** Which members are drawn as connected. */
 import { expect, test } from 'vitest';
 import { readiness } from '../../../../core/ring/view/explain.ts';
-import { sightOf, unreachable, type SightPlan } from './sight.ts';
+import { knowledgeOf, unreachable, type KnowledgePlan } from './knowledge.ts';
 
 /** `heard`: what a member says of the others, by number. */
 const hearing = (heard: Readonly<Record<number, boolean>>) =>
@@ -12,8 +12,8 @@ const hearing = (heard: Readonly<Record<number, boolean>>) =>
     isAnswering,
   }));
 
-const linksIn = (members: NonNullable<SightPlan['members']>): string =>
-  (readiness(sightOf({ members })).map?.links ?? [])
+const linksIn = (members: NonNullable<KnowledgePlan['members']>): string =>
+  (readiness(knowledgeOf({ members })).map?.links ?? [])
     .map(({ between, state }) => `${between.map((one) => one.slice(-1)).join('-')} ${state}`)
     .join(', ');
 
@@ -30,9 +30,9 @@ test('links between others are known from their reports', () => {
 
 test('a member that does not answer has no link, and what it said last does not count', () => {
   const members = {
-    3: { report: { heard: hearing({ 2: true }) }, told: unreachable, agoMs: null },
+    3: { report: { heard: hearing({ 2: true }) }, latest: unreachable, agoMs: null },
   };
   expect(linksIn(members)).toBe('1-2 up, 1-3 down, 2-3 unknown');
-  const { map } = readiness(sightOf({ members }));
+  const { map } = readiness(knowledgeOf({ members }));
   expect(map?.members.map(({ state }) => state)).toEqual(['votes', 'votes', 'silent']);
 });

@@ -2,14 +2,14 @@
 import { expect, test } from 'vitest';
 import type { Origin } from '../../../../core/ring/view/explanation.ts';
 import { readiness } from '../../../../core/ring/view/explain.ts';
-import { KEY_REFUSED } from '../../../../core/ring/view/reachability.ts';
-import { sightOf, TICKET, unreachable, type SightPlan } from './sight.ts';
+import { KEY_REFUSED } from '../../../../core/ring/readiness/reachability.ts';
+import { knowledgeOf, TICKET, unreachable, type KnowledgePlan } from './knowledge.ts';
 
 const [one, two] = ['192.0.2.11', '192.0.2.12'];
-const silent = { agoMs: 60_000, told: { ...unreachable, agoMs: 60_000 } };
+const silent = { agoMs: 60_000, latest: { ...unreachable, agoMs: 60_000 } };
 const dead = {
   agoMs: 7000,
-  told: {
+  latest: {
     agoMs: 12_000,
     problem: { code: 'no-connection', message: 'cannot connect', cause: 'ECONNREFUSED' },
   },
@@ -17,12 +17,12 @@ const dead = {
 const refusing = {
   report: null,
   isGeobooth: false,
-  told: { problem: { code: KEY_REFUSED, message: 'it refuses the key' } },
+  latest: { problem: { code: KEY_REFUSED, message: 'it refuses the key' } },
 };
 const HOUR_MS = 3_600_000;
-const { takenEpochMs: now } = sightOf().ring;
+const { takenEpochMs: now } = knowledgeOf().ring;
 
-type Resources = NonNullable<NonNullable<SightPlan['members']>[number]['ticket']>['resources'];
+type Resources = NonNullable<NonNullable<KnowledgePlan['members']>[number]['ticket']>['resources'];
 const web = { id: 'web', reason: '' } as const;
 const up: Resources = [{ ...web, state: 'started', sinceEpochMs: now - 72 * HOUR_MS }];
 const unable = 'does not start (apache2ctl: not found)';
@@ -48,11 +48,11 @@ const revoke: Origin = {
   by: `operator at ${one}`,
 };
 
-const atSite1 = (ticket: object, others: SightPlan['members'] = {}): SightPlan => ({
+const atSite1 = (ticket: object, others: KnowledgePlan['members'] = {}): KnowledgePlan => ({
   members: { 1: { ticket }, ...others },
 });
 
-const rows: readonly (readonly [string, SightPlan, string, string | null])[] = [
+const rows: readonly (readonly [string, KnowledgePlan, string, string | null])[] = [
   [
     'all is well',
     atSite1({ resources: up }),
@@ -63,7 +63,7 @@ const rows: readonly (readonly [string, SightPlan, string, string | null])[] = [
     'all was well when its site last reported',
     {
       ticket: elsewhere,
-      members: { 2: { ticket: { isHeldHere: true, resources: up }, told: { agoMs: 6400 } } },
+      members: { 2: { ticket: { isHeldHere: true, resources: up }, latest: { agoMs: 6400 } } },
     },
     `up at ${two} for 3 days, as of 6.4 s ago; next: ${one} (ready)`,
     null,
@@ -354,7 +354,7 @@ const rows: readonly (readonly [string, SightPlan, string, string | null])[] = [
 ];
 
 test.each(rows)('%s', (_, plan, text, next) => {
-  const [found] = readiness(sightOf(plan), new Map([[TICKET, revoke]])).tickets;
+  const [found] = readiness(knowledgeOf(plan), new Map([[TICKET, revoke]])).tickets;
   expect(found?.verdict?.text).toBe(text);
   const { member = null, command = null } = found?.next ?? {};
   expect(member === null ? command : `on ${member}: ${command ?? ''}`).toBe(next);
@@ -364,7 +364,7 @@ const force = `geo booth ticket grant db ${one} --force`;
 const pause = { site: two, cause: 'cannot-stop' } as const;
 const cannotStop = 'the cluster is in maintenance mode';
 const wayOut = `only if ${two} is lost and nothing runs there: ${force}`;
-const waiting = (cause: 'silent' | 'stopping' | 'stuck'): SightPlan => ({
+const waiting = (cause: 'silent' | 'stopping' | 'stuck'): KnowledgePlan => ({
   ticket: { isHeldHere: false, commitPendingMs: 40_000 },
   members: {
     1: { ticket: { isHeldHere: false, startWait: { site: two, cause, leftMs: 40_000 } } },
@@ -374,7 +374,7 @@ const waiting = (cause: 'silent' | 'stopping' | 'stuck'): SightPlan => ({
   },
 });
 
-test.each<readonly [string, SightPlan, string]>([
+test.each<readonly [string, KnowledgePlan, string]>([
   [
     'the holder is in maintenance mode',
     {
@@ -384,7 +384,7 @@ test.each<readonly [string, SightPlan, string]>([
     `up at ${two}; automatic failover is paused: ${two} cannot stop the service (${cannotStop}); ${wayOut}`,
   ],
   ...[elsewhere, { ...unheld, state: 'unknown' } as const].map(
-    (ticket): readonly [string, SightPlan, string] => [
+    (ticket): readonly [string, KnowledgePlan, string] => [
       `it is silent too, and its lease ${ticket.leader === null ? 'has expired' : 'still runs'}`,
       { ticket: { ...ticket, pause }, members: { 2: { ...silent, ticket: { cannotStop } } } },
       `unknown: automatic failover is paused: ${two} cannot stop the service (${cannotStop}) and does not answer; ${wayOut}`,
@@ -422,7 +422,7 @@ test.each<readonly [string, SightPlan, string]>([
     `starts at ${one} when ${two} has stopped: ${two} has failed to stop the service; only if nothing runs there: ${force}`,
   ],
 ])('%s', (_, plan, text) => {
-  const [found] = readiness(sightOf(plan)).tickets;
+  const [found] = readiness(knowledgeOf(plan)).tickets;
   expect(found?.verdict?.text).toBe(text);
   expect(found?.next?.command ?? '').not.toContain('--force');
 });
@@ -430,7 +430,10 @@ test.each<readonly [string, SightPlan, string]>([
 test('a revoke that is not recorded yet has begun now, not at the grant before it', () => {
   const grant = { ...revoke, event: 'grant' };
   const members = { 2: { ticket: { longestStopMs: 40_000, waitingFor: [hanging] } } };
-  const { tickets } = readiness(sightOf({ ticket: unheld, members }), new Map([[TICKET, grant]]));
+  const { tickets } = readiness(
+    knowledgeOf({ ticket: unheld, members }),
+    new Map([[TICKET, grant]]),
+  );
   expect(tickets[0]?.verdict?.text).toBe(
     `stopping at ${two}: web may still run for up to 40 s (its stop hangs); grant it only when everything has stopped`,
   );

@@ -1,13 +1,13 @@
 /** What a member logs of a manual ticket that an operator has forced while its holder was lost. */
 import { expect, test } from 'vitest';
 import { readiness } from '../../../../core/ring/view/explain.ts';
-import { ringState } from '../../../../core/ring/view/readiness.ts';
+import { ringState } from '../../../../core/ring/view/ring-findings.ts';
 import { watchTickets, type TicketWatch } from '../../../../core/ring/view/ticket-watch.ts';
-import { sightOf, unreachable, type SightPlan } from './sight.ts';
+import { knowledgeOf, unreachable, type KnowledgePlan } from './knowledge.ts';
 
 const [one, two] = ['192.0.2.11', '192.0.2.12'];
-const silent = { agoMs: 60_000, told: { ...unreachable, agoMs: 60_000 } };
-const manual = (claims: readonly string[], second: typeof silent | object): SightPlan => ({
+const silent = { agoMs: 60_000, latest: { ...unreachable, agoMs: 60_000 } };
+const manual = (claims: readonly string[], second: typeof silent | object): KnowledgePlan => ({
   arbitrators: 0,
   ticket: { mode: 'manual', leaseLeftMs: null, claims: [...claims] },
   members: { 1: { ticket: { manualTerm: 2 } }, 2: second },
@@ -18,8 +18,8 @@ const returned = manual([two, one], { ticket: { manualTerm: 1 } });
 test('the return of the lost site is logged once, with the command that helps', () => {
   let watch: TicketWatch = new Map();
   const logged = [forced, returned, returned, forced, returned, manual([one], {})].map((plan) => {
-    const sight = sightOf(plan);
-    const found = watchTickets(watch, sight, ringState(sight));
+    const knowledge = knowledgeOf(plan);
+    const found = watchTickets(watch, knowledge, ringState(knowledge));
     ({ watch } = found);
     return found.events.map(({ event, message }) => `${event} ${message}`).join();
   });
@@ -32,7 +32,7 @@ test('the return of the lost site is logged once, with the command that helps', 
 });
 
 test('until then the status warns of that site, and not of a missing quorum', () => {
-  const { tickets, findings } = readiness(sightOf(forced));
+  const { tickets, findings } = readiness(knowledgeOf(forced));
   expect(tickets[0]).toMatchObject({ verdict: { weight: 'warning' }, next: null });
   expect(tickets[0]?.verdict?.text).toContain(`also granted to ${two}, which does not answer`);
   expect(findings.map(({ state }) => state)).toEqual(['member-silent', 'no-standby-site']);

@@ -27,7 +27,7 @@ const message = {
   validFor: 0,
   isMarked: true,
   leaseUnit: 's',
-  shown: null,
+  senderInfo: null,
 } as const;
 const bytesOf = (handover: Handover) =>
   encodeRingMessage({ ...message, handover }, { secs: 0, usecs: 0 }, null);

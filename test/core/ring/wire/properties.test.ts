@@ -72,18 +72,18 @@ const ringCommand = fc.constantFrom(
     'rejected',
   ] as const),
 );
-const shown = fc.record({
+const senderInfo = fc.record({
   list: fc.integer({ min: 1, max: 0xffffffff }),
   otherList: u32,
   start: u32,
   run: u32,
 });
-const mark: fc.Arbitrary<Pick<RingMessage, 'isMarked' | 'leaseUnit' | 'shown'>> = fc.oneof(
-  fc.constant({ isMarked: false, leaseUnit: null, shown: null }),
+const mark: fc.Arbitrary<Pick<RingMessage, 'isMarked' | 'leaseUnit' | 'senderInfo'>> = fc.oneof(
+  fc.constant({ isMarked: false, leaseUnit: null, senderInfo: null }),
   fc.record({
     isMarked: fc.constant(true),
     leaseUnit: fc.constantFrom('s' as const, 'ms' as const),
-    shown: fc.option(shown),
+    senderInfo: fc.option(senderInfo),
   }),
 );
 /** Longer names leave no room for what a member shows of itself. */
@@ -107,7 +107,7 @@ const ringMessage: fc.Arbitrary<RingMessage> = fc
   .map(([message, marks]) => ({
     ...message,
     ...marks,
-    shown: message.ticket.length > ROOMY_NAME ? null : marks.shown,
+    senderInfo: message.ticket.length > ROOMY_NAME ? null : marks.senderInfo,
   }));
 
 const options = fc.record({

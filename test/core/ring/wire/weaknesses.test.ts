@@ -30,7 +30,7 @@ const heartbeat: RingMessage = {
   validFor: 39,
   isMarked: true,
   leaseUnit: 's',
-  shown: null,
+  senderInfo: null,
 };
 const grant: ClientRequest = {
   command: 'grant',

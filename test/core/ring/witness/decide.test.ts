@@ -35,7 +35,7 @@ function siteOf(own: typeof a & {}, present = members): Member {
     formatTime: String,
   };
   const site = createMember(setup, listsAfter(null, members));
-  site.shown = { ...site.shown, ...showLists(site.lists, false) };
+  site.senderInfo = { ...site.senderInfo, ...showLists(site.lists, false) };
   return site;
 }
 
@@ -69,7 +69,7 @@ const messageOf = (
     validFor: isHolding ? validFor : 0,
     isMarked: true,
     leaseUnit: 's',
-    shown: site.shown,
+    senderInfo: site.senderInfo,
     handover: {
       statements: [statement],
       clearedTerm: 1,
@@ -98,8 +98,8 @@ function readAt(
   known: WitnessMemory | null = null,
 ): WitnessMemory {
   assert(memory !== null, 'the decision is stored');
-  const sight = { witness: place.witness, answeredAt: instantOf(nowMs), known };
-  const read = readMemory({ text: memoryText(memory), location: place.location }, sight);
+  const context = { witness: place.witness, answeredAt: instantOf(nowMs), known };
+  const read = readMemory({ text: memoryText(memory), location: place.location }, context);
   assert(read.ok, 'the object can be read');
   return read.value;
 }

@@ -1,7 +1,7 @@
 // What a cluster that watches over the daemon makes of the findings of `geo booth health`.
 import { expect, test } from 'vitest';
 import { finding, reportedFinding } from '../../../../../core/ring/view/explanation.ts';
-import type { Trouble } from '../../../../../core/ring/view/named-state.ts';
+import type { Trouble } from '../../../../../core/ring/report/named-state.ts';
 import { healthOf } from '../../../../../core/cli/geo/booth/booth-health.ts';
 
 const [here, there] = ['192.0.2.1', '192.0.2.2'];

@@ -1,8 +1,8 @@
 // What a site holds, as the member knows that is asked to drain it.
 import { expect, test } from 'vitest';
 import { heldIn } from '../../../../../core/cli/geo/ticket/move.ts';
-import type { TicketDocument } from '../../../../../core/ring/view/ring-documents.ts';
-import { sightOf } from '../../../ring/view/sight.ts';
+import type { TicketDocument } from '../../../../../core/ring/report/ring-documents.ts';
+import { knowledgeOf } from '../../../ring/view/knowledge.ts';
 
 const [here, there] = ['192.0.2.11', '192.0.2.12'];
 const unknown = { state: 'unknown', leader: null } as const;
@@ -17,6 +17,6 @@ test.each<readonly [string, string, Partial<TicketDocument>, readonly [readonly 
     ['it may have been forgotten', here, { ...unknown, term: 0, abstainsMs: 5000 }, [[], 1]],
   ],
 )('%s', (_, site, ticket, expected) => {
-  const held = heldIn(sightOf({ ticket }).ring, site);
+  const held = heldIn(knowledgeOf({ ticket }).ring, site);
   expect([held.tickets, held.doubts.length]).toEqual(expected);
 });

@@ -2,8 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { problem, err } from '../../../../../core/base/problem.ts';
-import { MOVE_MARK, moveStandby } from '../../../../../core/ring/member/geo-attributes.ts';
+import { MOVE_MARK } from '../../../../../core/ring/member/geo-attributes.ts';
 import type { ClusterPort, ClusterTicket } from '../../../../../core/ring/member/ports.ts';
+import { moveStandby } from '../../../../../core/ring/wire/extended-requests.ts';
 import { withMoveStandby } from '../../../../../site/io/pacemaker/move-standby.ts';
 import { standbyArguments } from '../../../../../site/pacemaker/standby-for-move.ts';
 import { describeWith } from '../../../../support/requirements.ts';

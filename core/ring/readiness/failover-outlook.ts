@@ -4,12 +4,11 @@ import { isWitness } from '../config/witness-address.ts';
 import { longestElectionMs, splitVoteMs } from '../ticket/election.ts';
 import { standsAfterMs } from '../ticket/election-times.ts';
 import { allBehindText } from './copies.ts';
-import type { FailoverOutlook } from './explanation.ts';
-import { PAUSED } from './gate-text.ts';
-import { contactIn, ticketIn } from './member-report.ts';
+import { contactIn, ticketIn } from '../report/member-report.ts';
+import { linkState } from './links.ts';
+import { FailoverOutlook } from './outlook-document.ts';
 import type { SeenMember } from './reachability.ts';
 import { sitesThatCanRun, wouldStand, type SiteFacts } from './ready-sites.ts';
-import { linkState } from './ring-map.ts';
 
 export interface OutlookFacts extends SiteFacts {
   readonly config: TicketConfig;
@@ -168,3 +167,5 @@ function electionMs({ config, ring, holder }: OutlookFacts): number {
   const ownMs = longestElectionMs(config) + config.timeoutMs + WRITES_MS;
   return ownMs + witnessMs + rivals * splitVoteMs(config);
 }
+
+export const PAUSED = 'automatic failover is paused';

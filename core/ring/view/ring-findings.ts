@@ -1,41 +1,26 @@
 /** Finds what is wrong with the ring as a whole: missing members, differences, and how many more losses it tolerates. */
 import { isWitness } from '../config/witness-address.ts';
-import { quorumOf } from '../ticket/quorum.ts';
+import { holderLinks, type Link } from '../readiness/links.ts';
+import { ringVotes, type RingVotes } from '../readiness/ring-votes.ts';
 import { cutOffFrom, type CutOff } from './without-quorum.ts';
-import type { MemberReport } from './member-report.ts';
-import { changeText } from './members-change.ts';
+import type { MemberReport } from '../report/member-report.ts';
+import { changeText } from '../report/members-change.ts';
 import { finding, type Finding } from './explanation.ts';
-import { isTrouble, type Trouble } from './named-state.ts';
-import type { TicketDocument } from './ring-documents.ts';
-import {
-  isRefused,
-  otherKeyFindings,
-  ownFaultFinding,
-  ownFaultIn,
-  type OwnFault,
-} from './own-fault.ts';
+import { isTrouble, type Trouble } from '../report/named-state.ts';
+import type { TicketDocument } from '../report/ring-documents.ts';
+import { otherKeyFindings, ownFaultFinding, ownFaultIn, type OwnFault } from './own-fault.ts';
 import {
   CLOCK_REFUSED,
   KEY_REFUSED,
-  membersSeen,
-  runsTwice,
-  type RingSight,
+  type RingKnowledge,
   type SeenMember,
-} from './reachability.ts';
+} from '../readiness/reachability.ts';
 import { clockFindings, differenceFindings } from './differences.ts';
-import { blockedDatagrams } from './blocked-datagrams.ts';
 import { toleranceText } from './tolerance.ts';
 import { unreachedFinding } from './unreached-members.ts';
 import { witnessFindings } from './witness-findings.ts';
 
-/** `present`: the members that can vote; `spare`: as in `Readiness`. */
-export interface RingState {
-  readonly seen: readonly SeenMember[];
-  readonly quorum: number;
-  readonly present: readonly SeenMember[];
-  /** They answer over TCP, but take no part in renewals, so an election would probably not reach them either. */
-  readonly withoutDatagrams: readonly SeenMember[];
-  readonly spare: number;
+export interface RingState extends RingVotes {
   /** False: all tickets are manual, and work without a quorum. */
   readonly needsQuorum: boolean;
   /** Why the others refuse the messages of this host; null: they do not, or they are to blame. */
@@ -45,41 +30,28 @@ export interface RingState {
   readonly findings: readonly Finding[];
 }
 
-export function ringState(sight: RingSight): RingState {
-  const seen = membersSeen(sight);
-  const quorum = quorumOf(seen);
-  const voters = seen.filter(
-    (one) =>
-      one.isThere &&
-      one.report?.isJournalUsable !== false &&
-      !isRefused(one) &&
-      !runsTwice(one, seen),
-  );
-  const proven = voters.filter(({ isAssumed }) => !isAssumed);
-  // Booth daemons that are only assumed to be reachable neither raise an alarm nor count as spare members.
-  const spare = Math.min(voters.length - quorum, Math.max(0, proven.length - quorum));
+export function ringState(knowledge: RingKnowledge): RingState {
+  const votes = ringVotes(knowledge);
+  const { seen, quorum, present: voters } = votes;
   const ownFault = ownFaultIn(seen);
   const blameless = ownFault?.against ?? [];
-  const blocked = blockedDatagrams(sight, seen);
-  const { tickets } = sight.ring;
+  const { tickets } = knowledge.ring;
   const needsQuorum = tickets.length === 0 || tickets.some(({ mode }) => mode === 'automatic');
   return {
-    seen,
+    ...votes,
     needsQuorum,
-    quorum,
-    present: voters,
-    withoutDatagrams: blocked.members,
-    spare,
     ownFault,
-    cutOff: cutOffFrom({ seen, present: voters, quorum, ownFault }, sight.ring.takenEpochMs),
+    cutOff: cutOffFrom({ seen, present: voters, quorum, ownFault }, knowledge.ring.takenEpochMs),
     findings: [
-      ...(ownFault === null ? [] : [ownFaultFinding(ownFault, sight)]),
+      ...(ownFault === null ? [] : [ownFaultFinding(ownFault, knowledge)]),
       ...(needsQuorum ? quorumFindings(seen, voters, quorum) : []),
-      ...otherKeyFindings(seen, ownFault, sight),
-      ...seen.flatMap((one) => (blameless.includes(one) ? [] : memberFindings(sight, one, seen))),
-      ...witnessFindings(sight, seen),
-      ...blocked.findings,
-      ...differenceFindings(sight, seen),
+      ...otherKeyFindings(seen, ownFault, knowledge),
+      ...seen.flatMap((one) =>
+        blameless.includes(one) ? [] : memberFindings(knowledge, one, seen),
+      ),
+      ...witnessFindings(knowledge, seen),
+      ...holderLinks(knowledge, seen).flatMap(linkFindings),
+      ...differenceFindings(knowledge, seen),
     ],
   };
 }
@@ -97,10 +69,10 @@ const ABOUT_QUORUM: readonly Trouble[] = ['no-quorum', 'no-spare-member', 'even-
 /** What a member that is not among `present` has done `since` a time. */
 export function lossText(one: SeenMember): string {
   if (isWitness(one.member))
-    return `(the witness: ${one.told?.problem?.message ?? 'cause unknown'}) has given this host no vote`;
+    return `(the witness: ${one.latest?.problem?.message ?? 'cause unknown'}) has given this host no vote`;
   if (!one.isThere) return 'has not answered this host';
-  if (one.told?.problem?.code === KEY_REFUSED) return 'has had a different key than this host';
-  if (one.told?.problem?.code === CLOCK_REFUSED) return 'has had a different time than this host';
+  if (one.latest?.problem?.code === KEY_REFUSED) return 'has had a different key than this host';
+  if (one.latest?.problem?.code === CLOCK_REFUSED) return 'has had a different time than this host';
   if (one.report?.isJournalUsable !== false) return 'has run on two hosts';
   return 'has not been able to write its journal';
 }
@@ -131,7 +103,7 @@ function quorumFindings(
 }
 
 function memberFindings(
-  sight: RingSight,
+  knowledge: RingKnowledge,
   one: SeenMember,
   seen: readonly SeenMember[],
 ): readonly Finding[] {
@@ -146,7 +118,7 @@ function memberFindings(
     ...journal,
     ...change,
     ...lacks,
-    ...clockFindings(sight, one),
+    ...clockFindings(knowledge, one),
     ...fileFindings(one),
   ];
 }
@@ -171,4 +143,12 @@ function fileFindings({ address, report }: SeenMember): readonly Finding[] {
   const change = report.config.file === null ? 'is no longer readable' : 'was changed';
   const message = `booth.conf of ${address} ${change}, but its daemon still uses the old version`;
   return [finding('config-not-active', address, message, 'geo booth reload')];
+}
+
+function linkFindings({ holder, other, there, back, isBlocked }: Link): readonly Finding[] {
+  if (there === null || back === null || (there === back && !isBlocked)) return [];
+  const [from, to] = there ? [other, holder] : [holder, other];
+  if (from.report?.isJournalUsable === false) return [];
+  const message = `packets from ${from.address} do not reach ${to.address}: open UDP port ${String(to.member.port)} on ${to.address}`;
+  return [finding('one-way', to.address, message)];
 }

@@ -4,7 +4,7 @@ import type { MemberId } from '../../base/address.ts';
 import { pendingUntil, shownLeader } from '../member/booth-list-text.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { copiesKnownHere } from './copy-report.ts';
-import { failoverOf } from './gate-view.ts';
+import { failoverOf } from './gate-report.ts';
 import { changeUnderWay } from './members-change.ts';
 import { isGeobooth, refusalCounts, type Peer } from '../member/peer.ts';
 import { unfreezeCommand } from '../ticket/freeze-on-assertion.ts';

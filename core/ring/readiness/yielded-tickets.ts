@@ -1,14 +1,14 @@
 /** Decides in which elections this site lets other sites come first. */
 import { wouldBeElected } from './failover-outlook.ts';
-import type { RingSight } from './reachability.ts';
-import type { RingState } from './readiness.ts';
+import type { RingKnowledge } from './reachability.ts';
 import { fitnessOf, otherSites } from './ready-sites.ts';
+import type { RingVotes } from './ring-votes.ts';
 
 /**
  * The tickets of which another site would run more of the service, and could be elected. Without such a site, waiting
  * would only add to the downtime.
  */
-export function ticketsToYield({ ring: { tickets } }: RingSight, ring: RingState): Set<string> {
+export function ticketsToYield({ ring: { tickets } }: RingKnowledge, ring: RingVotes): Set<string> {
   const self = ring.seen.find(({ isSelf }) => isSelf);
   if (self?.member.role !== 'site') return new Set();
   const yielded = tickets.filter((ticket) => {

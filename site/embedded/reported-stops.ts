@@ -22,23 +22,28 @@ export const stoppedBy = (state: EmbeddedState, ticket: string, { sinceAt }: Dra
 
 /** Adds the ring's tickets to those that are reported: the ring also waits for a report on a ticket without resources. */
 export function watchTickets(turn: Turn, tickets: readonly string[]): void {
-  const { toldStops } = turn.state;
-  const watched = new Set([...toldStops.watched, ...tickets]);
-  turn.state = { ...turn.state, toldStops: { ...toldStops, watched } };
+  const { reportedStops } = turn.state;
+  const watched = new Set([...reportedStops.watched, ...tickets]);
+  turn.state = { ...turn.state, reportedStops: { ...reportedStops, watched } };
 }
 
 /** Reports each ticket whose stops have changed, or were not reported yet. */
 export function tellStops(turn: Turn): void {
   const { state } = turn;
-  const { drains, toldStops, stopLimits, waitingChange } = state;
+  const { drains, reportedStops, stopLimits, waitingChange } = state;
   const inForce = limitsInForce(state);
   const isIdle = areNodesInStandby(state.cib);
   const standby = isSiteInStandby(state.cib) ? { isSiteInStandby: true } : {};
-  const lists = [toldStops.watched, toldStops.byTicket, stopLimits, waitingChange?.stopLimits];
+  const lists = [
+    reportedStops.watched,
+    reportedStops.byTicket,
+    stopLimits,
+    waitingChange?.stopLimits,
+  ];
   for (const ticket of new Set(lists.flatMap((list) => [...(list?.keys() ?? [])]))) {
     const draining = drains.get(ticket);
     const limit = longerOf(inForce(ticket), waitingChange?.stopLimits.get(ticket));
-    const toldMs = toldStops.byTicket.get(ticket)?.longestMs ?? 0;
+    const toldMs = reportedStops.byTicket.get(ticket)?.longestMs ?? 0;
     // A stop keeps the timeout with which its resource was started, or with which it began.
     const isKept = toldMs > limit.longestMs && isGoingDown(state, ticket);
     const stops: TicketStops = {
@@ -47,7 +52,7 @@ export function tellStops(turn: Turn): void {
       ...standby,
       ...(draining === undefined ? {} : { stopping: underWay(state, ticket, draining) }),
     };
-    if (!isSame(toldStops.byTicket.get(ticket), stops)) tell(turn, ticket, stops);
+    if (!isSame(reportedStops.byTicket.get(ticket), stops)) tell(turn, ticket, stops);
   }
 }
 
@@ -58,13 +63,16 @@ const isGoingDown = ({ walk, ticketsByResource }: EmbeddedState, ticket: string)
 
 /** The ring declares each report. So after a shorter one, a longer time needs a new acknowledgement. */
 function tell(turn: Turn, ticket: string, stops: TicketStops): void {
-  const { toldStops, grants } = turn.state;
+  const { reportedStops, grants } = turn.state;
   const grant = grants.get(ticket);
   const declaredStopMs = neededMs(stops);
   const isShorter = grant !== undefined && declaredStopMs < (grant.declaredStopMs ?? 0);
   turn.state = {
     ...turn.state,
-    toldStops: { ...toldStops, byTicket: new Map(toldStops.byTicket).set(ticket, stops) },
+    reportedStops: {
+      ...reportedStops,
+      byTicket: new Map(reportedStops.byTicket).set(ticket, stops),
+    },
     grants: isShorter ? new Map(grants).set(ticket, { ...grant, declaredStopMs }) : grants,
   };
   emit(turn, { kind: 'change', change: { kind: 'stops', ticket, stops } });

@@ -1,14 +1,14 @@
 /** A healthy ring of two sites and an arbitrator as site 1 sees it, and what may be wrong with it. */
-import type { RingDocument, TicketDocument } from '../../../../core/ring/view/ring-documents.ts';
-import type { HeardReport } from '../../../../core/ring/view/heard-reports.ts';
-import type { MemberReport, SiteTicketReport } from '../../../../core/ring/view/member-report.ts';
-import type { RingSight } from '../../../../core/ring/view/reachability.ts';
+import type { RingDocument, TicketDocument } from '../../../../core/ring/report/ring-documents.ts';
+import type { HeardReport } from '../../../../core/ring/report/heard-reports.ts';
+import type { MemberReport, SiteTicketReport } from '../../../../core/ring/report/member-report.ts';
+import type { RingKnowledge } from '../../../../core/ring/readiness/reachability.ts';
 import { configOfRoles, ringConfig } from '../../../../site/simulation/ring-config.ts';
 
 export const TICKET = 'db';
 const NOW = 1_795_178_304_693;
 
-export interface SightPlan {
+export interface KnowledgePlan {
   readonly sites?: number;
   readonly arbitrators?: number;
   /** Two sites and a witness. */
@@ -20,7 +20,7 @@ export interface SightPlan {
 
 interface MemberPlan {
   readonly report?: Partial<MemberReport> | null;
-  readonly told?: Partial<Omit<HeardReport, 'report'>>;
+  readonly latest?: Partial<Omit<HeardReport, 'report'>>;
   readonly ticket?: Partial<SiteTicketReport>;
   /** Datagrams as site 1 hears them. */
   readonly agoMs?: number | null;
@@ -31,7 +31,7 @@ export const unreachable = {
   problem: { code: 'no-connection', message: 'cannot connect to it' },
 } as const;
 
-export function sightOf(plan: SightPlan = {}): RingSight {
+export function knowledgeOf(plan: KnowledgePlan = {}): RingKnowledge {
   const lines = ['expire = 30', 'renewal-freq = 15', 'timeout = 1', 'retries = 3'];
   const config =
     plan.hasWitness === true
@@ -97,7 +97,7 @@ export function sightOf(plan: SightPlan = {}): RingSight {
     }),
   };
   const members = config.members.map(({ address, role }, index): HeardReport => {
-    const { report, told } = planOf(index);
+    const { report, latest } = planOf(index);
     const clock = index === 0 ? null : { aheadMs: 1, withinMs: 2, driftPpm: 0 };
     return {
       address: address.text,
@@ -105,7 +105,7 @@ export function sightOf(plan: SightPlan = {}): RingSight {
       problem: null,
       clock,
       ...(report === null ? { report: null, agoMs: null } : { report: reportOf(index), agoMs: 0 }),
-      ...told,
+      ...latest,
     };
   });
   return { config, ring, reports: { server: holder, takenEpochMs: NOW, members } };

@@ -1,9 +1,10 @@
 /** What one member knows about the copies of a ticket's data at the sites. */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
-import { REPLICA_KEPT_MS, replicaStates } from '../member/copy-attributes.ts';
+import { REPLICA_KEPT_MS } from '../member/replica.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { isBehind } from '../wire/copies.ts';
+import { replicaStates } from '../wire/replica-states.ts';
 import { namesIn } from './named-state.ts';
 
 const Copy = Type.Object({
@@ -35,9 +36,9 @@ export function copiesKnownHere(
   return {
     copies: sites.map(({ id, address }) => {
       const copy = { site: address.text, isBehind: isBehind(copies, id) };
-      const told = replicas.get(id);
-      if (told === undefined || now - told.at > REPLICA_KEPT_MS) return copy;
-      const { state, lagBytes } = told;
+      const replica = replicas.get(id);
+      if (replica === undefined || now - replica.at > REPLICA_KEPT_MS) return copy;
+      const { state, lagBytes } = replica;
       return { ...copy, state, ...(lagBytes === null ? {} : { lagBytes }) };
     }),
   };

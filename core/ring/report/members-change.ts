@@ -63,14 +63,15 @@ const boundText = (seconds: number): string =>
     : `it has supported a lease under the former list, for up to ${String(seconds)} s more`;
 
 function missingText(
-  { shown, lastReceivedEpochMs }: Peer,
+  { senderInfo, lastReceivedEpochMs }: Peer,
   digest: number,
   formerDigest: number | null,
 ): string {
   if (lastReceivedEpochMs === 0) return 'it does not answer';
-  if (shown === null) return 'it cannot show its list: it runs booth or geobooth 213be57';
+  if (senderInfo === null) return 'it cannot show its list: it runs booth or geobooth 213be57';
   const isFollowing =
-    shown.list === digest || (shown.otherList === digest && shown.list !== formerDigest);
+    senderInfo.list === digest ||
+    (senderInfo.otherList === digest && senderInfo.list !== formerDigest);
   return isFollowing
     ? 'a lease under the former list may still run with its support'
     : 'it still has the former list';

@@ -24,9 +24,9 @@ import type {
   SiteTicketReport,
 } from './member-report.ts';
 import { copiesKnownHere } from './copy-report.ts';
-import { startWaitOf, stoppingSites, takeoverWaitMs } from './gate-view.ts';
+import { startWaitOf, stoppingSites, takeoverWaitMs } from './gate-report.ts';
 import { changeUnderWay } from './members-change.ts';
-import { isHeldHere } from './ring-view.ts';
+import { isHeldHere } from './ring-snapshot.ts';
 import { shortLease } from './short-lease.ts';
 
 /** What the daemon knows and the ring member does not. */
@@ -138,16 +138,16 @@ const twinsHeard = ({ peers }: Member): readonly Obstacle[] =>
 const REPORT_CHARACTERS_MAX = 900_000;
 
 /**
- * `told`: records of this member's history, for a member that asks for them too. `access`: how to reach this member over
+ * `records`: records of this member's history, for a member that asks for them too. `access`: how to reach this member over
  * HTTPS. Neither is part of the report, which other members show to their clients.
  */
 export function reportText(
   report: MemberReport,
-  told: readonly HistoryRecord[] = [],
+  records: readonly HistoryRecord[] = [],
   access: object | null = null,
 ): string {
   const more = [
-    ...(told.length === 0 ? [] : [`,"told":${JSON.stringify(told.map(writtenRecord))}`]),
+    ...(records.length === 0 ? [] : [`,"told":${JSON.stringify(records.map(writtenRecord))}`]),
     ...(access === null ? [] : [`,"access":${JSON.stringify(access)}`]),
   ];
   return `${boundedText(report).slice(0, -1)}${more.join('')}}`;

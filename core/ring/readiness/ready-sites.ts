@@ -1,14 +1,13 @@
 /** Decides from the reports of the sites which of them would run the service of a ticket. */
 import { copyOf } from './copies.ts';
-import { ticketIn, type SiteTicketReport } from './member-report.ts';
-import { isRefused } from './own-fault.ts';
-import { runsTwice, type SeenMember } from './reachability.ts';
-import type { RingState } from './readiness.ts';
-import type { TicketDocument } from './ring-documents.ts';
+import { ticketIn, type SiteTicketReport } from '../report/member-report.ts';
+import { isRefused, runsTwice, type SeenMember } from './reachability.ts';
+import type { TicketDocument } from '../report/ring-documents.ts';
+import type { RingVotes } from './ring-votes.ts';
 
 export interface SiteFacts {
   readonly ticket: TicketDocument;
-  readonly ring: RingState;
+  readonly ring: RingVotes;
   /** null: no holder is known. */
   readonly holder: SeenMember | null;
 }
@@ -21,11 +20,11 @@ export const sitesThatCanRun = (facts: SiteFacts): readonly SeenMember[] =>
   otherSites(facts).filter((site) => canRun(site, facts));
 
 /** Booth and release 213be57 give no reports. Such a site counts as ready while it is reachable. */
-export const cannotReport = ({ isGeobooth, told }: SeenMember): boolean =>
-  !isGeobooth || told?.problem?.code === 'report-none';
+export const cannotReport = ({ isGeobooth, latest }: SeenMember): boolean =>
+  !isGeobooth || latest?.problem?.code === 'report-none';
 
-export const hasCurrentReport = ({ isSelf, report, told }: SeenMember): boolean =>
-  isSelf || (report !== null && told?.problem === null);
+export const hasCurrentReport = ({ isSelf, report, latest }: SeenMember): boolean =>
+  isSelf || (report !== null && latest?.problem === null);
 
 /** Every other obstacle counts, also one of a later release. `nothing-tied` depends on the other sites. */
 const HARMLESS: readonly string[] = ['nothing-tied', 'prerequisite-manual', 'cluster-full'];
@@ -44,7 +43,7 @@ function canRun(site: SeenMember, facts: SiteFacts): boolean {
 
 /** undefined: the site has not answered the last request, or does not have the ticket. */
 const currentReport = (site: SeenMember, { ticket }: SiteFacts): SiteTicketReport | undefined =>
-  (site.told?.problem ?? null) === null ? ticketIn(site.report, ticket.ticket) : undefined;
+  (site.latest?.problem ?? null) === null ? ticketIn(site.report, ticket.ticket) : undefined;
 
 const tiedAt = ({ report }: SeenMember, { ticket }: TicketDocument): readonly string[] =>
   ticketIn(report, ticket)?.resources.map(({ id }) => id) ?? [];
@@ -59,7 +58,7 @@ export const runsNothing = (
 
 const hasResources = (site: SeenMember, ticket: TicketDocument): boolean =>
   tiedAt(site, ticket).length > 0 ||
-  site.told?.remembered?.tiedTickets.includes(ticket.ticket) === true;
+  site.latest?.remembered?.tiedTickets.includes(ticket.ticket) === true;
 
 /** A site with resources of its own may use them instead of those of the other site, so only a true subset counts. */
 export function isOnlyPartOf(here: readonly string[], there: readonly string[]): boolean {

@@ -1,24 +1,24 @@
 /** What site 1 predicts if it died now, the level that follows from that, and when a site lets others come first. */
 import { expect, test } from 'vitest';
 import { readiness } from '../../../../core/ring/view/explain.ts';
-import { ringState } from '../../../../core/ring/view/readiness.ts';
-import { ticketsToYield } from '../../../../core/ring/view/yielded-tickets.ts';
-import { sightOf, TICKET, unreachable, type SightPlan } from './sight.ts';
+import { ringState } from '../../../../core/ring/view/ring-findings.ts';
+import { ticketsToYield } from '../../../../core/ring/readiness/yielded-tickets.ts';
+import { knowledgeOf, TICKET, unreachable, type KnowledgePlan } from '../view/knowledge.ts';
 
 const [two, three] = ['192.0.2.12', '192.0.2.13'];
-type Members = NonNullable<SightPlan['members']>;
+type Members = NonNullable<KnowledgePlan['members']>;
 
 const tied = (state: 'started' | 'stopped', ...ids: readonly string[]) => ({
   resources: ids.map((id) => ({ id, state, reason: '' })),
 });
 const obstacle = (code: string) => ({ obstacles: [{ code, message: code }] });
 const standby = tied('stopped', 'ip', 'web');
-const ring = (members: Members, more: SightPlan = {}): SightPlan => ({
+const ring = (members: Members, more: KnowledgePlan = {}): KnowledgePlan => ({
   ...more,
   members: { 1: { ticket: tied('started', 'ip', 'web') }, 2: { ticket: standby }, ...members },
 });
 const withObstacle = (code: string) => ring({ 2: { ticket: { ...standby, ...obstacle(code) } } });
-const silent = { agoMs: 60_000, told: { ...unreachable, agoMs: 60_000 } };
+const silent = { agoMs: 60_000, latest: { ...unreachable, agoMs: 60_000 } };
 const part = (wouldVote: boolean, waitMs: number | null = 30_000) => ({
   report: { takeovers: { [TICKET]: { wouldVote, waitMs } } },
 });
@@ -30,7 +30,7 @@ const ready = `next: ${two} (ready)`;
 const noSite = 'UNPROTECTED: no other site is ready';
 const noQuorum = `UNPROTECTED: a failover would have no quorum without the vote of ${three}`;
 
-const rows: readonly (readonly [string, SightPlan, string])[] = [
+const rows: readonly (readonly [string, KnowledgePlan, string])[] = [
   ['all is well', ring({}), ready],
   [
     'the other site names its resources differently',
@@ -43,7 +43,7 @@ const rows: readonly (readonly [string, SightPlan, string])[] = [
   ['it lacks the ticket', ring({ 2: { report: { tickets: [] } } }), noSite],
   [
     'it gives no report',
-    ring({ 2: { told: { problem: { ...unreachable.problem, isAsking: true } } } }),
+    ring({ 2: { latest: { problem: { ...unreachable.problem, isAsking: true } } } }),
     noSite,
   ],
   ...[
@@ -99,7 +99,7 @@ const rows: readonly (readonly [string, SightPlan, string])[] = [
   ],
 ];
 
-const ticketOf = (plan: SightPlan) => readiness(sightOf(plan)).tickets[0];
+const ticketOf = (plan: KnowledgePlan) => readiness(knowledgeOf(plan)).tickets[0];
 
 test.each(rows)('%s', (_, plan, outlook) => {
   const isProtected = outlook.startsWith('next: ');
@@ -120,8 +120,8 @@ test('the time is that of the lease and an election, or of the longest wait that
 });
 
 test('an old report of the holder proves nothing', () => {
-  const told = { problem: { ...unreachable.problem, isAsking: true }, agoMs: 3_600_000 };
-  const members = { 1: { ticket: standby }, 2: { ticket: tied('started', 'ip', 'web'), told } };
+  const latest = { problem: { ...unreachable.problem, isAsking: true }, agoMs: 3_600_000 };
+  const members = { 1: { ticket: standby }, 2: { ticket: tied('started', 'ip', 'web'), latest } };
   expect(ticketOf({ ticket: { leader: two, isHeldHere: false }, members })).toMatchObject({
     level: 'unknown',
     verdict: { text: expect.stringMatching(/\(not confirmed\)$/) },
@@ -158,7 +158,7 @@ test.each([
 
 test('a holder without resources is down if a site had some when it last answered', () => {
   const remembered = { cluster: 'embedded' as const, tiedTickets: [TICKET] };
-  const dead = { ...silent, report: null, told: { ...silent.told, remembered } };
+  const dead = { ...silent, report: null, latest: { ...silent.latest, remembered } };
   const holder = { ticket: obstacle('nothing-tied') };
   expect(ticketOf({ members: { 1: holder, 2: dead } })?.level).toBe('down');
   expect(ticketOf({ members: { 1: holder, 2: holder } })?.level).toBe('protected');
@@ -189,10 +189,10 @@ test.each([
   ['the better one is silent', nothing, { ...silent, ticket: standby }, false],
 ] as const)('site 1 lets another site come first: %s', (_, own, other, isYielding) => {
   const holder = { ticket: { ...tied('started', 'ip', 'web'), isHeldHere: true } };
-  const sight = sightOf({
+  const knowledge = knowledgeOf({
     sites: 3,
     ticket: { leader: two, isHeldHere: false },
     members: { 1: { ticket: { ...own, isHeldHere: false } }, 2: holder, 3: other },
   });
-  expect(ticketsToYield(sight, ringState(sight)).has(TICKET)).toBe(isYielding);
+  expect(ticketsToYield(knowledge, ringState(knowledge)).has(TICKET)).toBe(isYielding);
 });

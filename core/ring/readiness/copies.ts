@@ -1,15 +1,14 @@
 /** Combines what the members say about the copies of a ticket's data, and puts it into words. */
 import { sizeText } from '../../base/byte-size.ts';
-import { type Copy, copyAt } from './copy-report.ts';
-import { finding, type Finding } from './explanation.ts';
-import { ticketIn } from './member-report.ts';
+import { type Copy, copyAt } from '../report/copy-report.ts';
+import { ticketIn } from '../report/member-report.ts';
 import type { SeenMember } from './reachability.ts';
-import type { RingState } from './readiness.ts';
-import type { TicketDocument } from './ring-documents.ts';
+import type { TicketDocument } from '../report/ring-documents.ts';
+import type { RingVotes } from './ring-votes.ts';
 
-interface CopyFacts {
+export interface CopyFacts {
   readonly ticket: TicketDocument;
-  readonly ring: RingState;
+  readonly ring: RingVotes;
   readonly holder: SeenMember | null;
 }
 
@@ -47,28 +46,3 @@ export const allBehindText = (facts: CopyFacts): string =>
     .filter(({ isBehind }) => isBehind)
     .map(behindText)
     .join(', ');
-
-/** What a failover to one of these sites would lose; empty: no agent has said it. */
-export function lossText(sites: readonly SeenMember[], facts: CopyFacts): string {
-  const copies = sites.map((site) => copyOf(site, facts));
-  if (copies.every((one) => one?.state === 'sync')) return 'in sync';
-  const lags = copies.flatMap((one) => (one?.state === 'async' ? (one.lagBytes ?? 0) : []));
-  return lags.length === 0 ? '' : `asynchronous: would lose ${sizeText(Math.max(...lags))} now`;
-}
-
-export function copyFindings(facts: CopyFacts): readonly Finding[] {
-  const { ticket } = facts.ticket;
-  return otherCopies(facts).flatMap((copy) => {
-    if (copy.state === 'unusable') {
-      const message = 'the copy of the data at this site can no longer follow the holder';
-      const next = `geo postgres standby ${ticket} --replace-data`;
-      return [finding('copy-unusable', copy.site, message, next)];
-    }
-    if (!copy.isBehind) return [];
-    const outlook =
-      facts.holder?.isThere === true
-        ? `it cannot take over until it has caught up${copy.state === 'absent' ? ', and it is not connected to the holder' : ''}`
-        : 'it does not take over, because it lacks acknowledged writes; bring back the site that has them, or accept their loss with a forced grant';
-    return [finding('copy-behind', copy.site, `${behindText(copy)}: ${outlook}`)];
-  });
-}

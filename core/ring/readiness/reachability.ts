@@ -1,11 +1,11 @@
 /** Decides from all that one member knows of its ring which members are reachable. */
 import type { RingConfig, RingMember } from '../config/model.ts';
 import { isWitness } from '../config/witness-address.ts';
-import type { RingDocument } from './ring-documents.ts';
-import type { HeardReport, ReportsDocument } from './heard-reports.ts';
-import type { MemberReport } from './member-report.ts';
+import type { RingDocument } from '../report/ring-documents.ts';
+import type { HeardReport, ReportsDocument } from '../report/heard-reports.ts';
+import type { MemberReport } from '../report/member-report.ts';
 
-export interface RingSight {
+export interface RingKnowledge {
   readonly config: RingConfig;
   readonly ring: RingDocument;
   readonly reports: ReportsDocument;
@@ -16,7 +16,7 @@ export interface SeenMember {
   readonly address: string;
   readonly isSelf: boolean;
   readonly isGeobooth: boolean;
-  readonly told: HeardReport | null;
+  readonly latest: HeardReport | null;
   /** Its newest report; null: none has arrived. */
   readonly report: MemberReport | null;
   /** How long ago any member received a datagram from it; null: never. */
@@ -27,47 +27,47 @@ export interface SeenMember {
 }
 
 /** All members, in the order of booth.conf. */
-export function membersSeen(sight: RingSight): readonly SeenMember[] {
-  const limitMs = silenceMs(sight);
-  return sight.config.members.map((member): SeenMember => {
+export function membersSeen(knowledge: RingKnowledge): readonly SeenMember[] {
+  const limitMs = silenceMs(knowledge);
+  return knowledge.config.members.map((member): SeenMember => {
     const address = member.address.text;
-    const own = sight.ring.members.find((one) => one.address === address);
-    const told = sight.reports.members.find((one) => one.address === address) ?? null;
-    const place = { member, address, told, report: told?.report ?? null, isAssumed: false };
+    const own = knowledge.ring.members.find((one) => one.address === address);
+    const latest = knowledge.reports.members.find((one) => one.address === address) ?? null;
+    const place = { member, address, latest, report: latest?.report ?? null, isAssumed: false };
     const isSelf = own?.isServer === true;
     const heard = own?.heard ?? null;
     if (isSelf || heard === null)
       return { ...place, isSelf, isGeobooth: isSelf, heardAgoMs: null, isThere: isSelf };
     const { agoMs } = heard;
     // Only geobooth gives reports. Members that do not hold a ticket may never exchange a datagram.
-    const isGeobooth = heard.isGeobooth || (place.report !== null && told?.problem === null);
-    const heardAgoMs = isGeobooth ? agoMs : lastHeardByAnyMs(sight, address, agoMs);
-    const isKnown = isGeobooth || (agoMs === null && isGeoboothElsewhere(sight, address));
+    const isGeobooth = heard.isGeobooth || (place.report !== null && latest?.problem === null);
+    const heardAgoMs = isGeobooth ? agoMs : lastHeardByAnyMs(knowledge, address, agoMs);
+    const isKnown = isGeobooth || (agoMs === null && isGeoboothElsewhere(knowledge, address));
     const seen = { ...place, isSelf, isGeobooth: isKnown, heardAgoMs };
-    return { ...seen, ...presenceOf(seen, sight, limitMs) };
+    return { ...seen, ...presenceOf(seen, knowledge, limitMs) };
   });
 }
 
 function presenceOf(
   seen: Omit<SeenMember, 'isThere'>,
-  sight: RingSight,
+  knowledge: RingKnowledge,
   limitMs: number | null,
 ): Pick<SeenMember, 'isThere' | 'isAssumed'> {
-  const { told, address, isGeobooth, heardAgoMs } = seen;
+  const { latest, address, isGeobooth, heardAgoMs } = seen;
   const known = (isThere: boolean) => ({ isThere, isAssumed: false });
-  if (isWitness(seen.member)) return known(told?.problem === null);
-  if (told?.problem?.otherPort !== undefined) return known(false);
+  if (isWitness(seen.member)) return known(latest?.problem === null);
+  if (latest?.problem?.otherPort !== undefined) return known(false);
   if (isGeobooth) {
-    const isAsking = told?.problem?.isAsking === true;
-    return known(isAsking || isAlive(seen, limitMs, longestPauseMs(sight, address)));
+    const isAsking = latest?.problem?.isAsking === true;
+    return known(isAsking || isAlive(seen, limitMs, longestPauseMs(knowledge, address)));
   }
   // It has answered, whatever it runs.
-  if (told !== null && isRefusal(told)) return known(true);
-  return presenceOfBooth(sight, address, heardAgoMs);
+  if (latest !== null && isRefusal(latest)) return known(true);
+  return presenceOfBooth(knowledge, address, heardAgoMs);
 }
 
 function presenceOfBooth(
-  sight: RingSight,
+  knowledge: RingKnowledge,
   address: string,
   heardAgoMs: number | null,
 ): Pick<SeenMember, 'isThere' | 'isAssumed'> {
@@ -75,12 +75,12 @@ function presenceOfBooth(
   // A booth daemon sends only while it holds a ticket, or to answer the holder, who must have reported what it hears.
   const canTell = (holder: string | null): boolean =>
     holder === address ||
-    sight.reports.members.some(
+    knowledge.reports.members.some(
       (one) => one.address === holder && one.report !== null && one.problem === null,
     );
-  const limitMs = silenceMs(sight, canTell) ?? unansweredMs(sight);
+  const limitMs = silenceMs(knowledge, canTell) ?? unansweredMs(knowledge);
   if (limitMs !== null) return { isThere: heardAgoMs <= limitMs, isAssumed: false };
-  const quietMs = silenceAmong(sight.config.tickets) ?? 0;
+  const quietMs = silenceAmong(knowledge.config.tickets) ?? 0;
   return { isThere: true, isAssumed: heardAgoMs > quietMs };
 }
 
@@ -92,8 +92,8 @@ export const isRefusal = ({ problem }: HeardReport): boolean =>
   [KEY_REFUSED, CLOCK_REFUSED].includes(problem?.code ?? '');
 
 /** Its host refuses connections to the port of the ring, and nothing shows that a daemon runs there. */
-export const hasNoDaemon = ({ told, isThere }: SeenMember): boolean =>
-  !isThere && told?.problem?.cause === 'ECONNREFUSED' && told.problem.otherPort === undefined;
+export const hasNoDaemon = ({ latest, isThere }: SeenMember): boolean =>
+  !isThere && latest?.problem?.cause === 'ECONNREFUSED' && latest.problem.otherPort === undefined;
 
 /** Some member hears two hosts with this address, so nothing that either says counts. */
 export const runsTwice = ({ address }: SeenMember, seen: readonly SeenMember[]): boolean =>
@@ -104,11 +104,11 @@ export const runsTwice = ({ address }: SeenMember, seen: readonly SeenMember[]):
         true,
   );
 
-type Contact = Pick<SeenMember, 'heardAgoMs' | 'told'>;
+type Contact = Pick<SeenMember, 'heardAgoMs' | 'latest'>;
 
 /** How long ago this member last got a packet or an answer from it; null: never. */
-export function contactAgoMs({ heardAgoMs, told }: Contact): number | null {
-  const all = [heardAgoMs, told?.agoMs ?? null].filter((agoMs) => agoMs !== null);
+export function contactAgoMs({ heardAgoMs, latest }: Contact): number | null {
+  const all = [heardAgoMs, latest?.agoMs ?? null].filter((agoMs) => agoMs !== null);
   return all.length === 0 ? null : Math.min(...all);
 }
 
@@ -119,7 +119,7 @@ const ANSWER_MS_MIN = 1500;
  * The longest time without a packet between this member and another one, if either holds a ticket: the holder sends at
  * every renewal, and gets an answer within `timeout`.
  */
-function longestPauseMs({ config, ring }: RingSight, address: string): number {
+function longestPauseMs({ config, ring }: RingKnowledge, address: string): number {
   const holders = new Map(ring.tickets.map(({ ticket, leader }) => [ticket, leader]));
   const pauses = config.tickets
     .filter(({ name, mode }) => {
@@ -139,7 +139,7 @@ const SLACK_MS = 2000;
  * ticket, so that members have no reason to send anything.
  */
 export function silenceMs(
-  { config, ring }: RingSight,
+  { config, ring }: RingKnowledge,
   counts: (holder: string | null) => boolean = () => true,
 ): number | null {
   const renewed = new Set(
@@ -161,7 +161,7 @@ const silenceAmong = (renewed: RingConfig['tickets']): number | null =>
 const TIMEOUTS_MISSED = 10;
 
 /** While this member loses elections, reachable members answer it within this time; null: it loses none. */
-function unansweredMs({ config, ring }: RingSight): number | null {
+function unansweredMs({ config, ring }: RingKnowledge): number | null {
   const losing = new Set(
     ring.tickets
       .filter(({ failedElections = 0 }) => failedElections > 0)
@@ -182,32 +182,32 @@ const SILENT = ['no-connection', 'no-answer-in-time'];
  * question is open, nothing has failed yet, but the pause tells.
  */
 function isAlive(
-  { told, heardAgoMs }: Contact,
+  { latest, heardAgoMs }: Contact,
   limitMs: number | null,
   longestPauseMs: number,
 ): boolean {
-  const found = told?.problem ?? null;
+  const found = latest?.problem ?? null;
   const isRefused = found !== null && !SILENT.includes(found.code);
-  if (!isRefused && (contactAgoMs({ told, heardAgoMs }) ?? 0) > longestPauseMs) return false;
+  if (!isRefused && (contactAgoMs({ latest, heardAgoMs }) ?? 0) > longestPauseMs) return false;
   if (found === null) return true;
   if (heardAgoMs === null) return false;
   if (limitMs === null) return !SILENT.includes(found.code);
   if (heardAgoMs > limitMs) return false;
-  const answeredAgoMs = told?.agoMs ?? null;
+  const answeredAgoMs = latest?.agoMs ?? null;
   return (
     found.code !== 'no-connection' || answeredAgoMs === null || answeredAgoMs - heardAgoMs > limitMs
   );
 }
 
 /** Another member may have heard a geobooth member that this one has not heard yet. */
-const isGeoboothElsewhere = ({ reports }: RingSight, address: string): boolean =>
+const isGeoboothElsewhere = ({ reports }: RingKnowledge, address: string): boolean =>
   reports.members.some(({ report }) =>
     report?.heard.some((one) => one.address === address && one.isGeobooth),
   );
 
 /** A booth daemon cannot be asked, so everything that any member received from it counts. */
 function lastHeardByAnyMs(
-  { reports }: RingSight,
+  { reports }: RingKnowledge,
   address: string,
   own: number | null,
 ): number | null {
@@ -218,3 +218,6 @@ function lastHeardByAnyMs(
   const all = own === null ? others : [own, ...others];
   return all.length === 0 ? null : Math.min(...all);
 }
+
+/** Reachable, but its messages and ours are refused, because of the key or the clocks. */
+export const isRefused = ({ latest }: SeenMember): boolean => latest !== null && isRefusal(latest);

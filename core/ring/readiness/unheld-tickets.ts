@@ -4,12 +4,15 @@
  */
 import type { TicketConfig } from '../config/model.ts';
 import { leaseSpanMs } from '../ticket/lease-times.ts';
-import { ticketIn } from './member-report.ts';
-import type { RingSight, SeenMember } from './reachability.ts';
-import type { RingState } from './readiness.ts';
+import { ticketIn } from '../report/member-report.ts';
+import type { RingKnowledge, SeenMember } from './reachability.ts';
+import type { RingVotes } from './ring-votes.ts';
 
 /** The names of the tickets whose last lease has expired without a successor. */
-export function unheldTickets({ config, ring }: RingSight, state: RingState): ReadonlySet<string> {
+export function unheldTickets(
+  { config, ring }: RingKnowledge,
+  state: RingVotes,
+): ReadonlySet<string> {
   const unknown = new Set(
     ring.tickets
       .filter((one) => one.state === 'unknown' && one.term > 0)
@@ -26,19 +29,19 @@ export function unheldTickets({ config, ring }: RingSight, state: RingState): Re
 }
 
 /** A report that is older than a lease may be from before the site got the ticket. */
-const deniesHolding = ({ report, told }: SeenMember, ticket: TicketConfig): boolean =>
-  told?.problem === null &&
-  (told.agoMs ?? Infinity) < leaseSpanMs(ticket) &&
+const deniesHolding = ({ report, latest }: SeenMember, ticket: TicketConfig): boolean =>
+  latest?.problem === null &&
+  (latest.agoMs ?? Infinity) < leaseSpanMs(ticket) &&
   ticketIn(report, ticket.name)?.isHeldHere === false;
 
 /** So many members have not heard the site during the same lease that the others are no quorum. */
-function hasNoQuorum(site: SeenMember, ticket: TicketConfig, { seen, quorum }: RingState): boolean {
+function hasNoQuorum(site: SeenMember, ticket: TicketConfig, { seen, quorum }: RingVotes): boolean {
   // This member knows no holder, so it has acknowledged no renewal for at least `expire`.
   const ownMs = Math.max(ticket.expireMs, site.heardAgoMs ?? 0);
-  const witnesses = seen.filter(({ isSelf, report, told }) => {
+  const witnesses = seen.filter(({ isSelf, report, latest }) => {
     if (isSelf) return true;
     const theirMs = report?.heard.find(({ address }) => address === site.address)?.agoMs ?? 0;
-    return Math.min(theirMs, ownMs - (told?.agoMs ?? Infinity)) > leaseSpanMs(ticket);
+    return Math.min(theirMs, ownMs - (latest?.agoMs ?? Infinity)) > leaseSpanMs(ticket);
   });
   return seen.length - witnesses.length < quorum;
 }

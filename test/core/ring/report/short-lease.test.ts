@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { shortLease } from '../../../../core/ring/view/short-lease.ts';
+import { shortLease } from '../../../../core/ring/report/short-lease.ts';
 import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 import { assert } from '../../../../core/base/assert.ts';
 

@@ -1,0 +1,30 @@
+/** The schema of the prediction of a failover. */
+import * as Type from 'typebox';
+import type { Static } from 'typebox';
+import { orNull } from '../report/or-null.ts';
+
+export const FailoverOutlook = Type.Object(
+  {
+    sites: Type.Array(Type.String(), {
+      description: 'one of these sites would take over and run the service; the first choice first',
+    }),
+    withinMs: orNull(
+      Type.Number({
+        description:
+          'until that site begins to start the service at the latest, without the time of its handler; null: no site would',
+      }),
+    ),
+    obstacle: orNull(
+      Type.Object(
+        { cause: Type.Enum(['manual', 'paused', 'no-site', 'no-quorum']), message: Type.String() },
+        { description: 'why no site would take over' },
+      ),
+    ),
+  },
+  {
+    description:
+      'what would happen if the holder died now; absent: the member runs a release before 8a2e4991',
+  },
+);
+
+export type FailoverOutlook = Static<typeof FailoverOutlook>;

@@ -1,0 +1,30 @@
+/** Shows what a failover would lose, and which copies of the data need attention. */
+import { sizeText } from '../../base/byte-size.ts';
+import { behindText, copyOf, otherCopies, type CopyFacts } from '../readiness/copies.ts';
+import type { SeenMember } from '../readiness/reachability.ts';
+import { finding, type Finding } from './explanation.ts';
+
+/** What a failover to one of these sites would lose; empty: no agent has said it. */
+export function dataLossText(sites: readonly SeenMember[], facts: CopyFacts): string {
+  const copies = sites.map((site) => copyOf(site, facts));
+  if (copies.every((one) => one?.state === 'sync')) return 'in sync';
+  const lags = copies.flatMap((one) => (one?.state === 'async' ? (one.lagBytes ?? 0) : []));
+  return lags.length === 0 ? '' : `asynchronous: would lose ${sizeText(Math.max(...lags))} now`;
+}
+
+export function copyFindings(facts: CopyFacts): readonly Finding[] {
+  const { ticket } = facts.ticket;
+  return otherCopies(facts).flatMap((copy) => {
+    if (copy.state === 'unusable') {
+      const message = 'the copy of the data at this site can no longer follow the holder';
+      const next = `geo postgres standby ${ticket} --replace-data`;
+      return [finding('copy-unusable', copy.site, message, next)];
+    }
+    if (!copy.isBehind) return [];
+    const outlook =
+      facts.holder?.isThere === true
+        ? `it cannot take over until it has caught up${copy.state === 'absent' ? ', and it is not connected to the holder' : ''}`
+        : 'it does not take over, because it lacks acknowledged writes; bring back the site that has them, or accept their loss with a forced grant';
+    return [finding('copy-behind', copy.site, `${behindText(copy)}: ${outlook}`)];
+  });
+}
