@@ -6,6 +6,7 @@ import { SITE_NODE_ID } from '../core/cluster/cib/empty.ts';
 import { isProgram, programFolder } from '../core/daemon/process/program.ts';
 import type { DaemonRole, OpenedCluster, DaemonSettings } from '../core/daemon/settings.ts';
 import { runDaemon } from '../core/cli/booth/run-daemon.ts';
+import { defer } from '../core/host/defer.ts';
 import type { Clock, Log } from '../core/ring/member/ports.ts';
 import { bootClock } from '../core/host/boot-clock.ts';
 import { makeFolder } from '../core/host/atomic-file.ts';
@@ -13,7 +14,7 @@ import { redirectFormerSocket } from './io/cib/former-socket.ts';
 import { takeGuardParent } from './guard/parent.ts';
 import { faultOfSocketPath, isGuardThere } from './guard/socket.ts';
 import { startByGuard } from './guard/start-by-guard.ts';
-import { withMoveStandby } from './io/pacemaker/move-standby.ts';
+import { withMoveStandby } from './cluster/move-standby.ts';
 import { agentSearchPath, usualFolders } from '../core/host/agent-folders.ts';
 import { noteHostShutdown } from './io/agent/unit-order.ts';
 
@@ -52,7 +53,7 @@ const agentPath = (): string => agentSearchPath(process.env['PATH']);
 const openCluster: DaemonRole['openCluster'] = async (settings, world) => {
   const opened = await openOwn(settings, world);
   if (!opened.ok || opened.value === null) return opened;
-  return ok({ ...opened.value, port: withMoveStandby(opened.value.port, world) });
+  return ok({ ...opened.value, port: withMoveStandby(opened.value.port, { ...world, defer }) });
 };
 
 const openOwn: DaemonRole['openCluster'] = async (

@@ -15,6 +15,7 @@ import type { DaemonSettings } from '../../core/daemon/settings.ts';
 import { keepAddresses } from '../../core/daemon/start-daemon.ts';
 import { startMember } from '../../core/daemon/start-member.ts';
 import { bootClock, withOwnAlarm } from '../../core/host/boot-clock.ts';
+import { defer } from '../../core/host/defer.ts';
 import { formerKey } from '../../core/ring/member/key-rotation.ts';
 import type { Log } from '../../core/ring/member/ports.ts';
 import { reportText } from '../../core/ring/report/own-report.ts';
@@ -51,7 +52,7 @@ export async function startRing(
   if (!memory.ok) return memory;
   for (const found of [...settings.warnings, ...memory.value.findings]) logProblem(log, found);
   const clock = withOwnAlarm(time);
-  const [report, { handlers }] = [reportQueue(), configuredHandlers(settings)];
+  const [report, { handlers }] = [reportQueue({ clock, defer }), configuredHandlers(settings)];
   const ports = { clock, datagrams, clients, handlers, report, log };
   const known = { memory: memory.value, cluster: null, servesSince: clock.now() };
   const started = await startMember({ settings, ...known, ports });

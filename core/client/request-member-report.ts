@@ -1,5 +1,6 @@
 /** Requests a member's report about its own state, which only geobooth members can give. */
 import { Compile, type Validator } from 'typebox/schema';
+import type { Clock } from '../ring/member/ports.ts';
 import { MemberReport } from '../ring/report/member-report.ts';
 import type { MemberId } from '../base/address.ts';
 import { problem, type Problem, err, ok, type Result } from '../base/problem.ts';
@@ -18,7 +19,7 @@ export interface FreshReport {
   readonly askedEpochMs: number;
   readonly answeredEpochMs: number;
   /** Records of its history that name the users who requested changes, if `historyFrom` was given. */
-  readonly told: readonly HistoryRecord[];
+  readonly records: readonly HistoryRecord[];
   /** A `SiteAccess`, not checked yet; absent: the member has no HTTPS, or runs a release before 8a2e4991. */
   readonly access?: unknown;
 }
@@ -41,9 +42,13 @@ export interface ReportQuestion {
   /** The member that sends the request. */
   readonly from: MemberId;
   readonly timeoutMs: number;
+  /** Absent: the clock of this host. */
+  readonly clock?: Pick<Clock, 'epochMs'>;
   /** Number of the first record wanted from its history; absent: none. */
   readonly historyFrom?: number | null;
 }
+
+const hostClock = { epochMs: (): number => Date.now() };
 
 /** Compiled, because a daemon checks the reports of all tickets every few seconds. */
 let reportCheck: Validator<typeof MemberReport> | undefined;
@@ -54,20 +59,20 @@ let reportCheck: Validator<typeof MemberReport> | undefined;
  */
 export async function requestMemberReport(
   of: RingMember,
-  { dial, from, timeoutMs, historyFrom = null }: ReportQuestion,
+  { dial, from, timeoutMs, historyFrom = null, clock = hostClock }: ReportQuestion,
 ): Promise<Result<FreshReport, NoReport>> {
-  const askedEpochMs = Date.now();
+  const askedEpochMs = clock.epochMs();
   const wanted = historyFrom === null ? {} : { historyFrom };
   const conversation = dial(of, { command: 'report', from, ...wanted });
   try {
     const answer = await conversation.next(timeoutMs);
-    const answeredEpochMs = Date.now();
+    const answeredEpochMs = clock.epochMs();
     if (!answer.ok) return answer;
     const { value } = answer;
     if (value.form !== 'text') return err(refusalOf(of, value, { askedEpochMs, answeredEpochMs }));
-    const { told, access, ...report } = parseJsonObject(value.text);
+    const { told: records, access, ...report } = parseJsonObject(value.text);
     if ((reportCheck ??= Compile(MemberReport)).Check(report))
-      return ok({ report, askedEpochMs, answeredEpochMs, told: recordsIn(told), access });
+      return ok({ report, askedEpochMs, answeredEpochMs, records: recordsIn(records), access });
     const message = `this release does not understand the report of ${of.address.text}`;
     return err(problem('report-unreadable', message));
   } finally {
@@ -75,8 +80,8 @@ export async function requestMemberReport(
   }
 }
 
-const recordsIn = (told: unknown): readonly HistoryRecord[] =>
-  Array.isArray(told) ? told.flatMap((value) => historyRecord(value) ?? []) : [];
+const recordsIn = (values: unknown): readonly HistoryRecord[] =>
+  Array.isArray(values) ? values.flatMap((value) => historyRecord(value) ?? []) : [];
 
 /**
  * Asks a member that has sent nothing authentic yet whether it refuses the connection, the key or the clock of this
@@ -84,9 +89,9 @@ const recordsIn = (told: unknown): readonly HistoryRecord[] =>
  */
 export async function requestRefusal(
   of: RingMember,
-  { dial, from, timeoutMs }: ReportQuestion,
+  { dial, from, timeoutMs, clock = hostClock }: ReportQuestion,
 ): Promise<NoReport | null> {
-  const askedEpochMs = Date.now();
+  const askedEpochMs = clock.epochMs();
   const conversation = dial(of, { command: 'list', from });
   try {
     const answer = await conversation.next(timeoutMs);
@@ -96,7 +101,7 @@ export async function requestRefusal(
     }
     const { value } = answer;
     if (value.form === 'text' || value.result !== 'auth-failed') return null;
-    return refusalOf(of, value, { askedEpochMs, answeredEpochMs: Date.now() });
+    return refusalOf(of, value, { askedEpochMs, answeredEpochMs: clock.epochMs() });
   } finally {
     conversation.close();
   }

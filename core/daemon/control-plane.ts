@@ -20,7 +20,9 @@ import type { Listening } from './http/listen.ts';
 import { askToLeave } from './http/host-claim.ts';
 import type { EventFeed } from './http/event-feed.ts';
 import type { ApiWorld, Moves } from './http/world.ts';
+import { daemonMoves } from './move/daemon-moves.ts';
 import { reportedMove } from './move/describe-move.ts';
+import type { DaemonReportsOptions } from './reports/daemon-reports.ts';
 import { lateReports } from './reports/lazy-reports.ts';
 import { liveSettings } from './live-settings.ts';
 import { programFolder } from './process/program.ts';
@@ -31,7 +33,6 @@ import { serveHttp } from './http/serve-http.ts';
 import type { SiteAccess } from '../api/site-access.ts';
 import type { Sharing } from './site/share-with-nodes.ts';
 import type { DaemonSettings } from './settings.ts';
-import { startMoves } from './move/start-moves.ts';
 import { emptySiteState, runsElsewhere } from '../api/site-state.ts';
 import { apiPortOf, freeApiPort, keepApiPort } from '../client/here/api-port.ts';
 
@@ -40,7 +41,7 @@ export interface ControlPlane {
 }
 
 export interface ControlPlaneOptions extends Omit<
-  RingReportsOptions,
+  DaemonReportsOptions,
   'settings' | 'config' | 'moves' | 'local' | 'onKnowledge'
 > {
   readonly settings: DaemonSettings;
@@ -68,7 +69,13 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
   );
   const live = liveSettings(settings, member, clock);
   const sharing = await sharingOf(options);
-  const started = await startMoves({ ...options, settings: live, reports, share: sharing?.share });
+  const started = await daemonMoves({
+    ...options,
+    stateDir,
+    settings: live,
+    reports,
+    share: sharing?.share,
+  });
   const { moves, drills } = started;
   ({ underWay } = moves);
   ({ onKnowledge } = started);
@@ -126,7 +133,7 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
 /** Also answers other members' requests for the report of this one. */
 function openReports(
   options: ControlPlaneOptions,
-  moves: Pick<RingReportsOptions, 'moves' | 'onKnowledge'>,
+  moves: Pick<DaemonReportsOptions, 'moves' | 'onKnowledge'>,
   access: () => SiteAccess | null,
 ): RingReports {
   const { reloading, reportRequests, askers, onFinding } = options;

@@ -20,6 +20,7 @@ import {
 } from '../ring/member/model.ts';
 import type {
   CommitOutcome,
+  Defer,
   JournalEntry,
   LogEvent,
   MemberPorts,
@@ -38,6 +39,7 @@ import {
   stepTicket,
 } from '../ring/member/run-ticket.ts';
 import { runInfo } from '../ring/member/advertised-state.ts';
+import { isNoteworthy, changeNotices, type ChangeNotices } from './change-notices.ts';
 import {
   answerClient,
   answerWithReport,
@@ -63,6 +65,7 @@ export interface RunningMember {
   /** For reading only: status, metrics and tests. */
   readonly member: Member;
   readonly witnesses: Witnesses['running'];
+  readonly changes: ChangeNotices;
   receiveDatagram(bytes: Uint8Array): void;
   receiveRequest(connection: number, bytes: Uint8Array): void;
   /** Sets the tickets for which this site lets other sites stand for election first. */
@@ -87,7 +90,7 @@ export interface RunOptions extends Pick<WitnessLoop, 'openWitness'> {
   readonly ports: MemberPorts;
   readonly bootId: string | null;
   /** Calls back after this time; the simulator uses its own clock. */
-  readonly defer: (afterMs: number, call: () => void) => void;
+  readonly defer: Defer;
 }
 
 interface Loop extends Speaker {
@@ -96,6 +99,7 @@ interface Loop extends Speaker {
   readonly commits: { readonly ticket: string; sequence: number; change: TicketCommit }[];
   /** Identifies the current handler run of each ticket. */
   readonly handlerRuns: Map<string, object>;
+  readonly changes: ChangeNotices;
   isStopped: boolean;
   isRetryingJournal: boolean;
   readonly capacity: CapacityWatch;
@@ -112,6 +116,7 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
     commits: [],
     handlerRuns: new Map(),
     sentAt: null,
+    changes: changeNotices(),
     isStopped: false,
     isRetryingJournal: false,
     capacity: watchCapacity(member, options.ports),
@@ -125,20 +130,10 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
   loop.capacity.tell();
   react(loop, (moment) => startMember(member, moment, recollection));
   loop.witnesses.start();
-  ports.cluster?.onGivingUp?.((tickets, reason) => {
-    react(loop, (moment) =>
-      tickets.flatMap((ticket) => stepTicket(member, moment, ticket, { kind: 'give-up', reason })),
-    );
-  });
-  ports.cluster?.onStops?.((ticket, stops) => {
-    react(loop, (moment) => noteStops(member, moment, ticket, stops));
-  });
-  ports.onFitness?.((unfit) => {
-    member.unfit = unfit;
-    react(loop, () => []);
-  });
+  followPorts(loop);
   return {
     member,
+    changes: loop.changes,
     witnesses: loop.witnesses.running,
     receiveDatagram: (bytes) => {
       react(loop, (moment) => onDatagram(member, moment, bytes));
@@ -167,6 +162,29 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
   };
 }
 
+function followPorts(loop: Loop): void {
+  const {
+    member,
+    changes,
+    options: { ports },
+  } = loop;
+  ports.cluster?.onGivingUp?.((tickets, reason) => {
+    react(loop, (moment) =>
+      tickets.flatMap((ticket) => stepTicket(member, moment, ticket, { kind: 'give-up', reason })),
+    );
+  });
+  ports.cluster?.onStops?.((ticket, stops) => {
+    react(loop, (moment) => noteStops(member, moment, ticket, stops));
+    changes.note();
+  });
+  ports.cluster?.onChange?.(() => changes.note());
+  ports.onFitness?.((unfit) => {
+    member.unfit = unfit;
+    react(loop, () => []);
+    changes.note();
+  });
+}
+
 /** Handles one input: first all overdue alarms (R6), then the input itself. */
 function react(loop: Loop, input: (moment: Moment) => readonly MemberEffect[]): void {
   if (loop.isStopped) return;
@@ -192,6 +210,7 @@ function perform(loop: Loop, effects: readonly MemberEffect[]): void {
     else if (ticket === null || !isGated(effect)) execute(loop, effect);
     else if (!holdBack(loop.queue, ticket, effect)) execute(loop, effect);
   }
+  if (effects.some(isNoteworthy)) loop.changes.note();
 }
 
 function persist(loop: Loop, effect: Extract<MemberEffect, { kind: 'persist' }>): void {
@@ -236,6 +255,10 @@ function execute(loop: Loop, effect: MemberEffect): void {
       return storeAttribute(loop, effect);
     case 'report':
       return answerWithReport(loop, effect);
+    case 'peer-changed': {
+      const peer = loop.member.peers.get(effect.peer);
+      return peer && loop.changes.note(peer.member);
+    }
     case 'remember-lists':
       return rememberLists(loop);
     case 'event':
@@ -263,6 +286,7 @@ function storeAttribute(
   const settle = (failure: string | null): void => {
     const stored: StoredAttribute = { connection, ticket, name, value, failure };
     react(loop, (moment) => onAttributeStored(loop.member, moment, stored));
+    loop.changes.note();
   };
   const { cluster } = loop.options.ports;
   if (cluster === null)
@@ -286,6 +310,10 @@ function flushCommits(loop: Loop): void {
   const settle = (outcomes: readonly CommitOutcome[]): void => {
     const tookMs = msBetween(since, ports.clock.now());
     measure(outcomes, tookMs);
+    const isRenewal = outcomes.every(({ ticket, failure }) => {
+      const commit = loop.member.tickets.get(ticket)?.state.commit;
+      return failure === null && commit?.failures === 0 && commit.stored === commit.wanted;
+    });
     if (outcomes.some(({ isUnwritten = false }) => !isUnwritten))
       loop.member.commitMarginMs = marginAfterCommit(loop.member.commitMarginMs, tookMs);
     react(loop, (moment) =>
@@ -300,6 +328,7 @@ function flushCommits(loop: Loop): void {
         });
       }),
     );
+    if (!isRenewal) loop.changes.note();
   };
   if (ports.cluster !== null) ports.cluster.commit(changes, settle);
   else
@@ -361,4 +390,5 @@ const ownEntry = ({ member, options: { bootId, ports } }: Loop): JournalEntry =>
 
 function tell(loop: Loop, level: LogEvent['level'], event: string, message: string): void {
   loop.options.ports.log.write({ level, event, message, fields: {} });
+  loop.changes.note();
 }

@@ -1,6 +1,7 @@
 /** Opens everything that a daemon needs, in order: lock, journal, sockets, cluster, member, HTTP interface. */
 import { type Problem, ok, type Result, problem } from '../base/problem.ts';
 import { bootClock } from '../host/boot-clock.ts';
+import { defer } from '../host/defer.ts';
 import type { Log, MemberPorts } from '../ring/member/ports.ts';
 import type { ShutdownStep } from '../host/shutdown.ts';
 import { configuredHandlers } from './handler/configured-handlers.ts';
@@ -70,7 +71,7 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   if (cluster !== null) closeLater('cluster', cluster.close, CLUSTER_STEP_MS);
   const { handlers, follow } = configuredHandlers(settings);
   closeLater('handlers', handlers.close);
-  const reportRequests = reportQueue();
+  const reportRequests = reportQueue({ clock, defer });
   const { datagrams, clients } = sockets.value;
   const health = await healthOf(settings, closeLater);
   const ports = { clock, datagrams, clients, handlers, report: reportRequests, log, ...health };
@@ -103,6 +104,7 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
     member: running.member,
     witnesses: witnesses.view(running.witnesses),
     yieldTickets: running.yieldTickets,
+    changes: running.changes,
     webhookTrouble: events.webhookTrouble,
     reloading: reloads,
     onFinding: (found) => logWarning(log, found),

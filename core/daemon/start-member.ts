@@ -4,6 +4,7 @@ import type { Instant } from '../base/instant.ts';
 import { type Problem, err, ok, type Result, warning } from '../base/problem.ts';
 import { seededRandom } from '../base/random.ts';
 import { bootId } from '../host/boot-clock.ts';
+import { defer } from '../host/defer.ts';
 import { localTimeText } from '../host/local-time.ts';
 import { modeObstacles } from '../ring/member/mode-change.ts';
 import type { Recollection } from '../ring/member/model.ts';
@@ -133,10 +134,6 @@ const notHandedOver = ({ message }: Problem): Problem =>
   );
 
 const newRandom = () => seededRandom(randomBytes(4).readUInt32LE());
-
-const defer = (afterMs: number, call: () => void): void => {
-  setTimeout(call, afterMs).unref();
-};
 
 /** The tickets as the cluster stores them; null: they cannot be read, which is logged. */
 function loadTickets(

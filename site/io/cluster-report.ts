@@ -35,8 +35,19 @@ interface Plans {
   readonly isIdle: boolean;
 }
 
+/** The simulator plans without real time. */
+export interface Pacing {
+  readonly nowMs: () => number;
+  readonly pause: () => Promise<void>;
+}
+
+const realTime: Pacing = { nowMs: () => performance.now(), pause: () => nextTurn() };
+
 /** `look` returns the state of the cluster, or why it is unknown. */
-export function clusterReports(look: () => Promise<Result<ClusterSnapshot, Problem>>): Report {
+export function clusterReports(
+  look: () => Promise<Result<ClusterSnapshot, Problem>>,
+  pacing: Pacing = realTime,
+): Report {
   let plans: Plans = {
     basis: null,
     sinceEpochS: 0,
@@ -73,6 +84,7 @@ export function clusterReports(look: () => Promise<Result<ClusterSnapshot, Probl
       snapshot,
       tickets.filter((ticket) => !planned.has(ticket) && tied.has(ticket)),
       planned,
+      pacing,
     );
     return new Map(
       tickets.map((ticket) => [
@@ -101,17 +113,18 @@ async function planAll(
   snapshot: ClusterSnapshot,
   tickets: readonly string[],
   planned: Plans['heldBack'],
+  { nowMs, pause }: Pacing,
 ): Promise<void> {
-  const startedMs = performance.now();
+  const startedMs = nowMs();
   const context = { nowEpochS: snapshot.nowEpochS };
   for (const [index, ticket] of tickets.entries()) {
-    if (performance.now() - startedMs > PLANNING_MS) {
+    if (nowMs() - startedMs > PLANNING_MS) {
       const left = tickets.slice(index);
       const found = heldBack(snapshot.cib, left, context);
       for (const one of left) planned.set(one, found);
       return;
     }
     planned.set(ticket, heldBack(snapshot.cib, [ticket], context));
-    await nextTurn();
+    await pause();
   }
 }

@@ -97,6 +97,8 @@ export interface Asked {
   readonly ticket: string;
   readonly verb: 'grant' | 'revoke';
   readonly isForced: boolean;
+  /** The host whose daemon asks, as a step of a move; absent: an operator asks. */
+  readonly movedBy?: string;
   /** Names the request in its answers. */
   readonly request: number;
 }

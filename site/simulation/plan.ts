@@ -191,6 +191,8 @@ export type Fault = { readonly forMs: number } & (
   | { readonly kind: 'other-node'; readonly host: string; readonly isPlanned?: boolean }
   /** Every stop that ends at the site meanwhile fails, and the service runs on until an operator cleans up. */
   | { readonly kind: 'failing-stops'; readonly host: string }
+  /** The services of an embedded site crash, and every start fails until an operator cleans up. */
+  | { readonly kind: 'broken-service'; readonly host: string }
   /** The site's cluster is in maintenance mode: it starts and stops nothing. */
   | { readonly kind: 'maintenance'; readonly host: string }
   /** From then on the site's stops take that long, and its configuration allows them `stopTimeoutMs`. */
@@ -261,13 +263,12 @@ export type OperatorAct =
     }
   /** A revoke asked for at one site, and on success a grant at the other. */
   | {
-      readonly kind: 'move';
+      readonly kind: 'revoke-and-grant';
       readonly host: string;
       readonly ticket: string;
       readonly to: string;
-      /** As `geo move` does it: the grant follows when the service has stopped, and says so. */
-      readonly isPlanned?: boolean;
     }
+  | MoveAct
   /** A message in the name of `host` that it never sent; only directed plans have it. */
   | {
       readonly kind: 'forge';
@@ -289,6 +290,22 @@ export type OperatorAct =
       readonly ticket: string;
       readonly value: string;
     };
+
+/** Carried out by the shipped code of the daemon at `host`. */
+export type MoveAct = { readonly host: string; readonly ticket: string } & (
+  | { readonly kind: 'move'; readonly to: string; readonly cancelAfterMs?: number }
+  | {
+      readonly kind: 'drill';
+      readonly to: string;
+      readonly stayMs: number;
+      readonly cancelAfterMs?: number;
+    }
+  /** Until all faults end, `move-on-failure` is on, and the ticket prefers `host`. */
+  | { readonly kind: 'automate'; readonly stableMs: number }
+);
+
+export const isMoveAct = <T extends Pick<PlanItem, 'kind'>>(item: T): item is T & MoveAct =>
+  item.kind === 'move' || item.kind === 'drill' || item.kind === 'automate';
 
 export interface ForgedMessage {
   readonly command: RingMessage['command'];

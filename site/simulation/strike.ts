@@ -91,6 +91,8 @@ function strikeHost(ring: Ring, host: Host, fault: HostFault): () => void {
     case 'maintenance':
     case 'stop-timeout':
       return changeService(ring, host, fault);
+    case 'broken-service':
+      return host.embedded?.breakServices() ?? (() => undefined);
     case 'other-node':
       return moveDaemon(ring, host, fault.isPlanned === true);
     case 'wall-step': {

@@ -6,10 +6,11 @@
 import { assert } from '../../core/base/assert.ts';
 import { decodeAnswer } from '../../core/ring/wire/decode-answer.ts';
 import { encodeRequest } from '../../core/ring/wire/encode.ts';
-import type { ClientAnswer, ClientRequest } from '../../core/ring/wire/message.ts';
+import type { ClientAnswer, ClientRequest, SentAt } from '../../core/ring/wire/message.ts';
 import { nextSentAt } from '../../core/ring/wire/sent-at.ts';
 import { hand } from '../../site/simulation/engine/daemon.ts';
 import { wallMs } from '../../site/simulation/engine/host-clock.ts';
+import type { Host } from '../../site/simulation/engine/host.ts';
 import type { Ring } from '../../site/simulation/engine/ring.ts';
 import { hostOf } from '../../site/simulation/strike.ts';
 
@@ -31,13 +32,14 @@ export interface ClientAnswered {
 
 export interface Clients {
   /** Sends a request to a member; null: nothing listens there. */
-  readonly send: (host: string, request: ClientRequest) => Client | null;
+  readonly send: (host: string, request: ClientRequest, from?: Host) => Client | null;
 }
 
 /** `onAnswer` may be called inside of `send`'s own turn of time, never before it returns. */
 export function createClients(ring: Ring, onAnswer: (answered: ClientAnswered) => void): Clients {
   const closed = new Set<number>();
   const own = new Set<number>();
+  const stamps = new Map<Host, SentAt>();
   const others = ring.onAnswer;
   ring.onAnswer = (host, connection, bytes, isFinal) => {
     if (!own.has(connection)) return others(host, connection, bytes, isFinal);
@@ -45,13 +47,18 @@ export function createClients(ring: Ring, onAnswer: (answered: ClientAnswered) =
     onAnswer({ host, connection, answer: readAnswer(ring, bytes), isFinal, isHeard });
   };
   return {
-    send: (host, request) => {
+    send: (host, request, from) => {
       const to = hostOf(ring, host);
       if (to.running === null) return null;
       ring.requests += 1;
       const connection = ring.requests;
       own.add(connection);
-      const sentAt = nextSentAt(null, wallMs(to, ring.time.nowMs()));
+      // Equal requests of one instant would be taken for replays.
+      const sentAt = nextSentAt(
+        (from && stamps.get(from)) ?? null,
+        wallMs(from ?? to, ring.time.nowMs()),
+      );
+      if (from !== undefined) stamps.set(from, sentAt);
       const bytes = encodeRequest(request, sentAt, ring.options.key);
       const handUp = (): void => {
         hand(ring, to, (running) => {

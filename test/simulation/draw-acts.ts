@@ -25,7 +25,7 @@ export function drawAct(random: Random, scope: ActScope) {
   const act = random.next();
   if (act < 0.55) return drawGrant(random, scope, ticket);
   if (act < 0.75) return { kind: 'revoke', host, ticket } as const;
-  if (act < 0.97) return { kind: 'move', host, ticket, to } as const;
+  if (act < 0.97) return { kind: 'revoke-and-grant', host, ticket, to } as const;
   return { kind: 'set-ready', host, ticket, value: pick(random, ['yes', 'no']) } as const;
 }
 

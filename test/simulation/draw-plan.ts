@@ -87,9 +87,12 @@ export function drawPlan(seed: number, shape = anyRing): Plan {
       ...drawRoutine(drawn),
     };
   const hazardous = withHazards({ ...drawn, items: takenOut });
-  const endsAtMs = wholeMs + lastStopsMs(hazardous);
+  const endsAtMs = wholeMs + lastStopsMs(hazardous) + LAST_MOVE_MS;
   return { ...common, faultKinds: kinds, recipes: shapes, endsAtMs, ...hazardous };
 }
+
+/** A move that the last fault has disturbed may need its whole time limit before it turns back. */
+const LAST_MOVE_MS = 400_000;
 
 /** The wait for stops has no limit: a stop that the last fault has caused comes on top of the time for healing. */
 export const lastStopsMs = (plan: Pick<Plan, 'hosts' | 'items'>): number =>

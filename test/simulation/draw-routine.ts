@@ -136,7 +136,7 @@ function move(scope: Scope, atMs: number): Operation {
   const forMs = skewed(random, 10, ticket.timeoutMs);
   const movedAtMs = atMs + forMs + (target.firstLookMs ?? 0) + skewed(random, 1000, 5000);
   const boot: PlanItem = { atMs, kind: 'reboot', host: target.name, forMs };
-  const moved = { host: holder.name, ticket: ticket.name, to: target.name, isPlanned: true };
+  const moved = { host: holder.name, ticket: ticket.name, to: target.name };
   scope.holder = target;
   return {
     items: [...(chance(random, 0.5) ? [boot] : []), { atMs: movedAtMs, kind: 'move', ...moved }],

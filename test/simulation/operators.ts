@@ -10,14 +10,12 @@ import { createClients, type ClientAnswered } from './clients.ts';
 import { hand } from '../../site/simulation/engine/daemon.ts';
 import type { Ring } from '../../site/simulation/engine/ring.ts';
 import type { Asked } from '../../site/simulation/observation.ts';
-import type { OperatorAct } from '../../site/simulation/plan.ts';
+import type { MoveAct, OperatorAct } from '../../site/simulation/plan.ts';
 import { hostOf } from '../../site/simulation/strike.ts';
 import { forge } from './strangers.ts';
 
 /** An operator who is sent on more often than this gives up. */
 const REDIRECTS_MAX = 3;
-/** A planned move checks this often whether the service has stopped. */
-const MOVE_POLL_MS = 50;
 
 interface Question extends Asked {
   readonly askedAtMs: number;
@@ -27,14 +25,12 @@ interface Question extends Asked {
   readonly redirects: number;
   /** Where to grant it after this revoke. */
   readonly moveTo: string | null;
-  /** Part of a planned move, whose grant follows when the service has stopped. */
-  readonly isPlanned: boolean;
   /** null: the client waits for its answer. */
   readonly hangsUpAfterMs: number | null;
 }
 
 export interface Operators {
-  readonly act: (act: OperatorAct) => void;
+  readonly act: (act: Exclude<OperatorAct, MoveAct>) => void;
   /** Asks every member that runs for its list. */
   readonly listAll: () => void;
 }
@@ -98,15 +94,7 @@ export function createOperators(ring: Ring): Operators {
       if (holder !== undefined)
         askSoon({ ...question, host: holder.name, redirects: redirects + 1 });
     } else if (answer?.form === 'ticket' && answer.result === 'success' && moveTo !== null)
-      grantAfter(question, moveTo);
-  };
-  const grantAfter = (revoke: Question, moveTo: string): void => {
-    const state = hostOf(ring, revoke.host).cluster?.resources.state(revoke.ticket);
-    if (!revoke.isPlanned || state === 'stopped')
-      return askSoon({ ...revoke, host: moveTo, verb: 'grant', moveTo: null, redirects: 0 });
-    ring.time.after(MOVE_POLL_MS, () => {
-      grantAfter(revoke, moveTo);
-    });
+      askSoon({ ...question, host: moveTo, verb: 'grant', moveTo: null, redirects: 0 });
   };
   const askSoon = (question: Question): void => {
     ring.time.after(1, () => {
@@ -115,8 +103,7 @@ export function createOperators(ring: Ring): Operators {
   };
   const ask = (wanted: Omit<Question, 'request' | 'askedAtMs'>): void => {
     const { host, ticket, verb, isForced, isWaiting, isWaitingForCommit, hangsUpAfterMs } = wanted;
-    const isHandedOver = wanted.isPlanned && verb === 'grant';
-    const options = { isImmediate: isForced, isWaiting, isWaitingForCommit, isHandedOver };
+    const options = { isImmediate: isForced, isWaiting, isWaitingForCommit };
     const command = verb === 'grant' ? 'grant' : 'revoke-request';
     const from = hostOf(ring, host).member.id;
     const client = clients.send(host, { command, from, ticket, options });
@@ -210,16 +197,15 @@ const askedOf = ({ host, ticket, verb, isForced, request }: Asked): Asked => ({
   request,
 });
 
-function questionOf(act: Extract<OperatorAct, { kind: 'grant' | 'revoke' | 'move' }>) {
+function questionOf(act: Extract<OperatorAct, { kind: 'grant' | 'revoke' | 'revoke-and-grant' }>) {
   const { host, ticket } = act;
   const patience = { isWaiting: true, isWaitingForCommit: true };
-  const plain = { host, ticket, isForced: false, ...patience, moveTo: null, isPlanned: false };
-  if (act.kind === 'move')
+  const plain = { host, ticket, isForced: false, ...patience, moveTo: null };
+  if (act.kind === 'revoke-and-grant')
     return {
       ...plain,
       verb: 'revoke',
       moveTo: act.to,
-      isPlanned: act.isPlanned === true,
       hangsUpAfterMs: null,
     } as const;
   const hangsUpAfterMs = act.hangsUpAfterMs ?? null;

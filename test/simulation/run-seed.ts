@@ -6,6 +6,7 @@ import { loadKey, type AuthKey } from '../../core/ring/wire/authentication.ts';
 import { assert } from '../../core/base/assert.ts';
 import { allCheckers } from './checkers/all.ts';
 import { checkScene, violationLine, type CheckerKind, type Violation } from './checkers/checker.ts';
+import { runControlPlanes } from './control/control-plane.ts';
 import { drawPlan } from './draw-plan.ts';
 import { hand, startDaemon } from '../../site/simulation/engine/daemon.ts';
 import { createRing, runUntil, type Ring } from '../../site/simulation/engine/ring.ts';
@@ -13,7 +14,13 @@ import type { ExceptionName } from './exceptions.ts';
 import type { Observation } from '../../site/simulation/observation.ts';
 import { createOperators } from './operators.ts';
 import { configOfPlan } from '../../site/simulation/plan-config.ts';
-import { isFault, type Plan, type PlanItem } from '../../site/simulation/plan.ts';
+import {
+  isFault,
+  isMoveAct,
+  type OperatorAct,
+  type Plan,
+  type PlanItem,
+} from '../../site/simulation/plan.ts';
 import { standingLines } from './standing.ts';
 import { aim, strike } from '../../site/simulation/strike.ts';
 import { kindOfLine, traceLine, type LineKind } from './trace.ts';
@@ -114,16 +121,20 @@ const LIST_MS = 1000;
 
 async function live(ring: Ring, plan: Plan, isOver: () => boolean): Promise<void> {
   const operators = createOperators(ring);
+  const planes = plan.items.some(isMoveAct) ? runControlPlanes(ring) : null;
   ring.deliver = (host, bytes) => {
     hand(ring, host, (running) => {
       running.receiveDatagram(bytes);
     });
   };
   for (const host of ring.hosts.values()) startDaemon(ring, host);
-  const heal = schedule(ring, plan, operators.act);
+  const heal = schedule(ring, plan, (act) =>
+    isMoveAct(act) ? planes?.act(act) : operators.act(act),
+  );
   await runUntil(ring, plan.faultsUntilMs, isOver);
   if (isOver()) return;
   heal();
+  planes?.endAutomation();
   ring.observe({ kind: 'healed' });
   await runUntil(ring, plan.endsAtMs - LIST_MS, isOver);
   if (isOver()) return;
@@ -133,11 +144,7 @@ async function live(ring: Ring, plan: Plan, isOver: () => boolean): Promise<void
 }
 
 /** Plans every item; returns what ends all faults that are in force. */
-function schedule(
-  ring: Ring,
-  { items }: Plan,
-  act: ReturnType<typeof createOperators>['act'],
-): () => void {
+function schedule(ring: Ring, { items }: Plan, act: (act: OperatorAct) => void): () => void {
   const inForce = new Map<PlanItem, () => void>();
   const end = (item: PlanItem): void => {
     const over = inForce.get(item);

@@ -7,6 +7,7 @@ import type {
   OperationDocument,
   RunElsewhere,
 } from '../../api/documents.ts';
+import type { MovePurpose } from '../../ring/move/model.ts';
 import type { ReportsDocument } from '../../ring/report/heard-reports.ts';
 import type { DrillRequest, DrillsDocument } from '../../api/drill-documents.ts';
 import type {
@@ -100,6 +101,7 @@ export interface Begun {
 }
 
 export interface WantedMove extends MoveRequest {
+  readonly purpose?: MovePurpose;
   readonly ticket: string;
   /** Named in log and history. */
   readonly user: string;
@@ -112,9 +114,7 @@ export interface PlannedChange extends Pick<WantedChange, 'change' | 'ticket'> {
 /** Moves of tickets, which continue when the client disconnects. */
 export interface Moves {
   /** Says what a move would do; changes nothing. */
-  readonly plan: (
-    wanted: Pick<WantedMove, 'ticket' | 'site'>,
-  ) => Promise<Result<MovePlanDocument, Problem>>;
+  readonly plan: (wanted: Omit<WantedMove, 'user'>) => Promise<Result<MovePlanDocument, Problem>>;
   /**
    * Starts a move, or finds the one under way to the same site. Refused: unknown ticket or site, no site
    * holds the ticket, or it is being moved to another site.

@@ -2,8 +2,8 @@
 import { isDrillDay, type DrillDate } from '../../ring/config/drill-date.ts';
 import type { Member, Moment } from '../../ring/member/model.ts';
 import type { Log } from '../../ring/member/ports.ts';
+import { holderOf } from '../../ring/move/known-holder.ts';
 import type { Drills } from '../http/world.ts';
-import { holderOf } from './move-run.ts';
 
 export interface CalendarOptions {
   /** The lines in force at the time of the call. */

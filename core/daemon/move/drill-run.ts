@@ -1,19 +1,13 @@
-/** Carries out one drill: looks at the ticket and its move, lets `stepDrill` decide, asks for the next move, and repeats. */
+/** Carries out one drill: observes the ticket and its move for `drillProcedure`, and starts its moves. */
 import type { OperationDocument } from '../../api/documents.ts';
 import type { Member, Moment } from '../../ring/member/model.ts';
-import {
-  callOffDrill,
-  isTargetMet,
-  stepDrill,
-  withDrillAnswer,
-  type DrillAnswer,
-  type DrillMove,
-  type DrillState,
-} from '../../ring/move/drill.ts';
+import type { Defer } from '../../ring/member/ports.ts';
+import { drillProcedure } from '../../ring/move/drill-procedure.ts';
+import { isTargetMet, type DrillMove, type DrillState } from '../../ring/move/drill.ts';
+import { holderOf } from '../../ring/move/known-holder.ts';
 import type { MoveOutcome } from '../../ring/move/model.ts';
-import { newBell } from './wake-up.ts';
 import type { Moves } from '../http/world.ts';
-import { holderOf } from './move-run.ts';
+import { driveProcedure, type RunningProcedure } from './drive-procedure.ts';
 
 export interface DrillPorts {
   readonly member: Member;
@@ -21,59 +15,48 @@ export interface DrillPorts {
   readonly moves: Moves;
   /** Saves the state of all drills; resolves also when that fails. */
   readonly keep: () => Promise<void>;
+  readonly defer: Defer;
 }
 
-export interface DrillRun {
-  readonly state: () => DrillState;
+export interface DrillRun extends RunningProcedure<DrillState> {
   readonly now: () => OperationDocument;
-  readonly ended: Promise<void>;
-  /** Sends the ticket home. */
-  readonly cancel: (reason: string) => void;
 }
 
-const LOOK_MS = 500;
-/** While a drill is only planned. */
-const LOOK_PLANNED_MS = 10_000;
-
-/** Starts at once; `ended` never rejects. */
-export function runDrill(first: DrillState, ports: DrillPorts): DrillRun {
-  const { member, moment, moves } = ports;
-  const bell = newBell();
-  let state = first;
-  const moveNow = (): OperationDocument | null =>
-    'move' in state.stage && state.stage.move !== null ? moves.find(state.stage.move) : null;
-  const askForMove = async (to: string): Promise<DrillAnswer> => {
-    const { ticket, user } = state.order;
-    const begun = await moves.begin({ ticket, site: to, user: `drill of ${user}` });
-    return begun.ok ? { move: begun.value.now().id } : { refusal: begun.error.message };
-  };
-  const run = async (): Promise<void> => {
-    while (state.stage.kind !== 'ended') {
-      const before = state.stage;
+export function runDrill(
+  first: DrillState,
+  { member, moment, moves, keep, defer }: DrillPorts,
+): DrillRun {
+  const { ticket, user, home } = first.order;
+  const moveOf = ({ stage }: DrillState): OperationDocument | null =>
+    'move' in stage && stage.move !== null ? moves.find(stage.move) : null;
+  const run = driveProcedure(drillProcedure, first, {
+    save: keep,
+    defer,
+    observe: (state) => {
       const { now, epochMs } = moment();
-      const holder = holderOf(member, state.order.ticket, moment());
-      const move = seenMove(moveNow());
-      const decision = stepDrill(state, { nowMs: now, epochMs, holder, move });
-      const { request } = decision;
-      state = decision.state;
-      if (state.stage.kind !== before.kind) await ports.keep();
-      if (request?.kind === 'call-off') moves.cancel(request.move, request.reason);
-      if (request?.kind === 'move') {
-        state = withDrillAnswer(state, await askForMove(request.to), moment().now);
-        await ports.keep();
-      }
-      await bell.wait(state.stage.kind === 'planned' ? LOOK_PLANNED_MS : LOOK_MS);
-    }
-  };
-  return {
-    state: () => state,
-    now: () => drillDocument(state, moveNow()),
-    ended: run(),
-    cancel: (reason) => {
-      state = callOffDrill(state, reason);
-      bell.ring();
+      return Promise.resolve({
+        nowMs: now,
+        epochMs,
+        holder: holderOf(member, ticket, moment()),
+        move: seenMove(moveOf(state)),
+      });
     },
-  };
+    send: async (request) => {
+      if (request.kind === 'call-off') {
+        moves.cancel(request.move, request.reason);
+        return null;
+      }
+      const purpose = request.to === home ? 'move' : 'drill';
+      const begun = await moves.begin({
+        ticket,
+        site: request.to,
+        user: `drill of ${user}`,
+        purpose,
+      });
+      return begun.ok ? { move: begun.value.now().id } : { refusal: begun.error.message };
+    },
+  });
+  return { ...run, now: () => drillDocument(run.state(), moveOf(run.state())) };
 }
 
 const seenMove = (move: OperationDocument | null): DrillMove | null =>
@@ -89,7 +72,7 @@ const outcomes: readonly MoveOutcome[] = [
   'nowhere',
   'unclear',
 ];
-const outcomeOf = ({ outcome }: OperationDocument): MoveOutcome | null =>
+export const outcomeOf = ({ outcome }: OperationDocument): MoveOutcome | null =>
   outcomes.find((one) => one === outcome) ?? null;
 
 function drillDocument(state: DrillState, move: OperationDocument | null): OperationDocument {

@@ -10,22 +10,26 @@ import {
   resumeDrill,
   type DrillRecord,
 } from '../../ring/move/drill-record.ts';
+import type { ChangeNotices } from '../change-notices.ts';
 import { runDrill, type DrillPorts, type DrillRun } from './drill-run.ts';
 import { apiLimits } from '../http/limits.ts';
 import type { Begun, Drills, WantedDrill } from '../http/world.ts';
-import { savedList, type SavedList } from './saved-under-way.ts';
+import { savedList, type ListFile, type SavedList } from './saved-under-way.ts';
 
 export type DrillWorld = Omit<DrillPorts, 'keep'> & {
-  readonly stateDir: string;
-  readonly share?: (() => Promise<void>) | undefined;
+  readonly file: ListFile;
+  readonly changes: ChangeNotices;
   readonly log: Log;
 };
 
 /** Continues the drills that an earlier daemon has left; resolves when they are read. */
 export async function ringDrills(world: DrillWorld): Promise<Drills> {
-  const { stateDir, share, log, moment } = world;
-  const file = savedList({ stateDir, what: 'drills', readRecord: readDrillRecord, share });
+  const { log, moment } = world;
+  const file = savedList(world.file, readDrillRecord);
   const book: Book = { world, runs: new Map(), file };
+  world.changes.listen(() => {
+    for (const run of book.runs.values()) run.changed();
+  });
   const left = await file.read();
   if (!left.ok) logProblem(log, left.error);
   for (const record of left.ok ? left.value : []) start(book, resumeDrill(record, moment().now));
@@ -50,7 +54,11 @@ interface Book {
 
 async function begin(book: Book, wanted: WantedDrill): Promise<Result<Begun, Problem>> {
   const { ticket, site } = wanted;
-  const plan = await book.world.moves.plan({ ticket, ...(site === undefined ? {} : { site }) });
+  const plan = await book.world.moves.plan({
+    ticket,
+    purpose: 'drill',
+    ...(site === undefined ? {} : { site }),
+  });
   if (!plan.ok) return plan;
   const { from: home, to, obstacles } = plan.value;
   if (obstacles.length > 0) {

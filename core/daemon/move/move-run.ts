@@ -1,22 +1,19 @@
-/** Carries out one move: observes both sites, lets `stepMove` decide, sends its request, and repeats. */
+/** Carries out one move: observes both sites for `moveProcedure`, and sends its requests. */
 import type { RingMember } from '../../ring/config/model.ts';
-import { shownHolding } from '../../ring/member/booth-list-text.ts';
 import type { Member, Moment } from '../../ring/member/model.ts';
+import type { Defer } from '../../ring/member/ports.ts';
+import { holderOf } from '../../ring/move/known-holder.ts';
 import type {
   Answer,
-  KnownHolder,
   MoveOrder,
   MoveState,
   MoveFacts,
   SiteRequest,
 } from '../../ring/move/model.ts';
-import { sendHome } from '../../ring/move/return-home.ts';
+import { moveProcedure } from '../../ring/move/move-procedure.ts';
 import { canVote } from '../../ring/move/voters.ts';
 import { quorumOf } from '../../ring/ticket/quorum.ts';
-import { stepMove } from '../../ring/move/step.ts';
-import type { Decision } from '../../ring/move/progress.ts';
-import { shownRevoke } from '../../ring/ticket/state.ts';
-import { newBell } from './wake-up.ts';
+import { driveProcedure, type RunningProcedure } from './drive-procedure.ts';
 import type { ObserveSite } from './observe-site.ts';
 
 export interface MovePorts {
@@ -31,71 +28,21 @@ export interface MovePorts {
   ) => Promise<Answer>;
   /** Saves the state of all moves; resolves also when that fails. */
   readonly keep: () => Promise<void>;
+  readonly defer: Defer;
 }
 
-export interface MoveRun {
-  readonly state: () => MoveState;
-  readonly ended: Promise<void>;
-  /** Returns the ticket to the site it came from. */
-  readonly cancel: (reason: string) => void;
-}
+export type MoveRun = RunningProcedure<MoveState>;
 
-/** The service is down while a step waits, and most steps are short. So the first observations follow each other quickly. */
-const OBSERVE_MS = { min: 50, max: 500 } as const;
-
-const observeAgainMs = ({ stageSinceMs }: MoveState, { now }: Moment): number =>
-  Math.min(OBSERVE_MS.max, Math.max(OBSERVE_MS.min, (now - stageSinceMs) / 5));
-
-/** Starts at once; `ended` never rejects. */
-export function runMove(first: MoveState, ports: MovePorts): MoveRun {
-  const bell = newBell();
-  let state = first;
-  /** Each request has its own inbox, so that a late answer cannot count for a later request. */
-  let inbox: { answer: Answer | null } = { answer: null };
-  let cancelReason: string | null = null;
-  const send = ({ change, site }: SiteRequest): void => {
-    const own: typeof inbox = { answer: null };
-    inbox = own;
-    const at = memberAt(ports.member, state.order[site]);
-    if (at === null) return;
-    void ports.ask(change, state.order, at).then((answer) => {
-      own.answer = answer;
-      bell.ring();
-    });
-  };
-  const decide = (facts: Omit<MoveFacts, 'answer'>): Decision => {
-    if (cancelReason !== null) {
-      const reason = cancelReason;
-      cancelReason = null;
-      return sendHome(state, { cause: 'called-off', reason }, facts);
-    }
-    const { answer } = inbox;
-    inbox.answer = null;
-    return stepMove(state, { ...facts, answer });
-  };
-  const run = async (): Promise<void> => {
-    while (state.stage.kind !== 'ended') {
-      const before = state.stage;
-      const decision = decide(await observeMove(state, ports));
-      ({ state } = decision);
-      if (decision.request !== null) {
-        await ports.keep();
-        send(decision.request);
-      }
-      if (decision.request !== null || state.stage === before)
-        await bell.wait(observeAgainMs(state, ports.moment()));
-    }
-    await ports.keep();
-  };
-  return {
-    state: () => state,
-    ended: run(),
-    cancel: (reason) => {
-      cancelReason = reason;
-      bell.ring();
+export const runMove = (first: MoveState, ports: MovePorts): MoveRun =>
+  driveProcedure(moveProcedure, first, {
+    observe: (state) => observeMove(state, ports),
+    save: ports.keep,
+    defer: ports.defer,
+    send: async ({ change, site }) => {
+      const at = memberAt(ports.member, first.order[site]);
+      return at === null ? null : ports.ask(change, first.order, at);
     },
-  };
-}
+  });
 
 /** Observes both sites, the other voters if the move needs them, and who holds the ticket as far as this member knows. */
 export async function observeMove(
@@ -126,14 +73,3 @@ export async function observeMove(
 
 const memberAt = (member: Member, address: string): RingMember | null =>
   member.setup.config.members.find((one) => one.address.text === address) ?? null;
-
-/** The holder that `booth list` shows, with the term. */
-export function holderOf(member: Member, ticket: string, { now }: Moment): KnownHolder {
-  const slot = member.tickets.get(ticket);
-  if (slot === undefined) return { kind: 'unknown' };
-  const { config, self } = member.setup;
-  const shown = shownHolding(slot, { self: self.id, now });
-  if (shown === null) return shownRevoke(slot.state) ?? { kind: 'unknown' };
-  const address = config.members.find(({ id }) => id === shown.id)?.address.text;
-  return address === undefined ? { kind: 'unknown' } : { kind: 'site', address, term: shown.term };
-}

@@ -4,10 +4,12 @@
  */
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { findMember } from '../../ring/config/own-member.ts';
-import type { Log } from '../../ring/member/ports.ts';
+import type { Defer, Log } from '../../ring/member/ports.ts';
+import { holderOf } from '../../ring/move/known-holder.ts';
 import type { MoveState } from '../../ring/move/model.ts';
 import { readRecord, recordOf, resumeMove, type MoveRecord } from '../../ring/move/record.ts';
 import { newMove } from '../../ring/move/step.ts';
+import type { ChangeNotices } from '../change-notices.ts';
 import { planChange } from '../grant/dry-run.ts';
 import type { ChangeSettings } from '../grant/send-to-site.ts';
 import { logMoveEnd, logMoveStart, moveDocument } from './describe-move.ts';
@@ -15,24 +17,26 @@ import { apiLimits } from '../http/limits.ts';
 import type { Begun, Moves, WantedMove } from '../http/world.ts';
 import { orderMove, planDocument, type PlanWorld } from './plan-move.ts';
 import { moveRequests } from './move-requests.ts';
-import { holderOf, runMove, type MoveRun } from './move-run.ts';
-import { savedList, type SavedList } from './saved-under-way.ts';
+import { runMove, type MoveRun } from './move-run.ts';
+import { savedList, type ListFile, type SavedList } from './saved-under-way.ts';
 
 export interface MoveWorld extends PlanWorld {
   /** The settings in force; read them at each use. */
-  readonly settings: ChangeSettings & { readonly stateDir: string };
+  readonly settings: ChangeSettings;
   readonly log: Log;
-  /** Starts to pass the saved moves on to the other nodes of the site. */
-  readonly onSaved?: () => void;
+  readonly file: ListFile;
+  readonly changes: ChangeNotices;
+  readonly defer: Defer;
 }
 
 /** Continues the moves that an earlier daemon has left; resolves when they are read. */
 export async function ringMoves(world: MoveWorld): Promise<Moves> {
-  const { settings, log } = world;
-  // The service may be down during a move, so the move does not wait for the cluster.
-  const share = (): Promise<void> => Promise.resolve(world.onSaved?.());
-  const file = savedList({ stateDir: settings.stateDir, what: 'moves', readRecord, share });
+  const { log } = world;
+  const file = savedList(world.file, readRecord);
   const book: Book = { world, runs: new Map(), beginning: new Set(), file };
+  world.changes.listen(() => {
+    for (const run of underWay(book)) run.changed();
+  });
   const left = await file.read();
   if (!left.ok) logProblem(log, left.error);
   for (const record of left.ok ? left.value : []) {
@@ -134,10 +138,12 @@ function start(book: Book, state: MoveState): MoveRun {
   });
   book.runs.set(order.id, run);
   logMoveStart(log, order);
+  book.world.changes.note();
   void run.ended.then(() => {
     const holder = holderOf(member, order.ticket, moment());
     const known = member.tickets.get(order.ticket)?.state.term ?? null;
     logMoveEnd(log, run.state(), holder.kind === 'site' ? holder.term : known);
+    book.world.changes.note();
   });
   return run;
 }

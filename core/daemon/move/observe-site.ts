@@ -1,10 +1,9 @@
 /** Observes a site and its cluster for a move of a ticket. */
 import type { RingMember } from '../../ring/config/model.ts';
 import type { Member } from '../../ring/member/model.ts';
-import type { Clock } from '../../ring/member/ports.ts';
-import type { SiteObservation } from '../../ring/move/model.ts';
-import { silence } from '../../client/dial.ts';
-import { memberDial } from '../network/member-dial.ts';
+import { silence, type Dial } from '../../client/dial.ts';
+import { observationIn, type SiteObservation } from '../../ring/readiness/site-readiness.ts';
+import type { ChangeNotices } from '../change-notices.ts';
 import type { RingReports } from '../reports/ring-reports.ts';
 
 /** Observes one site with respect to one ticket. */
@@ -12,7 +11,8 @@ export type ObserveSite = (site: RingMember, ticket: string) => Promise<SiteObse
 
 interface Here {
   readonly member: Member;
-  readonly clock: Clock;
+  readonly dial: Dial;
+  readonly changes: ChangeNotices;
 }
 
 /** Enough for a busy host; a site that is silent for longer counts as unreachable. */
@@ -22,6 +22,8 @@ const ANSWER_MS = 5000;
 export function siteObserver(here: Here, ask: RingReports['ask']): ObserveSite {
   /** Requests under way by site address, shared by tickets that are moved at the same time. */
   const asking = new Map<string, ReturnType<RingReports['ask']>>();
+  // A request that began before a change may not show it.
+  here.changes.listen((peer) => asking.delete((peer ?? here.member.setup.self).address.text));
   const reportOf = (site: RingMember): ReturnType<RingReports['ask']> => {
     const address = site.address.text;
     const open = asking.get(address);
@@ -37,22 +39,15 @@ export function siteObserver(here: Here, ask: RingReports['ask']): ObserveSite {
       if (isOther) return testReachability(here, site, asked.error.message);
       return { kind: 'silent', reason: asked.error.message };
     }
-    const found = asked.value.tickets.find((one) => one.ticket === ticket);
-    if (found !== undefined) return { kind: 'report', ticket: found };
-    // An arbitrator reports only the tickets for which it does not vote.
-    if (site.role === 'arbitrator' && !asked.value.isJournalUsable)
-      return { kind: 'silent', reason: 'it cannot write its journal' };
-    if (site.role === 'arbitrator') return { kind: 'mute', reason: 'it is an arbitrator' };
-    return { kind: 'silent', reason: 'the ticket is not configured there' };
+    return observationIn(asked.value, ticket);
   };
 }
 
 async function testReachability(
-  { member, clock }: Here,
+  { member, dial }: Here,
   site: RingMember,
   reason: string,
 ): Promise<SiteObservation> {
-  const dial = memberDial(member, clock);
   const conversation = dial(site, { command: 'peers', from: member.setup.self.id });
   const answer = await conversation.next(ANSWER_MS);
   conversation.close();

@@ -4,11 +4,12 @@ import type { MovePlanDocument } from '../../api/move-documents.ts';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { unknownTicket } from '../../ring/config/unknown-ticket.ts';
 import { findMember } from '../../ring/config/own-member.ts';
+import { holderOf } from '../../ring/move/known-holder.ts';
 import type { MoveOrder } from '../../ring/move/model.ts';
 import { obstacleText, planMove, type MovePlan } from '../../ring/move/plan.ts';
 import { isAbstaining } from '../../ring/ticket/lease-times.ts';
 import type { WantedMove } from '../http/world.ts';
-import { holderOf, observeMove, type MovePorts } from './move-run.ts';
+import { observeMove, type MovePorts } from './move-run.ts';
 
 export type PlanWorld = Pick<MovePorts, 'member' | 'moment' | 'observe'>;
 
@@ -18,7 +19,7 @@ const TIMEOUT_MS = 300_000;
 /** The order for a wanted move, or why the ticket cannot be moved there. */
 export async function orderMove(
   world: PlanWorld,
-  { ticket, site, user, timeoutMs, isForced = false }: WantedMove,
+  { ticket, site, user, timeoutMs, isForced = false, purpose = 'move' }: WantedMove,
 ): Promise<Result<MoveOrder, Problem>> {
   const { member, moment } = world;
   const { config, self } = member.setup;
@@ -35,6 +36,7 @@ export async function orderMove(
     from: holder.address,
     user,
     isForced,
+    purpose,
     startedEpochMs: moment().epochMs,
     timeoutMs: timeoutMs ?? TIMEOUT_MS + slot.config.acquireAfterMs,
   };

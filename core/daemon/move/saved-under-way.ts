@@ -12,24 +12,41 @@ export interface SavedList<T> {
   readonly read: () => Promise<Result<readonly T[], Problem>>;
 }
 
-export interface ListPlace<T> {
-  readonly stateDir: string;
-  /** The file is `WHAT.json`. */
+export interface ListFile {
   readonly what: 'moves' | 'drills';
-  /** null: not a valid record. */
-  readonly readRecord: (value: unknown) => T | null;
-  /** Passes the file on to the other nodes of the site. A write resolves after this. */
-  readonly share?: (() => Promise<void>) | undefined;
+  readonly path: string;
+  readonly read: () => Promise<string>;
+  readonly write: (text: string) => Promise<void>;
 }
 
-export function savedList<T>(place: ListPlace<T>): SavedList<T> {
-  const { stateDir, what, readRecord, share } = place;
+/** `share` passes the file on to the other nodes of the site. A write resolves after that. */
+export function listFile(
+  stateDir: string,
+  what: ListFile['what'],
+  share: () => Promise<void> | void,
+): ListFile {
   const path = statePath(stateDir, `${what}.json`);
+  return {
+    what,
+    path,
+    read: () => readFile(path, 'utf8'),
+    write: async (text) => {
+      await writeFileAtomic(path, text, 0o600);
+      await share();
+    },
+  };
+}
+
+/** `readRecord` returns null for an invalid record. */
+export function savedList<T>(
+  file: ListFile,
+  readRecord: (value: unknown) => T | null,
+): SavedList<T> {
+  const { what, path } = file;
   let last: Promise<unknown> = Promise.resolve();
   const write = async (text: string): Promise<Result<null, Problem>> => {
     try {
-      await writeFileAtomic(path, text, 0o600);
-      await share?.();
+      await file.write(text);
       return ok(null);
     } catch (thrown) {
       const message = `cannot save the ${what} in progress to ${path}: ${errnoText(thrown)}`;
@@ -49,7 +66,7 @@ export function savedList<T>(place: ListPlace<T>): SavedList<T> {
     },
     read: async () => {
       try {
-        const value: unknown = JSON.parse(await readFile(path, 'utf8'));
+        const value: unknown = JSON.parse(await file.read());
         const records = Array.isArray(value) ? value.map(readRecord) : [null];
         const known = records.filter((record) => record !== null);
         return known.length === records.length ? ok(known) : unusable('it has invalid entries');

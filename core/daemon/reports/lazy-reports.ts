@@ -1,21 +1,22 @@
 /**
- * Loads `ring-reports.ts` half a second after the start, or at the first request, so that the start of
+ * Loads `daemon-reports.ts` half a second after the start, or at the first request, so that the start of
  * the daemon does not wait for it.
  */
-import type { RingReports, RingReportsOptions } from './ring-reports.ts';
+import type { DaemonReportsOptions } from './daemon-reports.ts';
+import type { RingReports } from './ring-reports.ts';
 
 const LOADED_AFTER_MS = 500;
 
-/** As `ringReports`; `onFailure` is called once if the module cannot be loaded. */
+/** As `daemonReports`; `onFailure` is called once if the module cannot be loaded. */
 export function lateReports(
-  options: RingReportsOptions,
+  options: DaemonReportsOptions,
   onFailure: (reason: unknown) => void,
 ): RingReports {
   let loading: Promise<RingReports> | null = null;
   let isClosed = false;
   const loaded = (): Promise<RingReports> =>
-    (loading ??= import('./ring-reports.ts').then(({ ringReports }) => {
-      const reports = ringReports(options);
+    (loading ??= import('./daemon-reports.ts').then(({ daemonReports }) => {
+      const reports = daemonReports(options);
       if (isClosed) reports.close();
       return reports;
     }));

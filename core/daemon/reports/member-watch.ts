@@ -3,7 +3,8 @@
  * have no holder or two, and lets sites that would run more of a service come first in its elections.
  */
 import type { Member } from '../../ring/member/model.ts';
-import type { Clock, Log } from '../../ring/member/ports.ts';
+import type { Clock, Defer, Log } from '../../ring/member/ports.ts';
+import { ringVotes } from '../../ring/readiness/ring-votes.ts';
 import type { ReportsDocument } from '../../ring/report/heard-reports.ts';
 import type { RingKnowledge } from '../../ring/readiness/reachability.ts';
 import { ringState } from '../../ring/view/ring-findings.ts';
@@ -11,12 +12,14 @@ import { ticketsToYield } from '../../ring/readiness/yielded-tickets.ts';
 import { newRingWatch, watchRing } from '../../ring/view/ring-watch.ts';
 import { ringDocument } from '../../ring/report/ring-snapshot.ts';
 import { watchTickets, type TicketWatch } from '../../ring/view/ticket-watch.ts';
+import { paced } from './paced.ts';
 import { heartbeatMs } from './peer-reports.ts';
 
 export interface MemberWatchOptions {
   readonly member: Member;
   readonly clock: Clock;
   readonly log: Log;
+  readonly defer: Defer;
   readonly yieldTickets: (tickets: ReadonlySet<string>) => void;
   /** Called with each view of the ring that includes this member's own report. */
   readonly onKnowledge: (knowledge: RingKnowledge) => void;
@@ -24,25 +27,25 @@ export interface MemberWatchOptions {
 
 /** A change has to last as many heartbeats: 3 to 30 s. */
 const HEARTBEATS = 3;
+const PERIOD_MS = 1000;
 
-/** Looks once a heartbeat; returns what ends that. `whole`: with the report of this member, which may take a while. */
+/** Checks once a heartbeat, and whenever the returned function is called. `whole`: with the report of this member, which may take a while. */
 export function watchMembers(
-  { member, clock, log, yieldTickets, onKnowledge }: MemberWatchOptions,
+  { member, clock, defer, log, yieldTickets, onKnowledge }: MemberWatchOptions,
   reports: () => ReportsDocument,
   whole: () => Promise<ReportsDocument>,
 ): () => void {
   const compareSites = (all: ReportsDocument): void => {
     const ring = ringDocument(member, { now: clock.now(), epochMs: clock.epochMs() });
     const knowledge = { config: member.setup.config, ring, reports: all };
-    yieldTickets(ticketsToYield(knowledge, ringState(knowledge)));
+    yieldTickets(ticketsToYield(knowledge, ringVotes(knowledge)));
     onKnowledge(knowledge);
   };
   let watch = newRingWatch;
   let tickets: TicketWatch = new Map();
-  let timer: NodeJS.Timeout;
-  const lookLater = (): void => {
-    timer = setTimeout(look, heartbeatMs(member)).unref();
-  };
+  // If the report fails, the last decision stays in force. Clients that request a report are shown the error.
+  const decide = paced({ clock, defer }, PERIOD_MS, async () => compareSites(await whole()));
+  const lookLater = (): void => defer(heartbeatMs(member), look);
   const look = (): void => {
     const moment = { now: clock.now(), epochMs: clock.epochMs() };
     const { config, formatTime } = member.setup;
@@ -54,12 +57,9 @@ export function watchMembers(
     const ofTickets = watchTickets(tickets, knowledge, ring);
     tickets = ofTickets.watch;
     for (const event of [...found.events, ...ofTickets.events]) log.write(event);
-    // If the report fails, the last decision stays in force. Clients that request a report are shown the error.
-    whole().then(compareSites, () => undefined);
+    decide();
     lookLater();
   };
   lookLater();
-  return () => {
-    clearTimeout(timer);
-  };
+  return decide;
 }

@@ -1,4 +1,4 @@
-/** Requests the reports of the other members once a heartbeat, and keeps the last one of each. */
+/** Requests the reports of the other members once a heartbeat and when they announce a change, and keeps the last one of each. */
 import type { MemberId } from '../../base/address.ts';
 import { problem, type Problem } from '../../base/problem.ts';
 import type { Dial } from '../../client/dial.ts';
@@ -14,14 +14,15 @@ import type { RingMember } from '../../ring/config/model.ts';
 import { isWitness } from '../../ring/config/witness-address.ts';
 import type { Member } from '../../ring/member/model.ts';
 import { hasSpoken, isGeobooth, type Peer } from '../../ring/member/peer.ts';
-import type { Clock } from '../../ring/member/ports.ts';
+import type { Clock, Defer } from '../../ring/member/ports.ts';
 import { driftPpm, type ClockReading } from '../../ring/view/clock-drift.ts';
 import type { HeardReport } from '../../ring/report/heard-reports.ts';
 import type { MemberReport } from '../../ring/report/member-report.ts';
 import { KEY_REFUSED } from '../../ring/readiness/reachability.ts';
-import { otherPortOf } from './ask-port.ts';
+import type { ChangeNotices } from '../change-notices.ts';
 import type { Askers } from '../history/follow-log.ts';
 import type { WitnessView } from '../witness/site-witnesses.ts';
+import { paced } from './paced.ts';
 
 export interface PeerReports {
   /** Requests a new report; resolves when the answer is stored, or the request has failed. */
@@ -32,8 +33,10 @@ export interface PeerReports {
   readonly canReport: (peer: Peer) => boolean;
   /** The last request has not failed, or the member has shown since then that it runs. */
   readonly mayAnswer: (peer: Peer) => boolean;
-  /** Stops the regular requests. */
-  readonly close: () => void;
+  /** It has announced a change since its last report was requested. */
+  readonly isOutdated: (peer: Peer) => boolean;
+  /** Starts the regular requests. */
+  readonly start: () => void;
 }
 
 export type LatestReport = Pick<HeardReport, 'report' | 'agoMs' | 'problem' | 'clock'>;
@@ -44,8 +47,10 @@ export interface PeerReportsOptions {
   readonly askers: Askers;
   readonly dial: Dial;
   readonly witnesses: WitnessView;
-  /** Where other members are likely to serve HTTPS. */
-  readonly apiPort: number;
+  readonly defer: Defer;
+  readonly changes: ChangeNotices;
+  /** The port that a member uses instead of that of the ring; null: unknown. */
+  readonly otherPortOf: (of: RingMember) => Promise<number | null>;
 }
 
 const ANSWER_MS = 5000;
@@ -90,40 +95,46 @@ const unheard: Heard = {
   wall: null,
 };
 
-/** Starts the regular requests. */
-export function peerReports(options: PeerReportsOptions): PeerReports {
+/** `onNews` is called when a report has arrived after an announcement. */
+export function peerReports(options: PeerReportsOptions, onNews: () => void): PeerReports {
   const { member, clock } = options;
   const heard = new Map<MemberId, Heard>();
   const heardOf = ({ id }: RingMember): Heard => heard.get(id) ?? unheard;
+  /** `unasked`: no request has begun since the announcement. */
+  const announced = new Map<MemberId, 'unasked' | 'asked'>();
   /** One request at a time per member, so that no older answer arrives after a newer one. */
-  const renew = (of: RingMember): Promise<void> => {
+  const request = (of: RingMember): Promise<void> => {
     const before = heardOf(of);
     if (before.asking !== null || isWitness(of)) return before.asking ?? Promise.resolve();
     const peer = member.peers.get(of.id);
     const question = peer === undefined || canReport(peer) ? ask : knock;
-    const asking = question(options, of, before).then((next) => void heard.set(of.id, next));
+    if (announced.has(of.id)) announced.set(of.id, 'asked');
+    const asking = question(options, of, before).then((next) => {
+      heard.set(of.id, next);
+      if (announced.has(of.id)) onNews();
+      if (announced.get(of.id) === 'asked') announced.delete(of.id);
+    });
     heard.set(of.id, { ...before, asking });
     return asking;
   };
+  const renew = async (of: RingMember): Promise<void> => {
+    const { asking } = heardOf(of);
+    if (asking !== null && announced.get(of.id) === 'unasked') await asking;
+    await request(of);
+  };
+  options.changes.listen((of) => of && announced.set(of.id, 'unasked'));
   /** A member that this one has not heard yet may be known to others as geobooth. */
   const canReport = (peer: Peer): boolean =>
     isGeobooth(peer) ||
     (peer.lastReceivedEpochMs === 0 &&
       [...heard.values()].some(({ fresh }) => isKnownIn(fresh?.report, peer.member)));
-  const firstKnockAtMs = performance.now() + heartbeatMs(member);
+  const firstKnockAtMs = clock.now() + heartbeatMs(member);
   const dueAtMs = (peer: Peer): number => {
     const { nextAtMs, knockAtMs } = heardOf(peer.member);
     if (isWitness(peer.member)) return Infinity;
     if (canReport(peer)) return nextAtMs;
     return hasSpoken(peer) ? Infinity : (knockAtMs ?? firstKnockAtMs);
   };
-  const lookLater = (): NodeJS.Timeout =>
-    setTimeout(() => {
-      for (const peer of member.peers.values())
-        if (performance.now() >= dueAtMs(peer)) void renew(peer.member);
-      timer = lookLater();
-    }, untilNextLookMs(clock.now())).unref();
-  let timer = lookLater();
   return {
     renew,
     canReport,
@@ -143,10 +154,33 @@ export function peerReports(options: PeerReportsOptions): PeerReports {
         clock: compareClocks(wall, known),
       };
     },
-    close: () => {
-      clearTimeout(timer);
-    },
+    isOutdated: ({ member: of }) => announced.has(of.id) && heardOf(of).failed === null,
+    start: () => keepRenewing(options, renew, dueAtMs),
   };
+}
+
+/** A member that announces one change after another is asked at most this often, if its report is slow. */
+const PERIOD_MS = 200;
+
+function keepRenewing(
+  options: PeerReportsOptions,
+  renew: PeerReports['renew'],
+  dueAtMs: (peer: Peer) => number,
+): void {
+  const { member, clock, defer, changes } = options;
+  const triggers = new WeakMap<RingMember, () => void>();
+  changes.listen((of) => {
+    if (of === null) return;
+    const trigger = triggers.get(of) ?? paced(options, PERIOD_MS, () => renew(of));
+    triggers.set(of, trigger);
+    trigger();
+  });
+  const renewDue = (): void => {
+    for (const peer of member.peers.values())
+      if (clock.now() >= dueAtMs(peer)) void renew(peer.member);
+    defer(untilNextLookMs(clock.now()), renewDue);
+  };
+  defer(untilNextLookMs(clock.now()), renewDue);
 }
 
 /** Members request reports once a heartbeat, at whole seconds. */
@@ -173,12 +207,12 @@ const reportedProblem = (
 
 /** Adds the port that the member uses instead of the refused one. */
 async function withOtherPort(
-  { member, apiPort }: PeerReportsOptions,
+  options: PeerReportsOptions,
   of: RingMember,
   found: Problem,
 ): Promise<Unanswered> {
   if (found.cause !== 'ECONNREFUSED') return found;
-  const otherPort = await otherPortOf(of, { ring: member.setup.config.name, apiPort });
+  const otherPort = await options.otherPortOf(of);
   return otherPort === null ? found : { ...found, otherPort };
 }
 
@@ -187,13 +221,19 @@ async function ask(options: PeerReportsOptions, of: RingMember, before: Heard): 
   const askedMs = clock.now();
   const from = member.setup.self.id;
   const historyFrom = askers.wantedOf(of.address.text);
-  const answer = await requestMemberReport(of, { dial, from, timeoutMs: ANSWER_MS, historyFrom });
-  if (answer.ok) askers.learn(of.address.text, answer.value.told);
+  const answer = await requestMemberReport(of, {
+    dial,
+    from,
+    timeoutMs: ANSWER_MS,
+    historyFrom,
+    clock,
+  });
+  if (answer.ok) askers.learn(of.address.text, answer.value.records);
   const between = { askedMs, answeredMs: clock.now() };
   const next = {
     asking: null,
     knockAtMs: null,
-    nextAtMs: performance.now() + heartbeatMs(member),
+    nextAtMs: clock.now() + heartbeatMs(member),
   };
   if (!answer.ok) {
     const { error } = answer;
@@ -212,15 +252,15 @@ async function ask(options: PeerReportsOptions, of: RingMember, before: Heard): 
 
 /** Finds out why a member has never sent anything: it may have another key, time or port, or no daemon. */
 async function knock(options: PeerReportsOptions, of: RingMember, before: Heard): Promise<Heard> {
-  const { member, dial } = options;
-  const question = { from: member.setup.self.id, timeoutMs: ANSWER_MS };
+  const { member, dial, clock } = options;
+  const question = { clock, from: member.setup.self.id, timeoutMs: ANSWER_MS };
   const first = await requestRefusal(of, { ...question, dial });
   // While the key changes, `dial` may have tried the former one.
   const isSure = first?.code !== KEY_REFUSED || member.formerKey === null;
   const refusal = isSure
     ? first
     : await requestRefusal(of, { ...question, dial: tcpDial(member.setup.key) });
-  const next = { asking: null, knockAtMs: performance.now() + heartbeatMs(member) };
+  const next = { asking: null, knockAtMs: clock.now() + heartbeatMs(member) };
   const found: Unanswered | null =
     refusal === null ? null : await withOtherPort(options, of, refusal);
   // A daemon that starts later sends first, and is not asked again if it runs booth.

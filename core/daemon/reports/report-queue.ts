@@ -3,6 +3,7 @@
  * A report is never older than its request; requests that arrive meanwhile share the next report.
  */
 import type { OwnReport } from '../../ring/member/ports.ts';
+import { paced, type Timing } from './paced.ts';
 
 export interface ReportQueue extends OwnReport {
   /** Sets the function that makes reports; requests before this get none. */
@@ -12,47 +13,23 @@ export interface ReportQueue extends OwnReport {
 /** The text of one report, with the part of the history that the request asked for. */
 export type ReportText = (historyFrom: number | null) => string;
 
-/** At most five reports a second, however many members request one. */
-const REPORT_GAP_MS = 200;
+/** An expensive report is made at most five times a second, however many members request one. */
+const PERIOD_MS = 200;
 
-/** `gapMs`: least time between the starts of two reports. */
-export function reportQueue(gapMs: number = REPORT_GAP_MS): ReportQueue {
+export function reportQueue(timing: Timing): ReportQueue {
   let make: (() => Promise<ReportText>) | null = null;
-  let waiting: ((text: ReportText | null) => void)[] = [];
-  let isBusy = false;
-  const serve = (): void => {
-    const { length } = waiting;
-    if (length === 0 || make === null) {
-      isBusy = false;
-      return;
-    }
-    const served = waiting;
-    waiting = [];
-    const settle = (text: ReportText | null): void => {
-      for (const done of served) done(text);
-    };
-    const gap = new Promise<void>((resolve) => {
-      setTimeout(resolve, gapMs).unref();
-    });
-    const made = make().then(settle, () => {
-      settle(null);
-    });
-    void Promise.all([made, gap]).then(serve);
-  };
+  const waiting: ((text: ReportText | null) => void)[] = [];
+  const serve = paced(timing, PERIOD_MS, async () => {
+    const served = waiting.splice(0);
+    const text = (await make?.().catch(() => null)) ?? null;
+    for (const done of served) done(text);
+  });
   return {
     open: (maker) => {
       make = maker;
     },
     ask: (done, historyFrom) => {
-      if (make === null) {
-        setImmediate(done, null);
-        return;
-      }
-      waiting.push((text) => {
-        done(text === null ? null : text(historyFrom));
-      });
-      if (isBusy) return;
-      isBusy = true;
+      waiting.push((text) => done(text === null ? null : text(historyFrom)));
       serve();
     },
   };

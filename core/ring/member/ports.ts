@@ -21,6 +21,9 @@ export interface Clock {
   setAlarm(at: Instant | null, call: () => void): void;
 }
 
+/** Calls back after that time, unless the daemon has ended. */
+export type Defer = (afterMs: number, call: () => void) => void;
+
 /** Best effort: a datagram may be lost, doubled, delayed or reordered, and nobody says so. */
 export interface Datagrams {
   send(to: RingMember, bytes: Uint8Array): void;
@@ -72,6 +75,8 @@ export interface ClusterPort {
    * commit is answered. Absent: nothing runs under the tickets.
    */
   onStops?(listener: (ticket: string, stops: TicketStops) => void): void;
+  /** Calls the listener when the cluster's report on a ticket may have changed. */
+  onChange?(listener: () => void): void;
 }
 
 export interface ClusterTicket {

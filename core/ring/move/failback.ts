@@ -8,7 +8,7 @@ import type { KnownHolder } from './model.ts';
 export interface Watch {
   /** Identifies the holder and its term, so that it changes with every grant. */
   readonly holder: string;
-  /** The first and the last of the consecutive polls that found the preferred site ready; null: it is not ready. */
+  /** The first and the last of the consecutive observations that found the preferred site ready; null: it is not ready. */
   readonly ready: { readonly firstMs: number; readonly lastMs: number } | null;
   /** The ticket stays where it is, because an operator moved it or a return has failed. */
   readonly isLeft: boolean;
@@ -17,7 +17,7 @@ export interface Watch {
 /** The start of a watch. After a restart, the daemon no longer knows that an operator moved the ticket. */
 export const newWatch = (): Watch => ({ holder: '', ready: null, isLeft: false });
 
-/** Call it often enough to see every holder. */
+/** Call it after every change of the holder. */
 export function watchHolder(watch: Watch, holder: KnownHolder, home: string): Watch {
   const text = holder.kind === 'site' ? `${holder.address} ${String(holder.term)}` : holder.kind;
   if (text === watch.holder) return watch;
@@ -29,13 +29,13 @@ export function watchHolder(watch: Watch, holder: KnownHolder, home: string): Wa
 /** Restarts the waiting time, because the preferred site was not ready or the holder did not answer. */
 export const unsettled = (watch: Watch): Watch => ({ ...watch, ready: null });
 
-/** Polls start at most 10 s apart, and may wait twice 5 s for reports. A longer gap means that the site was not observed. */
-const POLL_GAP_MS_MAX = 25_000;
+/** Reports are requested at most 10 s apart, and may take some seconds. A longer gap means that the site was not observed. */
+const GAP_MS_MAX = 25_000;
 
-/** Records a poll that found the preferred site ready. */
+/** Records an observation that found the preferred site ready. */
 export function foundReady(watch: Watch, nowMs: number): Watch {
   const { ready } = watch;
-  const isConsecutive = ready !== null && nowMs - ready.lastMs <= POLL_GAP_MS_MAX;
+  const isConsecutive = ready !== null && nowMs - ready.lastMs <= GAP_MS_MAX;
   return { ...watch, ready: { firstMs: isConsecutive ? ready.firstMs : nowMs, lastMs: nowMs } };
 }
 

@@ -2,11 +2,13 @@
  * The data of a move: what the operator ordered, how far the move is, and what is known of both sites. `stepMove`
  * returns a new state for each step.
  */
-import type { SiteTicketReport } from '../report/member-report.ts';
 import type { TicketConfig } from '../config/model.ts';
+import type { Purpose, SiteObservation } from '../readiness/site-readiness.ts';
 
 /** `from` is home: the site that holds the ticket when the move begins, and gets it back if the move fails. */
 export type Side = 'from' | 'to';
+
+export type MovePurpose = Exclude<Purpose, 'failover'>;
 
 export interface MoveOrder {
   readonly id: string;
@@ -20,6 +22,8 @@ export interface MoveOrder {
   readonly timeoutMs: number;
   /** The operator has overridden obstacles that the target reports. */
   readonly isForced: boolean;
+  /** Decides how ready the target must be; absent: an operator's move. */
+  readonly purpose?: MovePurpose;
 }
 
 export interface SiteRequest {
@@ -95,14 +99,6 @@ export interface MoveState {
   /** Resources that ran at home and exist at the target: they have to run there. */
   readonly expected: readonly string[];
 }
-
-/** What is known of a site. */
-export type SiteObservation =
-  | { readonly kind: 'report'; readonly ticket: SiteTicketReport }
-  /** The site should answer, but does not. */
-  | { readonly kind: 'silent'; readonly reason: string }
-  /** The site works, but cannot report its state: a booth daemon. */
-  | { readonly kind: 'mute'; readonly reason: string };
 
 /** The holder of the ticket, as the member that carries out the move knows it. */
 export type KnownHolder =

@@ -1,21 +1,23 @@
 /** Plans a move: what stops and starts at both sites, and which obstacles prevent the move. */
+import { ruleOf } from '../readiness/obstacles.ts';
+import {
+  readinessFor,
+  withRemedy,
+  type SiteObservation,
+  type SiteReadiness,
+} from '../readiness/site-readiness.ts';
 import {
   furtherReason,
   isUnseen,
   isUp,
   type Obstacle,
   type SiteTicketReport,
-  type ReportedObstacle,
 } from '../report/member-report.ts';
-import { behindText } from '../readiness/copies.ts';
 import { type Copy, copyAt } from '../report/copy-report.ts';
-import { untiedHere } from '../readiness/tied-resources.ts';
+import { isOnlyPartOf, untiedHere } from '../readiness/tied-resources.ts';
 import { untriedHandler } from '../report/untried-handler.ts';
-import { UNMANAGED } from '../view/service-state.ts';
-import type { MoveOrder, MoveFacts, SiteObservation } from './model.ts';
-import { isTemporary, waitsOf } from './voters.ts';
-import { isOnlyPartOf } from '../readiness/ready-sites.ts';
-import { receivedCode } from '../../base/problem.ts';
+import type { MoveOrder, MoveFacts } from './model.ts';
+import { missingVotes } from './voters.ts';
 
 export interface MovePlan {
   /** Empty: the move can begin. */
@@ -90,11 +92,32 @@ export function stopsFirst(seen: SiteObservation): string | null {
 
 type Seen = Pick<MoveFacts, 'holder' | 'from' | 'to' | 'timing' | 'quorum' | 'others'>;
 
+type Wanted = Pick<MoveOrder, 'ticket' | 'from' | 'to' | 'isForced' | 'purpose'>;
+
+/** Adds the conditions at the holder and in the ring to the readiness of the target. */
+export function moveReadiness(order: Wanted, seen: Omit<Seen, 'timing'>): SiteReadiness {
+  const { from, to } = seen;
+  const service = tiedAt(from);
+  const target = readinessFor(order.purpose ?? 'move', {
+    address: order.to,
+    site: to,
+    copy: copyBehind(order.to, [from, to]),
+    hasService: service.length > 0,
+    models: [service],
+  });
+  return {
+    obstacles: [
+      ...obstaclesAtHome(order, seen),
+      ...target.obstacles.filter((one) => !order.isForced || isBeyondForce(one)),
+    ],
+    waits: target.waits.length > 0 ? target.waits : missingVotes(order, seen),
+  };
+}
+
 export function planMove(order: MoveOrder, seen: Seen): MovePlan {
   const { from, to } = seen;
   return {
-    obstacles: obstaclesOf(order, seen),
-    waits: waitsOf(order, seen),
+    ...moveReadiness(order, seen),
     stops: from.kind === 'report' ? from.ticket.resources.filter(isRunning).map(idOf) : [],
     starts: startsAt(from, to),
     lacking: untiedHere(tiedAt(to), tiedAt(from)),
@@ -138,30 +161,19 @@ const unknownOf = (address: string, seen: SiteObservation): string =>
 const untriedAt = (address: string, seen: SiteObservation): string =>
   seen.kind === 'report' ? (untriedHandler(seen.ticket, address) ?? '') : '';
 
-/** Obstacles that `--force` cannot override. */
-const finalCodes: ReadonlySet<string> = new Set([
-  'holder-changed',
-  'holder-silent',
-  'target-silent',
-  'held-twice',
-  'holder-blocked',
-  'copy-behind',
-  UNMANAGED,
-]);
-
 /** All obstacles in one message, with the flag that overrides them if that is possible. */
 export function obstacleText(obstacles: readonly Obstacle[]): string {
   const text = obstacles.map(({ message }) => message.trim().replaceAll(/\s+/g, ' ')).join('; ');
-  const isFinal = obstacles.length === 0 || obstacles.some(({ code }) => finalCodes.has(code));
+  const isFinal = obstacles.length === 0 || obstacles.some(isBeyondForce);
   return isFinal ? text : `${text}, use --force to override`;
 }
 
-/** This is no obstacle if the ticket has no resources at home either. */
-const NOTHING_TIED = 'nothing-tied';
-/** No obstacle to a move, which somebody has asked for. */
-const NOT_BY_ITSELF = 'takeover-excluded';
+const isBeyondForce = (one: Obstacle): boolean => ruleOf(one).move === 'refused';
 
-function obstaclesOf(order: MoveOrder, { holder, from, to }: Seen): readonly Obstacle[] {
+function obstaclesAtHome(
+  order: Wanted,
+  { holder, from, to }: Omit<Seen, 'timing'>,
+): readonly Obstacle[] {
   const found: Obstacle[] = [];
   if (holder.kind !== 'site' || holder.address !== order.from) {
     const message = `${order.from} no longer holds the ticket`;
@@ -171,21 +183,13 @@ function obstaclesOf(order: MoveOrder, { holder, from, to }: Seen): readonly Obs
     const message = `${order.from} does not answer and cannot be asked to stop its resources (${from.reason}); if it is down, another site takes the ticket when the lease expires`;
     found.push({ code: 'holder-silent', message });
   }
-  if (to.kind === 'silent') {
-    found.push({ code: 'target-silent', message: `${order.to} does not answer: ${to.reason}` });
-  }
   if ([from, to].every((site) => site.kind === 'report' && site.ticket.manualTerm !== undefined)) {
     const message = `${order.ticket} is held twice, by ${order.from} and ${order.to}; revoke it at the site that must stop: geo booth ticket revoke ${order.ticket} SITE`;
     found.push({ code: 'held-twice', message });
   }
-  found.push(...unmanagedAt(order.from, from), ...behindAt(order, [from, to]));
+  found.push(...unmanagedAt(order.from, from));
   if (to.kind !== 'report' || order.isForced) return found;
-  found.push(...blockedAt(order.from, from), ...harshLoss(order, from, to.ticket));
-  const hasWork = from.kind === 'report' && from.ticket.resources.length > 0;
-  const isFor = ({ code }: ReportedObstacle): boolean =>
-    (hasWork || code !== NOTHING_TIED) && code !== NOT_BY_ITSELF;
-  const lasting = to.ticket.obstacles.filter((one, _, all) => isFor(one) && !isTemporary(one, all));
-  return [...found, ...lasting.map((one) => withRemedy(one, order.to))];
+  return [...found, ...blockedAt(order.from, from), ...harshLoss(order, from, to.ticket)];
 }
 
 /** The copy at that address, if one of the sites reports that it is behind. */
@@ -194,21 +198,13 @@ export const copyBehind = (address: string, sites: readonly SiteObservation[]): 
     .map((site) => (site.kind === 'report' ? copyAt(site.ticket.copies, address) : undefined))
     .find((one) => one?.isBehind === true);
 
-/** No force overrides this: while the holder answers, there is no reason to lose its writes. */
-function behindAt({ to }: MoveOrder, sites: readonly SiteObservation[]): readonly Obstacle[] {
-  const copy = copyBehind(to, sites);
-  if (copy === undefined) return [];
-  const message = `${behindText(copy)}, so a move would lose acknowledged writes; move the ticket when that site has caught up`;
-  return [{ code: 'copy-behind', message }];
-}
-
 /** What home neither stops nor may leave running: it would run at two sites. */
 function unmanagedAt(home: string, from: SiteObservation): readonly Obstacle[] {
   if (from.kind !== 'report' || !from.ticket.resources.some((one) => one.isUnmanaged && isUp(one)))
     return [];
   const { obstacles, warnings = [] } = from.ticket;
   return [...obstacles, ...warnings]
-    .filter(({ code }) => code === UNMANAGED)
+    .filter(({ code }) => code === 'resource-unmanaged')
     .map((one) => withRemedy(one, home));
 }
 
@@ -219,19 +215,12 @@ function blockedAt(home: string, from: SiteObservation): readonly Obstacle[] {
   return blocked === '' ? [] : [{ code: 'holder-blocked', message }];
 }
 
-function withRemedy(reported: ReportedObstacle, site: string): Obstacle {
-  const obstacle = { ...reported, code: receivedCode(reported.code) };
-  const { message, next } = obstacle;
-  if (next === undefined || message.includes(next)) return obstacle;
-  return { ...obstacle, message: `${message}; on ${site}: ${next}` };
-}
-
 /**
  * A home that cannot report its loss-policies is assumed to have those of the target: losing the ticket there may fence
  * the host or leave resources running.
  */
 function harshLoss(
-  { ticket, from }: MoveOrder,
+  { ticket, from }: Wanted,
   seen: SiteObservation,
   { standby }: SiteTicketReport,
 ): readonly Obstacle[] {

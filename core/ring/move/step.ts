@@ -12,15 +12,8 @@
  * checks which site holds the ticket, and asks again if needed.
  */
 import { unreachable } from '../../base/assert.ts';
-import type {
-  Answer,
-  KnownHolder,
-  MoveOrder,
-  MoveState,
-  MoveFacts,
-  SiteObservation,
-  Stage,
-} from './model.ts';
+import type { SiteObservation } from '../readiness/site-readiness.ts';
+import type { Answer, KnownHolder, MoveOrder, MoveState, MoveFacts, Stage } from './model.ts';
 import {
   expectedAt,
   mayStillRun,

@@ -6,6 +6,7 @@ import { standsAfterMs } from '../ticket/election-times.ts';
 import { allBehindText } from './copies.ts';
 import { contactIn, ticketIn } from '../report/member-report.ts';
 import { linkState } from './links.ts';
+import { ruleOf } from './obstacles.ts';
 import { FailoverOutlook } from './outlook-document.ts';
 import type { SeenMember } from './reachability.ts';
 import { sitesThatCanRun, wouldStand, type SiteFacts } from './ready-sites.ts';
@@ -108,7 +109,7 @@ function wouldAnswer(voter: SeenMember, site: SeenMember): boolean {
 function supportsTakeover({ report }: SeenMember, ticket: string): boolean {
   if (report?.takeovers !== undefined) return report.takeovers[ticket]?.wouldVote === true;
   const obstacles = ticketIn(report, ticket)?.obstacles ?? [];
-  return !obstacles.some(({ code }) => code === 'ticket-frozen' || code === 'revoke-unknown');
+  return obstacles.map(ruleOf).every(({ vote }) => vote === 'yes' || vote === 'later');
 }
 
 /** A site counts votes among the members that it knows itself, and while they change among the former ones too (R18). */

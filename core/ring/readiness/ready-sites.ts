@@ -1,9 +1,17 @@
 /** Decides from the reports of the sites which of them would run the service of a ticket. */
 import { copyOf } from './copies.ts';
 import { ticketIn, type SiteTicketReport } from '../report/member-report.ts';
+import { ruleOf } from './obstacles.ts';
 import { isRefused, runsTwice, type SeenMember } from './reachability.ts';
 import type { TicketDocument } from '../report/ring-documents.ts';
 import type { RingVotes } from './ring-votes.ts';
+import {
+  isReady,
+  observationIn,
+  readinessFor,
+  type SiteObservation,
+  type SiteReadiness,
+} from './site-readiness.ts';
 
 export interface SiteFacts {
   readonly ticket: TicketDocument;
@@ -26,19 +34,37 @@ export const cannotReport = ({ isGeobooth, latest }: SeenMember): boolean =>
 export const hasCurrentReport = ({ isSelf, report, latest }: SeenMember): boolean =>
   isSelf || (report !== null && latest?.problem === null);
 
-/** Every other obstacle counts, also one of a later release. `nothing-tied` depends on the other sites. */
-const HARMLESS: readonly string[] = ['nothing-tied', 'prerequisite-manual', 'cluster-full'];
+/** What the last request for its report has shown about a member. */
+export function observationOf(one: SeenMember, { ring, ticket }: SiteFacts): SiteObservation {
+  const { problem: found = null } = one.latest ?? {};
+  const reason = found?.message ?? 'it gives no usable report';
+  if (!one.isThere || isRefused(one) || runsTwice(one, ring.seen))
+    return { kind: 'silent', reason };
+  if (cannotReport(one)) return { kind: 'mute', reason };
+  return found === null && one.report !== null
+    ? observationIn(one.report, ticket.ticket)
+    : { kind: 'silent', reason };
+}
 
-function canRun(site: SeenMember, facts: SiteFacts): boolean {
-  if (!site.isThere || isRefused(site) || runsTwice(site, facts.ring.seen)) return false;
-  if (copyOf(site, facts)?.isBehind === true) return false;
-  if (cannotReport(site)) return true;
-  const report = currentReport(site, facts);
-  return (
-    report !== undefined &&
-    report.obstacles.every(({ code }) => HARMLESS.includes(code)) &&
-    !lacksResources(site, facts)
-  );
+export const failoverReadiness = (site: SeenMember, facts: SiteFacts): SiteReadiness =>
+  readinessFor('failover', {
+    address: site.address,
+    site: observationOf(site, facts),
+    copy: copyOf(site, facts),
+    hasService: facts.ring.seen.some(
+      (other) => other !== site && hasResources(other, facts.ticket),
+    ),
+    models: modelSites(facts).map((one) => tiedAt(one, facts.ticket)),
+  });
+
+const canRun = (site: SeenMember, facts: SiteFacts): boolean =>
+  isReady(failoverReadiness(site, facts));
+
+/** The holder shows what the service consists of. Without its report, any site does that could run what it has. */
+function modelSites({ holder, ring, ticket }: SiteFacts): readonly SeenMember[] {
+  const isWhole = ({ report }: SeenMember): boolean =>
+    ticketIn(report, ticket.ticket)?.resources.every(({ wrong }) => wrong === undefined) === true;
+  return holder !== null && holder.report !== null ? [holder] : ring.seen.filter(isWhole);
 }
 
 /** undefined: the site has not answered the last request, or does not have the ticket. */
@@ -60,33 +86,11 @@ const hasResources = (site: SeenMember, ticket: TicketDocument): boolean =>
   tiedAt(site, ticket).length > 0 ||
   site.latest?.remembered?.tiedTickets.includes(ticket.ticket) === true;
 
-/** A site with resources of its own may use them instead of those of the other site, so only a true subset counts. */
-export function isOnlyPartOf(here: readonly string[], there: readonly string[]): boolean {
-  const all = new Set(there);
-  return here.length < all.size && here.every((id) => all.has(id));
-}
-
-function lacksResources(site: SeenMember, facts: SiteFacts): boolean {
-  const here = tiedAt(site, facts.ticket);
-  if (here.length === 0) return runsNothing(site, facts);
-  // The holder shows what the service consists of. Without its report, any site does that could run what it has.
-  const { holder, ring, ticket } = facts;
-  const isWhole = ({ report }: SeenMember): boolean =>
-    ticketIn(report, ticket.ticket)?.resources.every(({ wrong }) => wrong === undefined) === true;
-  const compared = holder !== null && holder.report !== null ? [holder] : ring.seen.filter(isWhole);
-  return compared.some((other) => isOnlyPartOf(here, tiedAt(other, ticket)));
-}
-
-/** With one of these, a site takes no ticket automatically. */
-const EXCLUDING: readonly string[] = [
-  ...['site-standby', 'takeover-excluded', 'handler-failed', 'prerequisite-auto'],
-  ...['ticket-frozen', 'revoke-unknown'],
-];
-
 /** The site has reported that nothing keeps it from standing for election. It may still be unable to run the service. */
 export const wouldStand = (site: SeenMember, facts: SiteFacts): boolean =>
   copyOf(site, facts)?.isBehind !== true &&
-  currentReport(site, facts)?.obstacles.every(({ code }) => !EXCLUDING.includes(code)) === true;
+  currentReport(site, facts)?.obstacles.every((one) => ruleOf(one).failover !== 'excluded') ===
+    true;
 
 /** 2: the site would run the whole service; 1: a part of it; 0: nothing. */
 export function fitnessOf(site: SeenMember, facts: SiteFacts): number {

@@ -9,3 +9,9 @@ export function untiedHere(here: readonly string[], there: readonly string[]): r
   const missing = there.filter((id) => !known.has(id));
   return missing.length === there.length ? [] : missing;
 }
+
+/** A site with resources of its own may use them instead of those of the other site, so only a true subset counts. */
+export function isOnlyPartOf(here: readonly string[], there: readonly string[]): boolean {
+  const all = new Set(there);
+  return here.length < all.size && here.every((id) => all.has(id));
+}

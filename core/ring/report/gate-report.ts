@@ -3,7 +3,7 @@ import type { MemberId } from '../../base/address.ts';
 import { msBetween } from '../../base/instant.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { declarationOf } from '../ticket/declarations.ts';
-import { assumedOverrunMs, isAtGate, pausedBy, waitAtGate } from '../ticket/gate.ts';
+import { assumedOverrunMs, isAtGate, mayStillServe, pausedBy, waitAtGate } from '../ticket/gate.ts';
 import { contextOf } from '../member/run-ticket.ts';
 import { unreachableMs } from '../ticket/lease-times.ts';
 import { shownHolder, type TicketState } from '../ticket/state.ts';
@@ -64,7 +64,7 @@ export function startWaitOf(member: Member, slot: TicketSlot, moment: Moment): S
 /** The other sites that say that they still stop the service. Each repetition extends the wait of a new holder. */
 export const stoppingSites = (member: Member, { state }: TicketSlot, { now }: Moment): string[] =>
   state.gate.declarations
-    .filter((one) => one.state === 'stopping' || one.state === 'stuck')
+    .filter(mayStillServe)
     .filter(({ site, until }) => site !== member.setup.self.id && until > now)
     .map(({ site }) => addressOf(member, site));
 

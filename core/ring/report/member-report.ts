@@ -10,6 +10,7 @@ import { MembersChange } from './members-change.ts';
 import type { Problem } from '../../base/problem.ts';
 import type { Trouble } from './named-state.ts';
 import { orNull } from './or-null.ts';
+import { RingSettings } from './ring-settings.ts';
 import { WitnessReport } from './witness-report.ts';
 
 const text = Type.String({ maxLength: 1000 });
@@ -55,6 +56,12 @@ const UnderTicket = Type.Object({
       maxLength: 1000,
       description:
         'where its instances run, as crm_mon has them: `promoted on alpha; unpromoted on beta`',
+    }),
+  ),
+  isSwitchedOff: Type.Optional(
+    Type.Boolean({
+      description:
+        'true: it does not run because of an operator, who has disabled or banned it, or put its nodes into standby',
     }),
   ),
   isUnmanaged: Type.Optional(
@@ -187,8 +194,10 @@ export const isUp = ({ state, isUnpromoted }: SiteTicketReport['resources'][numb
 
 /** Whether the site's cluster did not answer, so that resources may run although none are reported. */
 export const isUnseen = ({ resources, obstacles }: SiteTicketReport): boolean =>
-  resources.length === 0 &&
-  obstacles.some(({ code }) => code === 'cluster-unseen' || code === 'cluster-slow');
+  resources.length === 0 && obstacles.some(isAboutUnseen);
+
+export const isAboutUnseen = ({ code }: ReportedObstacle): boolean =>
+  code === 'cluster-unseen' || code === 'cluster-slow';
 
 const MoveUnderWay = Type.Object({
   ticket: Type.String({ maxLength: 63 }),
@@ -244,6 +253,12 @@ export const Capacity = orNull(
 
 const PartInTakeover = Type.Object({
   wouldVote: Type.Boolean(),
+  holder: Type.Optional(
+    Type.Object(
+      { address: text, term: Type.Integer(), leftMs: Type.Number() },
+      { description: 'the site whose lease this member supports' },
+    ),
+  ),
   waitMs: orNull(
     Type.Number({
       description:
@@ -343,6 +358,12 @@ export const MemberReport = Type.Object(
     movesOnFailure: Type.Optional(
       Type.Boolean({
         description: 'true: move-on-failure is on, also for sites that do not set it',
+      }),
+    ),
+    ringSettings: Type.Optional(RingSettings),
+    announcesChanges: Type.Optional(
+      Type.Boolean({
+        description: 'true: it notifies the other members of every change of its resources',
       }),
     ),
     capacity: Type.Optional(Capacity),

@@ -9,7 +9,7 @@ import { twinsText } from '../member/duplicate-member.ts';
 import { unfreezeCommand } from '../ticket/freeze-on-assertion.ts';
 import { grantCommand, helplessSite, unknownText } from '../ticket/lost-journal.ts';
 import { isAbstaining, leftMs } from '../ticket/lease-times.ts';
-import { mayBeGranted } from '../ticket/state.ts';
+import { mayBeGranted, shownHolder } from '../ticket/state.ts';
 import { describePrerequisite, unmetPrerequisite } from '../config/attr-prereq.ts';
 import { excludedBecause, standsWithinMs } from '../ticket/election-times.ts';
 import { keyFingerprint } from '../wire/authentication.ts';
@@ -75,6 +75,7 @@ export function memberReport(member: Member, moment: Moment, around: Surrounding
     cluster,
     takeovers: takeoversOf(member, moment),
     ...(around.movesOnFailure === true ? { movesOnFailure: true } : {}),
+    ...(cluster === 'embedded' ? { announcesChanges: true } : {}),
     capacity: capacityOf(member),
     shortcomings: [...twinsHeard(member), ...shortcomings].map(withinLimit),
     tickets: [...member.tickets.values()]
@@ -115,11 +116,26 @@ const takeoversOf = (member: Member, moment: Moment): Record<string, PartInTakeo
       .filter(([, { config }]) => config.mode === 'automatic')
       .map(([name, slot]) => {
         const wouldVote = slot.state.frozen === null && !slot.state.isUnconfirmed;
-        const part = { wouldVote, waitMs: takeoverWaitMs(member, slot, moment) };
+        const part = {
+          wouldVote,
+          ...supportedHolder(member, slot, moment),
+          waitMs: takeoverWaitMs(member, slot, moment),
+        };
         const stopping = stoppingSites(member, slot, moment);
         return [name, stopping.length === 0 ? part : { ...part, stopping }];
       }),
   );
+
+function supportedHolder(
+  { setup: { self, config } }: Member,
+  { state }: TicketSlot,
+  { now }: Moment,
+): Pick<PartInTakeover, 'holder'> {
+  const holder = shownHolder(state, { self: self.id, now });
+  const address = config.members.find(({ id }) => id === holder?.id)?.address.text;
+  if (holder === null || address === undefined) return {};
+  return { holder: { address, term: holder.term, leftMs: Math.round(leftMs(holder.until, now)) } };
+}
 
 /** An arbitrator reports only the tickets for which it does not vote. */
 const isStoppedHere = ({ state }: TicketSlot, { now }: Moment): boolean =>

@@ -226,13 +226,17 @@ export function assumedOverrunMs(gate: Gate, { config }: Pick<Scene, 'config'>):
 /** When the service has stopped at that site; -Infinity: there is nothing to wait for. */
 function endOf(one: Declaration, { gate, grantRequest }: TicketState, scene: Scene): number {
   if (one.site === scene.self.id || one.state === 'stopped') return -Infinity;
-  // A later start has waited for this declaration, or was forced past it. Only a site that says it still stops may have outlasted that.
-  if (one.term < gate.clearedTerm) return isStopping(one) ? one.until : -Infinity;
+  // A later start has waited for this declaration, or was forced past it. A site that still answers may have outlasted that.
+  if (one.term < gate.clearedTerm) return mayStillServe(one) ? one.until : -Infinity;
   if (one.state !== 'assumed') return one.overrunMs === Infinity ? Infinity : one.until;
   // A move has watched the stops of a site that cannot report them itself.
   if (grantRequest?.isHandedOver === true) return -Infinity;
   return one.until + assumedOverrunMs(gate, scene);
 }
+
+/** The site is stopping the service, or has once run it and has not read its cluster yet. */
+export const mayStillServe = (one: Statement): boolean =>
+  isStopping(one) || (one.state === 'unknown' && one.term > 0);
 
 const unnamedEnd = (gate: Gate, scene: Scene): number =>
   (gate.unnamedUntil ?? -Infinity) + assumedOverrunMs(gate, scene);

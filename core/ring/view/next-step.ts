@@ -1,10 +1,11 @@
 /** Chooses the one command that an operator should type next for a ticket, and where. */
+import { ruleOf } from '../readiness/obstacles.ts';
 import type { CutOff } from './without-quorum.ts';
 import type { Explanation, Finding, Readiness } from './explanation.ts';
 import { revokeSurplus, silentClaims } from './double-grant.ts';
 import type { SeenMember } from '../readiness/reachability.ts';
 import type { TicketDocument } from '../report/ring-documents.ts';
-import { FENCED, STUCK } from './status-headline.ts';
+import { FENCED } from './status-headline.ts';
 
 type Step = Explanation['next'];
 
@@ -54,7 +55,7 @@ function firstGrant({ ticket, about, standby, findings }: StepFacts): Step {
 function moveAway({ ticket: { ticket, leader }, about, findings }: StepFacts): Step {
   const [target] = about.standbySites;
   const isDown = about.verdict?.state === 'down' || about.verdict?.state === 'partly';
-  const isStuck = findings.some(({ code, member }) => member === leader && STUCK.includes(code));
+  const isStuck = findings.some((one) => one.member === leader && ruleOf(one).pinsService);
   if (leader === null || target === undefined || !isDown || isStuck) return null;
   return { member: null, command: `geo booth ticket move ${ticket} ${target}` };
 }

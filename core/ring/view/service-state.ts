@@ -10,9 +10,6 @@ interface ServiceFacts extends Pick<SiteFacts, 'ticket' | 'ring'> {
   readonly takenEpochMs: number;
 }
 
-/** The obstacle at a holder whose cluster leaves resources alone. */
-export const UNMANAGED = 'resource-unmanaged';
-
 export const verdict = (state: VerdictState, weight: Severity, text: string): Verdict => ({
   state,
   weight,
@@ -79,7 +76,7 @@ type Resource = SiteTicketReport['resources'][number];
 
 /** The site itself says why, for example that it is in maintenance. */
 const unmanagedText = ({ obstacles }: SiteTicketReport, resources: readonly Resource[]): string =>
-  obstacles.find(({ code }) => code === UNMANAGED)?.message ??
+  obstacles.find(({ code }) => code === 'resource-unmanaged')?.message ??
   `nothing starts or stops ${resources.map(({ id }) => id).join(', ')}`;
 
 function upAt(

@@ -4,6 +4,7 @@
  */
 import { askerText } from '../history/record-text.ts';
 import { PAUSED } from '../readiness/failover-outlook.ts';
+import { ruleOf } from '../readiness/obstacles.ts';
 import { FailoverOutlook } from '../readiness/outlook-document.ts';
 import { dataLossText } from './copy-findings.ts';
 import { mayRunText } from './without-quorum.ts';
@@ -11,7 +12,7 @@ import { forcedGrant, overrunText, pauseText, startWaitText, waitAt } from './ga
 import { allBehindText } from '../readiness/copies.ts';
 import { silentClaims } from './double-grant.ts';
 import { cannotReport, hasCurrentReport } from '../readiness/ready-sites.ts';
-import { serviceAt, UNMANAGED, verdict } from './service-state.ts';
+import { serviceAt, verdict } from './service-state.ts';
 import type { Origin, Verdict } from './explanation.ts';
 import {
   furtherReason,
@@ -294,13 +295,9 @@ function moveOf({ ticket, ring, holder }: VerdictFacts): MoveUnderWay | null {
 
 /** The obstacle at a site whose host is to be fenced. */
 export const FENCED = 'host-fenced';
-/** What keeps the service where it is: a resource that does not stop, a ticket in standby, or a maintenance. */
-export const STUCK: readonly string[] = ['resource-blocked', 'ticket-standby', UNMANAGED];
 
 const isStuckAt = (found: SiteTicketReport | undefined): boolean =>
-  [...(found?.obstacles ?? []), ...(found?.warnings ?? [])].some(({ code }) =>
-    STUCK.includes(code),
-  );
+  [...(found?.obstacles ?? []), ...(found?.warnings ?? [])].some((one) => ruleOf(one).pinsService);
 
 /** Resources that a site has not stopped although it does not hold the ticket any more. */
 interface Leftover {

@@ -44,6 +44,7 @@ const CIB_FOLDER = '/var/lib/pacemaker/cib';
 export function runPacemaker(options: PacemakerOptions): PacemakerCluster {
   const { clock, log, programs, cibFolder = CIB_FOLDER } = options;
   let watcher: FSWatcher | null = null;
+  let onChange = (): void => undefined;
   const driver = drivePacemaker(
     {
       clock,
@@ -54,6 +55,7 @@ export function runPacemaker(options: PacemakerOptions): PacemakerCluster {
         watcher ??= watchFolder(cibFolder, () => {
           driver.lookSoon();
           stops.pollSoon();
+          onChange();
         });
         const program = programs?.[tool] ?? tool;
         return startTool({ program, ...call, outputCharactersMax: XML_MAX_CHARACTERS }, done);
@@ -63,7 +65,12 @@ export function runPacemaker(options: PacemakerOptions): PacemakerCluster {
   );
   const stops = watchStops(driver, stopsWorld(options));
   return {
-    port: stops.port,
+    port: {
+      ...stops.port,
+      onChange: (listener) => {
+        onChange = listener;
+      },
+    },
     shortcomings: () => shortcomings(driver.state()),
     changedThere: () => contradictions(driver.state()),
     takeSeat: (of) => takeSeat({ ...driver, readStops: stops.readStops }, of, log),

@@ -2,20 +2,21 @@
  * A daemon's life on its host, as `core/daemon/lifecycle.ts` leads it: open the journal, read the
  * cluster, run the member over the ports; die, stop, continue, come back after a reboot.
  */
-import type { Instant } from '../../../core/base/instant.ts';
 import type { DurableJournal } from '../../../core/daemon/journal/journal.ts';
 import { openJournal } from '../../../core/daemon/journal/open-journal.ts';
 import { type RunningMember, runMember } from '../../../core/daemon/run-member.ts';
 import { keepSiteMemory, type MemoryKeeper, recallSite } from '../../../core/daemon/site-memory.ts';
 import type { Recollection } from '../../../core/ring/member/model.ts';
-import type { ClusterPort, ClusterTicket } from '../../../core/ring/member/ports.ts';
+import type { ClusterPort, ClusterTicket, OwnReport } from '../../../core/ring/member/ports.ts';
 import { remember } from '../../../core/ring/member/journal-entry.ts';
 import { listProblem } from '../../../core/ring/member/member-list.ts';
+import { withMoveStandby } from '../../cluster/move-standby.ts';
 import { clockOf, type DaemonScene, later, logOf, portsOf } from './daemon-ports.ts';
 import { bootMs, momentOf, wallMs } from './host-clock.ts';
 import { type Host, reach } from './host.ts';
 import type { Seat } from './pacemaker-cluster.ts';
 import type { Ring } from './ring.ts';
+import type { ClusterDaemon } from './site-cluster.ts';
 import { witnessPort } from './store-port.ts';
 import { stream } from './streams.ts';
 
@@ -108,9 +109,15 @@ function endAndRestart(ring: Ring, host: Host, why: string): void {
   });
 }
 
+export const daemonScene = (ring: Ring, host: Host): DaemonScene => ({
+  ring,
+  host,
+  guard: (call) => guard(ring, host, call),
+});
+
 async function bringUp(ring: Ring, host: Host): Promise<void> {
   const { run } = host;
-  const scene: DaemonScene = { ring, host, guard: (call) => guard(ring, host, call) };
+  const scene = daemonScene(ring, host);
   const reply = (call: () => void): void => {
     reach(host, run, () => {
       guard(ring, host, call);
@@ -156,8 +163,7 @@ async function bringUp(ring: Ring, host: Host): Promise<void> {
     lists,
   };
   const clock = clockOf(scene);
-  const moment = { momentOf: (at: Instant) => momentOf(host, at), clock };
-  const port = host.cluster?.port({ ...moment, reply, log: logOf(scene) }) ?? null;
+  const port = openCluster(scene, { clock, reply });
   takeSeat(host, (seat) => {
     if (seat === null) return refuse('its cluster does not answer');
     loadCluster(host, port, (cluster) => {
@@ -176,6 +182,17 @@ async function bringUp(ring: Ring, host: Host): Promise<void> {
       });
     });
   });
+}
+
+function openCluster(
+  scene: DaemonScene,
+  daemon: Pick<ClusterDaemon, 'clock' | 'reply'>,
+): ClusterPort | null {
+  const { host } = scene;
+  const log = logOf(scene);
+  if (host.cluster === null) return null;
+  const port = host.cluster.port({ ...daemon, log, momentOf: (at) => momentOf(host, at) });
+  return withMoveStandby(port, { log, defer: (afterMs, call) => void later(scene, afterMs, call) });
 }
 
 const onlyNode: Seat = {
@@ -232,6 +249,10 @@ function runDaemon(
     seat === onlyNode
       ? null
       : keepSiteMemory(seat, ports.journal, { ...world, self: host.member.id });
+  let answering: OwnReport | null = null;
+  const report: OwnReport = {
+    ask: (done, from) => (answering === null ? done(null) : answering.ask(done, from)),
+  };
   const running = runMember(
     {
       setup: {
@@ -241,7 +262,7 @@ function runDaemon(
         random,
         formatTime: (epochMs) => new Date(epochMs).toISOString().slice(0, 19).replace('T', ' '),
       },
-      ports: { ...ports, journal: keeper?.journal ?? ports.journal },
+      ports: { ...ports, report, journal: keeper?.journal ?? ports.journal },
       bootId: host.bootId,
       defer,
       openWitness: (witness) => witnessPort(scene, witness),
@@ -250,7 +271,9 @@ function runDaemon(
   );
   if (keeper !== null) keepers.set(running, keeper);
   // A start may end in a crash of its own making.
-  if (host.run === run) host.running = running;
+  if (host.run !== run) return running;
+  host.running = running;
+  answering = ring.openControlPlane(host, running);
   return running;
 }
 

@@ -27,6 +27,7 @@ import type {
 } from './site-cluster.ts';
 
 export interface PacemakerCluster extends SiteCluster {
+  readonly stored: ReadonlyMap<string, ClusterTicket>;
   /** For the daemon whose port was made last; null: the cluster does not answer. */
   readonly takeSeat: (done: (seat: Seat | null) => void) => void;
   /** The settings of the service have changed, which Pacemaker writes to the folder that the daemon watches. */
@@ -37,6 +38,8 @@ export interface PacemakerCluster extends SiteCluster {
   readonly repair: () => void;
   /** No lease rule is in force for the ticket. */
   readonly isUnguarded: (ticket: string) => boolean;
+  /** For the daemon whose port was made last. A ticket is missing if the cluster has not answered. */
+  readonly report: StopsWorld['report'];
 }
 
 export interface Seat extends SharedMemory {
@@ -73,6 +76,7 @@ export function createPacemakerCluster(scene: PacemakerScene): PacemakerCluster 
   let tokens = 0;
   let driver: PacemakerDriver | null = null;
   let stops: StopsWatch | null = null;
+  let polls: StopsWorld | null = null;
   return {
     stored,
     resources,
@@ -93,7 +97,8 @@ export function createPacemakerCluster(scene: PacemakerScene): PacemakerCluster 
         run: (call: ToolCall, done: (exit: ToolExit) => void) => tools.run(daemon, call, done),
       };
       driver = drivePacemaker(world, startPacemaker({ isLeaseEnforced: true }));
-      stops = watchStops(driver, stopsWorld(scene, daemon, stored));
+      polls = stopsWorld(scene, daemon, stored);
+      stops = watchStops(driver, polls);
       return stops.port;
     },
     takeSeat: (done) => {
@@ -111,6 +116,7 @@ export function createPacemakerCluster(scene: PacemakerScene): PacemakerCluster 
       });
     },
     noteConfiguration: () => stops?.pollSoon(),
+    report: (names, done) => polls?.report(names, done),
     byHand,
     repair: () => {
       for (const [, { next = '' }] of driver === null ? [] : contradictions(driver.state()))
@@ -194,12 +200,29 @@ function reportOn(
   const now = resources.state(ticket);
   const { stopTimeoutMs, maintenances } = host().service;
   const failed = { state: 'failed', isFinal: true, reason: 'its stop has failed' } as const;
-  const sound = { state: now === 'running' ? 'started' : now, reason: '' } as const;
+  const sound = {
+    state: now === 'running' ? 'started' : now,
+    reason: '',
+    isUnmanaged: maintenances > 0 && now !== 'stopped',
+  } as const;
   const isWaitedFor = stored?.granted !== true && now !== 'stopped';
   return {
     resources: [{ id: ticket, ...(resources.hasFailed(ticket) ? failed : sound) }],
     waitingFor: isWaitedFor ? [{ resource: ticket, reason: '' }] : [],
-    obstacles: [],
+    obstacles:
+      maintenances === 0
+        ? []
+        : [
+            {
+              code: now === 'stopped' ? 'resource-held-back' : 'resource-unmanaged',
+              message: 'maintenance mode',
+            },
+          ],
+    standby: {
+      isOn: stored?.standby === true,
+      running: now === 'stopped' ? [] : [{ resource: ticket, reason: '' }],
+      harsh: [],
+    },
     longestStopMs: stopTimeoutMs,
     ...(maintenances > 0 ? { cannotStop: 'the cluster is in maintenance mode' } : {}),
     isIdle,

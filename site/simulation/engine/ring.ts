@@ -4,7 +4,9 @@
  */
 import { assert } from '../../../core/base/assert.ts';
 import type { MemberId } from '../../../core/base/address.ts';
+import type { RunningMember } from '../../../core/daemon/run-member.ts';
 import type { RingConfig } from '../../../core/ring/config/model.ts';
+import type { OwnReport } from '../../../core/ring/member/ports.ts';
 import type { AuthKey } from '../../../core/ring/wire/authentication.ts';
 import { decodeDatagram } from '../../../core/ring/wire/decode-datagram.ts';
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
@@ -43,6 +45,8 @@ export interface Ring {
   requests: number;
   /** Hands a datagram to the process of a host. */
   deliver: (host: Host, bytes: Uint8Array) => void;
+  /** Starts the reports and moves of a daemon, and returns what answers requests for its report; null: it has none. */
+  openControlPlane: (host: Host, running: RunningMember) => OwnReport | null;
   onAnswer: (host: string, connection: number, bytes: Uint8Array, isFinal: boolean) => void;
 }
 
@@ -122,6 +126,7 @@ export function createRing(options: RingOptions): Ring {
     isSettling: false,
     requests: 0,
     deliver: () => undefined,
+    openControlPlane: () => null,
     onAnswer: () => undefined,
   };
   return ring;

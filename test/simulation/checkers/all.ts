@@ -10,6 +10,7 @@ import { journalPrefixes } from './journal-prefixes.ts';
 import { lateRenewal } from './late-renewal.ts';
 import { leaseEnd } from './lease-end.ts';
 import { liveness } from './liveness.ts';
+import { moves } from './moves.ts';
 import { mutualExclusion } from './mutual-exclusion.ts';
 import { needlessStops } from './needless-stops.ts';
 import { needlessTerms } from './needless-terms.ts';
@@ -36,6 +37,7 @@ export const allCheckers: readonly CheckerKind[] = [
   needlessStops,
   routineWork,
   recovery,
+  moves,
   releasedTerms,
   restarts,
   leaseEnd,

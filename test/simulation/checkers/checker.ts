@@ -64,6 +64,11 @@ export interface CheckScene {
 export interface ObservedHost {
   readonly name: string;
   readonly memberId: number;
+  readonly address: string;
+  /** The ids in the booth.conf that its daemon has read last. */
+  readonly memberIds: () => readonly number[];
+  /** A move has put the ticket into standby in its cluster. */
+  readonly isInStandby: (ticket: string) => boolean;
   readonly isSite: boolean;
   readonly isPacemaker: boolean;
   readonly isWitness: boolean;
@@ -125,6 +130,12 @@ export const checkScene = (
 const observed = (host: Host): ObservedHost => ({
   name: host.name,
   memberId: host.member.id,
+  address: host.member.address.text,
+  memberIds: () => host.configInForce.members.map(({ id }) => id),
+  isInStandby: (ticket) =>
+    host.pacemaker?.stored.get(ticket)?.standby ??
+    host.embedded?.state()?.cib.tickets.get(ticket)?.isStandby ??
+    false,
   isSite: host.cluster !== null,
   isPacemaker: host.pacemaker !== null,
   stopTimeoutMs: () => host.service.stopTimeoutMs,
@@ -179,3 +190,7 @@ export const runsByGrant = (host: ObservedHost, ticket: string): boolean =>
 
 export const automaticTickets = ({ tickets }: Plan): TicketPlan[] =>
   tickets.filter(({ mode }) => mode === 'automatic');
+
+/** A move asks the holder to stop the service. */
+export const isStandbyRequest = (seen: Observation): boolean =>
+  seen.kind === 'logged' && seen.event.event === 'standby-asked';

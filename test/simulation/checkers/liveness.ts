@@ -36,16 +36,25 @@ export const liveness: CheckerKind = {
       `192.0.2.${String(11 + plan.hosts.findIndex((host) => host.name === name))}`;
     let healedAtMs = 0;
     /**
-     * An operator may have to grant these again: they left a booth.conf for a while, or their holder lost its journal while
-     * another site could not write down that the ticket was granted after a revoke (R15).
-     */
+     * An operator may have to grant these again: they left a booth.conf for a while. */
     const doubtful = new Set(
       plan.items.flatMap((item) =>
         item.kind === 'reload' && item.values === null ? item.ticket : [],
       ),
     );
-    const isOtherSiteAiling = (name: string): boolean =>
-      hosts.some((host) => host.isSite && host.name !== name && host.isAiling());
+    const forgetful = new Set<string>();
+    /** R15: journals were lost, and no member that is left has on disk that the ticket was granted after its last revoke. */
+    const isGrantForgotten = (ticket: string): boolean => {
+      const records = hosts
+        .filter(({ name }) => !isLeaving(plan, name))
+        .flatMap((host) => host.durableRecord(ticket).read()?.holder ?? []);
+      const lastTerm = (kind: string): number =>
+        Math.max(
+          -1,
+          ...records.flatMap((one) => (one.kind === kind && 'term' in one ? one.term : [])),
+        );
+      return forgetful.size > 1 && lastTerm('member') <= lastTerm('nobody');
+    };
     /** `B db`: the member has been told of a holder since it last started without a whole journal. */
     const informed = new Set<string>();
     /** R15: no site that is left knows whether the ticket was revoked, and too few others can say that it was not. */
@@ -76,7 +85,10 @@ export const liveness: CheckerKind = {
         if (book.belief(name) === 'revoked') judgeRevoked(name);
         const holders = holdersOf(name);
         const mayWait =
-          doubtful.has(name) || isPastUnknown(name) || witness.blocks(name, isOneGone);
+          doubtful.has(name) ||
+          isGrantForgotten(name) ||
+          isPastUnknown(name) ||
+          witness.blocks(name, isOneGone);
         const isHeld = holders.length === 1 || (holders.length === 0 && mayWait);
         if (book.belief(name) === 'held' && prerequisite === null && !isHeld)
           report(`after healing ${name} is held at ${String(holders.length)} sites`);
@@ -134,8 +146,7 @@ export const liveness: CheckerKind = {
       observe: (seen) => {
         book.observe(seen);
         witness.observe(seen);
-        if (seen.kind === 'forgot' && isOtherSiteAiling(seen.host))
-          for (const { name } of tickets) doubtful.add(name);
+        if (seen.kind === 'forgot') forgetful.add(seen.host);
         if (seen.kind === 'logged') onLogged(seen);
         if (seen.kind === 'fault' && !seen.isOver) onFault(seen.item);
         inform(seen);

@@ -3,7 +3,7 @@
  * two leases, and that nobody has asked for anything, nothing stops.
  */
 import { valuesIn } from '../../../site/simulation/plan.ts';
-import { automaticTickets, type CheckerKind } from './checker.ts';
+import { automaticTickets, isStandbyRequest, type CheckerKind } from './checker.ts';
 
 export const needlessStops: CheckerKind = {
   name: 'needless-stops',
@@ -19,7 +19,12 @@ export const needlessStops: CheckerKind = {
     return {
       observe: (seen) => {
         if (seen.kind === 'fault') faults += seen.isOver ? -1 : 1;
-        if (seen.kind === 'fault' || seen.kind === 'asked' || seen.kind === 'process')
+        if (
+          seen.kind === 'fault' ||
+          seen.kind === 'asked' ||
+          seen.kind === 'process' ||
+          isStandbyRequest(seen)
+        )
           troubledAtMs = nowMs();
         if (seen.kind !== 'resource' || seen.state !== 'stopping' || faults > 0) return;
         const neededMs = calmMs.get(seen.ticket) ?? Infinity;

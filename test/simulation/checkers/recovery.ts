@@ -6,7 +6,12 @@ import { MAX_DRIFT } from '../../../core/ring/ticket/clock-drift.ts';
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
 import type { Observation } from '../../../site/simulation/observation.ts';
 import { type PlanItem, type TicketValues, valuesIn } from '../../../site/simulation/plan.ts';
-import { automaticTickets, type CheckerKind, type ObservedHost } from './checker.ts';
+import {
+  automaticTickets,
+  isStandbyRequest,
+  type CheckerKind,
+  type ObservedHost,
+} from './checker.ts';
 import { driftOf } from './drift.ts';
 import { createNewWitness } from './new-witness.ts';
 import { createOperatorBook } from './operator-book.ts';
@@ -14,6 +19,7 @@ import { createPauses } from './pauses.ts';
 
 /** The random wait before an election, the rounding of spans to seconds, and the writes of a Pacemaker site. */
 const SLACK_MS = 5000;
+const MOVE_STANDBY_MS = 90_000 + SLACK_MS;
 
 /** What a site declares: `acquire-after`, or else the part of its stops that does not fit into the lease. */
 function overrunMs(values: TicketValues, stopMs: number): number {
@@ -39,7 +45,6 @@ const SILENCING: ReadonlySet<PlanItem['kind']> = new Set([
 
 /** With these the operator changes who may take over, or must grant the ticket again. */
 const needsOperator = (item: PlanItem): boolean =>
-  item.kind === 'members' ||
   item.kind === 'break-ticket' ||
   item.kind === 'forge' ||
   item.kind === 'copy' ||
@@ -52,9 +57,19 @@ export const recovery: CheckerKind = {
   name: 'recovery',
   create: (scene) => {
     const { plan, nowMs, after, hosts, report, measure } = scene;
-    if (plan.items.some(needsOperator) || plan.hosts.some(({ isIdle }) => isIdle === true))
-      return { observe: () => undefined };
-    const members = hosts.filter((_, index) => plan.hosts[index]?.isAbsent !== true);
+    if (plan.items.some(needsOperator)) return { observe: () => undefined };
+    /** The members that the serving daemons agree on; empty: their files differ, or a change may not have ended (R18). */
+    const agreedMembers = (): readonly ObservedHost[] => {
+      const serving = hosts.filter((host) => host.isServing() && !host.isWitness);
+      const ids = serving[0]?.memberIds() ?? [];
+      const isAgreed = serving.every(
+        (host) => host.memberIds().join() === ids.join() && !changing.has(host.name),
+      );
+      return isAgreed ? hosts.filter(({ memberId }) => ids.includes(memberId)) : [];
+    };
+    const changing = new Set<string>();
+    // A site that is not ready lets the others go first.
+    const mayYield = plan.hosts.some(({ isIdle }) => isIdle === true);
     const tickets = automaticTickets(plan).filter(({ prerequisite }) => prerequisite === null);
     const book = createOperatorBook(nowMs, {});
     const faults = new Set<PlanItem>();
@@ -63,6 +78,7 @@ export const recovery: CheckerKind = {
     const informed = new Map(tickets.map(({ name }) => [name, new Set<string>()]));
     let longestStopMs = 0;
     let changes = 0;
+    let standbyUntilMs = 0;
     const delayed = new WeakSet<RingMessage>();
     const pauses = createPauses(scene);
     const witness = createNewWitness(plan);
@@ -70,6 +86,7 @@ export const recovery: CheckerKind = {
     const healthyOnes = (): readonly ObservedHost[] | null => {
       if (![...faults].every(({ kind }) => SILENCING.has(kind))) return null;
       const cuts = [...faults].filter((item) => item.kind === 'cut');
+      const members = agreedMembers();
       const serving = members.filter((host) => host.isServing());
       const isCut = (from: string, to: string): boolean =>
         cuts.some(
@@ -95,11 +112,14 @@ export const recovery: CheckerKind = {
       const knows = ({ name, isSite }: ObservedHost): boolean =>
         isSite && informed.get(ticket)?.has(name) === true;
       if (healthy?.some(knows) !== true || book.belief(ticket) !== 'held') return;
-      const isWhole = healthy.length === members.length;
-      if (!isWhole && pauses.mayBePaused(ticket)) return;
+      const isWhole = healthy.length === agreedMembers().length;
+      if (!isWhole && pauses.mayBePaused(ticket, healthy)) return;
       if (witness.blocks(ticket, !isWhole)) return;
       if (!isWhole) measure('recoveries beside a silent member', 1);
       if (healthy.some((host) => host.resource(ticket) !== 'stopped')) return;
+      // The standby of a move whose daemon is lost ends after a fixed time.
+      if (nowMs() < standbyUntilMs && healthy.some((host) => host.isInStandby(ticket)))
+        return after(standbyUntilMs - nowMs(), noteChange);
       report(
         `${ticket} runs at none of ${healthy.map(({ name }) => name).join(', ')} ${String(Math.round(waitedMs))} ms after the last fault, although they are a healthy quorum`,
       );
@@ -110,7 +130,11 @@ export const recovery: CheckerKind = {
       for (const site of hosts)
         longestStopMs = Math.max(longestStopMs, site.stopTimeoutMs() + site.stopDelayMs);
       for (const { name } of tickets) {
-        const bounds = valuesIn(plan, name).map((values) => boundMs(values, longestStopMs));
+        const bounds = valuesIn(plan, name).map(
+          (values) =>
+            boundMs(values, longestStopMs) +
+            (mayYield ? (1 + MAX_DRIFT) * values.expireMs + 5 * values.timeoutMs : 0),
+        );
         const waitMs = Math.max(...bounds) * (1 + driftOf(plan)) + SLACK_MS + lookMs;
         after(waitMs, () => {
           if (changes === change) judge(name, waitMs);
@@ -134,9 +158,28 @@ export const recovery: CheckerKind = {
         delayed.add(seen.message);
       if (seen.kind !== 'arrived' || !delayed.has(seen.message)) return;
       const healthy = healthyOnes() ?? [];
-      const silent = members.filter((host) => host.isSite && !healthy.includes(host));
+      const silent = hosts.filter((host) => host.isSite && !healthy.includes(host));
       const isPassedOn = seen.message.request !== null && silent.length > 0;
       if (isPassedOn || silent.some(({ name }) => name === seen.from)) noteChange();
+    };
+    const followChanges = (seen: Observation): void => {
+      if (isStandbyRequest(seen) || seen.kind === 'process' || seen.kind === 'fault')
+        standbyUntilMs = nowMs() + MOVE_STANDBY_MS;
+      if (isStandbyRequest(seen)) noteChange();
+      if (
+        seen.kind === 'fault' &&
+        seen.item.kind === 'members' &&
+        !seen.isOver &&
+        plan.hosts.find(({ name }) => 'host' in seen.item && name === seen.item.host)?.isAbsent !==
+          true
+      )
+        changing.add(seen.item.host);
+      if (
+        seen.kind === 'logged' &&
+        seen.event.event === 'members-changed' &&
+        changing.delete(seen.host)
+      )
+        noteChange();
     };
     const inform = (seen: Observation): void => {
       if (seen.kind === 'asked' && seen.verb === 'revoke') informed.get(seen.ticket)?.clear();
@@ -148,6 +191,7 @@ export const recovery: CheckerKind = {
       observe: (seen) => {
         book.observe(seen);
         inform(seen);
+        followChanges(seen);
         if (seen.kind === 'fault' && seen.isOver) endFault(seen.item);
         else if (seen.kind === 'fault') faults.add(seen.item);
         pauses.observe(seen);

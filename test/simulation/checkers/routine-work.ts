@@ -4,15 +4,15 @@
  */
 import type { Observation } from '../../../site/simulation/observation.ts';
 import type { PlanItem } from '../../../site/simulation/plan.ts';
-import type { CheckerKind } from './checker.ts';
+import { isStandbyRequest, type CheckerKind } from './checker.ts';
 import { witnessDelayMs } from './witness-delay.ts';
 
-/** Asking the sites, the election and its heartbeat, with room for one more exchange. */
-const ROUND_TRIPS = 4;
-/** The poll of the move, journals, handlers and an embedded cluster. */
+/** The notice of the stop, the revoke and the grant, each over a new connection and after a check of both sites; then the election and its heartbeat. */
+const ROUND_TRIPS = 14;
+/** Pauses between reports, journals, handlers and an embedded cluster. */
 const WRITES_MS = 150;
 /** A Pacemaker site polls its resources, and runs a tool for each write. */
-const PACEMAKER_MS = 2000;
+const PACEMAKER_MS = 3000;
 
 /** A plan that was shrunk may lack a move, so that a fault which was meant for another member strikes the holder. */
 const takesAway = (item: PlanItem, host: string): boolean => {
@@ -69,7 +69,7 @@ export const routineWork: CheckerKind = {
       observe: (seen) => {
         if (!isRoutine) return;
         if (seen.kind === 'fault' && !seen.isOver) onFault(seen.item);
-        else if (seen.kind === 'asked' && seen.verb === 'revoke') isMoving = true;
+        else if (isStandbyRequest(seen)) isMoving = true;
         else if (seen.kind === 'resource') onResource(seen);
         else if (seen.kind === 'written') onWritten(seen);
       },

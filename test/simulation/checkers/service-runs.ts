@@ -39,16 +39,8 @@ export function createServiceRuns({ hosts, nowMs }: CheckScene): ServiceRuns {
   const silences = new Map<string, ReadonlyMap<string, number>>();
   const tokens = new Map<string, number>();
   const of = (ticket: string): readonly ServiceRun[] => runs.get(ticket) ?? [];
-  /** By ticket: the highest fencing token with which a site has started the service. */
-  const newestTokens = new Map<string, number>();
-  /** A later holder has waited for the sender already, which has not read its cluster and so has nothing new to say. */
-  const isWaitedOut = ({ from, ticket, handover }: RingMessage): boolean =>
-    (handover?.statements ?? []).some(
-      ({ site, state, term }) =>
-        site === from && state === 'unknown' && term > 0 && term < (newestTokens.get(ticket) ?? 0),
-    );
   const onArrival = ({ host, from, message }: Extract<Observation, { kind: 'arrived' }>): void => {
-    if (!sites.has(from) || sites.get(host)?.isServing() !== true || isWaitedOut(message)) return;
+    if (!sites.has(from) || sites.get(host)?.isServing() !== true) return;
     const key = `${host} ${message.ticket}`;
     const senders = heard.get(key) ?? new Map<string, number>();
     senders.set(from, Math.max(senders.get(from) ?? 0, sentAtMs.get(message) ?? 0));
@@ -81,7 +73,6 @@ export function createServiceRuns({ hosts, nowMs }: CheckScene): ServiceRuns {
         // A holder waits for other sites once for each lease, and not again when it restarts the service under that lease.
         if (tokens.get(key) === seen.term) return;
         tokens.set(key, seen.term);
-        newestTokens.set(seen.ticket, Math.max(seen.term, newestTokens.get(seen.ticket) ?? 0));
         const senders = [...(heard.get(key) ?? [])];
         silences.set(key, new Map(senders.map(([from, atMs]) => [from, nowMs() - atMs])));
         // A service that maintenance mode has kept running is the newest run once its site holds the ticket again.

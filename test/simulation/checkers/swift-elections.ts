@@ -56,7 +56,14 @@ export const swiftElections: CheckerKind = {
       if (boundMs === 0 || candidacy.isWon || !isEverybodyHeard) return;
       candidacy.isWon = true;
       after(boundMs, () => {
-        if (!candidacy.isOver && isHealthy(name) && !pauses.mayBePaused(ticket))
+        if (
+          !candidacy.isOver &&
+          isHealthy(name) &&
+          !pauses.mayBePaused(
+            ticket,
+            hosts.filter((one) => candidacy.voters.has(one.name)),
+          )
+        )
           report(
             `${name} does not lead ${ticket} ${String(boundMs)} ms after a quorum voted for it in term ${String(candidacy.term)}`,
           );

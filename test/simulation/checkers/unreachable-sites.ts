@@ -52,11 +52,13 @@ export const unreachableSites: CheckerKind = {
           `${host} has ${ticket} granted ${String(Math.round(sinceMs))} ms after it was asked, without a word from ${[...asked.unheard].join(', ')}`,
         );
     };
-    const onAsked = ({ host, ticket, isForced, request }: Asked): void => {
+    const onAsked = ({ host, ticket, isForced, request, movedBy }: Asked): void => {
       const key = `${host} ${ticket}`;
       // A forced grant takes over one that waits.
       if (asking.get(key)?.isOver === false && !isForced) return;
-      const unheard = new Set(sites.filter((name) => name !== host && !isForced));
+      const unheard = new Set(
+        sites.filter((name) => name !== host && !isForced && movedBy === undefined),
+      );
       const fresh = { isUnderWay: false, hasLed: false, isOver: false };
       asking.set(key, { atMs: nowMs(), unheard, request, isAtLeader: leading.has(key), ...fresh });
     };

@@ -2,12 +2,21 @@
  * Plays a seed with a service that replicates its writes as the agent for PostgreSQL does, and checks that no acknowledged write
  * is missing when a site starts the service (R20). Replication breaks and recovers at random, whatever the network does.
  */
+import type { RingMessage } from '../../../core/ring/wire/message.ts';
 import type { Ring } from '../../../site/simulation/engine/ring.ts';
 import { chance, stream } from '../../../site/simulation/engine/streams.ts';
-import type { Observation } from '../../../site/simulation/observation.ts';
+import type { Asked, Observation } from '../../../site/simulation/observation.ts';
 import { hostOf } from '../../../site/simulation/strike.ts';
 import { automaticTickets, type CheckScene, type CheckerKind } from '../checkers/checker.ts';
 import { createClients } from '../clients.ts';
+
+/** `forgetful` and `restored`: the members that have lost the mark in that way, and have not shown it again since. */
+interface Lack {
+  excuse: string | null;
+  readonly markedAtMs: number;
+  readonly forgetful: Set<string>;
+  readonly restored: Set<string>;
+}
 
 interface Service {
   /** The sites that its writes do not wait for. */
@@ -38,11 +47,15 @@ function watch(
   const sites = scene.hosts.filter(({ isSite }) => isSite);
   const services = new Map<string, Service>();
   /** The sites that lack an acknowledged write, each with the exception that would cover its start. */
-  const lacking = new Map<string, { excuse: string | null; readonly forgetful: Set<string> }>();
+  const lacking = new Map<string, Lack>();
+  /** The sites whose own data was rolled back with their disk, and that have not replicated since. */
+  const rolledBack = new Set<string>();
+  /** By candidate: who has voted for it since it last asked in a new term. */
+  const voters = new Map<string, { term: number; names: Set<string> }>();
+  const tokens = new Map<string, number>();
   const broken = new Set<string>();
-  /** By request: the sites that an operator is forcing a grant to. */
-  const forced = new Map<number, string>();
-  let isTwice = false;
+  /** By request: the grants that are under way. */
+  const grants = new Map<number, Asked>();
 
   const clients = createClients(ring, ({ host, connection, answer }) => {
     const service = services.get(host);
@@ -52,7 +65,13 @@ function watch(
     if (answer?.form !== 'ticket' || answer.result !== 'success') return;
     service.skipped.add(site);
     scene.measure('marks', 1);
-    if (!lacking.has(site)) lacking.set(site, { excuse: null, forgetful: new Set() });
+    if (!lacking.has(site))
+      lacking.set(site, {
+        excuse: null,
+        markedAtMs: scene.nowMs(),
+        forgetful: new Set(),
+        restored: new Set(),
+      });
   });
   const ask = (host: string, kind: 'behind' | 'current', site: string): number | null => {
     const from = hostOf(ring, host).member.id;
@@ -65,6 +84,7 @@ function watch(
 
   function replicate(host: string, { skipped, marking }: Service, site: string): void {
     if (!broken.has(site)) {
+      rolledBack.delete(site);
       const wasLacking = lacking.delete(site);
       marking.delete(site);
       // A new primary does not know which sites are marked, so it clears some that are not.
@@ -86,8 +106,10 @@ function watch(
   scene.after(everyMs, tick);
 
   function onStart(host: string): void {
-    // Once the service has run twice, under one of the exceptions of the guarantee, the copies have no order.
-    isTwice ||= services.size > 0;
+    // A start under an expired grant is judged by `mutual-exclusion`, and its writes are refused by their token.
+    if ((tokens.get(host) ?? 0) < Math.max(...tokens.values())) return;
+    if (rolledBack.delete(host) && !lacking.has(host))
+      scene.measure('starts with restored data', 1);
     const lack = lacking.get(host);
     scene.measure(
       lack === undefined
@@ -95,44 +117,70 @@ function watch(
         : `starts under ${lack.excuse ?? 'no exception'}`,
       1,
     );
-    if (lack?.excuse === null && !isTwice)
+    if (lack?.excuse === null)
       scene.report(`${host} starts the service without acknowledged writes`);
     // Its data is the service's from now on, and what the others have is unknown.
     if (lack !== undefined) lacking.clear();
     services.set(host, { skipped: new Set(), marking: new Map() });
   }
 
-  function excuseAll(excuse: string): void {
-    for (const lack of lacking.values()) lack.excuse ??= excuse;
+  /** The cases in which the manual says that the record is lost, or overridden. */
+  function excuseFor(
+    host: string,
+    { forgetful, restored }: Lack,
+    { handover }: RingMessage,
+  ): string | null {
+    const asked = [...grants.values()].filter((one) => one.host === host);
+    if (asked.some(({ isForced }) => isForced)) return 'forced-grant';
+    const electors = [host, ...(voters.get(host)?.names ?? [])];
+    const isLost =
+      electors.some((name) => restored.has(name)) ||
+      2 * forgetful.size > hostOf(ring, host).configInForce.members.length ||
+      (asked.length > 0 && !handover?.copies && electors.some((name) => forgetful.has(name)));
+    return isLost ? 'lost-journal' : null;
   }
 
-  /** The mark is lost with the journals of the quorum that has stored it. */
-  function noteForgetful(host: string): void {
+  function onSent({ host, to, message }: Extract<Observation, { kind: 'sent' }>): void {
+    const { command, term, leader, handover } = message;
+    if (command === 'req-vote' && voters.get(host)?.term !== term)
+      voters.set(host, { term, names: new Set() });
+    if (command === 'vote-for' && leader === ring.hosts.get(to)?.member.id)
+      voters.get(to)?.names.add(host);
+    for (const [site, { forgetful, restored }] of lacking)
+      if (handover?.copies?.behind.includes(hostOf(ring, site).member.id) === true)
+        for (const set of [forgetful, restored]) set.delete(host);
+    const own = lacking.get(host);
+    const excuse =
+      command === 'heartbeat' && own !== undefined ? excuseFor(host, own, message) : null;
+    // A winner that has no record replaces that of every site.
     for (const lack of lacking.values())
-      if (lack.forgetful.add(host).size > 1) lack.excuse ??= 'lost-journal';
+      lack.excuse ??=
+        lack === own
+          ? excuse
+          : command === 'heartbeat' && excuseFor(host, lack, message) === 'lost-journal'
+            ? 'lost-journal'
+            : null;
   }
 
-  function noteForces(seen: Observation): void {
-    if (seen.kind === 'asked' && seen.isForced && seen.ticket === ticket)
-      forced.set(seen.request, seen.host);
-    if (seen.kind === 'answered' && seen.isFinal && seen.result !== 'pending')
-      forced.delete(seen.request);
-    const isWinning =
-      seen.kind === 'sent' &&
-      seen.message.command === 'heartbeat' &&
-      seen.message.ticket === ticket;
-    if (isWinning && lacking.has(seen.host) && [...forced.values()].includes(seen.host))
-      excuseAll('forced-grant');
+  function noteLosses(seen: Observation): void {
+    if (seen.kind === 'forgot') for (const lack of lacking.values()) lack.forgetful.add(seen.host);
+    if (seen.kind !== 'fault' || seen.item.kind !== 'restore' || !seen.isOver) return;
+    const { host, atMs, isBooted } = seen.item;
+    if (isBooted) rolledBack.add(host);
+    for (const lack of lacking.values()) if (atMs <= lack.markedAtMs) lack.restored.add(host);
   }
 
   return (seen) => {
-    if (seen.kind === 'resource' && seen.ticket === ticket) {
+    if ('ticket' in seen && seen.ticket !== ticket) return;
+    if (seen.kind === 'resource') {
       if (seen.state === 'running' && !services.has(seen.host)) onStart(seen.host);
       else if (seen.state === 'stopped') services.delete(seen.host);
     }
-    noteForces(seen);
-    if (seen.kind === 'fault' && seen.item.kind === 'restore' && seen.isOver)
-      excuseAll('lost-journal');
-    if (seen.kind === 'forgot') noteForgetful(seen.host);
+    if (seen.kind === 'asked' && seen.verb === 'grant') grants.set(seen.request, seen);
+    if (seen.kind === 'answered' && seen.isFinal && seen.result !== 'pending')
+      grants.delete(seen.request);
+    if (seen.kind === 'granting') tokens.set(seen.host, seen.term);
+    if (seen.kind === 'sent' && seen.message.ticket === ticket) onSent(seen);
+    noteLosses(seen);
   };
 }

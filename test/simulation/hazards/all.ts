@@ -8,6 +8,7 @@ import { firstLooks } from './first-looks.ts';
 import type { DrawnPlan, Hazard } from './hazard.ts';
 import { maintenance } from './maintenance.ts';
 import { members } from './members.ts';
+import { moves } from './moves.ts';
 import { nodeChanges } from './node-changes.ts';
 import { pacemaker } from './pacemaker.ts';
 import { promotion } from './promotion.ts';
@@ -31,6 +32,7 @@ export const allHazards: readonly Hazard[] = [
   maintenance,
   firstLooks,
   nodeChanges,
+  moves,
 ];
 
 /** The random stream of the hazard in that seed; null: the seed does not have it. */

@@ -16,7 +16,7 @@ export function drawLossOfHolder(random: Random, plan: DrawnPlan, startMs: numbe
     { atMs, forMs, kind: 'cut', from: [OTHERS], to: [HOLDER], isOneWay: true },
     { atMs, forMs, kind: 'kill', host: HOLDER, tornRate: 1 },
     { atMs, forMs, kind: 'pause', host: HOLDER },
-    { atMs, kind: 'move', host, ticket, to },
+    { atMs, kind: 'revoke-and-grant', host, ticket, to },
   ]);
 }
 

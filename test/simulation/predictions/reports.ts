@@ -1,19 +1,19 @@
 /** Lets the simulated members request reports from each other, and makes of them what `geo status` works with. */
-import { instantOf } from '../../../core/base/instant.ts';
+import { assert } from '../../../core/base/assert.ts';
+import { witnessReport } from '../../../core/daemon/reports/witness-reports.ts';
+import type { RingMember } from '../../../core/ring/config/model.ts';
+import { isWitness } from '../../../core/ring/config/witness-address.ts';
 import type { Member } from '../../../core/ring/member/model.ts';
 import type { HeardReport } from '../../../core/ring/report/heard-reports.ts';
 import type { ClusterTicketReport, MemberReport } from '../../../core/ring/report/member-report.ts';
-import { memberReport } from '../../../core/ring/report/own-report.ts';
 import type { RingKnowledge } from '../../../core/ring/readiness/reachability.ts';
 import { ringState } from '../../../core/ring/view/ring-findings.ts';
 import { ticketsToYield } from '../../../core/ring/readiness/yielded-tickets.ts';
 import { ringDocument } from '../../../core/ring/report/ring-snapshot.ts';
-import { printConfig } from '../../../core/ring/config/print.ts';
-import { worst } from '../../../site/simulation/engine/ailments.ts';
 import { hand } from '../../../site/simulation/engine/daemon.ts';
-import { bootMs, wallMs } from '../../../site/simulation/engine/host-clock.ts';
 import type { Host } from '../../../site/simulation/engine/host.ts';
 import type { Ring } from '../../../site/simulation/engine/ring.ts';
+import { momentAt, simulatedReport, witnessView } from '../control/own-report.ts';
 
 /** What keeps a site from running the whole service. Only its reports show it: the ring itself would elect the site. */
 export const handicaps = ['nothing-tied', 'lacks-one', 'cannot-run-one', 'cannot-run-any'] as const;
@@ -51,9 +51,21 @@ export function startReporting(ring: Ring, handicapOf: ReadonlyMap<string, Handi
     const isLinked = other !== undefined && (other === one || !isCut(one, other));
     return isLinked && answering(other) !== null;
   };
+  const ofWitness = (host: Host, witness: RingMember) => {
+    assert(host.running !== null, 'its daemon answers');
+    return witnessReport(witnessView(host.running), witness, momentAt(ring, host));
+  };
+  const answersTo = (host: Host, address: string): boolean => {
+    const witness = hosts.find(
+      ({ member, store }) => store !== null && member.address.text === address,
+    );
+    return witness === undefined
+      ? reaches(host, address)
+      : ofWitness(host, witness.member).problem === null;
+  };
   const reportOf = (host: Host, member: Member): MemberReport => {
     const made = ownReport(ring, host, member, handicapOf.get(host.name));
-    const heard = made.heard.map((one) => ({ ...one, isAnswering: reaches(host, one.address) }));
+    const heard = made.heard.map((one) => ({ ...one, isAnswering: answersTo(host, one.address) }));
     return { ...made, heard };
   };
   const knowledgeOf: Reporting['knowledgeOf'] = (host) => {
@@ -62,7 +74,12 @@ export function startReporting(ring: Ring, handicapOf: ReadonlyMap<string, Handi
     const nowMs = ring.time.nowMs();
     const known = answers.get(own) ?? new Map<string, Answer>();
     answers.set(own, known);
-    const members = own.setup.config.members.map(({ address: { text: address }, role }) => {
+    const members = own.setup.config.members.map((one) => {
+      const {
+        address: { text: address },
+        role,
+      } = one;
+      if (isWitness(one)) return { address, role, ...ofWitness(host, one) };
       const other = hosts.find(({ member }) => member.address.text === address);
       const theirs = other !== undefined && reaches(host, address) ? answering(other) : null;
       if (other !== undefined && theirs !== null)
@@ -77,7 +94,7 @@ export function startReporting(ring: Ring, handicapOf: ReadonlyMap<string, Handi
         clock: null,
       } satisfies HeardReport;
     });
-    const document = ringDocument(own, momentOf(ring, host));
+    const document = ringDocument(own, momentAt(ring, host));
     const { server, takenEpochMs } = document;
     return { config: own.setup.config, ring: document, reports: { server, takenEpochMs, members } };
   };
@@ -94,29 +111,10 @@ export function startReporting(ring: Ring, handicapOf: ReadonlyMap<string, Handi
   return { knowledgeOf };
 }
 
-function momentOf(ring: Ring, host: Host) {
-  const nowMs = ring.time.nowMs();
-  return { now: instantOf(bootMs(host, nowMs)), epochMs: wallMs(host, nowMs) };
-}
-
-const printed = new WeakMap<object, string>();
-
 function ownReport(ring: Ring, host: Host, member: Member, handicap?: Handicap): MemberReport {
-  const { config } = member.setup;
-  const running = printed.get(config) ?? printConfig(config);
-  printed.set(config, running);
-  const names = host.cluster === null ? [] : config.tickets.map(({ name }) => name);
-  const isRefusing = worst(host, 'handlerCode', 0) !== 0;
-  const refused = config.tickets.filter(({ handler }) => handler !== null && isRefusing);
-  return memberReport(member, momentOf(ring, host), {
-    version: 'simulated',
-    config: { running, file: running },
-    cluster: host.cluster === null ? null : host.pacemaker === null ? 'embedded' : 'pacemaker',
-    shortcomings: [],
-    changedThere: new Map(),
+  const names = host.cluster === null ? [] : [...member.tickets.keys()];
+  return simulatedReport(ring, host, member, {
     tickets: new Map(names.map((name) => [name, clusterReport(host, name, handicap)])),
-    refusals: new Map(refused.map(({ name }) => [name, 'exit code 1'])),
-    unaskedHandlers: new Map(),
     moves: [],
   });
 }

@@ -11,7 +11,13 @@ import { createRing, runUntil, type Ring } from '../../../site/simulation/engine
 import { between, chance, pick, stream } from '../../../site/simulation/engine/streams.ts';
 import type { Observation } from '../../../site/simulation/observation.ts';
 import { configOfPlan } from '../../../site/simulation/plan-config.ts';
-import { isFault, type Fault, type Plan, type PlanItem } from '../../../site/simulation/plan.ts';
+import {
+  isFault,
+  isMoveAct,
+  type Fault,
+  type Plan,
+  type PlanItem,
+} from '../../../site/simulation/plan.ts';
 import { aim, hostOf, strike } from '../../../site/simulation/strike.ts';
 import { drawPlan } from '../draw-plan.ts';
 import { createOperators } from '../operators.ts';
@@ -103,6 +109,8 @@ function openScene(plan: Plan, random: Random, onLine?: (line: string) => void):
   const unlessFrozen = (atMs: number, call: () => void): void =>
     void ring.time.at(atMs, () => (isFrozen ? undefined : call()));
   const begin = (item: PlanItem): void => {
+    // A move under way changes the ring after the prediction.
+    if (isMoveAct(item)) return;
     if (!isFault(item)) return operators.act(item);
     const fault = aim(ring, item);
     ring.observe({ kind: 'fault', item: fault, isOver: false });

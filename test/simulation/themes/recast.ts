@@ -68,6 +68,8 @@ export function recastItem(item: PlanItem, cast: Cast): PlanItem[] {
     case 'cut':
       return [{ ...item, from: all(item.from), to: all(item.to) }];
     case 'move':
+    case 'drill':
+    case 'revoke-and-grant':
       return [{ ...item, host: onlyPlayerOf(cast, item.host), to: onlyPlayerOf(cast, item.to) }];
     case 'forge': {
       const { leader } = item.message;

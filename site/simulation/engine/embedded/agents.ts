@@ -26,6 +26,8 @@ export interface Agents {
   readonly startByHand: (ticket: string) => void;
   /** The machine is off, and every service with it. */
   readonly powerOff: () => void;
+  /** Running services crash, and starts fail until the returned function is called. */
+  readonly breakServices: () => () => void;
 }
 
 export interface AgentsScene {
@@ -60,6 +62,7 @@ const MONITOR_CODES = { stopped: OCF.notRunning, started: OCF.success, promoted:
 export function createAgents(scene: AgentsScene): Agents {
   const { time, settings } = scene;
   const services = new Map<string, Service>();
+  let breaks = 0;
   const serviceOf = (ticket: string): Service => {
     const found = services.get(ticket);
     if (found !== undefined) return found;
@@ -84,7 +87,9 @@ export function createAgents(scene: AgentsScene): Agents {
           done(outcome);
         });
       };
-      act(scene, service, action, { end: (code) => end('done', code), isKilled: () => isOver });
+      if (action === 'start' && breaks > 0) end('done', OCF.generic);
+      else
+        act(scene, service, action, { end: (code) => end('done', code), isKilled: () => isOver });
       if (service.waiting !== null)
         time.after(timeoutMs, () => {
           end('timeout', OCF.generic);
@@ -101,15 +106,23 @@ export function createAgents(scene: AgentsScene): Agents {
     startByHand: (ticket) => {
       raise(scene, serviceOf(ticket), settings().lossPolicy === null ? 'started' : 'promoted');
     },
-    powerOff: () => {
-      for (const service of services.values()) {
-        service.role = 'stopped';
-        service.waiting = null;
-        service.hasFailed = false;
-        become(scene, service, 'stopped', 'the machine is off');
-      }
+    powerOff: () => services.forEach((service) => endAtOnce(scene, service, 'the machine is off')),
+    breakServices: () => {
+      breaks += 1;
+      for (const service of services.values())
+        if (service.waiting === null) endAtOnce(scene, service, 'it has crashed');
+      return () => {
+        breaks -= 1;
+      };
     },
   };
+}
+
+function endAtOnce(scene: AgentsScene, service: Service, why: string): void {
+  service.role = 'stopped';
+  service.waiting = null;
+  service.hasFailed = false;
+  become(scene, service, 'stopped', why);
 }
 
 function become(scene: AgentsScene, service: Service, state: ResourceState, why: string): void {

@@ -8,12 +8,13 @@ import { adoptConfiguration } from '../../../../core/cluster/cib/adopt.ts';
 import { withTickets } from '../../../../core/cluster/cib/patch-ticket.ts';
 import type { XmlElement } from '../../../../core/cluster/xml/element.ts';
 import type { TicketCommit } from '../../../../core/ring/member/ports.ts';
+import type { EmbeddedState } from '../../../embedded/state.ts';
 import { HEALTHY_FSYNC_MS, hasAilment, worst } from '../ailments.ts';
 import type { Due } from '../events.ts';
 import { wallMs } from '../host-clock.ts';
 import type { ResourceState, TrueMoment } from '../resources.ts';
 import type { ClusterScene, SiteCluster, ClusterHost, ClusterDaemon } from '../site-cluster.ts';
-import { createAgents } from './agents.ts';
+import { createAgents, type Agents } from './agents.ts';
 import { type EmbeddedRun, type Machine, runEmbedded } from './daemon-run.ts';
 import { createGuard } from './guard.ts';
 import { embeddedPort } from './port.ts';
@@ -25,6 +26,9 @@ export interface EmbeddedCluster extends SiteCluster {
   readonly powerOff: () => void;
   /** An operator has changed the stop timeouts or maintenance mode in the settings of the host. */
   readonly reconfigure: () => void;
+  /** null: no daemon runs. */
+  readonly state: () => EmbeddedState | null;
+  readonly breakServices: Agents['breakServices'];
 }
 
 export interface EmbeddedScene extends Pick<
@@ -46,7 +50,7 @@ export function createEmbeddedCluster(scene: EmbeddedScene): EmbeddedCluster {
   const { stored, stopsAtMs, store } = createTicketStore(scene);
   const lastRequests = new Map<string, Due>();
   let run: EmbeddedRun | null = null;
-  let isShuttingDown = false;
+  let [isShuttingDown, needsCleanup] = [false, false];
   const probe = (ticket: string): void =>
     run?.send({ kind: 'cleanup', resource: resourceOf(ticket) });
   const onLowered = (ticket: string): void => {
@@ -85,6 +89,8 @@ export function createEmbeddedCluster(scene: EmbeddedScene): EmbeddedCluster {
     port: (daemon) => {
       run = runEmbedded(machine, daemon, file.read());
       if (isShuttingDown) run.send({ kind: 'leave' });
+      // The operator's cleanup may not have reached the last daemon.
+      if (needsCleanup) tickets.forEach(probe);
       // What the last daemon had not written yet is lost.
       for (const [ticket, { isGranted }] of run.state().cib.tickets)
         stored.set(ticket, { granted: isGranted });
@@ -95,6 +101,16 @@ export function createEmbeddedCluster(scene: EmbeddedScene): EmbeddedCluster {
       };
       const isInstant = (): boolean => host().service.stopTimeoutMs === 0;
       return embeddedPort({ ...scene, lastRequests, isInstant, onStored }, daemon, run);
+    },
+    state: () => run?.state() ?? null,
+    breakServices: () => {
+      const repair = agents.breakServices();
+      tickets.forEach(probe);
+      return () => {
+        repair();
+        needsCleanup = true;
+        tickets.forEach(probe);
+      };
     },
     noteDaemonEnded: () => {
       run = null;

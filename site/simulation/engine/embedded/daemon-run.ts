@@ -45,6 +45,7 @@ export interface EmbeddedRun {
   readonly listeners: {
     stops: (ticket: string, stops: TicketStops) => void;
     givingUp: (tickets: readonly string[], reason: string) => void;
+    change: () => void;
   };
 }
 
@@ -56,7 +57,11 @@ export function runEmbedded(
   const { time, guard } = machine;
   const commits: Recipients['commits'] = new Map();
   const attributes: Recipients['attributes'] = new Map();
-  const listeners: EmbeddedRun['listeners'] = { stops: () => undefined, givingUp: () => undefined };
+  const listeners: EmbeddedRun['listeners'] = {
+    stops: () => undefined,
+    givingUp: () => undefined,
+    change: () => undefined,
+  };
   let requests = 0;
   const moment = (): Moment => ({ now: clock.now(), epochMs: Math.floor(clock.epochMs()) });
   const later = (call: () => void): void =>
@@ -144,6 +149,7 @@ function createExecutor(
         return later(() => {
           if (effect.change.kind === 'stops')
             listeners.stops(effect.change.ticket, effect.change.stops);
+          listeners.change();
         });
       case 'give-up':
         return later(() => {

@@ -74,6 +74,9 @@ export function embeddedPort(
         });
       });
     },
+    onChange: (listener) => {
+      run.listeners.change = listener;
+    },
     onGivingUp: (listener) => {
       run.listeners.givingUp = listener;
     },

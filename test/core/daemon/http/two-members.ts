@@ -2,6 +2,9 @@
  * A ring of which two members run in this process and talk over real connections, as site 1 sees it:
  * everything said of site 2 is asked for and judged by the code of the daemons.
  */
+import { listFile } from '../../../../core/daemon/move/saved-under-way.ts';
+import { daemonReports } from '../../../../core/daemon/reports/daemon-reports.ts';
+import { defer } from '../../../../core/host/defer.ts';
 import { explainTicket } from '../../../../core/ring/view/explain.ts';
 import { memberReport, reportText } from '../../../../core/ring/report/own-report.ts';
 import type { RingKnowledge } from '../../../../core/ring/readiness/reachability.ts';
@@ -13,7 +16,6 @@ import { seededRandom } from '../../../../core/base/random.ts';
 import { reportedMove } from '../../../../core/daemon/move/describe-move.ts';
 import { memberDial } from '../../../../core/daemon/network/member-dial.ts';
 import { ringMoves } from '../../../../core/daemon/move/moves.ts';
-import { ringReports } from '../../../../core/daemon/reports/ring-reports.ts';
 import { siteObserver } from '../../../../core/daemon/move/observe-site.ts';
 import { mergeLocalConfig } from '../../../../core/ring/config/local-config.ts';
 import type { RingMember } from '../../../../core/ring/config/model.ts';
@@ -191,7 +193,8 @@ async function meet(second: SecondSite): Promise<TwoMembers> {
   else one.receiveDatagram(wordOf(other));
   if (second.isDeaf !== true) server.running.receiveDatagram(wordOf(first));
   let moves: Moves | null = null;
-  const reports = ringReports({
+  const reports = daemonReports({
+    changes: one.changes,
     settings: {
       local: mergeLocalConfig({ cluster: 'none' }, {}),
       configBytes: bytes,
@@ -231,14 +234,16 @@ async function meet(second: SecondSite): Promise<TwoMembers> {
       // The move stays in its first step, because these members cannot revoke or grant anything.
       let release = (): void => undefined;
       const released = new Promise<void>((resolve) => (release = resolve));
-      const observe = siteObserver({ member: one.member, clock }, reports.ask);
+      const observe = siteObserver({ member: one.member, dial, changes: one.changes }, reports.ask);
       moves = await ringMoves({
+        file: listFile(path, 'moves', () => undefined),
+        defer,
+        changes: one.changes,
         settings: {
           config,
           self: first,
           listenAddress: FIRST,
           dial,
-          stateDir: path,
           isGeobooth: () => false,
         },
         member: one.member,

@@ -1,8 +1,10 @@
 /** The runner of a move passes an answer only to the request that it answers. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { runMove } from '../../../../core/daemon/move/move-run.ts';
-import type { Answer, SiteObservation } from '../../../../core/ring/move/model.ts';
+import { defer } from '../../../../core/host/defer.ts';
+import type { Answer } from '../../../../core/ring/move/model.ts';
 import { newMove } from '../../../../core/ring/move/step.ts';
+import type { SiteObservation } from '../../../../core/ring/readiness/site-readiness.ts';
 import { openDesk } from '../../ring/member/desk.ts';
 import { order } from '../../ring/move/played-ring.ts';
 
@@ -31,6 +33,7 @@ async function startMove() {
   const requests: { readonly change: string; readonly resolve: (answer: Answer) => void }[] = [];
   let saved = Promise.resolve();
   const run = runMove(newMove({ ...order, ticket: 'db', from, to }, desk.moment().now), {
+    defer,
     member: desk.member,
     moment: desk.moment,
     observe: async ({ address }) =>

@@ -1,6 +1,6 @@
 /** What a move is told of who has the ticket, by a member whose disk fills while it runs. */
 import { expect, test } from 'vitest';
-import { holderOf } from '../../../../core/daemon/move/move-run.ts';
+import { holderOf } from '../../../../core/ring/move/known-holder.ts';
 import { openDesk } from '../member/desk.ts';
 
 test('whoever is only heard of has the ticket, in the term it was heard in, until it is revoked there', () => {

@@ -1,7 +1,7 @@
 /** What a move would do, as people are told of it before. */
 import { expect, test } from 'vitest';
+import type { SiteObservation } from '../../../../core/ring/readiness/site-readiness.ts';
 import { untiedHere } from '../../../../core/ring/readiness/tied-resources.ts';
-import type { SiteObservation } from '../../../../core/ring/move/model.ts';
 import { obstacleText, planMove } from '../../../../core/ring/move/plan.ts';
 import { order } from './played-ring.ts';
 

@@ -2,6 +2,7 @@
  * A ring of two sites as a move sees it: who holds the ticket, what runs where, who answers. Steps of
  * half a second; every request takes one. What is granted and revoked is as the ring does it.
  */
+import type { SiteObservation } from '../../../../core/ring/readiness/site-readiness.ts';
 import type { SiteTicketReport } from '../../../../core/ring/report/member-report.ts';
 import type {
   Answer,
@@ -10,7 +11,6 @@ import type {
   Side,
   MoveFacts,
   SiteRequest,
-  SiteObservation,
 } from '../../../../core/ring/move/model.ts';
 import type { Decision } from '../../../../core/ring/move/progress.ts';
 import { newMove, stepMove } from '../../../../core/ring/move/step.ts';

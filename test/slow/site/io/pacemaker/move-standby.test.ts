@@ -2,10 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { problem, err } from '../../../../../core/base/problem.ts';
+import { defer } from '../../../../../core/host/defer.ts';
 import { MOVE_MARK } from '../../../../../core/ring/member/geo-attributes.ts';
 import type { ClusterPort, ClusterTicket } from '../../../../../core/ring/member/ports.ts';
 import { moveStandby } from '../../../../../core/ring/wire/extended-requests.ts';
-import { withMoveStandby } from '../../../../../site/io/pacemaker/move-standby.ts';
+import { withMoveStandby } from '../../../../../site/cluster/move-standby.ts';
 import { standbyArguments } from '../../../../../site/pacemaker/standby-for-move.ts';
 import { describeWith } from '../../../../support/requirements.ts';
 import { waitUntil } from '../../../../support/wait-until.ts';
@@ -49,7 +50,7 @@ describeWith(['linux', 'pacemaker-tools'], 'standby for a move', () => {
   useCibOnFile();
 
   test('ends with the revoke, or when it is cancelled', async () => {
-    const port = withMoveStandby(open().port, { log });
+    const port = withMoveStandby(open().port, { defer, log });
     await commit(port, true);
     expect(await tell(port, 'begin')).toBeNull();
     expect(state()).toMatch(/granted="true".* standby="true"/);
@@ -70,10 +71,10 @@ describeWith(['linux', 'pacemaker-tools'], 'standby for a move', () => {
 
   test('ends automatically unless it is requested again, even after a daemon restart', async () => {
     const { port: cluster } = open();
-    const port = withMoveStandby(cluster, { log });
+    const port = withMoveStandby(cluster, { defer, log });
     await commit(port, true);
     await tell(port, 'begin');
-    const restarted = withMoveStandby(cluster, { log, silenceMs: 100 });
+    const restarted = withMoveStandby(cluster, { defer, log, silenceMs: 100 });
     const loaded = await load(restarted);
     expect(loaded).toMatchObject({ standby: true, attributes: new Map() });
     expect(await untilOver()).toContain('granted="true"');
@@ -97,14 +98,14 @@ describeWith(['linux', 'pacemaker-tools'], 'standby for a move', () => {
           else done(busy);
         },
       },
-      { log, silenceMs: 50, againMs: 50 },
+      { defer, log, silenceMs: 50, againMs: 50 },
     );
     await expect(load(port)).rejects.toThrow('busy');
     expect(await untilOver()).toContain('granted="true"');
   });
 
   test('is kept once an operator has also set standby', async () => {
-    const port = withMoveStandby(open().port, { log });
+    const port = withMoveStandby(open().port, { defer, log });
     await commit(port, true);
     await tell(port, 'begin');
     await crmTicket('-t', 'T', '--standby', '--delete-attr', MOVE_MARK);
@@ -114,7 +115,7 @@ describeWith(['linux', 'pacemaker-tools'], 'standby for a move', () => {
   });
 
   test('does not change a standby that an operator set earlier', async () => {
-    const port = withMoveStandby(open().port, { log });
+    const port = withMoveStandby(open().port, { defer, log });
     await commit(port, true);
     await crmTicket('-t', 'T', '-s');
     expect(await tell(port, 'begin')).toBeNull();

@@ -4,10 +4,10 @@
  * revoke, or if the member that carries out the move falls silent. Only the cluster stores whether there is a standby;
  * this module keeps the timers. Ending a standby that does not exist changes nothing.
  */
-import { type Problem, ok } from '../../../core/base/problem.ts';
-import { isForMove, MOVE_MARK } from '../../../core/ring/member/geo-attributes.ts';
-import type { ClusterPort, ClusterTicket, Log } from '../../../core/ring/member/ports.ts';
-import { moveStandby } from '../../../core/ring/wire/extended-requests.ts';
+import { type Problem, ok } from '../../core/base/problem.ts';
+import { isForMove, MOVE_MARK } from '../../core/ring/member/geo-attributes.ts';
+import type { ClusterPort, ClusterTicket, Defer, Log } from '../../core/ring/member/ports.ts';
+import { moveStandby } from '../../core/ring/wire/extended-requests.ts';
 
 /** A move repeats its request every 15 s; this leaves time for a restart of its daemon. */
 const SILENCE_MS = 90_000;
@@ -17,16 +17,22 @@ const AGAIN_MS = 5000;
 interface Site {
   readonly port: ClusterPort;
   readonly log: Log;
+  readonly defer: Defer;
   readonly silenceMs: number;
   readonly againMs: number;
-  /** The timer that ends the standby, for each ticket that had one; null: the standby is being ended, or has ended. */
-  readonly ends: Map<string, NodeJS.Timeout | null>;
+  /** Identifies the timer that ends the standby, for each ticket that had one; null: the standby is being ended, or has ended. */
+  readonly ends: Map<string, object | null>;
 }
 
 /** Wraps the port of a cluster, so that it ends the standby of moves. */
 export function withMoveStandby(
   port: ClusterPort,
-  options: { readonly log: Log; readonly silenceMs?: number; readonly againMs?: number },
+  options: {
+    readonly log: Log;
+    readonly defer: Defer;
+    readonly silenceMs?: number;
+    readonly againMs?: number;
+  },
 ): ClusterPort {
   const site: Site = {
     port,
@@ -74,11 +80,11 @@ function unmarked(ticket: ClusterTicket): ClusterTicket {
 }
 
 function endLater(site: Site, ticket: string, afterMs: number): void {
-  clearTimeout(site.ends.get(ticket) ?? undefined);
-  const timer = setTimeout(() => {
-    end(site, ticket);
-  }, afterMs);
-  site.ends.set(ticket, timer.unref());
+  const timer = {};
+  site.ends.set(ticket, timer);
+  site.defer(afterMs, () => {
+    if (site.ends.get(ticket) === timer) end(site, ticket);
+  });
 }
 
 function end(
@@ -87,7 +93,6 @@ function end(
   done: (failure: Problem | null) => void = () => undefined,
 ): void {
   const { port, log, ends, againMs } = site;
-  clearTimeout(ends.get(ticket) ?? undefined);
   ends.set(ticket, null);
   port.setAttribute({ ticket, name: 'standby', value: moveStandby.end }, (failure) => {
     // If a move has begun a new standby meanwhile, it must stay.

@@ -1,0 +1,40 @@
+/** Runs a job after each trigger, but lets a storm of triggers take only a small part of the daemon's time. */
+import type { Clock, Defer } from '../../ring/member/ports.ts';
+
+export interface Timing {
+  readonly clock: Pick<Clock, 'now'>;
+  readonly defer: Defer;
+}
+
+const PAUSE_MS_MIN = 20;
+const PAUSE_FACTOR = 9;
+
+/**
+ * Returns the trigger. Triggers during a run, or during the pause after it, share the next run. The pause is nine times as
+ * long as the run, but ends `periodMs` after its start at the latest. A run that fails counts like any other.
+ */
+export function paced(
+  { clock, defer }: Timing,
+  periodMs: number,
+  job: () => Promise<unknown>,
+): () => void {
+  let [isBusy, isWanted] = [false, false];
+  const run = (): void => {
+    isBusy = isWanted;
+    if (!isWanted) return;
+    isWanted = false;
+    const startedAt = clock.now();
+    const pause = (): void => {
+      const tookMs = clock.now() - startedAt;
+      defer(Math.max(PAUSE_MS_MIN, Math.min(PAUSE_FACTOR * tookMs, periodMs - tookMs)), run);
+    };
+    job().then(pause, pause);
+  };
+  return () => {
+    isWanted = true;
+    if (isBusy) return;
+    isBusy = true;
+    // The trigger may come in the middle of a step of the member.
+    defer(0, run);
+  };
+}

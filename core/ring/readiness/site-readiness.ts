@@ -1,0 +1,127 @@
+/** Decides whether a site is ready to get a ticket. Status, elections, moves, drills and failbacks all use this function. */
+import { receivedCode } from '../../base/problem.ts';
+import type { Copy } from '../report/copy-report.ts';
+import {
+  isAboutUnseen,
+  MemberReport,
+  SiteTicketReport,
+  ticketIn,
+  type Obstacle,
+  type ReportedObstacle,
+} from '../report/member-report.ts';
+import { waitCause } from '../report/wait-cause.ts';
+import { behindText } from './copies.ts';
+import { ruleOf } from './obstacles.ts';
+import { isOnlyPartOf, untiedHere } from './tied-resources.ts';
+
+/** What is known about a ticket at one member. */
+export type SiteObservation =
+  /** `isAnnounced`: the site announces every change of this report. */
+  | { readonly kind: 'report'; readonly ticket: SiteTicketReport; readonly isAnnounced?: boolean }
+  /** The member should answer, but does not. */
+  | { readonly kind: 'silent'; readonly reason: string }
+  /** The member works, but cannot report on the ticket, for example because it runs booth. */
+  | { readonly kind: 'mute'; readonly reason: string };
+
+/** Only an operator may give a ticket to a site that has just a part of the service. */
+const purposes = {
+  failover: { isAutomatic: true, isMove: false, needsAll: true },
+  move: { isAutomatic: false, isMove: true, needsAll: false },
+  drill: { isAutomatic: false, isMove: true, needsAll: true },
+  failback: { isAutomatic: true, isMove: true, needsAll: true },
+  'move-on-failure': { isAutomatic: true, isMove: true, needsAll: true },
+} as const;
+export type Purpose = keyof typeof purposes;
+
+export interface Candidate {
+  readonly address: string;
+  readonly site: SiteObservation;
+  /** Its copy of the data; undefined: the ring keeps no record of it. */
+  readonly copy: Copy | undefined;
+  /** The ticket has resources at another site. */
+  readonly hasService: boolean;
+  /** The ticket's resources at each site that shows what the service consists of. */
+  readonly models: readonly (readonly string[])[];
+}
+
+/** The site is ready if both lists are empty. */
+export interface SiteReadiness {
+  readonly obstacles: readonly Obstacle[];
+  /** What a move waits for while the service still runs. */
+  readonly waits: readonly string[];
+}
+
+export function readinessFor(purpose: Purpose, candidate: Candidate): SiteReadiness {
+  const { isAutomatic, isMove, needsAll } = purposes[purpose];
+  const { address, site, hasService } = candidate;
+  const { obstacles: reported = [], startWait } = site.kind === 'report' ? site.ticket : {};
+  const relevant = reported.filter((one) => {
+    const { failover, move } = ruleOf(one);
+    if (one.code === 'nothing-tied') return hasService;
+    return (isAutomatic && failover !== 'allowed') || (isMove && move !== 'allowed');
+  });
+  const temporary = isMove ? relevant.filter((one) => isTemporary(one, reported)) : [];
+  const lasting = relevant.filter((one) => !temporary.includes(one));
+  return {
+    obstacles: [
+      ...silence(candidate),
+      ...lag(candidate),
+      ...lasting.map((one) => withRemedy(one, address)),
+      ...(needsAll ? missingParts(candidate) : []),
+    ],
+    waits: [
+      ...temporary
+        .filter((one) => ruleOf(one).move === 'waits')
+        .map(({ message }) => `${address} is not ready: ${message}`),
+      ...(isMove && startWait !== undefined ? [waitCause(startWait)] : []),
+    ],
+  };
+}
+
+export const isReady = ({ obstacles, waits }: SiteReadiness): boolean =>
+  obstacles.length === 0 && waits.length === 0;
+
+/** A cluster that has only just started may fail to answer. */
+const isTemporary = (one: ReportedObstacle, all: readonly ReportedObstacle[]): boolean =>
+  ruleOf(one).move === 'waits' ||
+  (isAboutUnseen(one) && all.some(({ code }) => code === 'cluster-unread'));
+
+const silence = ({ address, site }: Candidate): readonly Obstacle[] =>
+  site.kind === 'silent'
+    ? [{ code: 'target-silent', message: `${address} does not answer: ${site.reason}` }]
+    : [];
+
+function lag({ copy }: Candidate): readonly Obstacle[] {
+  if (copy?.isBehind !== true) return [];
+  const message = `${behindText(copy)}, so a move would lose acknowledged writes; move the ticket when that site has caught up`;
+  return [{ code: 'copy-behind', message }];
+}
+
+function missingParts({ address, site, models }: Candidate): readonly Obstacle[] {
+  const here = site.kind === 'report' ? site.ticket.resources.map(({ id }) => id) : [];
+  const whole = here.length === 0 ? undefined : models.find((model) => isOnlyPartOf(here, model));
+  if (whole === undefined) return [];
+  return [
+    { code: 'resources-differ', message: `${address} lacks ${untiedHere(here, whole).join(', ')}` },
+  ];
+}
+
+export function withRemedy(reported: ReportedObstacle, site: string): Obstacle {
+  const obstacle = { ...reported, code: receivedCode(reported.code) };
+  const { message, next } = obstacle;
+  if (next === undefined || message.includes(next)) return obstacle;
+  return { ...obstacle, message: `${message}; on ${site}: ${next}` };
+}
+
+/** What a current report says about a ticket. */
+export function observationIn(report: MemberReport, name: string): SiteObservation {
+  const ticket = ticketIn(report, name);
+  if (ticket !== undefined)
+    return { kind: 'report', ticket, isAnnounced: report.announcesChanges === true };
+  if (report.role === 'site')
+    return { kind: 'silent', reason: 'the ticket is not configured there' };
+  // An arbitrator reports only the tickets for which it does not vote.
+  return report.isJournalUsable
+    ? { kind: 'mute', reason: 'it is an arbitrator' }
+    : { kind: 'silent', reason: 'it cannot write its journal' };
+}
