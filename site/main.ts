@@ -15,7 +15,7 @@ import { takeGuardParent } from './guard/parent.ts';
 import { faultOfSocketPath, isGuardThere } from './guard/socket.ts';
 import { startByGuard } from './guard/start-by-guard.ts';
 import { withMoveStandby } from './cluster/move-standby.ts';
-import { agentSearchPath, usualFolders } from '../core/host/agent-folders.ts';
+import { agentSearchPath, usualFolders, type AgentFolders } from '../core/host/agent-folders.ts';
 import { noteHostShutdown } from './io/agent/unit-order.ts';
 
 /** Time between TERM and KILL for an agent. */
@@ -79,12 +79,30 @@ const openOwn: DaemonRole['openCluster'] = async (
         const message = `${seat.error.message}; if this site has no Pacemaker, set cluster = embedded in NAME.local.conf`;
         return err({ ...seat.error, message });
       }
-      return ok({ ...opened, report, seat: seat.value, close: () => Promise.resolve(close()) });
+      const { withInspector } = await import('./io/inspector.ts');
+      const { pacemakerInspection } = await import('./io/pacemaker/inspection.ts');
+      return ok(
+        withInspector(
+          { ...opened, report, seat: seat.value, close: () => Promise.resolve(close()) },
+          { clock: world.clock, defer, ...pacemakerInspection(agentFolders(settings), world.log) },
+        ),
+      );
     }
     case 'embedded':
       return openEmbedded(settings, world);
   }
 };
+
+const agentFolders = ({ config }: Pick<DaemonSettings, 'config'>): AgentFolders => ({
+  ...usualFolders,
+  ocfRoot: process.env['OCF_ROOT'] ?? usualFolders.ocfRoot,
+  runtime: process.env['HA_RSCTMP'] ?? usualFolders.runtime,
+  shipped: join(programFolder(), 'agents'),
+  path: agentPath(),
+  units: '/run/systemd/system',
+  ring: resolve(config.path),
+  graceMs: AGENT_GRACE_MS,
+});
 
 async function openEmbedded(
   { stateDir, local, config }: DaemonSettings,
@@ -95,16 +113,7 @@ async function openEmbedded(
   const opened = await runEmbedded({
     stateDir,
     node: { id: SITE_NODE_ID, name: hostname() },
-    agents: {
-      ...usualFolders,
-      ocfRoot: process.env['OCF_ROOT'] ?? usualFolders.ocfRoot,
-      runtime: process.env['HA_RSCTMP'] ?? usualFolders.runtime,
-      shipped: join(programFolder(), 'agents'),
-      path: agentPath(),
-      units: '/run/systemd/system',
-      ring: resolve(config.path),
-      graceMs: AGENT_GRACE_MS,
-    },
+    agents: agentFolders({ config }),
     clock,
     log,
     guard: {
@@ -116,7 +125,8 @@ async function openEmbedded(
   });
   if (!opened.ok) return opened;
   await redirectFormerSocket(stateDir);
-  return ok({
+  const { withInspector } = await import('./io/inspector.ts');
+  const cluster: OpenedCluster = {
     port: opened.value,
     report: clusterReports(() => Promise.resolve(ok(opened.value.snapshot()))),
     answer: (request) => opened.value.answer(request),
@@ -130,7 +140,8 @@ async function openEmbedded(
         noteHostShutdown();
         opened.value.leave();
       }),
-  });
+  };
+  return ok(withInspector(cluster, { clock, defer, ...opened.value.inspection }));
 }
 
 if (isProgram('geobooth-site')) {

@@ -328,6 +328,9 @@ export const HistoryQuery = Type.Object(
 const HistoryRecordDocument = Type.Object({
   number: Type.Integer({ minimum: 1, description: 'number of the event at this member' }),
   timeEpochMs: Type.Number(),
+  downMs: Type.Optional(
+    Type.Number({ description: 'of `service-up`: how long the service was down' }),
+  ),
   event: Type.Enum(ticketEvents, {
     description:
       'release: the holder gave the ticket up; loss: the lease expired; gap, damage: records of the history are missing or were changed',

@@ -22,8 +22,15 @@ export type MoveStepDocument = Static<typeof MoveStepDocument>;
 /** One day; moving a ticket with a thousand resources may take an hour. */
 const TIMEOUT_MS_MAX = 86_400_000;
 
+const isDrain = Type.Optional(
+  Type.Boolean({
+    description: 'true: all tickets of the holder are moved, so this move may stop their resources',
+  }),
+);
+
 export const MoveRequest = Type.Object(
   {
+    isDrain,
     site: Type.Optional(
       Type.String({
         minLength: 1,

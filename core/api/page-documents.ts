@@ -60,6 +60,15 @@ export const TimeLineDocument = Type.Object(
         spans: Type.Array(SpanDocument, {
           description: 'oldest first; before the first one nothing is known',
         }),
+        outages: Type.Array(
+          Type.Object({
+            fromEpochMs: Type.Number(),
+            untilEpochMs: orNull(Type.Number({ description: 'null: until now' })),
+            why: Type.String(),
+          }),
+          { description: 'when the service was down, oldest first' },
+        ),
+        downMs: Type.Number({ description: 'how long the service was down since then' }),
         unheldMs: Type.Number({ description: 'how long no site held the ticket since then' }),
       }),
     ),

@@ -352,7 +352,7 @@ export const codes = {
     'holder-changed': 'The source site no longer holds the ticket.',
     'holder-silent': 'The holder does not answer, so it cannot be asked to stop its resources.',
     'holder-blocked': 'The holder cannot stop a resource.',
-    'target-silent': 'The target site does not answer.',
+    'stops-other-service': 'The change would stop a service that was not named.', 'target-silent': 'The target site does not answer.',
     'held-twice': 'Two sites hold the ticket. Revoke it at one of them.',
     'loss-policy': 'The `loss-policy` of a resource prevents a clean stop.',
   },

@@ -74,6 +74,10 @@ export function reactToAnswer(
   if (answer.result === 'redirect') return reactToRedirect(asked, answer.leader);
   if (answer.reason === 'local-fail') return failedChange(withoutJournal(asked));
   if (answer.reason === 'step-down') return failedChange(withoutStop(asked));
+  if (answer.reason === 'reacquire')
+    return failedChange(
+      `grant of ticket "${asked.ticket}" failed: ${withoutQuorum(asked, answer)}`,
+    );
   if (answer.reason === 'split') return failedChange(withoutData(asked));
   if (answer.reason === 'ticket-lost' && answer.result === 'failed')
     return failedChange(withoutMemory(asked));
@@ -85,16 +89,20 @@ export function reactToAnswer(
 
 function reactToInterim(
   asked: AskedChange,
-  { reason, leftMs = 0 }: HeardAnswer,
+  answer: HeardAnswer,
   progress: ChangeProgress,
 ): ChangeReaction {
+  const { reason, leftMs = 0 } = answer;
   const count = progress.interimAnswers + 1;
   if (reason === 'step-down' && (asked.isWaiting || count < MAX_INTERIM_ANSWERS)) {
     const comment = `waiting until the resources have stopped at the other site, ${atMost(leftMs)} if it stops answering ...`;
     return { kind: 'wait', comment, leftMs };
   }
   // The interim answer has no field for the reason, for example that the cluster cannot store a revoke.
-  const why = `"geo booth ticket explain ${asked.ticket}" shows the reason`;
+  const why =
+    reason === 'reacquire'
+      ? withoutQuorum(asked, answer)
+      : `"geo booth ticket explain ${asked.ticket}" shows the reason`;
   if (asked.isWaiting || count < MAX_INTERIM_ANSWERS) {
     const comments = new Map([
       [1, `${asked.change} request sent, waiting for the result ...`],
@@ -151,6 +159,9 @@ function heldText({ ticket }: AskedChange, { holder, site }: HeardAnswer): strin
   const next = isThere ? '' : `; to move it: geo booth ticket move ${ticket} ${site ?? 'SITE'}`;
   return `ticket "${ticket}" is already granted${where}${next}`;
 }
+
+const withoutQuorum = ({ ticket }: AskedChange, { site = 'SITE' }: HeardAnswer): string =>
+  `no quorum votes for that site; if the other members are lost and stay switched off: geo booth ticket grant ${ticket} ${site} --force --without-quorum`;
 
 const withoutStop = ({ ticket }: AskedChange): string =>
   `grant of ticket "${ticket}" failed: another site has lost the ticket, but its resources do not stop there (a failed stop, maintenance mode or an unmanaged resource); "geo booth ticket explain ${ticket}" names the site; ${FORCE_ADVICE}`;

@@ -86,7 +86,10 @@ export function keepSiteMemory(
   const kept = new Map<JsonValue | undefined, JournalEntry>();
   const keep = (entry: JournalEntry): boolean => {
     const key = entry['kind'] === 'boot' ? null : entry['ticket'];
-    const isNew = key === null || hasOwnNewCopies(entry, kept.get(key), self);
+    const isNew =
+      key === null ||
+      hasOwnNewCopies(entry, kept.get(key), self) ||
+      JSON.stringify(entry['sole']) !== JSON.stringify(kept.get(key)?.['sole']);
     if (isNew) kept.set(key, entry);
     return isNew;
   };

@@ -85,7 +85,7 @@ function useTimeLine(periodMs: number, aroundEpochMs: number | null, version: st
 /** When a site got a ticket, or a ticket was left without one, oldest first. Changes within a minute count as one. */
 const changesIn = (line: TimeLineDocument | null): readonly number[] =>
   (line?.tickets ?? [])
-    .flatMap(({ spans }) => spans.map(({ fromEpochMs }) => fromEpochMs))
+    .flatMap(({ spans, outages }) => [...spans, ...outages].map(({ fromEpochMs }) => fromEpochMs))
     .toSorted((a, b) => a - b)
     .filter((epochMs, index, all) => epochMs - (all[index - 1] ?? 0) > MINUTE_MS);
 
@@ -124,8 +124,8 @@ function Lines({ lines, frame }: { readonly lines: readonly Line[]; readonly fra
   return (
     <>
       <ul class="lines">
-        {lines.map(({ ticket, spans }) => (
-          <TicketLine key={ticket} line={lineWithin(ticket, spans, frame)} frame={frame} />
+        {lines.map((line) => (
+          <TicketLine key={line.ticket} line={lineWithin(line, frame)} frame={frame} />
         ))}
       </ul>
       <p class="axis">
@@ -160,13 +160,27 @@ function TicketLine({ line, frame }: { readonly line: Drawn; readonly frame: Fra
             />
           );
         })}
+        {line.outages.map(({ fromEpochMs, untilEpochMs: end, why }) => (
+          <rect
+            key={fromEpochMs}
+            class="outage"
+            x={`${String(Math.min(99.6, percent(fromEpochMs)))}%`}
+            width={`${String(Math.max(0.4, percent(end ?? takenEpochMs) - percent(fromEpochMs)))}%`}
+            y="70%"
+            height="30%"
+          >
+            <title>{named(why)}</title>
+          </rect>
+        ))}
       </svg>
-      <span class={line.unheldMs > MOMENT_MS ? 'warning' : 'soft'}>
-        {line.unheldMs > 0
-          ? `${spanText(line.unheldMs)} without a holder`
-          : line.spans.length === 0
-            ? 'no record'
-            : 'no gap'}
+      <span class={Math.max(line.downMs, line.unheldMs) > MOMENT_MS ? 'warning' : 'soft'}>
+        {line.downMs > 0
+          ? `${spanText(line.downMs)} down`
+          : line.unheldMs > 0
+            ? `${spanText(line.unheldMs)} without a holder`
+            : line.spans.length === 0
+              ? 'no record'
+              : 'no gap'}
       </span>
     </li>
   );
@@ -213,5 +227,5 @@ const markOf = ({ event, by }: Span): string =>
 const spanLine = ({ site, fromEpochMs, event, by }: Span, { takenEpochMs }: Frame): string =>
   `${site ?? 'no site'} since ${timeText(fromEpochMs, takenEpochMs)}: ${event} by ${askerText(by)}`;
 
-const lineText = ({ ticket, spans }: Drawn, frame: Frame): string =>
-  `${ticket}: ${spans.map((span) => spanLine(span, frame)).join('; ') || 'no site'}`;
+const lineText = ({ ticket, spans, outages }: Drawn, frame: Frame): string =>
+  `${ticket}: ${[...spans.map((span) => spanLine(span, frame)), ...outages.map(({ why }) => why)].join('; ') || 'no site'}`;

@@ -41,17 +41,25 @@ export const toneOf = ({ verdict, level }: Ticket): Severity =>
 
 /** The verdict in a word or two; some states have a better one in what else is known. */
 export function wordsOf(ticket: Ticket, findings: Findings): StateWords {
-  const { verdict, standing, level } = ticket;
+  const { verdict, standing } = ticket;
   const state = verdict?.state ?? 'unknown';
   if (state === 'starting' && isMoving(findings)) return { mark: '◆', word: 'moving' };
   if (state === 'unknown' && findings.some((one) => one.state === 'failover-paused'))
     return { mark: '▲', word: 'not failing over' };
   if (isFailingOver(ticket)) return { mark: '▲', word: 'failing over' };
   if (standing === 'held-twice' && state === 'up') return { mark: '▲', word: 'held twice' };
-  if (state === 'up' && verdict?.weight === 'error') return { mark: '▲', word: 'in danger' };
+  return state === 'up' ? wordsWhileUp(ticket) : stateWords[state];
+}
+
+function wordsWhileUp({ verdict, level, failover, withoutQuorum }: Ticket): StateWords {
+  if (withoutQuorum !== undefined && verdict?.text.startsWith('DANGER') !== true)
+    return { mark: '▲', word: 'up without a quorum' };
+  if (verdict?.weight === 'error') return { mark: '▲', word: 'in danger' };
+  if (verdict?.isFailing === true) return { mark: '▲', word: 'up, but keeps failing' };
   if (level === 'unprotected') return { mark: '▲', word: 'up, but unprotected' };
-  if (level === 'unknown') return stateWords.unknown;
-  return stateWords[state];
+  if (failover?.obstacle?.cause === 'unconfirmed')
+    return { mark: '▲', word: 'up, but its failover is not confirmed' };
+  return level === 'unknown' ? stateWords.unknown : stateWords.up;
 }
 
 /** 0: nothing to do. */

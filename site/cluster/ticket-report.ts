@@ -77,7 +77,10 @@ export function ticketReport(
     tied,
     holds,
     heldBack,
+    off,
   }: {
+    /** What an operator has stopped. */
+    readonly off?: ReadonlySet<string>;
     readonly tied: readonly ResourceSnapshot[];
     readonly holds: ReadonlyMap<string, Hold>;
     readonly heldBack: ReadonlyMap<string, HeldBack>;
@@ -96,7 +99,14 @@ export function ticketReport(
     ...troubleOf(snapshot.cib, resource, heldOf(resource)),
     ...startOf(snapshot.cib, resource),
     ...instancesOf(resource),
-    ...failuresOf(failures.get(resource.id)),
+    ...(heldOf(resource) !== undefined &&
+    (off?.has(resource.id) === true ||
+      resource.tickets.some(
+        (other) => other !== ticket && snapshot.cib.tickets.get(other)?.isGranted !== true,
+      ))
+      ? { isSwitchedOff: true }
+      : {}),
+    ...failuresOf(snapshot.cib, resource.id, failures.get(resource.id)),
   }));
   return {
     resources,
@@ -127,8 +137,15 @@ export function ticketReport(
   };
 }
 
-const failuresOf = (failures: Failures | undefined): { readonly failures?: Failures } =>
-  failures === undefined ? {} : { failures };
+function failuresOf(
+  cib: Cib,
+  id: string,
+  failures: Failures | undefined,
+): Pick<ClusterTicketReport['resources'][number], 'failures'> {
+  if (failures === undefined) return {};
+  const last = lastFailed(operationsOf(cib, id));
+  return { failures: last === null ? failures : { ...failures, last: cut(effectText(last)) } };
+}
 
 /** Other members know no finer words. */
 const wordFor = (role: Role): ClusterTicketReport['resources'][number]['state'] =>

@@ -2,6 +2,7 @@
  * The inputs and effects of the embedded cluster, as plain data. `site/io/run-embedded.ts` performs the effects in
  * order, and returns their results as inputs.
  */
+import type { KillTarget } from '../../core/cluster/scheduler/ticket-loss/killable.ts';
 import type { Alert } from '../../core/ring/alert/alert.ts';
 import type { Instant } from '../../core/base/instant.ts';
 import type { LogEvent } from '../../core/base/log-event.ts';
@@ -61,6 +62,15 @@ export type EmbeddedInput =
   | { readonly kind: 'ticket-standby'; readonly ticket: string; readonly isStandby: boolean }
   /** An operator removes the ticket, which this site does not hold, from the cluster. */
   | { readonly kind: 'ticket-forget'; readonly ticket: string }
+  /** The effect `kill` has ended; these resources run no more of their code. */
+  | {
+      readonly kind: 'killed';
+      readonly ticket: string;
+      readonly killAt: Instant;
+      readonly resources: readonly string[];
+    }
+  /** A check outside of the plan has found that the resource is not stopped. */
+  | { readonly kind: 'found-running'; readonly resource: string }
   /** The time of `nextWakeAt` has come. */
   | { readonly kind: 'wake' }
   /** The host shuts down: stop all resources and give the tickets away; ends in the change `left`. */
@@ -74,6 +84,13 @@ export type EmbeddedEffect =
   | { readonly kind: 'run'; readonly callId: number; readonly operation: AgentOperation }
   /** Cancel a running operation; it still ends in `operation-ended`. */
   | { readonly kind: 'cancel'; readonly callId: number }
+  /** End the processes of the resources that may be killed; ends in `killed`. */
+  | {
+      readonly kind: 'kill';
+      readonly ticket: string;
+      readonly killAt: Instant;
+      readonly stops: readonly GuardStop[];
+    }
   | { readonly kind: 'tell-guard'; readonly words: readonly GuardWord[] }
   | {
       readonly kind: 'settle-commit';
@@ -112,6 +129,8 @@ export type GuardWord =
       readonly actAt: Instant;
       /** The daemon is stopping the resources itself; if it dies, the guard continues at once. */
       readonly isDraining: boolean;
+      /** When the resources that may be killed are killed, whoever is stopping them; absent: unchanged. */
+      readonly killAt?: Instant | undefined;
       /** Lists of stop operations: lists run in parallel, each in its order; null: unchanged. */
       readonly stops: readonly (readonly GuardStop[])[] | null;
     }
@@ -127,6 +146,8 @@ export interface GuardStop extends AgentOperation {
    * ignores this field, would fence the host if it failed.
    */
   readonly demote?: AgentOperation;
+  /** Absent: the resource must not be killed. */
+  readonly kill?: KillTarget;
 }
 
 /** The time at which an input is handled. */

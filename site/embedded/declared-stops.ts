@@ -2,10 +2,11 @@
  * Compares the time that the resources of a ticket need to stop with the time that a quorum has acknowledged. Other sites
  * wait no longer than that, so a configuration that needs more must wait until the ring has declared it.
  */
+import { after, later, type Instant } from '../../core/base/instant.ts';
 import type { TicketStops } from '../../core/ring/member/ports.ts';
 import { blockedReason } from '../../core/cluster/scheduler/ticket-loss/cannot-stop.ts';
 import { isActive } from '../../core/cluster/scheduler/resource-state.ts';
-import { type EmbeddedState, type StopLimit, isHeldNow } from './state.ts';
+import { isHeldNow, killAtOf, type Draining, type EmbeddedState, type StopLimit } from './state.ts';
 
 const NO_RESOURCES: StopLimit = { longestMs: 0 };
 
@@ -22,6 +23,10 @@ export function limitsInForce(state: EmbeddedState): (ticket: string) => StopLim
   const blocked = new Map(
     state.walk.transition.resources
       .filter(({ isBlocked, now }) => isBlocked && isActive(now))
+      .filter(
+        ({ resource }) =>
+          ![...state.killable.values()].some(({ resources }) => resources.includes(resource)),
+      )
       .flatMap(({ resource }) =>
         (state.ticketsByResource.get(resource) ?? []).map(
           (ticket) => [ticket, blockedReason(resource)] as const,
@@ -62,4 +67,13 @@ function allowedMs(state: EmbeddedState, ticket: string): number {
 export function isAheadOfQuorum(state: EmbeddedState, ticket: string): boolean {
   const declaredMs = state.grants.get(ticket)?.declaredStopMs ?? Infinity;
   return configuredLimit(state, ticket).longestMs > declaredMs;
+}
+
+/** When the stops of a lost ticket must have ended. Where resources may be killed, the declared time begins at their deadline. */
+export function stopsEndAt(state: EmbeddedState, ticket: string, { sinceAt }: Draining): Instant {
+  const { longestMs } = configuredLimit(state, ticket);
+  const killAt = killAtOf(state, ticket);
+  return killAt === undefined
+    ? after(sinceAt, state.killable.get(ticket)?.plannedMs ?? longestMs)
+    : after(later(sinceAt, killAt), longestMs);
 }

@@ -31,7 +31,14 @@ export function updateDrains(turn: Turn): void {
     if (waitingFor.length > 0) {
       const isActive = wasActive || isAnyActive(scene, state, ticket);
       const { lostAt, lostEpochMs } = lost;
-      drains.set(ticket, { sinceAt, lostAt, lostEpochMs, waitingFor, wasActive: isActive });
+      drains.set(ticket, {
+        sinceAt,
+        lostAt,
+        lostEpochMs,
+        waitingFor,
+        wasActive: isActive,
+        kill: before?.kill,
+      });
     } else if (wasActive) {
       noteDrained(turn, ticket, lost);
     }
@@ -49,7 +56,7 @@ const withoutEndedDeclarations = (
       ticket,
       (grant.granted && unreliableGrants.get(ticket) !== 'lapsed') || drains.has(ticket)
         ? grant
-        : { ...grant, declaredStopMs: null },
+        : { ...grant, declaredStopMs: null, killAt: undefined },
     ]),
   );
 

@@ -4,9 +4,10 @@ import { operationTimeoutMs } from '../../core/cluster/cib/query.ts';
 import { hostCib } from '../../core/cluster/scheduler/host-cib.ts';
 import { whyUnmanaged } from '../../core/cluster/scheduler/ticket-loss/cannot-stop.ts';
 import type { Dependent } from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
+import { isKillable, killVerdict } from '../../core/cluster/scheduler/ticket-loss/killable.ts';
 import { actionsLeft } from '../../core/cluster/transition/walk-plan.ts';
 import type { GuardStop } from './contract.ts';
-import { configuredLimit } from './declared-stops.ts';
+import { stopsEndAt } from './declared-stops.ts';
 import { memberFor, operationOf } from './operations.ts';
 import type { Draining, EmbeddedState } from './state.ts';
 import { stoppedBy } from './reported-stops.ts';
@@ -37,9 +38,17 @@ export const guardStopsOf = (
   lists.map((list) =>
     list.map((member) => {
       const asked = { operation: 'stop', intervalMs: 0 } as const;
-      const stop = operationOf(state, member, asked);
-      if (!isPromotable(member)) return stop;
       const started = memberFor(state, member, asked);
+      // The processes are those of the start, but the permission is that of the present configuration.
+      const kill = killVerdict(state.cib, {
+        ...member,
+        primitive: { ...started.primitive, metaAttributes: member.primitive.metaAttributes },
+      });
+      const stop = {
+        ...operationOf(state, member, asked),
+        ...(kill?.ok === true ? { kill: kill.value } : {}),
+      };
+      if (!isPromotable(member)) return stop;
       return { ...stop, demote: operationOf(state, started, { ...asked, operation: 'demote' }) };
     }),
   );
@@ -52,13 +61,15 @@ export function takeOverAt(state: EmbeddedState, ticket: string, draining: Drain
   const aheadMs = Math.max(0, ...guardedLists(state, ticket).map((list) => aheadOf(state, list)));
   return aheadMs === 0
     ? stoppedBy(state, ticket, draining)
-    : after(draining.sinceAt, configuredLimit(state, ticket).longestMs - aheadMs);
+    : after(stopsEndAt(state, ticket, draining), -aheadMs);
 }
 
 /** The timeouts of a list, without the operation that the daemon runs now. */
 function aheadOf(state: EmbeddedState, list: readonly Dependent[]): number {
-  const timeoutMs = ({ primitive }: Dependent, name: string): number =>
-    operationTimeoutMs(state.cib, primitive, { name, intervalMs: 0 });
+  const timeoutMs = (member: Dependent, name: string): number =>
+    isKillable(state.cib, member)
+      ? 0
+      : operationTimeoutMs(state.cib, member.primitive, { name, intervalMs: 0 });
   const allMs = (member: Dependent): number =>
     timeoutMs(member, 'stop') + (isPromotable(member) ? timeoutMs(member, 'demote') : 0);
   const [first, ...rest] = list;

@@ -33,7 +33,8 @@ function fencingToken(
   if (ticket === undefined || others.length > 0 || operation === 'stop') return {};
   const grant = grants.get(ticket);
   // A manual ticket has no lease, and can be granted to two sites in the same term.
-  if (grant?.granted !== true || grant.stopAt === null) return {};
+  if (grant?.granted !== true || (grant.stopAt === null && grant.isWithoutQuorum !== true))
+    return {};
   return { BOOTH_TICKET: ticket, BOOTH_TICKET_TERM: String(grant.term) };
 }
 

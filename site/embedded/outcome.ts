@@ -2,6 +2,7 @@
 import { operationKey, withoutResourceHistory } from '../../core/cluster/cib/patch-history.ts';
 import { withTransientAttribute } from '../../core/cluster/cib/patch-node.ts';
 import { nodeStateOf, operationDefault } from '../../core/cluster/cib/query.ts';
+import { killAttribute } from '../../core/cluster/scheduler/ticket-loss/killable.ts';
 import { isExpected } from '../../core/cluster/transition/judge-outcome.ts';
 import {
   type NodeAttribute,
@@ -67,7 +68,8 @@ function noteAttributes(turn: Turn, resource: string, said: readonly NodeAttribu
   );
   changeStatus(turn, changed);
   for (const { name, value } of news) alertAttribute(turn, name, value);
-  if (cib.hasNodeRules) rereadAll(turn);
+  if (cib.hasNodeRules || news.some(({ name }) => name === killAttribute(resource)))
+    rereadAll(turn);
   else rereadResource(turn, resource);
   turn.isPlanStale = true;
 }

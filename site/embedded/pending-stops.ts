@@ -6,7 +6,7 @@
 import { type Instant, after, earlier, earliest, later } from '../../core/base/instant.ts';
 import type { GuardWord } from './contract.ts';
 import { guardStopsOf, guardedLists, takeOverAt } from './guard-stops.ts';
-import { type PendingStops, type EmbeddedState, isHeldNow } from './state.ts';
+import { isHeldNow, killAtOf, type EmbeddedState, type PendingStops } from './state.ts';
 import { GUARD_GRACE_MS } from './unguarded.ts';
 import { type Turn, emit } from './turn.ts';
 
@@ -18,6 +18,7 @@ export const DRAIN_SIGN_MS = 1000;
 interface Wanted {
   readonly actAt: Instant;
   readonly isDraining: boolean;
+  readonly killAt?: Instant | undefined;
   readonly limitAt: Instant | null;
 }
 
@@ -42,9 +43,9 @@ export function updatePendingStops(turn: Turn): void {
     const isListNew = known?.basis !== state.basis || known.listed !== listed;
     // The lists of an earlier daemon are replaced only together with their time.
     if (!isNews(known, wanted) && (!isListNew || known?.basis === null)) continue;
-    const { actAt, isDraining } = wanted;
+    const { actAt, isDraining, killAt } = wanted;
     const stops = isListNew ? guardStopsOf(state, lists) : null;
-    words.push({ kind: 'owe', word: (word += 1), ticket, actAt, isDraining, stops });
+    words.push({ kind: 'owe', word: (word += 1), ticket, actAt, isDraining, killAt, stops });
     const listWord = isListNew ? word : known.listWord;
     pendingStops.set(ticket, { ...wanted, listWord, listed, basis: state.basis });
   }
@@ -105,7 +106,12 @@ function wantedFor(state: EmbeddedState, ticket: string, now: Instant): Wanted |
     const grant = state.grants.get(ticket);
     if (grant === undefined) return known ?? null;
     if (grant.stopAt === null) return null;
-    return { actAt: grant.stopAt, isDraining: false, limitAt: null };
+    return {
+      actAt: grant.stopAt,
+      killAt: killAtOf(state, ticket),
+      isDraining: false,
+      limitAt: null,
+    };
   }
   const draining = state.drains.get(ticket);
   const isReliedOn =
@@ -114,12 +120,18 @@ function wantedFor(state: EmbeddedState, ticket: string, now: Instant): Wanted |
     return null;
   const limitAt = takeOverAt(state, ticket, draining);
   const signAt = earlier(after(now, DRAIN_PATIENCE_MS), limitAt);
-  return { actAt: later(known?.actAt ?? signAt, signAt), isDraining: true, limitAt };
+  return {
+    actAt: later(known?.actAt ?? signAt, signAt),
+    isDraining: true,
+    limitAt,
+    killAt: killAtOf(state, ticket),
+  };
 }
 
 /** Whether the guard must be told another time. While resources are being stopped, small shifts are not sent. */
 function isNews(known: PendingStops | undefined, wanted: Wanted): boolean {
   if (known?.isDraining !== wanted.isDraining || known.limitAt !== wanted.limitAt) return true;
+  if (known.killAt !== wanted.killAt) return true;
   if (!wanted.isDraining) return wanted.actAt !== known.actAt;
   const isLast = wanted.actAt === wanted.limitAt && wanted.actAt > known.actAt;
   return isLast || wanted.actAt - known.actAt >= DRAIN_SIGN_MS;

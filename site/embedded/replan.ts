@@ -215,6 +215,16 @@ function probeDeleted(turn: Turn): void {
   }
 }
 
+/** Records the present state of an idle resource. Unlike a cleanup, this keeps its failures. */
+export function probeAgain(turn: Turn, resource: string): void {
+  const member = turn.state.members.get(resource);
+  if (member !== undefined && isIdleResource(turn.state, resource))
+    launch(turn, member, { operation: 'monitor', intervalMs: 0, isPromoted: false }, null);
+}
+
+export const isIdleResource = ({ underWay, shutdown }: EmbeddedState, resource: string): boolean =>
+  shutdown === null && ![...underWay.values()].some((one) => one.resource === resource);
+
 function announceChange(turn: Turn, change: Extract<ClusterChange, { kind: 'resource' }>): void {
   const { resource, to, reason } = change;
   emit(turn, { kind: 'change', change });

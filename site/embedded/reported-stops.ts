@@ -8,7 +8,7 @@ import { areNodesInStandby } from '../../core/cluster/scheduler/in-standby.ts';
 import { actionsLeft, isDown } from '../../core/cluster/transition/walk-plan.ts';
 import type { TicketStops } from '../../core/ring/member/ports.ts';
 import type { StopsUnderWay } from '../../core/ring/ticket/turn.ts';
-import { configuredLimit, limitsInForce, neededMs } from './declared-stops.ts';
+import { limitsInForce, neededMs, stopsEndAt } from './declared-stops.ts';
 import { undrained } from './drain-reason.ts';
 import type { Draining, EmbeddedState, StopLimit } from './state.ts';
 import { type Turn, emit } from './turn.ts';
@@ -17,8 +17,8 @@ import { type Turn, emit } from './turn.ts';
 const SLACK_MS = 2000;
 
 /** When everything has stopped, or something hangs. */
-export const stoppedBy = (state: EmbeddedState, ticket: string, { sinceAt }: Draining): Instant =>
-  after(sinceAt, configuredLimit(state, ticket).longestMs + SLACK_MS);
+export const stoppedBy = (state: EmbeddedState, ticket: string, draining: Draining): Instant =>
+  after(stopsEndAt(state, ticket, draining), SLACK_MS);
 
 /** Adds the ring's tickets to those that are reported: the ring also waits for a report on a ticket without resources. */
 export function watchTickets(turn: Turn, tickets: readonly string[]): void {
@@ -42,7 +42,10 @@ export function tellStops(turn: Turn): void {
   ];
   for (const ticket of new Set(lists.flatMap((list) => [...(list?.keys() ?? [])]))) {
     const draining = drains.get(ticket);
-    const limit = longerOf(inForce(ticket), waitingChange?.stopLimits.get(ticket));
+    const limit = longerOf(
+      withoutGuard(state, ticket, inForce(ticket)),
+      waitingChange?.stopLimits.get(ticket),
+    );
     const toldMs = reportedStops.byTicket.get(ticket)?.longestMs ?? 0;
     // A stop keeps the timeout with which its resource was started, or with which it began.
     const isKept = toldMs > limit.longestMs && isGoingDown(state, ticket);
@@ -50,11 +53,27 @@ export function tellStops(turn: Turn): void {
       ...(isKept ? { ...limit, longestMs: toldMs } : limit),
       isIdle,
       ...standby,
-      ...(draining === undefined ? {} : { stopping: underWay(state, ticket, draining) }),
+      ...(draining === undefined || leftAfterKill(draining).length === 0
+        ? {}
+        : { stopping: underWay(state, ticket, draining) }),
     };
     if (!isSame(reportedStops.byTicket.get(ticket), stops)) tell(turn, ticket, stops);
   }
 }
+
+/** The short time of a kill is declared only while a guard is there to keep it. */
+const withoutGuard = (
+  { guard, killable }: EmbeddedState,
+  ticket: string,
+  limit: StopLimit,
+): StopLimit =>
+  guard.isThere
+    ? limit
+    : { ...limit, longestMs: Math.max(limit.longestMs, killable.get(ticket)?.plannedMs ?? 0) };
+
+/** A killed process may wait for its disk for a long time, but no other site has to wait for that. */
+const leftAfterKill = ({ waitingFor, kill }: Draining): readonly string[] =>
+  waitingFor.filter((id) => kill?.ended.includes(id) !== true);
 
 const isGoingDown = ({ walk, ticketsByResource }: EmbeddedState, ticket: string): boolean =>
   actionsLeft(walk).some(
@@ -86,7 +105,7 @@ function longerOf(inForce: StopLimit, waiting: StopLimit = inForce): StopLimit {
 }
 
 function underWay(state: EmbeddedState, ticket: string, draining: Draining): StopsUnderWay {
-  const stuck = undrained(state, draining.waitingFor).find(({ isBlocked }) => isBlocked);
+  const stuck = undrained(state, leftAfterKill(draining)).find(({ isBlocked }) => isBlocked);
   return {
     until: stoppedBy(state, ticket, draining),
     failure: stuck === undefined ? null : `${stuck.resource}: ${stuck.reason}`,

@@ -10,7 +10,11 @@ import {
   ticketDependents,
 } from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
 import { whyCannotStop } from '../../core/cluster/scheduler/ticket-loss/cannot-stop.ts';
-import { longestStopMs } from '../../core/cluster/scheduler/ticket-loss/longest-stop.ts';
+import { isKillable } from '../../core/cluster/scheduler/ticket-loss/killable.ts';
+import {
+  gracefulStopMs,
+  longestStopMs,
+} from '../../core/cluster/scheduler/ticket-loss/longest-stop.ts';
 import { hostCib } from '../../core/cluster/scheduler/host-cib.ts';
 import type { TicketDoubt } from '../../core/cluster/scheduler/ticket-doubt.ts';
 import { type Member, membersOf } from '../../core/cluster/scheduler/host-primitives.ts';
@@ -41,6 +45,11 @@ export interface EmbeddedState {
   readonly dependents: ReadonlyMap<string, readonly (readonly Dependent[])[]>;
   /** What the configuration in force says about the stops of each ticket in `dependents`. */
   readonly stopLimits: ReadonlyMap<string, StopLimit>;
+  /** The tickets that have resources which may be killed. */
+  readonly killable: ReadonlyMap<
+    string,
+    { readonly resources: readonly string[]; readonly plannedMs: number }
+  >;
   /** Counts the changes that require new lists of stops for the guard. */
   readonly basis: number;
   /** What the ring knows of the stops of each ticket. */
@@ -116,6 +125,9 @@ export interface Grant {
   /** The resources begin to stop then unless the ring renews the lease; null: no lease. */
   readonly stopAt: Instant | null;
   readonly term: number;
+  /** When resources that may be killed are killed: at `stopAt`, or as a revoke says. Absent: no other site relies on that. */
+  readonly killAt?: Instant | undefined;
+  readonly isWithoutQuorum?: boolean;
   /**
    * The time for the stops that a quorum has acknowledged, or the shortest one reported since. It outlasts a revoke, as the
    * resources stop after that. Null: no other site relies on the stops.
@@ -135,6 +147,8 @@ export interface Draining {
   readonly waitingFor: readonly string[];
   /** A resource was seen running, so the end is reported. */
   readonly wasActive: boolean;
+  /** The kill for that deadline has begun, and has ended these resources. */
+  readonly kill?: { readonly at: Instant; readonly ended: readonly string[] } | undefined;
 }
 
 /** This host is being fenced: resources are only stopped, never started. */
@@ -199,6 +213,7 @@ export interface GuardState {
 export interface PendingStops {
   readonly actAt: Instant;
   readonly isDraining: boolean;
+  readonly killAt?: Instant | undefined;
   /** The word with the newest lists of stops. No resource of the ticket starts before the guard has confirmed it. */
   readonly listWord: number;
   /** `EmbeddedState.basis` when the lists were made; null: an earlier daemon has sent them. */
@@ -220,7 +235,7 @@ export interface Shutdown {
 
 export type Index = Pick<
   EmbeddedState,
-  'members' | 'dependents' | 'ticketsByResource' | 'stopLimits'
+  'members' | 'dependents' | 'ticketsByResource' | 'stopLimits' | 'killable'
 >;
 
 /** Lookup tables, made once for each configuration; `removed`: further dependents, which it no longer has. */
@@ -244,7 +259,17 @@ export function indexOf(
   const stopLimits = new Map(
     [...dependents].map(([ticket, lists]) => [ticket, limitOf(here, lists)]),
   );
-  return { members: new Map(members), dependents, ticketsByResource, stopLimits };
+  const killable = new Map(
+    [...dependents].flatMap(([ticket, lists]) => {
+      const resources = lists
+        .flat()
+        .flatMap((one) => (isKillable(here, one) ? one.primitive.id : []));
+      return resources.length === 0
+        ? []
+        : [[ticket, { resources, plannedMs: gracefulStopMs(here, lists) }] as const];
+    }),
+  );
+  return { members: new Map(members), dependents, ticketsByResource, stopLimits, killable };
 }
 
 function limitOf(cib: Cib, lists: readonly (readonly Dependent[])[]): StopLimit {
@@ -271,3 +296,9 @@ export function isHeldNow(state: EmbeddedState, ticket: string): boolean {
     state.unreliableGrants.get(ticket) !== 'lapsed'
   );
 }
+
+/** When the ticket's resources are killed; undefined: none may be, or this daemon knows no deadline. */
+export const killAtOf = (
+  { killable, grants }: EmbeddedState,
+  ticket: string,
+): Instant | undefined => (killable.has(ticket) ? grants.get(ticket)?.killAt : undefined);

@@ -13,8 +13,9 @@ import { readCib } from '../../core/cluster/cib/read/read.ts';
 import { nextDueAt, noMonitors } from '../../core/cluster/transition/recurring.ts';
 import { beginWalk, isStopAhead } from '../../core/cluster/transition/walk-plan.ts';
 import type { XmlElement } from '../../core/cluster/xml/element.ts';
+import { killAtDeadline, nextKillAt, noteKilled } from './deadline-kill.ts';
 import { updateStartUp } from './start-up.ts';
-import { advance, PARALLEL_MAX, replan } from './replan.ts';
+import { advance, PARALLEL_MAX, probeAgain, replan } from './replan.ts';
 import {
   commitTickets,
   storeAttribute,
@@ -170,6 +171,7 @@ export function nextWakeAt(state: EmbeddedState, moment: Moment): Instant | null
     nextDueAt(state.recurring, isWaiting),
     nextLeaseExpiryAt(state),
     nextGuardSignAt(state),
+    nextKillAt(state),
     nextGiveUpAt(state),
     nextStopWithoutGuardAt(state),
     nextFencingAt(state),
@@ -218,6 +220,10 @@ function take(turn: Turn, input: EmbeddedInput): void {
       return setStandby(turn, input.ticket, input.isStandby);
     case 'ticket-forget':
       return forgetTicket(turn, input.ticket);
+    case 'killed':
+      return noteKilled(turn, input);
+    case 'found-running':
+      return probeAgain(turn, input.resource);
     case 'wake':
       return;
     case 'leave':
@@ -249,6 +255,7 @@ function settle(turn: Turn): StepResult {
   updatePendingStops(turn);
   giveUpUnguarded(turn);
   interruptForLoss(turn);
+  killAtDeadline(turn);
   advance(turn);
   advanceFencing(turn);
   advanceLeaving(turn);

@@ -2,6 +2,7 @@
  * Stores grants, revokes and renewals of tickets. A request is answered when the change is on disk; it never waits for
  * a resource (R13). A revoke takes effect at once, so that resources begin to stop; a grant only when it is on disk.
  */
+import type { Instant } from '../../core/base/instant.ts';
 import { type Problem, err, ok, type Result } from '../../core/base/problem.ts';
 import type { TicketChange } from '../../core/cluster/cib/patch-ticket.ts';
 import {
@@ -17,6 +18,7 @@ import { alertTicket } from './alert.ts';
 import { neededMs } from './declared-stops.ts';
 import { awaitDisk } from './disk.ts';
 import { refusalWhileLeaving } from './host-shutdown.ts';
+import type { Grant } from './state.ts';
 import { updateUnreliableGrants } from './unreliable-grants.ts';
 import { keepRenewals, storeTickets } from './tickets-in-cib.ts';
 import { type Turn, log } from './turn.ts';
@@ -45,6 +47,8 @@ export function commitTickets(turn: Turn, request: number, asked: readonly Ticke
     grants.set(change.ticket, {
       granted: change.granted,
       stopAt: change.granted ? (change.stopAt ?? change.leaseUntil) : null,
+      killAt: killAtAfter(change, known, flipped.includes(change) ? turn.moment.now : undefined),
+      isWithoutQuorum: change.isWithoutQuorum === true,
       term: change.term,
       declaredStopMs: change.granted ? declaredIn(turn, change) : (known?.declaredStopMs ?? null),
       revision,
@@ -170,4 +174,15 @@ function tellFlip(
     fields: { ticket, term },
   });
   alertTicket(turn, flip);
+}
+
+/** `revokedAt`: the present time, if this commit changes the ticket. A grant without a lease has no deadline, nor has its revoke. */
+function killAtAfter(
+  change: TicketCommit,
+  known: Grant | undefined,
+  revokedAt: Instant | undefined,
+): Instant | undefined {
+  if (change.granted) return change.stopAt ?? change.leaseUntil ?? undefined;
+  const hadLease = known?.stopAt !== null;
+  return revokedAt !== undefined && hadLease ? (change.killAt ?? revokedAt) : known?.killAt;
 }

@@ -4,7 +4,7 @@ import type { AgentFolders } from '../../core/host/agent-folders.ts';
 import { statePath } from '../../core/host/state-files.ts';
 
 /** Version of the protocol. The daemon replaces a guard with another version. */
-export const GUARD_PROTOCOL = 4;
+export const GUARD_PROTOCOL = 5;
 
 /** The process name of a guard. */
 export const GUARD_TITLE = 'geobooth-guard';

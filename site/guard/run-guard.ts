@@ -10,9 +10,10 @@ import { msBetween } from '../../core/base/instant.ts';
 import { bootClock } from '../../core/host/boot-clock.ts';
 import { errnoText } from '../../core/host/errno.ts';
 import { readJsonLines, writeJsonLine } from '../../core/host/json-lines.ts';
-import type { GuardWord } from '../embedded/contract.ts';
+import type { GuardStop, GuardWord } from '../embedded/contract.ts';
+import { createKiller } from '../io/kill/killer.ts';
+import { guardKills, type GuardKills } from './kills.ts';
 import {
-  type GuardMemory,
   afterActing,
   afterAttendance,
   afterWord,
@@ -21,7 +22,9 @@ import {
   isObsolete,
   nextActAt,
   takeDue,
+  takeKills,
   takeOverdue,
+  type GuardMemory,
 } from './step.ts';
 import { type SupervisedDaemon, START_DAEMON, superviseDaemon } from './supervised-daemon.ts';
 import { log, logEnded } from './log.ts';
@@ -49,6 +52,7 @@ const FEED_MS = 1000;
 const FIRST_HELLO_MS = 10_000;
 
 interface Guard {
+  readonly kills: GuardKills;
   readonly stateDir: string;
   readonly server: Server;
   readonly clock: ReturnType<typeof bootClock>;
@@ -111,6 +115,10 @@ function newGuard(stateDir: string, end: (code: number) => void): Guard {
     stateDir,
     clock: bootClock(),
     memory: emptyMemory,
+    kills: guardKills(
+      createKiller(() => guard.folders?.runtime ?? '', { folder: operationsPath(stateDir) }),
+      log,
+    ),
     server,
     daemon: null,
     supervised: null,
@@ -221,6 +229,8 @@ function hear(guard: Guard, message: ToGuard): void {
 
 function takeIn(guard: Guard, words: readonly GuardWord[]): void {
   for (const word of words) guard.memory = afterWord(guard.memory, word);
+  for (const word of words)
+    if (word.kind === 'owe') void guard.kills.watch(stopsFor(guard, word.ticket));
   look(guard);
   const last = words.at(-1);
   // The daemon starts resources only after the confirmation, so without the watchdog there is none.
@@ -239,7 +249,9 @@ function tendWatchdog(guard: Guard): void {
 
 /** Stops resources whose time has come, and sets the alarm for the next ones. */
 function look(guard: Guard): void {
-  const { memory, due } = takeDue(guard.memory, guard.clock.now());
+  const kills = takeKills(guard.memory, guard.clock.now());
+  for (const ticket of kills.due) void guard.kills.kill(ticket, stopsFor(guard, ticket));
+  const { memory, due } = takeDue(kills.memory, guard.clock.now());
   const late = takeOverdue(memory, guard.clock.now());
   guard.memory = late.memory;
   for (const ticket of due) void act(guard, ticket);
@@ -252,6 +264,9 @@ function look(guard: Guard): void {
   endIfObsolete(guard);
 }
 
+const stopsFor = ({ memory }: Guard, ticket: string): readonly GuardStop[] =>
+  memory.pending.get(ticket)?.stops.flat() ?? [];
+
 async function act(guard: Guard, ticket: string): Promise<void> {
   const pending = guard.memory.pending.get(ticket);
   if (pending === undefined || guard.folders === null) return;
@@ -261,6 +276,8 @@ async function act(guard: Guard, ticket: string): Promise<void> {
   const { report, fence } = await runGuardStops({
     ticket,
     stops: pending.stops,
+    kills: guard.kills,
+    isKillDue: () => guard.memory.pending.get(ticket)?.isKilled === true,
     folders: guard.folders,
     // The folder is not created: that could fail on a broken disk, and prevent the stops.
     records: { folder: operationsPath(guard.stateDir) },

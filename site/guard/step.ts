@@ -16,6 +16,9 @@ export interface GuardMemory {
 export interface PendingTicket {
   readonly actAt: Instant;
   readonly isDraining: boolean;
+  /** When the resources that may be killed are killed, in whichever phase; absent: never. */
+  readonly killAt?: Instant | undefined;
+  readonly isKilled?: boolean;
   readonly stops: readonly (readonly GuardStop[])[];
   /**
    * `acting`: the stops run. `overdue`: they take longer than they may. `acted` and `failed` are final, until the
@@ -45,6 +48,7 @@ export function afterWord(memory: GuardMemory, word: GuardWord): GuardMemory {
       pending.set(word.ticket, {
         actAt,
         isDraining,
+        ...killAfter(known, word.killAt),
         stops: word.stops ?? known?.stops ?? [],
         phase,
       });
@@ -57,6 +61,31 @@ export function afterWord(memory: GuardMemory, word: GuardWord): GuardMemory {
       break;
   }
   return { ...memory, pending };
+}
+
+const killAfter = (
+  known: PendingTicket | undefined,
+  killAt: Instant | undefined = known?.killAt,
+): Pick<PendingTicket, 'killAt' | 'isKilled'> =>
+  killAt === undefined
+    ? {}
+    : { killAt, isKilled: known?.isKilled === true && known.killAt === killAt };
+
+const killDueAt = ({ killAt, isKilled, phase }: PendingTicket): Instant | null =>
+  isKilled === true || phase === 'acted' ? null : (killAt ?? null);
+
+/** The tickets whose deadline has come; each is returned once for each deadline. */
+export function takeKills(
+  memory: GuardMemory,
+  now: Instant,
+): { readonly memory: GuardMemory; readonly due: readonly string[] } {
+  const due = [...memory.pending].filter(([, ticket]) => (killDueAt(ticket) ?? Infinity) <= now);
+  if (due.length === 0) return { memory, due: [] };
+  const killed = due.map(([name, ticket]) => [name, { ...ticket, isKilled: true }] as const);
+  return {
+    memory: { ...memory, pending: new Map([...memory.pending, ...killed]) },
+    due: due.map(([name]) => name),
+  };
 }
 
 /** Notes whether a daemon is connected. Without one, the guard continues the stops of the daemon at once. */
@@ -112,13 +141,15 @@ export function takeOverdue(
   };
 }
 
-/** When `takeDue` or `takeOverdue` must run next; null: not before another message. */
+/** When `takeKills`, `takeDue` or `takeOverdue` must run next; null: not before another message. */
 export const nextActAt = (memory: GuardMemory): Instant | null =>
   earliest(
-    [...memory.pending.values()].map((pending) => {
-      if (pending.phase === 'waiting') return pending.actAt;
-      return pending.phase === 'acting' ? after(overdueAt(pending), 1) : null;
-    }),
+    [...memory.pending.values()]
+      .map((pending) => {
+        if (pending.phase === 'waiting') return pending.actAt;
+        return pending.phase === 'acting' ? after(overdueAt(pending), 1) : null;
+      })
+      .concat([...memory.pending.values()].map(killDueAt)),
   );
 
 /** No daemon is connected, and there is nothing left to stop: the guard can end. */

@@ -1,6 +1,7 @@
 /** Stops the resources of a ticket on behalf of the guard, and runs the self-fence command if a stop fails. */
 import type { AgentOperation, OperationOutcome } from '../../core/cluster/transition/operation.ts';
 import type { GuardStop } from '../embedded/contract.ts';
+import type { GuardKills } from './kills.ts';
 import type { GuardReport } from './protocol.ts';
 import type { AgentFolders } from '../../core/host/agent-folders.ts';
 import {
@@ -17,6 +18,9 @@ export interface GuardStops extends Fencing {
   readonly stops: readonly (readonly GuardStop[])[];
   readonly folders: AgentFolders;
   readonly records: OperationRecords;
+  readonly kills: GuardKills;
+  /** Whether the deadline for the resources that may be killed has passed. */
+  readonly isKillDue: () => boolean;
   /** Time since the end of the lease, when called; null: the lease has not ended. */
   readonly sinceLeaseEndMs: () => number | null;
 }
@@ -66,17 +70,42 @@ async function stopInOrder(
   begun: readonly AdoptedOperation[],
 ): Promise<readonly string[]> {
   const failed: string[] = [];
-  for (const { demote, ...stop } of list) {
-    const running = begun.find(({ resource }) => resource === stop.resource);
-    if (running !== undefined) {
-      work.log(`waiting for the running ${running.action} of ${stop.resource}`);
-      await running.finish((running.action === 'demote' ? (demote ?? stop) : stop).timeoutMs);
-    }
-    if (demote !== undefined && running === undefined) await demoteOne(work, demote);
-    // Only the daemon could read the result of its stop, so the stop is repeated. On a stopped resource it has nothing to do.
-    if (!(await stopOne(work, stop))) failed.push(stop.resource);
+  const agents: Promise<boolean>[] = [];
+  for (const stop of list) {
+    const byAgent = stopByAgent(work, stop, begun);
+    agents.push(byAgent);
+    if (!(await (stop.kill === undefined ? byAgent : stoppedOrKilled(work, stop, byAgent))))
+      failed.push(stop.resource);
   }
+  await Promise.all(agents);
   return failed;
+}
+
+/** After a kill the agent only cleans up, and the rest of the list does not wait for that. */
+function stoppedOrKilled(
+  { kills, ticket, isKillDue }: GuardStops,
+  stop: GuardStop,
+  byAgent: Promise<boolean>,
+): Promise<boolean> {
+  const killed = kills.whenKilled(stop.resource).then(() => true);
+  const kill = async (): Promise<boolean> => (await kills.kill(ticket, [stop])).length > 0;
+  if (isKillDue()) void kill();
+  return Promise.race([killed, byAgent.then(async (isStopped) => isStopped || kill())]);
+}
+
+async function stopByAgent(
+  work: GuardStops,
+  { demote, ...stop }: GuardStop,
+  begun: readonly AdoptedOperation[],
+): Promise<boolean> {
+  const running = begun.find(({ resource }) => resource === stop.resource);
+  if (running !== undefined) {
+    work.log(`waiting for the running ${running.action} of ${stop.resource}`);
+    await running.finish((running.action === 'demote' ? (demote ?? stop) : stop).timeoutMs);
+  }
+  if (demote !== undefined && running === undefined) await demoteOne(work, demote);
+  // Only the daemon could read the result of its stop, so the stop is repeated. On a stopped resource it has nothing to do.
+  return stopOne(work, stop);
 }
 
 /** A failure is only logged: the resource may not run at all, and the stop decides. */

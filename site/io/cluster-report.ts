@@ -2,7 +2,9 @@
  * Reports for each ticket which resources would run if this site held it. That takes one plan of the scheduler for each
  * ticket. Plans are cached, and the daemon does its other work between two of them.
  */
+import { hostname } from 'node:os';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { switchedOff } from '../../core/cluster/scheduler/explain/switched-off.ts';
 import type { ClusterTicketReport } from '../../core/ring/report/member-report.ts';
 import type { Problem, Result } from '../../core/base/problem.ts';
 import type { HeldBack } from '../../core/cluster/cib/cluster-report.ts';
@@ -13,12 +15,12 @@ import { areNodesInStandby } from '../../core/cluster/scheduler/in-standby.ts';
 import { cannotStopReasons } from '../../core/cluster/scheduler/ticket-loss/cannot-stop.ts';
 import { longestStops } from '../../core/cluster/scheduler/ticket-loss/longest-stop.ts';
 import { tiesIn, type Ties } from '../../core/cluster/scheduler/ticket-loss/ties.ts';
+import { configuredFacts, type ConfiguredFacts } from '../cluster/configured-facts.ts';
+import { inspectionTargets, type InspectedReport } from '../cluster/inspection-targets.ts';
 import { ticketReport, tiedResources, type ClusterSnapshot } from '../cluster/ticket-report.ts';
 
 /** Makes the reports on these tickets. */
-export type Report = (
-  tickets: readonly string[],
-) => Promise<ReadonlyMap<string, ClusterTicketReport>>;
+export type Report = (tickets: readonly string[]) => Promise<ReadonlyMap<string, InspectedReport>>;
 
 /** After this time all remaining tickets are planned together, which is faster but less exact. */
 const PLANNING_MS = 250;
@@ -33,6 +35,8 @@ interface Plans {
   readonly longestStops: Readonly<Record<string, number>>;
   readonly cannotStop: ReadonlyMap<string, string>;
   readonly isIdle: boolean;
+  readonly off: ReadonlySet<string>;
+  readonly factsOf: (ticket: string) => ConfiguredFacts & Pick<InspectedReport, 'targets'>;
 }
 
 /** The simulator plans without real time. */
@@ -48,15 +52,7 @@ export function clusterReports(
   look: () => Promise<Result<ClusterSnapshot, Problem>>,
   pacing: Pacing = realTime,
 ): Report {
-  let plans: Plans = {
-    basis: null,
-    sinceEpochS: 0,
-    heldBack: new Map(),
-    ties: new Map(),
-    longestStops: {},
-    cannotStop: new Map(),
-    isIdle: false,
-  };
+  let plans: Plans | null = null;
   return async (tickets) => {
     const seen = await look();
     if (!seen.ok) {
@@ -65,20 +61,21 @@ export function clusterReports(
       return new Map(tickets.map((ticket) => [ticket, unseen]));
     }
     const snapshot = seen.value;
-    const isOld = Math.abs(snapshot.nowEpochS - plans.sinceEpochS) > PLAN_KEPT_S;
-    if (plans.basis !== snapshot.basis || isOld) {
-      const { basis, nowEpochS: sinceEpochS, cib } = snapshot;
-      plans = {
-        basis,
-        sinceEpochS,
-        heldBack: new Map(),
-        ties: tiesIn(cib),
-        longestStops: longestStops(cib),
-        cannotStop: cannotStopReasons(cib, sinceEpochS),
-        isIdle: areNodesInStandby(cib),
-      };
-    }
-    const { heldBack: planned, ties, longestStops: stopsMs, cannotStop, isIdle } = plans;
+    if (
+      plans === null ||
+      plans.basis !== snapshot.basis ||
+      Math.abs(snapshot.nowEpochS - plans.sinceEpochS) > PLAN_KEPT_S
+    )
+      plans = newPlans(snapshot);
+    const {
+      heldBack: planned,
+      ties,
+      longestStops: stopsMs,
+      cannotStop,
+      isIdle,
+      off,
+      factsOf,
+    } = plans;
     const tied = tiedResources(snapshot);
     await planAll(
       snapshot,
@@ -92,9 +89,11 @@ export function clusterReports(
         {
           ...ticketReport(snapshot, ticket, {
             tied: tied.get(ticket) ?? [],
+            off,
             holds: ties.get(ticket) ?? new Map(),
             heldBack: planned.get(ticket) ?? new Map(),
           }),
+          ...(tied.has(ticket) ? factsOf(ticket) : { targets: [] }),
           longestStopMs: stopsMs[ticket] ?? 0,
           ...withReason(cannotStop.get(ticket)),
           isIdle,
@@ -103,6 +102,30 @@ export function clusterReports(
         },
       ]),
     );
+  };
+}
+
+function newPlans(snapshot: ClusterSnapshot): Plans {
+  const { basis, nowEpochS: sinceEpochS, cib } = snapshot;
+  const [configured, targets] = [
+    configuredFacts(snapshot),
+    inspectionTargets(snapshot, process.env['OCF_RESKEY_CRM_meta_on_node'] ?? hostname()),
+  ];
+  const facts = new Map<string, ReturnType<Plans['factsOf']>>();
+  return {
+    basis,
+    sinceEpochS,
+    heldBack: new Map(),
+    ties: tiesIn(cib),
+    longestStops: longestStops(cib),
+    cannotStop: cannotStopReasons(cib, sinceEpochS),
+    isIdle: areNodesInStandby(cib),
+    off: switchedOff(cib),
+    factsOf: (ticket) => {
+      const known = facts.get(ticket) ?? { ...configured(ticket), targets: targets(ticket) };
+      facts.set(ticket, known);
+      return known;
+    },
   };
 }
 

@@ -20,6 +20,7 @@ import { holdingBack, withConfigurationInForce } from '../embedded/configuration
 import type { EmbeddedEffect, EmbeddedInput, Moment } from '../embedded/contract.ts';
 import { drainOf } from '../embedded/drain.ts';
 import { documentNow } from '../embedded/record-operations.ts';
+import { isIdleResource } from '../embedded/replan.ts';
 import { reportOf } from '../embedded/report.ts';
 import { snapshotOf } from '../embedded/snapshot.ts';
 import type { EmbeddedState } from '../embedded/state.ts';
@@ -28,6 +29,7 @@ import { storedTickets } from '../embedded/stored-tickets.ts';
 import { ticketUse } from '../embedded/ticket-commands.ts';
 import type { AgentFolders } from '../../core/host/agent-folders.ts';
 import { type AgentRuns, agentRuns } from './agent/agent-runs.ts';
+import { sideRuns, type SideRuns } from './agent/side-runs.ts';
 import { answerRequest, type Changeable } from './cib/cib-changes.ts';
 import { type CibFile, openCibFile } from './cib/cib-file.ts';
 import { nextConfiguration } from './cib/next-configuration.ts';
@@ -35,6 +37,8 @@ import { fenceHost } from './fence/fence-this-host.ts';
 import { type GuardLink, linkGuard, takeGuardReports } from '../guard/link.ts';
 import type { GuardParent } from '../guard/parent.ts';
 import { operationsPath, reportText } from '../guard/protocol.ts';
+import type { InspectionPorts } from './inspector.ts';
+import { createKiller, type Killer } from './kill/killer.ts';
 import { knownLosses } from './known-losses.ts';
 import { endOrphans, openOperationRecords } from './agent/operation-record.ts';
 import { tellAlerts, type AlertTeller } from './tell-alerts.ts';
@@ -64,6 +68,7 @@ export interface EmbeddedCluster extends SiteCluster {
   cleanUp(resource: string): void;
   /** The host shuts down: stops all resources, then gives the tickets to other sites. The change `left` ends it. */
   leave(): void;
+  readonly inspection: Pick<InspectionPorts, 'run' | 'foundRunning'>;
   /** The state of the cluster for reports. */
   snapshot(): ClusterSnapshot;
   /** Answers `geo`, which reads and changes the running cluster. */
@@ -77,6 +82,8 @@ interface Run {
   readonly options: EmbeddedOptions;
   readonly reports: ReportKeeper;
   readonly agents: AgentRuns;
+  readonly side: SideRuns;
+  readonly killer: Killer;
   readonly alerts: AlertTeller;
   readonly commits: Map<number, (outcomes: readonly CommitOutcome[]) => void>;
   readonly attributes: Map<number, (failure: Problem | null) => void>;
@@ -123,10 +130,13 @@ export async function runEmbedded(
     },
     momentOf(options),
   );
+  const agents = agentRuns(options.stateDir, options.agents, records);
   run = {
     options,
     reports: reportKeeper(options.stateDir),
-    agents: agentRuns(options.stateDir, options.agents, records),
+    agents,
+    side: sideRuns(agents, (resource) => run !== null && isIdleResource(run.state, resource)),
+    killer: createKiller(() => options.agents.runtime, records),
     alerts: tellAlerts(options, (found) => {
       note(options, found);
     }),
@@ -207,6 +217,10 @@ function portOf(run: Run): EmbeddedCluster {
         for (const [ticket, stops] of byTicket) listener(ticket, stops);
       });
     },
+    inspection: {
+      run: run.side.run,
+      foundRunning: (resource) => give(run, { kind: 'found-running', resource }),
+    },
     answer: (request) => answerRequest(changeable(run), request),
     snapshot: () => snapshotOf(run.state, run.options.clock.epochMs()),
     drained: (ticket) => drainOf(run.state, ticket, run.options.clock.epochMs()),
@@ -248,7 +262,15 @@ function execute(run: Run, effect: EmbeddedEffect): void {
         give(run, { kind: 'written', revision: effect.revision, failure });
       });
       return;
+    case 'kill': {
+      const { ticket, killAt, stops } = effect;
+      void run.killer
+        .kill(stops)
+        .then((resources) => give(run, { kind: 'killed', ticket, killAt, resources }));
+      return;
+    }
     case 'run':
+      run.side.giveWay(effect.operation.resource);
       return run.agents.start(effect.callId, effect.operation, (outcome) => {
         give(run, { kind: 'operation-ended', callId: effect.callId, outcome });
       });

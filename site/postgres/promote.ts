@@ -11,6 +11,8 @@ import { startServer, walFiles, walFolder } from './start-server.ts';
 import { historyFile, newestTimeline } from './timelines.ts';
 
 const DISCONNECT_MS = 10_000;
+/** Without a quorum, the next numbers are left to the other sites, which may promote their copies without knowing of this one. */
+const PROVISIONAL_STEP = 32;
 
 export async function promoteServer(resource: Resource, limitMs: number): Promise<void> {
   await startServer(resource, limitMs);
@@ -19,7 +21,8 @@ export async function promoteServer(resource: Resource, limitMs: number): Promis
   const ring = linkToRing(resource);
   const [seen] = await Promise.all([ring.read(), disconnect(resource)]);
   const newest = newestTimeline(walFiles(resource));
-  const timeline = Math.max(newest, seen.generation) + 1;
+  const timeline =
+    Math.max(newest, seen.generation) + (seen.isProvisional === true ? PROVISIONAL_STEP : 1);
   // A quorum stores the whole record with this, so the marks that were read are confirmed too.
   await ring.change({ kind: 'generation', value: timeline }, seen);
   // PostgreSQL takes the first number that has no history file. Two copies with the same number could not be told apart.

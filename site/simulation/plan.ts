@@ -3,6 +3,7 @@
  * that will befall it. Each item carries its own end, so that leaving one out leaves the others as
  * they were; a plan can be printed, shortened and run again.
  */
+import { KILL_MS } from '../../core/cluster/scheduler/ticket-loss/killable.ts';
 import type { RingMessage } from '../../core/ring/wire/message.ts';
 import type { ClusterTrouble } from './engine/ailments.ts';
 
@@ -44,6 +45,8 @@ export interface HostPlan {
   readonly stopTimeoutMs?: number;
   /** The resources of an embedded site are promotable, with this loss policy; absent: they are plain ones. */
   readonly lossPolicy?: 'demote' | 'stop';
+  /** The resources of an embedded site have `kill-at-deadline`; needs a `stopMs`. */
+  readonly mayBeKilled?: boolean;
   /** How long the first look of a daemon at its Pacemaker cluster takes; absent: no longer than any other. */
   readonly firstLookMs?: number;
   /** All nodes of its cluster are in standby, as far as the ring is told; needs a `stopMs`. */
@@ -78,6 +81,7 @@ export const PACEMAKER_LATE_MS = 2000;
 
 /** How long the site tells the ring that its stops may take. */
 export function declaredStopMsOf(plan: HostPlan): number {
+  if (plan.mayBeKilled === true) return KILL_MS;
   const plannedMs = plannedStopMs(plan);
   return plannedMs === 0 || plan.pacemaker === undefined
     ? plannedMs
@@ -250,6 +254,7 @@ export type OperatorAct =
       readonly ticket: string;
       readonly isForced: boolean;
       readonly isWaitingForCommit: boolean;
+      readonly isWithoutQuorum?: boolean;
       /** The client gives up when it was told to wait for the third time, as without `-w`. */
       readonly isImpatient?: boolean;
       /** The client closes its connection so long after it asked, unless it has its answer. */

@@ -20,6 +20,7 @@ const REDIRECTS_MAX = 3;
 interface Question extends Asked {
   readonly askedAtMs: number;
   readonly isWaitingForCommit: boolean;
+  readonly isWithoutQuorum?: boolean;
   /** Without it a client gives up when it was told to wait for the third time. */
   readonly isWaiting: boolean;
   readonly redirects: number;
@@ -103,7 +104,12 @@ export function createOperators(ring: Ring): Operators {
   };
   const ask = (wanted: Omit<Question, 'request' | 'askedAtMs'>): void => {
     const { host, ticket, verb, isForced, isWaiting, isWaitingForCommit, hangsUpAfterMs } = wanted;
-    const options = { isImmediate: isForced, isWaiting, isWaitingForCommit };
+    const options = {
+      isImmediate: isForced,
+      isWithoutQuorum: wanted.isWithoutQuorum === true,
+      isWaiting,
+      isWaitingForCommit,
+    };
     const command = verb === 'grant' ? 'grant' : 'revoke-request';
     const from = hostOf(ring, host).member.id;
     const client = clients.send(host, { command, from, ticket, options });
@@ -212,5 +218,5 @@ function questionOf(act: Extract<OperatorAct, { kind: 'grant' | 'revoke' | 'revo
   if (act.kind === 'revoke') return { ...plain, verb: 'revoke', hangsUpAfterMs } as const;
   const { isForced, isWaitingForCommit, isImpatient = false } = act;
   const asked = { verb: 'grant', isForced, isWaiting: !isImpatient, isWaitingForCommit } as const;
-  return { ...plain, ...asked, hangsUpAfterMs };
+  return { ...plain, ...asked, isWithoutQuorum: act.isWithoutQuorum === true, hangsUpAfterMs };
 }

@@ -76,6 +76,11 @@ const optionTable = {
   '--future': { value: null, help: 'no effect: --force never implies --no-stop' },
   '--no-expire-check': { value: null, help: 'do not check whether a rule has expired' },
   '--activate': { value: null, help: 'activate the configuration on all members, or on none' },
+  '--without-quorum': {
+    value: null,
+    help: 'with --force: run the service although the other members are lost',
+  },
+  '--hand-over': { value: null, help: 'move the tickets of this site to other sites first' },
   '--skip-offline': { value: null, help: 'skip unreachable members' },
   '--credentials': {
     value: 'FILE',

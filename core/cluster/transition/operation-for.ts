@@ -4,6 +4,7 @@ import type { Cib } from '../cib/model.ts';
 import { type Member, parametersOfMember } from '../scheduler/host-primitives.ts';
 import { cloneSettings } from '../scheduler/cluster/clone-settings.ts';
 import type { Notice } from '../scheduler/notification.ts';
+import { asksForKill } from '../scheduler/ticket-loss/killable.ts';
 import { agentEnvironment } from './agent-environment.ts';
 import type { CloneCall } from './clone-environment.ts';
 import type { OperationRequest } from './judge-outcome.ts';
@@ -36,6 +37,7 @@ export function operationFor(
   return {
     ...call,
     parameters: Object.fromEntries(parameters),
+    ...(asksForKill(cib, member) ? { asksForKill: true } : {}),
     environment: agentEnvironment({
       ...call,
       parameters,

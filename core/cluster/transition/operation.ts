@@ -15,6 +15,8 @@ export interface AgentOperation {
   readonly environment: Readonly<Record<string, string>>;
   /** The configured parameters, for agents that do not read them from the environment. */
   readonly parameters: Readonly<Record<string, string>>;
+  /** The resource has `kill-at-deadline`. */
+  readonly asksForKill?: boolean;
 }
 
 /** The operations of resource agents. */

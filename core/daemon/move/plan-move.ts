@@ -19,7 +19,15 @@ const TIMEOUT_MS = 300_000;
 /** The order for a wanted move, or why the ticket cannot be moved there. */
 export async function orderMove(
   world: PlanWorld,
-  { ticket, site, user, timeoutMs, isForced = false, purpose = 'move' }: WantedMove,
+  {
+    ticket,
+    site,
+    user,
+    timeoutMs,
+    isForced = false,
+    purpose = 'move',
+    isDrain = false,
+  }: WantedMove,
 ): Promise<Result<MoveOrder, Problem>> {
   const { member, moment } = world;
   const { config, self } = member.setup;
@@ -37,6 +45,7 @@ export async function orderMove(
     user,
     isForced,
     purpose,
+    isDrain,
     startedEpochMs: moment().epochMs,
     timeoutMs: timeoutMs ?? TIMEOUT_MS + slot.config.acquireAfterMs,
   };

@@ -6,6 +6,7 @@ import { MemberReport } from '../../ring/report/member-report.ts';
 import { memberDial } from '../network/member-dial.ts';
 import { otherPortOf } from './ask-port.ts';
 import { memberMemory } from './member-memory.ts';
+import { outageLog } from './outage-log.ts';
 import { ownReport, type OwnReportOptions } from './own-report.ts';
 import { keptRingId } from './ring-id.ts';
 import { ringReports, type RingReports, type RingReportsOptions } from './ring-reports.ts';
@@ -24,14 +25,20 @@ export function daemonReports(options: DaemonReportsOptions): RingReports {
   const apiPort = apiPortOf(local().apiListen, stateDir);
   const ringId = keptRingId(stateDir, () => clock.epochMs());
   const settings = keptSettings(stateDir);
+  const outages = outageLog(stateDir, options.log);
   const reports = ringReports({
     ...options,
+    onKnowledge: (knowledge) => {
+      outages.follow(knowledge);
+      options.onKnowledge(knowledge);
+    },
     defer,
     dial: memberDial(member, clock),
     otherPortOf: (of) => otherPortOf(of, { ring: member.setup.config.name, apiPort }),
     withMemory: memberMemory(stateDir),
     makeReport: async (others) => ({
       ...(await ownReport(options, configsOf(others))),
+      outages: outages.past(),
       ring: ringId(others.flatMap(({ ring }) => ring ?? [])),
       ringSettings: settings(
         local().movesOnFailure === true,

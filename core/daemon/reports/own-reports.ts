@@ -73,13 +73,28 @@ export function ownReports(
   return { fresh, recent };
 }
 
+/** Longer than the time between two requests, so the datagram is not the last one of a member that has died. */
+const WITHOUT_REPORT_MS = 12_000;
+
 /** Says of each member that can report whether it does. */
 const withAnswers = (report: MemberReport, members: ReportsDocument['members']): MemberReport => ({
   ...report,
   heard: report.heard.map((one) => {
-    const told = members.find(({ address }) => address === one.address);
-    const isKnown = one.isGeobooth && (told?.report ?? told?.problem ?? null) !== null;
-    const asking = told?.problem?.isAsking === true ? { isAsking: true } : {};
-    return isKnown ? { ...one, isAnswering: told?.problem === null, ...asking } : one;
+    const latest = members.find(({ address }) => address === one.address);
+    const isKnown = one.isGeobooth && (latest?.report ?? latest?.problem ?? null) !== null;
+    const asking = latest?.problem?.isAsking === true ? { isAsking: true } : {};
+    const isVoting =
+      report.tickets.some(({ isHeldHere }) => isHeldHere) &&
+      one.agoMs !== null &&
+      one.missesRenewals !== true &&
+      (latest?.agoMs ?? Infinity) - one.agoMs > WITHOUT_REPORT_MS;
+    return isKnown
+      ? {
+          ...one,
+          ...(isVoting ? { onlyVotes: true } : {}),
+          isAnswering: latest?.problem === null,
+          ...asking,
+        }
+      : one;
   }),
 });

@@ -1,7 +1,7 @@
 /** Runs a job after each trigger, but lets a storm of triggers take only a small part of the daemon's time. */
 import type { Clock, Defer } from '../../ring/member/ports.ts';
 
-export interface Timing {
+export interface Timers {
   readonly clock: Pick<Clock, 'now'>;
   readonly defer: Defer;
 }
@@ -14,7 +14,7 @@ const PAUSE_FACTOR = 9;
  * long as the run, but ends `periodMs` after its start at the latest. A run that fails counts like any other.
  */
 export function paced(
-  { clock, defer }: Timing,
+  { clock, defer }: Timers,
   periodMs: number,
   job: () => Promise<unknown>,
 ): () => void {

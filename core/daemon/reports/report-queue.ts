@@ -3,7 +3,7 @@
  * A report is never older than its request; requests that arrive meanwhile share the next report.
  */
 import type { OwnReport } from '../../ring/member/ports.ts';
-import { paced, type Timing } from './paced.ts';
+import { paced, type Timers } from './paced.ts';
 
 export interface ReportQueue extends OwnReport {
   /** Sets the function that makes reports; requests before this get none. */
@@ -16,7 +16,7 @@ export type ReportText = (historyFrom: number | null) => string;
 /** An expensive report is made at most five times a second, however many members request one. */
 const PERIOD_MS = 200;
 
-export function reportQueue(timing: Timing): ReportQueue {
+export function reportQueue(timing: Timers): ReportQueue {
   let make: (() => Promise<ReportText>) | null = null;
   const waiting: ((text: ReportText | null) => void)[] = [];
   const serve = paced(timing, PERIOD_MS, async () => {

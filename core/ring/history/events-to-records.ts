@@ -4,6 +4,7 @@
  */
 import type { LogEvent } from '../../base/log-event.ts';
 import { FREEZE, isHeldAfter, type HistoryDraft, type HistoryRecord } from './record.ts';
+import { serviceDrafts } from './service-records.ts';
 import {
   heldBy,
   isLossKnown,
@@ -76,10 +77,6 @@ export function observe(view: TicketView, observed: Observed): Observation {
       return onMoved(view, observed, 'drill');
     case 'revoke-not-stored':
       return onUnstoredRevoke(view, observed);
-    case 'resource-failed': {
-      const draft = draftOf(observed, event, textIn(fields, 'site'));
-      return { view, drafts: [{ ...draft, by: 'cluster', outcome: 'failed' }] };
-    }
     case 'held-once':
       return only({ ...view, isHeldTwice: false });
     case 'held-twice':
@@ -87,7 +84,7 @@ export function observe(view: TicketView, observed: Observed): Observation {
     case 'granted-twice':
       return onSecondGrant(view, observed);
     default:
-      return only(view);
+      return { view, drafts: serviceDrafts(observed) };
   }
 }
 

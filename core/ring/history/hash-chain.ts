@@ -230,8 +230,21 @@ export function historyRecord(value: unknown): HistoryRecord | null {
   const { by: teller, number: there } = fieldsOf(told);
   const isTold = typeof teller === 'string' && isCount(there);
   const telling = isTold ? { told: { by: teller, number: there } } : {};
-  return { ...about, by, isForced: isForced === true, outcome, why, ...telling };
+  return {
+    ...about,
+    by,
+    isForced: isForced === true,
+    outcome,
+    why,
+    ...telling,
+    ...downtimeIn(fields),
+  };
 }
+
+const downtimeIn = ({
+  downMs,
+}: Readonly<Record<string, unknown>>): Pick<HistoryRecord, 'downMs'> =>
+  typeof downMs === 'number' ? { downMs } : {};
 
 const fieldsOf = (value: unknown): Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null ? { ...value } : {};

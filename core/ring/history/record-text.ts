@@ -1,5 +1,5 @@
 /** Says in one line what a record of the history means. */
-import { freezeIn, isAboutMembers, type HistoryDraft } from './record.ts';
+import { freezeIn, isAboutMembers, serviceEvents, type HistoryDraft } from './record.ts';
 
 /** Commands that are typed on a member reach its daemon over HTTP too, so that says nothing to people. */
 export const askerText = (by: string): string => by.replace(' over HTTP', '');
@@ -14,7 +14,7 @@ export function recordText(
   const why = named(record.why);
   if (isAboutMembers(record)) return why;
   if (ticket === null) return `${record.event} in this history: ${why}`;
-  if (record.event === 'resource-failed') return `${ticket}: ${why}`;
+  if (serviceEvents.some((one) => one === record.event)) return `${ticket}: ${why}`;
   const term = record.term === null ? '' : `, term ${String(record.term)}`;
   const because = why === '' ? '' : ` (${why})`;
   return `${ticket}: ${whatHappened(record)}${term}, by ${named(askerText(record.by))}${because}`;

@@ -5,11 +5,28 @@
 import type { LogEvent } from '../../base/log-event.ts';
 
 /** What happened to members, not to a ticket; see `ring/view/ring-watch.ts`. */
-export const memberEvents = ['member-lost', 'member-back', 'quorum-lost', 'quorum-back'] as const;
+export const memberEvents = [
+  'member-lost',
+  'member-back',
+  'quorum-lost',
+  'quorum-back',
+  'reloaded',
+] as const;
 type MemberEvent = (typeof memberEvents)[number];
 
+/** What happened to the service of a ticket. The `why` of such a record is a whole sentence. */
+export const serviceEvents = [
+  'resource-failed',
+  'service-down',
+  'service-up',
+  'ran-without-ticket',
+  'granted-without-quorum',
+  'rival-site',
+  'quorum-restored',
+] as const;
+
 /** Events that release 213be57 does not know. */
-const laterEvents = [...memberEvents, 'drill', 'resource-failed'] as const;
+const laterEvents = [...memberEvents, ...serviceEvents, 'drill'] as const;
 type LaterEvent = (typeof laterEvents)[number];
 const laterEventOf = (name: unknown): LaterEvent | null =>
   laterEvents.find((one) => one === name) ?? null;
@@ -53,6 +70,8 @@ export interface HistoryDraft {
   /** `failed`: somebody asked for the change, but it did not happen. */
   readonly outcome: 'done' | 'failed';
   readonly why: string;
+  /** Of `service-up`: how long the service was down; absent: unknown. */
+  readonly downMs?: number;
   /** The record comes from another member, which has it under this number. */
   readonly told?: { readonly by: string; readonly number: number } | undefined;
 }

@@ -13,12 +13,22 @@ export interface Span {
   readonly by: string;
 }
 
+/** A time during which the service did not run, or only in part. */
+export interface Downtime {
+  readonly fromEpochMs: number;
+  /** null: until now. */
+  readonly untilEpochMs: number | null;
+  readonly why: string;
+}
+
 export interface TicketLine {
   readonly ticket: string;
   /** Oldest first. Before the first one nothing is known. */
   readonly spans: readonly Span[];
   /** How long no site held the ticket, within the time asked for. */
   readonly unheldMs: number;
+  readonly outages: readonly Downtime[];
+  readonly downMs: number;
 }
 
 export interface Period {
@@ -34,16 +44,42 @@ export function timeLine(
 ): readonly TicketLine[] {
   const lines = new Map(tickets.map((ticket): [string, Span[]] => [ticket, []]));
   for (const record of records) addRecord(lines.get(record.ticket ?? '') ?? [], record);
-  return [...lines].map(([ticket, all]) => lineWithin(ticket, all, period));
+  const outages = new Map(tickets.map((ticket): [string, Downtime[]] => [ticket, []]));
+  for (const record of records) addOutage(outages.get(record.ticket ?? '') ?? [], record);
+  return [...lines].map(([ticket, spans]) =>
+    lineWithin({ ticket, spans, outages: outages.get(ticket) ?? [] }, period),
+  );
 }
 
+function addOutage(outages: Downtime[], { event, timeEpochMs, why }: HistoryRecord): void {
+  const last = outages.at(-1);
+  const isOpen = last?.untilEpochMs === null;
+  if (event === 'service-down' && !isOpen)
+    outages.push({ fromEpochMs: timeEpochMs, untilEpochMs: null, why });
+  if (event === 'service-up' && isOpen)
+    outages.splice(-1, 1, { ...last, untilEpochMs: timeEpochMs, why });
+}
+
+type Interval = Pick<Span, 'fromEpochMs' | 'untilEpochMs'>;
+
 /** The spans that touch the period. */
-export function lineWithin(ticket: string, all: readonly Span[], period: Period): TicketLine {
-  const spans = all.filter(
-    ({ fromEpochMs, untilEpochMs }) =>
-      (untilEpochMs ?? Infinity) > period.sinceEpochMs && fromEpochMs <= period.untilEpochMs,
-  );
-  return { ticket, spans, unheldMs: unheldMs(spans, period) };
+export function lineWithin(
+  all: Pick<TicketLine, 'ticket' | 'spans' | 'outages'>,
+  period: Period,
+): TicketLine {
+  const touches = ({ fromEpochMs, untilEpochMs }: Interval): boolean =>
+    (untilEpochMs ?? Infinity) > period.sinceEpochMs && fromEpochMs <= period.untilEpochMs;
+  const [spans, outages] = [all.spans.filter(touches), all.outages.filter(touches)];
+  return {
+    ticket: all.ticket,
+    spans,
+    unheldMs: totalMs(
+      spans.filter(({ site }) => site === null),
+      period,
+    ),
+    outages,
+    downMs: totalMs(outages, period),
+  };
 }
 
 function addRecord(spans: Span[], record: HistoryRecord): void {
@@ -62,9 +98,8 @@ function addRecord(spans: Span[], record: HistoryRecord): void {
   spans.push({ site, fromEpochMs: timeEpochMs, untilEpochMs: null, event, by });
 }
 
-const unheldMs = (spans: readonly Span[], { sinceEpochMs, untilEpochMs }: Period): number =>
+const totalMs = (spans: readonly Interval[], { sinceEpochMs, untilEpochMs }: Period): number =>
   spans
-    .filter(({ site }) => site === null)
     .map(
       (span) =>
         Math.min(span.untilEpochMs ?? untilEpochMs, untilEpochMs) -

@@ -1,7 +1,7 @@
 /** Asks members for STATUS, which changes nothing there; their answers show what they know and use. */
 import type { Instant } from '../../base/instant.ts';
 import type { MemberId } from '../../base/address.ts';
-import { liveHolder } from '../ticket/state.ts';
+import { liveHolder } from '../ticket/holders.ts';
 import type { MemberEffect } from './effect.ts';
 import type { Member } from './model.ts';
 

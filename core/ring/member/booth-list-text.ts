@@ -3,7 +3,8 @@ import { type Instant, msBetween } from '../../base/instant.ts';
 import type { MemberId } from '../../base/address.ts';
 import type { RingMember, TicketConfig } from '../config/model.ts';
 import { isAtGate, waitAtGate } from '../ticket/gate.ts';
-import { type TicketState, isShownRevoked, manualHolder, shownHolder } from '../ticket/state.ts';
+import { isShownRevoked, manualHolder, shownHolder } from '../ticket/holders.ts';
+import type { TicketState } from '../ticket/state.ts';
 import { type Peer, refusalCounts } from './peer.ts';
 
 export interface ListView {

@@ -167,6 +167,7 @@ function decideTicket(call: ClientCall, request: GrantOrRevoke): readonly Member
           isForced: request.options.isImmediate,
           isWaitingForCommit: request.options.isWaitingForCommit,
           isHandedOver: request.options.isHandedOver === true,
+          isWithoutQuorum: request.options.isWithoutQuorum === true,
           full: isExempt ? null : fullBecause(member),
         }
       : { kind: 'revoke', request: id },

@@ -1,8 +1,11 @@
 /** What a member tells its agents about the copies of a ticket's data. */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
+import { declarationOf } from '../ticket/declarations.ts';
+import { shownHolder } from '../ticket/holders.ts';
+import { copiesInForce, otherSiteIds } from '../ticket/sole-holding.ts';
 import { isBehind } from '../wire/copies.ts';
-import { shownHolder } from '../ticket/state.ts';
+import { isLeaseless } from '../wire/leaseless.ts';
 import type { Member, Moment, TicketSlot } from './model.ts';
 
 export const CopiesDocument = Type.Object({
@@ -12,6 +15,8 @@ export const CopiesDocument = Type.Object({
   /** This site holds the ticket, and may run the service. */
   isGranted: Type.Boolean(),
   generation: Type.Integer(),
+  /** The ticket is held here without a quorum, so another site may take the next generations too. */
+  isProvisional: Type.Optional(Type.Boolean()),
   sites: Type.Array(
     Type.Object({
       address: Type.String(),
@@ -31,15 +36,22 @@ export function copiesDocument(
 ): CopiesDocument {
   const sites = config.members.filter(({ role }) => role === 'site');
   const holder = shownHolder(state, { now, self: self.id });
+  const copies = copiesInForce(state, otherSiteIds({ members: sites, self }));
+  // A copy discards writes to follow the holder, which it must not do for one that no quorum has confirmed (R22).
+  const isConfirmed =
+    holder !== null &&
+    (holder.id === self.id || !isLeaseless(declarationOf(state.gate, holder.id)));
+  const token = state.sole?.token ?? state.lease?.since ?? null;
   return {
-    holder: sites.find(({ id }) => id === holder?.id)?.address.text ?? null,
-    token: state.lease?.since ?? null,
-    isGranted: state.lease !== null && state.commit.wanted === 'granted',
-    generation: state.copies?.generation ?? 0,
+    holder: sites.find(({ id }) => isConfirmed && id === holder.id)?.address.text ?? null,
+    token,
+    isGranted: token !== null && state.commit.wanted === 'granted',
+    generation: copies?.generation ?? 0,
+    ...(state.sole === undefined ? {} : { isProvisional: true }),
     sites: sites.map(({ id, address }) => ({
       address: address.text,
       isSelf: id === self.id,
-      isBehind: isBehind(state.copies, id),
+      isBehind: isBehind(copies, id),
       isAnswering: state.backers.some(({ member, until }) => member === id && until > now),
     })),
   };

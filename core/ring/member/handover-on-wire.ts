@@ -6,6 +6,7 @@ import { assumedOverrunMs } from '../ticket/gate.ts';
 import type { PeerMessage } from '../ticket/input.ts';
 import { promiseSpanMs } from '../ticket/lease-times.ts';
 import { type Handover, isStopping } from '../wire/handover.ts';
+import { leaselessFields, leaselessKind } from '../wire/leaseless.ts';
 import type { RingMessage } from '../wire/message.ts';
 import { type Assumptions, fieldsForReleases, impliedHandover } from '../wire/undeclared.ts';
 import type { Member, TicketSlot } from './model.ts';
@@ -32,12 +33,42 @@ export function handoverWithout(
   slot: TicketSlot,
   message: Omit<PeerMessage, 'handover'>,
 ): Handover {
+  const manual = slot.config.mode === 'automatic' ? manualStatement(slot, message) : null;
+  if (manual !== null)
+    return { statements: manual, clearedTerm: 0, unnamedLeftMs: null, isSure: true };
   const isAbsurd = promiseSpanMs(message.validForMs, slot.config) === null;
   return impliedHandover(
     isAbsurd ? { ...message, validForMs: slot.config.expireMs } : message,
     declarationOf(slot.state.gate, message.from),
     assumptionsOf(member, slot, message.from),
   );
+}
+
+/** A manual holder repeats its claim once a minute. */
+const CLAIM_MS = 120_000;
+
+/** A holder whose booth.conf makes the ticket manual claims it without a lease. null: the sender is no such holder, and was none. */
+function manualStatement(
+  { state: { gate }, config }: TicketSlot,
+  message: Omit<PeerMessage, 'handover'>,
+): Handover['statements'] | null {
+  const { from: site, command, leader, validForMs, isMarked } = message;
+  const known = declarationOf(gate, site);
+  const wasClaimed = leaselessKind(known) === 'manual';
+  const isAboutItself =
+    command === 'heartbeat' || (command === 'my-index' && message.reason !== 'ticket-lost');
+  const isClaim = isMarked && isAboutItself && leader === site && validForMs === 0;
+  const next = {
+    site,
+    term: Math.max(known?.term ?? 0, gate.clearedTerm),
+    serial: (known?.serial ?? 0) + Number(isClaim !== wasClaimed),
+  };
+  if (isClaim) return [{ ...next, ...leaselessFields('manual'), leftMs: CLAIM_MS }];
+  if (!wasClaimed) return null;
+  const hasEnded = isAboutItself || command === 'revoke' || command === 'vote-for';
+  return hasEnded
+    ? [{ ...next, state: 'assumed', token: 0, overrunMs: 0, leftMs: config.expireMs }]
+    : [];
 }
 
 /** A vote or an ack also says in its own fields what releases before 8a2e4991 expect there. */

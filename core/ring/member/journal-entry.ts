@@ -17,6 +17,7 @@ import { readLists, writeLists } from './member-list-entry.ts';
 import type { MemberLists } from './member-list.ts';
 import type { Member } from './model.ts';
 import type { JournalEntry, JsonValue } from './ports.ts';
+import { readSole, writeSole } from './sole-entry.ts';
 
 /**
  * The first entry of each run of the daemon: instants in later entries count from this boot. `start` counts the
@@ -50,6 +51,7 @@ export const ticketEntry = (ticket: string, record: DurableTicket): JournalEntry
   promise: record.promise === null ? null : { ...record.promise },
   lease: record.lease === null ? null : { ...record.lease, stopMs: writeSpan(record.lease.stopMs) },
   gate: writeGate(record.gate),
+  ...writeSole(record),
   ...(record.copies === undefined ? {} : { copies: { ...record.copies } }),
   // Releases before 8a2e4991 ignore the gate, and refuse an entry without this field.
   drainUntil: null,
@@ -124,7 +126,19 @@ export function readRecord(entry: JournalEntry): DurableTicket | null {
   const gate =
     'gate' in entry ? readGate(entry['gate'] ?? null) : gateOfRelease(promise, drainUntil);
   return (
-    gate && { term, holder, vote, promise, lease, gate, copies, abstainUntil, frozen, ...flags }
+    gate && {
+      term,
+      holder,
+      vote,
+      promise,
+      lease,
+      gate,
+      copies,
+      abstainUntil,
+      frozen,
+      ...flags,
+      ...readSole(entry),
+    }
   );
 }
 

@@ -6,14 +6,15 @@ import { type Instant, instantOf } from '../../base/instant.ts';
 import type { MemberId } from '../../base/address.ts';
 import { problem, type Problem } from '../../base/problem.ts';
 import type { TicketConfig } from '../config/model.ts';
+import { liveHolder } from '../ticket/holders.ts';
 import { leftMs } from '../ticket/lease-times.ts';
 import {
   countedAnew,
   initialState,
-  liveHolder,
   type DurableTicket,
   type TicketState,
 } from '../ticket/state.ts';
+import { isLeaseless } from '../wire/leaseless.ts';
 import type { MemberSetup, Recollection } from './model.ts';
 import { secondsText } from '../../base/span.ts';
 
@@ -22,7 +23,11 @@ type Mode = TicketConfig['mode'];
 /** Who may hold the ticket. A manual ticket has no lease: its holder keeps it until a revoke. */
 export function holderIn(state: TicketState, mode: Mode, now: Instant): MemberId | null {
   const { holder } = state;
-  if (mode === 'automatic') return liveHolder(state, now);
+  if (mode === 'automatic')
+    return (
+      (state.sole === undefined ? undefined : state.gate.declarations.find(isLeaseless)?.site) ??
+      liveHolder(state, now)
+    );
   return holder.kind === 'member' && !holder.isReleased ? holder.id : null;
 }
 
@@ -49,7 +54,8 @@ export function modeObstacles(
   });
 }
 
-function untilText({ promise, lease }: DurableTicket, mode: Mode, now: Instant): string {
+function untilText({ promise, lease, sole }: DurableTicket, mode: Mode, now: Instant): string {
+  if (sole !== undefined) return 'until the ring has a quorum again';
   if (mode === 'manual') return 'until an operator revokes it';
   const left = Math.max(leftMs(promise?.until ?? null, now), leftMs(lease?.until ?? null, now));
   return `for up to ${secondsText(left, Math.ceil)}`;

@@ -73,6 +73,8 @@ export interface Recollection {
 export interface TicketSlot {
   readonly config: TicketConfig;
   state: TicketState;
+  /** Why this site last stopped the service without a request; absent: it has not. */
+  release?: { readonly why: string; readonly epochMs: number };
   wakeAt: Instant | null;
   readonly attributes: Map<string, GeoAttribute>;
   /** By site: what an agent here has said about its copy of the data. */

@@ -4,6 +4,7 @@ import type { RefusalReason, SenderInfo } from '../wire/message.ts';
 import type { RingMember } from '../config/model.ts';
 import { isWitness } from '../config/witness-address.ts';
 import type { Instant } from '../../base/instant.ts';
+import { noAcks, type RecentAcks } from './late-acks.ts';
 import type { PeerClock } from './peer-clock.ts';
 
 /** Changed in place, like the member that has it: every datagram changes several fields. */
@@ -35,6 +36,7 @@ export interface Peer {
   /** null: not read yet, because the ring has no key or the peer runs booth. */
   clock: PeerClock | null;
   runs: PeerRuns;
+  acks: RecentAcks;
 }
 
 /** One run of another member, as it is heard here. */
@@ -70,6 +72,7 @@ export const newPeer = (member: RingMember): Peer => ({
   hasNewKey: isWitness(member),
   senderInfo: null,
   clock: null,
+  acks: noAcks,
   runs: { heard: [], areTwins: false },
 });
 

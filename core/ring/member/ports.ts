@@ -114,6 +114,10 @@ export interface TicketCommit {
    * resources. Absent: no other site relies on the stops here.
    */
   readonly declaredStopMs?: number;
+  /** Of a revoke: resources that may be killed have until then to stop; absent: they are killed at once. */
+  readonly killAt?: Instant;
+  /** Of a grant: it has no lease although the ticket is automatic, and its `term` is provisional (R22). */
+  readonly isWithoutQuorum?: boolean;
 }
 
 export interface CommitOutcome {

@@ -5,6 +5,7 @@ import { judgeFreshness } from '../wire/replay-protection.ts';
 import { msOfValidFor } from '../wire/valid-for.ts';
 import type { MemberEffect } from './effect.ts';
 import { handoverWithout } from './handover-on-wire.ts';
+import { withAck } from './late-acks.ts';
 import { noteLists } from './member-list-change.ts';
 import type { Member, Moment } from './model.ts';
 import { reasonAgainst, refuse } from './refused-packets.ts';
@@ -89,6 +90,9 @@ function deliver(
   if (message.command === 'ack' && slot.config.mode === 'automatic') {
     peer.ignoresDeclarations = handover === undefined;
     peer.ignoresCopies = handover?.copies === undefined;
+    const { round } = slot.state;
+    if (round?.command === 'heartbeat' && round.nonce === message.options)
+      peer.acks = withAck(peer.acks, round, slot.config, moment.now);
   }
   // Members may use different units during a change of booth.conf; a promise must not become too short (R2).
   const validForMs = msOfValidFor(validFor, leaseUnit ?? config.leaseUnit);

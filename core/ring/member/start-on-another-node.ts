@@ -27,7 +27,7 @@ const HANDED_OVER_MS_MAX = 60_000;
 /** What the previous daemon of the site has stored in the cluster. */
 export interface SiteMemory extends Pick<Remembered, 'tickets' | 'lists' | 'lastStart'> {
   readonly startedEpochMs: number;
-  /** When it stopped, on its own clocks; null: it has crashed, and only the records of copies in `tickets` are up to date. */
+  /** When it stopped, on its own clocks; null: it has crashed, and only the records of copies and the holdings without a quorum in `tickets` are up to date. */
   readonly stopped: Moment | null;
 }
 
@@ -144,6 +144,7 @@ function fromCluster(
   const forgotten: DurableTicket = {
     ...known,
     copies: newerCopies(memory, ticket, known),
+    sole: memory?.tickets.get(ticket.name)?.sole,
     holder: { kind: 'unknown' },
     lease: null,
     gate: { ...known.gate, declarations },

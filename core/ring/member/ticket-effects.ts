@@ -1,5 +1,6 @@
 /** Adds names, units and the sender to the effects of a ticket, so that the daemon can carry them out. */
 import { type Instant, msBetween } from '../../base/instant.ts';
+import type { LogEvent } from '../../base/log-event.ts';
 import { type CommitEffect, OWNER_NOBODY, type TicketEffect } from '../ticket/effect.ts';
 import { waitAtGate } from '../ticket/gate.ts';
 import type { Handover } from '../wire/handover.ts';
@@ -58,6 +59,7 @@ export function translate(
     case 'answer':
       return answerTicketRequest(scene, effect.request, effect);
     case 'event':
+      noteRelease(scene, effect.event);
       return [
         {
           kind: 'event',
@@ -72,6 +74,15 @@ export function translate(
     case 'refused':
       return refuse(member, effect.from, effect.reason);
   }
+}
+
+function noteRelease(
+  { slot, moment: { epochMs } }: Translation,
+  { event, fields: { why } }: LogEvent,
+): void {
+  const isRelease =
+    event === 'lease-running-out' || event === 'lease-lost' || event === 'step-down';
+  if (isRelease && typeof why === 'string') slot.release = { why: why.slice(0, 500), epochMs };
 }
 
 function commitOf({ member, moment, slot }: Translation, commit: CommitEffect): MemberEffect {
@@ -95,6 +106,8 @@ function commitOf({ member, moment, slot }: Translation, commit: CommitEffect): 
       term: commit.term,
       configName: member.setup.config.name,
       leaseUntil: commit.leaseUntil,
+      ...(commit.killAt === undefined ? {} : { killAt: commit.killAt }),
+      ...(commit.isWithoutQuorum === true ? { isWithoutQuorum: true } : {}),
       ...(commit.stopAt === null ? {} : { stopAt: commit.stopAt }),
       ...(commit.stopMs === null || isPauseIgnored ? {} : { declaredStopMs: commit.stopMs }),
     },

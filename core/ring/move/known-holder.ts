@@ -1,7 +1,7 @@
 /** Says which site holds a ticket, as far as this member knows. */
 import { shownHolding } from '../member/booth-list-text.ts';
 import type { Member, Moment } from '../member/model.ts';
-import { shownRevoke } from '../ticket/state.ts';
+import { shownRevoke } from '../ticket/holders.ts';
 import type { KnownHolder } from './model.ts';
 
 /** The holder that `booth list` shows, with the term. */

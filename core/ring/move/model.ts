@@ -24,6 +24,8 @@ export interface MoveOrder {
   readonly isForced: boolean;
   /** Decides how ready the target must be; absent: an operator's move. */
   readonly purpose?: MovePurpose;
+  /** The operator moves all tickets of the site, so the services of the others may stop too. */
+  readonly isDrain?: boolean;
 }
 
 export interface SiteRequest {

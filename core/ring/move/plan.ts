@@ -92,7 +92,7 @@ export function stopsFirst(seen: SiteObservation): string | null {
 
 type Seen = Pick<MoveFacts, 'holder' | 'from' | 'to' | 'timing' | 'quorum' | 'others'>;
 
-type Wanted = Pick<MoveOrder, 'ticket' | 'from' | 'to' | 'isForced' | 'purpose'>;
+type Wanted = Pick<MoveOrder, 'ticket' | 'from' | 'to' | 'isForced' | 'purpose' | 'isDrain'>;
 
 /** Adds the conditions at the holder and in the ring to the readiness of the target. */
 export function moveReadiness(order: Wanted, seen: Omit<Seen, 'timing'>): SiteReadiness {
@@ -187,7 +187,13 @@ function obstaclesAtHome(
     const message = `${order.ticket} is held twice, by ${order.from} and ${order.to}; revoke it at the site that must stop: geo booth ticket revoke ${order.ticket} SITE`;
     found.push({ code: 'held-twice', message });
   }
+  if (from.kind === 'report' && from.ticket.withoutQuorum !== undefined)
+    found.push({
+      code: 'without-quorum',
+      message: `${from.ticket.withoutQuorum.site} holds ${order.ticket} without a quorum; see "geo status"`,
+    });
   found.push(...unmanagedAt(order.from, from));
+  if (!order.isForced) found.push(...otherServices(order, from));
   if (to.kind !== 'report' || order.isForced) return found;
   return [...found, ...blockedAt(order.from, from), ...harshLoss(order, from, to.ticket)];
 }
@@ -206,6 +212,15 @@ function unmanagedAt(home: string, from: SiteObservation): readonly Obstacle[] {
   return [...obstacles, ...warnings]
     .filter(({ code }) => code === 'resource-unmanaged')
     .map((one) => withRemedy(one, home));
+}
+
+function otherServices(
+  { ticket, from, isDrain = false }: Wanted,
+  seen: SiteObservation,
+): readonly Obstacle[] {
+  const others = seen.kind === 'report' && !isDrain ? (seen.ticket.alsoStops ?? []) : [];
+  const message = `resources of ${others.join(' and ')} at ${from} depend on ${ticket}, and would stop too; to move all tickets of that site: geo booth site drain ${from}`;
+  return others.length === 0 ? [] : [{ code: 'stops-other-service', message }];
 }
 
 /** A move would stop the other resources, fail at this one, and start them again. */

@@ -3,13 +3,19 @@ import type { TicketConfig } from '../config/model.ts';
 import { isWitness } from '../config/witness-address.ts';
 import { longestElectionMs, splitVoteMs } from '../ticket/election.ts';
 import { standsAfterMs } from '../ticket/election-times.ts';
-import { allBehindText } from './copies.ts';
+import { allBehindText, copyOf } from './copies.ts';
 import { contactIn, ticketIn } from '../report/member-report.ts';
 import { linkState } from './links.ts';
 import { ruleOf } from './obstacles.ts';
 import { FailoverOutlook } from './outlook-document.ts';
-import type { SeenMember } from './reachability.ts';
-import { sitesThatCanRun, wouldStand, type SiteFacts } from './ready-sites.ts';
+import { onlyVotes, type SeenMember } from './reachability.ts';
+import {
+  failoverReadiness,
+  otherSites,
+  sitesThatCanRun,
+  wouldStand,
+  type SiteFacts,
+} from './ready-sites.ts';
 
 export interface OutlookFacts extends SiteFacts {
   readonly config: TicketConfig;
@@ -31,11 +37,7 @@ export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
   if (ticket.mode === 'manual') return none('manual', 'no automatic failover (manual ticket)');
   if (ticket.pause !== undefined) return none('paused', PAUSED);
   const able = sitesThatCanRun(facts).filter((site) => !isStillStopping(site, facts));
-  if (able.length === 0) {
-    const isAlone = ring.seen.every((one) => one.member.role !== 'site' || one === holder);
-    if (isAlone) return none('no-site', 'there is no other site');
-    return none('no-site', allBehindText(facts) || 'no other site is ready');
-  }
+  if (able.length === 0) return withoutReadySite(facts);
   const elected = able.filter((site) => wouldBeElected(site, facts));
   if (elected.length === 0) return none('no-quorum', withoutQuorumText(able, facts));
   for (const site of ring.present.filter((one) => one !== holder && !able.includes(one))) {
@@ -59,6 +61,33 @@ export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
     obstacle: null,
   };
 }
+
+function withoutReadySite(facts: SiteFacts): FailoverOutlook {
+  const others = otherSites(facts);
+  if (others.length === 0) return none('no-site', 'there is no other site');
+  const unreported = others.find(
+    (site) => votesWithoutReport(site, facts) && copyOf(site, facts)?.isBehind !== true,
+  );
+  if (unreported !== undefined)
+    return none('unconfirmed', `${unreported.address} votes, but its report does not arrive`);
+  const [invalid] = others.flatMap((site) =>
+    failoverReadiness(site, facts).obstacles.flatMap(({ code, message }) =>
+      code === 'resource-invalid'
+        ? `${site.address} is not ready: ${message.replace(/; fix that.*/, '')}`
+        : [],
+    ),
+  );
+  return none('no-site', allBehindText(facts) || (invalid ?? 'no other site is ready'));
+}
+
+export const votesWithoutReport = (
+  { address }: SeenMember,
+  { ring }: Pick<SiteFacts, 'ring'>,
+): boolean =>
+  onlyVotes(
+    ring.seen.map(({ latest }) => latest),
+    address,
+  );
 
 /** It would win the election, but start the service only after a stop of unknown length. */
 const isStillStopping = ({ report }: SeenMember, { ticket, holder }: SiteFacts): boolean =>
@@ -91,7 +120,7 @@ const votersOf = (site: SeenMember, facts: SiteFacts): readonly SeenMember[] =>
     (voter) =>
       voter !== facts.holder &&
       !facts.ring.withoutDatagrams.includes(voter) &&
-      (voter === site || wouldAnswer(voter, site)) &&
+      (voter === site || wouldAnswer(voter, site) || votesWithoutReport(voter, facts)) &&
       supportsTakeover(voter, facts.ticket.ticket),
   );
 

@@ -42,6 +42,7 @@ const table: Partial<Readonly<Record<Obstacle['code'], Partial<ObstacleRule>>>> 
   'holder-silent': { move: 'refused' },
   'holder-blocked': { move: 'refused' },
   'held-twice': { move: 'refused' },
+  'without-quorum': { move: 'refused' },
 };
 
 const rules = new Map(Object.entries(table).map(([code, rule]) => [code, { ...usual, ...rule }]));

@@ -16,7 +16,10 @@ export const FailoverOutlook = Type.Object(
     ),
     obstacle: orNull(
       Type.Object(
-        { cause: Type.Enum(['manual', 'paused', 'no-site', 'no-quorum']), message: Type.String() },
+        {
+          cause: Type.Enum(['manual', 'paused', 'no-site', 'no-quorum', 'unconfirmed']),
+          message: Type.String(),
+        },
         { description: 'why no site would take over' },
       ),
     ),

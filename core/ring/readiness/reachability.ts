@@ -3,7 +3,7 @@ import type { RingConfig, RingMember } from '../config/model.ts';
 import { isWitness } from '../config/witness-address.ts';
 import type { RingDocument } from '../report/ring-documents.ts';
 import type { HeardReport, ReportsDocument } from '../report/heard-reports.ts';
-import type { MemberReport } from '../report/member-report.ts';
+import { contactIn, type MemberReport } from '../report/member-report.ts';
 
 export interface RingKnowledge {
   readonly config: RingConfig;
@@ -59,7 +59,11 @@ function presenceOf(
   if (latest?.problem?.otherPort !== undefined) return known(false);
   if (isGeobooth) {
     const isAsking = latest?.problem?.isAsking === true;
-    return known(isAsking || isAlive(seen, limitMs, longestPauseMs(knowledge, address)));
+    return known(
+      isAsking ||
+        onlyVotes(knowledge.reports.members, address) ||
+        isAlive(seen, limitMs, longestPauseMs(knowledge, address)),
+    );
   }
   // It has answered, whatever it runs.
   if (latest !== null && isRefusal(latest)) return known(true);
@@ -221,3 +225,9 @@ function lastHeardByAnyMs(
 
 /** Reachable, but its messages and ours are refused, because of the key or the clocks. */
 export const isRefused = ({ latest }: SeenMember): boolean => latest !== null && isRefusal(latest);
+
+/** A holder gets the member's votes, but not its reports. Failed connections then say nothing about who can reach it. */
+export const onlyVotes = (reports: readonly (HeardReport | null)[], address: string): boolean =>
+  reports.some(
+    (one) => one?.problem === null && contactIn(one.report, address)?.onlyVotes === true,
+  );

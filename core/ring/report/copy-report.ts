@@ -3,6 +3,7 @@ import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { REPLICA_KEPT_MS } from '../member/replica.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
+import { copiesInForce, otherSiteIds } from '../ticket/sole-holding.ts';
 import { isBehind } from '../wire/copies.ts';
 import { replicaStates } from '../wire/replica-states.ts';
 import { namesIn } from './named-state.ts';
@@ -27,10 +28,11 @@ export const copiesField = Type.Optional(
 );
 
 export function copiesKnownHere(
-  { setup: { config } }: Member,
-  { state: { copies }, replicas }: TicketSlot,
+  { setup: { config, self } }: Member,
+  { state: ticket, replicas }: TicketSlot,
   { now }: Moment,
 ): { readonly copies?: Copy[] } {
+  const copies = copiesInForce(ticket, otherSiteIds({ members: config.members, self }));
   if (copies === undefined) return {};
   const sites = config.members.filter(({ role }) => role === 'site');
   return {

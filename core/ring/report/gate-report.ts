@@ -5,8 +5,9 @@ import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { declarationOf } from '../ticket/declarations.ts';
 import { assumedOverrunMs, isAtGate, mayStillServe, pausedBy, waitAtGate } from '../ticket/gate.ts';
 import { contextOf } from '../member/run-ticket.ts';
+import { shownHolder } from '../ticket/holders.ts';
 import { unreachableMs } from '../ticket/lease-times.ts';
-import { shownHolder, type TicketState } from '../ticket/state.ts';
+import type { TicketState } from '../ticket/state.ts';
 import type { StartWait } from './member-report.ts';
 import type { TicketDocument } from './ring-documents.ts';
 

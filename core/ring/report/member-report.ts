@@ -6,10 +6,13 @@
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { copiesField } from './copy-report.ts';
+import { ReportedDefinition, type Definition } from './definitions.ts';
+import { withoutQuorumField } from './leaseless-report.ts';
 import { MembersChange } from './members-change.ts';
 import type { Problem } from '../../base/problem.ts';
 import type { Trouble } from './named-state.ts';
 import { orNull } from './or-null.ts';
+import { PastOutage } from './outage.ts';
 import { RingSettings } from './ring-settings.ts';
 import { WitnessReport } from './witness-report.ts';
 
@@ -47,7 +50,11 @@ const UnderTicket = Type.Object({
   sinceEpochMs: Type.Optional(Type.Number({ description: 'when it was started' })),
   failures: Type.Optional(
     Type.Object(
-      { count: Type.Integer({ minimum: 1 }), lastEpochMs: Type.Number() },
+      {
+        count: Type.Integer({ minimum: 1 }),
+        lastEpochMs: Type.Number(),
+        last: Type.Optional(text),
+      },
       { description: 'its failures at this site since the last cleanup; absent: none' },
     ),
   ),
@@ -57,6 +64,10 @@ const UnderTicket = Type.Object({
       description:
         'where its instances run, as crm_mon has them: `promoted on alpha; unpromoted on beta`',
     }),
+  ),
+  definition: Type.Optional(ReportedDefinition),
+  foundEpochMs: Type.Optional(
+    Type.Number({ description: 'when a probe last found it running without its ticket' }),
   ),
   isSwitchedOff: Type.Optional(
     Type.Boolean({
@@ -172,7 +183,13 @@ export const SiteTicketReport = Type.Object({
     }),
   ),
   standby: Type.Optional(Standby),
+  alsoStops: Type.Optional(
+    Type.Array(Type.String({ maxLength: 1000 }), {
+      description: 'other tickets of this site whose resources would stop with those of this one',
+    }),
+  ),
   copies: copiesField,
+  withoutQuorum: withoutQuorumField,
   cannotStop: Type.Optional(
     Type.String({
       maxLength: 1000,
@@ -180,6 +197,12 @@ export const SiteTicketReport = Type.Object({
     }),
   ),
   startWait: Type.Optional(StartWait),
+  release: Type.Optional(
+    Type.Object(
+      { why: text, epochMs: Type.Number() },
+      { description: 'why this site last stopped the service without a request' },
+    ),
+  ),
   standsWithinMs: Type.Optional(
     Type.Number({
       description: 'if the holder died now: how long until this site asks for votes at the latest',
@@ -219,8 +242,10 @@ export interface ResourcePlaces {
 /** The part of the report that comes from the site's cluster. */
 export type ClusterTicketReport = Pick<
   SiteTicketReport,
-  'resources' | 'waitingFor' | 'obstacles' | 'standby'
+  'resources' | 'waitingFor' | 'obstacles' | 'standby' | 'warnings' | 'alsoStops'
 > & {
+  /** By resource. */
+  readonly definitions?: Readonly<Record<string, Definition>>;
   /** What the cluster's configuration allows the stops of all resources; absent: unknown. */
   readonly longestStopMs?: number;
   /** Why the loss of the ticket would leave resources running; absent: it would stop them. */
@@ -340,6 +365,12 @@ export const MemberReport = Type.Object(
         missesRenewals: Type.Optional(
           Type.Boolean({ description: 'true: it has not acknowledged a renewal of this holder' }),
         ),
+        onlyVotes: Type.Optional(
+          Type.Boolean({
+            description:
+              'true: it acknowledges the renewals of this holder, but gives it no report',
+          }),
+        ),
         isOutsider: Type.Optional(
           Type.Boolean({ description: 'true: it counts on other members, so it gets no vote' }),
         ),
@@ -361,6 +392,12 @@ export const MemberReport = Type.Object(
       }),
     ),
     ringSettings: Type.Optional(RingSettings),
+    outages: Type.Optional(
+      Type.Record(Type.String(), PastOutage, {
+        description:
+          'by ticket: the last time that its service was down, for members that have missed it',
+      }),
+    ),
     announcesChanges: Type.Optional(
       Type.Boolean({
         description: 'true: it notifies the other members of every change of its resources',

@@ -53,6 +53,16 @@ export const troubles = {
     severity: 'error',
     means: 'too few members can vote: no automatic ticket can be granted or renewed',
   },
+  'without-quorum': {
+    severity: 'error',
+    means:
+      'a site holds the ticket without a quorum: there is no failover, and members that cannot reach it may start the service again',
+  },
+  'rival-site': {
+    severity: 'error',
+    means:
+      'the service has run on both sides of a ring without a quorum: an operator must choose the site whose data counts',
+  },
   'no-spare-member': { severity: 'warning', means: 'the loss of 1 more member stops all tickets' },
   'even-members': {
     severity: 'warning',
@@ -213,6 +223,37 @@ export const troubles = {
     severity: 'warning',
     means: 'a resource is tied to the ticket at one site but not at another',
   },
+  'definitions-differ': {
+    severity: 'notice',
+    means:
+      'a resource has another agent or other parameters than at the holder, which may be intended',
+  },
+  'resource-invalid': {
+    severity: 'error',
+    means: 'the agent of a resource says that it could not run at the site',
+  },
+  'not-confirmed': {
+    severity: 'notice',
+    means:
+      'the agent of a resource cannot confirm that it could run at the site, for example while its file system is not mounted',
+  },
+  'stop-unconfirmed': {
+    severity: 'warning',
+    means:
+      'the probe of a resource fails at a site without the ticket, so it is unknown whether the resource runs there',
+  },
+  'not-monitored': {
+    severity: 'notice',
+    means: 'a resource has no monitor, so nothing notices if it fails',
+  },
+  'kill-unavailable': {
+    severity: 'warning',
+    means: 'a resource has `kill-at-deadline`, but cannot be killed safely, so its timeouts apply',
+  },
+  'packet-loss': {
+    severity: 'warning',
+    means: 'many recent messages to a member had to be repeated',
+  },
   'resource-failed': { severity: 'error', means: 'a resource tied to the ticket has failed' },
   'resource-blocked': {
     severity: 'error',
@@ -233,7 +274,12 @@ export const troubles = {
   'stops-too-long': {
     severity: 'warning',
     means:
-      'resources of a site may need longer to stop than the lease allows: a failover waits for that, or starts them too early if `acquire-after` is too short',
+      'resources of a site may need longer to stop than the lease and `acquire-after` allow, so a failover may start them too early',
+  },
+  'slow-stops': {
+    severity: 'notice',
+    means:
+      'resources of a site may need longer to stop than the lease allows, and a failover waits for that',
   },
   'revoke-not-stored': {
     severity: 'error',

@@ -2,18 +2,22 @@
 import type { Instant } from '../../base/instant.ts';
 import { writtenRecord, type HistoryRecord } from '../history/record.ts';
 import { capacityOf, fullBecause } from '../member/capacity.ts';
+import { lateAcksText } from '../member/late-acks.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { isGeobooth, type Peer } from '../member/peer.ts';
 import { contextOf, isOutsider, stopsOf } from '../member/run-ticket.ts';
 import { twinsText } from '../member/duplicate-member.ts';
 import { unfreezeCommand } from '../ticket/freeze-on-assertion.ts';
+import { shownHolder } from '../ticket/holders.ts';
 import { grantCommand, helplessSite, unknownText } from '../ticket/lost-journal.ts';
 import { isAbstaining, leftMs } from '../ticket/lease-times.ts';
-import { mayBeGranted, shownHolder } from '../ticket/state.ts';
+import { mayBeGranted } from '../ticket/state.ts';
 import { describePrerequisite, unmetPrerequisite } from '../config/attr-prereq.ts';
 import { excludedBecause, standsWithinMs } from '../ticket/election-times.ts';
-import { keyFingerprint } from '../wire/authentication.ts';
+import { keyFingerprint, type AuthKey } from '../wire/authentication.ts';
 import { PROTOCOL } from '../wire/byte-layout.ts';
+import { reportedDefinition } from './definitions.ts';
+import { leaselessHolding } from './leaseless-report.ts';
 import type {
   ClusterTicketReport,
   MemberReport,
@@ -77,7 +81,9 @@ export function memberReport(member: Member, moment: Moment, around: Surrounding
     ...(around.movesOnFailure === true ? { movesOnFailure: true } : {}),
     ...(cluster === 'embedded' ? { announcesChanges: true } : {}),
     capacity: capacityOf(member),
-    shortcomings: [...twinsHeard(member), ...shortcomings].map(withinLimit),
+    shortcomings: [...twinsHeard(member), ...lossyLinks(member, moment), ...shortcomings].map(
+      withinLimit,
+    ),
     tickets: [...member.tickets.values()]
       .filter((slot) => self.role === 'site' || isStoppedHere(slot, moment))
       .map((slot) => ticketReport({ member, moment, full }, slot, around)),
@@ -150,6 +156,18 @@ const twinsHeard = ({ peers }: Member): readonly Obstacle[] =>
       member: peer.member.address.text,
     }));
 
+const lossyLinks = ({ peers, setup: { self } }: Member, { now }: Moment): readonly Obstacle[] =>
+  [...peers.values()].flatMap(({ acks, member: { address } }) => {
+    const late = lateAcksText(acks, now);
+    return late === null
+      ? []
+      : {
+          code: 'packet-loss',
+          message: `${self.address.text} had to repeat ${late} to ${address.text}: packets are lost, or the answers are slow`,
+          member: address.text,
+        };
+  });
+
 /** The size of one answer on port 9929 is limited. */
 const REPORT_CHARACTERS_MAX = 900_000;
 
@@ -214,8 +232,8 @@ function ticketReport(
   around: Surroundings,
 ): SiteTicketReport {
   const { name } = slot.config;
-  const { resources, waitingFor, obstacles, standby } =
-    around.tickets.get(name) ?? emptyClusterReport;
+  const cluster = around.tickets.get(name) ?? emptyClusterReport;
+  const { waitingFor, obstacles } = cluster;
   const refusal = around.refusals.get(name);
   const unasked = around.unaskedHandlers.get(name);
   const changedThere = around.changedThere.get(name);
@@ -237,13 +255,35 @@ function ticketReport(
     isHeldHere: isHeld,
     ...handoverReport(member, moment, slot),
     ...copiesKnownHere(member, slot, moment),
-    resources: resources.slice(0, RESOURCES_MAX),
+    ...leaselessHolding(member, slot),
+    ...fromCluster(
+      cluster,
+      short && { ...short, code: slot.config.isAcquireAfterSet ? short.code : 'slow-stops' },
+      member.setup.key,
+    ),
     waitingFor: isHeld ? [] : waitingFor.slice(0, RESOURCES_MAX),
     ...(isStopping ? { longestStopMs } : {}),
     obstacles: [...own, ...handler, ...obstacles].map(withinLimit),
-    ...(short === null ? {} : { warnings: [short] }),
     ...(isHeld || unasked === undefined ? {} : { unaskedHandler: unasked.slice(0, MESSAGE_MAX) }),
+  };
+}
+
+function fromCluster(
+  { resources, definitions, standby, alsoStops = [], warnings: own = [] }: ClusterTicketReport,
+  short: Obstacle | null,
+  key: AuthKey | null,
+): Pick<SiteTicketReport, 'resources' | 'warnings' | 'standby' | 'alsoStops'> {
+  const warnings = [...(short === null ? [] : [short]), ...own.slice(0, 50).map(withinLimit)];
+  return {
+    resources: resources.slice(0, RESOURCES_MAX).map((one) => {
+      const definition = definitions?.[one.id];
+      return definition === undefined
+        ? one
+        : { ...one, definition: reportedDefinition(one.id, definition, key) };
+    }),
+    ...(warnings.length === 0 ? {} : { warnings }),
     ...(standby === undefined ? {} : { standby }),
+    ...(alsoStops.length === 0 ? {} : { alsoStops }),
   };
 }
 
@@ -254,7 +294,7 @@ function handoverReport(
   slot: TicketSlot,
 ): Pick<
   SiteTicketReport,
-  'manualTerm' | 'declaresStops' | 'cannotStop' | 'startWait' | 'standsWithinMs'
+  'manualTerm' | 'declaresStops' | 'cannotStop' | 'startWait' | 'standsWithinMs' | 'release'
 > {
   const { state, config } = slot;
   if (member.setup.self.role !== 'site') return {};
@@ -269,6 +309,7 @@ function handoverReport(
     declaresStops: true,
     ...(cannotStop === undefined ? {} : { cannotStop }),
     ...(startWait === null ? {} : { startWait }),
+    ...(slot.release === undefined ? {} : { release: slot.release }),
     standsWithinMs: standsWithinMs(state, contextOf(member, moment, slot)),
   };
 }

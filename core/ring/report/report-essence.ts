@@ -30,6 +30,7 @@ const ticketEssence = (one: SiteTicketReport): readonly unknown[] => [
   codesOf(one.obstacles),
   codesOf(one.warnings),
   one.cannotStop,
+  one.withoutQuorum,
   one.startWait?.cause,
   one.copies?.map(({ isBehind, state }) => [isBehind, state]),
 ];

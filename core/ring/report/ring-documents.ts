@@ -5,6 +5,7 @@
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { copiesField } from './copy-report.ts';
+import { withoutQuorumField } from './leaseless-report.ts';
 import { MembersChange } from './members-change.ts';
 import { orNull } from './or-null.ts';
 
@@ -44,6 +45,7 @@ export const TicketDocument = Type.Object(
       }),
     ),
     copies: copiesField,
+    withoutQuorum: withoutQuorumField,
     abstainsMs: orNull(spanMs),
     frozen: Type.Optional(
       Type.Object(

@@ -3,13 +3,15 @@ import { msBetween } from '../../base/instant.ts';
 import type { MemberId } from '../../base/address.ts';
 import { pendingUntil, shownLeader } from '../member/booth-list-text.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
+import { isShownRevoked, shownHolder } from '../ticket/holders.ts';
+import { servesAlone } from '../ticket/sole-holding.ts';
 import { copiesKnownHere } from './copy-report.ts';
 import { failoverOf } from './gate-report.ts';
+import { leaselessHolding } from './leaseless-report.ts';
 import { changeUnderWay } from './members-change.ts';
 import { isGeobooth, refusalCounts, type Peer } from '../member/peer.ts';
 import { unfreezeCommand } from '../ticket/freeze-on-assertion.ts';
 import { isAbstaining, leftMs } from '../ticket/lease-times.ts';
-import { isShownRevoked, shownHolder } from '../ticket/state.ts';
 import type {
   HeldDocument,
   ReadyDocument,
@@ -42,6 +44,9 @@ export function ticketDocument(member: Member, slot: TicketSlot, moment: Moment)
   const leader = shownLeader(slot, { self: self.id, now });
   const shown = shownHolder(state, { self: self.id, now });
   const pending = pendingUntil(slot, { self: self.id, members: member.counted.members, now });
+  const leaseless = leaselessHolding(member, slot);
+  const hasLease =
+    config.mode === 'automatic' && (leaseless.withoutQuorum === undefined || state.lease !== null);
   const isKnown = leader !== null || isShownRevoked(state);
   return {
     ticket: config.name,
@@ -51,11 +56,11 @@ export function ticketDocument(member: Member, slot: TicketSlot, moment: Moment)
     isHeldHere: isHeldHere(slot, moment),
     role: state.role,
     term: shown?.term ?? state.term,
-    leaseLeftMs:
-      leader === null || config.mode === 'manual' ? null : leftMs(shown?.until ?? null, now),
+    leaseLeftMs: leader === null || !hasLease ? null : leftMs(shown?.until ?? null, now),
     commitPendingMs: pending === null ? null : msBetween(now, pending),
     ...failoverOf(member, slot, moment),
     ...copiesKnownHere(member, slot, moment),
+    ...leaseless,
     ...absenceOf(slot, moment),
     failedElections: isStanding(member, slot, moment) ? state.failedElections : 0,
     claims: config.mode === 'manual' ? state.claims.map((id) => addressOf(member, id)) : [],
@@ -88,7 +93,7 @@ export function isHeldHere({ config, state }: TicketSlot, { now }: Moment): bool
   // A holder that stands for election again keeps its lease, and its resources keep running.
   const hasRight =
     config.mode === 'manual' ? role === 'leader' : lease !== null && lease.until > now;
-  return isStored && hasRight;
+  return isStored && (hasRight || servesAlone(state));
 }
 
 /** Whether this member takes no part in the ticket: for a while, or until an operator clears a freeze. */

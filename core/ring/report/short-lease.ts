@@ -17,12 +17,9 @@ export function shortLease(
   if (needed === null) return null;
   const waitMs = overrunMs(config, longestStopMs);
   if (!config.isAcquireAfterSet) {
-    const remedy =
-      needed.expireMs === null ? '' : `: expire = ${formatSpan(needed.expireMs)} avoids that`;
-    const message = `if this site is lost, a failover of ${config.name} waits ${formatSpan(waitMs)} after the end of the lease, because its resources may need ${formatSpan(longestStopMs)} to stop${remedy}`;
-    if (needed.expireMs === null) return { code: 'stops-too-long', message };
-    const next = updateCommand(config.name, `expire=${printSpan(needed.expireMs)}`);
-    return { code: 'stops-too-long', message, next };
+    // A longer lease would hide this wait, but delay the failover by at least as much.
+    const message = `if this site is lost, a failover of ${config.name} waits ${formatSpan(waitMs)} after the end of the lease, because its resources may need ${formatSpan(longestStopMs)} to stop; shorter stop timeouts would shorten that`;
+    return { code: 'stops-too-long', message };
   }
   const { missingMs, acquireAfterMs, expireMs } = needed;
   const shortMs = Math.ceil(missingMs / 1000) * 1000;

@@ -5,9 +5,10 @@
  */
 import { type Instant, after, later } from '../../base/instant.ts';
 import { dropOwnPlans } from './follower.ts';
+import { liveHolder } from './holders.ts';
 import type { PeerMessage } from './input.ts';
 import { planFailover } from './election-times.ts';
-import { type TicketState, liveHolder } from './state.ts';
+import type { TicketState } from './state.ts';
 import {
   type TicketContext,
   type Turn,

@@ -3,13 +3,15 @@
  * to the newest commit counts. A failed commit is logged and repeated, never reported as success (R16).
  * Arbitrators have no cluster.
  */
-import { type Instant, after } from '../../base/instant.ts';
+import { after, earlier, type Instant } from '../../base/instant.ts';
+import { leaseEnd } from './lease-times.ts';
+import { servesAlone } from './sole-holding.ts';
 import { isSite, nameOf, type Turn, answerWith, change, tell } from './turn.ts';
-import { OWNER_NOBODY, OWNER_UNKNOWN } from './effect.ts';
+import { OWNER_NOBODY, OWNER_UNKNOWN, type CommitEffect } from './effect.ts';
 import { type GateWait, isAtGate, passGate, waitAtGate } from './gate.ts';
 import type { CommittedInput } from './input.ts';
 import { mayBeGranted } from './state.ts';
-import { stopsAt } from './stop-in-time.ts';
+import { stopBefore, stopsAt } from './stop-in-time.ts';
 
 const RETRY_MS_MIN = 200;
 const RETRY_MS_STEP = 500;
@@ -20,10 +22,14 @@ const REVOKE_MS_MAX = 2000;
 
 /** Revokes the ticket in the cluster at once, without waiting for the journal. */
 export function commitRevoke(turn: Turn): void {
-  if (!isSite(turn.context)) return;
+  if (!isSite(turn.context) || servesAlone(turn.state)) return;
   change(turn, { commit: { ...turn.state.commit, pendingToldAt: null } });
   startCommit(turn, 'revoked', ownerAttribute(turn));
 }
+
+/** R22: the cluster runs the service until it gets a revoke or a lease. */
+export const commitWithoutLease = (turn: Turn): void =>
+  startCommit(turn, 'granted', turn.context.self.id);
 
 /** Commits the grant if a quorum supports it and the gate is open (R9, R10). */
 export function tryCommitGrant(turn: Turn): void {
@@ -31,6 +37,7 @@ export function tryCommitGrant(turn: Turn): void {
   const { commit } = state;
   if (!isSite(context) || state.isSteppingDown || state.revokeRequest !== null) return;
   if (state.role !== 'leader' || !hasQuorumBehind(turn)) return;
+  if (state.sole?.isRevoked === true) return;
   if (context.config.mode === 'automatic' && !passGate(turn)) return tellPending(turn);
   if (commit.wanted === 'granted' && (commit.isInFlight || commit.stored === 'granted')) return;
   if (commit.retryAt === null || commit.retryAt <= context.now)
@@ -51,7 +58,7 @@ export function refreshCommit(turn: Turn): void {
 /** Writes to the cluster of a site without the ticket who holds it, when that has changed. */
 export function commitFollowing(turn: Turn): void {
   const { commit } = turn.state;
-  if (!isSite(turn.context)) return;
+  if (!isSite(turn.context) || servesAlone(turn.state)) return;
   const isCurrent = commit.storedOwner === ownerAttribute(turn);
   if (isCurrent && commit.wanted === 'revoked' && commit.failures === 0) return;
   startCommit(turn, 'revoked', ownerAttribute(turn));
@@ -133,8 +140,8 @@ function startCommit(turn: Turn, wanted: 'granted' | 'revoked', owner: number): 
   const sequence = commit.sequence + 1;
   const isKept = commit.stored === wanted;
   const leaseUntil = wanted === 'granted' ? (lease?.until ?? null) : null;
-  const held = wanted === 'granted' ? lease : null;
   change(turn, {
+    ...(wanted === 'granted' ? { servedEpochMs: Math.round(turn.context.epochMs) } : {}),
     commit: {
       ...commit,
       sequence,
@@ -156,11 +163,33 @@ function startCommit(turn: Turn, wanted: 'granted' | 'revoked', owner: number): 
     sequence,
     granted: wanted === 'granted',
     owner,
-    term: held?.since ?? turn.state.term,
     leaseUntil,
-    stopAt: held === null ? null : stopsAt(held),
-    stopMs: held?.stopMs ?? null,
+    ...(wanted === 'granted' ? ofGrant(turn) : ofRevoke(turn)),
   });
+}
+
+type Terms = Pick<CommitEffect, 'term' | 'stopAt' | 'stopMs' | 'killAt' | 'isWithoutQuorum'>;
+
+function ofGrant({ state: { lease, sole, term } }: Turn): Terms {
+  if (lease !== null) return { term: lease.since, stopAt: stopsAt(lease), stopMs: lease.stopMs };
+  return {
+    term: sole?.token ?? term,
+    stopAt: null,
+    stopMs: null,
+    ...(sole === undefined ? {} : { isWithoutQuorum: true }),
+  };
+}
+
+/** A holder that gives the ticket away may take its time, as long as neither its lease nor its next declaration is exceeded. */
+function ofRevoke({ state: { lease, term }, context: { now, config, stops } }: Turn): Terms {
+  const terms = { term, stopAt: null, stopMs: null };
+  if (lease === null) return terms;
+  const declaredAt = stopBefore(
+    { sentAt: now, until: leaseEnd(now, config) },
+    config,
+    stops?.longestMs ?? lease.stopMs,
+  );
+  return { ...terms, killAt: earlier(earlier(stopsAt(lease), lease.until), declaredAt) };
 }
 
 /** When to warn of a revoke that is not stored; a repetition does not extend that time. */

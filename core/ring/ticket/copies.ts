@@ -12,6 +12,7 @@ import type { MemberId } from '../../base/address.ts';
 import { BEHIND_MAX, type Copies, isBehind, isNewer } from '../wire/copies.ts';
 import type { PeerMessage } from './input.ts';
 import { meetsEveryQuorum } from './quorum.ts';
+import { copiesInForce, otherSiteIds } from './sole-holding.ts';
 import { MAX_TERM_JUMP, type Turn, change, isSiteId, persist, tell } from './turn.ts';
 
 /** Keeps the record of a message if it is newer. */
@@ -45,7 +46,9 @@ export function storeCopies(
 
 /** Called by the winner of an election, before its first heartbeat. */
 export function adoptCopies(turn: Turn): void {
-  const { copies, term } = turn.state;
+  const { copies, term, sole } = turn.state;
+  const provisional = copiesInForce(turn.state, otherSiteIds(turn.context));
+  if (sole !== undefined && provisional !== undefined) return storeCopies(turn, provisional);
   if (copies === undefined || copies.term > term) return;
   if (isBehind(copies, turn.context.self.id))
     tell(turn, 'error', {

@@ -9,6 +9,8 @@ export const copyState = (state: TicketState): TicketState => ({
   lease: state.lease,
   gate: state.gate,
   copies: state.copies,
+  sole: state.sole,
+  servedEpochMs: state.servedEpochMs,
   abstainUntil: state.abstainUntil,
   frozen: state.frozen,
   isManual: state.isManual,

@@ -53,6 +53,9 @@ export interface CommitEffect {
   readonly stopAt: Instant | null;
   /** Of a lease: the stop time that a quorum has acknowledged. */
   readonly stopMs: number | null;
+  /** Of a revoke: when resources that may be killed have to be gone; absent: at once. */
+  readonly killAt?: Instant;
+  readonly isWithoutQuorum?: boolean;
 }
 
 /** A message to be sent; sender, ticket name, unit and mark are filled in by the member. */

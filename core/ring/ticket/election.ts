@@ -18,7 +18,6 @@ import {
   peersOf,
   type TicketContext,
   type Turn,
-  answer,
   answerWith,
   broadcast,
   change,
@@ -27,7 +26,7 @@ import {
   send,
   tell,
 } from './turn.ts';
-import { isQuorum } from './quorum.ts';
+import { isQuorum, meetsEveryQuorum } from './quorum.ts';
 import type { PeerMessage } from './input.ts';
 import { mustNotHelp } from './lost-journal.ts';
 import { bindingPromise, unreachableMs } from './lease-times.ts';
@@ -72,7 +71,7 @@ export function standForElection(turn: Turn, reason: Reason, isHandlerAsked = fa
   change(turn, { plannedElection: null });
   if (!isSite(context) || state.role === 'leader' || state.election !== null) return;
   // R15: the ticket may have been revoked while the handler ran.
-  if (reason !== 'admin' && state.holder.kind === 'nobody') return;
+  if (reason !== 'admin' && (state.holder.kind === 'nobody' || state.sole !== undefined)) return;
   const obstacle = findObstacle(turn, reason);
   if (obstacle !== null) {
     const isFirst = state.failedElections === 0;
@@ -259,7 +258,14 @@ export function loseElection(turn: Turn, closedTerm: number | null, why: string)
     adoptRevoke(turn, election.revokedTerm);
     return;
   }
-  if (grantRequest !== null) answer(turn, grantRequest.id, 'more', false);
+  const isUnanswered =
+    election.endsAt <= now && meetsEveryQuorum(turn.context, unheard(turn, election));
+  if (grantRequest !== null)
+    answerWith(turn, grantRequest.id, {
+      result: 'more',
+      isFinal: false,
+      ...(isUnanswered ? { reason: 'reacquire' } : {}),
+    });
   if (election.reason === 'admin' && grantRequest === null) return;
   const retryAt = retryMoment(turn, election, closedTerm !== null);
   change(turn, { plannedElection: { at: retryAt, reason: election.reason } });

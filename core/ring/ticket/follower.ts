@@ -6,6 +6,7 @@
 import { assert } from '../../base/assert.ts';
 import type { MemberId } from '../../base/address.ts';
 import { after } from '../../base/instant.ts';
+import { liveHolder } from './holders.ts';
 import {
   isSiteId,
   nameOf,
@@ -18,7 +19,6 @@ import {
   tell,
 } from './turn.ts';
 import type { PeerMessage } from './input.ts';
-import { liveHolder } from './state.ts';
 import {
   bindingPromise,
   isAbstaining,
@@ -39,6 +39,7 @@ export function onLeaderMessage(turn: Turn, message: PeerMessage): void {
   const { context } = turn;
   if (message.leader !== message.from) return refuse(turn, message, 'leader-is-not-sender');
   if (!isSiteId(context, message.from)) return refuse(turn, message, 'not-a-site');
+  if (turn.state.sole !== undefined) return reject(turn, message, 'term-still-valid');
   if (isRightHere(turn)) return onRivalLeader(turn, message);
   judgeLeader(turn, message);
 }

@@ -181,6 +181,7 @@ function enterFreeze(turn: Turn, frozen: Freeze): void {
     ...durableOf(state),
     commit: state.commit,
     lease: null,
+    sole: state.sole && { ...state.sole, isRevoked: true },
     // For a release that knows no freeze: it abstains as long as a promise may live.
     abstainUntil: abstentionEnd(context.now, context.config),
     frozen,

@@ -13,6 +13,7 @@ import { type Instant, after, earlier, later, msBetween } from '../../base/insta
 import type { RingMember } from '../config/model.ts';
 import { type Handover, type ServiceState, type Statement, isStopping } from '../wire/handover.ts';
 import { STATEMENTS_SENT_MAX } from '../wire/byte-layout.ts';
+import { isLeaseless, leaselessFields } from '../wire/leaseless.ts';
 import { MAX_DRIFT } from './clock-drift.ts';
 import { type Declaration, type Gate, declarationOf } from './declarations.ts';
 import type { PeerMessage } from './input.ts';
@@ -67,6 +68,24 @@ export function declareAgainAt({ gate }: TicketState, { config, self }: Scene): 
 
 function ownStatement(turn: Turn, known: Declaration | undefined): Statement {
   const { state: ticket, context } = turn;
+  if (ticket.sole !== undefined) {
+    // A higher term would make a holder on the other side give the ticket up, but that choice is the operator's.
+    const term = Math.max(known?.term ?? 0, ticket.gate.clearedTerm);
+    return {
+      site: context.self.id,
+      term,
+      serial: known?.serial ?? 0,
+      ...leaselessFields(ticket.sole.isRevoked ? 'revoked' : 'serving'),
+    };
+  }
+  return statementWithLease(
+    turn,
+    known !== undefined && isLeaseless(known) ? { ...known, token: 0, overrunMs: 0 } : known,
+  );
+}
+
+function statementWithLease(turn: Turn, known: Declaration | undefined): Statement {
+  const { state: ticket, context } = turn;
   const state = ownState(turn, known);
   const isLeader = ticket.role === 'leader';
   // A service that is seen running counts for the next holder, even if another one has started meanwhile.
@@ -110,6 +129,9 @@ export function handoverOf(state: TicketState, context: TicketContext): Handover
     unnamedLeftMs: unnamedUntil === null ? null : msBetween(now, unnamedUntil),
     isSure: !state.isUnconfirmed,
     copies: state.copies ?? null,
+    ...(declarations.some(isLeaseless)
+      ? { servedEpochS: Math.floor((state.servedEpochMs ?? 0) / 1000) }
+      : {}),
   };
 }
 

@@ -26,7 +26,7 @@ export function beginStepDown(turn: Turn, why: string): void {
   tell(turn, 'warning', {
     event: 'step-down',
     message: `releasing the ticket: ${why}`,
-    fields: { term: state.term },
+    fields: { term: state.term, why },
   });
   change(turn, { isSteppingDown: true, nextRenewalAt: null });
   commitRevoke(turn);

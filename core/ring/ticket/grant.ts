@@ -1,6 +1,8 @@
 /** Grants that an operator asks for: checks, waits and the answers to the client (R10, R17). */
 import { type Instant, after } from '../../base/instant.ts';
 import { describePrerequisite, unmetPrerequisite } from '../config/attr-prereq.ts';
+import { liveHolder, manualHolder } from './holders.ts';
+import { beginRollCall } from './roll-call.ts';
 import {
   type TicketContext,
   isSite,
@@ -19,7 +21,7 @@ import { planFailover } from './election-times.ts';
 import { giveUpLeadership } from './leader-renewal.ts';
 import { leftMs, unreachableMs } from './lease-times.ts';
 import { grantManual } from './manual.ts';
-import { type TicketState, liveHolder, manualHolder } from './state.ts';
+import type { TicketState } from './state.ts';
 import { tryCommitGrant } from './commit-to-cluster.ts';
 import { isAtGate } from './gate.ts';
 
@@ -32,19 +34,37 @@ export function onGrantRequest(
   input: Extract<TicketInput, { readonly kind: 'grant' }>,
 ): void {
   const { state, context } = turn;
-  const { request, isForced, isWaitingForCommit, isHandedOver = false } = input;
+  const { request, isForced } = input;
   if (!isSite(context)) return answer(turn, request, 'failed', true);
   if (!context.isJournalUsable && state.role !== 'leader') {
     refuseAloud(turn, WITHOUT_JOURNAL);
     return failGrant(turn, request);
   }
-  const isOverride = isForced && isAtGate(state);
-  const refusal = isOverride ? null : refuseGrant(turn, isForced);
+  const isWithoutQuorum =
+    isForced && input.isWithoutQuorum === true && context.config.mode === 'automatic';
+  const isOverride = isForced && !isWithoutQuorum && isAtGate(state);
+  const refusal = isOverride ? null : refuseGrant(turn, isForced, isWithoutQuorum);
   if (refusal !== null) return answer(turn, request, refusal, true);
   if (typeof input.full === 'string') {
     refuseAloud(turn, input.full);
     return answerWith(turn, request, { result: 'failed', isFinal: true, reason: 'admin' });
   }
+  beginGrant(turn, { ...input, isWithoutQuorum }, isOverride);
+}
+
+function beginGrant(
+  turn: Turn,
+  input: Extract<TicketInput, { readonly kind: 'grant' }>,
+  isOverride: boolean,
+): void {
+  const { state, context } = turn;
+  const {
+    request,
+    isForced,
+    isWaitingForCommit,
+    isHandedOver = false,
+    isWithoutQuorum = false,
+  } = input;
   // Without a quorum this site stands for election again and again: the grant takes the place of that.
   if (state.election !== null) abandonElection(turn);
   const { now, config } = context;
@@ -55,6 +75,7 @@ export function onGrantRequest(
     grantRequest: {
       id: request,
       isForced,
+      ...(isWithoutQuorum ? { isWithoutQuorum } : {}),
       isHandedOver,
       isWaitingForCommit,
       since: now,
@@ -83,6 +104,8 @@ function askHandler(turn: Turn): void {
 
 function acquire(turn: Turn): void {
   if (turn.context.config.mode === 'manual') grantManual(turn);
+  else if (turn.state.grantRequest?.isWithoutQuorum === true)
+    beginRollCall(turn, turn.state.grantRequest);
   else standForElection(turn, 'admin');
 }
 
@@ -135,7 +158,9 @@ export function giveUpGrant(turn: Turn): void {
     : WITHOUT_JOURNAL;
   const message = `grant failed: ${holder === null ? why : `${nameOf(turn.context, holder)} holds the ticket`}`;
   tell(turn, 'warning', { event: 'grant-given-up', message });
-  if (holder === null) failGrant(turn, grantRequest.id);
+  const reason = turn.context.isJournalUsable ? 'reacquire' : 'local-fail';
+  if (holder === null)
+    answerWith(turn, grantRequest.id, { result: 'failed', isFinal: true, reason });
   else answer(turn, grantRequest.id, 'overgrant', true);
   if (role === 'leader') giveUpLeadership(turn);
   const isIdle = turn.state.lease === null;
@@ -151,13 +176,14 @@ export function giveUpGrant(turn: Turn): void {
 function refuseGrant(
   turn: Turn,
   isForced: boolean,
+  isWithoutQuorum: boolean,
 ): 'overgrant' | 'success' | 'prerequisite-failed' | 'handler-failed' | 'failed' | null {
   const { state, context } = turn;
   const { config, self } = context;
   if (config.mode === 'manual') {
     if (state.role === 'leader' && state.commit.stored === 'granted') return 'success';
     if ((manualHolder(state)?.id ?? self.id) !== self.id && !isForced) return 'overgrant';
-  } else if (isHeld(turn)) {
+  } else if (!isWithoutQuorum && isHeld(turn)) {
     return refuseHeld(turn);
   }
   const unmet = unmetPrerequisite(config.prerequisites, 'manual', context.attributes);
@@ -169,7 +195,7 @@ function refuseGrant(
     refuseAloud(turn, 'the before-acquire-handler is still running; try again when it has ended');
     return 'handler-failed';
   }
-  const obstacle = underWay(turn);
+  const obstacle = underWay(turn, isWithoutQuorum);
   if (obstacle === null) return null;
   refuseAloud(turn, obstacle);
   return 'failed';
@@ -201,7 +227,11 @@ function refuseHeld(turn: Turn): 'overgrant' | 'failed' {
 }
 
 /** What has to end before the next grant can start; null: nothing. */
-function underWay({ state }: Turn): string | null {
+function underWay({ state }: Turn, isWithoutQuorum: boolean): string | null {
+  // It takes the place of a grant that waits for a quorum.
+  if (isWithoutQuorum && state.revokeRequest === null) return null;
+  if (state.sole !== undefined)
+    return 'the ring has not had a quorum for this ticket since it was granted without one; add --force --without-quorum';
   if (state.revokeRequest !== null)
     return 'a revoke is in progress, and no quorum has confirmed it yet; try again later';
   if (state.grantRequest !== null)

@@ -19,6 +19,7 @@ export type TicketInput =
       readonly isWaitingForCommit: boolean;
       /** The last holder has stopped everything, even if it cannot tell. */
       readonly isHandedOver?: boolean;
+      readonly isWithoutQuorum?: boolean;
       /** Refuses the grant, and says why this site can hold no further ticket; null or absent: it can. */
       readonly full?: string | null;
     }

@@ -4,6 +4,7 @@
  * hold it. Nothing a message or a client says may break a claim; such input is refused before.
  */
 import { assert } from '../../base/assert.ts';
+import { servesAlone } from './sole-holding.ts';
 import type { TicketContext } from './turn.ts';
 import { isAbstaining } from './lease-times.ts';
 import type { DurableTicket, TicketState } from './state.ts';
@@ -65,7 +66,8 @@ function assertCommitSound(state: TicketState, { config }: TicketContext): void 
   if (commit.wanted !== 'granted') return;
   if (config.mode === 'manual')
     assert(role === 'leader', 'a manual ticket is granted to its leader');
-  else assert(lease !== null, 'what is granted in the cluster here has a lease');
+  else
+    assert(lease !== null || servesAlone(state), 'what is granted in the cluster here has a lease');
 }
 
 /** The chain that keeps two sites apart: promise, then lease, then holder (R1, R9). */

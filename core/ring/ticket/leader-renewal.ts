@@ -12,7 +12,7 @@ import { leaseEnd, nextRenewal, surrenderAt, valuesOfRound } from './lease-times
 import { dropOwnPromise } from './lease-expiry.ts';
 import { settleRevoke } from './revoke.ts';
 import { noteBackers } from './backers.ts';
-import { neededStopMs } from './gate.ts';
+import { lastLedTerm, neededStopMs } from './gate.ts';
 import { isEveryoneIn, needsUpdates, recordAck, startRound } from './round.ts';
 import { refreshCommit, tryCommitGrant } from './commit-to-cluster.ts';
 import { stopBefore } from './stop-in-time.ts';
@@ -114,7 +114,7 @@ function onQuorum(turn: Turn): void {
   const { stopMs, sentAt } = round;
   const stopAt = stopBefore({ sentAt, until }, config, turn.context.stops?.longestMs ?? stopMs);
   change(turn, {
-    lease: { term, since: lease?.since ?? term, stopMs, until, stopAt },
+    lease: { term, since: lease?.since ?? firstToken(turn), stopMs, until, stopAt },
     holder: { kind: 'member', id: self.id, term, isReleased: false },
     failedElections: 0,
     ...(lease === null ? { backers: [], silent: null } : {}),
@@ -129,6 +129,15 @@ function onQuorum(turn: Turn): void {
   refreshCommit(turn);
   persist(turn);
   if (needsUpdates(turn)) startRound(turn, 'update');
+}
+
+/** A provisional token stays, unless another site has led in that term or a later one (R22). */
+function firstToken({ state: { sole, gate, term }, context }: Turn): number {
+  return sole !== undefined &&
+    lastLedTerm(gate, context.self.id) <= sole.token &&
+    !gate.declarations.some((one) => one.token === sole.token)
+    ? sole.token
+    : term;
 }
 
 /** Not written unless `debug` is set, but counted for metrics. */

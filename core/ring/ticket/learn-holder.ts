@@ -1,9 +1,10 @@
 /** Learns from the answers of other members who holds the ticket. That alone never starts an election. */
 import { after } from '../../base/instant.ts';
+import { liveHolder } from './holders.ts';
 import { isSite, isSiteId, nameOf, type Turn, change, persist } from './turn.ts';
 import type { PeerMessage } from './input.ts';
 import { bindingPromise, isAbstaining, promiseSpanMs } from './lease-times.ts';
-import { type TicketPromise, liveHolder } from './state.ts';
+import type { TicketPromise } from './state.ts';
 import { electionAfterLoss } from './election-times.ts';
 
 /** Believes the holder that a message names, unless this member knows as much already or is named itself. */

@@ -19,14 +19,15 @@ export function surrenderExpiredLease(turn: Turn): void {
   if (lease === null || surrenderAt(lease.until, commitMarginMs) > now) return;
   const lateMs = now - lease.until;
   const isHandlerRunning = turn.state.handler !== null;
-  turn.why = 'no quorum renewed the lease of this site';
+  const why = whyNotRenewed(turn, lateMs);
+  turn.why = why;
   tell(turn, 'warning', {
     event: 'lease-lost',
     message:
       lateMs > 0
         ? `the lease expired ${String(Math.round(lateMs))} ms ago while this process was paused or busy; revoking the ticket in the cluster now`
-        : 'the lease expires because no quorum renewed it; revoking the ticket in the cluster now',
-    fields: { lateMs: Math.max(0, lateMs), term: lease.term },
+        : `the lease expires because ${why === NO_QUORUM ? 'no quorum renewed it' : why}; revoking the ticket in the cluster now`,
+    fields: { lateMs: Math.max(0, lateMs), why, term: lease.term },
   });
   loseLeadership(turn);
   planAfterLoss(turn, isHandlerRunning ? 'local-fail' : 'reacquire');
@@ -43,10 +44,11 @@ export function stopBeforeTheEnd(turn: Turn): void {
   const { now } = turn.context;
   if (lease === null) return;
   const leftMs = Math.round(lease.until - now);
+  const why = whyNotRenewed(turn, 0);
   tell(turn, 'warning', {
     event: 'lease-running-out',
-    message: `no quorum renews the lease of this site: revoking the ticket in the cluster now, so that its resources can stop before the lease ends in ${(leftMs / 1000).toFixed(1)} s`,
-    fields: { leftMs, term: lease.term },
+    message: `${why === NO_QUORUM ? 'no quorum renews the lease of this site' : why}: revoking the ticket in the cluster now, so that its resources can stop before the lease ends in ${(leftMs / 1000).toFixed(1)} s`,
+    fields: { leftMs, why, term: lease.term },
   });
   change(turn, { lease: { ...lease, stopAt: now } });
   commitRevoke(turn);
@@ -96,4 +98,14 @@ export function planAfterLoss(turn: Turn, reason: Reason): void {
   if (!isSite(context) || context.config.mode !== 'automatic') return;
   const at = electionAfterLoss(promiseEnd(state, context.now), context);
   change(turn, { plannedElection: { at, reason } });
+}
+
+const NO_QUORUM = 'no quorum renewed the lease of this site';
+
+function whyNotRenewed({ state, context }: Turn, lateMs: number): string {
+  if (!context.isJournalUsable) return 'this site could not write its journal to its disk';
+  if (lateMs > context.config.timeoutMs) return 'the daemon of this site was paused or too busy';
+  return state.handler?.purpose === 'renewal'
+    ? 'the before-acquire-handler of this site did not finish'
+    : NO_QUORUM;
 }

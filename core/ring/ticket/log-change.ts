@@ -1,9 +1,11 @@
 /** Writes one log line for each change that people care about: who holds the ticket, or who tries to get it, and why. */
+import { isShownRevoked, shownHolder } from './holders.ts';
+import { servesAlone } from './sole-holding.ts';
 import { type TicketContext, nameOf, type Turn, tell } from './turn.ts';
 import { QUIET_AFTER_FAILURES } from './election.ts';
 import { declarationOf } from './declarations.ts';
 import { leftMs } from './lease-times.ts';
-import { type TicketState, isShownRevoked, shownHolder } from './state.ts';
+import type { TicketState } from './state.ts';
 
 export function tellChange(turn: Turn, before: TicketState): void {
   const { state, context } = turn;
@@ -45,8 +47,8 @@ function standingText(state: TicketState, context: TicketContext): string {
   return leader === UNKNOWN ? 'holder unknown' : `${leader} holds the ticket`;
 }
 
-const isHeldHere = ({ lease, role }: TicketState, { config }: TicketContext): boolean =>
-  lease !== null || (config.mode === 'manual' && role === 'leader');
+const isHeldHere = ({ lease, role, sole }: TicketState, { config }: TicketContext): boolean =>
+  lease !== null || servesAlone({ sole }) || (config.mode === 'manual' && role === 'leader');
 
 function isSameToPeople({ state, context }: Turn, before: TicketState): boolean {
   return (
@@ -65,7 +67,9 @@ const termShown = (state: TicketState, { now, self }: TicketContext): number =>
 function tokenShown(state: TicketState, { now, self }: TicketContext): number | null {
   const shown = shownHolder(state, { now, self: self.id });
   const declared = shown === null ? undefined : declarationOf(state.gate, shown.id);
-  return state.lease?.since ?? (declared?.state === 'held' ? declared.token : null);
+  return (
+    state.lease?.since ?? state.sole?.token ?? (declared?.state === 'held' ? declared.token : null)
+  );
 }
 
 /** Without a quorum a site stands for election again and again: the log must stay readable for a week. */

@@ -10,9 +10,10 @@
 import { type Instant, after } from '../../base/instant.ts';
 import type { MemberId } from '../../base/address.ts';
 import type { Reason } from '../wire/message.ts';
+import { liveHolder } from './holders.ts';
 import type { PeerMessage, StartInput } from './input.ts';
 import { isAbstaining } from './lease-times.ts';
-import { type TicketState, liveHolder } from './state.ts';
+import type { TicketState } from './state.ts';
 import {
   type TicketContext,
   nameOf,

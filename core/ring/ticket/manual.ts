@@ -2,7 +2,19 @@
  * Manual tickets have no election and no lease: an operator alone decides, and can even force a second
  * grant. Members remember all sites that claim the ticket, so that `booth list` can warn.
  */
-import { isSiteId, nameOf, type Turn, change, compose, persist, send, tell } from './turn.ts';
+import { leaselessKind } from '../wire/leaseless.ts';
+import { beginStepDown } from './give-away.ts';
+import {
+  answer,
+  change,
+  compose,
+  isSiteId,
+  nameOf,
+  persist,
+  send,
+  tell,
+  type Turn,
+} from './turn.ts';
 import type { PeerMessage } from './input.ts';
 import { sendRound, startRound } from './round.ts';
 import { commitFollowing } from './commit-to-cluster.ts';
@@ -69,6 +81,28 @@ export function onManualClaim(turn: Turn, message: PeerMessage): void {
 export function repeatClaim(turn: Turn, site: PeerMessage['from']): void {
   const { role, claims } = turn.state;
   if (role === 'leader' && claims.includes(site)) sendRound(turn, [site]);
+}
+
+/** The candidate's booth.conf makes the ticket automatic. It starts nothing once it knows that this site runs the service. */
+export function objectToElection(turn: Turn, { from, isMarked }: PeerMessage): void {
+  const leader = turn.state.role === 'leader' ? turn.context.self.id : null;
+  if (isMarked) send(turn, [from], compose(turn, { command: 'my-index', leader }));
+}
+
+/** Only members with an automatic ticket send statements. This site does not start a service that one of them runs. */
+export function heedAutomaticHolder(turn: Turn, { handover }: PeerMessage): void {
+  const { role, commit, grantRequest } = turn.state;
+  if (role !== 'leader' || commit.wanted === 'granted' || grantRequest?.isForced === true) return;
+  const holder = handover.statements.find(
+    (one) =>
+      one.site !== turn.context.self.id &&
+      one.leftMs > 0 &&
+      (one.state === 'held' || leaselessKind(one) === 'serving'),
+  );
+  if (holder === undefined) return;
+  if (grantRequest !== null) answer(turn, grantRequest.id, 'overgrant', true);
+  change(turn, { grantRequest: null });
+  beginStepDown(turn, `${nameOf(turn.context, holder.site)} holds it as an automatic ticket`);
 }
 
 function acknowledgeClaim(turn: Turn, message: PeerMessage): void {

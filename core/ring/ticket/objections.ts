@@ -1,10 +1,12 @@
 /** The reasons why a site that has won an election does not take the ticket, unless an operator forces the grant. */
 import type { MemberId } from '../../base/address.ts';
+import { isLeaseless } from '../wire/leaseless.ts';
 import type { AnswerReason } from '../wire/message.ts';
 import { copyObjection } from './copies.ts';
 import type { Declaration } from './declarations.ts';
 import { lastLedTerm, pausedBy } from './gate.ts';
 import { meetsEveryQuorum } from './quorum.ts';
+import { otherSiteIds } from './sole-holding.ts';
 import type { Election } from './state.ts';
 import { type TicketContext, type Turn, isSiteId, nameOf } from './turn.ts';
 
@@ -20,6 +22,13 @@ export function findObjection(
   missing: readonly MemberId[],
 ): Objection | null {
   const { state, context } = turn;
+  if (state.sole !== undefined) {
+    const { cleared } = state.sole;
+    const site = otherSiteIds(context).find((id) => !cleared.includes(id));
+    return site === undefined
+      ? null
+      : { reason: 'step-down', text: `${nameOf(context, site)} may have run the service too` };
+  }
   if (state.lease !== null || state.grantRequest?.isForced === true) return null;
   const blocking = pausedBy(state, context);
   if (blocking !== undefined) return { reason: 'step-down', text: pauseText(blocking, context) };
@@ -36,7 +45,12 @@ export function findObjection(
 
 const FORCE_ADVICE = 'when you know that they have stopped, grant the ticket with --force';
 
-export const pauseText = ({ site, overrunMs }: Declaration, context: TicketContext): string =>
+export const pauseText = (one: Declaration, context: TicketContext): string =>
+  isLeaseless(one)
+    ? `${nameOf(context, one.site)} holds the ticket without a lease; see "geo status"`
+    : stuckText(one, context);
+
+const stuckText = ({ site, overrunMs }: Declaration, context: TicketContext): string =>
   overrunMs === Infinity
     ? `${nameOf(context, site)} cannot stop the resources of the ticket (maintenance mode, unmanaged or blocked); ${FORCE_ADVICE}`
     : `resources of the ticket do not stop at ${nameOf(context, site)}; see "geo status" there`;

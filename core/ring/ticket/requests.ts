@@ -9,6 +9,13 @@ export interface GrantRequest {
   readonly isHandedOver: boolean;
   /** `-C`: the client waits for the commit; otherwise it stops waiting when the commit is delayed. */
   readonly isWaitingForCommit: boolean;
+  readonly isWithoutQuorum?: boolean;
+  /** Present while the site finds out which members answer (`roll-call.ts`). */
+  readonly rollCall?: {
+    readonly dueAt: Instant;
+    readonly callsLeft: number;
+    readonly answered: readonly MemberId[];
+  };
   readonly since: Instant;
   readonly givesUpAt: Instant;
   /** The term in which this grant won an election; other members may know this site as the holder since. */
@@ -22,6 +29,8 @@ export interface RevokeRequest {
   readonly electedTerm: number | null;
   /** The client asked for that grant, which failed because another site does not stop its resources. */
   readonly isFailedGrant?: boolean;
+  /** The ticket was held without a quorum, so the revoke is complete when the cluster has stored it. */
+  readonly isLocal?: boolean;
 }
 
 export type CopyChange =

@@ -6,6 +6,7 @@
  * once, and is told as done when a quorum has it on disk, not before anybody has heard of it.
  */
 import { after } from '../../base/instant.ts';
+import { isShownRevoked } from './holders.ts';
 import {
   nameOf,
   type Turn,
@@ -26,7 +27,6 @@ import { bindingPromise, isAbstaining, isOutsider } from './lease-times.ts';
 import { isEveryoneIn, recordAck, startRound } from './round.ts';
 import { pauseText } from './objections.ts';
 import type { RevokeRequest } from './requests.ts';
-import { isShownRevoked } from './state.ts';
 import { commitFollowing, commitRevoke } from './commit-to-cluster.ts';
 import { isAtGate, pausedBy } from './gate.ts';
 
@@ -82,6 +82,10 @@ export function finishRevoke(turn: Turn): void {
   const { state, context } = turn;
   const { holder } = state;
   if (state.revokeRequest === null) return;
+  if (state.revokeRequest.isLocal === true) {
+    answer(turn, state.revokeRequest.id, 'success', true);
+    return change(turn, { revokeRequest: null });
+  }
   const isHeldHere = holder.kind === 'member' && holder.id === context.self.id;
   // The revoke must cover every term in which other members may know this site as the holder.
   const ownTerm = state.vote?.candidate === context.self.id ? state.vote.term : 0;

@@ -8,6 +8,8 @@
  * confirms that it still counts on this member (`backers.ts`), because then it has promised nobody else.
  */
 import { type Instant, after } from '../../base/instant.ts';
+import { liveHolder } from './holders.ts';
+import { servesAlone } from './sole-holding.ts';
 import {
   MAX_TERM_JUMP,
   isSite,
@@ -26,7 +28,7 @@ import { askEveryone, isForgetful } from './lost-journal.ts';
 import { abstentionEnd, surrenderAt } from './lease-times.ts';
 import { startRound } from './round.ts';
 import { BACKING } from './backers.ts';
-import { type DurableTicket, type StartUp, countedAnew, liveHolder } from './state.ts';
+import { type DurableTicket, type StartUp, countedAnew } from './state.ts';
 import { commitRevoke, refreshCommit } from './commit-to-cluster.ts';
 import { electionAfterLoss, promiseEnd } from './election-times.ts';
 import { assumeLease } from './gate.ts';
@@ -154,6 +156,9 @@ function judgeStoredGrant(turn: Turn, input: StartInput): void {
   if (!isSite(turn.context)) return;
   takeOverTerm(turn, cluster?.term ?? 0);
   const isGranted = cluster?.granted === true;
+  // After a boot, a holder without a lease first gives the other members the time to object.
+  if (servesAlone(turn.state) || (isGranted && isManualHolder(turn) && !input.isSameBoot))
+    return change(turn, { lease: null });
   if (isGranted && (isLeaseLive(turn) || isManualHolder(turn))) {
     const { commit } = turn.state;
     change(turn, { commit: { ...commit, wanted: 'granted', stored: 'granted' } });

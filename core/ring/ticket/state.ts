@@ -12,6 +12,7 @@ import type { Copies } from '../wire/copies.ts';
 import type { Reason } from '../wire/message.ts';
 import { type Gate, gateAfterBoot } from './declarations.ts';
 import type { CopyRequest, GrantRequest, RevokeRequest } from './requests.ts';
+import type { SoleHolding } from './sole-holding.ts';
 
 export interface DurableTicket {
   /** Highest term this member has taken part in; only grows (R11). */
@@ -29,6 +30,10 @@ export interface DurableTicket {
   readonly gate: Gate;
   /** Which sites lack acknowledged writes (R20); absent: the ticket has never had such a record. */
   readonly copies?: Copies | undefined;
+  /** Present while this site holds the ticket without a quorum (R22). */
+  readonly sole?: SoleHolding | undefined;
+  /** The wall clock at the last grant or renewal in the cluster of this site; absent: never. */
+  readonly servedEpochMs?: number | undefined;
   /** Until then this member neither votes nor acks: it may have forgotten a promise (R7). */
   readonly abstainUntil: Instant | null;
   /** Set when an assertion about this ticket failed; only an operator clears it (`freeze-on-assertion.ts`). */
@@ -320,6 +325,8 @@ export const durableOf = (state: TicketState): DurableTicket => ({
   lease: state.lease,
   gate: state.gate,
   copies: state.copies,
+  sole: state.sole,
+  servedEpochMs: state.servedEpochMs,
   abstainUntil: state.abstainUntil,
   frozen: state.frozen,
   isManual: state.isManual,
@@ -341,44 +348,3 @@ export const countedAnew = (record: DurableTicket, now: Instant): DurableTicket 
 /** The cluster may still run resources under the ticket. */
 export const mayBeGranted = ({ commit }: TicketState): boolean =>
   commit.stored !== 'revoked' || (commit.wanted === 'granted' && commit.isInFlight);
-
-/** The site that holds or is just acquiring the ticket, while its lease may still run; else null. */
-export function liveHolder(state: TicketState, now: Instant): MemberId | null {
-  if (state.role === 'leader' && state.promise !== null && state.promise.until > now)
-    return state.promise.to;
-  if (state.holder.kind !== 'member' || state.holder.isReleased) return null;
-  if (state.lease !== null && state.lease.until > now) return state.holder.id;
-  if (state.promise === null || state.promise.until <= now) return null;
-  return state.promise.to;
-}
-
-/**
- * The holder that is shown to people, with its term. It differs from `liveHolder` in two cases: after its
- * lease this site is not shown, although its promise to itself still lives; and a holder is shown that this
- * member hears but cannot acknowledge.
- */
-export function shownHolder(
-  state: TicketState,
-  { now, self }: { readonly now: Instant; readonly self: MemberId },
-): Omit<HeardLeader, 'kind'> | null {
-  const { heard, lease, promise, role } = state;
-  // Not the term of this member, which may be higher after elections that nobody won.
-  const { term, until } = lease ?? promise ?? { term: state.term, until: now };
-  if (role === 'leader') return { id: self, term, until };
-  if (lease === null && heard?.kind === 'nobody') return null;
-  if (lease === null && heard?.kind === 'leader' && heard.until > now) return heard;
-  const id = liveHolder(state, now);
-  return id === null || (id === self && lease === null) ? null : { id, term, until };
-}
-
-/** The site that holds a manual ticket: it has no lease that could end. */
-export const manualHolder = ({ holder }: TicketState) =>
-  holder.kind === 'member' && !holder.isReleased ? holder : null;
-
-/** The revoke that is shown to people; null: the ticket is held, or its holder is unknown. */
-export function shownRevoke({ holder, heard }: TicketState): RevokedHolder | null {
-  const known = heard ?? holder;
-  return known.kind === 'nobody' ? known : null;
-}
-
-export const isShownRevoked = (state: TicketState): boolean => shownRevoke(state) !== null;

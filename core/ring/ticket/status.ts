@@ -1,13 +1,14 @@
 /** What members ask and tell each other about a ticket outside of elections: STATUS, and its answer MY_INDEX. */
 import { heedCall, isCall } from './call-for-takeover.ts';
 import { BACKING, isBacking } from './backers.ts';
+import { liveHolder } from './holders.ts';
 import type { PeerMessage } from './input.ts';
 import { hearLastState, sureness } from './lost-journal.ts';
 import { learnHolder } from './learn-holder.ts';
 import { leftMs } from './lease-times.ts';
 import { repeatClaim } from './manual.ts';
 import { isOwnWordLive, question, recordAnswer, settleStartUp } from './start-up.ts';
-import { type TicketState, liveHolder } from './state.ts';
+import type { TicketState } from './state.ts';
 import { type Turn, change, compose, persist, send } from './turn.ts';
 
 const MS_PER_TERM = 1000;

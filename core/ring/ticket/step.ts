@@ -6,6 +6,7 @@
  */
 import { type Instant, msBetween } from '../../base/instant.ts';
 import { unreachable } from '../../base/assert.ts';
+import { hearRollCall } from './roll-call.ts';
 import { type TicketContext, MAX_TERM_JUMP, type Turn, answer, change, newTurn } from './turn.ts';
 import { doubtLease, heedLaterHolder, onRefusedClaim } from './prove-lease.ts';
 import { hearCopies } from './copies.ts';
@@ -21,7 +22,7 @@ import { onAck, onHeartbeatRefused, renewUnderNewValues, sendHeartbeat } from '.
 import { endOwnPromise, surrenderExpiredLease } from './lease-expiry.ts';
 import { assertSound } from './invariants.ts';
 import { learnHolder } from './learn-holder.ts';
-import { onManualClaim } from './manual.ts';
+import { heedAutomaticHolder, objectToElection, onManualClaim } from './manual.ts';
 import { onOutdated } from './missed-revoke.ts';
 import { finishRevoke, onRevokeAck, onRevokeRequest, onRevoked, withdrawGrant } from './revoke.ts';
 import { start } from './start-up.ts';
@@ -33,6 +34,7 @@ import { recordOutcome, refreshCommit, tryCommitGrant } from './commit-to-cluste
 import { tellChange } from './log-change.ts';
 import { runDue, wakeAt } from './timers.ts';
 import { onVoteRequest } from './vote.ts';
+import { changeCopyAlone, hearOtherSite, keepServing, revokeAlone } from './without-quorum.ts';
 
 export interface StepResult {
   readonly state: TicketState;
@@ -74,6 +76,7 @@ function run(state: TicketState, input: TicketInput, context: TicketContext): Tu
   surrenderExpiredLease(turn);
   react(turn, input);
   runDue(turn);
+  keepServing(turn);
   settleCopyRequests(turn);
   declare(turn);
   tellChange(turn, state);
@@ -86,6 +89,7 @@ const wordBefore = (state: TicketState, input: TicketInput): DurableTicket =>
   input.kind === 'start' && input.isSameBoot && input.durable !== null ? input.durable : state;
 
 function react(turn: Turn, input: TicketInput): void {
+  const { sole } = turn.state;
   switch (input.kind) {
     case 'start':
       return start(turn, input);
@@ -101,9 +105,11 @@ function react(turn: Turn, input: TicketInput): void {
     case 'grant':
       return onGrantRequest(turn, input);
     case 'revoke':
-      return onRevokeRequest(turn, input.request);
+      return sole === undefined
+        ? onRevokeRequest(turn, input.request)
+        : revokeAlone(turn, sole, input.request);
     case 'copy':
-      return onCopyRequest(turn, input);
+      return sole === undefined ? onCopyRequest(turn, input) : changeCopyAlone(turn, sole, input);
     case 'give-up':
       return beginStepDown(turn, input.reason);
     case 'handler-exited':
@@ -128,6 +134,7 @@ function onMessage(turn: Turn, message: PeerMessage): void {
     return;
   }
   if (turn.context.config.mode === 'automatic') onHandover(turn, message);
+  else heedAutomaticHolder(turn, message);
   dispatch(turn, message);
   // Only acks and the declarations of other sites can open the gate.
   if (message.command !== 'ack' && message.command !== 'my-index') return;
@@ -137,7 +144,9 @@ function onMessage(turn: Turn, message: PeerMessage): void {
 
 function onHandover(turn: Turn, message: PeerMessage): void {
   const { state, context } = turn;
+  hearOtherSite(turn, message);
   hearHandover(turn, message);
+  hearRollCall(turn, message);
   endRequestsInDoubt(turn, message);
   hearCopies(turn, message);
   heedLaterHolder(turn);
@@ -155,7 +164,9 @@ function dispatch(turn: Turn, message: PeerMessage): void {
     case 'my-index':
       return onMyIndex(turn, message);
     case 'req-vote':
-      return turn.context.config.mode === 'manual' ? undefined : onVoteRequest(turn, message);
+      return turn.context.config.mode === 'manual'
+        ? objectToElection(turn, message)
+        : onVoteRequest(turn, message);
     case 'vote-for':
       return message.leader === null ? onStepDown(turn, message) : countVote(turn, message);
     case 'heartbeat':

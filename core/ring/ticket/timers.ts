@@ -3,6 +3,7 @@
  * does what is due and returns the time of the next deadline; the daemon has the only timer.
  */
 import { type Instant, after, earliest, later } from '../../base/instant.ts';
+import { continueRollCall } from './roll-call.ts';
 import { type TicketContext, type Turn, answer, change } from './turn.ts';
 import { callAt, callSites } from './call-for-takeover.ts';
 import { isQuorum } from './quorum.ts';
@@ -22,6 +23,7 @@ import { finishStepDown, releaseAt } from './give-away.ts';
 import { beginStopAt, renewalDueAt } from './stop-in-time.ts';
 import { electionDueAt } from './election-times.ts';
 import { retryCommit, tellUnstoredRevoke, tryCommitGrant } from './commit-to-cluster.ts';
+import { seekQuorum } from './without-quorum.ts';
 
 interface Deadline {
   readonly at: (state: TicketState, context: TicketContext) => Instant | null;
@@ -47,8 +49,8 @@ const allDeadlines: readonly Deadline[] = [
     run: surrenderExpiredLease,
   },
   {
-    at: ({ lease, commit }, { config, commitMarginMs }) =>
-      lease === null || commit.wanted !== 'granted'
+    at: ({ lease, commit, sole }, { config, commitMarginMs }) =>
+      lease === null || sole !== undefined || commit.wanted !== 'granted'
         ? null
         : beginStopAt(lease, config, commitMarginMs),
     run: stopBeforeTheEnd,
@@ -61,6 +63,11 @@ const allDeadlines: readonly Deadline[] = [
   { at: ({ election }) => election?.resendAt ?? null, run: resendVoteRequest },
   { at: ({ election }) => election?.endsAt ?? null, run: evaluateElection },
   { at: grantEndsAt, run: giveUpGrant },
+  { at: ({ grantRequest }) => grantRequest?.rollCall?.dueAt ?? null, run: continueRollCall },
+  {
+    at: (state, context) => (state.sole === undefined ? null : declareAgainAt(state, context)),
+    run: seekQuorum,
+  },
   {
     at: electionDueAt,
     run: (turn) => {

@@ -109,6 +109,7 @@ function standBack(turn: Turn): void {
 function promisedElsewhereMs(turn: Turn, message: PeerMessage): number {
   const { state, context } = turn;
   const binding = bindingPromise(state, message.from, context.now);
+  if (state.sole !== undefined) return context.config.expireMs;
   const promiseMs = leftMs(binding?.until ?? null, context.now);
   if (state.lease !== null) return Math.max(promiseMs, leftMs(state.lease.until, context.now));
   // The promise to itself, after the loss: it ends as soon as the cluster has stored the revoke (R8).

@@ -2,8 +2,9 @@
  * Explains where a ticket is, why, and what an operator can do about it. It compares what one member knows
  * with the reports that all members give of themselves.
  */
+import { reportedHolder } from '../readiness/reported-holder.ts';
 import type { TicketDocument } from '../report/ring-documents.ts';
-import { ticketIn, type SiteTicketReport } from '../report/member-report.ts';
+import { ticketIn } from '../report/member-report.ts';
 import { copyFindings } from './copy-findings.ts';
 import {
   finding,
@@ -14,21 +15,28 @@ import {
   reportedFinding,
 } from './explanation.ts';
 import { pauseText, waitAt } from './gate-text.ts';
-import { isTrouble, type Standing, type Trouble } from '../report/named-state.ts';
+import type { Standing, Trouble } from '../report/named-state.ts';
 import { otherCopies } from '../readiness/copies.ts';
-import { failoverOutlook, PAUSED } from '../readiness/failover-outlook.ts';
+import { failoverOutlook, PAUSED, votesWithoutReport } from '../readiness/failover-outlook.ts';
+import { FENCED } from './leftovers.ts';
 import { levelOf } from './level.ts';
 import { distinctNames, type MemberNames } from './member-names.ts';
-import { sitesThatCanRun } from '../readiness/ready-sites.ts';
+import { sitesThatCanRun, type SiteFacts } from '../readiness/ready-sites.ts';
 import type { TicketConfig } from '../config/model.ts';
 import { assert } from '../../base/assert.ts';
 import { ringState, withoutVotes, type RingState } from './ring-findings.ts';
 import { contactAgoMs, type RingKnowledge, type SeenMember } from '../readiness/reachability.ts';
+import {
+  findingsAt,
+  noStandby,
+  otherDefinitions,
+  unevenlyTied,
+  withExport,
+} from './site-findings.ts';
+import { soleHolderFindings } from './sole-holder.ts';
 import { witnessUses } from './witness-findings.ts';
 import { ringMap } from './ring-map.ts';
-import { untiedHere } from '../readiness/tied-resources.ts';
-import { untriedHandler } from '../report/untried-handler.ts';
-import { FENCED, verdictOf } from './status-headline.ts';
+import { verdictOf } from './status-headline.ts';
 import { nextStep } from './next-step.ts';
 import { summaryOf } from './ticket-summary.ts';
 
@@ -169,6 +177,7 @@ const mayBeOutdated: ReadonlySet<Trouble> = new Set([
   'port-differs',
   'report-missing',
   'ticket-missing',
+  'still-stopping',
 ]);
 
 /** What has to be checked with new reports before it is shown: some findings, tickets that are held twice, and services that start or stop. */
@@ -197,41 +206,46 @@ interface ExplainedTicket {
 
 function ticketState(
   ring: RingState,
-  ticket: TicketDocument,
+  own: TicketDocument,
   config: TicketConfig,
   past: { readonly origin: Origin | null; readonly takenEpochMs: number },
 ): ExplainedTicket {
+  const reported = reportedHolder(own, ring, config);
+  const reporter = reported?.reporter ?? null;
+  const ticket: TicketDocument =
+    reported === null
+      ? own
+      : {
+          ...own,
+          state: 'granted',
+          leader: reported.address,
+          term: reported.term,
+          leaseLeftMs: reported.leftMs,
+        };
   const sites = ring.seen.filter(({ member }) => member.role === 'site');
   const holder = sites.find(({ address }) => address === ticket.leader) ?? null;
-  const atSites = sites.flatMap((site) => findingsAt(site, ticket.ticket));
-  // An arbitrator reports only the tickets for which it does not vote.
-  const atArbitrators = ring.seen
-    .filter(({ member }) => member.role === 'arbitrator')
-    .flatMap((arbitrator) => findingsAt(arbitrator, ticket.ticket));
   const facts = { ticket, ring, holder, config };
   const standby = sitesThatCanRun(facts).map(({ address }) => address);
   const failover = failoverOutlook(facts);
   const hasQuorum = ring.spare >= 0;
   const standing = standingOf(ticket, holder, ring);
-  const stopping = atSites.flatMap(({ code, member }) =>
+  const copies = otherCopies(facts);
+  const findings = ticketFindings(facts, standing, standby);
+  const stopping = findings.flatMap(({ code, member }) =>
     code === 'still-stopping' ? (member ?? []) : [],
   );
-  // Nobody takes a revoked ticket, so while its resources stop it does not matter how long a takeover would wait.
-  const isStopping = standing === 'revoked' && stopping.length > 0;
-  const copies = otherCopies(facts);
-  const findings = dropRemediesOfFencedHosts([
-    ...copyFindings(facts),
-    // The findings of the ring already name a member without a usable journal, once for all tickets.
-    ...atSites.filter(
-      ({ code }) => code !== 'journal-unusable' && !(isStopping && code === 'stops-too-long'),
-    ),
-    ...atArbitrators,
-    ...unevenlyTied(sites, ticket.ticket),
-    ...pauseFindings(ticket, ring.seen, standby),
-    ...noStandby(sites, holder, standby),
-    ...movesOf(ring.seen, ticket.ticket),
-  ]);
-  const verdict = verdictOf({ ticket, standing, ring, holder, standby, failover, ...past });
+  const verdict = verdictOf({
+    ticket,
+    standing,
+    ring,
+    holder,
+    standby,
+    failover,
+    reporter,
+    isUnheld: ring.unheld.has(ticket.ticket),
+    ...past,
+  });
+  const isSpecial = reporter !== null || ticket.withoutQuorum !== undefined;
   const about = {
     ticket: ticket.ticket,
     standing,
@@ -240,7 +254,10 @@ function ticketState(
     failover,
     ...(copies.length === 0 ? {} : { copies }),
     holder: ticket.leader,
-    summary: summaryOf(ticket, standing, { failover, hasQuorum, stopping, ring, holder }),
+    ...(ticket.withoutQuorum === undefined ? {} : { withoutQuorum: ticket.withoutQuorum }),
+    summary: isSpecial
+      ? `${ticket.ticket}: ${verdict.text}`
+      : summaryOf(ticket, standing, { failover, hasQuorum, stopping, ring, holder }),
     ...unknownSince(standing, ring),
     standbySites: hasQuorum ? [...standby] : [],
   };
@@ -256,6 +273,41 @@ function ticketState(
     }),
     findings,
   };
+}
+
+function ticketFindings(
+  facts: SiteFacts & { readonly ring: RingState },
+  standing: Standing,
+  standby: readonly string[],
+): readonly Finding[] {
+  const { ticket, ring, holder } = facts;
+  const sites = ring.seen.filter(({ member }) => member.role === 'site');
+  const atSites = sites.flatMap((site) => findingsAt(site, ticket.ticket));
+  // An arbitrator reports only the tickets for which it does not vote.
+  const atArbitrators = ring.seen
+    .filter((one) => !sites.includes(one))
+    .flatMap((arbitrator) => findingsAt(arbitrator, ticket.ticket));
+  // Nobody takes a revoked ticket, so while its resources stop it does not matter how long a takeover would wait.
+  const isStopping =
+    standing === 'revoked' && atSites.some(({ code }) => code === 'still-stopping');
+  return dropRemediesOfFencedHosts([
+    ...soleHolderFindings(facts),
+    ...copyFindings(facts),
+    // The findings of the ring already name a member without a usable journal, once for all tickets.
+    ...atSites
+      .filter(
+        ({ code }) => code !== 'journal-unusable' && !(isStopping && code === 'stops-too-long'),
+      )
+      .map((one) => withExport(one, facts)),
+    ...atArbitrators,
+    ...unevenlyTied(sites, ticket.ticket),
+    ...otherDefinitions(facts),
+    ...(ticket.withoutQuorum === undefined ? pauseFindings(ticket, ring.seen, standby) : []),
+    ...(sites.some((site) => site !== holder && votesWithoutReport(site, facts))
+      ? []
+      : noStandby(sites, holder, standby)),
+    ...movesOf(ring.seen, ticket.ticket),
+  ]);
 }
 
 function pauseFindings(
@@ -314,58 +366,3 @@ const unknownSince = (standing: Standing, { cutOff }: RingState) =>
   standing === 'holder-silent' && cutOff !== null
     ? { unknownSinceEpochMs: cutOff.sinceEpochMs }
     : {};
-
-/** What keeps a site from taking or running the ticket, as the site itself reports it. */
-function findingsAt(site: SeenMember, ticket: string): readonly Finding[] {
-  const report = ticketIn(site.report, ticket);
-  if (!site.isThere) return [];
-  if (report === undefined) return withoutTicket(site);
-  const reported = [...report.obstacles, ...(report.warnings ?? [])];
-  const obstacles = reported.map(({ code, message, next = null }) =>
-    finding(isTrouble(code) ? code : 'other-obstacle', site.address, message, next),
-  );
-  return [...obstacles, ...untestedHandler(site, report), ...stillStopping(site, report)];
-}
-
-function withoutTicket({ address, member, report }: SeenMember): readonly Finding[] {
-  if (report === null || member.role !== 'site') return [];
-  return [finding('ticket-missing', address, 'booth.conf of this site does not have the ticket')];
-}
-
-function untestedHandler({ address }: SeenMember, report: SiteTicketReport): readonly Finding[] {
-  const message = untriedHandler(report, address);
-  return message === null ? [] : [finding('handler-unknown', address, message)];
-}
-
-function stillStopping(site: SeenMember, { waitingFor }: SiteTicketReport): readonly Finding[] {
-  if (waitingFor.length === 0) return [];
-  const names = waitingFor.map(({ resource }) => resource).join(', ');
-  const message = `this site no longer holds the ticket, but these resources may still run: ${names}`;
-  return [finding('still-stopping', site.address, message)];
-}
-
-/** No next step is suggested: the sites may differ on purpose. */
-function unevenlyTied(sites: readonly SeenMember[], name: string): readonly Finding[] {
-  const tied = sites.flatMap(({ address, isThere, report }) => {
-    const found = isThere ? ticketIn(report, name) : undefined;
-    return found === undefined ? [] : [{ address, ids: found.resources.map(({ id }) => id) }];
-  });
-  return tied.flatMap(({ address, ids }) => {
-    const missing = new Set(tied.flatMap((other) => untiedHere(ids, other.ids)));
-    if (missing.size === 0) return [];
-    const message = `not tied to the ticket at this site, but at another site: ${[...missing].join(', ')}`;
-    return [finding('resources-differ', address, message)];
-  });
-}
-
-function noStandby(
-  sites: readonly SeenMember[],
-  holder: SeenMember | null,
-  standby: readonly string[],
-): readonly Finding[] {
-  if (holder === null || standby.length > 0) return [];
-  const others = sites.filter((site) => site !== holder).map(({ address }) => address);
-  const reason = others.length === 0 ? 'it is the only site' : `not ready: ${others.join(', ')}`;
-  const message = `no site can take over if ${holder.address} fails; ${reason}`;
-  return [finding('no-standby-site', null, message)];
-}

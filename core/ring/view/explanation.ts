@@ -4,6 +4,7 @@ import type { Static } from 'typebox';
 import { FailoverOutlook } from '../readiness/outlook-document.ts';
 import { copiesField } from '../report/copy-report.ts';
 import { ClockDocument } from '../report/heard-reports.ts';
+import { withoutQuorumField } from '../report/leaseless-report.ts';
 import { Capacity, buildCommit } from '../report/member-report.ts';
 import { namesIn, standings, troubles, type Trouble } from '../report/named-state.ts';
 import { severities, type Problem, type Severity } from '../../base/problem.ts';
@@ -106,6 +107,11 @@ const next = orNull(
 export const Verdict = Type.Object(
   {
     state: Type.Enum(namesIn(verdictStates)),
+    isFailing: Type.Optional(
+      Type.Boolean({
+        description: 'true: a resource has failed repeatedly, and within the last hour',
+      }),
+    ),
     weight: Type.Enum(severities),
     text: Type.String({
       description: 'one line without the name of the ticket: state, cause, and who would take over',
@@ -158,6 +164,7 @@ const about = {
   level: Type.Optional(Type.Enum(namesIn(levels))),
   failover: Type.Optional(FailoverOutlook),
   copies: copiesField,
+  withoutQuorum: withoutQuorumField,
   summary: Type.String({ description: 'one sentence' }),
   holder: orNull(Type.String()),
   unknownSinceEpochMs: Type.Optional(

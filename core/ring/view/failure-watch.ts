@@ -44,7 +44,16 @@ export function watchFailures(
   const events = reports.flatMap(({ address: site, tickets }) =>
     tickets.flatMap(({ ticket, resources }) =>
       resources.flatMap((resource) => {
-        const { id, failures } = resource;
+        const { id, failures, foundEpochMs = 0 } = resource;
+        const strayKey = `${site} ${ticket} ${id} found`;
+        if (foundEpochMs >= before.sinceEpochMs) {
+          const last = before.logged.get(strayKey);
+          const found = { count: (last?.count ?? 0) + 1, lastEpochMs: foundEpochMs };
+          if (last?.lastEpochMs !== foundEpochMs && isDue(found, last, epochMs)) {
+            logged.set(strayKey, { ...found, atEpochMs: epochMs });
+            return strayEvent(ticket, site, id);
+          }
+        }
         if (failures === undefined || failures.lastEpochMs < before.sinceEpochMs) return [];
         const key = `${site} ${ticket} ${id}`;
         if (!isDue(failures, before.logged.get(key), epochMs)) return [];
@@ -60,11 +69,22 @@ export function watchFailures(
 function failureEvent(
   ticket: string,
   site: string,
-  { id, wrong }: Resource,
-  { count }: Failures,
+  { id, wrong: present }: Resource,
+  { count, last }: Failures,
 ): LogEvent {
+  const wrong = present ?? last;
   const total = count > 1 ? `, ${String(count)} times since its last cleanup` : '';
   const why = `${id} has failed at ${site}${total}${wrong === undefined ? '' : `: it ${wrong}`}`;
   const fields = { ticket, site, resource: id, count, why };
   return { level: 'warning', event: 'resource-failed', message: `${ticket}: ${why}`, fields };
+}
+
+function strayEvent(ticket: string, site: string, resource: string): LogEvent {
+  const why = `${resource} was found running at ${site}, which does not hold the ticket`;
+  return {
+    level: 'error',
+    event: 'ran-without-ticket',
+    message: `${ticket}: ${why}`,
+    fields: { ticket, site, resource, why },
+  };
 }

@@ -11,6 +11,7 @@ export function levelOf(
 ): Level {
   if (state === 'unknown') return 'unknown';
   if (state !== 'up') return 'down';
+  if (failover.obstacle?.cause === 'unconfirmed' && weight !== 'error') return 'unknown';
   if (failover.obstacle !== null || weight === 'error') return 'unprotected';
   return isServiceSeen(facts) ? 'protected' : 'unknown';
 }

@@ -1,11 +1,12 @@
 /** Chooses the one command that an operator should type next for a ticket, and where. */
 import { ruleOf } from '../readiness/obstacles.ts';
+import { ticketIn } from '../report/member-report.ts';
+import { FENCED } from './leftovers.ts';
 import type { CutOff } from './without-quorum.ts';
 import type { Explanation, Finding, Readiness } from './explanation.ts';
 import { revokeSurplus, silentClaims } from './double-grant.ts';
 import type { SeenMember } from '../readiness/reachability.ts';
 import type { TicketDocument } from '../report/ring-documents.ts';
-import { FENCED } from './status-headline.ts';
 
 type Step = Explanation['next'];
 
@@ -31,6 +32,7 @@ export function nextStep(facts: StepFacts): Step {
     const isPossible = silentClaims(ticket, seen).length === 0;
     return isPossible ? { member: null, command: revokeSurplus(ticket, seen) } : null;
   }
+  if (ticket.withoutQuorum !== undefined) return null;
   // What still runs there may run twice.
   const fenced = findings.find(({ code, next }) => code === FENCED && next !== undefined);
   if (fenced !== undefined) return remedyIn([fenced]);
@@ -52,9 +54,15 @@ function firstGrant({ ticket, about, standby, findings }: StepFacts): Step {
   return { member: null, command: `geo booth ticket grant ${ticket.ticket} ${site}` };
 }
 
-function moveAway({ ticket: { ticket, leader }, about, findings }: StepFacts): Step {
+function moveAway({ ticket: { ticket, leader }, about, findings, seen }: StepFacts): Step {
+  const held = ticketIn(seen.find(({ address }) => address === leader)?.report, ticket);
+  // The move would be refused, because it stops another service.
+  if (held?.alsoStops !== undefined) return null;
   const [target] = about.standbySites;
-  const isDown = about.verdict?.state === 'down' || about.verdict?.state === 'partly';
+  const isDown =
+    about.verdict?.state === 'down' ||
+    about.verdict?.state === 'partly' ||
+    about.verdict?.isFailing === true;
   const isStuck = findings.some((one) => one.member === leader && ruleOf(one).pinsService);
   if (leader === null || target === undefined || !isDown || isStuck) return null;
   return { member: null, command: `geo booth ticket move ${ticket} ${target}` };

@@ -5,6 +5,8 @@ export function outlookText(
   holder: string,
   { sites, withinMs, obstacle }: FailoverOutlook,
 ): string {
+  if (obstacle?.cause === 'unconfirmed')
+    return `if ${holder} fails, it is not confirmed that a site takes over: ${obstacle.message}`;
   if (obstacle !== null) return `if ${holder} fails, no site takes over: ${obstacle.message}`;
   // Rounded up, because it is a promise.
   const time = withinMs === null ? '' : ` within ${String(Math.ceil(withinMs / 1000))} s`;

@@ -57,7 +57,7 @@ export function otherKeyFindings(
         ? finding(
             'key-refused',
             address,
-            `${text} and other members, so they refuse its messages`,
+            `${text} and other members, so they refuse its messages; ${rejoinText(address, server)}`,
             `geo booth pull ${server} && geo booth reload`,
           )
         : finding('key-refused', address, `${text}: compare the authfiles of both hosts`);
@@ -74,7 +74,7 @@ export function ownFaultFinding(
     return finding('clock-skew', server, message, 'chronyc makestep');
   }
   const [model] = fault.against;
-  const message = `${text}, so they refuse its messages: this host needs ${authFile ?? 'the key'} of one of them`;
+  const message = `${text}, so they refuse its messages: this host needs ${authFile ?? 'the key'} of one of them; ${rejoinText(server, model?.address ?? 'MEMBER')}`;
   return finding(
     'key-refused',
     server,
@@ -82,3 +82,7 @@ export function ownFaultFinding(
     `geo booth pull ${model?.address ?? 'MEMBER'} && geo booth reload`,
   );
 }
+
+/** The others do not trust a host that was set up again, so it cannot pull their key. */
+const rejoinText = (odd: string, model: string): string =>
+  `if ${odd} was rebuilt, run there: geo booth destroy; then on ${model}: geo booth invite ${odd}; then run the geo booth join that it prints`;

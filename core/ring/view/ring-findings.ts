@@ -2,6 +2,7 @@
 import { isWitness } from '../config/witness-address.ts';
 import { holderLinks, type Link } from '../readiness/links.ts';
 import { ringVotes, type RingVotes } from '../readiness/ring-votes.ts';
+import { unheldTickets } from '../readiness/unheld-tickets.ts';
 import { cutOffFrom, type CutOff } from './without-quorum.ts';
 import type { MemberReport } from '../report/member-report.ts';
 import { changeText } from '../report/members-change.ts';
@@ -27,6 +28,8 @@ export interface RingState extends RingVotes {
   readonly ownFault: OwnFault | null;
   /** Why this member cannot know who holds a ticket; null: it can. */
   readonly cutOff: CutOff | null;
+  /** The tickets that certainly have no holder. */
+  readonly unheld: ReadonlySet<string>;
   readonly findings: readonly Finding[];
 }
 
@@ -40,6 +43,7 @@ export function ringState(knowledge: RingKnowledge): RingState {
   return {
     ...votes,
     needsQuorum,
+    unheld: unheldTickets(knowledge, votes),
     ownFault,
     cutOff: cutOffFrom({ seen, present: voters, quorum, ownFault }, knowledge.ring.takenEpochMs),
     findings: [
@@ -89,7 +93,7 @@ function quorumFindings(
           finding(
             'even-members',
             null,
-            `the ring tolerates the loss of ${String(seen.length / 2 - 1)} of its ${String(seen.length)} members; with 1 more arbitrator, or a witness, it tolerates the loss of ${String(seen.length / 2)}`,
+            `the ring tolerates the loss of ${String(seen.length / 2 - 1)} of its ${String(seen.length)} members; ${oddNumberAdvice(seen)}`,
           ),
         ]
       : [];
@@ -100,6 +104,15 @@ function quorumFindings(
   if (voters.length > quorum) return even;
   const message = `${toleranceText(0)}: ${String(voters.length)} of ${String(seen.length)} members can vote, and ${String(quorum)} are needed`;
   return [finding('no-spare-member', null, message), ...even];
+}
+
+/** A ring has either arbitrators or one witness. */
+function oddNumberAdvice(seen: readonly SeenMember[]): string {
+  const voter = seen.find(({ member }) => member.role === 'arbitrator');
+  const more = `it tolerates the loss of ${String(seen.length / 2)}`;
+  if (voter === undefined) return `with 1 more arbitrator, or a witness, ${more}`;
+  const removal = isWitness(voter.member) ? 'witness remove' : `member remove ${voter.address}`;
+  return `with 1 more ${isWitness(voter.member) ? 'site' : 'arbitrator'}, ${more}; it tolerates as much as now without ${voter.address}: geo booth ${removal}`;
 }
 
 function memberFindings(

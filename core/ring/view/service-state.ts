@@ -69,7 +69,7 @@ function withFailures(
     .toSorted((a, b) => b.count - a.count);
   if (worst === undefined) return service;
   const text = `${service.text}, but ${worst.id} has failed ${String(worst.count)} times`;
-  return verdict(service.state, 'warning', text);
+  return { ...verdict(service.state, 'warning', text), isFailing: true };
 }
 
 type Resource = SiteTicketReport['resources'][number];

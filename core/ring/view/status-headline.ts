@@ -2,50 +2,32 @@
  * The first line that an operator reads of a ticket: whether its service runs, where, why not, and who would take
  * over. Every surface shows this text. What another member may know better is called unknown.
  */
-import { askerText } from '../history/record-text.ts';
-import { PAUSED } from '../readiness/failover-outlook.ts';
+import { PAUSED, votesWithoutReport } from '../readiness/failover-outlook.ts';
 import { ruleOf } from '../readiness/obstacles.ts';
-import { FailoverOutlook } from '../readiness/outlook-document.ts';
 import { dataLossText } from './copy-findings.ts';
+import { leftElsewhere, revokeText, stillRunning, twiceText } from './leftovers.ts';
+import { soleHolderVerdict } from './sole-holder.ts';
+import type { VerdictFacts } from './verdict-facts.ts';
 import { mayRunText } from './without-quorum.ts';
 import { forcedGrant, overrunText, pauseText, startWaitText, waitAt } from './gate-text.ts';
 import { allBehindText } from '../readiness/copies.ts';
 import { silentClaims } from './double-grant.ts';
 import { cannotReport, hasCurrentReport } from '../readiness/ready-sites.ts';
 import { serviceAt, verdict } from './service-state.ts';
-import type { Origin, Verdict } from './explanation.ts';
-import {
-  furtherReason,
-  ticketIn,
-  type MoveUnderWay,
-  type SiteTicketReport,
-} from '../report/member-report.ts';
-import type { Standing } from '../report/named-state.ts';
+import type { Verdict } from './explanation.ts';
+import { ticketIn, type MoveUnderWay, type SiteTicketReport } from '../report/member-report.ts';
 import type { RingState } from './ring-findings.ts';
-import type { TicketDocument } from '../report/ring-documents.ts';
 import { hasNoDaemon, isRefused, type SeenMember } from '../readiness/reachability.ts';
 import { spanText } from '../../base/span.ts';
 
-export interface VerdictFacts {
-  readonly ticket: TicketDocument;
-  readonly standing: Standing;
-  readonly ring: RingState;
-  /** null: no holder is known. */
-  readonly holder: SeenMember | null;
-  /** Sites that are ready to take the ticket, in the order of booth.conf. */
-  readonly standby: readonly string[];
-  readonly failover: FailoverOutlook;
-  /** The event that led to this state; null: unknown. */
-  readonly origin: Origin | null;
-  readonly takenEpochMs: number;
-}
-
 export function verdictOf(facts: VerdictFacts): Verdict {
-  const { ticket, standing, holder, ring } = facts;
+  const { standing, holder, ring } = facts;
   if (standing === 'frozen') {
     return unknown('this host takes no part in the ticket, because an internal check failed');
   }
   if (standing === 'held-twice') return heldTwice(facts);
+  const alone = soleHolderVerdict(facts);
+  if (alone !== null) return alone;
   const move = moveOf(facts);
   if (move !== null) {
     // Without what the step waits for, which may be many resources.
@@ -59,7 +41,17 @@ export function verdictOf(facts: VerdictFacts): Verdict {
       `this host last saw ${holder.address} as the holder, but ${rival.address} reports that it holds the ticket`,
     );
   const isHeard = holder?.isThere === true && (ring.ownFault === null || !isRefused(holder));
-  if (isHeard) return atHolder(facts, holder);
+  return isHeard ? atHolder(facts, holder) : withoutContact(facts);
+}
+
+function withoutContact(facts: VerdictFacts): Verdict {
+  const { ticket, holder, ring, reporter } = facts;
+  if (holder !== null && reporter !== null)
+    return verdict(
+      'unknown',
+      'warning',
+      `held by ${holder.address}, as ${reporter} reports; this host cannot reach ${holder.address}, so it is unknown here what runs there`,
+    );
   const pause = pauseOf(facts);
   if (ring.cutOff !== null) {
     const paused = pause === null ? '' : `${PAUSED}, as last heard; `;
@@ -138,7 +130,7 @@ function atHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
     const weight = wait.leftMs === null || wait.cause === 'stuck' ? 'error' : 'notice';
     return verdict('starting', weight, startWaitText(holder, ticket.ticket, wait));
   }
-  const { state, weight, text: service } = serviceAt(holder, facts);
+  const { state, weight, text: service, ...marks } = serviceAt(holder, facts);
   // This member keeps its promise to a holder that has restarted and lost its lease.
   if (state === 'starting' && found?.isHeldHere === false && ticket.commitPendingMs === null) {
     const text = `not started at ${address}, which reports that its cluster does not have the ticket`;
@@ -155,7 +147,7 @@ function atHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
     const text = `held by ${address}, which runs booth: unknown what runs there`;
     return withSuccessor(facts, verdict('up', 'notice', text), false);
   }
-  return withOutlook(facts, found, { state, weight, text: service }, age);
+  return { ...withOutlook(facts, found, { state, weight, text: service }, age), ...marks };
 }
 
 /** Adds to the state of the service what would happen to it next. */
@@ -221,6 +213,12 @@ function withSuccessor(facts: VerdictFacts, service: Verdict, isDown: boolean): 
   if (obstacle === null)
     return verdict(state, weight, `${text}; next: ${sites.join(' or ')} (${readyText(facts)})`);
   if (isDown) return verdict(state, weight, `${text}; ${obstacle.message}`);
+  if (obstacle.cause === 'unconfirmed')
+    return verdict(
+      state,
+      weight === 'error' ? weight : 'warning',
+      `${text}; failover not confirmed: ${obstacle.message}`,
+    );
   // The operator has chosen a manual ticket, so it is neither green nor an alarm.
   if (obstacle.cause === 'manual')
     return verdict(
@@ -242,7 +240,11 @@ function readyText(facts: VerdictFacts): string {
   if (next.some(cannotReport)) return 'reachable, but gives no reports';
   // This member may have missed a revoke, after which no site would take over.
   const isConfirmed = holder === null || cannotReport(holder) || hasCurrentReport(holder);
-  if (!isConfirmed) return 'not confirmed';
+  const isUnvalidated = next.every(({ report }) =>
+    ticketIn(report, ticket.ticket)?.warnings?.some(({ code }) => code === 'not-confirmed'),
+  );
+  if (!isConfirmed || isUnvalidated || ring.present.some((one) => votesWithoutReport(one, facts)))
+    return 'not confirmed';
   const isUntried = next.every(
     ({ report }) => ticketIn(report, ticket.ticket)?.unaskedHandler !== undefined,
   );
@@ -281,9 +283,10 @@ function heldByNobody(facts: VerdictFacts): Verdict {
         ? 'an election is in progress'
         : standby.length === 0
           ? withoutSuccessor(facts, 'no site is ready to take it')
-          : `${standby.join(' or ')} can take it`;
+          : 'no site has won an election yet';
   // Just after a cut, the members on the other side still count as reachable.
-  return verdict('down', 'error', `no holder is known here; ${why}`);
+  if (facts.isUnheld) return verdict('down', 'error', `DOWN: no site holds it; ${why}`);
+  return unknown(`no holder is known, but not every site has confirmed that; ${why}`);
 }
 
 /** While a ticket is on its way, its service is stopped on purpose, and for a moment no site holds it. */
@@ -293,87 +296,5 @@ function moveOf({ ticket, ring, holder }: VerdictFacts): MoveUnderWay | null {
   return moves.find((move) => move.ticket === ticket.ticket && move.to !== holder?.address) ?? null;
 }
 
-/** The obstacle at a site whose host is to be fenced. */
-export const FENCED = 'host-fenced';
-
 const isStuckAt = (found: SiteTicketReport | undefined): boolean =>
   [...(found?.obstacles ?? []), ...(found?.warnings ?? [])].some((one) => ruleOf(one).pinsService);
-
-/** Resources that a site has not stopped although it does not hold the ticket any more. */
-interface Leftover {
-  readonly address: string;
-  readonly ids: string;
-  /** A stop has failed, or the host is to be fenced: waiting does not help. */
-  readonly isStuck: boolean;
-  readonly isFenced: boolean;
-  readonly reason: string;
-  readonly longestStopMs: number | null;
-}
-
-function leftoverOf({ address, report, isThere }: SeenMember, name: string): Leftover | null {
-  const found = isThere ? ticketIn(report, name) : undefined;
-  const { waitingFor: left = [], longestStopMs = null, resources = [] } = found ?? {};
-  const [first] = left;
-  if (first === undefined) return null;
-  const isFenced = found?.obstacles.some(({ code }) => code === FENCED) === true;
-  // The others may only wait for the one that does not stop.
-  const stuck = left.find(({ resource }) =>
-    resources.some(
-      ({ id, isFinal, isUnmanaged }) =>
-        id === resource && (isFinal === true || isUnmanaged === true),
-    ),
-  );
-  const why = furtherReason((stuck ?? first).reason);
-  const ids = left.map(({ resource }) => resource).join(', ');
-  const reason = why === '' ? '' : ` (${why})`;
-  return {
-    address,
-    ids,
-    isStuck: isFenced || stuck !== undefined,
-    isFenced,
-    reason,
-    longestStopMs,
-  };
-}
-
-/** A grant would start these a second time. */
-function stillRunning(facts: VerdictFacts): string | null {
-  const { ring, ticket, origin, takenEpochMs } = facts;
-  const found = ring.seen.flatMap((one) => leftoverOf(one, ticket.ticket) ?? [])[0];
-  if (found === undefined) return null;
-  const { address, ids, isStuck, isFenced, reason, longestStopMs } = found;
-  const cause = origin?.event === 'revoke' ? `${revokeText(facts)}; ` : '';
-  const left = `${address}: ${cause}${ids} may still run`;
-  if (isStuck) {
-    const fence = isFenced ? ', and switch that host off by hand unless its fencing does' : '';
-    const isPaused = ticket.pause?.cause === 'cannot-stop' && origin?.event !== 'revoke';
-    const head = isPaused ? `${address}, ${PAUSED}: ${ids} may still run` : left;
-    return `NOT STOPPED at ${head}${reason}; do not grant it${fence}`;
-  }
-  // The loss may not be recorded yet.
-  const isRecorded = origin !== null && origin.event !== 'grant';
-  const sinceMs = isRecorded ? Math.max(0, takenEpochMs - origin.epochMs) : 0;
-  const leftMs = (longestStopMs ?? 0) - sinceMs;
-  const span =
-    longestStopMs === null
-      ? ''
-      : leftMs > 0
-        ? ` for up to ${spanText(leftMs)}`
-        : `, ${spanText(-leftMs)} longer than a stop may take`;
-  return `stopping at ${left}${span}${reason}; grant it only when everything has stopped`;
-}
-
-/** What a former holder could not stop, and so may run at two sites; null: nothing is known. */
-function leftElsewhere({ seen }: RingState, name: string, holder: SeenMember): Leftover | null {
-  const others = seen.filter((one) => one !== holder);
-  return others.flatMap((one) => leftoverOf(one, name) ?? []).find((one) => one.isStuck) ?? null;
-}
-
-/** `service`: what the holder says. The command that follows only tells the cluster to try again. */
-const twiceText = ({ ids, address, reason }: Leftover, service: string): string =>
-  `DANGER: ${ids} may run at two sites: ${service}, and not stopped at ${address}${reason}; first stop it there by hand, or switch that host off`;
-
-function revokeText({ origin, takenEpochMs }: VerdictFacts): string {
-  if (origin?.event !== 'revoke' || origin.by === undefined) return 'it was revoked';
-  return `revoked by ${askerText(origin.by)} ${spanText(Math.max(0, takenEpochMs - origin.epochMs))} ago`;
-}

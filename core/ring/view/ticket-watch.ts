@@ -3,7 +3,6 @@ import type { LogEvent } from '../../base/log-event.ts';
 import { revokeSurplus, silentClaims } from './double-grant.ts';
 import type { RingKnowledge } from '../readiness/reachability.ts';
 import type { RingState } from './ring-findings.ts';
-import { unheldTickets } from '../readiness/unheld-tickets.ts';
 
 /** By ticket, what has been reported last. Tickets that are in order have no entry. */
 export type TicketWatch = ReadonlyMap<string, 'unheld' | 'held-twice'>;
@@ -14,7 +13,7 @@ export function watchTickets(
   knowledge: RingKnowledge,
   ring: RingState,
 ): { readonly watch: TicketWatch; readonly events: readonly LogEvent[] } {
-  const unheld = unheldTickets(knowledge, ring);
+  const { unheld } = ring;
   const watch = new Map<string, 'unheld' | 'held-twice'>();
   const events = knowledge.ring.tickets.flatMap((document): readonly LogEvent[] => {
     const { ticket, claims, leader: site } = document;

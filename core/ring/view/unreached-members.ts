@@ -1,5 +1,6 @@
 /** Says why a member does not answer or gives no report, and what helps. */
 import { spanText } from '../../base/span.ts';
+import { contactIn } from '../report/member-report.ts';
 import { finding, type Finding } from './explanation.ts';
 import {
   CLOCK_REFUSED,
@@ -10,7 +11,9 @@ import {
 
 /** null: the member answers and reports. */
 export const unreachedFinding = (one: SeenMember, seen: readonly SeenMember[]): Finding | null =>
-  one.isThere ? missingReportFinding(one) : (otherPortFinding(one, seen) ?? silenceFinding(one));
+  one.isThere
+    ? (brokenPathFinding(one, seen) ?? missingReportFinding(one))
+    : (otherPortFinding(one, seen) ?? silenceFinding(one));
 
 const portOf = ({ latest }: SeenMember): number | undefined => latest?.problem?.otherPort;
 
@@ -43,6 +46,32 @@ function silenceFinding(one: SeenMember): Finding {
   const more = why === null || why.code.startsWith('report-') ? '' : `: ${why.message}`;
   // A timeout says nothing of a firewall there: the whole host may be down.
   return finding('member-silent', address, `${address} does not answer (${ago})${more}`);
+}
+
+/** Its datagrams arrive, but its report does not. Whether it answers the renewals of this host tells the causes apart. */
+function brokenPathFinding(
+  { address, latest, member }: SeenMember,
+  seen: readonly SeenMember[],
+): Finding | null {
+  const self = seen.find(({ isSelf }) => isSelf);
+  const { code, cause } = latest?.problem ?? {};
+  if (code === 'no-answer-in-time')
+    return finding(
+      'report-missing',
+      address,
+      `${address} runs, but its report does not arrive; if that lasts, the network may drop large packets, so check its MTU: ping -M do -s 1472 ${address}`,
+    );
+  const isOneWay =
+    code === 'no-connection' &&
+    cause !== 'ECONNREFUSED' &&
+    contactIn(self?.report ?? null, address)?.missesRenewals === true;
+  return isOneWay && self !== undefined
+    ? finding(
+        'one-way',
+        address,
+        `the link is one-way: packets from ${address} arrive, but those of ${self.address} do not reach it; check routes and firewalls, for UDP and TCP port ${String(member.port)}`,
+      )
+    : null;
 }
 
 /** Why a reachable member has no up-to-date report; null: it has one. */

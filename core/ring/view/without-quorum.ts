@@ -63,7 +63,7 @@ export function mayRunText(
   const dead = seen.filter(hasNoDaemon);
   // The others may reach each other, but a site needs the votes of a quorum.
   const isPossible = mode === 'manual' || seen.length - 1 - dead.length >= quorum;
-  const names = dead.map(({ address }) => address).join(' or ');
+  const names = dead.map(({ address }) => address).join(' or ') || 'this host';
   return isPossible
     ? `${here}another site may hold it`
     : `${here}no other site can keep it without ${names}`;

@@ -107,3 +107,10 @@ function trim(bytes: Uint8Array): Uint8Array {
   const last = bytes.findLastIndex((byte) => !isWhiteSpace(byte));
   return start < 0 ? new Uint8Array(0) : bytes.subarray(start, last + 1);
 }
+
+/** Lets members compare a value without revealing it. No message begins with the prefix. */
+export const keyedDigest = (key: AuthKey, text: string): string =>
+  createHmac('sha256', key.secret)
+    .update(`geobooth: digest of ${text}`)
+    .digest('base64url')
+    .slice(0, 11);

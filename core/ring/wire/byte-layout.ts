@@ -70,6 +70,7 @@ export const OPTION_WAIT = 0x2;
 export const OPTION_WAIT_FOR_COMMIT = 0x4;
 /** Only geobooth sends and reads it. */
 export const OPTION_HANDED_OVER = 0x8;
+export const OPTION_WITHOUT_QUORUM = 0x10;
 
 /** The number for SHA-1 on the wire. */
 export const HASH_ID_SHA1 = 2;

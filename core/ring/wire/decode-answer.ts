@@ -83,6 +83,7 @@ function readResult(covered: Uint8Array, header: Header): Result<ClientAnswer, R
   const why =
     reason === 'local-fail' ||
     reason === 'split' ||
+    reason === 'reacquire' ||
     reason === 'step-down' ||
     reason === 'ticket-lost' ||
     reason === 'admin'

@@ -17,6 +17,7 @@ import {
   OPTION_IMMEDIATE,
   OPTION_WAIT,
   OPTION_WAIT_FOR_COMMIT,
+  OPTION_WITHOUT_QUORUM,
   TICKET,
   TICKET_MESSAGE_BYTES,
   TRAILER_BYTES,
@@ -163,4 +164,5 @@ const optionsOf = (bits: number): ClientOptions => ({
   isWaiting: (bits & OPTION_WAIT) !== 0,
   isWaitingForCommit: (bits & OPTION_WAIT_FOR_COMMIT) !== 0,
   ...((bits & OPTION_HANDED_OVER) === 0 ? {} : { isHandedOver: true }),
+  ...((bits & OPTION_WITHOUT_QUORUM) === 0 ? {} : { isWithoutQuorum: true }),
 });

@@ -21,14 +21,15 @@ import {
   ATTRIBUTE_MESSAGE_BYTES,
   HEADER_BYTES,
   NAME_FIELD_BYTES,
-  OPTION_HANDED_OVER,
-  OPTION_IMMEDIATE,
-  OPTION_WAIT,
-  OPTION_WAIT_FOR_COMMIT,
   OPT_AUTHENTICATED,
   OPT_HANDOVER,
   OPT_MARKED,
   OPT_MILLISECONDS,
+  OPTION_HANDED_OVER,
+  OPTION_IMMEDIATE,
+  OPTION_WAIT,
+  OPTION_WAIT_FOR_COMMIT,
+  OPTION_WITHOUT_QUORUM,
   SHOWN,
   TICKET,
   TICKET_MESSAGE_BYTES,
@@ -235,6 +236,7 @@ const optionsIn = (request: ClientRequest): number =>
 
 const optionBits = (options: ClientOptions): number =>
   (options.isImmediate ? OPTION_IMMEDIATE : 0) |
+  (options.isWithoutQuorum === true ? OPTION_WITHOUT_QUORUM : 0) |
   (options.isWaiting ? OPTION_WAIT : 0) |
   (options.isWaitingForCommit ? OPTION_WAIT_FOR_COMMIT : 0) |
   (options.isHandedOver === true ? OPTION_HANDED_OVER : 0);

@@ -42,6 +42,8 @@ export interface Handover {
   readonly isSure: boolean;
   /** null: the sender knows no record. Absent: it runs a release before 8a2e4991, which keeps none. */
   readonly copies?: Copies | null;
+  /** When the sender last ran the service, in seconds since 1970; 0: never. Sent only while a site holds the ticket without a lease. */
+  readonly servedEpochS?: number;
 }
 
 /** The site has seen that its service has not stopped yet. */
@@ -55,11 +57,16 @@ const ROW = { site: 0, term: 4, serial: 8, state: 12, token: 16, overrun: 20, le
 const ROW_BYTES = 28;
 /** With `FLAG_COPIES`, the record of `copies.ts` follows the rows. */
 const [FLAG_SURE, FLAG_UNNAMED, FLAG_KEEPS_COPIES, FLAG_COPIES] = [0x1, 0x2, 0x4, 0x8];
+/** `servedEpochS` follows the rows and the record of copies. */
+const [FLAG_SERVED, SERVED_BYTES] = [0x10, 4];
 /** About 25 days. An overrun of this length stands for Infinity. */
 const SPAN_MS_MAX = 0x7fff_ffff;
 
-export const handoverBytes = ({ statements, copies = null }: Handover): number =>
-  HEAD_BYTES + statements.length * ROW_BYTES + (copies === null ? 0 : copiesBytes(copies));
+const servedOffset = (count: number, copies: Copies | null = null): number =>
+  HEAD_BYTES + count * ROW_BYTES + (copies === null ? 0 : copiesBytes(copies));
+
+export const handoverBytes = ({ statements, copies, servedEpochS }: Handover): number =>
+  servedOffset(statements.length, copies) + (servedEpochS === undefined ? 0 : SERVED_BYTES);
 
 const afterRows = (bytes: Uint8Array, count: number): Uint8Array =>
   bytes.subarray(TICKET_MESSAGE_BYTES + HEAD_BYTES + count * ROW_BYTES);
@@ -69,10 +76,13 @@ const spanOnWire = (ms: number): number =>
 
 export function writeHandover(bytes: Uint8Array, handover: Handover): void {
   const view = viewOf(bytes.subarray(TICKET_MESSAGE_BYTES));
-  const { statements, clearedTerm, unnamedLeftMs, isSure, copies } = handover;
+  const { statements, clearedTerm, unnamedLeftMs, isSure, copies, servedEpochS } = handover;
+  if (servedEpochS !== undefined)
+    view.setUint32(servedOffset(statements.length, copies), servedEpochS);
   view.setUint32(
     HEAD.flags,
     (isSure ? FLAG_SURE : 0) |
+      (servedEpochS === undefined ? 0 : FLAG_SERVED) |
       (unnamedLeftMs === null ? 0 : FLAG_UNNAMED) |
       (copies === undefined ? 0 : FLAG_KEEPS_COPIES | (copies === null ? 0 : FLAG_COPIES)),
   );
@@ -102,6 +112,8 @@ export function readHandover(bytes: Uint8Array): Handover | null {
   const hasCopies = (flags & FLAG_COPIES) !== 0;
   const copies = hasCopies ? readCopies(afterRows(bytes, count)) : null;
   if (hasCopies && copies === null) return null;
+  const servedAt = (flags & FLAG_SERVED) === 0 ? null : servedOffset(count, copies);
+  if (servedAt !== null && view.byteLength < servedAt + SERVED_BYTES) return null;
   return {
     statements: Array.from({ length: count }, (_, index) => {
       const at = HEAD_BYTES + index * ROW_BYTES;
@@ -120,5 +132,6 @@ export function readHandover(bytes: Uint8Array): Handover | null {
     unnamedLeftMs: (flags & FLAG_UNNAMED) === 0 ? null : view.getInt32(HEAD.unnamedLeftMs),
     isSure: (flags & FLAG_SURE) !== 0,
     ...((flags & FLAG_KEEPS_COPIES) === 0 ? {} : { copies }),
+    ...(servedAt === null ? {} : { servedEpochS: view.getUint32(servedAt) }),
   };
 }

@@ -118,6 +118,8 @@ export interface ClientOptions {
   readonly isWaitingForCommit: boolean;
   /** Of a grant: the last holder has stopped everything, as far as a move can find out. */
   readonly isHandedOver?: boolean;
+  /** Of a forced grant: if no quorum answers, the site runs the service without one (R22). */
+  readonly isWithoutQuorum?: boolean;
 }
 
 /** A client's request, over TCP. */
@@ -144,11 +146,12 @@ export type ClientRequest =
  * More about why a request failed or waits. `local-fail`: the member cannot write its journal; `step-down`: another site
  * has not stopped its resources, or cannot stop them; `ticket-lost`: a silent site may still run them, and the members that
  * knew for how long have lost their journals; `admin`: the site can hold no more tickets; `split`: its copy of the data is
- * behind, or may be. Only geobooth sends this, in a field that booth's clients ignore.
+ * behind, or may be;
+ * `reacquire`: too few members answer for a quorum. Only geobooth sends this, in a field that booth's clients ignore.
  */
 export type AnswerReason = Extract<
   Reason,
-  'local-fail' | 'step-down' | 'ticket-lost' | 'admin' | 'split'
+  'local-fail' | 'reacquire' | 'step-down' | 'ticket-lost' | 'admin' | 'split'
 >;
 
 /** An answer to a client. docs/protocol.md#client-requests says which form answers which request. */

@@ -2,23 +2,30 @@
  * Runs systemd units through `systemctl`, and judges their state as Pacemaker does. While a unit is
  * activating or deactivating, its state is queried again until that is over, or the operation times out.
  */
+import { access } from 'node:fs/promises';
 import {
-  type AgentOperation,
-  type OperationOutcome,
+  KILL_REFUSED,
+  killAttribute,
+} from '../../../core/cluster/scheduler/ticket-loss/killable.ts';
+import {
   OCF,
+  type AgentOperation,
+  type NodeAttribute,
+  type OperationOutcome,
 } from '../../../core/cluster/transition/operation.ts';
 import { agentSurroundings } from './agent-file.ts';
 import type { AgentFolders } from '../../../core/host/agent-folders.ts';
 import type { ProgramEnd } from '../../../core/host/bounded-program.ts';
 import { answered, lastLineOf, notInstalled, outcomeOf } from './program-outcome.ts';
 import type { ProgramSequence } from './program-sequence.ts';
+import { KILL_PROPERTIES, killObstacle, setNoRestart } from './unit-kill.ts';
 import { orderAfterDaemon, stopWords } from './unit-order.ts';
 import { secondsText } from '../../../core/base/span.ts';
 
 /** Time between two queries while the state of the unit is changing. */
 const ASK_AGAIN_MS = 250;
 
-/** Supports `start`, `stop`, `monitor` and `reload`. */
+/** Supports `start`, `stop`, `monitor`, `reload` and `validate-all`. */
 export async function runSystemdUnit(
   operation: AgentOperation,
   folders: AgentFolders,
@@ -29,8 +36,14 @@ export async function runSystemdUnit(
     return notInstalled(`"${operation.agent.type}" is not a valid name of a unit`);
   }
   const call: UnitCall = { unit, operation, folders, sequence };
+  const attributes =
+    operation.action === 'start' || operation.action === 'monitor' ? await prepareKill(call) : [];
   const outcome = await runUnit(call);
-  return { ...outcome, execMs: Math.round(sequence.elapsedMs()) };
+  return {
+    ...outcome,
+    ...(attributes.length === 0 ? {} : { attributes }),
+    execMs: Math.round(sequence.elapsedMs()),
+  };
 }
 
 interface UnitCall {
@@ -58,9 +71,59 @@ async function runUnit(call: UnitCall): Promise<OperationOutcome> {
       if (refusal !== null) return refusal;
       return action === 'stop' ? stoppedUnit(call) : monitorUnit(call, action);
     }
+    case 'validate-all':
+      return validateUnit(call);
     default:
       return answered(OCF.unimplemented, `a systemd unit has no action "${action}"`);
   }
+}
+
+/** Returns the node attribute that says whether the unit can be killed. It stays as it is if systemd does not answer. */
+async function prepareKill(call: UnitCall): Promise<readonly NodeAttribute[]> {
+  const {
+    unit,
+    folders: { units },
+    operation: { resource, asksForKill = false },
+  } = call;
+  const hasChanged = units !== undefined && (await setNoRestart(unit, units, asksForKill));
+  if (hasChanged) await systemctl(call, ['daemon-reload']);
+  const name = killAttribute(resource);
+  if (!asksForKill) return hasChanged ? [{ name, value: null }] : [];
+  const values = valuesIn(await systemctl(call, ['show', '-p', KILL_PROPERTIES, '--', unit]));
+  const [id, obstacle] = [values.get('Id'), killObstacle(values)];
+  return id === undefined
+    ? []
+    : [{ name, value: obstacle === null ? id : `${KILL_REFUSED}${obstacle}` }];
+}
+
+async function validateUnit(call: UnitCall): Promise<OperationOutcome> {
+  const end = await systemctl(call, [
+    'show',
+    '-p',
+    'LoadState,ExecStart,RootDirectory,RootImage',
+    '--',
+    call.unit,
+  ]);
+  const refusal = refusalOf(call, end);
+  if (refusal !== null) return refusal;
+  const values = valuesIn(end);
+  const load = values.get('LoadState') ?? 'loaded';
+  if (load !== 'loaded')
+    return load === 'not-found'
+      ? notFound(call)
+      : answered(OCF.notInstalled, `${call.unit} cannot be started: its state is ${load}`);
+  const program = /path=(\/.*?) ;/.exec(values.get('ExecStart') ?? '')?.[1];
+  const hasOwnRoot = Boolean(values.get('RootDirectory')) || Boolean(values.get('RootImage'));
+  const isMissing =
+    program !== undefined &&
+    !hasOwnRoot &&
+    (await access(program).then(
+      () => false,
+      () => true,
+    ));
+  return isMissing
+    ? answered(OCF.notInstalled, `${call.unit} runs ${program}, which does not exist`)
+    : answered(OCF.success);
 }
 
 /** Every resource is probed before its first start, so no start has to wait for this. */
@@ -124,14 +187,16 @@ async function settledState(call: UnitCall): Promise<UnitState | OperationOutcom
 const SHOWN = 'LoadState,ActiveState,SubState,Result';
 const onItsWay: ReadonlySet<string> = new Set(['activating', 'deactivating']);
 
-function readUnitState(end: ProgramEnd): UnitState | null {
-  if (end.kind !== 'ended') return null;
-  const values = new Map(
-    end.stdout.split('\n').map((line): [string, string] => {
+const valuesIn = (end: ProgramEnd): ReadonlyMap<string, string> =>
+  new Map(
+    (end.kind === 'ended' ? end.stdout : '').split('\n').map((line): [string, string] => {
       const at = line.indexOf('=');
       return [line.slice(0, Math.max(0, at)), line.slice(at + 1).trim()];
     }),
   );
+
+function readUnitState(end: ProgramEnd): UnitState | null {
+  const values = valuesIn(end);
   const active = values.get('ActiveState');
   if (active === undefined || active === '') return null;
   return { active, load: values.get('LoadState') ?? '', result: values.get('Result') ?? '' };

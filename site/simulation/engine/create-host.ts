@@ -76,6 +76,7 @@ export function createHost(world: HostWorld, index: number, plan: HostPlan): Hos
       maintenances: 0,
       maintenanceEndedAtMs: null,
       stopFaults: 0,
+      mayBeKilled: plan.mayBeKilled === true,
       lossPolicy: plan.lossPolicy ?? null,
       firstLookMs: plan.firstLookMs ?? 0,
     },

@@ -25,6 +25,7 @@ export interface ServiceSettings {
   readonly lossPolicy: 'demote' | 'stop' | null;
   /** How long a daemon that starts needs for its first check of the resources of a Pacemaker cluster. */
   readonly firstLookMs: number;
+  readonly mayBeKilled: boolean;
 }
 
 export interface Resources {

@@ -71,8 +71,11 @@ export function createExcuses(scene: CheckScene, runs: ServiceRuns): Excuses {
     const judgedAtMs = next.stop === null ? nowMs() : next.startedAtMs;
     if (delays.isUnacknowledged(old, judgedAtMs)) return 'unacknowledged-change';
     if (!wasSilent(old, next)) return null;
-    if (hasFailed(old)) return 'failed-stop';
-    if (old.stop !== null && isAcquireAfterShort(old)) return 'short-acquire-after';
+    const isUpToAgent = plan.hosts.every(
+      ({ name, mayBeKilled }) => name !== old.site.name || mayBeKilled !== true,
+    );
+    if (isUpToAgent && hasFailed(old)) return 'failed-stop';
+    if (isUpToAgent && old.stop !== null && isAcquireAfterShort(old)) return 'short-acquire-after';
     return journals.isWaitForgotten(old) || journals.isFirstGrant(next) ? 'lost-journal' : null;
   };
   return {

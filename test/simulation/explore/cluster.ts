@@ -2,7 +2,15 @@
  * The cluster of a site, reduced to the contract of `ClusterPort`: one service under the ticket. It stores commits at once,
  * enforces the lease itself, and applies a longer stop or maintenance mode only after a quorum has acknowledged it.
  */
-import { type Instant, after, earliest, instantOf } from '../../../core/base/instant.ts';
+import {
+  after,
+  later,
+  earlier,
+  earliest,
+  instantOf,
+  type Instant,
+} from '../../../core/base/instant.ts';
+import { KILL_MS } from '../../../core/cluster/scheduler/ticket-loss/killable.ts';
 import type { CommitEffect } from '../../../core/ring/ticket/effect.ts';
 import type { TicketStops } from '../../../core/ring/ticket/turn.ts';
 import { LONGER_STOP_BY_MS } from './bounds.ts';
@@ -22,9 +30,11 @@ export interface Cluster {
 interface Settings {
   readonly stopMs: number;
   readonly isInMaintenance: boolean;
+  /** A stop of this length is cut short by a kill at the deadline; absent: the service must not be killed. */
+  readonly plannedMs?: number;
 }
 
-export type ClusterChange = 'longer-stop' | 'maintenance' | 'failing-stop' | 'repair';
+export type ClusterChange = 'longer-stop' | 'killable' | 'maintenance' | 'failing-stop' | 'repair';
 
 export function newCluster(stopMs: number): Cluster {
   const settings = { stopMs, isInMaintenance: false };
@@ -44,6 +54,8 @@ export function changed(cluster: Cluster, change: ClusterChange): Cluster {
   switch (change) {
     case 'longer-stop':
       return { ...cluster, wanted: { ...wanted, stopMs: wanted.stopMs + LONGER_STOP_BY_MS } };
+    case 'killable':
+      return { ...cluster, wanted: { ...wanted, stopMs: KILL_MS, plannedMs: 2 * wanted.stopMs } };
     case 'maintenance':
       return { ...cluster, wanted: { ...wanted, isInMaintenance: !wanted.isInMaintenance } };
     case 'failing-stop':
@@ -61,11 +73,18 @@ export const clusterDueAt = (cluster: Cluster, now: Instant): Instant | null =>
 
 /** Does what is due: ends a stop, applies the wanted settings, and starts or stops the service. */
 export const settled = (cluster: Cluster, now: Instant): Cluster =>
-  withService(withSettings(withEndedStop(cluster, now), now), now);
+  withoutKillTime(withService(withSettings(withEndedStop(cluster, now), now), now));
+
+/** Only the revoke that begins a stop sets its deadline. */
+function withoutKillTime(cluster: Cluster): Cluster {
+  const { killAt, ...stored } = cluster.stored;
+  return killAt === undefined ? cluster : { ...cluster, stored };
+}
 
 function withEndedStop(cluster: Cluster, now: Instant): Cluster {
   if (cluster.stopEndsAt === null || cluster.stopEndsAt > now) return cluster;
-  const service = cluster.willStopFail ? 'failed' : 'stopped';
+  const service =
+    cluster.willStopFail && cluster.inForce.plannedMs === undefined ? 'failed' : 'stopped';
   return { ...cluster, service, stopEndsAt: null, willStopFail: false };
 }
 
@@ -90,7 +109,14 @@ function withService(cluster: Cluster, now: Instant): Cluster {
   if (inForce.isInMaintenance || service === 'failed') return cluster;
   if (isGranted(cluster, now)) return { ...cluster, service: 'running', stopEndsAt: null };
   if (service !== 'running') return cluster;
-  return { ...cluster, service: 'stopping', stopEndsAt: after(now, inForce.stopMs) };
+  const { stopMs, plannedMs } = inForce;
+  const killedAt = after(later(now, cluster.stored.killAt ?? now), stopMs);
+  return {
+    ...cluster,
+    service: 'stopping',
+    stopEndsAt:
+      plannedMs === undefined ? after(now, stopMs) : earlier(after(now, plannedMs), killedAt),
+  };
 }
 
 /** What the cluster reports through `onStops`. */

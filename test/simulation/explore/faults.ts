@@ -113,6 +113,12 @@ function changeOf(
 const changesOf = (site: Site): readonly Fault[] => [
   changeOf(site, 'maintenance', 'maintenance on', ({ wanted }) => !wanted.isInMaintenance),
   changeOf(site, 'maintenance', 'maintenance off', ({ wanted }) => wanted.isInMaintenance),
+  changeOf(
+    site,
+    'killable',
+    'may be killed',
+    ({ wanted, service }) => wanted.plannedMs === undefined && service === 'running',
+  ),
   changeOf(site, 'longer-stop', 'longer stop', ({ wanted }) => wanted.stopMs === STOP_MS[site]),
   changeOf(site, 'failing-stop', 'the stop will fail', ({ service }) => service === 'stopping'),
   changeOf(site, 'repair', 'the failed stop is repaired', ({ service }) => service === 'failed'),

@@ -92,6 +92,8 @@ function visitRecord(record: Readonly<Record<string, unknown>>, now: number): vo
   let highSum = 0;
   let lowSum = 0;
   for (const key in record) {
+    // No schedule grants the ticket without a quorum, which alone depends on this time.
+    if (key === 'servedEpochMs') continue;
     if (isSpent && (key === 'until' || key === 'leftMs')) continue;
     const field = wordOf(key);
     visit(record[key], field, now);

@@ -6,6 +6,7 @@ import { backups } from './backups.ts';
 import { failingStops } from './failing-stops.ts';
 import { firstLooks } from './first-looks.ts';
 import type { DrawnPlan, Hazard } from './hazard.ts';
+import { kills } from './kills.ts';
 import { maintenance } from './maintenance.ts';
 import { members } from './members.ts';
 import { moves } from './moves.ts';
@@ -33,6 +34,7 @@ export const allHazards: readonly Hazard[] = [
   firstLooks,
   nodeChanges,
   moves,
+  kills,
 ];
 
 /** The random stream of the hazard in that seed; null: the seed does not have it. */

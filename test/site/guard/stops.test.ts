@@ -7,6 +7,7 @@ import {
   type TemporaryDirectory,
   makeTemporaryDirectory,
 } from '../../support/temporary-directory.ts';
+import { withoutKills } from './without-kills.ts';
 
 let folder: TemporaryDirectory;
 let said: string[];
@@ -30,6 +31,7 @@ const unstoppable: AgentOperation = {
 
 const act = (selfFence: readonly string[] | null) =>
   runGuardStops({
+    ...withoutKills,
     ticket: 'T',
     stops: [[unstoppable]],
     folders: {

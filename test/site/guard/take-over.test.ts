@@ -15,6 +15,7 @@ import {
   type TemporaryDirectory,
   makeTemporaryDirectory,
 } from '../../support/temporary-directory.ts';
+import { withoutKills } from './without-kills.ts';
 
 let folder: TemporaryDirectory;
 let folders: AgentFolders;
@@ -75,6 +76,7 @@ async function begin(action: AgentOperation['action']) {
 
 const act = (stop: GuardStop, log: (message: string) => void = () => undefined) =>
   runGuardStops({
+    ...withoutKills,
     ticket: 'T',
     stops: [[stop]],
     folders,

@@ -98,7 +98,7 @@ export const ticketCommands: readonly Command[] = [
     name: 'booth ticket grant',
     takes: '<ticket> [<site>]',
     does: 'grant a ticket to a site, given by address, name or "other"; default: this site. --force: do not wait for unreachable sites, which must not hold it',
-    flags: [...askFlags, '--force', '--state-dir'],
+    flags: [...askFlags, '--force', '--without-quorum', '--state-dir'],
     alsoTakes: [...siteFlags, '-F', '-w'],
     memberAt: 1,
     showsNames: true,

@@ -5,12 +5,15 @@ import { ticketHint } from '../../../ring/config/unknown-ticket.ts';
 import { changeDocument, changeTicket } from '../../booth/client-commands.ts';
 import { withProgress } from '../../terminal/progress.ts';
 import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';
-import { type Call, misused } from '../../terminal/command.ts';
+import { misused, misusedBecause, type Call } from '../../terminal/command.ts';
 import { tellNews } from './print-consequences.ts';
 import { ticketAndSite } from './ticket-and-site.ts';
 
 /** A forced grant is urgent, and does not depend on the answer. */
 const COPIES_MS = 1000;
+
+const SPLIT_RISK =
+  'lost members that return and cannot reach this site may start the service a second time; keep those hosts switched off until they can reach it';
 
 /** An operator who only wants to skip the wait for a silent site may not know what else is overridden. */
 async function warnOfLoss(asker: CopyAsker, terminal: Terminal): Promise<void> {
@@ -37,12 +40,21 @@ export const changeCommand =
     if (!ring.ok) return tellErrors(terminal, ring.error);
     const { flags, requestTimeoutMs } = call;
     const isImmediate = flags.has('--force') || flags.has('-F');
+    const isWithoutQuorum = flags.has('--without-quorum');
+    if (isWithoutQuorum && !isImmediate)
+      return misusedBecause(call, terminal, `--without-quorum needs --force: ${SPLIT_RISK}`);
+    if (isWithoutQuorum) terminal.err(`Warning: ${SPLIT_RISK}\n`);
     if (change === 'grant' && isImmediate)
       await warnOfLoss(
         { ring: ring.value, ticket, ...(site === null ? {} : { at: site }) },
         terminal,
       );
-    const wait = { isImmediate, isWaiting: flags.has('-w'), isWaitingForCommit: false };
+    const wait = {
+      isImmediate,
+      isWithoutQuorum,
+      isWaiting: isWithoutQuorum || flags.has('-w'),
+      isWaitingForCommit: false,
+    };
     const asked = { change, ticket, site, wait, requestTimeoutMs };
     const report = await withProgress(terminal, change, (comment) =>
       changeTicket(asked, ring.value, (text, leftMs) => {

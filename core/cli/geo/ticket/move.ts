@@ -54,9 +54,10 @@ export async function drainSite(call: Call, terminal: Terminal): Promise<ExitCod
   const held = await heldBy(site, asked.value.peer);
   if (!held.ok) return tellErrors(terminal, held.error);
   const { tickets, doubts } = held.value;
+  const question = { ...asked.value, isDrain: tickets.length > 1 };
   if (call.flags.has('--dry-run')) {
     await tellRingTroubles(call, terminal);
-    const exit = await showPlans(tickets, asked.value, terminal);
+    const exit = await showPlans(tickets, question, terminal);
     return doubts.length === 0 ? exit : tellErrors(terminal, doubts);
   }
   const watch = watchMoves(asked.value.peer, terminal);
@@ -65,7 +66,7 @@ export async function drainSite(call: Call, terminal: Terminal): Promise<ExitCod
   const next = async (): Promise<void> => {
     for (let ticket = waiting.shift(); ticket !== undefined; ticket = waiting.shift()) {
       if (watch.isCancelled()) return;
-      ends.push(await move(ticket, asked.value, watch));
+      ends.push(await move(ticket, question, watch));
     }
   };
   await Promise.all(Array.from({ length: AT_ONCE_MAX }, next));
@@ -89,6 +90,7 @@ interface MoveQuestion {
   readonly site: string | undefined;
   readonly timeoutMs: number | undefined;
   readonly isForced: boolean;
+  readonly isDrain?: boolean;
 }
 
 export async function openQuestion(
@@ -154,12 +156,13 @@ const pathOf = (ticket: string): string => `/tickets/${encodeURIComponent(ticket
 
 async function move(
   ticket: string,
-  { peer, site, timeoutMs, isForced }: MoveQuestion,
+  { peer, site, timeoutMs, isForced, isDrain = false }: MoveQuestion,
   watch: MoveWatch,
 ): Promise<WatchedMove> {
   const body = {
     ...(site === undefined ? {} : { site }),
     ...(timeoutMs === undefined ? {} : { timeoutMs: Math.round(timeoutMs) }),
+    ...(isDrain ? { isDrain } : {}),
     isForced,
     waitMs: 0,
   };
@@ -201,10 +204,14 @@ async function tellRingTroubles(call: Call, terminal: Terminal): Promise<void> {
 /** Prints the plans of `--dry-run`; exits with 1 if something prevents one of the moves. */
 async function showPlans(
   tickets: readonly string[],
-  { isJson, peer, site }: MoveQuestion,
+  { isJson, peer, site, isDrain = false }: MoveQuestion,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const query = site === undefined ? '' : `?site=${encodeURIComponent(site)}`;
+  const fields = new URLSearchParams({
+    ...(site === undefined ? {} : { site }),
+    ...(isDrain ? { isDrain: 'true' } : {}),
+  });
+  const query = fields.size === 0 ? '' : `?${fields.toString()}`;
   const plans = await Promise.all(
     tickets.map((ticket) =>
       askApi(peer, {

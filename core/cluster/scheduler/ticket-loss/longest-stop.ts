@@ -5,13 +5,25 @@ import { cloneSettings } from '../cluster/clone-settings.ts';
 import { isProbe, RC } from '../history/outcome.ts';
 import { idsOf, membersOf, nodeCount, nodeProvidedBy } from '../host-primitives.ts';
 import { type Dependent, ticketDependents } from './dependents.ts';
+import { CLEANUP_MS, isKillable, KILL_MS } from './killable.ts';
 import { stoppedBefore } from './links.ts';
 
 /** The timeouts of the longest list, whose resources stop one after the other; `lists`: from `ticketDependents`. */
 export const longestStopMs = (cib: Cib, lists: readonly (readonly Dependent[])[]): number =>
   Math.max(0, ...lists.map((list) => listMs(cib, withEarlierStops(cib, list))));
 
-const listMs = (cib: Cib, list: readonly Dependent[]): number =>
+/** The same for a stop without a deadline, in which nothing is killed. */
+export const gracefulStopMs = (cib: Cib, lists: readonly (readonly Dependent[])[]): number =>
+  Math.max(0, ...lists.map((list) => timeoutsMs(cib, withEarlierStops(cib, list))));
+
+/** All resources that may be killed are killed together, at the beginning. */
+function listMs(cib: Cib, list: readonly Dependent[]): number {
+  const stopped = list.filter((member) => !isKillable(cib, member));
+  if (stopped.length === list.length) return timeoutsMs(cib, list);
+  return stopped.length === 0 ? KILL_MS : CLEANUP_MS + timeoutsMs(cib, stopped);
+}
+
+const timeoutsMs = (cib: Cib, list: readonly Dependent[]): number =>
   list.reduce((sumMs, member) => sumMs + downMs(cib, member, list) + insideMs(cib, member), 0);
 
 /** A site loses all its tickets at once. An order that ties nothing to a ticket can still make their lists wait for each other. */

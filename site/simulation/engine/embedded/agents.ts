@@ -7,6 +7,7 @@ import {
   OCF,
   type OperationOutcome,
 } from '../../../../core/cluster/transition/operation.ts';
+import type { GuardStop } from '../../../embedded/contract.ts';
 import type { TrueTime } from '../events.ts';
 import type { ResourceState, ServiceSettings } from '../resources.ts';
 import { resourceOf, stepsOf, ticketOf } from './site-document.ts';
@@ -26,6 +27,8 @@ export interface Agents {
   readonly startByHand: (ticket: string) => void;
   /** The machine is off, and every service with it. */
   readonly powerOff: () => void;
+  /** Ends the services that may be killed, and returns their resources. Agents that wait for them succeed. */
+  readonly kill: (stops: readonly GuardStop[]) => readonly string[];
   /** Running services crash, and starts fail until the returned function is called. */
   readonly breakServices: () => () => void;
 }
@@ -47,6 +50,7 @@ interface Service {
   hasFailed: boolean;
   /** The cluster has probed it since its last demote or stop, and so no longer blocks it. */
   isProbed: boolean;
+  kills: number;
   /** Who waits for the demote or stop that is under way; null: none is. */
   waiting: ((hasSucceeded: boolean) => void)[] | null;
 }
@@ -67,7 +71,7 @@ export function createAgents(scene: AgentsScene): Agents {
     const found = services.get(ticket);
     if (found !== undefined) return found;
     const fresh = { role: 'stopped', state: 'stopped', hasFailed: false, waiting: null } as const;
-    const service: Service = { ticket, isProbed: false, ...fresh };
+    const service: Service = { ticket, isProbed: false, kills: 0, ...fresh };
     services.set(ticket, service);
     return service;
   };
@@ -75,6 +79,7 @@ export function createAgents(scene: AgentsScene): Agents {
     run: ({ resource, action, timeoutMs }, done) => {
       const service = serviceOf(ticketOf(resource));
       let isOver = false;
+      const { kills } = service;
       const end = (status: OperationOutcome['status'], returnCode: number): void => {
         if (isOver) return;
         isOver = true;
@@ -89,7 +94,10 @@ export function createAgents(scene: AgentsScene): Agents {
       };
       if (action === 'start' && breaks > 0) end('done', OCF.generic);
       else
-        act(scene, service, action, { end: (code) => end('done', code), isKilled: () => isOver });
+        act(scene, service, action, {
+          end: (code) => end('done', code),
+          isKilled: () => isOver || service.kills > kills,
+        });
       if (service.waiting !== null)
         time.after(timeoutMs, () => {
           end('timeout', OCF.generic);
@@ -107,6 +115,13 @@ export function createAgents(scene: AgentsScene): Agents {
       raise(scene, serviceOf(ticket), settings().lossPolicy === null ? 'started' : 'promoted');
     },
     powerOff: () => services.forEach((service) => endAtOnce(scene, service, 'the machine is off')),
+    kill: (stops) =>
+      stops
+        .filter(({ kill }) => kill !== undefined)
+        .map(({ resource }) => {
+          killService(scene, serviceOf(ticketOf(resource)));
+          return resource;
+        }),
     breakServices: () => {
       breaks += 1;
       for (const service of services.values())
@@ -116,6 +131,15 @@ export function createAgents(scene: AgentsScene): Agents {
       };
     },
   };
+}
+
+function killService(scene: AgentsScene, service: Service): void {
+  const { waiting, role } = service;
+  endAtOnce(scene, service, 'killed');
+  if (role !== 'stopped') scene.onLowered(service.ticket);
+  // The kill also ends a start that waits for this stop.
+  service.kills += 1;
+  for (const call of waiting ?? []) call(true);
 }
 
 function endAtOnce(scene: AgentsScene, service: Service, why: string): void {

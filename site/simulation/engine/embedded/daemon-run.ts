@@ -137,6 +137,8 @@ function createExecutor(
         });
       case 'run':
         return runAgent(effect);
+      case 'kill':
+        return send({ ...effect, kind: 'killed', resources: agents.kill(effect.stops) });
       case 'cancel':
         return cancels.get(effect.callId)?.();
       case 'tell-guard':

@@ -10,6 +10,7 @@ import {
   isObsolete,
   nextActAt,
   takeDue,
+  takeKills,
   takeOverdue,
 } from '../../../guard/step.ts';
 import type { Due } from '../events.ts';
@@ -36,7 +37,9 @@ export function createGuard(host: () => ClusterHost, agents: Agents): Guard {
     const { time, isSuspended } = host();
     if (isSuspended) return;
     const now = instantOf(bootMs(host(), time.nowMs()));
-    const taken = takeDue(memory, now);
+    const kills = takeKills(memory, now);
+    for (const ticket of kills.due) agents.kill(memory.pending.get(ticket)?.stops.flat() ?? []);
+    const taken = takeDue(kills.memory, now);
     // The site has no fencing, so an overdue stop has no consequence.
     memory = takeOverdue(taken.memory, now).memory;
     for (const ticket of taken.due) act(ticket);
@@ -55,12 +58,16 @@ export function createGuard(host: () => ClusterHost, agents: Agents): Guard {
     if (pending === undefined) return;
     const boot = boots;
     // A ticket has one resource here, and so at most one list. Its stop decides, whatever became of its demote.
-    const runInOrder = ([first, ...rest]: readonly AgentOperation[], isStopped: boolean): void => {
+    const runInOrder = (
+      [first, ...rest]: readonly AgentOperation[],
+      hasSucceeded: boolean,
+    ): void => {
       if (boot !== boots) return;
       if (first !== undefined)
         return void agents.run(first, ({ status, returnCode }) => {
           runInOrder(rest, status === 'done' && returnCode === 0);
         });
+      const isStopped = hasSucceeded || agents.kill(pending.stops.flat()).length > 0;
       memory = afterActing(memory, ticket, { actedFor: pending.actAt, isStopped });
       look();
       say?.({ kind: 'guard-acted', ticket, detail: isStopped ? 'stopped' : 'a stop failed' });

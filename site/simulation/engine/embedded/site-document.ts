@@ -1,5 +1,6 @@
 /** The CIB of a simulated embedded site: one resource for each ticket, without recurring monitors, which would cost time. */
 import { assert } from '../../../../core/base/assert.ts';
+import { KILL_META } from '../../../../core/cluster/scheduler/ticket-loss/killable.ts';
 import { type XmlElement, withoutFormatting } from '../../../../core/cluster/xml/element.ts';
 import { readXml } from '../../../../core/cluster/xml/read.ts';
 import type { ServiceSettings } from '../resources.ts';
@@ -26,7 +27,8 @@ function resourceText(ticket: string, settings: ServiceSettings): string {
     (name) =>
       `<op id="${id}-${name}" name="${name}" interval="0" timeout="${String(timeoutMs)}ms"/>`,
   );
-  const primitive = `<primitive id="${id}" class="ocf" provider="sim" type="service"><operations>${operations.join('')}</operations></primitive>`;
+  const kill = `<meta_attributes id="${id}-own"><nvpair id="${id}-kill" name="${KILL_META}" value="true"/></meta_attributes>`;
+  const primitive = `<primitive id="${id}" class="ocf" provider="geobooth" type="command">${settings.mayBeKilled ? kill : ''}<operations>${operations.join('')}</operations></primitive>`;
   if (settings.lossPolicy === null) return primitive;
   return `<clone id="${id}-clone"><meta_attributes id="${id}-meta"><nvpair id="${id}-promotable" name="promotable" value="true"/></meta_attributes>${primitive}</clone>`;
 }

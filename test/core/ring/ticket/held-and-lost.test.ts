@@ -3,7 +3,8 @@ import { describe, expect, test } from 'vitest';
 import { instantOf } from '../../../../core/base/instant.ts';
 import { memberIdOf } from '../../../../core/base/address.ts';
 import type { TicketEffect } from '../../../../core/ring/ticket/effect.ts';
-import { initialDurable, isShownRevoked, shownHolder } from '../../../../core/ring/ticket/state.ts';
+import { isShownRevoked, shownHolder } from '../../../../core/ring/ticket/holders.ts';
+import { initialDurable } from '../../../../core/ring/ticket/state.ts';
 import { promiseSpanMs, renewalSpanMs } from '../../../../core/ring/ticket/lease-times.ts';
 import {
   A,

@@ -1,0 +1,61 @@
+/** Decides which resources may be killed when their lease ends, so that a failover need not wait for their timeouts. */
+import { err, ok, type Result } from '../../../base/problem.ts';
+import type { Cib } from '../../cib/model.ts';
+import { isTrueWord } from '../../cib/value.ts';
+import { metaOf, parametersOfMember, type Member } from '../host-primitives.ts';
+
+export const KILL_META = 'kill-at-deadline';
+
+/** What the ring counts for a kill. */
+export const KILL_MS = 250;
+/** The agent of a killed resource gets this time to clean up, before other resources of its list are stopped without waiting for it. */
+export const CLEANUP_MS = 2000;
+
+/** Only systemd knows whether a unit can be killed. Each operation leaves the unit's real name in this node attribute, or `no: REASON`. */
+export const killAttribute = (resource: string): string => `${KILL_META}-${resource}`;
+export const KILL_REFUSED = 'no: ';
+
+/** How the processes of a resource are found. */
+export type KillTarget =
+  | { readonly kind: 'unit'; readonly unit: string }
+  | { readonly kind: 'command'; readonly instance: string }
+  | { readonly kind: 'postgres'; readonly pgdata: string };
+
+export const asksForKill = (cib: Cib, member: Member): boolean =>
+  isTrueWord(metaOf(cib, member, KILL_META));
+
+/** Such a program has another daemon run the service, which would outlive the kill. */
+export const launcherIn = (commandLine: string): string | undefined =>
+  /(?:^|[\s/=])(docker(?:-compose)?|podman(?:-compose)?|nerdctl|ctr|lxc|incus|machinectl|virsh|systemd-run|systemctl)(?:\s|$)/.exec(
+    commandLine,
+  )?.[1];
+
+/** The error says why it cannot be killed; null: it does not ask for that, or its first probe has not ended. */
+export function killVerdict(cib: Cib, member: Member): Result<KillTarget, string> | null {
+  if (!asksForKill(cib, member)) return null;
+  if (cib.isOneHost !== true) return err('a Pacemaker site has no guard');
+  const { id, class: standard, provider, type } = member.primitive;
+  if (standard === 'systemd') {
+    const [found] = cib.nodeStates.flatMap(
+      ({ attributes }) => attributes.get(killAttribute(id)) ?? [],
+    );
+    if (found === undefined) return null;
+    return found.startsWith(KILL_REFUSED)
+      ? err(found.slice(KILL_REFUSED.length))
+      : ok({ kind: 'unit', unit: found });
+  }
+  const parameters = parametersOfMember(member);
+  const [own, pgdata] = [provider === 'geobooth' ? type : null, parameters.get('pgdata')];
+  if (own === 'postgres' && pgdata !== undefined) return ok({ kind: 'postgres', pgdata });
+  if (own !== 'command')
+    return err(
+      'only ocf:geobooth:command, ocf:geobooth:postgres and systemd services can be killed',
+    );
+  const launcher = launcherIn(parameters.get('command') ?? '');
+  return launcher === undefined
+    ? ok({ kind: 'command', instance: id })
+    : err(`what ${launcher} starts would keep running`);
+}
+
+export const isKillable = (cib: Cib, member: Member): boolean =>
+  killVerdict(cib, member)?.ok === true;

@@ -1,0 +1,47 @@
+/** Logs when the service of a ticket goes down and comes back, and remembers its state across restarts. */
+import * as Type from 'typebox';
+import { keptValue } from '../../host/kept-value.ts';
+import { statePath } from '../../host/state-files.ts';
+import type { Log } from '../../ring/member/ports.ts';
+import type { RingKnowledge } from '../../ring/readiness/reachability.ts';
+import { PastOutage } from '../../ring/report/outage.ts';
+import { ServiceRecord, watchOutages, type OutageWatch } from '../../ring/view/outage-watch.ts';
+
+export interface OutageLog {
+  readonly follow: (knowledge: RingKnowledge) => void;
+  /** By ticket: the last outage that has ended. */
+  readonly past: () => Record<string, PastOutage>;
+}
+
+export function outageLog(stateDir: string, log: Log): OutageLog {
+  const kept = keptValue(
+    statePath(stateDir, 'services.json'),
+    Type.Record(Type.String(), ServiceRecord),
+    {},
+  );
+  let watch: OutageWatch = new Map(
+    Object.entries(kept.get()).map(([ticket, record]) => [
+      ticket,
+      { record, upEpochMs: null, wasSilent: false },
+    ]),
+  );
+  return {
+    follow: (knowledge) => {
+      const found = watchOutages(watch, knowledge);
+      ({ watch } = found);
+      for (const event of found.events) log.write(event);
+      kept.set(Object.fromEntries([...watch].map(([ticket, { record }]) => [ticket, record])));
+    },
+    past: () =>
+      Object.fromEntries(
+        [...watch].flatMap(
+          ([
+            ticket,
+            {
+              record: { past },
+            },
+          ]) => (past === null ? [] : [[ticket, past]]),
+        ),
+      ),
+  };
+}

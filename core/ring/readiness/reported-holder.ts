@@ -1,0 +1,53 @@
+/** Learns from the reports of other members who holds a ticket, if this member cannot hear the holder itself. */
+import type { TicketConfig } from '../config/model.ts';
+import { isWitness } from '../config/witness-address.ts';
+import { contactIn } from '../report/member-report.ts';
+import { TicketDocument } from '../report/ring-documents.ts';
+import type { SeenMember } from './reachability.ts';
+import { hasCurrentReport } from './ready-sites.ts';
+import type { RingVotes } from './ring-votes.ts';
+
+export interface ReportedHolder {
+  readonly address: string;
+  readonly term: number;
+  readonly leftMs: number;
+  /** The member that still acknowledges its renewals. */
+  readonly reporter: string;
+}
+
+/** null: this member reaches the holder, or no other member has heard it since this one lost it. */
+export function reportedHolder(
+  ticket: TicketDocument,
+  { seen }: RingVotes,
+  { expireMs, renewalMs, timeoutMs }: TicketConfig,
+): ReportedHolder | null {
+  const byAddress = (address: string | null): SeenMember | undefined =>
+    seen.find((one) => one.address === address);
+  if (ticket.frozen !== undefined || byAddress(ticket.leader)?.isThere === true) return null;
+  const found = seen.flatMap((one) => {
+    const holder =
+      one.isThere && hasCurrentReport(one)
+        ? one.report?.takeovers?.[ticket.ticket]?.holder
+        : undefined;
+    const site = byAddress(holder?.address ?? null);
+    if (
+      one.isSelf ||
+      holder === undefined ||
+      site === undefined ||
+      site.isSelf ||
+      (ticket.state === 'nobody' && holder.term <= ticket.term)
+    )
+      return [];
+    const leftMs = holder.leftMs - (one.latest?.agoMs ?? 0);
+    const isRenewed = expireMs - holder.leftMs <= renewalMs + 2 * timeoutMs;
+    // After a reboot, a member counts its old promise from the start again.
+    const isHeard =
+      isWitness(one.member) ||
+      one === site ||
+      (contactIn(one.report, site.address)?.agoMs ?? null) !== null;
+    return isRenewed && isHeard && leftMs > (ticket.leaseLeftMs ?? 0) + renewalMs / 2 + timeoutMs
+      ? { ...holder, leftMs, reporter: one.address }
+      : [];
+  });
+  return found.toSorted((a, b) => b.term - a.term)[0] ?? null;
+}

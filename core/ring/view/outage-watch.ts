@@ -1,0 +1,292 @@
+/** Follows whether the service of each ticket runs, so that the history has every interval in which it did not. */
+import * as Type from 'typebox';
+import type { Static } from 'typebox';
+import type { LogEvent } from '../../base/log-event.ts';
+import { spanText } from '../../base/span.ts';
+import type { RingKnowledge, SeenMember } from '../readiness/reachability.ts';
+import { hasCurrentReport } from '../readiness/ready-sites.ts';
+import { ringVotes } from '../readiness/ring-votes.ts';
+import { unheldTickets } from '../readiness/unheld-tickets.ts';
+import { isUnseen, isUp, SiteTicketReport, ticketIn } from '../report/member-report.ts';
+import { orNull } from '../report/or-null.ts';
+import { Outage, PastOutage } from '../report/outage.ts';
+import { TicketDocument } from '../report/ring-documents.ts';
+
+/** Stored whenever it changes, so that an outage outlasts a restart of the daemon. */
+export const ServiceRecord = Type.Object({
+  site: Type.String(),
+  resources: Type.Array(Type.String()),
+  startEpochMs: Type.Number(),
+  open: orNull(Outage),
+  past: orNull(PastOutage),
+});
+export type ServiceRecord = Static<typeof ServiceRecord>;
+
+export interface WatchedService {
+  readonly record: ServiceRecord;
+  /** When it was last known to be up; null: not since this daemon started. */
+  readonly upEpochMs: number | null;
+  /** Its site has not answered at some time since then. */
+  readonly wasSilent: boolean;
+}
+
+export type OutageWatch = ReadonlyMap<string, WatchedService>;
+
+interface Scene {
+  readonly ticket: TicketDocument;
+  readonly seen: readonly SeenMember[];
+  readonly nowEpochMs: number;
+  readonly isUnheld: boolean;
+  readonly events: LogEvent[];
+}
+
+type Resource = SiteTicketReport['resources'][number];
+
+/** Call it with each new set of reports. */
+export function watchOutages(
+  before: OutageWatch,
+  knowledge: RingKnowledge,
+): { readonly watch: OutageWatch; readonly events: readonly LogEvent[] } {
+  const ring = ringVotes(knowledge);
+  const unheld = unheldTickets(knowledge, ring);
+  const events: LogEvent[] = [];
+  const watched = knowledge.ring.tickets.flatMap((ticket) => {
+    const next = follow(before.get(ticket.ticket), {
+      ticket,
+      seen: ring.seen,
+      nowEpochMs: knowledge.ring.takenEpochMs,
+      isUnheld: unheld.has(ticket.ticket),
+      events,
+    });
+    return next === undefined ? [] : [[ticket.ticket, next] as const];
+  });
+  return { watch: new Map(watched), events };
+}
+
+/** undefined: there is no current evidence. A cluster that has just started does not know its resources yet. */
+function evidenceAt(site: SeenMember | undefined, { ticket }: Scene): SiteTicketReport | undefined {
+  const report =
+    site?.isThere === true && hasCurrentReport(site)
+      ? ticketIn(site.report, ticket.ticket)
+      : undefined;
+  return report === undefined ||
+    isUnseen(report) ||
+    report.resources.some(({ state }) => state === 'unknown')
+    ? undefined
+    : report;
+}
+
+function follow(before: WatchedService | undefined, scene: Scene): WatchedService | undefined {
+  const { seen, ticket } = scene;
+  const holder = seen.find(({ address }) => address === ticket.leader);
+  const held = evidenceAt(holder, scene);
+  // A resource that was added, or that is disabled while the others run, is no outage.
+  const counts = (one: Resource): boolean =>
+    before === undefined || before.record.site !== ticket.leader || before.record.open !== null
+      ? one.isSwitchedOff !== true
+      : before.record.resources.includes(one.id);
+  if (
+    holder !== undefined &&
+    held?.isHeldHere === true &&
+    held.resources.some(isUp) &&
+    held.resources.every((one) => isUp(one) || one.isSwitchedOff === true || !counts(one))
+  )
+    return whileUp(before, { holder, held }, scene);
+  return before?.record.open === null ? whileInDoubt(before, scene) : before;
+}
+
+function whileInDoubt(before: WatchedService, scene: Scene): WatchedService {
+  const { record } = before;
+  const { seen, ticket, isUnheld } = scene;
+  const site = seen.find(({ address }) => address === record.site);
+  const there = evidenceAt(site, scene);
+  const hasLeft =
+    isUnheld || ticket.state === 'nobody' || (ticket.leader ?? record.site) !== record.site;
+  const isDown =
+    there === undefined
+      ? hasLeft
+      : there.resources.some((one) => !isUp(one) && record.resources.includes(one.id));
+  // After a restart, or without a quorum, the service may have been running elsewhere all the time.
+  if (
+    !isDown ||
+    (before.upEpochMs === null &&
+      ticket.leader !== record.site &&
+      !isUnheld &&
+      ticket.state !== 'nobody')
+  )
+    return { ...before, wasSilent: before.wasSilent || site?.isThere !== true };
+  const open = outageSince(before, scene, there !== undefined);
+  logDown(scene, record.site, open);
+  return { ...before, record: { ...record, open } };
+}
+
+function whileUp(
+  before: WatchedService | undefined,
+  { holder, held }: { readonly holder: SeenMember; readonly held: SiteTicketReport },
+  scene: Scene,
+): WatchedService {
+  const running = held.resources.filter(isUp);
+  const startOf = (some: readonly Resource[]): number =>
+    Math.max(0, ...some.map(({ sinceEpochMs = 0 }) => sinceEpochMs));
+  const upEpochMs = scene.nowEpochMs - (holder.latest?.agoMs ?? 0);
+  const now = {
+    site: holder.address,
+    resources: running.map(({ id }) => id),
+    startEpochMs: startOf(running),
+    open: null,
+  };
+  const watched = (record: ServiceRecord): WatchedService => ({
+    record,
+    upEpochMs,
+    wasSilent: false,
+  });
+  if (before === undefined) return watched({ ...now, past: null });
+  const { record } = before;
+  // An instance of a clone may start while the others serve.
+  const hasRestarted =
+    startOf(
+      running.filter(
+        ({ id, instances }) => instances === undefined && record.resources.includes(id),
+      ),
+    ) > record.startEpochMs;
+  if (record.open === null && record.site === now.site && !hasRestarted)
+    return watched(
+      now.resources.join() === record.resources.join()
+        ? record
+        : { ...record, ...now, startEpochMs: Math.max(now.startEpochMs, record.startEpochMs) },
+    );
+  const past = endedOutage(before, now.startEpochMs, scene);
+  if (record.open === null) logDown(scene, record.site, past);
+  logUp(scene, now.site, past);
+  return watched({ ...now, past });
+}
+
+/** Clusters record whole seconds, and a report takes a moment. */
+const START_SLACK_MS = 2000;
+
+/** Another member may have seen the outage while this one was down or cut off. */
+function endedOutage(before: WatchedService, startEpochMs: number, scene: Scene): PastOutage {
+  const { seen, ticket, nowEpochMs } = scene;
+  const theirs = seen
+    .flatMap(({ isSelf, report }) => (isSelf ? [] : (report?.outages?.[ticket.ticket] ?? [])))
+    .find(
+      (one) => startEpochMs > 0 && one.startEpochMs === startEpochMs && one.fromEpochMs !== null,
+    );
+  const outage = before.record.open ?? theirs ?? outageSince(before, scene, false);
+  const isLate =
+    startEpochMs > (outage.fromEpochMs ?? 0) &&
+    nowEpochMs - startEpochMs > START_SLACK_MS &&
+    (before.upEpochMs === null || before.wasSilent);
+  return {
+    ...outage,
+    startEpochMs,
+    toEpochMs: Math.min(theirs?.toEpochMs ?? Infinity, isLate ? startEpochMs + 1000 : nowEpochMs),
+  };
+}
+
+/** `isObserved`: a current report shows the service down. Otherwise it has been down at most since it was last seen up. */
+function outageSince(before: WatchedService, scene: Scene, isObserved: boolean): Outage {
+  const { why, isPlanned = false, atEpochMs } = causeOf(before, scene);
+  const { upEpochMs, wasSilent } = before;
+  const isExact = isObserved && !wasSilent && upEpochMs !== null;
+  const fromEpochMs = isExact
+    ? scene.nowEpochMs
+    : atEpochMs === undefined
+      ? upEpochMs
+      : Math.max(atEpochMs, upEpochMs ?? 0);
+  return { fromEpochMs, isExact, isPlanned, why: why.slice(0, 1000) };
+}
+
+interface Cause {
+  readonly why: string;
+  readonly isPlanned?: boolean;
+  readonly atEpochMs?: number;
+}
+
+function causeOf({ record, upEpochMs, wasSilent }: WatchedService, scene: Scene): Cause {
+  const { site } = record;
+  const { ticket, seen } = scene;
+  const member = seen.find(({ address }) => address === site);
+  const report = evidenceAt(member, scene);
+  const own =
+    report === undefined
+      ? null
+      : faultIn(report, site, (upEpochMs ?? record.startEpochMs) - START_SLACK_MS);
+  if (own !== null) return own;
+  const move = seen
+    .flatMap((one) => (one.isThere ? (one.report?.moves ?? []) : []))
+    .find((one) => one.ticket === ticket.ticket);
+  if (move !== undefined)
+    return {
+      why: `${move.user} moved it from ${move.from} to ${move.to}`,
+      isPlanned: move.user !== 'failover',
+    };
+  if (ticket.state === 'nobody') return { why: 'an operator revoked the ticket', isPlanned: true };
+  if (upEpochMs === null) return { why: 'it stopped while this daemon was not running' };
+  return report === undefined || wasSilent
+    ? { why: `${site} stopped answering` }
+    : stopIn(report, site);
+}
+
+function faultIn(
+  { release, resources }: SiteTicketReport,
+  site: string,
+  sinceEpochMs: number,
+): Cause | null {
+  if (release !== undefined && release.epochMs >= sinceEpochMs)
+    return {
+      why: release.why.includes('this site')
+        ? release.why.replace('this site', site)
+        : `${site} gave up the ticket: ${release.why}`,
+    };
+  const failed = resources.find(({ failures }) => (failures?.lastEpochMs ?? 0) >= sinceEpochMs);
+  return failed?.failures === undefined
+    ? null
+    : {
+        why: `${failed.id} ${failed.wrong ?? failed.failures.last ?? 'failed'} at ${site}`,
+        atEpochMs: failed.failures.lastEpochMs,
+      };
+}
+
+function stopIn({ standby, resources, isHeldHere }: SiteTicketReport, site: string): Cause {
+  if (standby?.isOn === true)
+    return { why: `the ticket was put into standby at ${site}`, isPlanned: true };
+  if (!isHeldHere) return { why: `the ticket was revoked at ${site}`, isPlanned: true };
+  const down =
+    resources.find((one) => !isUp(one) && one.wrong !== undefined) ??
+    resources.find((one) => !isUp(one));
+  if (down === undefined) return { why: `it was restarted at ${site}` };
+  return {
+    why: `at ${site}, ${down.id} ${down.wrong ?? `was stopped${down.reason === '' ? '' : `: ${down.reason}`}`}`,
+    isPlanned: down.isSwitchedOff === true,
+  };
+}
+
+function logDown(
+  { ticket: { ticket }, events }: Scene,
+  site: string,
+  { fromEpochMs, isPlanned, why }: Outage,
+): void {
+  events.push({
+    level: isPlanned ? 'info' : 'error',
+    event: 'service-down',
+    message: `${ticket}: the service is down: ${why}`,
+    fields: { ticket, site, why, isPlanned, fromEpochMs },
+  });
+}
+
+function logUp(
+  { ticket: { ticket }, events }: Scene,
+  site: string,
+  { fromEpochMs, toEpochMs, isExact, isPlanned, why }: PastOutage,
+): void {
+  const downMs = fromEpochMs === null ? null : Math.max(0, Math.round(toEpochMs - fromEpochMs));
+  const span =
+    downMs === null ? 'an unknown time' : `${isExact ? '' : 'at most '}${spanText(downMs)}`;
+  events.push({
+    level: 'info',
+    event: 'service-up',
+    message: `${ticket}: the service is up at ${site}; it was down for ${span}: ${why}`,
+    fields: { ticket, site, why, isPlanned, fromEpochMs, downMs },
+  });
+}

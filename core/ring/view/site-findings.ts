@@ -1,0 +1,108 @@
+/** Lists what each site reports about a ticket, and where the sites differ. */
+import type { SeenMember } from '../readiness/reachability.ts';
+import { otherSites, type SiteFacts } from '../readiness/ready-sites.ts';
+import { untiedHere } from '../readiness/tied-resources.ts';
+import { definitionDifferences } from '../report/definitions.ts';
+import { SiteTicketReport, ticketIn } from '../report/member-report.ts';
+import { isTrouble } from '../report/named-state.ts';
+import { untriedHandler } from '../report/untried-handler.ts';
+import { finding, type Finding } from './explanation.ts';
+
+/** What keeps a site from taking or running the ticket, as the site itself reports it. */
+export function findingsAt(site: SeenMember, ticket: string): readonly Finding[] {
+  const report = ticketIn(site.report, ticket);
+  if (!site.isThere) return [];
+  if (report === undefined) return withoutTicket(site);
+  const reported = [...report.obstacles, ...(report.warnings ?? [])];
+  const obstacles = reported.map(({ code, message, next = null }) =>
+    finding(isTrouble(code) ? code : 'other-obstacle', site.address, message, next),
+  );
+  return [...obstacles, ...untestedHandler(site, report), ...stillStopping(site, report)];
+}
+
+function withoutTicket({ address, member, report }: SeenMember): readonly Finding[] {
+  if (report === null || member.role !== 'site') return [];
+  return [finding('ticket-missing', address, 'booth.conf of this site does not have the ticket')];
+}
+
+function untestedHandler({ address }: SeenMember, report: SiteTicketReport): readonly Finding[] {
+  const message = untriedHandler(report, address);
+  return message === null ? [] : [finding('handler-unknown', address, message)];
+}
+
+function stillStopping(site: SeenMember, { waitingFor }: SiteTicketReport): readonly Finding[] {
+  if (waitingFor.length === 0) return [];
+  const names = waitingFor.map(({ resource }) => resource).join(', ');
+  const message = `this site no longer holds the ticket, but these resources may still run: ${names}`;
+  return [finding('still-stopping', site.address, message)];
+}
+
+/** No next step is suggested: the sites may differ on purpose. */
+export function unevenlyTied(sites: readonly SeenMember[], name: string): readonly Finding[] {
+  const tied = sites.flatMap(({ address, isThere, report }) => {
+    const found = isThere ? ticketIn(report, name) : undefined;
+    return found === undefined ? [] : [{ address, ids: found.resources.map(({ id }) => id) }];
+  });
+  return tied.flatMap(({ address, ids }) => {
+    const missing = new Set(tied.flatMap((other) => untiedHere(ids, other.ids)));
+    if (missing.size === 0) return [];
+    const message = `not tied to the ticket at this site, but at another site: ${[...missing].join(', ')}`;
+    return [finding('resources-differ', address, message)];
+  });
+}
+
+export function noStandby(
+  sites: readonly SeenMember[],
+  holder: SeenMember | null,
+  standby: readonly string[],
+): readonly Finding[] {
+  if (holder === null || standby.length > 0) return [];
+  const others = sites.filter((site) => site !== holder).map(({ address }) => address);
+  const reason = others.length === 0 ? 'it is the only site' : `not ready: ${others.join(', ')}`;
+  const message = `no site can take over if ${holder.address} fails; ${reason}`;
+  return [finding('no-standby-site', null, message)];
+}
+
+/** A site without resources has usually been rebuilt, and needs those of another site. */
+export function withExport(found: Finding, { ticket, ring, holder }: SiteFacts): Finding {
+  if (found.code !== 'nothing-tied') return found;
+  const model = [holder, ...ring.seen].find(
+    (one) => (ticketIn(one?.report, ticket.ticket)?.resources.length ?? 0) > 0,
+  );
+  if (!model) return found;
+  return finding(
+    found.code,
+    found.member ?? null,
+    `${found.message}; to print the commands that create the resources of ${model.address}, run there: geo resource config --output-format cmd`,
+  );
+}
+
+/** Sites may differ on purpose, for example in an address, so this has no effect on their readiness. */
+export function otherDefinitions(facts: SiteFacts): readonly Finding[] {
+  const {
+    holder,
+    ticket: { ticket },
+  } = facts;
+  if (holder === null) return [];
+  const models = new Map(
+    ticketIn(holder.report, ticket)?.resources.map(({ id, definition }) => [id, definition]),
+  );
+  return otherSites(facts).flatMap(({ address, report, isThere }) => {
+    const isSameKey = report?.keyFingerprint === holder.report?.keyFingerprint;
+    const texts = (ticketIn(report, ticket)?.resources ?? []).flatMap(({ id, definition }) => {
+      const model = models.get(id);
+      const names =
+        model === undefined || definition === undefined
+          ? []
+          : definitionDifferences(definition, model, isSameKey);
+      return names.length === 0 ? [] : `${id} in ${names.join(', ')}`;
+    });
+    return isThere && texts.length > 0
+      ? finding(
+          'definitions-differ',
+          address,
+          `differs from ${holder.address}: ${texts.slice(0, 10).join('; ')}`,
+        )
+      : [];
+  });
+}

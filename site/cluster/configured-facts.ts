@@ -1,0 +1,68 @@
+/** What the configuration of a cluster adds to the report on a ticket. */
+import type { Cib } from '../../core/cluster/cib/model.ts';
+import { parametersOfMember, type Member } from '../../core/cluster/scheduler/host-primitives.ts';
+import { isActive } from '../../core/cluster/scheduler/resource-state.ts';
+import { ticketDependents } from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
+import { killVerdict } from '../../core/cluster/scheduler/ticket-loss/killable.ts';
+import { agentText } from '../../core/cluster/transition/operation.ts';
+import type { ClusterTicketReport, Obstacle } from '../../core/ring/report/member-report.ts';
+import { isMonitor } from './inspection-targets.ts';
+import type { ClusterSnapshot } from './ticket-report.ts';
+
+export type ConfiguredFacts = Required<
+  Pick<ClusterTicketReport, 'definitions' | 'warnings' | 'alsoStops'>
+>;
+
+export function configuredFacts({
+  cib,
+  resources,
+}: ClusterSnapshot): (ticket: string) => ConfiguredFacts {
+  const byId = new Map(resources.map((one) => [one.id, one]));
+  return (ticket) => {
+    const members = ticketDependents(cib, ticket).flat();
+    const active = members.filter(({ primitive }) =>
+      isActive(byId.get(primitive.id)?.role ?? 'stopped'),
+    );
+    return {
+      definitions: Object.fromEntries(
+        members.map((one) => [
+          one.primitive.id,
+          {
+            agent: agentText(one.primitive),
+            parameters: Object.fromEntries(parametersOfMember(one)),
+          },
+        ]),
+      ),
+      warnings: [
+        ...members.flatMap((one) => killWarning(cib, one)),
+        ...active.flatMap(monitorNotice),
+      ],
+      alsoStops: [
+        ...new Set(active.flatMap(({ primitive }) => byId.get(primitive.id)?.tickets ?? [])),
+      ].filter((other) => other !== ticket && cib.tickets.get(other)?.isGranted === true),
+    };
+  };
+}
+
+function killWarning(cib: Cib, member: Member): readonly Obstacle[] {
+  const verdict = killVerdict(cib, member);
+  return verdict === null || verdict.ok
+    ? []
+    : [
+        {
+          code: 'kill-unavailable',
+          message: `${member.primitive.id} is not killed at the deadline, so a failover waits for its timeouts: ${verdict.error}`,
+        },
+      ];
+}
+
+const monitorNotice = ({ primitive: { id, operations }, inBundle }: Member): readonly Obstacle[] =>
+  inBundle !== undefined || operations.some((one) => isMonitor(one) && one.role !== 'Stopped')
+    ? []
+    : [
+        {
+          code: 'not-monitored',
+          message: `${id} was started, but has no monitor that would notice a failure`,
+          next: `geo resource op add ${id} monitor interval=10s`,
+        },
+      ];

@@ -1,0 +1,141 @@
+/** Lists what has to be checked before a site may call the resources of a ticket stopped, and itself ready to run them. */
+import type { Cib, Primitive } from '../../core/cluster/cib/model.ts';
+import { historyOf } from '../../core/cluster/cib/query.ts';
+import { parseBoolean } from '../../core/cluster/cib/value.ts';
+import { membersOf, metaOf, type Member } from '../../core/cluster/scheduler/host-primitives.ts';
+import { ticketDependents } from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
+import { linksOf, stopOrdersOf } from '../../core/cluster/scheduler/ticket-loss/links.ts';
+import { operationFor } from '../../core/cluster/transition/operation-for.ts';
+import { OCF, type AgentOperation } from '../../core/cluster/transition/operation.ts';
+import type { ClusterTicketReport } from '../../core/ring/report/member-report.ts';
+import type { ClusterSnapshot } from './ticket-report.ts';
+
+export const VALIDATE_META = 'validate-at-standby';
+
+export interface InspectionTarget {
+  readonly resource: string;
+  readonly isStopped: boolean;
+  /** null: the resource has a recurring monitor that would notice, or the site holds its ticket. */
+  readonly probe: AgentOperation | null;
+  readonly probeEveryMs: number;
+  /** null: it is not to be validated. */
+  readonly validation: AgentOperation | null;
+  /** Why a failed validation proves nothing; null: it does. `unlessMissing`: a missing program is a fault nevertheless. */
+  readonly doubt: { readonly why: string; readonly unlessMissing: boolean } | null;
+  /** When a monitor with the role Stopped has found it running; null: none has. */
+  readonly foundEpochMs: number | null;
+}
+
+export interface InspectedReport extends ClusterTicketReport {
+  readonly targets?: readonly InspectionTarget[];
+}
+
+const PROBE_EVERY_MS = 10_000;
+
+/** These provide no files, so they do not explain why a program is missing. */
+const WITHOUT_FILES: ReadonlySet<string> = new Set([
+  'IPaddr',
+  'IPaddr2',
+  'IPv6addr',
+  'IPsrcaddr',
+  'Route',
+  'Dummy',
+  'dummy',
+]);
+
+/** Returns the targets of each ticket. `node`: the host on which the agents would run. */
+export function inspectionTargets(
+  { cib, resources }: ClusterSnapshot,
+  node: string,
+): (ticket: string) => readonly InspectionTarget[] {
+  const roles = new Map(resources.map(({ id, role }) => [id, role]));
+  const isStopped = ({ primitive }: Member): boolean => roles.get(primitive.id) === 'stopped';
+  const bases = new Map<string, Member[]>();
+  for (const { base, follower } of [
+    ...linksOf(cib, membersOf(cib)),
+    ...stopOrdersOf(cib, membersOf(cib)),
+  ])
+    bases.set(follower.primitive.id, [...(bases.get(follower.primitive.id) ?? []), base]);
+  const here = cib.nodes.find(({ name }) => name === node) ?? { id: '1', name: node };
+  return (ticket) =>
+    ticketDependents(cib, ticket)
+      .flat()
+      .filter(({ inBundle, primitive }) => inBundle === undefined && primitive.class !== 'stonith')
+      .map((member) => {
+        const { id, operations } = member.primitive;
+        const isIdle = isStopped(member) && cib.tickets.get(ticket)?.isGranted !== true;
+        const call = (operation: 'monitor' | 'validate-all'): AgentOperation =>
+          operationFor(cib, member, { operation, intervalMs: 0 }, here);
+        const intervals = operations.flatMap((one) => (isMonitor(one) ? one.intervalMs : []));
+        return {
+          resource: id,
+          isStopped: isStopped(member),
+          probe: isIdle && cib.isOneHost === true ? call('monitor') : null,
+          probeEveryMs: Math.min(PROBE_EVERY_MS, ...intervals),
+          validation:
+            isIdle && parseBoolean(metaOf(cib, member, VALIDATE_META) ?? '') !== false
+              ? call('validate-all')
+              : null,
+          doubt: isIdle
+            ? doubtAbout(
+                cib,
+                allBases(bases, id).filter(
+                  (one) => isStopped(one) || one.clone?.clone.isPromotable === true,
+                ),
+                node,
+              )
+            : null,
+          foundEpochMs: isIdle ? foundRunningAt(cib, id) : null,
+        };
+      });
+}
+
+export const isMonitor = ({
+  name,
+  intervalMs,
+  isEnabled,
+}: Primitive['operations'][number]): boolean => name === 'monitor' && intervalMs > 0 && isEnabled;
+
+/** The search ends at the first base that may provide files, so that a long group costs no more than a short one. */
+function allBases(bases: ReadonlyMap<string, readonly Member[]>, id: string): readonly Member[] {
+  const found = new Set(bases.get(id));
+  for (const { primitive } of found)
+    if (WITHOUT_FILES.has(primitive.type) && found.size < BASES_MAX)
+      for (const base of bases.get(primitive.id) ?? []) found.add(base);
+  return [...found];
+}
+
+const BASES_MAX = 32;
+
+function doubtAbout(cib: Cib, stopped: readonly Member[], node: string): InspectionTarget['doubt'] {
+  const withFiles = stopped.find(({ primitive }) => !WITHOUT_FILES.has(primitive.type));
+  const base = withFiles ?? stopped[0];
+  if (withFiles === undefined && cib.isOneHost !== true && cib.nodes.length > 1)
+    return { why: `only ${node} was checked, and another node may run it`, unlessMissing: false };
+  return base === undefined
+    ? null
+    : {
+        why: `it needs ${base.primitive.id}, which runs only with the ticket`,
+        unlessMissing: withFiles === undefined,
+      };
+}
+
+function foundRunningAt(cib: Cib, id: string): number | null {
+  const times = cib.nodeStates.flatMap(({ name }) => {
+    const all = historyOf(cib, name, id)?.operations ?? [];
+    const newest = Math.max(...all.map(({ callId }) => callId));
+    const watches = all.filter(
+      (one) =>
+        one.callId === newest && one.intervalMs > 0 && one.expectedReturnCode === OCF.notRunning,
+    );
+    const lastS = Math.max(...watches.map((one) => one.lastChangeEpochS ?? 0));
+    return watches.some(
+      (one) =>
+        (one.lastChangeEpochS ?? 0) === lastS &&
+        (one.returnCode === OCF.success || one.returnCode === OCF.promoted),
+    )
+      ? lastS * 1000
+      : [];
+  });
+  return times.length === 0 ? null : Math.max(...times);
+}

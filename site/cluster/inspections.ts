@@ -1,0 +1,217 @@
+/** Decides when the stopped resources of a site are probed and validated, and what the results mean for its report. */
+import {
+  OCF,
+  type AgentOperation,
+  type OperationOutcome,
+} from '../../core/cluster/transition/operation.ts';
+import type { ClusterTicketReport, Obstacle } from '../../core/ring/report/member-report.ts';
+import {
+  VALIDATE_META,
+  type InspectedReport,
+  type InspectionTarget,
+} from './inspection-targets.ts';
+
+export type InspectionKind = 'probe' | 'validation';
+
+type Answer = Pick<OperationOutcome, 'status' | 'returnCode' | 'exitReason'>;
+
+export interface Inspected {
+  readonly target: InspectionTarget;
+  readonly dueAtMs: Readonly<Record<InspectionKind, number>>;
+  /** The last results; absent: there has been none. */
+  readonly probe?: Answer | undefined;
+  readonly validation?: Answer | undefined;
+  /** When it was last found running without its ticket. */
+  readonly foundEpochMs?: number | undefined;
+}
+
+const VALIDATE_EVERY_MS = 30_000;
+/** Shorter, because an operator who has fixed the cause is waiting. */
+const AFTER_FAILURE_MS = 10_000;
+
+const passed: Answer = { status: 'done', returnCode: OCF.success, exitReason: '' };
+
+const callText = (call: AgentOperation | null): string =>
+  JSON.stringify([call?.agent, call?.parameters]);
+
+/** Follows a new report of the cluster. */
+export function withTarget(
+  before: Inspected | undefined,
+  target: InspectionTarget,
+  nowMs: number,
+): Inspected {
+  const dueAtMs = { probe: nowMs + target.probeEveryMs, validation: nowMs };
+  if (before === undefined) return { target, dueAtMs };
+  // A resource that runs has shown that it can, which counts until its next validation.
+  if (target.validation === null)
+    return {
+      ...before,
+      target,
+      ...(target.probe === null ? { dueAtMs } : {}),
+      validation: target.isStopped ? before.validation : passed,
+    };
+  const isChanged =
+    before.target.validation !== null &&
+    callText(before.target.validation) !== callText(target.validation);
+  return isChanged ? { target, dueAtMs, foundEpochMs: before.foundEpochMs } : { ...before, target };
+}
+
+/** The inspection of a resource that is due first; null: it needs none. */
+export function nextInspection({
+  target,
+  dueAtMs,
+}: Inspected): {
+  readonly kind: InspectionKind;
+  readonly operation: AgentOperation;
+  readonly atMs: number;
+} | null {
+  const wanted = (['validation', 'probe'] as const).flatMap((kind) => {
+    const operation = target[kind];
+    return operation === null ? [] : { kind, operation, atMs: dueAtMs[kind] };
+  });
+  return wanted.toSorted((a, b) => a.atMs - b.atMs)[0] ?? null;
+}
+
+const RETRY_MS = 1000;
+
+/** `answer` null: the run gave way to an operation of the cluster. `mustAct`: the cluster has to learn of the result. */
+export function withAnswer(
+  before: Inspected,
+  kind: InspectionKind,
+  answer: Answer | null,
+  { nowMs, epochMs }: { readonly nowMs: number; readonly epochMs: number },
+): { readonly inspected: Inspected; readonly mustAct: boolean } {
+  const dueIn = (spanMs: number): Inspected['dueAtMs'] => ({
+    ...before.dueAtMs,
+    [kind]: nowMs + spanMs,
+  });
+  if (answer === null || before.target[kind] === null)
+    return { inspected: { ...before, dueAtMs: dueIn(RETRY_MS) }, mustAct: false };
+  if (kind === 'validation')
+    return {
+      inspected: {
+        ...before,
+        validation: answer,
+        dueAtMs: dueIn(isValid(answer) ? VALIDATE_EVERY_MS : AFTER_FAILURE_MS),
+      },
+      mustAct: false,
+    };
+  const state = probedState(answer);
+  // A service that was started by hand may well fail its monitor. An agent that fails every probe is not stopped again and again.
+  const hasBegunToFail =
+    state === 'failed' && (before.probe === undefined || probedState(before.probe) === 'stopped');
+  return {
+    inspected: {
+      ...before,
+      probe: answer,
+      dueAtMs: dueIn(before.target.probeEveryMs),
+      ...(state === 'running' ? { foundEpochMs: epochMs } : {}),
+    },
+    mustAct: state === 'running' || hasBegunToFail,
+  };
+}
+
+/** An agent without `validate-all` passes. Many answer an unknown action with their usage and the code for wrong arguments. */
+const isValid = ({ status, returnCode, exitReason }: Answer): boolean =>
+  status === 'done' &&
+  (returnCode === OCF.success ||
+    returnCode === OCF.unimplemented ||
+    (returnCode === OCF.arguments && (exitReason === '' || /usage/i.test(exitReason))));
+
+const RUNNING: readonly number[] = [OCF.success, OCF.promoted, OCF.degraded, OCF.degradedPromoted];
+/** What is not installed or not configured does not run. */
+const STOPPED: readonly number[] = [
+  OCF.notRunning,
+  OCF.notInstalled,
+  OCF.notConfigured,
+  OCF.arguments,
+];
+
+function probedState({ status, returnCode }: Answer): 'stopped' | 'running' | 'failed' | 'unknown' {
+  if (status === 'not-installed') return 'stopped';
+  if (status !== 'done') return 'unknown';
+  return RUNNING.includes(returnCode)
+    ? 'running'
+    : STOPPED.includes(returnCode)
+      ? 'stopped'
+      : 'failed';
+}
+
+const reasonIn = ({ status, returnCode, exitReason }: Answer): string =>
+  exitReason.slice(0, 300) ||
+  (status === 'timeout' ? 'its agent does not answer' : `its agent returns ${String(returnCode)}`);
+
+function validationFindings({
+  target: { resource, validation: call, doubt },
+  validation,
+}: Inspected): readonly Obstacle[] {
+  if (call === null) return [];
+  if (validation === undefined)
+    return [{ code: 'not-confirmed', message: `${resource} has not been validated yet` }];
+  if (isValid(validation)) return [];
+  const isMissing =
+    validation.status === 'not-installed' ||
+    (doubt?.unlessMissing === true && validation.returnCode === OCF.notInstalled);
+  if (doubt !== null && !isMissing)
+    return [
+      {
+        code: 'not-confirmed',
+        message: `${resource} cannot be validated here, because ${doubt.why} (${reasonIn(validation)})`,
+      },
+    ];
+  return [
+    {
+      code: 'resource-invalid',
+      message: `${resource} could not run: ${reasonIn(validation)}; fix that, or if the agent is wrong, run there: geo resource meta ${resource} ${VALIDATE_META}=false`,
+    },
+  ];
+}
+
+function probeFindings({ target, probe }: Inspected): readonly Obstacle[] {
+  if (
+    target.probe === null ||
+    probe === undefined ||
+    ['stopped', 'running'].includes(probedState(probe))
+  )
+    return [];
+  return [
+    {
+      code: 'stop-unconfirmed',
+      message: `unknown whether ${target.resource} runs here without the ticket: ${reasonIn(probe)}`,
+      next: `geo resource debug-monitor ${target.resource}`,
+    },
+  ];
+}
+
+export const findingsOf = (one: Inspected): readonly Obstacle[] => [
+  ...validationFindings(one),
+  ...probeFindings(one),
+];
+
+const FINDINGS_MAX = 20;
+
+export function withInspections(
+  { targets = [], ...report }: InspectedReport,
+  known: ReadonlyMap<string, Inspected>,
+): ClusterTicketReport {
+  const heldBack = new Set(
+    report.resources.flatMap(({ id, wrong }) => (wrong === undefined ? [] : id)),
+  );
+  // The cluster itself says already why those cannot run.
+  const findings = targets
+    .flatMap(({ resource }) => known.get(resource) ?? [])
+    .flatMap((one) => (heldBack.has(one.target.resource) ? probeFindings(one) : findingsOf(one)));
+  const invalid = findings.filter(({ code }) => code === 'resource-invalid');
+  return {
+    ...report,
+    obstacles: [...report.obstacles, ...invalid.slice(0, FINDINGS_MAX)],
+    warnings: [
+      ...(report.warnings ?? []),
+      ...findings.filter(({ code }) => code !== 'resource-invalid'),
+    ].slice(0, FINDINGS_MAX),
+    resources: report.resources.map((one) => {
+      const foundEpochMs = known.get(one.id)?.foundEpochMs;
+      return foundEpochMs === undefined ? one : { ...one, foundEpochMs };
+    }),
+  };
+}

@@ -1,0 +1,100 @@
+/**
+ * Finds all processes of a resource in /proc, without starting a program. A systemd unit has a control group. The processes of a
+ * command share a namespace, and those of a PostgreSQL server their working directory.
+ */
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { KillTarget } from '../../../core/cluster/scheduler/ticket-loss/killable.ts';
+
+/** What the processes of a resource have in common. */
+export interface Trait {
+  readonly link: 'ns/uts' | 'cwd';
+  /** Leads to the same object as the link, unless it has been renamed or unmounted. */
+  readonly path: string;
+  readonly pidFile: string;
+  /** Absent: processes of every name. */
+  readonly names?: readonly string[];
+}
+
+export function traitOf(target: Exclude<KillTarget, { kind: 'unit' }>, runtime: string): Trait {
+  if (target.kind === 'postgres')
+    return {
+      link: 'cwd',
+      path: target.pgdata,
+      pidFile: join(target.pgdata, 'postmaster.pid'),
+      names: ['postgres', 'postmaster'],
+    };
+  const state = join(runtime, `geobooth-command-${target.instance}`);
+  return { link: 'ns/uts', path: `${state}.uts`, pidFile: `${state}.pid` };
+}
+
+/** A process may end at any moment. */
+function orEmpty<T>(read: () => T, empty: T): T {
+  try {
+    return read();
+  } catch {
+    return empty;
+  }
+}
+
+const textOf = (pid: number, file: string): string =>
+  orEmpty(() => readFileSync(`/proc/${String(pid)}/${file}`, 'utf8'), '');
+
+const allPids = (): number[] =>
+  readdirSync('/proc')
+    .map(Number)
+    .filter((pid) => pid > 1 && pid !== process.pid);
+
+export const identityIn = ({ dev, ino }: { readonly dev: bigint; readonly ino: bigint }): string =>
+  `${String(dev)}:${String(ino)}`;
+
+/** Empty: the process is gone. If its first thread has ended, only its other threads have the link. */
+export function identityOf(pid: number, { link }: Trait): string {
+  const at = (folder: string): string =>
+    orEmpty(
+      () => identityIn(statSync(`/proc/${String(pid)}/${folder}/${link}`, { bigint: true })),
+      '',
+    );
+  return (
+    at('.') ||
+    (orEmpty(() => readdirSync(`/proc/${String(pid)}/task`), [])
+      .map((task) => at(`task/${task}`))
+      .find(Boolean) ??
+      '')
+  );
+}
+
+/** Tells a process from a later one with the same number: field 22 of proc_pid_stat(5). */
+export const startTimeOf = (pid: number): string | undefined =>
+  textOf(pid, 'stat')
+    .replace(/^.*\) /s, '')
+    .split(' ')[19];
+
+export const pidsWith = (trait: Trait, identity: string): number[] =>
+  identity === ''
+    ? []
+    : allPids().filter(
+        (pid) =>
+          (trait.names?.includes(textOf(pid, 'comm').trim()) ?? true) &&
+          identityOf(pid, trait) === identity,
+      );
+
+export function pidsOfUnit(unit: string): number[] {
+  const manager = textOf(1, 'cgroup');
+  return allPids().filter((pid) => unitOf(textOf(pid, 'cgroup'), manager) === unit);
+}
+
+const groupIn = (cgroups: string): string =>
+  (/^\d+:name=systemd:(.*)$/m.exec(cgroups) ?? /^0::(.*)$/m.exec(cgroups))?.[1] ?? '';
+
+/** The unit of the system manager to which a process belongs. Units of users and containers are nested in one of those. */
+export function unitOf(cgroups: string, ofManager: string): string | undefined {
+  const [group, root] = [groupIn(cgroups), groupIn(ofManager).replace(/init\.scope$/, '')];
+  if (!group.startsWith(root)) return undefined;
+  // systemd puts an underscore before a name that could be taken for a file of the kernel.
+  return group
+    .slice(root.length)
+    .split('/')
+    .find((name) => name !== '' && !name.endsWith('.slice'))
+    ?.replace(/^_/, '');
+}

@@ -1,0 +1,118 @@
+/** Ends all processes of resources with SIGKILL, for the daemon and the guard. */
+import { readFile, stat } from 'node:fs/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { KillTarget } from '../../../core/cluster/scheduler/ticket-loss/killable.ts';
+import { errnoCode } from '../../../core/host/errno.ts';
+import type { GuardStop } from '../../embedded/contract.ts';
+import { endNotedOperations, type OperationRecords } from '../agent/operation-record.ts';
+import {
+  identityIn,
+  identityOf,
+  pidsOfUnit,
+  pidsWith,
+  startTimeOf,
+  traitOf,
+  type Trait,
+} from './find-processes.ts';
+
+export interface Killer {
+  /** Notes the main process of each resource, through which the others are found if their path is gone at the deadline. */
+  readonly watch: (stops: readonly GuardStop[]) => Promise<void>;
+  /** Resolves with the resources that run no more of their code. Never rejects. */
+  readonly kill: (stops: readonly GuardStop[]) => Promise<readonly string[]>;
+}
+
+interface MainProcess {
+  readonly pid: number;
+  readonly startTime: string | undefined;
+}
+
+/** A path on a stalled disk must not delay the stops that follow. */
+const PATH_MS = 200;
+
+export function createKiller(runtime: () => string, records: OperationRecords): Killer {
+  const mains = new Map<string, MainProcess>();
+  const reading = new Set<string>();
+  const rememberedIdentity = (trait: Trait): string => {
+    const main = mains.get(trait.path);
+    return main !== undefined && startTimeOf(main.pid) === main.startTime
+      ? identityOf(main.pid, trait)
+      : '';
+  };
+  const remember = async (trait: Trait): Promise<void> => {
+    if (reading.has(trait.path) || rememberedIdentity(trait) !== '') return;
+    reading.add(trait.path);
+    const pid = Number.parseInt(await readFile(trait.pidFile, 'utf8').catch(() => ''), 10);
+    const identity = await identityAt(trait);
+    if (identity !== '' && identityOf(pid, trait) === identity)
+      mains.set(trait.path, { pid, startTime: startTimeOf(pid) });
+    reading.delete(trait.path);
+  };
+  const killOne = async (target: KillTarget): Promise<boolean> => {
+    if (target.kind === 'unit') return killAll(() => pidsOfUnit(target.unit));
+    const trait = traitOf(target, runtime());
+    const known = rememberedIdentity(trait);
+    const isEnded = killAll(() => pidsWith(trait, known));
+    const present = await Promise.race([identityAt(trait), sleep(PATH_MS, '', { ref: false })]);
+    // Without either, nothing shows that the processes are gone, and the agent's stop has to.
+    return killAll(() => pidsWith(trait, present)) && isEnded && (known !== '' || present !== '');
+  };
+  return {
+    watch: async (stops) => {
+      for (const { kill } of stops)
+        if (kill !== undefined && kill.kind !== 'unit') await remember(traitOf(kill, runtime()));
+    },
+    kill: async (stops) => {
+      const targets = new Map(
+        stops.flatMap(({ resource, kill }) =>
+          kill === undefined ? [] : [[resource, kill] as const],
+        ),
+      );
+      const sweep = async (): Promise<readonly string[]> =>
+        (
+          await Promise.all(
+            [...targets].map(async ([resource, target]) =>
+              (await killOne(target).catch(() => false)) ? resource : [],
+            ),
+          )
+        ).flat();
+      const killed = await sweep();
+      // A start that is under way could launch the service after the first search.
+      const ended = await endNotedOperations(
+        records,
+        0,
+        ({ resource, action }) =>
+          targets.has(resource) && (action === 'start' || action === 'promote'),
+      );
+      return ended.length === 0 ? killed : sweep();
+    },
+  };
+}
+
+const identityAt = ({ path }: Trait): Promise<string> =>
+  stat(path, { bigint: true }).then(identityIn, () => '');
+
+const SEARCHES_MAX = 50;
+
+/** A process can fork until it has the signal, so the search is repeated until it twice finds no new one. False: one is left. */
+function killAll(find: () => readonly number[]): boolean {
+  const signalled = new Set<number>();
+  let [isAllowed, emptySearches] = [true, 0];
+  for (let search = 0; search < SEARCHES_MAX && emptySearches < 2; search += 1) {
+    const found = find().filter((pid) => !signalled.has(pid));
+    emptySearches = found.length === 0 ? emptySearches + 1 : 0;
+    for (const pid of found) {
+      signalled.add(pid);
+      isAllowed = sendKill(pid) && isAllowed;
+    }
+  }
+  return isAllowed && emptySearches === 2;
+}
+
+function sendKill(pid: number): boolean {
+  try {
+    return process.kill(pid, 'SIGKILL');
+  } catch (thrown) {
+    return errnoCode(thrown) === 'ESRCH';
+  }
+}

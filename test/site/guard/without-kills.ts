@@ -1,0 +1,11 @@
+/** For stops of resources that must not be killed. */
+import { guardKills } from '../../../site/guard/kills.ts';
+import { createKiller } from '../../../site/io/kill/killer.ts';
+
+export const withoutKills = {
+  kills: guardKills(
+    createKiller(() => '/nonexistent', { folder: '/nonexistent' }),
+    () => undefined,
+  ),
+  isKillDue: () => false,
+};
