@@ -63,7 +63,7 @@ export const MoveRequest = Type.Object(
 export type MoveRequest = Static<typeof MoveRequest>;
 
 export const MoveQuery = Type.Object(
-  { site: Type.Optional(Type.String({ minLength: 1, maxLength: 64 })) },
+  { isDrain, site: Type.Optional(Type.String({ minLength: 1, maxLength: 64 })) },
   { additionalProperties: false },
 );
 

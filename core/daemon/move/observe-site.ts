@@ -2,6 +2,7 @@
 import type { RingMember } from '../../ring/config/model.ts';
 import type { Member } from '../../ring/member/model.ts';
 import { silence, type Dial } from '../../client/dial.ts';
+import type { Clock } from '../../ring/member/ports.ts';
 import { observationIn, type SiteObservation } from '../../ring/readiness/site-readiness.ts';
 import type { ChangeNotices } from '../change-notices.ts';
 import type { RingReports } from '../reports/ring-reports.ts';
@@ -12,6 +13,7 @@ export type ObserveSite = (site: RingMember, ticket: string) => Promise<SiteObse
 interface Here {
   readonly member: Member;
   readonly dial: Dial;
+  readonly clock: Pick<Clock, 'epochMs'>;
   readonly changes: ChangeNotices;
 }
 
@@ -39,7 +41,7 @@ export function siteObserver(here: Here, ask: RingReports['ask']): ObserveSite {
       if (isOther) return testReachability(here, site, asked.error.message);
       return { kind: 'silent', reason: asked.error.message };
     }
-    return observationIn(asked.value, ticket);
+    return observationIn(asked.value, ticket, here.clock.epochMs());
   };
 }
 

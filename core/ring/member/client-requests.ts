@@ -77,10 +77,14 @@ function mayBeForgotten(
   request: ClientRequest,
   sentAt: SentAt,
 ): boolean {
-  if (readOnly.has(request.command) || member.servesSince === null) return false;
-  const ageMs = moment.epochMs - microsecondsOf(sentAt) / 1000;
-  return ageMs > msBetween(member.servesSince, moment.now) + BEFORE_START_MS;
+  return (
+    !readOnly.has(request.command) &&
+    microsecondsOf(sentAt) / 1000 < acceptsFromEpochMs(member, moment)
+  );
 }
+
+export const acceptsFromEpochMs = ({ servesSince }: Member, { now, epochMs }: Moment): number =>
+  servesSince === null ? 0 : epochMs - msBetween(servesSince, now) - BEFORE_START_MS;
 
 export interface StoredAttribute {
   readonly connection: number;

@@ -23,6 +23,7 @@ const usual: ObstacleRule = {
 const table: Partial<Readonly<Record<Obstacle['code'], Partial<ObstacleRule>>>> = {
   abstaining: { move: 'waits', vote: 'later' },
   'cluster-unread': { move: 'waits' },
+  'clock-differs': { failover: 'allowed', move: 'waits' },
   'journal-unusable': { vote: 'no' },
   'ticket-frozen': { failover: 'excluded', vote: 'no' },
   'revoke-unknown': { failover: 'excluded', vote: 'for-operators' },

@@ -1,5 +1,6 @@
 /** Decides whether a site is ready to get a ticket. Status, elections, moves, drills and failbacks all use this function. */
 import { receivedCode } from '../../base/problem.ts';
+import { spanText } from '../../base/span.ts';
 import type { Copy } from '../report/copy-report.ts';
 import {
   isAboutUnseen,
@@ -113,11 +114,26 @@ export function withRemedy(reported: ReportedObstacle, site: string): Obstacle {
   return { ...obstacle, message: `${message}; on ${site}: ${next}` };
 }
 
-/** What a current report says about a ticket. */
-export function observationIn(report: MemberReport, name: string): SiteObservation {
+/** A site that has just started refuses the grant of a member whose clock is behind, as a possible replay. */
+function withClockWait(ticket: SiteTicketReport, leftMs: number): SiteTicketReport {
+  if (leftMs <= 0) return ticket;
+  const message = `its daemon has just started and its clock is ahead, so it refuses requests from here for another ${spanText(leftMs)}`;
+  return { ...ticket, obstacles: [...ticket.obstacles, { code: 'clock-differs', message }] };
+}
+
+/** What a current report says about a ticket. `epochMs`: the time that a request to that member would carry. */
+export function observationIn(
+  report: MemberReport,
+  name: string,
+  epochMs = Infinity,
+): SiteObservation {
   const ticket = ticketIn(report, name);
   if (ticket !== undefined)
-    return { kind: 'report', ticket, isAnnounced: report.announcesChanges === true };
+    return {
+      kind: 'report',
+      ticket: withClockWait(ticket, (report.acceptsFromEpochMs ?? 0) - epochMs),
+      isAnnounced: report.announcesChanges === true,
+    };
   if (report.role === 'site')
     return { kind: 'silent', reason: 'the ticket is not configured there' };
   // An arbitrator reports only the tickets for which it does not vote.

@@ -319,6 +319,12 @@ export const MemberReport = Type.Object(
         description: 'reading of the clock that leases are measured with, which never steps',
       }),
     ),
+    acceptsFromEpochMs: Type.Optional(
+      Type.Number({
+        description:
+          'it takes a request for a change with an earlier time for a replay; absent: the ring has no key',
+      }),
+    ),
     isJournalUsable: Type.Boolean(),
     journalFailure: Type.Optional(
       Type.String({

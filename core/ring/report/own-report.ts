@@ -2,6 +2,7 @@
 import type { Instant } from '../../base/instant.ts';
 import { writtenRecord, type HistoryRecord } from '../history/record.ts';
 import { capacityOf, fullBecause } from '../member/capacity.ts';
+import { acceptsFromEpochMs } from '../member/client-requests.ts';
 import { lateAcksText } from '../member/late-acks.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { isGeobooth, type Peer } from '../member/peer.ts';
@@ -70,6 +71,7 @@ export function memberReport(member: Member, moment: Moment, around: Surrounding
     protocol: PROTOCOL,
     takenEpochMs: moment.epochMs,
     upMs: moment.now,
+    ...(key === null ? {} : { acceptsFromEpochMs: acceptsFromEpochMs(member, moment) }),
     isJournalUsable: member.journalFailure === null,
     ...(member.journalFailure === null ? {} : { journalFailure: member.journalFailure }),
     config,

@@ -100,7 +100,7 @@ function drawDay(seed: number) {
         expireMs: 30_000,
         renewalMs: 5000,
         timeoutMs: 1000,
-        retries: 8,
+        retries: 3,
         acquireAfterMs: 0,
       },
     ],

@@ -234,7 +234,10 @@ async function meet(second: SecondSite): Promise<TwoMembers> {
       // The move stays in its first step, because these members cannot revoke or grant anything.
       let release = (): void => undefined;
       const released = new Promise<void>((resolve) => (release = resolve));
-      const observe = siteObserver({ member: one.member, dial, changes: one.changes }, reports.ask);
+      const observe = siteObserver(
+        { member: one.member, clock, dial, changes: one.changes },
+        reports.ask,
+      );
       moves = await ringMoves({
         file: listFile(path, 'moves', () => undefined),
         defer,
