@@ -352,6 +352,7 @@ export const codes = {
     'holder-changed': 'The source site no longer holds the ticket.',
     'holder-silent': 'The holder does not answer, so it cannot be asked to stop its resources.',
     'holder-blocked': 'The holder cannot stop a resource.',
+    'starts-without-ticket': 'A resource would start without the ticket that it had, or that it has at another site.',
     'stops-other-service': 'The change would stop a service that was not named.', 'target-silent': 'The target site does not answer.',
     'held-twice': 'Two sites hold the ticket. Revoke it at one of them.',
     'loss-policy': 'The `loss-policy` of a resource prevents a clean stop.',

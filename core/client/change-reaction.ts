@@ -39,6 +39,8 @@ export interface ChangeEnd {
   readonly exit: ExitCode;
   readonly level: 'info' | 'error';
   readonly comment: string;
+  /** The answer cannot say why the handler failed, but the report of that site does. */
+  readonly hasHandlerFailed?: boolean;
 }
 
 /** Without `-w`, the third interim answer ends the request. */
@@ -199,9 +201,12 @@ function finalReaction(asked: AskedChange, result: ResultCode): ChangeReaction {
             `the site answered the grant of ticket "${ticket}" with "not owned"; see "booth list"`,
           );
     case 'handler-failed':
-      return failedChange(
-        `${change} denied: the before-acquire-handler of ticket "${ticket}" failed`,
-      );
+      return {
+        ...failedChange(
+          `${change} denied: the before-acquire-handler of ticket "${ticket}" failed`,
+        ),
+        hasHandlerFailed: true,
+      };
     case 'prerequisite-failed':
       return failedChange(`${change} denied: attr-prereq of ticket "${ticket}" is not met`);
     case 'failed':

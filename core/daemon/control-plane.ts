@@ -62,20 +62,12 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
   let access: SiteAccess | null = null;
   const moving = () => underWay().map((move) => reportedMove(move, clock.epochMs()));
   let onKnowledge: RingReportsOptions['onKnowledge'] = () => undefined;
-  const reports = openReports(
-    options,
-    { moves: moving, onKnowledge: (knowledge) => onKnowledge(knowledge) },
-    () => access,
-  );
+  const observe: typeof onKnowledge = (knowledge) => onKnowledge(knowledge);
+  const reports = openReports(options, { moves: moving, onKnowledge: observe }, () => access);
   const live = liveSettings(settings, member, clock);
   const sharing = await sharingOf(options);
-  const started = await daemonMoves({
-    ...options,
-    stateDir,
-    settings: live,
-    reports,
-    share: sharing?.share,
-  });
+  const share = sharing?.share;
+  const started = await daemonMoves({ ...options, stateDir, settings: live, reports, share });
   const { moves, drills } = started;
   ({ underWay } = moves);
   ({ onKnowledge } = started);

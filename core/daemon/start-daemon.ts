@@ -46,9 +46,8 @@ export interface RunningDaemon {
 export async function startDaemon(start: DaemonStart): Promise<Result<RunningDaemon, Problem>> {
   const { settings, role, events } = start;
   const { log, history, tally } = events;
-  const closeLater = (name: string, run: () => Promise<void>, boundMs = STEP_MS): void => {
-    start.steps.push({ name, boundMs, run });
-  };
+  const closeLater = (name: string, run: () => Promise<void>, boundMs = STEP_MS): void =>
+    void start.steps.push({ name, boundMs, run });
   for (const found of settings.warnings) logProblem(log, found);
   const lock = await lockDaemon(settings);
   if (!lock.ok) return lock;

@@ -1,5 +1,6 @@
 /** Reads files of limited size, whose path or content comes from people. */
 import { closeSync, constants, fstatSync, openSync, readSync, type Stats } from 'node:fs';
+import { invisibleHint } from '../base/invisible.ts';
 import { err, ok, type Result } from '../base/problem.ts';
 import { errnoCode, errnoText } from './errno.ts';
 
@@ -32,7 +33,7 @@ export function readBounded(path: string, bounds: ReadBounds): Result<Uint8Array
     const why = errnoText(thrown);
     const failure =
       errnoCode(thrown) === 'ENOENT'
-        ? failed('missing', path, 'does not exist')
+        ? failed('missing', path, `does not exist${invisibleHint(path)}`)
         : failed('unreadable', path, `cannot be read: ${why}`);
     return err({ ...failure, why });
   } finally {

@@ -1,16 +1,21 @@
 /** What the configuration of a cluster adds to the report on a ticket. */
+import { isFencingEnabled } from '../../core/cluster/cib/cluster-property.ts';
 import type { Cib } from '../../core/cluster/cib/model.ts';
-import { parametersOfMember, type Member } from '../../core/cluster/scheduler/host-primitives.ts';
+import {
+  membersOf,
+  parametersOfMember,
+  type Member,
+} from '../../core/cluster/scheduler/host-primitives.ts';
 import { isActive } from '../../core/cluster/scheduler/resource-state.ts';
 import { ticketDependents } from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
 import { killVerdict } from '../../core/cluster/scheduler/ticket-loss/killable.ts';
+import { isMonitor } from '../../core/cluster/scheduler/ticket-loss/stop-monitors.ts';
 import { agentText } from '../../core/cluster/transition/operation.ts';
 import type { ClusterTicketReport, Obstacle } from '../../core/ring/report/member-report.ts';
-import { isMonitor } from './inspection-targets.ts';
 import type { ClusterSnapshot } from './ticket-report.ts';
 
 export type ConfiguredFacts = Required<
-  Pick<ClusterTicketReport, 'definitions' | 'warnings' | 'alsoStops'>
+  Pick<ClusterTicketReport, 'definitions' | 'warnings' | 'alsoStops' | 'hasFencing'>
 >;
 
 export function configuredFacts({
@@ -18,12 +23,17 @@ export function configuredFacts({
   resources,
 }: ClusterSnapshot): (ticket: string) => ConfiguredFacts {
   const byId = new Map(resources.map((one) => [one.id, one]));
+  const hasFencing =
+    isFencingEnabled(cib.properties) &&
+    (cib.isOneHost !== true ||
+      membersOf(cib).some(({ primitive }) => primitive.class === 'stonith'));
   return (ticket) => {
     const members = ticketDependents(cib, ticket).flat();
     const active = members.filter(({ primitive }) =>
       isActive(byId.get(primitive.id)?.role ?? 'stopped'),
     );
     return {
+      hasFencing,
       definitions: Object.fromEntries(
         members.map((one) => [
           one.primitive.id,

@@ -1,10 +1,14 @@
 /** Lists what has to be checked before a site may call the resources of a ticket stopped, and itself ready to run them. */
-import type { Cib, Primitive } from '../../core/cluster/cib/model.ts';
+import type { Cib } from '../../core/cluster/cib/model.ts';
 import { historyOf } from '../../core/cluster/cib/query.ts';
 import { parseBoolean } from '../../core/cluster/cib/value.ts';
-import { membersOf, metaOf, type Member } from '../../core/cluster/scheduler/host-primitives.ts';
+import { metaOf, type Member } from '../../core/cluster/scheduler/host-primitives.ts';
 import { ticketDependents } from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
-import { linksOf, stopOrdersOf } from '../../core/cluster/scheduler/ticket-loss/links.ts';
+import {
+  basesIn,
+  isMonitor,
+  WITHOUT_FILES,
+} from '../../core/cluster/scheduler/ticket-loss/stop-monitors.ts';
 import { operationFor } from '../../core/cluster/transition/operation-for.ts';
 import { OCF, type AgentOperation } from '../../core/cluster/transition/operation.ts';
 import type { ClusterTicketReport } from '../../core/ring/report/member-report.ts';
@@ -32,17 +36,6 @@ export interface InspectedReport extends ClusterTicketReport {
 
 const PROBE_EVERY_MS = 10_000;
 
-/** These provide no files, so they do not explain why a program is missing. */
-const WITHOUT_FILES: ReadonlySet<string> = new Set([
-  'IPaddr',
-  'IPaddr2',
-  'IPv6addr',
-  'IPsrcaddr',
-  'Route',
-  'Dummy',
-  'dummy',
-]);
-
 /** Returns the targets of each ticket. `node`: the host on which the agents would run. */
 export function inspectionTargets(
   { cib, resources }: ClusterSnapshot,
@@ -50,12 +43,7 @@ export function inspectionTargets(
 ): (ticket: string) => readonly InspectionTarget[] {
   const roles = new Map(resources.map(({ id, role }) => [id, role]));
   const isStopped = ({ primitive }: Member): boolean => roles.get(primitive.id) === 'stopped';
-  const bases = new Map<string, Member[]>();
-  for (const { base, follower } of [
-    ...linksOf(cib, membersOf(cib)),
-    ...stopOrdersOf(cib, membersOf(cib)),
-  ])
-    bases.set(follower.primitive.id, [...(bases.get(follower.primitive.id) ?? []), base]);
+  const basesOf = basesIn(cib);
   const here = cib.nodes.find(({ name }) => name === node) ?? { id: '1', name: node };
   return (ticket) =>
     ticketDependents(cib, ticket)
@@ -79,7 +67,7 @@ export function inspectionTargets(
           doubt: isIdle
             ? doubtAbout(
                 cib,
-                allBases(bases, id).filter(
+                basesOf(id).filter(
                   (one) => isStopped(one) || one.clone?.clone.isPromotable === true,
                 ),
                 node,
@@ -89,23 +77,6 @@ export function inspectionTargets(
         };
       });
 }
-
-export const isMonitor = ({
-  name,
-  intervalMs,
-  isEnabled,
-}: Primitive['operations'][number]): boolean => name === 'monitor' && intervalMs > 0 && isEnabled;
-
-/** The search ends at the first base that may provide files, so that a long group costs no more than a short one. */
-function allBases(bases: ReadonlyMap<string, readonly Member[]>, id: string): readonly Member[] {
-  const found = new Set(bases.get(id));
-  for (const { primitive } of found)
-    if (WITHOUT_FILES.has(primitive.type) && found.size < BASES_MAX)
-      for (const base of bases.get(primitive.id) ?? []) found.add(base);
-  return [...found];
-}
-
-const BASES_MAX = 32;
 
 function doubtAbout(cib: Cib, stopped: readonly Member[], node: string): InspectionTarget['doubt'] {
   const withFiles = stopped.find(({ primitive }) => !WITHOUT_FILES.has(primitive.type));

@@ -25,20 +25,11 @@ export function updateDrains(turn: Turn): void {
     drains.delete(ticket);
     if (chains.length === 0 || isHeldNow(state, ticket)) continue;
     const waitingFor = stillActive(scene, chains);
-    const sinceAt = before?.sinceAt ?? moment.now;
-    const lost = before ?? lossOf(state, ticket, moment);
+    const lost = before ?? { sinceAt: moment.now, ...lossOf(state, ticket, moment) };
     const wasActive = before?.wasActive === true || isUnfinished(state, ticket);
     if (waitingFor.length > 0) {
       const isActive = wasActive || isAnyActive(scene, state, ticket);
-      const { lostAt, lostEpochMs } = lost;
-      drains.set(ticket, {
-        sinceAt,
-        lostAt,
-        lostEpochMs,
-        waitingFor,
-        wasActive: isActive,
-        kill: before?.kill,
-      });
+      drains.set(ticket, { ...lost, waitingFor, wasActive: isActive });
     } else if (wasActive) {
       noteDrained(turn, ticket, lost);
     }

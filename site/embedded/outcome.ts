@@ -2,8 +2,8 @@
 import { operationKey, withoutResourceHistory } from '../../core/cluster/cib/patch-history.ts';
 import { withTransientAttribute } from '../../core/cluster/cib/patch-node.ts';
 import { nodeStateOf, operationDefault } from '../../core/cluster/cib/query.ts';
-import { killAttribute } from '../../core/cluster/scheduler/ticket-loss/killable.ts';
 import { isExpected } from '../../core/cluster/transition/judge-outcome.ts';
+import { killAttribute } from '../../core/cluster/transition/kill-target.ts';
 import {
   type NodeAttribute,
   OCF,

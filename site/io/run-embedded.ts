@@ -5,14 +5,13 @@
 import { randomBytes } from 'node:crypto';
 import { type Instant, msBetween } from '../../core/base/instant.ts';
 import { type Problem, type Result, err, ok } from '../../core/base/problem.ts';
-import type { NodeReference } from '../../core/cluster/cib/patch-node.ts';
 import type { CibAnswer, CibRequest } from '../../core/client/here/cib-requests.ts';
 import {
   type ReportKeeper,
   readClusterReport,
   reportKeeper,
 } from '../../core/client/here/status-files.ts';
-import type { Clock, CommitOutcome, Log } from '../../core/ring/member/ports.ts';
+import type { CommitOutcome } from '../../core/ring/member/ports.ts';
 import { actionsLeft } from '../../core/cluster/transition/walk-plan.ts';
 import type { ClusterChange, SiteCluster } from '../cluster/port.ts';
 import type { ClusterSnapshot } from '../cluster/ticket-report.ts';
@@ -27,15 +26,14 @@ import type { EmbeddedState } from '../embedded/state.ts';
 import { type StepResult, nextWakeAt, startEmbedded, stepEmbedded } from '../embedded/step.ts';
 import { storedTickets } from '../embedded/stored-tickets.ts';
 import { ticketUse } from '../embedded/ticket-commands.ts';
-import type { AgentFolders } from '../../core/host/agent-folders.ts';
 import { type AgentRuns, agentRuns } from './agent/agent-runs.ts';
 import { sideRuns, type SideRuns } from './agent/side-runs.ts';
 import { answerRequest, type Changeable } from './cib/cib-changes.ts';
 import { type CibFile, openCibFile } from './cib/cib-file.ts';
 import { nextConfiguration } from './cib/next-configuration.ts';
+import { logReport, momentOf, note, type EmbeddedOptions } from './embedded-options.ts';
 import { fenceHost } from './fence/fence-this-host.ts';
 import { type GuardLink, linkGuard, takeGuardReports } from '../guard/link.ts';
-import type { GuardParent } from '../guard/parent.ts';
 import { operationsPath, reportText } from '../guard/protocol.ts';
 import type { InspectionPorts } from './inspector.ts';
 import { createKiller, type Killer } from './kill/killer.ts';
@@ -43,25 +41,6 @@ import { knownLosses } from './known-losses.ts';
 import { endOrphans, openOperationRecords } from './agent/operation-record.ts';
 import { tellAlerts, type AlertTeller } from './tell-alerts.ts';
 import { faultOfWatchdog } from '../guard/watchdog-device.ts';
-import { offsetSAt } from '../../core/host/named-time.ts';
-
-export interface EmbeddedOptions {
-  /** Holds `cib.xml`, its backup copies, and the files of daemon and guard; for one daemon only. */
-  readonly stateDir: string;
-  readonly node: NodeReference;
-  readonly agents: AgentFolders;
-  readonly clock: Pick<Clock, 'now' | 'epochMs'>;
-  readonly log: Log;
-  /** Null: no guard, so resources keep running if the daemon dies. */
-  readonly guard: {
-    readonly command: readonly string[];
-    /** The guard that has started this process, if there is one. */
-    readonly parent?: GuardParent | null;
-    readonly selfFence: readonly string[] | null;
-    /** Watchdog device; null: none. */
-    readonly watchdog: string | null;
-  } | null;
-}
 
 export interface EmbeddedCluster extends SiteCluster {
   /** Forgets the failures of a resource, and probes it again. */
@@ -348,12 +327,6 @@ function ring(run: Run, wakeAt: Instant): void {
 const delayUntil = (wakeAt: Instant, { now }: Moment): number =>
   Math.min(LONGEST_TIMER_MS, Math.max(1, Math.ceil(msBetween(now, wakeAt))));
 
-const momentOf = ({ clock }: EmbeddedOptions): Moment => ({
-  now: clock.now(),
-  epochMs: clock.epochMs(),
-  offsetS: offsetSAt(clock.epochMs() / 1000),
-});
-
 async function openGuard(run: Run): Promise<Result<null, Problem>> {
   const { options } = run;
   if (options.guard === null) return ok(null);
@@ -407,15 +380,3 @@ async function end(run: Run): Promise<void> {
   await run.alerts.close();
   for (const resolve of run.stopped) resolve();
 }
-
-const note = (options: EmbeddedOptions, found: Problem): void => {
-  const { severity: level, code: event, message, where } = found;
-  const fields = where?.file === undefined ? {} : { file: where.file };
-  options.log.write({ level, event, message, fields });
-};
-
-const logReport = (options: EmbeddedOptions, report: Parameters<typeof reportText>[0]): void => {
-  const message = `while no daemon was running, the guard acted for ticket ${report.ticket}: ${reportText(report)}`;
-  const fields = { ticket: report.ticket, failed: report.failed };
-  options.log.write({ level: 'error', event: 'guard-acted', message, fields });
-};

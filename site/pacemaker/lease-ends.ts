@@ -42,9 +42,11 @@ export function rulesFor(turn: Turn, change: TicketCommit): readonly XmlElement[
 export const newlyLeased = (turn: Turn, writes: readonly TicketWrite[]): readonly string[] =>
   turn.state.isStatusGuarded
     ? []
-    : writes.flatMap(({ change, isDecided }) =>
-        isDecided && rulesFor(turn, change).length > 0 ? change.ticket : [],
-      );
+    : writes.flatMap(({ change, isDecided }) => {
+        const isFirstLease =
+          isDecided || ticketIn(turn.state, change.ticket).held?.leaseUntil === null;
+        return isFirstLease && rulesFor(turn, change).length > 0 ? change.ticket : [];
+      });
 
 /** The rules and lease ends to be written with these tickets. */
 export function leaseEndsFor(

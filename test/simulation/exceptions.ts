@@ -8,6 +8,8 @@ export const EXCEPTIONS = {
   'false-messages': 'A member, or somebody who can send in its name, sent false messages.',
   'booth-member':
     'A member runs booth or a release before 8a2e4991, which does not declare its stops.',
+  'unguarded-host':
+    'The daemon and the guard of an embedded site without a watchdog are both dead or hung.',
   'suspended-machine':
     'A machine was suspended with its clocks. This lasts until the first message that can tell it, plus its stop.',
   'failed-stop':

@@ -112,7 +112,12 @@ export const changeCommand =
       changeTicket(asked, { ...ring, self: siteToAsk(asked, ring) }, comment),
     );
     if (!report.ok) return fail(terminal, [report]);
-    const { level, comment, exit } = report.value;
+    const { level, comment, exit } =
+      report.value.hasHandlerFailed === true
+        ? await (
+            await import('../geo/ticket/print-consequences.ts')
+          ).withCause(report.value, call.here)
+        : report.value;
     tell(terminal, level, comment);
     // Scripts get no other lines than from booth.
     if (exit === exitCode.success && terminal.isWatched) {

@@ -46,7 +46,7 @@ const commands: readonly Command[] = [
 
 export const geo: Program = {
   name: 'geo',
-  does: 'Manages the tickets of a ring of sites, and the resources that follow them.',
+  does: 'Manages the tickets of a ring of sites, and the resources that follow them. To create a ring, begin with "geo booth setup". If something is wrong, begin with "geo status".',
   commands,
   replaced: async () => (await import('./translate/unsupported-commands.ts')).unsupportedCommands,
   respell: respelled,

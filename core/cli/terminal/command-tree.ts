@@ -124,9 +124,10 @@ export function groupHelp(program: Program, group: readonly string[]): string {
 /** The help of a whole program. Commands that share their first word get one line. */
 export function programHelp(program: Program): string {
   const { name, does, commands, nouns, examples } = program;
-  const single = commandsIn(program, []).filter(
-    ([one]) => !Object.hasOwn(nouns, one.split(' ')[0] ?? ''),
-  );
+  const single = commands.flatMap((command) => {
+    const short = namesOf(command).find((one) => !Object.hasOwn(nouns, one.split(' ')[0] ?? ''));
+    return short === undefined ? [] : [[short, command] as const];
+  });
   const flags = Object.keys(nouns).length === 0 ? commands.flatMap((one) => one.flags) : [];
   return helpText({
     usage: `${name} <command> [options]`,
@@ -138,6 +139,9 @@ export function programHelp(program: Program): string {
       ['help [<command>]', 'print the help of a command'],
     ],
     examples,
-    end: exitCodesText(exitCodeLines(name, null)),
+    end:
+      Object.keys(nouns).length === 0
+        ? exitCodesText(exitCodeLines(name, null))
+        : `${exitCodesText(exitCodeLines(name, ''))}  Some commands have more; "${name} help COMMAND" lists them.\n`,
   });
 }

@@ -5,11 +5,13 @@
  */
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
+import { invisibleHint } from '../../base/invisible.ts';
 import { err, ok, type Result } from '../../base/problem.ts';
+import { startFailure } from '../../host/start-failure.ts';
 import type { TicketHandler } from '../../ring/config/model.ts';
 import type { HandlerExit, HandlerRun, Handlers } from '../../ring/member/ports.ts';
 import { type ProgramEnd, runBounded } from '../../host/bounded-program.ts';
-import { errnoText, systemErrorText } from '../../host/errno.ts';
+import { errnoText } from '../../host/errno.ts';
 
 export interface HandlerProcesses extends Handlers {
   /** Stops every run; resolves when all have ended. */
@@ -105,7 +107,7 @@ async function listPrograms(path: string): Promise<Result<readonly string[], Han
       return notStarted(`the folder has more than ${MAX_PROGRAMS} programs`);
     return ok(names.sort().map((name) => join(path, name)));
   } catch (thrown) {
-    return notStarted(errnoText(thrown));
+    return notStarted(`${errnoText(thrown)}${invisibleHint(path)}`);
   }
 }
 
@@ -126,7 +128,7 @@ function runProgram(
 
 function exitOf(program: string, end: ProgramEnd): HandlerExit {
   if (end.kind === 'not-started')
-    return { code: null, detail: `cannot run ${program}: ${systemErrorText(end.errno)}` };
+    return { code: null, detail: `cannot run ${program}: ${startFailure(program, end.errno)}` };
   const { code, signal, stdout, stderr } = end;
   if (code === 0) return { code, detail: '' };
   const how = code === null ? `was killed by ${String(signal)}` : `failed with exit code ${code}`;

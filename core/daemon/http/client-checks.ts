@@ -1,7 +1,8 @@
 /** Answers `held-here` and `up-here`, by which load balancers find the site that runs a service. */
 import { keptFor } from '../../host/timed-cache.ts';
 import type { Member, Moment } from '../../ring/member/model.ts';
-import { type ClusterTicketReport, isUp } from '../../ring/report/member-report.ts';
+import type { ClusterTicketReport } from '../../ring/report/member-report.ts';
+import { isUp } from '../../ring/report/resource-report.ts';
 import type { UpDocument } from '../../ring/report/ring-documents.ts';
 import { heldDocument } from '../../ring/report/ring-snapshot.ts';
 import type { OpenedCluster } from '../settings.ts';

@@ -2,7 +2,7 @@
 import { apiPortOf } from '../../client/here/api-port.ts';
 import { defer } from '../../host/defer.ts';
 import type { ConfigRevision } from '../../ring/config/revision.ts';
-import { MemberReport } from '../../ring/report/member-report.ts';
+import type { MemberReport } from '../../ring/report/member-report.ts';
 import { memberDial } from '../network/member-dial.ts';
 import { otherPortOf } from './ask-port.ts';
 import { memberMemory } from './member-memory.ts';

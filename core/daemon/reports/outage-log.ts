@@ -4,7 +4,7 @@ import { keptValue } from '../../host/kept-value.ts';
 import { statePath } from '../../host/state-files.ts';
 import type { Log } from '../../ring/member/ports.ts';
 import type { RingKnowledge } from '../../ring/readiness/reachability.ts';
-import { PastOutage } from '../../ring/report/outage.ts';
+import type { PastOutage } from '../../ring/report/outage.ts';
 import { ServiceRecord, watchOutages, type OutageWatch } from '../../ring/view/outage-watch.ts';
 
 export interface OutageLog {

@@ -52,6 +52,7 @@ export async function ownReport(
   return memberReport(member, moment, {
     name: of.local().memberName ?? defaultName(member, settings.local, tickets),
     movesOnFailure: of.local().movesOnFailure === true,
+    local: of.local(),
     refusals: new Map(refusals),
     unaskedHandlers: new Map(unknown.map(({ ticket, handler }) => [ticket, handler.path])),
     version,

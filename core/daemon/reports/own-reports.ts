@@ -1,7 +1,7 @@
 /** Keeps the report of this member current, and notifies the other members when it has changed. */
 import type { Log } from '../../ring/member/ports.ts';
-import { ReportsDocument } from '../../ring/report/heard-reports.ts';
-import { MemberReport } from '../../ring/report/member-report.ts';
+import type { ReportsDocument } from '../../ring/report/heard-reports.ts';
+import type { MemberReport } from '../../ring/report/member-report.ts';
 import { essenceOf } from '../../ring/report/report-essence.ts';
 import { newFailureWatch, watchFailures } from '../../ring/view/failure-watch.ts';
 import { paced } from './paced.ts';
@@ -81,20 +81,18 @@ const withAnswers = (report: MemberReport, members: ReportsDocument['members']):
   ...report,
   heard: report.heard.map((one) => {
     const latest = members.find(({ address }) => address === one.address);
-    const isKnown = one.isGeobooth && (latest?.report ?? latest?.problem ?? null) !== null;
-    const asking = latest?.problem?.isAsking === true ? { isAsking: true } : {};
+    if (!one.isGeobooth || latest === undefined || (latest.report ?? latest.problem) === null)
+      return one;
     const isVoting =
       report.tickets.some(({ isHeldHere }) => isHeldHere) &&
       one.agoMs !== null &&
       one.missesRenewals !== true &&
-      (latest?.agoMs ?? Infinity) - one.agoMs > WITHOUT_REPORT_MS;
-    return isKnown
-      ? {
-          ...one,
-          ...(isVoting ? { onlyVotes: true } : {}),
-          isAnswering: latest?.problem === null,
-          ...asking,
-        }
-      : one;
+      (latest.agoMs ?? Infinity) - one.agoMs > WITHOUT_REPORT_MS;
+    return {
+      ...one,
+      ...(isVoting ? { onlyVotes: true } : {}),
+      isAnswering: latest.problem === null,
+      ...(latest.problem?.isAsking === true ? { isAsking: true } : {}),
+    };
   }),
 });

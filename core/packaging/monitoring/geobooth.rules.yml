@@ -48,6 +48,28 @@ groups:
           summary: 'The service of ticket {{ $labels.ticket }} is down'
           description: '{{ $labels.instance }} holds the ticket, but some of its resources have been down for 5 minutes. No other site takes over while it holds the ticket. On any member, "geo status {{ $labels.ticket }}" says why, and suggests a command.'
 
+      # Outages that have ended, also those that were too short for a scrape or for ServiceDown.
+      - alert: ServiceWasDown
+        expr: max by (ring, ticket) (increase(geobooth_service_down_seconds_total[15m])) > 60
+        labels: { severity: warning }
+        annotations:
+          summary: 'The service of ticket {{ $labels.ticket }} was down'
+          description: 'The outages that ended within the last 15 minutes add up to more than 1 minute. On any member, "geo history {{ $labels.ticket }}" gives the length and the cause of each.'
+
+      - alert: RanWithoutTicket
+        expr: max by (ring, ticket) (increase(geobooth_runs_without_ticket_total[15m])) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: 'A resource of ticket {{ $labels.ticket }} ran without the ticket'
+          description: 'It was started outside the cluster, and may have run at two sites, so check its data. On any member, "geo history {{ $labels.ticket }}" says where and when.'
+
+      - alert: TicketWithoutQuorum
+        expr: geobooth_findings{state=~"without-quorum|rival-site"} > 0
+        labels: { severity: critical }
+        annotations:
+          summary: 'A site holds a ticket without a quorum: {{ $labels.state }}'
+          description: 'There is no failover, and a lost site that returns may start the service too. On {{ $labels.instance }}, "geo status" says how this ends.'
+
       # A manual ticket is never protected, and releases before 8a2e4991 export no level. NoStandbySite watches those instead.
       - alert: TicketUnprotected
         expr: |

@@ -42,7 +42,13 @@ ${DESCRIPTION.map((line) => ` ${line}\n`).join('')}`;
 const scripts = {
   postinst: `if [ "$1" = configure ]; then /usr/libexec/geobooth/package-event installed "$2"; fi`,
   prerm: `if [ "$1" = remove ]; then /usr/libexec/geobooth/package-event leaving; fi`,
-  postrm: `if [ "$1" = remove ] && [ -d /run/systemd/system ]; then systemctl daemon-reload; fi`,
+  postrm: `if [ "$1" = remove ] && [ -d /run/systemd/system ]; then systemctl daemon-reload; fi
+# Only dead links: booth may have taken the place of this package, and its unit has the same name.
+if [ "$1" = purge ]; then
+  for link in /etc/systemd/system/*.wants/booth@*.service /etc/systemd/system/*.wants/geobooth-host.service; do
+    if [ -L "$link" ] && [ ! -e "$link" ]; then rm -f "$link"; fi
+  done
+fi`,
 };
 
 function pack(about, { sizeBytes, run }) {

@@ -58,7 +58,11 @@ export function newMemberCollector(report: Report, resolve: ResolveHostName): Me
         const message = 'no members: write site = ADDRESS for each site';
         report.error('config-members-none', message, {});
       } else if (lines % 2 === 0) {
-        const message = `${String(lines)} members: if a network failure splits them into two halves, neither half has a majority; add an arbitrator or a witness`;
+        const remedy =
+          lines > 2 && members.some(({ role }) => role !== 'site')
+            ? 'remove an arbitrator or the witness, or add a site'
+            : 'add an arbitrator or a witness';
+        const message = `${String(lines)} members: if a network failure splits them into two halves, neither half has a majority; ${remedy}`;
         report.warn('config-members-even', message, {});
       }
       const isSiteless = members.length === lines && members.every(({ role }) => role !== 'site');

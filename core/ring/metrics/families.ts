@@ -47,6 +47,14 @@ export const families = {
     'counter',
     'Grants, revokes, releases and losses that this member has seen, by cause.',
   ],
+  service_down_seconds_total: [
+    'counter',
+    'Length of the outages of the service whose end this member has seen.',
+  ],
+  runs_without_ticket_total: [
+    'counter',
+    'How often a resource was found running at a site without its ticket.',
+  ],
   elections_failed_total: ['counter', 'Elections that this member has lost.'],
   renewal_duration_seconds: [
     'histogram',

@@ -47,6 +47,12 @@ export function memberMetrics(sources: MetricsSources): Metrics {
     packets_refused_total: refusals(member),
     ...ticketMetrics(knowledge, state),
     ticket_changes_total: knowledge.ring.tickets.flatMap(({ ticket }) => tally.changes(ticket)),
+    service_down_seconds_total: knowledge.ring.tickets.map(({ ticket }) =>
+      tally.downSeconds(ticket),
+    ),
+    runs_without_ticket_total: knowledge.ring.tickets.map(({ ticket }) =>
+      tally.runsWithoutTicket(ticket),
+    ),
     elections_failed_total: knowledge.ring.tickets.map(({ ticket }) =>
       tally.electionsFailed(ticket),
     ),

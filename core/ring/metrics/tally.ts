@@ -13,6 +13,8 @@ export interface Tally {
   readonly flushes: () => Histogram;
   readonly moves: () => readonly Series[];
   readonly electionsFailed: (ticket: string) => Series;
+  readonly downSeconds: (ticket: string) => Series;
+  readonly runsWithoutTicket: (ticket: string) => Series;
   readonly changes: (ticket: string) => readonly Series[];
 }
 
@@ -32,6 +34,8 @@ export function newTally(): Tally {
   const flushes = stopwatch();
   const moves = new Map(moveOutcomes.map((outcome) => [outcome, 0]));
   const elections = new Map<string, number>();
+  const outagesMs = new Map<string, number>();
+  const strayRuns = new Map<string, number>();
   /** By ticket, then by task and cause. */
   const changes = new Map<string, Map<string, number>>();
   const changesOf = (ticket: string): Map<string, number> => {
@@ -42,9 +46,11 @@ export function newTally(): Tally {
     return fresh;
   };
   return {
-    onEvent: ({ event, fields: { ticket, tookMs, outcome } }) => {
+    onEvent: ({ event, fields: { ticket, tookMs, outcome, downMs } }) => {
       if (event === 'renewed') renewals.add(Number(tookMs));
       else if (event === 'election-lost') count(elections, String(ticket));
+      else if (event === 'service-up') count(outagesMs, String(ticket), Number(downMs ?? 0));
+      else if (event === 'ran-without-ticket') count(strayRuns, String(ticket));
       else if (event === 'move-ended') count(moves, String(outcome));
     },
     onDrafts: (drafts) => {
@@ -57,6 +63,8 @@ export function newTally(): Tally {
     renewals: renewals.read,
     flushes: flushes.read,
     moves: () => [...moves].map(([outcome, value]) => [{ outcome }, value]),
+    downSeconds: (ticket) => [{ ticket }, (outagesMs.get(ticket) ?? 0) / 1000],
+    runsWithoutTicket: (ticket) => [{ ticket }, strayRuns.get(ticket) ?? 0],
     electionsFailed: (ticket) => [{ ticket }, elections.get(ticket) ?? 0],
     changes: (ticket) =>
       [...changesOf(ticket)].map(([change, value]) => {
@@ -66,8 +74,8 @@ export function newTally(): Tally {
   };
 }
 
-const count = (counts: Map<string, number>, name: string): void =>
-  void counts.set(name, (counts.get(name) ?? 0) + 1);
+const count = (counts: Map<string, number>, name: string, more = 1): void =>
+  void counts.set(name, (counts.get(name) ?? 0) + more);
 
 /** Users and addresses are not named: `operator` stands for all of them. */
 const causeOf = ({ by }: HistoryDraft): string => (/^[a-z-]+$/.test(by) ? by : 'operator');

@@ -6,15 +6,10 @@ import {
   type SiteObservation,
   type SiteReadiness,
 } from '../readiness/site-readiness.ts';
-import {
-  furtherReason,
-  isUnseen,
-  isUp,
-  type Obstacle,
-  type SiteTicketReport,
-} from '../report/member-report.ts';
+import { isUnseen, type Obstacle, type SiteTicketReport } from '../report/member-report.ts';
 import { type Copy, copyAt } from '../report/copy-report.ts';
 import { isOnlyPartOf, untiedHere } from '../readiness/tied-resources.ts';
+import { furtherReason, isUp } from '../report/resource-report.ts';
 import { untriedHandler } from '../report/untried-handler.ts';
 import type { MoveOrder, MoveFacts } from './model.ts';
 import { missingVotes } from './voters.ts';

@@ -1,7 +1,9 @@
 /** Decides when a holder has failed to serve for so long that it hands the ticket over (`move-on-failure`). */
 import { spanText } from '../../base/span.ts';
 import { ruleOf } from '../readiness/obstacles.ts';
-import { isUnseen, isUp, SiteTicketReport } from '../report/member-report.ts';
+import type { SiteTicketReport } from '../report/member-report.ts';
+import { isUnseen } from '../report/member-report.ts';
+import { isUp } from '../report/resource-report.ts';
 
 export interface ServiceWatch {
   /** The sum of the fail counts in the last report. */

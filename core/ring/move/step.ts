@@ -13,6 +13,7 @@
  */
 import { unreachable } from '../../base/assert.ts';
 import type { SiteObservation } from '../readiness/site-readiness.ts';
+import { isUp } from '../report/resource-report.ts';
 import type { Answer, KnownHolder, MoveOrder, MoveState, MoveFacts, Stage } from './model.ts';
 import {
   expectedAt,
@@ -23,7 +24,7 @@ import {
   stopsFirst,
   unstoppable,
 } from './plan.ts';
-import { isUnseen, isUp, type SiteTicketReport } from '../report/member-report.ts';
+import { isUnseen, type SiteTicketReport } from '../report/member-report.ts';
 import { ask, end, enter, siteOf, stay, setStepMessage, type Decision } from './progress.ts';
 import {
   byOthers,

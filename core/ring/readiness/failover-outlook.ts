@@ -7,7 +7,7 @@ import { allBehindText, copyOf } from './copies.ts';
 import { contactIn, ticketIn } from '../report/member-report.ts';
 import { linkState } from './links.ts';
 import { ruleOf } from './obstacles.ts';
-import { FailoverOutlook } from './outlook-document.ts';
+import type { FailoverOutlook } from './outlook-document.ts';
 import { onlyVotes, type SeenMember } from './reachability.ts';
 import {
   failoverReadiness,

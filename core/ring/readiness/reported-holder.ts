@@ -1,8 +1,8 @@
 /** Learns from the reports of other members who holds a ticket, if this member cannot hear the holder itself. */
 import type { TicketConfig } from '../config/model.ts';
 import { isWitness } from '../config/witness-address.ts';
-import { contactIn } from '../report/member-report.ts';
-import { TicketDocument } from '../report/ring-documents.ts';
+import { contactIn, type PartInTakeover } from '../report/member-report.ts';
+import type { TicketDocument } from '../report/ring-documents.ts';
 import type { SeenMember } from './reachability.ts';
 import { hasCurrentReport } from './ready-sites.ts';
 import type { RingVotes } from './ring-votes.ts';
@@ -25,29 +25,32 @@ export function reportedHolder(
     seen.find((one) => one.address === address);
   if (ticket.frozen !== undefined || byAddress(ticket.leader)?.isThere === true) return null;
   const found = seen.flatMap((one) => {
-    const holder =
-      one.isThere && hasCurrentReport(one)
-        ? one.report?.takeovers?.[ticket.ticket]?.holder
-        : undefined;
+    const holder = supportedBy(one, ticket);
     const site = byAddress(holder?.address ?? null);
-    if (
-      one.isSelf ||
-      holder === undefined ||
-      site === undefined ||
-      site.isSelf ||
-      (ticket.state === 'nobody' && holder.term <= ticket.term)
-    )
-      return [];
+    if (holder === undefined || site === undefined || site.isSelf) return [];
     const leftMs = holder.leftMs - (one.latest?.agoMs ?? 0);
     const isRenewed = expireMs - holder.leftMs <= renewalMs + 2 * timeoutMs;
-    // After a reboot, a member counts its old promise from the start again.
-    const isHeard =
-      isWitness(one.member) ||
-      one === site ||
-      (contactIn(one.report, site.address)?.agoMs ?? null) !== null;
-    return isRenewed && isHeard && leftMs > (ticket.leaseLeftMs ?? 0) + renewalMs / 2 + timeoutMs
+    return isRenewed &&
+      hasHeard(one, site) &&
+      leftMs > (ticket.leaseLeftMs ?? 0) + renewalMs / 2 + timeoutMs
       ? { ...holder, leftMs, reporter: one.address }
       : [];
   });
   return found.toSorted((a, b) => b.term - a.term)[0] ?? null;
 }
+
+function supportedBy(
+  member: SeenMember,
+  { ticket, state, term }: TicketDocument,
+): PartInTakeover['holder'] {
+  if (member.isSelf || !member.isThere || !hasCurrentReport(member)) return undefined;
+  const holder = member.report?.takeovers?.[ticket]?.holder;
+  const isRevoked = state === 'nobody' && (holder?.term ?? 0) <= term;
+  return isRevoked ? undefined : holder;
+}
+
+/** After a reboot, a member counts its old promise from the start again, so the promise alone proves nothing. */
+const hasHeard = (one: SeenMember, site: SeenMember): boolean =>
+  isWitness(one.member) ||
+  one === site ||
+  (contactIn(one.report, site.address)?.agoMs ?? null) !== null;

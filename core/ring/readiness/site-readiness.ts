@@ -2,10 +2,9 @@
 import { receivedCode } from '../../base/problem.ts';
 import { spanText } from '../../base/span.ts';
 import type { Copy } from '../report/copy-report.ts';
+import type { MemberReport, SiteTicketReport } from '../report/member-report.ts';
 import {
   isAboutUnseen,
-  MemberReport,
-  SiteTicketReport,
   ticketIn,
   type Obstacle,
   type ReportedObstacle,

@@ -6,13 +6,14 @@
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { copiesField } from './copy-report.ts';
-import { ReportedDefinition, type Definition } from './definitions.ts';
+import type { Definition } from './definitions.ts';
 import { withoutQuorumField } from './leaseless-report.ts';
 import { MembersChange } from './members-change.ts';
 import type { Problem } from '../../base/problem.ts';
 import type { Trouble } from './named-state.ts';
 import { orNull } from './or-null.ts';
 import { PastOutage } from './outage.ts';
+import { UnderTicket } from './resource-report.ts';
 import { RingSettings } from './ring-settings.ts';
 import { WitnessReport } from './witness-report.ts';
 
@@ -28,62 +29,6 @@ export const buildCommit = Type.Optional(
 
 /** A longer booth.conf is not part of the report. */
 export const CONFIG_TEXT_MAX = 8000;
-
-const UnderTicket = Type.Object({
-  id: text,
-  state: Type.Enum(['started', 'promoted', 'starting', 'stopping', 'stopped', 'failed', 'unknown']),
-  reason: Type.String({
-    maxLength: 1000,
-    description: 'why it is in this state; empty: no reason',
-  }),
-  isFinal: Type.Optional(
-    Type.Boolean({
-      description: 'true: a start or stop has failed, and the cluster does not try again',
-    }),
-  ),
-  wrong: Type.Optional(
-    Type.String({
-      maxLength: 1000,
-      description: 'why it does not run although it should, in short; absent: nothing is known',
-    }),
-  ),
-  sinceEpochMs: Type.Optional(Type.Number({ description: 'when it was started' })),
-  failures: Type.Optional(
-    Type.Object(
-      {
-        count: Type.Integer({ minimum: 1 }),
-        lastEpochMs: Type.Number(),
-        last: Type.Optional(text),
-      },
-      { description: 'its failures at this site since the last cleanup; absent: none' },
-    ),
-  ),
-  instances: Type.Optional(
-    Type.String({
-      maxLength: 1000,
-      description:
-        'where its instances run, as crm_mon has them: `promoted on alpha; unpromoted on beta`',
-    }),
-  ),
-  definition: Type.Optional(ReportedDefinition),
-  foundEpochMs: Type.Optional(
-    Type.Number({ description: 'when a probe last found it running without its ticket' }),
-  ),
-  isSwitchedOff: Type.Optional(
-    Type.Boolean({
-      description:
-        'true: it does not run because of an operator, who has disabled or banned it, or put its nodes into standby',
-    }),
-  ),
-  isUnmanaged: Type.Optional(
-    Type.Boolean({ description: 'true: its cluster neither restarts nor stops it' }),
-  ),
-  isUnpromoted: Type.Optional(
-    Type.Boolean({
-      description: 'true: none of its instances is promoted, although one should be',
-    }),
-  ),
-});
 
 /** A reason why a site cannot take a ticket or run its resources. */
 const ReportedObstacle = Type.Object({
@@ -211,10 +156,6 @@ export const SiteTicketReport = Type.Object({
 });
 export type SiteTicketReport = Static<typeof SiteTicketReport>;
 
-/** Whether the resource does its service: of a promotable clone, an instance has to be promoted. */
-export const isUp = ({ state, isUnpromoted }: SiteTicketReport['resources'][number]): boolean =>
-  state === 'promoted' || (state === 'started' && isUnpromoted !== true);
-
 /** Whether the site's cluster did not answer, so that resources may run although none are reported. */
 export const isUnseen = ({ resources, obstacles }: SiteTicketReport): boolean =>
   resources.length === 0 && obstacles.some(isAboutUnseen);
@@ -250,6 +191,7 @@ export type ClusterTicketReport = Pick<
   readonly longestStopMs?: number;
   /** Why the loss of the ticket would leave resources running; absent: it would stop them. */
   readonly cannotStop?: string;
+  readonly hasFencing?: boolean;
   /** All nodes are in standby. */
   readonly isIdle?: boolean;
   /** An operator has put the whole site into standby. */
@@ -398,6 +340,11 @@ export const MemberReport = Type.Object(
       }),
     ),
     ringSettings: Type.Optional(RingSettings),
+    lastResort: Type.Optional(
+      Type.Enum(['watchdog', 'fencing', 'none'], {
+        description: 'what ends a resource of this site that does not stop',
+      }),
+    ),
     outages: Type.Optional(
       Type.Record(Type.String(), PastOutage, {
         description:
@@ -443,9 +390,3 @@ export function ticketIn(
   reportsByTicket.set(report, known);
   return known.get(ticket);
 }
-
-/** The reason for a resource's state, unless it only names the ticket. Released members report it as text without a code. */
-export const furtherReason = (reason: string): string =>
-  /^ticket \S+ is (?:not granted|granted|in standby)/.test(reason)
-    ? ''
-    : reason.replace(/^blocked: /, '');

@@ -1,20 +1,18 @@
 /** Makes the report that a member gives of itself: its state in the ring, and what its daemon and cluster add. */
-import type { Instant } from '../../base/instant.ts';
+import type { LocalConfig } from '../config/model.ts';
 import { writtenRecord, type HistoryRecord } from '../history/record.ts';
 import { capacityOf, fullBecause } from '../member/capacity.ts';
 import { acceptsFromEpochMs } from '../member/client-requests.ts';
 import { lateAcksText } from '../member/late-acks.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { isGeobooth, type Peer } from '../member/peer.ts';
-import { contextOf, isOutsider, stopsOf } from '../member/run-ticket.ts';
+import { contextOf, isOutsider } from '../member/run-ticket.ts';
 import { twinsText } from '../member/duplicate-member.ts';
-import { unfreezeCommand } from '../ticket/freeze-on-assertion.ts';
 import { shownHolder } from '../ticket/holders.ts';
-import { grantCommand, helplessSite, unknownText } from '../ticket/lost-journal.ts';
+import { helplessSite } from '../ticket/lost-journal.ts';
 import { isAbstaining, leftMs } from '../ticket/lease-times.ts';
 import { mayBeGranted } from '../ticket/state.ts';
-import { describePrerequisite, unmetPrerequisite } from '../config/attr-prereq.ts';
-import { excludedBecause, standsWithinMs } from '../ticket/election-times.ts';
+import { standsWithinMs } from '../ticket/election-times.ts';
 import { keyFingerprint, type AuthKey } from '../wire/authentication.ts';
 import { PROTOCOL } from '../wire/byte-layout.ts';
 import { reportedDefinition } from './definitions.ts';
@@ -31,6 +29,7 @@ import type {
 import { copiesKnownHere } from './copy-report.ts';
 import { startWaitOf, stoppingSites, takeoverWaitMs } from './gate-report.ts';
 import { changeUnderWay } from './members-change.ts';
+import { frozenTicket, ownObstacles, unstoredGrant, unstoredRevoke } from './own-obstacles.ts';
 import { isHeldHere } from './ring-snapshot.ts';
 import { shortLease } from './short-lease.ts';
 
@@ -40,6 +39,7 @@ export interface Surroundings {
   readonly name?: string | undefined;
   /** `move-on-failure` is on in its local settings. */
   readonly movesOnFailure?: boolean;
+  readonly local?: Pick<LocalConfig, 'watchdog' | 'selfFence'>;
   readonly version: string;
   /** Absent or null: unknown. */
   readonly commit?: string | null;
@@ -82,6 +82,7 @@ export function memberReport(member: Member, moment: Moment, around: Surrounding
     takeovers: takeoversOf(member, moment),
     ...(around.movesOnFailure === true ? { movesOnFailure: true } : {}),
     ...(cluster === 'embedded' ? { announcesChanges: true } : {}),
+    ...lastResortOf(around),
     capacity: capacityOf(member),
     shortcomings: [...twinsHeard(member), ...lossyLinks(member, moment), ...shortcomings].map(
       withinLimit,
@@ -91,6 +92,14 @@ export function memberReport(member: Member, moment: Moment, around: Surrounding
       .map((slot) => ticketReport({ member, moment, full }, slot, around)),
     moves: around.moves.map((move) => ({ ...move, doing: move.doing.slice(0, MESSAGE_MAX) })),
   };
+}
+
+function lastResortOf({ cluster, local, tickets }: Surroundings): Pick<MemberReport, 'lastResort'> {
+  const { watchdog = null, selfFence = null } = (cluster === 'embedded' ? local : undefined) ?? {};
+  if (watchdog !== null) return { lastResort: 'watchdog' };
+  const [first] = tickets.values();
+  if (selfFence !== null || first?.hasFencing === true) return { lastResort: 'fencing' };
+  return first?.hasFencing === undefined ? {} : { lastResort: 'none' };
 }
 
 function heardBy(member: Member, moment: Moment): MemberReport['heard'] {
@@ -325,100 +334,3 @@ const withinLimit = (obstacle: ReportedObstacle): ReportedObstacle =>
 const isContrary = ({ state }: TicketSlot, isHeld: boolean, { code }: Obstacle): boolean =>
   code === (isHeld ? 'revoked-in-cluster' : 'granted-in-cluster') &&
   (isHeld || !mayBeGranted(state));
-
-/** A cluster stops resources whose ticket is not renewed there (R14), even while the site keeps the ticket. */
-function unstoredGrant({ state, config: { name } }: TicketSlot): readonly Obstacle[] {
-  const { wanted, stored, failures } = state.commit;
-  if (wanted !== 'granted' || failures === 0) return [];
-  const [change, effect] =
-    stored === 'granted'
-      ? ['renewal', 'it may stop the resources although this site keeps the ticket']
-      : ['grant', 'the resources do not start'];
-  const message = `the cluster has not stored the ${change} of ${name} (failed attempts: ${String(failures)}): ${effect}`;
-  return [{ code: 'grant-not-stored', message }];
-}
-
-/** R6: the site has lost the ticket, but its cluster has not stored that and may keep resources running. */
-function unstoredRevoke({ state, config: { name } }: TicketSlot): readonly Obstacle[] {
-  const { wanted, failures, isRevokeOverdue, hasStopped } = state.commit;
-  const isLate = (failures > 0 || isRevokeOverdue) && !hasStopped;
-  if (wanted !== 'revoked' || !isLate || !mayBeGranted(state)) return [];
-  const attempts = failures === 0 ? 'no answer yet' : `failed attempts: ${String(failures)}`;
-  const message = `the cluster has not stored the revoke of ${name} (${attempts}): the resources may keep running while another site starts them`;
-  return [{ code: 'revoke-not-stored', message }];
-}
-
-/** Reported first: until an operator clears the freeze nothing else about the ticket matters here. */
-function frozenTicket({ setup }: Member, { state, config }: TicketSlot): readonly Obstacle[] {
-  if (state.frozen === null) return [];
-  const { sinceEpochMs, why } = state.frozen;
-  const next = unfreezeCommand(config.name);
-  // The short status shows the message alone, so that has the command, too.
-  const message = `${config.name} is frozen here since ${setup.formatTime(sinceEpochMs)}: ${why}; save the log of the daemon for a bug report, then run there: ${next}`;
-  return [{ code: 'ticket-frozen', message, next }];
-}
-
-/** Reasons in the member itself, not in its cluster, why it cannot take the ticket. */
-function ownObstacles(member: Member, { now }: Moment, slot: TicketSlot): readonly Obstacle[] {
-  const { state, config } = slot;
-  if (state.frozen !== null) return [];
-  const attributes = new Map([...slot.attributes].map(([name, { value }]) => [name, value]));
-  const unmet = (['auto', 'manual'] as const).flatMap((grantType): Obstacle[] => {
-    const found = unmetPrerequisite(config.prerequisites, grantType, attributes);
-    if (found === null) return [];
-    const value = attributes.get(found.attribute);
-    const seen = value === undefined ? 'is not set' : `is ${value}`;
-    const message = `${describePrerequisite(found)} is not met: ${found.attribute} ${seen}`;
-    return [{ code: `prerequisite-${grantType}`, message }];
-  });
-  const { self } = member.setup;
-  const journal: Obstacle[] =
-    member.journalFailure === null
-      ? []
-      : [
-          {
-            code: 'journal-unusable',
-            message: 'the journal cannot be written: this member does not vote',
-          },
-        ];
-  const seconds = Math.ceil(leftMs(state.abstainUntil, now) / 1000);
-  const abstaining: Obstacle[] = isAbstaining(state, now)
-    ? [{ code: 'abstaining', message: abstainingText(seconds) }]
-    : [];
-  const message = 'this site has not read its cluster yet, and starts nothing before that';
-  const isUnread = self.role === 'site' && stopsOf(member, config.name) === null;
-  const unread: Obstacle[] = isUnread ? [{ code: 'cluster-unread', message }] : [];
-  return [
-    ...journal,
-    ...abstaining,
-    ...unread,
-    ...revokeUnknown(member, now, slot),
-    ...exclusion(member, slot),
-    ...unmet,
-  ];
-}
-
-function exclusion(member: Member, { config }: TicketSlot): readonly Obstacle[] {
-  const stops = stopsOf(member, config.name);
-  const message = excludedBecause({ config, self: member.setup.self, unfit: member.unfit, stops });
-  if (message === null) return [];
-  return stops?.isSiteInStandby === true
-    ? [{ code: 'site-standby', message, next: 'geo booth site unstandby' }]
-    : [{ code: 'takeover-excluded', message }];
-}
-
-function revokeUnknown(
-  { setup }: Member,
-  now: Instant,
-  { state, config: { name } }: TicketSlot,
-): readonly Obstacle[] {
-  const id = helplessSite(state, now);
-  const site = setup.config.members.find((one) => one.id === id)?.address.text;
-  if (site === undefined) return [];
-  const next = grantCommand(name, site);
-  const message = `${unknownText}: no site takes ${name} over; unless somebody revoked it on purpose, grant it: ${next}; if the last holder does not answer, make sure that nothing runs there, and add --force`;
-  return [{ code: 'revoke-unknown', message, next }];
-}
-
-const abstainingText = (seconds: number): string =>
-  `this member may have forgotten earlier votes: for up to ${String(seconds)} s it neither votes nor takes the ticket`;

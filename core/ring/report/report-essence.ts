@@ -1,5 +1,6 @@
 /** Decides which changes of a report the other members must learn of at once. */
-import { MemberReport, SiteTicketReport, type ReportedObstacle } from './member-report.ts';
+import type { MemberReport, SiteTicketReport } from './member-report.ts';
+import { type ReportedObstacle } from './member-report.ts';
 
 /** Equal for two reports that differ only in times, counters and wording. */
 export const essenceOf = (report: MemberReport): string =>

@@ -87,7 +87,8 @@ export function loseLeadership(turn: Turn): void {
     handler: null,
   });
   if (mayBeGranted(turn.state)) commitRevoke(turn);
-  if (grantRequest === null) return;
+  // A grant without a quorum does not depend on the lease that has just ended.
+  if (grantRequest === null || grantRequest.rollCall !== undefined) return;
   failGrant(turn, grantRequest.id);
   change(turn, { grantRequest: null });
 }

@@ -150,15 +150,17 @@ function abstain(turn: Turn, memory: 'lost' | 'old'): void {
   });
 }
 
+/** After a boot, a holder without a lease first gives the other members the time to object. */
+const awaitsObjections = (turn: Turn, { cluster, isSameBoot }: StartInput): boolean =>
+  servesAlone(turn.state) || (cluster?.granted === true && isManualHolder(turn) && !isSameBoot);
+
 /** R8: a grant that the cluster has at start stays only if the journal has a lease that still runs. */
 function judgeStoredGrant(turn: Turn, input: StartInput): void {
   const { cluster } = input;
   if (!isSite(turn.context)) return;
   takeOverTerm(turn, cluster?.term ?? 0);
   const isGranted = cluster?.granted === true;
-  // After a boot, a holder without a lease first gives the other members the time to object.
-  if (servesAlone(turn.state) || (isGranted && isManualHolder(turn) && !input.isSameBoot))
-    return change(turn, { lease: null });
+  if (awaitsObjections(turn, input)) return change(turn, { lease: null });
   if (isGranted && (isLeaseLive(turn) || isManualHolder(turn))) {
     const { commit } = turn.state;
     change(turn, { commit: { ...commit, wanted: 'granted', stored: 'granted' } });

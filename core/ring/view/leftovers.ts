@@ -3,7 +3,8 @@ import { spanText } from '../../base/span.ts';
 import { askerText } from '../history/record-text.ts';
 import { PAUSED } from '../readiness/failover-outlook.ts';
 import type { SeenMember } from '../readiness/reachability.ts';
-import { furtherReason, isUp, ticketIn } from '../report/member-report.ts';
+import { ticketIn } from '../report/member-report.ts';
+import { furtherReason, isUp } from '../report/resource-report.ts';
 import type { RingState } from './ring-findings.ts';
 import type { VerdictFacts } from './verdict-facts.ts';
 

@@ -1,5 +1,5 @@
 /** Calculates the level of a ticket, which status, checks, metrics and the page all show. */
-import { FailoverOutlook } from '../readiness/outlook-document.ts';
+import type { FailoverOutlook } from '../readiness/outlook-document.ts';
 import type { Level, Verdict } from './explanation.ts';
 import { isUnseen, ticketIn } from '../report/member-report.ts';
 import { cannotReport, hasCurrentReport, type SiteFacts } from '../readiness/ready-sites.ts';

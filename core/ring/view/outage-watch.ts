@@ -7,10 +7,12 @@ import type { RingKnowledge, SeenMember } from '../readiness/reachability.ts';
 import { hasCurrentReport } from '../readiness/ready-sites.ts';
 import { ringVotes } from '../readiness/ring-votes.ts';
 import { unheldTickets } from '../readiness/unheld-tickets.ts';
-import { isUnseen, isUp, SiteTicketReport, ticketIn } from '../report/member-report.ts';
+import type { SiteTicketReport } from '../report/member-report.ts';
+import { isUnseen, ticketIn } from '../report/member-report.ts';
 import { orNull } from '../report/or-null.ts';
 import { Outage, PastOutage } from '../report/outage.ts';
-import { TicketDocument } from '../report/ring-documents.ts';
+import { isUp } from '../report/resource-report.ts';
+import type { TicketDocument } from '../report/ring-documents.ts';
 
 /** Stored whenever it changes, so that an outage outlasts a restart of the daemon. */
 export const ServiceRecord = Type.Object({

@@ -1,5 +1,5 @@
 /** Says in one sentence what would happen if the holder of a ticket died now. */
-import { FailoverOutlook } from '../readiness/outlook-document.ts';
+import type { FailoverOutlook } from '../readiness/outlook-document.ts';
 
 export function outlookText(
   holder: string,

@@ -1,8 +1,9 @@
 /** Says from the report of a holder whether its service runs, and why not. */
 import type { Severity } from '../../base/problem.ts';
 import { spanText } from '../../base/span.ts';
+import { isUp } from '../report/resource-report.ts';
 import type { Verdict, VerdictState } from './explanation.ts';
-import { isUnseen, isUp, ticketIn, type SiteTicketReport } from '../report/member-report.ts';
+import { isUnseen, ticketIn, type SiteTicketReport } from '../report/member-report.ts';
 import type { SeenMember } from '../readiness/reachability.ts';
 import { runsNothing, type SiteFacts } from '../readiness/ready-sites.ts';
 

@@ -1,8 +1,10 @@
 /** Describes a ticket that a site holds without a quorum, and names that way out when the quorum is lost (R22). */
 import type { SeenMember } from '../readiness/reachability.ts';
 import type { WithoutQuorum } from '../report/leaseless-report.ts';
-import { SiteTicketReport, ticketIn } from '../report/member-report.ts';
-import { finding, Verdict, type Finding } from './explanation.ts';
+import type { SiteTicketReport } from '../report/member-report.ts';
+import { ticketIn } from '../report/member-report.ts';
+import type { Verdict } from './explanation.ts';
+import { finding, type Finding } from './explanation.ts';
 import { forcedGrant } from './gate-text.ts';
 import { serviceAt, verdict } from './service-state.ts';
 import type { VerdictFacts } from './verdict-facts.ts';

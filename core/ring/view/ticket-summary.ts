@@ -1,7 +1,7 @@
 /** Says in one sentence who holds a ticket, and what happens to it next. */
 import { spanText } from '../../base/span.ts';
 import { PAUSED } from '../readiness/failover-outlook.ts';
-import { FailoverOutlook } from '../readiness/outlook-document.ts';
+import type { FailoverOutlook } from '../readiness/outlook-document.ts';
 import { overrunText, startWaitText, waitAt } from './gate-text.ts';
 import type { Standing } from '../report/named-state.ts';
 import type { SeenMember } from '../readiness/reachability.ts';

@@ -1,9 +1,9 @@
 /** What the first line about a ticket is made from. */
-import { FailoverOutlook } from '../readiness/outlook-document.ts';
+import type { FailoverOutlook } from '../readiness/outlook-document.ts';
 import type { SeenMember } from '../readiness/reachability.ts';
 import type { Standing } from '../report/named-state.ts';
-import { TicketDocument } from '../report/ring-documents.ts';
-import { Origin } from './explanation.ts';
+import type { TicketDocument } from '../report/ring-documents.ts';
+import type { Origin } from './explanation.ts';
 import type { RingState } from './ring-findings.ts';
 
 export interface VerdictFacts {

@@ -1,8 +1,8 @@
 /** Translates the end of an agent's program into the outcome of an operation. */
 import { type OperationOutcome, OCF } from '../../../core/cluster/transition/operation.ts';
 import type { ProgramEnd } from '../../../core/host/bounded-program.ts';
-import { systemErrorText } from '../../../core/host/errno.ts';
 import { secondsText } from '../../../core/base/span.ts';
+import { startFailure } from '../../../core/host/start-failure.ts';
 
 const EXIT_REASON_LIMIT_CHARS = 400;
 
@@ -20,7 +20,7 @@ export interface Judgement {
 export function outcomeOf(end: ProgramEnd, judgement: Judgement): OperationOutcome {
   const { execMs } = end;
   if (end.kind === 'not-started') {
-    const exitReason = `cannot start ${judgement.file}: ${systemErrorText(end.errno)}`;
+    const exitReason = `cannot start ${judgement.file}: ${startFailure(judgement.file, end.errno)}`;
     const returnCode = codeOfErrno[end.errno] ?? OCF.generic;
     const status = returnCode === OCF.notInstalled ? 'not-installed' : 'error';
     return { status, returnCode, exitReason, output: '', execMs };

@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { KillTarget } from '../../../core/cluster/scheduler/ticket-loss/killable.ts';
+import type { KillTarget } from '../../../core/cluster/transition/kill-target.ts';
 
 /** What the processes of a resource have in common. */
 export interface Trait {

@@ -70,16 +70,7 @@ export function createHost(world: HostWorld, index: number, plan: HostPlan): Hos
     pacemaker,
     store: plan.isWitness === true ? newStore() : null,
     trusts: new Map(),
-    service: {
-      stopMs: plan.stopMs,
-      stopTimeoutMs: plannedStopMs(plan),
-      maintenances: 0,
-      maintenanceEndedAtMs: null,
-      stopFaults: 0,
-      mayBeKilled: plan.mayBeKilled === true,
-      lossPolicy: plan.lossPolicy ?? null,
-      firstLookMs: plan.firstLookMs ?? 0,
-    },
+    service: serviceOf(plan),
     otherNode: { disk: newDisk(world, () => host), bootId: 'boot-1 elsewhere', aheadMs: 1_000_000 },
     clock: {
       rate: plan.clockRate,
@@ -142,3 +133,14 @@ function clusterScene(
     },
   };
 }
+
+const serviceOf = (plan: HostPlan): Host['service'] => ({
+  stopMs: plan.stopMs,
+  stopTimeoutMs: plannedStopMs(plan),
+  maintenances: 0,
+  maintenanceEndedAtMs: null,
+  stopFaults: 0,
+  mayBeKilled: plan.mayBeKilled === true,
+  lossPolicy: plan.lossPolicy ?? null,
+  firstLookMs: plan.firstLookMs ?? 0,
+});

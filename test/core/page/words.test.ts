@@ -5,7 +5,7 @@ import { readiness } from '../../../core/ring/view/explain.ts';
 import { knowledgeOf, TICKET, unreachable, type KnowledgePlan } from '../ring/view/knowledge.ts';
 
 const [one, two] = ['192.0.2.11', '192.0.2.12'];
-const silent = { agoMs: 60_000, told: { ...unreachable, agoMs: 60_000 } };
+const silent = { agoMs: 60_000, latest: { ...unreachable, agoMs: 60_000 } };
 const move = { ticket: TICKET, from: one, to: two, user: 'alice', doing: 'revoking' };
 
 const rows: readonly (readonly [string, KnowledgePlan])[] = [

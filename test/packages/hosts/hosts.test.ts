@@ -225,6 +225,9 @@ describe('a ring that was installed from packages', () => {
       );
       await story().untilOnlyAt(2);
       await hosts().host(one).say('dpkg --purge geobooth && test -e /etc/booth/booth.conf');
+      await hosts()
+        .host(one)
+        .say('test ! -L /etc/systemd/system/multi-user.target.wants/booth@booth.service');
     },
     STORY_MS,
   );

@@ -29,6 +29,8 @@ export const promises: CheckerKind = {
     const byId = new Map(hosts.map((host) => [host.memberId, host]));
     const arrivals = createArrivals(nowMs);
     const promised = new Map<string, Promised>();
+    /** The term in which each site last began to run a ticket. */
+    const runTerms = new Map<string, number>();
     /** Votes given; to say once more to whom one went helps nobody. */
     const voted = new Set<string>();
     const isVoteNew = (host: string, { ticket, term, from, leader }: RingMessage): boolean => {
@@ -56,6 +58,9 @@ export const promises: CheckerKind = {
       if (self !== undefined && self.memberId !== to && isGuardedRun(self, ticket))
         report(`${does} while ${ticket} runs at ${host} itself`);
       if (before === undefined || before.to === to || !isRunning(before.to, ticket)) return;
+      // That site has stopped and won a later election since, so neither this message nor the promise concerns its run.
+      const runTerm = runTerms.get(`${byId.get(before.to)?.name ?? ''} ${ticket}`) ?? 0;
+      if (runTerm > Math.max(term, before.term)) return;
       if (nowMs() - before.atMs < before.spanMs * (1 - drift))
         report(
           `${does} although it promised ${ticket} to ${byId.get(before.to)?.name ?? ''} ${String(Math.round(nowMs() - before.atMs))} ms ago, for ${String(before.spanMs)} ms, and it runs there`,
@@ -106,6 +111,7 @@ export const promises: CheckerKind = {
       observe: (seen) => {
         arrivals.observe(seen);
         unenforced.observe(seen);
+        if (seen.kind === 'granting') runTerms.set(`${seen.host} ${seen.ticket}`, seen.term);
         if (seen.kind === 'sent') onSent(seen.host, seen.message);
         if (seen.kind === 'arrived') onHeard(seen.host, seen.message);
       },

@@ -6,7 +6,7 @@ import type { RunningMember } from '../../../core/daemon/run-member.ts';
 import type { WitnessView } from '../../../core/daemon/witness/site-witnesses.ts';
 import { printConfig } from '../../../core/ring/config/print.ts';
 import type { Member } from '../../../core/ring/member/model.ts';
-import { MemberReport } from '../../../core/ring/report/member-report.ts';
+import type { MemberReport } from '../../../core/ring/report/member-report.ts';
 import { memberReport, type Surroundings } from '../../../core/ring/report/own-report.ts';
 import { snapshotOf } from '../../../site/embedded/snapshot.ts';
 import { clusterReports } from '../../../site/io/cluster-report.ts';

@@ -149,17 +149,15 @@ function watch(
     for (const [site, { forgetful, restored }] of lacking)
       if (handover?.copies?.behind.includes(hostOf(ring, site).member.id) === true)
         for (const set of [forgetful, restored]) set.delete(host);
-    const own = lacking.get(host);
-    const excuse =
-      command === 'heartbeat' && own !== undefined ? excuseFor(host, own, message) : null;
+    if (command === 'heartbeat') onHeartbeat(host, message);
+  }
+
+  function onHeartbeat(host: string, message: RingMessage): void {
     // A winner that has no record replaces that of every site.
-    for (const lack of lacking.values())
-      lack.excuse ??=
-        lack === own
-          ? excuse
-          : command === 'heartbeat' && excuseFor(host, lack, message) === 'lost-journal'
-            ? 'lost-journal'
-            : null;
+    for (const [site, lack] of lacking) {
+      const excuse = excuseFor(host, lack, message);
+      if (site === host || excuse === 'lost-journal') lack.excuse ??= excuse;
+    }
   }
 
   function noteLosses(seen: Observation): void {

@@ -177,7 +177,7 @@ const mutants: readonly (Pick<Mutant, 'name' | 'recreates' | 'edits'> & { search
   {
     name: 'gate-token-does-not-grow',
     recreates: 'every holder gets the same fencing token',
-    edits: [edit('commit-to-cluster', 'term: held?.since ?? turn.state.term,', 'term: 1,')],
+    edits: [edit('commit-to-cluster', 'term: lease.since,', 'term: 1,')],
     search: within(1, 'move'),
   },
 ];

@@ -3,7 +3,7 @@ import type { Mutant } from './mutant.ts';
 
 const standsWhenRevoked = {
   file: 'core/ring/ticket/election.ts',
-  find: "  if (reason !== 'admin' && state.holder.kind === 'nobody') return;\n",
+  find: "  if (reason !== 'admin' && (state.holder.kind === 'nobody' || state.sole !== undefined)) return;\n",
   replace: '',
 };
 
@@ -341,7 +341,7 @@ export const grantMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/grant.ts',
-        find: '} else if (isHeld(turn)) {',
+        find: '} else if (!isWithoutQuorum && isHeld(turn)) {',
         replace: '} else if (!isForced && isHeld(turn)) {',
       },
     ],

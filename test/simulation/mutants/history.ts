@@ -123,9 +123,9 @@ export const historyMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/election.ts',
-        find: "  if (grantRequest !== null) answer(turn, grantRequest.id, 'more', false);\n  if (election.reason === 'admin' && grantRequest === null) return;",
+        find: "  if (election.reason === 'admin' && grantRequest === null) return;",
         replace:
-          "  if (grantRequest !== null) {\n    answer(turn, grantRequest.id, 'more', false);\n    change(turn, { gate: { ...turn.state.gate, unnamedUntil: null }, grantRequest: { ...grantRequest, since: -1e9 } });\n  }\n  if (election.reason === 'admin' && grantRequest === null) return;",
+          "  if (grantRequest !== null) {\n    change(turn, { gate: { ...turn.state.gate, unnamedUntil: null }, grantRequest: { ...grantRequest, since: -1e9 } });\n  }\n  if (election.reason === 'admin' && grantRequest === null) return;",
       },
     ],
     scenarios: ['grant-finds-nobody-first'],

@@ -396,8 +396,9 @@ export const leaseMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/commit-to-cluster.ts',
-        find: '    leaseUntil,\n    stopAt: held === null ? null : stopsAt(held),',
-        replace: '    leaseUntil: null,\n    stopAt: null,',
+        find: "...(wanted === 'granted' ? ofGrant(turn) : ofRevoke(turn)),",
+        replace:
+          "...(wanted === 'granted' ? ofGrant(turn) : ofRevoke(turn)), ...{ leaseUntil: null, stopAt: null },",
       },
     ],
     scenarios: ['holder-killed'],

@@ -58,7 +58,7 @@ export const quorumMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/member/member-list.ts',
-        find: '  if (isOnWayBack || presentOf(counted, shown) === formerDigest) return false;\n',
+        find: '  if (isOnWayBack || presentOf(counted, senderInfo) === formerDigest) return false;\n',
         replace: '',
       },
       {

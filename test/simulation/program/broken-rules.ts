@@ -23,6 +23,8 @@ const sentences: Readonly<Record<string, string>> = {
   'needless-stops': 'what runs stops only where its lease is not renewed (R19)',
   'routine-work':
     'routine work neither stops the service nor changes its token, and a planned move waits for nothing but the stop (R8, R9)',
+  moves:
+    'a move or a drill ends, says what happened, and stops the service only if it can start elsewhere (R9, R17)',
   recovery:
     'after a fault the service is back within the lease, the declared overrun and an election (R9, R12)',
   'ready-sites-first':

@@ -17,6 +17,13 @@ import { after } from '../../../core/base/instant.ts';
 import { err, ok } from '../../../core/base/problem.ts';
 import { noteStops, stepTicket } from '../../../core/ring/member/run-ticket.ts';
 import type { XmlElement } from '../../../core/cluster/xml/element.ts';
+import { inspectionTargets } from '../../../site/cluster/inspection-targets.ts';
+import {
+  withAnswer,
+  withInspections,
+  withTarget,
+  type InspectionKind,
+} from '../../../site/cluster/inspections.ts';
 import type { ClusterSnapshot } from '../../../site/cluster/ticket-report.ts';
 import { snapshotOf as snapshotOfHost } from '../../../site/embedded/snapshot.ts';
 import { clusterReports } from '../../../site/io/cluster-report.ts';
@@ -48,7 +55,7 @@ import { boot, commit, give, type Host, type HostOptions } from '../embedded/hos
 import { change, crmTicket, open, useCibOnFile, WAIT } from '../io/cib-on-file.ts';
 
 const at2 = '192.0.2.12';
-const silent = (agoMs: number | null) => ({ agoMs, told: unreachable });
+const silent = (agoMs: number | null) => ({ agoMs, latest: unreachable });
 
 type Row = readonly [() => KnowledgePlan | Promise<KnowledgePlan | RingKnowledge>, string | null];
 /** A ring whose second site has this trouble. */
@@ -221,6 +228,37 @@ function changingMembers(): KnowledgePlan {
   return daemon({ config, recollection: { lists } });
 }
 
+const alone = (rivals: string[]): KnowledgePlan => ({
+  ticket: { withoutQuorum: { site: '192.0.2.11', kind: 'serving', waitsFor: [], rivals } },
+});
+const defined = (agent: string) => ({
+  ticket: {
+    resources: [{ id: 'web', state: 'stopped' as const, reason: '', definition: { agent } }],
+  },
+});
+
+/** The agent of a stopped resource gives this answer. */
+function inspected(kind: InspectionKind, returnCode: number): KnowledgePlan {
+  const targets = inspectionTargets(snapshotOfHost(boot(gated, {}).state, 0), 'node')(TICKET);
+  const answer = { status: 'done', returnCode, exitReason: '' } as const;
+  const known = targets.map(
+    (one) =>
+      [
+        one.resource,
+        withAnswer(withTarget(undefined, one, 0), kind, answer, { nowMs: 0, epochMs: 0 }).inspected,
+      ] as const,
+  );
+  return told(
+    withInspections({ resources: [], waitingFor: [], obstacles: [], targets }, new Map(known)),
+  );
+}
+
+function loseAcks({ member }: Desk): void {
+  const arbitrator = [...member.peers.values()].at(-1);
+  assert(arbitrator !== undefined, 'the ring has other members');
+  arbitrator.acks = { late: [true, false, true, true], nextAt: 0, validUntil: Infinity };
+}
+
 const needing = (prerequisite: string): KnowledgePlan =>
   daemon({ config: ringConfig(2, 1, [...lines, `attr-prereq = ${prerequisite}`]) });
 
@@ -256,7 +294,13 @@ const rows: Readonly<Record<Trouble, Row>> = {
     () => witnessUse({ expiresEpochMs: knowledgeOf().ring.takenEpochMs + 13 * 86_400_000 }),
     null,
   ],
-  'no-quorum': [() => ({ members: { 2: silent(null), 3: silent(null) } }), null],
+  'no-quorum': [
+    () => ({
+      ticket: { state: 'nobody', leader: null },
+      members: { 2: silent(null), 3: silent(null) },
+    }),
+    null,
+  ],
   'no-spare-member': [() => ({ members: { 3: silent(null) } }), null],
   'even-members': [() => ({ arbitrators: 0 }), null],
   'member-silent': [() => ({ members: { 3: silent(null) } }), '192.0.2.13'],
@@ -268,7 +312,7 @@ const rows: Readonly<Record<Trouble, Row>> = {
         2: {
           report: null,
           agoMs: null,
-          told: { problem: { ...unreachable.problem, otherPort: 9930 } },
+          latest: { problem: { ...unreachable.problem, otherPort: 9930 } },
         },
       },
     }),
@@ -307,7 +351,7 @@ const rows: Readonly<Record<Trouble, Row>> = {
         2: {
           report: null,
           isGeobooth: false,
-          told: { problem: { code: 'report-booth', message: 'has none' } },
+          latest: { problem: { code: 'report-booth', message: 'has none' } },
         },
       },
     }),
@@ -368,7 +412,23 @@ const rows: Readonly<Record<Trouble, Row>> = {
   'still-stopping': [() => site({ history: { web: 'start monitor' } }), at2],
   'cluster-unread': [() => daemon({}, {}, ({ member }) => void (member.hasCluster = true)), at2],
   'failover-paused': [pausedHolder, '192.0.2.11'],
-  'stops-too-long': [() => daemon({}, {}, needLongStops), at2],
+  'slow-stops': [() => daemon({}, {}, needLongStops), at2],
+  'stops-too-long': [
+    () => daemon({ config: ringConfig(2, 1, [...lines, 'acquire-after = 1']) }, {}, needLongStops),
+    at2,
+  ],
+  'without-quorum': [() => alone([]), '192.0.2.11'],
+  'rival-site': [() => alone([at2]), '192.0.2.11'],
+  'definitions-differ': [
+    () => ({ members: { 1: defined('systemd:a'), 2: defined('systemd:b') } }),
+    at2,
+  ],
+  'resource-invalid': [() => inspected('validation', 5), at2],
+  'not-confirmed': [() => inspected('probe', 7), at2],
+  'stop-unconfirmed': [() => inspected('probe', 1), at2],
+  'not-monitored': [() => host(gated, {}, (on) => void commit(on, TICKET, true)), at2],
+  'kill-unavailable': [() => site({ meta: { web: 'kill-at-deadline=true' } }), at2],
+  'packet-loss': [() => daemon({}, {}, loseAcks), '192.0.2.13'],
   'revoke-not-stored': [
     () =>
       daemon({ recollection: { cluster: new Map([[TICKET, stillGranted]]) } }, {}, refuseCommit),

@@ -5,11 +5,8 @@ import { after } from '../../../core/base/instant.ts';
 import { bootClock } from '../../../core/host/boot-clock.ts';
 import type { CommitOutcome, LogEvent, TicketCommit } from '../../../core/ring/member/ports.ts';
 import { agentSearchPath, usualFolders } from '../../../core/host/agent-folders.ts';
-import {
-  type EmbeddedCluster,
-  type EmbeddedOptions,
-  runEmbedded,
-} from '../../../site/io/run-embedded.ts';
+import type { EmbeddedOptions } from '../../../site/io/embedded-options.ts';
+import { type EmbeddedCluster, runEmbedded } from '../../../site/io/run-embedded.ts';
 import { printPrimitive } from '../../support/primitive-xml.ts';
 
 export const clock = bootClock();

@@ -50,10 +50,40 @@ function runByPacemaker({ here, flags }: Call): Problem | null {
   return { ...problem('service-of-pacemaker', message), override: '--force' };
 }
 
+async function prepareStop(call: Call, terminal: Terminal): Promise<ExitCode> {
+  const isHandedOver = call.flags.has('--hand-over');
+  if (!isHandedOver && (await call.here.daemonPid()) === null) return exitCode.success;
+  const { predictStop } = await import('./predict-ring.ts');
+  tellErrors(terminal, await predictStop(call.here));
+  if (!isHandedOver) return exitCode.success;
+  const ring = await call.here.ring();
+  if (!ring.ok) return tellErrors(terminal, ring.error);
+  const { self } = ring.value;
+  if (!self.ok) return tellErrors(terminal, [self.error]);
+  if (self.value.role !== 'site') return exitCode.success;
+  const { drainSite } = await import('../ticket/move.ts');
+  // Here, --force is about Pacemaker, and must not force the moves.
+  const flags = new Map([...call.flags].filter(([name]) => name !== '--force'));
+  const exit = await drainSite(
+    { ...call, flags, format: 'text', words: [self.value.address.text] },
+    terminal,
+  );
+  return exit === exitCode.success
+    ? exit
+    : tellErrors(terminal, [
+        problem(
+          'site-not-drained',
+          'the daemon was not stopped, because this site may still hold tickets; to stop it anyway, leave out --hand-over',
+        ),
+      ]);
+}
+
 /** Also tells until when the resources go on running. */
 export async function boothStop(call: Call, terminal: Terminal): Promise<ExitCode> {
   const refusal = runByPacemaker(call);
   if (refusal !== null) return tellErrors(terminal, [refusal]);
+  const prepared = await prepareStop(call, terminal);
+  if (prepared !== exitCode.success) return prepared;
   const sinceEpochMs = Date.now();
   const exit = await stopDaemon(call, terminal);
   const left = exit === exitCode.success ? await afterDaemon(call.here, sinceEpochMs) : null;

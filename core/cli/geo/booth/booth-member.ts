@@ -8,7 +8,15 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { ConfigReloaded } from '../../../api/documents.ts';
 import { fileText, fileBytes } from '../../../base/file-text.ts';
-import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
+import {
+  err,
+  hasErrors,
+  ok,
+  problem,
+  unlessForced,
+  type Problem,
+  type Result,
+} from '../../../base/problem.ts';
 import { askApi, type ApiPeer } from '../../../client/ask-api.ts';
 import { askRing } from '../../../client/ask-ring.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
@@ -20,6 +28,9 @@ import { commandDial } from '../../../client/command-dial.ts';
 import { editMember, type MemberEdit } from '../../../ring/config/edit/member.ts';
 import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
 import { hostsAmong, isWitness, isWitnessAddress } from '../../../ring/config/witness-address.ts';
+import { ticketsAfter, type TicketAfter } from '../../../ring/readiness/votes-after.ts';
+import { ownKnowledge } from '../fetch/ring-knowledge.ts';
+import { lostQuorums } from './predict-ring.ts';
 import { forgetFormerWitnesses, ownSettings, sendSettings } from './witness-settings.ts';
 import type { RingDocument } from '../../../ring/report/ring-documents.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
@@ -71,11 +82,16 @@ export async function changeMembersBy(
     return tellErrors(terminal, [problem('witness-beside-arbitrator', message)]);
   }
   tellErrors(terminal, plan.warnings);
-  if (call.flags.has('--dry-run')) {
-    showDiff(terminal, plan.diff);
-    return exitCode.success;
-  }
-  return finishChange(plan, call, terminal);
+  return call.flags.has('--dry-run')
+    ? showPlan(plan, terminal)
+    : finishChange(plan, call, terminal);
+}
+
+export function showPlan({ diff, tickets }: Plan, terminal: Terminal): ExitCode {
+  showDiff(terminal, diff);
+  for (const { outcome, message } of tickets)
+    if (outcome !== 'no-quorum') tell(terminal, 'info', message);
+  return exitCode.success;
 }
 
 /** Carries the change out, and prints its outcome. */
@@ -142,6 +158,7 @@ export interface Plan {
   /** Addresses. */
   readonly removed: readonly string[];
   readonly warnings: readonly Problem[];
+  readonly tickets: readonly TicketAfter[];
   readonly local: ApiPeer;
 }
 
@@ -187,18 +204,46 @@ export async function planChange(
   );
   const held = removed.flatMap((site) => obstaclesAt(site, seen.value));
   if (held.length > 0) return err(held);
-  return ok({
-    edit,
-    text: fileText(bytes),
-    diff: configDiff(file.path, file.bytes, bytes),
-    key: key.value,
-    ring: ring.value,
-    after,
-    added: after.members.filter(({ address }) => !before.includes(address.text)),
-    removed,
-    warnings,
-    local,
-  });
+  return withPrediction(
+    { here, flags },
+    {
+      edit,
+      text: fileText(bytes),
+      diff: configDiff(file.path, file.bytes, bytes),
+      key: key.value,
+      ring: ring.value,
+      after,
+      added: after.members.filter(({ address }) => !before.includes(address.text)),
+      removed,
+      warnings,
+      local,
+    },
+  );
+}
+
+async function withPrediction(
+  { here, flags }: Pick<Call, 'here' | 'flags'>,
+  plan: Omit<Plan, 'tickets'>,
+): Promise<Result<Plan, readonly Problem[]>> {
+  const knowledge = await ownKnowledge(here, REQUEST_MS);
+  const tickets =
+    knowledge === null
+      ? []
+      : ticketsAfter(knowledge, { members: plan.after.members.map(({ address }) => address.text) });
+  const risks =
+    knowledge === null
+      ? [
+          problem(
+            'stops-other-service',
+            'this change may stop services: the daemon of this host does not say which members can vote',
+          ),
+        ]
+      : lostQuorums(tickets);
+  const warnings = [
+    ...plan.warnings,
+    ...risks.map((one) => unlessForced({ ...one, severity: 'error' }, flags.has('--force'))),
+  ];
+  return hasErrors(warnings) ? err(warnings) : ok({ ...plan, tickets, warnings });
 }
 
 /** A witness has a new address each time, so one that booth.conf lists was added by an earlier run of the same command. */

@@ -18,7 +18,7 @@ import type { Waiting } from './wait-until-idle.ts';
 import { writeCibFile, writeLive } from './write-cib.ts';
 
 /** A command's edit of the document. */
-export type Change = (root: XmlElement) => Edit;
+export type Change = (root: XmlElement, isPacemaker: boolean) => Edit;
 
 /** Attempts when others change the configuration at the same time; more conflicts than this have another cause. */
 const ATTEMPTS_MAX = 20;
@@ -36,9 +36,9 @@ export async function changeCib(call: Call, terminal: Terminal, change: Change):
   for (let attempt = 1; ; attempt += 1) {
     const source = await openSource(call);
     if (!source.ok) return tellErrors(terminal, source.error);
-    if (source.value.isFile && attempt === 1) tellErrors(terminal, source.value.doubts ?? []);
     const isDryRun = call.flags.has('--dry-run');
     const made = makeChange(source.value, change, isDryRun);
+    if (attempt === 1) tellErrors(terminal, await warningsBefore(call, source.value, made));
     if (!made.ok) return tellErrors(terminal, made.error);
     const { root: next, warnings } = made.value;
     if (isDryRun) {
@@ -61,6 +61,17 @@ export async function changeCib(call: Call, terminal: Terminal, change: Change):
     // The conflicting change may not be on disk yet.
     await sleep(Math.random() * RETRY_MS * attempt);
   }
+}
+
+async function warningsBefore(
+  call: Call,
+  { root, isFile, doubts = [] }: CibSource,
+  made: Edit,
+): Promise<readonly Problem[]> {
+  if (isFile) return doubts;
+  if (!made.ok) return [];
+  const { predictChange } = await import('./predict-change.ts');
+  return predictChange(call, root, made.value.root);
 }
 
 /** The time to wait in ms; null without `--wait`. */
@@ -91,7 +102,7 @@ function makeChange(
   change: Change,
   isDryRun: boolean,
 ): Edit {
-  const edit = change(root);
+  const edit = change(root, isPacemaker);
   if (!edit.ok) return edit;
   const raised = withNeededSchema(root, edit.value.root);
   const warnings = [...edit.value.warnings, ...raised.warnings];

@@ -13,8 +13,10 @@ import { operationPairs } from './resource-config.ts';
 export type CommandPieces = readonly string[];
 
 /** Joins commands with `;`, and the lines of a command with `\`. */
-export const commandsText = (commands: readonly CommandPieces[]): string =>
-  commands.length === 0 ? '' : `${commands.map((one) => one.join(' \\\n')).join(';\n')}\n`;
+export const commandsText = (commands: readonly CommandPieces[], separator = ';'): string =>
+  commands.length === 0
+    ? ''
+    : `${commands.map((one) => one.join(' \\\n')).join(`${separator}\n`)}\n`;
 
 /** Quotes a word for the shell if needed. */
 export const shellWord = (text: string): string =>
@@ -29,12 +31,15 @@ const allPairs = (of: XmlElement, name: string): readonly string[] =>
   pairWords(childrenNamed(of, name).flatMap(pairsOf));
 
 /** Primitives come first, then groups, then clones, as each needs the resources inside it. */
-export function resourceCommandsOf(resources: readonly XmlElement[]): readonly CommandPieces[] {
+export function resourceCommandsOf(
+  resources: readonly XmlElement[],
+  disabled: ReadonlySet<XmlElement>,
+): readonly CommandPieces[] {
   const all = resources.flatMap(withInside);
   const named = (...names: readonly string[]): readonly XmlElement[] =>
     all.filter(({ name }) => names.includes(name));
   return [
-    ...named('primitive').map(creation),
+    ...named('primitive').map((one) => creation(one, disabled.has(one))),
     ...named('group').flatMap((group) => [
       [
         `geo resource group add ${shellWord(idOf(group))}`,
@@ -46,7 +51,7 @@ export function resourceCommandsOf(resources: readonly XmlElement[]): readonly C
   ];
 }
 
-const withInside = (of: XmlElement): readonly XmlElement[] => [
+export const withInside = (of: XmlElement): readonly XmlElement[] => [
   of,
   ...innerResources(of).flatMap(withInside),
 ];
@@ -65,11 +70,14 @@ function cloning(clone: XmlElement): CommandPieces {
   return meta.length === 0 ? [head] : [head, `  meta ${words(meta)}`];
 }
 
-function creation(primitive: XmlElement): CommandPieces {
+function creation(primitive: XmlElement, isDisabled: boolean): CommandPieces {
   const agent = ['class', 'provider', 'type'].flatMap((name) => attribute(primitive, name) ?? []);
   const isDevice = agent[0] === 'stonith';
   const parameters = allPairs(primitive, 'instance_attributes');
-  const meta = allPairs(primitive, 'meta_attributes');
+  const own = allPairs(primitive, 'meta_attributes');
+  const meta = isDisabled
+    ? [...own.filter((pair) => !pair.startsWith('target-role=')), 'target-role=Stopped']
+    : own;
   const operations = childNamed(primitive, 'operations');
   const list = operations === null ? [] : childrenNamed(operations, 'op');
   const head = isDevice

@@ -17,7 +17,7 @@ import { readPairs } from '../../terminal/options.ts';
 import { changeCib } from '../cib/change-cib.ts';
 import type { CibSource } from '../cib/cib-source.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';
-import { commandsText, resourceCommandsOf } from '../cib/command-lines.ts';
+import { exportResources } from '../cib/export-resources.ts';
 import { fencingLines } from '../stonith/fencing-lines.ts';
 import { indented, pairText, textOfLines } from '../text/indented.ts';
 import { defaultLines } from './default-lines.ts';
@@ -73,7 +73,12 @@ export async function resourceConfig(call: Call, terminal: Terminal): Promise<Ex
     cmd: (source) => {
       const found = noted(source);
       tellErrors(terminal, found.filter(({ name }) => name === 'bundle').map(skippedBundle));
-      return commandsText(resourceCommandsOf(found.filter(({ name }) => name !== 'bundle')));
+      const { text, warnings } = exportResources(
+        source.root,
+        found.filter(({ name }) => name !== 'bundle'),
+      );
+      tellErrors(terminal, warnings);
+      return text;
     },
   });
   return missing.length === 0 ? exit : tellUnknown(missing, terminal);

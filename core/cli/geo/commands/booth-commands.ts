@@ -224,7 +224,7 @@ const unitCommands: readonly Command[] = [
     name: 'booth stop',
     takes: '',
     does: 'stop the daemon of this host (systemd unit booth@NAME)',
-    flags: [...unitFlags, '--force'],
+    flags: [...unitFlags, '--hand-over', '--force'],
     example: 'booth stop',
     run: async (...call) => (await daemon()).boothStop(...call),
   },

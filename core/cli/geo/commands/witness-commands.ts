@@ -15,7 +15,7 @@ export const witnessCommands: readonly Command[] = [
     name: 'booth witness add',
     takes: '<url> --credentials <file>',
     does: 'create an object in S3 or Azure Blob Storage, and add it to the running ring as a member that votes',
-    flags: [...flags, '--credentials', '--region', '--replace', '--dry-run'],
+    flags: [...flags, '--credentials', '--region', '--replace', '--dry-run', '--force'],
     example: 'booth witness add https://s3.example.com/bucket/ring --credentials witness.ini',
     run: async (...call) => (await import('../witness/witness-add.ts')).addWitness(...call),
   },

@@ -9,6 +9,7 @@ import { receivedProblem, type Problem, problem } from '../../../base/problem.ts
 import { peerOfSite } from '../../terminal/selected-peer.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
 import { configFingerprint } from '../../../client/here/replace-config.ts';
+import { predictReload } from '../booth/predict-ring.ts';
 
 /** Long, because the daemon asks its cluster about every new ticket. */
 export const RELOAD_MS = 60_000;
@@ -20,6 +21,7 @@ export async function reloadConfig(call: Call, terminal: Terminal): Promise<Exit
   if (!peer.ok) return tellErrors(terminal, [peer.error]);
   const other = peer.value.kind === 'remote' ? await otherFileAt(peer.value, call.here) : [];
   if (other.length > 0) return tellErrors(terminal, other);
+  tellErrors(terminal, await predictReload(call.here));
   const body = { isTrial: call.flags.has('--dry-run') };
   const asked = { method: 'POST', path: '/config/reload', body, timeoutMs } as const;
   const done = await askApi(peer.value, { ...asked, answer: ConfigReloaded });

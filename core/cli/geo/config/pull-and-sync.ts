@@ -36,6 +36,7 @@ import {
   tellErrors,
   tellReload,
 } from '../../terminal/terminal.ts';
+import { predictReload } from '../booth/predict-ring.ts';
 import { otherNodes } from '../cib/cluster-nodes.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import type { ApiFailure, RemotePeer } from '../../../client/ask-api.ts';
@@ -140,6 +141,7 @@ export async function syncConfig(call: Call, terminal: Terminal): Promise<ExitCo
     };
     const isJson = format === 'json';
     const wanted = { text, key: key.value, members, skipOffline, isJson, timeoutMs, sendToNodes };
+    tellErrors(terminal, await predictReload(call.here));
     return activateEverywhere(wanted, terminal);
   }
   return pushToAll({ members: addresses, nodes }, sent, call, terminal);

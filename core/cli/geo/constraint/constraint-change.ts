@@ -23,6 +23,7 @@ import {
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { readPairs } from '../../terminal/options.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
+import { addConstraint } from './add-constraint.ts';
 import { readSetWords } from './set-words.ts';
 import { changeCib } from '../cib/change-cib.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
@@ -55,7 +56,7 @@ export async function ticketAdd(call: Call, terminal: Terminal): Promise<ExitCod
     resource: second ?? first,
     options: options.value,
   };
-  const exit = await changeCib(call, terminal, (root) =>
+  const exit = await addConstraint(call, terminal, (root) =>
     addTicketConstraint(root, wanted, call.flags.has('--force')),
   );
   if (exit === exitCode.success) await noteUnknownTickets(call, [ticket], terminal);
@@ -83,7 +84,9 @@ const setCommand =
     const words = readSetWords(call.words);
     if (!words.ok) return misused(call, terminal, words.error);
     const { sets, options } = words.value;
-    return changeCib(call, terminal, (root) => add(root, sets, options, call.flags.has('--force')));
+    return addConstraint(call, terminal, (root) =>
+      add(root, sets, options, call.flags.has('--force')),
+    );
   };
 
 const addSetsOfTicket = setCommand(addTicketSets);
@@ -126,7 +129,7 @@ export async function orderAdd(call: Call, terminal: Terminal): Promise<ExitCode
     thenAction: then.action,
     options: options.value,
   };
-  return changeCib(call, terminal, (root) => addOrder(root, wanted, call.flags.has('--force')));
+  return addConstraint(call, terminal, (root) => addOrder(root, wanted, call.flags.has('--force')));
 }
 
 function actionAndResource(
@@ -159,7 +162,7 @@ export async function colocationAdd(call: Call, terminal: Terminal): Promise<Exi
   if (!ends.ok) return misused(call, terminal, [ends.error]);
   if (!options.ok) return misused(call, terminal, options.error);
   const wanted = { ...ends.value, options: options.value };
-  return changeCib(call, terminal, (root) =>
+  return addConstraint(call, terminal, (root) =>
     addColocation(root, wanted, call.flags.has('--force')),
   );
 }

@@ -3,8 +3,10 @@ import { hasErrors, type Severity } from '../../../base/problem.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { mergeLocalConfig } from '../../../ring/config/local-config.ts';
 import { clusterOf, readKey, whoAmI } from '../../../client/here/member-and-key.ts';
+import { exposures } from '../../../ring/view/exposure.ts';
 import { folded } from '../../terminal/wrap-lines.ts';
 import { printable, printJson, type Terminal } from '../../terminal/terminal.ts';
+import { ownKnowledge } from '../fetch/ring-knowledge.ts';
 import { clockCorrectionCheck } from './clock-correction.ts';
 import { findCluster } from '../fetch/cluster-state.ts';
 import { bad, good, ofProblem, type Diagnosis, reportedCheck } from './diagnosis.ts';
@@ -102,8 +104,33 @@ export async function examine(call: Pick<Call, 'flags' | 'here'>): Promise<reado
     await historyCheck(stateDir),
     ...eventChecks(local),
     ...ring,
+    ...(await exposureChecks(call.here)),
     ...(role === 'site' ? await witnessChecks(config) : []),
   ];
+}
+
+/** Without a daemon, `ringChecks` says that the ring cannot be checked. */
+async function exposureChecks(here: Here): Promise<readonly Diagnosis[]> {
+  const knowledge = await ownKnowledge(here);
+  if (knowledge === null) return [];
+  const unknown = knowledge.reports.members
+    .filter(({ role, report }) => role === 'site' && report?.lastResort === undefined)
+    .map(({ address }) =>
+      bad(
+        'guarantee',
+        'notice',
+        `${address} has not reported whether it has fencing or a watchdog`,
+      ),
+    );
+  const found = [
+    ...exposures(knowledge).map(({ exception, cause, remedy }) =>
+      bad('guarantee', 'notice', `exposed to the exception ${exception}: ${cause}`, remedy),
+    ),
+    ...unknown,
+  ];
+  return found.length > 0
+    ? found
+    : [good('guarantee', 'no setting exposes this ring to an exception')];
 }
 
 /** Only a Pacemaker cluster may act late on the end of a lease. */

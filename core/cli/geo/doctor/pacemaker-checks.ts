@@ -5,6 +5,8 @@ import { STICKINESS } from '../../../cluster/cib/edit/booth-resources.ts';
 import { idOf, sectionOf } from '../../../cluster/cib/edit/document.ts';
 import { pairsOf } from '../../../cluster/cib/edit/name-values.ts';
 import { nodesOf } from '../../../cluster/cib/edit/node.ts';
+import { readCib } from '../../../cluster/cib/read/read.ts';
+import { missingStopMonitors } from '../../../cluster/scheduler/ticket-loss/stop-monitors.ts';
 import { childrenNamed, type XmlElement, descendantsNamed } from '../../../cluster/xml/element.ts';
 import type { TicketConfig } from '../../../ring/config/model.ts';
 import { bad, type Diagnosis } from './diagnosis.ts';
@@ -18,8 +20,28 @@ export async function pacemakerChecks(here: Here): Promise<readonly Diagnosis[]>
   if (!source.ok) return [];
   const { root } = source.value;
   const tickets = (await here.file()).config?.tickets ?? [];
-  return [...stickinessCheck(root, here.configPath), ...datedLeaseCheck(root, tickets)];
+  return [
+    ...stickinessCheck(root, here.configPath),
+    ...datedLeaseCheck(root, tickets),
+    ...stopMonitorChecks(root, tickets),
+  ];
 }
+
+const stopMonitorChecks = (
+  root: XmlElement,
+  tickets: readonly TicketConfig[],
+): readonly Diagnosis[] =>
+  missingStopMonitors(
+    readCib(root).cib,
+    tickets.map(({ name }) => name),
+  ).map(({ resource, options }) =>
+    bad(
+      'stop-monitor',
+      'notice',
+      `nothing would notice if ${resource} were started by hand while another site holds its ticket`,
+      `geo resource op add ${resource} monitor ${[...options].map((pair) => pair.join('=')).join(' ')}`,
+    ),
+  );
 
 /** `CIB_SERIES_MAX` in Pacemaker. */
 const CHECKPOINTS = 100;

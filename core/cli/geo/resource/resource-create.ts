@@ -1,17 +1,19 @@
 /** Creates and changes resources and fence devices: `geo resource create|update`, `geo stonith create|update`. */
 import { type AgentName, agentNameText } from '../../../cluster/cib/agent-metadata.ts';
 import { createResource, type NewResource } from '../../../cluster/cib/edit/create-resource.ts';
+import { addOperation } from '../../../cluster/cib/edit/operation.ts';
 import { agentOf, updateResource } from '../../../cluster/cib/edit/update-resource.ts';
+import { readCib } from '../../../cluster/cib/read/read.ts';
+import { missingStopMonitors } from '../../../cluster/scheduler/ticket-loss/stop-monitors.ts';
 import { agentFacts, findAgent } from '../agent/agent-catalog.ts';
 import { readPairs, splitAt, wordsBehind } from '../../terminal/options.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { readOperations, readParameters, readResourceWords } from './resource-words.ts';
 import { changeCib } from '../cib/change-cib.ts';
-import { hintAtTicket } from './untied-hint.ts';
-import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
+import type { ExitCode } from '../../../client/exit-code.ts';
 import { tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { ok } from '../../../base/problem.ts';
-import { cloneAround, findResource, idOf } from '../../../cluster/cib/edit/document.ts';
+import { cloneAround, findResource, idOf, type Edit } from '../../../cluster/cib/edit/document.ts';
 import {
   addTicketConstraint,
   type NewTicketConstraint,
@@ -66,23 +68,28 @@ async function create(
     onlyMonitor: call.flags.has('--no-default-ops'),
   };
   const [ticket, isForced] = [call.flags.get('--ticket'), call.flags.has('--force')];
-  const exit = await changeCib(call, terminal, (root) => {
+  return changeCib(call, terminal, (root, isPacemaker) => {
     const created = createResource(root, wanted, isForced);
     if (!created.ok || ticket === undefined) return created;
     const { root: next, warnings } = created.value;
     const constraint = { ticket, ...subjectOf(next, wanted) };
     const tied = addTicketConstraint(next, constraint, isForced);
-    return tied.ok ? ok({ ...tied.value, warnings: [...warnings, ...tied.value.warnings] }) : tied;
+    if (!tied.ok) return tied;
+    const watched = isPacemaker ? withStopMonitor(tied.value.root, ticket, id) : tied;
+    return watched.ok
+      ? ok({ root: watched.value.root, warnings: [...warnings, ...tied.value.warnings] })
+      : watched;
   });
-  const isLive = !wanted.isDisabled && !call.flags.has('-f') && !call.flags.has('--dry-run');
-  if (
-    exit === exitCode.success &&
-    ticket === undefined &&
-    isLive &&
-    agent.value.standard !== 'stonith'
-  )
-    await hintAtTicket(call, terminal, id);
-  return exit;
+}
+
+/** The embedded cluster probes stopped resources by itself. */
+function withStopMonitor(root: XmlElement, ticket: string, id: string): Edit {
+  const missing = missingStopMonitors(readCib(root).cib, [ticket]).find(
+    ({ resource }) => resource === id,
+  );
+  return missing === undefined
+    ? ok({ root, warnings: [] })
+    : addOperation(root, id, { name: 'monitor', options: missing.options }, true);
 }
 
 /** A clone is tied as a whole. A promotable one may run at every site, and needs the ticket only to be promoted. */

@@ -59,8 +59,18 @@ function findingLines(
   ];
 }
 
+const serviceFaults: readonly ReportedFinding['state'][] = [
+  'resource-failed',
+  'resource-held-back',
+  'nothing-tied',
+  'resources-differ',
+  'cluster-no-quorum',
+];
+
 /** A move brings the service back, and so does the remedy at the holder. */
 const isMovedAway = ({ ticket, next }: Tickets[number], of: ReportedFinding): boolean =>
-  ticket === of.ticket && next?.command.startsWith('geo booth ticket move ') === true;
+  ticket === of.ticket &&
+  serviceFaults.includes(of.state) &&
+  next?.command.startsWith('geo booth ticket move ') === true;
 
 export const oneLine = (text: string): string => printable(text.replaceAll(/\s+/g, ' '));

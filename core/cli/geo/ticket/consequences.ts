@@ -2,8 +2,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { askApi } from '../../../client/ask-api.ts';
 import type { Here } from '../../../client/here/here.ts';
+import { ticketIn } from '../../../ring/report/member-report.ts';
 import { Explanation } from '../../../ring/view/explanation.ts';
 import { peerOfSite } from '../../terminal/selected-peer.ts';
+import { ownReports } from '../fetch/ring-knowledge.ts';
 
 /** Time for the news of the change to reach the daemon of this host. */
 const PATIENCE_MS = 2000;
@@ -39,3 +41,23 @@ export async function ticketNews(changed: ChangedTicket, here: Here): Promise<st
 
 const isAfter = ({ change, site }: ChangedTicket, { holder, standing }: Explanation): boolean =>
   change === 'grant' ? holder === site : standing === 'revoked';
+
+/** Longer than a member keeps a report. */
+const REPORT_MS = 4000;
+
+/** Only a report that is newer than the grant counts, because the cause may have changed. null: none has arrived. */
+export async function handlerFailure(
+  { ticket, site }: ChangedTicket,
+  here: Here,
+): Promise<string | null> {
+  const sinceMs = performance.now();
+  for (let passedMs = 0; passedMs < REPORT_MS; passedMs = performance.now() - sinceMs) {
+    const { report = null, agoMs = null } =
+      (await ownReports(here))?.members.find(({ address }) => address === site) ?? {};
+    if (report === null) return null;
+    const found = ticketIn(report, ticket)?.obstacles.find(({ code }) => code === 'handler-failed');
+    if (found !== undefined && (agoMs ?? Infinity) < passedMs) return found.message;
+    await sleep(ASK_AGAIN_MS);
+  }
+  return null;
+}

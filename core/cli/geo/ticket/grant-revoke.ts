@@ -1,12 +1,13 @@
 /** Runs `geo booth ticket grant|revoke TICKET [SITE]`. */
 import { readCopies, type CopyAsker } from '../../../client/ask-copies.ts';
+import type { ChangeReport } from '../../../client/change-request.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { ticketHint } from '../../../ring/config/unknown-ticket.ts';
 import { changeDocument, changeTicket } from '../../booth/client-commands.ts';
 import { withProgress } from '../../terminal/progress.ts';
 import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { misused, misusedBecause, type Call } from '../../terminal/command.ts';
-import { tellNews } from './print-consequences.ts';
+import { tellNews, warnOfOtherTickets, withCause } from './print-consequences.ts';
 import { ticketAndSite } from './ticket-and-site.ts';
 
 /** A forced grant is urgent, and does not depend on the answer. */
@@ -44,7 +45,8 @@ export const changeCommand =
     if (isWithoutQuorum && !isImmediate)
       return misusedBecause(call, terminal, `--without-quorum needs --force: ${SPLIT_RISK}`);
     if (isWithoutQuorum) terminal.err(`Warning: ${SPLIT_RISK}\n`);
-    if (change === 'grant' && isImmediate)
+    if (change === 'revoke') await warnOfOtherTickets(ticket, call.here, terminal);
+    else if (isImmediate)
       await warnOfLoss(
         { ring: ring.value, ticket, ...(site === null ? {} : { at: site }) },
         terminal,
@@ -62,17 +64,26 @@ export const changeCommand =
       }),
     );
     if (!report.ok) return tellErrors(terminal, [report.error]);
-    const { exit, comment, server } = report.value;
-    if (call.format === 'json') printJson(terminal, changeDocument(change, report.value));
-    if (exit === exitCode.undecided) terminal.err(`Warning: ${comment}\n`);
-    else if (exit !== exitCode.success) {
-      const known = ring.value.config.tickets.map(({ name }) => name);
-      const hint = known.includes(ticket) ? '' : ticketHint(ticket, known);
-      const where = server.address.text;
-      terminal.err(`Error: cannot ${change} ticket "${ticket}" at ${where}: ${comment}${hint}\n`);
-      return exit;
-    }
-    // After an open outcome, this says what the ticket waits for.
-    await tellNews({ change, ticket, site: server.address.text }, call.here, terminal);
-    return exit;
+    return tellOutcome(change, await withCause(report.value, call.here), call, terminal);
   };
+
+async function tellOutcome(
+  change: 'grant' | 'revoke',
+  report: ChangeReport & { readonly ticket: string },
+  { format, here }: Call,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  const { exit, comment, server, ticket } = report;
+  const site = server.address.text;
+  if (format === 'json') printJson(terminal, changeDocument(change, report));
+  if (exit === exitCode.undecided) terminal.err(`Warning: ${comment}\n`);
+  else if (exit !== exitCode.success) {
+    const known = (await here.usableFile()).config?.tickets.map(({ name }) => name) ?? [];
+    const hint = known.includes(ticket) ? '' : ticketHint(ticket, known);
+    terminal.err(`Error: cannot ${change} ticket "${ticket}" at ${site}: ${comment}${hint}\n`);
+    return exit;
+  }
+  // After an open outcome, this says what the ticket waits for.
+  await tellNews({ change, ticket, site }, here, terminal);
+  return exit;
+}

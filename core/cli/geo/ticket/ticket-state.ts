@@ -20,6 +20,7 @@ import { changeAnswer, writeCibFile } from '../cib/write-cib.ts';
 import type { ShownResource } from '../../../cluster/scheduler/shown-resources.ts';
 import { runningHere } from '../fetch/stopping-text.ts';
 import { instanceOf } from '../service/booth-resource.ts';
+import { warnOfOtherTickets } from './print-consequences.ts';
 
 export const ticketStandby = (call: Call, terminal: Terminal): Promise<ExitCode> =>
   changeOne('standby', call, terminal);
@@ -39,6 +40,7 @@ async function changeOne(
   if (!source.ok) return tellErrors(terminal, source.error);
   const missing = missingState(source.value, ticket);
   if (missing !== null) return tellErrors(terminal, [missing]);
+  if (action === 'standby') await warnOfOtherTickets(ticket, call.here, terminal);
   const isTied = ({ tickets }: ShownResource): boolean => tickets.includes(ticket);
   const stopping = action === 'standby' ? await runningHere(call.here, isTied) : null;
   const exit = await changeState(source.value, { ticket, action }, terminal);

@@ -22,10 +22,11 @@ import type { WitnessMemory } from '../../../ring/witness/memory.ts';
 import { USUAL_TIMEOUT_MS, shortestTimeoutMs } from '../../../ring/witness/pace.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { whileWaiting } from '../../terminal/progress.ts';
-import { showDiff, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
-import { finishChange, planChange, type Plan } from '../booth/booth-member.ts';
+import { tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
+import { finishChange, planChange, showPlan, type Plan } from '../booth/booth-member.ts';
 import { sendSettings } from '../booth/witness-settings.ts';
 import { withAddresses } from '../fetch/named-call.ts';
+import { ownKnowledge, reportsAt } from '../fetch/ring-knowledge.ts';
 import {
   checkStore,
   createObject,
@@ -35,7 +36,7 @@ import {
   newWitnessAddress,
 } from './create-object.ts';
 import { givenSettings, type GivenSettings } from './given-settings.ts';
-import { reportsAt, tellOfOtherClusters } from './witness-change.ts';
+import { tellOfOtherClusters } from './witness-change.ts';
 
 interface Addition extends GivenSettings {
   readonly address: string;
@@ -66,10 +67,7 @@ export async function addWitness(call: Call, terminal: Terminal): Promise<ExitCo
   if (BEYOND_REPAIR.has(known?.problem?.code ?? ''))
     return tellErrors(terminal, [keyInUse(settings)]);
   tellErrors(terminal, [...plan.warnings, ...cautions(settings.url, plan.after)]);
-  if (call.flags.has('--dry-run')) {
-    showDiff(terminal, plan.diff);
-    return exitCode.success;
-  }
+  if (call.flags.has('--dry-run')) return showPlan(plan, terminal);
   const found = await prepare(planned.value, call, terminal);
   tellErrors(terminal, found);
   if (hasErrors(found)) {
@@ -97,6 +95,8 @@ async function planAddition(
   const existing = await existingWitness(given.settings);
   if (!existing.ok) return err([existing.error]);
   const address = existing.value?.witness ?? newWitnessAddress();
+  const undo = existing.value === null ? null : await unfinishedRemoval(address, call);
+  if (undo !== null) return err([undo]);
   const edit = await editFor(address, config, call);
   if (!edit.ok) return err([edit.error]);
   const plan = await planChange(edit.value, call);
@@ -105,6 +105,17 @@ async function planAddition(
   const silent = await silentSites(plan.value, call);
   if (silent.length > 0) return err(silent);
   return ok({ ...given, address, plan: plan.value, isCreated: existing.value !== null });
+}
+
+/** A new witness could not help: until that change has ended, the ring counts the vote of the old one. */
+async function unfinishedRemoval(address: string, { here }: Call): Promise<Problem | null> {
+  const change = (await ownKnowledge(here))?.ring.membersChange;
+  if (change === undefined || !change.from.includes(address) || change.to.includes(address))
+    return null;
+  return problem(
+    'witness-exists',
+    `this object is the witness ${address}, whose removal has not ended; to undo the removal, add the line "arbitrator = ${address}" to ${here.configPath} and run "geo booth reload" at each running site; then, for each site that is down: geo booth member confirm SITE REASON`,
+  );
 }
 
 const mayUse = (existing: WitnessMemory | null, { after, ring }: Plan): boolean =>

@@ -1,8 +1,6 @@
 /** Runs `geo booth witness update` and `geo booth witness remove`. */
 import { hasErrors, problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
-import { askApi, type ApiPeer } from '../../../client/ask-api.ts';
 import { askRing } from '../../../client/ask-ring.ts';
-import { REQUEST_MS } from '../../../client/dial.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { problemOf, troubleWithObject } from '../../../client/witness/install.ts';
 import { withStore } from '../../../client/witness/open-store.ts';
@@ -10,12 +8,13 @@ import { FEW_RACES, probeStore } from '../../../client/witness/probe.ts';
 import { witnessFilePath } from '../../../client/witness/settings-file.ts';
 import { objectUrl } from '../../../client/witness/settings.ts';
 import { isWitnessAddress } from '../../../ring/config/witness-address.ts';
-import { ReportsDocument } from '../../../ring/report/heard-reports.ts';
+import type { ReportsDocument } from '../../../ring/report/heard-reports.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { peerOfSite } from '../../terminal/selected-peer.ts';
 import { printJson, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { changeMembersBy } from '../booth/booth-member.ts';
 import { forgetFormerWitnesses, ownSettings, sendSettings } from '../booth/witness-settings.ts';
+import { reportsAt } from '../fetch/ring-knowledge.ts';
 import { givenSettings, type GivenSettings } from './given-settings.ts';
 
 export async function removeWitness(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -85,13 +84,6 @@ function updatedSettings(call: Call, address: string): Result<GivenSettings, Pro
   return url.ok
     ? givenSettings(call, { ...own, url: url.value })
     : err(problem('usage', url.error));
-}
-
-/** null: the daemon gives none. */
-export async function reportsAt(peer: ApiPeer): Promise<ReportsDocument | null> {
-  const question = { method: 'GET', path: '/reports', timeoutMs: REQUEST_MS } as const;
-  const reports = await askApi(peer, { ...question, answer: ReportsDocument });
-  return reports.ok ? reports.value : null;
 }
 
 /** Only a node of a Pacemaker cluster can reach the other nodes of that cluster. */

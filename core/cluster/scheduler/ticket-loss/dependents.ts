@@ -4,6 +4,7 @@
  */
 import type { Cib } from '../../cib/model.ts';
 import { lossPolicyFor } from '../../cib/query.ts';
+import { withoutNumber } from '../cluster/model.ts';
 import { type Link, type StopOrder, linksOf, stopOrdersOf } from './links.ts';
 import { type Member, idsOf, membersOf } from '../host-primitives.ts';
 import { isHolding } from '../resource-state.ts';
@@ -150,3 +151,16 @@ export const stillActive = (
     .flatMap((members) => members.toReversed())
     .filter((member) => isHolding(stateOf(scene, member), member.isOnlyPromoted))
     .map(({ primitive }) => primitive.id);
+
+/** The tickets whose loss stops or demotes each primitive, under its configured id. */
+export function ticketsByResource(cib: Cib): ReadonlyMap<string, readonly string[]> {
+  const found = new Map<string, readonly string[]>();
+  for (const ticket of new Set(cib.constraints.map((one) => one.ticket)))
+    for (const id of new Set(
+      ticketDependents(cib, ticket)
+        .flat()
+        .map(({ primitive }) => withoutNumber(primitive.id)),
+    ))
+      found.set(id, [...(found.get(id) ?? []), ticket]);
+  return found;
+}

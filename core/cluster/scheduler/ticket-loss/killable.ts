@@ -2,33 +2,22 @@
 import { err, ok, type Result } from '../../../base/problem.ts';
 import type { Cib } from '../../cib/model.ts';
 import { isTrueWord } from '../../cib/value.ts';
+import {
+  KILL_META,
+  KILL_REFUSED,
+  killAttribute,
+  launcherIn,
+  type KillTarget,
+} from '../../transition/kill-target.ts';
 import { metaOf, parametersOfMember, type Member } from '../host-primitives.ts';
-
-export const KILL_META = 'kill-at-deadline';
 
 /** What the ring counts for a kill. */
 export const KILL_MS = 250;
 /** The agent of a killed resource gets this time to clean up, before other resources of its list are stopped without waiting for it. */
 export const CLEANUP_MS = 2000;
 
-/** Only systemd knows whether a unit can be killed. Each operation leaves the unit's real name in this node attribute, or `no: REASON`. */
-export const killAttribute = (resource: string): string => `${KILL_META}-${resource}`;
-export const KILL_REFUSED = 'no: ';
-
-/** How the processes of a resource are found. */
-export type KillTarget =
-  | { readonly kind: 'unit'; readonly unit: string }
-  | { readonly kind: 'command'; readonly instance: string }
-  | { readonly kind: 'postgres'; readonly pgdata: string };
-
 export const asksForKill = (cib: Cib, member: Member): boolean =>
   isTrueWord(metaOf(cib, member, KILL_META));
-
-/** Such a program has another daemon run the service, which would outlive the kill. */
-export const launcherIn = (commandLine: string): string | undefined =>
-  /(?:^|[\s/=])(docker(?:-compose)?|podman(?:-compose)?|nerdctl|ctr|lxc|incus|machinectl|virsh|systemd-run|systemctl)(?:\s|$)/.exec(
-    commandLine,
-  )?.[1];
 
 /** The error says why it cannot be killed; null: it does not ask for that, or its first probe has not ended. */
 export function killVerdict(cib: Cib, member: Member): Result<KillTarget, string> | null {

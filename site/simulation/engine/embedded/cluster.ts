@@ -63,16 +63,8 @@ export function createEmbeddedCluster(scene: EmbeddedScene): EmbeddedCluster {
   return {
     stored,
     resources: {
-      state: agents.state,
-      hasFailed: agents.hasFailed,
-      stoppedAtMs: (ticket) =>
-        agents.state(ticket) === 'stopped' ? null : time.nowMs() + host().service.stopMs,
-      guardedUntilMs: stopsAtMs,
-      stopsAtMs,
-      planGuards: guard.look,
-      catchUp: () => {
-        for (const ticket of tickets) probe(ticket);
-      },
+      ...resourceStates(scene, machine, stopsAtMs),
+      catchUp: () => tickets.forEach(probe),
       setShuttingDown: (isNow) => {
         isShuttingDown = isNow;
         if (!isNow) return;
@@ -81,11 +73,10 @@ export function createEmbeddedCluster(scene: EmbeddedScene): EmbeddedCluster {
       },
     },
     freeAtMs: (ticket) => Math.max(lastRequests.get(ticket)?.atMs ?? 0, file.freeAtMs()),
-    grantByHand: (ticket) => {
+    ...fromOutside(machine, (ticket) => {
       file.grant(ticket);
       stored.set(ticket, { granted: true });
-      agents.startByHand(ticket);
-    },
+    }),
     port: (daemon) => {
       run = runEmbedded(machine, daemon, file.read());
       if (isShuttingDown) run.send({ kind: 'leave' });
@@ -95,9 +86,9 @@ export function createEmbeddedCluster(scene: EmbeddedScene): EmbeddedCluster {
       for (const [ticket, { isGranted }] of run.state().cib.tickets)
         stored.set(ticket, { granted: isGranted });
       const onStored = (change: TicketCommit): void => {
-        const { ticket, granted } = change;
         store(change, daemon);
-        if (granted && (stopsAtMs(ticket) ?? Infinity) > time.nowMs()) agents.noteGranted(ticket);
+        const isLive = (stopsAtMs(change.ticket) ?? Infinity) > time.nowMs();
+        if (change.granted && isLive) agents.noteGranted(change.ticket);
       };
       const isInstant = (): boolean => host().service.stopTimeoutMs === 0;
       return embeddedPort({ ...scene, lastRequests, isInstant, onStored }, daemon, run);
@@ -117,10 +108,6 @@ export function createEmbeddedCluster(scene: EmbeddedScene): EmbeddedCluster {
       lastRequests.clear();
       file.dropWrites();
       guard.attend(null);
-    },
-    powerOff: () => {
-      guard.powerOff();
-      agents.powerOff();
     },
     reconfigure: () =>
       run?.send({ kind: 'configuration', foreign: siteDocument(tickets, host().service) }),
@@ -206,3 +193,32 @@ function createCibFile({ time, tickets, host }: EmbeddedScene): CibFile {
     },
   };
 }
+
+const resourceStates = (
+  { time, host }: EmbeddedScene,
+  { agents, guard }: Machine,
+  stopsAtMs: (ticket: string) => number | null,
+): Omit<EmbeddedCluster['resources'], 'catchUp' | 'setShuttingDown'> => ({
+  state: agents.state,
+  hasFailed: agents.hasFailed,
+  stoppedAtMs: (ticket) =>
+    agents.state(ticket) === 'stopped' ? null : time.nowMs() + host().service.stopMs,
+  guardedUntilMs: stopsAtMs,
+  stopsAtMs,
+  planGuards: guard.look,
+});
+
+/** What happens to the host without its daemon. */
+const fromOutside = (
+  { agents, guard }: Machine,
+  storeGrant: (ticket: string) => void,
+): Pick<EmbeddedCluster, 'grantByHand' | 'powerOff'> => ({
+  grantByHand: (ticket) => {
+    storeGrant(ticket);
+    agents.startByHand(ticket);
+  },
+  powerOff: () => {
+    guard.powerOff();
+    agents.powerOff();
+  },
+});

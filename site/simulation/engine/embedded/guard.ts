@@ -12,6 +12,8 @@ import {
   takeDue,
   takeKills,
   takeOverdue,
+  type GuardMemory,
+  type PendingTicket,
 } from '../../../guard/step.ts';
 import type { Due } from '../events.ts';
 import { bootMs, ROUNDING_MS, trueMsOf } from '../host-clock.ts';
@@ -72,19 +74,13 @@ export function createGuard(host: () => ClusterHost, agents: Agents): Guard {
       look();
       say?.({ kind: 'guard-acted', ticket, detail: isStopped ? 'stopped' : 'a stop failed' });
     };
-    const operations = pending.stops
-      .flat()
-      .flatMap(({ demote, ...stop }) => [demote ?? [], stop].flat());
-    runInOrder(operations, true);
+    runInOrder(operationsOf(pending), true);
   };
   return {
     attend: (listener) => {
       say = listener;
-      const owed = [...memory.pending].flatMap(([name, { phase }]) =>
-        phase === 'acted' ? [] : name,
-      );
       memory = afterAttendance(memory, listener !== null);
-      say?.({ kind: 'guard-there', owed });
+      say?.({ kind: 'guard-there', owed: owedTickets(memory) });
       look();
     },
     hear: (words) => {
@@ -104,3 +100,9 @@ export function createGuard(host: () => ClusterHost, agents: Agents): Guard {
     },
   };
 }
+
+const operationsOf = ({ stops }: PendingTicket): readonly AgentOperation[] =>
+  stops.flat().flatMap(({ demote, ...stop }) => [demote ?? [], stop].flat());
+
+const owedTickets = ({ pending }: GuardMemory): readonly string[] =>
+  [...pending].flatMap(([name, { phase }]) => (phase === 'acted' ? [] : name));

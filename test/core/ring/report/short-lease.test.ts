@@ -14,7 +14,7 @@ test.each([
   [
     short,
     60_000,
-    'if this site is lost, a failover of db waits 56s after the end of the lease, because its resources may need 60s to stop: expire = 198s avoids that',
+    'if this site is lost, a failover of db waits 56s after the end of the lease, because its resources may need 60s to stop; shorter stop timeouts would shorten that',
   ],
   [
     [...short, 'acquire-after = 0'],
@@ -24,7 +24,7 @@ test.each([
   [
     short,
     600_000,
-    'if this site is lost, a failover of db waits 696s after the end of the lease, because its resources may need 600s to stop: expire = 1763s avoids that',
+    'if this site is lost, a failover of db waits 696s after the end of the lease, because its resources may need 600s to stop; shorter stop timeouts would shorten that',
   ],
   [[...short, 'acquire-after = 56'], 60_000, undefined],
   [[...short, 'mode = manual'], 60_000, undefined],

@@ -176,7 +176,8 @@ test('a restarted follower follows; a claim in another’s name is refused', () 
 test('votes mean nothing to a manual ticket', () => {
   const on = held();
   on.hear(B, { command: 'req-vote', leader: B.id, term: 9, reason: 'admin' });
-  expect(on.effects()).toEqual([]);
+  // The candidate takes the ticket for an automatic one, and must learn that it is held.
+  expect(on.effects()).toMatchObject([{ kind: 'send', message: { leader: A.id } }]);
   on.hear(C, { command: 'rejected', request: 'heartbeat', result: 'term-outdated', term: 9 });
   expect(on.state().role).toBe('leader');
 });

@@ -228,7 +228,9 @@ test('several members that refuse one are right, a single one may be wrong itsel
   const key = refusing('answer-not-authentic');
   expect(first({ 2: key, 3: key })).toEqual([
     ...['key-refused', '192.0.2.11'],
-    'the key here differs from that of 192.0.2.12 and 192.0.2.13, so they refuse its messages: this host needs the key of one of them',
+    expect.stringMatching(
+      /^the key here differs from that of 192.0.2.12 and 192.0.2.13.*booth destroy.*booth invite 192.0.2.11.*booth join/,
+    ),
     'geo booth pull 192.0.2.12 && geo booth reload',
   ]);
   const clock = refusing('report-clock-refused', -1_200_000);

@@ -284,7 +284,7 @@ const rows: readonly (readonly [string, KnowledgePlan, string, string | null])[]
       arbitrators: 3,
       members: { 3: silent, 4: silent, 5: silent },
     },
-    'no holder is known here; only 2 of 5 members can vote, 3 are needed',
+    'DOWN: no site holds it; only 2 of 5 members can vote, 3 are needed',
     null,
   ],
   [

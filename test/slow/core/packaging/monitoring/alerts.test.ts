@@ -37,6 +37,12 @@ const standing = (spanS: number, name: string): Story =>
     [series('ticket_standing', member, { ...ticket, standing: 'held' }), during(spanS, null, 1)],
     [series('ticket_standing', member, { ...ticket, standing: name }), during(spanS, 1, null)],
   ]);
+const counted = (
+  name: 'service_down_seconds_total' | 'runs_without_ticket_total',
+  value: number,
+): Story => atAll((member) => [[series(name, member, ticket), during(Infinity, value, 0)]]);
+const withoutQuorum = (count: number): Story =>
+  ringWith([series('findings', 'a', { state: 'without-quorum' }), during(2 * MIN, count, 0)]);
 const bothHold = (spanS: number): Story =>
   ringWith([series('ticket_held', 'b', ticket), during(spanS, 1, 0)]);
 const spare = (spanS: number, count: number): Story =>
@@ -127,6 +133,18 @@ const cases: Readonly<Record<string, readonly Row[]>> = {
   ServiceDown: [
     ['down for 6 min', level(6 * MIN, 'down'), 1],
     ['a start of 4 min', level(4 * MIN, 'down'), 0],
+  ],
+  ServiceWasDown: [
+    ['an outage of 90 s', counted('service_down_seconds_total', 90), 1],
+    ['an outage of 5 s', counted('service_down_seconds_total', 5), 0],
+  ],
+  RanWithoutTicket: [
+    ['started by hand', counted('runs_without_ticket_total', 1), 1],
+    ['never started by hand', counted('runs_without_ticket_total', 0), 0],
+  ],
+  TicketWithoutQuorum: [
+    ['the last site serves', withoutQuorum(1), 1],
+    ['no site serves alone', withoutQuorum(0), 0],
   ],
   TicketUnprotected: [
     ['unprotected for 6 min', level(6 * MIN, 'unprotected'), 1],

@@ -1,0 +1,112 @@
+/** Lists the exceptions to the guarantee that a ring is exposed to because of its settings, and how to close each. */
+import { isWitness } from '../config/witness-address.ts';
+import { membersSeen, type RingKnowledge } from '../readiness/reachability.ts';
+import type { MemberReport } from '../report/member-report.ts';
+import type { Trouble } from '../report/named-state.ts';
+import { updateCommand } from '../report/short-lease.ts';
+
+export interface Exposure {
+  /** As in the table of docs/concepts.md. */
+  readonly exception: string;
+  readonly cause: string;
+  readonly remedy: string;
+}
+
+export function exposures(knowledge: RingKnowledge): readonly Exposure[] {
+  const { config, ring } = knowledge;
+  const seen = membersSeen(knowledge);
+  const manual = config.tickets.filter(({ mode }) => mode === 'manual').map(({ name }) => name);
+  const alone = ring.tickets
+    .filter(({ withoutQuorum }) => withoutQuorum?.kind === 'serving')
+    .map(({ ticket }) => ticket);
+  const at = (applies: (report: MemberReport) => boolean): readonly string[] =>
+    seen.flatMap(({ address, report }) => (report !== null && applies(report) ? address : []));
+  const reporting = (code: Trouble): readonly string[] =>
+    at(({ shortcomings = [], tickets }) =>
+      [...shortcomings, ...tickets.flatMap(({ warnings = [] }) => warnings)].some(
+        (one) => one.code === code,
+      ),
+    );
+  const old = seen
+    .filter(
+      ({ member, report, isGeobooth, heardAgoMs }) =>
+        !isWitness(member) &&
+        (report === null ? !isGeobooth && heardAgoMs !== null : report.takeovers === undefined),
+    )
+    .map(({ address }) => address);
+  const pacemaker = at(({ cluster }) => cluster === 'pacemaker');
+  const rows: readonly (readonly [
+    exception: string,
+    subjects: readonly string[],
+    cause: string,
+    remedy: string,
+  ])[] = [
+    [
+      'forced-grant',
+      alone,
+      'a site serves without a quorum',
+      'bring back, rebuild or replace the lost members',
+    ],
+    [
+      'manual-ticket',
+      manual,
+      'a ticket is manual',
+      `revoke it, and run: ${updateCommand('TICKET', 'mode=automatic')}`,
+    ],
+    [
+      'short-acquire-after',
+      config.tickets.some((one) => one.isAcquireAfterSet) ? reporting('stops-too-long') : [],
+      'acquire-after is shorter than the stops',
+      'remove acquire-after from booth.conf',
+    ],
+    [
+      'failed-stop',
+      at(({ lastResort }) => lastResort === 'none'),
+      'a site has no fencing',
+      'configure a fence device there, or at an embedded site set watchdog or self-fence in NAME.local.conf',
+    ],
+    [
+      'unguarded-host',
+      at(
+        ({ cluster, lastResort = 'watchdog' }) =>
+          cluster === 'embedded' && lastResort !== 'watchdog',
+      ),
+      'an embedded site has no watchdog',
+      'set watchdog in NAME.local.conf there',
+    ],
+    ['booth-member', old, 'a member runs booth or an early release', 'install this release there'],
+    [
+      'lease-not-enforced',
+      reporting('lease-not-enforced'),
+      'a Pacemaker site has no lease rules',
+      'remove "dead-man = off" there, or fix the cause that geo status names',
+    ],
+    [
+      'busy-pacemaker',
+      pacemaker,
+      'Pacemaker may act late',
+      'keep the timeouts of all its operations short, and add the longest to acquire-after',
+    ],
+    [
+      'unacknowledged-change',
+      pacemaker,
+      'Pacemaker applies changes at once',
+      'raise stop timeouts and set maintenance mode only while the ring has a quorum',
+    ],
+    [
+      'wrong-clock',
+      pacemaker,
+      'Pacemaker ends leases by the wall clock',
+      'run chrony on all its nodes',
+    ],
+    [
+      'false-messages',
+      config.authFile === null ? [config.name] : [],
+      'the ring has no key',
+      'create one with booth-keygen, and set authfile in booth.conf',
+    ],
+  ];
+  return rows.flatMap(([exception, subjects, cause, remedy]) =>
+    subjects.length === 0 ? [] : { exception, cause: `${cause} (${subjects.join(', ')})`, remedy },
+  );
+}
