@@ -2,7 +2,7 @@
  * The inputs and effects of the embedded cluster, as plain data. `site/io/run-embedded.ts` performs the effects in
  * order, and returns their results as inputs.
  */
-import type { KillTarget } from '../../core/cluster/transition/kill-target.ts';
+import type { KillTarget } from '../../core/base/kill-target.ts';
 import type { Alert } from '../../core/ring/alert/alert.ts';
 import type { Instant } from '../../core/base/instant.ts';
 import type { LogEvent } from '../../core/base/log-event.ts';

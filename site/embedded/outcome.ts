@@ -3,7 +3,7 @@ import { operationKey, withoutResourceHistory } from '../../core/cluster/cib/pat
 import { withTransientAttribute } from '../../core/cluster/cib/patch-node.ts';
 import { nodeStateOf, operationDefault } from '../../core/cluster/cib/query.ts';
 import { isExpected } from '../../core/cluster/transition/judge-outcome.ts';
-import { killAttribute } from '../../core/cluster/transition/kill-target.ts';
+import { killAttribute } from '../../core/base/kill-target.ts';
 import {
   type NodeAttribute,
   OCF,

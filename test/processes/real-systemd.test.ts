@@ -41,7 +41,10 @@ describeWith(needs, 'under a real systemd', () => {
   beforeAll(async () => {
     folder = await makeTemporaryDirectory('systemd');
     mkdirSync(place('state'), { mode: 0o700 });
-    writeFileSync(place('ring.conf'), 'site = 127.0.0.1\nticket = "t"\nmode = MANUAL\n');
+    writeFileSync(
+      place('ring.conf'),
+      'site = 127.0.0.1\nticket = "t"\nmode = MANUAL\nticket = "k"\nexpire = 15\ntimeout = 1\nretries = 3\n',
+    );
     writeFileSync(place('ring.local.conf'), `state-dir = ${place('state')}\napi-listen = off\n`);
     const daemon = `${join(distDirectory, 'boothd')} daemon -S -c ${place('ring.conf')}`;
     host = await bootSystemd(folder.path, {
@@ -55,6 +58,7 @@ Restart=on-failure
 RestartSec=1
 KillMode=process
 `,
+      'stubborn.service': `[Service]\nRestart=always\nTimeoutStopSec=600\nExecStart=/bin/sh -c "trap '' TERM; setsid sleep 901 & sleep 902"\n`,
       'page.service': `[Service]\nExecStartPre=/usr/bin/test ! -e ${place('broken')}\nExecStart=/bin/sleep infinity\n`,
     });
   });
@@ -122,6 +126,28 @@ KillMode=process
     await host.exec('systemctl', 'reset-failed', 'page');
     expect(await geo('resource cleanup page')).toMatchObject({ code: 0 });
     await until('page', 'active');
+  });
+
+  it('a unit that ignores its stop is killed at the deadline, and systemd does not restart it', async () => {
+    expect(
+      await geo(
+        'resource create stubborn systemd:stubborn op stop timeout=600s meta kill-at-deadline=true --ticket k --wait',
+      ),
+    ).toMatchObject({ code: 0 });
+    expect(await geo('booth ticket grant k -w')).toMatchObject({ code: 0 });
+    await until('stubborn', 'active');
+    expect(await host.property('stubborn', 'Restart')).toBe('no');
+    await host.exec('systemctl', 'stop', 'geobooth');
+    await waitUntil(
+      'its processes to end',
+      async () => (await host.exec('pgrep', '-f', '^sleep 90[12]')).code === 1,
+      WAIT,
+    );
+    expect(await host.property('stubborn', 'NRestarts')).toBe('0');
+    await host.exec('systemctl', 'start', 'geobooth');
+    await until('stubborn', 'active');
+    await geo('booth ticket revoke k');
+    await waitUntil('the kill after a revoke', async () => (await pidOf('stubborn')) === '0', WAIT);
   });
 
   it('a unit stops with its ticket', async () => {

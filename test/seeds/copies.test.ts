@@ -1,24 +1,31 @@
 import { expect, test } from 'vitest';
 import { assertions } from '../simulation/checkers/assertions.ts';
 import { mutualExclusion } from '../simulation/checkers/mutual-exclusion.ts';
+import { drawPlan } from '../simulation/draw-plan.ts';
+import { drawWitnessPlan } from '../simulation/draw-witness.ts';
 import { explore } from '../simulation/explore/explore.ts';
 import { violationText } from '../simulation/explore/report.ts';
-import { runSeed } from '../simulation/run-seed.ts';
 import { replicatedWrites } from '../simulation/copies/replicated-writes.ts';
+
+import type { Plan } from '../../site/simulation/plan.ts';
+import { runPlan } from '../simulation/run-seed.ts';
 
 const FROM = Number(process.env['GEOBOOTH_COPY_FROM'] ?? 1);
 const SEEDS = Number(process.env['GEOBOOTH_COPY_SEEDS'] ?? 8);
 
-const play = (seed: number) =>
-  runSeed(seed, { checkers: [mutualExclusion, assertions], actors: [replicatedWrites] });
+const play = (plan: Plan) =>
+  runPlan(plan, { checkers: [mutualExclusion, assertions], actors: [replicatedWrites] });
 
-test(
-  'R20: no site starts the service while it lacks an acknowledged write',
-  async () => {
+test.each([
+  ['arbitrators', drawPlan],
+  ['a witness', drawWitnessPlan],
+])(
+  'R20: with %s, no site starts the service while it lacks an acknowledged write',
+  async (_, draw) => {
     const totals: Record<string, number> = {};
     const failures: string[] = [];
     for (let seed = FROM; seed < FROM + SEEDS; seed += 1) {
-      const { violations, counts } = await play(seed);
+      const { violations, counts } = await play(draw(seed));
       failures.push(
         ...violations.map(
           ({ atMs, text }) => `seed ${String(seed)} at ${String(atMs)} ms: ${text}`,

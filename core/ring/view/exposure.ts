@@ -4,6 +4,7 @@ import { membersSeen, type RingKnowledge } from '../readiness/reachability.ts';
 import type { MemberReport } from '../report/member-report.ts';
 import type { Trouble } from '../report/named-state.ts';
 import { updateCommand } from '../report/short-lease.ts';
+import { namesIn } from '../report/named-state.ts';
 
 export interface Exposure {
   /** As in the table of docs/concepts.md. */
@@ -35,78 +36,65 @@ export function exposures(knowledge: RingKnowledge): readonly Exposure[] {
     )
     .map(({ address }) => address);
   const pacemaker = at(({ cluster }) => cluster === 'pacemaker');
-  const rows: readonly (readonly [
-    exception: string,
-    subjects: readonly string[],
-    cause: string,
-    remedy: string,
-  ])[] = [
-    [
-      'forced-grant',
-      alone,
-      'a site serves without a quorum',
-      'bring back, rebuild or replace the lost members',
-    ],
-    [
-      'manual-ticket',
-      manual,
-      'a ticket is manual',
-      `revoke it, and run: ${updateCommand('TICKET', 'mode=automatic')}`,
-    ],
-    [
-      'short-acquire-after',
-      config.tickets.some((one) => one.isAcquireAfterSet) ? reporting('stops-too-long') : [],
-      'acquire-after is shorter than the stops',
-      'remove acquire-after from booth.conf',
-    ],
-    [
-      'failed-stop',
-      at(({ lastResort }) => lastResort === 'none'),
-      'a site has no fencing',
-      'configure a fence device there, or at an embedded site set watchdog or self-fence in NAME.local.conf',
-    ],
-    [
-      'unguarded-host',
-      at(
-        ({ cluster, lastResort = 'watchdog' }) =>
-          cluster === 'embedded' && lastResort !== 'watchdog',
-      ),
-      'an embedded site has no watchdog',
-      'set watchdog in NAME.local.conf there',
-    ],
-    ['booth-member', old, 'a member runs booth or an early release', 'install this release there'],
-    [
-      'lease-not-enforced',
-      reporting('lease-not-enforced'),
-      'a Pacemaker site has no lease rules',
-      'remove "dead-man = off" there, or fix the cause that geo status names',
-    ],
-    [
-      'busy-pacemaker',
-      pacemaker,
-      'Pacemaker may act late',
-      'keep the timeouts of all its operations short, and add the longest to acquire-after',
-    ],
-    [
-      'unacknowledged-change',
-      pacemaker,
-      'Pacemaker applies changes at once',
-      'raise stop timeouts and set maintenance mode only while the ring has a quorum',
-    ],
-    [
-      'wrong-clock',
-      pacemaker,
-      'Pacemaker ends leases by the wall clock',
-      'run chrony on all its nodes',
-    ],
-    [
-      'false-messages',
-      config.authFile === null ? [config.name] : [],
-      'the ring has no key',
-      'create one with booth-keygen, and set authfile in booth.conf',
-    ],
-  ];
-  return rows.flatMap(([exception, subjects, cause, remedy]) =>
-    subjects.length === 0 ? [] : { exception, cause: `${cause} (${subjects.join(', ')})`, remedy },
-  );
+  const subjects: Readonly<Record<keyof typeof texts, readonly string[]>> = {
+    'forced-grant': alone,
+    'manual-ticket': manual,
+    'short-acquire-after': config.tickets.some((one) => one.isAcquireAfterSet)
+      ? reporting('stops-too-long')
+      : [],
+    'failed-stop': at(({ lastResort }) => lastResort === 'none'),
+    'unguarded-host': at(
+      ({ cluster, lastResort = 'watchdog' }) => cluster === 'embedded' && lastResort !== 'watchdog',
+    ),
+    'booth-member': old,
+    'lease-not-enforced': reporting('lease-not-enforced'),
+    'busy-pacemaker': pacemaker,
+    'unacknowledged-change': pacemaker,
+    'wrong-clock': pacemaker,
+    'false-messages': config.authFile === null ? [config.name] : [],
+  };
+  return namesIn(texts).flatMap((exception) => {
+    const [cause, remedy] = texts[exception];
+    const names = subjects[exception].join(', ');
+    return names === '' ? [] : { exception, cause: `${cause} (${names})`, remedy };
+  });
 }
+
+/** The cause of each exception, and its remedy. */
+const texts = {
+  'forced-grant': [
+    'a site serves without a quorum',
+    'bring back, rebuild or replace the lost members',
+  ],
+  'manual-ticket': [
+    'a ticket is manual',
+    `revoke it, and run: ${updateCommand('TICKET', 'mode=automatic')}`,
+  ],
+  'short-acquire-after': [
+    'acquire-after is shorter than the stops',
+    'remove acquire-after from booth.conf',
+  ],
+  'failed-stop': [
+    'a site has no fencing',
+    'configure a fence device there, or at an embedded site set watchdog or self-fence in NAME.local.conf',
+  ],
+  'unguarded-host': ['an embedded site has no watchdog', 'set watchdog in NAME.local.conf there'],
+  'booth-member': ['a member runs booth or an early release', 'install this release there'],
+  'lease-not-enforced': [
+    'a Pacemaker site has no lease rules',
+    'remove "dead-man = off" there, or fix the cause that geo status names',
+  ],
+  'busy-pacemaker': [
+    'Pacemaker may act late',
+    'keep the timeouts of all its operations short, and add the longest to acquire-after',
+  ],
+  'unacknowledged-change': [
+    'Pacemaker applies changes at once',
+    'raise stop timeouts and set maintenance mode only while the ring has a quorum',
+  ],
+  'wrong-clock': ['Pacemaker ends leases by the wall clock', 'run chrony on all its nodes'],
+  'false-messages': [
+    'the ring has no key',
+    'create one with booth-keygen, and set authfile in booth.conf',
+  ],
+} as const;

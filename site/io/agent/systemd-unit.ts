@@ -3,7 +3,7 @@
  * activating or deactivating, its state is queried again until that is over, or the operation times out.
  */
 import { access } from 'node:fs/promises';
-import { KILL_REFUSED, killAttribute } from '../../../core/cluster/transition/kill-target.ts';
+import { KILL_REFUSED, killAttribute } from '../../../core/base/kill-target.ts';
 import {
   OCF,
   type AgentOperation,

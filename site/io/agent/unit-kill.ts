@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { launcherIn } from '../../../core/cluster/transition/kill-target.ts';
+import { launcherIn } from '../../../core/base/kill-target.ts';
 
 export const KILL_PROPERTIES =
   'Id,Type,RemainAfterExit,Restart,RestartForceExitStatus,TriggeredBy,UpheldBy,ExecStart,ExecStopPost,PAMName';

@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { KillTarget } from '../../../core/cluster/transition/kill-target.ts';
+import type { KillTarget } from '../../../core/base/kill-target.ts';
 
 /** What the processes of a resource have in common. */
 export interface Trait {

@@ -1,7 +1,7 @@
 /** Ends all processes of resources with SIGKILL, for the daemon and the guard. */
 import { readFile, stat } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { KillTarget } from '../../../core/cluster/transition/kill-target.ts';
+import type { KillTarget } from '../../../core/base/kill-target.ts';
 import { errnoCode } from '../../../core/host/errno.ts';
 import type { GuardStop } from '../../embedded/contract.ts';
 import { endNotedOperations, type OperationRecords } from '../agent/operation-record.ts';

@@ -5,8 +5,10 @@ import { copyMutants } from './copies.ts';
 import { gateMutants } from './gate.ts';
 import { grantMutants } from './grants.ts';
 import { historyMutants } from './history.ts';
+import { killMutants } from './kills.ts';
 import { leaseMutants } from './leases.ts';
 import { machineMutants } from './machines.ts';
+import { moveMutants } from './moves.ts';
 import type { Mutant } from './mutant.ts';
 import { pacemakerMutants } from './pacemaker.ts';
 import { quorumMutants } from './quorums.ts';
@@ -14,12 +16,16 @@ import { reloadMutants } from './reloads.ts';
 import { singleLineMutants } from './single-lines.ts';
 import { voteMutants } from './votes.ts';
 import { witnessMutants } from './witness.ts';
+import { worstDayMutants } from './worst-day.ts';
 
 export const allMutants: readonly Mutant[] = [
   ...leaseMutants,
   ...gateMutants,
   ...copyMutants,
   ...witnessMutants,
+  ...killMutants,
+  ...moveMutants,
+  ...worstDayMutants,
   ...voteMutants,
   ...grantMutants,
   ...quorumMutants,

@@ -114,7 +114,7 @@ export const clientMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/lease-expiry.ts',
-        find: '  if (grantRequest === null) return;\n  failGrant(turn, grantRequest.id);\n',
+        find: '  failGrant(turn, grantRequest.id);\n',
         replace: '',
       },
     ],

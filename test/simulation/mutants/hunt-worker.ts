@@ -10,6 +10,7 @@ import { runPlan } from '../run-seed.ts';
 import { scenarioNamed } from '../scenarios/all.ts';
 import { playScene, sceneNamed, type Scene } from '../scenarios/scenes.ts';
 import { planOfSeed } from '../themed-seed.ts';
+import { playWorstDay, WORST_DAY_THEME } from '../worst-day/play.ts';
 
 export interface Hunt {
   readonly scenarios: readonly string[];
@@ -72,7 +73,11 @@ function huntWithExplorer(search: Search, isTraced: boolean): Catches {
 
 type Seen = Omit<Catch, 'seed'> | null;
 
-function seeSeed(seed: number, theme: string | null, asked: Hunt): Promise<Seen> {
+async function seeSeed(seed: number, theme: string | null, asked: Hunt): Promise<Seen> {
+  if (theme === WORST_DAY_THEME) {
+    const [violation] = (await playWorstDay(seed)).violations;
+    return violation === undefined ? null : { violation, trace: [] };
+  }
   const scene = theme === null ? null : sceneNamed(theme);
   return scene === null ? see(planOfSeed({ seed, theme }), asked) : seeScene(scene, seed);
 }

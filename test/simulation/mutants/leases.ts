@@ -398,7 +398,7 @@ export const leaseMutants: readonly Mutant[] = [
         file: 'core/ring/ticket/commit-to-cluster.ts',
         find: "...(wanted === 'granted' ? ofGrant(turn) : ofRevoke(turn)),",
         replace:
-          "...(wanted === 'granted' ? ofGrant(turn) : ofRevoke(turn)), ...{ leaseUntil: null, stopAt: null },",
+          "...(wanted === 'granted' ? ofGrant(turn) : ofRevoke(turn)), leaseUntil: null, stopAt: null,",
       },
     ],
     scenarios: ['holder-killed'],

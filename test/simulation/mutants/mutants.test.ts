@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { scenarioNamed } from '../scenarios/all.ts';
 import { sceneNamed } from '../scenarios/scenes.ts';
+import { WORST_DAY_THEME } from '../worst-day/play.ts';
 import { allMutants } from './all.ts';
 import { historicFaults } from './historic-faults.ts';
 import { applyEdits, MOST_SEEDS } from './mutant.ts';
@@ -21,7 +22,10 @@ describe('mutants', () => {
         expect(edit.replace).not.toBe(edit.find);
         expect(() => applyEdits(read(edit.file), [edit])).not.toThrow();
       }
-      for (const name of [...scenarios, ...(theme === undefined ? [] : [theme])])
+      for (const name of [
+        ...scenarios,
+        ...(theme === undefined || theme === WORST_DAY_THEME ? [] : [theme]),
+      ])
         expect(() => sceneNamed(name) ?? scenarioNamed(name)).not.toThrow();
     },
   );

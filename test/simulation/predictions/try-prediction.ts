@@ -43,9 +43,10 @@ const QUESTIONS = 12;
 export async function tryPrediction(
   seed: number,
   onLine?: (line: string) => void,
+  draw: (seed: number) => Plan = drawPlan,
 ): Promise<Outcome> {
   const random = stream(seed, 'prediction');
-  const { plan, momentsMs } = stretchOf(drawPlan(seed), random);
+  const { plan, momentsMs } = stretchOf(draw(seed), random);
   const scene = openScene(plan, random, onLine);
   const { ring, reporting, inForce } = scene;
   for (const atMs of momentsMs) {
@@ -146,7 +147,7 @@ function withFailoverSites(config: ReturnType<typeof configOfPlan>, random: Rand
  */
 const FAILING_ON: ReadonlySet<Fault['kind']> = new Set([
   ...(['weather', 'slow-disk', 'slow-commits', 'failing-commits', 'cluster-trouble'] as const),
-  ...(['failing-stops', 'handler-hangs', 'slew', 'copy', 'by-hand'] as const),
+  ...(['failing-stops', 'handler-hangs', 'slew', 'copy', 'by-hand', 'broken-service'] as const),
 ]);
 
 /** Packets, writes and handlers that the fault has delayed are still under way for so long after its end. */

@@ -8,6 +8,8 @@ import { assertions } from '../checkers/assertions.ts';
 import type { CheckerKind } from '../checkers/checker.ts';
 import { runPlan, type SeedOptions, type SeedResult } from '../run-seed.ts';
 
+export const WORST_DAY_THEME = 'worst-day';
+
 const endings = [
   'return',
   'rebuilt',

@@ -53,7 +53,7 @@ function runByPacemaker({ here, flags }: Call): Problem | null {
 async function prepareStop(call: Call, terminal: Terminal): Promise<ExitCode> {
   const isHandedOver = call.flags.has('--hand-over');
   if (!isHandedOver && (await call.here.daemonPid()) === null) return exitCode.success;
-  const { predictStop } = await import('./predict-ring.ts');
+  const { predictStop } = await import('../fetch/predict-ring.ts');
   tellErrors(terminal, await predictStop(call.here));
   if (!isHandedOver) return exitCode.success;
   const ring = await call.here.ring();

@@ -17,7 +17,7 @@ import { readPairs } from '../../terminal/options.ts';
 import { changeCib } from '../cib/change-cib.ts';
 import type { CibSource } from '../cib/cib-source.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';
-import { exportResources } from '../cib/export-resources.ts';
+import { exportResources } from './export-resources.ts';
 import { fencingLines } from '../stonith/fencing-lines.ts';
 import { indented, pairText, textOfLines } from '../text/indented.ts';
 import { defaultLines } from './default-lines.ts';

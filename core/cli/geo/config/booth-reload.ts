@@ -9,7 +9,7 @@ import { receivedProblem, type Problem, problem } from '../../../base/problem.ts
 import { peerOfSite } from '../../terminal/selected-peer.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
 import { configFingerprint } from '../../../client/here/replace-config.ts';
-import { predictReload } from '../booth/predict-ring.ts';
+import { predictReload } from '../fetch/predict-ring.ts';
 
 /** Long, because the daemon asks its cluster about every new ticket. */
 export const RELOAD_MS = 60_000;

@@ -36,7 +36,7 @@ import {
   tellErrors,
   tellReload,
 } from '../../terminal/terminal.ts';
-import { predictReload } from '../booth/predict-ring.ts';
+import { predictReload } from '../fetch/predict-ring.ts';
 import { otherNodes } from '../cib/cluster-nodes.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import type { ApiFailure, RemotePeer } from '../../../client/ask-api.ts';

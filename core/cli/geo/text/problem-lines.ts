@@ -62,6 +62,7 @@ function findingLines(
 const serviceFaults: readonly ReportedFinding['state'][] = [
   'resource-failed',
   'resource-held-back',
+  'ticket-standby',
   'nothing-tied',
   'resources-differ',
   'cluster-no-quorum',

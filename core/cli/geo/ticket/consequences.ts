@@ -5,7 +5,7 @@ import type { Here } from '../../../client/here/here.ts';
 import { ticketIn } from '../../../ring/report/member-report.ts';
 import { Explanation } from '../../../ring/view/explanation.ts';
 import { peerOfSite } from '../../terminal/selected-peer.ts';
-import { ownReports } from '../fetch/ring-knowledge.ts';
+import { ownReports } from '../cib/ring-knowledge.ts';
 
 /** Time for the news of the change to reach the daemon of this host. */
 const PATIENCE_MS = 2000;

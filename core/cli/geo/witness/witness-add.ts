@@ -23,10 +23,11 @@ import { USUAL_TIMEOUT_MS, shortestTimeoutMs } from '../../../ring/witness/pace.
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { whileWaiting } from '../../terminal/progress.ts';
 import { tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
-import { finishChange, planChange, showPlan, type Plan } from '../booth/booth-member.ts';
+import { finishChange } from '../booth/booth-member.ts';
+import { planChange, showPlan, type Plan } from '../booth/member-plan.ts';
 import { sendSettings } from '../booth/witness-settings.ts';
 import { withAddresses } from '../fetch/named-call.ts';
-import { ownKnowledge, reportsAt } from '../fetch/ring-knowledge.ts';
+import { ownKnowledge, reportsAt } from '../cib/ring-knowledge.ts';
 import {
   checkStore,
   createObject,

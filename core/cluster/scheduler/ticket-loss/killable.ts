@@ -8,7 +8,7 @@ import {
   killAttribute,
   launcherIn,
   type KillTarget,
-} from '../../transition/kill-target.ts';
+} from '../../../base/kill-target.ts';
 import { metaOf, parametersOfMember, type Member } from '../host-primitives.ts';
 
 /** What the ring counts for a kill. */

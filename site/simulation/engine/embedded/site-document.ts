@@ -1,6 +1,6 @@
 /** The CIB of a simulated embedded site: one resource for each ticket, without recurring monitors, which would cost time. */
 import { assert } from '../../../../core/base/assert.ts';
-import { KILL_META } from '../../../../core/cluster/transition/kill-target.ts';
+import { KILL_META } from '../../../../core/base/kill-target.ts';
 import { type XmlElement, withoutFormatting } from '../../../../core/cluster/xml/element.ts';
 import { readXml } from '../../../../core/cluster/xml/read.ts';
 import type { ServiceSettings } from '../resources.ts';

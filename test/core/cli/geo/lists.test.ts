@@ -148,11 +148,16 @@ test('the commands that are listed make the same again', async () => {
     const found = configuration === null ? null : childNamed(configuration, name);
     return found === null ? '' : formatXml(found);
   };
-  const lines = (text: string): readonly string[] => text.split('\n').toSorted();
+  // As with pcs, enabling a resource leaves an empty set of meta attributes.
+  const lines = (text: string): readonly string[] =>
+    text
+      .split('\n')
+      .filter((line) => !/<meta_attributes .*\/>/.test(line))
+      .toSorted();
   const before = ['resources', 'constraints'].map((name) => lines(section(name)));
   const empty = readFileSync(base, 'utf8').replace(/<resources>[^]*<\/resources>/, '<resources/>');
   writeFileSync(path(), empty);
-  for (const command of `${resources.trimEnd()};\n${constraints}`.trimEnd().split(';\n')) {
+  for (const command of `${resources}${constraints}`.trimEnd().split(/(?:;| &&)?\n(?=geo )/)) {
     const [program, ...words] = shellWords(command);
     expect(program).toBe('geo');
     const terminal = { out: () => undefined, err: () => undefined };

@@ -18,7 +18,7 @@ import {
   shellWord,
   withInside,
   type CommandPieces,
-} from './command-lines.ts';
+} from '../cib/command-lines.ts';
 
 export interface Export {
   readonly text: string;

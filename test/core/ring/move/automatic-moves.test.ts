@@ -1,0 +1,136 @@
+import { expect, test } from 'vitest';
+import {
+  newAutomation,
+  stepAutomation,
+  type AutomationContext,
+} from '../../../../core/ring/move/automatic-moves.ts';
+import type { MoveOutcome } from '../../../../core/ring/move/model.ts';
+import { SiteTicketReport } from '../../../../core/ring/report/member-report.ts';
+import { knowledgeOf, TICKET, unreachable, type KnowledgePlan } from '../view/knowledge.ts';
+
+const [self, other] = ['192.0.2.11', '192.0.2.12'];
+type Resource = SiteTicketReport['resources'][number];
+const web = (state: Resource['state'], more: Partial<Resource> = {}) => ({
+  resources: [{ id: 'web', state, reason: '', ...more }],
+});
+const standby = { obstacles: [{ code: 'site-standby', message: 'standby' }] };
+
+/** Gives site 1 a report every 10 s for 20 minutes. Returns the seconds at which it begins a move, which ends with `outcome`. */
+function movesOf(
+  planAt: (atS: number) => KnowledgePlan,
+  settings: Partial<AutomationContext> = {},
+  outcome: MoveOutcome = 'returned',
+): number[] {
+  let state = newAutomation;
+  const begun = [];
+  for (let atS = 0; atS <= 1200; atS += 10) {
+    const knowledge = knowledgeOf(planAt(atS));
+    const address = knowledge.ring.tickets[0]?.leader ?? null;
+    const context: AutomationContext = {
+      nowMs: atS * 1000,
+      minute: 0,
+      self,
+      failbacks: new Map(),
+      movesOnFailure: true,
+      holderOf: () =>
+        address === null ? { kind: 'nobody', term: 3 } : { kind: 'site', address, term: 3 },
+      ...settings,
+    };
+    const step = stepAutomation(state, { kind: 'reports', knowledge }, context);
+    ({ state } = step);
+    for (const effect of step.effects) {
+      if (effect.kind !== 'move') continue;
+      begun.push(atS);
+      ({ state } = stepAutomation(
+        state,
+        { kind: 'ended', number: effect.number, outcome, message: '' },
+        context,
+      ));
+    }
+  }
+  return begun;
+}
+
+const held = (
+  here: Partial<SiteTicketReport>,
+  there: Partial<SiteTicketReport> = {},
+): KnowledgePlan => ({
+  members: { 1: { ticket: here }, 2: { ticket: { ...web('stopped'), ...there } } },
+});
+const crashingEvery = (spanS: number) => (atS: number) =>
+  held(web('started', { failures: { count: Math.floor(atS / spanS), lastEpochMs: atS } }));
+const dead = web('failed', { isFinal: true });
+
+test.each<[string, (atS: number) => KnowledgePlan, number[]]>([
+  ['runs', () => held(web('started')), []],
+  ['cannot be restarted', () => held(dead), [0]],
+  ['stays down for an unknown reason', () => held(web('stopped')), [40]],
+  ['is never promoted', () => held(web('started', { isUnpromoted: true })), [40]],
+  ['starts slowly', () => held(web('starting')), []],
+  ['was disabled', () => held(web('stopped', { isSwitchedOff: true })), []],
+  [
+    'is unmanaged',
+    () => held({ ...dead, obstacles: [{ code: 'resource-unmanaged', message: '' }] }),
+    [],
+  ],
+  ['crashes every minute', crashingEvery(60), [180]],
+  ['crashes every six minutes', crashingEvery(360), []],
+  ['is dead before another site is ready', (atS) => held(dead, atS < 100 ? standby : {}), [100]],
+  ['dies again after five minutes', (atS) => held(atS % 300 === 0 ? dead : web('started')), [0]],
+  [
+    'dies again after eleven minutes',
+    (atS) => held(atS % 660 === 0 ? dead : web('started')),
+    [0, 660],
+  ],
+])('move-on-failure with a service that %s', (_, planAt, expected) => {
+  expect(movesOf(planAt)).toEqual(expected);
+});
+
+test('a move that was refused does not count as the one attempt', () => {
+  expect(movesOf(() => held(dead), {}, 'stayed').slice(0, 2)).toEqual([0, 10]);
+});
+
+test.each([
+  [null, true, [0]],
+  [null, false, []],
+  [false, true, []],
+])('with the setting %s here and %s in the ring', (own, movesOnFailure, expected) => {
+  const members = {
+    ...held(dead).members,
+    1: { ticket: dead, report: { ringSettings: { serial: 1, movesOnFailure } } },
+  };
+  expect(movesOf(() => ({ members }), { movesOnFailure: own })).toEqual(expected);
+});
+
+const away = (here: Partial<SiteTicketReport> = {}, holder = {}): KnowledgePlan => ({
+  ticket: { leader: other, isHeldHere: false },
+  members: {
+    1: { ticket: { ...web('stopped'), isHeldHere: false, ...here } },
+    2: { ticket: { ...web('started'), isHeldHere: true }, ...holder },
+  },
+});
+
+test.each<[string, (atS: number) => KnowledgePlan, number[]]>([
+  ['the site has been ready for the whole period', () => away(), [120]],
+  ['the site was in standby meanwhile', (atS) => away(atS === 100 ? standby : {}), [230]],
+  [
+    'the holder was silent meanwhile',
+    (atS) => away({}, atS === 100 ? { agoMs: null, latest: unreachable } : {}),
+    [230],
+  ],
+  [
+    'its resource fails validation',
+    () => away({ obstacles: [{ code: 'resource-invalid', message: '' }] }),
+    [],
+  ],
+  [
+    'an operator has moved the ticket',
+    (atS) => (atS === 0 ? { ticket: { state: 'nobody', leader: null } } : away()),
+    [],
+  ],
+])('a failback after 120 s, if %s', (_, planAt, expected) => {
+  const failbacks = new Map([
+    [TICKET, { kind: 'automatic', stableMs: 120_000, window: null } as const],
+  ]);
+  expect(movesOf(planAt, { failbacks })).toEqual(expected);
+});

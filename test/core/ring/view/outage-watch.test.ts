@@ -1,0 +1,91 @@
+import { expect, test } from 'vitest';
+import { SiteTicketReport } from '../../../../core/ring/report/member-report.ts';
+import { watchOutages, type OutageWatch } from '../../../../core/ring/view/outage-watch.ts';
+import { knowledgeOf, unreachable, type KnowledgePlan } from './knowledge.ts';
+
+const START = knowledgeOf().ring.takenEpochMs;
+type Resource = SiteTicketReport['resources'][number];
+const up = { id: 'web', state: 'started', reason: '', sinceEpochMs: START - 60_000 } as const;
+const at = (
+  site: 1 | 2,
+  web: Partial<Resource> = {},
+  more: Partial<SiteTicketReport> = {},
+): KnowledgePlan => ({
+  ticket: { leader: `192.0.2.1${String(site)}` },
+  members: {
+    1: { ticket: { isHeldHere: false } },
+    [site]: { ticket: { isHeldHere: true, resources: [{ ...up, ...web }], ...more } },
+  },
+});
+const silent = (plan: KnowledgePlan): KnowledgePlan => ({
+  ...plan,
+  members: { ...plan.members, 2: { agoMs: null, latest: unreachable } },
+});
+const failures = { count: 1, lastEpochMs: START + 9000, last: 'has crashed' };
+const again = { sinceEpochMs: START + 20_000 };
+
+/** The reports are 10 s apart. */
+function outagesIn(plans: KnowledgePlan[]) {
+  let watch: OutageWatch = new Map();
+  return plans.flatMap((plan, index) => {
+    const knowledge = knowledgeOf(plan);
+    const found = watchOutages(watch, {
+      ...knowledge,
+      ring: { ...knowledge.ring, takenEpochMs: START + index * 10_000 },
+    });
+    ({ watch } = found);
+    return found.events;
+  });
+}
+
+test.each<[string, KnowledgePlan[], number, string, boolean]>([
+  [
+    'a crash',
+    [at(1), at(1, { state: 'failed', failures }), at(1, again)],
+    10_000,
+    'crashed',
+    false,
+  ],
+  [
+    'a crash between two reports',
+    [at(1), at(1, { sinceEpochMs: START + 10_000, failures })],
+    1000,
+    'crashed',
+    false,
+  ],
+  [
+    'a disabled resource',
+    [at(1), at(1, { state: 'stopped', isSwitchedOff: true, wrong: 'is disabled' }), at(1, again)],
+    10_000,
+    'disabled',
+    true,
+  ],
+  [
+    'a lease that was renewed too late',
+    [
+      at(1),
+      at(1, { state: 'stopped' }, { release: { why: 'its disk is full', epochMs: START + 9000 } }),
+      at(1, again),
+    ],
+    10_000,
+    'disk',
+    false,
+  ],
+  ['a failover', [at(2), silent(at(2)), silent(at(1, again))], 20_000, '192.0.2.12', false],
+])('%s is recorded with its length and its cause', (_, plans, ...[downMs, why, isPlanned]) => {
+  expect(outagesIn(plans)).toMatchObject([
+    { event: 'service-down' },
+    { event: 'service-up', fields: { downMs, isPlanned, why: expect.stringContaining(why) } },
+  ]);
+});
+
+test.each<[string, KnowledgePlan[]]>([
+  ['a holder that was only out of reach', [at(2), silent(at(2)), at(2)]],
+  ['a restart of the daemon of the holder', [at(2), at(2, { state: 'unknown' }), at(2)]],
+  [
+    'a resource that is added',
+    [at(1), at(1, {}, { resources: [up, { id: 'new', state: 'starting', reason: '' }] })],
+  ],
+])('%s is no outage', (_, plans) => {
+  expect(outagesIn(plans)).toEqual([]);
+});

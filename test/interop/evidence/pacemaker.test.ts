@@ -1,0 +1,64 @@
+/** The same rules at sites that run Pacemaker. */
+import { join } from 'node:path';
+import { expect } from 'vitest';
+import type { LabHost } from '../../lab/lab-host.ts';
+import { distDirectory } from '../../support/machine.ts';
+import { testWith } from '../../support/requirements.ts';
+import { onPacemakerRing, TICKET } from '../pacemaker/pacemaker-ring.ts';
+
+const needs = ['linux', 'root', 'namespaces', 'pacemaker', 'geobooth-build'] as const;
+const lease = { expireSeconds: 30, renewalSeconds: 5, acquireAfterSeconds: 200 };
+const PATIENCE = { timeout: 90_000, interval: 500 };
+
+testWith(
+  needs,
+  'Pacemaker sites notice a start by hand and a missing program, and serve without a quorum',
+  () =>
+    onPacemakerRing(lease, async ({ one, two, arbitrator, say, untilRunning, runs }) => {
+      const hosts = [one, two, arbitrator];
+      const geo = async (host: LabHost, line: string) => {
+        const { stdout, stderr } = await host.exec(join(distDirectory, 'geo'), line.split(' '), {
+          timeoutMs: 120_000,
+        });
+        return `${stdout}${stderr}`.replaceAll(/\s+/g, ' ');
+      };
+      const eventually = (host: LabHost, line: string) =>
+        expect.poll(() => geo(host, line), PATIENCE);
+      const start = (host: LabHost) => say(host, join(distDirectory, 'booth'), 'daemon');
+      for (const host of hosts) await start(host);
+      for (const site of [one, two]) {
+        await say(site, 'mkdir', '/run/web');
+        await geo(
+          site,
+          `resource create web ocf:pacemaker:Dummy state=/run/web/state --ticket ${TICKET}`,
+        );
+      }
+      await eventually(one, 'status').toContain('ticket grant');
+      await geo(one, `booth ticket grant ${TICKET} -w`);
+      await eventually(arbitrator, 'status').toMatch(/^T up at .*\(ready\)/);
+      const doctor = await geo(two, 'doctor');
+      console.log(doctor, await geo(two, 'status'));
+      expect(doctor).toContain('resource op add first monitor interval=11s role=Stopped');
+      expect(doctor).not.toContain('resource op add web');
+
+      await say(two, 'touch', '/run/web/state');
+      await expect.poll(() => say(two, 'ls', '/run/web'), PATIENCE).toBe('');
+      await eventually(arbitrator, 'history --output-format json').toContain('ran-without-ticket');
+      await eventually(arbitrator, 'status').toMatch(/^T up at .*\(ready\)/);
+      console.log(await geo(two, 'status'), await say(two, 'crm_mon', '-1f'));
+
+      await say(two, 'rmdir', '/run/web');
+      await eventually(arbitrator, 'status').toMatch(/UNPROTECTED.*web could not run/);
+      await say(two, 'mkdir', '/run/web');
+
+      for (const host of [one, arbitrator]) await geo(host, 'booth stop');
+      await expect.poll(() => runs(one).every(({ toMs }) => toMs < Infinity), PATIENCE).toBe(true);
+      console.log(await geo(two, `booth ticket grant ${TICKET} --force --without-quorum`));
+      await untilRunning(two);
+      const alone = runs(two);
+      for (const host of [one, arbitrator]) await start(host);
+      await eventually(two, 'status').toMatch(/^T up at .*\(ready\)/);
+      await say(two, 'crm_resource', '--wait');
+      expect(runs(two)).toEqual(alone);
+    }),
+);

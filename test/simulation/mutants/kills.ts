@@ -1,0 +1,42 @@
+/** Mutants of the kill at the deadline (R14). */
+import type { Mutant } from './mutant.ts';
+
+const guardNeverKills = { file: 'site/guard/step.ts', find: '(killAt ?? null)', replace: 'null' };
+const lateAfterRevoke = {
+  file: 'core/ring/ticket/commit-to-cluster.ts',
+  find: 'earlier(earlier(stopsAt(lease), lease.until), declaredAt)',
+  replace: 'after(lease.until, 10 * config.expireMs)',
+};
+
+export const killMutants: readonly Mutant[] = [
+  {
+    name: 'guard-does-not-kill',
+    rule: 'R14',
+    recreates: 'only the daemon kills, so the service of a dead daemon takes its whole stop',
+    edits: [guardNeverKills],
+    seeds: 20,
+    checkers: ['mutual-exclusion'],
+  },
+  {
+    name: 'planned-stop-outlasts-the-lease',
+    rule: 'R14',
+    recreates: 'a stop that began with a revoke is not cut short when the lease ends',
+    edits: [lateAfterRevoke],
+    search: { faults: 3, kinds: ['killable', 'move', 'cut'] },
+  },
+  {
+    name: 'kill-declared-but-not-done',
+    rule: 'R19',
+    recreates: 'the site declares the time of a kill, but neither the daemon nor the guard kills',
+    edits: [
+      guardNeverKills,
+      {
+        file: 'site/embedded/deadline-kill.ts',
+        find: 'killAt === undefined ||',
+        replace: 'true ||',
+      },
+    ],
+    seeds: 20,
+    checkers: ['mutual-exclusion'],
+  },
+];

@@ -1,0 +1,40 @@
+/** Mutants of serving without a quorum (R22). */
+import { WORST_DAY_THEME } from '../worst-day/play.ts';
+import type { Mutant } from './mutant.ts';
+
+const ALONE = 'core/ring/ticket/without-quorum.ts';
+const mutant = (
+  name: string,
+  recreates: string,
+  [file, find, replace]: [string, string, string],
+): Mutant => ({
+  name,
+  rule: 'R22',
+  recreates,
+  edits: [{ file, find, replace }],
+  seeds: 20,
+  theme: WORST_DAY_THEME,
+});
+
+export const worstDayMutants: readonly Mutant[] = [
+  mutant('rival-not-noticed', 'a site that has served meanwhile counts as one that has not', [
+    ALONE,
+    "if (hasServed || hasOtherWrites || isLeaseless(own)) return 'rivals';",
+    '',
+  ]),
+  mutant(
+    'survivor-silent-after-reboot',
+    'the last site does not start its service again after a reboot',
+    [ALONE, '!isJustBooted(turn)', 'false'],
+  ),
+  mutant(
+    'survivor-rejoins-unasked',
+    'the last site stands for election before the other sites have shown that they did not serve',
+    [ALONE, 'cleared.includes(id)', 'true'],
+  ),
+  mutant(
+    'first-lease-stops-pacemaker',
+    'the rules of the first lease are written without what allows the nodes to run the service',
+    ['site/pacemaker/lease-ends.ts', '.held?.leaseUntil === null', '.held === undefined'],
+  ),
+];

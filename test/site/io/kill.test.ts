@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest';
+import { killObstacle } from '../../../site/io/agent/unit-kill.ts';
+import { unitOf } from '../../../site/io/kill/find-processes.ts';
+
+const plain = {
+  Id: 'web.service',
+  Type: 'simple',
+  Restart: 'no',
+  ExecStart: '{ path=/usr/sbin/nginx ; }',
+};
+const obstacleWith = (values: object) =>
+  killObstacle(new Map(Object.entries({ ...plain, ...values })));
+
+test('a plain service can be killed', () => {
+  expect(obstacleWith({})).toBeNull();
+});
+
+test.each([
+  { Id: 'data.mount' },
+  { Type: 'oneshot' },
+  { Restart: 'always' },
+  { TriggeredBy: 'web.socket' },
+  { UpheldBy: 'all.target' },
+  { ExecStopPost: '/bin/umount' },
+  { PAMName: 'login' },
+  { ExecStart: '{ path=/usr/bin/docker ; }' },
+])('a kill would not stop a unit with %j', (values) => {
+  expect(obstacleWith(values)).not.toBeNull();
+});
+
+test.each([
+  ['0::/system.slice/web.service', 'web.service'],
+  ['0::/system.slice/system-db.slice/db@1.service/workers', 'db@1.service'],
+  ['1:name=systemd:/system.slice/_cpu.service\n0::/', 'cpu.service'],
+  ['0::/user.slice/user-1.slice/user@1.service/app.slice/web.service', 'user@1.service'],
+  ['0::/machine.slice/box.scope/system.slice/web.service', 'box.scope'],
+])('a process in %j belongs to %s', (groups, unit) => {
+  expect(unitOf(groups, '0::/init.scope')).toBe(unit);
+});
