@@ -6,11 +6,13 @@ import type { Log, MemberPorts } from '../ring/member/ports.ts';
 import type { ShutdownStep } from '../host/shutdown.ts';
 import { configuredHandlers } from './handler/configured-handlers.ts';
 import type { DaemonEvents } from './daemon-events.ts';
+import { memberDial } from './network/member-dial.ts';
 import { lockDaemon } from './process/lock.ts';
 import { logProblem, logWarning } from './daemon-log.ts';
 import { earlyRequests } from './network/early-requests.ts';
 import { openMemory } from './journal/restore-state.ts';
 import { reloading, type Reloading } from './reload/reload.ts';
+import { announceStop } from './reports/announcer.ts';
 import { reportQueue } from './reports/report-queue.ts';
 import type { DaemonRole, DaemonSettings, OpenedCluster } from './settings.ts';
 import type { RunningMember } from './run-member.ts';
@@ -60,6 +62,8 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   const requests = earlyRequests((failure) => logWarning(log, failure));
   const clock = bootClock();
   const servesSince = clock.now();
+  let farewell = (): Promise<void> => Promise.resolve();
+  closeLater('farewell', () => farewell());
   const sockets = await openSockets(settings, requests.listener);
   if (!sockets.ok) return sockets;
   closeLater('sockets', sockets.value.close);
@@ -81,6 +85,7 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   if (!started.ok) return started;
   const { running, close } = started.value;
   closeLater('member', close, MEMBER_STEP_MS);
+  farewell = () => announceStop(running.member, memberDial(running.member, clock));
   requests.passTo(running, history);
   const onChange = (next: DaemonSettings): void => {
     for (const heed of [follow, events.follow]) heed(next);
@@ -100,10 +105,8 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
     handlers,
     askers: history.askers,
     cluster,
-    member: running.member,
+    ...partsOf(running),
     witnesses: witnesses.view(running.witnesses),
-    yieldTickets: running.yieldTickets,
-    changes: running.changes,
     webhookTrouble: events.webhookTrouble,
     reloading: reloads,
     onFinding: (found) => logWarning(log, found),
@@ -135,3 +138,13 @@ async function healthOf(
   closeLater('health checks', close);
   return { onFitness };
 }
+
+const partsOf = ({
+  member,
+  yieldTickets,
+  changes,
+}: RunningMember): Pick<RunningMember, 'member' | 'yieldTickets' | 'changes'> => ({
+  member,
+  yieldTickets,
+  changes,
+});

@@ -19,6 +19,8 @@ export const VALIDATE_META = 'validate-at-standby';
 export interface InspectionTarget {
   readonly resource: string;
   readonly isStopped: boolean;
+  /** The stopped resources of its chain, in the order of their starts. */
+  readonly chain: readonly string[];
   /** null: the resource has a recurring monitor that would notice, or the site holds its ticket. */
   readonly probe: AgentOperation | null;
   readonly probeEveryMs: number;
@@ -47,9 +49,14 @@ export function inspectionTargets(
   const here = cib.nodes.find(({ name }) => name === node) ?? { id: '1', name: node };
   return (ticket) =>
     ticketDependents(cib, ticket)
-      .flat()
-      .filter(({ inBundle, primitive }) => inBundle === undefined && primitive.class !== 'stonith')
-      .map((member) => {
+      .flatMap((list) => {
+        const members = list.filter(
+          ({ inBundle, primitive }) => inBundle === undefined && primitive.class !== 'stonith',
+        );
+        const chain = members.filter(isStopped).map(({ primitive }) => primitive.id);
+        return members.map((member) => ({ member, chain }));
+      })
+      .map(({ member, chain }) => {
         const { id, operations } = member.primitive;
         const isIdle = isStopped(member) && cib.tickets.get(ticket)?.isGranted !== true;
         const call = (operation: 'monitor' | 'validate-all'): AgentOperation =>
@@ -58,11 +65,12 @@ export function inspectionTargets(
         return {
           resource: id,
           isStopped: isStopped(member),
+          chain,
           probe: isIdle && cib.isOneHost === true ? call('monitor') : null,
           probeEveryMs: Math.min(PROBE_EVERY_MS, ...intervals),
           validation:
             isIdle && parseBoolean(metaOf(cib, member, VALIDATE_META) ?? '') !== false
-              ? call('validate-all')
+              ? withHostChecks(call('validate-all'))
               : null,
           doubt: isIdle
             ? doubtAbout(
@@ -110,3 +118,16 @@ function foundRunningAt(cib: Cib, id: string): number | null {
   });
   return times.length === 0 ? null : Math.max(...times);
 }
+
+/** At a lower level, an agent of OCF 1.1 checks only its parameters, and not whether this host could run it. */
+const withHostChecks = (call: AgentOperation): AgentOperation => ({
+  ...call,
+  environment: { ...call.environment, OCF_CHECK_LEVEL: '10' },
+});
+
+/**
+ * What the cluster has to probe if the resource was found running, in this order. Otherwise it could unmount a file system
+ * under a service that runs too, whose agent would then no longer find it.
+ */
+export const withFollowers = ({ resource, chain }: InspectionTarget): readonly string[] =>
+  chain.slice(chain.indexOf(resource)).toReversed();

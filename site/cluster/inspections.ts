@@ -13,7 +13,9 @@ import {
 
 export type InspectionKind = 'probe' | 'validation';
 
-type Answer = Pick<OperationOutcome, 'status' | 'returnCode' | 'exitReason'>;
+type Answer = Pick<OperationOutcome, 'status' | 'returnCode' | 'exitReason'> & {
+  readonly output?: string;
+};
 
 export interface Inspected {
   readonly target: InspectionTarget;
@@ -57,10 +59,7 @@ export function withTarget(
 }
 
 /** The inspection of a resource that is due first; null: it needs none. */
-export function nextInspection({
-  target,
-  dueAtMs,
-}: Inspected): {
+export function nextInspection({ target, dueAtMs }: Inspected): {
   readonly kind: InspectionKind;
   readonly operation: AgentOperation;
   readonly atMs: number;
@@ -111,12 +110,15 @@ export function withAnswer(
   };
 }
 
-/** An agent without `validate-all` passes. Many answer an unknown action with their usage and the code for wrong arguments. */
-const isValid = ({ status, returnCode, exitReason }: Answer): boolean =>
+/** An agent without `validate-all` passes. */
+const isValid = ({ status, returnCode }: Answer): boolean =>
+  status === 'done' && (returnCode === OCF.success || returnCode === OCF.unimplemented);
+
+/** Many agents answer an unknown action in this way. Only their metadata shows whether they know it. */
+export const mayBeUnknownAction = ({ status, returnCode, output = '' }: Answer): boolean =>
   status === 'done' &&
-  (returnCode === OCF.success ||
-    returnCode === OCF.unimplemented ||
-    (returnCode === OCF.arguments && (exitReason === '' || /usage/i.test(exitReason))));
+  !output.includes('ocf-exit-reason:') &&
+  (returnCode === OCF.arguments || (returnCode === OCF.generic && /usage/i.test(output)));
 
 const RUNNING: readonly number[] = [OCF.success, OCF.promoted, OCF.degraded, OCF.degradedPromoted];
 /** What is not installed or not configured does not run. */
@@ -137,8 +139,9 @@ function probedState({ status, returnCode }: Answer): 'stopped' | 'running' | 'f
       : 'failed';
 }
 
-const reasonIn = ({ status, returnCode, exitReason }: Answer): string =>
-  exitReason.slice(0, 300) ||
+/** Many agents name the cause first, and then add a general reason such as "environment is invalid". */
+const reasonIn = ({ status, returnCode, exitReason, output = '' }: Answer): string =>
+  (/^ocf-exit-reason:(.+)$/m.exec(output)?.[1] ?? exitReason).slice(0, 300) ||
   (status === 'timeout' ? 'its agent does not answer' : `its agent returns ${String(returnCode)}`);
 
 function validationFindings({

@@ -70,7 +70,7 @@ export type EmbeddedInput =
       readonly resources: readonly string[];
     }
   /** A check outside of the plan has found that the resource is not stopped. */
-  | { readonly kind: 'found-running'; readonly resource: string }
+  | { readonly kind: 'found-running'; readonly resources: readonly string[] }
   /** The time of `nextWakeAt` has come. */
   | { readonly kind: 'wake' }
   /** The host shuts down: stop all resources and give the tickets away; ends in the change `left`. */

@@ -223,7 +223,7 @@ function take(turn: Turn, input: EmbeddedInput): void {
     case 'killed':
       return noteKilled(turn, input);
     case 'found-running':
-      return probeAgain(turn, input.resource);
+      return input.resources.forEach((resource) => probeAgain(turn, resource));
     case 'wake':
       return;
     case 'leave':

@@ -1,11 +1,16 @@
 /** Runs the probes and validations that `site/cluster/inspections.ts` asks for, spread over time. */
-import type { AgentOperation, OperationOutcome } from '../../core/cluster/transition/operation.ts';
+import {
+  OCF,
+  type AgentOperation,
+  type OperationOutcome,
+} from '../../core/cluster/transition/operation.ts';
 import type { Timers } from '../../core/daemon/reports/paced.ts';
 import type { OpenedCluster } from '../../core/daemon/settings.ts';
 import type { Clock } from '../../core/ring/member/ports.ts';
-import type { InspectionTarget } from '../cluster/inspection-targets.ts';
+import { withFollowers, type InspectionTarget } from '../cluster/inspection-targets.ts';
 import {
   findingsOf,
+  mayBeUnknownAction,
   nextInspection,
   withAnswer,
   withInspections,
@@ -13,6 +18,7 @@ import {
   type Inspected,
   type InspectionKind,
 } from '../cluster/inspections.ts';
+import { answered } from './agent/program-outcome.ts';
 import type { Report } from './cluster-report.ts';
 
 export interface InspectionPorts extends Timers {
@@ -22,8 +28,8 @@ export interface InspectionPorts extends Timers {
     operation: AgentOperation,
     done: (outcome: OperationOutcome | null) => void,
   ) => void;
-  /** Makes the cluster probe the resource itself, and apply its loss-policy. */
-  readonly foundRunning: (resource: string) => void;
+  /** Makes the cluster probe the resources itself, and apply their loss-policy. */
+  readonly foundRunning: (resources: readonly string[]) => void;
   readonly onChange: () => void;
 }
 
@@ -47,7 +53,7 @@ export function inspectedReports(report: Report, ports: InspectionPorts): Report
     known.set(resource, isNews ? { ...next, foundEpochMs } : next);
     if (!isNews) return;
     askAgainAtMs.set(resource, clock.now() + target.probeEveryMs);
-    ports.foundRunning(resource);
+    ports.foundRunning(withFollowers(target));
   };
   const askAgainAtMs = new Map<string, number>();
   return async (tickets) => {
@@ -70,6 +76,22 @@ export function inspectedReports(report: Report, ports: InspectionPorts): Report
   };
 }
 
+function inspect(
+  { run }: InspectionPorts,
+  ...[operation, done]: Parameters<InspectionPorts['run']>
+): void {
+  run(operation, (outcome) => {
+    if (outcome === null || operation.action !== 'validate-all' || !mayBeUnknownAction(outcome))
+      return done(outcome);
+    run({ ...operation, action: 'meta-data' }, (metadata) =>
+      done(
+        metadata &&
+          (metadata.output.includes('validate-all') ? outcome : answered(OCF.unimplemented)),
+      ),
+    );
+  });
+}
+
 function inspectionLoop(known: Map<string, Inspected>, ports: InspectionPorts): () => void {
   const { clock, defer } = ports;
   const busy = new Set<string>();
@@ -90,7 +112,7 @@ function inspectionLoop(known: Map<string, Inspected>, ports: InspectionPorts): 
         epochMs: clock.epochMs(),
       });
       known.set(resource, inspected);
-      if (mustAct) ports.foundRunning(resource);
+      if (mustAct) ports.foundRunning(withFollowers(before.target));
       if (mustAct || JSON.stringify(findingsOf(before)) !== JSON.stringify(findingsOf(inspected)))
         ports.onChange();
     }
@@ -105,7 +127,7 @@ function inspectionLoop(known: Map<string, Inspected>, ports: InspectionPorts): 
     if (atMs <= clock.now()) {
       freeAtMs = clock.now() + GAP_MS;
       busy.add(next.operation.resource);
-      ports.run(next.operation, (outcome) => finish(next.kind, next.operation, outcome));
+      inspect(ports, next.operation, (outcome) => finish(next.kind, next.operation, outcome));
       return inspectDue();
     }
     if (atMs >= wakeAtMs) return;

@@ -198,7 +198,7 @@ function portOf(run: Run): EmbeddedCluster {
     },
     inspection: {
       run: run.side.run,
-      foundRunning: (resource) => give(run, { kind: 'found-running', resource }),
+      foundRunning: (resources) => give(run, { kind: 'found-running', resources }),
     },
     answer: (request) => answerRequest(changeable(run), request),
     snapshot: () => snapshotOf(run.state, run.options.clock.epochMs()),

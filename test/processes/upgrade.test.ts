@@ -40,7 +40,7 @@ async function move(ring: ChaosRing, from: ChaosMember, to: ChaosMember): Promis
   await waitForLeader(ring, to.name, ring.members);
 }
 
-for (const release of ['0eebd09a', LAST_RELEASE])
+for (const release of ['0eebd09a', '8a2e4991', LAST_RELEASE])
   describeWith(needs, `a ring of ${release}`, () => {
     let released: string;
     beforeAll(async () => {

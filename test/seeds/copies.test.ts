@@ -6,7 +6,6 @@ import { drawWitnessPlan } from '../simulation/draw-witness.ts';
 import { explore } from '../simulation/explore/explore.ts';
 import { violationText } from '../simulation/explore/report.ts';
 import { replicatedWrites } from '../simulation/copies/replicated-writes.ts';
-
 import type { Plan } from '../../site/simulation/plan.ts';
 import { runPlan } from '../simulation/run-seed.ts';
 

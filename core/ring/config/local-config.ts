@@ -55,7 +55,7 @@ export const localKeys = {
   'failover-sites':
     'only in the file, one line for each ticket: TICKET SITE..., the sites that take the ticket after a failure, the first choice first; by default all sites',
   'move-on-failure':
-    'only in the file: on or off; on: a ticket moves to a ready site if its resources cannot be restarted here; by default on if another member has it on',
+    'only in the file: on or off; on: a ticket moves to a ready site if its service stays down or keeps crashing here; by default on if another member has it on',
   'health-check':
     'only in the file, one line for each check: SCORE SECONDS PROGRAM..., run every SECONDS; the site takes no ticket automatically unless at least half of the scores pass',
   'handler-dry-run':

@@ -285,6 +285,14 @@ const isBeaten = ({ ask }: TicketView, site: string): boolean =>
 function grantOf(view: TicketView, observed: Observed, site: string): HistoryDraft {
   const draft = draftOf(observed, 'grant', site);
   const { ask } = view;
+  if (observed.event.fields['isWithoutQuorum'] === true && site !== observed.self)
+    return {
+      ...draft,
+      term: null,
+      by: 'operator',
+      isForced: true,
+      why: `it holds the ticket without a quorum${HEARD_LATE}`,
+    };
   return ask?.change === 'grant' && (ask.site ?? site) === site
     ? { ...draft, by: ask.by, isForced: ask.isForced }
     : { ...draft, by: causeOf(view, observed, site) };

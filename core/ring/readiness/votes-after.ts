@@ -6,8 +6,8 @@ import { ringVotes } from './ring-votes.ts';
 export interface VoterChange {
   /** The addresses of all members after the change. A new one is expected to answer. */
   readonly members: readonly string[];
-  /** It remains a member, but no longer answers. */
-  readonly stopped?: string;
+  /** They remain members, but no longer answer. */
+  readonly stopped?: readonly string[];
 }
 
 export interface TicketAfter {
@@ -19,7 +19,7 @@ export interface TicketAfter {
 /** Leaves out the tickets that need no quorum now, or have none to lose. */
 export function ticketsAfter(
   knowledge: RingKnowledge,
-  { members, stopped }: VoterChange,
+  { members, stopped = [] }: VoterChange,
 ): readonly TicketAfter[] {
   const { seen, present, withoutDatagrams } = ringVotes(knowledge);
   const before = knowledge.ring.members.map(({ address }) => address);
@@ -27,7 +27,9 @@ export function ticketsAfter(
     ({ ticket, mode, state, term, leader, withoutQuorum }): readonly TicketAfter[] => {
       if (mode === 'manual' || state === 'nobody' || term === 0 || withoutQuorum !== undefined)
         return [];
-      const holder = present.find(({ address }) => address === leader && address !== stopped);
+      const holder = present.find(
+        ({ address }) => address === leader && !stopped.includes(address),
+      );
       const isHeard = (one: SeenMember): boolean =>
         holder === undefined ||
         one === holder ||
@@ -38,7 +40,7 @@ export function ticketsAfter(
         .map(({ address }) => address)
         .filter((one) => before.includes(one));
       if (!isMajorityWithout(before, silent)) return [];
-      const lost = members.filter((one) => silent.includes(one) || one === stopped);
+      const lost = members.filter((one) => silent.includes(one) || stopped.includes(one));
       if (!isMajorityWithout(members, lost)) {
         const effect =
           holder === undefined

@@ -1,11 +1,10 @@
 /** An interval in which the service of a ticket did not run, or only in part. */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
-import { orNull } from './or-null.ts';
 
 export const Outage = Type.Object({
-  fromEpochMs: orNull(Type.Number({ description: 'null: unknown' })),
-  isExact: Type.Boolean({ description: 'false: the service may have run a little longer' }),
+  fromEpochMs: Type.Number(),
+  isExact: Type.Boolean({ description: 'false: the service may have run longer' }),
   isPlanned: Type.Boolean({ description: 'an operator, a drill or a failback stopped it' }),
   why: Type.String({ maxLength: 1000 }),
 });

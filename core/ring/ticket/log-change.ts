@@ -1,4 +1,5 @@
 /** Writes one log line for each change that people care about: who holds the ticket, or who tries to get it, and why. */
+import { servesWithoutLease } from '../wire/leaseless.ts';
 import { isShownRevoked, shownHolder } from './holders.ts';
 import { servesAlone } from './sole-holding.ts';
 import { type TicketContext, nameOf, type Turn, tell } from './turn.ts';
@@ -31,6 +32,9 @@ export function tellChange(turn: Turn, before: TicketState): void {
       reason: state.election?.reason ?? null,
       mode,
       why: turn.why,
+      ...(shown !== null && servesWithoutLease(declarationOf(state.gate, shown.id))
+        ? { isWithoutQuorum: true }
+        : {}),
       ...(turn.late === null ? {} : { isLate: true, heldTerm: turn.late.term }),
     },
   });

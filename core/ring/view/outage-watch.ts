@@ -19,6 +19,8 @@ export const ServiceRecord = Type.Object({
   site: Type.String(),
   resources: Type.Array(Type.String()),
   startEpochMs: Type.Number(),
+  /** It was still up then. This limits the length of an outage that no member has seen begin. */
+  seenEpochMs: Type.Number(),
   open: orNull(Outage),
   past: orNull(PastOutage),
 });
@@ -122,6 +124,9 @@ function whileInDoubt(before: WatchedService, scene: Scene): WatchedService {
   return { ...before, record: { ...record, open } };
 }
 
+/** The record is written whenever it changes, so this time is rounded down. */
+const SEEN_STEP_MS = 60_000;
+
 function whileUp(
   before: WatchedService | undefined,
   { holder, held }: { readonly holder: SeenMember; readonly held: SiteTicketReport },
@@ -135,6 +140,7 @@ function whileUp(
     site: holder.address,
     resources: running.map(({ id }) => id),
     startEpochMs: startOf(running),
+    seenEpochMs: Math.max(before?.record.seenEpochMs ?? 0, upEpochMs - (upEpochMs % SEEN_STEP_MS)),
     open: null,
   };
   const watched = (record: ServiceRecord): WatchedService => ({
@@ -152,11 +158,11 @@ function whileUp(
       ),
     ) > record.startEpochMs;
   if (record.open === null && record.site === now.site && !hasRestarted)
-    return watched(
-      now.resources.join() === record.resources.join()
-        ? record
-        : { ...record, ...now, startEpochMs: Math.max(now.startEpochMs, record.startEpochMs) },
-    );
+    return watched({
+      ...record,
+      ...now,
+      startEpochMs: Math.max(now.startEpochMs, record.startEpochMs),
+    });
   const past = endedOutage(before, now.startEpochMs, scene);
   if (record.open === null) logDown(scene, record.site, past);
   logUp(scene, now.site, past);
@@ -172,11 +178,14 @@ function endedOutage(before: WatchedService, startEpochMs: number, scene: Scene)
   const theirs = seen
     .flatMap(({ isSelf, report }) => (isSelf ? [] : (report?.outages?.[ticket.ticket] ?? [])))
     .find(
-      (one) => startEpochMs > 0 && one.startEpochMs === startEpochMs && one.fromEpochMs !== null,
+      (one) =>
+        startEpochMs > 0 &&
+        one.startEpochMs === startEpochMs &&
+        one.fromEpochMs >= before.record.seenEpochMs - SEEN_STEP_MS,
     );
   const outage = before.record.open ?? theirs ?? outageSince(before, scene, false);
   const isLate =
-    startEpochMs > (outage.fromEpochMs ?? 0) &&
+    startEpochMs > outage.fromEpochMs &&
     nowEpochMs - startEpochMs > START_SLACK_MS &&
     (before.upEpochMs === null || before.wasSilent);
   return {
@@ -194,7 +203,7 @@ function outageSince(before: WatchedService, scene: Scene, isObserved: boolean):
   const fromEpochMs = isExact
     ? scene.nowEpochMs
     : atEpochMs === undefined
-      ? upEpochMs
+      ? (upEpochMs ?? Math.max(before.record.seenEpochMs, before.record.startEpochMs))
       : Math.max(atEpochMs, upEpochMs ?? 0);
   return { fromEpochMs, isExact, isPlanned, why: why.slice(0, 1000) };
 }
@@ -224,7 +233,10 @@ function causeOf({ record, upEpochMs, wasSilent }: WatchedService, scene: Scene)
       isPlanned: move.user !== 'failover',
     };
   if (ticket.state === 'nobody') return { why: 'an operator revoked the ticket', isPlanned: true };
-  if (upEpochMs === null) return { why: 'it stopped while this daemon was not running' };
+  if (upEpochMs === null)
+    return {
+      why: `it stopped at ${site} while the daemon of ${seen.find(({ isSelf }) => isSelf)?.address ?? site} was not running`,
+    };
   return report === undefined || wasSilent
     ? { why: `${site} stopped answering` }
     : stopIn(report, site);
@@ -282,9 +294,8 @@ function logUp(
   site: string,
   { fromEpochMs, toEpochMs, isExact, isPlanned, why }: PastOutage,
 ): void {
-  const downMs = fromEpochMs === null ? null : Math.max(0, Math.round(toEpochMs - fromEpochMs));
-  const span =
-    downMs === null ? 'an unknown time' : `${isExact ? '' : 'at most '}${spanText(downMs)}`;
+  const downMs = Math.max(0, Math.round(toEpochMs - fromEpochMs));
+  const span = `${isExact ? '' : 'at most '}${spanText(downMs)}`;
   events.push({
     level: 'info',
     event: 'service-up',

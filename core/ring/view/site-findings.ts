@@ -96,13 +96,13 @@ export function otherDefinitions(facts: SiteFacts): readonly Finding[] {
         model === undefined || definition === undefined
           ? []
           : definitionDifferences(definition, model, isSameKey);
-      return names.length === 0 ? [] : `${id} in ${names.join(', ')}`;
+      return names.length === 0 ? [] : `${names.join(' and ')} of ${id}`;
     });
     return isThere && texts.length > 0
       ? finding(
           'definitions-differ',
           address,
-          `differs from ${holder.address}: ${texts.slice(0, 10).join('; ')}`,
+          `its definition differs from that at ${holder.address}: ${texts.slice(0, 10).join('; ')}`,
         )
       : [];
   });

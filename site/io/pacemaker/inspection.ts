@@ -23,18 +23,18 @@ export const pacemakerInspection = (
     if (isPossible) runOperation(operation, folders, { done });
     else setImmediate(done, answered(OCF.unimplemented));
   },
-  foundRunning: (resource) =>
-    void runTool({
+  foundRunning: (resources) => void refresh(resources, log),
+});
+
+async function refresh(resources: readonly string[], log: Log): Promise<void> {
+  for (const resource of resources) {
+    const { code, detail } = await runTool({
       program: 'crm_resource',
       args: ['--refresh', '--force', '--resource', resource],
       timeoutMs: REFRESH_MS,
-    }).then(({ code, detail }) => {
-      if (code !== 0)
-        log.write({
-          level: 'error',
-          event: 'operation-failed',
-          message: `resource ${resource} runs without its ticket, and Pacemaker does not probe it: ${detail}`,
-          fields: { resource },
-        });
-    }),
-});
+    });
+    const message = `resource ${resource} may run without its ticket, and Pacemaker does not probe it: ${detail}`;
+    if (code !== 0)
+      log.write({ level: 'error', event: 'operation-failed', message, fields: { resource } });
+  }
+}

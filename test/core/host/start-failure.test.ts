@@ -16,7 +16,7 @@ test.each([
   onTestFinished(() => folder.remove());
   const path = join(folder.path, 'handler');
   writeFileSync(path, text, { mode });
-  expect(startFailure(path, errnoCode(spawnSync(path).error) ?? '')).toContain(cause);
+  expect(startFailure(path, errnoCode(spawnSync(path).error))).toContain(cause);
 });
 
 test.each([

@@ -47,6 +47,8 @@ export const postgresPage = ['Set it up', 'Rehearse a failover'].flatMap((title)
   linesOf(sectionOf('docs/postgresql.md', title), hostNames),
 );
 
+export const lastSitePage = linesOf(sectionOf('docs/last-site.md', 'Run the service'), hostNames);
+
 export const witnessPage = linesOf(sectionOf('docs/witness.md', 'Add a witness'), hostNames);
 
 export const clientsPage = ['Checks for load balancers', 'libpq with several hosts', 'DNS'].map(

@@ -26,7 +26,7 @@ geo constraint ticket add db web; geo resource enable files; geo booth ticket gr
     );
     await hosts.say(two, `set -e; ${volume}\n${exported.replace('11.200', '22.200')}`);
     await untilProtected(hosts, one);
-    await untilSaid(hosts, one, 'geo booth ticket explain db', /address.* differs.* ip/);
+    await untilSaid(hosts, one, 'geo booth ticket explain db', /differs.*ip of address/);
     // Two rounds of probes must not find anything.
     await hosts.say(two, 'sleep 22');
     for (const host of [one, two, arbitrator]) {
@@ -97,7 +97,11 @@ testWith(
 
     await hosts.say(two, 'mv /usr/sbin/apache2 /var/apache2');
     console.log(
-      await untilStatus(hosts, arbitrator, /UNPROTECTED: cluster2-node1 is not ready: website/),
+      await untilStatus(
+        hosts,
+        arbitrator,
+        /UNPROTECTED: cluster2-node1 is not ready: website.*program not found/,
+      ),
     );
     await hosts.say(two, 'mv /var/apache2 /usr/sbin/apache2');
     await untilStatus(hosts, arbitrator, /next: cluster2-node1/);

@@ -30,7 +30,7 @@ testWith(
         await say(site, 'mkdir', '/run/web');
         await geo(
           site,
-          `resource create web ocf:pacemaker:Dummy state=/run/web/state --ticket ${TICKET}`,
+          `resource create page ocf:pacemaker:Dummy state=/run/web/state --ticket ${TICKET}`,
         );
       }
       await eventually(one, 'status').toContain('ticket grant');
@@ -39,7 +39,7 @@ testWith(
       const doctor = await geo(two, 'doctor');
       console.log(doctor, await geo(two, 'status'));
       expect(doctor).toContain('resource op add first monitor interval=11s role=Stopped');
-      expect(doctor).not.toContain('resource op add web');
+      expect(doctor).not.toContain('resource op add page');
 
       await say(two, 'touch', '/run/web/state');
       await expect.poll(() => say(two, 'ls', '/run/web'), PATIENCE).toBe('');
@@ -48,7 +48,7 @@ testWith(
       console.log(await geo(two, 'status'), await say(two, 'crm_mon', '-1f'));
 
       await say(two, 'rmdir', '/run/web');
-      await eventually(arbitrator, 'status').toMatch(/UNPROTECTED.*web could not run/);
+      await eventually(arbitrator, 'status').toMatch(/UNPROTECTED.*page could not run/);
       await say(two, 'mkdir', '/run/web');
 
       for (const host of [one, arbitrator]) await geo(host, 'booth stop');

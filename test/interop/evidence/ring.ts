@@ -1,6 +1,6 @@
 // The ring of Getting started with the ticket `db`, and the faults that the tests of this folder cause.
 import { onTestFinished } from 'vitest';
-import { HistoryDocument } from '../../../core/api/documents.ts';
+import type { HistoryDocument } from '../../../core/api/documents.ts';
 import {
   makeDatabaseHosts,
   setUpRing,
@@ -54,7 +54,11 @@ echo out of widgets >&2; exit 3\n`,
 }
 
 export const untilProtected = (hosts: DatabaseHosts, site: Name): Promise<string> =>
-  untilStatus(hosts, site, new RegExp(`^db up at ${site}[^;]*; next: \\S+ \\(ready`));
+  untilStatus(
+    hosts,
+    site,
+    new RegExp(`^db up at ${site}[^;]*; next: \\S+ \\((ready|not confirmed)`),
+  );
 
 export const sitesOfRuns = (hosts: DatabaseHosts): string[] =>
   serviceRuns(hosts).map((run) => run.split(' ')[0] ?? '');

@@ -3,6 +3,7 @@ import { expect } from 'vitest';
 import { testWith } from '../../support/requirements.ts';
 import { untilSaid } from '../chapter/say.ts';
 import { unitFile } from '../chapter/typed-pages.ts';
+import { lastSitePage } from '../chapter/typed-pages.ts';
 import {
   addresses,
   installDebianClusters,
@@ -29,7 +30,7 @@ import {
 } from './ring.ts';
 
 const SHORT = 'expire=15 renewal-freq=5 timeout=1 retries=3';
-const ALONE = 'geo booth ticket grant db --force --without-quorum';
+const ALONE = lastSitePage.map(({ command }) => command.replace(/^sudo /, '')).join('\n');
 
 async function serveAlone(hosts: DatabaseHosts): Promise<void> {
   await Promise.all([hosts.cutPower(one), hosts.cutPower(arbitrator)]);
@@ -124,11 +125,11 @@ testWith(
     await untilProtected(hosts, two);
     expect(await hosts.sql(two, 'select pg_postmaster_start_time()')).toBe(started);
 
-    await hosts.say(two, 'geo resource meta db kill-at-deadline=true --wait');
+    await hosts.say(two, 'geo resource meta postgres-db kill-at-deadline=true --wait');
     await hosts.say(two, CUT);
     await hosts.nextCommit(one);
     expect((await hosts.say(two, 'cat /var/lib/geobooth/booth/*.log')) + hosts.logs(two)).toContain(
-      'killed db',
+      'killed postgres-db',
     );
     expect(await exitOf(hosts, one, 'geo booth witness remove')).toMatchObject({
       code: 1,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { missingStopMonitors } from '../../../core/cluster/scheduler/ticket-loss/stop-monitors.ts';
 import { OCF } from '../../../core/cluster/transition/operation.ts';
-import { inspectionTargets } from '../../../site/cluster/inspection-targets.ts';
+import { inspectionTargets, withFollowers } from '../../../site/cluster/inspection-targets.ts';
 import {
   findingsOf,
   withAnswer,
@@ -75,4 +75,11 @@ test.each([
   expect(missingStopMonitors(webBehind(base).cib, ['db']).map(({ resource }) => resource)).toEqual(
     expected,
   );
+});
+
+test('if a file system is found mounted, the service on it is probed first', () => {
+  expect(withFollowers({ ...webBehind('Filesystem').inspected.target, resource: 'base' })).toEqual([
+    'web',
+    'base',
+  ]);
 });

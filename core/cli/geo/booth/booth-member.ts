@@ -14,18 +14,16 @@ import { askRing } from '../../../client/ask-ring.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { ringBody, sendRing } from '../../../client/fetch-ring.ts';
 import { remotePeer } from '../../../client/find-peer.ts';
-import { commandDial } from '../../../client/command-dial.ts';
 import type { MemberEdit } from '../../../ring/config/edit/member.ts';
 import type { RingMember } from '../../../ring/config/model.ts';
 import { hostsAmong, isWitness, isWitnessAddress } from '../../../ring/config/witness-address.ts';
-import { planChange, showPlan, type Plan } from './member-plan.ts';
+import { isAnswering, planChange, showPlan, type Plan } from './member-plan.ts';
 import { forgetFormerWitnesses, ownSettings, sendSettings } from './witness-settings.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { whileWaiting, type Waiting } from '../../terminal/progress.ts';
 import { printJson, ringWords, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { inviteOne } from '../join/invite.ts';
 import { RELOAD_MS } from '../config/booth-reload.ts';
-import { REQUEST_MS } from '../../../client/dial.ts';
 import { replaceConfig } from '../../../client/here/replace-config.ts';
 
 const LOOK_MS = 1000;
@@ -187,13 +185,6 @@ async function joinLine(
   const change = edit.kind === 'add' ? edit.role : edit.address;
   const invited = await inviteOne(member, self.value, here, change);
   return invited.ok ? `sudo geo booth join${ringWords(flags)} ${invited.value.text}` : null;
-}
-
-async function isAnswering(member: RingMember, { ring }: Plan): Promise<boolean> {
-  const conversation = commandDial(ring)(member, { command: 'list', from: member.id });
-  const answer = await conversation.next(REQUEST_MS);
-  conversation.close();
-  return answer.ok && answer.value.form === 'text';
 }
 
 async function takeOver(

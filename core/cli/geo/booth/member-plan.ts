@@ -11,6 +11,7 @@ import {
 } from '../../../base/problem.ts';
 import type { ApiPeer } from '../../../client/ask-api.ts';
 import { askRing } from '../../../client/ask-ring.ts';
+import { commandDial } from '../../../client/command-dial.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { readConfigFile } from '../../../client/here/config-file.ts';
@@ -19,9 +20,9 @@ import type { OwnRing } from '../../../client/here/own-ring.ts';
 import { readRingKey, type KeyFile } from '../../../client/here/ring-files.ts';
 import { editMember, type MemberEdit } from '../../../ring/config/edit/member.ts';
 import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
-import { isWitness } from '../../../ring/config/witness-address.ts';
+import { hostsAmong, isWitness } from '../../../ring/config/witness-address.ts';
 import { ticketsAfter, type TicketAfter } from '../../../ring/readiness/votes-after.ts';
-import { RingDocument } from '../../../ring/report/ring-documents.ts';
+import type { RingDocument } from '../../../ring/report/ring-documents.ts';
 import type { Call } from '../../terminal/command.ts';
 import { peerOfSite } from '../../terminal/selected-peer.ts';
 import { showDiff, tell, type Terminal } from '../../terminal/terminal.ts';
@@ -109,11 +110,20 @@ async function withPrediction(
   { here, flags }: Pick<Call, 'here' | 'flags'>,
   plan: Omit<Plan, 'tickets'>,
 ): Promise<Result<Plan, readonly Problem[]>> {
+  // The daemon needs some seconds to notice that a member is gone.
+  const kept = hostsAmong(plan.after.members).filter((one) => !plan.added.includes(one));
+  const answers = await Promise.all(kept.map((one) => isAnswering(one, plan)));
+  const stopped = kept.flatMap(({ address }, index) =>
+    answers[index] === true ? [] : address.text,
+  );
   const knowledge = await ownKnowledge(here, REQUEST_MS);
   const tickets =
     knowledge === null
       ? []
-      : ticketsAfter(knowledge, { members: plan.after.members.map(({ address }) => address.text) });
+      : ticketsAfter(knowledge, {
+          stopped,
+          members: plan.after.members.map(({ address }) => address.text),
+        });
   const risks =
     knowledge === null
       ? [
@@ -160,4 +170,16 @@ export function showPlan({ diff, tickets }: Plan, terminal: Terminal): ExitCode 
   for (const { outcome, message } of tickets)
     if (outcome !== 'no-quorum') tell(terminal, 'info', message);
   return exitCode.success;
+}
+
+const ANSWER_MS = 5000;
+
+export async function isAnswering(
+  member: RingMember,
+  { ring }: Pick<Plan, 'ring'>,
+): Promise<boolean> {
+  const conversation = commandDial(ring)(member, { command: 'list', from: member.id });
+  const answer = await conversation.next(ANSWER_MS);
+  conversation.close();
+  return answer.ok && answer.value.form === 'text';
 }

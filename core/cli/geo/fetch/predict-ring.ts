@@ -16,7 +16,7 @@ export async function predictStop(here: Here): Promise<readonly Problem[]> {
   if (knowledge === null) return [];
   const { members, server } = knowledge.ring;
   return lostQuorums(
-    ticketsAfter(knowledge, { members: members.map(({ address }) => address), stopped: server }),
+    ticketsAfter(knowledge, { members: members.map(({ address }) => address), stopped: [server] }),
   );
 }
 

@@ -21,7 +21,6 @@ export function problemLines(
   tickets: Tickets = [],
   names: MemberNames = {},
 ): readonly string[] {
-  if (findings.length === 0) return [];
   const causes = findings.filter((one, index) => !isRepeated(one, findings.slice(0, index)));
   const sorted = loudest.flatMap((weight) => {
     const equal = causes.filter((one) => one.weight === weight);
@@ -30,7 +29,12 @@ export function problemLines(
       ...equal.filter(({ next }) => next === null),
     ];
   });
-  return ['Problems:', ...sorted.flatMap((one) => findingLines(one, paint, tickets, names))];
+  return ['Problems:', 'Notes:'].flatMap((title) => {
+    const own = sorted.filter(({ weight }) => (weight === 'notice') === (title === 'Notes:'));
+    return own.length === 0
+      ? []
+      : [title, ...own.flatMap((one) => findingLines(one, paint, tickets, names))];
+  });
 }
 
 /** Resources that need each other fail for one cause, and one command helps all of them. */
@@ -52,12 +56,21 @@ function findingLines(
   const or = isOther ? 'or, instead of the move, ' : '';
   const place = member === null || message.includes(member) ? '' : `${member}: `;
   return [
-    paint(weight, folded(`  ${oneLine(withNames(names, `${place}${message}`))}`, 4)),
+    ...messageLines(oneLine(withNames(names, `${place}${message}`))).map((line) =>
+      paint(weight, line),
+    ),
     ...(next === null
       ? []
       : [foldedCommand(`    ${or}${stepText({ member, command: next }, names)}`, 6)]),
   ];
 }
+
+/** A message names commands if the operator has to choose. Each gets lines of its own, so that it can be copied. */
+const messageLines = (message: string): readonly string[] =>
+  message.split(/(?<=:) (geo [^;]+)(?:; )?/).flatMap((part, index) => {
+    if (index % 2 === 1) return foldedCommand(`      ${part}`, 8);
+    return part === '' ? [] : folded(`${index === 0 ? '  ' : '    '}${part}`, 4);
+  });
 
 const serviceFaults: readonly ReportedFinding['state'][] = [
   'resource-failed',

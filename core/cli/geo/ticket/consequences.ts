@@ -1,11 +1,14 @@
 /** Tells what follows from a grant or revoke: when the resources start, or which ones still stop. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { askApi } from '../../../client/ask-api.ts';
+import { commandDial } from '../../../client/command-dial.ts';
 import type { Here } from '../../../client/here/here.ts';
+import { requestMemberReport } from '../../../client/request-member-report.ts';
+import { membersSeen } from '../../../ring/readiness/reachability.ts';
 import { ticketIn } from '../../../ring/report/member-report.ts';
 import { Explanation } from '../../../ring/view/explanation.ts';
 import { peerOfSite } from '../../terminal/selected-peer.ts';
-import { ownReports } from '../cib/ring-knowledge.ts';
+import { ownKnowledge } from '../cib/ring-knowledge.ts';
 
 /** Time for the news of the change to reach the daemon of this host. */
 const PATIENCE_MS = 2000;
@@ -42,22 +45,20 @@ export async function ticketNews(changed: ChangedTicket, here: Here): Promise<st
 const isAfter = ({ change, site }: ChangedTicket, { holder, standing }: Explanation): boolean =>
   change === 'grant' ? holder === site : standing === 'revoked';
 
-/** Longer than a member keeps a report. */
-const REPORT_MS = 4000;
-
-/** Only a report that is newer than the grant counts, because the cause may have changed. null: none has arrived. */
+/** Asks the site itself, because an earlier report may have another cause. null: it runs booth, or does not answer. */
 export async function handlerFailure(
   { ticket, site }: ChangedTicket,
   here: Here,
 ): Promise<string | null> {
-  const sinceMs = performance.now();
-  for (let passedMs = 0; passedMs < REPORT_MS; passedMs = performance.now() - sinceMs) {
-    const { report = null, agoMs = null } =
-      (await ownReports(here))?.members.find(({ address }) => address === site) ?? {};
-    if (report === null) return null;
-    const found = ticketIn(report, ticket)?.obstacles.find(({ code }) => code === 'handler-failed');
-    if (found !== undefined && (agoMs ?? Infinity) < passedMs) return found.message;
-    await sleep(ASK_AGAIN_MS);
-  }
-  return null;
+  const [knowledge, ring] = await Promise.all([ownKnowledge(here), here.ring()]);
+  const seen =
+    knowledge === null ? undefined : membersSeen(knowledge).find(({ address }) => address === site);
+  if (!ring.ok || seen?.isGeobooth !== true) return null;
+  const asked = await requestMemberReport(seen.member, {
+    dial: commandDial(ring.value),
+    from: seen.member.id,
+    timeoutMs: PATIENCE_MS,
+  });
+  const obstacles = asked.ok ? ticketIn(asked.value.report, ticket)?.obstacles : undefined;
+  return obstacles?.find(({ code }) => code === 'handler-failed')?.message ?? null;
 }

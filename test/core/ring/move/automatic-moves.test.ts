@@ -5,7 +5,7 @@ import {
   type AutomationContext,
 } from '../../../../core/ring/move/automatic-moves.ts';
 import type { MoveOutcome } from '../../../../core/ring/move/model.ts';
-import { SiteTicketReport } from '../../../../core/ring/report/member-report.ts';
+import type { SiteTicketReport } from '../../../../core/ring/report/member-report.ts';
 import { knowledgeOf, TICKET, unreachable, type KnowledgePlan } from '../view/knowledge.ts';
 
 const [self, other] = ['192.0.2.11', '192.0.2.12'];

@@ -37,7 +37,7 @@ test.each<[string, KnowledgePlan, number[], string[], number?]>([
 ])('%s', (_, plan, members, ...[expected, stopped = 0]) => {
   const found = ticketsAfter(knowledgeOf(plan), {
     members: members.map(address),
-    stopped: address(stopped),
+    stopped: [address(stopped)],
   });
   expect(found.map(({ outcome }) => outcome)).toEqual(expected);
 });

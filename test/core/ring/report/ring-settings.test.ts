@@ -11,6 +11,6 @@ test.each([
   ['that host has removed it', follower, false, [withdrawn.ring], false],
   ['a member returns that has missed the removal', withdrawn, false, [follower.ring], false],
   ['one host has removed it, but another still has it', setter, true, [withdrawn.ring], true],
-])('move-on-failure after %s', (_, stored, isOwn, others, expected) => {
+])('move-on-failure after %s', (_, stored, isOwn, ...[others, expected]) => {
   expect(agreedSettings(stored, isOwn, others).ring.movesOnFailure).toBe(expected);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { MemberReport } from '../../../../core/ring/report/member-report.ts';
+import type { MemberReport } from '../../../../core/ring/report/member-report.ts';
 import { exposures } from '../../../../core/ring/view/exposure.ts';
 import type { ExceptionName } from '../../../simulation/exceptions.ts';
 import { knowledgeOf } from './knowledge.ts';

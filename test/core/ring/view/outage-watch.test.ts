@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SiteTicketReport } from '../../../../core/ring/report/member-report.ts';
+import type { SiteTicketReport } from '../../../../core/ring/report/member-report.ts';
 import { watchOutages, type OutageWatch } from '../../../../core/ring/view/outage-watch.ts';
 import { knowledgeOf, unreachable, type KnowledgePlan } from './knowledge.ts';
 

@@ -150,6 +150,7 @@ Ring booth as 192.0.2.11 sees it: 2 of 3 members can vote: the loss of 1 more
 Problems:
   192.0.2.12: db: the ticket is in standby
     on 192.0.2.12: geo booth ticket unstandby db
+Notes:
   192.0.2.12 runs geobooth 2, other members run 1
 
 Resources of this site:

@@ -51,7 +51,9 @@ describe('geo', () => {
       code: 0,
       out: expect.stringMatching(/^geo \S+ \(geobooth\)\n$/),
     });
-    expect((await geo('--help')).out).toMatch(/Exit codes:\n {2}0 [^]*\n {2}1 [^]*\n {2}3 /);
+    expect((await geo('--help')).out).toMatch(/Exit codes:\n {2}0 [^]*\n {2}1 /);
+    expect((await geo('--help')).out).toMatch(/geo booth setup[^]*\n {2}move [^]*\n {2}history /);
+    expect((await geo('move', '--help')).out).toMatch(/Exit codes:[^]*\n {2}3 /);
   });
 
   test.each([
