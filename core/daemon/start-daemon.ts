@@ -87,10 +87,8 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   closeLater('member', close, MEMBER_STEP_MS);
   farewell = () => announceStop(running.member, memberDial(running.member, clock));
   requests.passTo(running, history);
-  const onChange = (next: DaemonSettings): void => {
-    for (const heed of [follow, events.follow]) heed(next);
-    void keepAddresses(next, log);
-  };
+  const followers = [follow, events.follow, (next: DaemonSettings) => keepAddresses(next, log)];
+  const onChange = (next: DaemonSettings): void => followers.forEach((heed) => void heed(next));
   const remembered = keepAddresses(settings, log);
   const reloads = reloading(settings, { running, clock, log, onChange });
   // Loaded only now: the member already renews its leases meanwhile.

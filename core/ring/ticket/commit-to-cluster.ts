@@ -4,6 +4,7 @@
  * Arbitrators have no cluster.
  */
 import { after, earlier, type Instant } from '../../base/instant.ts';
+import { survivorToYieldTo } from './holders.ts';
 import { leaseEnd } from './lease-times.ts';
 import { servesAlone } from './sole-holding.ts';
 import { isSite, nameOf, type Turn, answerWith, change, tell } from './turn.ts';
@@ -37,7 +38,7 @@ export function tryCommitGrant(turn: Turn): void {
   const { commit } = state;
   if (!isSite(context) || state.isSteppingDown || state.revokeRequest !== null) return;
   if (state.role !== 'leader' || !hasQuorumBehind(turn)) return;
-  if (state.sole?.isRevoked === true) return;
+  if (state.sole?.isRevoked === true || survivorToYieldTo(turn) !== null) return;
   if (context.config.mode === 'automatic' && !passGate(turn)) return tellPending(turn);
   if (commit.wanted === 'granted' && (commit.isInFlight || commit.stored === 'granted')) return;
   if (commit.retryAt === null || commit.retryAt <= context.now)
@@ -140,8 +141,9 @@ function startCommit(turn: Turn, wanted: 'granted' | 'revoked', owner: number): 
   const sequence = commit.sequence + 1;
   const isKept = commit.stored === wanted;
   const leaseUntil = wanted === 'granted' ? (lease?.until ?? null) : null;
+  const isServing = wanted === 'granted' && (lease === null || stopsAt(lease) > turn.context.now);
   change(turn, {
-    ...(wanted === 'granted' ? { servedEpochMs: Math.round(turn.context.epochMs) } : {}),
+    ...(isServing ? { servedEpochMs: Math.round(turn.context.epochMs) } : {}),
     commit: {
       ...commit,
       sequence,

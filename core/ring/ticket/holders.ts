@@ -3,6 +3,7 @@ import type { MemberId } from '../../base/address.ts';
 import type { Instant } from '../../base/instant.ts';
 import { servesWithoutLease } from '../wire/leaseless.ts';
 import type { HeardLeader, RevokedHolder, TicketState } from './state.ts';
+import type { TicketContext } from './turn.ts';
 
 /** The site that holds or is just acquiring the ticket, while its lease may still run; else null. */
 export function liveHolder(state: TicketState, now: Instant): MemberId | null {
@@ -69,3 +70,20 @@ export function shownRevoke({ holder, heard, sole }: TicketState): RevokedHolder
 }
 
 export const isShownRevoked = (state: TicketState): boolean => shownRevoke(state) !== null;
+
+/** R22: a site that serves without a lease, while this one has a lease but does not run the service; null: there is none. */
+export function survivorToYieldTo({
+  state,
+  context: { now, self },
+}: {
+  readonly state: TicketState;
+  readonly context: TicketContext;
+}): MemberId | null {
+  const { lease, sole, commit, grantRequest } = state;
+  const isExempt =
+    lease === null ||
+    sole !== undefined ||
+    commit.wanted === 'granted' ||
+    grantRequest?.isForced === true;
+  return isExempt ? null : (leaselessHolder(state, now, self.id)?.id ?? null);
+}

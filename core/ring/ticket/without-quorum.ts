@@ -15,6 +15,8 @@ import { commitRevoke, commitWithoutLease } from './commit-to-cluster.ts';
 import { planFailover } from './election-times.ts';
 import { abandonElection, standForElection } from './election.ts';
 import { lastLedTerm } from './gate.ts';
+import { beginStepDown } from './give-away.ts';
+import { survivorToYieldTo } from './holders.ts';
 import type { CopyInput, PeerMessage } from './input.ts';
 import { loseLeadership } from './lease-expiry.ts';
 import { onRevokeRequest } from './revoke.ts';
@@ -71,7 +73,7 @@ export function holdAlone(turn: Turn): void {
 /** Runs at the end of each step. */
 export function keepServing(turn: Turn): void {
   const { sole, lease, commit } = turn.state;
-  if (sole === undefined) return;
+  if (sole === undefined) return yieldToSurvivor(turn);
   if (lease !== null) {
     const isEnforced = commit.leaseUntil !== null && !commit.isInFlight && commit.failures === 0;
     if (isEnforced || sole.isRevoked) rejoin(turn, sole);
@@ -83,6 +85,15 @@ export function keepServing(turn: Turn): void {
     (commit.isInFlight || commit.stored === 'granted');
   if (!sole.isRevoked && !isInForce && commit.retryAt === null && !isJustBooted(turn))
     commitWithoutLease(turn);
+}
+
+/** Otherwise a holder that was only cut off would keep its lease, and the ticket could never become an ordinary one again. */
+function yieldToSurvivor(turn: Turn): void {
+  const { role, isSteppingDown, revokeRequest } = turn.state;
+  const site =
+    role === 'leader' && !isSteppingDown && revokeRequest === null ? survivorToYieldTo(turn) : null;
+  if (site !== null)
+    beginStepDown(turn, `${nameOf(turn.context, site)} runs the service without a quorum`);
 }
 
 /** The journal may come from a backup, so the other members get the time to say that the holding has ended. */

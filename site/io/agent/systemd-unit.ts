@@ -10,6 +10,7 @@ import {
   type NodeAttribute,
   type OperationOutcome,
 } from '../../../core/cluster/transition/operation.ts';
+import { canFindUnits } from '../kill/find-processes.ts';
 import { agentSurroundings } from './agent-file.ts';
 import type { AgentFolders } from '../../../core/host/agent-folders.ts';
 import type { ProgramEnd } from '../../../core/host/bounded-program.ts';
@@ -87,7 +88,10 @@ async function prepareKill(call: UnitCall): Promise<readonly NodeAttribute[]> {
   const name = killAttribute(resource);
   if (!asksForKill) return hasChanged ? [{ name, value: null }] : [];
   const values = valuesIn(await systemctl(call, ['show', '-p', KILL_PROPERTIES, '--', unit]));
-  const [id, obstacle] = [values.get('Id'), killObstacle(values)];
+  const id = values.get('Id');
+  const obstacle = canFindUnits()
+    ? killObstacle(values)
+    : 'the control groups of systemd are not visible to the daemon';
   return id === undefined
     ? []
     : [{ name, value: obstacle === null ? id : `${KILL_REFUSED}${obstacle}` }];

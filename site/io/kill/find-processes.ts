@@ -79,18 +79,23 @@ export const pidsWith = (trait: Trait, identity: string): number[] =>
           identityOf(pid, trait) === identity,
       );
 
+/** False: `pidsOfUnit` would find nothing, whatever runs. */
+export const canFindUnits = (): boolean => systemdRoot(textOf(1, 'cgroup')) !== undefined;
+
 export function pidsOfUnit(unit: string): number[] {
   const manager = textOf(1, 'cgroup');
   return allPids().filter((pid) => unitOf(textOf(pid, 'cgroup'), manager) === unit);
 }
 
-const groupIn = (cgroups: string): string =>
-  (/^\d+:name=systemd:(.*)$/m.exec(cgroups) ?? /^0::(.*)$/m.exec(cgroups))?.[1] ?? '';
+/** How the line of a process begins in the hierarchy that systemd manages. A host can have others, even one named systemd. */
+const systemdRoot = (ofManager: string): string | undefined =>
+  /^(\d+:(?:name=systemd)?:.*\/)init\.scope$/m.exec(ofManager)?.[1];
 
 /** The unit of the system manager to which a process belongs. Units of users and containers are nested in one of those. */
 export function unitOf(cgroups: string, ofManager: string): string | undefined {
-  const [group, root] = [groupIn(cgroups), groupIn(ofManager).replace(/init\.scope$/, '')];
-  if (!group.startsWith(root)) return undefined;
+  const root = systemdRoot(ofManager);
+  if (root === undefined) return undefined;
+  const group = cgroups.split('\n').find((line) => line.startsWith(root)) ?? '';
   // systemd puts an underscore before a name that could be taken for a file of the kernel.
   return group
     .slice(root.length)

@@ -6,6 +6,7 @@ import { errnoCode } from '../../../core/host/errno.ts';
 import type { GuardStop } from '../../embedded/contract.ts';
 import { endNotedOperations, type OperationRecords } from '../agent/operation-record.ts';
 import {
+  canFindUnits,
   identityIn,
   identityOf,
   pidsOfUnit,
@@ -49,7 +50,7 @@ export function createKiller(runtime: () => string, records: OperationRecords): 
     reading.delete(trait.path);
   };
   const killOne = async (target: KillTarget): Promise<boolean> => {
-    if (target.kind === 'unit') return killAll(() => pidsOfUnit(target.unit));
+    if (target.kind === 'unit') return canFindUnits() && killAll(() => pidsOfUnit(target.unit));
     const trait = traitOf(target, runtime());
     const known = rememberedIdentity(trait);
     const isEnded = killAll(() => pidsWith(trait, known));

@@ -34,7 +34,6 @@ geo constraint ticket add db web; geo resource enable files; geo booth ticket gr
       expect(await hosts.say(host, 'geo status --check')).toMatch(/^OK/);
       expect(await hosts.say(host, 'geo doctor')).toContain('unguarded-host');
     }
-    console.log(await hosts.say(two, 'geo status; geo doctor; geo booth ticket explain db'));
     expect(await history(hosts, two, 'ran-without-ticket')).toEqual([]);
 
     await hosts.say(two, 'mount --bind /var/volume /var/web && apache2 -f /var/web/apache2.conf');
@@ -71,7 +70,6 @@ geo constraint ticket add db web; geo resource enable files; geo booth ticket gr
     expect(await hosts.say(arbitrator, 'geo booth stop; geo booth start')).toMatch(
       /Warning.*db would stop/,
     );
-    console.log(await hosts.say(two, 'geo history'));
   },
 );
 
@@ -96,12 +94,10 @@ testWith(
     await hosts.say(one, grant);
 
     await hosts.say(two, 'mv /usr/sbin/apache2 /var/apache2');
-    console.log(
-      await untilStatus(
-        hosts,
-        arbitrator,
-        /UNPROTECTED: cluster2-node1 is not ready: website.*program not found/,
-      ),
+    await untilStatus(
+      hosts,
+      arbitrator,
+      /UNPROTECTED: cluster2-node1 is not ready: website.*program not found/,
     );
     await hosts.say(two, 'mv /var/apache2 /usr/sbin/apache2');
     await untilStatus(hosts, arbitrator, /next: cluster2-node1/);

@@ -35,7 +35,6 @@ testWith(
       await untilProtected(hosts, one);
     }
     expect(sitesOfRuns(hosts)).toEqual([one]);
-    console.log(await hosts.say(one, 'geo booth ticket explain db; geo simulate ring'));
 
     await hosts.say(one, CUT);
     await untilStatus(hosts, two, /^db up at cluster2-node1/);
@@ -52,7 +51,6 @@ testWith(
     await hosts.say(one, `geo booth ticket standby db; ${CUT}`);
     await untilStatus(hosts, two, /^db up at cluster2-node1/);
     expect(sitesOfRuns(hosts)).toEqual([one, two, one, two]);
-    console.log(await hosts.say(arbitrator, 'geo history'));
   },
 );
 
@@ -77,7 +75,6 @@ testWith(
         .toBeGreaterThanOrEqual(crashes);
     }
     await untilStatus(hosts, two, /^db up at cluster2-node1/);
-    console.log(await hosts.say(two, 'geo history'));
     expect(JSON.stringify(await history(hosts, two, 'service-down'))).toContain(
       'code 3: out of widgets',
     );

@@ -37,7 +37,6 @@ testWith(
       await geo(one, `booth ticket grant ${TICKET} -w`);
       await eventually(arbitrator, 'status').toMatch(/^T up at .*\(ready\)/);
       const doctor = await geo(two, 'doctor');
-      console.log(doctor, await geo(two, 'status'));
       expect(doctor).toContain('resource op add first monitor interval=11s role=Stopped');
       expect(doctor).not.toContain('resource op add page');
 
@@ -45,15 +44,18 @@ testWith(
       await expect.poll(() => say(two, 'ls', '/run/web'), PATIENCE).toBe('');
       await eventually(arbitrator, 'history --output-format json').toContain('ran-without-ticket');
       await eventually(arbitrator, 'status').toMatch(/^T up at .*\(ready\)/);
-      console.log(await geo(two, 'status'), await say(two, 'crm_mon', '-1f'));
 
       await say(two, 'rmdir', '/run/web');
       await eventually(arbitrator, 'status').toMatch(/UNPROTECTED.*page could not run/);
       await say(two, 'mkdir', '/run/web');
 
-      for (const host of [one, arbitrator]) await geo(host, 'booth stop');
+      for (const host of [one, arbitrator]) {
+        const [, pid = ''] =
+          /booth_pid=(\d+)/.exec(await say(host, join(distDirectory, 'booth'), 'status')) ?? [];
+        await say(host, 'kill', '-KILL', pid);
+      }
       await expect.poll(() => runs(one).every(({ toMs }) => toMs < Infinity), PATIENCE).toBe(true);
-      console.log(await geo(two, `booth ticket grant ${TICKET} --force --without-quorum`));
+      await geo(two, `booth ticket grant ${TICKET} --force --without-quorum`);
       await untilRunning(two);
       const alone = runs(two);
       for (const host of [one, arbitrator]) await start(host);

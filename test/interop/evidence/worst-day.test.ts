@@ -35,8 +35,7 @@ const ALONE = lastSitePage.map(({ command }) => command.replace(/^sudo /, '')).j
 async function serveAlone(hosts: DatabaseHosts): Promise<void> {
   await Promise.all([hosts.cutPower(one), hosts.cutPower(arbitrator)]);
   await untilSaid(hosts, two, 'geo status', /--force --without-quorum/);
-  console.log(await hosts.say(two, 'geo status'));
-  console.log(await hosts.say(two, ALONE));
+  await hosts.say(two, ALONE);
   await untilStatus(hosts, two, /^db up at cluster2-node1.*WITHOUT QUORUM/);
 }
 
@@ -51,12 +50,6 @@ testWith(
     await hosts.cutPower(two);
     await hosts.restorePower(two);
     await untilStatus(hosts, two, /^db up at cluster2-node1.*WITHOUT QUORUM/);
-    console.log(
-      await hosts.say(
-        two,
-        'geo status; booth list; geo booth ticket held db; geo booth ticket term db',
-      ),
-    );
     expect(await exitOf(hosts, two, 'geo status --check')).toMatchObject({ code: 2 });
     const runs = serviceRuns(hosts);
     await hosts.restorePower(arbitrator);
@@ -66,7 +59,6 @@ testWith(
     expect(serviceRuns(hosts)).toEqual(runs);
     await hosts.cutPower(two);
     await untilStatus(hosts, one, /^db up at cluster1-node1/);
-    console.log(await hosts.say(one, 'geo history'));
   },
 );
 
@@ -100,7 +92,6 @@ testWith(
       'geo booth join',
       invitationIn(await untilSaid(hosts, two, 'cat /run/said', /geobooth1/)),
     );
-    console.log(await replaced);
     expect(await replaced).toMatchObject({ code: 0 });
     await hosts.say('client', await hosts.say(two, 'geo resource config --output-format cmd'));
     await untilProtected(hosts, two);
@@ -158,7 +149,6 @@ for (const winner of [one, two])
         await hosts.sql(site, `insert into commits values ('${site}')`);
       await hosts.say(two, HEAL);
       for (const host of [one, two, arbitrator]) await untilStatus(hosts, host, /DANGER/);
-      console.log(await hosts.say(arbitrator, 'geo status'));
       for (const site of [one, two])
         expect(await hosts.sql(site, 'select id from commits')).toBe(site);
 

@@ -14,7 +14,9 @@ export const killMutants: readonly Mutant[] = [
     rule: 'R14',
     recreates: 'only the daemon kills, so the service of a dead daemon takes its whole stop',
     edits: [guardNeverKills],
-    seeds: 20,
+    scenarios: ['killed-by-the-guard'],
+    seeds: 10,
+    theme: 'killed-by-the-guard',
     checkers: ['mutual-exclusion'],
   },
   {
@@ -36,7 +38,9 @@ export const killMutants: readonly Mutant[] = [
         replace: 'true ||',
       },
     ],
-    seeds: 20,
+    scenarios: ['killed-by-the-guard'],
+    seeds: 10,
+    theme: 'killed-by-the-guard',
     checkers: ['mutual-exclusion'],
   },
 ];

@@ -1,28 +1,37 @@
 /** Mutants of the code that moves services. */
 import type { Mutant } from './mutant.ts';
 
-const mutant = (
-  name: string,
-  recreates: string,
-  [file, find, replace]: [string, string, string],
-): Mutant => ({
-  name,
+const caughtIn = (theme: string) => ({
   rule: 'R17',
-  recreates,
-  edits: [{ file: `core/ring/move/${file}.ts`, find, replace }],
-  seeds: 20,
+  theme,
+  scenarios: [theme],
+  seeds: 10,
   checkers: ['moves'],
 });
 
 export const moveMutants: readonly Mutant[] = [
-  mutant('move-succeeds-unseen', 'a move reports success before the service runs at its target', [
-    'step',
-    'if (isHeldHere && idle.length === 0)',
-    'if (true)',
-  ]),
-  mutant(
-    'move-waits-for-ever',
-    'a move waits only for events, although a site that dies announces nothing',
-    ['move-procedure', 'validMs(state, facts);', '1e10;'],
-  ),
+  {
+    name: 'move-succeeds-unseen',
+    recreates: 'a move reports success before the service runs at its target',
+    edits: [
+      {
+        file: 'core/ring/move/step.ts',
+        find: 'if (isHeldHere && idle.length === 0)',
+        replace: 'if (true)',
+      },
+    ],
+    ...caughtIn('target-breaks-during-a-move'),
+  },
+  {
+    name: 'move-ignores-answers',
+    recreates: 'a move drops the answers to its requests, and so never ends',
+    edits: [
+      {
+        file: 'core/ring/move/procedure.ts',
+        find: 'answer: input.answer',
+        replace: "phase: { kind: 'observing' }, awaited: -1",
+      },
+    ],
+    ...caughtIn('target-dies-during-a-move'),
+  },
 ];

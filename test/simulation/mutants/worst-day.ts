@@ -27,11 +27,11 @@ export const worstDayMutants: readonly Mutant[] = [
     'the last site does not start its service again after a reboot',
     [ALONE, '!isJustBooted(turn)', 'false'],
   ),
-  mutant(
-    'survivor-rejoins-unasked',
-    'the last site stands for election before the other sites have shown that they did not serve',
-    [ALONE, 'cleared.includes(id)', 'true'],
-  ),
+  mutant('survivor-rejoins-unasked', 'the last site assumes that the other sites have not served', [
+    ALONE,
+    '      cleared: [],',
+    '      cleared: otherSiteIds(context),',
+  ]),
   mutant(
     'first-lease-stops-pacemaker',
     'the rules of the first lease are written without what allows the nodes to run the service',

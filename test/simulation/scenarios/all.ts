@@ -15,6 +15,7 @@ import { quorumScenarios } from './quorums.ts';
 import { reloadScenarios } from './reloads.ts';
 import { ringScenarios } from './ring.ts';
 import { rolloutScenarios } from './rollouts.ts';
+import { serviceScenarios } from './services.ts';
 import { shutdownScenarios } from './shutdowns.ts';
 import type { Scenario } from './scenario.ts';
 import { suspensionScenarios } from './suspensions.ts';
@@ -39,6 +40,7 @@ export const allScenarios: readonly Scenario[] = [
   ...copyScenarios,
   ...idleSiteScenarios,
   ...witnessScenarios,
+  ...serviceScenarios,
 ];
 
 export function scenarioNamed(name: string): Scenario {

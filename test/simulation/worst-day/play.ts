@@ -203,6 +203,11 @@ export function playWorstDay(seed: number, options: SeedOptions = {}): Promise<S
       });
       expectAt(AT.ordinary, winner, { 'quorum-restored': winner === 'B' });
       expectAt(AT.end - 1000, winner === 'A' ? 'B' : 'A');
+      const onLogged = (event: string): void => {
+        events.add(event);
+        if (event === 'quorum-restored' && hosts[0]?.isServing() !== true)
+          report(`${ending}: the ticket is an ordinary one before A has returned`);
+      };
       const onResource = (host: string, isStart: boolean): void => {
         if (nowMs() < AT.return || nowMs() > AT.ordinary) return;
         if (isStart && host === 'A' && !(isSplit && nowMs() < AT.meeting))
@@ -211,7 +216,7 @@ export function playWorstDay(seed: number, options: SeedOptions = {}): Promise<S
       };
       return {
         observe: (seen) => {
-          if (seen.kind === 'logged') events.add(seen.event.event);
+          if (seen.kind === 'logged') onLogged(seen.event.event);
           if (seen.kind === 'resource') onResource(seen.host, seen.state === 'running');
           if (seen.kind !== 'granting') return;
           if (nowMs() > AT.ordinary && seen.term <= token)

@@ -31,9 +31,16 @@ test.each([
 test.each([
   ['0::/system.slice/web.service', 'web.service'],
   ['0::/system.slice/system-db.slice/db@1.service/workers', 'db@1.service'],
-  ['1:name=systemd:/system.slice/_cpu.service\n0::/', 'cpu.service'],
+  ['1:name=systemd:/\n0::/system.slice/_cpu.service', 'cpu.service'],
   ['0::/user.slice/user-1.slice/user@1.service/app.slice/web.service', 'user@1.service'],
   ['0::/machine.slice/box.scope/system.slice/web.service', 'box.scope'],
 ])('a process in %j belongs to %s', (groups, unit) => {
   expect(unitOf(groups, '0::/init.scope')).toBe(unit);
+});
+
+test.each([
+  ['1:name=systemd:/box/init.scope\n0::/', 'web.service'],
+  ['1:name=systemd:/\n0::/', undefined],
+])('the hierarchy is that in which process 1 has its scope: %j', (ofManager, unit) => {
+  expect(unitOf('1:name=systemd:/box/system.slice/web.service\n0::/', ofManager)).toBe(unit);
 });

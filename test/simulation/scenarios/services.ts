@@ -1,0 +1,52 @@
+/** Directed plans about killing and moving a service. */
+import type { HostPlan } from '../../../site/simulation/plan.ts';
+import { grant, host, LEASE_MS, planOf } from './plan-of.ts';
+import type { Scenario } from './scenario.ts';
+
+const ringWith = (service: Partial<HostPlan>): readonly HostPlan[] => [
+  { ...host('A', 'site'), ...service },
+  { ...host('B', 'site'), ...service },
+  host('C', 'arbitrator'),
+];
+const move = { atMs: 100_000, kind: 'move', host: 'C', ticket: 'db', to: 'B' } as const;
+
+export const serviceScenarios: readonly Scenario[] = [
+  {
+    name: 'killed-by-the-guard',
+    story:
+      'The daemon of the holder dies. Its service needs a whole lease to stop, so the guard must kill it.',
+    plan: planOf({
+      hosts: ringWith({ stopMs: LEASE_MS, mayBeKilled: true }),
+      items: [
+        grant('A'),
+        { atMs: 40_000, kind: 'kill', host: 'A', tornRate: 1, forMs: 4 * LEASE_MS },
+      ],
+    }),
+  },
+  {
+    name: 'target-breaks-during-a-move',
+    story:
+      'The service cannot start at the target of a move. The move must say so, and bring it back.',
+    plan: planOf({
+      hosts: ringWith({ stopMs: 5000 }),
+      items: [
+        grant('A'),
+        move,
+        { atMs: 102_000, kind: 'broken-service', host: 'B', forMs: LEASE_MS },
+      ],
+    }),
+  },
+  {
+    name: 'target-dies-during-a-move',
+    story:
+      'The target of a move loses its power while the service stops. The move must bring it back.',
+    plan: planOf({
+      hosts: ringWith({ stopMs: 5000 }),
+      items: [
+        grant('A'),
+        move,
+        { atMs: 102_000, kind: 'power-loss', host: 'B', draw: 0, forMs: 4 * LEASE_MS },
+      ],
+    }),
+  },
+];
