@@ -63,7 +63,10 @@ export const MoveRequest = Type.Object(
 export type MoveRequest = Static<typeof MoveRequest>;
 
 export const MoveQuery = Type.Object(
-  { isDrain, site: Type.Optional(Type.String({ minLength: 1, maxLength: 64 })) },
+  {
+    isDrain: Type.Optional(Type.Enum(['true', 'false'])),
+    site: Type.Optional(Type.String({ minLength: 1, maxLength: 64 })),
+  },
   { additionalProperties: false },
 );
 

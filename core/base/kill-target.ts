@@ -15,6 +15,6 @@ export type KillTarget =
 
 /** Such a program has another daemon run the service, which would outlive the kill. */
 export const launcherIn = (commandLine: string): string | undefined =>
-  /(?:^|[\s/=])(docker(?:-compose)?|podman(?:-compose)?|nerdctl|ctr|lxc|incus|machinectl|virsh|systemd-run|systemctl)(?:\s|$)/.exec(
+  /(?<![\w.-])(docker(?:-compose)?|podman(?:-compose)?|nerdctl|ctr|lxc|incus|machinectl|virsh|systemd-run|systemctl)(?![\w./-])/.exec(
     commandLine,
   )?.[1];

@@ -3,7 +3,8 @@ import type { Cib } from '../../core/cluster/cib/model.ts';
 import { historyOf } from '../../core/cluster/cib/query.ts';
 import { parseBoolean } from '../../core/cluster/cib/value.ts';
 import { metaOf, type Member } from '../../core/cluster/scheduler/host-primitives.ts';
-import { ticketDependents } from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
+import { whyUnmanaged } from '../../core/cluster/scheduler/ticket-loss/cannot-stop.ts';
+import { gatedResources } from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
 import {
   basesIn,
   isMonitor,
@@ -18,7 +19,12 @@ export const VALIDATE_META = 'validate-at-standby';
 
 export interface InspectionTarget {
   readonly resource: string;
-  readonly isStopped: boolean;
+  /** As the cluster has recorded it. */
+  readonly role: string;
+  /** Only the promoted role needs the ticket. */
+  readonly isOnlyPromoted: boolean;
+  /** The host would be fenced if the cluster took it for running. */
+  readonly mayFence: boolean;
   /** The stopped resources of its chain, in the order of their starts. */
   readonly chain: readonly string[];
   /** null: the resource has a recurring monitor that would notice, or the site holds its ticket. */
@@ -45,10 +51,13 @@ export function inspectionTargets(
 ): (ticket: string) => readonly InspectionTarget[] {
   const roles = new Map(resources.map(({ id, role }) => [id, role]));
   const isStopped = ({ primitive }: Member): boolean => roles.get(primitive.id) === 'stopped';
+  const fencing = new Set(
+    cib.constraints.flatMap(({ ticket, lossPolicy }) => (lossPolicy === 'fence' ? ticket : [])),
+  );
   const basesOf = basesIn(cib);
   const here = cib.nodes.find(({ name }) => name === node) ?? { id: '1', name: node };
   return (ticket) =>
-    ticketDependents(cib, ticket)
+    gatedResources(cib, ticket)
       .flatMap((list) => {
         const members = list.filter(
           ({ inBundle, primitive }) => inBundle === undefined && primitive.class !== 'stonith',
@@ -58,15 +67,19 @@ export function inspectionTargets(
       })
       .map(({ member, chain }) => {
         const { id, operations } = member.primitive;
-        const isIdle = isStopped(member) && cib.tickets.get(ticket)?.isGranted !== true;
+        const role = roles.get(id) ?? 'unknown';
+        const isAway = cib.tickets.get(ticket)?.isGranted !== true;
+        const isIdle = isAway && role === 'stopped';
         const call = (operation: 'monitor' | 'validate-all'): AgentOperation =>
           operationFor(cib, member, { operation, intervalMs: 0 }, here);
         const intervals = operations.flatMap((one) => (isMonitor(one) ? one.intervalMs : []));
         return {
           resource: id,
-          isStopped: isStopped(member),
+          role,
+          isOnlyPromoted: member.isOnlyPromoted,
+          mayFence: fencing.has(ticket),
           chain,
-          probe: isIdle && cib.isOneHost === true ? call('monitor') : null,
+          probe: isAway && needsProbe(cib, member, role) ? call('monitor') : null,
           probeEveryMs: Math.min(PROBE_EVERY_MS, ...intervals),
           validation:
             isIdle && parseBoolean(metaOf(cib, member, VALIDATE_META) ?? '') !== false
@@ -130,4 +143,17 @@ const withHostChecks = (call: AgentOperation): AgentOperation => ({
  * under a service that runs too, whose agent would then no longer find it.
  */
 export const withFollowers = ({ resource, chain }: InspectionTarget): readonly string[] =>
-  chain.slice(chain.indexOf(resource)).toReversed();
+  chain.includes(resource) ? chain.slice(chain.indexOf(resource)).toReversed() : [resource];
+
+/** No recurring monitor would notice that its role has changed. */
+function needsProbe(cib: Cib, member: Member, role: string): boolean {
+  if (cib.isOneHost !== true) return false;
+  if (role !== 'started' && role !== 'promoted') return role === 'stopped';
+  const isWatched = member.primitive.operations.some(
+    (one) =>
+      isMonitor(one) &&
+      one.role !== 'Stopped' &&
+      (one.role === 'Promoted') === (role === 'promoted'),
+  );
+  return !isWatched || whyUnmanaged(cib, member) !== null;
+}

@@ -50,7 +50,7 @@ export function withTarget(
       ...before,
       target,
       ...(target.probe === null ? { dueAtMs } : {}),
-      validation: target.isStopped ? before.validation : passed,
+      validation: target.role === 'stopped' ? before.validation : passed,
     };
   const isChanged =
     before.target.validation !== null &&
@@ -95,20 +95,27 @@ export function withAnswer(
       },
       mustAct: false,
     };
+  const { role, isOnlyPromoted, probeEveryMs } = before.target;
   const state = probedState(answer);
-  // A service that was started by hand may well fail its monitor. An agent that fails every probe is not stopped again and again.
-  const hasBegunToFail =
-    state === 'failed' && (before.probe === undefined || probedState(before.probe) === 'stopped');
+  const hasChanged = isRole(state) && state !== role;
+  const isFound = hasChanged && (state === 'promoted' || (state === 'started' && !isOnlyPromoted));
   return {
     inspected: {
       ...before,
       probe: answer,
-      dueAtMs: dueIn(before.target.probeEveryMs),
-      ...(state === 'running' ? { foundEpochMs: epochMs } : {}),
+      dueAtMs: dueIn(probeEveryMs),
+      ...(isFound ? { foundEpochMs: epochMs } : {}),
     },
-    mustAct: state === 'running' || hasBegunToFail,
+    mustAct: hasChanged || (state === 'failed' && isWorthAStop(before)),
   };
 }
+
+/**
+ * A service that was started by hand may well fail its monitor. But an error is no reason to fence the host, and an agent that
+ * fails every probe is not stopped again and again.
+ */
+const isWorthAStop = ({ target, probe }: Inspected): boolean =>
+  !target.mayFence && (probe === undefined || probedState(probe) === 'stopped');
 
 /** An agent without `validate-all` passes. */
 const isValid = ({ status, returnCode }: Answer): boolean =>
@@ -120,7 +127,9 @@ export const mayBeUnknownAction = ({ status, returnCode, output = '' }: Answer):
   !output.includes('ocf-exit-reason:') &&
   (returnCode === OCF.arguments || (returnCode === OCF.generic && /usage/i.test(output)));
 
-const RUNNING: readonly number[] = [OCF.success, OCF.promoted, OCF.degraded, OCF.degradedPromoted];
+type ProbedState = 'stopped' | 'started' | 'promoted' | 'failed' | 'unknown';
+const isRole = (state: ProbedState): boolean => state !== 'failed' && state !== 'unknown';
+
 /** What is not installed or not configured does not run. */
 const STOPPED: readonly number[] = [
   OCF.notRunning,
@@ -129,14 +138,12 @@ const STOPPED: readonly number[] = [
   OCF.arguments,
 ];
 
-function probedState({ status, returnCode }: Answer): 'stopped' | 'running' | 'failed' | 'unknown' {
+function probedState({ status, returnCode }: Answer): ProbedState {
   if (status === 'not-installed') return 'stopped';
   if (status !== 'done') return 'unknown';
-  return RUNNING.includes(returnCode)
-    ? 'running'
-    : STOPPED.includes(returnCode)
-      ? 'stopped'
-      : 'failed';
+  if (returnCode === OCF.success || returnCode === OCF.degraded) return 'started';
+  if (returnCode === OCF.promoted || returnCode === OCF.degradedPromoted) return 'promoted';
+  return STOPPED.includes(returnCode) ? 'stopped' : 'failed';
 }
 
 /** Many agents name the cause first, and then add a general reason such as "environment is invalid". */
@@ -171,12 +178,7 @@ function validationFindings({
 }
 
 function probeFindings({ target, probe }: Inspected): readonly Obstacle[] {
-  if (
-    target.probe === null ||
-    probe === undefined ||
-    ['stopped', 'running'].includes(probedState(probe))
-  )
-    return [];
+  if (target.probe === null || probe === undefined || isRole(probedState(probe))) return [];
   return [
     {
       code: 'stop-unconfirmed',

@@ -36,6 +36,8 @@ export function noteOutcome(turn: Turn, callId: number, outcome: OperationOutcom
   recordOutcome(turn, underWay, outcome);
   markDrains(turn, underWay.resource);
   if (underWay.intervalMs > 0) scheduleNext(turn, underWay);
+  // No plan has expected the result of this probe.
+  else if (underWay.action === null) turn.isPlanStale = true;
   if (isExpected(underWay, outcome)) noteSuccess(turn, underWay);
   else noteSurprise(turn, underWay, outcome);
 }

@@ -1,8 +1,10 @@
 /** The program geobooth-postgres, which is the agent `ocf:geobooth:postgres` and its keeper. */
 import { OCF } from '../../core/cluster/transition/operation.ts';
+import { killAll } from '../io/kill/kill-all.ts';
 import { type Action, FailedPrimary, demote, monitor, promote, start, stop } from './actions.ts';
 import { KEEP } from './keeper-process.ts';
-import { InvalidParameter, resourceOf } from './resource.ts';
+import { lostProcesses } from './lost-server.ts';
+import { InvalidParameter, placeOf, readNote, resourceOf } from './resource.ts';
 
 const DEFAULT_LIMIT_MS = 20_000;
 
@@ -25,6 +27,12 @@ async function main(name: string): Promise<number> {
   const action = actions.get(name);
   if (action === undefined) return OCF.unimplemented;
   try {
+    const place = placeOf(process.env);
+    const lost = lostProcesses(place);
+    if (name === 'stop' || name === 'demote') killAll(() => [...lost, ...lostProcesses(place)]);
+    // A standby that the keeper restarts removes its lock file just before it exits.
+    else if (lost.length > 0 && readNote(place, 'phase') !== 'restarting')
+      return fail(OCF.generic, `the server still runs, but ${place.pgdata}/postmaster.pid is gone`);
     const resource = resourceOf(process.env);
     const limitMs = Number(process.env['OCF_RESKEY_CRM_meta_timeout']) || DEFAULT_LIMIT_MS;
     if (resource !== null) return await action(resource, limitMs);

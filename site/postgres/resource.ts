@@ -31,6 +31,15 @@ export interface Resource extends Server {
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
+/** What is known even without the data directory. */
+export type Place = Pick<Resource, 'id' | 'runtime' | 'pgdata'>;
+
+export const placeOf = (env: Environment): Place => ({
+  id: (env['OCF_RESOURCE_INSTANCE'] ?? 'postgres').replace(/:\d+$/, ''),
+  runtime: env['HA_RSCTMP'] ?? usualFolders.runtime,
+  pgdata: env['OCF_RESKEY_pgdata'] ?? '',
+});
+
 export class InvalidParameter extends PostgresFailure {}
 
 /** Returns null if the data directory does not exist. */
@@ -47,7 +56,7 @@ export function resourceOf(env: Environment): Resource | null {
     bytesOfSize(text) ?? invalid(name, 'a size such as 64MB');
   const [pgdata, maxLag, port] = [path('pgdata'), given('max_lag'), Number(given('port') ?? 5432)];
   const fields = {
-    id: (env['OCF_RESOURCE_INSTANCE'] ?? 'postgres').replace(/:\d+$/, ''),
+    ...placeOf(env),
     ticket: given('ticket') ?? invalid('ticket', 'the name of a ticket'),
     ring: given('ring') ?? env['GEOBOOTH_CONFIG'] ?? 'booth',
     pgdata,
@@ -60,7 +69,6 @@ export function resourceOf(env: Environment): Resource | null {
     log: path('log', join(ownFolder({ pgdata }), 'server.log')),
     maxLagBytes: maxLag === null ? null : size('max_lag', maxLag),
     keepWalBytes: size('keep_wal', given('keep_wal') ?? '1GB'),
-    runtime: env['HA_RSCTMP'] ?? usualFolders.runtime,
   };
   const folder = statSync(pgdata, { throwIfNoEntry: false });
   if (folder?.uid === 0)
@@ -71,12 +79,12 @@ export function resourceOf(env: Environment): Resource | null {
 /** `restarting`: a standby whose server is down on purpose, after a demote or for a rewind. The keeper starts it. */
 export type Phase = 'standby' | 'restarting' | 'promoted';
 
-type Note = 'phase' | 'keeper';
+type Note = 'phase' | 'keeper' | 'server';
 
-const noteFile = ({ runtime, id }: Resource, note: Note): string =>
+const noteFile = ({ runtime, id }: Place, note: Note): string =>
   join(runtime, `geobooth-postgres-${id}.${note}`);
 
-export function readNote(resource: Resource, note: Note): string | null {
+export function readNote(resource: Place, note: Note): string | null {
   try {
     return readFileSync(noteFile(resource, note), 'utf8');
   } catch {
@@ -85,7 +93,7 @@ export function readNote(resource: Resource, note: Note): string | null {
 }
 
 /** null removes the note. */
-export function writeNote(resource: Resource, note: Note, text: string | null): void {
+export function writeNote(resource: Place, note: Note, text: string | null): void {
   const path = noteFile(resource, note);
   if (text === null) return rmSync(path, { force: true });
   mkdirSync(resource.runtime, { recursive: true });

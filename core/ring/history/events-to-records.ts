@@ -288,7 +288,6 @@ function grantOf(view: TicketView, observed: Observed, site: string): HistoryDra
   if (observed.event.fields['isWithoutQuorum'] === true && site !== observed.self)
     return {
       ...draft,
-      term: null,
       by: 'operator',
       isForced: true,
       why: `it holds the ticket without a quorum${HEARD_LATE}`,

@@ -1,6 +1,6 @@
 /** Makes history records from the log events about the service of a ticket. */
 import { serviceEvents, type HistoryDraft } from './record.ts';
-import { textIn, type Observed } from './standing.ts';
+import { termIn, textIn, type Observed } from './standing.ts';
 
 /** Empty: the event is about something else. */
 export function serviceDrafts({
@@ -22,7 +22,7 @@ export function serviceDrafts({
       event,
       ticket,
       site: textIn(fields, 'site') ?? self,
-      term: null,
+      term: termIn(fields),
       by: isAsked ? 'operator' : 'cluster',
       isForced: event === 'granted-without-quorum',
       outcome: level === 'info' || isAsked ? 'done' : 'failed',

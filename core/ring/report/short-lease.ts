@@ -19,7 +19,7 @@ export function shortLease(
   if (!config.isAcquireAfterSet) {
     // A longer lease would hide this wait, but delay the failover by at least as much.
     const message = `if this site is lost, a failover of ${config.name} waits ${formatSpan(waitMs)} after the end of the lease, because its resources may need ${formatSpan(longestStopMs)} to stop; shorter stop timeouts would shorten that`;
-    return { code: 'stops-too-long', message };
+    return { code: 'stops-too-long', message, next: 'geo simulate ring' };
   }
   const { missingMs, acquireAfterMs, expireMs } = needed;
   const shortMs = Math.ceil(missingMs / 1000) * 1000;

@@ -5,12 +5,13 @@ import { standForElection } from './election.ts';
 import type { PeerMessage } from './input.ts';
 import { isQuorum } from './quorum.ts';
 import type { GrantRequest } from './requests.ts';
+import { servesAlone } from './sole-holding.ts';
 import { answer, broadcast, change, compose, type Turn } from './turn.ts';
 import { holdAlone, ROLL_CALL_TIMEOUTS } from './without-quorum.ts';
 
 export function beginRollCall(turn: Turn, request: GrantRequest): void {
   const { now, self } = turn.context;
-  if (turn.state.sole !== undefined) return holdAlone(turn);
+  if (servesAlone(turn.state)) return holdAlone(turn);
   change(turn, {
     grantRequest: {
       ...request,
@@ -23,8 +24,16 @@ export function hearRollCall(turn: Turn, { from, handover }: PeerMessage): void 
   const { grantRequest } = turn.state;
   if (grantRequest?.rollCall === undefined) return;
   const { rollCall, id } = grantRequest;
-  const own = handover.statements.find(({ site }) => site === from);
-  if (own?.state === 'held' || servesWithoutLease(own)) {
+  const isHeld = handover.statements.some((one) => {
+    const isLive =
+      one.site === from || one.leftMs > (one.overrunMs === Infinity ? 0 : one.overrunMs);
+    return (
+      one.site !== turn.context.self.id &&
+      isLive &&
+      (one.state === 'held' || servesWithoutLease(one))
+    );
+  });
+  if (isHeld) {
     answer(turn, id, 'overgrant', true);
     return change(turn, { grantRequest: null });
   }
@@ -51,7 +60,7 @@ export function continueRollCall(turn: Turn): void {
     return broadcast(turn, compose(turn, { command: 'status' }));
   }
   change(turn, { grantRequest: request });
-  if (!isQuorum(context, rollCall.answered)) return holdAlone(turn);
+  if (state.sole !== undefined || !isQuorum(context, rollCall.answered)) return holdAlone(turn);
   // The ring can decide, so this is an ordinary forced grant.
   if (state.commit.wanted !== 'granted') return standForElection(turn, 'admin');
   answer(turn, request.id, 'overgrant', true);

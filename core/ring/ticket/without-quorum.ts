@@ -40,6 +40,11 @@ export function holdAlone(turn: Turn): void {
   const isRunning = commit.wanted === 'granted' && commit.stored === 'granted';
   const kept = isRunning ? (sole?.token ?? lease?.since) : undefined;
   const token = kept ?? Math.max(state.term, lastLedTerm(state.gate, null)) + 1;
+  // An operator can overrule only the rivals that status has shown.
+  const { sinceEpochMs, wasBehind } =
+    sole?.rivals.length === 0
+      ? sole
+      : { sinceEpochMs: Math.round(context.epochMs), wasBehind: isBehind(copies, context.self.id) };
   turn.why = 'an operator granted it without a quorum';
   tell(turn, 'error', {
     event: 'granted-without-quorum',
@@ -57,10 +62,10 @@ export function holdAlone(turn: Turn): void {
     nextRenewalAt: null,
     isSteppingDown: false,
     sole: {
-      sinceEpochMs: Math.round(context.epochMs),
+      sinceEpochMs,
       token,
       generation: sole?.generation ?? copies?.generation ?? null,
-      wasBehind: isBehind(copies, context.self.id),
+      wasBehind,
       isRevoked: false,
       cleared: [],
       rivals: [],

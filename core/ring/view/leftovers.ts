@@ -111,7 +111,11 @@ function foundRunning({ address, report, isThere }: SeenMember, name: string): r
   const ids =
     found?.isHeldHere === false
       ? found.resources
-          .filter((one) => isUp(one) && one.foundEpochMs !== undefined)
+          .filter(
+            (one) =>
+              one.foundEpochMs !== undefined &&
+              (one.instances === undefined ? isUp(one) : one.state === 'promoted'),
+          )
           .map(({ id }) => id)
       : [];
   return ids.length === 0

@@ -277,7 +277,7 @@ function stopIn({ standby, resources, isHeldHere }: SiteTicketReport, site: stri
 }
 
 function logDown(
-  { ticket: { ticket }, events }: Scene,
+  { ticket: { ticket, term }, events }: Scene,
   site: string,
   { fromEpochMs, isPlanned, why }: Outage,
 ): void {
@@ -285,12 +285,12 @@ function logDown(
     level: isPlanned ? 'info' : 'error',
     event: 'service-down',
     message: `${ticket}: the service is down: ${why}`,
-    fields: { ticket, site, why, isPlanned, fromEpochMs },
+    fields: { ticket, term, site, why, isPlanned, fromEpochMs },
   });
 }
 
 function logUp(
-  { ticket: { ticket }, events }: Scene,
+  { ticket: { ticket, term }, events }: Scene,
   site: string,
   { fromEpochMs, toEpochMs, isExact, isPlanned, why }: PastOutage,
 ): void {
@@ -300,6 +300,6 @@ function logUp(
     level: 'info',
     event: 'service-up',
     message: `${ticket}: the service is up at ${site}; it was down for ${span}: ${why}`,
-    fields: { ticket, site, why, isPlanned, fromEpochMs, downMs },
+    fields: { ticket, term, site, why, isPlanned, fromEpochMs, downMs },
   });
 }

@@ -2,7 +2,6 @@
 import { readFile, stat } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { KillTarget } from '../../../core/base/kill-target.ts';
-import { errnoCode } from '../../../core/host/errno.ts';
 import type { GuardStop } from '../../embedded/contract.ts';
 import { endNotedOperations, type OperationRecords } from '../agent/operation-record.ts';
 import {
@@ -15,6 +14,7 @@ import {
   traitOf,
   type Trait,
 } from './find-processes.ts';
+import { killAll } from './kill-all.ts';
 
 export interface Killer {
   /** Notes the main process of each resource, through which the others are found if their path is gone at the deadline. */
@@ -92,28 +92,3 @@ export function createKiller(runtime: () => string, records: OperationRecords): 
 
 const identityAt = ({ path }: Trait): Promise<string> =>
   stat(path, { bigint: true }).then(identityIn, () => '');
-
-const SEARCHES_MAX = 50;
-
-/** A process can fork until it has the signal, so the search is repeated until it twice finds no new one. False: one is left. */
-function killAll(find: () => readonly number[]): boolean {
-  const signalled = new Set<number>();
-  let [isAllowed, emptySearches] = [true, 0];
-  for (let search = 0; search < SEARCHES_MAX && emptySearches < 2; search += 1) {
-    const found = find().filter((pid) => !signalled.has(pid));
-    emptySearches = found.length === 0 ? emptySearches + 1 : 0;
-    for (const pid of found) {
-      signalled.add(pid);
-      isAllowed = sendKill(pid) && isAllowed;
-    }
-  }
-  return isAllowed && emptySearches === 2;
-}
-
-function sendKill(pid: number): boolean {
-  try {
-    return process.kill(pid, 'SIGKILL');
-  } catch (thrown) {
-    return errnoCode(thrown) === 'ESRCH';
-  }
-}

@@ -129,6 +129,11 @@ testWith(
     await hosts.say(two, HEAL);
     await untilProtected(hosts, one);
     expect(await lostCommits(hosts, one)).toEqual([]);
+
+    // The server does not notice that its directory has another name.
+    await hosts.say(one, 'cd /var/lib/postgresql/* && mv main elsewhere');
+    await hosts.nextCommit(two);
+    expect(await exitOf(hosts, one, 'pgrep -r RSD -x postgres')).toMatchObject({ code: 1 });
     expect(twoPrimariesMs(hosts.writes())).toBe(0);
   },
 );

@@ -14,13 +14,13 @@ import { cibDocument } from '../../core/cluster/cib/cib-text.ts';
 import { boot } from '../embedded/host.ts';
 
 /** A stopped web server, in a group behind a resource of type `base`. */
-function webBehind(base: string | null, meta = '') {
+function webBehind(base: string | null, meta = '', policy = 'stop') {
   const primitive = (id: string, type: string, inner = '') =>
     `<primitive id="${id}" class="ocf" provider="heartbeat" type="${type}">${inner}</primitive>`;
   const { state } = boot(
     cibDocument({
       resources: `<group id="g">${base === null ? '' : primitive('base', base)}${primitive('web', 'apache', meta)}</group>`,
-      constraints: '<rsc_ticket id="c" ticket="db" rsc="g"/>',
+      constraints: `<rsc_ticket id="c" ticket="db" rsc="g" loss-policy="${policy}"/>`,
     }),
     {},
   );
@@ -82,4 +82,22 @@ test('if a file system is found mounted, the service on it is probed first', () 
     'web',
     'base',
   ]);
+});
+
+test.each([
+  ['freeze', {}, OCF.success, { mustAct: true, inspected: { foundEpochMs: 0 } }],
+  ['stop', { mayFence: true }, OCF.generic, { mustAct: false }],
+  ['stop', { role: 'started' }, OCF.notRunning, { mustAct: true }],
+  ['stop', { role: 'started', isOnlyPromoted: true }, OCF.success, { mustAct: false }],
+  [
+    'stop',
+    { role: 'started', isOnlyPromoted: true },
+    OCF.promoted,
+    { mustAct: true, inspected: { foundEpochMs: 0 } },
+  ],
+])('with loss-policy %s and %j, a probe returns %i', (policy, target, returnCode, expected) => {
+  const { inspected } = webBehind(null, '', policy);
+  expect(
+    answer({ ...inspected, target: { ...inspected.target, ...target } }, 'probe', returnCode),
+  ).toMatchObject(expected);
 });

@@ -22,7 +22,9 @@ async function inspect(count: number, agent: (action: string) => OperationOutcom
   const targets = Array.from({ length: count }, (_, index) => `web${String(index)}`).map(
     (resource) => ({
       resource,
-      isStopped: true,
+      role: 'stopped',
+      isOnlyPromoted: false,
+      mayFence: false,
       chain: [resource],
       probe: null,
       probeEveryMs: 10_000,

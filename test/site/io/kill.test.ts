@@ -23,6 +23,8 @@ test.each([
   { UpheldBy: 'all.target' },
   { ExecStopPost: '/bin/umount' },
   { PAMName: 'login' },
+  { ExecStart: 'bash -c "podman run web"' },
+  { ExecStart: 'cd /app;docker compose up' },
   { ExecStart: '{ path=/usr/bin/docker ; }' },
 ])('a kill would not stop a unit with %j', (values) => {
   expect(obstacleWith(values)).not.toBeNull();

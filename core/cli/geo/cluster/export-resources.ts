@@ -34,8 +34,12 @@ export function exportResources(root: XmlElement, resources: readonly XmlElement
   const ids = new Set(
     all.filter((one) => withInside(one).some((inner) => tied.has(idOf(inner)))).map(idOf),
   );
+  const exported = new Set(all.map(idOf));
   const ties = constraintsOf(root).filter(
-    (one) => one.name !== 'rsc_location' && subjectsOf(one).every((id) => ids.has(id)),
+    (one) =>
+      one.name !== 'rsc_location' &&
+      subjectsOf(one).some((id) => ids.has(id)) &&
+      subjectsOf(one).every((id) => exported.has(id)),
   );
   const copy = withSection(
     withSection(root, 'resources', (section) => withChildren(section, resources)),

@@ -16,6 +16,7 @@ import { printable, printJson, tell, type Terminal, tellErrors } from '../../ter
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { askApi, type ApiPeer } from '../../../client/ask-api.ts';
 import { askRing } from '../../../client/ask-ring.ts';
+import { reportsAt } from '../cib/ring-knowledge.ts';
 import { ringReadiness } from '../fetch/ring-from-http.ts';
 import { planLines } from './move-lines.ts';
 import { addressOfSite, ticketAndSite } from './ticket-and-site.ts';
@@ -54,7 +55,10 @@ export async function drainSite(call: Call, terminal: Terminal): Promise<ExitCod
   const held = await heldBy(site, asked.value.peer);
   if (!held.ok) return tellErrors(terminal, held.error);
   const { tickets, doubts } = held.value;
-  const question = { ...asked.value, isDrain: tickets.length > 1 };
+  const question = {
+    ...asked.value,
+    isDrain: tickets.length > 1 && (await areLinked(asked.value.peer)),
+  };
   if (call.flags.has('--dry-run')) {
     await tellRingTroubles(call, terminal);
     const exit = await showPlans(tickets, question, terminal);
@@ -79,6 +83,14 @@ export async function drainSite(call: Call, terminal: Terminal): Promise<ExitCod
   const isDone = exits.every((exit) => exit === exitCode.success);
   if (isDone && !watch.isCancelled()) return exitCode.success;
   return exits.includes(exitCode.success) ? exitCode.partly : exitCode.failure;
+}
+
+/** Only then is `isDrain` sent, because releases before 0.3.0 refuse that field. */
+async function areLinked(peer: ApiPeer): Promise<boolean> {
+  const { members = [] } = (await reportsAt(peer)) ?? {};
+  return members.some(({ report }) =>
+    report?.tickets.some(({ alsoStops }) => alsoStops !== undefined),
+  );
 }
 
 /** Moves at the same time. Limited, because the host checks the resources of every ticket that moves. */

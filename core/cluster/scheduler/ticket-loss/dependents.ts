@@ -152,12 +152,28 @@ export const stillActive = (
     .filter((member) => isHolding(stateOf(scene, member), member.isOnlyPromoted))
     .map(({ primitive }) => primitive.id);
 
-/** The tickets whose loss stops or demotes each primitive, under its configured id. */
+const thawed = new WeakMap<Cib, Cib>();
+
+/** The resources that cannot start without the ticket. That includes those which `freeze` leaves running after its loss. */
+export function gatedResources(cib: Cib, ticket: string): Lists {
+  if (cib.constraints.every(({ lossPolicy }) => lossPolicy !== 'freeze'))
+    return ticketDependents(cib, ticket);
+  const plain = thawed.get(cib) ?? {
+    ...cib,
+    constraints: cib.constraints.map((one) =>
+      one.lossPolicy === 'freeze' ? { ...one, lossPolicy: null } : one,
+    ),
+  };
+  thawed.set(cib, plain);
+  return ticketDependents(plain, ticket);
+}
+
+/** The tickets that each primitive needs, under its configured id. */
 export function ticketsByResource(cib: Cib): ReadonlyMap<string, readonly string[]> {
   const found = new Map<string, readonly string[]>();
   for (const ticket of new Set(cib.constraints.map((one) => one.ticket)))
     for (const id of new Set(
-      ticketDependents(cib, ticket)
+      gatedResources(cib, ticket)
         .flat()
         .map(({ primitive }) => withoutNumber(primitive.id)),
     ))

@@ -1,7 +1,7 @@
 /** Decides which resources a Pacemaker cluster should monitor where they are stopped, to notice a start by hand. */
 import type { Cib, Primitive } from '../../cib/model.ts';
 import { membersOf, type Member } from '../host-primitives.ts';
-import { ticketDependents } from './dependents.ts';
+import { gatedResources } from './dependents.ts';
 import { linksOf, stopOrdersOf } from './links.ts';
 
 /** These provide no files, so they do not explain why a program is missing. */
@@ -56,7 +56,7 @@ export function missingStopMonitors(cib: Cib, tickets: readonly string[]): reado
   const basesOf = basesIn(cib);
   const tied = new Map(
     tickets
-      .flatMap((ticket) => ticketDependents(cib, ticket).flat())
+      .flatMap((ticket) => gatedResources(cib, ticket).flat())
       .map((one) => [one.primitive.id, one]),
   );
   return [...tied].flatMap(([resource, { primitive, clone, inBundle }]) => {

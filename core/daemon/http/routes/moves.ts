@@ -19,7 +19,11 @@ export function addMoveRoutes(app: RoutedApp, { changes, moves, drills, moment }
   app.route({
     ...optionsOf(routes.movePlan),
     handler: async ({ params, query }, reply) => {
-      const plan = await moves.plan({ ...query, ticket: params.ticket });
+      const plan = await moves.plan({
+        ...query,
+        isDrain: query.isDrain === 'true',
+        ticket: params.ticket,
+      });
       return plan.ok ? reply.send(plan.value) : sendRefusal(reply, plan.error);
     },
   });

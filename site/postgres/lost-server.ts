@@ -1,0 +1,35 @@
+/** Finds a server that keeps running after its data directory was renamed or unmounted, or its lock file was removed. */
+import { readFileSync, statSync } from 'node:fs';
+import {
+  identityIn,
+  identityOf,
+  pidsWith,
+  startTimeOf,
+  traitOf,
+} from '../io/kill/find-processes.ts';
+import { readNote, writeNote, type Place } from './resource.ts';
+
+/** Notes the server while its lock file names it. Returns its processes if that file is gone. */
+export function lostProcesses(place: Place): readonly number[] {
+  const trait = traitOf({ kind: 'postgres', pgdata: place.pgdata }, place.runtime);
+  const noted = readNote(place, 'server');
+  const listed = pidIn(trait.pidFile);
+  if (listed !== null) {
+    if (nameOf(listed) !== noted && identityOf(listed, trait) === identityAt(trait.path))
+      writeNote(place, 'server', nameOf(listed));
+    return [];
+  }
+  const pid = Number.parseInt(noted ?? '', 10);
+  return nameOf(pid) === noted ? pidsWith(trait, identityOf(pid, trait)) : [];
+}
+
+const nameOf = (pid: number): string => `${String(pid)} ${startTimeOf(pid) ?? ''}`;
+const identityAt = (path: string): string => identityIn(statSync(path, { bigint: true }));
+
+function pidIn(file: string): number | null {
+  try {
+    return Number.parseInt(readFileSync(file, 'utf8'), 10);
+  } catch {
+    return null;
+  }
+}
