@@ -3,7 +3,6 @@ import type { MemberId } from '../../base/address.ts';
 import type { Instant } from '../../base/instant.ts';
 import { servesWithoutLease } from '../wire/leaseless.ts';
 import type { HeardLeader, RevokedHolder, TicketState } from './state.ts';
-import type { TicketContext } from './turn.ts';
 
 /** The site that holds or is just acquiring the ticket, while its lease may still run; else null. */
 export function liveHolder(state: TicketState, now: Instant): MemberId | null {
@@ -77,7 +76,7 @@ export function survivorToYieldTo({
   context: { now, self },
 }: {
   readonly state: TicketState;
-  readonly context: TicketContext;
+  readonly context: { readonly now: Instant; readonly self: { readonly id: MemberId } };
 }): MemberId | null {
   const { lease, sole, commit, grantRequest } = state;
   const isExempt =
