@@ -29,7 +29,12 @@ describeWith(['linux', 'geobooth-build'], 'geo booth ticket explain', () => {
     const words = ['booth', 'ticket', 'explain', TICKET, '--output-format', 'json'];
     const { code, stdout, stderr } = await geo(index, ...words);
     expect(code, stderr).toBe(0);
-    return JSON.parse(stdout) as Explanation;
+    const seen = JSON.parse(stdout) as Explanation;
+    // Each site of this ring has its own folder, so their parameters always differ.
+    return {
+      ...seen,
+      findings: seen.findings.filter(({ state }) => state !== 'definitions-differ'),
+    };
   };
   const until = (index: number, what: string, isSo: (seen: Explanation) => boolean) =>
     waitUntil(

@@ -229,7 +229,7 @@ function causeOf({ record, upEpochMs, wasSilent }: WatchedService, scene: Scene)
     .find((one) => one.ticket === ticket.ticket);
   if (move !== undefined)
     return {
-      why: `${move.user} moved it from ${move.from} to ${move.to}`,
+      why: `a move from ${move.from} to ${move.to} by ${move.user}`,
       isPlanned: move.user !== 'failover',
     };
   if (ticket.state === 'nobody') return { why: 'an operator revoked the ticket', isPlanned: true };

@@ -82,7 +82,7 @@ export async function askSurfacesAt(place: Place, ticket = TICKET): Promise<Surf
   const [doctor, move, history, list] = await Promise.all([
     geo('doctor', ...self),
     geo('booth', 'ticket', 'move', ticket, '--dry-run'),
-    geo('booth', 'history', ticket, '--limit', '1'),
+    geo('booth', 'history', ticket).then(lastEventOfTicket),
     run('booth', ['list', '-c', config, '-s', address]),
   ]);
   const names = parsed<StatusDocument>(statusJson.stdout)?.readiness?.memberNames ?? {};
@@ -176,4 +176,14 @@ function explanationIn(stdout: string): Told {
 /** null: a command that fails prints no document. */
 function parsed<T>(stdout: string): T | null {
   return stdout.startsWith('{') ? (JSON.parse(stdout) as T) : null;
+}
+
+/** Events about the service may come before or after it. */
+function lastEventOfTicket(history: Outcome): Outcome {
+  const line =
+    history.stdout
+      .trimEnd()
+      .split('\n')
+      .findLast((one) => !/: the service is | was found running /.test(one)) ?? '';
+  return { ...history, stdout: line, text: history.text.replace(history.stdout, () => line) };
 }
