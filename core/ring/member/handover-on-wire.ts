@@ -86,7 +86,7 @@ export function withFieldsForReleases(
   return { ...message, ...fieldsForReleases(message, handover, sender) };
 }
 
-/** The gate depends on the block of a heartbeat, whose ack counts, and of a former holder that may still run the service. */
+/** The gate depends on the block of a heartbeat, whose ack counts, and of a former or restarted holder that may still run the service. */
 export const isBlockNeeded = ({
   command,
   from,
@@ -99,7 +99,7 @@ export const isBlockNeeded = ({
       one.site === from &&
       // After a lost journal, only the term that the cluster has stored shows that the ticket was ever held.
       (one.term > 0
-        ? one.state !== 'held' && one.state !== 'stopped'
+        ? (one.state !== 'held' || command === 'req-vote') && one.state !== 'stopped'
         : term > 0 && isStopping(one)),
   );
 

@@ -137,13 +137,15 @@ export function handoverOf(state: TicketState, context: TicketContext): Handover
 
 /** A holder counts from its last heartbeat. Any other site counts from this message, as if that were a heartbeat. */
 function ownLeftMs(
-  { lease, promise }: TicketState,
+  { lease, promise, role }: TicketState,
   { config, now, stops }: TicketContext,
   own: Declaration,
 ): number {
   const beyondMs = own.overrunMs === Infinity ? 0 : own.overrunMs;
   if (own.state !== 'held' || promise === null) return config.expireMs + beyondMs;
-  const renewedMs = msBetween(now, promise.until) + beyondMs;
+  // `acquire-after` may be too short, so it counts only from the last message. The heartbeats of a leader renew the promises.
+  const heardMs = config.isAcquireAfterSet && role !== 'leader' ? config.expireMs : -Infinity;
+  const renewedMs = Math.max(heardMs, msBetween(now, promise.until)) + beyondMs;
   if (lease === null) return renewedMs;
   // The running lease may be based on a longer `expire`, or on shorter stops.
   const [endsAt, afterMs] = config.isAcquireAfterSet

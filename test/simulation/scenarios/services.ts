@@ -1,6 +1,6 @@
 /** Directed plans about killing and moving a service. */
 import type { HostPlan } from '../../../site/simulation/plan.ts';
-import { grant, host, LEASE_MS, planOf } from './plan-of.ts';
+import { grant, host, LEASE_MS, mute, planOf } from './plan-of.ts';
 import type { Scenario } from './scenario.ts';
 
 const ringWith = (service: Partial<HostPlan>): readonly HostPlan[] => [
@@ -20,6 +20,21 @@ export const serviceScenarios: readonly Scenario[] = [
       items: [
         grant('A'),
         { atMs: 40_000, kind: 'kill', host: 'A', tornRate: 1, forMs: 4 * LEASE_MS },
+      ],
+    }),
+  },
+  {
+    name: 'deaf-holder-with-short-acquire-after',
+    story:
+      'A restarted holder can send but not receive, and falls silent during its stop. acquire-after counts from its last message.',
+    plan: planOf({
+      hosts: ringWith({ stopMs: LEASE_MS }),
+      ticket: { acquireAfterMs: 6000 },
+      items: [
+        grant('A'),
+        mute('BC', 'A', 35_000, 3 * LEASE_MS),
+        { atMs: 40_000, kind: 'kill', host: 'A', tornRate: 1, forMs: 2000 },
+        mute('A', 'BC', 80_000, 2 * LEASE_MS),
       ],
     }),
   },

@@ -8,6 +8,7 @@ import { adoptConfiguration } from '../../../../core/cluster/cib/adopt.ts';
 import { withTickets } from '../../../../core/cluster/cib/patch-ticket.ts';
 import type { XmlElement } from '../../../../core/cluster/xml/element.ts';
 import type { TicketCommit } from '../../../../core/ring/member/ports.ts';
+import type { EmbeddedInput } from '../../../embedded/contract.ts';
 import type { EmbeddedState } from '../../../embedded/state.ts';
 import { HEALTHY_FSYNC_MS, hasAilment, worst } from '../ailments.ts';
 import type { Due } from '../events.ts';
@@ -109,8 +110,7 @@ export function createEmbeddedCluster(scene: EmbeddedScene): EmbeddedCluster {
       file.dropWrites();
       guard.attend(null);
     },
-    reconfigure: () =>
-      run?.send({ kind: 'configuration', foreign: siteDocument(tickets, host().service) }),
+    reconfigure: () => run?.later(() => run?.give(currentConfiguration(scene))),
   };
 }
 
@@ -221,4 +221,10 @@ const fromOutside = (
     guard.powerOff();
     agents.powerOff();
   },
+});
+
+/** Read when the daemon gets it, because a suspended host receives its inputs in another order. */
+const currentConfiguration = ({ tickets, host }: EmbeddedScene): EmbeddedInput => ({
+  kind: 'configuration',
+  foreign: siteDocument(tickets, host().service),
 });
