@@ -19,9 +19,9 @@ const CONNECT_MS = 10_000;
 
 /** Connects with the ring's key; null: without authentication. */
 export const tcpDial =
-  (key: AuthKey | null): Dial =>
+  (key: AuthKey | null, leadMs = 0): Dial =>
   (to, request) =>
-    converse(openSocket({ host: to.address.text, port: to.port }, request, key), {
+    converse(openSocket({ host: to.address.text, port: to.port }, request, key, leadMs), {
       peer: withPort(to.address.text, to.port),
       key,
     });
@@ -30,6 +30,7 @@ function openSocket(
   to: { readonly host: string; readonly port: number },
   request: ClientRequest,
   key: AuthKey | null,
+  leadMs: number,
 ): Socket {
   const socket = connect({ ...to, keepAlive: true });
   const timer = setTimeout(() => {
@@ -37,7 +38,7 @@ function openSocket(
   }, CONNECT_MS);
   socket.once('connect', () => {
     clearTimeout(timer);
-    socket.write(encodeRequest(request, nextSentAt(null, epochMsExactly()), key));
+    socket.write(encodeRequest(request, nextSentAt(null, epochMsExactly() + leadMs), key));
   });
   socket.once('close', () => {
     clearTimeout(timer);

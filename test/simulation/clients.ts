@@ -4,6 +4,7 @@
  * it was closed (R17).
  */
 import { assert } from '../../core/base/assert.ts';
+import { requestLeadMs } from '../../core/ring/member/client-requests.ts';
 import { decodeAnswer } from '../../core/ring/wire/decode-answer.ts';
 import { encodeRequest } from '../../core/ring/wire/encode.ts';
 import type { ClientAnswer, ClientRequest, SentAt } from '../../core/ring/wire/message.ts';
@@ -53,10 +54,13 @@ export function createClients(ring: Ring, onAnswer: (answered: ClientAnswered) =
       ring.requests += 1;
       const connection = ring.requests;
       own.add(connection);
+      const leadMs = from?.running
+        ? requestLeadMs(from.running.member, to.member.id, request.command)
+        : 0;
       // Equal requests of one instant would be taken for replays.
       const sentAt = nextSentAt(
         (from && stamps.get(from)) ?? null,
-        wallMs(from ?? to, ring.time.nowMs()),
+        wallMs(from ?? to, ring.time.nowMs()) + leadMs,
       );
       if (from !== undefined) stamps.set(from, sentAt);
       const bytes = encodeRequest(request, sentAt, ring.options.key);

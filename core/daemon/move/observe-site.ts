@@ -1,5 +1,6 @@
 /** Observes a site and its cluster for a move of a ticket. */
 import type { RingMember } from '../../ring/config/model.ts';
+import { requestLeadMs } from '../../ring/member/client-requests.ts';
 import type { Member } from '../../ring/member/model.ts';
 import { silence, type Dial } from '../../client/dial.ts';
 import type { Clock } from '../../ring/member/ports.ts';
@@ -41,7 +42,11 @@ export function siteObserver(here: Here, ask: RingReports['ask']): ObserveSite {
       if (isOther) return testReachability(here, site, asked.error.message);
       return { kind: 'silent', reason: asked.error.message };
     }
-    return observationIn(asked.value, ticket, here.clock.epochMs());
+    return observationIn(
+      asked.value,
+      ticket,
+      here.clock.epochMs() + requestLeadMs(here.member, site.id, 'grant'),
+    );
   };
 }
 

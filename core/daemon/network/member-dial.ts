@@ -1,4 +1,5 @@
 /** Connects a running daemon to other members, with the key that each member accepts. */
+import { requestLeadMs } from '../../ring/member/client-requests.ts';
 import type { Member } from '../../ring/member/model.ts';
 import type { Clock } from '../../ring/member/ports.ts';
 import { keyToAsk } from '../../ring/member/key-rotation.ts';
@@ -8,4 +9,7 @@ import { tcpDial } from '../../client/tcp-dial.ts';
 export const memberDial =
   (member: Member, clock: Clock): Dial =>
   (to, request) =>
-    tcpDial(keyToAsk(member, to.id, clock.now()))(to, request);
+    tcpDial(keyToAsk(member, to.id, clock.now()), requestLeadMs(member, to.id, request.command))(
+      to,
+      request,
+    );

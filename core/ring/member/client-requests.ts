@@ -83,6 +83,13 @@ function mayBeForgotten(
   );
 }
 
+/** A member dates its request for a change by the receiver's clock if that is ahead, or a restart there would make it look like a replay. */
+export const requestLeadMs = (
+  { peers }: Member,
+  to: MemberId,
+  command: ClientRequest['command'],
+): number => (readOnly.has(command) ? 0 : (peers.get(to)?.aheadMs ?? 0));
+
 export const acceptsFromEpochMs = ({ servesSince }: Member, { now, epochMs }: Moment): number =>
   servesSince === null ? 0 : epochMs - msBetween(servesSince, now) - BEFORE_START_MS;
 

@@ -29,6 +29,8 @@ export interface Peer {
   hasAskedForReport: boolean;
   /** Wall clock of its last request for a report; 0: never. */
   lastAskedEpochMs: number;
+  /** How far its wall clock was at least ahead in its last signed packet. */
+  aheadMs: number;
   /** Its last authentic packet was signed with the present key; counts while a new one is rolled out. */
   hasNewKey: boolean;
   /** What it has shown last; null: nothing, as booth and release 213be57. */
@@ -69,6 +71,7 @@ export const newPeer = (member: RingMember): Peer => ({
   ignoresCopies: false,
   hasAskedForReport: false,
   lastAskedEpochMs: 0,
+  aheadMs: 0,
   hasNewKey: isWitness(member),
   senderInfo: null,
   clock: null,

@@ -2,6 +2,7 @@
 import { type OpenedDatagram, openDatagram } from '../wire/decode-datagram.ts';
 import type { RingMessage } from '../wire/message.ts';
 import { judgeFreshness } from '../wire/replay-protection.ts';
+import { microsecondsOf } from '../wire/sent-at.ts';
 import { msOfValidFor } from '../wire/valid-for.ts';
 import type { MemberEffect } from './effect.ts';
 import { handoverWithout } from './handover-on-wire.ts';
@@ -37,6 +38,7 @@ export function onDatagram(
     const stale = judgeFreshness(peer.freshness, { sentAt, mac }, moment.epochMs, maxTimeSkewSecs);
     if (stale !== null)
       return [...refuse(member, from, stale), ...heedRefused(member, moment, opened.value, stale)];
+    peer.aheadMs = Math.max(0, microsecondsOf(sentAt) / 1000 - moment.epochMs);
   }
   return takeIn(member, moment, opened.value, key === member.setup.key);
 }
