@@ -139,10 +139,11 @@ function silenceLimits(
   };
 }
 
-/** If the site falls silent after it accepted the request, the outcome is unknown, not a failure. */
+/** A request that was sent may have been carried out, even if no answer came. */
 function failureOf(found: Problem, asked: AskedChange, interimAnswers: number): ChangeEnd {
-  if (interimAnswers === 0) return failedChange(found.message);
-  if (found.code !== silence) {
+  const isCutShort = [silence, 'closed-early', 'connection-lost'].includes(found.code);
+  if (interimAnswers === 0 && !isCutShort) return failedChange(found.message);
+  if (interimAnswers === 0 || found.code !== silence) {
     return failedChange(
       `${found.message}; the outcome of the ${asked.change} is unknown, see "geo status"`,
     );

@@ -206,7 +206,8 @@ const askOperator = async (
   ).catch((error: unknown) => ({ code: null, stdout: '', stderr: String(error).slice(0, 80) }));
   if (stderr.includes('[usage]')) throw new Error(`booth ${verb} refused its arguments: ${stderr}`);
   const said = /"outcome": *"([^"]*)"/.exec(stdout)?.[1] ?? '';
-  const isOpen = /is open/.test(stdout + stderr) || (code !== 0 && code !== 1);
+  const isOpen =
+    /outcome of the \w+ is unknown/.test(stdout + stderr) || (code !== 0 && code !== 1);
   // That nobody held it is the answer of one member, which may know less than the ring.
   const isDone = code === 0 && said === 'succeeded';
   return {

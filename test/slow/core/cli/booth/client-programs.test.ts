@@ -229,7 +229,7 @@ describeWith(['linux', 'geobooth-build'], 'the client programs', () => {
       args: grant,
       steps: [],
       code: 1,
-      says: /closed the connection/,
+      says: /closed the connection.*outcome\s+of\s+the\s+grant\s+is\s+unknown/s,
     },
     'grant whose server closes after an interim answer': {
       args: grant,
