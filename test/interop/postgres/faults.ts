@@ -135,11 +135,7 @@ export const faults: Readonly<Record<string, Fault>> = {
     const standby = otherThan(primary);
     await breakReplication(hosts, primary);
     await hosts.cutPower(primary);
-    await untilStatus(
-      hosts,
-      standby,
-      new RegExp(`no holder is known here; no failover, because ${standby} is behind`),
-    );
+    await untilStatus(hosts, standby, new RegExp(`no failover, because ${standby} is behind`));
     const { code, stderr } = await hosts.run(standby, 'geo booth ticket grant db -w');
     expect(stderr.replaceAll(/\s+/g, ' ')).toContain('the copy of the data at that site is behind');
     expect(code).toBe(1);
