@@ -135,7 +135,13 @@ export const faults: Readonly<Record<string, Fault>> = {
     const standby = otherThan(primary);
     await breakReplication(hosts, primary);
     await hosts.cutPower(primary);
-    await untilStatus(hosts, standby, new RegExp(`no failover, because ${standby} is behind`));
+    await untilStatus(
+      hosts,
+      standby,
+      new RegExp(
+        `(?:no site holds it|no holder is known)[^;]*; no failover, because ${standby} is behind`,
+      ),
+    );
     const { code, stderr } = await hosts.run(standby, 'geo booth ticket grant db -w');
     expect(stderr.replaceAll(/\s+/g, ' ')).toContain('the copy of the data at that site is behind');
     expect(code).toBe(1);
