@@ -364,6 +364,8 @@ function retryMoment(turn: Turn, election: Election, isNewTermEnough: boolean): 
   const candidates = rankedSites(turn.context).filter((id) =>
     election.votes.some(({ candidate }) => candidate === id),
   );
+  // No rival can win while this site has the lease, and a wait would use up the time for its renewal.
+  if (candidates.length > 1 && turn.state.lease !== null) return now;
   if (candidates.length > 1) return after(pause, candidates.indexOf(self.id) * splitVoteMs(config));
   const tries = Math.min(turn.state.failedElections, BACK_OFF_DOUBLINGS_MAX);
   const backOffMs = config.timeoutMs * (0.5 + random.next() / 2) * 2 ** Math.max(0, tries - 1);
