@@ -155,9 +155,9 @@ function done<T>(drive: Drive, value: T): Promise<T> {
 /** An fsync. It continues while the process is stopped, and never completes after a power failure. */
 function flush(drive: Drive, reply: Reply, keep: () => void, lose?: () => void): Promise<void> {
   return new Promise((resolve, reject) => {
-    const { isFailing, fsyncMs } = drive.health();
+    const { isFailing } = drive.health();
     const { directory } = drive;
-    drive.time.after(fsyncMs, () => {
+    whenFlushed(drive, 0, () => {
       if (drive.directory !== directory) return;
       if (isFailing) lose?.();
       else keep();
@@ -168,6 +168,15 @@ function flush(drive: Drive, reply: Reply, keep: () => void, lose?: () => void):
       });
     });
   });
+}
+
+const RECHECK_MS = 1000;
+
+/** A flush that began on a slow disk ends when that fault does. */
+function whenFlushed(drive: Drive, waitedMs: number, call: () => void): void {
+  const leftMs = Math.max(0, drive.health().fsyncMs - waitedMs);
+  if (leftMs <= RECHECK_MS) drive.time.after(leftMs, call);
+  else drive.time.after(RECHECK_MS, () => whenFlushed(drive, waitedMs + RECHECK_MS, call));
 }
 
 /** A file whose first `length` bytes are on disk. */
