@@ -158,7 +158,9 @@ export function thaw(state: TicketState): {
 
 /** For a member that did not listen for a while: the last known holder may have lost the ticket. */
 export const withoutLostHolder = (record: DurableTicket): DurableTicket =>
-  record.holder.kind === 'nobody' ? record : { ...record, holder: { kind: 'unknown' } };
+  record.holder.kind === 'nobody'
+    ? record
+    : { ...record, holder: { kind: 'unknown' }, lease: null };
 
 /** A restart keeps the ticket frozen, and revokes again: nobody knows what the cluster did meanwhile. */
 function startFrozen(turn: Turn, input: StartInput, frozen: Freeze): void {
