@@ -54,8 +54,8 @@ export interface WitnessState {
 
 export interface RunningWitness {
   readonly ask: (message: RingMessage) => void;
-  /** Follows the next read with a write, to find out whether the store still accepts one. */
-  readonly doubtWrites: () => void;
+  /** Takes what another site reports of the store. */
+  readonly hear: (reported: { readonly trouble: object | null }) => void;
   readonly state: () => WitnessState;
 }
 
@@ -112,8 +112,9 @@ export function runWitness(options: WitnessOptions): RunningWitness {
       addToInbox(loop.inbox, message);
       if (isFirst && !loop.isBusy) planTurn(loop);
     },
-    doubtWrites: () => {
-      loop.isWriteInDoubt = true;
+    hear: ({ trouble }) => {
+      // A standby only reads, so it would first notice in a failover that the store is full or read-only.
+      if (trouble !== null) loop.isWriteInDoubt = true;
     },
     state: () => ({ ...loop.state, trouble: loop.trust.verdict ?? loop.state.trouble }),
   };

@@ -49,8 +49,7 @@ export function siteWitnesses({ config, stateDir }: DaemonSettings, log: Log): S
         keeper.trust.serial = Math.max(keeper.trust.serial, serial);
         keeper.trust.verdict ??= trouble === null ? null : verdictIn(trouble);
         keeper.save();
-        // A standby only reads, so it would first notice in a failover that the store is full or read-only.
-        if (trouble !== null) running.get(keeper.id)?.doubtWrites();
+        running.get(keeper.id)?.hear({ trouble });
       },
     }),
     close: async () => {

@@ -113,7 +113,9 @@ export const recovery: CheckerKind = {
         isSite && informed.get(ticket)?.has(name) === true;
       if (healthy?.some(knows) !== true || book.belief(ticket) !== 'held') return;
       const isWhole = healthy.length === agreedMembers().length;
-      if (!isWhole && pauses.mayBePaused(ticket, healthy)) return;
+      // A site that was removed while it could not stop the service still pauses the failover.
+      const isSiteMissing = hosts.some((host) => host.isSite && !healthy.includes(host));
+      if ((!isWhole || isSiteMissing) && pauses.mayBePaused(ticket, healthy)) return;
       if (witness.blocks(ticket, !isWhole)) return;
       if (!isWhole) measure('recoveries beside a silent member', 1);
       if (healthy.some((host) => host.resource(ticket) !== 'stopped')) return;

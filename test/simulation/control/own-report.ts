@@ -93,7 +93,7 @@ function clusterReport(ring: Ring, host: Host): ReturnType<typeof clusterReports
 
 /** The simulated stores need no probe and no credentials. */
 export const witnessView = ({ witnesses }: RunningMember): WitnessView => ({
-  hear: () => undefined,
+  hear: (reported) => witnesses.forEach((one) => one.hear(reported)),
   of: ({ id, address }) => {
     const state = witnesses.get(id)?.state();
     if (state === undefined) return null;

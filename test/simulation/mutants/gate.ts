@@ -31,7 +31,7 @@ const mutants: readonly (Pick<Mutant, 'name' | 'recreates' | 'edits'> & { search
       edit(
         'gate',
         HEARD_UNTIL,
-        'const heard = { until: after(context.now, leftMs - told.overrunMs + overrunMs(context.config, context.stops?.longestMs ?? 0)),',
+        'const heard = { until: after(context.now, leftMs - received.overrunMs + overrunMs(context.config, context.stops?.longestMs ?? 0)),',
       ),
     ],
     search: within(1, 'cut'),

@@ -109,7 +109,7 @@ export const leaseMutants: readonly Mutant[] = [
         file: 'core/ring/ticket/gate.ts',
         find: 'until: after(context.now, leftMs),',
         replace:
-          'until: after(context.now, Math.min(leftMs, context.config.expireMs + told.overrunMs)),',
+          'until: after(context.now, Math.min(leftMs, context.config.expireMs + received.overrunMs)),',
       },
     ],
     scenarios: ['longer-lease-at-the-holder-first'],

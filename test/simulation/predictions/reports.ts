@@ -84,6 +84,10 @@ export function startReporting(ring: Ring, handicapOf: ReadonlyMap<string, Handi
       const theirs = other !== undefined && reaches(host, address) ? answering(other) : null;
       if (other !== undefined && theirs !== null)
         known.set(address, { report: reportOf(other, theirs), atMs: nowMs });
+      if (theirs !== null && other !== host)
+        other?.running?.witnesses.forEach((used, id) =>
+          host.running?.witnesses.get(id)?.hear(used.state()),
+        );
       const last = known.get(address);
       return {
         address,

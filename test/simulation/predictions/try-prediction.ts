@@ -5,6 +5,7 @@
 import type { Random } from '../../../core/base/random.ts';
 import { readiness } from '../../../core/ring/view/explain.ts';
 import type { Readiness } from '../../../core/ring/view/explanation.ts';
+import { paceOf } from '../../../core/ring/witness/pace.ts';
 import { hand, startDaemon } from '../../../site/simulation/engine/daemon.ts';
 import type { Host } from '../../../site/simulation/engine/host.ts';
 import { createRing, runUntil, type Ring } from '../../../site/simulation/engine/ring.ts';
@@ -84,7 +85,8 @@ function stretchOf(plan: Plan, random: Random): { plan: Plan; momentsMs: readonl
 interface Scene {
   readonly ring: Ring;
   readonly reporting: Reporting;
-  readonly inForce: Set<Fault>;
+  /** With the time at which each has begun. */
+  readonly inForce: Map<Fault, number>;
   readonly handicapOf: ReadonlyMap<string, Handicap>;
   readonly observers: ((seen: Observation) => void)[];
   /** From now on no fault begins or ends, and no operator acts. */
@@ -105,7 +107,7 @@ function openScene(plan: Plan, random: Random, onLine?: (line: string) => void):
   });
   ring.deliver = (host, bytes) => hand(ring, host, (running) => running.receiveDatagram(bytes));
   const operators = createOperators(ring);
-  const inForce = new Set<Fault>();
+  const inForce = new Map<Fault, number>();
   let isFrozen = false;
   const unlessFrozen = (atMs: number, call: () => void): void =>
     void ring.time.at(atMs, () => (isFrozen ? undefined : call()));
@@ -116,7 +118,7 @@ function openScene(plan: Plan, random: Random, onLine?: (line: string) => void):
     const fault = aim(ring, item);
     ring.observe({ kind: 'fault', item: fault, isOver: false });
     const end = strike(ring, fault);
-    inForce.add(fault);
+    inForce.set(fault, item.atMs);
     unlessFrozen(item.atMs + fault.forMs, () => {
       ring.time.after(echoMsOf(fault), () => inForce.delete(fault));
       ring.observe({ kind: 'fault', item: fault, isOver: true });
@@ -154,13 +156,26 @@ const FAILING_ON: ReadonlySet<Fault['kind']> = new Set([
 function echoMsOf(fault: Fault): number {
   if (fault.kind === 'weather') return fault.latencyMs + fault.jitterMs;
   if (fault.kind === 'slow-disk') return fault.fsyncMs;
+  if (fault.kind === 'store') return fault.lateMs;
   if (fault.kind === 'slow-commits') return fault.commitMs;
   return fault.kind === 'handler-hangs' ? fault.handlerMs : 0;
+}
+
+/** The store of a witness is its disk. A failure shows at the holder's next write, and at another site after the next report and its own write. */
+function noticeMs({ options: { config } }: Ring): number {
+  const { readMs, limitMs } = paceOf(config);
+  return 2 * (Math.max(...config.tickets.map(({ renewalMs }) => renewalMs)) + limitMs) + readMs;
 }
 
 function isCalm({ ring, inForce }: Scene): boolean {
   const isAboutToFail = (fault: Fault): boolean => {
     if (!('host' in fault)) return false;
+    if (fault.kind === 'store')
+      return (
+        fault.trouble === 'slow-answers' ||
+        fault.trouble === 'late-writes' ||
+        ring.time.nowMs() < (inForce.get(fault) ?? 0) + noticeMs(ring)
+      );
     const { running } = hostOf(ring, fault.host);
     if (fault.kind === 'shutdown') return running !== null;
     const isDisk = fault.kind === 'full-disk' || fault.kind === 'failing-disk';
@@ -171,7 +186,7 @@ function isCalm({ ring, inForce }: Scene): boolean {
     ({ running }) => running?.member.setup.config.tickets ?? [],
   );
   if (tickets.some(({ timeoutMs }) => 2 * ring.options.latencyMs >= timeoutMs)) return false;
-  return ![...inForce].some((fault) => FAILING_ON.has(fault.kind) || isAboutToFail(fault));
+  return ![...inForce.keys()].some((fault) => FAILING_ON.has(fault.kind) || isAboutToFail(fault));
 }
 
 interface Prediction {
