@@ -30,6 +30,8 @@ export interface ChangeQuestion {
   readonly server: RingMember;
   /** The member in whose name the client sends. */
   readonly from: MemberId;
+  /** A revoke is not passed on to the site that holds the ticket instead. */
+  readonly isOnlyThere?: boolean;
   /** null: a limit that fits the ticket. */
   readonly requestTimeoutMs: number | null;
 }
@@ -59,6 +61,8 @@ export async function requestChange(
       const text = `${server.address.text} refers to a member that is not in ${ring.config.path}: compare booth.conf on both hosts`;
       return { ...failedChange(text), server };
     }
+    if (question.isOnlyThere === true)
+      return { ...failedChange(`${next.address.text} holds ticket "${question.ticket}"`), server };
     server = next;
   }
   const text = `the sites disagree about who holds ticket "${question.ticket}" (more than ${MAX_REDIRECTS} redirects): try again, or compare "booth list -s SITE" for each site`;

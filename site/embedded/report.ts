@@ -69,7 +69,7 @@ function logBlocked(turn: Turn, drains: readonly TicketDrain[]): ReadonlySet<str
       const name = `${ticket} ${resource}`;
       blocked.add(name);
       if (turn.state.lastReport.blocked.has(name)) continue;
-      const message = `resource ${resource} may still run although this site has lost ticket ${ticket}: ${reason}`;
+      const message = `resource ${resource} may still run although ticket ${ticket} no longer allows that here: ${reason}`;
       log(turn, 'error', 'ticket-not-drained', { message, fields: { ticket, resource } });
     }
   }

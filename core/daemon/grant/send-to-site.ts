@@ -1,7 +1,7 @@
 /** Sends a grant, revoke or standby to a site, over the client protocol that `booth grant` uses. */
 import type { OperationDocument } from '../../api/documents.ts';
 import { parseAddress } from '../../base/address.ts';
-import { requestChange } from '../../client/change-request.ts';
+import { requestChange, type ChangeQuestion } from '../../client/change-request.ts';
 import type { Dial } from '../../client/dial.ts';
 import { requestText } from '../../client/text-request.ts';
 import type { RingMember } from '../../ring/config/model.ts';
@@ -17,7 +17,8 @@ export interface ChangeSettings extends Pick<DaemonSettings, 'config' | 'self' |
 }
 
 type AskedChange = Pick<WantedChange, 'change' | 'ticket' | 'isForced' | 'user'> &
-  Pick<ClientOptions, 'isHandedOver'>;
+  Pick<ClientOptions, 'isHandedOver'> &
+  Pick<ChangeQuestion, 'isOnlyThere'>;
 
 /**
  * Sends a grant or revoke to the site, and waits until it is done and stored in the cluster. The
@@ -29,7 +30,7 @@ export async function requestChangeAt(
   site: RingMember,
   log: Log,
 ) {
-  const { change, ticket, isForced, user } = wanted;
+  const { ticket, isForced, user } = wanted;
   const to = site.address.text;
   record(log, { ...wanted, to }, `sent to ${to}`);
   const server = reachable({ self, listenAddress }, site);
@@ -44,7 +45,7 @@ export async function requestChangeAt(
     isWaitingForCommit: true,
     isHandedOver: wanted.isHandedOver ?? false,
   };
-  const question = { change, ticket, options, server, from: self.id, requestTimeoutMs: null };
+  const question = { ...wanted, options, server, from: self.id, requestTimeoutMs: null };
   const report = await requestChange(question, { config, dial }, () => undefined);
   record(log, { ...wanted, to }, report.comment, report.outcome);
   return report;

@@ -10,7 +10,7 @@ export const moveRequests =
       const told = await requestStandbyAt(settings, { ticket, isOn: change === 'standby' }, site);
       return { isDone: told.isDone, wasIdle: false, comment: told.comment ?? '' };
     }
-    const wanted = { change, ticket, user, isHandedOver: change === 'grant' };
+    const wanted = { change, ticket, user, isHandedOver: change === 'grant', isOnlyThere: true };
     const { outcome, comment } = await requestChangeAt(settings, wanted, site, log);
     const isDone = outcome === 'succeeded' || outcome === 'commit-pending';
     return { isDone, wasIdle: outcome === 'not-owned', comment };

@@ -56,9 +56,11 @@ export async function observeMove(
   };
   const [from, to] = await Promise.all([seen(order.from), seen(order.to)]);
   const { members } = member.setup.config;
-  const config = member.tickets.get(order.ticket)?.config;
+  const { config, state } = member.tickets.get(order.ticket) ?? {};
+  const isContested = (state?.claims.length ?? 0) > 1;
   const quorum = config?.mode === 'manual' ? 0 : quorumOf(members);
-  const needsOthers = stage.kind === 'check' && [from, to].filter(canVote).length < quorum;
+  const needsOthers =
+    stage.kind === 'check' && (isContested || [from, to].filter(canVote).length < quorum);
   const others = await Promise.all(
     (needsOthers ? members : [])
       .map(({ address }) => address.text)

@@ -126,7 +126,7 @@ export interface MoveFacts {
   readonly to: SiteObservation;
   /** The votes that a grant needs; 0: none, because the ticket is manual. */
   readonly quorum: number;
-  /** The other members. They are observed only before the move begins, and only if the two sites are no quorum. */
+  /** The other members. They are observed only before the move begins, and only if the two sites are no quorum or the ticket may be held twice. */
   readonly others: readonly { readonly address: string; readonly seen: SiteObservation }[];
   /** The answer to the request in `asked`, given to one step only; null: none since the last step. */
   readonly answer: Answer | null;

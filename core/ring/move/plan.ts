@@ -167,7 +167,7 @@ const isBeyondForce = (one: Obstacle): boolean => ruleOf(one).move === 'refused'
 
 function obstaclesAtHome(
   order: Wanted,
-  { holder, from, to }: Omit<Seen, 'timing'>,
+  { holder, from, to, others }: Omit<Seen, 'timing'>,
 ): readonly Obstacle[] {
   const found: Obstacle[] = [];
   if (holder.kind !== 'site' || holder.address !== order.from) {
@@ -178,8 +178,11 @@ function obstaclesAtHome(
     const message = `${order.from} does not answer and cannot be asked to stop its resources (${from.reason}); if it is down, another site takes the ticket when the lease expires`;
     found.push({ code: 'holder-silent', message });
   }
-  if ([from, to].every((site) => site.kind === 'report' && site.ticket.manualTerm !== undefined)) {
-    const message = `${order.ticket} is held twice, by ${order.from} and ${order.to}; revoke it at the site that must stop: geo booth ticket revoke ${order.ticket} SITE`;
+  const rival = [{ address: order.to, seen: to }, ...others].find(({ seen }) =>
+    holdsManually(seen),
+  );
+  if (rival !== undefined && holdsManually(from)) {
+    const message = `${order.ticket} is held twice, by ${order.from} and ${rival.address}; revoke it at the site that must stop: geo booth ticket revoke ${order.ticket} SITE`;
     found.push({ code: 'held-twice', message });
   }
   if (from.kind === 'report' && from.ticket.withoutQuorum !== undefined)
@@ -192,6 +195,9 @@ function obstaclesAtHome(
   if (to.kind !== 'report' || order.isForced) return found;
   return [...found, ...blockedAt(order.from, from), ...harshLoss(order, from, to.ticket)];
 }
+
+const holdsManually = (site: SiteObservation): boolean =>
+  site.kind === 'report' && site.ticket.manualTerm !== undefined;
 
 /** The copy at that address, if one of the sites reports that it is behind. */
 export const copyBehind = (address: string, sites: readonly SiteObservation[]): Copy | undefined =>

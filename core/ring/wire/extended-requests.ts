@@ -57,7 +57,7 @@ export const isExtended = (request: { readonly command: string }): request is Ex
 /** The values of `standby` that begin and end the standby of a move. */
 export const moveStandby = { begin: 'move', end: 'none' } as const;
 
-export const isUserName = (text: string): boolean => /^[A-Za-z0-9_.@-]{1,64}$/.test(text);
+const isUserName = (text: string): boolean => /^(?:drill of )?[A-Za-z0-9_.@-]{1,64}$/.test(text);
 
 export const asAttribute = (content: RequestContent): AttributeFields => ({
   command: content.command === 'read-copies' ? 'attr-get' : 'attr-set',

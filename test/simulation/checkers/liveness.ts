@@ -107,13 +107,15 @@ export const liveness: CheckerKind = {
     const canBeMistaken =
       plan.items.some(({ kind }) => kind === 'restore' || kind === 'forget') &&
       plan.items.some(({ kind }) => kind === 'weather');
-    /** No operator has cleared their freeze: one who tried may have found the daemon down. */
+    /** No operator has cleared their freeze: one who tried may have found the daemon down, or its disk failing. */
     const frozen = new Set<string>();
     const isBrokenOnPurpose = plan.items.some(({ kind }) => kind === 'break-ticket');
     const onLogged = (seen: Logged): void => {
       const { event } = seen.event;
       if (canBeMistaken && event === 'member-runs-twice') estranged.add(seen.host);
-      if (event === 'ticket-frozen' && isBrokenOnPurpose) frozen.add(keyOf(seen));
+      const isFrozen =
+        event === 'ticket-frozen' || (event === 'still-frozen' && harmed.has(seen.host));
+      if (isFrozen && isBrokenOnPurpose) frozen.add(keyOf(seen));
       if (event === 'ticket-unfrozen') frozen.delete(keyOf(seen));
     };
     /** `C db`: the last change of that member's booth.conf removed the ticket. */

@@ -84,7 +84,7 @@ describe('what is told of a lost ticket', () => {
       ],
     });
     expect(eventsIn(host, 'ticket-not-drained')).toEqual([
-      `resource httpd may still run although this site has lost ticket T: ${reason}`,
+      `resource httpd may still run although ticket T no longer allows that here: ${reason}`,
     ]);
     pass(host, 60_000);
     expect(eventsIn(host, 'ticket-not-drained')).toHaveLength(1);

@@ -38,7 +38,7 @@ export interface AgentsScene {
   readonly settings: () => ServiceSettings;
   readonly onChange: (ticket: string, state: ResourceState, why: string) => void;
   /** A demote or stop has ended, whether or not an agent still waits for it. */
-  readonly onLowered: (ticket: string) => void;
+  readonly onLowered: (ticket: string, isTooLate?: boolean) => void;
 }
 
 type Role = 'stopped' | 'started' | 'promoted';
@@ -179,10 +179,11 @@ function lower(scene: AgentsScene, service: Service, done: (hasSucceeded: boolea
     service.waiting = null;
     service.isProbed = false;
     const hasSucceeded = settings().stopFaults === 0;
+    const isTooLate = service.hasFailed;
     if (hasSucceeded) service.role = to;
     else service.hasFailed = true;
     if (!needsTicket(scene, service.role)) become(scene, service, 'stopped', 'its stop is done');
-    if (hasSucceeded) onLowered(service.ticket);
+    if (hasSucceeded) onLowered(service.ticket, isTooLate);
     for (const call of waiting) call(hasSucceeded);
   });
 }

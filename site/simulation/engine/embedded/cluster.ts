@@ -54,8 +54,10 @@ export function createEmbeddedCluster(scene: EmbeddedScene): EmbeddedCluster {
   let [isShuttingDown, needsCleanup] = [false, false];
   const probe = (ticket: string): void =>
     run?.send({ kind: 'cleanup', resource: resourceOf(ticket) });
-  const onLowered = (ticket: string): void => {
-    if (!isAwaited(run, ticket)) time.after(PROBE_AFTER_MS, () => probe(ticket));
+  const onLowered = (ticket: string, isTooLate = false): void => {
+    // A paused daemon has not yet learned that its agent has timed out.
+    if (!isAwaited(run, ticket) || (isTooLate && host().paused !== null))
+      time.after(PROBE_AFTER_MS, () => probe(ticket));
   };
   const agents = createAgents({ time, settings: () => host().service, onChange, onLowered });
   const guard = createGuard(host, agents);
