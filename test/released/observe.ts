@@ -29,11 +29,14 @@ const answersTo = (ring: OpenedRing, dist: string, lines: readonly Line[]) =>
 export const questions = (file: 'ring-lines.txt' | 'requests.txt'): readonly string[] =>
   linesIn(join(import.meta.dirname, file));
 
-export async function observe(
-  ring: OpenedRing,
-  dist: string,
-  asked: { readonly lines: readonly string[]; readonly requests: readonly string[] },
-): Promise<Observed> {
+interface Asked {
+  readonly lines: readonly string[];
+  readonly requests: readonly string[];
+  /** The recorded reports have a shortcoming: the webhook, which counts as failing only after several attempts. */
+  readonly awaitsFailingWebhook?: boolean;
+}
+
+export async function observe(ring: OpenedRing, dist: string, asked: Asked): Promise<Observed> {
   // This comes first, because the daemon waits twice as long after each post that has failed.
   const posted = await firstPost(ring);
   await untilReported(ring, dist);
@@ -68,6 +71,7 @@ export async function observe(
   const [all = '', ...single] = made.map(({ out }) => out.trim().split('.').slice(-2).join('.'));
   const api = apiOf(addressOf(1), ring.ports.api);
   try {
+    if (asked.awaitsFailingWebhook === true) await untilWebhookFails(api, all);
     const requests: Entry[] = [];
     for (const request of asked.requests) requests.push(await entryOf(api, request, all));
     const routes = await servedRoutes(
@@ -79,6 +83,13 @@ export async function observe(
     api.close();
   }
 }
+
+const untilWebhookFails = (api: Api, token: string): Promise<boolean> =>
+  waitUntil(
+    'the report to name the failing webhook',
+    async () => (await api.ask('GET /reports', token)).text.includes('"webhook-failing"'),
+    { timeoutMs: 120_000, everyMs: 500 },
+  );
 
 /** Members that have just started do not know yet what the others say of themselves. */
 const untilReported = (ring: OpenedRing, dist: string): Promise<boolean> => {

@@ -81,7 +81,11 @@ describeWith(['linux', 'geobooth-build'], 'state of releases', () => {
       const entries = entriesOf(release, 'ring').map(({ line }) => line.join(' '));
       const requests = entries.filter((line) => /^[A-Z]/.test(line));
       const lines = entries.filter((line) => /^(?:geo|booth)/.test(line));
-      observed = await observe(ring, distDirectory, { lines, requests });
+      observed = await observe(ring, distDirectory, {
+        lines,
+        requests,
+        awaitsFailingWebhook: true,
+      });
     });
     afterAll(() => ring.remove());
 
