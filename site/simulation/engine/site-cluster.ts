@@ -20,6 +20,8 @@ export interface ClusterHost extends AilingHost, ClockedHost {
   readonly disk: Disk;
   readonly time: TrueTime;
   readonly isSuspended: boolean;
+  /** null: the daemon is not paused. */
+  readonly paused: readonly unknown[] | null;
 }
 
 export interface SiteCluster {
