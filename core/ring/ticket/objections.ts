@@ -53,4 +53,4 @@ export const pauseText = (one: Declaration, context: TicketContext): string =>
 const stuckText = ({ site, overrunMs }: Declaration, context: TicketContext): string =>
   overrunMs === Infinity
     ? `${nameOf(context, site)} cannot stop the resources of the ticket (maintenance mode, unmanaged or blocked); ${FORCE_ADVICE}`
-    : `resources of the ticket do not stop at ${nameOf(context, site)}; see "geo status" there`;
+    : `${nameOf(context, site)} cannot confirm that the resources of the ticket have stopped; see "geo status" there`;
