@@ -72,6 +72,18 @@ export const liveness: CheckerKind = {
       if (seen.event.event === 'abstaining' && seen.event.level === 'warning')
         informed.delete(keyOf(seen));
     };
+    /** Tickets that a site could not stop when it was removed. They wait for a forced grant. */
+    const abandoned = new Set<string>();
+    const noteRemoval = (name: string): void => {
+      const site = hosts.find((one) => one.name === name);
+      for (const { name: ticket } of tickets)
+        if (
+          site !== undefined &&
+          site.resource(ticket) !== 'stopped' &&
+          (site.hasStopFailed(ticket) || site.isInMaintenance())
+        )
+          abandoned.add(ticket);
+    };
     /** When each site last stood for each ticket. */
     const stoodAtMs = new Map<string, number>();
     const judgeRevoked = (ticket: string): void => {
@@ -86,6 +98,7 @@ export const liveness: CheckerKind = {
         const holders = holdersOf(name);
         const mayWait =
           doubtful.has(name) ||
+          abandoned.has(name) ||
           isGrantForgotten(name) ||
           isPastUnknown(name) ||
           witness.blocks(name, isOneGone);
@@ -124,6 +137,7 @@ export const liveness: CheckerKind = {
     const lists = new Map<string, readonly string[]>();
     const onFault = (item: PlanItem): void => {
       if (item.kind === 'members') lists.set(item.host, item.ring);
+      if (item.kind === 'members' && item.ring.length === 0) noteRemoval(item.host);
       if (item.kind !== 'reload') return;
       removed[item.values === null ? 'add' : 'delete'](`${item.host} ${item.ticket}`);
     };

@@ -48,6 +48,20 @@ export const swiftElections: CheckerKind = {
       return host !== undefined && host.isServing() && !host.isAiling() && sinceMs > EXCUSE_MS;
     };
     const pauses = createPauses(scene);
+    /** By ticket: the members that have taken part in a lease. Any other cannot tell its state from a lost journal (R15). */
+    const experienced = new Map<string, Set<string>>();
+    const mayObject = (name: string, ticket: string, { voters }: Candidacy): boolean => {
+      const sure = hosts.filter(
+        (one) =>
+          voters.has(one.name) &&
+          (voters.size === hosts.length || experienced.get(ticket)?.has(one.name) !== false),
+      );
+      // A site cannot observe the end of its stops before its cluster has stored the revoke.
+      const isRevokeLate = hosts.some(
+        (one) => one.name !== name && one.isServing() && one.isAiling() && one.isGranted(ticket),
+      );
+      return isRevokeLate || sure.length === 0 || pauses.mayBePaused(ticket, sure);
+    };
     const isInTime = ({ sinceMs }: Candidacy, ticket: string): boolean =>
       nowMs() - sinceMs < (timeoutsMs.get(ticket) ?? 0);
     const win = (name: string, ticket: string, candidacy: Candidacy): void => {
@@ -56,14 +70,7 @@ export const swiftElections: CheckerKind = {
       if (boundMs === 0 || candidacy.isWon || !isEverybodyHeard) return;
       candidacy.isWon = true;
       after(boundMs, () => {
-        if (
-          !candidacy.isOver &&
-          isHealthy(name) &&
-          !pauses.mayBePaused(
-            ticket,
-            hosts.filter((one) => candidacy.voters.has(one.name)),
-          )
-        )
+        if (!candidacy.isOver && isHealthy(name) && !mayObject(name, ticket, candidacy))
           report(
             `${name} does not lead ${ticket} ${String(boundMs)} ms after a quorum voted for it in term ${String(candidacy.term)}`,
           );
@@ -71,6 +78,8 @@ export const swiftElections: CheckerKind = {
     };
     const onSent = (host: string, { command, ticket, term }: RingMessage): void => {
       const key = `${host} ${ticket}`;
+      if (command === 'heartbeat' || command === 'ack')
+        experienced.set(ticket, (experienced.get(ticket) ?? new Set()).add(host));
       const before = candidacies.get(key);
       const isSame = before?.term === term && isInTime(before, ticket);
       if (command === 'req-vote' && !isSame)
