@@ -18,6 +18,9 @@ export function createNewWitness(plan: Plan): NewWitness {
   return {
     observe: (seen) => {
       hasMemberForgotten ||= seen.kind === 'forgot';
+      // A deleted object does not vote until an operator has replaced the witness.
+      if (seen.kind === 'fault' && seen.item.kind === 'forget' && seen.item.host === witness)
+        reached.clear();
       if (seen.kind !== 'sent' || seen.host !== witness) return;
       const { command, request, ticket } = seen.message;
       if (command === 'ack' && request === 'heartbeat') reached.add(ticket);

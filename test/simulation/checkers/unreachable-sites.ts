@@ -80,7 +80,9 @@ export const unreachableSites: CheckerKind = {
           if (key.endsWith(` ${seen.ticket}`)) asking.delete(key);
       const asked = asking.get(`${seen.host} ${seen.ticket}`);
       if (!seen.isFinal && asked?.request === seen.request) asked.isUnderWay = true;
-      if (seen.isFinal && seen.result !== 'pending') onEnd(seen, seen.isHeard);
+      // A grant that has failed before its election was won leaves nothing behind, even if its client is gone.
+      const isDropped = seen.result === 'failed' && asked?.hasLed === false;
+      if (seen.isFinal && seen.result !== 'pending') onEnd(seen, seen.isHeard || isDropped);
     };
     /** Its requests end with a process; a grant for which it leads goes on behind the restart, and waits on. */
     const onRestart = (host: string): void => {
