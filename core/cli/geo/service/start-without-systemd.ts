@@ -54,7 +54,6 @@ export async function stopOwnDaemon(here: Here): Promise<Result<string, Problem>
   const pid = await runningDaemon(here);
   if (pid === null) return ok('the daemon is not running');
   if (pid === 0) return err(failed('the daemon is still starting: try again in a few seconds'));
-  const isLocked = (await here.daemonPid()) === pid;
   try {
     process.kill(pid, 'SIGTERM');
   } catch (thrown) {
@@ -62,7 +61,8 @@ export async function stopOwnDaemon(here: Here): Promise<Result<string, Problem>
       return err(failed(`cannot stop the daemon (pid ${String(pid)}): ${errnoText(thrown)}`));
   }
   for (let waitedMs = 0; waitedMs < END_MS; waitedMs += LOOK_MS) {
-    const isGone = isLocked ? (await here.daemonPid()) !== pid : !isDaemon(pid);
+    // The daemon releases its lock a moment before it exits.
+    const isGone = (await here.daemonPid()) !== pid && !isDaemon(pid);
     if (isGone) return ok(`the daemon was stopped (pid ${String(pid)})`);
     await sleep(LOOK_MS);
   }
