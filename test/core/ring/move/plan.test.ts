@@ -138,3 +138,18 @@ test('a resource that is blocked at the holder prevents the move before anything
     'A cannot stop db; fix that, then run on A: geo resource cleanup',
   );
 });
+
+test('a manual ticket that a third site also holds is not moved', () => {
+  const site = siteWith('started', 'web');
+  const holding =
+    site.kind === 'report' ? { ...site, ticket: { ...site.ticket, manualTerm: 1 } } : site;
+  const codesWith = (third: SiteObservation) =>
+    planMove(order, {
+      ...ring,
+      from: holding,
+      to: siteWith('stopped', 'web'),
+      others: [{ address: 'C', seen: third }],
+    }).obstacles.map(({ code }) => code);
+  expect(codesWith(holding)).toEqual(['held-twice']);
+  expect(codesWith(siteWith('stopped', 'web'))).toEqual([]);
+});
