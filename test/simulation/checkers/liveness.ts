@@ -84,6 +84,10 @@ export const liveness: CheckerKind = {
         )
           abandoned.add(ticket);
     };
+    const endAbandonment = (seen: Observation): void => {
+      if (seen.kind === 'resource' && seen.state === 'running' && !isLeaving(plan, seen.host))
+        abandoned.delete(seen.ticket);
+    };
     /** When each site last stood for each ticket. */
     const stoodAtMs = new Map<string, number>();
     const judgeRevoked = (ticket: string): void => {
@@ -164,6 +168,7 @@ export const liveness: CheckerKind = {
         witness.observe(seen);
         if (seen.kind === 'forgot') forgetful.add(seen.host);
         if (seen.kind === 'logged') onLogged(seen);
+        endAbandonment(seen);
         if (seen.kind === 'fault' && !seen.isOver) onFault(seen.item);
         inform(seen);
         if (seen.kind === 'healed') healedAtMs = nowMs();

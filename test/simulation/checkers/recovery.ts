@@ -5,7 +5,12 @@
 import { MAX_DRIFT } from '../../../core/ring/ticket/clock-drift.ts';
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
 import type { Observation } from '../../../site/simulation/observation.ts';
-import { type PlanItem, type TicketValues, valuesIn } from '../../../site/simulation/plan.ts';
+import {
+  isLeaving,
+  valuesIn,
+  type PlanItem,
+  type TicketValues,
+} from '../../../site/simulation/plan.ts';
 import {
   automaticTickets,
   isStandbyRequest,
@@ -114,8 +119,10 @@ export const recovery: CheckerKind = {
       if (healthy?.some(knows) !== true || book.belief(ticket) !== 'held') return;
       const isWhole = healthy.length === agreedMembers().length;
       // A site that was removed while it could not stop the service still pauses the failover.
-      const isSiteMissing = hosts.some((host) => host.isSite && !healthy.includes(host));
-      if ((!isWhole || isSiteMissing) && pauses.mayBePaused(ticket, healthy)) return;
+      const isSiteRemoved = hosts.some(
+        (host) => host.isSite && isLeaving(plan, host.name) && !healthy.includes(host),
+      );
+      if ((!isWhole || isSiteRemoved) && pauses.mayBePaused(ticket, healthy)) return;
       if (witness.blocks(ticket, !isWhole)) return;
       if (!isWhole) measure('recoveries beside a silent member', 1);
       if (healthy.some((host) => host.resource(ticket) !== 'stopped')) return;
