@@ -28,6 +28,7 @@ const programs = {
   'geobooth-guard': 'site/guard/main.ts',
   'geobooth-look': 'site/look.ts',
   'geobooth-postgres': 'site/postgres/main.ts',
+  'geobooth-keeper': 'site/postgres/keeper/main.ts',
   'geobooth-query': 'site/agent-queries/main.ts',
   'geobooth-forecast': 'site/simulation/main.ts',
   'geobooth-arbitrator': 'arbitrator/main.ts',

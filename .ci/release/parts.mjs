@@ -17,6 +17,7 @@ function newSeeds() {
   return [
     npmRun('sim', '--seeds', '200', ...options),
     npmRun('sim', '--seeds', '60', '--theme', 'witness', ...options),
+    npmRun('sim', '--seeds', '100', '--theme', 'postgres', ...options),
     npmRun('fuzz', '--seconds', '30', '--seed', seed),
     // Some of these files also have tests that need system packages, which `.ci/run` requires.
     ['env', 'GEOBOOTH_REQUIRE_ALL=', `GEOBOOTH_PROPERTY_SEED=${seed}`, ...vitest(...properties)],

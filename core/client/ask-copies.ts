@@ -1,7 +1,9 @@
 /** Reads and changes what the ring knows about the copies of a ticket's data. The requests go over port 9929, like a grant. */
 import { Check } from 'typebox/schema';
+import { parseJson } from '../base/json.ts';
 import { problem, type Problem, err, ok, type Result } from '../base/problem.ts';
 import { CopiesDocument } from '../ring/member/copies-document.ts';
+import { KeeperRequest, KeeperView } from '../ring/member/keeper-requests.ts';
 import type { RequestContent, WantedCopy } from '../ring/wire/extended-requests.ts';
 import type { ClientAnswer, ResultCode } from '../ring/wire/message.ts';
 import type { ReplicaState } from '../ring/wire/replica-states.ts';
@@ -20,7 +22,7 @@ export interface CopyAsker {
 
 async function ask(
   { ring, ticket, at, timeoutMs = REQUEST_MS }: CopyAsker,
-  content: RequestContent,
+  content: RequestContent | { readonly command: 'keeper'; readonly text: string },
 ): Promise<Result<ClientAnswer, Problem>> {
   const { config, self } = ring;
   if (!self.ok) return self;
@@ -42,7 +44,7 @@ async function ask(
 export async function readCopies(asker: CopyAsker): Promise<Result<CopiesDocument, Problem>> {
   const answer = await ask(asker, { command: 'read-copies' });
   if (!answer.ok) return answer;
-  const document = answer.value.form === 'text' ? jsonOf(answer.value.text) : null;
+  const document = answer.value.form === 'text' ? parseJson(answer.value.text) : null;
   if (Check(CopiesDocument, document)) return ok(document);
   const result = answer.value.form === 'text' ? null : answer.value.result;
   const why =
@@ -56,12 +58,24 @@ export async function readCopies(asker: CopyAsker): Promise<Result<CopiesDocumen
   );
 }
 
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
+/** Fails if the daemon runs a release before 0.4.0. */
+export async function askKeeperDesk(
+  asker: CopyAsker,
+  content: Omit<KeeperRequest, 'ticket'>,
+): Promise<Result<KeeperView, Problem>> {
+  const answer = await ask(asker, {
+    command: 'keeper',
+    text: JSON.stringify({ ticket: asker.ticket, ...content }),
+  });
+  if (!answer.ok) return answer;
+  const view = answer.value.form === 'text' ? parseJson(answer.value.text) : null;
+  if (Check(KeeperView, view)) return ok(view);
+  return err(
+    problem(
+      'keeper-silent',
+      `${asker.ticket}: the daemon of ${asker.at ?? 'this site'} passes nothing on to keepers; wait until it has started, or upgrade it to this release of geobooth`,
+    ),
+  );
 }
 
 const REFUSALS: Partial<Readonly<Record<ResultCode, string>>> = {
@@ -83,7 +97,6 @@ export async function changeCopy(
   wanted: WantedCopy,
   token: number | null,
 ): Promise<Result<null, Problem>> {
-  const subject = wanted.kind === 'generation' ? String(wanted.value) : wanted.site;
   const answer = await ask(asker, { command: 'change-copy', wanted, token });
   if (answer.ok && answer.value.form === 'ticket' && answer.value.result === 'success')
     return ok(null);
@@ -93,9 +106,11 @@ export async function changeCopy(
     refusal ??
     `no quorum has confirmed it${answer.ok ? '' : ` (${answer.error.message})`}; see "geo status"`;
   const what =
-    wanted.kind === 'generation'
-      ? `the generation ${subject}`
-      : `that ${subject} is ${wanted.kind}`;
+    'site' in wanted
+      ? `that ${wanted.site} is ${wanted.kind}`
+      : wanted.kind === 'generation'
+        ? `the generation ${String(wanted.value)}`
+        : 'the position of the data';
   return err(problem('copy-not-stored', `${asker.ticket}: cannot store ${what}: ${why}`));
 }
 

@@ -139,7 +139,7 @@ function openReports(
   reportRequests.open(async () => {
     const report = await reports.own();
     return (from) => reportText(report, from === null ? [] : askers.from(from), access());
-  });
+  }, reports.serveKeeper);
   return reports;
 }
 

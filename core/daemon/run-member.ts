@@ -254,6 +254,7 @@ function execute(loop: Loop, effect: MemberEffect): void {
     case 'store-attribute':
       return storeAttribute(loop, effect);
     case 'report':
+    case 'keeper':
       return answerWithReport(loop, effect);
     case 'peer-changed': {
       const peer = loop.member.peers.get(effect.peer);

@@ -111,6 +111,7 @@ function Row({ ticket, news, findings, general, move, onChange }: RowProps) {
       </p>
       <p class="verdict">{verdict?.text ?? ticket.summary}</p>
       <Outlook ticket={ticket} />
+      {ticket.databases !== undefined && <Databases ticket={name} rows={ticket.databases} />}
       <Past since={since ?? null} nowMs={news.ring.takenEpochMs} />
       {!isOnItsWay && <Advice {...{ ticket, findings, general }} />}
       {move !== undefined && <MoveSteps move={move} mayCancel={onChange !== null} />}

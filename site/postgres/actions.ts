@@ -1,111 +1,175 @@
-/** The actions of the agent `ocf:geobooth:postgres`. Each returns its OCF exit code, or throws the reason of a failure. */
+/**
+ * The actions of the agent `ocf:geobooth:postgres`. Each returns its OCF exit code, or throws the reason of a failure. They tell the
+ * keeper what the cluster wants. Only demote and stop act themselves, because they must work whatever has happened to the keeper.
+ */
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { OCF } from '../../core/cluster/transition/operation.ts';
+import { rewindMark } from '../../core/host/postgres/replication-settings.ts';
 import {
-  PostgresFailure,
-  STANDBY_SIGNAL,
   hasFile,
-  localConnection,
+  isKilled,
+  keeperLog,
+  PostgresFailure,
   postmasterOf,
   processesOf,
-  runTool,
-  shutDown,
+  processFile,
+  STANDBY_SIGNAL,
+  waitFor,
+  type Postmaster,
 } from '../../core/host/postgres/server.ts';
-import { endKeeper, ensureKeeper } from './keeper-process.ts';
-import { type Resource, readNote, setPhase } from './resource.ts';
-import { HINTS, isRewinding, startServer } from './start-server.ts';
+import { KEEPER_NAME } from '../io/kill/find-processes.ts';
+import { killAll } from '../io/kill/kill-all.ts';
+import { shutDown } from '../../core/host/postgres/shut-down.ts';
+import {
+  endKeeper,
+  ensureKeeper,
+  keeperOf,
+  readKeeperState,
+  scoreText,
+  wakeKeeper,
+  type KeeperState,
+} from './keeper-process.ts';
+import { lostProcesses } from './lost-server.ts';
+import { HINTS, readNote, setPhase, writeNote, type Phase, type Resource } from './resource.ts';
 
 /** `limitMs`: the timeout of the action. */
 export type Action = (resource: Resource, limitMs: number) => Promise<number>;
 
-/** A longer recovery continues after the start has returned. The promotion score says when it has finished. */
+/** A longer recovery continues after the start has returned. */
 const START_MS = 10_000;
-/** Of a demote or stop, this much is left for an immediate shutdown. */
+/** Of an action, this much is left for an immediate shutdown, or for reporting why it has failed. */
 const RESERVE_MS = 1500;
 const SCORE_MS = 5000;
-/** pg_isready: no answer at all. A server that refuses a connection, for example because it has too many, is alive. */
-const NO_RESPONSE = 2;
+const CHECK_MS = 10;
 
 const patience = (limitMs: number): number => Math.max(limitMs / 2, limitMs - RESERVE_MS);
 
 /** The score never depends on the primary: a standby that has lost it is needed most. */
-function setScore({ id }: Resource, canPromote: boolean): void {
-  const args = ['-l', 'reboot', '-n', `master-${id}`, '-v', canPromote ? '1000' : '-INFINITY'];
-  spawnSync('crm_attribute', args, { stdio: 'ignore', timeout: SCORE_MS });
+function setScore(resource: Resource): void {
+  const score = scoreText(readKeeperState(resource)?.canPromote !== false);
+  const { status } = spawnSync(
+    'crm_attribute',
+    ['-l', 'reboot', '-n', `master-${resource.id}`, '-v', score],
+    { stdio: 'ignore', timeout: SCORE_MS },
+  );
+  writeNote(resource, 'score', status === 0 ? score : null);
 }
 
+const runningServer = (resource: Resource): Postmaster | null =>
+  resource.isPresent ? postmasterOf(resource) : null;
+
 const isPrimary = (resource: Resource): boolean =>
-  postmasterOf(resource) !== null && !hasFile(resource, STANDBY_SIGNAL);
+  runningServer(resource) !== null && !hasFile(resource, STANDBY_SIGNAL);
+
+/** A keeper of an earlier release is replaced, and so is one that hangs. Neither is interrupted in a rewind. */
+async function renewKeeper(resource: Resource): Promise<void> {
+  const pid = keeperOf(resource);
+  const isOld = pid !== null && !processFile(pid, 'cmdline').includes(KEEPER_NAME);
+  const isHung = readKeeperState(resource)?.isOverdue === true && !existsSync(rewindMark(resource));
+  if (isOld ? readNote(resource, 'phase') !== 'restarting' : isHung) await endKeeper(resource);
+  ensureKeeper(resource);
+}
+
+/** False: the time has run out. */
+async function ask(
+  resource: Resource,
+  phase: Phase,
+  wanted: KeeperState['condition'],
+  limitMs: number,
+): Promise<boolean> {
+  setPhase(resource, phase);
+  await renewKeeper(resource);
+  wakeKeeper(resource);
+  const pid = Number(readNote(resource, 'keeper'));
+  return waitFor(
+    () => {
+      const state = readKeeperState(resource);
+      if (state?.condition === 'failed') throw new PostgresFailure(state.reason);
+      if (!/^State:\s+[^ZX]/m.test(processFile(pid, 'status')))
+        throw new PostgresFailure(`the keeper has ended; see ${keeperLog(resource)}`);
+      return state?.condition === wanted;
+    },
+    limitMs,
+    CHECK_MS,
+  );
+}
 
 export const start: Action = async (resource, limitMs) => {
   if (isPrimary(resource))
     throw new PostgresFailure(
       `another program has started the server in ${resource.pgdata} as a primary`,
     );
-  await startServer(resource, Math.min(START_MS, patience(limitMs)));
-  setPhase(resource, 'standby');
-  ensureKeeper(resource);
-  setScore(resource, postmasterOf(resource)?.isReady === true);
+  await endKeeper(resource);
+  await ask(resource, 'standby', 'standby', Math.min(START_MS, patience(limitMs)));
+  setScore(resource);
   return OCF.success;
 };
 
 export const promote: Action = async (resource, limitMs) => {
-  if (isRewinding(resource))
-    throw new PostgresFailure('the data is being rewound, and is unusable until that has finished');
-  if (!isPrimary(resource)) {
-    await endKeeper(resource);
-    await (await import('./promote.ts')).promoteServer(resource, limitMs);
-  }
+  if (!(await ask(resource, `promote ${process.pid}`, 'primary', patience(limitMs))))
+    throw new PostgresFailure(
+      `the server has not finished its recovery in time; see ${resource.log}`,
+    );
   setPhase(resource, 'promoted');
-  ensureKeeper(resource);
   return OCF.success;
 };
 
+/** A server that cannot commit would not finish a checkpoint either. */
+async function endServer(resource: Resource, limitMs: number): Promise<void> {
+  const isStalled = readKeeperState(resource)?.condition === 'stalled';
+  await endKeeper(resource);
+  const lost = lostProcesses(resource);
+  killAll(() => [...lost, ...lostProcesses(resource)]);
+  if (resource.isPresent) await shutDown(resource, isStalled ? 0 : patience(limitMs));
+}
+
 /** Returns as soon as the primary has ended, because another site waits for that. The keeper starts the standby. */
 export const demote: Action = async (resource, limitMs) => {
-  await endKeeper(resource);
-  await shutDown(resource, patience(limitMs));
-  setPhase(resource, 'restarting');
+  await endServer(resource, limitMs);
+  setPhase(resource, 'standby');
   ensureKeeper(resource);
   return OCF.success;
 };
 
 export const stop: Action = async (resource, limitMs) => {
-  await endKeeper(resource);
-  await shutDown(resource, patience(limitMs));
-  setPhase(resource, null);
+  await endServer(resource, limitMs);
+  for (const note of ['phase', 'score', 'conf'] as const) writeNote(resource, note, null);
   return OCF.success;
 };
 
 export class FailedPrimary extends PostgresFailure {}
 
-export const monitor: Action = async (resource, limitMs) => {
-  const phase = readNote(resource, 'phase');
-  if (phase === 'restarting') {
-    ensureKeeper(resource);
-    return OCF.success;
-  }
-  const postmaster = postmasterOf(resource);
-  const isPromoted =
-    postmaster === null ? phase === 'promoted' : !hasFile(resource, STANDBY_SIGNAL);
-  const Failure = isPromoted ? FailedPrimary : PostgresFailure;
-  if (postmaster === null) {
-    if (phase === null && processesOf(resource).length === 0) return OCF.notRunning;
-    // The keeper may have begun a rewind just now.
-    if (readNote(resource, 'phase') === 'restarting') return OCF.success;
-    throw new Failure(`the server has ended; see ${resource.log}`);
-  }
-  const isOurs =
-    phase !== null &&
-    readFileSync(`/proc/${String(postmaster.pid)}/cmdline`, 'utf8').includes(HINTS);
-  if (!isOurs || isPromoted !== (phase === 'promoted'))
-    throw new Failure('the server was started or promoted without geobooth');
-  const args = ['-d', localConnection(resource), '-t', String(Math.ceil(limitMs / 2000))];
-  const { code } = await runTool(resource, 'pg_isready', args);
-  if (code === NO_RESPONSE && readNote(resource, 'phase') === phase)
-    throw new Failure('the server does not answer');
-  ensureKeeper(resource);
-  setScore(resource, isPromoted || postmaster.isReady);
-  return isPromoted ? OCF.promoted : OCF.success;
+/** The script of the agent answers most monitors itself. This one runs for a probe, and if the keeper has news or is gone. */
+export const monitor: Action = async (resource) => {
+  const [phase, state] = [readNote(resource, 'phase'), readKeeperState(resource)];
+  const why =
+    state === null
+      ? failureWithoutKeeper(resource, phase)
+      : state.condition === 'failed'
+        ? state.reason
+        : null;
+  if (why !== null)
+    throw new (phase === 'promoted' || isPrimary(resource) ? FailedPrimary : PostgresFailure)(why);
+  if (phase === null) return OCF.notRunning;
+  await renewKeeper(resource);
+  setScore(resource);
+  return phase === 'promoted' ? OCF.promoted : OCF.success;
 };
+
+function failureWithoutKeeper(resource: Resource, phase: string | null): string | null {
+  // The keeper of an earlier release is restarting the standby.
+  if (phase === 'restarting' && keeperOf(resource) !== null) return null;
+  if (lostProcesses(resource).some((pid) => !isKilled(pid)))
+    return `the server still runs, but ${resource.pgdata}/postmaster.pid is gone`;
+  const postmaster = runningServer(resource);
+  if (postmaster === null) {
+    const isExpected =
+      phase === null ? !processesOf(resource).every(isKilled) : phase === 'promoted';
+    return isExpected ? `the server has ended; see ${resource.log}` : null;
+  }
+  const isOurs = phase !== null && processFile(postmaster.pid, 'cmdline').includes(HINTS);
+  return isOurs && isPrimary(resource) === (phase === 'promoted')
+    ? null
+    : 'the server was started or promoted without geobooth';
+}

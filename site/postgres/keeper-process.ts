@@ -1,44 +1,100 @@
-/**
- * Starts and ends the keeper, the process that looks after replication between the actions of the agent. A monitor would come
- * too late to release commits that wait for a lost standby, and a rewind can take longer than any monitor may.
- */
+/** Starts and ends the keeper, and passes its state to the actions of the agent. */
 import { spawn } from 'node:child_process';
-import { closeSync, readFileSync } from 'node:fs';
-import { keeperLog, signal, waitFor } from '../../core/host/postgres/server.ts';
-import { type Resource, openLog, readNote, writeNote } from './resource.ts';
+import { realpathSync, writeFileSync } from 'node:fs';
+import { uptime } from 'node:os';
+import { dirname, join } from 'node:path';
+import {
+  isKilled,
+  PostgresFailure,
+  processFile,
+  signal,
+  waitFor,
+} from '../../core/host/postgres/server.ts';
+import { KEEPER_NAME } from '../io/kill/find-processes.ts';
+import { noteFile, readNote, writeNote, type Place, type Resource } from './resource.ts';
 
 export const KEEP = 'keep';
 const END_MS = 1000;
 
 /** null: it does not run. */
-function keeperOf(resource: Resource): number | null {
-  const pid = Number(readNote(resource, 'keeper'));
-  try {
-    const line = readFileSync(`/proc/${String(pid)}/cmdline`, 'utf8');
-    return line.endsWith(`\0${KEEP}\0${resource.id}\0`) ? pid : null;
-  } catch {
-    return null;
-  }
+export function keeperOf(place: Place): number | null {
+  const pid = Number(readNote(place, 'keeper'));
+  return processFile(pid, 'cmdline').endsWith(`\0${KEEP}\0${place.id}\0`) && !isKilled(pid)
+    ? pid
+    : null;
 }
 
+/** A keeper that was killed on a stalled disk has the lock until its last write has ended. The new one waits for that. */
 export function ensureKeeper(resource: Resource): void {
   if (keeperOf(resource) !== null) return;
-  const log = openLog(resource, keeperLog(resource));
-  const args = ['--max-semi-space-size=1', process.argv[1] ?? '', KEEP, resource.id];
-  const child = spawn(process.execPath, args, {
-    cwd: '/',
-    detached: true,
-    stdio: ['ignore', log, log],
-  });
-  closeSync(log);
-  child.unref();
+  writeNote(resource, 'state', null);
+  const program = join(dirname(realpathSync(process.argv[1] ?? '')), KEEPER_NAME);
+  const lock = noteFile(resource, 'lock');
+  // Any user that can open the file could take the lock.
+  writeFileSync(lock, '', { mode: 0o600 });
+  const child = spawn(
+    'flock',
+    ['--no-fork', lock, process.execPath, '--max-semi-space-size=1', program, KEEP, resource.id],
+    { cwd: '/', detached: true, stdio: 'ignore' },
+  );
+  child.on('error', () => undefined).unref();
+  if (child.pid === undefined)
+    throw new PostgresFailure(
+      'cannot start the keeper; install flock, which is part of util-linux',
+    );
   writeNote(resource, 'keeper', String(child.pid));
 }
 
 /** Also ends the programs that it runs. The server is in a process group of its own. */
-export async function endKeeper(resource: Resource): Promise<void> {
-  const pid = keeperOf(resource);
+export async function endKeeper(place: Place): Promise<void> {
+  const pid = keeperOf(place);
   if (pid !== null) signal(-pid, 'SIGKILL');
-  await waitFor(() => keeperOf(resource) === null, END_MS, 5);
-  writeNote(resource, 'keeper', null);
+  await waitFor(() => keeperOf(place) === null, END_MS, 5);
+  writeNote(place, 'keeper', null);
+  writeNote(place, 'state', null);
+}
+
+const CONDITIONS = ['standby', 'primary', 'changing', 'stalled', 'failed'] as const;
+
+export interface KeeperState {
+  readonly condition: (typeof CONDITIONS)[number];
+  readonly canPromote: boolean;
+  readonly reason: string;
+}
+
+/** A keeper that has not renewed its state for this long is replaced. */
+const VALID_S = 60;
+
+export const scoreText = (canPromote: boolean): string => (canPromote ? '1000' : '-INFINITY');
+
+/** One line, which the script of the agent can read without starting a program. */
+export const writeKeeperState = (
+  place: Place,
+  { condition, canPromote, reason }: KeeperState,
+): void =>
+  writeNote(
+    place,
+    'state',
+    `${[process.pid, Math.ceil(uptime()) + VALID_S, condition, scoreText(canPromote), reason.replaceAll('\n', ' ')].join(' ')}\n`,
+  );
+
+/** null: the keeper does not run, or has not decided anything yet. */
+export function readKeeperState(
+  place: Place,
+): (KeeperState & { readonly isOverdue: boolean }) | null {
+  const [pid, untilS, word, score, ...reason] = (readNote(place, 'state') ?? '').trim().split(' ');
+  const condition = CONDITIONS.find((one) => one === word);
+  if (condition === undefined || Number(pid) !== keeperOf(place)) return null;
+  return {
+    condition,
+    canPromote: score === scoreText(true),
+    reason: reason.join(' '),
+    isOverdue: uptime() > Number(untilS),
+  };
+}
+
+/** A keeper handles the signal from its first state on, and reads the phase before that anyway. */
+export function wakeKeeper(place: Place): void {
+  const pid = keeperOf(place);
+  if (pid !== null && readKeeperState(place) !== null) signal(pid, 'SIGUSR2');
 }

@@ -11,16 +11,19 @@ import { readNote, writeNote, type Place } from './resource.ts';
 
 /** Notes the server while its lock file names it. Returns its processes if that file is gone. */
 export function lostProcesses(place: Place): readonly number[] {
-  const trait = traitOf({ kind: 'postgres', pgdata: place.pgdata }, place.runtime);
+  const trait = {
+    ...traitOf({ kind: 'postgres', pgdata: place.pgdata }, place.runtime),
+    names: ['postgres', 'postmaster'],
+  };
   const noted = readNote(place, 'server');
   const listed = pidIn(trait.pidFile);
-  if (listed !== null) {
-    if (nameOf(listed) !== noted && identityOf(listed, trait) === identityAt(trait.path))
-      writeNote(place, 'server', nameOf(listed));
-    return [];
-  }
   const pid = Number.parseInt(noted ?? '', 10);
-  return nameOf(pid) === noted ? pidsWith(trait, identityOf(pid, trait)) : [];
+  const isListed = listed !== null && identityOf(listed, trait) === identityAt(trait.path);
+  // Another volume that is mounted over the directory may have a lock file too.
+  if (nameOf(pid) === noted && identityOf(pid, trait) !== '')
+    return isListed && listed === pid ? [] : pidsWith(trait, identityOf(pid, trait));
+  if (isListed) writeNote(place, 'server', nameOf(listed));
+  return [];
 }
 
 const nameOf = (pid: number): string => `${String(pid)} ${startTimeOf(pid) ?? ''}`;

@@ -1,10 +1,8 @@
-/** The program geobooth-postgres, which is the agent `ocf:geobooth:postgres` and its keeper. */
+/** The program geobooth-postgres, which is the agent `ocf:geobooth:postgres`. */
 import { OCF } from '../../core/cluster/transition/operation.ts';
-import { killAll } from '../io/kill/kill-all.ts';
+import { reasonOf } from '../../core/host/postgres/owner.ts';
 import { type Action, FailedPrimary, demote, monitor, promote, start, stop } from './actions.ts';
-import { KEEP } from './keeper-process.ts';
-import { lostProcesses } from './lost-server.ts';
-import { InvalidParameter, placeOf, readNote, resourceOf } from './resource.ts';
+import { absenceText, InvalidParameter, resourceOf } from './resource.ts';
 
 const DEFAULT_LIMIT_MS = 20_000;
 
@@ -14,8 +12,13 @@ const actions = new Map<string, Action>([
   ['demote', demote],
   ['stop', stop],
   ['monitor', monitor],
-  ['validate-all', () => Promise.resolve(OCF.success)],
-  [KEEP, async (resource) => (await import('./keeper.ts')).runKeeper(resource)],
+  [
+    'validate-all',
+    (resource) =>
+      Promise.resolve(
+        resource.isPresent ? OCF.success : fail(OCF.notInstalled, absenceText(resource)),
+      ),
+  ],
 ]);
 
 function fail(code: number, reason: string): number {
@@ -27,24 +30,12 @@ async function main(name: string): Promise<number> {
   const action = actions.get(name);
   if (action === undefined) return OCF.unimplemented;
   try {
-    const place = placeOf(process.env);
-    const lost = lostProcesses(place);
-    if (name === 'stop' || name === 'demote') killAll(() => [...lost, ...lostProcesses(place)]);
-    // A standby that the keeper restarts removes its lock file just before it exits.
-    else if (lost.length > 0 && readNote(place, 'phase') !== 'restarting')
-      return fail(OCF.generic, `the server still runs, but ${place.pgdata}/postmaster.pid is gone`);
-    const resource = resourceOf(process.env);
-    const limitMs = Number(process.env['OCF_RESKEY_CRM_meta_timeout']) || DEFAULT_LIMIT_MS;
-    if (resource !== null) return await action(resource, limitMs);
-    // Pacemaker also probes the nodes that do not have the database.
-    if (name === 'stop' || name === 'monitor')
-      return name === 'stop' ? OCF.success : OCF.notRunning;
-    return fail(
-      OCF.notInstalled,
-      `the data directory ${process.env['OCF_RESKEY_pgdata'] ?? ''} does not exist`,
+    return await action(
+      resourceOf(process.env),
+      Number(process.env['OCF_RESKEY_CRM_meta_timeout']) || DEFAULT_LIMIT_MS,
     );
   } catch (thrown) {
-    const reason = thrown instanceof Error ? thrown.message : String(thrown);
+    const reason = reasonOf(thrown);
     if (thrown instanceof InvalidParameter) return fail(OCF.notConfigured, reason);
     return fail(thrown instanceof FailedPrimary ? OCF.failedPromoted : OCF.generic, reason);
   }

@@ -1,17 +1,8 @@
 /** The parameters of one resource of the agent, and the small files in which its processes keep their state. */
-import {
-  mkdirSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
 import { bytesOfSize } from '../../core/base/byte-size.ts';
 import { usualFolders } from '../../core/host/agent-folders.ts';
-import { asOwner } from '../../core/host/postgres/owner.ts';
 import { type Server, PostgresFailure, ownFolder } from '../../core/host/postgres/server.ts';
 
 export interface Resource extends Server {
@@ -25,6 +16,10 @@ export interface Resource extends Server {
   /** null: replication is synchronous. */
   readonly maxLagBytes: number | null;
   readonly keepWalBytes: number;
+  /** The address at which other sites reach the server; null: that of the site, or of the node at a Pacemaker site. */
+  readonly address: string | null;
+  /** False: the data directory does not exist, or is an empty mount point. `owner` then has no rights. */
+  readonly isPresent: boolean;
   /** For files that must not survive a reboot. */
   readonly runtime: string;
 }
@@ -42,8 +37,9 @@ export const placeOf = (env: Environment): Place => ({
 
 export class InvalidParameter extends PostgresFailure {}
 
-/** Returns null if the data directory does not exist. */
-export function resourceOf(env: Environment): Resource | null {
+const NOBODY = { uid: 65_534, gid: 65_534 } as const;
+
+export function resourceOf(env: Environment): Resource {
   const given = (name: string): string | null => env[`OCF_RESKEY_${name}`] || null;
   const invalid = (name: string, form: string): never => {
     throw new InvalidParameter(`${name} must be ${form}, found "${given(name) ?? ''}"`);
@@ -61,6 +57,7 @@ export function resourceOf(env: Environment): Resource | null {
     ring: given('ring') ?? env['GEOBOOTH_CONFIG'] ?? 'booth',
     pgdata,
     bindir: path('bindir'),
+    address: given('address'),
     config: path('config', join(pgdata, 'postgresql.conf')),
     port:
       Number.isInteger(port) && port > 0 && port < 65_536
@@ -71,17 +68,19 @@ export function resourceOf(env: Environment): Resource | null {
     keepWalBytes: size('keep_wal', given('keep_wal') ?? '1GB'),
   };
   const folder = statSync(pgdata, { throwIfNoEntry: false });
-  if (folder?.uid === 0)
-    throw new InvalidParameter(`${pgdata} belongs to root, which must not run PostgreSQL`);
-  return folder === undefined ? null : { ...fields, owner: { uid: folder.uid, gid: folder.gid } };
+  const isPresent = folder !== undefined && folder.uid !== 0;
+  return { ...fields, isPresent, owner: isPresent ? { uid: folder.uid, gid: folder.gid } : NOBODY };
 }
 
-/** `restarting`: a standby whose server is down on purpose, after a demote or for a rewind. The keeper starts it. */
-export type Phase = 'standby' | 'restarting' | 'promoted';
+export const absenceText = ({ pgdata }: Place): string =>
+  `the data directory ${pgdata} does not exist, or belongs to root`;
 
-type Note = 'phase' | 'keeper' | 'server';
+/** A promotion names the process of its action, and lasts only as long as that. Releases before 0.4.0 also write `restarting`. */
+export type Phase = 'standby' | `promote ${number}` | 'promoted';
 
-const noteFile = ({ runtime, id }: Place, note: Note): string =>
+type Note = 'phase' | 'keeper' | 'lock' | 'server' | 'state' | 'score' | 'conf';
+
+export const noteFile = ({ runtime, id }: Place, note: Note): string =>
   join(runtime, `geobooth-postgres-${id}.${note}`);
 
 export function readNote(resource: Place, note: Note): string | null {
@@ -97,16 +96,13 @@ export function writeNote(resource: Place, note: Note, text: string | null): voi
   const path = noteFile(resource, note);
   if (text === null) return rmSync(path, { force: true });
   mkdirSync(resource.runtime, { recursive: true });
-  writeFileSync(`${path}.new`, text);
-  renameSync(`${path}.new`, path);
+  const temporary = `${path}.${String(process.pid)}`;
+  writeFileSync(temporary, text);
+  renameSync(temporary, path);
 }
 
 export const setPhase = (resource: Resource, phase: Phase | null): void =>
   writeNote(resource, 'phase', phase);
 
-/** Returns a descriptor for appending. */
-export const openLog = (resource: Resource, path: string): number =>
-  asOwner(resource.owner, () => {
-    mkdirSync(ownFolder(resource), { recursive: true, mode: 0o700 });
-    return openSync(path, 'a', 0o640);
-  });
+/** It shows that geobooth has started a server, and pg_rewind needs it. */
+export const HINTS = 'wal_log_hints=on';

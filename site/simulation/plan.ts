@@ -25,6 +25,8 @@ export interface Plan {
   readonly endsAtMs: number;
   /** It has only routine operations, which must cost no downtime. */
   readonly isRoutine?: boolean;
+  /** Its ticket runs a database, whose checker replaces the others. */
+  readonly hasDatabase?: boolean;
   readonly items: readonly PlanItem[];
 }
 

@@ -5,8 +5,10 @@
 import { loadKey, type AuthKey } from '../../core/ring/wire/authentication.ts';
 import { assert } from '../../core/base/assert.ts';
 import { allCheckers } from './checkers/all.ts';
+import { assertions } from './checkers/assertions.ts';
 import { checkScene, violationLine, type CheckerKind, type Violation } from './checkers/checker.ts';
 import { runControlPlanes } from './control/control-plane.ts';
+import { keptDatabase } from './database/database.ts';
 import { drawPlan } from './draw-plan.ts';
 import { hand, startDaemon } from '../../site/simulation/engine/daemon.ts';
 import { createRing, runUntil, type Ring } from '../../site/simulation/engine/ring.ts';
@@ -83,7 +85,12 @@ export async function runPlan(plan: Plan, options: SeedOptions = {}): Promise<Se
       if (line !== null) onLine(line, kindOfLine(seen));
     });
   const actors = (options.actors ?? []).map((make) => make(ring));
-  for (const kind of [...(options.checkers ?? allCheckers), ...actors]) {
+  for (const kind of [
+    ...(plan.hasDatabase === true
+      ? [assertions, keptDatabase(ring)]
+      : (options.checkers ?? allCheckers)),
+    ...actors,
+  ]) {
     const report = (text: string): void => {
       const found = { atMs: ring.time.nowMs(), checker: kind.name, text };
       violations.push(found);
@@ -121,7 +128,8 @@ const LIST_MS = 1000;
 
 async function live(ring: Ring, plan: Plan, isOver: () => boolean): Promise<void> {
   const operators = createOperators(ring);
-  const planes = plan.items.some(isMoveAct) ? runControlPlanes(ring) : null;
+  const planes =
+    plan.hasDatabase === true || plan.items.some(isMoveAct) ? runControlPlanes(ring) : null;
   ring.deliver = (host, bytes) => {
     hand(ring, host, (running) => {
       running.receiveDatagram(bytes);

@@ -1,4 +1,5 @@
 /** What a seed stands for: a plan drawn freely, or around a directed plan. */
+import { DATABASE_THEME, drawDatabasePlan } from './database/draw-database.ts';
 import { drawPlan } from './draw-plan.ts';
 import { WITNESS_THEME, drawWitnessPlan } from './draw-witness.ts';
 import type { Plan } from '../../site/simulation/plan.ts';
@@ -7,12 +8,13 @@ import { drawThemed } from './themes/draw-theme.ts';
 
 export interface ThemedSeed {
   readonly seed: number;
-  /** The directed plan that it is drawn around, or `WITNESS_THEME`; null: none. */
+  /** The directed plan that it is drawn around, `WITNESS_THEME` or `DATABASE_THEME`; null: none. */
   readonly theme: string | null;
 }
 
 /** The same for the same seed, on every machine. */
 export function planOfSeed({ seed, theme }: ThemedSeed): Plan {
+  if (theme === DATABASE_THEME) return drawDatabasePlan(seed);
   if (theme === WITNESS_THEME) return drawWitnessPlan(seed);
   return theme === null ? drawPlan(seed) : drawThemed(scenarioNamed(theme), seed);
 }

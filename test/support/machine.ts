@@ -180,6 +180,8 @@ const checks = {
     existsSync('/lib/systemd/systemd') ? null : 'no /lib/systemd/systemd, install systemd',
   'control-groups': checkControlGroups,
   postgresql: () => needPrograms(['pg_createcluster', 'psql'], 'install postgresql'),
+  pgbackrest: () =>
+    needPrograms(['pgbackrest', 'mkfs.ext4', 'fsfreeze'], 'install pgbackrest and e2fsprogs'),
   'other-postgresql': () =>
     existsSync(join(otherPostgres, 'postgres'))
       ? null

@@ -93,6 +93,11 @@ const optionTable = {
   '--replace': { value: 'MEMBER', help: 'arbitrator or witness that the new witness replaces' },
   '--pgdata': { value: 'FOLDER', help: 'data directory; default: that of the only cluster here' },
   '--replace-data': { value: null, help: 'replace existing data, and keep it under another name' },
+  '--waldir': {
+    value: 'FOLDER',
+    help: 'folder for the WAL of the copy; default: where this host has it now',
+  },
+  '--restored': { value: null, help: 'continue from restored data, and discard all later commits' },
   '--async': { value: null, help: 'commits do not wait for a standby; needs --max-lag' },
   '--max-lag': {
     value: 'SIZE',

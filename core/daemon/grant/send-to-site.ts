@@ -69,7 +69,7 @@ export function requestStandbyAt(
 const STANDBY_MS = 30_000;
 
 /** Behind address translation this host may be unable to reach its own address in booth.conf. */
-function reachable(
+export function reachable(
   { self, listenAddress }: Pick<ChangeSettings, 'self' | 'listenAddress'>,
   site: RingMember,
 ): RingMember {

@@ -5,6 +5,7 @@ import type { ClusterTicketReport } from '../../ring/report/member-report.ts';
 import { isUp } from '../../ring/report/resource-report.ts';
 import type { UpDocument } from '../../ring/report/ring-documents.ts';
 import { heldDocument } from '../../ring/report/ring-snapshot.ts';
+import { withKeeper } from '../../ring/report/with-keeper.ts';
 import type { OpenedCluster } from '../settings.ts';
 
 /** Resolves with null if the ring has no such ticket. */
@@ -24,8 +25,16 @@ export function upCheck(
     const report = isHeld ? (await reports())?.get(ticket) : undefined;
     // The lease may have ended while the cluster was read.
     const held = heldDocument(member, ticket, moment());
+    const slot = member.tickets.get(ticket);
     return (
-      held && { ...held, isUpHere: held.isHeldHere && report !== undefined && isServing(report) }
+      held && {
+        ...held,
+        isUpHere:
+          held.isHeldHere &&
+          report !== undefined &&
+          slot !== undefined &&
+          isServing(withKeeper(report, member, slot, moment())),
+      }
     );
   };
 }

@@ -37,6 +37,7 @@ export const isGated = (effect: MemberEffect): boolean => {
     case 'remember-lists':
     case 'store-attribute':
     case 'report':
+    case 'keeper':
     case 'peer-changed':
     case 'event':
       return false;

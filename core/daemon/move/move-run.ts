@@ -1,5 +1,7 @@
 /** Carries out one move: observes both sites for `moveProcedure`, and sends its requests. */
+import type { Dial } from '../../client/dial.ts';
 import type { RingMember } from '../../ring/config/model.ts';
+import { KeeperRequest } from '../../ring/member/keeper-requests.ts';
 import type { Member, Moment } from '../../ring/member/model.ts';
 import type { Defer } from '../../ring/member/ports.ts';
 import { holderOf } from '../../ring/move/known-holder.ts';
@@ -11,7 +13,10 @@ import type {
   SiteRequest,
 } from '../../ring/move/model.ts';
 import { moveProcedure } from '../../ring/move/move-procedure.ts';
+import { moveReadiness } from '../../ring/move/plan.ts';
+import { preparingKeepers } from '../../ring/move/preparation.ts';
 import { canVote } from '../../ring/move/voters.ts';
+import { isReady } from '../../ring/readiness/site-readiness.ts';
 import { quorumOf } from '../../ring/ticket/quorum.ts';
 import { driveProcedure, type RunningProcedure } from './drive-procedure.ts';
 import type { ObserveSite } from './observe-site.ts';
@@ -29,13 +34,20 @@ export interface MovePorts {
   /** Saves the state of all moves; resolves also when that fails. */
   readonly keep: () => Promise<void>;
   readonly defer: Defer;
+  readonly dial: Dial;
 }
 
 export type MoveRun = RunningProcedure<MoveState>;
 
 export const runMove = (first: MoveState, ports: MovePorts): MoveRun =>
   driveProcedure(moveProcedure, first, {
-    observe: (state) => observeMove(state, ports),
+    observe: async (state) => {
+      const facts = await observeMove(state, ports);
+      if (state.stage.kind === 'check' && isReady(moveReadiness(state.order, facts)))
+        for (const [site] of preparingKeepers(state.order, facts))
+          void askToPrepare(site, state.order, ports);
+      return facts;
+    },
     save: ports.keep,
     defer: ports.defer,
     send: async ({ change, site }) => {
@@ -43,6 +55,26 @@ export const runMove = (first: MoveState, ports: MovePorts): MoveRun =>
       return at === null ? null : ports.ask(change, first.order, at);
     },
   });
+
+const PREPARE_MS = 2000;
+
+/** The progress shows in the site's report. A lost request is repeated after the next observation. */
+async function askToPrepare(
+  site: string,
+  { ticket, id, from, to }: MoveOrder,
+  { member, dial }: MovePorts,
+): Promise<void> {
+  const at = memberAt(member, site);
+  if (at === null) return;
+  const request: KeeperRequest = { ticket, move: { id, from, to } };
+  const conversation = dial(at, {
+    command: 'keeper',
+    from: member.setup.self.id,
+    text: JSON.stringify(request),
+  });
+  await conversation.next(PREPARE_MS);
+  conversation.close();
+}
 
 /** Observes both sites, the other voters if the move needs them, and who holds the ticket as far as this member knows. */
 export async function observeMove(

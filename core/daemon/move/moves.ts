@@ -11,7 +11,7 @@ import { readRecord, recordOf, resumeMove, type MoveRecord } from '../../ring/mo
 import { newMove } from '../../ring/move/step.ts';
 import type { ChangeNotices } from '../change-notices.ts';
 import { planChange } from '../grant/dry-run.ts';
-import type { ChangeSettings } from '../grant/send-to-site.ts';
+import { reachable, type ChangeSettings } from '../grant/send-to-site.ts';
 import { logMoveEnd, logMoveStart, moveDocument } from './describe-move.ts';
 import { apiLimits } from '../http/limits.ts';
 import type { Begun, Moves, WantedMove } from '../http/world.ts';
@@ -134,6 +134,7 @@ function start(book: Book, state: MoveState): MoveRun {
   const run = runMove(state, {
     ...book.world,
     ask: moveRequests(settings, log),
+    dial: (site, request) => settings.dial(reachable(settings, site), request),
     keep: () => save(book),
   });
   book.runs.set(order.id, run);

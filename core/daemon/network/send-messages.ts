@@ -51,8 +51,9 @@ export function answerClient(
 
 export function answerWithReport(
   speaker: Speaker,
-  { connection, historyFrom }: Extract<MemberEffect, { kind: 'report' }>,
+  effect: Extract<MemberEffect, { kind: 'report' | 'keeper' }>,
 ): void {
+  const { connection } = effect;
   const { report } = speaker.options.ports;
   const settle = (text: string | null): void => {
     const answer: ClientAnswer =
@@ -62,7 +63,8 @@ export function answerWithReport(
     answerClient(speaker, { kind: 'answer', ticket: null, connection, answer, isFinal: true });
   };
   if (report === undefined) settle(null);
-  else report.ask(settle, historyFrom);
+  else if (effect.kind === 'keeper') report.serveKeeper(effect.text, settle);
+  else report.ask(settle, effect.historyFrom);
 }
 
 function stamp(speaker: Speaker): SentAt {

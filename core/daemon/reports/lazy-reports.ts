@@ -27,6 +27,11 @@ export function lateReports(
     own: async () => (await loaded()).own(),
     all: async () => (await loaded()).all(),
     ask: async (...question) => (await loaded()).ask(...question),
+    serveKeeper: (request, done) =>
+      void loaded().then(
+        (reports) => reports.serveKeeper(request, done),
+        () => done(null),
+      ),
     close: () => {
       isClosed = true;
       clearTimeout(timer);

@@ -7,7 +7,7 @@ import { paced, type Timers } from './paced.ts';
 
 export interface ReportQueue extends OwnReport {
   /** Sets the function that makes reports; requests before this get none. */
-  readonly open: (make: () => Promise<ReportText>) => void;
+  readonly open: (make: () => Promise<ReportText>, serveKeeper?: OwnReport['serveKeeper']) => void;
 }
 
 /** The text of one report, with the part of the history that the request asked for. */
@@ -18,6 +18,7 @@ const PERIOD_MS = 200;
 
 export function reportQueue(timing: Timers): ReportQueue {
   let make: (() => Promise<ReportText>) | null = null;
+  let desk: OwnReport['serveKeeper'] | undefined;
   const waiting: ((text: ReportText | null) => void)[] = [];
   const serve = paced(timing, PERIOD_MS, async () => {
     const served = waiting.splice(0);
@@ -25,9 +26,10 @@ export function reportQueue(timing: Timers): ReportQueue {
     for (const done of served) done(text);
   });
   return {
-    open: (maker) => {
-      make = maker;
+    open: (maker, serveKeeper) => {
+      [make, desk] = [maker, serveKeeper];
     },
+    serveKeeper: (request, done) => (desk === undefined ? done(null) : desk(request, done)),
     ask: (done, historyFrom) => {
       waiting.push((text) => done(text === null ? null : text(historyFrom)));
       serve();

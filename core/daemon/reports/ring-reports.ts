@@ -8,11 +8,13 @@ import { keptFor } from '../../host/timed-cache.ts';
 import type { RingMember } from '../../ring/config/model.ts';
 import { isWitness } from '../../ring/config/witness-address.ts';
 import type { Peer } from '../../ring/member/peer.ts';
+import type { OwnReport } from '../../ring/member/ports.ts';
 import { doubtsIn } from '../../ring/view/explain.ts';
 import type { HeardReport, ReportsDocument } from '../../ring/report/heard-reports.ts';
 import type { MemberReport } from '../../ring/report/member-report.ts';
 import { ringDocument } from '../../ring/report/ring-snapshot.ts';
 import { announcer } from './announcer.ts';
+import { keeperDesk } from './keeper-desk.ts';
 import { watchMembers, type MemberWatchOptions } from './member-watch.ts';
 import { ownReports, type OwnReports, type OwnReportsOptions } from './own-reports.ts';
 import {
@@ -31,6 +33,7 @@ export interface RingReports {
   readonly all: () => Promise<ReportsDocument>;
   /** The report of one member, made now, or why there is none. */
   readonly ask: (of: RingMember, timeoutMs: number) => Promise<Result<MemberReport, Problem>>;
+  readonly serveKeeper: OwnReport['serveKeeper'];
   readonly close: () => void;
 }
 
@@ -60,7 +63,11 @@ export function ringReports(given: RingReportsOptions): ReportExchange {
   };
   const { member, clock, dial, withMemory } = options;
   let onNews = (): void => undefined;
-  const peers = peerReports(options, () => onNews());
+  const peers = peerReports(options, () => {
+    desk.check();
+    onNews();
+  });
+  const desk = keeperDesk(options, peers);
   const reportsWith = (mine: MemberReport | null): ReportsDocument => {
     const reports = reportsOf(options, peers, mine);
     return { ...reports, members: [...withMemory(reports.members)] };
@@ -76,6 +83,7 @@ export function ringReports(given: RingReportsOptions): ReportExchange {
   );
   return {
     own: own.fresh,
+    serveKeeper: desk.serve,
     ask: async (of, timeoutMs) => {
       const peer = member.peers.get(of.id);
       if (peer === undefined) return ok(await own.fresh());

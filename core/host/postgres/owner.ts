@@ -3,8 +3,19 @@
  * programs, so root must neither open the files nor run the programs itself.
  */
 import { type ChildProcess, spawn, type StdioOptions } from 'node:child_process';
-import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import {
+  closeSync,
+  existsSync,
+  fsyncSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname, join } from 'node:path';
 import type { FileOwner } from '../atomic-file.ts';
 import { errnoCode } from '../errno.ts';
 
@@ -31,7 +42,17 @@ export function readAsOwner(owner: FileOwner, path: string): string | null {
   }
 }
 
-function flush(path: string): void {
+/** Empty: the folder does not exist. */
+export const listAsOwner = (owner: FileOwner, folder: string): readonly string[] =>
+  asOwner(owner, () => (existsSync(folder) ? readdirSync(folder).toSorted() : []));
+
+export const removeAsOwner = (owner: FileOwner, path: string): void =>
+  asOwner(owner, () => rmSync(path, { recursive: true, force: true }));
+
+export const makeAsOwner = (owner: FileOwner, folder: string): void =>
+  void asOwner(owner, () => mkdirSync(folder, { recursive: true, mode: 0o700 }));
+
+export function flushPath(path: string): void {
   const descriptor = openSync(path, 'r');
   try {
     fsyncSync(descriptor);
@@ -43,11 +64,12 @@ function flush(path: string): void {
 /** Replaces the file atomically and durably. */
 export function writeAsOwner(owner: FileOwner, path: string, text: string, mode = 0o600): void {
   asOwner(owner, () => {
-    const temporary = `${path}.tmp`;
+    // ALTER SYSTEM uses the suffix .tmp.
+    const temporary = `${path}.geobooth-new`;
     writeFileSync(temporary, text, { encoding: 'latin1', mode });
-    flush(temporary);
+    flushPath(temporary);
     renameSync(temporary, path);
-    flush(dirname(path));
+    flushPath(dirname(path));
   });
 }
 
@@ -55,6 +77,7 @@ export interface Launch {
   readonly env?: Readonly<Record<string, string>>;
   readonly stdio?: StdioOptions;
   readonly detached?: boolean;
+  readonly cwd?: string;
 }
 
 /** Node's own `uid` option would drop the user's other groups, which Debian's server needs to read its TLS key. */
@@ -72,7 +95,7 @@ export function spawnAsOwner(
   ];
   const [program = '', ...args] = process.getuid?.() === 0 ? [...change, ...line] : line;
   const environment = { PATH: '/usr/local/bin:/usr/bin:/bin', LC_MESSAGES: 'C', ...env };
-  return spawn(program, args, { ...options, cwd: '/', env: environment });
+  return spawn(program, args, { cwd: '/', ...options, env: environment });
 }
 
 export interface Ended {
@@ -82,7 +105,7 @@ export interface Ended {
   readonly stderr: string;
 }
 
-export interface Run extends Pick<Launch, 'env'> {
+export interface Run extends Pick<Launch, 'env' | 'cwd'> {
   readonly input?: string;
   /** Absent: no limit. */
   readonly timeoutMs?: number;
@@ -96,7 +119,7 @@ export function runAsOwner(
   line: readonly string[],
   run: Run = {},
 ): Promise<Ended> {
-  const child = spawnAsOwner(owner, line, { env: run.env ?? {} });
+  const child = spawnAsOwner(owner, line, { env: run.env ?? {}, cwd: run.cwd ?? '/' });
   let [stdout, stderr] = ['', ''];
   child.stdout?.setEncoding('utf8').on('data', (text: string) => {
     stdout = (stdout + text).slice(-OUTPUT_MAX);
@@ -109,6 +132,9 @@ export function runAsOwner(
   const giveUp = (): void => {
     stderr += '\nno answer in time';
     child.kill('SIGKILL');
+    // Its children may keep the pipes open.
+    child.stdout?.destroy();
+    child.stderr?.destroy();
   };
   const timer = run.timeoutMs === undefined ? undefined : setTimeout(giveUp, run.timeoutMs);
   return new Promise((resolve) => {
@@ -131,3 +157,22 @@ export const lastLines = (text: string, count = 3): string =>
     .slice(-count)
     .join('; ')
     .slice(-600);
+
+/** Also between file systems. */
+export async function moveAsOwner(
+  owner: FileOwner,
+  from: string,
+  names: readonly string[],
+  to: string,
+): Promise<void> {
+  if (names.length === 0) return;
+  const input = names.map((name) => join(from, name)).join('\0');
+  const { code, stderr } = await runAsOwner(owner, ['xargs', '-0', 'mv', '-f', '-t', to, '--'], {
+    input,
+  });
+  if (code !== 0) throw new Error(`cannot move files from ${from} to ${to}: ${lastLines(stderr)}`);
+  asOwner(owner, () => [from, to].forEach(flushPath));
+}
+
+export const reasonOf = (thrown: unknown): string =>
+  thrown instanceof Error ? thrown.message : String(thrown);

@@ -1,14 +1,10 @@
-/** The two settings that geobooth changes in postgresql.auto.conf, and the account with which the sites replicate. */
-import { join } from 'node:path';
+/** The settings that geobooth changes in postgresql.auto.conf, and the account with which the sites replicate. */
+import { realpathSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { readAsOwner, writeAsOwner } from './owner.ts';
-import { type Server, ownFolder, quoted, sql, sqlText } from './server.ts';
+import { ownFolder, postmasterOf, quoted, signal, type Server } from './server.ts';
 
 export const ROLE = 'geobooth';
-
-export interface Replication {
-  readonly primary_conninfo?: string;
-  readonly synchronous_standby_names?: string;
-}
 
 export const passwordFile = (server: Pick<Server, 'pgdata'>): string =>
   join(ownFolder(server), 'pgpass');
@@ -17,30 +13,99 @@ export const passwordFile = (server: Pick<Server, 'pgdata'>): string =>
 export const rewindMark = (server: Server): string => join(ownFolder(server), 'rewinding');
 
 /** The timeouts also end a connection to a host that has lost its power. */
-export const connectionTo = (server: Server, host: string, port: number): string =>
-  `host=${host} port=${String(port)} user=${ROLE} passfile=${quoted(passwordFile(server))} connect_timeout=2 tcp_user_timeout=10000 keepalives_idle=5 keepalives_interval=2`;
+export const connectionFields = (
+  server: Server,
+  host: string,
+  port: number,
+): Readonly<Record<string, string>> => ({
+  host,
+  port: String(port),
+  user: ROLE,
+  passfile: passwordFile(server),
+  connect_timeout: '2',
+  tcp_user_timeout: '10000',
+  keepalives_idle: '5',
+  keepalives_interval: '2',
+});
 
-/** For a server that is not running. A value of undefined removes the setting. */
-export function writeSettings(
-  { owner, pgdata }: Server,
-  settings: Readonly<Partial<Record<keyof Replication | 'primary_slot_name', string | undefined>>>,
-): void {
-  const path = join(pgdata, 'postgresql.auto.conf');
-  const isReplaced = (line: string): boolean =>
-    Object.hasOwn(settings, /^\s*(\w+)/.exec(line)?.[1]?.toLowerCase() ?? '');
-  const kept = (readAsOwner(owner, path) ?? '')
-    .split('\n')
-    .filter((line) => line !== '' && !isReplaced(line));
-  const added = Object.entries(settings).flatMap(([name, value]) =>
-    value === undefined ? [] : `${name} = ${Buffer.from(quoted(value)).toString('latin1')}`,
+export const connectionText = (fields: Readonly<Record<string, string>>): string =>
+  Object.entries(fields)
+    .map(([name, value]) => `${name}=${/^[\w.:]+$/.test(value) ? value : quoted(value)}`)
+    .join(' ');
+
+export const connectionTo = (server: Server, host: string, port: number): string =>
+  connectionText(connectionFields(server, host, port));
+
+/** null removes a setting. */
+export type SettingChanges = Readonly<Record<string, string | null>>;
+
+export const AUTO_CONF = 'postgresql.auto.conf';
+
+const autoLines = ({ owner, pgdata }: Server): readonly string[] =>
+  (readAsOwner(owner, join(pgdata, AUTO_CONF)) ?? '').split('\n').filter((line) => line !== '');
+
+const nameIn = (line: string): string => /^\s*([\w.]+)/.exec(line)?.[1]?.toLowerCase() ?? '';
+
+/** Files are read and written as Latin-1, which keeps every byte. */
+export const settingLine = (name: string, value: string): string =>
+  `${name} = ${Buffer.from(quoted(value).replaceAll('\n', '\\n')).toString('latin1')}`;
+
+export function changedAutoConf(server: Server, changes: SettingChanges): string {
+  const kept = autoLines(server).filter((line) => !Object.hasOwn(changes, nameIn(line)));
+  const added = Object.entries(changes).flatMap(([name, value]) =>
+    value === null ? [] : settingLine(name, value),
   );
-  writeAsOwner(owner, path, `${[...kept, ...added].join('\n')}\n`);
+  return `${[...kept, ...added].join('\n')}\n`;
 }
 
-/** For a running server. The change is on disk when this resolves, and takes effect a moment later. */
-export async function alterSettings(server: Server, settings: Replication): Promise<void> {
-  const lines = Object.entries<string>({ ...settings }).map(
-    ([name, value]) => `alter system set ${name} = ${sqlText(value)};`,
+/** Unlike ALTER SYSTEM, this needs no connection and cannot be forbidden. A running server reads the change a moment later. */
+export function writeSettings(server: Server, changes: SettingChanges): void {
+  writeAsOwner(server.owner, join(server.pgdata, AUTO_CONF), changedAutoConf(server, changes));
+  reloadServer(server);
+}
+
+export function reloadServer(server: Server): void {
+  const { pid } = postmasterOf(server) ?? {};
+  if (pid !== undefined) signal(pid, 'SIGHUP');
+}
+
+/** The values in postgresql.auto.conf, without their outer quotes. */
+export const writtenSettings = (server: Server): ReadonlyMap<string, string> =>
+  new Map(
+    autoLines(server).map((line) => [
+      nameIn(line),
+      line.replace(/^\s*[\w.]+\s*=?\s*'?|'?\s*$/g, ''),
+    ]),
   );
-  await sql(server, [...lines, 'select pg_reload_conf();'].join('\n'));
+
+const MARK = '# geobooth';
+
+/** Replaces the lines that geobooth has added to a configuration file. */
+export function setOwnLines(
+  { owner }: Server,
+  link: string,
+  { first = [], last = [] }: Partial<Record<'first' | 'last', readonly string[]>>,
+): void {
+  const path = realpathSync(link);
+  const file = statSync(path);
+  const text = readAsOwner(owner, path) ?? '';
+  const others = text
+    .split(/(?<=\n)/)
+    .filter((line) => !line.trimEnd().endsWith(MARK))
+    .join('');
+  const marked = (lines: readonly string[]): string =>
+    lines.map((line) => `${line} ${MARK}\n`).join('');
+  const wanted =
+    marked(first) +
+    others +
+    (last.length === 0 || others.endsWith('\n') ? '' : '\n') +
+    marked(last);
+  // The owner of the server can point the link at any file of root.
+  if (wanted !== text)
+    writeAsOwner(
+      path === link && statSync(dirname(path)).uid === file.uid ? file : owner,
+      path,
+      wanted,
+      file.mode & 0o777,
+    );
 }

@@ -1,7 +1,8 @@
 /** A PostgreSQL server of this host: its files, its processes, and how to send it SQL. */
-import { existsSync, readdirSync, readlinkSync, realpathSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import type { Code } from '../../base/codes.ts';
 import type { FileOwner } from '../atomic-file.ts';
 import { type Ended, type Run, asOwner, lastLines, readAsOwner, runAsOwner } from './owner.ts';
 
@@ -14,7 +15,13 @@ export interface Server {
 }
 
 /** A failure whose message is meant for the operator. */
-export class PostgresFailure extends Error {}
+export class PostgresFailure extends Error {
+  readonly code: Code;
+  constructor(message: string, code: Code = 'postgres-failed') {
+    super(message);
+    this.code = code;
+  }
+}
 
 /** Beside the data directory, because pg_rewind and pg_basebackup replace everything in it. */
 export const ownFolder = ({ pgdata }: Pick<Server, 'pgdata'>): string => `${pgdata}.geobooth`;
@@ -27,6 +34,13 @@ export const hasFile = ({ owner, pgdata }: Server, name: string): boolean =>
 
 /** A promotion removes this file. */
 export const STANDBY_SIGNAL = 'standby.signal';
+/** A restore leaves this one. */
+export const RECOVERY_SIGNAL = 'recovery.signal';
+
+export const walFolder = ({ pgdata }: Pick<Server, 'pgdata'>): string => join(pgdata, 'pg_wal');
+
+/** Has the last timeline on which this copy was the primary. */
+export const timelineFile = (server: Server): string => join(ownFolder(server), 'timeline');
 
 export const runTool = (
   server: Server,
@@ -70,8 +84,36 @@ export interface Postmaster {
 export function postmasterOf(server: Server): Postmaster | null {
   const lines = readAsOwner(server.owner, join(server.pgdata, 'postmaster.pid'))?.split('\n') ?? [];
   const [pid = '', , , port = '', socketFolder = '', , , status = ''] = lines;
-  if (!/^[1-9]\d*$/.test(pid) || !isOfServer(pid, realpathSync(server.pgdata))) return null;
+  if (
+    !/^[1-9]\d*$/.test(pid) ||
+    !isOfServer(pid, realpathSync.native(server.pgdata)) ||
+    isKilled(Number(pid))
+  )
+    return null;
   return { pid: Number(pid), port, socketFolder, isReady: status.trim() === 'ready' };
+}
+
+/** Empty: the process has ended. */
+export function processFile(pid: number, name: string): string {
+  try {
+    return readFileSync(`/proc/${String(pid)}/${name}`, 'utf8');
+  } catch {
+    return '';
+  }
+}
+
+/** A process that waits for a stalled disk outlives SIGKILL, but runs no more of its code. That signal is bit 8 of the mask. */
+export const isKilled = (pid: number): boolean =>
+  /^(?:Sig|Shd)Pnd:\s*\w*[13579bdf]\w\w$/m.test(processFile(pid, 'status'));
+
+/** The processes of the server whose titles match. */
+export function processesTitled(server: Server, title: RegExp): readonly number[] {
+  const pid = postmasterOf(server)?.pid;
+  if (pid === undefined) return [];
+  const children = processFile(pid, `task/${String(pid)}/children`)
+    .match(/\d+/g)
+    ?.map(Number);
+  return (children ?? processesOf(server)).filter((one) => title.test(processFile(one, 'cmdline')));
 }
 
 /** Every process of a server works in its data directory. */
@@ -115,31 +157,6 @@ export async function waitFor(
   return true;
 }
 
-const IMMEDIATE_MS = 500;
-const KILL_MS = 60_000;
-
-/** A fast shutdown sends all WAL to the standbys. If it takes longer than `patienceMs`, the server is ended without that. */
-export async function shutDown(server: Server, patienceMs: number): Promise<void> {
-  const postmaster = postmasterOf(server);
-  for (const [name, limitMs] of [
-    ['SIGINT', patienceMs],
-    ['SIGQUIT', IMMEDIATE_MS],
-  ] as const) {
-    if (postmaster === null || postmasterOf(server)?.pid !== postmaster.pid) break;
-    signal(postmaster.pid, name);
-    await waitFor(() => postmasterOf(server) === null, limitMs);
-  }
-  const isGone = (): boolean => {
-    const left = processesOf(server);
-    for (const pid of left) signal(pid, 'SIGKILL');
-    return left.length === 0;
-  };
-  if (!(await waitFor(isGone, KILL_MS)))
-    throw new PostgresFailure(
-      `processes of the server in ${server.pgdata} do not end, even after SIGKILL`,
-    );
-}
-
 const QUERY_MS = 10_000;
 
 export const quoted = (value: string): string => `'${value.replaceAll(/['\\]/g, '\\$&')}'`;
@@ -151,6 +168,17 @@ export function localConnection(server: Server): string {
     throw new PostgresFailure(`the server in ${server.pgdata} is not running`);
   return `host=${quoted(socketFolder)} port=${quoted(port)} dbname=postgres application_name=geobooth`;
 }
+
+/** The defaults of the server could cancel a query, redirect it, or be refused by a standby. */
+export const SESSION_OPTIONS = [
+  'statement_timeout=0',
+  'lock_timeout=0',
+  'idle_session_timeout=0',
+  'search_path=pg_catalog',
+  'default_transaction_isolation=read\\ committed',
+]
+  .map((one) => `-c ${one}`)
+  .join(' ');
 
 export interface Query {
   /** Absent: the local server. */
@@ -166,7 +194,7 @@ export function sql(
   { connection, timeoutMs = QUERY_MS }: Query = {},
 ): Promise<string> {
   const args = ['-XAtqw', '-v', 'ON_ERROR_STOP=1', '-d', connection ?? localConnection(server)];
-  const env = { PGOPTIONS: '-c statement_timeout=0' };
+  const env = { PGOPTIONS: SESSION_OPTIONS };
   return mustRun(server, 'psql', args, {
     input: text,
     env,

@@ -62,7 +62,16 @@ export function onClientRequest(
  */
 const BEFORE_START_MS = 2000;
 const readOnly: ReadonlySet<string> = new Set([
-  ...['list', 'peers', 'attr-get', 'attr-list', 'report', 'report-changed', 'read-copies'],
+  ...[
+    'list',
+    'peers',
+    'attr-get',
+    'attr-list',
+    'report',
+    'report-changed',
+    'read-copies',
+    'keeper',
+  ],
 ]);
 
 /**
@@ -134,6 +143,8 @@ function serve(call: ClientCall, request: ClientRequest): readonly MemberEffect[
       noteAsking(call, from);
       return [{ kind: 'report', ticket: null, connection: call.connection, historyFrom }];
     }
+    case 'keeper':
+      return [{ kind: 'keeper', ticket: null, connection: call.connection, text: request.text }];
     case 'report-changed':
       noteAsking(call, request.from);
       return [

@@ -15,6 +15,8 @@ export const CopiesDocument = Type.Object({
   /** This site holds the ticket, and may run the service. */
   isGranted: Type.Boolean(),
   generation: Type.Integer(),
+  /** Absent: the daemon runs a release before 0.4.0, so this document is all that a keeper can get. */
+  servesKeepers: Type.Optional(Type.Boolean()),
   /** The ticket is held here without a quorum, so another site may take the next generations too. */
   isProvisional: Type.Optional(Type.Boolean()),
   sites: Type.Array(
@@ -30,11 +32,12 @@ export const CopiesDocument = Type.Object({
 export type CopiesDocument = Static<typeof CopiesDocument>;
 
 export function copiesDocument(
-  { setup: { config, self } }: Member,
+  { setup: { self }, counted }: Member,
   { state }: TicketSlot,
   { now }: Moment,
 ): CopiesDocument {
-  const sites = config.members.filter(({ role }) => role === 'site');
+  // A site that is being removed can be elected until that change is complete.
+  const sites = counted.members.filter(({ role }) => role === 'site');
   const holder = shownHolder(state, { now, self: self.id });
   const copies = copiesInForce(state, otherSiteIds({ members: sites, self }));
   // A copy discards writes to follow the holder, which it must not do for one that no quorum has confirmed (R22).
@@ -47,6 +50,7 @@ export function copiesDocument(
     token,
     isGranted: token !== null && state.commit.wanted === 'granted',
     generation: copies?.generation ?? 0,
+    servesKeepers: true,
     ...(state.sole === undefined ? {} : { isProvisional: true }),
     sites: sites.map(({ id, address }) => ({
       address: address.text,

@@ -42,6 +42,13 @@ export type MemberEffect =
       /** null: without its history. */
       readonly historyFrom: number | null;
     }
+  /** Answer a request of a keeper, or for one. */
+  | {
+      readonly kind: 'keeper';
+      readonly ticket: null;
+      readonly connection: number;
+      readonly text: string;
+    }
   /** Another member announces that its report has changed. */
   | { readonly kind: 'peer-changed'; readonly ticket: null; readonly peer: MemberId }
   /** Write to the journal whom this member counts on (R18). */

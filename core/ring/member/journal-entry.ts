@@ -11,6 +11,7 @@ import {
   durableOf,
 } from '../ticket/state.ts';
 import type { Copies } from '../wire/copies.ts';
+import { isFloorValue, type Floor } from '../wire/floor.ts';
 import { fieldsOf, numberOf } from './entry-values.ts';
 import { gateOfRelease, readGate, readSpan, writeGate, writeSpan } from './gate-entry.ts';
 import { readLists, writeLists } from './member-list-entry.ts';
@@ -52,6 +53,7 @@ export const ticketEntry = (ticket: string, record: DurableTicket): JournalEntry
   lease: record.lease === null ? null : { ...record.lease, stopMs: writeSpan(record.lease.stopMs) },
   gate: writeGate(record.gate),
   ...writeSole(record),
+  ...(record.floor === undefined ? {} : { floor: { ...record.floor } }),
   ...(record.copies === undefined ? {} : { copies: { ...record.copies } }),
   // Releases before 8a2e4991 ignore the gate, and refuse an entry without this field.
   drainUntil: null,
@@ -134,12 +136,25 @@ export function readRecord(entry: JournalEntry): DurableTicket | null {
       lease,
       gate,
       copies,
+      floor: readFloorEntry(entry['floor']),
       abstainUntil,
       frozen,
       ...flags,
       ...readSole(entry),
     }
   );
+}
+
+function readFloorEntry(entry: JsonValue | undefined): Floor | undefined {
+  const { term, serial, waivedFor, value } = fieldsOf(entry) ?? {};
+  if (typeof term !== 'number' || typeof serial !== 'number' || !isFloorValue(value))
+    return undefined;
+  return {
+    term,
+    serial,
+    value,
+    waivedFor: typeof waivedFor === 'number' ? memberIdOf(waivedFor) : null,
+  };
 }
 
 function readCopiesEntry(value: JsonValue | undefined): Copies | null {

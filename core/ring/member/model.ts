@@ -11,6 +11,7 @@ import { type DurableTicket, type TicketState, initialState } from '../ticket/st
 import type { AuthKey } from '../wire/authentication.ts';
 import { type FreshnessMemory, emptyFreshness } from '../wire/replay-protection.ts';
 import type { RefusalReason, SenderInfo } from '../wire/message.ts';
+import { KeeperReport } from './keeper-report.ts';
 import type { Replica } from './replica.ts';
 import type { GeoAttribute } from './geo-attributes.ts';
 import { COMMIT_MARGIN_MS_INITIAL } from './commit-margin.ts';
@@ -79,6 +80,8 @@ export interface TicketSlot {
   readonly attributes: Map<string, GeoAttribute>;
   /** By site: what an agent here has said about its copy of the data. */
   readonly replicas: Map<MemberId, Replica>;
+  /** The last report of the keeper at this site; absent: there has been none. */
+  keeper?: { readonly report: KeeperReport; readonly at: Instant };
 }
 
 /** A grant or revoke without outcome yet. It stays when the client closes its connection (R17). */

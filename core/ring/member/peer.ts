@@ -25,6 +25,8 @@ export interface Peer {
   ignoresDeclarations: boolean;
   /** Its last ack shows that it keeps no record of copies: it runs booth or a release before 8a2e4991. */
   ignoresCopies: boolean;
+  /** Its last ack shows that it runs booth or a release before 0.4.0. */
+  ignoresFloors: boolean;
   /** It has asked for a report since its last packet; only geobooth does that. */
   hasAskedForReport: boolean;
   /** Wall clock of its last request for a report; 0: never. */
@@ -69,6 +71,7 @@ export const newPeer = (member: RingMember): Peer => ({
   isMarked: isWitness(member),
   ignoresDeclarations: false,
   ignoresCopies: false,
+  ignoresFloors: false,
   hasAskedForReport: false,
   lastAskedEpochMs: 0,
   aheadMs: 0,

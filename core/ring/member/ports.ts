@@ -158,6 +158,8 @@ export interface OwnReport {
    * asked, from that number on.
    */
   ask(done: (text: string | null) => void, historyFrom: number | null): void;
+  /** Answers the JSON of a `KeeperRequest` with that of a `KeeperView`; null: it is refused. */
+  serveKeeper(request: string, done: (text: string | null) => void): void;
 }
 
 export interface Log {

@@ -92,6 +92,7 @@ function deliver(
   if (message.command === 'ack' && slot.config.mode === 'automatic') {
     peer.ignoresDeclarations = handover === undefined;
     peer.ignoresCopies = handover?.copies === undefined;
+    peer.ignoresFloors = handover?.floor === undefined;
     const { round } = slot.state;
     if (round?.command === 'heartbeat' && round.nonce === message.options)
       peer.acks = withAck(peer.acks, round, slot.config, moment.now);

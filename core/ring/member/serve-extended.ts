@@ -52,8 +52,8 @@ export function serveExtended(call: ClientCall, request: ExtendedRequest): reado
 
 const refused = (call: ClientCall): readonly MemberEffect[] => [finalAnswer(call, invalidArgument)];
 
-const siteAt = ({ setup: { config } }: Member, text: string): MemberId | undefined =>
-  config.members.find(({ role, address }) => role === 'site' && address.text === text)?.id;
+export const siteAt = ({ counted }: Member, text: string): MemberId | undefined =>
+  counted.members.find(({ role, address }) => role === 'site' && address.text === text)?.id;
 
 const addressOf = ({ setup: { config } }: Member, from: MemberId): string | undefined =>
   config.members.find(({ id }) => id === from)?.address.text;
@@ -99,7 +99,7 @@ function changeCopy(call: ClientCall, asked: Request<'change-copy'>): readonly M
 
 /** null: the address is not that of a site. */
 function withSiteId(member: Member, wanted: WantedCopy): CopyChange | null {
-  if (wanted.kind === 'generation') return wanted;
+  if (!('site' in wanted)) return wanted;
   const site = siteAt(member, wanted.site);
   return site === undefined ? null : { kind: wanted.kind, site };
 }

@@ -43,6 +43,19 @@ export const families = {
   ticket_standby_sites: ['gauge', 'Other sites that would take over if the holder died now.'],
   copy_behind: ['gauge', "Whether the copy of a ticket's data at another site is behind."],
   copy_lag_bytes: ['gauge', 'How much data that copy lacks, if its agent knows.'],
+  database_info: [
+    'gauge',
+    "Always 1; the labels name the role and the version of a site's database server.",
+  ],
+  database_timeline: ['gauge', 'Timeline of that server.'],
+  database_replay_lag_bytes: ['gauge', 'WAL that a standby has received, but not replayed yet.'],
+  database_archive_failing: ['gauge', 'Whether the last attempt to archive WAL has failed.'],
+  database_archive_waiting_files: ['gauge', 'WAL files that wait for the archiver.'],
+  database_restart_pending: [
+    'gauge',
+    'Whether new settings or programs wait for a restart of the server.',
+  ],
+  database_slot_kept_bytes: ['gauge', 'WAL that a replication slot keeps.'],
   ticket_changes_total: [
     'counter',
     'Grants, revokes, releases and losses that this member has seen, by cause.',

@@ -6,6 +6,7 @@ import type { Readiness } from '../view/explanation.ts';
 import type { MemberReport } from '../report/member-report.ts';
 import { contactAgoMs, membersSeen, type RingKnowledge } from '../readiness/reachability.ts';
 import { readyDocument } from '../report/ring-snapshot.ts';
+import { databaseMetrics } from './database-metrics.ts';
 import type { Metrics, Series } from './families.ts';
 import type { Tally } from './tally.ts';
 
@@ -46,6 +47,7 @@ export function memberMetrics(sources: MetricsSources): Metrics {
     ...peerMetrics(knowledge, state),
     packets_refused_total: refusals(member),
     ...ticketMetrics(knowledge, state),
+    ...databaseMetrics(state),
     ticket_changes_total: knowledge.ring.tickets.flatMap(({ ticket }) => tally.changes(ticket)),
     service_down_seconds_total: knowledge.ring.tickets.map(({ ticket }) =>
       tally.downSeconds(ticket),

@@ -137,7 +137,9 @@ function decideAll(turn: Turn, knowledge: RingKnowledge): void {
       holder: ring.seen.find(({ address }) => address === ticket.leader) ?? null,
     };
     decideFailback(turn, self, facts);
-    if (isOn && ticket.mode === 'automatic') decideOnFailure(turn, self, facts);
+    // A site with the wrong data should not have been elected, so it passes the ticket on whatever the setting is.
+    const declines = ticketIn(self.report, ticket.ticket)?.keeper?.declines === true;
+    if ((isOn || declines) && ticket.mode === 'automatic') decideOnFailure(turn, self, facts);
   }
 }
 

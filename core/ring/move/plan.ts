@@ -1,4 +1,5 @@
 /** Plans a move: what stops and starts at both sites, and which obstacles prevent the move. */
+import { refusalsOfRing } from '../readiness/copies.ts';
 import { ruleOf } from '../readiness/obstacles.ts';
 import {
   readinessFor,
@@ -12,6 +13,7 @@ import { isOnlyPartOf, untiedHere } from '../readiness/tied-resources.ts';
 import { furtherReason, isUp } from '../report/resource-report.ts';
 import { untriedHandler } from '../report/untried-handler.ts';
 import type { MoveOrder, MoveFacts } from './model.ts';
+import { lossesOfMove } from './preparation.ts';
 import { missingVotes } from './voters.ts';
 
 export interface MovePlan {
@@ -120,7 +122,10 @@ export function planMove(order: MoveOrder, seen: Seen): MovePlan {
     unknown: [unknownOf(order.from, from), unknownOf(order.to, to), untriedAt(order.to, to)].filter(
       (text) => text !== '',
     ),
-    warnings: to.kind === 'report' ? (to.ticket.warnings ?? []).map(({ message }) => message) : [],
+    warnings: [
+      ...(from.kind === 'report' ? lossesOfMove(from.ticket) : []),
+      ...(to.kind === 'report' ? (to.ticket.warnings ?? []).map(({ message }) => message) : []),
+    ],
     gapMs: isStopConfirmed(seen) ? 0 : seen.timing.acquireAfterMs,
   };
 }
@@ -190,7 +195,10 @@ function obstaclesAtHome(
       code: 'without-quorum',
       message: `${from.ticket.withoutQuorum.site} holds ${order.ticket} without a quorum; see "geo status"`,
     });
-  found.push(...unmanagedAt(order.from, from));
+  found.push(
+    ...unmanagedAt(order.from, from),
+    ...refusalsOfRing(from.kind === 'report' ? from.ticket : undefined),
+  );
   if (!order.isForced) found.push(...otherServices(order, from));
   if (to.kind !== 'report' || order.isForced) return found;
   return [...found, ...blockedAt(order.from, from), ...harshLoss(order, from, to.ticket)];

@@ -87,7 +87,10 @@ export function serviceFailure(
   watch: ServiceWatch,
   report: SiteTicketReport,
 ): ServiceFailure | null {
-  if (!report.isHeldHere || watch.hasTried || isLeftToOperator(report)) return null;
+  if (!report.isHeldHere || isLeftToOperator(report)) return null;
+  if (report.keeper?.declines === true)
+    return { resource: 'the database', why: 'must not run with the data here' };
+  if (watch.hasTried) return null;
   const down = missing(report);
   const dead = down.find(({ isFinal }) => isFinal === true);
   if (dead !== undefined) return { resource: dead.id, why: 'cannot be restarted here' };

@@ -12,7 +12,7 @@
  * checks which site holds the ticket, and asks again if needed.
  */
 import { unreachable } from '../../base/assert.ts';
-import type { SiteObservation } from '../readiness/site-readiness.ts';
+import { isReady, type SiteObservation } from '../readiness/site-readiness.ts';
 import { isUp } from '../report/resource-report.ts';
 import type { Answer, KnownHolder, MoveOrder, MoveState, MoveFacts, Stage } from './model.ts';
 import {
@@ -25,6 +25,7 @@ import {
   unstoppable,
 } from './plan.ts';
 import { isUnseen, type SiteTicketReport } from '../report/member-report.ts';
+import { preparationOf } from './preparation.ts';
 import { ask, end, enter, siteOf, stay, setStepMessage, type Decision } from './progress.ts';
 import {
   byOthers,
@@ -106,7 +107,8 @@ function withAnswer(state: MoveState, answer: Answer): MoveState {
 
 /** Waits, while the service still runs, until the ring could grant the ticket to the target at once. */
 function check(state: MoveState, facts: MoveFacts): Decision {
-  const { obstacles, waits } = planMove(state.order, facts);
+  const plan = planMove(state.order, facts);
+  const { obstacles, waits } = isReady(plan) ? preparationOf(state.order, facts) : plan;
   const { holder, from, to } = facts;
   if (obstacles.length > 0 || holder.kind !== 'site') {
     return end(state, facts, 'stayed', obstacleText(obstacles));

@@ -1,7 +1,7 @@
 /** Combines what the members say about the copies of a ticket's data, and puts it into words. */
 import { sizeText } from '../../base/byte-size.ts';
 import { type Copy, copyAt } from '../report/copy-report.ts';
-import { ticketIn } from '../report/member-report.ts';
+import { SiteTicketReport, ticketIn, type Obstacle } from '../report/member-report.ts';
 import type { SeenMember } from './reachability.ts';
 import type { TicketDocument } from '../report/ring-documents.ts';
 import type { RingVotes } from './ring-votes.ts';
@@ -46,3 +46,9 @@ export const allBehindText = (facts: CopyFacts): string =>
     .filter(({ isBehind }) => isBehind)
     .map(behindText)
     .join(', ');
+
+/** Why the ring would refuse a promotion at any site, as the holder reports it. */
+export const refusalsOfRing = (atHolder: SiteTicketReport | undefined): readonly Obstacle[] =>
+  (atHolder?.obstacles ?? []).flatMap(({ code, message }) =>
+    code === 'record-unsupported' ? { code, message } : [],
+  );

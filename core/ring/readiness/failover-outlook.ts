@@ -1,9 +1,10 @@
 /** Answers what would happen if the holder of a ticket died now: which sites would take over and when, or why none would. */
 import type { TicketConfig } from '../config/model.ts';
 import { isWitness } from '../config/witness-address.ts';
+import { databaseTroubles } from '../report/database-troubles.ts';
 import { longestElectionMs, splitVoteMs } from '../ticket/election.ts';
 import { standsAfterMs } from '../ticket/election-times.ts';
-import { allBehindText, copyOf } from './copies.ts';
+import { allBehindText, copyOf, refusalsOfRing } from './copies.ts';
 import { contactIn, ticketIn } from '../report/member-report.ts';
 import { linkState } from './links.ts';
 import { ruleOf } from './obstacles.ts';
@@ -36,6 +37,8 @@ export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
   const { ticket, ring, holder } = facts;
   if (ticket.mode === 'manual') return none('manual', 'no automatic failover (manual ticket)');
   if (ticket.pause !== undefined) return none('paused', PAUSED);
+  const [refusal] = refusalsOfRing(ticketIn(holder?.report, ticket.ticket));
+  if (refusal !== undefined) return none('no-site', refusal.message.replace(/, so .*/, ''));
   const able = sitesThatCanRun(facts).filter((site) => !isStillStopping(site, facts));
   if (able.length === 0) return withoutReadySite(facts);
   const elected = able.filter((site) => wouldBeElected(site, facts));
@@ -57,7 +60,12 @@ export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
   const firstMs = Math.min(...ordered.map((site) => standsMs(site, facts)));
   return {
     sites: ordered.map(({ address }) => address),
-    withinMs: Math.ceil(Math.max(firstMs, waitMs) * SLOW_CLOCK) + electionMs(facts),
+    withinMs:
+      Math.ceil(Math.max(firstMs, waitMs) * SLOW_CLOCK) +
+      electionMs(facts) +
+      Math.max(
+        ...ordered.map(({ report }) => ticketIn(report, ticket.ticket)?.keeper?.takeoverMs ?? 0),
+      ),
     obstacle: null,
   };
 }
@@ -72,8 +80,8 @@ function withoutReadySite(facts: SiteFacts): FailoverOutlook {
     return none('unconfirmed', `${unreported.address} votes, but its report does not arrive`);
   const [invalid] = others.flatMap((site) =>
     failoverReadiness(site, facts).obstacles.flatMap(({ code, message }) =>
-      code === 'resource-invalid'
-        ? `${site.address} is not ready: ${message.replace(/; fix that.*/, '')}`
+      code === 'resource-invalid' || Object.hasOwn(databaseTroubles, code)
+        ? `${site.address} is not ready: ${message.replace(code === 'resource-invalid' ? /; fix that.*/ : /; .*/, '')}`
         : [],
     ),
   );

@@ -5,6 +5,7 @@
  */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
+import { KeeperSummary } from '../member/keeper-report.ts';
 import { copiesField } from './copy-report.ts';
 import type { Definition } from './definitions.ts';
 import { withoutQuorumField } from './leaseless-report.ts';
@@ -134,6 +135,7 @@ export const SiteTicketReport = Type.Object({
     }),
   ),
   copies: copiesField,
+  keeper: Type.Optional(KeeperSummary),
   withoutQuorum: withoutQuorumField,
   cannotStop: Type.Optional(
     Type.String({
@@ -183,7 +185,7 @@ export interface ResourcePlaces {
 /** The part of the report that comes from the site's cluster. */
 export type ClusterTicketReport = Pick<
   SiteTicketReport,
-  'resources' | 'waitingFor' | 'obstacles' | 'standby' | 'warnings' | 'alsoStops'
+  'resources' | 'waitingFor' | 'obstacles' | 'standby' | 'warnings' | 'alsoStops' | 'keeper'
 > & {
   /** By resource. */
   readonly definitions?: Readonly<Record<string, Definition>>;

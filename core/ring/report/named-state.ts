@@ -3,6 +3,7 @@
  * generated from this one.
  */
 import type { Severity } from '../../base/problem.ts';
+import { databaseTroubles } from './database-troubles.ts';
 
 interface StateFacts {
   readonly severity: Severity;
@@ -195,6 +196,7 @@ export const troubles = {
     means:
       'the copy of the data at a site cannot follow the holder until an operator copies it again',
   },
+  ...databaseTroubles,
   'site-standby': {
     severity: 'warning',
     means: 'the site is in standby: it votes, but takes no ticket automatically',

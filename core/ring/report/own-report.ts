@@ -32,6 +32,7 @@ import { changeUnderWay } from './members-change.ts';
 import { frozenTicket, ownObstacles, unstoredGrant, unstoredRevoke } from './own-obstacles.ts';
 import { isHeldHere } from './ring-snapshot.ts';
 import { shortLease } from './short-lease.ts';
+import { membersWithoutRecord, withKeeper } from './with-keeper.ts';
 
 /** What the daemon knows and the ring member does not. */
 export interface Surroundings {
@@ -243,7 +244,7 @@ function ticketReport(
   around: Surroundings,
 ): SiteTicketReport {
   const { name } = slot.config;
-  const cluster = around.tickets.get(name) ?? emptyClusterReport;
+  const cluster = withKeeper(around.tickets.get(name) ?? emptyClusterReport, member, slot, moment);
   const { waitingFor, obstacles } = cluster;
   const refusal = around.refusals.get(name);
   const unasked = around.unaskedHandlers.get(name);
@@ -259,6 +260,7 @@ function ticketReport(
     ...frozenTicket(member, slot),
     ...(changed ? [changedThere] : []),
     ...unstoredGrant(slot),
+    ...membersWithoutRecord(member, slot),
     ...(isHeld ? [] : [...unstoredRevoke(slot), ...ownObstacles(member, moment, slot), ...full]),
   ];
   return {
@@ -280,10 +282,17 @@ function ticketReport(
 }
 
 function fromCluster(
-  { resources, definitions, standby, alsoStops = [], warnings: own = [] }: ClusterTicketReport,
+  {
+    resources,
+    definitions,
+    standby,
+    keeper,
+    alsoStops = [],
+    warnings: own = [],
+  }: ClusterTicketReport,
   short: Obstacle | null,
   key: AuthKey | null,
-): Pick<SiteTicketReport, 'resources' | 'warnings' | 'standby' | 'alsoStops'> {
+): Pick<SiteTicketReport, 'resources' | 'warnings' | 'standby' | 'alsoStops' | 'keeper'> {
   const warnings = [...(short === null ? [] : [short]), ...own.slice(0, 50).map(withinLimit)];
   return {
     resources: resources.slice(0, RESOURCES_MAX).map((one) => {
@@ -294,6 +303,7 @@ function fromCluster(
     }),
     ...(warnings.length === 0 ? {} : { warnings }),
     ...(standby === undefined ? {} : { standby }),
+    ...(keeper === undefined ? {} : { keeper }),
     ...(alsoStops.length === 0 ? {} : { alsoStops }),
   };
 }

@@ -3,6 +3,7 @@ import type { MemberId } from '../../base/address.ts';
 import { isBehind, isNewer } from '../wire/copies.ts';
 import type { ResultCode } from '../wire/message.ts';
 import { storeCopies } from './copies.ts';
+import { storeFloor } from './floor.ts';
 import type { CopyInput, PeerMessage } from './input.ts';
 import { sendHeartbeat, standAbove } from './leader-renewal.ts';
 import type { CopyChange, CopyRequest } from './requests.ts';
@@ -13,10 +14,15 @@ export function onCopyRequest(turn: Turn, input: CopyInput): void {
   const { request, wanted } = input;
   const refusal = refusalOf(turn, input);
   if (refusal !== null) return answer(turn, request, refusal, true);
-  const { copies, term, copyRequests } = turn.state;
-  if (copies !== undefined && copies.term > term) {
+  const { copies, floor, term, copyRequests } = turn.state;
+  const writtenTerm = Math.max(copies?.term ?? 0, floor?.term ?? 0);
+  if (writtenTerm > term) {
     answer(turn, request, 'failed', true);
-    return standAbove(turn, copies.term);
+    return standAbove(turn, writtenTerm);
+  }
+  if (wanted.kind === 'next-floor') {
+    store(turn, wanted);
+    return answer(turn, request, 'success', true);
   }
   const isSameSubject = (open: CopyRequest): boolean =>
     subjectOf(open.wanted) === subjectOf(wanted);
@@ -31,11 +37,12 @@ export function onCopyRequest(turn: Turn, input: CopyInput): void {
   sendHeartbeat(turn);
 }
 
-const subjectOf = (wanted: CopyChange): MemberId | null =>
-  wanted.kind === 'generation' ? null : wanted.site;
+const subjectOf = (wanted: CopyChange): MemberId | string =>
+  'site' in wanted ? wanted.site : wanted.kind;
 
 function store(turn: Turn, wanted: CopyChange): void {
   if (wanted.kind === 'generation') return storeCopies(turn, { generation: wanted.value });
+  if (!('site' in wanted)) return storeFloor(turn, wanted.value);
   const others = (turn.state.copies?.behind ?? []).filter((id) => id !== wanted.site);
   storeCopies(turn, { behind: wanted.kind === 'behind' ? [wanted.site, ...others] : others });
 }
@@ -43,8 +50,7 @@ function store(turn: Turn, wanted: CopyChange): void {
 function refusalOf(turn: Turn, { wanted, token, isUnderstood }: CopyInput): ResultCode | null {
   const { state, context } = turn;
   const isOtherSite =
-    wanted.kind === 'generation' ||
-    (wanted.site !== context.self.id && isSiteId(context, wanted.site));
+    !('site' in wanted) || (wanted.site !== context.self.id && isSiteId(context, wanted.site));
   if (context.config.mode === 'manual' || !isOtherSite) return 'invalid-argument';
   if (!runsService(turn)) return 'redirect';
   if (token !== null && token !== state.lease?.since) return 'term-outdated';
@@ -55,10 +61,12 @@ function refusalOf(turn: Turn, { wanted, token, isUnderstood }: CopyInput): Resu
 const runsService = ({ state: { role, lease, commit, revokeRequest } }: Turn): boolean =>
   role === 'leader' && lease !== null && commit.wanted === 'granted' && revokeRequest === null;
 
-const isMet = ({ state: { copies } }: Turn, wanted: CopyChange): boolean =>
-  wanted.kind === 'generation'
+function isMet({ state: { copies, floor } }: Turn, wanted: CopyChange): boolean {
+  if ('site' in wanted) return isBehind(copies, wanted.site) === (wanted.kind === 'behind');
+  return wanted.kind === 'generation'
     ? (copies?.generation ?? 0) >= wanted.value
-    : isBehind(copies, wanted.site) === (wanted.kind === 'behind');
+    : floor?.value === wanted.value;
+}
 
 /**
  * Answers the requests after each step. Every change starts a new round, so a round that has renewed the lease has
@@ -96,7 +104,7 @@ export function failCopyRequests(turn: Turn, result: ResultCode): void {
 }
 
 function logChange(turn: Turn, wanted: CopyChange): void {
-  if (wanted.kind === 'generation') return;
+  if (!('site' in wanted)) return;
   const site = nameOf(turn.context, wanted.site);
   if (wanted.kind === 'behind') {
     const message = `the copy of the data at ${site} is behind: that site cannot take over`;

@@ -9,6 +9,7 @@ export const copyState = (state: TicketState): TicketState => ({
   lease: state.lease,
   gate: state.gate,
   copies: state.copies,
+  floor: state.floor,
   sole: state.sole,
   servedEpochMs: state.servedEpochMs,
   abstainUntil: state.abstainUntil,

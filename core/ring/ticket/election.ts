@@ -11,6 +11,7 @@ import type { MemberId } from '../../base/address.ts';
 import { describePrerequisite, unmetPrerequisite } from '../config/attr-prereq.ts';
 import { isBehind } from '../wire/copies.ts';
 import type { Reason } from '../wire/message.ts';
+import { waiveFloorIfForced } from './floor.ts';
 import {
   isSite,
   isWholeRingMarked,
@@ -320,6 +321,7 @@ function winElection(turn: Turn): void {
   const leaseMs = unreachableMs(context) - assumedOverrunMs(state.gate, context);
   if (grantRequest !== null) assumeLease(turn, after(grantRequest.since, leaseMs));
   adoptCopies(turn);
+  waiveFloorIfForced(turn);
   turn.why = 'a quorum voted for it';
   persist(turn);
   startRound(turn, 'heartbeat');

@@ -129,6 +129,7 @@ export function handoverOf(state: TicketState, context: TicketContext): Handover
     unnamedLeftMs: unnamedUntil === null ? null : msBetween(now, unnamedUntil),
     isSure: !state.isUnconfirmed,
     copies: state.copies ?? null,
+    floor: state.floor ?? null,
     ...(declarations.some(isLeaseless)
       ? { servedEpochS: Math.floor((state.servedEpochMs ?? 0) / 1000) }
       : {}),

@@ -1,6 +1,7 @@
 /** The requests of clients that wait for their outcome. */
 import type { MemberId } from '../../base/address.ts';
 import type { Instant } from '../../base/instant.ts';
+import type { FloorChange } from '../wire/extended-requests.ts';
 
 export interface GrantRequest {
   readonly id: number;
@@ -35,7 +36,8 @@ export interface RevokeRequest {
 
 export type CopyChange =
   | { readonly kind: 'behind' | 'current'; readonly site: MemberId }
-  | { readonly kind: 'generation'; readonly value: number };
+  | { readonly kind: 'generation'; readonly value: number }
+  | FloorChange;
 
 export interface CopyRequest {
   readonly request: number;

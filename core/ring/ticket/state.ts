@@ -9,6 +9,7 @@
 import { type Instant, after } from '../../base/instant.ts';
 import type { MemberId } from '../../base/address.ts';
 import type { Copies } from '../wire/copies.ts';
+import type { Floor } from '../wire/floor.ts';
 import type { Reason } from '../wire/message.ts';
 import { type Gate, gateAfterBoot } from './declarations.ts';
 import type { CopyRequest, GrantRequest, RevokeRequest } from './requests.ts';
@@ -30,6 +31,8 @@ export interface DurableTicket {
   readonly gate: Gate;
   /** Which sites lack acknowledged writes (R20); absent: the ticket has never had such a record. */
   readonly copies?: Copies | undefined;
+  /** What every current copy has (R23); absent: no keeper has ever stored that. */
+  readonly floor?: Floor | undefined;
   /** Present while this site holds the ticket without a quorum (R22). */
   readonly sole?: SoleHolding | undefined;
   /** The wall clock at the last grant or renewal in the cluster of this site; absent: never. */
@@ -325,6 +328,7 @@ export const durableOf = (state: TicketState): DurableTicket => ({
   lease: state.lease,
   gate: state.gate,
   copies: state.copies,
+  floor: state.floor,
   sole: state.sole,
   servedEpochMs: state.servedEpochMs,
   abstainUntil: state.abstainUntil,

@@ -6,6 +6,7 @@
  */
 import { type Instant, msBetween } from '../../base/instant.ts';
 import { unreachable } from '../../base/assert.ts';
+import { hearFloor } from './floor.ts';
 import { hearRollCall } from './roll-call.ts';
 import { type TicketContext, MAX_TERM_JUMP, type Turn, answer, change, newTurn } from './turn.ts';
 import { doubtLease, heedLaterHolder, onRefusedClaim } from './prove-lease.ts';
@@ -149,6 +150,7 @@ function onHandover(turn: Turn, message: PeerMessage): void {
   hearRollCall(turn, message);
   endRequestsInDoubt(turn, message);
   hearCopies(turn, message);
+  hearFloor(turn, message);
   heedLaterHolder(turn);
   const { plannedElection, failedElections } = turn.state;
   if (plannedElection === null || failedElections === 0) return;

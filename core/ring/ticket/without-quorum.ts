@@ -222,7 +222,7 @@ export function changeCopyAlone(
 ): void {
   if (sole.isRevoked) return answer(turn, request, 'redirect', true);
   if (token !== null && token !== sole.token) return answer(turn, request, 'term-outdated', true);
-  if (wanted.kind === 'current' || !turn.context.isJournalUsable)
+  if ((wanted.kind !== 'behind' && wanted.kind !== 'generation') || !turn.context.isJournalUsable)
     return answer(turn, request, 'failed', true);
   const generation = Math.max(
     sole.generation ?? 0,

@@ -6,6 +6,7 @@ import { reportedHolder } from '../readiness/reported-holder.ts';
 import type { TicketDocument } from '../report/ring-documents.ts';
 import { ticketIn } from '../report/member-report.ts';
 import { copyFindings } from './copy-findings.ts';
+import { databasesOf } from './databases.ts';
 import {
   finding,
   type Explanation,
@@ -253,6 +254,7 @@ function ticketState(
     level: levelOf(verdict, failover, facts),
     failover,
     ...(copies.length === 0 ? {} : { copies }),
+    ...databasesOf(facts),
     holder: ticket.leader,
     ...(ticket.withoutQuorum === undefined ? {} : { withoutQuorum: ticket.withoutQuorum }),
     summary: isSpecial

@@ -10,6 +10,7 @@ import { namesIn, standings, troubles, type Trouble } from '../report/named-stat
 import { severities, type Problem, type Severity } from '../../base/problem.ts';
 import { orNull } from '../report/or-null.ts';
 import { WitnessUse } from '../report/witness-report.ts';
+import { SiteDatabase } from './databases.ts';
 
 const standing = Type.Enum(namesIn(standings));
 const addresses = Type.Array(Type.String());
@@ -164,6 +165,11 @@ const about = {
   level: Type.Optional(Type.Enum(namesIn(levels))),
   failover: Type.Optional(FailoverOutlook),
   copies: copiesField,
+  databases: Type.Optional(
+    Type.Array(SiteDatabase, {
+      description: 'the database at each site; absent: no keeper reports one',
+    }),
+  ),
   withoutQuorum: withoutQuorumField,
   summary: Type.String({ description: 'one sentence' }),
   holder: orNull(Type.String()),

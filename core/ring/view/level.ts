@@ -1,8 +1,9 @@
 /** Calculates the level of a ticket, which status, checks, metrics and the page all show. */
 import type { FailoverOutlook } from '../readiness/outlook-document.ts';
 import type { Level, Verdict } from './explanation.ts';
-import { isUnseen, ticketIn } from '../report/member-report.ts';
+import { ticketIn } from '../report/member-report.ts';
 import { cannotReport, hasCurrentReport, type SiteFacts } from '../readiness/ready-sites.ts';
+import { isUnobserved } from './service-state.ts';
 
 export function levelOf(
   { state, weight }: Verdict,
@@ -20,5 +21,5 @@ export function levelOf(
 function isServiceSeen({ holder, ticket }: SiteFacts): boolean {
   if (holder === null || cannotReport(holder)) return holder !== null;
   const found = ticketIn(holder.report, ticket.ticket);
-  return hasCurrentReport(holder) && found !== undefined && !isUnseen(found);
+  return hasCurrentReport(holder) && found !== undefined && !isUnobserved(found);
 }

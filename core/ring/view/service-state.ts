@@ -17,6 +17,10 @@ export const verdict = (state: VerdictState, weight: Severity, text: string): Ve
   text,
 });
 
+/** Without its keeper, a database that runs may be unable to commit. */
+export const isUnobserved = (report: SiteTicketReport): boolean =>
+  isUnseen(report) || report.obstacles.some(({ code }) => code === 'keeper-silent');
+
 export function serviceAt(holder: SeenMember, facts: ServiceFacts): Verdict {
   const { ticket, takenEpochMs } = facts;
   const { address } = holder;
@@ -25,7 +29,7 @@ export function serviceAt(holder: SeenMember, facts: ServiceFacts): Verdict {
     const span = spanText(ticket.commitPendingMs);
     return verdict('starting', 'notice', `starts at ${address} in ${span} at the latest`);
   }
-  if (found === undefined || isUnseen(found)) {
+  if (found === undefined || isUnobserved(found)) {
     return verdict('up', 'notice', `held by ${address}; unknown what runs there`);
   }
   const { resources, isHeldHere, standby } = found;

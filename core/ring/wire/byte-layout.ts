@@ -50,8 +50,10 @@ export const MAC_BYTES = 20;
 export const MAX_REQUEST_BYTES = 1024;
 /** As many rows of the handover block as fit into the largest datagram. */
 export const STATEMENTS_MAX = 30;
-/** As many as fit beside the largest record of copies. */
-export const STATEMENTS_SENT_MAX = 27;
+/** As many as fit beside the largest record of copies and a floor. */
+export const STATEMENTS_SENT_MAX = 25;
+/** The largest request of a keeper, which only geobooth has. */
+export const MAX_KEEPER_BYTES = 60 << 10;
 /** The largest answer that a client reads. booth has no limit; a list of 1000 tickets has about 80 kB. */
 export const MAX_ANSWER_BYTES = 4 * 1024 * 1024;
 

@@ -99,3 +99,6 @@ function tableOf<Name extends string>(codes: Readonly<Record<Name, number>>): Co
 
 /** `Chng`, as the reason of a request for a report. Releases before 0.3.0 ignore it, and answer with their report. */
 export const REPORT_CHANGED = 0x4368_6e67;
+
+/** `Keep`, as the reason of a request for a report: the payload is the JSON of a `KeeperRequest`. */
+export const KEEPER_REQUEST = 0x4b65_6570;

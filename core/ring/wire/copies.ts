@@ -46,7 +46,9 @@ export function readCopies(bytes: Uint8Array): Copies | null {
   };
 }
 
-export const isNewer = (one: Copies, other: Copies | undefined): boolean =>
+type Versioned = Pick<Copies, 'term' | 'serial'>;
+
+export const isNewer = (one: Versioned, other: Versioned | undefined): boolean =>
   other === undefined || (one.term - other.term || one.serial - other.serial) > 0;
 
 export const isBehind = (copies: Copies | undefined, site: MemberId): boolean =>

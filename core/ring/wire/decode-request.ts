@@ -5,14 +5,13 @@
 import { memberIdOf, type MemberId } from '../../base/address.ts';
 import { err, ok, type Result } from '../../base/problem.ts';
 import { verify, type AuthKey } from './authentication.ts';
-import { clientCommands, REPORT_CHANGED } from './codes.ts';
+import { clientCommands, KEEPER_REQUEST, REPORT_CHANGED } from './codes.ts';
 import { fromAttribute } from './extended-requests.ts';
 import { judgeMagicAndVersion, readHeader, type Header } from './header.ts';
 import {
   ATTRIBUTE,
   ATTRIBUTE_MESSAGE_BYTES,
   HEADER_BYTES,
-  MAX_REQUEST_BYTES,
   OPTION_HANDED_OVER,
   OPTION_IMMEDIATE,
   OPTION_WAIT,
@@ -29,6 +28,7 @@ import type {
   RefusalReason,
   SentAt,
 } from './message.ts';
+import { requestBytesMax } from './stream.ts';
 import { readAttributeName, readAttributeValue, readTicketName } from './text-field.ts';
 
 /** A request that is authentic, or needs no authentication. */
@@ -95,8 +95,9 @@ function judgeForm(bytes: Uint8Array): RefusalReason | null {
   if (bytes.length < HEADER_BYTES) return 'too-short';
   const foreign = judgeMagicAndVersion(bytes);
   if (foreign !== null) return foreign;
-  const { length } = readHeader(bytes);
-  if (length > MAX_REQUEST_BYTES) return 'too-long';
+  const header = readHeader(bytes);
+  const { length } = header;
+  if (length > requestBytesMax(header)) return 'too-long';
   return length < HEADER_BYTES || length > bytes.length ? 'bad-length' : null;
 }
 
@@ -118,6 +119,12 @@ function readRequest(payload: Uint8Array, header: Header): Result<ClientRequest,
       return ok({ command, from });
     case 'report': {
       const { options, reason } = header;
+      if (reason === KEEPER_REQUEST)
+        return ok({
+          command: 'keeper',
+          from,
+          text: new TextDecoder().decode(payload.subarray(HEADER_BYTES)),
+        });
       if (reason === REPORT_CHANGED) return ok({ command: 'report-changed', from });
       return ok({ command, from, ...(options === 0 ? {} : { historyFrom: options }) });
     }

@@ -8,6 +8,7 @@ import { sign, type AuthKey } from './authentication.ts';
 import {
   answerCommands,
   clientCommands,
+  KEEPER_REQUEST,
   reasons,
   REPORT_CHANGED,
   resultCodes,
@@ -123,6 +124,18 @@ export function encodeRequest(
   sentAt: SentAt,
   key: AuthKey | null,
 ): Uint8Array {
+  if (request.command === 'keeper') {
+    const text = bytesOfText(request.text);
+    const content = {
+      ...plain,
+      from: request.from,
+      command: clientCommands.codeOf('report'),
+      reason: KEEPER_REQUEST,
+    };
+    return assemble(HEADER_BYTES + text.length, content, { sentAt, key }, (bytes) =>
+      bytes.set(text, HEADER_BYTES),
+    );
+  }
   if (isExtended(request)) {
     const { from, ticket } = request;
     return encodeRequest({ from, ticket, ...asAttribute(request) }, sentAt, key);

@@ -3,12 +3,20 @@
  * (docs/protocol.md#requests-sent-as-attributes), and only this module knows that form.
  */
 import type { MemberId } from '../../base/address.ts';
+import { isFloorValue } from './floor.ts';
 import { isReplicaState, type ReplicaState } from './replica-states.ts';
 
 /** Sites are given by their address. */
 export type WantedCopy =
   | { readonly kind: 'behind' | 'current'; readonly site: string }
-  | { readonly kind: 'generation'; readonly value: number };
+  | { readonly kind: 'generation'; readonly value: number }
+  | FloorChange;
+
+/** `floor` succeeds when a quorum has stored it. `next-floor` succeeds at once, and travels with the next heartbeat. */
+export interface FloorChange {
+  readonly kind: 'floor' | 'next-floor';
+  readonly value: string;
+}
 
 export type RequestContent =
   /** For a move: the holder stops the ticket's resources, or lets them run again. */
@@ -81,7 +89,7 @@ function wordsOf(content: RequestContent): readonly (string | number | null)[] {
       return [];
     case 'change-copy': {
       const { wanted, token } = content;
-      return [wanted.kind, wanted.kind === 'generation' ? wanted.value : wanted.site, token];
+      return [wanted.kind, 'site' in wanted ? wanted.site : wanted.value, token];
     }
     case 'report-replica':
       return [content.site, content.state, content.lagBytes];
@@ -122,11 +130,13 @@ export function fromAttribute({
 const UINT32_MAX = 0xffff_ffff;
 
 function readCopyChange(value: string): RequestContent | null {
-  const [, kind, subject = '', token] = /^(\w+) (\S+)(?: (\d{1,10}))?$/.exec(value) ?? [];
+  const [, kind, subject = '', token] = /^([\w-]+) (\S+)(?: (\d{1,10}))?$/.exec(value) ?? [];
   const common = {
     command: 'change-copy',
     token: token === undefined ? null : Number(token),
   } as const;
+  if ((kind === 'floor' || kind === 'next-floor') && isFloorValue(subject))
+    return { ...common, wanted: { kind, value: subject } };
   if (kind === 'generation' && /^\d{1,10}$/.test(subject) && Number(subject) <= UINT32_MAX)
     return { ...common, wanted: { kind, value: Number(subject) } };
   return kind === 'behind' || kind === 'current'

@@ -5,6 +5,7 @@
 import { type MemberId, memberIdOf } from '../../base/address.ts';
 import { STATEMENTS_MAX, TICKET_MESSAGE_BYTES, viewOf } from './byte-layout.ts';
 import { type Copies, copiesBytes, readCopies, writeCopies } from './copies.ts';
+import { FLOOR_BYTES, readFloor, writeFloor, type Floor } from './floor.ts';
 
 /**
  * What a site says of its service. `stuck`: a stop has failed or is overdue. `unknown`: the site has not read its cluster
@@ -44,6 +45,8 @@ export interface Handover {
   readonly copies?: Copies | null;
   /** When the sender last ran the service, in seconds since 1970; 0: never. Sent only while a site holds the ticket without a lease. */
   readonly servedEpochS?: number;
+  /** null: the sender knows none. Absent: it runs a release before 0.4.0, which keeps none. */
+  readonly floor?: Floor | null;
 }
 
 /** The site has seen that its service has not stopped yet. */
@@ -59,14 +62,19 @@ const ROW_BYTES = 28;
 const [FLAG_SURE, FLAG_UNNAMED, FLAG_KEEPS_COPIES, FLAG_COPIES] = [0x1, 0x2, 0x4, 0x8];
 /** `servedEpochS` follows the rows and the record of copies. */
 const [FLAG_SERVED, SERVED_BYTES] = [0x10, 4];
+/** With `FLAG_FLOOR`, the floor comes last. */
+const [FLAG_KEEPS_FLOOR, FLAG_FLOOR] = [0x20, 0x40];
 /** About 25 days. An overrun of this length stands for Infinity. */
 const SPAN_MS_MAX = 0x7fff_ffff;
 
 const servedOffset = (count: number, copies: Copies | null = null): number =>
   HEAD_BYTES + count * ROW_BYTES + (copies === null ? 0 : copiesBytes(copies));
 
-export const handoverBytes = ({ statements, copies, servedEpochS }: Handover): number =>
+const floorOffset = ({ statements, copies, servedEpochS }: Handover): number =>
   servedOffset(statements.length, copies) + (servedEpochS === undefined ? 0 : SERVED_BYTES);
+
+export const handoverBytes = (handover: Handover): number =>
+  floorOffset(handover) + (handover.floor ? FLOOR_BYTES : 0);
 
 const afterRows = (bytes: Uint8Array, count: number): Uint8Array =>
   bytes.subarray(TICKET_MESSAGE_BYTES + HEAD_BYTES + count * ROW_BYTES);
@@ -76,12 +84,14 @@ const spanOnWire = (ms: number): number =>
 
 export function writeHandover(bytes: Uint8Array, handover: Handover): void {
   const view = viewOf(bytes.subarray(TICKET_MESSAGE_BYTES));
-  const { statements, clearedTerm, unnamedLeftMs, isSure, copies, servedEpochS } = handover;
+  const { statements, clearedTerm, unnamedLeftMs, isSure, copies, servedEpochS, floor } = handover;
+  if (floor) writeFloor(bytes.subarray(TICKET_MESSAGE_BYTES + floorOffset(handover)), floor);
   if (servedEpochS !== undefined)
     view.setUint32(servedOffset(statements.length, copies), servedEpochS);
   view.setUint32(
     HEAD.flags,
     (isSure ? FLAG_SURE : 0) |
+      (floor === undefined ? 0 : FLAG_KEEPS_FLOOR | (floor === null ? 0 : FLAG_FLOOR)) |
       (servedEpochS === undefined ? 0 : FLAG_SERVED) |
       (unnamedLeftMs === null ? 0 : FLAG_UNNAMED) |
       (copies === undefined ? 0 : FLAG_KEEPS_COPIES | (copies === null ? 0 : FLAG_COPIES)),
@@ -114,7 +124,7 @@ export function readHandover(bytes: Uint8Array): Handover | null {
   if (hasCopies && copies === null) return null;
   const servedAt = (flags & FLAG_SERVED) === 0 ? null : servedOffset(count, copies);
   if (servedAt !== null && view.byteLength < servedAt + SERVED_BYTES) return null;
-  return {
+  const handover = {
     statements: Array.from({ length: count }, (_, index) => {
       const at = HEAD_BYTES + index * ROW_BYTES;
       const overrunMs = view.getUint32(at + ROW.overrun);
@@ -134,4 +144,8 @@ export function readHandover(bytes: Uint8Array): Handover | null {
     ...((flags & FLAG_KEEPS_COPIES) === 0 ? {} : { copies }),
     ...(servedAt === null ? {} : { servedEpochS: view.getUint32(servedAt) }),
   };
+  if ((flags & FLAG_KEEPS_FLOOR) === 0) return handover;
+  if ((flags & FLAG_FLOOR) === 0) return { floor: null, ...handover };
+  const rest = bytes.subarray(TICKET_MESSAGE_BYTES + floorOffset(handover));
+  return rest.length < FLOOR_BYTES ? null : { floor: readFloor(rest), ...handover };
 }

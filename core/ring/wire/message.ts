@@ -137,6 +137,8 @@ export type ClientRequest =
       readonly ticket: string;
       readonly options: ClientOptions;
     }
+  /** `text`: the JSON of a `KeeperRequest`. */
+  | { readonly command: 'keeper'; readonly from: MemberId; readonly text: string }
   /** The sender's own report has changed. */
   | { readonly command: 'report-changed'; readonly from: MemberId }
   | (AttributeFields & { readonly from: MemberId; readonly ticket: string })

@@ -2,8 +2,14 @@
  * Splits a TCP stream into messages by their length field, and limits how many bytes are kept for a
  * peer. The caller handles timeouts.
  */
-import { judgeMagicAndVersion, readHeader } from './header.ts';
-import { HEADER_BYTES, MAX_ANSWER_BYTES, MAX_REQUEST_BYTES } from './byte-layout.ts';
+import { KEEPER_REQUEST } from './codes.ts';
+import { judgeMagicAndVersion, readHeader, type Header } from './header.ts';
+import {
+  HEADER_BYTES,
+  MAX_ANSWER_BYTES,
+  MAX_KEEPER_BYTES,
+  MAX_REQUEST_BYTES,
+} from './byte-layout.ts';
 import type { RefusalReason } from './message.ts';
 
 /** The part of a message that has arrived. Never changed in place. */
@@ -34,7 +40,7 @@ export type StreamOutcome =
 
 const empty = new Uint8Array(0);
 
-/** For a server: one request of at most 1024 bytes. */
+/** For a server: one request of at most 1024 bytes, unless it is that of a keeper. */
 export const requestStream: StreamState = {
   maxBytes: MAX_REQUEST_BYTES,
   head: empty,
@@ -73,10 +79,13 @@ export function feed(state: StreamState, chunk: Uint8Array): StreamOutcome {
 function judgeHeader(head: Uint8Array, maxBytes: number): RefusalReason | null {
   const foreign = judgeMagicAndVersion(head);
   if (foreign !== null) return foreign;
-  const { length } = readHeader(head);
-  if (length < HEADER_BYTES) return 'bad-length';
-  return length > maxBytes ? 'too-long' : null;
+  const header = readHeader(head);
+  if (header.length < HEADER_BYTES) return 'bad-length';
+  return header.length > Math.max(maxBytes, requestBytesMax(header)) ? 'too-long' : null;
 }
+
+export const requestBytesMax = ({ reason }: Header): number =>
+  reason === KEEPER_REQUEST ? MAX_KEEPER_BYTES : MAX_REQUEST_BYTES;
 
 function concat(a: Uint8Array, b: Uint8Array): Uint8Array {
   const joined = new Uint8Array(a.length + b.length);

@@ -105,7 +105,8 @@ function arbitratorOf({ self, site, memory, last, moment: { now }, random }: Que
 function recordFor({ mode }: TicketConfig, stored: DurableTicket | undefined): DurableTicket {
   const isManual = mode === 'manual';
   if (stored?.isManual === isManual) return stored;
-  const record = stored === undefined ? { ...initialDurable, copies: undefined } : stored;
+  const record =
+    stored === undefined ? { ...initialDurable, copies: undefined, floor: undefined } : stored;
   return { ...withoutLostHolder(record), isManual, isUnconfirmed: !isManual };
 }
 

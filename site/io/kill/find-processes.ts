@@ -16,13 +16,16 @@ export interface Trait {
   readonly names?: readonly string[];
 }
 
+export const KEEPER_NAME = 'geobooth-keeper';
+
 export function traitOf(target: Exclude<KillTarget, { kind: 'unit' }>, runtime: string): Trait {
   if (target.kind === 'postgres')
     return {
       link: 'cwd',
       path: target.pgdata,
       pidFile: join(target.pgdata, 'postmaster.pid'),
-      names: ['postgres', 'postmaster'],
+      // The keeper could start the server again, through setpriv.
+      names: ['postgres', 'postmaster', 'setpriv', KEEPER_NAME],
     };
   const state = join(runtime, `geobooth-command-${target.instance}`);
   return { link: 'ns/uts', path: `${state}.uts`, pidFile: `${state}.pid` };

@@ -15,12 +15,16 @@ for directory in /etc /var /usr; do
   mount -t overlay overlay -o "lowerdir=$directory,upperdir=$private/files,workdir=$private/work" "$directory"
 done
 # The disk of the host.
-for directory in /etc/booth /etc/systemd/system /var/lib/geobooth /etc/postgresql /var/lib/postgresql /var/log/postgresql; do
+for directory in /etc/booth /etc/systemd/system /var/lib/geobooth /etc/pgbackrest /etc/postgresql /var/lib/postgresql /var/log/postgresql; do
   kept=$folder/$(tr / - <<<"${directory#/}")
   mkdir -p "$kept" "$directory"
   mount --bind "$kept" "$directory"
 done
 if id postgres >/dev/null 2>&1; then
+  [ ! -e "$folder/postgresql.img" ] || mount -o loop "$folder/postgresql.img" /var/lib/postgresql
+  # All hosts share the repository of backups.
+  install -d -o postgres "$folder/../backups" /var/lib/pgbackrest
+  mount --bind "$folder/../backups" /var/lib/pgbackrest
   install -d -o postgres -g postgres /run/postgresql /etc/postgresql /var/lib/postgresql /var/log/postgresql
   mount -t tmpfs tmpfs /dev/shm
 fi

@@ -42,6 +42,8 @@ export interface Hosts<Name extends string> {
   restorePower(host: Name): Promise<void>;
   /** What the services of the host have said. */
   logs(host: Name): string;
+  /** All packets between the networks pass through it. */
+  readonly router: NamespaceHolder;
   dispose(): Promise<void>;
 }
 
@@ -75,13 +77,13 @@ export async function makeHosts<Name extends string>(
     powered.set(host, holder);
     const address = addresses[host];
     const gateway = address.replace(/\.\d+$/, '.1');
-    const port = `to-${address.split('.')[2] ?? ''}`;
+    const port = portTo(address);
     // The kernel removes the link of a host that has just lost its power only some time later.
-    await runIp(router, [`link delete ${port}`]).catch(() => undefined);
+    for (const line of [`link delete ${port}`, `link add ${networkOf(address)} type bridge`])
+      await runIp(router, [line]).catch(() => undefined);
     await runIp(router, [
       `link add ${port} type veth peer name eth0 netns ${String(holder.pid)}`,
-      `addr add ${gateway}/24 dev ${port}`,
-      `link set ${port} up`,
+      ...sharedNetwork(gateway, port),
     ]);
     await runIp(holder, [
       `addr add ${address}/24 dev eth0`,
@@ -139,6 +141,7 @@ export async function makeHosts<Name extends string>(
   return {
     run: (host, line, input = '') =>
       runCommand('nsenter', [...inside(host), line], { input, timeoutMs: LINE_MS }),
+    router,
     folderOf,
     write: (host, path, text) => {
       writeFileSync(join(folderOf(host), path), text);
@@ -156,6 +159,18 @@ export async function makeHosts<Name extends string>(
     dispose,
   };
 }
+
+const portTo = (address: string): string => `to-${address.split('.').slice(2).join('-')}`;
+
+/** The bridge of the router for the network of that address. */
+export const networkOf = (address: string): string => `net-${address.split('.')[2] ?? ''}`;
+
+const sharedNetwork = (gateway: string, port: string): readonly string[] => [
+  `addr replace ${gateway}/24 dev ${networkOf(gateway)}`,
+  `link set ${networkOf(gateway)} address 02:00:00:00:00:01 up`,
+  `link set ${port} master ${networkOf(gateway)} up`,
+  `neigh flush dev ${networkOf(gateway)}`,
+];
 
 const environment = [
   'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',

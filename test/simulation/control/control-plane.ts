@@ -103,7 +103,7 @@ export function runControlPlanes(ring: Ring): ControlPlanes {
     queue.open(async () => {
       const report = await reports.own();
       return () => reportText(report);
-    });
+    }, reports.serveKeeper);
     return queue;
   };
 

@@ -1,5 +1,5 @@
 /**
- * Plays a seed with a service that replicates its writes as the agent for PostgreSQL does, and checks that no acknowledged write
+ * Plays a seed with a service that keeps the record of copies as a user's own agent would, and checks that no acknowledged write
  * is missing when a site starts the service (R20). Replication breaks and recovers at random, whatever the network does.
  */
 import type { RingMessage } from '../../../core/ring/wire/message.ts';
@@ -48,8 +48,6 @@ function watch(
   const services = new Map<string, Service>();
   /** The sites that lack an acknowledged write, each with the exception that would cover its start. */
   const lacking = new Map<string, Lack>();
-  /** The sites whose own data was rolled back with their disk, and that have not replicated since. */
-  const rolledBack = new Set<string>();
   /** By candidate: who has voted for it since it last asked in a new term. */
   const voters = new Map<string, { term: number; names: Set<string> }>();
   const tokens = new Map<string, number>();
@@ -84,7 +82,6 @@ function watch(
 
   function replicate(host: string, { skipped, marking }: Service, site: string): void {
     if (!broken.has(site)) {
-      rolledBack.delete(site);
       const wasLacking = lacking.delete(site);
       marking.delete(site);
       // A new primary does not know which sites are marked, so it clears some that are not.
@@ -108,8 +105,6 @@ function watch(
   function onStart(host: string): void {
     // A start under an expired grant is judged by `mutual-exclusion`, and its writes are refused by their token.
     if ((tokens.get(host) ?? 0) < Math.max(...tokens.values())) return;
-    if (rolledBack.delete(host) && !lacking.has(host))
-      scene.measure('starts with restored data', 1);
     const lack = lacking.get(host);
     scene.measure(
       lack === undefined
@@ -163,8 +158,7 @@ function watch(
   function noteLosses(seen: Observation): void {
     if (seen.kind === 'forgot') for (const lack of lacking.values()) lack.forgetful.add(seen.host);
     if (seen.kind !== 'fault' || seen.item.kind !== 'restore' || !seen.isOver) return;
-    const { host, atMs, isBooted } = seen.item;
-    if (isBooted) rolledBack.add(host);
+    const { host, atMs } = seen.item;
     for (const lack of lacking.values()) if (atMs <= lack.markedAtMs) lack.restored.add(host);
   }
 

@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { crc32 } from '../../../core/base/address.ts';
 import { outputFormatOf, type OutputFormat } from '../../support/output-format.ts';
+import { DATABASE_THEME } from '../database/draw-database.ts';
 import { WITNESS_THEME } from '../draw-witness.ts';
 import { allScenarios } from '../scenarios/all.ts';
 import { allScenes } from '../scenarios/scenes.ts';
@@ -211,7 +212,7 @@ function planNamed(option: string, name = ''): string {
   const named =
     option === 'plan'
       ? [...allScenarios, ...allScenes]
-      : [...allScenarios, { name: WITNESS_THEME }];
+      : [...allScenarios, { name: WITNESS_THEME }, { name: DATABASE_THEME }];
   const names = named.map((scenario) => scenario.name);
   if (names.includes(name)) return name;
   throw new Error(`--${option} must be one of ${names.join(', ')}, got "${name}"`);

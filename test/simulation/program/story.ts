@@ -1,4 +1,5 @@
 /** A plan that can be run again by name: that of a seed, or a directed one. */
+import { DATABASE_THEME } from '../database/draw-database.ts';
 import { WITNESS_THEME } from '../draw-witness.ts';
 import { readKeptPlan } from '../kept-plan.ts';
 import type { Plan } from '../../../site/simulation/plan.ts';
@@ -28,7 +29,7 @@ export const seedOption = ({ seed, theme }: ThemedSeed): string =>
 
 export function storyOfSeed(of: ThemedSeed): Story {
   const { theme } = of;
-  const isFree = theme === null || theme === WITNESS_THEME;
+  const isFree = theme === null || theme === WITNESS_THEME || theme === DATABASE_THEME;
   return {
     name: seedText(of),
     option: seedOption(of),

@@ -1,9 +1,9 @@
 /** Lets the other sites connect: the role `geobooth`, its password file, and the lines in pg_hba.conf. */
 import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto';
-import { mkdirSync, realpathSync, statSync } from 'node:fs';
-import { asOwner, readAsOwner, writeAsOwner } from '../../../host/postgres/owner.ts';
-import { ROLE, passwordFile } from '../../../host/postgres/replication-settings.ts';
+import { writeAsOwner } from '../../../host/postgres/owner.ts';
+import { passwordFile, ROLE, setOwnLines } from '../../../host/postgres/replication-settings.ts';
 import { type Server, configured, ownFolder, sql } from '../../../host/postgres/server.ts';
+import { makeFolderFor } from './folders.ts';
 
 export const newPassword = (): string => randomBytes(32).toString('base64url');
 
@@ -39,22 +39,15 @@ commit;`,
 }
 
 export function writePassword(server: Server, password: string): void {
-  asOwner(server.owner, () => mkdirSync(ownFolder(server), { recursive: true, mode: 0o700 }));
+  makeFolderFor(server, ownFolder(server));
   writeAsOwner(server.owner, passwordFile(server), `*:*:*:${ROLE}:${password}\n`);
 }
 
-const MARK = '# geobooth';
-
 /** They come first, because the first matching line decides. Any address may connect, as sites may be behind NAT. */
 const HBA_LINES = ['replication', 'postgres'].map(
-  (database) => `host ${database} ${ROLE} all scram-sha-256 ${MARK}\n`,
+  (database) => `host ${database} ${ROLE} all scram-sha-256`,
 );
 
 export async function setAccess(server: Server, isAllowed: boolean): Promise<void> {
-  const path = realpathSync(await configured(server, 'hba_file'));
-  const file = statSync(path);
-  const text = readAsOwner(server.owner, path) ?? '';
-  const others = text.split(/(?<=\n)/).filter((line) => !line.trimEnd().endsWith(MARK));
-  const wanted = [...(isAllowed ? HBA_LINES : []), ...others].join('');
-  if (wanted !== text) writeAsOwner(file, path, wanted, file.mode & 0o777);
+  setOwnLines(server, await configured(server, 'hba_file'), { first: isAllowed ? HBA_LINES : [] });
 }

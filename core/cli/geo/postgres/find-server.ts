@@ -17,6 +17,9 @@ const TOOL_MS = 10_000;
 const DEBIAN = '/etc/postgresql';
 const RHEL = '/var/lib/pgsql';
 
+const notFound = (message: string): PostgresFailure =>
+  new PostgresFailure(message, 'postgres-not-found');
+
 const namesIn = (folder: string): readonly string[] =>
   existsSync(folder) ? readdirSync(folder).toSorted() : [];
 
@@ -73,7 +76,7 @@ async function placeOf(given: string | null): Promise<Place> {
     only === undefined
       ? `no PostgreSQL cluster was found in ${DEBIAN} or ${RHEL}`
       : `this host has several PostgreSQL clusters (${[only, ...others].map(({ pgdata }) => pgdata).join(', ')})`;
-  throw new PostgresFailure(`${found}; name the data directory with --pgdata`);
+  throw notFound(`${found}; name the data directory with --pgdata`);
 }
 
 /** `wanted`: the major version of the data that will be copied there; null: the data directory must have its own. */
@@ -88,40 +91,26 @@ export async function findServer(
     debian === null ? readAsOwner(owner, join(pgdata, 'PG_VERSION')) : debian.split('-')[0];
   const version = debian === null ? (wanted ?? Number(own)) : Number(own);
   if (wanted === null && own === null)
-    throw new PostgresFailure(
-      `${pgdata} is not a data directory of PostgreSQL: it has no PG_VERSION`,
-    );
+    throw notFound(`${pgdata} is not a data directory of PostgreSQL: it has no PG_VERSION`);
   if (wanted !== null && version !== wanted)
-    throw new PostgresFailure(
+    throw notFound(
       `the primary runs PostgreSQL ${String(wanted)}, but the cluster in ${pgdata} is for ${String(version)}; install the same major version`,
     );
   if (!(version >= VERSION_MIN))
-    throw new PostgresFailure(
+    throw notFound(
       `${pgdata} is for PostgreSQL ${String(version)}; geobooth needs ${String(VERSION_MIN)} or newer`,
     );
   return { ...place, owner, version, bindir: await programsFor(version, pgdata, owner) };
 }
 
-/** geobooth keeps its files beside the data directory, as the owner of the server. */
-export function checkParent({ pgdata, owner }: Server): void {
-  const { uid, gid, mode = 0 } = statSync(dirname(pgdata), { throwIfNoEntry: false }) ?? {};
-  const writeBit = uid === owner.uid ? 0o200 : gid === owner.gid ? 0o020 : 0o002;
-  if ((mode & writeBit) === 0)
-    throw new PostgresFailure(
-      `the owner of the server must be able to create folders in ${dirname(pgdata)}; give it that folder, or move the data directory into one that it owns`,
-    );
-}
-
 function ownerOf(pgdata: string): FileOwner {
   const owner = statSync(pgdata, { throwIfNoEntry: false }) ?? findAccount('postgres');
   if (owner === null)
-    throw new PostgresFailure(
+    throw notFound(
       `${pgdata} does not exist, and there is no user postgres; install PostgreSQL first`,
     );
   if (owner.uid === 0)
-    throw new PostgresFailure(
-      `${pgdata} belongs to root; give it to the user that runs PostgreSQL`,
-    );
+    throw notFound(`${pgdata} belongs to root; give it to the user that runs PostgreSQL`);
   return { uid: owner.uid, gid: owner.gid };
 }
 
@@ -141,7 +130,7 @@ async function programsFor(version: number, pgdata: string, owner: FileOwner): P
     });
     if (Number(/\) (\d+)/.exec(stdout)?.[1]) === version) return folder;
   }
-  throw new PostgresFailure(
+  throw notFound(
     `the programs of PostgreSQL ${String(version)}, including pg_rewind, were not found; install them, or add their folder to PATH`,
   );
 }

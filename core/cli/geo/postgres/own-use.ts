@@ -1,10 +1,11 @@
 /** Steps that the primary's setup, its rollback and the release of a server have in common. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { changeCopy } from '../../../client/ask-copies.ts';
-import { asOwner, writeAsOwner } from '../../../host/postgres/owner.ts';
-import { writeSettings } from '../../../host/postgres/replication-settings.ts';
-import { type Server, STANDBY_SIGNAL } from '../../../host/postgres/server.ts';
+import { askKeeperDesk, changeCopy } from '../../../client/ask-copies.ts';
+import { asOwner, listAsOwner, removeAsOwner, writeAsOwner } from '../../../host/postgres/owner.ts';
+import { setOwnLines, writeSettings } from '../../../host/postgres/replication-settings.ts';
+import { STANDBY_SIGNAL, timelineFile, type Server } from '../../../host/postgres/server.ts';
+import { NO_FLOOR } from '../../../ring/wire/floor.ts';
 import { type Session, must } from './session.ts';
 
 export async function markOtherSites(session: Session): Promise<void> {
@@ -14,9 +15,31 @@ export async function markOtherSites(session: Session): Promise<void> {
 
 /** Removes the agent's settings from a stopped server. Unless it is made writable, it starts as a standby without a primary. */
 export function leaveReplication(server: Server, isWritable: boolean): void {
-  writeSettings(server, { primary_conninfo: undefined, synchronous_standby_names: undefined });
+  writeSettings(server, {
+    primary_conninfo: null,
+    synchronous_standby_names: null,
+    synchronized_standby_slots: null,
+    sync_replication_slots: null,
+  });
+  setOwnLines(server, server.config, {});
+  // Nothing would read these slots any more, and they would keep all WAL.
+  const slots = join(server.pgdata, 'pg_replslot');
+  for (const name of listAsOwner(server.owner, slots).filter((one) =>
+    /^geobooth_[0-9a-f]{8}$/.test(one),
+  ))
+    removeAsOwner(server.owner, join(slots, name));
   const signal = join(server.pgdata, STANDBY_SIGNAL);
   // A primary that was stopped and has not started since lacks the file.
   if (isWritable) asOwner(server.owner, () => rmSync(signal, { force: true }));
   else writeAsOwner(server.owner, signal, '');
+}
+
+/** The next keeper that runs a primary stores a new floor. Call it only while the other sites are marked, and no keeper runs here. */
+export async function discardFloor(session: Session, server: Server): Promise<void> {
+  removeAsOwner(server.owner, timelineFile(server));
+  if (
+    session.copies.servesKeepers === true &&
+    must(await askKeeperDesk(session, {})).floor !== undefined
+  )
+    must(await changeCopy(session, { kind: 'floor', value: NO_FLOOR }, null));
 }

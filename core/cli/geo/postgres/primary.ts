@@ -4,6 +4,7 @@ import { dirname } from 'node:path';
 import type { PostgresOffer } from '../../../api/postgres-offer.ts';
 import { bytesOfSize } from '../../../base/byte-size.ts';
 import { changeCopy, readCopies } from '../../../client/ask-copies.ts';
+import { SENDERS_MIN } from '../../../host/postgres/configuration.ts';
 import { type PostgresRecord, writeRecord } from '../../../host/postgres/record.ts';
 import {
   PostgresFailure,
@@ -17,29 +18,37 @@ import {
 import type { Flags } from '../../terminal/options.ts';
 import { ringWords, tell } from '../../terminal/terminal.ts';
 import { createRole, newPassword, setAccess, writePassword } from './access.ts';
-import { type FoundServer, checkParent, findServer } from './find-server.ts';
-import { leaveReplication, markOtherSites } from './own-use.ts';
+import { type FoundServer, findServer } from './find-server.ts';
+import { adoptLostAndFound } from './folders.ts';
+import { discardFloor, leaveReplication, markOtherSites } from './own-use.ts';
 import {
   createResource,
   deleteResource,
   hasResource,
   resourceId,
   startResource,
+  upgradeSteps,
 } from './resource.ts';
+import { checkRestore, restoreSteps } from './restored.ts';
 import { type Session, type Step, geo, must, postgresCommand, runSteps } from './session.ts';
 import { handBack, starterOf, takeOver } from './starter.ts';
 
 const WAIT_MS = 300_000;
+/** The start of the resource has waited for the cluster already. */
+const PROMOTED_MS = 30_000;
 
 export const postgresPrimary = postgresCommand(async (session) => {
   const { call, terminal, ticket, self, copies, record } = session;
   const maxLag = maxLagIn(call.flags);
   const isSetUp = record !== null && (await hasResource(session));
+  const isRestored = call.flags.has('--restored');
+  if (isRestored) checkRestore(session, isSetUp);
   if (copies.holder !== null && copies.holder !== self)
     throw new PostgresFailure(
       isSetUp
         ? `this site is a standby of ${copies.holder}; to make it the primary: geo move ${ticket} ${self}`
         : `${copies.holder} holds ticket "${ticket}"; if that site has the data, run here: geo postgres standby ${ticket}; if not, revoke the ticket first`,
+      'postgres-wrong-site',
     );
   if (isSetUp && maxLag !== undefined && maxLag !== record.offer.maxLag)
     throw new PostgresFailure(
@@ -47,7 +56,12 @@ export const postgresPrimary = postgresCommand(async (session) => {
     );
   const server = await findServer(record?.pgdata ?? call.flags.get('--pgdata') ?? null, null);
   const steps = isSetUp
-    ? [grantStep(session), promoteStep(session, server)]
+    ? [
+        grantStep(session),
+        ...(await upgradeSteps(session)),
+        ...(isRestored ? restoreSteps(session, server) : []),
+        promoteStep(session, server),
+      ]
     : await setUpSteps(session, server, maxLag);
   if (!(await runSteps(session, steps))) return;
   tell(
@@ -55,6 +69,12 @@ export const postgresPrimary = postgresCommand(async (session) => {
     'info',
     `PostgreSQL ${String(server.version)} in ${server.pgdata} is the primary of ticket "${ticket}"`,
   );
+  if (isRestored)
+    tell(
+      terminal,
+      'info',
+      `take a new base backup; the other sites are rewound, or "geo status ${ticket}" asks for a new copy`,
+    );
   if (!isSetUp)
     tell(
       terminal,
@@ -83,7 +103,6 @@ async function setUpSteps(
   const { stateDir } = call.here;
   // A run that was killed has left its record, and perhaps a stopped server.
   if (left !== null && !call.flags.has('--dry-run')) await handBack(server, left.starter, true);
-  checkParent(server);
   await checkServer(server, maxLag === undefined);
   await checkListening(server);
   const offer = await offerOf(server, left?.offer.password ?? newPassword(), maxLag);
@@ -97,7 +116,10 @@ async function setUpSteps(
     { ...grantStep(session), ...(session.copies.holder === null ? { undo: revoke } : {}) },
     {
       what: 'record that the other sites do not have the data yet',
-      run: () => markOtherSites(session),
+      run: async () => {
+        await markOtherSites(session);
+        await discardFloor(session, server);
+      },
       undo: async () => {
         const wereCurrent = session.copies.sites.filter(
           ({ isSelf, isBehind }) => !isSelf && !isBehind,
@@ -111,6 +133,7 @@ async function setUpSteps(
       run: async () => {
         await writeRecord(stateDir, ticket, record);
         writePassword(server, offer.password);
+        adoptLostAndFound(server, server.pgdata);
         await createRole(server, offer.password);
         await setAccess(server, true);
       },
@@ -155,13 +178,11 @@ const promoteStep = (session: Session, server: FoundServer): Step => ({
   run: async () => {
     await startResource(session);
     const isPrimary = (): boolean =>
-      postmasterOf(server) !== null && !hasFile(server, STANDBY_SIGNAL);
-    if (!(await waitFor(isPrimary, WAIT_MS, 100)))
+      postmasterOf(server)?.isReady === true && !hasFile(server, STANDBY_SIGNAL);
+    if (!(await waitFor(isPrimary, PROMOTED_MS, 100)))
       throw new PostgresFailure(`it is not promoted; see "geo status ${session.ticket}"`);
   },
 });
-
-const SENDERS_MIN = 4;
 
 async function checkServer(server: FoundServer, isSynchronous: boolean): Promise<void> {
   if (postmasterOf(server) === null)
@@ -200,6 +221,7 @@ async function checkServer(server: FoundServer, isSynchronous: boolean): Promise
   if (wanted.length > 0)
     throw new PostgresFailure(
       `replication needs other settings; set these in ${server.config}, and restart the server: ${wanted.join(', ')}`,
+      'postgres-settings',
     );
 }
 
@@ -213,6 +235,7 @@ async function checkListening(server: FoundServer): Promise<void> {
   if (!isPortable && file.startsWith(`${server.pgdata}/`))
     throw new PostgresFailure(
       `listen_addresses in ${file} names addresses of this host, but that file is copied to the other sites; set it to '*', and restart the server`,
+      'postgres-settings',
     );
 }
 

@@ -8,7 +8,7 @@ import { PostgresFailure, postmasterOf } from '../../../host/postgres/server.ts'
 import { tell } from '../../terminal/terminal.ts';
 import { setAccess } from './access.ts';
 import { findServer } from './find-server.ts';
-import { leaveReplication, markOtherSites } from './own-use.ts';
+import { discardFloor, leaveReplication, markOtherSites } from './own-use.ts';
 import { deleteResource, resourceId } from './resource.ts';
 import { type Step, must, postgresCommand, runSteps } from './session.ts';
 import { handBack } from './starter.ts';
@@ -26,6 +26,7 @@ export const postgresRelease = postgresCommand(async (session) => {
       if (!must(await readCopies(session)).isGranted)
         throw new PostgresFailure('this site has lost the ticket; run the command again');
       await markOtherSites(session);
+      await discardFloor(session, server);
     },
   };
   const isDone = await runSteps(session, [

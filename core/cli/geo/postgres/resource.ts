@@ -1,10 +1,12 @@
 /** The resource with which the cluster of this site runs the server. */
 import type { PostgresOffer } from '../../../api/postgres-offer.ts';
+import { KILL_META } from '../../../base/kill-target.ts';
 import { findResource } from '../../../cluster/cib/edit/document.ts';
+import { attribute, descendantsNamed } from '../../../cluster/xml/element.ts';
 import { openSource } from '../cib/cib-source.ts';
 import { ownNodeName } from '../cib/own-node.ts';
 import type { FoundServer } from './find-server.ts';
-import { type Session, geo, must } from './session.ts';
+import { geo, must, type Session, type Step } from './session.ts';
 import { logOf } from './starter.ts';
 
 export const resourceId = ({ ticket }: Session): string =>
@@ -49,6 +51,7 @@ export async function createResource(
     ticket,
     '--disabled',
   );
+  await allowSlowStops(session);
   if (must(call.here.cluster).kind === 'pacemaker')
     await geo(
       session,
@@ -61,6 +64,44 @@ export async function createResource(
       'ne',
       ownNodeName(),
     );
+}
+
+/** At an embedded site, the kill at the deadline bounds a failover, so a planned stop can take the time that a large server needs. */
+export async function allowSlowStops(session: Session): Promise<void> {
+  if (must(session.call.here.cluster).kind === 'pacemaker') return;
+  const timeouts = [
+    ['demote', 'timeout=240s'],
+    ['stop', 'timeout=240s'],
+    ['promote', 'timeout=3600s'],
+  ].flatMap((one) => ['op', ...one]);
+  await geo(
+    session,
+    'resource',
+    'update',
+    resourceId(session),
+    ...timeouts,
+    'meta',
+    `${KILL_META}=true`,
+  );
+}
+
+/** For a resource that a release before 0.4.0 has created. An operator's own choice stays. */
+export async function upgradeSteps(session: Session): Promise<readonly Step[]> {
+  const { root } = must(await openSource(session.call));
+  const own = descendantsNamed(root, 'clone').filter(
+    (one) => attribute(one, 'id') === cloneId(session),
+  );
+  const hasChosen = own
+    .flatMap((one) => descendantsNamed(one, 'nvpair'))
+    .some((pair) => attribute(pair, 'name') === KILL_META);
+  return hasChosen || must(session.call.here.cluster).kind === 'pacemaker'
+    ? []
+    : [
+        {
+          what: 'allow slow planned stops, and a kill at the deadline',
+          run: () => allowSlowStops(session),
+        },
+      ];
 }
 
 export async function startResource(session: Session): Promise<void> {

@@ -1,8 +1,10 @@
 /** What the commands of `geo postgres` share: their checks, their steps, and the rollback after a failure. */
+import type { Code } from '../../../base/codes.ts';
 import { problem, type Problem, type Result } from '../../../base/problem.ts';
 import { type CopyAsker, readCopies } from '../../../client/ask-copies.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import type { OwnRing } from '../../../client/here/own-ring.ts';
+import { reasonOf } from '../../../host/postgres/owner.ts';
 import { type PostgresRecord, readRecord } from '../../../host/postgres/record.ts';
 import { PostgresFailure } from '../../../host/postgres/server.ts';
 import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
@@ -33,15 +35,18 @@ export function must<T>(result: Result<T, Problem | readonly Problem[]>): T {
   );
 }
 
-const messageOf = (thrown: unknown): string =>
-  thrown instanceof Error ? thrown.message : String(thrown);
+const codeOf = (thrown: unknown): Code =>
+  thrown instanceof PostgresFailure ? thrown.code : 'postgres-failed';
 
 /** Makes the handler of a command. `work` throws the reason of a failure. */
 export const postgresCommand =
-  (work: (session: Session) => Promise<void>) =>
+  (
+    work: (session: Session) => Promise<void>,
+    { takesMore = false }: { readonly takesMore?: boolean } = {},
+  ) =>
   async (call: Call, terminal: Terminal): Promise<ExitCode> => {
     const [ticket, surplus] = call.words;
-    if (ticket === undefined || surplus !== undefined)
+    if (ticket === undefined || (surplus !== undefined && !takesMore))
       return misusedBecause(call, terminal, 'name one ticket');
     const ring = await call.here.ring();
     if (!ring.ok) return tellErrors(terminal, ring.error);
@@ -52,11 +57,11 @@ export const postgresCommand =
       await work({ ...asker, call, terminal, self, record, copies: must(await readCopies(asker)) });
       return exitCode.success;
     } catch (thrown) {
-      return tellErrors(terminal, [problem('postgres-failed', messageOf(thrown))]);
+      return tellErrors(terminal, [problem(codeOf(thrown), reasonOf(thrown))]);
     }
   };
 
-function ownSite({ config: { tickets }, self, isPassiveNode }: OwnRing, name: string): string {
+function ownSite({ config: { tickets }, self }: OwnRing, name: string): string {
   const [ticket, { role, address }] = [tickets.find((one) => one.name === name), must(self)];
   if (ticket === undefined)
     throw new PostgresFailure(
@@ -71,10 +76,6 @@ function ownSite({ config: { tickets }, self, isPassiveNode }: OwnRing, name: st
     );
   if (role !== 'site')
     throw new PostgresFailure('this host is an arbitrator; run the command at a site');
-  if (isPassiveNode)
-    throw new PostgresFailure(
-      'the database must be on the node that has the address of the site; move the booth group to this node first',
-    );
   if (process.getuid?.() !== 0)
     throw new PostgresFailure('this command needs root; run it with sudo');
   return address.text;
@@ -114,7 +115,8 @@ export async function runSteps(
     return true;
   } catch (thrown) {
     throw new PostgresFailure(
-      `cannot ${begun[0]?.what ?? 'begin'}: ${messageOf(thrown)}${await rollBack(begun)}`,
+      `cannot ${begun[0]?.what ?? 'begin'}: ${reasonOf(thrown)}${await rollBack(begun)}`,
+      codeOf(thrown),
     );
   } finally {
     interruption.forget();
@@ -127,7 +129,7 @@ async function rollBack(begun: readonly Step[]): Promise<string> {
     try {
       await undo?.();
     } catch (thrown) {
-      return `; the rollback has failed too, at the step "${what}": ${messageOf(thrown)}; fix that, and run the command again`;
+      return `; the rollback has failed too, at the step "${what}": ${reasonOf(thrown)}; fix that, and run the command again`;
     }
   }
   return begun.some(({ undo }) => undo !== undefined) ? '; the changes were rolled back' : '';

@@ -1,31 +1,46 @@
-/** Runs `geo postgres standby TICKET`, which copies the data from the holder of the ticket and follows it. */
-import { existsSync, readdirSync, renameSync, rmSync, statSync, lstatSync } from 'node:fs';
-import { dirname } from 'node:path';
+/** Runs `geo postgres standby TICKET`, which follows the holder of the ticket with a new copy of its data, or with the one that is here. */
+import { existsSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { PostgresOffer } from '../../../api/postgres-offer.ts';
 import { askApi } from '../../../client/ask-api.ts';
 import { changeCopy, readCopies } from '../../../client/ask-copies.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
 import { remotePeer } from '../../../client/find-peer.ts';
-import { asOwner, writeAsOwner } from '../../../host/postgres/owner.ts';
+import { readControl } from '../../../host/postgres/control-file.ts';
+import {
+  readAsOwner,
+  reasonOf,
+  removeAsOwner,
+  writeAsOwner,
+} from '../../../host/postgres/owner.ts';
 import { type PostgresRecord, writeRecord } from '../../../host/postgres/record.ts';
 import {
+  AUTO_CONF,
   connectionTo,
   rewindMark,
-  writeSettings,
+  setOwnLines,
 } from '../../../host/postgres/replication-settings.ts';
 import {
-  PostgresFailure,
-  STANDBY_SIGNAL,
+  configured,
+  hasFile,
   mustRun,
-  keeperLog,
-  ownFolder,
+  PostgresFailure,
   postmasterOf,
+  RECOVERY_SIGNAL,
+  runTool,
+  STANDBY_SIGNAL,
+  timelineFile,
   waitFor,
 } from '../../../host/postgres/server.ts';
 import { whileWaiting } from '../../terminal/progress.ts';
-import { tell, type Terminal } from '../../terminal/terminal.ts';
+import { tell } from '../../terminal/terminal.ts';
+import { ringReadiness } from '../fetch/ring-from-http.ts';
 import { setAccess, writePassword } from './access.ts';
-import { type FoundServer, checkParent, findServer } from './find-server.ts';
+import { configurationStep } from './copy-configuration.ts';
+import { contentOf, copySteps, separateWalOf } from './copy-data.ts';
+import { type FoundServer, findServer } from './find-server.ts';
+import { adoptLostAndFound } from './folders.ts';
+import { isCurrentAt, noteAt, orderTask, type KeeperAt } from './keepers.ts';
 import {
   createResource,
   deleteResource,
@@ -33,6 +48,7 @@ import {
   resourceId,
   startResource,
   stopResource,
+  upgradeSteps,
 } from './resource.ts';
 import { type Session, type Step, must, postgresCommand, runSteps } from './session.ts';
 import { handBack, starterOf, takeOver } from './starter.ts';
@@ -47,10 +63,12 @@ export const postgresStandby = postgresCommand(async (session) => {
   if (holder === null)
     throw new PostgresFailure(
       `no site holds ticket "${ticket}"; at the site that has the data, run: geo postgres primary ${ticket}`,
+      'postgres-wrong-site',
     );
   if (holder === self)
     throw new PostgresFailure(
       `this site holds ticket "${ticket}", so its data is not replaced; run this command at another site`,
+      'postgres-wrong-site',
     );
   const offer = await fetchOffer(session, holder);
   const server = await findServer(
@@ -58,23 +76,22 @@ export const postgresStandby = postgresCommand(async (session) => {
     offer.version,
   );
   const isSetUp = record !== null && (await hasResource(session));
-  const isCurrent = async (): Promise<boolean> =>
-    !must(await readCopies({ ...session, at: holder })).sites.some(
-      ({ address, isBehind }) => address === self && isBehind,
-    );
-  if (!isSetUp || postmasterOf(server) === null || !(await waitFor(isCurrent, RECONNECT_MS, 250))) {
-    checkPlace(session, server, offer);
-    const wanted = { offer, pgdata: server.pgdata, starter: record?.starter ?? starterOf(server) };
-    if (
-      !(await runSteps(session, cloneSteps(session, { server, holder, record: wanted, isSetUp })))
-    )
-      return;
-    const expected = { what: 'the standby to catch up', leftMs: CATCH_UP_MS };
-    if (!(await whileWaiting(terminal, expected, () => waitFor(isCurrent, CATCH_UP_MS, 250))))
-      throw new PostgresFailure(
-        `the data is copied, but the standby has not caught up yet; it keeps trying; see "geo status ${ticket}" and ${keeperLog(server)}`,
-      );
-  }
+  const isCurrent = (): Promise<boolean> => isCurrentAt(session, holder, self);
+  const isFollowing =
+    isSetUp && postmasterOf(server) !== null && (await waitFor(isCurrent, RECONNECT_MS, 250));
+  const primary = { ...session, at: holder, password: offer.password };
+  const wanted = { offer, pgdata: server.pgdata, starter: record?.starter ?? starterOf(server) };
+  const steps = isFollowing
+    ? []
+    : await setUpSteps(session, { server, primary, record: wanted, isSetUp });
+  if (
+    !(await runSteps(session, [...(isSetUp ? await upgradeSteps(session) : []), ...steps])) &&
+    !isFollowing
+  )
+    return;
+  await whileWaiting(terminal, { what: 'the standby to catch up', leftMs: CATCH_UP_MS }, () =>
+    catchUp(session, isCurrent),
+  );
   tell(
     terminal,
     'info',
@@ -94,72 +111,195 @@ async function fetchOffer({ call, ticket }: Session, holder: string): Promise<Po
   return must(offer.ok ? offer : { ok: false, error: offer.error.problems });
 }
 
-const hasData = ({ pgdata }: FoundServer): boolean =>
-  existsSync(pgdata) && readdirSync(pgdata).length > 0;
-
-function checkPlace({ call }: Session, server: FoundServer, offer: PostgresOffer): void {
-  const { pgdata } = server;
-  checkParent(server);
-  if (hasData(server) && !call.flags.has('--replace-data'))
-    throw new PostgresFailure(
-      `${pgdata} has data that does not follow the primary; add --replace-data to copy the primary's data here, and to keep the present data under another name`,
-    );
-  if ((dirname(server.config) === pgdata) !== offer.isConfigInData)
-    throw new PostgresFailure(
-      `the primary has its postgresql.conf ${offer.isConfigInData ? 'in' : 'outside of'} the data directory, and this host does not; use the same layout at all sites`,
-    );
-  if (existsSync(pgdata) && lstatSync(pgdata).isSymbolicLink())
-    throw new PostgresFailure(
-      `${pgdata} is a link; name the folder itself, in --pgdata and in data_directory`,
-    );
-  if (existsSync(pgdata) && statSync(pgdata).dev !== statSync(dirname(pgdata)).dev)
-    throw new PostgresFailure(
-      `${pgdata} is a mount point, so it cannot be renamed; use a folder within that file system`,
-    );
+async function catchUp(
+  { call, ticket, self }: Session,
+  isCurrent: () => Promise<boolean>,
+): Promise<void> {
+  let why = `it keeps trying; see "geo status ${ticket}"`;
+  for (let waitedMs = 0; waitedMs < CATCH_UP_MS; waitedMs += RECONNECT_MS) {
+    if (await waitFor(isCurrent, RECONNECT_MS, 250)) return;
+    const ring = await ringReadiness(call);
+    const found = ring.ok
+      ? ring.value.findings.find(
+          (one) =>
+            one.ticket === ticket &&
+            one.member === self &&
+            /^(?:copy-unusable|data-)/.test(one.state),
+        )
+      : undefined;
+    if (found === undefined) continue;
+    why = `${found.message}; to copy the data, add --replace-data`;
+    break;
+  }
+  throw new PostgresFailure(
+    `the standby is set up, but has not caught up: ${why}`,
+    'postgres-not-caught-up',
+  );
 }
 
-interface Clone {
+interface Standby {
   readonly server: FoundServer;
-  readonly holder: string;
+  readonly primary: KeeperAt;
   readonly record: PostgresRecord;
   readonly isSetUp: boolean;
 }
 
-/** The copy is made first and beside the data, so that nothing else has changed if it fails. */
-function cloneSteps(session: Session, { server, holder, record, isSetUp }: Clone): readonly Step[] {
-  const { call, terminal, ticket, self } = session;
-  const { pgdata, owner } = server;
-  const { offer, starter } = record;
-  const fresh = `${ownFolder(server)}/copy`;
-  const removeCopy = (): void =>
-    asOwner(owner, () => rmSync(fresh, { recursive: true, force: true }));
+async function setUpSteps(session: Session, standby: Standby): Promise<readonly Step[]> {
+  const { call, terminal } = session;
+  const {
+    server,
+    primary,
+    record: { offer },
+    isSetUp,
+  } = standby;
+  const { pgdata } = server;
+  if ((dirname(server.config) === pgdata) !== offer.isConfigInData)
+    throw new PostgresFailure(
+      `the primary has its postgresql.conf ${offer.isConfigInData ? 'in' : 'outside of'} the data directory, and this host does not; use the same layout at all sites`,
+    );
+  // A keeper of a release before 0.4.0 writes no note.
+  const note =
+    must(await readCopies(primary)).servesKeepers === true ? await noteAt(primary) : null;
+  const connection = connectionTo(server, await reachableHost(standby, note?.host), offer.port);
+  const suffix = `.before-${new Date().toISOString().replaceAll(/[-:]|\..*/g, '')}`;
+  const configuration =
+    isSetUp || offer.isConfigInData || note === null
+      ? []
+      : [configurationStep(server, primary, suffix)];
+  const hasData = contentOf(server, pgdata).some((name) => name !== 'pg_wal');
+  if (hasData && !call.flags.has('--replace-data')) {
+    const isBackup = await checkAdoption(standby, connection);
+    return [
+      ...stopSteps(session, standby),
+      ...(isBackup ? configuration : []),
+      adoptStep(standby),
+      startStep(session, standby),
+      ...(note === null ? [] : await slotSteps(session, standby)),
+    ];
+  }
+  const given = call.flags.get('--waldir');
+  const { copy, swap } = copySteps(
+    {
+      server,
+      connection,
+      suffix,
+      isSetUp,
+      waldir: given === undefined ? separateWalOf(server) : resolve(given),
+    },
+    terminal,
+  );
+  const run = (): Promise<void> | void => {
+    writePassword(server, offer.password);
+    return copy.run();
+  };
+  return [
+    { ...copy, run, what: `copy the data from ${primary.at}` },
+    ...stopSteps(session, standby),
+    {
+      ...swap,
+      what: hasData
+        ? `keep the present data as ${pgdata}${suffix}, and put the copy in its place`
+        : `put the copy in ${pgdata}`,
+    },
+    ...configuration,
+    startStep(session, standby),
+  ];
+}
+
+/** pg_isready: no answer at all. */
+const NO_RESPONSE = 2;
+
+/** Behind address translation, only the address of the site works. */
+async function reachableHost(
+  { server, primary, record }: Standby,
+  node: string | undefined,
+): Promise<string> {
+  if (node === undefined) return primary.at;
+  const { code } = await runTool(server, 'pg_isready', [
+    '-h',
+    node,
+    '-p',
+    String(record.offer.port),
+  ]);
+  return code === NO_RESPONSE ? primary.at : node;
+}
+
+/** Throws unless the data is a standby or a backup of the primary. Data that has been writable may have commits of its own. True: a backup. */
+async function checkAdoption({ server, record }: Standby, connection: string): Promise<boolean> {
+  const refuse = (why: string): never => {
+    throw new PostgresFailure(
+      `${server.pgdata} ${why}; add --replace-data to copy the primary's data here, and to keep the present data under another name`,
+      'postgres-data-in-the-way',
+    );
+  };
+  const isBackup = [RECOVERY_SIGNAL, 'backup_label'].some((name) => hasFile(server, name));
+  if (!isBackup && !hasFile(server, STANDBY_SIGNAL))
+    refuse('has data that is neither a standby nor a restored backup');
+  if (existsSync(rewindMark(server)) && !hasFile(server, RECOVERY_SIGNAL))
+    refuse('has data whose rewind or copy was interrupted');
+  // A dry run must not write the password file.
+  const run = {
+    input: 'IDENTIFY_SYSTEM',
+    env: { PGPASSWORD: record.offer.password },
+    timeoutMs: REQUEST_MS,
+  };
+  const [system] = (
+    await mustRun(server, 'psql', ['-XAtqw', '-d', `${connection} replication=true`], run)
+  ).split('|');
+  if (system !== readControl(server).system) refuse('has the data of another database');
+  return isBackup;
+}
+
+function adoptStep({ server, record }: Standby): Step {
+  const { owner, pgdata } = server;
+  const files = [AUTO_CONF, STANDBY_SIGNAL, RECOVERY_SIGNAL]
+    .map((name) => join(pgdata, name))
+    .map((path) => [path, readAsOwner(owner, path)] as const);
+  return {
+    what: `adopt the data in ${pgdata}, without a new copy`,
+    run: () => {
+      writePassword(server, record.offer.password);
+      adoptLostAndFound(server, pgdata);
+      writeAsOwner(owner, join(pgdata, STANDBY_SIGNAL), '');
+      for (const path of [join(pgdata, RECOVERY_SIGNAL), rewindMark(server)])
+        removeAsOwner(owner, path);
+    },
+    undo: () => {
+      for (const [path, text] of files)
+        if (text === null) removeAsOwner(owner, path);
+        else writeAsOwner(owner, path, text);
+    },
+  };
+}
+
+/** The slot keeps the WAL until the standby has caught up, and would fill the disk of the primary afterwards. */
+async function slotSteps(session: Session, { server, primary }: Standby): Promise<readonly Step[]> {
+  // A backup may name the slot of another standby.
+  const name = hasFile(server, 'backup_label') ? '' : await configured(server, 'primary_slot_name');
+  const run = async (): Promise<void> => {
+    await catchUp(session, () => isCurrentAt(session, primary.at, session.self));
+    await orderTask(primary, { kind: 'drop-slot', name }).catch((thrown: unknown) =>
+      tell(session.terminal, 'warning', `the slot ${name} was not dropped: ${reasonOf(thrown)}`),
+    );
+  };
+  return name === ''
+    ? []
+    : [{ what: `drop the slot ${name} at ${primary.at}, which the standby no longer uses`, run }];
+}
+
+function stopSteps(
+  session: Session,
+  { server, primary, record, isSetUp }: Standby,
+): readonly Step[] {
+  const { call, ticket, self } = session;
+  const { starter } = record;
   const wasRunning = postmasterOf(server) !== null;
   return [
     {
-      what: `copy the data from ${holder}`,
-      run: async () => {
-        writePassword(server, offer.password);
-        removeCopy();
-        const args = [
-          '-D',
-          fresh,
-          '-d',
-          connectionTo(server, holder, offer.port),
-          '--checkpoint=fast',
-          '--progress',
-          '-w',
-        ];
-        await mustRun(server, 'pg_basebackup', args, { onStderr: progressBar(terminal) });
-        writeAsOwner(owner, `${fresh}/${STANDBY_SIGNAL}`, '');
-        writeSettings({ ...server, pgdata: fresh }, { primary_conninfo: undefined });
-      },
-      undo: removeCopy,
-    },
-    {
-      what: `stop the server in ${pgdata}, and keep ${starter.unit ?? 'the system'} from starting it`,
+      what: `stop the server in ${server.pgdata}, and keep ${starter.unit ?? 'the system'} from starting it`,
       run: async () => {
         if (must(await readCopies(session)).holder === self)
-          throw new PostgresFailure('this site has taken the ticket during the copy');
+          throw new PostgresFailure('this site has taken the ticket meanwhile');
         await writeRecord(call.here.stateDir, ticket, record);
         await stopResource(session);
         await takeOver(server, starter);
@@ -172,69 +312,23 @@ function cloneSteps(session: Session, { server, holder, record, isSetUp }: Clone
     },
     {
       what: 'record that this site is behind until it has caught up',
-      run: async () =>
-        void must(
-          await changeCopy({ ...session, at: holder }, { kind: 'behind', site: self }, null),
-        ),
-    },
-    swapStep(server, fresh),
-    {
-      what: `start the standby as the resource ${resourceId(session)}`,
-      run: async () => {
-        await setAccess(server, true);
-        if (!isSetUp) await createResource(session, server, offer);
-        await startResource(session);
-      },
-      undo: async () => {
-        if (isSetUp) return stopResource(session);
-        await deleteResource(session);
-        await setAccess(server, false);
-      },
+      run: async () => void must(await changeCopy(primary, { kind: 'behind', site: self }, null)),
     },
   ];
 }
 
-function swapStep(server: FoundServer, fresh: string): Step {
-  const { pgdata, owner } = server;
-  const kept = hasData(server)
-    ? `${pgdata}.before-${new Date().toISOString().replaceAll(/[-:]|\..*/g, '')}`
-    : null;
-  const mark = rewindMark(server);
-  const moves = [
-    ...(kept === null ? [] : [[pgdata, kept] as const]),
-    [fresh, pgdata] as const,
-    ...(existsSync(mark) ? [[mark, `${mark}.replaced`] as const] : []),
-  ];
-  const done: (readonly [string, string])[] = [];
-  return {
-    what:
-      kept === null
-        ? `put the copy in ${pgdata}`
-        : `keep the present data as ${kept}, and put the copy in its place`,
-    run: () => {
-      for (const [from, to] of moves) {
-        asOwner(owner, () => renameSync(from, to));
-        done.unshift([from, to]);
-      }
-    },
-    undo: () => {
-      for (const [from, to] of done) asOwner(owner, () => renameSync(to, from));
-    },
-  };
-}
-
-const BAR_WIDTH = 40;
-
-/** pg_basebackup prints lines such as `1234/5678 kB (21%)`. */
-const progressBar =
-  (terminal: Terminal) =>
-  (text: string): void => {
-    const [, done, all, percent] = [...text.matchAll(/(\d+)\/(\d+) kB \((\d+)%\)/g)].at(-1) ?? [];
-    if (percent === undefined || !terminal.isWatched) return;
-    const bar = '#'.repeat((Number(percent) * BAR_WIDTH) / 100).padEnd(BAR_WIDTH, '.');
-    const megabytes = [done, all].map((kilobytes) => String(Math.round(Number(kilobytes) / 1024)));
-    terminal.draw?.(
-      `\r[${bar}] ${percent} %, ${megabytes.join(' of ')} MB${text.includes('1/1 tablespace') ? '\n' : ''}`,
-      'err',
-    );
-  };
+const startStep = (session: Session, { server, record, isSetUp }: Standby): Step => ({
+  what: `start the standby as the resource ${resourceId(session)}`,
+  run: async () => {
+    removeAsOwner(server.owner, timelineFile(server));
+    await setAccess(server, true);
+    if (!isSetUp) await createResource(session, server, record.offer);
+    await startResource(session);
+  },
+  undo: async () => {
+    if (isSetUp) return stopResource(session);
+    await deleteResource(session);
+    await setAccess(server, false);
+    setOwnLines(server, server.config, {});
+  },
+});

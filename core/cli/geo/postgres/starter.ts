@@ -8,8 +8,8 @@ import {
   mustRun,
   ownFolder,
   postmasterOf,
-  shutDown,
 } from '../../../host/postgres/server.ts';
+import { shutDown } from '../../../host/postgres/shut-down.ts';
 import { askTool } from '../../terminal/system-tool.ts';
 import type { FoundServer } from './find-server.ts';
 

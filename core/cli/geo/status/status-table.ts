@@ -36,7 +36,7 @@ function peerTable({ peers }: ShownRing): string {
 }
 
 /** A table without frames, so that tools like `cut` and `awk` can split it. */
-function tableOf(heads: readonly string[], rows: readonly (readonly string[])[]): string {
+export function tableOf(heads: readonly string[], rows: readonly (readonly string[])[]): string {
   const blank = Object.fromEntries(frameParts.map((part) => [part, '']));
   const table = new Table({
     head: [...heads],

@@ -1,5 +1,7 @@
 /** Runs `geo booth ticket move` and `geo booth site drain`: a daemon moves the tickets, and this command shows the progress. */
 import { OperationDocument } from '../../../api/documents.ts';
+import { lossesOfMove } from '../../../ring/move/preparation.ts';
+import { ticketIn } from '../../../ring/report/member-report.ts';
 import type { RingDocument } from '../../../ring/report/ring-documents.ts';
 import { MovePlanDocument } from '../../../api/move-documents.ts';
 import {
@@ -37,6 +39,7 @@ export async function moveTicket(call: Call, terminal: Terminal): Promise<ExitCo
     await tellRingTroubles(call, terminal);
     return showPlans([ticket], asked.value, terminal);
   }
+  await warnOfLosses([ticket], asked.value.peer, terminal);
   const watch = watchMoves(asked.value.peer, terminal);
   const end = await move(ticket, asked.value, watch);
   watch.close();
@@ -64,6 +67,7 @@ export async function drainSite(call: Call, terminal: Terminal): Promise<ExitCod
     const exit = await showPlans(tickets, question, terminal);
     return doubts.length === 0 ? exit : tellErrors(terminal, doubts);
   }
+  await warnOfLosses(tickets, asked.value.peer, terminal);
   const watch = watchMoves(asked.value.peer, terminal);
   const waiting = [...tickets];
   const ends: WatchedMove[] = doubts.length === 0 ? [] : [doubts];
@@ -83,6 +87,23 @@ export async function drainSite(call: Call, terminal: Terminal): Promise<ExitCod
   const isDone = exits.every((exit) => exit === exitCode.success);
   if (isDone && !watch.isCancelled()) return exitCode.success;
   return exits.includes(exitCode.success) ? exitCode.partly : exitCode.failure;
+}
+
+async function warnOfLosses(
+  tickets: readonly string[],
+  peer: ApiPeer,
+  terminal: Terminal,
+): Promise<void> {
+  const { members = [] } = (await reportsAt(peer)) ?? {};
+  for (const ticket of tickets) {
+    const atHolder = members
+      .map(({ report }) => ticketIn(report, ticket))
+      .find((one) => one?.isHeldHere === true);
+    tellErrors(
+      terminal,
+      lossesOfMove(atHolder).map((text) => warning('lost-in-move', `${ticket}: ${text}`)),
+    );
+  }
 }
 
 /** Only then is `isDrain` sent, because releases before 0.3.0 refuse that field. */

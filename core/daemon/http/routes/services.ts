@@ -1,6 +1,7 @@
 /** HTTP requests about the service of a ticket: whether it is up here, and how another site can replicate its database. */
 import { routes } from '../../../api/routes.ts';
 import { readRecord } from '../../../host/postgres/record.ts';
+import { openOffer } from '../../../host/postgres/sealed-notes.ts';
 import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
 import { sendProblem } from '../refusal.ts';
 import { optionsOf, type RoutedApp } from '../route-options.ts';
@@ -19,8 +20,12 @@ export function addServiceRoutes(app: RoutedApp, world: ApiWorld): void {
   app.route({
     ...optionsOf(routes.postgresOffer),
     handler: ({ params: { ticket } }, reply) => {
-      const record = world.member.tickets.has(ticket) ? readRecord(world.stateDir, ticket) : null;
-      if (record !== null) return reply.send(record.offer);
+      const slot = world.member.tickets.get(ticket);
+      const offer =
+        slot &&
+        (readRecord(world.stateDir, ticket)?.offer ??
+          openOffer(slot.keeper?.report.offer, world.member.setup.key));
+      if (offer) return reply.send(offer);
       const message = `${world.server} has no PostgreSQL server for this ticket; at the site that has the data, run: geo postgres primary TICKET`;
       sendProblem(reply, 404, 'postgres-failed', message);
       return reply;

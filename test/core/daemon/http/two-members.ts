@@ -356,6 +356,7 @@ async function serve(
       ? {}
       : {
           report: {
+            serveKeeper: (_, done) => done(null),
             ask: (done) => {
               asked += 1;
               done(reportText(report()));

@@ -1,0 +1,130 @@
+/** The steps of `geo postgres primary --restored`, with which an operator declares that the data of this site counts. */
+import { closeSync, openSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
+import { complaintIn, recoveryTargets } from '../../../host/postgres/configuration.ts';
+import {
+  asOwner,
+  readAsOwner,
+  removeAsOwner,
+  spawnAsOwner,
+  writeAsOwner,
+} from '../../../host/postgres/owner.ts';
+import { rewindMark, writeSettings } from '../../../host/postgres/replication-settings.ts';
+import {
+  hasFile,
+  ownFolder,
+  placeOptions,
+  PostgresFailure,
+  postmasterOf,
+  RECOVERY_SIGNAL,
+  STANDBY_SIGNAL,
+  waitFor,
+} from '../../../host/postgres/server.ts';
+import { shutDown } from '../../../host/postgres/shut-down.ts';
+import { whileWaiting } from '../../terminal/progress.ts';
+import { createRole, setAccess, writePassword } from './access.ts';
+import type { FoundServer } from './find-server.ts';
+import { discardFloor, markOtherSites } from './own-use.ts';
+import { resourceId, stopResource } from './resource.ts';
+import type { Session, Step } from './session.ts';
+
+export function checkRestore(
+  { ticket, copies: { holder }, self }: Session,
+  isSetUp: boolean,
+): void {
+  if (!isSetUp)
+    throw new PostgresFailure(
+      'geobooth does not run a server here yet; start the restored server yourself, and run this command without --restored',
+      'postgres-wrong-site',
+    );
+  if (holder !== null && holder !== self)
+    throw new PostgresFailure(
+      `${holder} holds ticket "${ticket}"; restore the data there, or stop that site first: geo booth ticket revoke ${ticket} -w; geo booth ticket grant ${ticket} ${self} --force`,
+      'postgres-wrong-site',
+    );
+}
+
+/** The ring forgets the later commits only after the recovery has succeeded. Until then, a standby can still take over with them. */
+export function restoreSteps(session: Session, server: FoundServer): readonly Step[] {
+  if (postmasterOf(server) !== null && !hasFile(server, STANDBY_SIGNAL)) return [];
+  const isBackup = [RECOVERY_SIGNAL, 'backup_label'].some((name) => hasFile(server, name));
+  return [
+    { what: `stop the resource ${resourceId(session)}`, run: () => stopResource(session) },
+    ...(isBackup
+      ? [
+          {
+            what: 'recover the backup up to its target, without clients',
+            run: () =>
+              whileWaiting(session.terminal, { what: 'the recovery', leftMs: null }, () =>
+                recover(server, session.record?.offer.password ?? ''),
+              ),
+          },
+        ]
+      : []),
+    {
+      what: 'record that the data of this site counts, so that the other sites discard their later commits',
+      run: async () => {
+        // The keeper then begins a timeline that the ring has reserved.
+        writeAsOwner(server.owner, join(server.pgdata, STANDBY_SIGNAL), '');
+        await markOtherSites(session);
+        await discardFloor(session, server);
+      },
+    },
+  ];
+}
+
+const SHUTDOWN_MS = 3_600_000;
+
+async function recover(server: FoundServer, password: string): Promise<void> {
+  const { owner, pgdata } = server;
+  const log = join(ownFolder(server), 'restore.log');
+  writePassword(server, password);
+  if (hasFile(server, STANDBY_SIGNAL))
+    asOwner(owner, () => renameSync(join(pgdata, STANDBY_SIGNAL), join(pgdata, RECOVERY_SIGNAL)));
+  // Nobody else can enter the folder of the socket.
+  const settings = [
+    'listen_addresses=',
+    `unix_socket_directories="${ownFolder(server)}"`,
+    'hot_standby=off',
+    'recovery_target_action=promote',
+    'synchronous_standby_names=',
+    'wal_log_hints=on',
+    'max_logical_replication_workers=0',
+    'logging_collector=off',
+    'log_destination=stderr',
+  ];
+  const output = asOwner(owner, () => openSync(log, 'w', 0o600));
+  const child = spawnAsOwner(
+    owner,
+    [
+      join(server.bindir, 'postgres'),
+      ...placeOptions(server),
+      ...settings.flatMap((one) => ['-c', one]),
+    ],
+    { stdio: ['ignore', output, output] },
+  );
+  closeSync(output);
+  child.on('error', () => undefined);
+  const hasEnded = (): boolean =>
+    child.pid === undefined || child.exitCode !== null || child.signalCode !== null;
+  await waitFor(() => hasEnded() || postmasterOf(server)?.isReady === true, Infinity, 100);
+  if (hasEnded())
+    throw new PostgresFailure(
+      `${complaintIn(readAsOwner(owner, log) ?? '')}; see ${log}; the other sites still have their data`,
+    );
+  // The backup may be older than the role.
+  await createRole(server, password).finally(() => shutDown(server, SHUTDOWN_MS));
+  await setAccess(server, true);
+  writeSettings(
+    server,
+    Object.fromEntries(
+      [
+        ...recoveryTargets,
+        'recovery_target_action',
+        'recovery_target_timeline',
+        'recovery_target_inclusive',
+      ].map((name) => [name, null]),
+    ),
+  );
+  removeAsOwner(owner, rewindMark(server));
+}

@@ -1,0 +1,134 @@
+/** Serves the keepers of this site: takes their reports, and tells them at once when the ring, another keeper or an operator has news. */
+import { createHash } from 'node:crypto';
+import { Check } from 'typebox/schema';
+import { parseJson } from '../../base/json.ts';
+import { copiesDocument } from '../../ring/member/copies-document.ts';
+import { keeperEssence, KeeperReport } from '../../ring/member/keeper-report.ts';
+import {
+  KEEPER_WAIT_MS,
+  KeeperRequest,
+  KeeperView,
+  type ComingMove,
+} from '../../ring/member/keeper-requests.ts';
+import type { TicketSlot } from '../../ring/member/model.ts';
+import type { OwnReport } from '../../ring/member/ports.ts';
+import { siteAt } from '../../ring/member/serve-extended.ts';
+import { ticketIn } from '../../ring/report/member-report.ts';
+import { recentKeeperReport } from '../../ring/report/with-keeper.ts';
+import { NO_FLOOR } from '../../ring/wire/floor.ts';
+import { isReplicaState } from '../../ring/wire/replica-states.ts';
+import type { PeerReports, PeerReportsOptions } from './peer-reports.ts';
+
+export interface KeeperDesk {
+  readonly serve: OwnReport['serveKeeper'];
+  /** Call it when the report of another member has arrived. */
+  readonly check: () => void;
+}
+
+type DeskWorld = Pick<PeerReportsOptions, 'member' | 'clock' | 'defer' | 'changes'>;
+
+/** What is kept for the keeper of one ticket. */
+interface Tray {
+  move?: { readonly value: ComingMove; readonly untilMs: number };
+  order?: { readonly value: string; readonly untilMs: number };
+  waiting: { readonly known: string; readonly done: (text: string | null) => void } | null;
+}
+
+/** Nobody waits any longer for a move or an order that has not been repeated for this long. */
+const KEPT_MS = 10_000;
+
+export function keeperDesk(world: DeskWorld, peers: Pick<PeerReports, 'latest'>): KeeperDesk {
+  const { member, clock, defer, changes } = world;
+  const trays = new Map<string, Tray>();
+  const release = (ticket: string, tray: Tray, isDue: boolean): void => {
+    const [{ waiting }, slot] = [tray, member.tickets.get(ticket)];
+    if (waiting === null) return;
+    const view = slot && viewOf(world, peers, slot, tray);
+    if (view?.version === waiting.known && !isDue) return;
+    tray.waiting = null;
+    waiting.done(view === undefined ? null : JSON.stringify(view));
+  };
+  const check = (): void => {
+    for (const [ticket, tray] of trays) release(ticket, tray, false);
+  };
+  changes.listen(check);
+  const serve: KeeperDesk['serve'] = (text, done) => {
+    const request = parseJson(text);
+    if (!Check(KeeperRequest, request)) return done(null);
+    const { ticket, report, known, move, order } = request;
+    const slot = member.tickets.get(ticket);
+    if (slot === undefined || member.setup.self.role !== 'site') return done(null);
+    const tray = trays.get(ticket) ?? { waiting: null };
+    trays.set(ticket, tray);
+    const untilMs = clock.now() + KEPT_MS;
+    if (move !== undefined) tray.move = { value: move, untilMs };
+    if (order !== undefined) tray.order = { value: order, untilMs };
+    release(ticket, tray, known !== undefined);
+    if (report !== undefined) keepReport(world, slot, report);
+    const view = viewOf(world, peers, slot, tray);
+    if (view.version !== known) return done(JSON.stringify(view));
+    const waiting = { known, done };
+    tray.waiting = waiting;
+    defer(KEEPER_WAIT_MS, () => {
+      if (tray.waiting === waiting) release(ticket, tray, true);
+    });
+  };
+  return { serve, check };
+}
+
+function keepReport(
+  { member, clock, changes }: DeskWorld,
+  slot: TicketSlot,
+  report: KeeperReport,
+): void {
+  const at = clock.now();
+  const before = recentKeeperReport(slot, at);
+  slot.keeper = { report, at };
+  slot.replicas.clear();
+  for (const { site, state, lagBytes } of report.replicas) {
+    const id = siteAt(member, site);
+    if (id !== undefined && isReplicaState(state)) slot.replicas.set(id, { state, lagBytes, at });
+  }
+  if (before === undefined || keeperEssence(before) !== keeperEssence(report)) changes.note();
+}
+
+function viewOf(
+  { member, clock }: DeskWorld,
+  peers: Pick<PeerReports, 'latest'>,
+  slot: TicketSlot,
+  { move, order }: Tray,
+): KeeperView {
+  const moment = { now: clock.now(), epochMs: clock.epochMs() };
+  const { floor, sole } = slot.state;
+  const { config, self } = member.setup;
+  const all = [...member.peers.values()];
+  const copies = copiesDocument(member, slot, moment);
+  const sites = copies.sites.map(({ address }) => {
+    const peer = all.find((one) => one.member.address.text === address);
+    const latest = peer && peers.latest(peer, moment.epochMs);
+    const summary =
+      latest === undefined
+        ? recentKeeperReport(slot, moment.now)?.summary
+        : ticketIn(latest.problem === null ? latest.report : null, slot.config.name)?.keeper;
+    return {
+      isRemoved: !config.members.some((one) => one.address.text === address),
+      isTooOld: peer?.ignoresFloors === true,
+      ...(summary?.note === undefined ? {} : { note: summary.note }),
+    };
+  });
+  const view = {
+    copies,
+    sites,
+    ...(floor === undefined || floor.value === NO_FLOOR ? {} : { floor: floor.value }),
+    isFloorWaived: sole !== undefined || floor?.waivedFor === self.id,
+    takesFloor:
+      sole === undefined &&
+      (floor !== undefined || !all.some(({ ignoresFloors }) => ignoresFloors)),
+    ...(move !== undefined && moment.now < move.untilMs ? { move: move.value } : {}),
+    ...(order !== undefined && moment.now < order.untilMs ? { order: order.value } : {}),
+  };
+  return {
+    version: createHash('sha256').update(JSON.stringify(view)).digest('base64url'),
+    ...view,
+  };
+}

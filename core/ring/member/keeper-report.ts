@@ -1,0 +1,107 @@
+/** What the keeper of a database tells the daemon of its site. The ring displays it and acts on it, and knows nothing of the database. */
+import * as Type from 'typebox';
+import type { Static } from 'typebox';
+
+const text = Type.String({ maxLength: 1000 });
+const name = Type.String({ maxLength: 64 });
+const count = Type.Number({ minimum: 0 });
+
+export const SEALED_MAX = 40_000;
+export const sealedText = Type.String({
+  maxLength: SEALED_MAX,
+  description: 'encrypted for the other keepers',
+});
+
+export const DatabaseFacts = Type.Object({
+  role: Type.Enum(['primary', 'standby', 'stopped']),
+  version: Type.Optional(name),
+  timeline: Type.Optional(count),
+  replayLagBytes: Type.Optional(Type.Number({ description: 'received, but not replayed yet' })),
+  archiver: Type.Optional(
+    Type.Object({ state: Type.Enum(['off', 'idle', 'working', 'failing']), waitingFiles: count }),
+  ),
+  slots: Type.Optional(
+    Type.Array(
+      Type.Object({
+        name,
+        kind: Type.Enum(['logical', 'physical']),
+        isActive: Type.Boolean(),
+        keptBytes: count,
+      }),
+      { maxItems: 50 },
+    ),
+  ),
+  pendingRestart: Type.Optional(
+    Type.Array(name, { maxItems: 100, description: 'what takes effect only after a restart' }),
+  ),
+});
+export type DatabaseFacts = Static<typeof DatabaseFacts>;
+
+/** The part that the other members get as it is. */
+export const KeeperSummary = Type.Object({
+  database: DatabaseFacts,
+  declines: Type.Optional(
+    Type.Boolean({ description: 'true: the service must not run with the data of this site' }),
+  ),
+  takeoverMs: Type.Number({ description: 'the estimated time to replay what is outstanding' }),
+  preparation: Type.Optional(
+    Type.Object(
+      { move: name, state: Type.Enum(['busy', 'done', 'failed']), text },
+      { description: 'what it does before that move may stop the service' },
+    ),
+  ),
+  note: Type.Optional(sealedText),
+});
+export type KeeperSummary = Static<typeof KeeperSummary>;
+
+const findings = Type.Array(Type.Object({ code: name, message: text, next: Type.Optional(text) }), {
+  maxItems: 20,
+});
+
+export const KeeperReport = Type.Object({
+  resource: text,
+  summary: KeeperSummary,
+  /** Why the database could not commit now; it follows the name of the resource. */
+  outage: Type.Optional(text),
+  obstacles: findings,
+  warnings: findings,
+  replicas: Type.Array(
+    Type.Object({ site: text, state: name, lagBytes: Type.Union([count, Type.Null()]) }),
+    { maxItems: 32 },
+  ),
+  /** What a new standby needs, encrypted with the ring's key. The daemon of a Pacemaker site may run on a node without the database. */
+  offer: Type.Optional(text),
+});
+export type KeeperReport = Static<typeof KeeperReport>;
+
+/** Equal for two summaries that differ only in figures that change all the time. */
+export const summaryEssence = ({
+  database: { role, version, timeline, archiver, slots, pendingRestart },
+  declines,
+  preparation,
+  note,
+}: KeeperSummary): readonly unknown[] => [
+  role,
+  version,
+  timeline,
+  archiver?.state,
+  slots?.length,
+  pendingRestart,
+  declines,
+  preparation,
+  note,
+];
+
+export const keeperEssence = ({
+  summary,
+  outage,
+  obstacles,
+  warnings,
+  replicas,
+}: KeeperReport): string =>
+  JSON.stringify([
+    summaryEssence(summary),
+    outage,
+    [...obstacles, ...warnings].map(({ code }) => code),
+    replicas.map(({ state }) => state),
+  ]);

@@ -1,0 +1,47 @@
+/** The requests that the daemon of a site serves for its keepers, and the answer to each of them. */
+import * as Type from 'typebox';
+import type { Static } from 'typebox';
+import { CopiesDocument } from './copies-document.ts';
+import { KeeperReport, sealedText } from './keeper-report.ts';
+
+const text = Type.String({ maxLength: 1000 });
+
+const ComingMove = Type.Object({ id: Type.String({ maxLength: 64 }), from: text, to: text });
+export type ComingMove = Static<typeof ComingMove>;
+
+export const KeeperRequest = Type.Object({
+  ticket: text,
+  /** From the keeper. */
+  report: Type.Optional(KeeperReport),
+  /** The answer waits for a few seconds while the view has this version. */
+  known: Type.Optional(text),
+  /** From the member that is about to move the ticket. It must be repeated. */
+  move: Type.Optional(ComingMove),
+  /** From a command, for the keeper. */
+  order: Type.Optional(sealedText),
+});
+export type KeeperRequest = Static<typeof KeeperRequest>;
+
+export const KeeperView = Type.Object({
+  version: text,
+  copies: CopiesDocument,
+  /** Absent: the ring has none, or an operator has discarded it. */
+  floor: Type.Optional(text),
+  isFloorWaived: Type.Boolean(),
+  /** False: a member is too old for a first floor, or the ticket is held without a quorum. */
+  takesFloor: Type.Boolean(),
+  /** In the order of `copies.sites`. */
+  sites: Type.Array(
+    Type.Object({
+      isRemoved: Type.Boolean(),
+      isTooOld: Type.Boolean(),
+      note: Type.Optional(sealedText),
+    }),
+  ),
+  move: Type.Optional(ComingMove),
+  order: Type.Optional(sealedText),
+});
+export type KeeperView = Static<typeof KeeperView>;
+
+/** How long an answer waits for a change. */
+export const KEEPER_WAIT_MS = 5000;

@@ -1,0 +1,46 @@
+/** A database does everything slow before a move stops it, while its clients still write. */
+import { KeeperSummary } from '../member/keeper-report.ts';
+import type { SiteReadiness } from '../readiness/site-readiness.ts';
+import { SiteTicketReport } from '../report/member-report.ts';
+import { isUp } from '../report/resource-report.ts';
+import type { MoveFacts, MoveOrder, Side } from './model.ts';
+
+/** The keepers that have to prepare, by the address of their site. A service that is down has nothing to gain from waiting. */
+export function preparingKeepers(
+  order: MoveOrder,
+  facts: Pick<MoveFacts, Side>,
+): readonly (readonly [string, KeeperSummary])[] {
+  const { from } = facts;
+  const isServing =
+    from.kind === 'report' &&
+    from.ticket.resources.every((one) => isUp(one) || one.isSwitchedOff === true);
+  if (order.isForced || order.purpose === 'move-on-failure' || !isServing) return [];
+  return (['from', 'to'] as const).flatMap((side) => {
+    const seen = facts[side];
+    return seen.kind === 'report' && seen.ticket.keeper !== undefined
+      ? [[order[side], seen.ticket.keeper] as const]
+      : [];
+  });
+}
+
+export function preparationOf(order: MoveOrder, facts: Pick<MoveFacts, Side>): SiteReadiness {
+  const all = preparingKeepers(order, facts).map(([site, { preparation }]) => {
+    const { state, text } =
+      preparation?.move === order.id
+        ? preparation
+        : { state: 'busy', text: 'prepares its database' };
+    return { state, message: `${site} ${text}` };
+  });
+  return {
+    obstacles: all.flatMap(({ state, message }) =>
+      state === 'failed' ? { code: 'move-not-prepared', message } : [],
+    ),
+    waits: all.flatMap(({ state, message }) => (state === 'busy' ? message : [])),
+  };
+}
+
+/** What the holder says that a move would lose. */
+export const lossesOfMove = (report: SiteTicketReport | undefined): readonly string[] =>
+  (report?.warnings ?? []).flatMap(({ code, message }) =>
+    code === 'lost-in-move' || code === 'slot-not-synced' ? message : [],
+  );

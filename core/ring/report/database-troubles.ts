@@ -1,0 +1,100 @@
+/** The named states that concern a database. `named-state.ts` has all others. */
+
+export const databaseTroubles = {
+  'data-missing': {
+    severity: 'error',
+    means:
+      'the data directory of a site is missing or unreadable, for example because its volume is not mounted',
+  },
+  'data-foreign': {
+    severity: 'error',
+    means:
+      'the data at a site is that of another database system: it is neither promoted nor changed',
+  },
+  'data-outdated': {
+    severity: 'error',
+    means:
+      'the data at a site lacks commits that it is known to have had, or that another site has: it is not promoted',
+  },
+  'data-ahead': {
+    severity: 'error',
+    means:
+      'a standby has commits that its primary has lost: it is not rewound until an operator decides',
+  },
+  'data-restored': {
+    severity: 'error',
+    means:
+      'the data at a site was restored from a backup: it is not started until an operator says what it is for',
+  },
+  'database-starting': {
+    severity: 'notice',
+    means: 'the server of a site does not accept connections yet',
+  },
+  'database-stalled': {
+    severity: 'error',
+    means:
+      'the server of a site runs, but could not commit: its disk is stalled, it does not answer, or it waits for an absent standby',
+  },
+  'database-misconfigured': {
+    severity: 'error',
+    means: 'the configuration files of a server do not load, or a setting defeats replication',
+  },
+  'database-differs': {
+    severity: 'warning',
+    means:
+      'a standby has other client rules than the primary, or other settings that matter after a failover',
+  },
+  'keeper-silent': {
+    severity: 'error',
+    means: 'the keeper of a database does not report, so the state of its server is unknown',
+  },
+  'keeper-locked-out': {
+    severity: 'error',
+    means: 'the keeper cannot log in to the server of its site',
+  },
+  'keeper-failing': {
+    severity: 'warning',
+    means: 'the keeper cannot do a part of its work, and keeps trying',
+  },
+  'record-unsupported': {
+    severity: 'error',
+    means:
+      'a member cannot store which copies of the data are current, so no database can be promoted',
+  },
+  'floor-unsupported': {
+    severity: 'notice',
+    means:
+      'a member is too old to remember the position of the data, so a site that returns with old data may go unnoticed',
+  },
+  'standby-name-taken': {
+    severity: 'error',
+    means:
+      'a second server replicates under the name of a standby, so that standby counts as behind',
+  },
+  'restart-pending': {
+    severity: 'warning',
+    means: 'new settings or programs take effect only after a restart of the server',
+  },
+  'archive-failing': { severity: 'warning', means: 'the primary cannot archive its WAL' },
+  'archive-gap': {
+    severity: 'error',
+    means:
+      'the archive may lack WAL that only a former primary has, so earlier backups cannot be restored to the present',
+  },
+  'archive-unreadable': {
+    severity: 'notice',
+    means:
+      'the server archives its WAL, but has no `restore_command` with which the keeper could read it',
+  },
+  'slot-not-synced': {
+    severity: 'warning',
+    means: 'a standby does not have a logical slot yet that should follow a failover',
+  },
+  'slot-keeps-wal': { severity: 'warning', means: 'a replication slot that nobody uses keeps WAL' },
+  'lost-in-move': {
+    severity: 'notice',
+    means: 'a move or a failover would empty unlogged tables, or leave replication slots behind',
+  },
+} as const;
+
+export type DatabaseTrouble = keyof typeof databaseTroubles;

@@ -1,0 +1,69 @@
+/** Adds what the keeper of a database knows to what the cluster knows. The cluster sees only whether the server runs. */
+import type { Instant } from '../../base/instant.ts';
+import { KeeperReport } from '../member/keeper-report.ts';
+import type { Member, Moment, TicketSlot } from '../member/model.ts';
+import { NO_FLOOR } from '../wire/floor.ts';
+import type { ClusterTicketReport, Obstacle } from './member-report.ts';
+
+/** A keeper reports at least every `KEEPER_WAIT_MS`. */
+const SILENT_MS = 15_000;
+
+export const recentKeeperReport = (
+  { keeper }: TicketSlot,
+  now: Instant,
+): KeeperReport | undefined =>
+  keeper !== undefined && now - keeper.at < SILENT_MS ? keeper.report : undefined;
+
+const silent: Obstacle = {
+  code: 'keeper-silent',
+  message:
+    'the keeper of the database does not report, so the state of the database is unknown; its disk may be stalled',
+};
+
+export function withKeeper(
+  cluster: ClusterTicketReport,
+  member: Member,
+  slot: TicketSlot,
+  { now }: Moment,
+): ClusterTicketReport {
+  const { resources, obstacles, warnings = [] } = cluster;
+  const id = slot.keeper?.report.resource;
+  // After a restart of the daemon, only the floor shows that there is a keeper to wait for.
+  if (id === undefined && (slot.state.floor?.value ?? NO_FLOOR) === NO_FLOOR) return cluster;
+  const own = resources.find((one) =>
+    id === undefined ? one.state === 'promoted' || one.isUnpromoted === true : one.id === id,
+  );
+  if (own === undefined || own.isSwitchedOff === true) return cluster;
+  const isActive = own.state === 'started' || own.state === 'promoted';
+  const report = recentKeeperReport(slot, now);
+  if (report === undefined)
+    return isActive && now - (member.servesSince ?? now) >= SILENT_MS
+      ? { ...cluster, obstacles: [...obstacles, silent] }
+      : cluster;
+  const { outage, summary } = report;
+  return {
+    ...cluster,
+    keeper: summary,
+    resources: resources.map((one) =>
+      one === own && isActive && outage !== undefined
+        ? { ...one, state: 'started', isUnpromoted: true, wrong: outage }
+        : one,
+    ),
+    obstacles: [...report.obstacles, ...obstacles],
+    warnings: [...report.warnings, ...warnings],
+  };
+}
+
+/** Only the holder gets the acks that show this. */
+export const membersWithoutRecord = (
+  { peers }: Member,
+  { state }: TicketSlot,
+): readonly Obstacle[] =>
+  state.role !== 'leader' || (state.copies?.generation ?? 0) === 0
+    ? []
+    : [...peers.values()]
+        .filter(({ ignoresCopies }) => ignoresCopies)
+        .map(({ member: { address } }) => ({
+          code: 'record-unsupported',
+          message: `${address.text} runs booth or a release before 8a2e4991, so the ring can accept neither a promotion nor the loss of a standby; upgrade that member`,
+        }));

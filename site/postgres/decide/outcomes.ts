@@ -1,0 +1,83 @@
+/** Notes what the actions of earlier steps have achieved. */
+import type { WantedCopy } from '../../../core/ring/wire/extended-requests.ts';
+import { actionTable, type ActionResult, type KeeperAction, type Outcome } from './actions.ts';
+import { unmarked, type Promotion } from './memory.ts';
+import { noteStandby, standbyAt, type KeeperRound } from './round.ts';
+
+/** A failure that has not been repeated for this long is history. */
+export const FAILURE_KEPT_MS = 40_000;
+
+export function noteOutcome(round: KeeperRound, outcome: Outcome): void {
+  const { memory, nowMs } = round;
+  const { action, failure } = outcome;
+  const [lane, , pauseMs] = actionTable[action.kind];
+  const before = memory.failures[action.kind];
+  const firstMs =
+    before !== undefined && nowMs - before.lastMs < FAILURE_KEPT_MS ? before.firstMs : nowMs;
+  memory.running = { ...memory.running, [lane]: undefined };
+  if (action.kind === 'obey') return endOrder(round, outcome);
+  memory.failures = {
+    ...memory.failures,
+    [action.kind]: failure === undefined ? undefined : { why: failure, firstMs, lastMs: nowMs },
+  };
+  if (failure !== undefined || outcome.lacksWal === true)
+    memory.notBeforeMs = { ...memory.notBeforeMs, [action.kind]: nowMs + pauseMs };
+  if (action.kind === 'change-record') {
+    if (action.token === memory.token) noteChange(round, action.wanted, failure === undefined);
+  } else if (action.kind === 'find-timeline') {
+    // An archive that is down must not prevent a failover.
+    notePromotion(round, { archivedTimeline: outcome.timeline ?? action.after });
+  } else if (failure === undefined) noteSuccess(round, outcome);
+  else noteFailure(round, action, failure);
+}
+
+function noteSuccess({ memory }: KeeperRound, { action, lacksWal = false }: Outcome): void {
+  if (action.kind === 'start') memory.expectsServer = true;
+  if (action.kind === 'stop' || action.kind === 'rewind') memory.expectsServer = false;
+  if (action.kind === 'checkpoint')
+    memory.checkpoints = [...memory.checkpoints.slice(-3), action.purpose];
+  if (action.kind === 'keep-unarchived')
+    memory.rescue = { from: action.range.from, until: action.range.until, isWhole: !lacksWal };
+  if (action.kind === 'rewind' || action.kind === 'fetch-wal')
+    memory.hindrance = lacksWal
+      ? {
+          kind: 'unusable',
+          why: 'neither the primary nor an archive has the WAL that this standby needs',
+        }
+      : null;
+}
+
+function noteFailure({ memory }: KeeperRound, { kind }: KeeperAction, why: string): void {
+  if (kind === 'start' || kind === 'promote' || kind === 'stop') memory.failure ??= why;
+  if (kind === 'rewind')
+    [memory.expectsServer, memory.hindrance] = [false, { kind: 'unusable', why }];
+}
+
+function noteChange(round: KeeperRound, wanted: WantedCopy, isStored: boolean): void {
+  if (wanted.kind === 'current') noteStandby(round, wanted.site, { isJoining: false });
+  if (!isStored) return;
+  if (wanted.kind === 'behind')
+    noteStandby(round, wanted.site, {
+      ...unmarked,
+      isMarked: true,
+      lsn: standbyAt(round, wanted.site).lsn,
+    });
+  if (wanted.kind === 'generation' && wanted.value === round.memory.promotion?.timeline)
+    notePromotion(round, { isReserved: true });
+  if (wanted.kind === 'floor') notePromotion(round, { isFloorStored: true });
+}
+
+export function notePromotion({ memory }: KeeperRound, part: Partial<Promotion>): void {
+  memory.promotion &&= { ...memory.promotion, ...part };
+}
+
+export function endOrder({ memory, nowMs }: KeeperRound, { failure, files }: ActionResult): void {
+  if (memory.order === null) return;
+  memory.reply = {
+    id: memory.order.id,
+    atMs: nowMs,
+    ...(failure === undefined ? {} : { failure }),
+    ...(files === undefined ? {} : { files }),
+  };
+  memory.order = null;
+}

@@ -1,0 +1,289 @@
+/** Reads the user's archive, and gives it the WAL that a change of the primary would leave out. */
+import { readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import {
+  asOwner,
+  flushPath,
+  lastLines,
+  listAsOwner,
+  makeAsOwner,
+  removeAsOwner,
+  runAsOwner,
+  type Ended,
+} from '../../../core/host/postgres/owner.ts';
+import {
+  type Server,
+  configured,
+  hasFile,
+  ownFolder,
+  PostgresFailure,
+  walFolder,
+} from '../../../core/host/postgres/server.ts';
+import type { ArchiveFacts } from '../decide/facts.ts';
+import { accountOf } from './connection.ts';
+import type { InspectionScene } from './inspect.ts';
+import {
+  historyFile,
+  isHistory,
+  isSegment,
+  segmentLsn,
+  timelineOf,
+  walFiles,
+} from './wal-files.ts';
+import { roundedDown } from './wal-scan.ts';
+
+export interface ArchiveCommands {
+  readonly store: string;
+  /** Empty: unknown. */
+  readonly fetch: string;
+}
+
+/** Many servers get their `restore_command` only in a restore. For the usual ways to archive, it follows from `archive_command`. */
+export function archiveCommands(store: string, restore: string): ArchiveCommands {
+  const [, pgbackrest, options = ''] =
+    /([^\s;&|]*pgbackrest [^;&|]*?)archive-push([^;&|]*?) ["']?%p["']?\s*$/.exec(store) ?? [];
+  const [, copy] = /(?:^|&& *)cp "?%p"? (\S+%f"?)\s*$/.exec(store) ?? [];
+  const derived =
+    pgbackrest === undefined
+      ? copy === undefined
+        ? ''
+        : `cp ${copy} %p`
+      : `${pgbackrest}archive-get${options} %f %p`;
+  return { store, fetch: restore || derived };
+}
+
+/** null: the server does not archive. */
+export async function configuredCommands(server: Server): Promise<ArchiveCommands | null> {
+  if ((await configured(server, 'archive_mode')) === 'off') return null;
+  return archiveCommands(
+    ...(await Promise.all([
+      configured(server, 'archive_command'),
+      configured(server, 'restore_command'),
+    ])),
+  );
+}
+
+const statusFolder = (server: Server): string => join(walFolder(server), 'archive_status');
+const keptFolder = (server: Server): string => join(ownFolder(server), 'unarchived');
+
+const readyFiles = (server: Server): readonly string[] =>
+  listAsOwner(server.owner, statusFolder(server)).flatMap((name) =>
+    name.endsWith('.ready') ? name.slice(0, -'.ready'.length) : [],
+  );
+
+const keptFiles = (server: Server): readonly string[] =>
+  listAsOwner(server.owner, keptFolder(server)).filter((name) => !name.endsWith('.new'));
+
+export function archiveFacts(
+  server: Server,
+  { details: { segmentBytes }, lsn }: InspectionScene,
+  { fetch }: ArchiveCommands,
+  { archivedCount, failedFile }: { readonly archivedCount: number; readonly failedFile: string },
+): ArchiveFacts {
+  const [files, ready] = [walFiles(server), readyFiles(server)];
+  const presentLsn = roundedDown(lsn, segmentBytes);
+  const firstOf = (names: readonly string[]): number =>
+    names
+      .filter(isSegment)
+      .reduce((first, name) => Math.min(first, segmentLsn(name, segmentBytes)), presentLsn);
+  return {
+    isReadable: fetch !== '',
+    waitingFiles: ready.length,
+    keptFiles: keptFiles(server).length,
+    nextLsn: firstOf(ready),
+    presentLsn,
+    oldestLsn: firstOf(files),
+    backupLsn: Math.max(
+      0,
+      ...files
+        .filter((name) => name.endsWith('.backup'))
+        .map((name) => segmentLsn(name, segmentBytes)),
+    ),
+    archivedCount,
+    refused: ready.includes(failedFile)
+      ? { name: failedFile, timeline: timelineOf(failedFile) }
+      : null,
+  };
+}
+
+export function setArchiveStatus(
+  server: Server,
+  names: readonly string[],
+  status: 'ready' | 'done',
+): void {
+  if (names.length === 0) return;
+  asOwner(server.owner, () => {
+    for (const name of names) {
+      writeFileSync(join(statusFolder(server), `${name}.${status}`), '', { mode: 0o600 });
+      rmSync(join(statusFolder(server), `${name}.${status === 'done' ? 'ready' : 'done'}`), {
+        force: true,
+      });
+    }
+    flushPath(statusFolder(server));
+  });
+}
+
+const COMMAND_MS = 300_000;
+
+/** The user's command is a line for the shell, and runs as it does in the server. Both names are geobooth's own, and need no quotes. */
+function runCommand(
+  server: Server,
+  command: string,
+  names: Readonly<Record<'f' | 'p', string>>,
+  timeoutMs = COMMAND_MS,
+): Promise<Ended> {
+  const line = command.replaceAll(/%([fpr%])/g, (_, letter) =>
+    letter === '%' ? '%' : letter === 'p' ? names.p : names.f,
+  );
+  // In its asynchronous mode, pgBackRest serves only the files that the server itself asks for.
+  const env = {
+    PGBACKREST_ARCHIVE_ASYNC: 'n',
+    PGDATA: server.pgdata,
+    HOME: accountOf(server).homedir,
+  };
+  return runAsOwner(server.owner, ['sh'], {
+    input: `{ ${line}\n} </dev/null`,
+    cwd: server.pgdata,
+    env,
+    timeoutMs,
+  });
+}
+
+export interface Archive {
+  readonly server: Server;
+  /** null: the server does not archive. */
+  readonly commands: ArchiveCommands | null;
+}
+
+/** Calls `use` with a temporary copy. False: the archive does not have the file, or cannot be read. */
+async function withFetched(
+  { server, commands }: Archive,
+  name: string,
+  use: (path: string) => void,
+  timeoutMs = COMMAND_MS,
+): Promise<boolean> {
+  if (commands === null || commands.fetch === '') return false;
+  const temporary = `pg_wal/geobooth-${name}`;
+  const path = join(server.pgdata, temporary);
+  try {
+    const { code, stderr } = await runCommand(
+      server,
+      commands.fetch,
+      { f: name, p: temporary },
+      timeoutMs,
+    );
+    if (code === null)
+      throw new PostgresFailure(`restore_command failed for ${name}: ${lastLines(stderr)}`);
+    if (code !== 0 || !hasFile(server, temporary)) return false;
+    asOwner(server.owner, () => use(path));
+    return true;
+  } finally {
+    removeAsOwner(server.owner, path);
+  }
+}
+
+export const isArchived = (
+  archive: Archive,
+  name: string,
+  timeoutMs = COMMAND_MS,
+): Promise<boolean> => withFetched(archive, name, () => undefined, timeoutMs);
+
+/** Puts the segments into pg_wal, up to the first one that the archive lacks. False: that is the first of them. */
+export async function fetchSegments(archive: Archive, names: readonly string[]): Promise<boolean> {
+  for (const name of names) {
+    const isFetched = await withFetched(archive, name, (path) => {
+      flushPath(path);
+      renameSync(path, join(dirname(path), name));
+      flushPath(dirname(path));
+    });
+    if (!isFetched) return name !== names[0];
+    setArchiveStatus(archive.server, [name], 'done');
+  }
+  return true;
+}
+
+/** The service is down meanwhile. */
+const TIMELINES_MS = 3000;
+
+/** A test restore with archiving switched on leaves a timeline there that the ring does not know. */
+export async function lastArchivedTimeline(archive: Archive, after: number): Promise<number> {
+  const endMs = performance.now() + TIMELINES_MS;
+  let last = after;
+  while (
+    performance.now() < endMs &&
+    (await isArchived(archive, historyFile(last + 1), endMs - performance.now()))
+  )
+    last += 1;
+  return last;
+}
+
+/** The server recycles its files, so the kept one is a copy and not a link. */
+export async function setAside(server: Server, name: string): Promise<void> {
+  const kept = join(keptFolder(server), name);
+  makeAsOwner(server.owner, keptFolder(server));
+  const { code, stderr } = await runAsOwner(server.owner, [
+    'dd',
+    `if=${join(walFolder(server), name)}`,
+    `of=${kept}.new`,
+    'bs=1M',
+    'conv=fsync',
+    'status=none',
+  ]);
+  if (code !== 0) throw new PostgresFailure(lastLines(stderr));
+  asOwner(server.owner, () => {
+    renameSync(`${kept}.new`, kept);
+    flushPath(keptFolder(server));
+  });
+  setArchiveStatus(server, [name], 'done');
+}
+
+/** A standby marks all that it receives as archived, so that mark counts only on its own timeline. False: a segment is nowhere. */
+export async function keepUnarchived(
+  archive: Archive,
+  names: readonly string[],
+  ownTimeline: number,
+): Promise<boolean> {
+  const { server } = archive;
+  const [present, ready, kept] = [
+    new Set(walFiles(server)),
+    new Set(readyFiles(server)),
+    new Set(keptFiles(server)),
+  ];
+  let isWhole = true;
+  for (const name of names.filter((one) => !kept.has(one))) {
+    if (!present.has(name))
+      isWhole &&= timelineOf(name) === ownTimeline || (await isArchived(archive, name));
+    else if (ready.has(name) || timelineOf(name) !== ownTimeline) await setAside(server, name);
+  }
+  return isWhole;
+}
+
+export async function archiveKept(archive: Archive, isArchiveWorking: boolean): Promise<void> {
+  const { server, commands } = archive;
+  const link = join(walFolder(server), 'geobooth-unarchived');
+  for (const name of keptFiles(server)) {
+    const path = join(keptFolder(server), name);
+    let isSame = false;
+    await withFetched(
+      archive,
+      name,
+      (copy) => (isSame = isHistory(name) || readFileSync(copy).equals(readFileSync(path))),
+    );
+    if (!isSame) {
+      if (!commands?.store)
+        throw new PostgresFailure(
+          `archive_command is not set; archive the files in ${keptFolder(server)} yourself, and delete them`,
+        );
+      removeAsOwner(server.owner, link);
+      asOwner(server.owner, () => symlinkSync(keptFolder(server), link));
+      const { code, stderr } = await runCommand(server, commands.store, {
+        f: name,
+        p: `pg_wal/${basename(link)}/${name}`,
+      });
+      removeAsOwner(server.owner, link);
+      if (code !== 0 && !(isArchiveWorking && commands.fetch === ''))
+        throw new PostgresFailure(`archive_command failed for ${path}: ${lastLines(stderr)}`);
+    }
+    removeAsOwner(server.owner, path);
+  }
+}

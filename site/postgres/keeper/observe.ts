@@ -1,0 +1,234 @@
+/** Observes the server, its files and its disks for the next step. */
+import {
+  controlDetails,
+  readControl,
+  type ControlDetails,
+} from '../../../core/host/postgres/control-file.ts';
+import { asOwner, reasonOf } from '../../../core/host/postgres/owner.ts';
+import {
+  hasFile,
+  postmasterOf,
+  processesTitled,
+  processFile,
+  STANDBY_SIGNAL,
+  type Postmaster,
+} from '../../../core/host/postgres/server.ts';
+import type { KeeperFacts, RunningServer } from '../decide/facts.ts';
+import { lostProcesses } from '../lost-server.ts';
+import { type Resource, absenceText } from '../resource.ts';
+import type { ArchiveCommands } from './archive.ts';
+import { diskProbe } from './disk-probe.ts';
+import { followingOf, isStartedByOldRelease } from './following.ts';
+import { inspector, type Inspected, type InspectionScene } from './inspect.ts';
+import { dataReader, faultOfData, type DataQuestion } from './read-data.ts';
+import { localSession, type Activity, type LocalSession } from './session.ts';
+import { isAbove, isStartedWithSlot, type StartedServer } from './start-server.ts';
+import { pageHeaderBytes, roundedDown } from './wal-scan.ts';
+
+export type Observed = Pick<
+  KeeperFacts,
+  'data' | 'server' | 'needsHigherLimits' | 'diskSilentMs' | 'inspection'
+>;
+
+/** What the observations and the actions of a keeper share. */
+export interface Watched {
+  readonly resource: Resource;
+  readonly session: LocalSession;
+  readonly wake: () => void;
+  readonly readData: ReturnType<typeof dataReader>;
+  readonly inspect: ReturnType<typeof inspector>;
+  readonly probe: ReturnType<typeof diskProbe>;
+  /** Names the process and the role, or the stopped data, that `scene` and `inspected` describe. */
+  subject: string;
+  scene: InspectionScene | null;
+  inspected: Inspected | null;
+  inspectedMs: number;
+  inspecting: Promise<void> | null;
+  /** Why the last inspection has failed. */
+  inspectionFailure: string | null;
+  commands: ArchiveCommands | null;
+  started: StartedServer | null;
+}
+
+export const watchServer = (resource: Resource, wake: () => void): Watched => ({
+  resource,
+  wake,
+  session: localSession(resource, wake),
+  readData: dataReader(resource),
+  inspect: inspector(resource),
+  probe: diskProbe(resource),
+  subject: '',
+  scene: null,
+  inspected: null,
+  inspectedMs: -Infinity,
+  inspecting: null,
+  inspectionFailure: null,
+  commands: null,
+  started: null,
+});
+
+const INSPECT_EVERY_MS = { urgent: 400, usual: 5000 } as const;
+
+export interface ObserveWish {
+  readonly isExact: boolean;
+  /** A move waits for the archiver or the slots. */
+  readonly isUrgent: boolean;
+}
+
+export async function observeServer(watched: Watched, wish: ObserveWish): Promise<Observed> {
+  const { resource, session } = watched;
+  const nothing = { server: null, needsHigherLimits: false, diskSilentMs: 0, inspection: null };
+  if (!resource.isPresent)
+    return { ...nothing, data: { fault: 'missing', detail: absenceText(resource) } };
+  const postmaster = postmasterOf(resource);
+  const activity = await session.activity(postmaster);
+  if (postmaster !== null) return observeData(watched, wish, postmaster, activity);
+  const fault = faultOfData(resource);
+  if (fault !== null) return { ...nothing, data: fault };
+  return observeData(watched, wish, null, null).catch((thrown: unknown) => ({
+    ...nothing,
+    data: { fault: 'missing', detail: `the data directory cannot be read: ${reasonOf(thrown)}` },
+  }));
+}
+
+async function observeData(
+  watched: Watched,
+  wish: ObserveWish,
+  postmaster: Postmaster | null,
+  answer: Activity | null,
+): Promise<Observed> {
+  const { resource } = watched;
+  const [control, isStandby] = asOwner(
+    resource.owner,
+    () => [readControl(resource), hasFile(resource, STANDBY_SIGNAL)] as const,
+  );
+  const activity = answer?.isStandby === isStandby ? answer : null;
+  const pid = postmaster?.pid ?? null;
+  const details = await detailsFor(watched, JSON.stringify([pid ?? control, isStandby]));
+  const data = asOwner(resource.owner, () =>
+    watched.readData({ control, details, pid, ...positionsIn(activity, wish) }),
+  );
+  watched.scene = {
+    details,
+    pid,
+    isStandby,
+    lsn: data.wal.end,
+    connection: activity && watched.session.connection(),
+  };
+  await inspectIfDue(watched, watched.scene, wish);
+  const server =
+    postmaster &&
+    serverFacts(
+      watched,
+      watched.scene,
+      activity,
+      postmaster.isReady && (isStandby || control.state === 'in production'),
+    );
+  const limits =
+    postmaster === null
+      ? watched.started?.limits
+      : activity?.isPaused === true
+        ? watched.inspected?.limits
+        : undefined;
+  return {
+    data,
+    server,
+    needsHigherLimits:
+      isStandby && limits !== undefined && isAbove(await controlDetails(resource), limits),
+    diskSilentMs: watched.probe(postmaster !== null),
+    inspection: watched.inspected,
+  };
+}
+
+function positionsIn(
+  activity: Activity | null,
+  { isExact }: ObserveWish,
+): Pick<DataQuestion, 'end' | 'replayLsn'> {
+  if (activity === null) return { end: null, replayLsn: 0 };
+  const { isStandby, isStreaming, flushLsn, recordLsn } = activity;
+  return {
+    end: !isStandby || (isStreaming && !isExact) ? flushLsn : null,
+    replayLsn: isStandby ? recordLsn : 0,
+  };
+}
+
+async function detailsFor(watched: Watched, subject: string): Promise<ControlDetails> {
+  if (watched.scene !== null && subject === watched.subject) return watched.scene.details;
+  const details = await controlDetails(watched.resource);
+  [watched.subject, watched.inspected, watched.inspectedMs] = [subject, null, performance.now()];
+  // This notes the new server, so that a stop finds it without its data directory.
+  lostProcesses(watched.resource);
+  return details;
+}
+
+/** Only a stopped server is worth waiting for, because no commit depends on the next step then. */
+async function inspectIfDue(
+  watched: Watched,
+  { pid, connection }: InspectionScene,
+  { isUrgent }: ObserveWish,
+): Promise<void> {
+  const { inspected, inspectedMs, inspecting, inspectionFailure } = watched;
+  if (pid === null && inspected === null) return inspectNow(watched);
+  const isFirst =
+    connection !== null && (inspected?.version ?? null) === null && inspectionFailure === null;
+  if (
+    inspecting === null &&
+    (isFirst || performance.now() - inspectedMs >= INSPECT_EVERY_MS[isUrgent ? 'urgent' : 'usual'])
+  )
+    void inspectNow(watched).then(isFirst || isUrgent ? watched.wake : undefined);
+}
+
+/** Never rejects. */
+export async function inspectNow(watched: Watched): Promise<void> {
+  while (watched.inspecting !== null) await watched.inspecting;
+  const { scene, subject } = watched;
+  if (scene === null) return;
+  const keep = (inspected: Inspected): void => {
+    [watched.commands, watched.inspectionFailure] = [inspected.commands, null];
+    if (subject === watched.subject) watched.inspected = inspected;
+  };
+  watched.inspecting = watched
+    .inspect(scene)
+    .then(
+      keep,
+      (thrown: unknown) =>
+        void (watched.inspectionFailure =
+          scene.connection?.isOpen() === false ? null : reasonOf(thrown)),
+    )
+    .finally(() => ([watched.inspecting, watched.inspectedMs] = [null, performance.now()]));
+  await watched.inspecting;
+}
+
+/** A process with a signal to handle is runnable, however long it has to wait for a processor. */
+const isAsleep = (pid: number): boolean => /\) S /.test(processFile(pid, 'stat'));
+
+function serverFacts(
+  { resource, session }: Watched,
+  { pid: known, isStandby, details }: InspectionScene,
+  activity: Activity | null,
+  isOpen: boolean,
+): RunningServer {
+  const pid = known ?? 0;
+  const isOld = isStartedByOldRelease(pid);
+  return {
+    role: isStandby ? 'standby' : 'primary',
+    isOpen,
+    usesSlot: isStartedWithSlot(pid),
+    following: isStandby ? followingOf(resource, isOld) : null,
+    isStreaming:
+      activity?.isStreaming ?? processesTitled(resource, /: walreceiver streaming/).length > 0,
+    login: session.login(),
+    session: activity && {
+      ...activity,
+      recordLsn: withoutPageHeader(activity.recordLsn, details),
+      isEnforced: isAsleep(pid) && (activity.waitsForStandby || isAsleep(activity.sleeper)),
+      isReplayHeld: activity.isPaused || activity.hasConflict,
+    },
+  };
+}
+
+/** If a record ends with its page, the next one is inserted after the header of the next page. */
+function withoutPageHeader(lsn: number, { pageBytes, segmentBytes }: ControlDetails): number {
+  const start = roundedDown(lsn, pageBytes);
+  return lsn - start === pageHeaderBytes(start, segmentBytes) ? start : lsn;
+}

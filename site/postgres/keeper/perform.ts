@@ -1,0 +1,187 @@
+/** Carries out the actions of a step. Each throws the reason of a failure. */
+import {
+  configurationFiles,
+  errorInConfiguration,
+} from '../../../core/host/postgres/configuration.ts';
+import { controlDetails, type ControlDetails } from '../../../core/host/postgres/control-file.ts';
+import { writeSettings } from '../../../core/host/postgres/replication-settings.ts';
+import {
+  type Server,
+  PostgresFailure,
+  processesTitled,
+  signal,
+  sqlText,
+  waitFor,
+} from '../../../core/host/postgres/server.ts';
+import { shutDown } from '../../../core/host/postgres/shut-down.ts';
+import { actionTable, type ActionResult, type KeeperAction } from '../decide/actions.ts';
+import type { Data, DataFault } from '../decide/facts.ts';
+import {
+  archiveKept,
+  fetchSegments,
+  keepUnarchived,
+  lastArchivedTimeline,
+  setAside,
+  type Archive,
+} from './archive.ts';
+import { connectLocally, type SqlConnection } from './connection.ts';
+import { changeFollowing } from './following.ts';
+import { inspectNow, type Watched } from './observe.ts';
+import { promoteServer } from './promote.ts';
+import { rewindData } from './rewind.ts';
+import type { RingLink } from './ring-link.ts';
+import { IS_CONFLICT } from './session.ts';
+import { startServer, waitingSettings } from './start-server.ts';
+import { createSlot, upstreamAsker } from './upstream.ts';
+import { segmentsIn } from './wal-files.ts';
+
+export interface Workplace {
+  readonly watched: Watched;
+  readonly link: RingLink;
+  readonly askPrimary: ReturnType<typeof upstreamAsker>;
+  readonly say: (text: string) => void;
+}
+
+/** The cluster does not know of a stop by the keeper, so nothing limits it but this. */
+const SHUTDOWN_MS = 300_000;
+
+/** `data`: as the step has seen it. */
+export async function performAction(
+  place: Workplace,
+  action: KeeperAction,
+  data: Data | DataFault,
+): Promise<ActionResult> {
+  const { watched } = place;
+  if (action.kind === 'change-record')
+    return place.link.change(action.wanted, action.token).then(() => ({}));
+  if (action.kind === 'ask-primary') return place.askPrimary(action);
+  if ('fault' in data) throw new PostgresFailure(data.detail);
+  const result =
+    (await changeRole(place, action, data)) ??
+    (await useArchive(watched, action, data)) ??
+    (await maintain(watched, action));
+  // The next step must see the effect, or it would repeat the action.
+  if (actionTable[action.kind][0] !== 'main' || action.kind === 'keep-unarchived')
+    await inspectNow(watched);
+  return result;
+}
+
+const archiveOf = ({ resource, commands }: Watched): Archive => ({ server: resource, commands });
+const detailsOf = async ({ scene, resource }: Watched): Promise<ControlDetails> =>
+  scene?.details ?? controlDetails(resource);
+
+/** null: the action is of another kind. */
+async function changeRole(
+  { watched, say }: Workplace,
+  action: KeeperAction,
+  data: Data,
+): Promise<ActionResult | null> {
+  const { resource } = watched;
+  if (action.kind === 'rewind')
+    return rewindData({
+      ...archiveOf(watched),
+      ...action,
+      ...(await detailsOf(watched)),
+      server: resource,
+      wal: data.wal,
+      say,
+    });
+  if (action.kind === 'start')
+    watched.started = await startServer(resource, data, action, watched.wake);
+  else if (action.kind === 'stop') await shutDown(resource, SHUTDOWN_MS);
+  else if (action.kind === 'follow') await changeFollowing(resource, action.following);
+  else if (action.kind === 'promote')
+    await promoteServer(archiveOf(watched), data, await detailsOf(watched), action);
+  else if (action.kind === 'wait-for')
+    writeSettings(resource, waitingSettings(action.waiting, true));
+  else return null;
+  return {};
+}
+
+async function useArchive(
+  watched: Watched,
+  action: KeeperAction,
+  { ownTimeline }: Data,
+): Promise<ActionResult | null> {
+  const archive = archiveOf(watched);
+  if (action.kind === 'find-timeline')
+    return { timeline: await lastArchivedTimeline(archive, action.after) };
+  if ('range' in action) {
+    const names = segmentsIn(action.range, (await detailsOf(watched)).segmentBytes);
+    return {
+      lacksWal: !(await (action.kind === 'fetch-wal'
+        ? fetchSegments(archive, names)
+        : keepUnarchived(archive, names, ownTimeline))),
+    };
+  }
+  if (action.kind === 'archive-kept') await archiveKept(archive, action.isArchiveWorking);
+  else if (action.kind === 'set-aside') {
+    await setAside(archive.server, action.name);
+    // After three failures, the archiver would pause for a minute.
+    for (const pid of processesTitled(archive.server, /: archiver/)) signal(pid, 'SIGHUP');
+  } else return null;
+  return {};
+}
+
+const HURRY = `select pg_wal_replay_resume(), (select count(pg_terminate_backend(pid)) from pg_stat_activity
+  where backend_type = 'client backend' and application_name <> 'geobooth' and xact_start is not null
+    and exists (select from pg_stat_activity where ${IS_CONFLICT})) where pg_is_in_recovery()`;
+
+async function maintain(
+  { resource, session }: Watched,
+  action: KeeperAction,
+): Promise<ActionResult> {
+  if (action.kind === 'obey') return obey(resource, action.task);
+  if (action.kind === 'sync-slots')
+    writeSettings(resource, {
+      sync_replication_slots: action.isOn ? 'on' : null,
+      hot_standby_feedback: action.isOn ? 'on' : null,
+    });
+  else if (action.kind === 'hurry-replay') await session.connection()?.run(HURRY);
+  else if (action.kind === 'checkpoint')
+    await withConnection(resource, ({ run }) => run('checkpoint'));
+  else if (action.kind === 'create-slot')
+    await withConnection(resource, (connection) => createSlot(connection, action.name));
+  else if (action.kind === 'drop-slot') await dropSlot(resource, action.name, true);
+  return {};
+}
+
+/** Whatever writes may take long, and must not block the connection that observes. */
+async function withConnection(
+  server: Server,
+  use: (connection: SqlConnection) => Promise<unknown>,
+): Promise<void> {
+  const connection = await connectLocally(server);
+  await use(connection).finally(connection.close);
+}
+
+const dropSlot = (server: Server, name: string, isForced: boolean): Promise<void> =>
+  withConnection(server, async ({ run }) => {
+    const slot = `pg_replication_slots where slot_name = ${sqlText(name)}`;
+    if (isForced) await run(`select pg_terminate_backend(active_pid, 5000) from ${slot}`);
+    await run(`select pg_drop_replication_slot(slot_name) from ${slot}`);
+  });
+
+async function obey(
+  server: Server,
+  task: Extract<KeeperAction, { kind: 'obey' }>['task'],
+): Promise<ActionResult> {
+  if (task.kind === 'read-files') return { files: configurationFiles(server) };
+  if (task.kind === 'drop-slot') return dropSlot(server, task.name, false).then(() => ({}));
+  const failure = await errorInConfiguration(server, task.changes);
+  if (failure !== null) return { failure };
+  if (task.kind === 'check') return {};
+  const connection = await connectLocally(server);
+  try {
+    const loaded = (): Promise<unknown> => connection.run('select pg_conf_load_time()::text');
+    const before = await loaded();
+    writeSettings(server, task.changes);
+    return (await waitFor(async () => (await loaded()) !== before, RELOAD_MS))
+      ? {}
+      : { failure: 'the file is changed, but the server has not reloaded it' };
+  } finally {
+    connection.close();
+  }
+}
+
+const RELOAD_MS = 10_000;

@@ -1,0 +1,190 @@
+// A database of 1.5 GB under pgbench, with 1 GB of shared buffers, 20 ms between its sites, and an archive in pgBackRest.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { SiteDatabase } from '../../../core/ring/view/databases.ts';
+import { runIp } from '../../lab/lab-host.ts';
+import { otherPostgres } from '../../support/machine.ts';
+import { runCommand } from '../../support/run-command.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import { networkOf } from '../chapter/hosts.ts';
+import {
+  addresses,
+  makeDatabaseHosts,
+  otherThan,
+  PATIENCE,
+  setUpRing,
+  sites,
+  TABLES,
+  type DatabaseHosts,
+  type Name,
+  type Site,
+} from '../postgres/database-hosts.ts';
+
+export const DISK = '/var/lib/postgresql';
+/** The round trip. */
+const DISTANCE_MS = 20;
+export const SUBSCRIBER = '-h /run/postgresql -p 5433';
+
+export interface LargeDatabase {
+  readonly hosts: DatabaseHosts;
+  readonly version: number;
+  /** Runs a script as the user postgres, with the programs of that version. */
+  readonly asPostgres: (host: Name, script: string) => Promise<string>;
+  readonly dispose: () => Promise<void>;
+}
+
+const SETTINGS = `listen_addresses = '*'
+unix_socket_directories = '/run/postgresql'
+shared_buffers = 1GB
+wal_compression = lz4
+archive_mode = on
+archive_command = 'pgbackrest --stanza=db archive-push %p'`;
+
+/** Debian's pgBackRest does not know version 18, but the parts of the files that it reads are the same. */
+const repositoryFor = (version: number): string => `[global]
+repo1-path=/var/lib/pgbackrest
+repo1-retention-full=2
+lock-path=/run/postgresql/pgbackrest
+start-fast=y
+compress-type=lz4
+[db]
+pg1-path=${DISK}/${version}/main
+${version === 15 ? '' : 'pg-version-force=15'}
+`;
+
+export const toPrimary = `host=${sites.map((site) => addresses[site]).join()} user=postgres dbname=postgres target_session_attrs=read-write sslmode=disable connect_timeout=2 tcp_user_timeout=5000 keepalives_idle=2 keepalives_interval=1`;
+
+/** Version 15 has Debian's layout, and 18 has its configuration in the data directory. */
+export async function makeLargeDatabase(version: number): Promise<LargeDatabase> {
+  const hosts = await makeDatabaseHosts();
+  const bin = version === 15 ? '/usr/lib/postgresql/15/bin' : otherPostgres;
+  const line = await delayBetweenSites(hosts);
+  return {
+    hosts,
+    version,
+    asPostgres: (host, script) =>
+      hosts.say(
+        host,
+        `cd /; runuser -u postgres -- env PATH=${bin}:/usr/bin PGHOST=/run/postgresql bash -e`,
+        script,
+      ),
+    dispose: async () => {
+      for (const site of sites) await hosts.say(site, `fsfreeze -u ${DISK}`).catch(() => undefined);
+      line.stdin.end();
+      await hosts.dispose();
+    },
+  };
+}
+
+async function delayBetweenSites({ router }: DatabaseHosts) {
+  const inRouter = ['--target', String(router.pid), '--net'];
+  // A network is not slowed down by the load of its hosts.
+  const line = spawn('nsenter', [
+    ...inRouter,
+    'nice',
+    '-n',
+    '-15',
+    'perl',
+    'test/lab/delay-line.pl',
+    String(DISTANCE_MS / 2),
+  ]);
+  await once(line.stdout, 'data');
+  await runCommand('nsenter', [
+    ...inRouter,
+    'sysctl',
+    '-w',
+    'net.ipv4.conf.all.rp_filter=0',
+    'net.ipv4.conf.delay.rp_filter=0',
+  ]);
+  await runIp(router, [
+    'link set delay txqueuelen 10000 up',
+    'route add default dev delay table 7',
+    ...sites.map(
+      (site) =>
+        `rule add iif ${networkOf(addresses[site])} to ${addresses[otherThan(site)]} table 7`,
+    ),
+  ]);
+  return line;
+}
+
+export const imageOf = (hosts: DatabaseHosts, site: Site): string =>
+  `${hosts.folderOf(site)}/postgresql.img`;
+
+export async function setUpLargeDatabase({
+  hosts,
+  version,
+  asPostgres,
+}: LargeDatabase): Promise<void> {
+  const [one, two] = sites;
+  const data = `${DISK}/${version}/main`;
+  const config = version === 15 ? '/etc/postgresql/15/main' : data;
+  const start = `pg_ctl start -D ${config} -l /var/log/postgresql/first.log`;
+  for (const host of [...sites, 'client'] as const)
+    await hosts.say(host, 'cat >/etc/pgbackrest/pgbackrest.conf', repositoryFor(version));
+  for (const site of sites) {
+    const image = imageOf(hosts, site);
+    await hosts.say(
+      site,
+      `truncate -s 7G ${image} && mkfs.ext4 -q -m 0 ${image} && mount -o loop ${image} ${DISK} && chown postgres: ${DISK}`,
+    );
+    await (version === 15
+      ? hosts.say(site, 'pg_createcluster 15 main -- --no-sync')
+      : asPostgres(
+          site,
+          `initdb -N -D ${data}; echo ${otherPostgres}/postgres >${data}/postmaster.opts`,
+        ));
+  }
+  await asPostgres(
+    one,
+    `echo "${SETTINGS}\nwal_level = ${version === 15 ? 'replica' : 'logical'}" >>${config}/postgresql.conf
+    echo 'host all all ${addresses.client}/32 trust' >>${config}/pg_hba.conf
+    ${start} -o '-c wal_level=minimal -c max_wal_senders=0 -c archive_mode=off -F'
+    pgbench -i -q -s 100; psql -c '${TABLES}'; pg_ctl stop -t 300 -D ${data}; ${start}
+    pgbackrest --stanza=db stanza-create`,
+  );
+  await setUpRing(hosts, 'expire=20 renewal-freq=5 timeout=1 retries=3');
+  await hosts.say(one, `geo postgres primary db --pgdata ${data}`);
+  await asPostgres(one, 'pgbackrest --stanza=db backup --type=full');
+  await hosts.say(two, `geo postgres standby db --replace-data --pgdata ${data}`);
+  if (version >= 17) {
+    await hosts.sql(one, 'create publication changes for table commits, pgbench_history');
+    await asPostgres(
+      'client',
+      `initdb -N -D ${DISK}/subscriber
+      pg_ctl start -D ${DISK}/subscriber -l ${DISK}/subscriber.log -o '-p 5433 -k /run/postgresql -F -c wal_retrieve_retry_interval=1s -c wal_receiver_status_interval=1s'
+      pg_dump -d '${toPrimary}' --schema-only --no-privileges -t commits -t pgbench_history | psql ${SUBSCRIBER}
+      psql ${SUBSCRIBER} -c "create subscription changes connection '${toPrimary}' publication changes with (failover = true)"`,
+    );
+  }
+  await hosts.startWriter();
+  await hosts.nextCommit(one);
+}
+
+/** It connects again after each failure, until the client loses its power. */
+export const startPgbench = ({ asPostgres }: LargeDatabase, options: string): Promise<string> =>
+  asPostgres(
+    'client',
+    `for i in $(seq 3000); do pgbench -n -M prepared -T 3600 ${options} '${toPrimary}' || sleep 1; done >/dev/null 2>&1 </dev/null &`,
+  );
+
+/** Waits until a failover would lose neither a commit nor a slot, and returns the site of the primary. */
+export const untilProtected = ({ hosts }: LargeDatabase): Promise<Site> =>
+  waitUntil(
+    'the database to be protected',
+    async () => {
+      const text = await hosts.say('arbitrator-node', 'geo postgres status db --json');
+      const status = JSON.parse(text) as {
+        level: string;
+        holder: string;
+        sites: SiteDatabase[];
+        findings: object[];
+      };
+      const isInSync =
+        status.sites.some(({ replication }) => replication === 'sync') &&
+        status.sites.every(({ version }) => version !== undefined);
+      if (status.level !== 'protected' || !isInSync || status.findings.length > 0)
+        throw new Error(JSON.stringify(status));
+      return sites.find((site) => addresses[site] === status.holder);
+    },
+    { timeoutMs: 3 * PATIENCE.timeoutMs, everyMs: 2000 },
+  );

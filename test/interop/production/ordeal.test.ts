@@ -1,0 +1,153 @@
+/** A realistic database goes through 30 moves, restarts and faults in a random order, without an operator. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { seededRandom } from '../../../core/base/random.ts';
+import { describeWith } from '../../support/requirements.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import {
+  longestGapMs,
+  lostCommits,
+  PATIENCE,
+  sites,
+  twoPrimariesMs,
+  type Site,
+} from '../postgres/database-hosts.ts';
+import { databaseEvents } from './events.ts';
+import {
+  DISK,
+  makeLargeDatabase,
+  setUpLargeDatabase,
+  startPgbench,
+  SUBSCRIBER,
+  untilProtected,
+  type LargeDatabase,
+} from './large-database.ts';
+
+const needs = [
+  'linux',
+  'root',
+  'namespaces',
+  'nft',
+  'geobooth-build',
+  'postgresql',
+  'other-postgresql',
+  'pgbackrest',
+] as const;
+const SEED = Number(process.env['GEOBOOTH_POSTGRES_SEED'] ?? 1);
+const LONG = { timeout: 900_000 };
+const GREEN_MS_MAX = 30_000;
+const CONTENT = `select (select count(*) || ' ' || md5(string_agg(id, '' order by id collate "C")) from commits), count(*), sum(delta) from pgbench_history`;
+const ACCOUNTS = 'select count(*), sum(abalance::numeric * aid) from pgbench_accounts';
+
+for (const version of [15, 18])
+  describeWith(needs, `PostgreSQL ${version} in production`, () => {
+    const random = seededRandom(SEED * 100 + version);
+    const all = Object.entries(databaseEvents);
+    const drawn = [...all, ...all]
+      .map((one) => [random.next(), one] as const)
+      .toSorted(([a], [b]) => a - b)
+      .map(([, one]) => one);
+    const greenAtMs: number[] = [];
+    const watch = new AbortController();
+    let database: LargeDatabase;
+    let primary: Site = sites[0];
+    let hasFailed = false;
+
+    async function watchStatus(): Promise<void> {
+      while (!watch.signal.aborted) {
+        const atMs = Date.now();
+        if (
+          /^db +up at/.test((await database.hosts.run('arbitrator-node', 'geo status db')).stdout)
+        )
+          greenAtMs.push(atMs);
+        await pause(3000);
+      }
+    }
+
+    beforeAll(async () => {
+      database = await makeLargeDatabase(version);
+      await setUpLargeDatabase(database);
+      await startPgbench(database, '-c 8 -R 100 --latency-limit 1000');
+      await untilProtected(database);
+      void watchStatus();
+    }, LONG.timeout);
+    afterAll(async () => {
+      watch.abort();
+      await database.dispose();
+    }, LONG.timeout);
+
+    test.for(drawn)('event %#: %s', LONG, async ([name, event], { skip, onTestFailed }) => {
+      const { hosts } = database;
+      skip(hasFailed, 'an earlier event has failed');
+      onTestFailed(async () => {
+        hasFailed = true;
+        const logs = `tail -n 40 ${DISK}/*/*.geobooth/keeper.log; grep -hv 'database system is [nsi]' ${DISK}/*/*.geobooth/server.log /var/log/postgresql/post*.log | tail -n 40; geo status; df ${DISK}`;
+        for (const site of sites) console.log(site, await hosts.say(site, logs).catch(String));
+      });
+      const sinceMs = Date.now();
+      await event(database, primary);
+      const endedMs = Date.now();
+      await waitUntil(
+        'a commit',
+        () =>
+          hosts.writes().some(({ kind, startMs }) => kind === 'commit' && startMs > endedMs + 2000),
+        PATIENCE,
+      );
+      primary = await untilProtected(database);
+      await hosts.nextCommit(primary);
+      expect(await lostCommits(hosts, primary)).toEqual([]);
+      expect(twoPrimariesMs(hosts.writes())).toBe(0);
+      console.log(
+        `${version}, ${name}: no commit for ${longestGapMs(hosts.writes(), sinceMs)} ms, protected after ${Date.now() - sinceMs} ms`,
+      );
+    });
+
+    test('status was never green for long while commits failed', () => {
+      watch.abort();
+      const commits = database.hosts.writes().filter(({ kind }) => kind === 'commit');
+      const longestMs = Math.max(
+        ...greenAtMs.map(
+          (atMs) => atMs - (commits.findLast(({ endMs }) => endMs <= atMs)?.endMs ?? 0),
+        ),
+      );
+      console.log(
+        `${version}: ${commits.length} commits; status said "up" at most ${longestMs} ms after the last one`,
+      );
+      expect(greenAtMs.length).toBeGreaterThan(drawn.length);
+      expect(longestMs).toBeLessThanOrEqual(GREEN_MS_MAX);
+    });
+
+    test(
+      'the first backup with the archive, and any subscriber, have every row',
+      LONG,
+      async () => {
+        const { hosts, asPostgres } = database;
+        await hosts.sql(
+          primary,
+          'alter table commits add check (false) not valid; alter table pgbench_history add check (false) not valid',
+        );
+        const [content, accounts] = [
+          await hosts.sql(primary, CONTENT),
+          await hosts.sql(primary, ACCOUNTS),
+        ];
+        const read = (server: string, query: string) =>
+          asPostgres('client', `psql -At ${server} <<'END'\n${query}\nEND`);
+        if (version >= 17)
+          await expect
+            .poll(() => read(SUBSCRIBER, CONTENT), { timeout: PATIENCE.timeoutMs, interval: 1000 })
+            .toBe(content);
+        await asPostgres(primary, 'pgbackrest --stanza=db check');
+        await Promise.all(sites.map((site) => hosts.cutPower(site)));
+        const data = `${DISK}/${version}/main`;
+        await asPostgres(
+          'client',
+          `mkdir -p ${data}; pgbackrest --stanza=db --archive-mode=off restore; cd ${data}
+        touch postgresql.conf; echo 'local all all trust' >pg_hba.conf; pg_ctl start -t 600 -D ${data} -l ../restored.log -o '-F -B 1GB -c max_wal_size=20GB'`,
+        );
+        await expect
+          .poll(() => read('', 'select pg_is_in_recovery()'), { timeout: 600_000, interval: 1000 })
+          .toBe('f');
+        expect([await read('', CONTENT), await read('', ACCOUNTS)]).toEqual([content, accounts]);
+      },
+    );
+  });

@@ -1,0 +1,67 @@
+/** Draws the plan of a ring that runs a database. */
+import { chance, stream } from '../../../site/simulation/engine/streams.ts';
+import type { Plan, PlanItem } from '../../../site/simulation/plan.ts';
+import { drawPlan, healingMs, type RingShape } from '../draw-plan.ts';
+import { drawWitnessPlan } from '../draw-witness.ts';
+
+export const DATABASE_THEME = 'postgres';
+
+/** Keepers decide several times a second, so these plans are short. */
+const FAULTS_MS = 420_000;
+const CALM_MS = 120_000;
+
+const shape: RingShape = {
+  sizes: [
+    [2, 1],
+    [2, 1],
+    [3, 0],
+    [3, 2],
+  ],
+  leasesMax: 30,
+};
+
+/** They can run the service at two sites, by exceptions that have their own checkers. */
+const LEFT_OUT: ReadonlySet<PlanItem['kind']> = new Set([
+  'forge',
+  'copy',
+  'suspend',
+  'by-hand',
+] as const);
+
+export function drawDatabasePlan(seed: number): Plan {
+  const random = stream(seed, 'database plan');
+  for (;;) {
+    const plan =
+      seed % 4 === 0 ? drawWitnessPlan(random.nextU32()) : drawPlan(random.nextU32(), shape);
+    const [ticket, second] = plan.tickets;
+    if (
+      ticket?.mode !== 'automatic' ||
+      ticket.expireMs > 30_000 ||
+      ticket.prerequisite !== null ||
+      second !== undefined
+    )
+      continue;
+    // A change of the members must not be cut short.
+    const faultsUntilMs = Math.min(plan.faultsUntilMs, FAULTS_MS);
+    if (plan.items.some(({ kind, atMs }) => kind === 'members' && atMs >= faultsUntilMs)) continue;
+    const mayForce = chance(random, 0.2);
+    const items = plan.items
+      .filter(({ atMs, kind }) => atMs < faultsUntilMs && !LEFT_OUT.has(kind))
+      .map((item) => ('isForced' in item && !mayForce ? { ...item, isForced: false } : item));
+    const watch: PlanItem = {
+      atMs: 100,
+      kind: 'automate',
+      host: 'A',
+      ticket: ticket.name,
+      stableMs: 86_400_000,
+    };
+    return {
+      ...plan,
+      seed,
+      hasDatabase: true,
+      items: [watch, ...items],
+      faultsUntilMs,
+      endsAtMs: faultsUntilMs + healingMs(ticket) + CALM_MS,
+    };
+  }
+}

@@ -1,0 +1,255 @@
+/** A small model of a PostgreSQL server: WAL on timelines, synchronous replication, late or ignored reloads, and a slow checkpointer. */
+import { Wal } from '../../../core/api/postgres-notes.ts';
+import type { Random } from '../../../core/base/random.ts';
+import type { KeeperAction } from '../../../site/postgres/decide/actions.ts';
+import type { Following, Inspection, KeeperFacts } from '../../../site/postgres/decide/facts.ts';
+import { NO_STANDBY } from '../../../site/postgres/decide/names.ts';
+import type { Ring } from '../../../site/simulation/engine/ring.ts';
+import { chance, skewed } from '../../../site/simulation/engine/streams.ts';
+import type { CommitLedger } from './ledger.ts';
+import { hasRecord, nextRecord, recordAt, timelineAt, type WalRecord } from './records.ts';
+
+/** Never changed in place, so any earlier value is a snapshot. */
+export interface DataDisk {
+  readonly system: string;
+  readonly last: WalRecord;
+  readonly ownTimeline: number;
+  readonly isCleanPrimary: boolean;
+  readonly names: string;
+}
+
+export interface ServerProcess {
+  role: 'primary' | 'standby';
+  /** The setting in force, and whether the checkpointer has told the backends that it is not empty. */
+  names: string;
+  isWaiting: boolean;
+  following: Following | null;
+  streamedMs: number;
+  readonly senders: Map<Following, { readonly lsn: number; readonly heardMs: number }>;
+  checkpointTimeline: number;
+  acknowledgedLsn: number;
+}
+
+export interface DatabaseSite {
+  readonly name: string;
+  readonly address: string;
+  disk: DataDisk;
+  process: ServerProcess | null;
+  /** Until when each of these faults lasts. */
+  readonly untilMs: Record<'off' | 'broken' | 'typo' | 'checkpointing' | 'lockedOut', number>;
+}
+
+export interface DatabaseWorld {
+  readonly ring: Ring;
+  readonly random: Random;
+  readonly ticket: string;
+  readonly sites: readonly DatabaseSite[];
+  readonly ledger: CommitLedger;
+}
+
+const SENDER_TIMEOUT_MS = 3000;
+
+export const suffers = (
+  { ring }: DatabaseWorld,
+  site: DatabaseSite,
+  fault: keyof DatabaseSite['untilMs'],
+): boolean => ring.time.nowMs() < site.untilMs[fault];
+
+export const startedProcess = (
+  role: ServerProcess['role'],
+  { names, last }: DataDisk,
+): ServerProcess => ({
+  role,
+  names,
+  isWaiting: names !== '',
+  following: null,
+  streamedMs: -Infinity,
+  senders: new Map(),
+  checkpointTimeline: timelineAt(last),
+  acknowledgedLsn: last.lsn,
+});
+
+export function reloadLater(world: DatabaseWorld, site: DatabaseSite): void {
+  const { process } = site;
+  world.ring.time.after(skewed(world.random, 1, 300), () => {
+    if (process !== null && !suffers(world, site, 'typo')) process.names = site.disk.names;
+  });
+}
+
+/** A primary writes, sends and acknowledges. */
+export function runServer(world: DatabaseWorld, site: DatabaseSite): void {
+  const { process } = site;
+  if (process === null) return;
+  if (!suffers(world, site, 'checkpointing')) process.isWaiting = process.names !== '';
+  if (process.role !== 'primary') return;
+  for (const [key, { heardMs }] of process.senders)
+    if (world.ring.time.nowMs() - heardMs > SENDER_TIMEOUT_MS) process.senders.delete(key);
+  if (chance(world.random, 0.7)) site.disk = { ...site.disk, last: nextRecord(site.disk.last) };
+  sendWal(world, site, process);
+  const confirmedBy = (name: string): number =>
+    Math.max(0, ...[...process.senders].map(([key, { lsn }]) => (key.name === name ? lsn : 0)));
+  const lsn = process.isWaiting
+    ? Math.min(...(process.names.match(/geobooth_\w+/g) ?? ['']).map(confirmedBy))
+    : site.disk.last.lsn;
+  if (lsn <= process.acknowledgedLsn) return;
+  process.acknowledgedLsn = lsn;
+  world.ledger.acknowledge(site, recordAt(site.disk.last, lsn));
+}
+
+export function carry(
+  world: DatabaseWorld,
+  from: DatabaseSite,
+  to: DatabaseSite,
+  arrive: () => void,
+): void {
+  if (![from, to].some((one) => suffers(world, one, 'broken')))
+    world.ring.links.carry(from.name, to.name, arrive);
+}
+
+/** Like PostgreSQL, a standby compares only the numbers of timelines and positions. */
+function sendWal(world: DatabaseWorld, from: DatabaseSite, sender: ServerProcess): void {
+  const [{ last, system }, { nowMs }] = [from.disk, world.ring.time];
+  for (const to of world.sites) {
+    const following = to.process?.following;
+    if (following?.host !== from.address) continue;
+    carry(world, from, to, () => {
+      const own = to.disk.last;
+      if (
+        to.process?.following !== following ||
+        to.disk.system !== system ||
+        own.lsn > last.lsn ||
+        timelineAt(recordAt(last, own.lsn)) !== timelineAt(own)
+      )
+        return;
+      if (!hasRecord(last, own)) return world.ledger.confuse(to);
+      [to.disk, to.process.streamedMs] = [{ ...to.disk, last }, nowMs()];
+      carry(world, to, from, () =>
+        sender.senders.set(following, {
+          lsn: Math.max(last.lsn, sender.senders.get(following)?.lsn ?? 0),
+          heardMs: nowMs(),
+        }),
+      );
+    });
+  }
+}
+
+export function stopCleanly(world: DatabaseWorld, site: DatabaseSite): void {
+  if (site.process?.role === 'primary') {
+    site.disk = { ...site.disk, last: nextRecord(site.disk.last), isCleanPrimary: true };
+    sendWal(world, site, site.process);
+  }
+  site.process = null;
+}
+
+export const walOf = ({ system, last }: DataDisk): Wal => ({
+  system,
+  branches: last.branches,
+  end: last.lsn,
+});
+
+export function observeModel(
+  world: DatabaseWorld,
+  site: DatabaseSite,
+): Pick<KeeperFacts, 'data' | 'server' | 'inspection'> {
+  const { disk, process } = site;
+  const [hasTypo, isLockedOut] = [suffers(world, site, 'typo'), suffers(world, site, 'lockedOut')];
+  return {
+    data: {
+      wal: walOf(disk),
+      aims: [],
+      newestTimeline: timelineAt(disk.last),
+      ownTimeline: disk.ownTimeline,
+      isCleanPrimary: disk.isCleanPrimary,
+      written: { names: disk.names, slots: '' },
+    },
+    inspection: {
+      ...quietInspection,
+      ignoresReloads: hasTypo && !isLockedOut,
+      configError: hasTypo ? 'a typing error' : null,
+      checkpointTimeline: process?.checkpointTimeline ?? 0,
+    },
+    server: process && {
+      role: process.role,
+      isOpen: true,
+      usesSlot: false,
+      following: process.following,
+      isStreaming: world.ring.time.nowMs() - process.streamedMs < SENDER_TIMEOUT_MS,
+      login: isLockedOut ? { kind: 'refused', forMs: 5000, why: 'a password' } : null,
+      session: isLockedOut
+        ? null
+        : {
+            names: process.names,
+            isCommitSafe: true,
+            isEnforced: process.isWaiting === (process.names !== ''),
+            hasWaiters: process.role === 'primary' && process.acknowledgedLsn < disk.last.lsn,
+            recordLsn: disk.last.lsn,
+            isReplayHeld: false,
+            senders: [...process.senders].map(([{ name }, { lsn }]) => ({
+              name,
+              isStreaming: true,
+              isAwaited: process.names.split(/\W/).includes(name),
+              hasSlot: false,
+              flushLsn: lsn,
+              replayLsn: lsn,
+            })),
+          },
+    },
+  };
+}
+
+export const quietInspection: Inspection = {
+  version: '18.0',
+  configError: null,
+  ignoresReloads: false,
+  configuration: null,
+  pendingRestart: [],
+  hasUnlogged: false,
+  checkpointTimeline: 1,
+  slots: [],
+  syncsSlots: false,
+  archive: null,
+};
+
+/** What an action does to the server of its site. */
+export function applyToModel(world: DatabaseWorld, site: DatabaseSite, action: KeeperAction): void {
+  const { disk, process } = site;
+  if (action.kind === 'start') {
+    const { waiting } = action;
+    site.disk = {
+      ...disk,
+      isCleanPrimary: false,
+      names: waiting?.names ?? NO_STANDBY,
+      ownTimeline: waiting === null ? disk.ownTimeline : timelineAt(disk.last),
+    };
+    site.process = startedProcess(waiting === null ? 'standby' : 'primary', site.disk);
+    if (waiting !== null) world.ledger.promote(site, disk);
+  } else if (action.kind === 'rewind') {
+    const last = recordAt(disk.last, action.from);
+    world.ledger.rewind(site, last);
+    [site.process, site.disk] = [null, { ...disk, last }];
+  } else if (action.kind === 'stop') stopCleanly(world, site);
+  else if (process !== null) applyToProcess(world, site, process, action);
+}
+
+function applyToProcess(
+  world: DatabaseWorld,
+  site: DatabaseSite,
+  process: ServerProcess,
+  action: KeeperAction,
+): void {
+  if (action.kind === 'follow')
+    [process.following, process.streamedMs] = [action.following, -Infinity];
+  if (action.kind === 'checkpoint') process.checkpointTimeline = timelineAt(site.disk.last);
+  if (action.kind === 'promote') {
+    world.ledger.promote(site, site.disk);
+    site.disk = {
+      ...site.disk,
+      last: nextRecord(site.disk.last, action.timeline),
+      ownTimeline: action.timeline,
+    };
+    [process.role, process.acknowledgedLsn] = ['primary', site.disk.last.lsn];
+  }
+  if (action.kind !== 'promote' && action.kind !== 'wait-for') return;
+  site.disk = { ...site.disk, names: action.waiting.names };
+  reloadLater(world, site);
+}
