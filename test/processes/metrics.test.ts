@@ -126,6 +126,28 @@ describeWith(['linux', 'geobooth-build', 'promtool'], 'metrics of a ring', () =>
     await set('geobooth:replica', `${other} catching-up 4096`);
     await until(holder, `copy_lag_bytes{ticket="t",site="${other}"} 4096`);
     await until(holder, `copy_behind{ticket="t",site="${other}"} 1`);
+    const database = {
+      role: 'standby',
+      version: '18.0',
+      timeline: 2,
+      replayLagBytes: 7,
+      archiver: { state: 'idle', waitingFiles: 0 },
+      pendingRestart: [],
+      slots: [{ name: 'cdc', kind: 'logical', isActive: false, keptBytes: 9 }],
+    };
+    const report = {
+      resource: 'database',
+      summary: { database, takeoverMs: 0 },
+      obstacles: [],
+      warnings: [],
+      replicas: [],
+    };
+    await ask(ring, 3 - holder, {
+      command: 'keeper',
+      from: ring.idOf(holder),
+      text: JSON.stringify({ ticket: TICKET, report }),
+    });
+    await until(holder, `database_slot_kept_bytes{ticket="t",site="${other}",slot="cdc"} 9`);
     const text = await textAt(holder);
     await set('geobooth:copy', `current ${other}`);
     return text;

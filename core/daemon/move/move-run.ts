@@ -1,7 +1,7 @@
 /** Carries out one move: observes both sites for `moveProcedure`, and sends its requests. */
 import type { Dial } from '../../client/dial.ts';
 import type { RingMember } from '../../ring/config/model.ts';
-import { KeeperRequest } from '../../ring/member/keeper-requests.ts';
+import type { KeeperRequest } from '../../ring/member/keeper-requests.ts';
 import type { Member, Moment } from '../../ring/member/model.ts';
 import type { Defer } from '../../ring/member/ports.ts';
 import { holderOf } from '../../ring/move/known-holder.ts';

@@ -3,11 +3,12 @@ import { createHash } from 'node:crypto';
 import { Check } from 'typebox/schema';
 import { parseJson } from '../../base/json.ts';
 import { copiesDocument } from '../../ring/member/copies-document.ts';
-import { keeperEssence, KeeperReport } from '../../ring/member/keeper-report.ts';
+import type { KeeperReport } from '../../ring/member/keeper-report.ts';
+import { keeperEssence } from '../../ring/member/keeper-report.ts';
+import type { KeeperView } from '../../ring/member/keeper-requests.ts';
 import {
   KEEPER_WAIT_MS,
   KeeperRequest,
-  KeeperView,
   type ComingMove,
 } from '../../ring/member/keeper-requests.ts';
 import type { TicketSlot } from '../../ring/member/model.ts';

@@ -82,6 +82,8 @@ export async function errorInConfiguration(
     const args = [
       '-C',
       majorVersion(server) < 15 ? 'port' : 'shared_memory_size',
+      '-D',
+      folder,
       '-c',
       `config_file=${config}`,
       '-c',

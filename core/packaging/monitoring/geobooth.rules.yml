@@ -91,6 +91,22 @@ groups:
           summary: 'The data of ticket {{ $labels.ticket }} at {{ $labels.site }} is behind'
           description: 'That site lacks writes, so it would not take over, and the newest data has one copy less. On any member, "geo status {{ $labels.ticket }}" says how far it is behind, and whether it is catching up.'
 
+      - alert: DatabaseNeedsAttention
+        expr: max by (ring, state) (geobooth_findings{state=~"archive-failing|archive-gap|slot-keeps-wal|slot-not-synced|restart-pending|database-differs|database-misconfigured|keeper-failing|keeper-locked-out|data-ahead"}) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'A database reports {{ $labels.state }}'
+          description: 'Its backups, its disk space or its next failover may be at risk. On any member, "geo status" names the site and says what to do.'
+
+      - alert: DatabaseReplayLags
+        expr: geobooth_database_replay_lag_bytes > 2 ^ 30 and on (ring, instance, ticket) geobooth_ticket_held == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The standby of ticket {{ $labels.ticket }} at {{ $labels.site }} has more than 1 GB of WAL to replay'
+          description: 'A failover would have to replay it first. A long query or a paused replay may be the cause. On any member, "geo postgres status {{ $labels.ticket }}" shows the lag.'
+
       # A cleanup resets the number, which increase takes for a restart.
       - alert: ResourceFailing
         expr: increase(geobooth_resource_failures[15m]) > 0

@@ -11,7 +11,7 @@ import { type DurableTicket, type TicketState, initialState } from '../ticket/st
 import type { AuthKey } from '../wire/authentication.ts';
 import { type FreshnessMemory, emptyFreshness } from '../wire/replay-protection.ts';
 import type { RefusalReason, SenderInfo } from '../wire/message.ts';
-import { KeeperReport } from './keeper-report.ts';
+import type { KeeperReport } from './keeper-report.ts';
 import type { Replica } from './replica.ts';
 import type { GeoAttribute } from './geo-attributes.ts';
 import { COMMIT_MARGIN_MS_INITIAL } from './commit-margin.ts';

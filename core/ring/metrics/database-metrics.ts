@@ -1,6 +1,6 @@
 /** Makes the metrics of the databases at all sites. */
-import { SiteDatabase } from '../view/databases.ts';
-import { Readiness } from '../view/explanation.ts';
+import type { SiteDatabase } from '../view/databases.ts';
+import type { Readiness } from '../view/explanation.ts';
 import type { Metrics, Series } from './families.ts';
 
 export function databaseMetrics({ tickets }: Readiness): Metrics {

@@ -1,7 +1,7 @@
 /** A database does everything slow before a move stops it, while its clients still write. */
-import { KeeperSummary } from '../member/keeper-report.ts';
+import type { KeeperSummary } from '../member/keeper-report.ts';
 import type { SiteReadiness } from '../readiness/site-readiness.ts';
-import { SiteTicketReport } from '../report/member-report.ts';
+import type { SiteTicketReport } from '../report/member-report.ts';
 import { isUp } from '../report/resource-report.ts';
 import type { MoveFacts, MoveOrder, Side } from './model.ts';
 

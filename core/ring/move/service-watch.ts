@@ -90,7 +90,9 @@ export function serviceFailure(
   if (!report.isHeldHere || isLeftToOperator(report)) return null;
   if (report.keeper?.declines === true)
     return { resource: 'the database', why: 'must not run with the data here' };
-  if (watch.hasTried) return null;
+  // Keepers observe whether a database could commit, also at the target, so such a move is no blind attempt.
+  if (watch.hasTried && !report.obstacles.some(({ code }) => code === 'database-stalled'))
+    return null;
   const down = missing(report);
   const dead = down.find(({ isFinal }) => isFinal === true);
   if (dead !== undefined) return { resource: dead.id, why: 'cannot be restarted here' };

@@ -1,7 +1,8 @@
 /** Combines what the members say about the copies of a ticket's data, and puts it into words. */
 import { sizeText } from '../../base/byte-size.ts';
 import { type Copy, copyAt } from '../report/copy-report.ts';
-import { SiteTicketReport, ticketIn, type Obstacle } from '../report/member-report.ts';
+import type { SiteTicketReport } from '../report/member-report.ts';
+import { ticketIn, type Obstacle } from '../report/member-report.ts';
 import type { SeenMember } from './reachability.ts';
 import type { TicketDocument } from '../report/ring-documents.ts';
 import type { RingVotes } from './ring-votes.ts';

@@ -1,6 +1,6 @@
 /** Adds what the keeper of a database knows to what the cluster knows. The cluster sees only whether the server runs. */
 import type { Instant } from '../../base/instant.ts';
-import { KeeperReport } from '../member/keeper-report.ts';
+import type { KeeperReport } from '../member/keeper-report.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { NO_FLOOR } from '../wire/floor.ts';
 import type { ClusterTicketReport, Obstacle } from './member-report.ts';
@@ -26,31 +26,45 @@ export function withKeeper(
   slot: TicketSlot,
   { now }: Moment,
 ): ClusterTicketReport {
-  const { resources, obstacles, warnings = [] } = cluster;
+  const { resources, obstacles } = cluster;
   const id = slot.keeper?.report.resource;
   // After a restart of the daemon, only the floor shows that there is a keeper to wait for.
   if (id === undefined && (slot.state.floor?.value ?? NO_FLOOR) === NO_FLOOR) return cluster;
   const own = resources.find((one) =>
     id === undefined ? one.state === 'promoted' || one.isUnpromoted === true : one.id === id,
   );
-  if (own === undefined || own.isSwitchedOff === true) return cluster;
-  const isActive = own.state === 'started' || own.state === 'promoted';
+  // A cluster that does not answer lists no resource, but the keepers still depend on each other's notes.
+  if (own === undefined ? resources.length > 0 : own.isSwitchedOff === true) return cluster;
+  const isActive = own?.state === 'started' || own?.state === 'promoted';
   const report = recentKeeperReport(slot, now);
   if (report === undefined)
     return isActive && now - (member.servesSince ?? now) >= SILENT_MS
       ? { ...cluster, obstacles: [...obstacles, silent] }
       : cluster;
-  const { outage, summary } = report;
+  return overlaid(cluster, report, isActive);
+}
+
+function overlaid(
+  cluster: ClusterTicketReport,
+  { resource, outage, summary, obstacles, warnings }: KeeperReport,
+  isActive: boolean,
+): ClusterTicketReport {
   return {
     ...cluster,
     keeper: summary,
-    resources: resources.map((one) =>
-      one === own && isActive && outage !== undefined
+    resources: cluster.resources.map((one) =>
+      one.id === resource && isActive && outage !== undefined
         ? { ...one, state: 'started', isUnpromoted: true, wrong: outage }
         : one,
     ),
-    obstacles: [...report.obstacles, ...obstacles],
-    warnings: [...report.warnings, ...warnings],
+    // The cluster knows of a refusal only as a promotion score.
+    obstacles: [
+      ...obstacles,
+      ...cluster.obstacles.filter(
+        ({ code }) => summary.declines !== true || code !== 'resource-held-back',
+      ),
+    ],
+    warnings: [...warnings, ...(cluster.warnings ?? [])],
   };
 }
 

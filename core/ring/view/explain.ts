@@ -17,7 +17,7 @@ import {
 } from './explanation.ts';
 import { pauseText, waitAt } from './gate-text.ts';
 import type { Standing, Trouble } from '../report/named-state.ts';
-import { otherCopies } from '../readiness/copies.ts';
+import { otherCopies, type CopyFacts } from '../readiness/copies.ts';
 import { failoverOutlook, PAUSED, votesWithoutReport } from '../readiness/failover-outlook.ts';
 import { FENCED } from './leftovers.ts';
 import { levelOf } from './level.ts';
@@ -230,7 +230,6 @@ function ticketState(
   const failover = failoverOutlook(facts);
   const hasQuorum = ring.spare >= 0;
   const standing = standingOf(ticket, holder, ring);
-  const copies = otherCopies(facts);
   const findings = ticketFindings(facts, standing, standby);
   const stopping = findings.flatMap(({ code, member }) =>
     code === 'still-stopping' ? (member ?? []) : [],
@@ -253,7 +252,7 @@ function ticketState(
     verdict,
     level: levelOf(verdict, failover, facts),
     failover,
-    ...(copies.length === 0 ? {} : { copies }),
+    ...copiesOf(facts),
     ...databasesOf(facts),
     holder: ticket.leader,
     ...(ticket.withoutQuorum === undefined ? {} : { withoutQuorum: ticket.withoutQuorum }),
@@ -368,3 +367,8 @@ const unknownSince = (standing: Standing, { cutOff }: RingState) =>
   standing === 'holder-silent' && cutOff !== null
     ? { unknownSinceEpochMs: cutOff.sinceEpochMs }
     : {};
+
+function copiesOf(facts: CopyFacts): Pick<Readiness['tickets'][number], 'copies'> {
+  const copies = otherCopies(facts);
+  return copies.length === 0 ? {} : { copies };
+}

@@ -1,5 +1,5 @@
 /** What a keeper can decide to do. */
-import { KeeperTask, Wal } from '../../../core/api/postgres-notes.ts';
+import type { KeeperTask, Wal } from '../../../core/api/postgres-notes.ts';
 import type { WantedCopy } from '../../../core/ring/wire/extended-requests.ts';
 import type { Following, Upstream, Waiting } from './facts.ts';
 

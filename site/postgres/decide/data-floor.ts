@@ -1,5 +1,5 @@
 /** What the keepers store in the floor of the ring. It is a stored format (docs/protocol.md#the-floor). */
-import { Wal } from '../../../core/api/postgres-notes.ts';
+import type { Wal } from '../../../core/api/postgres-notes.ts';
 import { contains, type Position } from './wal.ts';
 
 /** Every current site has the position on disk. Each position is 0 if there is none. */

@@ -1,6 +1,6 @@
 /** Describes the server for the daemon and for the other keepers. */
-import { KeeperNote } from '../../../core/api/postgres-notes.ts';
-import { DatabaseFacts, KeeperReport } from '../../../core/ring/member/keeper-report.ts';
+import type { KeeperNote } from '../../../core/api/postgres-notes.ts';
+import type { DatabaseFacts, KeeperReport } from '../../../core/ring/member/keeper-report.ts';
 import type { ArchiveFacts } from './facts.ts';
 import { isAboutToStop } from './orders.ts';
 import { replicasOf } from './replication.ts';

@@ -1,5 +1,5 @@
 /** Everything that a keeper observes before it decides. The ring's record and the outcomes are older than all the rest. */
-import { Configuration, KeeperOrder, Wal } from '../../../core/api/postgres-notes.ts';
+import type { Configuration, KeeperOrder, Wal } from '../../../core/api/postgres-notes.ts';
 import type { Outcome } from './actions.ts';
 import type { RingRecord } from './ring-record.ts';
 import type { Branch } from './wal.ts';

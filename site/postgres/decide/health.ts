@@ -4,7 +4,6 @@ import { namesIn } from '../../../core/ring/report/named-state.ts';
 import { actionTable } from './actions.ts';
 import type { Data, RunningServer, SessionFacts } from './facts.ts';
 import { newCopyCommand } from './judge-data.ts';
-import { FAILURE_KEPT_MS } from './outcomes.ts';
 import { commonLsn } from './primary.ts';
 import { lastedMs, type KeeperRound } from './round.ts';
 import { isResting } from './standby.ts';
@@ -73,7 +72,7 @@ export function failureOfServer(round: KeeperRound, isPromoting: boolean): strin
 
 /** Whatever the keeper cannot do or cannot see. */
 export function findTroubles(round: KeeperRound): void {
-  const { server, inspection, memory, nowMs, obstacles, warnings, setup } = round;
+  const { server, inspection, obstacles, warnings, setup } = round;
   const { configError = null, pendingRestart = [] } = inspection ?? {};
   if (configError !== null)
     obstacles.push({
@@ -97,12 +96,16 @@ export function findTroubles(round: KeeperRound): void {
       message: `the server needs a restart for: ${pendingRestart.join(', ')}`,
       next: `geo postgres restart ${setup.ticket}`,
     });
-  for (const kind of namesIn(actionTable)) {
+  findFailingActions(round);
+}
+
+function findFailingActions({ memory, warnings }: KeeperRound): void {
+  for (const kind of namesIn(memory.failures)) {
     const failure = memory.failures[kind];
+    // A promotion reads the archive only once.
     if (
       failure !== undefined &&
-      nowMs - failure.firstMs >= PERSISTENT_MS &&
-      nowMs - failure.lastMs < FAILURE_KEPT_MS
+      (failure.lastMs - failure.firstMs >= PERSISTENT_MS || kind === 'find-timeline')
     )
       warnings.push({
         code: 'keeper-failing',

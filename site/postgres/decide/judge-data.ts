@@ -1,5 +1,5 @@
 /** Decides whether the data of this site may become the primary. */
-import { Wal } from '../../../core/api/postgres-notes.ts';
+import type { Wal } from '../../../core/api/postgres-notes.ts';
 import { meetsFloor, type DataFloor } from './data-floor.ts';
 import type { DataFault, KeeperFacts } from './facts.ts';
 import type { Site } from './ring-record.ts';

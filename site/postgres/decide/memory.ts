@@ -1,5 +1,5 @@
 /** What a keeper remembers from one step to the next. A new keeper starts without any of it, and is safe nevertheless. */
-import { KeeperNote, KeeperOrder } from '../../../core/api/postgres-notes.ts';
+import type { KeeperNote, KeeperOrder } from '../../../core/api/postgres-notes.ts';
 import type { KeeperAction, Lane } from './actions.ts';
 import type { Waiting } from './facts.ts';
 

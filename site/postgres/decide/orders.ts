@@ -1,4 +1,5 @@
 /** Takes the orders of `geo postgres`, and restarts the server for them. */
+import type { KeeperMemory } from './memory.ts';
 import { endOrder } from './outcomes.ts';
 import { begin, hasCheckpoint, lastedMs, type KeeperRound } from './round.ts';
 
@@ -6,12 +7,19 @@ import { begin, hasCheckpoint, lastedMs, type KeeperRound } from './round.ts';
 const LEAVE_MS = 10_000;
 
 export function obeyOrders(round: KeeperRound): void {
-  const { memory, order, setup, server, intent } = round;
+  const { memory, order, setup } = round;
   if (memory.order === null && order?.after === (memory.reply?.id ?? setup.run))
     memory.order = order;
   if (memory.order === null) return;
-  const { id, task, hasStopped = false } = memory.order;
-  if (task.kind !== 'restart') return void begin(round, { kind: 'obey', task });
+  const { task } = memory.order;
+  if (task.kind === 'restart') restartServer(round, memory.order);
+  else begin(round, { kind: 'obey', task });
+}
+
+/** After the stop, the usual rules start the server again in the role that the cluster wants. */
+function restartServer(round: KeeperRound, order: NonNullable<KeeperMemory['order']>): void {
+  const { memory, server, intent } = round;
+  const { id, hasStopped = false } = order;
   if (memory.failure !== null) return endOrder(round, { failure: memory.failure });
   if (memory.running.main !== undefined) return;
   if (hasStopped)
@@ -19,7 +27,7 @@ export function obeyOrders(round: KeeperRound): void {
       ? endOrder(round, {})
       : undefined;
   if (hasCheckpoint(round, id) && mayStop(round) && begin(round, { kind: 'stop' }))
-    memory.order = { ...memory.order, hasStopped: true };
+    memory.order = { ...order, hasStopped: true };
   else if (memory.failures.checkpoint?.lastMs === round.nowMs)
     endOrder(round, { failure: memory.failures.checkpoint.why });
 }

@@ -1,19 +1,28 @@
 /** Notes what the actions of earlier steps have achieved. */
+import { namesIn } from '../../../core/ring/report/named-state.ts';
 import type { WantedCopy } from '../../../core/ring/wire/extended-requests.ts';
 import { actionTable, type ActionResult, type KeeperAction, type Outcome } from './actions.ts';
 import { unmarked, type Promotion } from './memory.ts';
 import { noteStandby, standbyAt, type KeeperRound } from './round.ts';
 
-/** A failure that has not been repeated for this long is history. */
-export const FAILURE_KEPT_MS = 40_000;
+const REPEATED_WITHIN_MS = 10_000;
+
+/** An action that has failed, and is not tried again, is no longer needed. */
+export function forgetOldFailures({ memory, nowMs }: KeeperRound): void {
+  for (const kind of namesIn(memory.failures)) {
+    const [lane, , pauseMs] = actionTable[kind];
+    const isOld = nowMs - (memory.failures[kind]?.lastMs ?? nowMs) > pauseMs + REPEATED_WITHIN_MS;
+    if (isOld && memory.running[lane]?.kind !== kind)
+      memory.failures = { ...memory.failures, [kind]: undefined };
+  }
+}
 
 export function noteOutcome(round: KeeperRound, outcome: Outcome): void {
   const { memory, nowMs } = round;
   const { action, failure } = outcome;
   const [lane, , pauseMs] = actionTable[action.kind];
   const before = memory.failures[action.kind];
-  const firstMs =
-    before !== undefined && nowMs - before.lastMs < FAILURE_KEPT_MS ? before.firstMs : nowMs;
+  const firstMs = before?.firstMs ?? nowMs;
   memory.running = { ...memory.running, [lane]: undefined };
   if (action.kind === 'obey') return endOrder(round, outcome);
   memory.failures = {

@@ -2,7 +2,7 @@
  * Does the slow parts of a move while clients still write. The primary writes a checkpoint, the target replays it and writes its own,
  * and the primary then writes what has changed meanwhile, so that its shutdown has little left to do.
  */
-import { KeeperSummary } from '../../../core/ring/member/keeper-report.ts';
+import type { KeeperSummary } from '../../../core/ring/member/keeper-report.ts';
 import type { ComingMove } from '../../../core/ring/member/keeper-requests.ts';
 import { hurryReplay } from './promotion.ts';
 import type { Site } from './ring-record.ts';

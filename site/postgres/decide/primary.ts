@@ -2,7 +2,7 @@
 import { archivedLsnOf, watchArchive } from './archive.ts';
 import { floorText, floorToContinue } from './data-floor.ts';
 import type { Data } from './facts.ts';
-import { countedSites, waitingOf, watchStandbys } from './replication.ts';
+import { countedSites, sendersOf, waitingOf, watchStandbys } from './replication.ts';
 import type { RingRecord } from './ring-record.ts';
 import {
   begin,
@@ -110,8 +110,9 @@ function allowRewinds(round: KeeperRound, ring: RingRecord, { wal }: Data): void
   )
     return;
   const isNeeded = ring.others.some(
-    ({ address, note, isAlive, isTooOld }) =>
-      standbyAt(round, address).isMarked && (note?.isLeaving ?? (isAlive && isTooOld)),
+    (site) =>
+      standbyAt(round, site.address).isMarked &&
+      (site.note?.isLeaving ?? (site.isAlive && sendersOf(round, site, timeline).length === 0)),
   );
   if (isNeeded && lastedMs(round, 'leaving') >= RELOAD_AGAIN_MS)
     hasCheckpoint(round, `timeline ${String(timeline)}`);

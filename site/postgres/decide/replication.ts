@@ -3,7 +3,7 @@
  * Commits stop waiting for a site only after a quorum has marked it as behind. The mark is cleared only after they wait for it again,
  * and it has all earlier ones.
  */
-import { KeeperReport } from '../../../core/ring/member/keeper-report.ts';
+import type { KeeperReport } from '../../../core/ring/member/keeper-report.ts';
 import type { WantedCopy } from '../../../core/ring/wire/extended-requests.ts';
 import type { Data, KeeperFacts, Waiting, WalSender } from './facts.ts';
 import { isAwaitedIn, standbyName, waitingForAll } from './names.ts';
@@ -140,6 +140,10 @@ function isWorthWaitingFor(round: KeeperRound, { isAlive, isRemoved, note }: Sit
 const isLockedOut = ({ server }: KeeperRound): boolean =>
   server?.login?.kind === 'refused' && server.login.forMs >= BLIND_MS;
 
+/** The mark is cleared at half of the limit, so that a lag near the limit does not change it all the time. */
+const nearBytes = (maxLagBytes: number | null): number =>
+  maxLagBytes === null ? NEAR_BYTES : maxLagBytes / 2;
+
 function hasJoined(round: KeeperRound, site: Site, data: Data): boolean {
   const {
     nowMs,
@@ -148,17 +152,18 @@ function hasJoined(round: KeeperRound, site: Site, data: Data): boolean {
   const { address } = site;
   const sender = reliableSender(round, site, data);
   const before = standbyAt(round, address);
-  // The mark is cleared at half of the limit, so that a lag near the limit does not change it all the time.
-  const nearBytes = maxLagBytes === null ? NEAR_BYTES : maxLagBytes / 2;
   const isJoining =
-    sender !== undefined && (before.isJoining || data.wal.end - sender.flushLsn <= nearBytes);
+    sender !== undefined &&
+    (before.isJoining || data.wal.end - sender.flushLsn <= nearBytes(maxLagBytes));
   const enforcedSinceMs =
     isJoining && before.isJoining && isEnforced(round, sender, data)
       ? (before.enforcedSinceMs ?? nowMs)
       : null;
   const isProven = nowMs - (enforcedSinceMs ?? nowMs) >= ENFORCED_MS;
-  const isStillAwaited = isJoining && !mayHaveMissedCommits(round, site, data);
-  const joinLsn = isStillAwaited ? (before.joinLsn ?? (isProven ? data.wal.end : null)) : null;
+  const joinLsn =
+    isJoining && !mayHaveMissedCommits(round, site, data)
+      ? (before.joinLsn ?? (isProven ? data.wal.end : null))
+      : null;
   noteStandby(round, address, {
     isJoining,
     enforcedSinceMs,

@@ -1,6 +1,7 @@
 /** What a keeper knows of the ring and of the other keepers. */
-import { KeeperNote } from '../../../core/api/postgres-notes.ts';
-import { KeeperView, type ComingMove } from '../../../core/ring/member/keeper-requests.ts';
+import type { KeeperNote } from '../../../core/api/postgres-notes.ts';
+import type { KeeperView } from '../../../core/ring/member/keeper-requests.ts';
+import { type ComingMove } from '../../../core/ring/member/keeper-requests.ts';
 import { floorOf, type DataFloor } from './data-floor.ts';
 import { slotName } from './names.ts';
 

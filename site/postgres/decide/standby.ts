@@ -1,5 +1,5 @@
 /** The work of the keeper at a standby: it follows the holder of the ticket, after a rewind if their WAL has diverged. */
-import { Wal } from '../../../core/api/postgres-notes.ts';
+import type { Wal } from '../../../core/api/postgres-notes.ts';
 import { hasRescuedWal } from './archive.ts';
 import { meetsFloor } from './data-floor.ts';
 import type { Data, KeeperFacts, RunningServer, Upstream } from './facts.ts';

@@ -2,8 +2,8 @@
  * All decisions of a keeper: observations and the ring's record in, actions out. The keeper process and the simulator both run this
  * function. Start reading here.
  */
-import { KeeperNote } from '../../../core/api/postgres-notes.ts';
-import { KeeperReport } from '../../../core/ring/member/keeper-report.ts';
+import type { KeeperNote } from '../../../core/api/postgres-notes.ts';
+import type { KeeperReport } from '../../../core/ring/member/keeper-report.ts';
 import type { KeeperAction } from './actions.ts';
 import { archiveKeptFiles } from './archive.ts';
 import { databaseFactsOf, knownReplicas, noteOf, takeoverMsOf } from './describe.ts';
@@ -18,7 +18,7 @@ import {
 import { objectionToData } from './judge-data.ts';
 import { unmarked, type KeeperMemory } from './memory.ts';
 import { obeyOrders } from './orders.ts';
-import { noteOutcome } from './outcomes.ts';
+import { forgetOldFailures, noteOutcome } from './outcomes.ts';
 import { prepareMove } from './preparation.ts';
 import { keepPrimary } from './primary.ts';
 import { becomePrimary } from './promotion.ts';
@@ -53,9 +53,7 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
     ...facts,
   };
   const { memory, ring, server } = round;
-  for (const outcome of facts.outcomes) noteOutcome(round, outcome);
-  if (ring !== null) followRing(round, ring);
-  if (server !== null) noteServer(round, server);
+  remember(round);
   const objection = memory.running.main?.kind === 'rewind' ? null : objectionToData(round);
   if (objection !== null) round.obstacles.push(objection);
   obeyOrders(round);
@@ -91,6 +89,14 @@ export const needsExactWal = ({
   ring?.holder?.note?.question !== undefined ||
   outcomes.some(({ upstream }) => upstream !== undefined);
 
+function remember(round: KeeperRound): void {
+  const { outcomes, ring, server } = round;
+  for (const outcome of outcomes) noteOutcome(round, outcome);
+  forgetOldFailures(round);
+  if (ring !== null) followRing(round, ring);
+  if (server !== null) noteServer(round, server);
+}
+
 function followRing(round: KeeperRound, { token, others }: RingRecord): void {
   const { memory } = round;
   if (token !== null && token !== memory.token)
@@ -102,11 +108,12 @@ function followRing(round: KeeperRound, { token, others }: RingRecord): void {
 
 function noteServer({ memory }: KeeperRound, { role }: RunningServer): void {
   if (memory.running.main === undefined) memory.expectsServer = true;
-  if (role === 'primary')
-    [memory.isUnproven, memory.promotion, memory.hindrance] = [false, null, null];
+  if (role !== 'primary') return;
+  [memory.isUnproven, memory.promotion, memory.hindrance] = [false, null, null];
+  memory.failures = { ...memory.failures, 'ask-primary': undefined };
 }
 
-/** Returns why a primary could not commit. */
+/** Returns why the server could not commit, which matters only if the cluster takes it for the primary. */
 function keepServer(round: KeeperRound, objection: KeeperFinding | null): string | null {
   const { memory, intent, data, server } = round;
   const isPromoting =
@@ -114,8 +121,8 @@ function keepServer(round: KeeperRound, objection: KeeperFinding | null): string
   memory.failure ??=
     failureOfServer(round, isPromoting) ??
     (isPromoting && server?.role !== 'primary' ? failureOfPromotion(round, objection) : null);
-  if (memory.failure !== null) return intent === 'primary' ? memory.failure : null;
-  if ('fault' in data) return intent === 'primary' ? data.detail : null;
+  if (memory.failure !== null) return memory.failure;
+  if ('fault' in data) return data.detail;
   archiveKeptFiles(round);
   if (server?.role === 'primary') {
     if (server.isOpen) keepPrimary(round, data, objection === null);
@@ -124,7 +131,7 @@ function keepServer(round: KeeperRound, objection: KeeperFinding | null): string
     return outageOfPrimary(round, server, data);
   }
   keepOtherServer(round, data, isPromoting, objection);
-  return intent === 'primary' ? 'the server is restarting' : null;
+  return 'the server is restarting';
 }
 
 function keepOtherServer(

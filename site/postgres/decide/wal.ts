@@ -1,5 +1,5 @@
 /** Compares the histories of copies. Positions are numbers, which are exact for the first 8 PB of WAL. */
-import { Wal } from '../../../core/api/postgres-notes.ts';
+import type { Wal } from '../../../core/api/postgres-notes.ts';
 
 export type Branch = Wal['branches'][number];
 

@@ -155,11 +155,11 @@ export interface Archive {
   readonly commands: ArchiveCommands | null;
 }
 
-/** Calls `use` with a temporary copy. False: the archive does not have the file, or cannot be read. */
+/** Returns what `use` says of a temporary copy. False: the archive does not have the file, or cannot be read. */
 async function withFetched(
   { server, commands }: Archive,
   name: string,
-  use: (path: string) => void,
+  use: (path: string) => boolean,
   timeoutMs = COMMAND_MS,
 ): Promise<boolean> {
   if (commands === null || commands.fetch === '') return false;
@@ -175,8 +175,7 @@ async function withFetched(
     if (code === null)
       throw new PostgresFailure(`restore_command failed for ${name}: ${lastLines(stderr)}`);
     if (code !== 0 || !hasFile(server, temporary)) return false;
-    asOwner(server.owner, () => use(path));
-    return true;
+    return asOwner(server.owner, () => use(path));
   } finally {
     removeAsOwner(server.owner, path);
   }
@@ -186,7 +185,7 @@ export const isArchived = (
   archive: Archive,
   name: string,
   timeoutMs = COMMAND_MS,
-): Promise<boolean> => withFetched(archive, name, () => undefined, timeoutMs);
+): Promise<boolean> => withFetched(archive, name, () => true, timeoutMs);
 
 /** Puts the segments into pg_wal, up to the first one that the archive lacks. False: that is the first of them. */
 export async function fetchSegments(archive: Archive, names: readonly string[]): Promise<boolean> {
@@ -195,6 +194,7 @@ export async function fetchSegments(archive: Archive, names: readonly string[]):
       flushPath(path);
       renameSync(path, join(dirname(path), name));
       flushPath(dirname(path));
+      return true;
     });
     if (!isFetched) return name !== names[0];
     setArchiveStatus(archive.server, [name], 'done');
@@ -263,11 +263,10 @@ export async function archiveKept(archive: Archive, isArchiveWorking: boolean): 
   const link = join(walFolder(server), 'geobooth-unarchived');
   for (const name of keptFiles(server)) {
     const path = join(keptFolder(server), name);
-    let isSame = false;
-    await withFetched(
+    const isSame = await withFetched(
       archive,
       name,
-      (copy) => (isSame = isHistory(name) || readFileSync(copy).equals(readFileSync(path))),
+      (copy) => isHistory(name) || readFileSync(copy).equals(readFileSync(path)),
     );
     if (!isSame) {
       if (!commands?.store)

@@ -4,7 +4,7 @@ import { readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
-import { Configuration } from '../../../core/api/postgres-notes.ts';
+import type { Configuration } from '../../../core/api/postgres-notes.ts';
 import {
   errorInConfiguration,
   hostSettings,
@@ -138,23 +138,37 @@ export interface InspectionScene {
   readonly lsn: number;
 }
 
+/** A search through many files is repeated less often, so that it takes only this share of the time. */
+const SEARCH_SHARE = 0.005;
 const UNLOGGED_EVERY_MS = 60_000;
 
+/** The search is repeated only after the server has written something. */
+function unloggedWatch(server: Server): (scene: InspectionScene) => Promise<boolean> {
+  let last = { isFound: false, dueMs: 0, lsn: -1 };
+  return async ({ isStandby, lsn, pid }) => {
+    if (isStandby || lsn === last.lsn || (pid !== null && performance.now() < last.dueMs))
+      return last.isFound;
+    const startedMs = performance.now();
+    const isFound = await hasUnloggedTables(server);
+    last = {
+      isFound,
+      lsn,
+      dueMs:
+        startedMs + Math.min(UNLOGGED_EVERY_MS, (performance.now() - startedMs) / SEARCH_SHARE),
+    };
+    return isFound;
+  };
+}
+
 export function inspector(server: Server): (scene: InspectionScene) => Promise<Inspected> {
-  let unlogged = { isFound: false, dueMs: 0, lsn: -1 };
+  const hasUnlogged = unloggedWatch(server);
   let checked: readonly [errors: string, verdict: string | null] = ['', null];
   let commands: ArchiveCommands | null = null;
   return async (scene) => {
-    const { connection, lsn, isStandby, pid } = scene;
-    if (!isStandby && lsn !== unlogged.lsn && (pid === null || performance.now() >= unlogged.dueMs))
-      unlogged = {
-        isFound: await hasUnloggedTables(server),
-        dueMs: performance.now() + UNLOGGED_EVERY_MS,
-        lsn,
-      };
+    const { connection } = scene;
     const catalog = connection && (await rowOf(connection, Catalog, CATALOG));
     const common = {
-      hasUnlogged: unlogged.isFound,
+      hasUnlogged: await hasUnlogged(scene),
       checkpointTimeline: readControl(server).timeline,
     };
     if (catalog === null) {

@@ -124,20 +124,24 @@ async function observeData(
       activity,
       postmaster.isReady && (isStandby || control.state === 'in production'),
     );
-  const limits =
-    postmaster === null
-      ? watched.started?.limits
-      : activity?.isPaused === true
-        ? watched.inspected?.limits
-        : undefined;
   return {
     data,
     server,
-    needsHigherLimits:
-      isStandby && limits !== undefined && isAbove(await controlDetails(resource), limits),
+    needsHigherLimits: isStandby && (await lacksLimits(watched, pid, activity)),
     diskSilentMs: watched.probe(postmaster !== null),
     inspection: watched.inspected,
   };
+}
+
+/** A standby with too low a limit ends, or pauses its replay if it has opened already. */
+async function lacksLimits(
+  { resource, started, inspected }: Watched,
+  pid: number | null,
+  activity: Activity | null,
+): Promise<boolean> {
+  const limits =
+    pid === null ? started?.limits : activity?.isPaused === true ? inspected?.limits : undefined;
+  return limits !== undefined && isAbove(await controlDetails(resource), limits);
 }
 
 function positionsIn(

@@ -32,7 +32,8 @@ import { rewindData } from './rewind.ts';
 import type { RingLink } from './ring-link.ts';
 import { IS_CONFLICT } from './session.ts';
 import { startServer, waitingSettings } from './start-server.ts';
-import { createSlot, upstreamAsker } from './upstream.ts';
+import type { upstreamAsker } from './upstream.ts';
+import { createSlot } from './upstream.ts';
 import { segmentsIn } from './wal-files.ts';
 
 export interface Workplace {
@@ -123,7 +124,7 @@ async function useArchive(
   return {};
 }
 
-const HURRY = `select pg_wal_replay_resume(), (select count(pg_terminate_backend(pid)) from pg_stat_activity
+const HURRY = `select case when pg_is_wal_replay_paused() then pg_wal_replay_resume() end, (select count(pg_terminate_backend(pid)) from pg_stat_activity
   where backend_type = 'client backend' and application_name <> 'geobooth' and xact_start is not null
     and exists (select from pg_stat_activity where ${IS_CONFLICT})) where pg_is_in_recovery()`;
 

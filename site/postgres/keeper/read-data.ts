@@ -1,6 +1,6 @@
 /** Reads from the files of a server what its data is. */
 import { existsSync, statSync } from 'node:fs';
-import { Wal } from '../../../core/api/postgres-notes.ts';
+import type { Wal } from '../../../core/api/postgres-notes.ts';
 import type { ControlDetails, ControlFile } from '../../../core/host/postgres/control-file.ts';
 import { asOwner, readAsOwner } from '../../../core/host/postgres/owner.ts';
 import { rewindMark, writtenSettings } from '../../../core/host/postgres/replication-settings.ts';

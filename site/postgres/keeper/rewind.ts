@@ -3,7 +3,7 @@ import { closeSync, createReadStream, createWriteStream, openSync } from 'node:f
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { Wal } from '../../../core/api/postgres-notes.ts';
+import type { Wal } from '../../../core/api/postgres-notes.ts';
 import { siteFilesIn, siteFilesShelf } from '../../../core/host/postgres/configuration.ts';
 import {
   asOwner,

@@ -11,12 +11,10 @@ import { resolveHere } from '../../../core/client/here/here.ts';
 import { type Resource } from '../resource.ts';
 import { reasonOf } from '../../../core/host/postgres/owner.ts';
 import { PostgresFailure } from '../../../core/host/postgres/server.ts';
-import { keeperEssence, KeeperReport } from '../../../core/ring/member/keeper-report.ts';
-import {
-  KEEPER_WAIT_MS,
-  KeeperRequest,
-  KeeperView,
-} from '../../../core/ring/member/keeper-requests.ts';
+import type { KeeperReport } from '../../../core/ring/member/keeper-report.ts';
+import { keeperEssence } from '../../../core/ring/member/keeper-report.ts';
+import type { KeeperRequest, KeeperView } from '../../../core/ring/member/keeper-requests.ts';
+import { KEEPER_WAIT_MS } from '../../../core/ring/member/keeper-requests.ts';
 import type { AuthKey } from '../../../core/ring/wire/authentication.ts';
 import type { WantedCopy } from '../../../core/ring/wire/extended-requests.ts';
 import { isReplicaState } from '../../../core/ring/wire/replica-states.ts';

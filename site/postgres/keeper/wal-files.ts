@@ -1,7 +1,7 @@
 /** The names of the files in pg_wal, and the history that they make up. */
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
-import { Wal } from '../../../core/api/postgres-notes.ts';
+import type { Wal } from '../../../core/api/postgres-notes.ts';
 import type { ControlDetails, ControlFile } from '../../../core/host/postgres/control-file.ts';
 import { asOwner, listAsOwner, readAsOwner } from '../../../core/host/postgres/owner.ts';
 import { type Server, walFolder } from '../../../core/host/postgres/server.ts';

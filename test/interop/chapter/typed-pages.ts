@@ -47,6 +47,9 @@ export const postgresPage = ['Set it up', 'Rehearse a failover'].flatMap((title)
   linesOf(sectionOf('docs/postgresql.md', title), hostNames),
 );
 
+export const operationsSection = (title: string) =>
+  linesOf(sectionOf('docs/postgresql-operations.md', title), [...hostNames, 'client' as const]);
+
 export const lastSitePage = linesOf(sectionOf('docs/last-site.md', 'Run the service'), hostNames);
 
 export const witnessPage = linesOf(sectionOf('docs/witness.md', 'Add a witness'), hostNames);

@@ -4,7 +4,11 @@ import { join, resolve } from 'node:path';
 import { waitUntil } from '../../support/wait-until.ts';
 import { chapterAddresses, hostNames, makeHosts, type Hosts } from '../chapter/hosts.ts';
 
-export const addresses = { ...chapterAddresses, client: '192.168.33.100' } as const;
+export const addresses = {
+  ...chapterAddresses,
+  client: '192.168.33.100',
+  'cluster2-node2': '192.168.22.102',
+} as const;
 export type Name = keyof typeof addresses;
 export const sites = ['cluster1-node1', 'cluster2-node1'] as const;
 export type Site = (typeof sites)[number];
@@ -35,8 +39,8 @@ export interface DatabaseHosts extends Hosts<Name> {
 
 export const PATIENCE = { timeoutMs: 120_000, everyMs: 250 };
 
-export async function makeDatabaseHosts(): Promise<DatabaseHosts> {
-  const hosts = await makeHosts(addresses, [...hostNames, 'client']);
+export async function makeDatabaseHosts(...further: readonly Name[]): Promise<DatabaseHosts> {
+  const hosts = await makeHosts(addresses, [...hostNames, 'client', ...further]);
   for (const unit of ['booth@.service', 'geobooth-host.service']) {
     const text = readFileSync(`core/packaging/units/${unit}`, 'utf8');
     for (const host of hostNames) hosts.write(host, `etc-systemd-system/${unit}`, text);
@@ -93,12 +97,19 @@ pg_ctlcluster $version main start`;
 }
 
 /** The lines of Getting started, with the ticket `db`. */
-export async function setUpRing(hosts: DatabaseHosts, options: string): Promise<void> {
+export async function setUpRing(
+  hosts: DatabaseHosts,
+  options: string,
+  secondSite: string = addresses[sites[1]],
+): Promise<void> {
   const [first, ...others] = hostNames;
-  const members = `sites ${addresses[sites[0]]} ${addresses[sites[1]]} arbitrators ${addresses['arbitrator-node']}`;
+  const members = `sites ${addresses[sites[0]]} ${secondSite} arbitrators ${addresses['arbitrator-node']}`;
   await hosts.say(first ?? sites[0], `geo booth setup ${members} tickets db ${options}`);
   for (const host of others) {
-    const invitation = await hosts.say(sites[0], `geo booth invite ${addresses[host]} 2>/dev/null`);
+    const invitation = await hosts.say(
+      sites[0],
+      `geo booth invite ${host === sites[1] ? secondSite : addresses[host]} 2>/dev/null`,
+    );
     await hosts.say(host, 'geo booth join', invitation.split(' ').at(-1));
   }
 }

@@ -91,7 +91,7 @@ describeWith(needs, 'PostgreSQL under a ticket', () => {
     });
     await suffer('a lower limit at the primary', async (_, primary) => {
       await restartWith(primary, 50);
-      expect(await limitAt(primary)).toBe('130');
+      expect(await limitAt(primary)).toBe('50');
       return primary;
     });
   });

@@ -1,4 +1,4 @@
-/** The agent for PostgreSQL at a site with a real Pacemaker cluster, beside an embedded site. */
+/** The agent for PostgreSQL at a site with two real Pacemaker nodes, beside an embedded site. */
 import { afterAll, expect, test } from 'vitest';
 import { startPacemakerSite } from '../../lab/pacemaker-site.ts';
 import { waitUntil } from '../../support/wait-until.ts';
@@ -9,6 +9,7 @@ import {
   lostCommits,
   makeDatabaseHosts,
   otherThan,
+  PATIENCE,
   setUpRing,
   sites,
   twoPrimariesMs,
@@ -18,31 +19,58 @@ import {
 
 const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql', 'pacemaker'] as const;
 const [one, two] = sites;
+const SPARE = 'cluster2-node2';
+/** It moves with the booth group. */
+const SITE_TWO = '192.168.22.200';
 
 describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
   let hosts: DatabaseHosts;
   afterAll(() => hosts.dispose());
+  const moveBoothTo = async (node: typeof two | typeof SPARE) => {
+    await hosts.say(
+      two,
+      `crm_resource -r booth-booth-group --clear; crm_resource -r booth-booth-group --ban -N ${node === two ? SPARE : two} && crm_resource --wait`,
+    );
+    await waitUntil(
+      `the daemon at ${node}`,
+      () => hosts.say(node, 'ss -Hltn sport 9929 | grep LISTEN'),
+      PATIENCE,
+    );
+  };
 
   test('is cloned, promoted and demoted without a lost commit', { timeout: 400_000 }, async () => {
-    hosts = await makeDatabaseHosts();
+    hosts = await makeDatabaseHosts(SPARE);
     const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
-    const exec = (
-      program: string,
-      args: readonly string[] = [],
-      options: { input?: string | Uint8Array } = {},
-    ) => hosts.run(two, [program, ...args].map(quoted).join(' '), String(options.input ?? ''));
-    await hosts.say(two, `ln -s ${distDirectory}/agents /usr/lib/ocf/resource.d/geobooth`);
-    await startPacemakerSite('lyon', [
-      { name: two, address: addresses[two], folder: hosts.folderOf(two), exec },
-    ]);
+    const execAt =
+      (node: typeof two | typeof SPARE) =>
+      (
+        program: string,
+        args: readonly string[] = [],
+        options: { input?: string | Uint8Array } = {},
+      ) =>
+        hosts.run(node, [program, ...args].map(quoted).join(' '), String(options.input ?? ''));
+    const nodes = [two, SPARE] as const;
+    for (const node of nodes)
+      await hosts.say(node, `ln -s ${distDirectory}/agents /usr/lib/ocf/resource.d/geobooth`);
+    await startPacemakerSite(
+      'lyon',
+      nodes.map((name) => ({
+        name,
+        address: addresses[name],
+        folder: hosts.folderOf(name),
+        exec: execAt(name),
+      })),
+    );
     await installDebianClusters(hosts);
     // The resource must be tied to the name of the node, which need not be the host name.
     await hosts.say(two, `hostname ${two}.example.com`);
     // These hosts have no systemd that would start it.
     await hosts.say(two, 'geo host serve >/dev/null 2>&1 </dev/null &');
     await waitUntil('geo host serve', () => hosts.say(two, 'ss -Hltn sport 19929 | grep LISTEN'));
-    await setUpRing(hosts, 'expire=60 renewal-freq=15 timeout=2 retries=3');
-    await hosts.say(two, `geo booth create ip ${addresses[two]}`);
+    await setUpRing(hosts, 'expire=60 renewal-freq=15 timeout=2 retries=3', SITE_TWO);
+    await hosts.say(SPARE, `cp -a ${hosts.folderOf(two)}/etc-booth/. /etc/booth`);
+    await hosts.say(two, `geo booth create ip ${SITE_TWO}`);
+    await moveBoothTo(SPARE);
     await untilStatus(hosts, two, /^db /);
     await hosts.say(one, 'geo postgres primary db');
     await hosts.say(two, 'geo postgres standby db --replace-data');
@@ -50,7 +78,7 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
     await hosts.nextCommit(one);
     for (const target of [two, one]) {
       await untilStatus(hosts, otherThan(target), /\(ready, in sync\)/);
-      await hosts.say(one, `geo move db ${addresses[target]}`);
+      await hosts.say(one, `geo move db ${target === two ? SITE_TWO : addresses[one]}`);
       await hosts.nextCommit(target);
       expect(await lostCommits(hosts, target)).toEqual([]);
       expect(await hosts.say(two, 'crm_mon -1')).toContain(
@@ -59,6 +87,32 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
     }
     expect(twoPrimariesMs(hosts.writes())).toBe(0);
   });
+
+  test(
+    'a move of the booth group costs neither service nor protection',
+    { timeout: 400_000 },
+    async () => {
+      await untilStatus(hosts, one, /\(ready, in sync\)/);
+      await hosts.say(one, `geo move db ${SITE_TWO}`);
+      // The node of the daemon has never had the database, and so has no record of its password.
+      await hosts.say(
+        one,
+        'geo resource disable postgres-db-clone --wait && geo postgres standby db --replace-data',
+      );
+      const replication = () =>
+        hosts.sql(two, 'select pid, sync_state, pg_conf_load_time() from pg_stat_replication');
+      const before = await replication();
+      for (const node of [two, SPARE, two] as const) {
+        await moveBoothTo(node);
+        await untilStatus(hosts, one, /\(ready, in sync\)/);
+        await hosts.nextCommit(two);
+        expect(await replication()).toBe(before);
+      }
+      expect(before).toContain('quorum');
+      await hosts.say(two, 'geo postgres config db max_connections=90 && geo postgres restart db');
+      expect(await lostCommits(hosts, two)).toEqual([]);
+    },
+  );
 
   /** Unpacks a new report in /run/geobooth-report, and returns all its text. */
   const report = (site: typeof one | typeof two) =>

@@ -70,13 +70,8 @@ ${otherPostgres}/pg_ctl start -D '${DATA}' -l /var/log/postgresql/own.log"`;
     expect(await hosts.say(one, 'booth list')).toContain('NONE');
   });
 
-  test('a folder or a setting that would fail later is refused', STORY, async () => {
+  test('a setting that would fail later is refused', STORY, async () => {
     const setUp = `geo postgres primary db ${PLACE}`;
-    await hosts.say(one, 'chown root:root /var/lib/postgresql');
-    expect(await refusal(one, setUp)).toContain(
-      'must be able to create folders in /var/lib/postgresql',
-    );
-    await hosts.say(one, 'chown postgres:postgres /var/lib/postgresql');
     const restartAfter = async (change: string) => {
       await hosts.sql(one, `alter system ${change}`);
       await hosts.say(
@@ -90,14 +85,14 @@ ${otherPostgres}/pg_ctl start -D '${DATA}' -l /var/log/postgresql/own.log"`;
   });
 
   test('a setup that fails leaves the server writable and as it was', STORY, async () => {
-    const log = `${DATA}.geobooth/keeper.log`;
+    const log = `${DATA}.geobooth/server.log`;
     await hosts.say(
       one,
       `install -d -o postgres '${DATA}.geobooth' && ln -s /nowhere/log '${log}'`,
     );
     const before = await files(one);
     expect(await refusal(one, `geo postgres primary db ${PLACE}`)).toMatch(
-      /cannot start the server as the primary.*keeper\.log.*the changes were rolled back/,
+      /cannot start the server as the primary.*server\.log.*the changes were rolled back/,
     );
     expect(await files(one)).toBe(before);
     await hosts.sql(one, "insert into commits values ('rolled back')");

@@ -31,7 +31,7 @@ describeWith(needs, 'lock files of PostgreSQL', () => {
 
   beforeEach(async () => {
     hosts = await makeChapterHosts([HOST]);
-    await must(`$owner initdb -N data; $owner mkdir 'the sockets'
+    await must(`$owner initdb -N data; $owner mkdir 'the sockets'; $owner touch data/standby.signal
 echo "unix_socket_directories = '/run/postgresql, \\"$PWD/the sockets\\"'" >>data/postgresql.conf
 $agent start`);
   });

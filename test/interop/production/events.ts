@@ -9,7 +9,8 @@ import { DISK, imageOf, untilProtected, type LargeDatabase } from './large-datab
 type DatabaseEvent = (database: LargeDatabase, primary: Site) => Promise<unknown>;
 
 const known = (name: string): Record<string, DatabaseEvent> => ({
-  [name]: async ({ hosts }, primary) => ({ ...faults, ...furtherFaults })[name]!(hosts, primary),
+  [name]: async ({ hosts }, primary) =>
+    (faults[name] ?? furtherFaults[name] ?? expect.unreachable(name))(hosts, primary),
 });
 
 /** The ring's floor lags by at most one renewal. */

@@ -1,7 +1,7 @@
 // A database of 1.5 GB under pgbench, with 1 GB of shared buffers, 20 ms between its sites, and an archive in pgBackRest.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { SiteDatabase } from '../../../core/ring/view/databases.ts';
+import type { SiteDatabase } from '../../../core/ring/view/databases.ts';
 import { runIp } from '../../lab/lab-host.ts';
 import { otherPostgres } from '../../support/machine.ts';
 import { runCommand } from '../../support/run-command.ts';
@@ -40,7 +40,7 @@ wal_compression = lz4
 archive_mode = on
 archive_command = 'pgbackrest --stanza=db archive-push %p'`;
 
-/** Debian's pgBackRest does not know version 18, but the parts of the files that it reads are the same. */
+/** Debian's pgBackRest does not know version 18, but reads its files well. It only refuses to connect, so the backup is a cold one. */
 const repositoryFor = (version: number): string => `[global]
 repo1-path=/var/lib/pgbackrest
 repo1-retention-full=2
@@ -119,6 +119,8 @@ export async function setUpLargeDatabase({
   const data = `${DISK}/${version}/main`;
   const config = version === 15 ? '/etc/postgresql/15/main' : data;
   const start = `pg_ctl start -D ${config} -l /var/log/postgresql/first.log`;
+  const stop = `pg_ctl stop -t 300 -D ${data}`;
+  const coldBackup = `${start} -o '-c archive_mode=off'; ${stop}; pgbackrest --stanza=db --no-online backup --type=full`;
   for (const host of [...sites, 'client'] as const)
     await hosts.say(host, 'cat >/etc/pgbackrest/pgbackrest.conf', repositoryFor(version));
   for (const site of sites) {
@@ -139,12 +141,14 @@ export async function setUpLargeDatabase({
     `echo "${SETTINGS}\nwal_level = ${version === 15 ? 'replica' : 'logical'}" >>${config}/postgresql.conf
     echo 'host all all ${addresses.client}/32 trust' >>${config}/pg_hba.conf
     ${start} -o '-c wal_level=minimal -c max_wal_senders=0 -c archive_mode=off -F'
-    pgbench -i -q -s 100; psql -c '${TABLES}'; pg_ctl stop -t 300 -D ${data}; ${start}
-    pgbackrest --stanza=db stanza-create`,
+    pgbench -i -q -s 100; psql -c '${TABLES}'; ${stop}
+    pgbackrest --stanza=db --no-online stanza-create
+    ${version === 15 ? '' : coldBackup}
+    ${start}`,
   );
   await setUpRing(hosts, 'expire=20 renewal-freq=5 timeout=1 retries=3');
   await hosts.say(one, `geo postgres primary db --pgdata ${data}`);
-  await asPostgres(one, 'pgbackrest --stanza=db backup --type=full');
+  if (version === 15) await asPostgres(one, 'pgbackrest --stanza=db backup --type=full');
   await hosts.say(two, `geo postgres standby db --replace-data --pgdata ${data}`);
   if (version >= 17) {
     await hosts.sql(one, 'create publication changes for table commits, pgbench_history');

@@ -136,12 +136,18 @@ for (const version of [15, 18])
           await expect
             .poll(() => read(SUBSCRIBER, CONTENT), { timeout: PATIENCE.timeoutMs, interval: 1000 })
             .toBe(content);
-        await asPostgres(primary, 'pgbackrest --stanza=db check');
+        const last = await hosts.sql(primary, 'select pg_walfile_name(pg_switch_wal() - 1)');
+        await waitUntil(
+          'the archiver',
+          async () =>
+            (await hosts.sql(primary, 'select last_archived_wal from pg_stat_archiver')) >= last,
+          PATIENCE,
+        );
         await Promise.all(sites.map((site) => hosts.cutPower(site)));
         const data = `${DISK}/${version}/main`;
         await asPostgres(
           'client',
-          `mkdir -p ${data}; pgbackrest --stanza=db --archive-mode=off restore; cd ${data}
+          `mkdir -p ${data}; pgbackrest --stanza=db --archive-mode=off --type=default restore; cd ${data}
         touch postgresql.conf; echo 'local all all trust' >pg_hba.conf; pg_ctl start -t 600 -D ${data} -l ../restored.log -o '-F -B 1GB -c max_wal_size=20GB'`,
         );
         await expect

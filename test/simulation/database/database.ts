@@ -41,7 +41,7 @@ export const keptDatabase = (ring: Ring): CheckerKind => ({
       names: '',
     };
     const sites = scene.hosts
-      .filter(({ isSite }) => isSite)
+      .filter(({ name }) => hostOf(ring, name).member.role === 'site')
       .map(({ name, address }): DatabaseSite => ({
         name,
         address,
@@ -66,7 +66,7 @@ export const keptDatabase = (ring: Ring): CheckerKind => ({
     }));
     const [kinds, rate] = [
       some(world.random, Object.entries(databaseFaults), 0.6),
-      pick(world.random, [0.004, 0.01, 0.03]),
+      pick(world.random, [0.008, 0.02, 0.05]),
     ];
     const tick = (): void => {
       for (const one of all) {
@@ -229,7 +229,7 @@ function checkRecovery(
 ): void {
   const holder = all.find(({ runningSinceMs }) => scene.nowMs() - runningSinceMs > RECOVERY_MS);
   if (holder === undefined || book.hasLost) return;
-  const { report, note } = holder.keeper?.last ?? {};
+  const { report } = holder.keeper?.last ?? {};
   // A holder whose only current copy has returned from a snapshot waits for an operator.
   if (report?.summary.declines === true && book.reverted.has(holder.site))
     return scene.measure('ends with old data refused', 1);
@@ -238,19 +238,14 @@ function checkRecovery(
     return scene.report(
       `${holder.site.name} holds the ticket, but commits nothing: ${JSON.stringify(report?.obstacles)}`,
     );
-  const { members } = hostOf(ring, holder.site.name).configInForce;
-  for (const { site, keeper } of all) {
-    const isDue =
-      site !== holder.site &&
-      members.some(({ address }) => address.text === site.address) &&
-      hostOf(ring, site.name).running !== null;
-    if (
-      isDue &&
-      note?.awaits.includes(site.address) !== true &&
-      keeper?.last?.memory.hindrance?.kind !== 'ahead'
-    )
-      scene.report(
-        `${site.name} does not follow the primary: ${JSON.stringify([keeper?.last?.report.obstacles, keeper?.last?.memory.hindrance, keeper?.last?.memory.failures, keeper?.last?.memory.running])}`,
-      );
-  }
+  for (const one of all.filter((other) => other !== holder && shouldFollow(ring, holder, other)))
+    if (holder.keeper?.last?.note.awaits.includes(one.site.address) !== true)
+      scene.report(`${one.site.name} does not follow the primary`);
 }
+
+const shouldFollow = (ring: Ring, holder: Managed, { site, keeper }: Managed): boolean =>
+  hostOf(ring, holder.site.name).configInForce.members.some(
+    ({ address }) => address.text === site.address,
+  ) &&
+  hostOf(ring, site.name).running !== null &&
+  keeper?.last?.memory.hindrance?.kind !== 'ahead';

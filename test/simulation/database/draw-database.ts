@@ -7,8 +7,8 @@ import { drawWitnessPlan } from '../draw-witness.ts';
 export const DATABASE_THEME = 'postgres';
 
 /** Keepers decide several times a second, so these plans are short. */
-const FAULTS_MS = 420_000;
-const CALM_MS = 120_000;
+const FAULTS_MS = 200_000;
+const CALM_MS = 70_000;
 
 const shape: RingShape = {
   sizes: [

@@ -1,6 +1,6 @@
 /** Runs the shipped `stepKeeper` against the model of a server, and against the simulated daemon of its site. */
-import { KeeperNote, KeeperOrder } from '../../../core/api/postgres-notes.ts';
-import { KeeperView } from '../../../core/ring/member/keeper-requests.ts';
+import type { KeeperNote, KeeperOrder } from '../../../core/api/postgres-notes.ts';
+import type { KeeperView } from '../../../core/ring/member/keeper-requests.ts';
 import type { RequestContent } from '../../../core/ring/wire/extended-requests.ts';
 import type { ClientAnswer } from '../../../core/ring/wire/message.ts';
 import type { ActionResult, KeeperAction, Outcome } from '../../../site/postgres/decide/actions.ts';
@@ -8,6 +8,7 @@ import type { KeeperFacts } from '../../../site/postgres/decide/facts.ts';
 import { newKeeperMemory } from '../../../site/postgres/decide/memory.ts';
 import { ringRecordOf, type RingRecord } from '../../../site/postgres/decide/ring-record.ts';
 import { stepKeeper, type KeeperStep } from '../../../site/postgres/decide/step.ts';
+import { resourceOf } from '../../../site/simulation/engine/embedded/site-document.ts';
 import { skewed } from '../../../site/simulation/engine/streams.ts';
 import { hostOf } from '../../../site/simulation/strike.ts';
 import { createClients } from '../clients.ts';
@@ -81,7 +82,7 @@ export function startKeeper(
   const keeper: SimulatedKeeper = { isAlive: true, intent, order: null, last: null };
   const setup = {
     run: String(random.nextU32()),
-    resource: 'database',
+    resource: hostOf(world.ring, site.name).pacemaker === null ? resourceOf(ticket) : ticket,
     ticket,
     maxLagBytes: null,
     keepWalBytes: 1 << 30,

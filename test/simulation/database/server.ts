@@ -1,5 +1,5 @@
 /** A small model of a PostgreSQL server: WAL on timelines, synchronous replication, late or ignored reloads, and a slow checkpointer. */
-import { Wal } from '../../../core/api/postgres-notes.ts';
+import type { Wal } from '../../../core/api/postgres-notes.ts';
 import type { Random } from '../../../core/base/random.ts';
 import type { KeeperAction } from '../../../site/postgres/decide/actions.ts';
 import type { Following, Inspection, KeeperFacts } from '../../../site/postgres/decide/facts.ts';
@@ -85,7 +85,7 @@ export function runServer(world: DatabaseWorld, site: DatabaseSite): void {
   for (const [key, { heardMs }] of process.senders)
     if (world.ring.time.nowMs() - heardMs > SENDER_TIMEOUT_MS) process.senders.delete(key);
   if (chance(world.random, 0.7)) site.disk = { ...site.disk, last: nextRecord(site.disk.last) };
-  sendWal(world, site, process);
+  if (chance(world.random, 0.75)) sendWal(world, site, process);
   const confirmedBy = (name: string): number =>
     Math.max(0, ...[...process.senders].map(([key, { lsn }]) => (key.name === name ? lsn : 0)));
   const lsn = process.isWaiting

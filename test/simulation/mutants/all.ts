@@ -5,6 +5,7 @@ import { copyMutants } from './copies.ts';
 import { gateMutants } from './gate.ts';
 import { grantMutants } from './grants.ts';
 import { historyMutants } from './history.ts';
+import { keeperMutants } from './keeper.ts';
 import { killMutants } from './kills.ts';
 import { leaseMutants } from './leases.ts';
 import { machineMutants } from './machines.ts';
@@ -22,6 +23,7 @@ export const allMutants: readonly Mutant[] = [
   ...leaseMutants,
   ...gateMutants,
   ...copyMutants,
+  ...keeperMutants,
   ...witnessMutants,
   ...killMutants,
   ...moveMutants,

@@ -3,6 +3,10 @@
  * does not compile.
  */
 import { expect, test, vi } from 'vitest';
+import {
+  databaseTroubles,
+  type DatabaseTrouble,
+} from '../../../core/ring/report/database-troubles.ts';
 import { explainTicket } from '../../../core/ring/view/explain.ts';
 import { listsAfter } from '../../../core/ring/member/member-list.ts';
 import type { SiteTicketReport } from '../../../core/ring/report/member-report.ts';
@@ -279,7 +283,21 @@ const noVote = (code: WitnessCode, member: string | null = null): Row => [
   member,
 ];
 
+/** test/site/postgres shows when a keeper reports each of them. */
+const ofKeepers = Object.fromEntries(
+  namesIn(databaseTroubles).map((code): [string, Row] => [
+    code,
+    [
+      () => ({
+        members: { 2: { ticket: { warnings: [{ code, message: 'as its keeper says' }] } } },
+      }),
+      null,
+    ],
+  ]),
+) as Record<DatabaseTrouble, Row>;
+
 const rows: Readonly<Record<Trouble, Row>> = {
+  ...ofKeepers,
   'witness-unset': noVote('witness-unset', '192.0.2.11'),
   'witness-unreachable': noVote('witness-unreachable'),
   'witness-denied': noVote('witness-denied'),

@@ -1,14 +1,14 @@
 /** Reads the notes of the keepers at all sites, and gives them orders. */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
-import { KeeperNote, KeeperTask } from '../../../api/postgres-notes.ts';
+import type { KeeperNote, KeeperTask } from '../../../api/postgres-notes.ts';
 import { ok, type Problem, type Result } from '../../../base/problem.ts';
 import { askKeeperDesk, readCopies, type CopyAsker } from '../../../client/ask-copies.ts';
 import { notesKey, openNote } from '../../../host/postgres/sealed-notes.ts';
 import { PostgresFailure } from '../../../host/postgres/server.ts';
 import { sealJson } from '../../../host/sealed-json.ts';
 import { SEALED_MAX } from '../../../ring/member/keeper-report.ts';
-import { KeeperRequest } from '../../../ring/member/keeper-requests.ts';
+import type { KeeperRequest } from '../../../ring/member/keeper-requests.ts';
 import type { Session } from './session.ts';
 
 export interface KeeperAt extends CopyAsker {
@@ -55,11 +55,20 @@ const ASK_EVERY_MS = 200;
 const ORDER_MS = 3_600_000;
 const SILENT_MS = 30_000;
 
+type Reply = NonNullable<KeeperNote['reply']>;
+
+function accepted({ at }: KeeperAt, { kind }: KeeperTask, reply: Reply): Reply {
+  if (reply.failure === undefined) return reply;
+  throw kind === 'check'
+    ? new PostgresFailure(
+        `the server at ${at} would not start: ${reply.failure}; nothing was changed`,
+        'postgres-settings',
+      )
+    : new PostgresFailure(`${at}: ${reply.failure}`, 'postgres-order-failed');
+}
+
 /** Throws if the keeper refuses the task, or if its outcome is unknown. */
-export async function orderTask(
-  keeper: KeeperAt,
-  task: KeeperTask,
-): Promise<NonNullable<KeeperNote['reply']>> {
+export async function orderTask(keeper: KeeperAt, task: KeeperTask): Promise<Reply> {
   const { run, reply: last } = await noteAt(keeper);
   const id = randomUUID();
   const order = sealJson({ id, after: last?.id ?? run, task }, notesKey(keeper.password));
@@ -80,14 +89,7 @@ export async function orderTask(
     if (!note.ok || note.value === null) continue;
     const { reply } = note.value;
     heardMs = performance.now();
-    if (reply?.id === id && reply.failure === undefined) return reply;
-    if (reply?.id === id)
-      throw task.kind === 'check'
-        ? new PostgresFailure(
-            `the server at ${keeper.at} would not start: ${reply.failure ?? ''}; nothing was changed`,
-            'postgres-settings',
-          )
-        : failed(reply.failure ?? '');
+    if (reply?.id === id) return accepted(keeper, task, reply);
     if (note.value.run !== run) break;
     if (reply?.id !== last?.id) throw failed('another command has come first; run this one again');
   }

@@ -42,7 +42,7 @@ export const postgresPrimary = postgresCommand(async (session) => {
   const maxLag = maxLagIn(call.flags);
   const isSetUp = record !== null && (await hasResource(session));
   const isRestored = call.flags.has('--restored');
-  if (isRestored) checkRestore(session, isSetUp);
+  checkRestore(session, isSetUp);
   if (copies.holder !== null && copies.holder !== self)
     throw new PostgresFailure(
       isSetUp

@@ -29,9 +29,10 @@ import { resourceId, stopResource } from './resource.ts';
 import type { Session, Step } from './session.ts';
 
 export function checkRestore(
-  { ticket, copies: { holder }, self }: Session,
+  { ticket, copies: { holder }, self, call }: Session,
   isSetUp: boolean,
 ): void {
+  if (!call.flags.has('--restored')) return;
   if (!isSetUp)
     throw new PostgresFailure(
       'geobooth does not run a server here yet; start the restored server yourself, and run this command without --restored',

@@ -40,7 +40,7 @@ const isUnknown = ({ isImplicit, instanceAttributes }: PrimitiveRsc): boolean =>
   isImplicit && instanceAttributes.size === 0;
 
 /** Operations after which a resource runs on the node, with the parameters of that time. */
-const beginnings = ['start', 'migrate_from', 'monitor'];
+const beginnings = ['start', 'promote', 'migrate_from', 'monitor'];
 
 /** Compares the recorded digest of the parameters with the present parameters. Without a digest there is nothing to compare. */
 export function changeSince(rsc: PrimitiveRsc, entry: HistoryEntry, node: Node): DefinitionChange {

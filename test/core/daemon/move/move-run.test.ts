@@ -33,6 +33,7 @@ async function startMove() {
   const requests: { readonly change: string; readonly resolve: (answer: Answer) => void }[] = [];
   let saved = Promise.resolve();
   const run = runMove(newMove({ ...order, ticket: 'db', from, to }, desk.moment().now), {
+    dial: () => expect.unreachable('no site has a keeper'),
     defer,
     member: desk.member,
     moment: desk.moment,

@@ -1,5 +1,15 @@
 import { describe, expect, test } from 'vitest';
-import type { Copies } from '../../../../core/ring/wire/copies.ts';
+import { readRecord, ticketEntry } from '../../../../core/ring/member/journal-entry.ts';
+import { initialDurable } from '../../../../core/ring/ticket/state.ts';
+import {
+  MAX_REQUEST_BYTES,
+  STATEMENTS_SENT_MAX,
+  TICKET_MESSAGE_BYTES,
+  TRAILER_BYTES,
+} from '../../../../core/ring/wire/byte-layout.ts';
+import { BEHIND_MAX, type Copies } from '../../../../core/ring/wire/copies.ts';
+import { FLOOR_VALUE_BYTES, NO_FLOOR } from '../../../../core/ring/wire/floor.ts';
+import { handoverBytes, readHandover, writeHandover } from '../../../../core/ring/wire/handover.ts';
 import {
   A,
   B,
@@ -117,5 +127,56 @@ describe('R20: a site that is behind', () => {
     const on = bench({ self: C });
     startFresh(on, { term: 3, copies: record(3, B.id) });
     expect(sent(on.hear(B, voteRequest(B, 4))).map(({ command }) => command)).toEqual(['rejected']);
+  });
+});
+
+describe('R23: the floor', () => {
+  const value = '01'.repeat(FLOOR_VALUE_BYTES);
+  const floorOfTerm = (term: number) => ({ term, serial: 0, waivedFor: null, value });
+
+  test('is confirmed only when a quorum has it, unless it may wait for the next heartbeat', () => {
+    const on = granted();
+    const { round } = on.state();
+    expect(ask(on, 'behind', { wanted: { kind: 'next-floor', value } })).toEqual(['success']);
+    expect(on.state()).toMatchObject({ round, floor: { value } });
+    expect(ask(on, 'behind', { wanted: { kind: 'floor', value: NO_FLOOR } })).toEqual([]);
+    expect(ack(on)).toEqual(['success']);
+    expect(on.state().floor).toMatchObject({ serial: 1, value: NO_FLOOR });
+  });
+
+  test.each([{}, { floor: null }, { floor: floorOfTerm(1) }])(
+    'is not erased by a newer record with %j',
+    (part) => {
+      const on = following();
+      on.hear(C, { command: 'status', handover: { ...noHandover, floor: floorOfTerm(2) } });
+      on.hear(C, { command: 'status', handover: { ...noHandover, copies: record(9), ...part } });
+      expect(on.state()).toMatchObject({ floor: floorOfTerm(2), copies: record(9) });
+    },
+  );
+
+  test('survives the journal, and fits into the largest datagram', () => {
+    const floor = { ...floorOfTerm(2), waivedFor: B.id };
+    expect(readRecord(ticketEntry('t', { ...initialDurable, floor }))?.floor).toEqual(floor);
+    const statement = {
+      site: A.id,
+      term: 1,
+      serial: 1,
+      state: 'held',
+      token: 1,
+      overrunMs: 0,
+      leftMs: 0,
+    } as const;
+    const handover = {
+      ...noHandover,
+      floor,
+      servedEpochS: 1,
+      copies: record(1, ...Array.from({ length: BEHIND_MAX }, () => B.id)),
+      statements: Array.from({ length: STATEMENTS_SENT_MAX }, () => statement),
+    };
+    const bytes = new Uint8Array(TICKET_MESSAGE_BYTES + handoverBytes(handover));
+    writeHandover(bytes, handover);
+    expect(readHandover(bytes)).toEqual(handover);
+    expect(readHandover(bytes.subarray(0, -1))).toBeNull();
+    expect(bytes.length + TRAILER_BYTES).toBeLessThanOrEqual(MAX_REQUEST_BYTES);
   });
 });

@@ -62,6 +62,17 @@ const behind = (spanS: number): Story =>
   atAll((member) => [
     [series('copy_behind', member, { ...ticket, site: 'b' }), during(spanS, 1, 0)],
   ]);
+const archiveGap = (spanS: number): Story =>
+  atAll((member) => [
+    [series('findings', member, { state: 'archive-gap', weight: 'error' }), during(spanS, 1, 0)],
+  ]);
+const replayLag = (bytes: number): Story =>
+  atAll((member) => [
+    [
+      series('database_replay_lag_bytes', member, { ...ticket, site: 'b' }),
+      during(16 * MIN, bytes, 0),
+    ],
+  ]);
 const failures = (course: Course): Story =>
   ringWith([series('resource_failures', 'a', { ...ticket, resource: 'web' }), course]);
 const webhookFailing = (spanS: number): Story =>
@@ -154,6 +165,14 @@ const cases: Readonly<Record<string, readonly Row[]>> = {
   CopyBehind: [
     ['behind for 6 min', behind(6 * MIN), 1],
     ['behind for 4 min', behind(4 * MIN), 0],
+  ],
+  DatabaseNeedsAttention: [
+    ['a gap for 16 min', archiveGap(16 * MIN), 1],
+    ['a gap for 14 min', archiveGap(14 * MIN), 0],
+  ],
+  DatabaseReplayLags: [
+    ['2 GB for 16 min', replayLag(2e9), 1],
+    ['100 MB for 16 min', replayLag(1e8), 0],
   ],
   ResourceFailing: [
     ['a failure of a resource', failures((atS) => Number(atS >= START_S)), 1],

@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest';
+import type { KeeperSummary } from '../../../../core/ring/member/keeper-report.ts';
+import type { MoveOrder } from '../../../../core/ring/move/model.ts';
+import { order, PlayedRing } from './played-ring.ts';
+import { newMove, stepMove } from '../../../../core/ring/move/step.ts';
+
+type Preparation = KeeperSummary['preparation'];
+
+function ringWith(preparation: Preparation, part: Partial<MoveOrder> = {}): PlayedRing {
+  const ring = new PlayedRing();
+  ring.state = newMove({ ...order, ...part }, ring.nowMs);
+  const keeper = {
+    database: { role: 'primary' },
+    takeoverMs: 0,
+    ...(preparation && { preparation }),
+  } as const;
+  for (let steps = 0; steps < 200 && ring.state.stage.kind !== 'ended'; steps += 1)
+    ring.step((state, { from, ...facts }) =>
+      stepMove(state, {
+        ...facts,
+        from: from.kind === 'report' ? { ...from, ticket: { ...from.ticket, keeper } } : from,
+      }),
+    );
+  return ring;
+}
+
+test.each<[string, Preparation]>([
+  ['does not begin', undefined],
+  ['does not end', { move: order.id, state: 'busy', text: '' }],
+  ['fails', { move: order.id, state: 'failed', text: '' }],
+  ['was for another move', { move: 'earlier', state: 'done', text: '' }],
+])('a move stops nothing if the preparation %s', (_, preparation) => {
+  expect(ringWith(preparation)).toMatchObject({
+    asked: [],
+    state: { stage: { outcome: 'stayed' } },
+  });
+});
+
+test.each<[Preparation, Partial<MoveOrder>]>([
+  [{ move: order.id, state: 'done', text: '' }, {}],
+  [undefined, { isForced: true }],
+  [undefined, { purpose: 'move-on-failure' }],
+])('a move succeeds with the preparation %j and the order %j', (preparation, part) => {
+  expect(ringWith(preparation, part).state.stage).toMatchObject({ outcome: 'succeeded' });
+});

@@ -1,0 +1,228 @@
+/** Types the manual's page on running PostgreSQL, section by section, while a client writes. */
+import { readFileSync } from 'node:fs';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { otherPostgres } from '../../support/machine.ts';
+import { describeWith } from '../../support/requirements.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import { operationsSection } from '../chapter/typed-pages.ts';
+import {
+  addresses,
+  installDebianClusters,
+  lostCommits,
+  makeDatabaseHosts,
+  PATIENCE,
+  setUpRing,
+  sites,
+  untilStatus,
+  type DatabaseHosts,
+} from './database-hosts.ts';
+
+const needs = [
+  'linux',
+  'root',
+  'namespaces',
+  'geobooth-build',
+  'postgresql',
+  'other-postgresql',
+  'pgbackrest',
+] as const;
+const STORY = { timeout: 400_000 };
+const [one, two] = sites;
+const page = readFileSync('docs/postgresql-operations.md', 'utf8');
+
+describeWith(needs, 'the page on running PostgreSQL', () => {
+  let hosts: DatabaseHosts;
+  const typed = new Set<string>();
+  const inSync = () => untilStatus(hosts, one, /^db up at [^;]*; next: \S+ \(ready, in sync\)/);
+  const json = async (line: string) =>
+    JSON.parse(await hosts.say(one, `${line} --json 2>/dev/null; true`)) as unknown;
+  const atBoth = (query: string) => Promise.all(sites.map((site) => hosts.sql(site, query)));
+
+  async function type(title: string, time = ''): Promise<string> {
+    let said = '';
+    typed.add(title);
+    expect(operationsSection(title)).not.toEqual([]);
+    for (const { host, command } of operationsSection(title))
+      said += await hosts.say(
+        host,
+        `cd /; ${command.replaceAll('sudo -u postgres', 'runuser -u postgres --').replaceAll('sudo ', '').replace('TIME', time)}`,
+      );
+    await inSync();
+    return said;
+  }
+  async function moveThereAndBack(
+    check: (site: (typeof sites)[number]) => Promise<unknown>,
+  ): Promise<void> {
+    for (const site of [two, one]) {
+      await hosts.say(one, `geo move db ${site}`);
+      await check(site);
+      await inSync();
+    }
+  }
+
+  beforeAll(async () => {
+    hosts = await makeDatabaseHosts();
+    await installDebianClusters(hosts);
+    await hosts.sql(
+      one,
+      'create unlogged table staging as select 7; create role replica login replication',
+    );
+    await hosts.say(
+      one,
+      `echo 'host replication replica ${addresses.client}/32 trust' >>/etc/postgresql/15/main/pg_hba.conf`,
+    );
+    await setUpRing(hosts, 'expire=30 renewal-freq=5 timeout=1 retries=3');
+    await hosts.say(one, 'geo postgres primary db');
+    await hosts.say(two, 'geo postgres standby db --replace-data');
+    await hosts.startWriter();
+    await inSync();
+  }, STORY.timeout);
+  afterAll(() => hosts.dispose(), STORY.timeout);
+
+  test('Check the servers', STORY, async ({ task }) => {
+    expect(await type(task.name)).toContain('standby (sync)');
+    expect(await json('geo postgres status db')).toMatchObject({
+      sites: [
+        { role: 'primary', timeline: 1 },
+        { role: 'standby', replication: 'sync' },
+      ],
+      findings: [{ state: 'lost-in-move' }],
+    });
+  });
+
+  test(
+    'a wrong setting and a dry run change nothing, and a difference is shown',
+    STORY,
+    async () => {
+      const state = () =>
+        atBoth(
+          "select pg_read_file('postgresql.auto.conf') ~ 'work_mem', pg_postmaster_start_time()",
+        );
+      const before = await state();
+      for (const wrong of [
+        'work_men=1',
+        'shared_buffers=much',
+        'shared_preload_libraries=missing',
+        'max_connections=2',
+      ])
+        expect(await json(`geo postgres config db work_mem=9MB ${wrong}`)).toMatchObject({
+          findings: [{ code: 'postgres-settings' }],
+        });
+      await hosts.say(
+        two,
+        'geo postgres config db work_mem=9MB --dry-run && geo postgres restart db --dry-run',
+      );
+      expect(await state()).toEqual(before);
+      await hosts.sql(
+        two,
+        "alter system set default_transaction_isolation = 'serializable';\nselect pg_reload_conf()",
+      );
+      await untilStatus(hosts, one, /differs from that of the primary/);
+      expect(await json('geo postgres config db')).toMatchObject({
+        settings: [
+          {
+            name: 'default_transaction_isolation',
+            values: { [addresses[one]]: null, [addresses[two]]: 'serializable' },
+          },
+        ],
+      });
+      await hosts.say(one, 'geo postgres config db default_transaction_isolation=DEFAULT');
+    },
+  );
+
+  test('Change settings', STORY, async ({ task }) => {
+    await type(task.name);
+    expect(await atBoth('show work_mem; show max_connections')).toEqual(['16MB\n80', '16MB\n80']);
+    expect(await hosts.sql(one, 'table staging; drop table staging')).toBe('7');
+    expect(await json('geo postgres config db')).toMatchObject({ settings: [], clientRules: [] });
+  });
+
+  test('Back up', STORY, async ({ task }) => {
+    for (const site of sites)
+      await hosts.say(
+        site,
+        'cat >/etc/pgbackrest/pgbackrest.conf',
+        /^```ini\n([^]*?)^```$/m.exec(page)?.[1],
+      );
+    await type(task.name);
+    expect((await hosts.say(two, 'pgbackrest info')).match(/ backup: /g)).toHaveLength(1);
+  });
+
+  test('Make a standby from a backup', STORY, async ({ task }) => {
+    await moveThereAndBack((site) => hosts.nextCommit(site));
+    expect(await type(task.name)).toContain('without a new copy');
+    expect(await lostCommits(hosts, one)).toEqual([]);
+  });
+
+  test('Restore to a point in time', STORY, async ({ task }) => {
+    const time = await hosts.sql(one, 'create table orders as select 7;\nselect now()');
+    await hosts.sql(one, 'drop table orders');
+    await type(task.name, time);
+    expect(await atBoth('table orders')).toEqual(['7', '7']);
+  });
+
+  test('Add a read replica', STORY, async ({ task }) => {
+    await type(task.name);
+    await moveThereAndBack(async (site) => {
+      const { id } = await hosts.nextCommit(site);
+      await waitUntil(
+        'the replica',
+        () =>
+          hosts.say(
+            'client',
+            `cd /; runuser -u postgres -- psql -Atc "select id from commits" | grep ${id}`,
+          ),
+        PATIENCE,
+      );
+    });
+    await hosts.say('client', 'pg_dropcluster --stop 15 replica');
+  });
+
+  test('Upgrade to a minor version', STORY, async ({ task }) => {
+    for (const site of sites)
+      await hosts.say(site, 'cd /usr/lib/postgresql/15/bin && cp postgres new && mv new postgres');
+    await untilStatus(hosts, one, /needs a restart/);
+    await type(task.name);
+    expect(await json('geo postgres status db')).toMatchObject({
+      sites: [{ pendingRestart: [] }, { pendingRestart: [] }],
+    });
+  });
+
+  test('Upgrade to a major version', STORY, async ({ task }) => {
+    // Debian's pgBackRest does not know version 18.
+    await hosts.say(one, 'geo postgres config db archive_mode=off');
+    for (const site of sites)
+      await hosts.say(
+        site,
+        `mkdir /usr/lib/postgresql/18 && ln -s ${otherPostgres} /usr/lib/postgresql/18/bin`,
+      );
+    await type(task.name);
+    expect(
+      await atBoth("select *, left(current_setting('server_version'), 2) from orders"),
+    ).toEqual(['7|18', '7|18']);
+  });
+
+  test('Use logical slots', STORY, async ({ task }) => {
+    await type(task.name);
+    const changesAt = (site: (typeof sites)[number]) =>
+      hosts.sql(site, "select data from pg_logical_slot_get_changes('changes', null, null)");
+    await waitUntil(
+      'the copy of the slot',
+      async () => {
+        await changesAt(one);
+        return (
+          (await hosts.sql(two, 'select synced and not temporary from pg_replication_slots')) ===
+          't'
+        );
+      },
+      { ...PATIENCE, everyMs: 1000 },
+    );
+    const { id } = await hosts.nextCommit(one);
+    await hosts.say(one, `geo move db ${two}`);
+    expect(await changesAt(two)).toContain(id);
+  });
+
+  test('no section is left out', () => {
+    expect([...typed]).toEqual(page.match(/(?<=^## ).*/gm));
+  });
+});

@@ -1,0 +1,91 @@
+/** Two sites that release 8a2e4991 has set up are upgraded in place, one member at a time. */
+import { expect, onTestFinished, test } from 'vitest';
+import { buildRelease } from '../../released/build-release.ts';
+import { distDirectory } from '../../support/machine.ts';
+import { describeWith } from '../../support/requirements.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import { hostNames } from '../chapter/hosts.ts';
+import {
+  installDebianClusters,
+  lostCommits,
+  makeDatabaseHosts,
+  PATIENCE,
+  setUpRing,
+  sites,
+  twoPrimariesMs,
+  untilStatus,
+  type Name,
+} from './database-hosts.ts';
+
+const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql'] as const;
+const [one, two] = sites;
+const HOME = '/usr/lib/geobooth-under-test';
+
+describeWith(needs, 'a database of release 8a2e4991', () => {
+  test(
+    'is upgraded without a restart, a copy or a mark, and moves between releases',
+    { timeout: 600_000 },
+    async () => {
+      const [old, hosts] = [await buildRelease('8a2e4991'), await makeDatabaseHosts()];
+      onTestFinished(() => hosts.dispose());
+      const install = (host: Name, programs: string) =>
+        hosts.say(
+          host,
+          `cp -a ${programs} ${HOME}.new && { [ ! -e ${HOME} ] || mv ${HOME} ${HOME}.old; } && mv ${HOME}.new ${HOME} && ln -sf ${HOME}/{geo,boothd,booth} /usr/local/sbin`,
+        );
+      const inSync = () => untilStatus(hosts, one, /\(ready, in sync\)/);
+      const replication = () =>
+        hosts.sql(one, 'select pid, sync_state, pg_conf_load_time() from pg_stat_replication');
+      const upgrade = async (host: Name) => {
+        const before = await replication();
+        await install(host, distDirectory);
+        if (host !== 'arbitrator-node')
+          await waitUntil(
+            'the new keeper',
+            () =>
+              hosts.say(
+                host,
+                'grep -E "primary|standby" /run/resource-agents/geobooth-postgres-*.state',
+              ),
+            PATIENCE,
+          );
+        await hosts.say(host, 'geo booth restart');
+        await inSync();
+        expect(await replication()).toBe(before);
+      };
+      for (const host of hostNames) await install(host, old);
+      await installDebianClusters(hosts);
+      await setUpRing(hosts, 'expire=40 renewal-freq=5 timeout=1 retries=3');
+      await hosts.say(one, 'geo postgres primary db');
+      await hosts.say(two, 'geo postgres standby db --replace-data');
+      await hosts.startWriter();
+      await upgrade(two);
+      for (const site of [two, one]) {
+        await hosts.say(site, `geo move db ${site}`);
+        await hosts.nextCommit(site);
+        await inSync();
+      }
+      await upgrade(one);
+      await untilStatus(hosts, one, /until all members run/);
+      await upgrade('arbitrator-node');
+      await waitUntil(
+        'the first floor',
+        () => hosts.say('arbitrator-node', 'grep -c \'"floor"\' /var/lib/geobooth/booth/journal'),
+        PATIENCE,
+      );
+      await untilStatus(hosts, one, /geo postgres restart db/);
+      const before = await replication();
+      await hosts.say(one, 'geo postgres primary db');
+      await hosts.say(two, 'geo postgres standby db');
+      expect(await replication()).toBe(before);
+      for (const site of sites)
+        expect(await hosts.say(site, 'geo resource config')).toContain('kill-at-deadline=true');
+      await hosts.say(one, 'geo postgres restart db');
+      expect(await inSync()).not.toContain('restart');
+      await hosts.cutPower(one);
+      await hosts.nextCommit(two);
+      expect(await lostCommits(hosts, two)).toEqual([]);
+      expect(twoPrimariesMs(hosts.writes())).toBe(0);
+    },
+  );
+});
