@@ -38,11 +38,23 @@ const suite = (name) => ({
   commands: () => [vitest('--project', name)],
 });
 
+/** Together they would exceed the time limit of a part. */
+const production = Object.entries({
+  15: 'PostgreSQL 15',
+  18: 'PostgreSQL 18',
+  load: 'disk load',
+}).map(([suffix, title]) => ({
+  ...suite(`production-${suffix}`),
+  commands: () => [vitest('--project', 'production', '-t', title)],
+}));
+
 export const parts = [
   { name: 'new-seeds', installs: [], commands: newSeeds },
   { name: 'mutants', installs: [], commands: () => [npmRun('sim:mutants')] },
   { name: 'explore', installs: [], commands: () => [npmRun('explore', '--faults', '3')] },
-  ...Object.keys(tiers.release).map(suite),
+  ...Object.keys(tiers.release).flatMap((name) =>
+    name === 'production' ? production : suite(name),
+  ),
   onNode('node-22'),
   onNode('node-24'),
 ];

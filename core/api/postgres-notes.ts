@@ -36,6 +36,7 @@ export const KeeperNote = Type.Object({
   /** `wal` was read after this question had arrived. */
   answers: Type.Optional(Type.String()),
   isStreaming: Type.Boolean(),
+  hasStoppedCleanly: Type.Optional(Type.Boolean()),
   /** Its standby cannot follow, or is about to stop, so commits should not wait for it. */
   isLeaving: Type.Boolean(),
   /** The sites for which commits wait. */

@@ -268,6 +268,8 @@ export const codes = {
     'postgres-settings': 'A setting of PostgreSQL is invalid, is managed by geobooth, or prevents replication.',
     'postgres-not-caught-up': 'The standby is set up, but cannot take over yet.',
     'postgres-order-failed': 'A keeper has not carried out a change or a restart. The message says which sites have.',
+    'postgres-caution': 'A command of `geo postgres` has done something else than you may expect.',
+    'restart-pending': 'A new setting takes effect only after `geo postgres restart`.',
     'keeper-silent': 'The keeper of a database does not answer.',
     'lost-in-move': 'The move empties unlogged tables, or leaves replication slots behind.',
     'move-not-prepared': 'A database cannot prepare for the move. Nothing has stopped.',

@@ -62,11 +62,14 @@ const runningServer = (resource: Resource): Postmaster | null =>
 const isPrimary = (resource: Resource): boolean =>
   runningServer(resource) !== null && !hasFile(resource, STANDBY_SIGNAL);
 
-/** A keeper of an earlier release is replaced, and so is one that hangs. Neither is interrupted in a rewind. */
+/** A keeper of an earlier release is replaced, and so is one that hangs without waiting for a disk. Neither is interrupted in a rewind. */
 async function renewKeeper(resource: Resource): Promise<void> {
   const pid = keeperOf(resource);
   const isOld = pid !== null && !processFile(pid, 'cmdline').includes(KEEPER_NAME);
-  const isHung = readKeeperState(resource)?.isOverdue === true && !existsSync(rewindMark(resource));
+  const isHung =
+    readKeeperState(resource)?.isOverdue === true &&
+    !/\) D /.test(processFile(pid ?? 0, 'stat')) &&
+    !existsSync(rewindMark(resource));
   if (isOld ? readNote(resource, 'phase') !== 'restarting' : isHung) await endKeeper(resource);
   ensureKeeper(resource);
 }
@@ -117,7 +120,9 @@ export const promote: Action = async (resource, limitMs) => {
 
 /** A server that cannot commit would not finish a checkpoint either. */
 async function endServer(resource: Resource, limitMs: number): Promise<void> {
-  const isStalled = readKeeperState(resource)?.condition === 'stalled';
+  const state = readKeeperState(resource);
+  // A keeper without a recent state most likely waits for the same disk.
+  const isStalled = state?.condition === 'stalled' || state?.isOverdue === true;
   await endKeeper(resource);
   const lost = lostProcesses(resource);
   killAll(() => [...lost, ...lostProcesses(resource)]);

@@ -63,7 +63,7 @@ export interface KeeperState {
 }
 
 /** A keeper that has not renewed its state for this long is replaced. */
-const VALID_S = 60;
+const VALID_S = 40;
 
 export const scoreText = (canPromote: boolean): string => (canPromote ? '1000' : '-INFINITY');
 

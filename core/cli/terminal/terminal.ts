@@ -32,6 +32,8 @@ export interface Account {
   readonly findings: Problem[];
   /** With `--dry-run`: what would change. */
   diff?: string;
+  /** Of `geo postgres`: what it does, or would do. */
+  steps?: readonly string[];
 }
 
 /** Kinds of elements in the configuration of a cluster. */

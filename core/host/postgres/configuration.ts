@@ -1,6 +1,6 @@
 /** Says which settings belong to whom, and checks a configuration before a server depends on it. */
 import { copyFileSync, existsSync, mkdtempSync, readdirSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { tmpdir, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
 import {
   asOwner,
@@ -91,9 +91,11 @@ export async function errorInConfiguration(
       '-c',
       'log_destination=stderr',
     ];
-    const { code, stderr } = await runTool(server, 'postgres', args, { timeoutMs: 60_000 });
+    const { code, stdout, stderr } = await runTool(server, 'postgres', args, { timeoutMs: 60_000 });
     if (code === null)
       throw new PostgresFailure(`cannot check the configuration: ${lastLines(stderr)}`);
+    if (majorVersion(server) >= 15 && Number(stdout) * 2 ** 20 > totalmem())
+      return `it needs ${stdout.trim()} MB of shared memory, which is more than the host has`;
     return code === 0
       ? null
       : complaintIn(

@@ -29,9 +29,14 @@ const FAILURES_MAX = 3;
 
 type Resource = SiteTicketReport['resources'][number];
 
-/** The resources that should be up, and are not. */
-const missing = ({ resources }: SiteTicketReport): readonly Resource[] =>
-  resources.filter((one) => !isUp(one) && one.isSwitchedOff !== true);
+/** The resources that should be up, and are not. A stalled disk can block the keeper of a database before it has reported that. */
+const missing = ({ resources, obstacles }: SiteTicketReport): readonly Resource[] =>
+  resources.filter(
+    (one) =>
+      one.isSwitchedOff !== true &&
+      (!isUp(one) ||
+        (one.state === 'promoted' && obstacles.some(({ code }) => code === 'keeper-silent'))),
+  );
 
 /** A move would start at another site what an operator has stopped, or is working on. */
 const isLeftToOperator = ({ resources, obstacles }: SiteTicketReport): boolean =>

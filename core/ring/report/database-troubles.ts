@@ -44,6 +44,11 @@ export const databaseTroubles = {
     means:
       'a standby has other client rules than the primary, or other settings that matter after a failover',
   },
+  'commits-unsynced': {
+    severity: 'notice',
+    means:
+      'a role or a database has a lower `synchronous_commit`, so a failover can lose its commits',
+  },
   'keeper-silent': {
     severity: 'error',
     means: 'the keeper of a database does not report, so the state of its server is unknown',

@@ -1,7 +1,28 @@
 /** What a keeper can decide to do. */
 import type { KeeperTask, Wal } from '../../../core/api/postgres-notes.ts';
 import type { WantedCopy } from '../../../core/ring/wire/extended-requests.ts';
-import type { Following, Upstream, Waiting } from './facts.ts';
+
+/** `synchronous_standby_names` and `synchronized_standby_slots`. */
+export interface Waiting {
+  readonly names: string;
+  readonly slots: string;
+}
+
+/** Where a standby connects, and under which name. */
+export interface Following {
+  readonly host: string;
+  readonly name: string;
+}
+
+/** The primary at the holder, as a standby sees it. */
+export interface Upstream {
+  readonly host: string;
+  readonly wal: Wal;
+  /** Where its oldest segment begins. */
+  readonly oldestLsn: number;
+  /** It has finished a checkpoint on its timeline, from which pg_rewind reads that timeline. */
+  readonly isCheckpointed: boolean;
+}
 
 /** A part of the history of `branches`. */
 export interface WalRange {
@@ -41,8 +62,7 @@ export type KeeperAction =
   | { readonly kind: 'hurry-replay' }
   | { readonly kind: 'create-slot' | 'drop-slot'; readonly name: string }
   | { readonly kind: 'set-aside'; readonly name: string }
-  /** `isArchiveWorking`: a file that it refuses is there already. */
-  | { readonly kind: 'archive-kept'; readonly isArchiveWorking: boolean }
+  | { readonly kind: 'archive-kept' }
   | { readonly kind: 'obey'; readonly task: Exclude<KeeperTask, { kind: 'restart' }> };
 
 export interface ActionResult {

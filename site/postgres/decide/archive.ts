@@ -3,7 +3,8 @@
  * the new primary no longer has some of them, the floor stays at that gap until a former primary or a new backup closes it.
  */
 import type { DataFloor } from './data-floor.ts';
-import type { Data, Upstream } from './facts.ts';
+import type { Data } from './facts.ts';
+import { type Upstream } from './actions.ts';
 import type { RingRecord } from './ring-record.ts';
 import { begin, lastedMs, type KeeperRound } from './round.ts';
 import { lastBranch, lsnText } from './wal.ts';
@@ -18,8 +19,8 @@ export function watchArchive(
 ): void {
   const { memory, inspection, warnings } = round;
   const archive = inspection?.archive ?? null;
-  if (archive === null) return;
   const from = floor?.archivedLsn ?? 0;
+  if (archive === null) return warnOfStoppedArchive(round, from);
   const until = (memory.gapUntil ??= from > 0 && from < archive.oldestLsn ? archive.oldestLsn : 0);
   const isFilled = others.some(
     ({ note }) =>
@@ -40,34 +41,41 @@ export function watchArchive(
   if (archive.refused === null) return;
   const { name, timeline } = archive.refused;
   // The former primary may have stored that file already, and many commands refuse it then. It must not block all later ones.
-  if (timeline < lastBranch(wal).timeline) {
-    if (begin(round, { kind: 'set-aside', name })) memory.asideCount = archive.archivedCount;
-  } else if (lastedMs(round, 'unarchived') >= FAILING_MS)
+  if (timeline < lastBranch(wal).timeline) begin(round, { kind: 'set-aside', name });
+  else if (lastedMs(round, 'unarchived') >= FAILING_MS)
     warnings.push({
       code: 'archive-failing',
       message: `the server cannot archive ${name}, and keeps all WAL until it can; see its log`,
     });
 }
 
-export function archivedLsnOf(
-  { inspection, memory }: KeeperRound,
-  { archivedLsn }: DataFloor,
-): number {
+/** Archiving has been switched off on purpose only if that is so at all sites. */
+const mayOthersArchive = ({ ring }: KeeperRound): boolean =>
+  ring?.others.some(
+    ({ note }) =>
+      note?.configuration === undefined || 'archive_mode' in note.configuration.settings,
+  ) === true;
+
+function warnOfStoppedArchive(round: KeeperRound, from: number): void {
+  if (round.inspection === null) return;
+  round.memory.gapUntil = null;
+  if (from > 0 && mayOthersArchive(round))
+    round.warnings.push({
+      code: 'archive-gap',
+      message: `the archive ends at ${lsnText(from)}, because archive_mode is off at this site; switch it on here or off at all sites`,
+    });
+}
+
+export function archivedLsnOf(round: KeeperRound, { archivedLsn }: DataFloor): number {
+  const { inspection, memory } = round;
   if (inspection === null) return archivedLsn;
   const { archive } = inspection;
-  if (archive === null) return 0;
+  if (archive === null) return mayOthersArchive(round) ? archivedLsn : 0;
   return memory.gapUntil === 0 && archive.keptFiles === 0 ? archive.nextLsn : archivedLsn;
 }
 
 export function archiveKeptFiles(round: KeeperRound): void {
-  const { inspection, memory, server } = round;
-  const { keptFiles = 0, archivedCount = 0, refused } = inspection?.archive ?? {};
-  if (keptFiles > 0)
-    begin(round, {
-      kind: 'archive-kept',
-      isArchiveWorking:
-        server?.role === 'primary' && refused === null && archivedCount > memory.asideCount,
-    });
+  if ((round.inspection?.archive?.keptFiles ?? 0) > 0) begin(round, { kind: 'archive-kept' });
 }
 
 /** At a standby, before a rewind or a restartpoint removes the WAL of a gap. `commonEnd`: up to where that is the primary's WAL too. */

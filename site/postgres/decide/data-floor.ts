@@ -9,7 +9,7 @@ export interface DataFloor extends Position {
   readonly archivedLsn: number;
   /** Where a primary last continued its timeline after a clean stop. A snapshot of that stop must not do it again. */
   readonly resumedLsn: number;
-  /** Where a primary continued after a crash, until all sites have followed it. A standby with more proves that it has lost WAL. */
+  /** Where the WAL of a primary begins that has continued after a crash, until all sites follow it. A standby with more of it proves a loss. */
   readonly doubtedLsn: number;
 }
 

@@ -2,6 +2,7 @@
 import type { KeeperNote } from '../../../core/api/postgres-notes.ts';
 import type { DatabaseFacts, KeeperReport } from '../../../core/ring/member/keeper-report.ts';
 import type { ArchiveFacts } from './facts.ts';
+import { mustAskOthers } from './judge-data.ts';
 import { isAboutToStop } from './orders.ts';
 import { replicasOf } from './replication.ts';
 import { NEAR_BYTES, replayLagOf, type KeeperRound } from './round.ts';
@@ -22,8 +23,9 @@ export function noteOf(round: KeeperRound): KeeperNote {
     role: server?.role ?? 'stopped',
     ...replicationIn(round),
     ...walIn(round),
-    ...(promotion !== null && memory.isUnproven ? { question: promotion.question } : {}),
+    ...(promotion !== null && mustAskOthers(round) ? { question: promotion.question } : {}),
     failoverSlots: failoverSlotsOf(round),
+    hasStoppedCleanly: memory.hasStoppedCleanly,
     ...(checkpointFor === undefined ? {} : { checkpointFor }),
     ...(rescue?.isWhole === true && archive?.keptFiles === 0
       ? { archived: { from: rescue.from, until: rescue.until } }

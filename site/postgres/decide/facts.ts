@@ -1,6 +1,6 @@
 /** Everything that a keeper observes before it decides. The ring's record and the outcomes are older than all the rest. */
 import type { Configuration, KeeperOrder, Wal } from '../../../core/api/postgres-notes.ts';
-import type { Outcome } from './actions.ts';
+import type { Following, Outcome, Waiting } from './actions.ts';
 import type { RingRecord } from './ring-record.ts';
 import type { Branch } from './wal.ts';
 
@@ -52,29 +52,18 @@ export interface Data {
   readonly written: Waiting;
 }
 
-/** `synchronous_standby_names` and `synchronized_standby_slots`. */
-export interface Waiting {
-  readonly names: string;
-  readonly slots: string;
-}
-
-/** Where a standby connects, and under which name. */
-export interface Following {
-  readonly host: string;
-  readonly name: string;
-}
-
 export interface RunningServer {
   readonly role: 'primary' | 'standby';
   /** It accepts connections in that role. */
   readonly isOpen: boolean;
+  readonly isInCrashRecovery: boolean;
   /** It was started with a replication slot, through which logical slots can follow. */
   readonly usesSlot: boolean;
   readonly following: Following | null;
   readonly isStreaming: boolean;
   /** null: the keeper has no connection, or no answer. */
   readonly session: SessionFacts | null;
-  /** Why the last attempts to log in have failed; null: the last one has not. */
+  /** Why the last attempts to log in have failed; null: the last one has not. A refusal concerns only the keeper. */
   readonly login: {
     readonly kind: 'refused' | 'silent';
     readonly forMs: number;
@@ -117,6 +106,8 @@ export interface Inspection {
   readonly configuration: Configuration | null;
   readonly pendingRestart: readonly string[];
   readonly hasUnlogged: boolean;
+  /** The roles and databases whose commits do not wait for a standby. */
+  readonly unsynced: readonly string[];
   readonly checkpointTimeline: number;
   readonly slots: readonly Slot[];
   readonly syncsSlots: boolean;
@@ -148,17 +139,6 @@ export interface ArchiveFacts {
   readonly oldestLsn: number;
   /** Where the last base backup began; 0: unknown. */
   readonly backupLsn: number;
-  readonly archivedCount: number;
   /** The file that the archiver is failing to store. */
   readonly refused: { readonly name: string; readonly timeline: number } | null;
-}
-
-/** The primary at the holder, as a standby sees it. */
-export interface Upstream {
-  readonly host: string;
-  readonly wal: Wal;
-  /** Where its oldest segment begins. */
-  readonly oldestLsn: number;
-  /** It has finished a checkpoint on its timeline, from which pg_rewind reads that timeline. */
-  readonly isCheckpointed: boolean;
 }

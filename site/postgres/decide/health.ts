@@ -57,7 +57,7 @@ function causeOfWait(
 
 /** Why the cluster has to restart the resource; null: that would not help. */
 export function failureOfServer(round: KeeperRound, isPromoting: boolean): string | null {
-  const { server, memory, intent, needsHigherLimits, diskSilentMs } = round;
+  const { server, memory, intent, needsHigherLimits } = round;
   if (memory.running.main !== undefined) return null;
   if (server === null)
     return (memory.expectsServer && !needsHigherLimits) || (intent === 'primary' && !isPromoting)
@@ -65,9 +65,19 @@ export function failureOfServer(round: KeeperRound, isPromoting: boolean): strin
       : null;
   if (!isPromoting && server.role !== intent)
     return 'the server was started or promoted without geobooth';
-  const isHung =
-    server.login?.kind === 'silent' && diskSilentMs === 0 && lastedMs(round, 'closed') >= HUNG_MS;
-  return isHung ? 'the server does not answer' : null;
+  return isHung(round, server) ? 'the server does not answer' : null;
+}
+
+function isHung(round: KeeperRound, { login }: RunningServer): boolean {
+  const { memory, data, diskSilentMs } = round;
+  const before = memory.lastLsn;
+  memory.lastLsn = 'wal' in data ? data.wal.end : 0;
+  return (
+    login?.kind === 'silent' &&
+    diskSilentMs === 0 &&
+    memory.lastLsn === before &&
+    lastedMs(round, 'closed') >= HUNG_MS
+  );
 }
 
 /** Whatever the keeper cannot do or cannot see. */
@@ -79,10 +89,16 @@ export function findTroubles(round: KeeperRound): void {
       code: 'database-misconfigured',
       message: `the configuration of PostgreSQL does not load: ${configError}`,
     });
-  if (server?.login?.kind === 'refused')
+  const login = server?.login;
+  if (login?.kind === 'refused')
     obstacles.push({
       code: 'keeper-locked-out',
-      message: `the keeper cannot log in: ${server.login.why}; pg_hba.conf must let the owner of the server in over the local socket, with the method peer`,
+      message: `the keeper cannot log in: ${login.why}; pg_hba.conf must let the owner of the server in over the local socket, with the method peer`,
+    });
+  if (login?.kind === 'silent' && login.forMs >= STALLED_MS)
+    obstacles.push({
+      code: 'keeper-locked-out',
+      message: `the server accepts no new connection: ${login.why}`,
     });
   if (server?.session?.isCommitSafe === false && setup.maxLagBytes === null)
     warnings.push({
@@ -114,7 +130,13 @@ function findFailingActions({ memory, warnings }: KeeperRound): void {
   }
 }
 
-export function findTroublesOfPrimary({ inspection, ring, warnings }: KeeperRound): void {
+export function findTroublesOfPrimary({ inspection, ring, warnings, setup }: KeeperRound): void {
+  const unsynced = setup.maxLagBytes === null ? (inspection?.unsynced ?? []) : [];
+  if (unsynced.length > 0)
+    warnings.push({
+      code: 'commits-unsynced',
+      message: `synchronous_commit is lowered for ${unsynced.join(', ')}, so a failover can lose those commits`,
+    });
   if (inspection?.hasUnlogged === true)
     warnings.push({
       code: 'lost-in-move',

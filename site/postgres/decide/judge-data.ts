@@ -30,14 +30,14 @@ export function objectionToData(round: KeeperRound): KeeperFinding | null {
       code: 'data-outdated',
       message: `the data here lacks acknowledged commits; it ends at ${lsnText(wal.end)} on timeline ${String(lastBranch(wal).timeline)}, without ${lsnText(floor.lsn)} on timeline ${String(floor.timeline)}${choice}`,
     };
-  const later = memory.isUnproven
-    ? ring.others.find((site) => hasLaterWal(site, wal, floor))
-    : undefined;
+  const later = ring.others.find(
+    (site) => (memory.isUnproven || isOwedAll(round, site)) && hasLaterWal(site, wal, floor),
+  );
   return later === undefined
     ? null
     : {
         code: 'data-outdated',
-        message: `${later.address} has later commits than the restarted server here${choice}`,
+        message: `${later.address} has later commits than the server here${choice}`,
       };
 }
 
@@ -65,3 +65,10 @@ function faultFinding(round: KeeperRound, { fault, detail }: DataFault): KeeperF
         message: `${detail}; to continue from it, and discard all later commits: geo postgres primary ${ticket} --restored`,
       };
 }
+
+export const mustAskOthers = ({ memory, setup }: KeeperRound): boolean =>
+  memory.isUnproven || setup.maxLagBytes !== null;
+
+/** A planned move loses nothing even with asynchronous replication, although the connection may break during the shutdown. */
+const isOwedAll = ({ setup, intent }: KeeperRound, { note }: Site): boolean =>
+  setup.maxLagBytes !== null && intent === 'promote' && note?.hasStoppedCleanly === true;

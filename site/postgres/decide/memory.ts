@@ -1,7 +1,7 @@
 /** What a keeper remembers from one step to the next. A new keeper starts without any of it, and is safe nevertheless. */
 import type { KeeperNote, KeeperOrder } from '../../../core/api/postgres-notes.ts';
 import type { KeeperAction, Lane } from './actions.ts';
-import type { Waiting } from './facts.ts';
+import { type Waiting } from './actions.ts';
 
 /** What the primary knows about one other site. */
 export interface StandbyMemory {
@@ -31,6 +31,8 @@ export const unmarked: StandbyMemory = {
 export interface Promotion {
   readonly question: string;
   readonly sinceMs: number;
+  /** When the server was last seen in its crash recovery. */
+  readonly recoveredMs?: number;
   /** The last timeline in the archive, and the one that this site takes. */
   readonly archivedTimeline?: number;
   readonly timeline?: number;
@@ -82,8 +84,10 @@ export interface KeeperMemory {
   raiseAtMs: number;
   /** The archive may lack WAL before this position; 0: it does not; null: that is not known yet. */
   gapUntil: number | null;
-  /** How many files the archiver had stored when one was last set aside. */
-  asideCount: number;
+  /** The end of the WAL in the last step. */
+  lastLsn: number;
+  /** Its WAL ends with the clean shutdown of a primary. */
+  hasStoppedCleanly: boolean;
   /** The site whose primary the standby has compared its WAL with, and where that primary was then. */
   leader: { readonly site: string; readonly timeline: number; readonly lsn: number } | null;
   /** Why the standby does not follow the holder. */
@@ -118,7 +122,8 @@ export const newKeeperMemory: Readonly<KeeperMemory> = {
   recordLsn: 0,
   raiseAtMs: 0,
   gapUntil: null,
-  asideCount: 0,
+  lastLsn: 0,
+  hasStoppedCleanly: false,
   leader: null,
   hindrance: null,
   rescue: null,

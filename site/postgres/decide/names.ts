@@ -1,6 +1,5 @@
 /** The names by which a primary knows the standbys of the other sites. */
 import { createHash } from 'node:crypto';
-import type { Site } from './ring-record.ts';
 
 export const slotName = (site: string): string =>
   `geobooth_${createHash('sha256').update(site).digest('hex').slice(0, 8)}`;
@@ -11,7 +10,7 @@ export const isOwnSlot = (name: string): boolean => /^geobooth_[0-9a-f]{8}$/.tes
  * The name has the primary's timeline, and a standby takes it only after it has compared its WAL with that timeline. A diverged
  * standby can report a position that it has reached on another timeline, and must not confirm commits with it.
  */
-export const standbyName = (site: Pick<Site, 'slot'>, timeline: number): string =>
+export const standbyName = (site: { readonly slot: string }, timeline: number): string =>
   `${site.slot}_${String(timeline)}`;
 
 /** No standby has this name, so a server that somebody promotes by hand acknowledges no commit. */

@@ -1,13 +1,14 @@
 /**
  * Makes the server the primary. The step has found no objection to the data, and checks that again before each of these stages:
  *
- * 1. A restarted server waits until the current sites have said what they have.
+ * 1. The standby replays its WAL. A restarted server also waits until the current sites have said what they have.
  * 2. A quorum reserves a timeline. Its answers also bring the newest floor.
  * 3. A quorum confirms the mark of each site for which commits will not wait.
  * 4. The standby is promoted. A primary that was stopped cleanly starts directly, because every recovery empties the unlogged tables.
  */
 import { floorText, floorToContinue, meetsFloor } from './data-floor.ts';
 import type { Data } from './facts.ts';
+import { mustAskOthers } from './judge-data.ts';
 import type { Promotion } from './memory.ts';
 import { notePromotion } from './outcomes.ts';
 import { waitingOf } from './replication.ts';
@@ -15,7 +16,6 @@ import type { RingRecord, Site } from './ring-record.ts';
 import {
   begin,
   changeRecord,
-  NEAR_BYTES,
   replayLagOf,
   standbyAt,
   startStandby,
@@ -39,8 +39,8 @@ export function becomePrimary(round: KeeperRound, ring: RingRecord, data: Data):
   if (memory.running.main !== undefined) return;
   if (ring.isWaived) memory.isUnproven = false;
   const isDirect = server === null && mayResume(ring, data, promotion);
-  if (!isDirect && !isStandbyAlone(round, data)) return;
-  if (memory.isUnproven && ring.others.some((site) => isAnswerDue(site, promotion, nowMs))) return;
+  if (!isDirect && !(isStandbyAlone(round, data) && hasReplayedAll(round))) return;
+  if (isWaitingForAnswers(round, ring, promotion)) return;
   const timeline = reservedTimeline(round, ring, data, isDirect);
   if (
     timeline === null ||
@@ -82,6 +82,29 @@ function isStandbyAlone(round: KeeperRound, { aims }: Data): boolean {
   return false;
 }
 
+/** A standby may never open without a primary, if that had a transaction with many subtransactions. */
+const OPEN_MS = 5000;
+
+/** Only the replay proves that the WAL is intact up to its end, so the data is judged once more after it. */
+function hasReplayedAll(round: KeeperRound): boolean {
+  const { server, memory, nowMs } = round;
+  if (server?.session) return replayLagOf(round) === 0;
+  if (server?.isInCrashRecovery === true) notePromotion(round, { recoveredMs: nowMs });
+  const { sinceMs = 0, recoveredMs = sinceMs } = memory.promotion ?? {};
+  return server?.login?.kind === 'refused' || nowMs - recoveredMs >= OPEN_MS;
+}
+
+const isWaitingForAnswers = (
+  round: KeeperRound,
+  { others }: RingRecord,
+  promotion: Promotion,
+): boolean =>
+  mustAskOthers(round) &&
+  others.some(
+    (site) =>
+      (round.memory.isUnproven || site.isAlive) && isAnswerDue(site, promotion, round.nowMs),
+  );
+
 const isAnswerDue = (
   { isBehind, isTooOld, isAlive, note }: Site,
   { question, sinceMs }: Promotion,
@@ -117,7 +140,7 @@ function reservedTimeline(
   return null;
 }
 
-/** A former primary records where it continues. A waiver must last until the promotion, and any new floor would end it. */
+/** A former primary records that it continues. A waiver must last until the promotion, and any new floor would end it. */
 function isFloorReady(
   round: KeeperRound,
   ring: RingRecord,
@@ -130,7 +153,7 @@ function isFloorReady(
   if (isDirect) notePromotion(round, { resumedLsn: wal.end });
   const next = isDirect
     ? { ...floor, resumedLsn: wal.end }
-    : { ...floor, doubtedLsn: Math.min(floor.doubtedLsn || Infinity, wal.end) };
+    : { ...floor, doubtedLsn: Math.min(floor.doubtedLsn || Infinity, lastBranch(wal).begin + 1) };
   changeRecord(round, ring, { kind: 'floor', value: floorText(next) });
   return false;
 }
@@ -141,7 +164,9 @@ function isFloorReady(
  */
 function areMarksReady(round: KeeperRound, ring: RingRecord): boolean {
   const isImminent =
-    round.inspection?.ignoresReloads === false && (replayLagOf(round) ?? Infinity) <= NEAR_BYTES;
+    round.inspection?.ignoresReloads === false &&
+    round.diskSilentMs === 0 &&
+    replayLagOf(round) === 0;
   const site = ring.others.find(
     ({ address, isBehind, isAlive }) =>
       !standbyAt(round, address).isMarked && (isBehind || (isImminent && !isAlive)),

@@ -5,7 +5,8 @@
  */
 import type { KeeperReport } from '../../../core/ring/member/keeper-report.ts';
 import type { WantedCopy } from '../../../core/ring/wire/extended-requests.ts';
-import type { Data, KeeperFacts, Waiting, WalSender } from './facts.ts';
+import type { Data, KeeperFacts, WalSender } from './facts.ts';
+import { type Waiting } from './actions.ts';
 import { isAwaitedIn, standbyName, waitingForAll } from './names.ts';
 import type { RingRecord, Site } from './ring-record.ts';
 import { lastedMs, NEAR_BYTES, noteStandby, standbyAt, type KeeperRound } from './round.ts';

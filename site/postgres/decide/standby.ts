@@ -2,7 +2,8 @@
 import type { Wal } from '../../../core/api/postgres-notes.ts';
 import { hasRescuedWal } from './archive.ts';
 import { meetsFloor } from './data-floor.ts';
-import type { Data, KeeperFacts, RunningServer, Upstream } from './facts.ts';
+import type { Data, KeeperFacts, RunningServer } from './facts.ts';
+import { type Upstream } from './actions.ts';
 import type { KeeperMemory } from './memory.ts';
 import { standbyName } from './names.ts';
 import type { RingRecord, Site } from './ring-record.ts';

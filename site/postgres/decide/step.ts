@@ -90,11 +90,12 @@ export const needsExactWal = ({
   outcomes.some(({ upstream }) => upstream !== undefined);
 
 function remember(round: KeeperRound): void {
-  const { outcomes, ring, server } = round;
+  const { outcomes, ring, server, data, memory } = round;
   for (const outcome of outcomes) noteOutcome(round, outcome);
   forgetOldFailures(round);
   if (ring !== null) followRing(round, ring);
   if (server !== null) noteServer(round, server);
+  if (server === null && 'wal' in data) memory.hasStoppedCleanly ||= data.isCleanPrimary;
 }
 
 function followRing(round: KeeperRound, { token, others }: RingRecord): void {
@@ -106,7 +107,8 @@ function followRing(round: KeeperRound, { token, others }: RingRecord): void {
       noteStandby(round, address, { ...unmarked, isTainted: true });
 }
 
-function noteServer({ memory }: KeeperRound, { role }: RunningServer): void {
+function noteServer({ memory }: KeeperRound, { role, isStreaming }: RunningServer): void {
+  if (role === 'primary' || isStreaming) memory.hasStoppedCleanly = false;
   if (memory.running.main === undefined) memory.expectsServer = true;
   if (role !== 'primary') return;
   [memory.isUnproven, memory.promotion, memory.hindrance] = [false, null, null];
@@ -120,7 +122,7 @@ function keepServer(round: KeeperRound, objection: KeeperFinding | null): string
     intent === 'promote' || (intent === 'primary' && memory.order?.hasStopped === true);
   memory.failure ??=
     failureOfServer(round, isPromoting) ??
-    (isPromoting && server?.role !== 'primary' ? failureOfPromotion(round, objection) : null);
+    (isPromoting ? failureOfPromotion(round, objection) : null);
   if (memory.failure !== null) return memory.failure;
   if ('fault' in data) return data.detail;
   archiveKeptFiles(round);

@@ -1,6 +1,7 @@
 /** Reads the user's archive, and gives it the WAL that a change of the primary would leave out. */
 import { readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { readControl, type ControlDetails } from '../../../core/host/postgres/control-file.ts';
 import {
   asOwner,
   flushPath,
@@ -21,7 +22,6 @@ import {
 } from '../../../core/host/postgres/server.ts';
 import type { ArchiveFacts } from '../decide/facts.ts';
 import { accountOf } from './connection.ts';
-import type { InspectionScene } from './inspect.ts';
 import {
   historyFile,
   isHistory,
@@ -76,9 +76,9 @@ const keptFiles = (server: Server): readonly string[] =>
 
 export function archiveFacts(
   server: Server,
-  { details: { segmentBytes }, lsn }: InspectionScene,
+  { details: { segmentBytes }, lsn }: { readonly details: ControlDetails; readonly lsn: number },
   { fetch }: ArchiveCommands,
-  { archivedCount, failedFile }: { readonly archivedCount: number; readonly failedFile: string },
+  failedFile: string,
 ): ArchiveFacts {
   const [files, ready] = [walFiles(server), readyFiles(server)];
   const presentLsn = roundedDown(lsn, segmentBytes);
@@ -99,7 +99,6 @@ export function archiveFacts(
         .filter((name) => name.endsWith('.backup'))
         .map((name) => segmentLsn(name, segmentBytes)),
     ),
-    archivedCount,
     refused: ready.includes(failedFile)
       ? { name: failedFile, timeline: timelineOf(failedFile) }
       : null,
@@ -123,7 +122,9 @@ export function setArchiveStatus(
   });
 }
 
-const COMMAND_MS = 300_000;
+const COMMAND_MS = 120_000;
+/** After this many, the archive is taken to be down. */
+const FAILURES_MAX = 16;
 
 /** The user's command is a line for the shell, and runs as it does in the server. Both names are geobooth's own, and need no quotes. */
 function runCommand(
@@ -187,19 +188,19 @@ export const isArchived = (
   timeoutMs = COMMAND_MS,
 ): Promise<boolean> => withFetched(archive, name, () => true, timeoutMs);
 
-/** Puts the segments into pg_wal, up to the first one that the archive lacks. False: that is the first of them. */
-export async function fetchSegments(archive: Archive, names: readonly string[]): Promise<boolean> {
-  for (const name of names) {
+/** Puts the segments into pg_wal, up to the first one that the archive lacks. Returns how many it has fetched. */
+export async function fetchSegments(archive: Archive, names: readonly string[]): Promise<number> {
+  for (const [index, name] of names.entries()) {
     const isFetched = await withFetched(archive, name, (path) => {
       flushPath(path);
       renameSync(path, join(dirname(path), name));
       flushPath(dirname(path));
       return true;
     });
-    if (!isFetched) return name !== names[0];
+    if (!isFetched) return index;
     setArchiveStatus(archive.server, [name], 'done');
   }
-  return true;
+  return names.length;
 }
 
 /** The service is down meanwhile. */
@@ -217,8 +218,8 @@ export async function lastArchivedTimeline(archive: Archive, after: number): Pro
   return last;
 }
 
-/** The server recycles its files, so the kept one is a copy and not a link. */
-export async function setAside(server: Server, name: string): Promise<void> {
+/** The server recycles its files, so the kept one is a copy and not a link. `mayMove`: on a full disk, the server can do without it. */
+export async function setAside(server: Server, name: string, mayMove = false): Promise<void> {
   const kept = join(keptFolder(server), name);
   makeAsOwner(server.owner, keptFolder(server));
   const { code, stderr } = await runAsOwner(server.owner, [
@@ -229,9 +230,10 @@ export async function setAside(server: Server, name: string): Promise<void> {
     'conv=fsync',
     'status=none',
   ]);
-  if (code !== 0) throw new PostgresFailure(lastLines(stderr));
+  if (code !== 0) removeAsOwner(server.owner, `${kept}.new`);
+  if (code !== 0 && !mayMove) throw new PostgresFailure(lastLines(stderr));
   asOwner(server.owner, () => {
-    renameSync(`${kept}.new`, kept);
+    renameSync(code === 0 ? `${kept}.new` : join(walFolder(server), name), kept);
     flushPath(keptFolder(server));
   });
   setArchiveStatus(server, [name], 'done');
@@ -242,6 +244,7 @@ export async function keepUnarchived(
   archive: Archive,
   names: readonly string[],
   ownTimeline: number,
+  segmentBytes: number,
 ): Promise<boolean> {
   const { server } = archive;
   const [present, ready, kept] = [
@@ -253,15 +256,23 @@ export async function keepUnarchived(
   for (const name of names.filter((one) => !kept.has(one))) {
     if (!present.has(name))
       isWhole &&= timelineOf(name) === ownTimeline || (await isArchived(archive, name));
-    else if (ready.has(name) || timelineOf(name) !== ownTimeline) await setAside(server, name);
+    else if (ready.has(name) || timelineOf(name) !== ownTimeline)
+      await setAside(
+        server,
+        name,
+        segmentLsn(name, segmentBytes) + segmentBytes <= readControl(server).redoLsn,
+      );
   }
   return isWhole;
 }
 
-export async function archiveKept(archive: Archive, isArchiveWorking: boolean): Promise<void> {
+/** A file is deleted only when the archive is known to have it, because one that it refuses may be incomplete there. */
+export async function archiveKept(archive: Archive): Promise<void> {
+  const failures: string[] = [];
   const { server, commands } = archive;
   const link = join(walFolder(server), 'geobooth-unarchived');
   for (const name of keptFiles(server)) {
+    if (failures.length >= FAILURES_MAX) break;
     const path = join(keptFolder(server), name);
     const isSame = await withFetched(
       archive,
@@ -280,9 +291,17 @@ export async function archiveKept(archive: Archive, isArchiveWorking: boolean): 
         p: `pg_wal/${basename(link)}/${name}`,
       });
       removeAsOwner(server.owner, link);
-      if (code !== 0 && !(isArchiveWorking && commands.fetch === ''))
-        throw new PostgresFailure(`archive_command failed for ${path}: ${lastLines(stderr)}`);
+      if (code !== 0) {
+        failures.push(
+          `archive_command failed for ${path}: ${lastLines(stderr) || `exit code ${String(code)}`}`,
+        );
+        continue;
+      }
     }
     removeAsOwner(server.owner, path);
   }
+  if (failures[0] !== undefined)
+    throw new PostgresFailure(
+      `${failures[0]}; if the archive has that file intact, delete it here, or set restore_command so that the keeper can compare them`,
+    );
 }

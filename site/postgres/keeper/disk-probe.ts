@@ -17,12 +17,7 @@ export function diskProbe(server: Server): (isRunning: boolean) => number {
   let [dueMs, failingSinceMs] = [0, Infinity];
   const write = (folder: string): Promise<boolean> =>
     new Promise((resolve) => {
-      const args = [
-        'if=/dev/zero',
-        `of=${join(folder, NAME)}`,
-        'count=1',
-        'conv=notrunc,fdatasync',
-      ];
+      const args = ['if=/dev/zero', `of=${join(folder, NAME)}`, 'count=1', 'conv=fdatasync'];
       spawn('dd', args, {
         ...server.owner,
         cwd: '/',

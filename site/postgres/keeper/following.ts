@@ -21,7 +21,7 @@ import {
   signal,
   waitFor,
 } from '../../../core/host/postgres/server.ts';
-import type { Following } from '../decide/facts.ts';
+import { type Following } from '../decide/actions.ts';
 import { accountOf } from './connection.ts';
 
 /** The synchronisation of slots needs the database in the setting itself. */

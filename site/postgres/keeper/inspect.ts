@@ -39,7 +39,7 @@ const Catalog = Type.Object({
   pendingRestart: texts,
   limits: Type.Array(Type.Object({ name: text, running: Type.Number(), wanted: Type.Number() })),
   isArchiving: flag,
-  archivedCount: Type.Number(),
+  unsynced: texts,
   failedFile: text,
   syncsSlots: flag,
   slots: Type.Array(
@@ -71,7 +71,9 @@ select split_part(current_setting('server_version'), ' ', 1) "version",
   array(select name from settings where pending_restart and source <> 'command line') "pendingRestart",
   (select json_agg(json_build_object('name', name, 'running', setting::int, 'wanted', coalesce(substring("value", '^[0-9]{1,9}$'), boot_val)::int))
     from settings left join files using ("key") where name in (${limitNames.map(sqlText).join()})) limits,
-  current_setting('archive_mode') <> 'off' "isArchiving", archived_count "archivedCount",
+  current_setting('archive_mode') <> 'off' "isArchiving", 
+  array(select concat_ws(' in ', nullif(setrole, 0)::regrole, datname) from pg_db_role_setting left join pg_database on oid = setdatabase
+    where exists (select from unnest(setconfig) one where one ~* '^synchronous_commit=(?!on|true|yes|1|remote_apply)')) unsynced,
   case when last_failed_time > coalesce(last_archived_time, '-infinity') then last_failed_wal else '' end "failedFile",
   coalesce(current_setting('sync_replication_slots', true), '') = 'on' "syncsSlots",
   (select coalesce(json_agg(slot order by name), '[]') from (select slot_name "name", slot_type kind, active "isActive",
@@ -177,8 +179,7 @@ export function inspector(server: Server): (scene: InspectionScene) => Promise<I
         configuredCommands(server).catch(() => commands),
       ]);
       commands = found;
-      const archive =
-        commands && archiveFacts(server, scene, commands, { archivedCount: 0, failedFile: '' });
+      const archive = commands && archiveFacts(server, scene, commands, '');
       return { ...common, ...withoutSession, configError, commands, archive };
     }
     const { version, fileErrors, ruleErrors, settings, slots, syncsSlots } = catalog;
@@ -195,10 +196,11 @@ export function inspector(server: Server): (scene: InspectionScene) => Promise<I
       syncsSlots,
       commands,
       configError: checked[1] ?? ruleErrors[0] ?? null,
+      unsynced: catalog.unsynced,
       ignoresReloads: !fileErrors.every(isHarmless),
       configuration: configurationOf(catalog),
       pendingRestart: await pendingRestartOf(server, catalog, scene),
-      archive: commands && archiveFacts(server, scene, commands, catalog),
+      archive: commands && archiveFacts(server, scene, commands, catalog.failedFile),
       limits: Object.fromEntries(catalog.limits.map(({ name, running }) => [name, running])),
     };
   };
@@ -206,6 +208,7 @@ export function inspector(server: Server): (scene: InspectionScene) => Promise<I
 
 const withoutSession = {
   version: null,
+  unsynced: [],
   ignoresReloads: false,
   configuration: null,
   pendingRestart: [],

@@ -26,15 +26,16 @@ export interface Mail {
 }
 
 /** Calls `make` only if the key differs from the last one. Sealing gives another text each time, which would count as news. */
-function rememberedFor<T>(): (key: string, make: () => T) => T {
-  let last: readonly [string, T] | null = null;
-  return (key, make) => (last = last?.[0] === key ? last : [key, make()])[1];
+function rememberedFor<T>(): (key: unknown, make: () => T) => T {
+  let last: readonly [unknown, T] | null = null;
+  return (key, make) => (last = last !== null && last[0] === key ? last : [key, make()])[1];
 }
 
 export function keeperMail(resource: Resource, link: RingLink): Mail {
   const password = resource.isPresent ? passwordIn(resource, passwordFile(resource), ROLE) : null;
   const [opened, sealed] = [rememberedFor<ReturnType<Mail['read']>>(), rememberedFor<string>()];
   const isPacemaker = process.env['GEOBOOTH_CONFIG'] === undefined;
+  const offered = rememberedFor<string>();
   let host = resource.address;
   const open = (view: KeeperView): ReturnType<Mail['read']> => {
     const ring = ringRecordOf(view, (text) =>
@@ -59,8 +60,8 @@ export function keeperMail(resource: Resource, link: RingLink): Mail {
       const [whole, key] = [host === null ? own : { ...own, host }, link.key()];
       const note = sealed(JSON.stringify(whole), () => sealNote(whole, notesKey(password)));
       const offer =
-        isPacemaker && key !== null && own.role === 'primary'
-          ? { offer: sealJson(offerOf(resource, password), offerKey(key)) }
+        key !== null && own.role === 'primary'
+          ? { offer: offered(key, () => sealJson(offerOf(resource, password), offerKey(key))) }
           : {};
       link.publish({ ...report, ...offer, summary: { ...report.summary, note } });
     },

@@ -85,7 +85,8 @@ function stateOf(
   const canPromote = refusal === null;
   if (failure === null) {
     const isStalled =
-      report.outage !== undefined && (diskSilentMs > 0 || server?.login?.kind === 'silent');
+      report.obstacles.some(({ code }) => code === 'database-stalled') &&
+      (diskSilentMs > 0 || server?.login?.kind === 'silent');
     return { condition: isStalled ? 'stalled' : (role ?? 'changing'), canPromote, reason: '' };
   }
   const complaint =

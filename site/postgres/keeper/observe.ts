@@ -48,6 +48,8 @@ export interface Watched {
   inspectionFailure: string | null;
   commands: ArchiveCommands | null;
   started: StartedServer | null;
+  /** Since when a standby without a primary has found nothing more to replay. */
+  idle: { readonly lsn: number; readonly sinceMs: number } | null;
 }
 
 export const watchServer = (resource: Resource, wake: () => void): Watched => ({
@@ -65,6 +67,7 @@ export const watchServer = (resource: Resource, wake: () => void): Watched => ({
   inspectionFailure: null,
   commands: null,
   started: null,
+  idle: null,
 });
 
 const INSPECT_EVERY_MS = { urgent: 400, usual: 5000 } as const;
@@ -106,7 +109,7 @@ async function observeData(
   const pid = postmaster?.pid ?? null;
   const details = await detailsFor(watched, JSON.stringify([pid ?? control, isStandby]));
   const data = asOwner(resource.owner, () =>
-    watched.readData({ control, details, pid, ...positionsIn(activity, wish) }),
+    watched.readData({ control, details, pid, ...positionsIn(watched, activity, wish) }),
   );
   watched.scene = {
     details,
@@ -118,12 +121,10 @@ async function observeData(
   await inspectIfDue(watched, watched.scene, wish);
   const server =
     postmaster &&
-    serverFacts(
-      watched,
-      watched.scene,
-      activity,
-      postmaster.isReady && (isStandby || control.state === 'in production'),
-    );
+    serverFacts(watched, watched.scene, activity, {
+      isOpen: postmaster.isReady && (isStandby || control.state === 'in production'),
+      isInCrashRecovery: control.state === 'in crash recovery',
+    });
   return {
     data,
     server,
@@ -144,12 +145,24 @@ async function lacksLimits(
   return limits !== undefined && isAbove(await controlDetails(resource), limits);
 }
 
+/** The standby looks for further WAL twice a second. */
+const IDLE_MS = 2000;
+
 function positionsIn(
+  watched: Watched,
   activity: Activity | null,
   { isExact }: ObserveWish,
 ): Pick<DataQuestion, 'end' | 'replayLsn'> {
+  if (activity?.recordLsn !== watched.idle?.lsn || activity?.isStreaming !== false)
+    watched.idle = null;
   if (activity === null) return { end: null, replayLsn: 0 };
-  const { isStandby, isStreaming, flushLsn, recordLsn } = activity;
+  const { isStandby, isStreaming, isReplayIdle, flushLsn, recordLsn } = activity;
+  if (isReplayIdle && !isStreaming) {
+    watched.idle ??= { lsn: recordLsn, sinceMs: performance.now() };
+    // Whatever follows a damaged record does not count.
+    if (performance.now() - watched.idle.sinceMs >= IDLE_MS)
+      return { end: recordLsn, replayLsn: recordLsn };
+  }
   return {
     end: !isStandby || (isStreaming && !isExact) ? flushLsn : null,
     replayLsn: isStandby ? recordLsn : 0,
@@ -210,13 +223,13 @@ function serverFacts(
   { resource, session }: Watched,
   { pid: known, isStandby, details }: InspectionScene,
   activity: Activity | null,
-  isOpen: boolean,
+  progress: Pick<RunningServer, 'isOpen' | 'isInCrashRecovery'>,
 ): RunningServer {
   const pid = known ?? 0;
   const isOld = isStartedByOldRelease(pid);
   return {
     role: isStandby ? 'standby' : 'primary',
-    isOpen,
+    ...progress,
     usesSlot: isStartedWithSlot(pid),
     following: isStandby ? followingOf(resource, isOld) : null,
     isStreaming:

@@ -1,17 +1,24 @@
 /** Carries out the actions of a step. Each throws the reason of a failure. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import {
   configurationFiles,
   errorInConfiguration,
 } from '../../../core/host/postgres/configuration.ts';
 import { controlDetails, type ControlDetails } from '../../../core/host/postgres/control-file.ts';
-import { writeSettings } from '../../../core/host/postgres/replication-settings.ts';
+import { asOwner } from '../../../core/host/postgres/owner.ts';
 import {
-  type Server,
+  writeSettings,
+  type SettingChanges,
+} from '../../../core/host/postgres/replication-settings.ts';
+import {
   PostgresFailure,
+  postmasterOf,
   processesTitled,
   signal,
   sqlText,
   waitFor,
+  type Server,
 } from '../../../core/host/postgres/server.ts';
 import { shutDown } from '../../../core/host/postgres/shut-down.ts';
 import { actionTable, type ActionResult, type KeeperAction } from '../decide/actions.ts';
@@ -108,14 +115,16 @@ async function useArchive(
   if (action.kind === 'find-timeline')
     return { timeline: await lastArchivedTimeline(archive, action.after) };
   if ('range' in action) {
-    const names = segmentsIn(action.range, (await detailsOf(watched)).segmentBytes);
+    const { segmentBytes } = await detailsOf(watched);
+    const names = segmentsIn(action.range, segmentBytes);
     return {
-      lacksWal: !(await (action.kind === 'fetch-wal'
-        ? fetchSegments(archive, names)
-        : keepUnarchived(archive, names, ownTimeline))),
+      lacksWal:
+        action.kind === 'fetch-wal'
+          ? (await fetchSegments(archive, names)) < names.length
+          : !(await keepUnarchived(archive, names, ownTimeline, segmentBytes)),
     };
   }
-  if (action.kind === 'archive-kept') await archiveKept(archive, action.isArchiveWorking);
+  if (action.kind === 'archive-kept') await archiveKept(archive);
   else if (action.kind === 'set-aside') {
     await setAside(archive.server, action.name);
     // After three failures, the archiver would pause for a minute.
@@ -128,11 +137,9 @@ const HURRY = `select case when pg_is_wal_replay_paused() then pg_wal_replay_res
   where backend_type = 'client backend' and application_name <> 'geobooth' and xact_start is not null
     and exists (select from pg_stat_activity where ${IS_CONFLICT})) where pg_is_in_recovery()`;
 
-async function maintain(
-  { resource, session }: Watched,
-  action: KeeperAction,
-): Promise<ActionResult> {
-  if (action.kind === 'obey') return obey(resource, action.task);
+async function maintain(watched: Watched, action: KeeperAction): Promise<ActionResult> {
+  const { resource, session } = watched;
+  if (action.kind === 'obey') return obey(watched, action.task);
   if (action.kind === 'sync-slots')
     writeSettings(resource, {
       sync_replication_slots: action.isOn ? 'on' : null,
@@ -163,15 +170,46 @@ const dropSlot = (server: Server, name: string, isForced: boolean): Promise<void
     await run(`select pg_drop_replication_slot(slot_name) from ${slot}`);
   });
 
+/** What a check of the files does not find. A restart changes nothing, and must not stop a server whose pg_hba.conf is broken. */
+async function refusalOfChanges(watched: Watched, changes: SettingChanges): Promise<string | null> {
+  await inspectNow(watched);
+  const { resource, inspected } = watched;
+  const { wal_level: level, synchronous_commit: commit } = changes;
+  if (Object.keys(changes).length === 0) return inspected?.configError ?? null;
+  if (
+    level !== undefined &&
+    level?.toLowerCase() !== 'logical' &&
+    inspected?.slots.some(({ kind }) => kind === 'logical') === true
+  )
+    return 'its logical slots need wal_level = logical';
+  if (resource.maxLagBytes === null && !/^(?:on|true|yes|1|remote_apply)$/i.test(commit ?? 'on'))
+    return 'no standby could take over unless synchronous_commit is on or remote_apply';
+  const [missing] = Object.entries(changes).flatMap(([name, path]) =>
+    /^ssl_\w+_(?:file|dir)$/.test(name) &&
+    path &&
+    !asOwner(resource.owner, () => existsSync(resolve(resource.pgdata, path)))
+      ? path
+      : [],
+  );
+  return missing === undefined ? null : `${missing} does not exist`;
+}
+
 async function obey(
-  server: Server,
+  watched: Watched,
   task: Extract<KeeperAction, { kind: 'obey' }>['task'],
 ): Promise<ActionResult> {
+  const server = watched.resource;
   if (task.kind === 'read-files') return { files: configurationFiles(server) };
   if (task.kind === 'drop-slot') return dropSlot(server, task.name, false).then(() => ({}));
-  const failure = await errorInConfiguration(server, task.changes);
+  const failure =
+    (await errorInConfiguration(server, task.changes)) ??
+    (await refusalOfChanges(watched, task.changes));
   if (failure !== null) return { failure };
   if (task.kind === 'check') return {};
+  if (postmasterOf(server)?.isReady !== true) {
+    writeSettings(server, task.changes);
+    return {};
+  }
   const connection = await connectLocally(server);
   try {
     const loaded = (): Promise<unknown> => connection.run('select pg_conf_load_time()::text');

@@ -7,6 +7,7 @@ import type { Wal } from '../../../core/api/postgres-notes.ts';
 import { siteFilesIn, siteFilesShelf } from '../../../core/host/postgres/configuration.ts';
 import {
   asOwner,
+  flushPath,
   lastLines,
   makeAsOwner,
   moveAsOwner,
@@ -25,7 +26,7 @@ import {
 } from '../../../core/host/postgres/server.ts';
 import { shutDown } from '../../../core/host/postgres/shut-down.ts';
 import type { ActionResult } from '../decide/actions.ts';
-import type { Upstream } from '../decide/facts.ts';
+import { type Upstream } from '../decide/actions.ts';
 import { type Resource, HINTS } from '../resource.ts';
 import { fetchSegments, isArchived, setArchiveStatus, type Archive } from './archive.ts';
 import { removeStaleLocks } from './stale-locks.ts';
@@ -81,6 +82,8 @@ export async function rewindData(rewind: Rewind): Promise<ActionResult> {
     ]);
     await runWithoutSiteFiles(rewind);
     await restoreCommonWal(rewind, common);
+    asOwner(owner, () => flushPath(walFolder(server)));
+    removeAsOwner(owner, rewindMark(server));
     return {};
   } finally {
     for (const descriptor of common.values()) closeSync(descriptor);
@@ -98,8 +101,9 @@ async function runWithoutSiteFiles(rewind: Rewind): Promise<void> {
   const { failure, isUsable } = await runRewind(rewind);
   for (const name of names) removeAsOwner(owner, join(pgdata, name));
   await moveAsOwner(owner, shelf, names, pgdata);
+  if (failure === null) return;
   if (isUsable) removeAsOwner(owner, rewindMark(server));
-  if (failure !== null) throw new PostgresFailure(`pg_rewind failed: ${failure}`);
+  throw new PostgresFailure(`pg_rewind failed: ${failure}`);
 }
 
 async function runRewind(
@@ -129,7 +133,7 @@ async function runRewind(
       { branches: wal.branches, from: Math.max(0, until - FETCHED_AT_ONCE * segmentBytes), until },
       segmentBytes,
     );
-    if (await fetchSegments(rewind, [missing, ...earlier.toReversed()]).catch(() => false))
+    if ((await fetchSegments(rewind, [missing, ...earlier.toReversed()]).catch(() => 0)) > 0)
       return runRewind(rewind);
   }
   return { failure: lastLines(stderr), isUsable };

@@ -1,5 +1,6 @@
 /** Keeps a connection to the server of this site open, and tests regularly whether a new one would be accepted. */
-import { type Server } from '../../../core/host/postgres/server.ts';
+import { errnoCode } from '../../../core/host/errno.ts';
+import { PostgresFailure, type Server } from '../../../core/host/postgres/server.ts';
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { reasonOf } from '../../../core/host/postgres/owner.ts';
@@ -17,6 +18,7 @@ const Activity = Type.Object({
   hasWaiters: Type.Boolean(),
   waitsForStandby: Type.Boolean(),
   isPaused: Type.Boolean(),
+  isReplayIdle: Type.Boolean(),
   hasConflict: Type.Boolean(),
   /** The process of the checkpointer while it sleeps where it reads its settings; otherwise 0. */
   sleeper: Type.Integer(),
@@ -35,11 +37,17 @@ export type Activity = Static<typeof Activity>;
 
 export const IS_CONFLICT = `backend_type = 'startup' and (wait_event_type in ('Lock', 'BufferPin') or wait_event like 'RecoveryConflict%')`;
 
+/** A setting for the keeper's own role or database hides the default of the server. */
+const IS_COMMIT_SAFE = `case when current_setting('synchronous_commit') in ('on', 'remote_apply') then true
+  else (select source in ('user', 'database', 'database user') from pg_settings where name = 'synchronous_commit')
+    and not exists (select from pg_file_settings where lower(name) = 'synchronous_commit' and applied and setting !~* '^(on|true|yes|1|remote_apply)$') end`;
+
 const ACTIVITY = `select pg_is_in_recovery() "isStandby",
   case when pg_is_in_recovery() then greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) else pg_current_wal_flush_lsn() end - '0/0' "flushLsn",
   case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_insert_lsn() end - '0/0' "recordLsn",
   current_setting('synchronous_standby_names') "names",
-  current_setting('synchronous_commit') in ('on', 'remote_apply') "isCommitSafe",
+  ${IS_COMMIT_SAFE} "isCommitSafe",
+  count(*) filter (where wait_event in ('RecoveryRetrieveRetryInterval', 'RecoveryWalStream')) > 0 "isReplayIdle",
   exists (select from pg_stat_wal_receiver where status = 'streaming') "isStreaming",
   count(*) filter (where lower(wait_event) in ('syncrep', 'walwrite', 'walsync')) > 0 "hasWaiters",
   count(*) filter (where wait_event_type = 'IPC' and wait_event = 'SyncRep') > 0 "waitsForStandby",
@@ -48,7 +56,8 @@ const ACTIVITY = `select pg_is_in_recovery() "isStandby",
   coalesce(min(pid) filter (where wait_event in ('CheckpointerMain', 'CheckpointWriteDelay')), 0) sleeper,
   (select coalesce(json_agg(sender), '[]') from (select application_name "name", state = 'streaming' and flush_lsn is not null "isStreaming",
       sync_priority > 0 "isAwaited", exists (select from pg_replication_slots where active_pid = pid) "hasSlot",
-      coalesce(flush_lsn - '0/0', 0) "flushLsn", coalesce(replay_lsn - '0/0', 0) "replayLsn"
+      coalesce(case current_setting('synchronous_commit') when 'remote_apply' then replay_lsn else flush_lsn end - '0/0', 0) "flushLsn",
+      coalesce(replay_lsn - '0/0', 0) "replayLsn"
     from pg_stat_replication where application_name ~ '^geobooth_') sender) senders
   from pg_stat_get_activity(null)`;
 
@@ -63,6 +72,11 @@ const ANSWER_MS = 3000;
 /** The pauses between two logins while there is a connection, after a refusal, and while the server recovers. */
 const LOGIN_EVERY_MS = { test: 15_000, refused: 2000, closed: 200 } as const;
 const CANNOT_CONNECT_NOW = '57P03';
+
+/** The login, the database or the socket of the keeper is at fault, so clients may well get in. Any other error hits them too. */
+const isOnlyForKeeper = (thrown: unknown): boolean =>
+  thrown instanceof PostgresFailure ||
+  /^(?:28...|3D000|42501|53300|55000|ENOENT|EACCES)$/.test(sqlStateOf(thrown) ?? errnoCode(thrown));
 
 /** Resolves with null after that time. */
 export async function orNullAfter<T>(limitMs: number, work: Promise<T>): Promise<T | null> {
@@ -81,23 +95,30 @@ export async function orNullAfter<T>(limitMs: number, work: Promise<T>): Promise
 
 export function localSession(server: Server, onNews: () => void): LocalSession {
   let kept: SqlConnection | null = null;
-  let refusal: { readonly sinceMs: number; readonly why: string } | null = null;
-  let [triedMs, isTrying, isAsking] = [-Infinity, false, false];
+  let refusal: {
+    readonly sinceMs: number;
+    readonly why: string;
+    readonly kind: 'refused' | 'silent';
+  } | null = null;
+  let [triedMs, isTrying, askedMs] = [-Infinity, false, Infinity];
+  const isStuck = (): boolean => performance.now() - askedMs > ANSWER_MS;
   const connection = (): SqlConnection | null => (kept?.isOpen() === true ? kept : null);
-  const refused = (thrown: unknown): null => {
-    refusal = { sinceMs: refusal?.sinceMs ?? performance.now(), why: reasonOf(thrown) };
-    return null;
-  };
   const logIn = async (): Promise<void> => {
     [triedMs, isTrying] = [performance.now(), true];
     try {
       const fresh = await connectLocally(server);
       refusal = null;
-      if (connection() !== null) return fresh.close();
+      if (connection() !== null && !isStuck()) return fresh.close();
+      kept?.close();
       kept = fresh;
       onNews();
     } catch (thrown) {
-      if (sqlStateOf(thrown) !== CANNOT_CONNECT_NOW) refused(thrown);
+      if (sqlStateOf(thrown) !== CANNOT_CONNECT_NOW)
+        refusal = {
+          sinceMs: refusal?.sinceMs ?? performance.now(),
+          why: reasonOf(thrown),
+          kind: isOnlyForKeeper(thrown) ? 'refused' : 'silent',
+        };
     } finally {
       isTrying = false;
     }
@@ -108,20 +129,20 @@ export function localSession(server: Server, onNews: () => void): LocalSession {
     const everyMs =
       LOGIN_EVERY_MS[refusal !== null ? 'refused' : open === null ? 'closed' : 'test'];
     if (!isTrying && performance.now() - triedMs >= everyMs) void logIn();
-    if (open === null || isAsking) return null;
-    isAsking = true;
+    if (open === null || askedMs !== Infinity) return null;
+    askedMs = performance.now();
     return orNullAfter(
       ANSWER_MS,
       rowOf(open, Activity, ACTIVITY)
         .catch(() => null)
-        .finally(() => (isAsking = false)),
+        .finally(() => (askedMs = Infinity)),
     );
   };
   const login: LocalSession['login'] = () => {
     const nowMs = performance.now();
     if (isTrying && nowMs - triedMs > ANSWER_MS)
-      return { kind: 'silent', forMs: nowMs - triedMs, why: '' };
-    return refusal && { kind: 'refused', forMs: nowMs - refusal.sinceMs, why: refusal.why };
+      return { kind: 'silent', forMs: nowMs - triedMs, why: 'it does not answer' };
+    return refusal && { ...refusal, forMs: nowMs - refusal.sinceMs };
   };
   return { activity, login, connection };
 }

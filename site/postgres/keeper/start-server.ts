@@ -1,7 +1,7 @@
 /** Starts the server. */
 import { chmodSync, closeSync, fstatSync, openSync, readSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Waiting } from '../decide/facts.ts';
+import { type Waiting } from '../decide/actions.ts';
 import { errnoCode } from '../../../core/host/errno.ts';
 import {
   complaintIn,

@@ -104,14 +104,20 @@ describeWith(needs, 'the page on running PostgreSQL', () => {
         'shared_buffers=much',
         'shared_preload_libraries=missing',
         'max_connections=2',
+        'shared_buffers=4TB',
+        'synchronous_commit=off',
+        'ssl_ca_file=/missing',
       ])
         expect(await json(`geo postgres config db work_mem=9MB ${wrong}`)).toMatchObject({
           findings: [{ code: 'postgres-settings' }],
         });
-      await hosts.say(
-        two,
-        'geo postgres config db work_mem=9MB --dry-run && geo postgres restart db --dry-run',
-      );
+      await hosts.say(two, 'geo postgres config db work_mem=9MB --dry-run');
+      expect(await json('geo postgres restart db --dry-run')).toHaveProperty('steps.length', 2);
+      await hosts.say(one, 'echo "host all all all trusty" >>/etc/postgresql/15/main/pg_hba.conf');
+      expect(await json('geo postgres restart db')).toMatchObject({
+        findings: [{ code: 'postgres-settings' }],
+      });
+      await hosts.say(one, 'sed -i /trusty/d /etc/postgresql/15/main/pg_hba.conf');
       expect(await state()).toEqual(before);
       await hosts.sql(
         two,
@@ -190,7 +196,7 @@ describeWith(needs, 'the page on running PostgreSQL', () => {
 
   test('Upgrade to a major version', STORY, async ({ task }) => {
     // Debian's pgBackRest does not know version 18.
-    await hosts.say(one, 'geo postgres config db archive_mode=off');
+    await hosts.say(one, 'geo postgres config db archive_mode=off archive_command=DEFAULT');
     for (const site of sites)
       await hosts.say(
         site,

@@ -55,7 +55,8 @@ export function daemonAsker(world: DatabaseWorld): AskDaemon {
   });
   return ({ name }, request, done) => {
     const host = hostOf(ring, name);
-    const client = clients.send(name, { ...{ ticket, ...request }, from: host.member.id }, host);
+    const sender = { ticket, from: host.member.id };
+    const client = clients.send(name, { ...request, ...sender }, host);
     if (client === null) ring.time.after(1, () => done(null));
     else open.set(client.connection, once(world, done, null));
   };

@@ -2,7 +2,8 @@
 import type { Wal } from '../../../core/api/postgres-notes.ts';
 import type { Random } from '../../../core/base/random.ts';
 import type { KeeperAction } from '../../../site/postgres/decide/actions.ts';
-import type { Following, Inspection, KeeperFacts } from '../../../site/postgres/decide/facts.ts';
+import type { Inspection, KeeperFacts } from '../../../site/postgres/decide/facts.ts';
+import { type Following } from '../../../site/postgres/decide/actions.ts';
 import { NO_STANDBY } from '../../../site/postgres/decide/names.ts';
 import type { Ring } from '../../../site/simulation/engine/ring.ts';
 import { chance, skewed } from '../../../site/simulation/engine/streams.ts';
@@ -171,6 +172,7 @@ export function observeModel(
     server: process && {
       role: process.role,
       isOpen: true,
+      isInCrashRecovery: false,
       usesSlot: false,
       following: process.following,
       isStreaming: world.ring.time.nowMs() - process.streamedMs < SENDER_TIMEOUT_MS,
@@ -204,6 +206,7 @@ export const quietInspection: Inspection = {
   configuration: null,
   pendingRestart: [],
   hasUnlogged: false,
+  unsynced: [],
   checkpointTimeline: 1,
   slots: [],
   syncsSlots: false,

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { DATABASE_THEME } from '../database/draw-database.ts';
 import { scenarioNamed } from '../scenarios/all.ts';
 import { sceneNamed } from '../scenarios/scenes.ts';
 import { WORST_DAY_THEME } from '../worst-day/play.ts';
@@ -24,7 +25,9 @@ describe('mutants', () => {
       }
       for (const name of [
         ...scenarios,
-        ...(theme === undefined || theme === WORST_DAY_THEME ? [] : [theme]),
+        ...(theme === undefined || [WORST_DAY_THEME, DATABASE_THEME].includes(theme)
+          ? []
+          : [theme]),
       ])
         expect(() => sceneNamed(name) ?? scenarioNamed(name)).not.toThrow();
     },
@@ -42,7 +45,7 @@ describe('mutants', () => {
   });
 
   test('break every rule, and bring back every fault of old', () => {
-    const rules = Array.from({ length: 22 }, (_, index) => `R${String(index + 1)}`);
+    const rules = Array.from({ length: 23 }, (_, index) => `R${String(index + 1)}`);
     const broken = new Set(allMutants.map(({ rule }) => rule));
     expect(rules.filter((rule) => !broken.has(rule))).toEqual([]);
     expect([...broken].filter((rule) => !rules.includes(rule))).toEqual(['auth']);

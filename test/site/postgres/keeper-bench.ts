@@ -9,9 +9,9 @@ import type {
   RunningServer,
   SessionFacts,
   Slot,
-  Upstream,
   WalSender,
 } from '../../../site/postgres/decide/facts.ts';
+import { type Upstream } from '../../../site/postgres/decide/actions.ts';
 import { newKeeperMemory } from '../../../site/postgres/decide/memory.ts';
 import { NO_STANDBY, slotName, waitingForAll } from '../../../site/postgres/decide/names.ts';
 import type { RingRecord, Site } from '../../../site/postgres/decide/ring-record.ts';
@@ -50,7 +50,6 @@ export const calmArchive: ArchiveFacts = {
   presentLsn: 0x500_0000,
   oldestLsn: 0x300_0000,
   backupLsn: 0,
-  archivedCount: 0,
   refused: null,
 };
 export const logicalSlot: Slot = {
@@ -167,6 +166,7 @@ function factsOf(
     server: {
       role: isPrimary ? 'primary' : 'standby',
       isOpen: true,
+      isInCrashRecovery: false,
       usesSlot: false,
       following: isHolder ? null : { host: 'B', name: NAME_A },
       isStreaming: !isHolder,

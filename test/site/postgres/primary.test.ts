@@ -185,6 +185,7 @@ describe('the archive', () => {
 
 test.each<[Partial<Inspection>, string]>([
   [{ hasUnlogged: true }, 'lost-in-move'],
+  [{ unsynced: ['app'] }, 'commits-unsynced'],
   [{ slots: [logicalSlot] }, 'lost-in-move'],
   [{ slots: [{ ...logicalSlot, isFailover: true }] }, 'slot-not-synced'],
   [{ pendingRestart: ['shared_buffers'] }, 'restart-pending'],
@@ -224,5 +225,14 @@ test('an order is carried out once', () => {
   expect(runningPrimary()(scene)).toMatchObject({
     actions: [{ kind: 'obey' }],
     note: { reply: { id: 'one' } },
+  });
+});
+
+test('a primary that does not archive keeps the end of the archive, unless no site archives', () => {
+  const [see, floor] = [runningPrimary(), { archivedLsn: 8 }];
+  expect(see({ floor })).toMatchObject({ warnings: ['archive-gap'], floor: undefined });
+  expect(see({ floor, note: { configuration: { settings: {}, clientRules: [] } } })).toMatchObject({
+    warnings: [],
+    floor: { archivedLsn: 0 },
   });
 });

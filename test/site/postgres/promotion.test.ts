@@ -18,6 +18,16 @@ test.each<[string, KeeperScene, string]>([
     'data-outdated',
   ],
   [
+    'lacks the end of a clean shutdown, with asynchronous replication',
+    {
+      facts: {
+        setup: { run: 'a', resource: 'r', ticket: 'db', maxLagBytes: 100, keepWalBytes: 0 },
+      },
+      note: { wal: walUntil(END + 8), hasStoppedCleanly: true },
+    },
+    'data-outdated',
+  ],
+  [
     'is of another system, even after a forced grant',
     { floor: { system: '8' }, ring: { isWaived: true } },
     'data-foreign',
@@ -45,7 +55,7 @@ test.each<[string, KeeperScene, number]>([
   ['without a connection to the server', { server: { isOpen: false, session: null } }, 3],
   [
     'below the floor after a forced grant',
-    { data: { wal: walUntil(END - 8) }, ring: { isWaived: true } },
+    { session: { recordLsn: END - 8 }, data: { wal: walUntil(END - 8) }, ring: { isWaived: true } },
     3,
   ],
   [
@@ -57,7 +67,7 @@ test.each<[string, KeeperScene, number]>([
   ['beyond the timelines in the archive', { results: { 'find-timeline': { timeline: 4 } } }, 5],
   ['while the archive is down', { results: { 'find-timeline': { failure: 'down' } } }, 3],
 ])('a standby is promoted %s', (_, scene, timeline) => {
-  expect(promoted(scene).actions.at(-1)).toMatchObject({ kind: 'promote', timeline });
+  expect(promoted(scene, 8).actions.at(-1)).toMatchObject({ kind: 'promote', timeline });
 });
 
 test('a restarted server waits for the answer of a site that is alive, but not for ever', () => {
@@ -101,10 +111,17 @@ test.each<KeeperScene>([
   ]);
 });
 
-test('a primary that has crashed records where it continues', () => {
-  expect(promoted({ data: { ownTimeline: 2 } }).floor).toMatchObject({ doubtedLsn: END });
+test('a primary that has crashed records that its timeline may have lost WAL', () => {
+  expect(promoted({ data: { ownTimeline: 2 } }).floor).toMatchObject({ doubtedLsn: 0x101 });
 });
 
 test('a query that holds up the replay does not hold up a promotion', () => {
   expect(promoted({ session: { isReplayHeld: true } }).done).toContain('hurry-replay');
+});
+
+test.each<KeeperScene>([
+  { session: { recordLsn: END - 8 } },
+  { server: { isOpen: false, isInCrashRecovery: true, session: null } },
+])('a promotion waits for the replay with %j', (scene) => {
+  expect(promoted(scene, 30)).toMatchObject({ done: [], memory: { failure: null } });
 });

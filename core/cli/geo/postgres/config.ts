@@ -5,13 +5,12 @@ import {
   isManagedSetting,
   SENDERS_MIN,
 } from '../../../host/postgres/configuration.ts';
-import { reasonOf } from '../../../host/postgres/owner.ts';
 import type { SettingChanges } from '../../../host/postgres/replication-settings.ts';
 import { PostgresFailure } from '../../../host/postgres/server.ts';
 import { printable, printJson, ringWords, tell } from '../../terminal/terminal.ts';
 import { tableOf } from '../status/status-table.ts';
 import { allKeepers, noteAt, orderTask, type KeeperAt } from './keepers.ts';
-import { postgresCommand, runSteps, type Session, type Step } from './session.ts';
+import { postgresCommand, runSteps, warnOf, type Session, type Step } from './session.ts';
 
 export const postgresConfig = postgresCommand(
   async (session) => {
@@ -20,34 +19,21 @@ export const postgresConfig = postgresCommand(
     const [keepers, names] = [allKeepers(session), Object.keys(changes).join(', ')];
     if (names === '') return showDifferences(session, keepers.toReversed());
     await Promise.all(keepers.map((keeper) => orderTask(keeper, { kind: 'check', changes })));
-    const steps = keepers.map((keeper, index): Step => ({
+    const steps = keepers.map((keeper): Step => ({
       what: `set ${names} at ${keeper.at}`,
-      run: async () => {
-        const done = keepers
-          .slice(0, index)
-          .map(({ at }) => at)
-          .join(', ');
-        await orderTask(keeper, { kind: 'set', changes }).catch((thrown: unknown) => {
-          throw done === ''
-            ? thrown
-            : new PostgresFailure(
-                `${reasonOf(thrown)}; the change is made at ${done}, so run the command again`,
-                'postgres-order-failed',
-              );
-        });
-      },
+      run: async () => void (await orderTask(keeper, { kind: 'set', changes })),
     }));
     if (!(await runSteps(session, steps))) return;
     const pending = new Set(
       (await Promise.all(keepers.map(noteAt))).flatMap(({ pendingRestart }) => pendingRestart),
     );
-    tell(
-      terminal,
-      'info',
-      pending.size === 0
-        ? 'all servers have reloaded their configuration'
-        : `a restart is needed for ${[...pending].join(', ')}: sudo geo postgres restart ${ticket}${ringWords(call.flags)}`,
-    );
+    tell(terminal, 'info', 'all sites have the new values');
+    if (pending.size > 0)
+      warnOf(
+        session,
+        `a restart is needed for ${[...pending].join(', ')}: sudo geo postgres restart ${ticket}${ringWords(call.flags)}`,
+        'restart-pending',
+      );
   },
   { takesMore: true },
 );

@@ -8,11 +8,13 @@ import {
   existsSync,
   lstatSync,
   readlinkSync,
+  statfsSync,
   statSync,
   symlinkSync,
   unlinkSync,
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { sizeText } from '../../../base/byte-size.ts';
 import { siteFilesIn, siteFilesShelf } from '../../../host/postgres/configuration.ts';
 import {
   asOwner,
@@ -21,15 +23,17 @@ import {
   makeAsOwner,
   moveAsOwner,
   removeAsOwner,
+  runAsOwner,
   writeAsOwner,
 } from '../../../host/postgres/owner.ts';
 import { AUTO_CONF, rewindMark } from '../../../host/postgres/replication-settings.ts';
 import {
-  type Server,
   mustRun,
+  PostgresFailure,
   sql,
   STANDBY_SIGNAL,
   walFolder,
+  type Server,
 } from '../../../host/postgres/server.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import type { FoundServer } from './find-server.ts';
@@ -93,6 +97,8 @@ export function copySteps(
           adoptLostAndFound(server, place);
         }
         removeStages();
+        for (const place of places())
+          await checkRoom(server, place, dirname(place === waldir ? pgdata : place));
         const mapped = tablespaces.flatMap((one) => [
           '-T',
           [one, stageIn(one)].map((path) => path.replaceAll('=', '\\=')).join('='),
@@ -126,6 +132,18 @@ export function copySteps(
   };
 }
 
+/** The present content of a mount point is kept on the file system above it, which is often small. */
+async function checkRoom({ owner }: Server, place: string, parent: string): Promise<void> {
+  if (statSync(place).dev === statSync(parent).dev) return;
+  const bytes = Number.parseInt((await runAsOwner(owner, ['du', '-sxB1', `${place}/`])).stdout, 10);
+  const { bavail, bsize } = statfsSync(parent);
+  if (bytes > (bavail * bsize) / 2)
+    throw new PostgresFailure(
+      `${place} has ${sizeText(bytes)}, which would be kept in ${parent} and take more than half of its free space; stop the server, move or delete that data, and run the command again`,
+      'postgres-data-in-the-way',
+    );
+}
+
 type Undo = () => Promise<void> | void;
 
 async function swap(plan: CopyPlan, tablespaces: readonly string[], undos: Undo[]): Promise<void> {
@@ -135,13 +153,15 @@ async function swap(plan: CopyPlan, tablespaces: readonly string[], undos: Undo[
   const move = async (from: string, names: readonly string[], to: string): Promise<void> => {
     if (names.length === 0) return;
     makeFolderFor(server, to);
+    const before = contentOf(server, to);
+    // A server that has started meanwhile has added and renamed files. After a failed move, the source is the complete one.
     undos.push(() => {
       makeAsOwner(owner, from);
-      const left = new Set(contentOf(server, from));
+      const staying = new Set([...before, ...contentOf(server, from)]);
       return moveAsOwner(
         owner,
         to,
-        names.filter((name) => !left.has(name)),
+        contentOf(server, to).filter((name) => !staying.has(name)),
         from,
       );
     });
@@ -188,6 +208,7 @@ async function swap(plan: CopyPlan, tablespaces: readonly string[], undos: Undo[
   keepSiteFiles(plan, kept);
   await move(stageIn(pgdata), contentOf(server, stageIn(pgdata)), pgdata);
   asOwner(owner, () => chmodSync(pgdata, statSync(stageIn(pgdata)).mode));
+  undos.push(() => writeAsOwner(owner, rewindMark(server), ''));
   removeAsOwner(owner, rewindMark(server));
 }
 

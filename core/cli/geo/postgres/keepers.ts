@@ -61,7 +61,7 @@ function accepted({ at }: KeeperAt, { kind }: KeeperTask, reply: Reply): Reply {
   if (reply.failure === undefined) return reply;
   throw kind === 'check'
     ? new PostgresFailure(
-        `the server at ${at} would not start: ${reply.failure}; nothing was changed`,
+        `the configuration would not work at ${at}: ${reply.failure}; nothing was changed`,
         'postgres-settings',
       )
     : new PostgresFailure(`${at}: ${reply.failure}`, 'postgres-order-failed');

@@ -4,13 +4,13 @@ import { readCopies } from '../../../client/ask-copies.ts';
 import { asOwner } from '../../../host/postgres/owner.ts';
 import { writeRecord } from '../../../host/postgres/record.ts';
 import { passwordFile, rewindMark } from '../../../host/postgres/replication-settings.ts';
-import { PostgresFailure, postmasterOf } from '../../../host/postgres/server.ts';
+import { configured, PostgresFailure, postmasterOf } from '../../../host/postgres/server.ts';
 import { tell } from '../../terminal/terminal.ts';
 import { setAccess } from './access.ts';
 import { findServer } from './find-server.ts';
 import { discardFloor, leaveReplication, markOtherSites } from './own-use.ts';
 import { deleteResource, resourceId } from './resource.ts';
-import { type Step, must, postgresCommand, runSteps } from './session.ts';
+import { faultOfOwnData, must, postgresCommand, runSteps, warnOf, type Step } from './session.ts';
 import { handBack } from './starter.ts';
 
 /** No step is rolled back. Each can be repeated, so the same command finishes a release that has failed. */
@@ -20,6 +20,21 @@ export const postgresRelease = postgresCommand(async (session) => {
     return tell(terminal, 'info', `this host has no PostgreSQL server for ticket "${ticket}"`);
   const server = await findServer(record.pgdata, null);
   const isPrimary = copies.holder === self;
+  if (existsSync(rewindMark(server)))
+    throw new PostgresFailure(
+      `a rewind was interrupted, so the data is unusable; first copy it again: geo postgres standby ${ticket} --replace-data`,
+    );
+  const fault = isPrimary ? await faultOfOwnData(session) : null;
+  if (fault !== null)
+    throw new PostgresFailure(
+      `this site holds the ticket, but its server must not become writable: ${fault}`,
+      'postgres-wrong-site',
+    );
+  if ((await configured(server, 'listen_addresses')) === 'localhost')
+    warnOf(
+      session,
+      `without geobooth, the server listens only on localhost; for clients on other hosts, set listen_addresses in ${server.config}`,
+    );
   const keepOthersDown: Step = {
     what: 'record that the other sites are behind, so that none of them takes over',
     run: async () => {
@@ -38,10 +53,6 @@ export const postgresRelease = postgresCommand(async (session) => {
     {
       what: `start the server in ${server.pgdata} without geobooth, ${isPrimary ? 'writable' : 'read-only'}`,
       run: async () => {
-        if (existsSync(rewindMark(server)))
-          throw new PostgresFailure(
-            `a rewind was interrupted, so the data is unusable; first copy it again: geo postgres standby ${ticket} --replace-data`,
-          );
         if (postmasterOf(server) === null) leaveReplication(server, isPrimary);
         await setAccess(server, false);
         asOwner(server.owner, () => rmSync(passwordFile(server), { force: true }));

@@ -1,5 +1,5 @@
 /** The steps of `geo postgres primary --restored`, with which an operator declares that the data of this site counts. */
-import { closeSync, openSync, renameSync } from 'node:fs';
+import { closeSync, existsSync, openSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { complaintIn, recoveryTargets } from '../../../host/postgres/configuration.ts';
 import {
@@ -26,7 +26,7 @@ import { createRole, setAccess, writePassword } from './access.ts';
 import type { FoundServer } from './find-server.ts';
 import { discardFloor, markOtherSites } from './own-use.ts';
 import { resourceId, stopResource } from './resource.ts';
-import type { Session, Step } from './session.ts';
+import { warnOf, type Session, type Step } from './session.ts';
 
 export function checkRestore(
   { ticket, copies: { holder }, self, call }: Session,
@@ -47,8 +47,21 @@ export function checkRestore(
 
 /** The ring forgets the later commits only after the recovery has succeeded. Until then, a standby can still take over with them. */
 export function restoreSteps(session: Session, server: FoundServer): readonly Step[] {
-  if (postmasterOf(server) !== null && !hasFile(server, STANDBY_SIGNAL)) return [];
+  if (postmasterOf(server) !== null && !hasFile(server, STANDBY_SIGNAL))
+    throw new PostgresFailure(
+      'the server runs as the primary, so its data has not been restored; stop the resource, restore it, and run the command again',
+    );
   const isBackup = [RECOVERY_SIGNAL, 'backup_label'].some((name) => hasFile(server, name));
+  if (!hasFile(server, 'global/pg_control') || (!isBackup && existsSync(rewindMark(server))))
+    throw new PostgresFailure(
+      `the data in ${server.pgdata} is incomplete; restore it again`,
+      'postgres-not-found',
+    );
+  if (!isBackup)
+    warnOf(
+      session,
+      `${server.pgdata} has no backup to recover, so the primary continues with the data as it is`,
+    );
   return [
     { what: `stop the resource ${resourceId(session)}`, run: () => stopResource(session) },
     ...(isBackup
@@ -63,7 +76,7 @@ export function restoreSteps(session: Session, server: FoundServer): readonly St
         ]
       : []),
     {
-      what: 'record that the data of this site counts, so that the other sites discard their later commits',
+      what: 'mark the other sites as behind, which discards their later commits',
       run: async () => {
         // The keeper then begins a timeline that the ring has reserved.
         writeAsOwner(server.owner, join(server.pgdata, STANDBY_SIGNAL), '');

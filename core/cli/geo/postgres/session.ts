@@ -1,6 +1,6 @@
 /** What the commands of `geo postgres` share: their checks, their steps, and the rollback after a failure. */
 import type { Code } from '../../../base/codes.ts';
-import { problem, type Problem, type Result } from '../../../base/problem.ts';
+import { problem, warning, type Problem, type Result } from '../../../base/problem.ts';
 import { type CopyAsker, readCopies } from '../../../client/ask-copies.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import type { OwnRing } from '../../../client/here/own-ring.ts';
@@ -13,6 +13,7 @@ import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { untilSignalled } from '../../terminal/interruption.ts';
 import { runLine } from '../../terminal/run-program.ts';
 import { tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
+import { ringReadiness } from '../fetch/ring-from-http.ts';
 
 export interface Session extends CopyAsker {
   readonly call: Call;
@@ -94,6 +95,8 @@ export async function runSteps(
   { call, terminal }: Session,
   steps: readonly Step[],
 ): Promise<boolean> {
+  if (terminal.account !== undefined)
+    terminal.account.steps = [...(terminal.account.steps ?? []), ...steps.map(({ what }) => what)];
   if (call.flags.has('--dry-run')) {
     for (const { what } of steps) tell(terminal, 'info', `would ${what}`);
     return false;
@@ -101,6 +104,9 @@ export async function runSteps(
   const begun: Step[] = [];
   const interruption = untilSignalled();
   const stop = new AbortController();
+  // A lost terminal must not leave the server stopped.
+  process.on('SIGHUP', () => undefined);
+  process.stderr.on('error', () => undefined);
   void interruption.signalled.then(() => stop.abort());
   try {
     for (const step of steps) {
@@ -132,7 +138,10 @@ async function rollBack(begun: readonly Step[]): Promise<string> {
       return `; the rollback has failed too, at the step "${what}": ${reasonOf(thrown)}; fix that, and run the command again`;
     }
   }
-  return begun.some(({ undo }) => undo !== undefined) ? '; the changes were rolled back' : '';
+  if (begun.some(({ undo }) => undo !== undefined)) return '; the changes were rolled back';
+  return begun.length > 1
+    ? '; the earlier steps stay done, so fix that and run the command again'
+    : '';
 }
 
 /** Runs another command of geo for the same ring. What it prints is shown only if it fails. */
@@ -150,5 +159,22 @@ export async function geo({ call }: Session, ...words: readonly string[]): Promi
       .replaceAll(/^(?:Error|Warning|info): /gm, '')
       .replaceAll(/\s+/g, ' ')
       .trim(),
+  );
+}
+
+export const warnOf = (
+  { terminal }: Session,
+  message: string,
+  code: Code = 'postgres-caution',
+): void => void tellErrors(terminal, [warning(code, message)]);
+
+/** What the keeper of this site has against its data; null: nothing is known. */
+export async function faultOfOwnData({ call, ticket, self }: Session): Promise<string | null> {
+  const ring = await ringReadiness(call);
+  return (
+    (ring.ok ? ring.value.findings : []).find(
+      (one) =>
+        one.ticket === ticket && one.member === self && /^(?:copy-unusable|data-)/.test(one.state),
+    )?.message ?? null
   );
 }

@@ -34,7 +34,6 @@ import {
 } from '../../../host/postgres/server.ts';
 import { whileWaiting } from '../../terminal/progress.ts';
 import { tell } from '../../terminal/terminal.ts';
-import { ringReadiness } from '../fetch/ring-from-http.ts';
 import { setAccess, writePassword } from './access.ts';
 import { configurationStep } from './copy-configuration.ts';
 import { contentOf, copySteps, separateWalOf } from './copy-data.ts';
@@ -50,7 +49,15 @@ import {
   stopResource,
   upgradeSteps,
 } from './resource.ts';
-import { type Session, type Step, must, postgresCommand, runSteps } from './session.ts';
+import {
+  faultOfOwnData,
+  must,
+  postgresCommand,
+  runSteps,
+  warnOf,
+  type Session,
+  type Step,
+} from './session.ts';
 import { handBack, starterOf, takeOver } from './starter.ts';
 
 const CATCH_UP_MS = 600_000;
@@ -78,20 +85,16 @@ export const postgresStandby = postgresCommand(async (session) => {
   const isSetUp = record !== null && (await hasResource(session));
   const isCurrent = (): Promise<boolean> => isCurrentAt(session, holder, self);
   const isFollowing =
-    isSetUp && postmasterOf(server) !== null && (await waitFor(isCurrent, RECONNECT_MS, 250));
+    isSetUp &&
+    postmasterOf(server) !== null &&
+    !existsSync(rewindMark(server)) &&
+    (await waitFor(isCurrent, RECONNECT_MS, 250));
   const primary = { ...session, at: holder, password: offer.password };
   const wanted = { offer, pgdata: server.pgdata, starter: record?.starter ?? starterOf(server) };
-  const steps = isFollowing
-    ? []
-    : await setUpSteps(session, { server, primary, record: wanted, isSetUp });
-  if (
-    !(await runSteps(session, [...(isSetUp ? await upgradeSteps(session) : []), ...steps])) &&
-    !isFollowing
-  )
-    return;
-  await whileWaiting(terminal, { what: 'the standby to catch up', leftMs: CATCH_UP_MS }, () =>
-    catchUp(session, isCurrent),
-  );
+  const standby = { server, primary, record: wanted, isSetUp };
+  if (isSetUp) await runSteps(session, await upgradeSteps(session));
+  if (isFollowing) explainNoCopy(session);
+  else if (!(await setUp(session, standby))) return;
   tell(
     terminal,
     'info',
@@ -111,24 +114,36 @@ async function fetchOffer({ call, ticket }: Session, holder: string): Promise<Po
   return must(offer.ok ? offer : { ok: false, error: offer.error.problems });
 }
 
-async function catchUp(
-  { call, ticket, self }: Session,
-  isCurrent: () => Promise<boolean>,
-): Promise<void> {
+function explainNoCopy(session: Session): void {
+  if (session.call.flags.has('--replace-data'))
+    warnOf(
+      session,
+      `nothing is copied, because the standby is current; to copy it nevertheless, first run: geo resource disable ${resourceId(session)}-clone --wait`,
+    );
+}
+
+/** False after a dry run. A standby that is slow to catch up is not rolled back. */
+async function setUp(session: Session, standby: Standby): Promise<boolean> {
+  const { primary } = standby;
+  const steps = await setUpSteps(session, standby);
+  const later = await slotSteps(session, standby);
+  if (await runSteps(session, steps))
+    await whileWaiting(
+      session.terminal,
+      { what: 'the standby to catch up', leftMs: CATCH_UP_MS },
+      () => catchUp(session, () => isCurrentAt(session, primary.at, session.self)),
+    );
+  return runSteps(session, later);
+}
+
+async function catchUp(session: Session, isCurrent: () => Promise<boolean>): Promise<void> {
+  const { ticket } = session;
   let why = `it keeps trying; see "geo status ${ticket}"`;
   for (let waitedMs = 0; waitedMs < CATCH_UP_MS; waitedMs += RECONNECT_MS) {
     if (await waitFor(isCurrent, RECONNECT_MS, 250)) return;
-    const ring = await ringReadiness(call);
-    const found = ring.ok
-      ? ring.value.findings.find(
-          (one) =>
-            one.ticket === ticket &&
-            one.member === self &&
-            /^(?:copy-unusable|data-)/.test(one.state),
-        )
-      : undefined;
-    if (found === undefined) continue;
-    why = `${found.message}; to copy the data, add --replace-data`;
+    const fault = await faultOfOwnData(session);
+    if (fault === null) continue;
+    why = `${fault}; to copy the data, add --replace-data`;
     break;
   }
   throw new PostgresFailure(
@@ -174,7 +189,6 @@ async function setUpSteps(session: Session, standby: Standby): Promise<readonly 
       ...(isBackup ? configuration : []),
       adoptStep(standby),
       startStep(session, standby),
-      ...(note === null ? [] : await slotSteps(session, standby)),
     ];
   }
   const given = call.flags.get('--waldir');
@@ -275,11 +289,15 @@ function adoptStep({ server, record }: Standby): Step {
 /** The slot keeps the WAL until the standby has caught up, and would fill the disk of the primary afterwards. */
 async function slotSteps(session: Session, { server, primary }: Standby): Promise<readonly Step[]> {
   // A backup may name the slot of another standby.
-  const name = hasFile(server, 'backup_label') ? '' : await configured(server, 'primary_slot_name');
+  const name =
+    session.call.flags.has('--replace-data') ||
+    !hasFile(server, STANDBY_SIGNAL) ||
+    hasFile(server, 'backup_label')
+      ? ''
+      : await configured(server, 'primary_slot_name');
   const run = async (): Promise<void> => {
-    await catchUp(session, () => isCurrentAt(session, primary.at, session.self));
     await orderTask(primary, { kind: 'drop-slot', name }).catch((thrown: unknown) =>
-      tell(session.terminal, 'warning', `the slot ${name} was not dropped: ${reasonOf(thrown)}`),
+      warnOf(session, `the slot ${name} was not dropped: ${reasonOf(thrown)}`),
     );
   };
   return name === ''

@@ -24,7 +24,7 @@ export async function postgresStatus(call: Call, terminal: Terminal): Promise<Ex
         tickets.map((one) => one.ticket),
       ),
     ]);
-  const { databases: sites, level, holder } = found;
+  const { databases: sites, level, holder, verdict, summary } = found;
   if (sites === undefined)
     return tellErrors(terminal, [
       problem(
@@ -45,7 +45,11 @@ export async function postgresStatus(call: Call, terminal: Terminal): Promise<Ex
   else
     terminal.out(
       printable(
-        [tableOf(DATABASE_HEADS, sites.map(databaseCells)), lines.join('')]
+        [
+          level === 'protected' ? '' : `${ticket}: ${verdict?.text ?? summary}\n`,
+          tableOf(DATABASE_HEADS, sites.map(databaseCells)),
+          lines.join(''),
+        ]
           .filter(Boolean)
           .join('\n'),
       ),

@@ -3,6 +3,7 @@ import { routes } from '../../../api/routes.ts';
 import { readRecord } from '../../../host/postgres/record.ts';
 import { openOffer } from '../../../host/postgres/sealed-notes.ts';
 import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
+import { recentKeeperReport } from '../../../ring/report/with-keeper.ts';
 import { sendProblem } from '../refusal.ts';
 import { optionsOf, type RoutedApp } from '../route-options.ts';
 import type { ApiWorld } from '../world.ts';
@@ -23,8 +24,8 @@ export function addServiceRoutes(app: RoutedApp, world: ApiWorld): void {
       const slot = world.member.tickets.get(ticket);
       const offer =
         slot &&
-        (readRecord(world.stateDir, ticket)?.offer ??
-          openOffer(slot.keeper?.report.offer, world.member.setup.key));
+        (openOffer(recentKeeperReport(slot, world.moment().now)?.offer, world.member.setup.key) ??
+          readRecord(world.stateDir, ticket)?.offer);
       if (offer) return reply.send(offer);
       const message = `${world.server} has no PostgreSQL server for this ticket; at the site that has the data, run: geo postgres primary TICKET`;
       sendProblem(reply, 404, 'postgres-failed', message);
