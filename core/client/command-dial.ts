@@ -11,6 +11,8 @@ export const commandDial =
     const isOwn = self.ok && self.value.id === member.id;
     const to = isOwn && daemonAt !== null ? { ...member, address: daemonAt } : member;
     const { next, close } = tcpDial(key)(to, request);
+    // The daemon delays this answer on purpose, and the search for a stopped process is costly.
+    if (request.command === 'keeper') return { next, close };
     return {
       next: (silenceMs) => unlessStopped(to, next(silenceMs), (found) => found),
       close,

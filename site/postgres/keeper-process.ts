@@ -15,6 +15,8 @@ import { noteFile, readNote, writeNote, type Place, type Resource } from './reso
 
 export const KEEP = 'keep';
 const END_MS = 1000;
+/** Each change of the user wakes every thread, so the keeper has few. */
+const NODE_OPTIONS = ['--max-semi-space-size=1', '--v8-pool-size=1'];
 
 /** null: it does not run. */
 export function keeperOf(place: Place): number | null {
@@ -34,8 +36,8 @@ export function ensureKeeper(resource: Resource): void {
   writeFileSync(lock, '', { mode: 0o600 });
   const child = spawn(
     'flock',
-    ['--no-fork', lock, process.execPath, '--max-semi-space-size=1', program, KEEP, resource.id],
-    { cwd: '/', detached: true, stdio: 'ignore' },
+    ['--no-fork', lock, process.execPath, ...NODE_OPTIONS, program, KEEP, resource.id],
+    { cwd: '/', detached: true, stdio: 'ignore', env: { ...process.env, UV_THREADPOOL_SIZE: '1' } },
   );
   child.on('error', () => undefined).unref();
   if (child.pid === undefined)

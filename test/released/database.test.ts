@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { instantOf } from '../../core/base/instant.ts';
 import { readRecord } from '../../core/host/postgres/record.ts';
 import { memoryText, readMemory, withChanges } from '../../core/ring/witness/memory.ts';
+import { floorOf } from '../../site/postgres/decide/data-floor.ts';
 import type { HostedStore } from '../interop/chapter/store-host.ts';
 import {
   PATIENCE,
@@ -24,6 +25,7 @@ interface WitnessObject {
   readonly location: string;
   readonly members: object;
   readonly tickets: readonly {
+    readonly floor?: { readonly value: string };
     readonly term: number;
     readonly copies: { readonly term: number; readonly generation: number };
   }[];
@@ -105,6 +107,18 @@ describe.each(releases.filter((release) => existsSync(fileOf(release, 'database'
         // The witness stores that record at once, but follows a new holder only when its promise to the old one has ended.
         const follows = async () => ((await isLater())?.term ?? 0) >= copies.term;
         await waitUntil('the witness to follow the new holder', follows, PATIENCE);
+      });
+
+      test('the witness remembers the data', async () => {
+        const system = await hosts.sql(
+          primary,
+          'select system_identifier from pg_control_system()',
+        );
+        const readFloor = async () =>
+          (JSON.parse(await store.request('GET', 'db')) as WitnessObject).tickets[0]?.floor;
+        expect(floorOf((await waitUntil('a floor', readFloor, PATIENCE)).value).system).toBe(
+          system,
+        );
       });
 
       test.each(sites)('%s finds no file damaged or missing', (site) => {

@@ -31,7 +31,7 @@ export function withKeeper(
   // After a restart of the daemon, only the floor shows that there is a keeper to wait for.
   if (id === undefined && (slot.state.floor?.value ?? NO_FLOOR) === NO_FLOOR) return cluster;
   const own = resources.find((one) =>
-    id === undefined ? one.state === 'promoted' || one.isUnpromoted === true : one.id === id,
+    id === undefined ? mayHaveKeeper(one, cluster) : one.id === id,
   );
   // A cluster that does not answer lists no resource, but the keepers still depend on each other's notes.
   if (own === undefined ? resources.length > 0 : own.isSwitchedOff === true) return cluster;
@@ -81,3 +81,10 @@ export const membersWithoutRecord = (
           code: 'record-unsupported',
           message: `${address.text} runs booth or a release before 8a2e4991, so the ring can accept neither a promotion nor the loss of a standby; upgrade that member`,
         }));
+
+const mayHaveKeeper = (
+  { id, state, isUnpromoted }: ClusterTicketReport['resources'][number],
+  { definitions }: ClusterTicketReport,
+): boolean =>
+  (state === 'promoted' || isUnpromoted === true) &&
+  definitions?.[id]?.agent.startsWith('ocf:geobooth:') === true;

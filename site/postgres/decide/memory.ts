@@ -54,7 +54,8 @@ export type Condition =
   | 'leaving'
   | 'unarchived'
   | 'doubled'
-  | 'opening';
+  | 'opening'
+  | 'quiet';
 
 export interface KeeperMemory {
   running: Partial<Record<Lane, KeeperAction | undefined>>;

@@ -41,7 +41,9 @@ export function keepSlotsOfPrimary(round: KeeperRound): void {
       code: 'lost-in-move',
       message: `these replication slots do not follow a move or a failover: ${staying.join(', ')}`,
     });
-  for (const site of ring?.others.filter(({ isBehind }) => !isBehind) ?? []) {
+  for (const site of ring?.others.filter(
+    ({ isBehind, note, isTooOld }) => !isBehind && (note !== null || isTooOld),
+  ) ?? []) {
     const names = unsyncedSlots(round, site).join(', ');
     if (names !== '')
       warnings.push({

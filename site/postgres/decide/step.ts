@@ -38,7 +38,7 @@ export interface KeeperStep {
   readonly pauseMs: number;
 }
 
-const PAUSE_MS = { eager: 40, busy: 500, idle: 1000 } as const;
+const PAUSE_MS = { eager: 40, busy: 500, idle: 2000 } as const;
 /** A promotion fails if the ring does not support it for this long. A daemon may need the longer time to restart. */
 const UNGRANTED_MS = { denied: 3000, silent: 20_000 } as const;
 
@@ -64,10 +64,6 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
       ? objection.message
       : null;
   const report = reportOf(round, refusal, stall);
-  const isBusy =
-    memory.confirmedLsn !== before.confirmedLsn ||
-    server?.session?.hasWaiters === true ||
-    report.summary.preparation !== undefined;
   return {
     memory,
     actions: round.actions,
@@ -75,7 +71,7 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
     note: noteOf(round),
     role: reachedRole(round),
     refusal,
-    pauseMs: PAUSE_MS[round.isEager ? 'eager' : isBusy ? 'busy' : 'idle'],
+    pauseMs: PAUSE_MS[round.isEager ? 'eager' : isIdle(round, before) ? 'idle' : 'busy'],
   };
 }
 
@@ -88,6 +84,21 @@ export const needsExactWal = ({
   intent !== 'standby' ||
   ring?.holder?.note?.question !== undefined ||
   outcomes.some(({ upstream }) => upstream !== undefined);
+
+/** Clients that have written lately are likely to write again, and would wait for a lost standby. */
+const QUIET_MS = 10_000;
+
+/** News of the ring and of the other keepers ends any pause. */
+function isIdle(round: KeeperRound, before: Readonly<KeeperMemory>): boolean {
+  const { server, memory, ring } = round;
+  if (ring?.move || memory.order !== null) return false;
+  if (server?.role !== 'primary') return server?.isStreaming !== false;
+  return (
+    memory.confirmedLsn === before.confirmedLsn &&
+    server.session?.hasWaiters === false &&
+    lastedMs(round, 'quiet') >= QUIET_MS
+  );
+}
 
 function remember(round: KeeperRound): void {
   const { outcomes, ring, server, data, memory } = round;

@@ -93,6 +93,9 @@ async function changeRole(
       server: resource,
       wal: data.wal,
       say,
+    }).finally(() => {
+      // An inspection during the rewind has not found the configuration files.
+      watched.subject = '';
     });
   if (action.kind === 'start')
     watched.started = await startServer(resource, data, action, watched.wake);

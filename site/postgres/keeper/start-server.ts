@@ -173,14 +173,14 @@ function forgetAims(server: Server, timeline: number): void {
  * After ALTER SYSTEM RESET ALL and a reload, commits wait until the keeper has repaired the setting. The included file exists only
  * while geobooth runs the server.
  */
-export function addFallback(resource: Resource): void {
+function addFallback(resource: Resource): void {
   const path = noteFile(resource, 'conf');
   writeNote(resource, 'conf', `${settingLine('synchronous_standby_names', NO_STANDBY)}\n`);
   chmodSync(path, 0o644);
   try {
     setOwnLines(resource, resource.config, { last: [settingLine('include_if_exists', path)] });
   } catch (thrown) {
-    // With a read-only configuration, the keeper still marks the standbys within a second.
+    // With a read-only configuration, the keeper still marks the standbys within seconds.
     if (!['EACCES', 'EPERM', 'EROFS'].includes(errnoCode(thrown))) throw thrown;
   }
 }

@@ -85,19 +85,16 @@ ${otherPostgres}/pg_ctl start -D '${DATA}' -l /var/log/postgresql/own.log"`;
   });
 
   test('a setup that fails leaves the server writable and as it was', STORY, async () => {
-    const log = `${DATA}.geobooth/server.log`;
-    await hosts.say(
-      one,
-      `install -d -o postgres '${DATA}.geobooth' && ln -s /nowhere/log '${log}'`,
-    );
+    const inTheWay = `${DATA}.geobooth/service.conf`;
+    await hosts.say(one, `install -d -o postgres '${DATA}.geobooth' && mkdir '${inTheWay}'`);
     const before = await files(one);
     expect(await refusal(one, `geo postgres primary db ${PLACE}`)).toMatch(
-      /cannot start the server as the primary.*server\.log.*the changes were rolled back/,
+      /cannot start the server as the primary.*service\.conf.*the changes were rolled back/,
     );
     expect(await files(one)).toBe(before);
     await hosts.sql(one, "insert into commits values ('rolled back')");
     expect(await hosts.say(one, 'booth list')).toMatch(/leader: none/i);
-    await hosts.say(one, `rm '${log}'`);
+    await hosts.say(one, `rmdir '${inTheWay}'`);
   });
 
   test('the primary can be set up twice, and the standby keeps its old data', STORY, async () => {

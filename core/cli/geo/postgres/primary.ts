@@ -121,6 +121,7 @@ async function setUpSteps(
         await discardFloor(session, server);
       },
       undo: async () => {
+        await discardFloor(session, server);
         const wereCurrent = session.copies.sites.filter(
           ({ isSelf, isBehind }) => !isSelf && !isBehind,
         );
