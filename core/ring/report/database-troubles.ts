@@ -33,11 +33,12 @@ export const databaseTroubles = {
   'database-stalled': {
     severity: 'error',
     means:
-      'the server of a site runs, but could not commit: its disk is stalled, it does not answer, or it waits for an absent standby',
+      'the server of a site runs, but could not commit: its disk is stalled or full, it does not answer, or it waits for an absent standby',
   },
   'database-misconfigured': {
     severity: 'error',
-    means: 'the configuration files of a server do not load, or a setting defeats replication',
+    means:
+      'the configuration files of a server do not load, or a setting prevents writes or replication',
   },
   'database-differs': {
     severity: 'warning',

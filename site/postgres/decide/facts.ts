@@ -19,6 +19,7 @@ export interface KeeperFacts {
   readonly needsHigherLimits: boolean;
   /** For how long a test write to the server's disks has not succeeded. */
   readonly diskSilentMs: number;
+  readonly isDiskFull: boolean;
   /** null: there has been none since the server started or changed its role. */
   readonly inspection: Inspection | null;
 }

@@ -21,12 +21,10 @@ export function outageOfPrimary(
   server: RunningServer,
   data: Data,
 ): string | null {
-  const { memory, ring, setup, diskSilentMs } = round;
+  const { memory, diskSilentMs } = round;
   if (!server.isOpen) return 'it is recovering or shutting down';
-  const confirmed =
-    ring === null || setup.maxLagBytes !== null || server.session === null
-      ? data.wal.end
-      : commonLsn(round, ring, data);
+  if (round.isDiskFull && lastedMs(round, 'full') >= STALLED_MS) return 'its disk is full';
+  const confirmed = confirmedLsnOf(round, server, data);
   const hasAdvanced = confirmed !== memory.confirmedLsn;
   memory.confirmedLsn = confirmed;
   const cause =
@@ -39,6 +37,11 @@ export function outageOfPrimary(
   const isBlocked = cause !== null && (!hasAdvanced || isStandbyMissing(server.session));
   return isBlocked && lastedMs(round, 'blocked') >= STALLED_MS ? cause : null;
 }
+
+const confirmedLsnOf = (round: KeeperRound, { session }: RunningServer, data: Data): number =>
+  round.ring === null || round.setup.maxLagBytes !== null || session === null
+    ? data.wal.end
+    : commonLsn(round, round.ring, data);
 
 const isStandbyMissing = (session: SessionFacts | null): boolean =>
   session?.names
@@ -137,6 +140,11 @@ export function findTroublesOfPrimary({ inspection, ring, warnings, setup }: Kee
       code: 'commits-unsynced',
       message: `synchronous_commit is lowered for ${unsynced.join(', ')}, so a failover can lose those commits`,
     });
+  if (inspection?.configuration?.settings['default_transaction_read_only'] === 'on')
+    warnings.push({
+      code: 'database-misconfigured',
+      message: 'default_transaction_read_only is on, so clients cannot write',
+    });
   if (inspection?.hasUnlogged === true)
     warnings.push({
       code: 'lost-in-move',
@@ -155,7 +163,6 @@ export function findTroublesOfStandby(round: KeeperRound, data: Data): void {
     server,
     memory: { hindrance },
     obstacles,
-    diskSilentMs,
   } = round;
   if (hindrance?.kind === 'ahead')
     obstacles.push({
@@ -164,11 +171,7 @@ export function findTroublesOfStandby(round: KeeperRound, data: Data): void {
     });
   if (hindrance?.kind === 'unusable')
     obstacles.push({ code: 'copy-unusable', message: hindrance.why, next: newCopyCommand(round) });
-  if (diskSilentMs >= STALLED_MS)
-    obstacles.push({
-      code: 'database-stalled',
-      message: 'the disk of the database takes no writes',
-    });
+  findDiskTroubles(round);
   // A standby that streams can be promoted, although it may not open until a large transaction has ended.
   if (server === null ? !isResting(round, data) : !server.isOpen && !server.isStreaming)
     obstacles.push({ code: 'database-starting', message: 'the server is starting' });
@@ -180,6 +183,14 @@ export function findTroublesOfStandby(round: KeeperRound, data: Data): void {
   )
     obstacles.push({ code: 'database-stalled', message: 'the server does not answer' });
   findDifferences(round);
+}
+
+function findDiskTroubles({ isDiskFull, diskSilentMs, obstacles }: KeeperRound): void {
+  if (isDiskFull || diskSilentMs >= STALLED_MS)
+    obstacles.push({
+      code: 'database-stalled',
+      message: `the disk of the database ${isDiskFull ? 'is full' : 'takes no writes'}`,
+    });
 }
 
 /** Memory, costs, logging and the pace of background work may well differ with the hardware. */

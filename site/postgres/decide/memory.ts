@@ -55,7 +55,8 @@ export type Condition =
   | 'unarchived'
   | 'doubled'
   | 'opening'
-  | 'quiet';
+  | 'quiet'
+  | 'full';
 
 export interface KeeperMemory {
   running: Partial<Record<Lane, KeeperAction | undefined>>;

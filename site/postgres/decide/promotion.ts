@@ -166,6 +166,7 @@ function areMarksReady(round: KeeperRound, ring: RingRecord): boolean {
   const isImminent =
     round.inspection?.ignoresReloads === false &&
     round.diskSilentMs === 0 &&
+    !round.isDiskFull &&
     replayLagOf(round) === 0;
   const site = ring.others.find(
     ({ address, isBehind, isAlive }) =>

@@ -3,7 +3,7 @@
  * disk would block the next change of the keeper's user.
  */
 import { spawn } from 'node:child_process';
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Server, walFolder } from '../../../core/host/postgres/server.ts';
 
@@ -45,3 +45,14 @@ export function diskProbe(server: Server): (isRunning: boolean) => number {
     return silentMs < SLOW_MS ? 0 : silentMs;
   };
 }
+
+/** The test write reuses its own block, so it succeeds on a disk on which no table can grow. */
+const FULL_BYTES = 1 << 20;
+
+export const hasFullDisk = (server: Server): boolean =>
+  [walFolder(server), server.pgdata]
+    .map((folder) => statfsSync(folder))
+    .some(
+      ({ blocks, bavail, bsize, files, ffree }) =>
+        (blocks > 0 && bavail * bsize < FULL_BYTES) || (files > 0 && ffree === 0),
+    );

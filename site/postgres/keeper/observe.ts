@@ -17,7 +17,7 @@ import type { KeeperFacts, RunningServer } from '../decide/facts.ts';
 import { lostProcesses } from '../lost-server.ts';
 import { type Resource, absenceText } from '../resource.ts';
 import type { ArchiveCommands } from './archive.ts';
-import { diskProbe } from './disk-probe.ts';
+import { diskProbe, hasFullDisk } from './disk-probe.ts';
 import { followingOf, isStartedByOldRelease } from './following.ts';
 import { inspector, type Inspected, type InspectionScene } from './inspect.ts';
 import { dataReader, faultOfData, type DataQuestion } from './read-data.ts';
@@ -27,7 +27,7 @@ import { pageHeaderBytes, roundedDown } from './wal-scan.ts';
 
 export type Observed = Pick<
   KeeperFacts,
-  'data' | 'server' | 'needsHigherLimits' | 'diskSilentMs' | 'inspection'
+  'data' | 'server' | 'needsHigherLimits' | 'diskSilentMs' | 'isDiskFull' | 'inspection'
 >;
 
 /** What the observations and the actions of a keeper share. */
@@ -80,7 +80,13 @@ export interface ObserveWish {
 
 export async function observeServer(watched: Watched, wish: ObserveWish): Promise<Observed> {
   const { resource, session } = watched;
-  const nothing = { server: null, needsHigherLimits: false, diskSilentMs: 0, inspection: null };
+  const nothing = {
+    server: null,
+    needsHigherLimits: false,
+    diskSilentMs: 0,
+    isDiskFull: false,
+    inspection: null,
+  };
   if (!resource.isPresent)
     return { ...nothing, data: { fault: 'missing', detail: absenceText(resource) } };
   const postmaster = postmasterOf(resource);
@@ -130,6 +136,7 @@ async function observeData(
     server,
     needsHigherLimits: isStandby && (await lacksLimits(watched, pid, activity)),
     diskSilentMs: watched.probe(postmaster !== null),
+    isDiskFull: hasFullDisk(resource),
     inspection: watched.inspected,
   };
 }

@@ -47,7 +47,8 @@ for (const version of [15, 18])
       .map((one) => [random.next(), one] as const)
       .toSorted(([a], [b]) => a - b)
       .map(([, one]) => one);
-    const greenAtMs: number[] = [];
+    /** From each request that status has answered with "up", until the next request. */
+    const greenSpans: [number, number][] = [];
     const watch = new AbortController();
     let database: LargeDatabase;
     let primary: Site = sites[0];
@@ -56,11 +57,9 @@ for (const version of [15, 18])
     async function watchStatus(): Promise<void> {
       while (!watch.signal.aborted) {
         const atMs = Date.now();
-        if (
-          /^db +up at/.test((await database.hosts.run('arbitrator-node', 'geo status db')).stdout)
-        )
-          greenAtMs.push(atMs);
+        const { stdout } = await database.hosts.run('arbitrator-node', 'geo status db');
         await pause(3000);
+        if (/^db +up at/.test(stdout)) greenSpans.push([atMs, Date.now()]);
       }
     }
 
@@ -105,15 +104,21 @@ for (const version of [15, 18])
     test('status was never green for long while commits failed', () => {
       watch.abort();
       const commits = database.hosts.writes().filter(({ kind }) => kind === 'commit');
+      const greenMsBetween = (fromMs: number, untilMs: number) =>
+        greenSpans.reduce(
+          (sum, [from, until]) =>
+            sum + Math.max(0, Math.min(until, untilMs) - Math.max(from, fromMs)),
+          0,
+        );
       const longestMs = Math.max(
-        ...greenAtMs.map(
-          (atMs) => atMs - (commits.findLast(({ endMs }) => endMs <= atMs)?.endMs ?? 0),
+        ...commits.map(({ endMs }, index) =>
+          greenMsBetween(endMs, commits[index + 1]?.endMs ?? Infinity),
         ),
       );
       console.log(
-        `${version}: ${commits.length} commits; status said "up" at most ${longestMs} ms after the last one`,
+        `${version}: ${commits.length} commits; status said "up" for at most ${longestMs} ms between two of them`,
       );
-      expect(greenAtMs.length).toBeGreaterThan(drawn.length);
+      expect(greenSpans.length).toBeGreaterThan(drawn.length);
       expect(longestMs).toBeLessThanOrEqual(GREEN_MS_MAX);
     });
 

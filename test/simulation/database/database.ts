@@ -82,13 +82,13 @@ export const keptDatabase = (ring: Ring): CheckerKind => ({
       ) {
         const [[name, strike], victim, forMs] = [
           pick(world.random, kinds),
-          pick(world.random, all),
+          victimAmong(world, all),
           skewed(world.random, 500, 40_000),
         ];
         world.ledger.trace(victim.site, `${name} for ${Math.round(forMs)} ms`);
         world.ledger.book.calmMs = Math.max(world.ledger.book.calmMs, scene.nowMs() + forMs);
         scene.measure(name, 1);
-        strike(world, victim, scene.nowMs() + forMs);
+        strike(world, victim, scene.nowMs() + forMs, all);
       }
       scene.after(TICK_MS, tick);
     };
@@ -169,7 +169,16 @@ function revert(world: DatabaseWorld, one: Managed, disk: DataDisk | undefined):
   world.ledger.book.reverted.add(one.site);
 }
 
-type DatabaseFault = (world: DatabaseWorld, victim: Managed, untilMs: number) => void;
+type DatabaseFault = (
+  world: DatabaseWorld,
+  victim: Managed,
+  untilMs: number,
+  all: readonly Managed[],
+) => void;
+
+const victimAmong = ({ random }: DatabaseWorld, all: readonly Managed[]): Managed =>
+  (chance(random, 0.4) ? all.find(({ site }) => site.process?.role === 'primary') : undefined) ??
+  pick(random, all);
 
 const lasting =
   (fault: keyof DatabaseSite['untilMs']): DatabaseFault =>
@@ -192,10 +201,18 @@ const databaseFaults: Readonly<Record<string, DatabaseFault>> = {
     if (chance(world.random, 0.5)) reloadLater(world, site);
   },
   'old snapshot': (world, victim) => revert(world, victim, pick(world.random, victim.snapshots)),
+  'old snapshot while the others are stopped': (world, victim, untilMs, all) => {
+    for (const other of all.filter((one) => one !== victim)) {
+      crash(other);
+      other.site.untilMs.off = untilMs + 15_000;
+    }
+    world.ledger.book.calmMs = Math.max(world.ledger.book.calmMs, untilMs + 15_000);
+    revert(world, victim, victim.snapshots[0]);
+  },
   'young snapshot': (world, victim) => {
     const { disk } = victim.site;
     if (disk.system === victim.snapshots[0]?.system)
-      world.ring.time.after(skewed(world.random, 400, 5000), () => revert(world, victim, disk));
+      world.ring.time.after(skewed(world.random, 400, 3000), () => revert(world, victim, disk));
   },
   'other volume': ({ ring, ledger }, victim, untilMs) => {
     const { disk } = victim.site;

@@ -1,6 +1,6 @@
 /** Draws the plan of a ring that runs a database. */
 import { chance, stream } from '../../../site/simulation/engine/streams.ts';
-import type { Plan, PlanItem } from '../../../site/simulation/plan.ts';
+import { isFault, type Plan, type PlanItem } from '../../../site/simulation/plan.ts';
 import { drawPlan, healingMs, type RingShape } from '../draw-plan.ts';
 import { drawWitnessPlan } from '../draw-witness.ts';
 
@@ -45,8 +45,12 @@ export function drawDatabasePlan(seed: number): Plan {
     const faultsUntilMs = Math.min(plan.faultsUntilMs, FAULTS_MS);
     if (plan.items.some(({ kind, atMs }) => kind === 'members' && atMs >= faultsUntilMs)) continue;
     const mayForce = chance(random, 0.2);
+    // In a healthy ring, hardly any loss has an excuse.
+    const isRingHealthy = seed % 3 === 1;
+    const isKept = (item: PlanItem): boolean =>
+      item.atMs < faultsUntilMs && !LEFT_OUT.has(item.kind) && !(isRingHealthy && isFault(item));
     const items = plan.items
-      .filter(({ atMs, kind }) => atMs < faultsUntilMs && !LEFT_OUT.has(kind))
+      .filter(isKept)
       .map((item) => ('isForced' in item && !mayForce ? { ...item, isForced: false } : item));
     const watch: PlanItem = {
       atMs: 100,

@@ -101,6 +101,7 @@ export function startKeeper(
       outcomes,
       needsHigherLimits: false,
       diskSilentMs: 0,
+      isDiskFull: false,
       ...observeModel(world, site),
     };
     const step = (keeper.last = stepKeeper(keeper.last?.memory ?? newKeeperMemory, facts));

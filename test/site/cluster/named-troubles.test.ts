@@ -291,7 +291,7 @@ const ofKeepers = Object.fromEntries(
       () => ({
         members: { 2: { ticket: { warnings: [{ code, message: 'as its keeper says' }] } } },
       }),
-      SECOND,
+      at2,
     ],
   ]),
 ) as Record<DatabaseTrouble, Row>;

@@ -141,6 +141,7 @@ function factsOf(
     order: null,
     needsHigherLimits: false,
     diskSilentMs: 0,
+    isDiskFull: false,
     ring: {
       self,
       others: [other],

@@ -112,6 +112,7 @@ test.each([
 describe('the primary', () => {
   test.each<[string, KeeperScene]>([
     ['its disk is frozen', { facts: { diskSilentMs: 2000 } }],
+    ['its disk is full', { facts: { isDiskFull: true } }],
     ['its commits wait', { session: { hasWaiters: true } }],
     [
       'it cannot stop waiting for a lost standby',

@@ -89,6 +89,7 @@ test.each<[string, KeeperScene, string[], string[]]>([
     [],
     ['keeper-locked-out'],
   ],
+  ['has a full disk', { facts: { isDiskFull: true } }, [], ['database-stalled']],
   ['has a frozen disk', { facts: { diskSilentMs: 11_000 } }, [], ['database-stalled']],
   [
     'has a slot in the way of a synchronised one',
