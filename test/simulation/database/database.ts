@@ -1,15 +1,16 @@
 /** Runs a database with its keepers under the first ticket of a plan, and adds the faults that only a database can have. */
+import type { Random } from '../../../core/base/random.ts';
 import type { KeeperFacts } from '../../../site/postgres/decide/facts.ts';
 import { NO_STANDBY } from '../../../site/postgres/decide/names.ts';
 import type { Ring } from '../../../site/simulation/engine/ring.ts';
-import { chance, pick, skewed, some, stream } from '../../../site/simulation/engine/streams.ts';
+import { chance, pick, skewed, stream } from '../../../site/simulation/engine/streams.ts';
 import type { Observation } from '../../../site/simulation/observation.ts';
 import type { PlanItem } from '../../../site/simulation/plan.ts';
 import { hostOf } from '../../../site/simulation/strike.ts';
 import type { CheckerKind, CheckScene } from '../checkers/checker.ts';
 import { daemonAsker, startKeeper, type AskDaemon, type SimulatedKeeper } from './keeper.ts';
 import { commitLedger } from './ledger.ts';
-import { firstRecord } from './records.ts';
+import { firstRecord, hasRecord } from './records.ts';
 import {
   reloadLater,
   runServer,
@@ -21,6 +22,8 @@ import {
 } from './server.ts';
 
 const TICK_MS = 400;
+/** During these faults, commits can succeed while the floor does not rise. */
+const HOLDS_FLOOR = ['refused login', 'killed keeper'];
 
 interface Managed {
   readonly site: DatabaseSite;
@@ -64,10 +67,7 @@ export const keptDatabase = (ring: Ring): CheckerKind => ({
       snapshots: [first],
       runningSinceMs: Infinity,
     }));
-    const [kinds, rate] = [
-      some(world.random, Object.entries(databaseFaults), 0.6),
-      pick(world.random, [0.008, 0.02, 0.05]),
-    ];
+    const [kinds, rate] = [drawFaults(world.random), pick(world.random, [0.008, 0.02, 0.05])];
     const tick = (): void => {
       for (const one of all) {
         manage(world, one, ask);
@@ -75,18 +75,15 @@ export const keptDatabase = (ring: Ring): CheckerKind => ({
         if (chance(world.random, 0.05) && one.site.disk.system === first.system)
           one.snapshots = [...one.snapshots.slice(-5), one.site.disk];
       }
-      if (
-        scene.nowMs() < scene.plan.faultsUntilMs &&
-        kinds.length > 0 &&
-        chance(world.random, rate)
-      ) {
+      if (scene.nowMs() < scene.plan.faultsUntilMs && chance(world.random, rate)) {
         const [[name, strike], victim, forMs] = [
           pick(world.random, kinds),
           victimAmong(world, all),
           skewed(world.random, 500, 40_000),
         ];
         world.ledger.trace(victim.site, `${name} for ${Math.round(forMs)} ms`);
-        world.ledger.book.calmMs = Math.max(world.ledger.book.calmMs, scene.nowMs() + forMs);
+        if (HOLDS_FLOOR.includes(name))
+          world.ledger.book.calmMs = Math.max(world.ledger.book.calmMs, scene.nowMs() + forMs);
         scene.measure(name, 1);
         strike(world, victim, scene.nowMs() + forMs, all);
       }
@@ -165,9 +162,24 @@ function nextIntent({ intent, last }: SimulatedKeeper): KeeperFacts['intent'] {
 
 function revert(world: DatabaseWorld, one: Managed, disk: DataDisk | undefined): void {
   crash(one);
+  // The loss of the only copy leaves nothing to test in the rest of the plan.
+  const isOnlyCopy = !world.sites.some(
+    (site) => site !== one.site && hasRecord(site.disk.last, world.ledger.book.acknowledged),
+  );
+  if (isOnlyCopy && chance(world.random, 0.9)) return;
   one.site.disk = disk ?? one.site.disk;
   world.ledger.book.reverted.add(one.site);
 }
+
+/** Every plan has snapshots, and some of the other faults. */
+const drawFaults = (random: Random): [string, DatabaseFault][] =>
+  Object.entries(databaseFaults).flatMap((one) =>
+    one[0] === 'young snapshot'
+      ? [one, one, one]
+      : one[0].includes('snapshot') || chance(random, 0.5)
+        ? [one]
+        : [],
+  );
 
 type DatabaseFault = (
   world: DatabaseWorld,
@@ -206,7 +218,6 @@ const databaseFaults: Readonly<Record<string, DatabaseFault>> = {
       crash(other);
       other.site.untilMs.off = untilMs + 15_000;
     }
-    world.ledger.book.calmMs = Math.max(world.ledger.book.calmMs, untilMs + 15_000);
     revert(world, victim, victim.snapshots[0]);
   },
   'young snapshot': (world, victim) => {

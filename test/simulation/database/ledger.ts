@@ -24,7 +24,7 @@ export function commitLedger(
   const book = {
     acknowledged: first.last,
     acknowledgedMs: 0,
-    /** After it was acknowledged, its primary has run undisturbed for two renewals. */
+    /** After it was acknowledged, its primary has run undisturbed for a renewal and 5 s. */
     settled: first.last,
     settling: { record: first.last, sinceMs: 0 },
     /** A commit that its own primary has lost, and that a standby must therefore keep. */
@@ -98,7 +98,7 @@ export function commitLedger(
       for (const one of book.reverted)
         if (hasRecord(one.disk.last, record)) book.reverted.delete(one);
       const isCalm = book.ringFaults === 0 && book.settling.sinceMs > book.calmMs;
-      if (isCalm && nowMs - book.settling.sinceMs < 2 * (ticket?.renewalMs ?? 0) + 5000) return;
+      if (isCalm && nowMs - book.settling.sinceMs < (ticket?.renewalMs ?? 0) + 5000) return;
       if (isCalm) [book.settled, book.settledMs] = [book.settling.record, book.settling.sinceMs];
       if (isCalm) book.forced.clear();
       book.settling = { record, sinceMs: nowMs };
