@@ -1,6 +1,7 @@
 /** The database of a ticket at each site. */
 import { DATABASE_HEADS, databaseCells } from '../ring/view/database-table.ts';
 import type { SiteDatabase } from '../ring/view/databases.ts';
+import { useNamed } from './ring-map.tsx';
 
 export function Databases({
   ticket,

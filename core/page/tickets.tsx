@@ -5,6 +5,7 @@ import type { ReportedFinding, Origin, Readiness } from '../ring/view/explanatio
 import { askerText } from '../ring/history/record-text.ts';
 import { outlookText } from '../ring/view/outlook-text.ts';
 import { useClock } from './clock.ts';
+import { Databases } from './databases.tsx';
 import { Command, Findings } from './findings.tsx';
 import type { News } from './live.ts';
 import { groupBy } from './group-by.ts';
