@@ -12,7 +12,9 @@ import type { DatabaseSite, DataDisk } from './server.ts';
 export type CommitLedger = ReturnType<typeof commitLedger>;
 
 /** Reports that a fault has delayed arrive within this time after its end. */
-const AFTERMATH_MS = 25_000;
+const AFTERMATH_MS = 15_000;
+/** From the start of a keeper until the others have its note, and a promotion that was decided just before has ended. */
+const FIRST_REPORT_MS = 6000;
 
 export function commitLedger(
   ring: Ring,
@@ -39,22 +41,34 @@ export function commitLedger(
     forced: new Set<string>(),
     reverted: new Set<DatabaseSite>(),
   };
-  const couldReveal = (site: DatabaseSite, other: DatabaseSite): boolean =>
-    book.ringFaults === 0 &&
-    scene.nowMs() > Math.max(book.ringCalmMs, other.untilMs.off) + AFTERMATH_MS &&
-    hasRecord(other.disk.last, book.acknowledged) &&
-    hostOf(ring, other.name).running !== null &&
+  const isCurrentFor = (site: DatabaseSite, other: DatabaseSite): boolean =>
     hostOf(ring, site.name)
       .running?.member.tickets.get(ticket?.name ?? '')
-      ?.state.copies?.behind.includes(hostOf(ring, other.name).member.id) === false;
+      ?.state.copies?.behind.includes(hostOf(ring, other.name).member.id) !== true;
+  /** Why no current site could reveal the snapshot; null: one could. */
+  const whyUnrevealed = (site: DatabaseSite): string | null => {
+    const others = sites.filter(
+      (other) => hasRecord(other.disk.last, book.acknowledged) && isCurrentFor(site, other),
+    );
+    if (others.length === 0) return 'of the only current copy';
+    if (
+      others.every(
+        ({ name, untilMs }) =>
+          hostOf(ring, name).running === null || scene.nowMs() < untilMs.off + FIRST_REPORT_MS,
+      )
+    )
+      return 'while the others are stopped';
+    return book.ringFaults > 0 || scene.nowMs() < book.ringCalmMs + AFTERMATH_MS
+      ? 'during a fault of the ring'
+      : null;
+  };
   const excuseFor = (site: DatabaseSite, { last, system }: DataDisk): string | null => {
     if (system !== first.system) return null;
     if (book.forced.has(site.name)) return 'a forced grant';
     if (!hasRecord(last, book.settled)) return null;
-    if (book.forgotMs >= book.settledMs) return 'a lost journal';
-    return book.reverted.has(site) && !sites.some((other) => couldReveal(site, other))
-      ? 'a young snapshot'
-      : null;
+    const why = book.reverted.has(site) ? whyUnrevealed(site) : null;
+    if (why !== null) return `a young snapshot ${why}`;
+    return book.forgotMs >= book.settledMs ? 'a lost journal' : null;
   };
   const judge = (site: DatabaseSite, disk: DataDisk): void => {
     if (hasRecord(disk.last, book.acknowledged)) return;
@@ -65,7 +79,9 @@ export function commitLedger(
       );
     scene.measure(`losses after ${excuse ?? 'nothing'}`, 1);
     const isOwn =
-      excuse === 'a young snapshot' && disk.ownTimeline === timelineAt(book.acknowledged);
+      excuse?.includes('snapshot') === true &&
+      book.forgotMs < book.settledMs &&
+      disk.ownTimeline === timelineAt(book.acknowledged);
     let common = disk.last;
     while (common.previous !== null && !hasRecord(book.acknowledged, common))
       common = common.previous;

@@ -62,9 +62,12 @@ const behind = (spanS: number): Story =>
   atAll((member) => [
     [series('copy_behind', member, { ...ticket, site: 'b' }), during(spanS, 1, 0)],
   ]);
-const archiveGap = (spanS: number): Story =>
+const archiveFailing = (spanS: number): Story =>
   atAll((member) => [
-    [series('findings', member, { state: 'archive-gap', weight: 'error' }), during(spanS, 1, 0)],
+    [
+      series('findings', member, { state: 'archive-failing', weight: 'warning' }),
+      during(spanS, 1, 0),
+    ],
   ]);
 const replayLag = (bytes: number): Story =>
   atAll((member) => [
@@ -167,8 +170,8 @@ const cases: Readonly<Record<string, readonly Row[]>> = {
     ['behind for 4 min', behind(4 * MIN), 0],
   ],
   DatabaseNeedsAttention: [
-    ['a gap for 16 min', archiveGap(16 * MIN), 1],
-    ['a gap for 14 min', archiveGap(14 * MIN), 0],
+    ['a failing archiver for 16 min', archiveFailing(16 * MIN), 1],
+    ['a failing archiver for 14 min', archiveFailing(14 * MIN), 0],
   ],
   DatabaseReplayLags: [
     ['2 GB for 16 min', replayLag(2e9), 1],
