@@ -1,6 +1,7 @@
 /** Runs `geo postgres standby TICKET`, which follows the holder of the ticket with a new copy of its data, or with the one that is here. */
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { KeeperNote } from '../../../api/postgres-notes.ts';
 import { PostgresOffer } from '../../../api/postgres-offer.ts';
 import { askApi } from '../../../client/ask-api.ts';
 import { changeCopy, readCopies } from '../../../client/ask-copies.ts';
@@ -178,7 +179,7 @@ async function setUpSteps(session: Session, standby: Standby): Promise<readonly 
   const connection = connectionTo(server, await reachableHost(standby, note?.host), offer.port);
   const suffix = `.before-${new Date().toISOString().replaceAll(/[-:]|\..*/g, '')}`;
   const configuration =
-    isSetUp || offer.isConfigInData || note === null
+    isSetUp || offer.isConfigInData || !canCopyConfiguration(session, server, note)
       ? []
       : [configurationStep(server, primary, suffix)];
   const hasData = contentOf(server, pgdata).some((name) => name !== 'pg_wal');
@@ -218,6 +219,25 @@ async function setUpSteps(session: Session, standby: Standby): Promise<readonly 
     ...configuration,
     startStep(session, standby),
   ];
+}
+
+function canCopyConfiguration(
+  session: Session,
+  { config, owner }: FoundServer,
+  note: KeeperNote | null,
+): boolean {
+  const why =
+    note === null
+      ? 'the primary runs an earlier release of geobooth'
+      : statSync(dirname(config)).uid === owner.uid
+        ? null
+        : `${dirname(config)} does not belong to the owner of the server`;
+  if (why !== null)
+    warnOf(
+      session,
+      `the configuration is not copied, because ${why}; make the same changes here as at the primary`,
+    );
+  return why === null;
 }
 
 /** pg_isready: no answer at all. */
