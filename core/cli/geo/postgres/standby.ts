@@ -1,7 +1,7 @@
 /** Runs `geo postgres standby TICKET`, which follows the holder of the ticket with a new copy of its data, or with the one that is here. */
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { KeeperNote } from '../../../api/postgres-notes.ts';
+import type { KeeperNote } from '../../../api/postgres-notes.ts';
 import { PostgresOffer } from '../../../api/postgres-offer.ts';
 import { askApi } from '../../../client/ask-api.ts';
 import { changeCopy, readCopies } from '../../../client/ask-copies.ts';
