@@ -5,7 +5,7 @@ import { isUp } from '../report/resource-report.ts';
 import type { Verdict, VerdictState } from './explanation.ts';
 import { isUnseen, ticketIn, type SiteTicketReport } from '../report/member-report.ts';
 import type { SeenMember } from '../readiness/reachability.ts';
-import { runsNothing, type SiteFacts } from '../readiness/ready-sites.ts';
+import { hasCurrentReport, runsNothing, type SiteFacts } from '../readiness/ready-sites.ts';
 
 interface ServiceFacts extends Pick<SiteFacts, 'ticket' | 'ring'> {
   readonly takenEpochMs: number;
@@ -21,6 +21,11 @@ export const verdict = (state: VerdictState, weight: Severity, text: string): Ve
 export const isUnobserved = (report: SiteTicketReport): boolean =>
   isUnseen(report) || report.obstacles.some(({ code }) => code === 'keeper-silent');
 
+/** A holder that can send but not receive keeps its lease for a while. Its last report does not show that the service is still up. */
+const isUnconfirmed = (holder: SeenMember, report: SiteTicketReport): boolean =>
+  isUnobserved(report) ||
+  (!hasCurrentReport(holder) && report.resources.length > 0 && report.resources.every(isUp));
+
 export function serviceAt(holder: SeenMember, facts: ServiceFacts): Verdict {
   const { ticket, takenEpochMs } = facts;
   const { address } = holder;
@@ -29,7 +34,7 @@ export function serviceAt(holder: SeenMember, facts: ServiceFacts): Verdict {
     const span = spanText(ticket.commitPendingMs);
     return verdict('starting', 'notice', `starts at ${address} in ${span} at the latest`);
   }
-  if (found === undefined || isUnobserved(found)) {
+  if (found === undefined || isUnconfirmed(holder, found)) {
     return verdict('up', 'notice', `held by ${address}; unknown what runs there`);
   }
   const { resources, isHeldHere, standby } = found;

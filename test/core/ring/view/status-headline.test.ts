@@ -438,3 +438,11 @@ test('a revoke that is not recorded yet has begun now, not at the grant before i
     `stopping at ${two}: web may still run for up to 40 s (its stop hangs); grant it only when everything has stopped`,
   );
 });
+
+test('a holder that is still heard but no longer answers is not called up', () => {
+  const latest = { agoMs: 11_000, problem: { code: 'report-unreadable', message: 'no answer' } };
+  const members = { 2: { ticket: { isHeldHere: true, resources: up }, latest } };
+  const [found] = readiness(knowledgeOf({ ticket: elsewhere, members })).tickets;
+  expect(found?.verdict?.text).toContain(`held by ${two}; unknown what runs there`);
+  expect(found?.verdict?.weight).not.toBe('good');
+});
