@@ -108,6 +108,17 @@ ${otherPostgres}/pg_ctl start -D '${DATA}' -l /var/log/postgresql/own.log"`;
     expect(
       (await hosts.say(two, 'ls /var/lib/postgresql')).match(/own data\.before-/g),
     ).toHaveLength(1);
+    for (const [site, role] of [
+      [one, 'primary'],
+      [two, 'standby'],
+    ] as const)
+      expect(await refusal(site, `geo postgres ${role} db --pgdata /srv/other`)).toContain(
+        'geo postgres release db',
+      );
+    await hosts.say(
+      one,
+      `ln -s '${DATA}' /run/same && geo postgres primary db --pgdata /run/same/`,
+    );
     await untilStatus(
       hosts,
       one,

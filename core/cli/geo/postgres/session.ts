@@ -1,4 +1,6 @@
 /** What the commands of `geo postgres` share: their checks, their steps, and the rollback after a failure. */
+import { existsSync, realpathSync } from 'node:fs';
+import { resolve } from 'node:path';
 import type { Code } from '../../../base/codes.ts';
 import { problem, warning, type Problem, type Result } from '../../../base/problem.ts';
 import { type CopyAsker, readCopies } from '../../../client/ask-copies.ts';
@@ -12,7 +14,7 @@ import type { CopiesDocument } from '../../../ring/member/copies-document.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { untilSignalled } from '../../terminal/interruption.ts';
 import { runLine } from '../../terminal/run-program.ts';
-import { tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
+import { ringWords, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { ringReadiness } from '../fetch/ring-from-http.ts';
 
 export interface Session extends CopyAsker {
@@ -55,6 +57,7 @@ export const postgresCommand =
       const self = ownSite(ring.value, ticket);
       const asker = { ring: ring.value, ticket };
       const record = readRecord(call.here.stateDir, ticket);
+      if (record !== null) checkSameData(call, ticket, record);
       await work({ ...asker, call, terminal, self, record, copies: must(await readCopies(asker)) });
       return exitCode.success;
     } catch (thrown) {
@@ -80,6 +83,18 @@ function ownSite({ config: { tickets }, self }: OwnRing, name: string): string {
   if (process.getuid?.() !== 0)
     throw new PostgresFailure('this command needs root; run it with sudo');
   return address.text;
+}
+
+const realPathOf = (path: string): string =>
+  existsSync(path) ? realpathSync(path) : resolve(path);
+
+/** Otherwise `--replace-data` or `--restored` would change another folder than the one that the operator has named. */
+function checkSameData({ flags }: Call, ticket: string, { pgdata }: PostgresRecord): void {
+  const given = flags.get('--pgdata');
+  if (given !== undefined && realPathOf(given) !== realPathOf(pgdata))
+    throw new PostgresFailure(
+      `--pgdata names ${given}, but the server of ticket "${ticket}" is in ${pgdata}; leave the option out, or first run: geo postgres release ${ticket}${ringWords(flags)}`,
+    );
 }
 
 export interface Step {
