@@ -1,5 +1,6 @@
 /** Keeps the report of this member current, and notifies the other members when it has changed. */
 import type { Log } from '../../ring/member/ports.ts';
+import { WITHOUT_REPORT_MS } from '../../ring/readiness/reachability.ts';
 import type { ReportsDocument } from '../../ring/report/heard-reports.ts';
 import type { MemberReport } from '../../ring/report/member-report.ts';
 import { essenceOf } from '../../ring/report/report-essence.ts';
@@ -72,9 +73,6 @@ export function ownReports(
   });
   return { fresh, recent };
 }
-
-/** Longer than the time between two requests, so the datagram is not the last one of a member that has died. */
-const WITHOUT_REPORT_MS = 12_000;
 
 /** Says of each member that can report whether it does. */
 const withAnswers = (report: MemberReport, members: ReportsDocument['members']): MemberReport => ({

@@ -9,9 +9,10 @@ import { contactIn, ticketIn } from '../report/member-report.ts';
 import { linkState } from './links.ts';
 import { ruleOf } from './obstacles.ts';
 import type { FailoverOutlook } from './outlook-document.ts';
-import { onlyVotes, type SeenMember } from './reachability.ts';
+import { onlyVotes, WITHOUT_REPORT_MS, type SeenMember } from './reachability.ts';
 import {
   failoverReadiness,
+  hasCurrentReport,
   otherSites,
   sitesThatCanRun,
   wouldStand,
@@ -88,14 +89,26 @@ function withoutReadySite(facts: SiteFacts): FailoverOutlook {
   return none('no-site', allBehindText(facts) || (invalid ?? 'no other site is ready'));
 }
 
+const latestReports = ({ ring }: Pick<SiteFacts, 'ring'>): readonly SeenMember['latest'][] =>
+  ring.seen.map(({ latest }) => latest);
+
 export const votesWithoutReport = (
-  { address }: SeenMember,
-  { ring }: Pick<SiteFacts, 'ring'>,
+  member: SeenMember,
+  facts: Pick<SiteFacts, 'ring' | 'holder'>,
 ): boolean =>
-  onlyVotes(
-    ring.seen.map(({ latest }) => latest),
-    address,
+  onlyVotes(latestReports(facts), member.address) || reportsOnlyTo(facts.holder, member);
+
+/** The holder still gets its votes and reports, long after the last report has arrived here. */
+function reportsOnlyTo(holder: SeenMember | null, member: SeenMember): boolean {
+  if (holder === null || !hasCurrentReport(holder) || hasCurrentReport(member)) return false;
+  const { isAnswering = false, missesRenewals = false } =
+    contactIn(holder.report, member.address) ?? {};
+  return (
+    isAnswering &&
+    !missesRenewals &&
+    (member.latest?.agoMs ?? Infinity) - (holder.latest?.agoMs ?? 0) > WITHOUT_REPORT_MS
   );
+}
 
 /** It would win the election, but start the service only after a stop of unknown length. */
 const isStillStopping = ({ report }: SeenMember, { ticket, holder }: SiteFacts): boolean =>
@@ -128,7 +141,9 @@ const votersOf = (site: SeenMember, facts: SiteFacts): readonly SeenMember[] =>
     (voter) =>
       voter !== facts.holder &&
       !facts.ring.withoutDatagrams.includes(voter) &&
-      (voter === site || wouldAnswer(voter, site) || votesWithoutReport(voter, facts)) &&
+      (voter === site ||
+        wouldAnswer(voter, site) ||
+        onlyVotes(latestReports(facts), voter.address)) &&
       supportsTakeover(voter, facts.ticket.ticket),
   );
 

@@ -231,3 +231,6 @@ export const onlyVotes = (reports: readonly (HeardReport | null)[], address: str
   reports.some(
     (one) => one?.problem === null && contactIn(one.report, address)?.onlyVotes === true,
   );
+
+/** Longer than the time between two requests, so a sign of life after it is not the last one of a member that has died. */
+export const WITHOUT_REPORT_MS = 12_000;

@@ -110,6 +110,26 @@ test.each(rows)('%s', (_, plan, outlook) => {
   });
 });
 
+test.each([
+  ['still answers the holder', 60_000, { isAnswering: true }, 'unconfirmed'],
+  ['may have died since it answered the holder', 5000, { isAnswering: true }, 'no-site'],
+  ['misses the renewals', 60_000, { isAnswering: true, missesRenewals: true }, 'no-site'],
+  ['does not answer the holder either', 60_000, { isAnswering: false }, 'no-site'],
+])('a third member cannot reach the only ready site, which %s', (_, agoMs, contact, cause) => {
+  const members = {
+    1: { ticket: { ...standby, ...obstacle('site-standby'), isHeldHere: false } },
+    2: { ticket: standby, agoMs: 600_000, latest: { ...unreachable, agoMs } },
+    3: {
+      ticket: { ...tied('started', 'ip', 'web'), isHeldHere: true },
+      report: hearing(two, contact),
+    },
+  };
+  const ticket = { leader: three, isHeldHere: false, role: 'follower' } as const;
+  expect(ticketOf({ sites: 3, arbitrators: 0, ticket, members })?.failover?.obstacle?.cause).toBe(
+    cause,
+  );
+});
+
 test('the time is that of the lease and an election, or of the longest wait that any member knows', () => {
   expect(ticketOf(ring({}))?.failover?.withinMs).toBe(34_810);
   expect(ticketOf(ring({ 3: part(true, 100_000) }))?.failover?.withinMs).toBe(104_500);
