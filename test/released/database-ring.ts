@@ -4,6 +4,8 @@
  */
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { floorOf, type DataFloor } from '../../site/postgres/decide/data-floor.ts';
+import { segmentFile } from '../../site/postgres/keeper/wal-files.ts';
 import { hostStore, type HostedStore } from '../interop/chapter/store-host.ts';
 import {
   makeDatabaseHosts,
@@ -81,23 +83,51 @@ export async function restoreDatabaseRing(
   return store;
 }
 
-/** Gives both sites the same data, with the stored password and promoted once, as it was. Returns PostgreSQL's version. */
+const SEGMENT_BYTES = 16 << 20;
+
+/** Gives stopped data the identifier of the floor, and later WAL. The control file begins with the identifier, and pg_resetwal repairs its checksum. */
+async function meetFloor(hosts: DatabaseHosts, version: string, floor: DataFloor): Promise<void> {
+  const path = join(
+    hosts.folderOf(sites[0]),
+    `var-lib-postgresql/${version}/main/global/pg_control`,
+  );
+  const control = readFileSync(path);
+  control.writeBigUInt64LE(BigInt(floor.system));
+  writeFileSync(path, control);
+  const segment = segmentFile([floor], floor.lsn + SEGMENT_BYTES, SEGMENT_BYTES);
+  await hosts.say(
+    sites[0],
+    `cd /; runuser -u postgres -- /usr/lib/postgresql/${version}/bin/pg_resetwal -f -l ${segment} /var/lib/postgresql/${version}/main`,
+  );
+}
+
+/**
+ * Gives both sites the same data, with the stored password. It meets the stored floor. A release without floors has promoted
+ * it once. Returns PostgreSQL's version.
+ */
 async function makeData(hosts: DatabaseHosts, source: string): Promise<string> {
   const [first, second] = sites;
   const passwords = filesIn(source).find((name) => name.endsWith('/pgpass')) ?? '';
   const password = readFileSync(join(source, passwords), 'utf8').trim().split(':').at(-1) ?? '';
   const version = await hosts.say(first, 'ls /usr/lib/postgresql | sort -n | tail -n 1');
-  await hosts.say(
-    first,
-    `pg_createcluster ${version} main -o wal_log_hints=on -- --no-sync &&
-touch /var/lib/postgresql/${version}/main/standby.signal && chown -R postgres: /var/lib/postgresql &&
-pg_ctlcluster ${version} main start`,
-  );
+  const { tickets } = JSON.parse(readFileSync(join(source, 'witness-object'), 'utf8')) as {
+    tickets: { floor?: { value: string } }[];
+  };
+  const floor = tickets[0]?.floor;
+  const control = `pg_ctlcluster ${version} main`;
+  await hosts.say(first, `pg_createcluster ${version} main -o wal_log_hints=on -- --no-sync`);
+  if (floor === undefined)
+    await hosts.say(
+      first,
+      `install -o postgres /dev/null /var/lib/postgresql/${version}/main/standby.signal`,
+    );
+  else await meetFloor(hosts, version, floorOf(floor.value));
+  await hosts.say(first, `chown -R postgres: /var/lib/postgresql && ${control} start`);
   await hosts.sql(
     first,
-    `select pg_promote();\ncreate role geobooth superuser login password '${password}';`,
+    `select pg_promote() where pg_is_in_recovery();\ncreate role geobooth superuser login password '${password}';`,
   );
-  await hosts.say(first, `pg_ctlcluster ${version} main stop`);
+  await hosts.say(first, `${control} stop -m ${floor === undefined ? 'fast' : 'immediate'}`);
   const from = hosts.folderOf(first);
   await hosts.say(
     second,
