@@ -1,5 +1,6 @@
 /** Types the manual's page on running PostgreSQL, section by section, while a client writes. */
 import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { otherPostgres } from '../../support/machine.ts';
 import { describeWith } from '../../support/requirements.ts';
@@ -25,6 +26,7 @@ const needs = [
   'postgresql',
   'other-postgresql',
   'pgbackrest',
+  'browser',
 ] as const;
 const STORY = { timeout: 400_000 };
 const [one, two] = sites;
@@ -135,6 +137,18 @@ describeWith(needs, 'the page on running PostgreSQL', () => {
       await hosts.say(one, 'geo postgres config db default_transaction_isolation=DEFAULT');
     },
   );
+
+  test('the web page of the arbitrator shows both servers', STORY, async () => {
+    const reader = `${process.execPath} ${resolve('test/interop/postgres/read-page.mjs')}`;
+    const rows = JSON.parse(
+      await hosts.say('arbitrator-node', `geo ui 2>/dev/null | ${reader}`),
+    ) as string[][];
+    const version = (await hosts.sql(one, 'show server_version')).split(' ')[0];
+    expect(rows.map((cells) => cells.slice(0, 4))).toEqual([
+      [one, 'primary', version, '1'],
+      [two, 'standby (sync)', version, '1'],
+    ]);
+  });
 
   test('Change settings', STORY, async ({ task }) => {
     await type(task.name);
