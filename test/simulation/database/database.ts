@@ -255,7 +255,11 @@ function checkRecovery(
   scene: CheckScene,
   all: readonly Managed[],
 ): void {
-  const holder = all.find(({ runningSinceMs }) => scene.nowMs() - runningSinceMs > RECOVERY_MS);
+  // Only a removed site has no daemon by now. Maintenance mode can leave its resource running, but it holds no ticket.
+  const holder = all.find(
+    ({ site, runningSinceMs }) =>
+      hostOf(ring, site.name).running !== null && scene.nowMs() - runningSinceMs > RECOVERY_MS,
+  );
   if (holder === undefined || book.hasLost) return;
   const { report } = holder.keeper?.last ?? {};
   // A holder whose only current copy has returned from a snapshot waits for an operator.
