@@ -1,6 +1,7 @@
 /** Keeps the served rings in step with the files of a folder. Whatever goes wrong with one ring leaves the others alone. */
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { problem, type Problem, err, ok, type Result } from '../../core/base/problem.ts';
 import { STATE_ROOT } from '../../core/client/here/state-dir.ts';
 import { logProblem, logWarning } from '../../core/daemon/daemon-log.ts';
@@ -50,6 +51,7 @@ export function ringFolder(path: string, flags: DaemonArguments, log: Log): Ring
     read: () => readFolder(folder),
     close: async () => {
       folder.isClosed = true;
+      await Promise.all([...rings.values()].map(({ running }) => promisify(running.prepareExit)()));
       await Promise.all([...rings.keys()].map((name) => stopRing(folder, name)));
       await ports.closeUnused();
     },

@@ -4,6 +4,7 @@
  */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
+import { Pooler, PoolerRecord } from './postgres-poolers.ts';
 
 const texts = Type.Record(Type.String(), Type.String());
 
@@ -49,11 +50,14 @@ export const KeeperNote = Type.Object({
   archived: Type.Optional(Type.Object({ from: Type.Number(), until: Type.Number() })),
   configuration: Type.Optional(Configuration),
   pendingRestart: Type.Array(Type.String()),
+  /** As it is on its disk; absent: its release knows no poolers. */
+  poolers: Type.Optional(PoolerRecord),
   /** The last order that it has finished. */
   reply: Type.Optional(
     Type.Object({
       id: Type.String(),
       failure: Type.Optional(Type.String()),
+      remark: Type.Optional(Type.String()),
       files: Type.Optional(texts),
     }),
   ),
@@ -67,6 +71,7 @@ export const KeeperTask = Type.Union([
     changes: Type.Record(Type.String(), Type.Union([Type.String(), Type.Null()])),
   }),
   Type.Object({ kind: Type.Literal('restart') }),
+  Type.Object({ kind: Type.Enum(['check-pooler', 'add-pooler', 'remove-pooler']), pooler: Pooler }),
   Type.Object({ kind: Type.Literal('read-files') }),
   Type.Object({ kind: Type.Literal('drop-slot'), name: Type.String() }),
 ]);

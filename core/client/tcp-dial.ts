@@ -6,6 +6,7 @@ import { connect, type Socket } from 'node:net';
 import { withPort } from '../base/address.ts';
 import { errnoText, systemErrorCode } from '../host/errno.ts';
 import { problem, type Problem, err, ok, type Result, causedBy } from '../base/problem.ts';
+import type { RingMember } from '../ring/config/model.ts';
 import type { AuthKey } from '../ring/wire/authentication.ts';
 import { decodeAnswer, type OpenedAnswer } from '../ring/wire/decode-answer.ts';
 import { encodeRequest } from '../ring/wire/encode.ts';
@@ -20,30 +21,43 @@ const CONNECT_MS = 10_000;
 /** Connects with the ring's key; null: without authentication. */
 export const tcpDial =
   (key: AuthKey | null, leadMs = 0): Dial =>
-  (to, request) =>
-    converse(openSocket({ host: to.address.text, port: to.port }, request, key, leadMs), {
-      peer: withPort(to.address.text, to.port),
-      key,
-    });
+  (to, request) => {
+    const line = openLine(to);
+    return {
+      next: line.ask(request, { key, leadMs, keepsOpen: false }),
+      close: () => void line.socket.destroy(),
+    };
+  };
 
-function openSocket(
-  to: { readonly host: string; readonly port: number },
-  request: ClientRequest,
-  key: AuthKey | null,
-  leadMs: number,
-): Socket {
-  const socket = connect({ ...to, keepAlive: true });
+/** A connection to a member. */
+export interface Line {
+  readonly socket: Socket;
+  /** Sends a request as soon as the connection is open. Returns the reader of its answers. */
+  readonly ask: (
+    request: ClientRequest,
+    how: { readonly key: AuthKey | null; readonly leadMs: number; readonly keepsOpen: boolean },
+  ) => Conversation['next'];
+}
+
+export function openLine({ address, port }: RingMember): Line {
+  const socket = connect({ host: address.text, port, keepAlive: true, noDelay: true });
   const timer = setTimeout(() => {
     socket.destroy(new Error('no connection in 10 s'));
   }, CONNECT_MS);
-  socket.once('connect', () => {
-    clearTimeout(timer);
-    socket.write(encodeRequest(request, nextSentAt(null, epochMsExactly() + leadMs), key));
-  });
-  socket.once('close', () => {
-    clearTimeout(timer);
-  });
-  return socket;
+  socket.once('connect', () => clearTimeout(timer)).once('close', () => clearTimeout(timer));
+  const read = readerOf(socket);
+  return {
+    socket,
+    ask: (request, { key, leadMs, keepsOpen }) => {
+      const write = (): void =>
+        void socket.write(
+          encodeRequest(request, nextSentAt(null, epochMsExactly() + leadMs), key, keepsOpen),
+        );
+      if (socket.connecting) socket.once('connect', write);
+      else write();
+      return answersOf(socket, read, { peer: withPort(address.text, port), key });
+    },
+  };
 }
 
 /**
@@ -65,11 +79,14 @@ type Reading =
   | { readonly kind: 'too-late' }
   | { readonly kind: 'failed'; readonly error: Error };
 
-function converse(socket: Socket, { peer, key }: Talk): Conversation {
-  const read = readerOf(socket);
+function answersOf(
+  socket: Socket,
+  read: () => Promise<Reading>,
+  { peer, key }: Talk,
+): Conversation['next'] {
   let surplus: Uint8Array = new Uint8Array(0);
 
-  const next = async (silenceMs: number): Promise<Result<ClientAnswer, Problem>> => {
+  return async (silenceMs: number): Promise<Result<ClientAnswer, Problem>> => {
     const deadline = deadlineIn(silenceMs);
     let state: StreamState = answerStream;
     let bytes = surplus;
@@ -91,7 +108,6 @@ function converse(socket: Socket, { peer, key }: Talk): Conversation {
       deadline.cancel();
     }
   };
-  return { next, close: () => void socket.destroy() };
 }
 
 /** The time of a refusal shows whose clock is wrong. */

@@ -1,4 +1,5 @@
 /** Runs a daemon from its start to its end: handles signals, notifies systemd, and gives the exit code. */
+import { promisify } from 'node:util';
 import { problem } from '../base/problem.ts';
 import { showAsDaemon } from '../host/process-line.ts';
 import { systemdService } from '../host/systemd-notify.ts';
@@ -42,6 +43,7 @@ export async function serve(
   }
   const { running, cluster, reloads } = started.value;
   const { member } = running;
+  steps.push({ name: 'leases', boundMs: STEP_MS, run: promisify(running.prepareExit) });
   steps.push(leaveStep({ cluster, member, service }), {
     name: 'systemd',
     boundMs: STEP_MS,

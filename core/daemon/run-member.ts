@@ -11,6 +11,7 @@ import {
   onClientRequest,
   type StoredAttribute,
 } from '../ring/member/client-requests.ts';
+import { noteFlush } from '../ring/member/flush-times.ts';
 import {
   createMember,
   type Member,
@@ -39,6 +40,7 @@ import {
   stepTicket,
 } from '../ring/member/run-ticket.ts';
 import { runInfo } from '../ring/member/advertised-state.ts';
+import { awaitLongLeases } from './before-exit.ts';
 import { isNoteworthy, changeNotices, type ChangeNotices } from './change-notices.ts';
 import {
   answerClient,
@@ -79,6 +81,8 @@ export interface RunningMember {
   reload(next: NewConfiguration, done: (reasons: readonly Problem[]) => void): void;
   /** Entries for a new journal: everything that must survive a restart. */
   snapshot(): JournalEntry[];
+  /** Calls back when the services would survive a restart of this daemon, or when that cannot be arranged. */
+  readonly prepareExit: (done: () => void) => void;
   /** Ignores further inputs and drops waiting effects. */
   stop(): void;
 }
@@ -125,6 +129,7 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
   const { bootId } = options;
   const epochMs = ports.clock.epochMs();
   member.senderInfo = { ...member.senderInfo, ...runInfo({ ...recollection, bootId, epochMs }) };
+  member.isGuarded = ports.cluster?.isGuarded === true;
   member.hasCluster = ports.cluster?.onStops !== undefined;
   rememberLists(loop);
   loop.capacity.tell();
@@ -154,6 +159,16 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
       reloadInLoop({ member, cluster, defer, react: give }, next, done);
     },
     snapshot: () => [ownEntry(loop), ...ticketEntries(member)],
+    prepareExit: (done) =>
+      awaitLongLeases(
+        {
+          member,
+          defer: options.defer,
+          now: () => ports.clock.now(),
+          react: (input) => react(loop, input),
+        },
+        done,
+      ),
     stop: () => {
       loop.isStopped = true;
       loop.witnesses.stop();
@@ -217,7 +232,10 @@ function persist(loop: Loop, effect: Extract<MemberEffect, { kind: 'persist' }>)
   const gate: Gate = { isSettled: false, isFailed: false };
   addGate(loop.queue, effect.ticket, gate);
   const entry = ticketEntry(effect.ticket, effect.record);
-  loop.options.ports.journal.append([entry], (failure) => {
+  const { journal, clock } = loop.options.ports;
+  const since = clock.now();
+  journal.append([entry], (failure) => {
+    noteFlush(loop.member, msBetween(since, clock.now()));
     gate.isSettled = true;
     gate.isFailed = failure !== null;
     if (failure !== null) loseJournal(loop, failure.message);

@@ -11,6 +11,7 @@ import { lockDaemon } from './process/lock.ts';
 import { logProblem, logWarning } from './daemon-log.ts';
 import { earlyRequests } from './network/early-requests.ts';
 import { openMemory } from './journal/restore-state.ts';
+import { raisePriorityFor } from './process/priority.ts';
 import { reloading, type Reloading } from './reload/reload.ts';
 import { announceStop } from './reports/announcer.ts';
 import { reportQueue } from './reports/report-queue.ts';
@@ -87,7 +88,13 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   closeLater('member', close, MEMBER_STEP_MS);
   farewell = () => announceStop(running.member, memberDial(running.member, clock));
   requests.passTo(running, history);
-  const followers = [follow, events.follow, (next: DaemonSettings) => keepAddresses(next, log)];
+  const followers = [
+    follow,
+    events.follow,
+    (next: DaemonSettings) => keepAddresses(next, log),
+    (next: DaemonSettings) => raisePriorityFor(next.config),
+  ];
+  void raisePriorityFor(settings.config);
   const onChange = (next: DaemonSettings): void => followers.forEach((heed) => void heed(next));
   const remembered = keepAddresses(settings, log);
   const reloads = reloading(settings, { running, clock, log, onChange });

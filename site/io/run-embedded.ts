@@ -183,6 +183,7 @@ function portOf(run: Run): EmbeddedCluster {
       run.attributes.set(number, done);
       give(run, { kind: 'attribute', request: number, ...change });
     },
+    isGuarded: true,
     onGivingUp: (listener) => {
       run.giveUps.add(listener);
     },

@@ -1,4 +1,5 @@
 /** A plan's booth.conf, read as a daemon reads it. */
+import { writtenKey } from '../../core/ring/config/line-syntax.ts';
 import type { RingConfig } from '../../core/ring/config/model.ts';
 import { printConfig } from '../../core/ring/config/print.ts';
 import type { Plan, TicketPlan, TicketValues } from './plan.ts';
@@ -47,6 +48,9 @@ const span = (ms: number): string => (ms % 1000 === 0 ? String(ms / 1000) : `${S
 const ticketLines = (ticket: TicketPlan): string[] => [
   `ticket = "${ticket.name}"`,
   `expire = ${span(ticket.expireMs)}`,
+  ...(ticket.shortLeaseMs === undefined
+    ? []
+    : [`${writtenKey('short-lease')} = ${span(ticket.shortLeaseMs)}`]),
   `timeout = ${span(ticket.timeoutMs)}`,
   `retries = ${String(ticket.retries)}`,
   `renewal-freq = ${span(ticket.renewalMs)}`,

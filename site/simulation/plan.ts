@@ -102,6 +102,7 @@ export const longestStopMsOf = ({ hosts, items }: Pick<Plan, 'hosts' | 'items'>)
 /** What booth.conf says of a ticket's timing. */
 export interface TicketValues {
   readonly expireMs: number;
+  readonly shortLeaseMs?: number | undefined;
   readonly timeoutMs: number;
   readonly retries: number;
   readonly renewalMs: number;
@@ -144,6 +145,8 @@ export type Fault = { readonly forMs: number } & (
   | { readonly kind: 'suspend'; readonly host: string; readonly behindMs: number }
   /** Down for as long as it lasts. `tornRate` of a write that was under way got through. */
   | { readonly kind: 'kill'; readonly host: string; readonly tornRate: number }
+  /** The daemon exits as planned, and is down until this ends. */
+  | { readonly kind: 'restart'; readonly host: string }
   | { readonly kind: 'reboot'; readonly host: string }
   /** It is shut down in order and then off until this ends. */
   | { readonly kind: 'shutdown'; readonly host: string }

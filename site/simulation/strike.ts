@@ -46,6 +46,8 @@ function strikeHost(ring: Ring, host: Host, fault: HostFault): () => void {
       return pause(ring, host);
     case 'suspend':
       return suspend(ring, host, fault.behindMs);
+    case 'restart':
+      return exitAsPlanned(ring, host);
     case 'kill':
       return takeDown(ring, host, { tornRate: fault.tornRate, why: 'killed' });
     case 'reboot':
@@ -234,6 +236,20 @@ function takeDown(
     host.downs -= 1;
     startDaemon(ring, host);
   };
+}
+
+function exitAsPlanned(ring: Ring, host: Host): () => void {
+  let isOver = false;
+  let start = (): void => {
+    isOver = true;
+  };
+  hand(ring, host, (running) =>
+    running.prepareExit(() => {
+      start = takeDown(ring, host, { tornRate: 1, why: 'stopped' });
+      if (isOver) start();
+    }),
+  );
+  return () => start();
 }
 
 function runTwice(ring: Ring, fault: Extract<HostFault, { kind: 'copy' }>): () => void {

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { assert } from '../../core/base/assert.ts';
 import { readConfigFile } from '../../core/client/here/config-file.ts';
 import { readKey } from '../../core/client/here/member-and-key.ts';
-import { tcpDial } from '../../core/client/tcp-dial.ts';
+import { keptLines } from '../../core/client/kept-lines.ts';
 import { openDatagram } from '../../core/ring/wire/decode-datagram.ts';
 import { encodeRingMessage } from '../../core/ring/wire/encode.ts';
 import { nextSentAt } from '../../core/ring/wire/sent-at.ts';
@@ -51,12 +51,16 @@ async function openHolder(path: string, withReports: boolean, ackMs: number[]) {
     leaseUnit: null,
     senderInfo: null,
   } as const;
+  const dials = (withReports ? [site, other] : []).map(({ id }) => ({
+    id,
+    dial: keptLines()(key.value),
+  }));
   const renew = async (): Promise<void> => {
     sentAtMs = performance.now();
     const bytes = encodeRingMessage(heartbeat, nextSentAt(null, Date.now()), key.value);
     socket.send(bytes, arbitrator.port, arbitrator.address.text);
-    for (const { id } of withReports ? [site, other] : []) {
-      const conversation = tcpDial(key.value)(arbitrator, { command: 'report', from: id });
+    for (const { id, dial } of dials) {
+      const conversation = dial(arbitrator, { command: 'report', from: id });
       const answer = await conversation.next(RENEWAL_MS);
       conversation.close();
       assert(answer.ok && answer.value.form === 'text', `${path}: the arbitrator gives its report`);

@@ -50,7 +50,7 @@ export const compareTails = (comparison: Comparison): readonly Measure[] => [
   compareAt({ ...comparison, what: `${comparison.what}, p95` }, 0.95),
 ];
 
-const compareAt = (comparison: Comparison, share: number): Measure => {
+export const compareAt = (comparison: Comparison, share: number): Measure => {
   const { what, unit, geobooth, reference, note = '' } = comparison;
   const hasReference = reference !== undefined && reference.samples.length > 0;
   return {

@@ -1,20 +1,25 @@
 /** What a seed stands for: a plan drawn freely, or around a directed plan. */
 import { DATABASE_THEME, drawDatabasePlan } from './database/draw-database.ts';
 import { drawPlan } from './draw-plan.ts';
+import { SHORT_LEASE_THEME, drawShortLeasePlan } from './draw-short-leases.ts';
 import { WITNESS_THEME, drawWitnessPlan } from './draw-witness.ts';
 import type { Plan } from '../../site/simulation/plan.ts';
 import { allScenarios, scenarioNamed } from './scenarios/all.ts';
 import { drawThemed } from './themes/draw-theme.ts';
 
+/** The themes that are not drawn around a directed plan. */
+export const FREE_THEMES = [WITNESS_THEME, DATABASE_THEME, SHORT_LEASE_THEME];
+
 export interface ThemedSeed {
   readonly seed: number;
-  /** The directed plan that it is drawn around, `WITNESS_THEME` or `DATABASE_THEME`; null: none. */
+  /** The directed plan that it is drawn around, or one of `FREE_THEMES`; null: none. */
   readonly theme: string | null;
 }
 
 /** The same for the same seed, on every machine. */
 export function planOfSeed({ seed, theme }: ThemedSeed): Plan {
   if (theme === DATABASE_THEME) return drawDatabasePlan(seed);
+  if (theme === SHORT_LEASE_THEME) return drawShortLeasePlan(seed);
   if (theme === WITNESS_THEME) return drawWitnessPlan(seed);
   return theme === null ? drawPlan(seed) : drawThemed(scenarioNamed(theme), seed);
 }

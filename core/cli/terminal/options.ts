@@ -99,6 +99,19 @@ const optionTable = {
   },
   '--restored': { value: null, help: 'continue from restored data, and discard all later commits' },
   '--async': { value: null, help: 'commits do not wait for a standby; needs --max-lag' },
+  '--failover': {
+    value: 'TIME',
+    help: 'the longest time until another site takes over, such as 5s',
+  },
+  '--admin-user': {
+    value: 'USER',
+    help: 'one of the admin_users of PgBouncer; default: pgbouncer',
+  },
+  '--password-file': { value: 'FILE', help: 'the file with the password of that user' },
+  '--include': {
+    value: 'FILE',
+    help: 'the file on this host that pgbouncer.ini includes, whose hosts follow the primary',
+  },
   '--max-lag': {
     value: 'SIZE',
     help: 'a standby that lags by more, such as 64MB, does not take over',

@@ -1,8 +1,10 @@
 /**
- * Handles one connection of a client: reads one request, writes answers, closes
- * after the last one. Each phase has a time limit, except the wait for the member's decision.
+ * Handles one connection of a client: reads one request, writes answers, closes after the last one, unless
+ * a successful request has asked to keep the connection for the next one. Each phase has a time limit, except the wait for the member's decision.
  */
 import type { Socket } from 'node:net';
+import { OPT_KEEP_OPEN, HEADER_BYTES } from '../../ring/wire/byte-layout.ts';
+import { readHeader } from '../../ring/wire/header.ts';
 import type { RefusalReason } from '../../ring/wire/message.ts';
 import { feed, requestStream, type StreamState } from '../../ring/wire/stream.ts';
 
@@ -11,14 +13,16 @@ export interface ConnectionLimits {
   readonly requestMs: number;
   /** Time for a client to read what was written, and to close after the final answer. */
   readonly answerMs: number;
+  /** Time from an answer to the next complete request on a connection that is kept. */
+  readonly idleMs: number;
   /** Answers buffered in memory for one slow client. */
   readonly maxQueuedBytes: number;
   /** All that a client may send; bytes after the request are read and dropped up to this. */
   readonly maxReceivedBytes: number;
 }
 
-/** `reading` a request, `waiting` for the member, `closing`: the final answer is being sent. */
-export type ConnectionPhase = 'reading' | 'waiting' | 'closing';
+/** `reading` a request, `waiting` for the member, `closing`: the final answer is being sent; `idle`: kept for another request. */
+export type ConnectionPhase = 'idle' | 'reading' | 'waiting' | 'closing';
 
 /** Why a connection ended before its client got the final answer. */
 export type DropReason =
@@ -32,7 +36,9 @@ export type DropReason =
   | 'stopping';
 
 export interface ConnectionEvents {
-  /** Called at most once, with the complete request; returns false when too many are waiting. */
+  /** Asks whether there is room for another idle connection. */
+  readonly mayIdle: () => boolean;
+  /** Called with each complete request; returns false when too many are waiting. */
   readonly onRequest: (bytes: Uint8Array) => boolean;
   /** Called once, last, when the socket is closed; null: the client got everything. */
   readonly onClosed: (reason: DropReason | null) => void;
@@ -56,7 +62,7 @@ export function clientConnection(
 ): ClientConnection {
   let phase: ConnectionPhase = 'reading';
   let dropReason: DropReason | null = null;
-  let hasEnded = false;
+  let [hasEnded, keepsOpen] = [false, false];
   let timer: NodeJS.Timeout | undefined;
 
   const drop = (reason: DropReason): void => {
@@ -83,19 +89,24 @@ export function clientConnection(
       // No limit while the client waits for the next answer.
       if (phase === 'waiting' && socket.writableLength === 0) clearTimeout(timer);
     });
-    if (isFinal) finish();
+    if (!isFinal) return;
+    if (!keepsOpen || hasEnded || !isSuccess(bytes) || !events.mayIdle()) return finish();
+    phase = 'idle';
+    limitTime(limits.idleMs, 'incomplete');
+    readNext();
   };
 
   const onWhole = (bytes: Uint8Array): void => {
+    keepsOpen = (readHeader(bytes).opts & OPT_KEEP_OPEN) !== 0;
     phase = 'waiting';
     clearTimeout(timer);
     if (!events.onRequest(bytes)) drop('too-many-requests');
   };
   limitTime(limits.requestMs, 'incomplete');
-  readRequest(socket, limits.maxReceivedBytes, { drop, onWhole });
+  const readNext = readRequest(socket, limits.maxReceivedBytes, { drop, onWhole });
   socket.on('end', () => {
     hasEnded = true;
-    if (phase === 'reading') drop('incomplete');
+    if (phase === 'reading' || phase === 'idle') drop('incomplete');
   });
   // Closing during an answer resets the connection; a client may do that.
   socket.on('error', () => {
@@ -104,20 +115,24 @@ export function clientConnection(
   socket.once('close', () => {
     clearTimeout(timer);
     const hasAll = phase === 'closing' && socket.writableFinished;
-    events.onClosed(dropReason ?? (hasAll ? null : 'connection-lost'));
+    events.onClosed(phase === 'idle' ? null : (dropReason ?? (hasAll ? null : 'connection-lost')));
   });
   return { phase: () => phase, hasEnded: () => hasEnded, answer, finish, drop };
 }
 
+/** A client without the key gets no such answer, so it cannot occupy the room for idle connections. */
+const isSuccess = (answer: Uint8Array): boolean =>
+  answer.length >= HEADER_BYTES && readHeader(answer).result === 0;
+
 /**
  * Passes the request on once. Later bytes are read and dropped, because closing a socket with
- * unread bytes resets it, and the client would lose its answer.
+ * unread bytes resets it, and the client would lose its answer. The returned function lets the next request begin.
  */
 function readRequest(
   socket: Socket,
   maxReceivedBytes: number,
   use: { drop: (reason: DropReason) => void; onWhole: (bytes: Uint8Array) => void },
-): void {
+): () => void {
   let stream: StreamState | null = requestStream;
   let receivedBytes = 0;
   socket.on('data', (chunk: Buffer) => {
@@ -132,4 +147,7 @@ function readRequest(
     if (outcome.kind === 'complete') use.onWhole(outcome.bytes);
     if (outcome.kind === 'refused') use.drop(outcome.reason);
   });
+  return () => {
+    [stream, receivedBytes] = [requestStream, 0];
+  };
 }

@@ -23,12 +23,16 @@ export interface TcpLimits extends ConnectionLimits {
   readonly maxReading: number;
   /** Connections that wait for or receive an answer; above this new requests are dropped. */
   readonly maxAnswering: number;
+  /** Connections that are kept for another request; above this they are closed after their answer. */
+  readonly maxIdle: number;
 }
 
 /** Enough for the clients of a ring with a thousand tickets. */
 export const defaultTcpLimits: TcpLimits = {
   maxReading: 256,
   maxAnswering: 256,
+  maxIdle: 2048,
+  idleMs: 30_000,
   requestMs: 10_000,
   answerMs: 10_000,
   maxQueuedBytes: 1 << 20,
@@ -81,6 +85,7 @@ export function openTcpServer(options: TcpServerOptions): Promise<Result<TcpServ
 function runServer(server: Server, options: TcpServerOptions): TcpServer {
   const limits = { ...defaultTcpLimits, ...options.limits };
   const connections = new Map<number, ClientConnection>();
+  const idle = new Map<number, ClientConnection>();
   const dropped: Partial<Record<DropReason, number>> = {};
   const count = { accepted: 0, requests: 0 };
 
@@ -100,9 +105,19 @@ function runServer(server: Server, options: TcpServerOptions): TcpServer {
     const from = { address: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 };
     const reading = inPhase(connections, true);
     if (reading.length >= limits.maxReading) reading[0]?.drop('too-many-connections');
-    const connection = clientConnection(socket, limits, {
-      onRequest: (bytes) => (isHandedUp = onRequest(id, bytes, from)),
+    const connection: ClientConnection = clientConnection(socket, limits, {
+      mayIdle: () => {
+        if (idle.size >= limits.maxIdle) return false;
+        connections.delete(id);
+        idle.set(id, connection);
+        return true;
+      },
+      onRequest: (bytes) => {
+        if (idle.delete(id)) connections.set(id, connection);
+        return (isHandedUp = onRequest(id, bytes, from));
+      },
       onClosed: (reason) => {
+        idle.delete(id);
         connections.delete(id);
         if (reason === null) return;
         dropped[reason] = (dropped[reason] ?? 0) + 1;
@@ -115,7 +130,7 @@ function runServer(server: Server, options: TcpServerOptions): TcpServer {
   return {
     answer: (connection, bytes, isFinal) => connections.get(connection)?.answer(bytes, isFinal),
     counters: () => ({ ...count, dropped: { ...dropped } }),
-    close: () => closeServer(server, connections),
+    close: () => closeServer(server, new Map([...connections, ...idle])),
   };
 }
 
@@ -144,7 +159,7 @@ function closeServer(
   return new Promise((resolve) => {
     server.close(() => resolve());
     for (const connection of connections.values()) {
-      if (connection.phase() === 'reading') connection.drop('stopping');
+      if (['reading', 'idle'].includes(connection.phase())) connection.drop('stopping');
       else if (connection.phase() === 'waiting') connection.finish();
     }
   });

@@ -21,6 +21,7 @@ export interface ChangedTicket {
 
 const ticketKeys = {
   expireMs: 'expire',
+  shortLeaseMs: 'short-lease',
   timeoutMs: 'timeout',
   retries: 'retries',
   renewalMs: 'renewal-freq',

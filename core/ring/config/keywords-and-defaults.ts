@@ -142,6 +142,13 @@ const table = {
     inDefaults: 'inherited',
     help: 'how often an unanswered message is sent again',
   },
+  'short-lease': {
+    scope: 'ticket',
+    value: { kind: 'span', minMs: 1000, defaultMs: null },
+    repeated: 'replaces',
+    inDefaults: 'ignored',
+    help: 'replaces expire while a failover is possible; its line begins with #geobooth:',
+  },
   'renewal-freq': {
     scope: 'ticket',
     value: { kind: 'span', minMs: 1, defaultMs: null },

@@ -19,6 +19,12 @@ export interface WordLimits {
 
 const BLANKS = ' \t\n\v\f\r';
 
+/** booth and pcs refuse keys that they do not know, so this one is written as a comment. */
+const OWN_KEY = 'short-lease';
+const HIDDEN_LINE = /^\s*#\s*geobooth:\s*(?=short-lease\b)/;
+
+export const writtenKey = (key: string): string => (key === OWN_KEY ? `#geobooth: ${key}` : key);
+
 interface Word {
   readonly text: string;
   /** Position in the line, from 0. */
@@ -30,13 +36,18 @@ interface Word {
 /** null: the line is empty or a comment, or an error was reported. */
 export function readStatement(line: Line, limits: WordLimits, report: Report): Statement | null {
   const place = (at: number): Place => ({ line: line.number, column: line.offset + at + 1 });
-  const start = skipBlanks(line.text, 0);
+  const hiddenAt = HIDDEN_LINE.exec(line.text)?.[0].length;
+  const start = hiddenAt ?? skipBlanks(line.text, 0);
   if (start === line.text.length || line.text[start] === '#') return null;
   const key = /^[A-Za-z0-9_-]+/.exec(line.text.slice(start))?.[0];
   if (key === undefined) {
     const message = `expected a key, found ${excerpt(readable(line.text.slice(start)))}: write key = value, or # before a comment`;
     report.error('config-no-key', message, place(start));
     return null;
+  }
+  if (key === OWN_KEY && hiddenAt === undefined) {
+    const message = `booth refuses the key ${key}: begin the line with "${writtenKey(key)}"`;
+    report.error('config-unknown-key', message, place(start));
   }
   const equals = skipBlanks(line.text, start + key.length);
   if (line.text[equals] !== '=') {

@@ -42,6 +42,8 @@ export interface TicketConfig {
   readonly name: string;
   /** `expire`: how long a promise lasts. The lease is shorter (R1). */
   readonly expireMs: number;
+  /** `short-lease`: takes the place of `expire` while a failover is possible (R24). */
+  readonly shortLeaseMs?: number | undefined;
   /** How long to wait for answers, and how long an election lasts while a member is missing. */
   readonly timeoutMs: number;
   readonly retries: number;

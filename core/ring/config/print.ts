@@ -12,6 +12,7 @@ import {
   PORT_BY_DEFAULT,
   type KeywordName,
 } from './keywords-and-defaults.ts';
+import { writtenKey } from './line-syntax.ts';
 import type { RingConfig, TicketConfig } from './model.ts';
 import { printPrerequisite } from './attr-prereq.ts';
 
@@ -60,7 +61,9 @@ function printMembers(config: RingConfig): string[] {
  * such a duration left, a line without any other effect has to keep the unit.
  */
 function printLeaseUnit({ leaseUnit, tickets }: RingConfig): string[] {
-  const isShown = tickets.some((ticket) => ticketSpans(ticket).some(([, ms]) => ms % 1000 !== 0));
+  const isShown = tickets.some((ticket) =>
+    ticketSpans(ticket).some(([key, ms]) => key !== 'short-lease' && ms % 1000 !== 0),
+  );
   if (leaseUnit === 's' || isShown) return [];
   return [
     '# keeps lease times on the wire in milliseconds',
@@ -92,6 +95,7 @@ function printTicket(ticket: TicketConfig): string[] {
 function ticketSpans(ticket: TicketConfig): [KeywordName, number][] {
   const spans: [KeywordName, number, number | null][] = [
     ['expire', ticket.expireMs, keywords.expire.value.defaultMs],
+    ['short-lease', ticket.shortLeaseMs ?? 0, 0],
     ['timeout', ticket.timeoutMs, keywords.timeout.value.defaultMs],
     ['renewal-freq', ticket.renewalMs, Math.floor(ticket.expireMs / 2)],
     ['acquire-after', ticket.acquireAfterMs, ticket.isAcquireAfterSet ? null : 0],
@@ -100,7 +104,7 @@ function ticketSpans(ticket: TicketConfig): [KeywordName, number][] {
 }
 
 const line = (key: KeywordName, value: string): string =>
-  `${key} = ${key === 'ticket' || !isBare(value) ? quoted(value) : value}`;
+  `${writtenKey(key)} = ${key === 'ticket' || !isBare(value) ? quoted(value) : value}`;
 
 /** Whether a value can be written without quotes. */
 const isBare = (value: string): boolean =>

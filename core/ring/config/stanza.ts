@@ -5,7 +5,7 @@
 import { formatSpan, printSpan } from './duration.ts';
 import { excerpt } from './excerpt.ts';
 import { DEFAULTS_STANZA, keywords, type TicketKey } from './keywords-and-defaults.ts';
-import type { TicketConfig } from './model.ts';
+import type { TicketConfig, RingConfig } from './model.ts';
 import type { Place, Report } from './collect-problems.ts';
 import type { Statement } from './line-syntax.ts';
 import { setTicketValue, type TicketValues } from './ticket-settings.ts';
@@ -35,7 +35,7 @@ const NAMEABLE_BYTES_MAX = 62;
 
 export function newStanzaCollector(report: Report): StanzaCollector {
   const defaults = initialValues();
-  const tickets: TicketConfig[] = [];
+
   const lineOfName = new Map<string, number>();
   const leases: { readonly ticket: TicketConfig; readonly place: Place }[] = [];
   let leaseUnit: 's' | 'ms' = 's';
@@ -50,7 +50,6 @@ export function newStanzaCollector(report: Report): StanzaCollector {
     // booth keeps the computed renewal time in the defaults, and checks a later defaults stanza with it.
     if (open.name === DEFAULTS_STANZA) defaults.renewalMs = ticket.renewalMs;
     else if (lineOfName.get(open.name) === open.openedAt.line) {
-      tickets.push(ticket);
       leases.push({ ticket, place: open.openedAt });
     }
     open = null;
@@ -79,7 +78,10 @@ export function newStanzaCollector(report: Report): StanzaCollector {
     close() {
       closeStanza();
       if (leaseUnit === 'ms') for (const lease of leases) reportLongLease(lease, report);
-      return { tickets, leaseUnit };
+      return {
+        tickets: leases.map((lease) => withUsableShortLease(lease, leaseUnit, report)),
+        leaseUnit,
+      };
     },
   };
 }
@@ -96,6 +98,7 @@ const initialValues = (): TicketValues => ({
 /** Values that a ticket never inherits from `__defaults__`. */
 const uninherited = () => ({
   renewalMs: null,
+  shortLeaseMs: undefined,
   acquireAfterMs: 0,
   isAcquireAfterSet: false,
   handler: null,
@@ -189,4 +192,28 @@ function reportLongLease(
   if (ticket.expireMs <= WIRE_MS_LEASE_MAX) return;
   const message = `ticket ${excerpt(ticket.name)}: expire is ${formatSpan(ticket.expireMs)}, but at most 4294s are possible while any duration in the file is not a whole number of seconds: use whole seconds everywhere`;
   report.error('config-lease-unit', message, place);
+}
+
+/** A misfit is only a warning, because the ticket may have been edited with a tool that takes the line for a comment. */
+function withUsableShortLease(
+  { ticket, place }: { readonly ticket: TicketConfig; readonly place: Place },
+  leaseUnit: RingConfig['leaseUnit'],
+  report: Report,
+): TicketConfig {
+  const { shortLeaseMs, ...plain } = ticket;
+  if (shortLeaseMs === undefined) return plain;
+  const rules: readonly (readonly [boolean, string])[] = [
+    [ticket.mode === 'automatic', 'a manual ticket has no lease'],
+    [shortLeaseMs < ticket.expireMs, 'it must be less than expire'],
+    [shortLeaseMs >= 2 * ticket.renewalMs, 'it must be at least twice renewal-freq'],
+    [
+      leaseUnit === 'ms' || shortLeaseMs % 1000 === 0,
+      'it must be whole seconds while all other durations are',
+    ],
+  ];
+  const [, broken] = rules.find(([isKept]) => !isKept) ?? [];
+  if (broken === undefined) return ticket;
+  const message = `ticket ${excerpt(ticket.name)}: short-lease is ignored, because ${broken}: remove the line, or set all times with "geo booth ticket tune"`;
+  report.warn('config-short-lease-ignored', message, place);
+  return plain;
 }

@@ -13,6 +13,7 @@ import { parseWeights } from './weights.ts';
 
 export interface TicketValues {
   expireMs: number;
+  shortLeaseMs: number | undefined;
   timeoutMs: number;
   retries: number;
   mode: TicketConfig['mode'];
@@ -44,6 +45,11 @@ export const setTicketValue: { readonly [Key in TicketKey]: Setter } = {
     values.timeoutMs = readSpan('timeout', context, statement) ?? values.timeoutMs;
   },
   retries: setRetries,
+  // booth does not read this duration, so it must not change the unit on the wire.
+  'short-lease': (context, statement) => {
+    const parsed = parseSpan(statement.value, keywords['short-lease'].value.minMs);
+    context.values.shortLeaseMs = valueOrReport(parsed, context, statement) ?? undefined;
+  },
   'renewal-freq': (context, statement) => {
     const { values } = context;
     values.renewalMs = readSpan('renewal-freq', context, statement) ?? values.renewalMs;

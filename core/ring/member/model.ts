@@ -11,6 +11,7 @@ import { type DurableTicket, type TicketState, initialState } from '../ticket/st
 import type { AuthKey } from '../wire/authentication.ts';
 import { type FreshnessMemory, emptyFreshness } from '../wire/replay-protection.ts';
 import type { RefusalReason, SenderInfo } from '../wire/message.ts';
+import type { Headroom } from './headroom.ts';
 import type { KeeperReport } from './keeper-report.ts';
 import type { Replica } from './replica.ts';
 import type { GeoAttribute } from './geo-attributes.ts';
@@ -74,6 +75,8 @@ export interface Recollection {
 export interface TicketSlot {
   readonly config: TicketConfig;
   state: TicketState;
+  /** Absent: this site has not renewed a lease. */
+  headroom?: Headroom;
   /** Why this site last stopped the service without a request; absent: it has not. */
   release?: { readonly why: string; readonly epochMs: number };
   wakeAt: Instant | null;
@@ -123,6 +126,10 @@ export interface Member {
   readonly stops: Map<string, TicketStops>;
   /** False: no cluster reports stops here, so nothing runs under any ticket. */
   hasCluster: boolean;
+  /** See `ClusterPort.isGuarded`. */
+  isGuarded: boolean;
+  /** How long the latest writes to the journal took. */
+  readonly flushesMs: number[];
   /** Why the health checks of this host let it take no ticket; null: they do, or there are none. */
   unfit: string | null;
   /** Tickets for which this site lets others stand for election first. */
@@ -174,6 +181,8 @@ export function createMember(setup: MemberSetup, known: MemberLists | null = nul
     revokeCostMs: null,
     stops: new Map(),
     hasCluster: false,
+    isGuarded: false,
+    flushesMs: [],
     unfit: null,
     yielded: new Set(),
     senderInfo: { list: UNSURE_LIST, otherList: 0, start: 0, run: 0 },

@@ -44,6 +44,8 @@ export type JournalEntry = { readonly [key: string]: JsonValue };
 
 /** A site's cluster, as the ring sees it; an arbitrator has none. */
 export interface ClusterPort {
+  /** A guard stops the resources at the end of the lease, and neither a renewal nor a revoke waits for a disk. */
+  readonly isGuarded?: boolean;
   /** Reads what the cluster knows of the tickets; a ticket it does not know is absent. */
   load(
     tickets: readonly string[],

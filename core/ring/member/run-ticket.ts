@@ -3,7 +3,7 @@ import { earliest, type Instant } from '../../base/instant.ts';
 import type { SomeMembers, TicketContext } from '../ticket/turn.ts';
 import { handoverOf } from '../ticket/gate.ts';
 import type { TicketInput } from '../ticket/input.ts';
-import { COMMIT_MARGIN_MAX } from '../ticket/lease-times.ts';
+import { COMMIT_MARGIN_MAX, COMMIT_MARGIN_MS_MIN } from '../ticket/lease-times.ts';
 import { step } from '../ticket/step.ts';
 import { marginOf } from './capacity.ts';
 import type { MemberEffect } from './effect.ts';
@@ -157,14 +157,21 @@ export function contextOf(
     markedPeers: peersWith(member, ({ isMarked }) => isMarked),
     isJournalUsable: member.journalFailure === null,
     attributes: { get: (name) => slot.attributes.get(name)?.value },
-    commitMarginMs: Math.min(marginOf(member), slot.config.expireMs * COMMIT_MARGIN_MAX),
+    commitMarginMs: commitMarginOf(member, slot),
     remindedTickets: slot.state.silent === null ? 0 : remindedTickets(member),
     ticketCount: member.tickets.size,
     stops: stopsOf(member, slot.config.name),
     unfit: member.unfit,
     isYielding: member.yielded.has(slot.config.name),
+    isGuarded: member.isGuarded,
   };
 }
+
+/** A slow disk must not use up a short lease. A guarded site stops its resources before it has written the revoke. */
+const commitMarginOf = (member: Member, { config }: TicketSlot): number =>
+  member.isGuarded && config.shortLeaseMs !== undefined
+    ? COMMIT_MARGIN_MS_MIN
+    : Math.min(marginOf(member), config.expireMs * COMMIT_MARGIN_MAX);
 
 const NOTHING_TO_STOP: TicketStops = { longestMs: 0, isIdle: false };
 

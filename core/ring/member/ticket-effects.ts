@@ -7,6 +7,7 @@ import type { Handover } from '../wire/handover.ts';
 import { validForOfMs } from '../wire/valid-for.ts';
 import type { MemberEffect } from './effect.ts';
 import { withFieldsForReleases } from './handover-on-wire.ts';
+import { withRenewal } from './headroom.ts';
 import type { Member, Moment, TicketSlot } from './model.ts';
 import type { HandlerRun } from './ports.ts';
 import { refuse } from './refused-packets.ts';
@@ -60,6 +61,12 @@ export function translate(
       return answerTicketRequest(scene, effect.request, effect);
     case 'event':
       noteRelease(scene, effect.event);
+      if (effect.event.event === 'renewed')
+        slot.headroom = withRenewal(
+          slot.headroom,
+          Number(effect.event.fields['leftMs']),
+          scene.moment.now,
+        );
       return [
         {
           kind: 'event',

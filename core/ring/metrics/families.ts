@@ -34,7 +34,14 @@ export const families = {
   ],
   resource_failures: ['gauge', 'Failures of a resource at this site since its last cleanup.'],
   ticket_term: ['gauge', 'Term of the ticket.'],
-  ticket_expire_seconds: ['gauge', 'The setting expire: a lease lasts a little less.'],
+  ticket_expire_seconds: [
+    'gauge',
+    'The setting short-lease, or else expire: a lease lasts a little less.',
+  ],
+  ticket_lease_headroom_seconds: [
+    'gauge',
+    'At the holder: the time that was left before a stop, in the worst renewal of the last minutes.',
+  ],
   ticket_renewal_interval_seconds: ['gauge', 'Time between two renewals.'],
   ticket_lease_expiry_timestamp_seconds: [
     'gauge',

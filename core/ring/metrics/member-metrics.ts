@@ -1,6 +1,6 @@
 /** Makes the metrics of a member from what it knows of itself, its ring and its tickets. */
 import type { Member, Moment } from '../member/model.ts';
-import { renewalSpanMs } from '../ticket/lease-times.ts';
+import { renewalSpanMs, shortestLeaseMs } from '../ticket/lease-times.ts';
 import { readiness } from '../view/explain.ts';
 import type { Readiness } from '../view/explanation.ts';
 import type { MemberReport } from '../report/member-report.ts';
@@ -47,6 +47,9 @@ export function memberMetrics(sources: MetricsSources): Metrics {
     ...peerMetrics(knowledge, state),
     packets_refused_total: refusals(member),
     ...ticketMetrics(knowledge, state),
+    ticket_lease_headroom_seconds: own.tickets.flatMap(({ ticket, headroomMs = null }) =>
+      seconds(headroomMs, { ticket }),
+    ),
     ...databaseMetrics(state),
     ticket_changes_total: knowledge.ring.tickets.flatMap(({ ticket }) => tally.changes(ticket)),
     service_down_seconds_total: knowledge.ring.tickets.map(({ ticket }) =>
@@ -122,8 +125,8 @@ function ticketMetrics({ config, ring }: RingKnowledge, state: Readiness): Metri
       ),
     ),
     ticket_term: about.map(({ labels, term }) => [labels, term]),
-    ticket_expire_seconds: leases.flatMap(({ name, expireMs }) =>
-      seconds(expireMs, { ticket: name }),
+    ticket_expire_seconds: leases.flatMap((ticket) =>
+      seconds(shortestLeaseMs(ticket), { ticket: ticket.name }),
     ),
     ticket_renewal_interval_seconds: leases.flatMap((ticket) =>
       seconds(renewalSpanMs(ticket), { ticket: ticket.name }),

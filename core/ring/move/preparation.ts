@@ -42,5 +42,5 @@ export function preparationOf(order: MoveOrder, facts: Pick<MoveFacts, Side>): S
 /** What the holder says that a move would lose. */
 export const lossesOfMove = (report: SiteTicketReport | undefined): readonly string[] =>
   (report?.warnings ?? []).flatMap(({ code, message }) =>
-    code === 'lost-in-move' || code === 'slot-not-synced' ? message : [],
+    ['lost-in-move', 'slot-not-synced', 'pooler-failing'].includes(code) ? message : [],
   );

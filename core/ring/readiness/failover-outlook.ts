@@ -4,6 +4,7 @@ import { isWitness } from '../config/witness-address.ts';
 import { databaseTroubles } from '../report/database-troubles.ts';
 import { longestElectionMs, splitVoteMs } from '../ticket/election.ts';
 import { standsAfterMs } from '../ticket/election-times.ts';
+import { shortestLeaseMs } from '../ticket/lease-times.ts';
 import { allBehindText, copyOf, refusalsOfRing } from './copies.ts';
 import { contactIn, ticketIn } from '../report/member-report.ts';
 import { linkState } from './links.ts';
@@ -24,7 +25,7 @@ export interface OutlookFacts extends SiteFacts {
 }
 
 /** The waits are counted by clocks that may be a little slow. */
-const SLOW_CLOCK = 1.01;
+export const SLOW_CLOCK = 1.01;
 
 type Cause = NonNullable<FailoverOutlook['obstacle']>['cause'];
 
@@ -63,7 +64,7 @@ export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
     sites: ordered.map(({ address }) => address),
     withinMs:
       Math.ceil(Math.max(firstMs, waitMs) * SLOW_CLOCK) +
-      electionMs(facts) +
+      electionMs(facts.config, electionScene(facts)) +
       Math.max(
         ...ordered.map(({ report }) => ticketIn(report, ticket.ticket)?.keeper?.takeoverMs ?? 0),
       ),
@@ -196,11 +197,12 @@ const standsMs = ({ report }: SeenMember, { config }: OutlookFacts): number =>
  * learns of the waits of every member that answers it.
  */
 function gateWaitMs({ config, ticket, ring, holder }: OutlookFacts): number {
-  const usualMs = config.expireMs + (ticket.overrunMs ?? 0);
+  const usualMs = shortestLeaseMs(config) + (ticket.overrunMs ?? 0);
   const waitsMs = ring.seen
     .filter((one) => one.isThere && one !== holder)
     .map(({ report }) => {
-      const { waitMs = usualMs } = report?.takeovers?.[config.name] ?? {};
+      const { waitMs = config.expireMs + (ticket.overrunMs ?? 0) } =
+        report?.takeovers?.[config.name] ?? {};
       return waitMs ?? Infinity;
     });
   // During a change of members, they keep passing the end of the lease on to each other, each time with a delay.
@@ -208,15 +210,27 @@ function gateWaitMs({ config, ticket, ring, holder }: OutlookFacts): number {
   return Math.max(usualMs, ...waitsMs) + (isChanging ? config.expireMs : 0);
 }
 
+export interface ElectionScene {
+  /** The sites besides the holder and the winner. */
+  readonly rivals: number;
+  readonly hasWitness: boolean;
+}
+
+function electionScene({ ring, holder }: OutlookFacts): ElectionScene {
+  const sites = ring.present.filter((one) => one.member.role === 'site' && one !== holder);
+  return {
+    rivals: Math.max(0, sites.length - 1),
+    hasWitness: ring.seen.some(({ member }) => isWitness(member)),
+  };
+}
+
 /** For journals, and for the cluster to store the grant. */
 const WRITES_MS = 500;
 
 /** An election, the time for a promise that ends a little later, and one more election for each rival that may split the votes. */
-function electionMs({ config, ring, holder }: OutlookFacts): number {
-  const sites = ring.present.filter((one) => one.member.role === 'site' && one !== holder);
-  const rivals = Math.max(0, sites.length - 1);
+export function electionMs(config: TicketConfig, { rivals, hasWitness }: ElectionScene): number {
   // A site sees the last promise of a witness late, and has to pause between its vote and its first heartbeat.
-  const witnessMs = ring.seen.some(({ member }) => isWitness(member)) ? 2 * config.timeoutMs : 0;
+  const witnessMs = hasWitness ? 2 * config.timeoutMs : 0;
   const ownMs = longestElectionMs(config) + config.timeoutMs + WRITES_MS;
   return ownMs + witnessMs + rivals * splitVoteMs(config);
 }

@@ -3,6 +3,7 @@ import type { TicketConfig } from '../config/model.ts';
 import { isWitness } from '../config/witness-address.ts';
 import { contactIn, type PartInTakeover } from '../report/member-report.ts';
 import type { TicketDocument } from '../report/ring-documents.ts';
+import { shortestLeaseMs } from '../ticket/lease-times.ts';
 import type { SeenMember } from './reachability.ts';
 import { hasCurrentReport } from './ready-sites.ts';
 import type { RingVotes } from './ring-votes.ts';
@@ -19,8 +20,9 @@ export interface ReportedHolder {
 export function reportedHolder(
   ticket: TicketDocument,
   { seen }: RingVotes,
-  { expireMs, renewalMs, timeoutMs }: TicketConfig,
+  config: TicketConfig,
 ): ReportedHolder | null {
+  const { renewalMs, timeoutMs } = config;
   const byAddress = (address: string | null): SeenMember | undefined =>
     seen.find((one) => one.address === address);
   if (ticket.frozen !== undefined || byAddress(ticket.leader)?.isThere === true) return null;
@@ -29,7 +31,7 @@ export function reportedHolder(
     const site = byAddress(holder?.address ?? null);
     if (holder === undefined || site === undefined || site.isSelf) return [];
     const leftMs = holder.leftMs - (one.latest?.agoMs ?? 0);
-    const isRenewed = expireMs - holder.leftMs <= renewalMs + 2 * timeoutMs;
+    const isRenewed = shortestLeaseMs(config) - holder.leftMs <= renewalMs + 2 * timeoutMs;
     return isRenewed &&
       hasHeard(one, site) &&
       leftMs > (ticket.leaseLeftMs ?? 0) + renewalMs / 2 + timeoutMs

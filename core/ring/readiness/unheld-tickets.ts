@@ -3,7 +3,7 @@
  * one that is cut off.
  */
 import type { TicketConfig } from '../config/model.ts';
-import { leaseSpanMs } from '../ticket/lease-times.ts';
+import { leaseSpanMs, shortestLeaseMs } from '../ticket/lease-times.ts';
 import { ticketIn } from '../report/member-report.ts';
 import type { RingKnowledge, SeenMember } from './reachability.ts';
 import type { RingVotes } from './ring-votes.ts';
@@ -31,13 +31,13 @@ export function unheldTickets(
 /** A report that is older than a lease may be from before the site got the ticket. */
 const deniesHolding = ({ report, latest }: SeenMember, ticket: TicketConfig): boolean =>
   latest?.problem === null &&
-  (latest.agoMs ?? Infinity) < leaseSpanMs(ticket) &&
+  (latest.agoMs ?? Infinity) < leaseSpanMs({ expireMs: shortestLeaseMs(ticket) }) &&
   ticketIn(report, ticket.name)?.isHeldHere === false;
 
 /** So many members have not heard the site during the same lease that the others are no quorum. */
 function hasNoQuorum(site: SeenMember, ticket: TicketConfig, { seen, quorum }: RingVotes): boolean {
-  // This member knows no holder, so it has acknowledged no renewal for at least `expire`.
-  const ownMs = Math.max(ticket.expireMs, site.heardAgoMs ?? 0);
+  // This member knows no holder, so it has acknowledged no renewal for at least the shortest lease.
+  const ownMs = Math.max(shortestLeaseMs(ticket), site.heardAgoMs ?? 0);
   const witnesses = seen.filter(({ isSelf, report, latest }) => {
     if (isSelf) return true;
     const theirMs = report?.heard.find(({ address }) => address === site.address)?.agoMs ?? 0;

@@ -97,6 +97,10 @@ export const databaseTroubles = {
     means: 'a standby does not have a logical slot yet that should follow a failover',
   },
   'slot-keeps-wal': { severity: 'warning', means: 'a replication slot that nobody uses keeps WAL' },
+  'pooler-failing': {
+    severity: 'warning',
+    means: 'a PgBouncer cannot be reached, or does not lead to the primary',
+  },
   'lost-in-move': {
     severity: 'notice',
     means: 'a move or a failover would empty unlogged tables, or leave replication slots behind',

@@ -6,7 +6,7 @@ import { declarationOf } from '../ticket/declarations.ts';
 import { assumedOverrunMs, isAtGate, mayStillServe, pausedBy, waitAtGate } from '../ticket/gate.ts';
 import { contextOf } from '../member/run-ticket.ts';
 import { shownHolder } from '../ticket/holders.ts';
-import { unreachableMs } from '../ticket/lease-times.ts';
+import { unreachableMs, shortestLeaseMs } from '../ticket/lease-times.ts';
 import type { TicketState } from '../ticket/state.ts';
 import type { StartWait } from './member-report.ts';
 import type { TicketDocument } from './ring-documents.ts';
@@ -74,7 +74,7 @@ export function takeoverWaitMs(member: Member, slot: TicketSlot, moment: Moment)
   const { state, config } = slot;
   const scene = sceneOf(member, slot, moment);
   const { overrunMs = 0 } = failoverOf(member, slot, moment);
-  const leaseMs = Math.max(config.expireMs, state.promise?.spanMs ?? 0) + overrunMs;
+  const leaseMs = Math.max(shortestLeaseMs(config), state.promise?.spanMs ?? 0) + overrunMs;
   const { until = scene.now } = waitAtGate({ ...state, round: null }, scene) ?? {};
   // The dead holder cannot end an abstention early, and after its end a forgotten lease may still have an overrun.
   const forgottenMs =

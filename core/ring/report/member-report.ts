@@ -8,6 +8,7 @@ import type { Static } from 'typebox';
 import { KeeperSummary } from '../member/keeper-report.ts';
 import { copiesField } from './copy-report.ts';
 import type { Definition } from './definitions.ts';
+import { leaseFields, flushField } from './lease-report.ts';
 import { withoutQuorumField } from './leaseless-report.ts';
 import { MembersChange } from './members-change.ts';
 import type { Problem } from '../../base/problem.ts';
@@ -135,6 +136,7 @@ export const SiteTicketReport = Type.Object({
     }),
   ),
   copies: copiesField,
+  ...leaseFields,
   keeper: Type.Optional(KeeperSummary),
   withoutQuorum: withoutQuorumField,
   cannotStop: Type.Optional(
@@ -270,6 +272,7 @@ export const MemberReport = Type.Object(
       }),
     ),
     isJournalUsable: Type.Boolean(),
+    flushMs: flushField,
     journalFailure: Type.Optional(
       Type.String({
         maxLength: 1000,

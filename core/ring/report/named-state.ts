@@ -252,6 +252,10 @@ export const troubles = {
     severity: 'warning',
     means: 'a resource has `kill-at-deadline`, but cannot be killed safely, so its timeouts apply',
   },
+  'lease-tight': {
+    severity: 'warning',
+    means: 'a recent renewal of a short lease has used more than half of its time',
+  },
   'packet-loss': {
     severity: 'warning',
     means: 'many recent messages to a member had to be repeated',

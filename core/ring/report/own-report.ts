@@ -3,6 +3,7 @@ import type { LocalConfig } from '../config/model.ts';
 import { writtenRecord, type HistoryRecord } from '../history/record.ts';
 import { capacityOf, fullBecause } from '../member/capacity.ts';
 import { acceptsFromEpochMs } from '../member/client-requests.ts';
+import { usualFlushMs } from '../member/flush-times.ts';
 import { lateAcksText } from '../member/late-acks.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { isGeobooth, type Peer } from '../member/peer.ts';
@@ -16,6 +17,7 @@ import { standsWithinMs } from '../ticket/election-times.ts';
 import { keyFingerprint, type AuthKey } from '../wire/authentication.ts';
 import { PROTOCOL } from '../wire/byte-layout.ts';
 import { reportedDefinition } from './definitions.ts';
+import { tightLease, leaseFacts } from './lease-report.ts';
 import { leaselessHolding } from './leaseless-report.ts';
 import type {
   ClusterTicketReport,
@@ -31,7 +33,7 @@ import { startWaitOf, stoppingSites, takeoverWaitMs } from './gate-report.ts';
 import { changeUnderWay } from './members-change.ts';
 import { frozenTicket, ownObstacles, unstoredGrant, unstoredRevoke } from './own-obstacles.ts';
 import { isHeldHere } from './ring-snapshot.ts';
-import { shortLease } from './short-lease.ts';
+import { slowStopsWarning } from './slow-stops.ts';
 import { membersWithoutRecord, withKeeper } from './with-keeper.ts';
 
 /** What the daemon knows and the ring member does not. */
@@ -74,6 +76,7 @@ export function memberReport(member: Member, moment: Moment, around: Surrounding
     upMs: moment.now,
     ...(key === null ? {} : { acceptsFromEpochMs: acceptsFromEpochMs(member, moment) }),
     isJournalUsable: member.journalFailure === null,
+    flushMs: usualFlushMs(member),
     ...(member.journalFailure === null ? {} : { journalFailure: member.journalFailure }),
     config,
     keyFingerprint: key === null ? null : keyFingerprint(key),
@@ -254,7 +257,7 @@ function ticketReport(
     refusal === undefined ? [] : [{ code: 'handler-failed', message: refusal }];
   const changed = changedThere !== undefined && isContrary(slot, isHeld, changedThere);
   const longestStopMs = member.stops.get(name)?.longestMs ?? 0;
-  const short = shortLease(slot.config, longestStopMs);
+
   const isStopping = !isHeld && waitingFor.length > 0 && longestStopMs > 0;
   const own = [
     ...frozenTicket(member, slot),
@@ -269,9 +272,10 @@ function ticketReport(
     ...handoverReport(member, moment, slot),
     ...copiesKnownHere(member, slot, moment),
     ...leaselessHolding(member, slot),
+    ...leaseFacts(member, slot),
     ...fromCluster(
       cluster,
-      short && { ...short, code: slot.config.isAcquireAfterSet ? short.code : 'slow-stops' },
+      [...slowStops(slot, longestStopMs), ...tightLease(member, slot)],
       member.setup.key,
     ),
     waitingFor: isHeld ? [] : waitingFor.slice(0, RESOURCES_MAX),
@@ -279,6 +283,13 @@ function ticketReport(
     obstacles: [...own, ...handler, ...obstacles].map(withinLimit),
     ...(isHeld || unasked === undefined ? {} : { unaskedHandler: unasked.slice(0, MESSAGE_MAX) }),
   };
+}
+
+function slowStops({ config }: TicketSlot, longestStopMs: number): readonly Obstacle[] {
+  const found = slowStopsWarning(config, longestStopMs);
+  return found === null
+    ? []
+    : [{ ...found, code: config.isAcquireAfterSet ? found.code : 'slow-stops' }];
 }
 
 function fromCluster(
@@ -290,10 +301,10 @@ function fromCluster(
     alsoStops = [],
     warnings: own = [],
   }: ClusterTicketReport,
-  short: Obstacle | null,
+  ofLease: readonly Obstacle[],
   key: AuthKey | null,
 ): Pick<SiteTicketReport, 'resources' | 'warnings' | 'standby' | 'alsoStops' | 'keeper'> {
-  const warnings = [...(short === null ? [] : [short]), ...own.slice(0, 50).map(withinLimit)];
+  const warnings = [...ofLease, ...own.slice(0, 50).map(withinLimit)];
   return {
     resources: resources.slice(0, RESOURCES_MAX).map((one) => {
       const definition = definitions?.[one.id];

@@ -35,6 +35,8 @@ export const copyState = (state: TicketState): TicketState => ({
   copyRequests: state.copyRequests,
   failedElections: state.failedElections,
   isSteppingDown: state.isSteppingDown,
+  lostLease: state.lostLease,
+  isCutOff: state.isCutOff,
   isTermContested: state.isTermContested,
   lastAdminRequest: state.lastAdminRequest,
   claims: state.claims,

@@ -2,6 +2,7 @@
 import type { MemberId } from '../../base/address.ts';
 import { type Instant, after, later } from '../../base/instant.ts';
 import { MAX_DRIFT } from './clock-drift.ts';
+import { shortestLeaseMs } from './lease-times.ts';
 import type { TicketState } from './state.ts';
 import { type TicketContext, type Turn, change, isSite } from './turn.ts';
 
@@ -53,7 +54,7 @@ const turnMs = ({ expireMs, timeoutMs }: TicketContext['config']): number =>
 
 /** The longest time from the last renewal until a site without any other wait stands for election. */
 export const standsAfterMs = (config: TicketContext['config']): number =>
-  config.expireMs + config.acquireAfterMs + longestJitterMs(config);
+  shortestLeaseMs(config) + config.acquireAfterMs + longestJitterMs(config);
 
 /** If the holder died now: the longest time until this site stands for election. */
 export function standsWithinMs(state: TicketState, context: TicketContext): number {
@@ -61,8 +62,10 @@ export function standsWithinMs(state: TicketState, context: TicketContext): numb
   const dueMs = (from: TicketState): number => (electionDueAt(from, context) ?? now) - now;
   // A site that has missed the grant learns of the loss from the others, a lease later.
   const calledMs =
-    state.holder.kind === 'member' ? 0 : standsAfterMs(config) + 2 * config.timeoutMs;
-  const longerPromiseMs = Math.max(0, (state.promise?.spanMs ?? 0) - config.expireMs);
+    state.holder.kind === 'member'
+      ? 0
+      : standsAfterMs({ ...config, shortLeaseMs: undefined }) + 2 * config.timeoutMs;
+  const longerPromiseMs = Math.max(0, (state.promise?.spanMs ?? 0) - shortestLeaseMs(config));
   const at = after(now, standsAfterMs(config) + longerPromiseMs + calledMs);
   const plannedElection = { at, reason: 'ticket-lost' } as const;
   const afterRenewal = { ...state, plannedElection, lease: null, failedElections: 0 };

@@ -12,6 +12,7 @@ import { describePrerequisite, unmetPrerequisite } from '../config/attr-prereq.t
 import { isBehind } from '../wire/copies.ts';
 import type { Reason } from '../wire/message.ts';
 import { waiveFloorIfForced } from './floor.ts';
+import { ownPromise } from './lease-length.ts';
 import {
   isSite,
   isWholeRingMarked,
@@ -57,7 +58,7 @@ const RETRY_MS_MIN = 100;
 export const splitVoteMs = (config: TicketContext['config']): number =>
   longestElectionMs(config) + RETRY_MS_MIN + longestJitterMs(config) + config.timeoutMs;
 
-/** Without a quorum the wait between elections doubles, up to 8 times the first one. */
+/** Without a quorum the wait between elections doubles, up to 8 times the first one, or twice with a short lease. */
 const BACK_OFF_DOUBLINGS_MAX = 4;
 /** After so many lost elections in a row the next ones are logged at debug level only. */
 export const QUIET_AFTER_FAILURES = 3;
@@ -116,10 +117,11 @@ function findObstacle(turn: Turn, reason: Reason): Postponement | null {
   // Neither an operator's grant nor a holder that restarts within its lease takes anything over.
   if (reason === 'admin' || state.lease !== null) return null;
   if (mustNotHelp(turn, context.self.id)) return { retryAt: soon, message: null };
-  if (isBehind(state.copies, context.self.id)) {
-    // This site may have missed that it is current again, and every answer carries the record.
+  const missing = missingNews(turn);
+  if (missing !== null) {
+    // Any answer may bring it: each one carries the record of copies.
     broadcast(turn, compose(turn, { command: 'status' }));
-    return { retryAt: soon, message: `no election: ${BEHIND_TEXT}` };
+    return { retryAt: soon, message: `no election: ${missing}` };
   }
   const excluded =
     context.stops === null ? 'this site has not read its cluster yet' : excludedBecause(context);
@@ -129,6 +131,12 @@ function findObstacle(turn: Turn, reason: Reason): Postponement | null {
   return unmet === null
     ? null
     : { retryAt: soon, message: `no election: ${describePrerequisite(unmet)} is not met here` };
+}
+
+/** An obstacle that only a message of another member can remove. */
+function missingNews({ state, context }: Turn): string | null {
+  if (isBehind(state.copies, context.self.id)) return BEHIND_TEXT;
+  return state.isCutOff ? 'no member has answered since the lease expired' : null;
 }
 
 /** Writes down the vote for itself, then asks all members for theirs (R3, R4). */
@@ -305,7 +313,6 @@ function winElection(turn: Turn): void {
   const { state, context } = turn;
   const { election, grantRequest } = state;
   if (election === null) return;
-  const { config, now, self } = context;
   const term = election.term;
   change(turn, {
     role: 'leader',
@@ -313,7 +320,7 @@ function winElection(turn: Turn): void {
     heard: null,
     plannedElection: null,
     // `holder` changes only when a quorum has acked: until then the winner holds nothing.
-    promise: { to: self.id, term, until: after(now, config.expireMs), spanMs: config.expireMs },
+    promise: ownPromise(state, context, term),
     nextRenewalAt: null,
     grantRequest: grantRequest === null ? null : { ...grantRequest, electedTerm: term },
   });
@@ -369,7 +376,8 @@ function retryMoment(turn: Turn, election: Election, isNewTermEnough: boolean): 
   // No rival can win while this site has the lease, and a wait would use up the time for its renewal.
   if (candidates.length > 1 && turn.state.lease !== null) return now;
   if (candidates.length > 1) return after(pause, candidates.indexOf(self.id) * splitVoteMs(config));
-  const tries = Math.min(turn.state.failedElections, BACK_OFF_DOUBLINGS_MAX);
+  const doublingsMax = config.shortLeaseMs === undefined ? BACK_OFF_DOUBLINGS_MAX : 2;
+  const tries = Math.min(turn.state.failedElections, doublingsMax);
   const backOffMs = config.timeoutMs * (0.5 + random.next() / 2) * 2 ** Math.max(0, tries - 1);
   return later(pause, after(later(now, election.startedAt), backOffMs));
 }

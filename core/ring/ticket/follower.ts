@@ -27,6 +27,7 @@ import {
   prolonged,
   termOfRight,
   isOutsider,
+  mayPromiseLess,
 } from './lease-times.ts';
 import { giveUpGrant } from './grant.ts';
 import { askHolder } from './lost-journal.ts';
@@ -72,7 +73,7 @@ function judgeLeader(turn: Turn, message: PeerMessage): void {
     reject(turn, message, 'term-outdated');
     return;
   }
-  const spanMs = promiseSpanMs(message.validForMs, context.config);
+  const spanMs = promiseSpanMs(message.validForMs, context.config, mayPromiseLess(turn, message));
   if (spanMs === null) return refuse(turn, message, 'lease-too-long');
   if (context.isJournalUsable) follow(turn, message, spanMs);
   else hearOf(turn, message);
@@ -90,9 +91,9 @@ const hasStoodInVain = ({ state, context }: Turn, { from, term }: PeerMessage): 
   state.vote?.candidate === context.self.id;
 
 /** Shows the sender as the holder without promising it anything, so nothing has to be on disk (R3). */
-function hearOf(turn: Turn, { from, term, validForMs }: PeerMessage): void {
+function hearOf(turn: Turn, { from, term, validForMs, isMarked }: PeerMessage): void {
   const { context } = turn;
-  const spanMs = promiseSpanMs(validForMs, context.config);
+  const spanMs = promiseSpanMs(validForMs, context.config, isMarked);
   if (spanMs === null) return;
   if (turn.why === '') turn.why = `${nameOf(context, from)} reports it`;
   change(turn, { heard: { kind: 'leader', id: from, term, until: after(context.now, spanMs) } });
@@ -132,7 +133,8 @@ function follow(turn: Turn, message: PeerMessage, spanMs: number): void {
   assert(binding === null, 'no leader is followed against a live promise');
   // The lease counts from the first send (R1), so a repeated heartbeat needs no longer promise on the disk.
   const isRepeated = message.isMarked && message.options === state.followedRound;
-  const isPromised = liveHolder(state, now) === message.from && state.promise?.spanMs === spanMs;
+  const isPromised =
+    liveHolder(state, now) === message.from && (state.promise?.spanMs ?? 0) >= spanMs;
   if (isRepeated && isPromised) return acknowledge(turn, message);
   const promise = prolonged(state.promise, {
     to: message.from,

@@ -112,6 +112,7 @@ function react(turn: Turn, input: TicketInput, frozen: Freeze): void {
     case 'message':
     case 'wake':
     case 'reconfigured':
+    case 'exit':
     case 'ring-changed':
     case 'give-up':
     case 'handler-exited':

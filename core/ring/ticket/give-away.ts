@@ -33,12 +33,12 @@ export function beginStepDown(turn: Turn, why: string): void {
 }
 
 /** When all resources have stopped; null: not yet. If they never do, the ticket is lost at the end of the lease. */
-export function releaseAt(
-  { isSteppingDown, commit }: TicketState,
-  { now, config, stops }: TicketContext,
-): Instant | null {
-  if (!isSteppingDown || commit.stored !== 'revoked' || commit.isInFlight) return null;
-  return config.mode === 'manual' || (stops !== null && stops.stopping === undefined) ? now : null;
+export const releaseAt = (state: TicketState, context: TicketContext): Instant | null =>
+  state.isSteppingDown && hasStoppedAll(state, context) ? context.now : null;
+
+export function hasStoppedAll({ commit }: TicketState, { config, stops }: TicketContext): boolean {
+  if (commit.stored !== 'revoked' || commit.isInFlight) return false;
+  return config.mode === 'manual' || (stops !== null && stops.stopping === undefined);
 }
 
 /** Tells the other members that another site can take the ticket. */

@@ -12,6 +12,8 @@ export type TicketInput =
   | { readonly kind: 'reconfigured' }
   /** Time has passed: the step does what is due. */
   | { readonly kind: 'wake' }
+  /** This daemon is about to exit as planned. */
+  | { readonly kind: 'exit' }
   | {
       readonly kind: 'grant';
       readonly request: number;

@@ -3,19 +3,21 @@
  * acknowledges, or another member is in a higher term, it stops or stands for election again.
  */
 import { assert } from '../../base/assert.ts';
-import { after, msBetween } from '../../base/instant.ts';
+import { after, msBetween, type Instant } from '../../base/instant.ts';
 import type { Reason } from '../wire/message.ts';
+import { ownPromise } from './lease-length.ts';
+import type { Lease } from './state.ts';
 import { nameOf, type Turn, change, persist, tell } from './turn.ts';
 import { isQuorum } from './quorum.ts';
 import type { PeerMessage } from './input.ts';
-import { leaseEnd, nextRenewal, surrenderAt, valuesOfRound } from './lease-times.ts';
+import { leaseEnd, nextRenewal, surrenderAt, valuesOfRound, leftMs } from './lease-times.ts';
 import { dropOwnPromise } from './lease-expiry.ts';
 import { settleRevoke } from './revoke.ts';
 import { noteBackers } from './backers.ts';
 import { lastLedTerm, neededStopMs } from './gate.ts';
 import { isEveryoneIn, needsUpdates, recordAck, startRound } from './round.ts';
 import { refreshCommit, tryCommitGrant } from './commit-to-cluster.ts';
-import { stopBefore } from './stop-in-time.ts';
+import { stopBefore, beginStopAt } from './stop-in-time.ts';
 import { jitterMs } from './election-times.ts';
 
 /** A manual ticket has no lease; its holder repeats its claim this often. */
@@ -55,12 +57,9 @@ export function renewUnderNewValues(turn: Turn): void {
 
 /** Sends a new heartbeat. If a quorum acks it, the lease counts from now (R1, R3). */
 export function sendHeartbeat(turn: Turn): void {
-  const { now, config, self } = turn.context;
-  const { term } = turn.state;
-  if (config.mode === 'automatic') {
-    const until = after(now, config.expireMs);
-    change(turn, { promise: { to: self.id, term, until, spanMs: config.expireMs } });
-  }
+  const { state, context } = turn;
+  if (context.config.mode === 'automatic')
+    change(turn, { promise: ownPromise(state, context, state.term) });
   persist(turn);
   startRound(turn, 'heartbeat');
 }
@@ -122,7 +121,7 @@ function onQuorum(turn: Turn): void {
     nextRenewalAt: nextRenewal(round.sentAt, config, turn.context),
   });
   if (lease === null) turn.why = 'a quorum acknowledged its lease';
-  else tellRenewal(turn, msBetween(round.sentAt, turn.context.now));
+  else tellRenewal(turn, round.sentAt, lease);
   // Before the persist: a slow disk must not let the lease in the cluster expire (R14). That is safe,
   // because the promise behind the lease was on disk before the heartbeat left.
   tryCommitGrant(turn);
@@ -141,12 +140,15 @@ function firstToken({ state: { sole, gate, term }, context }: Turn): number {
 }
 
 /** Not written unless `debug` is set, but counted for metrics. */
-const tellRenewal = (turn: Turn, tookMs: number): void =>
+function tellRenewal(turn: Turn, sentAt: Instant, before: Lease): void {
+  const { now, config, commitMarginMs } = turn.context;
+  const tookMs = msBetween(sentAt, now);
   tell(turn, 'debug', {
     event: 'renewed',
     message: `a quorum acknowledged the renewal after ${String(Math.round(tookMs))} ms`,
-    fields: { tookMs },
+    fields: { tookMs, leftMs: leftMs(beginStopAt(before, config, commitMarginMs), now) },
   });
+}
 
 /**
  * A member refused a heartbeat because it knows a higher term. The leader keeps its lease, which rests

@@ -3,7 +3,7 @@ import { after } from '../../base/instant.ts';
 import { liveHolder } from './holders.ts';
 import { isSite, isSiteId, nameOf, type Turn, change, persist } from './turn.ts';
 import type { PeerMessage } from './input.ts';
-import { bindingPromise, isAbstaining, promiseSpanMs } from './lease-times.ts';
+import { bindingPromise, isAbstaining, promiseSpanMs, mayPromiseLess } from './lease-times.ts';
 import type { TicketPromise } from './state.ts';
 import { electionAfterLoss } from './election-times.ts';
 
@@ -18,7 +18,7 @@ export function learnHolder(turn: Turn, message: PeerMessage): void {
   // counts, or members would remind each other of a dead holder for ever.
   const isFirstHand = message.from === leader;
   const spanMs = isFirstHand
-    ? (promiseSpanMs(message.validForMs, config) ?? config.expireMs)
+    ? (promiseSpanMs(message.validForMs, config, mayPromiseLess(turn, message)) ?? config.expireMs)
     : Math.min(message.validForMs, config.expireMs);
   const until = after(now, spanMs);
   if (isFirstHand && prolongPromise(turn, { to: leader, until, spanMs })) return;

@@ -15,7 +15,7 @@ import { mayBeGranted } from './state.ts';
  */
 export function surrenderExpiredLease(turn: Turn): void {
   const { lease } = turn.state;
-  const { now, commitMarginMs } = turn.context;
+  const { now, commitMarginMs, config, members } = turn.context;
   if (lease === null || surrenderAt(lease.until, commitMarginMs) > now) return;
   const lateMs = now - lease.until;
   const isHandlerRunning = turn.state.handler !== null;
@@ -28,6 +28,10 @@ export function surrenderExpiredLease(turn: Turn): void {
         ? `the lease expired ${String(Math.round(lateMs))} ms ago while this process was paused or busy; revoking the ticket in the cluster now`
         : `the lease expires because ${why === NO_QUORUM ? 'no quorum renewed it' : why}; revoking the ticket in the cluster now`,
     fields: { lateMs: Math.max(0, lateMs), why, term: lease.term },
+  });
+  change(turn, {
+    lostLease: { term: lease.term, promisedUntil: promiseEnd(turn.state, now) },
+    isCutOff: config.shortLeaseMs !== undefined && members.length > 1,
   });
   loseLeadership(turn);
   planAfterLoss(turn, isHandlerRunning ? 'local-fail' : 'reacquire');

@@ -7,6 +7,7 @@
  */
 import { type Instant, after, msBetween } from '../../base/instant.ts';
 import type { TicketConfig } from '../config/model.ts';
+import type { PeerMessage } from './input.ts';
 import type { TicketContext, Turn } from './turn.ts';
 import { MAX_DRIFT } from './clock-drift.ts';
 import type { DurableTicket, TicketPromise, TicketState } from './state.ts';
@@ -22,6 +23,12 @@ export const COMMIT_MARGIN_MS_MIN = 100;
 export const leaseEnd = (roundSentAt: Instant, config: Pick<TicketConfig, 'expireMs'>): Instant =>
   after(roundSentAt, leaseSpanMs(config));
 
+/** What the holder asks for while a failover is possible (R24). */
+export const shortestLeaseMs = ({
+  shortLeaseMs,
+  expireMs,
+}: Pick<TicketConfig, 'shortLeaseMs' | 'expireMs'>): number => shortLeaseMs ?? expireMs;
+
 export const leaseSpanMs = ({ expireMs }: Pick<TicketConfig, 'expireMs'>): number =>
   Math.floor(expireMs * (1 - MAX_DRIFT));
 
@@ -29,9 +36,14 @@ export const leaseSpanMs = ({ expireMs }: Pick<TicketConfig, 'expireMs'>): numbe
  * R2: a promise lasts for the whole lease, even if the message says that less is left. If the leader has
  * a longer `expire` in a newer configuration, that counts. null: the span is absurdly long, so the
  * member promises nothing.
+ * `mayBeShort`: no longer lease can depend on this promise (R24).
  */
-export function promiseSpanMs(validForMs: number, config: TicketConfig): number | null {
-  const spanMs = Math.max(validForMs, config.expireMs);
+export function promiseSpanMs(
+  validForMs: number,
+  config: TicketConfig,
+  mayBeShort = false,
+): number | null {
+  const spanMs = Math.max(validForMs, mayBeShort ? shortestLeaseMs(config) : config.expireMs);
   return spanMs > config.expireMs * EXPIRE_FACTOR_MAX ? null : spanMs;
 }
 
@@ -67,6 +79,10 @@ export const unreachableMs = ({ config, stops }: Pick<TicketContext, 'config' | 
 /** R7: the member may have forgotten a promise that still lives, so it neither votes nor acks. */
 export const isAbstaining = ({ abstainUntil }: DurableTicket, now: Instant): boolean =>
   abstainUntil !== null && abstainUntil > now;
+
+/** R24: the sender states the whole lease, and this promise does not stand in for a forgotten one. */
+export const mayPromiseLess = ({ state, context }: Turn, { isMarked }: PeerMessage): boolean =>
+  isMarked && !isAbstaining(state, context.now);
 
 /**
  * Time between two renewals: `renewal-freq`, or less if two lost rounds or a slow cluster would

@@ -133,6 +133,10 @@ export interface TicketState extends DurableTicket {
   readonly failedElections: number;
   /** This holder is giving the ticket away, and waits until its cluster has stored the revoke. */
   readonly isSteppingDown: boolean;
+  /** The lease has expired, and the others have not been told yet that their promises have ended. */
+  readonly lostLease: { readonly term: number; readonly promisedUntil: Instant } | null;
+  /** This site has heard no member since its short lease expired. */
+  readonly isCutOff: boolean;
   /** Another member has voted or stood in the present term, so the next election needs a new term. */
   readonly isTermContested: boolean;
   /** Booth daemons repeat the vote request for an operator's grant without its reason; this recognises it. */
@@ -312,6 +316,8 @@ export const initialState: TicketState = {
   copyRequests: [],
   failedElections: 0,
   isSteppingDown: false,
+  lostLease: null,
+  isCutOff: false,
   isTermContested: true,
   lastAdminRequest: null,
   claims: [],

@@ -6,7 +6,9 @@
  */
 import { type Instant, msBetween } from '../../base/instant.ts';
 import { unreachable } from '../../base/assert.ts';
+import { hearAgain } from './after-loss.ts';
 import { hearFloor } from './floor.ts';
+import { prepareExit, isExitNotice, takeLongLease } from './planned-exit.ts';
 import { hearRollCall } from './roll-call.ts';
 import { type TicketContext, MAX_TERM_JUMP, type Turn, answer, change, newTurn } from './turn.ts';
 import { doubtLease, heedLaterHolder, onRefusedClaim } from './prove-lease.ts';
@@ -99,6 +101,8 @@ function react(turn: Turn, input: TicketInput): void {
     case 'wake':
     case 'unfreeze':
       return;
+    case 'exit':
+      return prepareExit(turn);
     case 'reconfigured':
       return renewUnderNewValues(turn);
     case 'ring-changed':
@@ -134,6 +138,7 @@ function onMessage(turn: Turn, message: PeerMessage): void {
     turn.effects.push({ kind: 'refused', from: message.from, reason: 'term-jump' });
     return;
   }
+  hearAgain(turn);
   if (turn.context.config.mode === 'automatic') onHandover(turn, message);
   else heedAutomaticHolder(turn, message);
   dispatch(turn, message);
@@ -162,7 +167,7 @@ function onHandover(turn: Turn, message: PeerMessage): void {
 function dispatch(turn: Turn, message: PeerMessage): void {
   switch (message.command) {
     case 'status':
-      return onStatus(turn, message);
+      return isExitNotice(message) ? takeLongLease(turn) : onStatus(turn, message);
     case 'my-index':
       return onMyIndex(turn, message);
     case 'req-vote':

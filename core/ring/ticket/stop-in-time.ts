@@ -4,7 +4,13 @@
  */
 import { type Instant, after, earlier, later } from '../../base/instant.ts';
 import type { TicketConfig } from '../config/model.ts';
-import { COMMIT_MARGIN_MS_MIN, leaseSpanMs, renewalSpanMs, surrenderAt } from './lease-times.ts';
+import {
+  COMMIT_MARGIN_MS_MIN,
+  leaseSpanMs,
+  renewalSpanMs,
+  surrenderAt,
+  shortestLeaseMs,
+} from './lease-times.ts';
 import type { Lease, TicketState } from './state.ts';
 import { type TicketContext } from './turn.ts';
 import { MAX_DRIFT } from './clock-drift.ts';
@@ -65,7 +71,13 @@ const retriedMs = ({ retries, timeoutMs }: Timing): number => (retries + 1) * ti
 /** The settings of a ticket that decide how much time its resources have to stop. */
 export type Timing = Pick<
   TicketConfig,
-  'expireMs' | 'renewalMs' | 'timeoutMs' | 'retries' | 'acquireAfterMs' | 'isAcquireAfterSet'
+  | 'expireMs'
+  | 'shortLeaseMs'
+  | 'renewalMs'
+  | 'timeoutMs'
+  | 'retries'
+  | 'acquireAfterMs'
+  | 'isAcquireAfterSet'
 >;
 
 /**
@@ -79,4 +91,7 @@ export function overrunMs(config: Timing, stopMs: number): number {
 
 /** The part of the stops that does not fit between the last retry of a renewal and the end of the lease. */
 export const beyondLeaseMs = (config: Timing, stopMs: number): number =>
-  Math.max(0, Math.ceil(stopMs - Math.max(0, config.expireMs * (1 - MAX_DRIFT) - triedMs(config))));
+  Math.max(
+    0,
+    Math.ceil(stopMs - Math.max(0, shortestLeaseMs(config) * (1 - MAX_DRIFT) - triedMs(config))),
+  );

@@ -3,6 +3,7 @@
  * does what is due and returns the time of the next deadline; the daemon has the only timer.
  */
 import { type Instant, after, earliest, later } from '../../base/instant.ts';
+import { freeOthersAt, freeOthers } from './after-loss.ts';
 import { continueRollCall } from './roll-call.ts';
 import { type TicketContext, type Turn, answer, change } from './turn.ts';
 import { callAt, callSites } from './call-for-takeover.ts';
@@ -57,6 +58,7 @@ const allDeadlines: readonly Deadline[] = [
   },
   ...clusterDeadlines,
   { at: releaseAt, run: finishStepDown },
+  { at: freeOthersAt, run: freeOthers },
   { at: ({ abstainUntil }) => abstainUntil, run: settleStartUp },
   { at: ({ startUp }) => startUp?.repeatAt ?? null, run: repeatQuestion },
   { at: ({ lastState }) => lastState?.repeatAt ?? null, run: askHolderAgain },

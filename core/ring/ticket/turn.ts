@@ -153,6 +153,8 @@ export interface TicketContext {
   readonly unfit: string | null;
   /** Another site would run more of the service than this one. */
   readonly isYielding: boolean;
+  /** A guard ends the resources on time without a write to the cluster, which a short lease requires (R24). */
+  readonly isGuarded: boolean;
 }
 
 /** What a cluster says about the stops of all resources under a ticket. */

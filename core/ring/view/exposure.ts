@@ -3,7 +3,7 @@ import { isWitness } from '../config/witness-address.ts';
 import { membersSeen, type RingKnowledge } from '../readiness/reachability.ts';
 import type { MemberReport } from '../report/member-report.ts';
 import type { Trouble } from '../report/named-state.ts';
-import { updateCommand } from '../report/short-lease.ts';
+import { updateCommand } from '../report/slow-stops.ts';
 import { namesIn } from '../report/named-state.ts';
 
 export interface Exposure {

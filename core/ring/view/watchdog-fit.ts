@@ -4,7 +4,7 @@
  */
 import { formatSpan } from '../config/duration.ts';
 import type { TicketConfig } from '../config/model.ts';
-import { renewalSpanMs } from '../ticket/lease-times.ts';
+import { renewalSpanMs, shortestLeaseMs } from '../ticket/lease-times.ts';
 
 /** The guard writes every second, but a busy host may delay it. */
 const SHORTEST_MS = 5000;
@@ -32,5 +32,5 @@ export function watchdogMisfit(
 }
 
 /** Time until another site may take the ticket if its holder hangs at the worst moment: just before a renewal. */
-const freeAfterMs = (ticket: TicketConfig): number =>
-  Math.floor(ticket.expireMs + ticket.acquireAfterMs - renewalSpanMs(ticket));
+export const freeAfterMs = (ticket: TicketConfig): number =>
+  Math.floor(shortestLeaseMs(ticket) + ticket.acquireAfterMs - renewalSpanMs(ticket));

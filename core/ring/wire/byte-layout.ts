@@ -65,6 +65,8 @@ export const OPT_MARKED = 0x100;
 export const OPT_MILLISECONDS = 0x200;
 /** In marked messages: the block of `handover.ts` follows the ticket payload. */
 export const OPT_HANDOVER = 0x400;
+/** In a request: the client would like to send another one on this connection. */
+export const OPT_KEEP_OPEN = 0x800;
 
 /** Bits of `options` in client requests (docs/protocol.md#client-requests). */
 export const OPTION_IMMEDIATE = 0x1;

@@ -37,6 +37,7 @@ import {
   TRAILER_BYTES,
   VALUE_FIELD_BYTES,
   viewOf,
+  OPT_KEEP_OPEN,
 } from './byte-layout.ts';
 import type {
   AnswerReason,
@@ -123,6 +124,7 @@ export function encodeRequest(
   request: ClientRequest,
   sentAt: SentAt,
   key: AuthKey | null,
+  keepsOpen = false,
 ): Uint8Array {
   if (request.command === 'keeper') {
     const text = bytesOfText(request.text);
@@ -146,6 +148,7 @@ export function encodeRequest(
     ...(request.command === 'report-changed'
       ? { command: clientCommands.codeOf('report'), reason: REPORT_CHANGED }
       : { command: clientCommands.codeOf(request.command) }),
+    marks: keepsOpen ? OPT_KEEP_OPEN : 0,
     options: optionsIn(request),
   };
   const sizeBytes = 'attribute' in request ? ATTRIBUTE_MESSAGE_BYTES : TICKET_MESSAGE_BYTES;

@@ -73,6 +73,7 @@ export interface ActionResult {
   /** The WAL for it is neither here nor in the archive. */
   readonly lacksWal?: boolean;
   readonly files?: Record<string, string>;
+  /** For the operator who has given the order. */ readonly remark?: string;
 }
 
 export interface Outcome extends ActionResult {

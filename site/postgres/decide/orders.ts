@@ -1,6 +1,7 @@
 /** Takes the orders of `geo postgres`, and restarts the server for them. */
 import type { KeeperMemory } from './memory.ts';
 import { endOrder } from './outcomes.ts';
+import { holdClients } from './poolers.ts';
 import { begin, hasCheckpoint, lastedMs, type KeeperRound } from './round.ts';
 
 /** A standby stops after this time even if the primary has not said that it continues alone. */
@@ -18,15 +19,15 @@ export function obeyOrders(round: KeeperRound): void {
 
 /** After the stop, the usual rules start the server again in the role that the cluster wants. */
 function restartServer(round: KeeperRound, order: NonNullable<KeeperMemory['order']>): void {
-  const { memory, server, intent } = round;
+  const { memory } = round;
   const { id, hasStopped = false } = order;
   if (memory.failure !== null) return endOrder(round, { failure: memory.failure });
+  const isHolding =
+    round.poolers?.pause?.purpose === id && (!hasStopped || memory.running.main?.kind === 'stop');
+  if (isHolding) round.holdFor = id;
   if (memory.running.main !== undefined) return;
-  if (hasStopped)
-    return server?.isOpen === true && server.role === intent && round.inspection !== null
-      ? endOrder(round, {})
-      : undefined;
-  if (hasCheckpoint(round, id) && mayStop(round) && begin(round, { kind: 'stop' }))
+  if (hasStopped) return isOpenAgain(round) ? endOrder(round, {}) : undefined;
+  if (hasCheckpoint(round, id) && mayStop(round, id) && begin(round, { kind: 'stop' }))
     memory.order = { ...order, hasStopped: true };
   else if (memory.failures.checkpoint?.lastMs === round.nowMs)
     endOrder(round, { failure: memory.failures.checkpoint.why });
@@ -36,9 +37,19 @@ function restartServer(round: KeeperRound, order: NonNullable<KeeperMemory['orde
 export const isAboutToStop = ({ memory: { order, checkpoints } }: KeeperRound): boolean =>
   order?.task.kind === 'restart' && order.hasStopped !== true && checkpoints.includes(order.id);
 
-function mayStop(round: KeeperRound): boolean {
-  const { ring, server, memory } = round;
-  if (server?.role === 'primary') return hasCheckpoint(round, `${memory.order?.id ?? ''} again`);
+const isOpenAgain = ({ server, intent, inspection }: KeeperRound): boolean =>
+  server?.isOpen === true && server.role === intent && inspection !== null;
+
+function areClientsHeld(round: KeeperRound, id: string): boolean {
+  const { state, text } = holdClients(round, id);
+  if (state === 'failed') endOrder(round, { failure: `the keeper ${text}` });
+  return state === 'done';
+}
+
+function mayStop(round: KeeperRound, id: string): boolean {
+  const { ring, server } = round;
+  if (server?.role === 'primary')
+    return hasCheckpoint(round, `${id} again`) && areClientsHeld(round, id);
   return (
     ring?.holder?.note?.awaits.includes(ring.self.address) !== true ||
     lastedMs(round, 'leaving') >= LEAVE_MS

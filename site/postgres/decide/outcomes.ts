@@ -80,12 +80,16 @@ export function notePromotion({ memory }: KeeperRound, part: Partial<Promotion>)
   memory.promotion &&= { ...memory.promotion, ...part };
 }
 
-export function endOrder({ memory, nowMs }: KeeperRound, { failure, files }: ActionResult): void {
+export function endOrder(
+  { memory, nowMs }: KeeperRound,
+  { failure, files, remark }: ActionResult,
+): void {
   if (memory.order === null) return;
   memory.reply = {
     id: memory.order.id,
     atMs: nowMs,
     ...(failure === undefined ? {} : { failure }),
+    ...(remark === undefined ? {} : { remark }),
     ...(files === undefined ? {} : { files }),
   };
   memory.order = null;

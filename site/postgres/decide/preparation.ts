@@ -4,6 +4,7 @@
  */
 import type { KeeperSummary } from '../../../core/ring/member/keeper-report.ts';
 import type { ComingMove } from '../../../core/ring/member/keeper-requests.ts';
+import { holdClients } from './poolers.ts';
 import { hurryReplay } from './promotion.ts';
 import type { Site } from './ring-record.ts';
 import { hasCheckpoint, NEAR_BYTES, replayLagOf, type KeeperRound } from './round.ts';
@@ -42,6 +43,7 @@ export function prepareMove(round: KeeperRound): KeeperSummary['preparation'] {
 function prepareHome(round: KeeperRound, { id }: ComingMove, target: Site): Progress {
   const { memory, inspection, warnings } = round;
   const archive = inspection?.archive ?? null;
+  if (round.poolers?.pause?.purpose === id) return holdClients(round, id);
   if (warnings.some(({ code }) => code === 'archive-failing'))
     return { state: 'failed', text: 'cannot archive its WAL' };
   if (!hasCheckpoint(round, id)) return busy('writes a checkpoint');
@@ -55,7 +57,9 @@ function prepareHome(round: KeeperRound, { id }: ComingMove, target: Site): Prog
     if (slots.length > 0) return busy(`copies the logical slots ${slots.join(', ')}`);
     if (target.note.checkpointFor !== id) return busy('waits for the checkpoint of the standby');
   }
-  return hasCheckpoint(round, `${id} again`) ? done : busy('writes a last checkpoint');
+  return hasCheckpoint(round, `${id} again`)
+    ? holdClients(round, id)
+    : busy('writes a last checkpoint');
 }
 
 function prepareTarget(round: KeeperRound, { id }: ComingMove, { note }: Site): Progress {

@@ -22,6 +22,8 @@ export interface KeeperRound extends KeeperFacts {
   readonly warnings: KeeperFinding[];
   /** Something is about to change, so the next step follows soon. */
   isEager: boolean;
+  /** The move or the restart for which the poolers are to hold their clients. */
+  holdFor: string | null;
 }
 
 /** False: its lane is busy, or it has been done or has failed a moment ago. `pauseMs`: until it may be repeated. */

@@ -36,6 +36,7 @@ export interface KeeperStep {
   /** Why it must not be promoted although the site has the ticket. */
   readonly refusal: string | null;
   readonly pauseMs: number;
+  readonly holdFor: string | null;
 }
 
 const PAUSE_MS = { eager: 40, busy: 500, idle: 2000 } as const;
@@ -50,6 +51,7 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
     obstacles: [],
     warnings: [],
     isEager: false,
+    holdFor: null,
     ...facts,
   };
   const { memory, ring, server } = round;
@@ -70,6 +72,7 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
     report,
     note: noteOf(round),
     role: reachedRole(round),
+    holdFor: round.holdFor,
     refusal,
     pauseMs: PAUSE_MS[round.isEager ? 'eager' : isIdle(round, before) ? 'idle' : 'busy'],
   };
@@ -190,7 +193,7 @@ function reachedRole({ server, memory, ring }: KeeperRound): KeeperStep['role'] 
 }
 
 const TEXT_MAX = 900;
-const bounded = (findings: readonly KeeperFinding[]): KeeperFinding[] =>
+export const bounded = (findings: readonly KeeperFinding[]): KeeperFinding[] =>
   findings.slice(0, 12).map((one) => ({ ...one, message: one.message.slice(0, TEXT_MAX) }));
 
 function reportOf(round: KeeperRound, refusal: string | null, stall: string | null): KeeperReport {

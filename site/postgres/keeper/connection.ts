@@ -134,10 +134,16 @@ export async function connectToSite(resource: Resource, host: string): Promise<S
     connectionTimeoutMillis: REMOTE_MS,
     query_timeout: REMOTE_MS,
   };
+  return preferringTls((ssl) => open({ ...login, ssl }, resource.owner));
+}
+
+export async function preferringTls<T>(
+  connect: (ssl: false | { readonly rejectUnauthorized: false }) => Promise<T>,
+): Promise<T> {
   try {
-    return await open({ ...login, ssl: { rejectUnauthorized: false } }, resource.owner);
+    return await connect({ rejectUnauthorized: false });
   } catch (thrown) {
-    if (/SSL|TLS/.test(reasonOf(thrown))) return open(login, resource.owner);
+    if (/SSL|TLS/.test(reasonOf(thrown))) return connect(false);
     throw thrown;
   }
 }

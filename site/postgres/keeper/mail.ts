@@ -23,6 +23,8 @@ import type { RingLink } from './ring-link.ts';
 export interface Mail {
   readonly read: () => Pick<KeeperFacts, 'ring' | 'order'>;
   readonly send: (report: KeeperReport, note: KeeperNote) => void;
+  /** The address of this node; null: that of the site. */
+  readonly host: () => string | null;
 }
 
 /** Calls `make` only if the key differs from the last one. Sealing gives another text each time, which would count as news. */
@@ -51,6 +53,7 @@ export function keeperMail(resource: Resource, link: RingLink): Mail {
     return { ring, order: Check(KeeperOrder, order) ? order : null };
   };
   return {
+    host: () => host,
     read: () => {
       const view = link.view();
       return view === null ? { ring: null, order: null } : opened(view.version, () => open(view));

@@ -8,9 +8,11 @@ import { KEEPER_NAME } from '../../io/kill/find-processes.ts';
 import { actionTable, type KeeperAction, type Outcome } from '../decide/actions.ts';
 import type { KeeperFacts } from '../decide/facts.ts';
 import { newKeeperMemory } from '../decide/memory.ts';
-import { needsExactWal, stepKeeper, type KeeperStep } from '../decide/step.ts';
+import type { KeeperFinding } from '../decide/round.ts';
+import { needsExactWal, stepKeeper, type KeeperStep, bounded } from '../decide/step.ts';
 import { lastBranch } from '../decide/wal.ts';
 import { writeKeeperState, type KeeperState } from '../keeper-process.ts';
+import { tendPoolers, newTending } from '../poolers/tend.ts';
 import { type Resource, resourceOf, readNote } from '../resource.ts';
 import { keeperMail } from './mail.ts';
 import { observeServer, watchServer, type Observed, type Watched } from './observe.ts';
@@ -126,9 +128,22 @@ function startAction(
   );
 }
 
+const blindness = ({ inspectionFailure: why }: Watched): readonly KeeperFinding[] =>
+  why === null
+    ? []
+    : [
+        {
+          code: 'keeper-failing',
+          message: `the keeper cannot inspect the server: ${lastLines(why)}`,
+        },
+      ];
+
+/** What a report has room for beside the other warnings. */
+const POOLER_WARNINGS_MAX = 8;
+
 /** Returns the function that makes one step. */
 function stepper(place: Workplace): () => Promise<KeeperStep> {
-  const { watched, link, say } = place;
+  const { watched, link, say, poolers } = place;
   const { resource } = watched;
   const mail = keeperMail(resource, link);
   const setup = { ...resource, resource: resource.id, run: randomUUID() };
@@ -141,7 +156,13 @@ function stepper(place: Workplace): () => Promise<KeeperStep> {
       isUrgent: Boolean(given.ring?.move),
     });
     const nowMs = performance.now();
-    const step = stepKeeper(memory, { ...given, ...observed, setup, nowMs });
+    const step = stepKeeper(memory, {
+      ...given,
+      ...observed,
+      setup,
+      nowMs,
+      poolers: poolers.record,
+    });
     finished.splice(0, given.outcomes.length);
     ({ memory } = step);
     for (const action of step.actions)
@@ -149,18 +170,21 @@ function stepper(place: Workplace): () => Promise<KeeperStep> {
         finished.push(outcome);
         watched.wake();
       });
-    const { obstacles, warnings } = step.report;
-    const blind =
-      watched.inspectionFailure === null
-        ? []
-        : [
-            {
-              code: 'keeper-failing',
-              message: `the keeper cannot inspect the server: ${lastLines(watched.inspectionFailure)}`,
-            },
-          ];
-    mail.send({ ...step.report, obstacles: [...obstacles, ...blind] }, step.note);
-    const findings = [...obstacles, ...blind, ...warnings];
+    const scene = {
+      epochMs: Date.now(),
+      run: setup.run,
+      ring: given.ring,
+      isOpenPrimary: step.role === 'primary',
+      host: mail.host(),
+      holdFor: step.holdFor,
+    };
+    const obstacles = [...step.report.obstacles, ...blindness(watched)];
+    const warnings = [
+      ...step.report.warnings,
+      ...bounded(tendPoolers(poolers, scene)).slice(0, POOLER_WARNINGS_MAX),
+    ];
+    mail.send({ ...step.report, obstacles, warnings }, { ...step.note, poolers: poolers.record });
+    const findings = [...obstacles, ...warnings];
     for (const { code, message } of findings) if (!codes.includes(code)) say(message);
     codes = findings.map(({ code }) => code).join();
     const state = stateOf(watched, step, observed);
@@ -197,6 +221,7 @@ async function keep(resource: Resource): Promise<void> {
     watched: watchServer(resource, wake),
     link,
     say,
+    poolers: newTending(resource, wake, say),
     askPrimary: upstreamAsker(resource),
   });
   // A keeper that was started twice gets the lock only after the agent has ended the other one.

@@ -1,6 +1,8 @@
 /** Carries out the actions of a step. Each throws the reason of a failure. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { KeeperTask } from '../../../core/api/postgres-notes.ts';
+import { Pooler } from '../../../core/api/postgres-poolers.ts';
 import {
   configurationFiles,
   errorInConfiguration,
@@ -23,6 +25,7 @@ import {
 import { shutDown } from '../../../core/host/postgres/shut-down.ts';
 import { actionTable, type ActionResult, type KeeperAction } from '../decide/actions.ts';
 import type { Data, DataFault } from '../decide/facts.ts';
+import { obeyPoolerOrder, type Tending } from '../poolers/tend.ts';
 import {
   archiveKept,
   fetchSegments,
@@ -46,6 +49,7 @@ import { segmentsIn } from './wal-files.ts';
 export interface Workplace {
   readonly watched: Watched;
   readonly link: RingLink;
+  readonly poolers: Tending;
   readonly askPrimary: ReturnType<typeof upstreamAsker>;
   readonly say: (text: string) => void;
 }
@@ -67,7 +71,7 @@ export async function performAction(
   const result =
     (await changeRole(place, action, data)) ??
     (await useArchive(watched, action, data)) ??
-    (await maintain(watched, action));
+    (await maintain(place, action));
   // The next step must see the effect, or it would repeat the action.
   if (actionTable[action.kind][0] !== 'main' || action.kind === 'keep-unarchived')
     await inspectNow(watched);
@@ -140,9 +144,15 @@ const HURRY = `select case when pg_is_wal_replay_paused() then pg_wal_replay_res
   where backend_type = 'client backend' and application_name <> 'geobooth' and xact_start is not null
     and exists (select from pg_stat_activity where ${IS_CONFLICT})) where pg_is_in_recovery()`;
 
-async function maintain(watched: Watched, action: KeeperAction): Promise<ActionResult> {
+async function maintain(
+  { watched, poolers }: Workplace,
+  action: KeeperAction,
+): Promise<ActionResult> {
   const { resource, session } = watched;
-  if (action.kind === 'obey') return obey(watched, action.task);
+  if (action.kind === 'obey')
+    return 'pooler' in action.task
+      ? obeyPoolerOrder(poolers, action.task)
+      : obey(watched, action.task);
   if (action.kind === 'sync-slots')
     writeSettings(resource, {
       sync_replication_slots: action.isOn ? 'on' : null,
@@ -199,7 +209,7 @@ async function refusalOfChanges(watched: Watched, changes: SettingChanges): Prom
 
 async function obey(
   watched: Watched,
-  task: Extract<KeeperAction, { kind: 'obey' }>['task'],
+  task: Exclude<KeeperTask, { kind: 'restart' } | { pooler: Pooler }>,
 ): Promise<ActionResult> {
   const server = watched.resource;
   if (task.kind === 'read-files') return { files: configurationFiles(server) };

@@ -1,183 +1,184 @@
-// How long a database accepts no commit in a planned move and after a power cut, with geobooth and with Debian's Patroni.
+// How long a busy database accepts no commit in moves and failures, with geobooth and with Debian's Patroni.
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { hostNames } from '../../interop/chapter/hosts.ts';
 import {
-  CLIENT_LINE,
-  PATIENCE,
-  TABLES,
   addresses,
-  installDebianClusters,
-  longestGapMs,
-  lostCommits,
   makeDatabaseHosts,
   otherThan,
-  setUpRing,
   sites,
-  untilStatus,
   type DatabaseHosts,
   type Site,
 } from '../../interop/postgres/database-hosts.ts';
-import { waitUntil } from '../../support/wait-until.ts';
-import { median } from '../measure.ts';
+import { delayBetween, dropPackets } from '../../interop/postgres/links.ts';
+import { INCLUDED, PASSWORD_FILE, startPgBouncer } from '../../interop/postgres/pgbouncer.ts';
+import { startLoad, type Noticed } from '../../interop/postgres/under-load.ts';
+import { barChart } from '../chart.ts';
+import { geobooth, patroni, type Manager } from '../database-managers.ts';
+import { compareAt, type Measure } from '../measure.ts';
 import type { Part, PartContext } from '../part.ts';
 
-/** Both renew it every 2 s. Patroni needs `loop_wait` + 2 × `retry_timeout` to fit into it. */
-const LEASE_S = 10;
+const ROUND_TRIP_MS = 20;
+const CHART = 'dist-pictures/failover.svg';
 
-interface Manager {
-  readonly hosts: DatabaseHosts;
-  readonly untilInSync: (primary: Site) => Promise<unknown>;
-  readonly move: (from: Site) => Promise<unknown>;
-  readonly boot: (site: Site) => Promise<unknown>;
+interface Contender extends Manager {
+  readonly name: string;
+  primary: Site;
 }
 
-async function geobooth(hosts: DatabaseHosts): Promise<Manager> {
-  await installDebianClusters(hosts);
-  await setUpRing(hosts, `expire=${String(LEASE_S)} renewal-freq=2 timeout=250ms retries=3`);
-  await hosts.say(sites[0], 'geo postgres primary db');
-  await hosts.say(sites[1], 'geo postgres standby db --replace-data');
-  return {
-    hosts,
-    untilInSync: (primary) => untilStatus(hosts, primary, /\(ready, in sync\)/),
-    move: (from) => hosts.say(from, `geo move db ${otherThan(from)}`),
-    boot: (site) => hosts.restorePower(site),
-  };
+interface Event {
+  readonly what: string;
+  readonly strike: (at: Contender, run: number) => Promise<unknown>;
+  readonly repair?: (at: Contender, former: Site) => Promise<unknown>;
 }
 
-const CONFIG = '/var/lib/postgresql/patroni.json';
+const move: Event = {
+  what: 'planned move',
+  strike: (at) => at.move(at.primary).then(() => otherThan(at.primary)),
+};
 
-const patroniConfig = (site: Site, bin: string): object => ({
-  scope: 'db',
-  name: site,
-  restapi: { listen: '0.0.0.0:8008', connect_address: `${addresses[site]}:8008` },
-  etcd: { hosts: `${addresses['arbitrator-node']}:2379` },
-  bootstrap: {
-    dcs: {
-      ttl: LEASE_S,
-      loop_wait: 2,
-      retry_timeout: 4,
-      synchronous_mode: true,
-      postgresql: { use_pg_rewind: true },
-    },
-    pg_hba: [CLIENT_LINE, 'host all postgres all trust', 'host replication postgres all trust'],
+const outages: readonly Event[] = [
+  {
+    what: 'power cut',
+    strike: ({ hosts, primary }) => hosts.cutPower(primary),
+    repair: (at, former) => at.boot(former),
   },
-  postgresql: {
-    listen: '0.0.0.0:5432',
-    connect_address: `${addresses[site]}:5432`,
-    data_dir: '/var/lib/postgresql/patroni',
-    bin_dir: bin,
-    authentication: { superuser: { username: 'postgres' }, replication: { username: 'postgres' } },
-    parameters: { unix_socket_directories: '/run/postgresql' },
+  {
+    what: 'holder cut off',
+    strike: ({ hosts, primary }) =>
+      dropPackets(hosts, `ip saddr ${addresses[primary]}`, `ip daddr ${addresses[primary]}`),
+    repair: ({ hosts }) => dropPackets(hosts),
+  },
+  {
+    what: 'all links down for 8 s',
+    strike: ({ hosts }) =>
+      dropPackets(hosts, '')
+        .then(() => sleep(8000))
+        .then(() => dropPackets(hosts)),
+  },
+];
+
+/** Each member in turn, and then all at once. The daemons stay away for longer than the short lease, as in a slow upgrade. */
+const restart: Event = {
+  what: 'restart of daemons',
+  strike: ({ hosts }, run) =>
+    Promise.all(
+      hostNames
+        .filter((_, index) => [index, 3].includes(run % 4))
+        .map((host) => hosts.say(host, 'geo booth stop && sleep 4 && geo booth start')),
+    ),
+};
+
+const overload = (minutes: number): Event => ({
+  what: `${String(minutes)} min with busy cores and 1 % loss`,
+  strike: async ({ hosts }) => {
+    await dropPackets(hosts, 'numgen random mod 100 == 0');
+    for (let index = 0; index < 2 * availableParallelism(); index += 1)
+      await hosts.say(
+        'client',
+        `timeout ${String(60 * minutes)} sha256sum /dev/zero >/dev/null 2>&1 &`,
+      );
+    await sleep(60_000 * minutes);
   },
 });
 
-/** One etcd at the third host is enough, because that host never fails here. */
-async function patroni(hosts: DatabaseHosts): Promise<Manager> {
-  const [, , third = 'arbitrator-node'] = hostNames;
-  const url = `http://${addresses[third]}:2379`;
-  const detached = '>>/var/log/postgresql/output.log 2>&1 </dev/null &';
-  await hosts.say(
-    third,
-    `etcd --enable-v2 --data-dir /var/lib/geobooth/etcd --listen-client-urls ${url} --advertise-client-urls ${url} ${detached}`,
-  );
-  const bin = await hosts.say(third, 'ls -dv /usr/lib/postgresql/*/bin | tail -n 1');
-  const start = (site: Site) =>
-    hosts.say(site, `cd /; runuser -u postgres -- patroni ${CONFIG} ${detached}`);
-  for (const site of sites) {
-    await hosts.say(site, `cat >${CONFIG}`, JSON.stringify(patroniConfig(site, bin)));
-    await start(site);
-    if (site === sites[0])
-      await waitUntil(
-        'the first primary',
-        async () => (await hosts.sql(site, TABLES)) === '',
-        PATIENCE,
-      );
-  }
-  const list = (site: Site) => hosts.say(site, `patronictl -c ${CONFIG} list`);
-  return {
-    hosts,
-    untilInSync: (primary) =>
-      waitUntil(
-        'a synchronous standby',
-        async () => /Sync Standby *\| running/.test(await list(primary)),
-        { ...PATIENCE, everyMs: 1000 },
-      ),
-    move: (from) =>
-      hosts.say(from, `patronictl -c ${CONFIG} switchover --candidate ${otherThan(from)} --force`),
-    boot: (site) => hosts.restorePower(site).then(() => start(site)),
-  };
-}
-
-/** Faults strike at equal distances within the 2 s between two renewals. */
-async function gapsOf(
+async function contender(
   context: PartContext,
+  name: string,
   make: (hosts: DatabaseHosts) => Promise<Manager>,
-): Promise<{ moveMs: number; failoverMs: number }> {
+): Promise<Contender> {
   const hosts = await makeDatabaseHosts();
   context.onEnd(() => hosts.dispose());
-  const manager = await make(hosts);
-  await hosts.startWriter();
-  let primary: Site = sites[0];
-  const measure = async (
-    count: number,
-    strike: () => Promise<unknown>,
-    repair: (site: Site) => Promise<unknown>,
-  ): Promise<number> => {
-    const gaps: number[] = [];
-    for (let index = 0; index < count; index += 1) {
-      await manager.untilInSync(primary);
-      await sleep(1000 + (2000 * index) / count);
-      const { endMs } = await hosts.nextCommit(primary);
-      await strike();
-      primary = otherThan(primary);
-      await hosts.nextCommit(primary);
-      gaps.push(longestGapMs(hosts.writes(), endMs));
-      if ((await lostCommits(hosts, primary)).length > 0)
-        throw new Error('an acknowledged commit is lost');
-      if (index < count - 1) await repair(otherThan(primary));
-    }
-    return median(gaps);
-  };
-  const { moves, failovers } = samplesOf(context);
-  const moveMs = await measure(
-    moves,
-    () => manager.move(primary),
-    () => Promise.resolve(),
-  );
-  const failoverMs = await measure(failovers, () => hosts.cutPower(primary), manager.boot);
-  await hosts.dispose();
-  return { moveMs, failoverMs };
+  const line = await delayBetween(hosts, hostNames, ROUND_TRIP_MS);
+  context.onEnd(() => Promise.resolve(line.kill()));
+  return { ...(await make(hosts)), name, primary: sites[0] };
 }
 
-const samplesOf = ({ isQuick }: PartContext) =>
-  isQuick ? { moves: 3, failovers: 1 } : { moves: 5, failovers: 3 };
+/** The events strike at different moments between two renewals. */
+async function play(
+  at: Contender,
+  event: Event,
+  runs: number,
+  pooler?: string,
+): Promise<Noticed[]> {
+  const load = await startLoad(at.hosts, pooler);
+  const all: Noticed[] = [];
+  for (let run = 0; run < runs; run += 1) {
+    await at.untilReady(at.primary);
+    await sleep((2000 * run) / runs);
+    const noticed = await load.watch(() => event.strike(at, run));
+    process.stderr.write(`${at.name}, ${event.what}: ${String(noticed.pauseMs)} ms\n`);
+    if (at.name === 'geobooth' && noticed.lost + noticed.overlapMs > 0)
+      throw new Error(`${event.what}: ${JSON.stringify(noticed)}`);
+    await event.repair?.(at, at.primary);
+    at.primary = noticed.primary;
+    all.push(noticed);
+  }
+  await load.stop();
+  return all;
+}
+
+const sum = (all: readonly Noticed[], of: (one: Noticed) => number): string =>
+  String(all.reduce((total, one) => total + of(one), 0));
+
+/** The median and the worst. Without Patroni, the question is whether the client has noticed anything. */
+function rowsOf(
+  what: string,
+  ours: readonly Noticed[],
+  theirs: readonly Noticed[] = [],
+): [Measure, Measure] {
+  const [pauses = [], samples = []] = [ours, theirs].map((all) =>
+    all.map(({ pauseMs }) => pauseMs),
+  );
+  const common = { unit: 'ms', geobooth: pauses, reference: { what: 'Patroni', samples } } as const;
+  const lost = `${sum(ours, (one) => one.lost)} of ${sum(ours, (one) => one.commits)} commits lost`;
+  const note =
+    theirs.length > 0
+      ? lost
+      : `${lost}, ${sum(ours, (one) => one.errors.length)} client errors, ${sum(ours, (one) => one.promotions)} promotions`;
+  return [compareAt({ ...common, what }, 0.5), compareAt({ ...common, what: '  worst', note }, 1)];
+}
 
 export const postgresPart: Part = {
   name: 'postgres',
-  title: 'Time without an acknowledged commit, with a synchronous standby',
-  needs: ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql', 'patroni'],
-  limitSecs: { full: 900, quick: 500 },
+  title: `Time without a commit, at 200 a second and ${String(ROUND_TRIP_MS)} ms between the sites (chart: ${CHART})`,
+  needs: ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql', 'patroni', 'pgbouncer'],
+  limitSecs: { full: 6000, quick: 900 },
   run: async (context) => {
-    const ours = await gapsOf(context, geobooth);
-    const theirs = await gapsOf(context, patroni);
-    const { moves, failovers } = samplesOf(context);
-    const common = { unit: 'ms', note: '' } as const;
-    const beside = (value: number) => ({ what: 'Patroni', value });
-    context.report(
-      {
-        ...common,
-        what: 'planned move',
-        geobooth: ours.moveMs,
-        reference: beside(theirs.moveMs),
-        samples: moves,
-      },
-      {
-        ...common,
-        what: 'power cut, lease of 10 s',
-        geobooth: ours.failoverMs,
-        reference: beside(theirs.failoverMs),
-        samples: failovers,
-      },
+    const [runs, pooledMoves, minutes] = context.isQuick ? [1, 3, 0.5] : [10, 50, 30];
+    const [ours, theirs] = await Promise.all([
+      contender(context, 'geobooth', geobooth),
+      contender(context, 'Patroni', patroni),
+    ]);
+    const compared = [
+      rowsOf(move.what, await play(ours, move, runs), await play(theirs, move, runs)),
+    ];
+    context.report(...compared.flat());
+    for (const event of outages) {
+      // Both mostly wait, so they can run side by side.
+      const rows = rowsOf(
+        event.what,
+        ...(await Promise.all([play(ours, event, runs), play(theirs, event, runs)])),
+      );
+      compared.push(rows);
+      context.report(...rows);
+    }
+    await theirs.hosts.dispose();
+    mkdirSync(dirname(CHART), { recursive: true });
+    writeFileSync(CHART, barChart(compared));
+    context.report(...rowsOf(restart.what, await play(ours, restart, runs)));
+    await startPgBouncer(ours.hosts, sites[1]);
+    await ours.hosts.say(
+      sites[1],
+      `geo postgres pooler add db 127.0.0.1 --include ${INCLUDED} --password-file ${PASSWORD_FILE}`,
     );
+    const pooled = { ...move, what: 'move behind PgBouncer' };
+    context.report(
+      ...rowsOf(pooled.what, await play(ours, pooled, pooledMoves, addresses[sites[1]])),
+    );
+    const busy = overload(minutes);
+    context.report({ ...rowsOf(busy.what, await play(ours, busy, 1))[1], what: busy.what });
   },
 };

@@ -39,6 +39,17 @@ export interface DatabaseHosts extends Hosts<Name> {
 
 export const PATIENCE = { timeoutMs: 120_000, everyMs: 250 };
 
+/** An incomplete last line is left out. */
+export const writesIn = (ledger: string): Write[] =>
+  ledger
+    .split('\n')
+    .slice(0, -1)
+    .map((line) => {
+      const [kind = '', address = '', id = '', timeline = '', startMs, endMs] = line.split(' ');
+      const times = { startMs: Number(startMs), endMs: Number(endMs) };
+      return { kind, address, id, timeline: Number.parseInt(timeline, 16), ...times };
+    });
+
 export async function makeDatabaseHosts(...further: readonly Name[]): Promise<DatabaseHosts> {
   const hosts = await makeHosts(addresses, [...hostNames, 'client', ...further]);
   for (const unit of ['booth@.service', 'geobooth-host.service']) {
@@ -52,14 +63,7 @@ export async function makeDatabaseHosts(...further: readonly Name[]): Promise<Da
   };
   const ledger = join(hosts.folderOf('client'), 'writes');
   const writes = (): readonly Write[] =>
-    (existsSync(ledger) ? readFileSync(ledger, 'utf8') : '')
-      .split('\n')
-      .slice(0, -1)
-      .map((line) => {
-        const [kind = '', address = '', id = '', timeline = '', startMs, endMs] = line.split(' ');
-        const times = { startMs: Number(startMs), endMs: Number(endMs) };
-        return { kind, address, id, timeline: Number.parseInt(timeline, 16), ...times };
-      });
+    writesIn(existsSync(ledger) ? readFileSync(ledger, 'utf8') : '');
   return {
     ...hosts,
     say,
@@ -148,8 +152,9 @@ export async function lostCommits(hosts: DatabaseHosts, site: Site): Promise<rea
 /** The longest time between two acknowledged commits since then. */
 export function longestGapMs(writes: readonly Write[], sinceMs: number): number {
   const ends = writes.filter(({ kind }) => kind === 'commit').map(({ endMs }) => endMs);
-  return Math.max(
+  return ends.reduce(
+    (longestMs, endMs, index) =>
+      endMs < sinceMs ? longestMs : Math.max(longestMs, endMs - (ends[index - 1] ?? endMs)),
     0,
-    ...ends.map((endMs, index) => (endMs < sinceMs ? 0 : endMs - (ends[index - 1] ?? endMs))),
   );
 }

@@ -1,16 +1,10 @@
 // A database of 1.5 GB under pgbench, with 1 GB of shared buffers, 20 ms between its sites, and an archive in pgBackRest.
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import type { SiteDatabase } from '../../../core/ring/view/databases.ts';
-import { runIp } from '../../lab/lab-host.ts';
 import { otherPostgres } from '../../support/machine.ts';
-import { runCommand } from '../../support/run-command.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { networkOf } from '../chapter/hosts.ts';
 import {
   addresses,
   makeDatabaseHosts,
-  otherThan,
   PATIENCE,
   setUpRing,
   sites,
@@ -19,6 +13,7 @@ import {
   type Name,
   type Site,
 } from '../postgres/database-hosts.ts';
+import { delayBetween } from '../postgres/links.ts';
 
 export const DISK = '/var/lib/postgresql';
 /** The round trip. */
@@ -58,7 +53,7 @@ export const toPrimary = `host=${sites.map((site) => addresses[site]).join()} us
 export async function makeLargeDatabase(version: number): Promise<LargeDatabase> {
   const hosts = await makeDatabaseHosts();
   const bin = version === 15 ? '/usr/lib/postgresql/15/bin' : otherPostgres;
-  const line = await delayBetweenSites(hosts);
+  const line = await delayBetween(hosts, sites, DISTANCE_MS);
   return {
     hosts,
     version,
@@ -74,37 +69,6 @@ export async function makeLargeDatabase(version: number): Promise<LargeDatabase>
       await hosts.dispose();
     },
   };
-}
-
-async function delayBetweenSites({ router }: DatabaseHosts) {
-  const inRouter = ['--target', String(router.pid), '--net'];
-  // A network is not slowed down by the load of its hosts.
-  const line = spawn('nsenter', [
-    ...inRouter,
-    'nice',
-    '-n',
-    '-15',
-    'perl',
-    'test/lab/delay-line.pl',
-    String(DISTANCE_MS / 2),
-  ]);
-  await once(line.stdout, 'data');
-  await runCommand('nsenter', [
-    ...inRouter,
-    'sysctl',
-    '-w',
-    'net.ipv4.conf.all.rp_filter=0',
-    'net.ipv4.conf.delay.rp_filter=0',
-  ]);
-  await runIp(router, [
-    'link set delay txqueuelen 10000 up',
-    'route add default dev delay table 7',
-    ...sites.map(
-      (site) =>
-        `rule add iif ${networkOf(addresses[site])} to ${addresses[otherThan(site)]} table 7`,
-    ),
-  ]);
-  return line;
 }
 
 export const imageOf = (hosts: DatabaseHosts, site: Site): string =>

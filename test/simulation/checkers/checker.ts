@@ -57,7 +57,7 @@ export interface CheckScene {
   readonly valuesOf: (
     host: string,
     ticket: string,
-  ) => Pick<TicketConfig, 'expireMs' | 'acquireAfterMs' | 'timeoutMs'>;
+  ) => Pick<TicketConfig, 'expireMs' | 'shortLeaseMs' | 'acquireAfterMs' | 'timeoutMs'>;
 }
 
 /** What can be seen of a host from outside. */

@@ -28,7 +28,11 @@ const MARGIN_MS = 200;
 function timeToStopMs(values: TicketValues, drift: number): number {
   // The holder counts its tries on a clock that may be slow, while the others count the lease on fast ones.
   const triedMs = (values.renewalMs + (values.retries + 1) * values.timeoutMs) * (1 + drift);
-  return (values.expireMs + values.acquireAfterMs) * (1 - drift) - triedMs - MARGIN_MS;
+  return (
+    ((values.shortLeaseMs ?? values.expireMs) + values.acquireAfterMs) * (1 - drift) -
+    triedMs -
+    MARGIN_MS
+  );
 }
 
 export function createExcuses(scene: CheckScene, runs: ServiceRuns): Excuses {
@@ -43,8 +47,9 @@ export function createExcuses(scene: CheckScene, runs: ServiceRuns): Excuses {
   /** A site that still runs the service says so every `timeout`. Each message counts for a lease, from its first try. */
   const wasSilent = ({ site, ticket }: ServiceRun, { silentMs }: ServiceRun): boolean =>
     valuesIn(plan, ticket).some(
-      ({ expireMs, timeoutMs }) =>
-        (silentMs.get(site.name) ?? Infinity) >= expireMs * (1 - drift) - timeoutMs * (1 + drift),
+      ({ expireMs, shortLeaseMs = expireMs, timeoutMs }) =>
+        (silentMs.get(site.name) ?? Infinity) >=
+        shortLeaseMs * (1 - drift) - timeoutMs * (1 + drift),
     );
   const hasFailed = ({ site, ticket, stop }: ServiceRun): boolean =>
     stop !== null && (site.hasStopFailed(ticket) || nowMs() > stop.beganAtMs + stop.timeoutMs);

@@ -78,7 +78,7 @@ export const promises: CheckerKind = {
       const atMs = arrivals.ofAcked(host, message);
       // A pause or a slow disk has held the ack back until after the holder gave that term away.
       if (atMs <= (givenAwayAtMs.get(termOf(host, to, message)) ?? -Infinity)) return;
-      const spanMs = valuesOf(host, ticket).expireMs;
+      const spanMs = arrivals.promisedMs(host, message, valuesOf(host, ticket));
       promised.set(`${host} ${ticket}`, { to, term, atMs, spanMs, round });
     };
     const onSent = (host: string, message: RingMessage): void => {

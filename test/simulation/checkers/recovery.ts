@@ -30,7 +30,10 @@ const MOVE_STANDBY_MS = 90_000 + SLACK_MS;
 function overrunMs(values: TicketValues, stopMs: number): number {
   if (values.acquireAfterMs > 0) return values.acquireAfterMs;
   const triedMs = values.renewalMs + (values.retries + 1) * values.timeoutMs;
-  const fittingMs = Math.max(0, values.expireMs * (1 - MAX_DRIFT) - triedMs);
+  const fittingMs = Math.max(
+    0,
+    (values.shortLeaseMs ?? values.expireMs) * (1 - MAX_DRIFT) - triedMs,
+  );
   return Math.max(0, stopMs - fittingMs) / (1 - MAX_DRIFT);
 }
 

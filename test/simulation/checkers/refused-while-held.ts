@@ -46,7 +46,7 @@ export const refusedWhileHeld: CheckerKind = {
           const { command, request, leader, ticket, term } = seen.message;
           if (command !== 'ack' || request === 'revoke' || leader === null) return;
           if (!automatic.has(ticket)) return;
-          const spanMs = valuesOf(seen.host, ticket).expireMs;
+          const spanMs = arrivals.promisedMs(seen.host, seen.message, valuesOf(seen.host, ticket));
           const atMs = arrivals.ofAcked(seen.host, seen.message);
           acked.set(`${seen.host} ${ticket}`, { to: leader, term, atMs, spanMs });
         } else if (seen.kind === 'forgot') forget(seen.host);

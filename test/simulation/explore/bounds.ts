@@ -3,7 +3,11 @@ import { assert } from '../../../core/base/assert.ts';
 import type { RingMember, TicketConfig } from '../../../core/ring/config/model.ts';
 import { ringConfig } from '../../../site/simulation/ring-config.ts';
 
-export const TICKET_LINES = ['expire = 10', 'timeout = 1', 'retries = 3', 'renewal-freq = 5'];
+/** Every module shares these constants, so the option is read here. */
+const LEASE_LINES = process.argv.includes('--short-lease')
+  ? ['expire = 25', '#geobooth: short-lease = 10']
+  : ['expire = 10'];
+export const TICKET_LINES = [...LEASE_LINES, 'timeout = 1', 'retries = 3', 'renewal-freq = 5'];
 export const RING = ringConfig(2, 1, TICKET_LINES);
 
 /** Two sites and the arbitrator, in the order of booth.conf. */
@@ -37,6 +41,6 @@ export const SLOW_LOOK_MS = 8000;
 /** While nothing changes, a fault may strike this often, because times run out meanwhile. */
 export const QUIET_MS = 10_000;
 /** A schedule ends this long after its last fault, unless it reaches a known state before. */
-export const HORIZON_MS = 60_000;
+export const HORIZON_MS = 40_000 + 2 * TICKET.expireMs;
 /** The numbers of the requests that change the record of copies. Grants and revokes have 1 and 2. */
 export const COPY_REQUESTS = { behind: 3, current: 4 } as const;

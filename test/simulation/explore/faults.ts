@@ -9,6 +9,7 @@ import {
   STOP_MS,
   type Site,
   otherSite,
+  TICKET,
 } from './bounds.ts';
 import { type Cluster, type ClusterChange, isChangeWaiting } from './cluster.ts';
 import { isActive, withExcuse, withLostJournal } from './oracle.ts';
@@ -19,6 +20,7 @@ import { CUTS, type Cut, type World, give, grantEvent } from './world.ts';
 export type FaultKind =
   | StartKind
   | Exclude<ClusterChange, 'repair'>
+  | 'exit'
   | 'cut'
   | 'drop'
   | 'suspend'
@@ -206,7 +208,17 @@ const copiesOf = (site: Site): readonly Fault[] =>
     };
   });
 
+const EXIT = keyedEvent({ kind: 'request', input: { kind: 'exit' } });
+
+const exitOf = (name: Name): Fault => ({
+  kind: 'exit',
+  text: `${name} prepares its exit`,
+  isPossible: (world) => isAwake(world, name),
+  strike: (world) => give(world, name, EXIT),
+});
+
 export const ALL_FAULTS: readonly Fault[] = [
+  ...(TICKET.shortLeaseMs === undefined ? [] : NAMES.map(exitOf)),
   ...CUTS.map(cutOf),
   drop,
   ...NAMES.flatMap((name) => [

@@ -269,5 +269,6 @@ function contextOf(work: Work): TicketContext {
     stops,
     unfit: null,
     isYielding: false,
+    isGuarded: true,
   };
 }

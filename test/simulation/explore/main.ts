@@ -6,7 +6,7 @@ import { boundsText, findingsText, levelText, violationText } from './report.ts'
 
 const usage = `\
 Usage:
-  npm run explore [-- --faults N] [--kinds KIND,...] [--part I/N]
+  npm run explore [-- --faults N] [--kinds KIND,...] [--part I/N] [--short-lease]
 
 Plays every schedule with up to N faults against the ticket's state machine.
 It checks that the service never runs at two sites, that no assertion fails,
@@ -16,6 +16,7 @@ Options:
   --faults N        default: 2
   --kinds KIND,...  only these kinds of fault; default: ${ALL_KINDS.join(',')}
   --part I/N        only the I-th of N parts; run each part on its own processor
+  --short-lease     the ticket has a short and a long lease
   -h, --help        this help
 
 Exit codes:
@@ -46,6 +47,7 @@ function readSearch(args: string[]): Search | 'help' | Error {
         faults: { type: 'string', default: '2' },
         kinds: { type: 'string' },
         part: { type: 'string' },
+        'short-lease': { type: 'boolean' },
         help: { type: 'boolean', short: 'h', default: false },
       },
     });

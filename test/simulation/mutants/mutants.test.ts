@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { DATABASE_THEME } from '../database/draw-database.ts';
 import { scenarioNamed } from '../scenarios/all.ts';
 import { sceneNamed } from '../scenarios/scenes.ts';
+import { FREE_THEMES } from '../themed-seed.ts';
 import { WORST_DAY_THEME } from '../worst-day/play.ts';
 import { allMutants } from './all.ts';
 import { historicFaults } from './historic-faults.ts';
@@ -25,7 +25,7 @@ describe('mutants', () => {
       }
       for (const name of [
         ...scenarios,
-        ...(theme === undefined || [WORST_DAY_THEME, DATABASE_THEME].includes(theme)
+        ...(theme === undefined || [WORST_DAY_THEME, ...FREE_THEMES].includes(theme)
           ? []
           : [theme]),
       ])

@@ -4,11 +4,9 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { crc32 } from '../../../core/base/address.ts';
 import { outputFormatOf, type OutputFormat } from '../../support/output-format.ts';
-import { DATABASE_THEME } from '../database/draw-database.ts';
-import { WITNESS_THEME } from '../draw-witness.ts';
 import { allScenarios } from '../scenarios/all.ts';
 import { allScenes } from '../scenarios/scenes.ts';
-import type { ThemedSeed } from '../themed-seed.ts';
+import { type ThemedSeed, FREE_THEMES } from '../themed-seed.ts';
 
 export type SimulatorOptions = Output &
   (
@@ -212,7 +210,7 @@ function planNamed(option: string, name = ''): string {
   const named =
     option === 'plan'
       ? [...allScenarios, ...allScenes]
-      : [...allScenarios, { name: WITNESS_THEME }, { name: DATABASE_THEME }];
+      : [...allScenarios, ...FREE_THEMES.map((name) => ({ name }))];
   const names = named.map((scenario) => scenario.name);
   if (names.includes(name)) return name;
   throw new Error(`--${option} must be one of ${names.join(', ')}, got "${name}"`);

@@ -1,11 +1,9 @@
 /** A plan that can be run again by name: that of a seed, or a directed one. */
-import { DATABASE_THEME } from '../database/draw-database.ts';
-import { WITNESS_THEME } from '../draw-witness.ts';
 import { readKeptPlan } from '../kept-plan.ts';
 import type { Plan } from '../../../site/simulation/plan.ts';
 import { scenarioNamed } from '../scenarios/all.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
-import { planOfSeed, seedText, type ThemedSeed } from '../themed-seed.ts';
+import { planOfSeed, seedText, type ThemedSeed, FREE_THEMES } from '../themed-seed.ts';
 
 export interface Story {
   /** As in "seed 17 broke a promise". */
@@ -29,7 +27,7 @@ export const seedOption = ({ seed, theme }: ThemedSeed): string =>
 
 export function storyOfSeed(of: ThemedSeed): Story {
   const { theme } = of;
-  const isFree = theme === null || theme === WITNESS_THEME || theme === DATABASE_THEME;
+  const isFree = theme === null || FREE_THEMES.includes(theme);
   return {
     name: seedText(of),
     option: seedOption(of),

@@ -54,6 +54,21 @@ export const ticketCommands: readonly Command[] = [
     run: async (...call) => (await editing()).ticketUpdate(...call),
   },
   {
+    name: 'booth ticket tune',
+    takes: '<ticket>',
+    does: 'measure the ring, and show how fast the ticket fails over; with --failover, derive its options and activate them at all members',
+    flags: [
+      ...stateFlags,
+      '--failover',
+      '--dry-run',
+      '--self',
+      '--known-hosts',
+      '--request-timeout',
+    ],
+    example: 'booth ticket tune db --failover 5s',
+    run: async (...call) => (await import('../ticket/ticket-tune.ts')).ticketTune(...call),
+  },
+  {
     name: 'booth ticket remove|booth ticket delete',
     takes: '<ticket>',
     does: 'remove a ticket from the configuration of this host',

@@ -19,7 +19,7 @@ import {
   tooManyText,
 } from '../../../ring/member/capacity.ts';
 import type { Readiness } from '../../../ring/view/explanation.ts';
-import { shortLease } from '../../../ring/report/short-lease.ts';
+import { slowStopsWarning } from '../../../ring/report/slow-stops.ts';
 import { localSocketIn, readKey } from '../../../client/here/member-and-key.ts';
 import { printJson, type Terminal } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
@@ -108,7 +108,7 @@ async function problemsOfCluster(here: Here): Promise<readonly Problem[]> {
   const unknown = await unknownTickets(here, ticketsTied(cluster.value));
   const { longestStops } = cluster.value;
   const short = ((await here.file()).config?.tickets ?? []).flatMap(
-    (ticket) => shortLease(ticket, longestStops[ticket.name] ?? 0) ?? [],
+    (ticket) => slowStopsWarning(ticket, longestStops[ticket.name] ?? 0) ?? [],
   );
   return [
     ...unknown,

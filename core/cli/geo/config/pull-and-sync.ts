@@ -43,14 +43,14 @@ import type { ApiFailure, RemotePeer } from '../../../client/ask-api.ts';
 import { fetchKey, fetchRing, sendRing, type SentRing } from '../../../client/fetch-ring.ts';
 import { newerThere, olderThere } from './newer-config.ts';
 import { isSyncedByPcs } from './sync-by-pcs.ts';
-import { activateEverywhere } from './activate-config.ts';
+import { activateEverywhere, type SentToNodes } from './activate-config.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { localPeer, remotePeer } from '../../../client/find-peer.ts';
 import { boothPlace } from '../../terminal/booth-place.ts';
 import { whileWaiting } from '../../terminal/progress.ts';
 
 /** The same as in pcs. */
-const ASK_MS = 60_000;
+export const ASK_MS = 60_000;
 
 /** Prints booth.conf of another host, even if it is invalid. */
 export async function remoteConfig(
@@ -133,19 +133,25 @@ export async function syncConfig(call: Call, terminal: Terminal): Promise<ExitCo
   if (newer.length > 0) return tellErrors(terminal, newer);
   if (own !== null && flags.has('--activate')) {
     const members = await peersIn(config, own, call);
-    const skipOffline = flags.has('--skip-offline');
-    const sendToNodes = async () => {
-      const outcomes = await pushToNodes(nodes, sent, call, terminal);
-      const tell = () => reportSync(outcomes, call, terminal);
-      return { nodes: outcomes.map(shownOutcome), tell };
+    const wanted = {
+      ...sent,
+      members,
+      skipOffline: flags.has('--skip-offline'),
+      isJson: format === 'json',
+      sendToNodes: nodeSender(nodes, sent, call, terminal),
     };
-    const isJson = format === 'json';
-    const wanted = { text, key: key.value, members, skipOffline, isJson, timeoutMs, sendToNodes };
     tellErrors(terminal, await predictReload(call.here));
     return activateEverywhere(wanted, terminal);
   }
   return pushToAll({ members: addresses, nodes }, sent, call, terminal);
 }
+
+export const nodeSender =
+  (...[nodes, sent, call, terminal]: Parameters<typeof pushToNodes>) =>
+  async (): Promise<SentToNodes> => {
+    const outcomes = await pushToNodes(nodes, sent, call, terminal);
+    return { nodes: outcomes.map(shownOutcome), tell: () => reportSync(outcomes, call, terminal) };
+  };
 
 /** null: this host is no member. Before `geo booth create ip`, no node of a cluster has the address of its site. */
 async function senderIn(
@@ -161,7 +167,7 @@ async function senderIn(
 }
 
 /** The other nodes of this site's cluster; null: unknown, which is an error without `--skip-offline`. */
-async function nodesOfSite(
+export async function nodesOfSite(
   own: RingMember | null,
   { here, flags }: Call,
   terminal: Terminal,
@@ -186,7 +192,7 @@ async function keyToSend(
 }
 
 /** The connection to each member: for the daemon of this host its unix socket, for others HTTPS. */
-const peersIn = (config: RingConfig, self: RingMember, { here, flags }: Call) =>
+export const peersIn = (config: RingConfig, self: RingMember, { here, flags }: Call) =>
   Promise.all(
     hostsAmong(config.members).map(async (member) => ({
       member,

@@ -13,7 +13,7 @@ import { programFolder } from '../../../daemon/process/program.ts';
 import { printSpan } from '../../../ring/config/duration.ts';
 import type { RingConfig, TicketConfig } from '../../../ring/config/model.ts';
 import { printConfig } from '../../../ring/config/print.ts';
-import { shortLease } from '../../../ring/report/short-lease.ts';
+import { slowStopsWarning } from '../../../ring/report/slow-stops.ts';
 import type { Call } from '../../terminal/command.ts';
 import { askTool } from '../../terminal/system-tool.ts';
 import {
@@ -87,7 +87,7 @@ function ticketText(
   config: TicketConfig | undefined,
 ): string {
   const stops = stopMs === 0 ? '' : `, stopping may take ${seconds(stopMs)}`;
-  const risk = config === undefined ? null : shortLease(config, stopMs);
+  const risk = config === undefined ? null : slowStopsWarning(config, stopMs);
   const lines = [
     `${ticket}: expire ${seconds(expireMs)}${stops}`,
     `  the site of the holder is lost: ${failoverText(now)}`,

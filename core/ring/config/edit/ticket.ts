@@ -3,6 +3,7 @@ import { problem, unlessForced, type Problem, err } from '../../../base/problem.
 import { excerpt } from '../excerpt.ts';
 import { isKeyword, isTicketKey, keywordNames } from '../keywords-and-defaults.ts';
 import { nearest } from '../../../base/spelling.ts';
+import { writtenKey } from '../line-syntax.ts';
 import { judgeEdit, type ConfigEdit } from './check-edit.ts';
 import { endedLines, joinLines, newLines, readLines, writtenValue, type FileLine } from './text.ts';
 import { isMode } from '../ticket-settings.ts';
@@ -194,7 +195,7 @@ export function stanzaOf({ name, options }: NewTicket): readonly string[] {
     `ticket = "${name.replaceAll(/["\n\r\0]/g, '')}"`,
     ...entries.flatMap(([key, value]) => {
       const written = writtenValue(key === 'mode' ? value.toLowerCase() : value);
-      return written === null ? [] : [`  ${key} = ${written}`];
+      return written === null ? [] : [`  ${writtenKey(key)} = ${written}`];
     }),
   ];
 }

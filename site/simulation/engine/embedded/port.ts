@@ -77,6 +77,7 @@ export function embeddedPort(
     onChange: (listener) => {
       run.listeners.change = listener;
     },
+    isGuarded: true,
     onGivingUp: (listener) => {
       run.listeners.givingUp = listener;
     },

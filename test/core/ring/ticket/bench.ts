@@ -130,6 +130,7 @@ export function bench(options: BenchOptions = {}): Bench {
     ticketCount: 1,
     unfit: options.unfit ?? null,
     isYielding: false,
+    isGuarded: true,
     stops,
   });
   const give = (input: TicketInput): readonly TicketEffect[] => {

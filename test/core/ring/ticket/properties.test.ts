@@ -214,6 +214,7 @@ class Run {
       ticketCount: 1,
       unfit: null,
       isYielding: false,
+      isGuarded: true,
       stops: { longestMs: 0, isIdle: false },
     };
   }

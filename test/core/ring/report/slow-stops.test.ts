@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { shortLease } from '../../../../core/ring/report/short-lease.ts';
+import { slowStopsWarning } from '../../../../core/ring/report/slow-stops.ts';
 import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 import { assert } from '../../../../core/base/assert.ts';
 
@@ -31,7 +31,7 @@ test.each([
   // The defaults leave 152 s.
   [[], 150_000, undefined],
 ])('%s with stops of %i ms', (lines, longestStopMs, message) => {
-  expect(shortLease(ticketWith(...lines), longestStopMs)?.message).toBe(message);
+  expect(slowStopsWarning(ticketWith(...lines), longestStopMs)?.message).toBe(message);
 });
 
 test('an expire that is no whole number of seconds gets advice too', () => {
@@ -41,5 +41,5 @@ test('an expire that is no whole number of seconds gets advice too', () => {
     'retries = 3',
     'acquire-after = 1',
   );
-  expect(shortLease(ticket, 4316)?.message).toMatch(/or expire = 15s$/);
+  expect(slowStopsWarning(ticket, 4316)?.message).toMatch(/or expire = 15s$/);
 });

@@ -9,7 +9,7 @@ import { missingTime } from './missing-time.ts';
 import type { Problem } from '../../base/problem.ts';
 
 /** `longestStopMs`: for the resources at one site; null: they have enough time. */
-export function shortLease(
+export function slowStopsWarning(
   config: TicketConfig,
   longestStopMs: number,
 ): Pick<Problem, 'code' | 'message' | 'next'> | null {

@@ -1,0 +1,28 @@
+/** Keeps the poolers beside the data directory, where only the owner of the server can read their passwords. */
+import { join } from 'node:path';
+import * as Type from 'typebox';
+import { Check } from 'typebox/schema';
+import { PoolerRecord } from '../../../core/api/postgres-poolers.ts';
+import { parseJson } from '../../../core/base/json.ts';
+import { readAsOwner, writeAsOwner } from '../../../core/host/postgres/owner.ts';
+import { ownFolder } from '../../../core/host/postgres/server.ts';
+import { noPoolers, type StoredPoolers } from '../decide/poolers.ts';
+import type { Resource } from '../resource.ts';
+
+const Stored = Type.Object({ ...PoolerRecord.properties, pauseEpochMs: Type.Number() });
+
+const pathOf = (resource: Resource): string => join(ownFolder(resource), 'poolers.json');
+
+/** If the file is missing or damaged, the other sites have the record. */
+export function readPoolers(resource: Resource): StoredPoolers {
+  const bytes = resource.isPresent ? readAsOwner(resource.owner, pathOf(resource)) : null;
+  const stored = parseJson(Buffer.from(bytes ?? '', 'latin1').toString());
+  return Check(Stored, stored) ? stored : noPoolers;
+}
+
+export const writePoolers = (resource: Resource, record: StoredPoolers): void =>
+  writeAsOwner(
+    resource.owner,
+    pathOf(resource),
+    Buffer.from(`${JSON.stringify(record)}\n`).toString('latin1'),
+  );

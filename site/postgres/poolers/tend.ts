@@ -1,0 +1,251 @@
+/** Carries out what `decide/poolers.ts` wants. Each pooler has its own connection, so that a silent one delays no other. */
+import { isDeepStrictEqual } from 'node:util';
+import { KeeperTask } from '../../../core/api/postgres-notes.ts';
+import {
+  PoolerPause,
+  POOLERS_MAX,
+  poolerName,
+  Pooler,
+} from '../../../core/api/postgres-poolers.ts';
+import { secondsText } from '../../../core/base/span.ts';
+import { errnoText } from '../../../core/host/errno.ts';
+import { reasonOf } from '../../../core/host/postgres/owner.ts';
+import { PostgresFailure } from '../../../core/host/postgres/server.ts';
+import type { ActionResult } from '../decide/actions.ts';
+import {
+  type StoredPoolers,
+  type PoolerTask,
+  primaryHost,
+  isOrphan,
+  nextPoolerRecord,
+  type PoolerScene,
+  mergedPause,
+  DRAIN_MS,
+  poolerTask,
+} from '../decide/poolers.ts';
+import type { KeeperFinding } from '../decide/round.ts';
+import type { Resource } from '../resource.ts';
+import { type AdminConsole, adminConsole } from './admin-console.ts';
+import {
+  directPooler,
+  releasePooler,
+  resumeDatabases,
+  examinePooler,
+  proveRoutes,
+  pausePooler,
+  type PoolerAccess,
+} from './operate.ts';
+import { readPoolers, writePoolers } from './record-file.ts';
+
+export interface Tending {
+  readonly resource: Resource;
+  readonly wake: () => void;
+  readonly say: (text: string) => void;
+  /** By all settings of the pooler. */
+  readonly lines: Map<string, PoolerLine>;
+  record: StoredPoolers;
+  /** Of the last step, and of the last one in which the daemon has answered. */
+  scene: PoolerScene | null;
+  sites: readonly string[];
+}
+
+interface PoolerLine {
+  readonly admin: AdminConsole;
+  isBusy: boolean;
+  /** The same task is not repeated before `dueAtMs`. */
+  task: string;
+  dueAtMs: number;
+  trouble: { readonly why: string; readonly sinceMs: number } | null;
+}
+
+const AGAIN_MS = { check: 5000, pause: 0, resume: 50, release: 2000 } as const;
+/** A balancer needs a moment to follow a move. */
+const TROUBLE_MS = 3000;
+
+export const newTending = (resource: Resource, wake: () => void, say: Tending['say']): Tending => ({
+  resource,
+  wake,
+  say,
+  lines: new Map(),
+  record: readPoolers(resource),
+  scene: null,
+  sites: [],
+});
+
+/** Call it after each step of the keeper. Returns the warnings for its report. */
+export function tendPoolers(tending: Tending, scene: PoolerScene): readonly KeeperFinding[] {
+  const { ring } = scene;
+  tending.scene = scene;
+  if (ring !== null) tending.sites = [ring.self, ...ring.others].map(({ address }) => address);
+  keepRecord(tending, nextPoolerRecord(tending.record, scene));
+  const {
+    record,
+    lines,
+    sites: [self = ''],
+  } = tending;
+  for (const [key, { admin }] of lines)
+    if (!record.poolers.some((one) => JSON.stringify(one) === key) && lines.delete(key))
+      admin.close();
+  return record.poolers.flatMap((pooler): readonly KeeperFinding[] => {
+    const task = poolerTask(pooler, record, scene, self);
+    const line = lineTo(tending, pooler);
+    if (task === null) line.trouble = null;
+    else beginTask(tending, pooler, task);
+    const isLasting =
+      line.trouble !== null &&
+      (task?.kind === 'check' || performance.now() - line.trouble.sinceMs >= TROUBLE_MS);
+    const why =
+      scene.isOpenPrimary && isOrphan(pooler, ring)
+        ? 'the keeper of its site does not report'
+        : isLasting
+          ? line.trouble?.why
+          : undefined;
+    return why === undefined
+      ? []
+      : [
+          {
+            code: 'pooler-failing',
+            message: `PgBouncer ${poolerName(pooler)} cannot be controlled: ${why}`,
+          },
+        ];
+  });
+}
+
+/** A pause that cannot be stored fails. Everything else must work on a full disk too. */
+function keepRecord(tending: Tending, next: StoredPoolers): void {
+  const { record, resource } = tending;
+  if (isDeepStrictEqual(next, record)) return;
+  tending.record = next;
+  try {
+    writePoolers(resource, next);
+  } catch (thrown) {
+    const failure = `cannot record the pause of PgBouncer at ${tending.sites[0] ?? 'a site'}: ${errnoText(thrown)}`;
+    if (next.pause !== undefined && next.pause.serial !== record.pause?.serial)
+      tending.record = { ...next, pause: { ...next.pause, failure } };
+  }
+  tending.wake();
+}
+
+function lineTo({ lines }: Tending, pooler: Pooler): PoolerLine {
+  const key = JSON.stringify(pooler);
+  const line = lines.get(key) ?? {
+    admin: adminConsole(pooler),
+    isBusy: false,
+    task: '',
+    dueAtMs: 0,
+    trouble: null,
+  };
+  lines.set(key, line);
+  return line;
+}
+
+function beginTask(tending: Tending, pooler: Pooler, task: PoolerTask): void {
+  const line = lineTo(tending, pooler);
+  const text = JSON.stringify([task, tending.record.pause?.serial]);
+  if (line.isBusy || (line.task === text && performance.now() < line.dueAtMs)) return;
+  if (line.task !== text && task.kind !== 'check')
+    tending.say(`${task.kind} PgBouncer ${poolerName(pooler)}`);
+  [line.isBusy, line.task] = [true, text];
+  void performTask(tending, { ...tending, pooler, admin: line.admin }, task)
+    .then(
+      () => null,
+      (thrown: unknown) => ({
+        why: reasonOf(thrown),
+        sinceMs: line.trouble?.sinceMs ?? performance.now(),
+      }),
+    )
+    .then((trouble) => {
+      const nowMs = performance.now();
+      // The longer it fails, the less a quick retry is worth.
+      const againMs = Math.max(
+        AGAIN_MS[task.kind],
+        Math.min(AGAIN_MS.check, (nowMs - (trouble?.sinceMs ?? nowMs)) / 10),
+      );
+      [line.isBusy, line.trouble, line.dueAtMs] = [false, trouble, nowMs + againMs];
+      if (trouble !== null) setTimeout(tending.wake, againMs + 1);
+      tending.wake();
+    });
+}
+
+async function performTask(
+  tending: Tending,
+  access: PoolerAccess,
+  { kind, host }: PoolerTask,
+): Promise<void> {
+  const [name, { pause }] = [poolerName(access.pooler), tending.record];
+  if (kind === 'check' || pause === undefined) return void (await directPooler(access, host));
+  const note = (part: Partial<PoolerPause>): void =>
+    keepRecord(tending, {
+      ...tending.record,
+      pause: mergedPause(tending.record.pause, { ...pause, ...part }),
+    });
+  if (kind === 'pause') {
+    // A pooler that is down must not prevent the move.
+    const isDrained = await pausePooler(access).catch((thrown: unknown) => {
+      note({ settled: [name] });
+      throw thrown;
+    });
+    note(
+      isDrained
+        ? { settled: [name] }
+        : {
+            failure: `cannot pause PgBouncer ${name}, because a transaction has not ended within ${secondsText(DRAIN_MS)}; end it, or try again later`,
+          },
+    );
+    // Another keeper may have resumed it just before this pause arrived.
+    if (tending.record.pause?.failure !== undefined) await releasePooler(access, null);
+    return;
+  }
+  if (kind === 'release') await releasePooler(access, host);
+  else {
+    const rows = await directPooler(access, host);
+    await proveRoutes(access, rows);
+    await resumeDatabases(access, rows);
+  }
+  note({ resumed: [name] });
+}
+
+/** The orders of `geo postgres pooler`. The other keepers take the new list from the next note. */
+export async function obeyPoolerOrder(
+  tending: Tending,
+  { kind, pooler }: Extract<KeeperTask, { pooler: Pooler }>,
+): Promise<ActionResult> {
+  const access = { ...tending, pooler, admin: adminConsole(pooler) };
+  const {
+    scene,
+    sites: [self = ''],
+  } = tending;
+  const name = poolerName(pooler);
+  try {
+    if (kind === 'remove-pooler') {
+      const isPaused = tending.record.pause?.resumed.includes(name) === false;
+      const remark = isPaused
+        ? await releasePooler(access, null).catch(
+            () => `${name} may still be paused; check that with SHOW DATABASES on its console`,
+          )
+        : undefined;
+      replacePooler(tending, name, []);
+      return typeof remark === 'string' ? { remark } : {};
+    }
+    const remark = await examinePooler(
+      access,
+      kind === 'add-pooler' && scene !== null ? primaryHost(scene, self) : null,
+    );
+    if (kind === 'add-pooler') replacePooler(tending, name, [pooler]);
+    return remark === undefined ? {} : { remark };
+  } catch (thrown) {
+    return { failure: `PgBouncer ${name}: ${reasonOf(thrown)}` };
+  } finally {
+    access.admin.close();
+  }
+}
+
+function replacePooler(tending: Tending, name: string, added: readonly Pooler[]): void {
+  const { record } = tending;
+  const poolers = [...record.poolers.filter((one) => poolerName(one) !== name), ...added];
+  if (poolers.length > POOLERS_MAX)
+    throw new PostgresFailure(`a ticket can have at most ${String(POOLERS_MAX)} poolers`);
+  const next = { ...record, version: Math.max(Date.now(), record.version + 1), poolers };
+  writePoolers(tending.resource, next);
+  tending.record = next;
+}

@@ -1,0 +1,50 @@
+// Debian's PgBouncer, with the configuration of the manual.
+import { readFileSync } from 'node:fs';
+import { waitUntil } from '../../support/wait-until.ts';
+import { PATIENCE, sites, type DatabaseHosts, type Name } from './database-hosts.ts';
+
+export const POOLER_PAGE = 'docs/fast-failover.md';
+export const POOLER_PASSWORD = 'pässword of the pooler';
+export const INCLUDED = '/etc/pgbouncer/db.ini';
+export const PASSWORD_FILE = '/etc/booth/pgbouncer.password';
+
+/** `database`: replaces the line of the manual. */
+export async function startPgBouncer(
+  hosts: DatabaseHosts,
+  host: Name,
+  database?: string,
+): Promise<void> {
+  const [main, included] = [
+    ...readFileSync(POOLER_PAGE, 'utf8').matchAll(/```ini\n(.*?)```/gs),
+  ].map(([, text]) => text);
+  const own = [
+    'listen_addr = *',
+    'auth_type = hba',
+    'auth_hba_file = /etc/pgbouncer/hba',
+    'auth_file = /etc/pgbouncer/users',
+    'pidfile = /run/postgresql/pgbouncer.pid',
+    'logfile = /var/log/postgresql/pgbouncer.log',
+    'unix_socket_dir = /run/postgresql',
+  ];
+  const files = {
+    'pgbouncer.ini': `${main}${own.join('\n')}`,
+    'db.ini': database ?? included,
+    hba: 'host all app 0.0.0.0/0 trust\nhost all all 0.0.0.0/0 scram-sha-256\nlocal all all trust',
+    users: `"app" ""\n"pgbouncer" "${POOLER_PASSWORD}"`,
+  };
+  for (const [name, text] of Object.entries(files))
+    await hosts.say(host, `cd /etc/pgbouncer; cat >${name}; chown postgres ${name}`, `${text}\n`);
+  for (const site of sites)
+    await hosts.say(site, `umask 077; cat >${PASSWORD_FILE}`, `${POOLER_PASSWORD}\n`);
+  await hosts.say(
+    host,
+    'cd /; runuser -u postgres -- pgbouncer -dq /etc/pgbouncer/pgbouncer.ini >/dev/null 2>&1',
+  );
+  await waitUntil('PgBouncer', () => atConsole(hosts, host, 'show version'), PATIENCE);
+}
+
+export const atConsole = (hosts: DatabaseHosts, host: Name, command: string): Promise<string> =>
+  hosts.say(
+    host,
+    `cd /; runuser -u postgres -- psql -XAx -p 6432 -U pgbouncer pgbouncer -c '${command}'`,
+  );
