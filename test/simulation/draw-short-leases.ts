@@ -22,7 +22,7 @@ export function drawShortLeasePlan(seed: number): Plan {
   const random = stream(seed, 'short leases');
   const plan =
     seed % 4 === 0 ? drawDatabasePlan(random.nextU32()) : drawPlan(random.nextU32(), shape);
-  const factor = pick(random, [2, 3, 5]);
+  const factor = plan.isRoutine === true && plan.hasDatabase === true ? 2 : pick(random, [2, 3, 5]);
   const shortened = <T extends TicketValues>(values: T): T =>
     values.expireMs > 300_000
       ? { ...values, shortLeaseMs: undefined }
@@ -48,10 +48,18 @@ export function drawShortLeasePlan(seed: number): Plan {
       plan.hosts.every(({ stopMs }) => stopMs < routineMs);
     return { kind: 'restart', atMs, host, forMs: isLonger ? Math.max(forMs, routineMs) : forMs };
   };
+  // One routine operation begins when the last one has ended, and a change of members takes `expire`.
+  const pace = plan.isRoutine === true && plan.hasDatabase !== true ? factor : 1;
+  const paced = (item: PlanItem): PlanItem => ({
+    ...item,
+    atMs: pace * item.atMs,
+    ...(item.kind === 'reboot' ? { forMs: pace * item.forMs } : {}),
+  });
   return {
     ...plan,
     tickets,
-    items: plan.items.map(changed),
-    endsAtMs: plan.endsAtMs + Math.max(...tickets.map(healingMs)),
+    items: plan.items.map(changed).map(paced),
+    faultsUntilMs: pace * plan.faultsUntilMs,
+    endsAtMs: pace * plan.endsAtMs + Math.max(...tickets.map(healingMs)),
   };
 }

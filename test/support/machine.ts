@@ -208,6 +208,7 @@ const checks = {
     existsSync('/usr/bin/systemctl') && !existsSync('/run/systemd/system')
       ? null
       : 'needs a machine that has systemctl but was not booted with systemd',
+  pgbouncer: () => needPrograms(['pgbouncer'], 'install pgbouncer'),
   patroni: () => needPrograms(['patroni', 'etcd'], 'install patroni, python3-etcd and etcd-server'),
   clients: () =>
     needPrograms(['haproxy', 'named', 'nsupdate'], 'install haproxy, bind9 and bind9-dnsutils'),

@@ -11,14 +11,19 @@ import {
   KeeperRequest,
   type ComingMove,
 } from '../../ring/member/keeper-requests.ts';
-import type { TicketSlot } from '../../ring/member/model.ts';
+import type { TicketSlot, Member } from '../../ring/member/model.ts';
 import type { OwnReport } from '../../ring/member/ports.ts';
 import { siteAt } from '../../ring/member/serve-extended.ts';
 import { ticketIn } from '../../ring/report/member-report.ts';
 import { recentKeeperReport } from '../../ring/report/with-keeper.ts';
 import { NO_FLOOR } from '../../ring/wire/floor.ts';
 import { isReplicaState } from '../../ring/wire/replica-states.ts';
-import type { PeerReports, PeerReportsOptions } from './peer-reports.ts';
+import {
+  type PeerReports,
+  type PeerReportsOptions,
+  type LatestReport,
+  heartbeatMs,
+} from './peer-reports.ts';
 
 export interface KeeperDesk {
   readonly serve: OwnReport['serveKeeper'];
@@ -93,18 +98,27 @@ function keepReport(
   if (before === undefined || keeperEssence(before) !== keeperEssence(report)) changes.note();
 }
 
+const LATE_MS = 500;
+
+/** With a short lease, a takeover begins before the request for the report of the lost site has timed out. */
+const isOverdue = (member: Member, latest: LatestReport | undefined): boolean =>
+  (latest?.agoMs ?? 0) > 2 * heartbeatMs(member) + LATE_MS;
+
 function viewOf(
   { member, clock }: DeskWorld,
   peers: Pick<PeerReports, 'latest'>,
   slot: TicketSlot,
-  { move, order }: Tray,
+  tray: Tray,
 ): KeeperView {
   const moment = { now: clock.now(), epochMs: clock.epochMs() };
   const { floor, sole } = slot.state;
   const { config, self } = member.setup;
   const all = [...member.peers.values()];
   const copies = copiesDocument(member, slot, moment);
-  const sites = copies.sites.map(({ address }) => {
+  // Otherwise a quick failover back would prepare the same move again.
+  if (copies.holder === tray.move?.value.to) delete tray.move;
+  const { move, order } = tray;
+  const sites = copies.sites.map(({ address, isAnswering }) => {
     const peer = all.find((one) => one.member.address.text === address);
     const latest = peer && peers.latest(peer, moment.epochMs);
     const summary =
@@ -114,6 +128,7 @@ function viewOf(
     return {
       isRemoved: !config.members.some((one) => one.address.text === address),
       isTooOld: peer?.ignoresFloors === true,
+      isOverdue: copies.token !== null && !isAnswering && isOverdue(member, latest),
       ...(summary?.note === undefined ? {} : { note: summary.note }),
     };
   });

@@ -12,13 +12,17 @@ const PAUSE_FACTOR = 9;
 /**
  * Returns the trigger. Triggers during a run, or during the pause after it, share the next run. The pause is nine times as
  * long as the run, but ends `periodMs` after its start at the latest. A run that fails counts like any other.
+ * After a quiet time, pauses of `creditMs` in total are skipped.
  */
 export function paced(
   { clock, defer }: Timers,
   periodMs: number,
   job: () => Promise<unknown>,
+  creditMs = 0,
 ): () => void {
   let [isBusy, isWanted] = [false, false];
+  /** When the pauses for all runs so far would have ended. */
+  let paidAtMs = -Infinity;
   const run = (): void => {
     isBusy = isWanted;
     if (!isWanted) return;
@@ -26,7 +30,9 @@ export function paced(
     const startedAt = clock.now();
     const pause = (): void => {
       const tookMs = clock.now() - startedAt;
-      defer(Math.max(PAUSE_MS_MIN, Math.min(PAUSE_FACTOR * tookMs, periodMs - tookMs)), run);
+      const pauseMs = Math.max(PAUSE_MS_MIN, Math.min(PAUSE_FACTOR * tookMs, periodMs - tookMs));
+      paidAtMs = Math.max(paidAtMs, startedAt) + tookMs + pauseMs;
+      defer(Math.max(0, paidAtMs - creditMs - clock.now()), run);
     };
     job().then(pause, pause);
   };

@@ -15,16 +15,23 @@ export type ReportText = (historyFrom: number | null) => string;
 
 /** An expensive report is made at most five times a second, however many members request one. */
 const PERIOD_MS = 200;
+/** A move needs several reports in a row, while the service is down. */
+const BURST_MS = 400;
 
 export function reportQueue(timing: Timers): ReportQueue {
   let make: (() => Promise<ReportText>) | null = null;
   let desk: OwnReport['serveKeeper'] | undefined;
   const waiting: ((text: ReportText | null) => void)[] = [];
-  const serve = paced(timing, PERIOD_MS, async () => {
-    const served = waiting.splice(0);
-    const text = (await make?.().catch(() => null)) ?? null;
-    for (const done of served) done(text);
-  });
+  const serve = paced(
+    timing,
+    PERIOD_MS,
+    async () => {
+      const served = waiting.splice(0);
+      const text = (await make?.().catch(() => null)) ?? null;
+      for (const done of served) done(text);
+    },
+    BURST_MS,
+  );
   return {
     open: (maker, serveKeeper) => {
       [make, desk] = [maker, serveKeeper];

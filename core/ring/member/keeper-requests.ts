@@ -35,6 +35,8 @@ export const KeeperView = Type.Object({
     Type.Object({
       isRemoved: Type.Boolean(),
       isTooOld: Type.Boolean(),
+      /** Its note is no sign of life any more. */
+      isOverdue: Type.Optional(Type.Boolean()),
       note: Type.Optional(sealedText),
     }),
   ),

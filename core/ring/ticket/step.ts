@@ -167,7 +167,8 @@ function onHandover(turn: Turn, message: PeerMessage): void {
 function dispatch(turn: Turn, message: PeerMessage): void {
   switch (message.command) {
     case 'status':
-      return isExitNotice(message) ? takeLongLease(turn) : onStatus(turn, message);
+      if (isExitNotice(message)) takeLongLease(turn);
+      return onStatus(turn, message);
     case 'my-index':
       return onMyIndex(turn, message);
     case 'req-vote':

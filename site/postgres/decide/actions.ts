@@ -58,7 +58,7 @@ export type KeeperAction =
       readonly hosts: readonly string[];
       readonly slot: string | null;
     }
-  | { readonly kind: 'checkpoint'; readonly purpose: string }
+  | { kind: 'checkpoint'; readonly purpose: string; readonly switchesWal?: true }
   | { readonly kind: 'hurry-replay' }
   | { readonly kind: 'create-slot' | 'drop-slot'; readonly name: string }
   | { readonly kind: 'set-aside'; readonly name: string }

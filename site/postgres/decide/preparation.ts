@@ -46,7 +46,9 @@ function prepareHome(round: KeeperRound, { id }: ComingMove, target: Site): Prog
   if (round.poolers?.pause?.purpose === id) return holdClients(round, id);
   if (warnings.some(({ code }) => code === 'archive-failing'))
     return { state: 'failed', text: 'cannot archive its WAL' };
-  if (!hasCheckpoint(round, id)) return busy('writes a checkpoint');
+  // Commits will wait until this site has fetched the last segment again, from its beginning. A server that archives
+  // begins a new segment at its shutdown anyway.
+  if (!hasCheckpoint(round, id, archive === null)) return busy('writes a checkpoint');
   if (archive !== null) {
     if (memory.archiveGoal?.move !== id) memory.archiveGoal = { move: id, lsn: archive.presentLsn };
     if (archive.nextLsn < memory.archiveGoal.lsn)

@@ -40,12 +40,12 @@ export function ringRecordOf(
 ): RingRecord | null {
   const { copies, floor } = view;
   const sites = copies.sites.map(({ address, isBehind, isAnswering, isSelf }, index): Site => {
-    const { isRemoved = false, isTooOld = true, note } = view.sites[index] ?? {};
+    const { isRemoved = false, isTooOld = true, isOverdue = false, note } = view.sites[index] ?? {};
     return {
       address,
       slot: slotName(address),
       isBehind,
-      isAlive: isAnswering || note !== undefined,
+      isAlive: isAnswering || (note !== undefined && !isOverdue),
       isRemoved,
       isTooOld,
       note: note === undefined || isSelf ? null : open(note),

@@ -72,9 +72,9 @@ export function noteStandby(
 }
 
 /** Starts a checkpoint for that purpose, unless one has ended. True: it has. */
-export function hasCheckpoint(round: KeeperRound, purpose: string): boolean {
+export function hasCheckpoint(round: KeeperRound, purpose: string, switchesWal = false): boolean {
   if (round.memory.checkpoints.includes(purpose)) return true;
-  begin(round, { kind: 'checkpoint', purpose });
+  begin(round, { kind: 'checkpoint', purpose, ...(switchesWal ? { switchesWal } : {}) });
   return false;
 }
 

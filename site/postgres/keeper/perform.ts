@@ -160,7 +160,10 @@ async function maintain(
     });
   else if (action.kind === 'hurry-replay') await session.connection()?.run(HURRY);
   else if (action.kind === 'checkpoint')
-    await withConnection(resource, ({ run }) => run('checkpoint'));
+    await withConnection(resource, async ({ run }) => {
+      await run('checkpoint');
+      if (action.switchesWal === true) await run('select pg_switch_wal()');
+    });
   else if (action.kind === 'create-slot')
     await withConnection(resource, (connection) => createSlot(connection, action.name));
   else if (action.kind === 'drop-slot') await dropSlot(resource, action.name, true);

@@ -12,6 +12,7 @@ import {
   STANDBY_SIGNAL,
   waitFor,
   walFolder,
+  processesTitled,
 } from '../../../core/host/postgres/server.ts';
 import type { KeeperAction } from '../decide/actions.ts';
 import type { Data } from '../decide/facts.ts';
@@ -20,7 +21,7 @@ import { setArchiveStatus, type Archive } from './archive.ts';
 import { isStartedWithSlot, noteOwnTimeline, waitingSettings } from './start-server.ts';
 import { historyFile, isHistory, segmentsIn, timelineOf, walFiles } from './wal-files.ts';
 
-const SIGNAL_EVERY_MS = 200;
+const SIGNAL_EVERY_MS = 15;
 
 export async function promoteServer(
   { server, commands }: Archive,
@@ -68,9 +69,12 @@ export async function promoteServer(
   const isOver = (): boolean =>
     !isRunning() ||
     (!hasFile(server, STANDBY_SIGNAL) && readControl(server).state === 'in production');
-  // A server that has only just started may miss the signal.
-  do signal(pid, 'SIGUSR1');
-  while (!(await waitFor(isOver, SIGNAL_EVERY_MS, 10)));
+  // A server that has only just started may miss the signal. After the request, the recovery may sleep once more for
+  // `wal_retrieve_retry_interval`, and only a signal to its own process ends that.
+  do {
+    signal(pid, 'SIGUSR1');
+    for (const startup of processesTitled(server, /: startup/)) signal(startup, 'SIGHUP');
+  } while (!(await waitFor(isOver, SIGNAL_EVERY_MS, 5)));
   // The next step decides about a server that has ended, which may only need higher limits.
   if (isRunning() && !hasFile(server, `pg_wal/${historyFile(timeline)}`))
     throw new PostgresFailure(`the server was not promoted to timeline ${String(timeline)}`);

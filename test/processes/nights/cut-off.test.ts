@@ -7,7 +7,7 @@ import { runClient, startMember, stateDirectoryOf, type Member } from '../../lab
 import { findFaketime } from '../../support/machine.ts';
 import { describeWith, distDirectory } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { slowStopsWarning } from './slow-stops.ts';
+import { shortLease } from './short-lease.ts';
 import { askSurfacesAt, expectTold } from './surfaces.ts';
 
 const TICKET = 't';
@@ -26,7 +26,7 @@ const configuration = [
   `site = ${String(site2)}`,
   `arbitrator = ${String(arbitrator)}`,
   `ticket = "${TICKET}"`,
-  ...slowStopsWarning,
+  ...shortLease,
   '',
 ].join('\n');
 

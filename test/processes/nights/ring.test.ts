@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { describeWith, distDirectory } from '../../support/requirements.ts';
 import { runCommand } from '../../support/run-command.ts';
-import { slowStopsWarning } from './slow-stops.ts';
+import { shortLease } from './short-lease.ts';
 import { askSurfaces, expectTold, untilVerdict } from './surfaces.ts';
 import { hasMemory, makeRing, TICKET, type MemberProcess, type Ring } from '../member-process.ts';
 import { ask, finalResult, grantOf } from '../raw-client.ts';
@@ -32,7 +32,7 @@ describeWith(['linux', 'geobooth-build'], 'nights of a ring', () => {
       name: 'nights-ring',
       network: '127.0.231',
       key: 'a shared secret of the ring',
-      ticket: slowStopsWarning,
+      ticket: shortLease,
     });
     const agent = `#!/bin/sh\necho "$CRM_alert_kind $CRM_alert_node $CRM_alert_task" >> '${place('told')}'\n`;
     writeFileSync(place('tell'), agent);

@@ -6,7 +6,7 @@ import type { Scenario } from './scenario.ts';
 const witness: HostPlan = { ...host('C', 'arbitrator'), isWitness: true };
 const hosts = [host('A', 'site'), host('B', 'site'), witness];
 const LONG_MS = 4 * LEASE_MS;
-const slowStopsWarning = { expireMs: 6000, timeoutMs: 300, renewalMs: 3000 };
+const shortLease = { expireMs: 6000, timeoutMs: 300, renewalMs: 3000 };
 
 const kill = (name: string, atMs: number, forMs: number): PlanItem => ({
   atMs,
@@ -66,7 +66,7 @@ export const witnessScenarios: readonly Scenario[] = [
       'Then the holder is cut off. The promise counts from the answer to that read.',
     plan: planOf({
       hosts,
-      ticket: slowStopsWarning,
+      ticket: shortLease,
       faultsUntilMs: 30_000,
       items: [
         grant('A'),

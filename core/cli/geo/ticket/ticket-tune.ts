@@ -19,13 +19,13 @@ import {
   haveSameTimes,
 } from '../../../ring/readiness/tuning.ts';
 import { ticketIn } from '../../../ring/report/member-report.ts';
-import { readiness } from '../../../ring/view/explain.ts';
 import { freeAfterMs } from '../../../ring/view/watchdog-fit.ts';
 import { USUAL_TIMEOUT_MS } from '../../../ring/witness/pace.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { ringWords, printJson, type Terminal, tellErrors, tell } from '../../terminal/terminal.ts';
 import { ownKnowledge } from '../cib/ring-knowledge.ts';
 import { activateFile } from '../config/activate-file.ts';
+import { ringReadiness } from '../fetch/ring-from-http.ts';
 import { measureRing, runsBooth } from './measure-ring.ts';
 import { tuningDocument, tuningText, bestSeconds } from './tuning-text.ts';
 
@@ -206,10 +206,10 @@ const ASK_EVERY_MS = 500;
 /** Promises never shorten, so the new time holds only when those for the previous lease have ended. */
 async function awaitEffect({ call, terminal, ticket }: Tuning, wantedMs: number): Promise<void> {
   const surplusMs = async (): Promise<number> => {
-    const knowledge = await ownKnowledge(call.here);
-    const found =
-      knowledge &&
-      readiness(knowledge).tickets.find((one) => one.ticket === ticket.name && one.holder !== null);
+    const ring = await ringReadiness(call);
+    const found = (ring.ok ? ring.value.tickets : []).find(
+      (one) => one.ticket === ticket.name && one.holder !== null,
+    );
     return (found?.failover?.withinMs ?? 0) - wantedMs;
   };
   let leftMs = await surplusMs();

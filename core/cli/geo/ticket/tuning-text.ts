@@ -83,7 +83,7 @@ export function tuningText(document: TuningDocument): string {
         .map((pair) => pair.join('='))
         .join(' '),
     ],
-    ['Best offer', `${secondsText(best.failoverMs)}, because ${best.cause}`],
+    ['Fastest', `${secondsText(best.failoverMs)}, because ${best.cause}`],
   ];
   return rows.map(([name = '', text = '']) => `${name.padEnd(12)}${text}\n`).join('');
 }
