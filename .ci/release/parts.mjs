@@ -18,6 +18,7 @@ function newSeeds() {
     npmRun('sim', '--seeds', '200', ...options),
     npmRun('sim', '--seeds', '60', '--theme', 'witness', ...options),
     npmRun('sim', '--seeds', '100', '--theme', 'postgres', ...options),
+    npmRun('sim', '--seeds', '150', '--theme', 'short-leases', ...options),
     npmRun('fuzz', '--seconds', '30', '--seed', seed),
     // Some of these files also have tests that need system packages, which `.ci/run` requires.
     ['env', 'GEOBOOTH_REQUIRE_ALL=', `GEOBOOTH_PROPERTY_SEED=${seed}`, ...vitest(...properties)],
@@ -51,7 +52,14 @@ const production = Object.entries({
 export const parts = [
   { name: 'new-seeds', installs: [], commands: newSeeds },
   { name: 'mutants', installs: [], commands: () => [npmRun('sim:mutants')] },
-  { name: 'explore', installs: [], commands: () => [npmRun('explore', '--faults', '3')] },
+  {
+    name: 'explore',
+    installs: [],
+    commands: () => [
+      npmRun('explore', '--faults', '3'),
+      npmRun('explore', '--faults', '3', '--short-lease'),
+    ],
+  },
   ...Object.keys(tiers.release).flatMap((name) =>
     name === 'production' ? production : suite(name),
   ),

@@ -6,6 +6,8 @@ import { systemdService } from '../host/systemd-notify.ts';
 import { installShutdown, processSignals, runSteps, type ShutdownStep } from '../host/shutdown.ts';
 import { daemonEvents } from './daemon-events.ts';
 import { logStart, logTickets } from './daemon-log.ts';
+import { limitHeapGrowth } from './process/heap.ts';
+import { raisePriorityFor } from './process/priority.ts';
 import { heedHangUps } from './process/sighup.ts';
 import { leaveStep } from './process/leave-host.ts';
 import {
@@ -24,6 +26,8 @@ export async function serve(
   { report, standIn }: Origin,
 ): Promise<number> {
   showAsDaemon(lineOf(settings));
+  limitHeapGrowth();
+  void raisePriorityFor(settings);
   const events = daemonEvents(settings, report !== null);
   const { log } = events;
   const messages = standIn?.messages ?? null;

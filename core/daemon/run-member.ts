@@ -33,7 +33,6 @@ import { bootEntry, ticketEntries, ticketEntry } from '../ring/member/journal-en
 import { reloadObstacles, type NewConfiguration } from '../ring/member/reload.ts';
 import {
   nextAlarm,
-  noteStops,
   noteYielded,
   onAlarm,
   startMember,
@@ -42,6 +41,7 @@ import {
 import { runInfo } from '../ring/member/advertised-state.ts';
 import { awaitLongLeases } from './before-exit.ts';
 import { isNoteworthy, changeNotices, type ChangeNotices } from './change-notices.ts';
+import { followPorts } from './follow-ports.ts';
 import {
   answerClient,
   answerWithReport,
@@ -135,7 +135,11 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
   loop.capacity.tell();
   react(loop, (moment) => startMember(member, moment, recollection));
   loop.witnesses.start();
-  followPorts(loop);
+  const inputs: Pick<RunningLoop, 'member' | 'react'> = {
+    member,
+    react: (input) => react(loop, input),
+  };
+  followPorts(ports, inputs, loop.changes);
   return {
     member,
     changes: loop.changes,
@@ -160,44 +164,13 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
     },
     snapshot: () => [ownEntry(loop), ...ticketEntries(member)],
     prepareExit: (done) =>
-      awaitLongLeases(
-        {
-          member,
-          defer: options.defer,
-          now: () => ports.clock.now(),
-          react: (input) => react(loop, input),
-        },
-        done,
-      ),
+      awaitLongLeases({ ...inputs, defer: options.defer, now: () => ports.clock.now() }, done),
     stop: () => {
       loop.isStopped = true;
       loop.witnesses.stop();
       ports.clock.setAlarm(null, () => undefined);
     },
   };
-}
-
-function followPorts(loop: Loop): void {
-  const {
-    member,
-    changes,
-    options: { ports },
-  } = loop;
-  ports.cluster?.onGivingUp?.((tickets, reason) => {
-    react(loop, (moment) =>
-      tickets.flatMap((ticket) => stepTicket(member, moment, ticket, { kind: 'give-up', reason })),
-    );
-  });
-  ports.cluster?.onStops?.((ticket, stops) => {
-    react(loop, (moment) => noteStops(member, moment, ticket, stops));
-    changes.note();
-  });
-  ports.cluster?.onChange?.(() => changes.note());
-  ports.onFitness?.((unfit) => {
-    member.unfit = unfit;
-    react(loop, () => []);
-    changes.note();
-  });
 }
 
 /** Handles one input: first all overdue alarms (R6), then the input itself. */

@@ -88,13 +88,7 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   closeLater('member', close, MEMBER_STEP_MS);
   farewell = () => announceStop(running.member, memberDial(running.member, clock));
   requests.passTo(running, history);
-  const followers = [
-    follow,
-    events.follow,
-    (next: DaemonSettings) => keepAddresses(next, log),
-    (next: DaemonSettings) => raisePriorityFor(next.config),
-  ];
-  void raisePriorityFor(settings.config);
+  const followers = [follow, events.follow, raisePriorityFor, keepAddressesIn(log)];
   const onChange = (next: DaemonSettings): void => followers.forEach((heed) => void heed(next));
   const remembered = keepAddresses(settings, log);
   const reloads = reloading(settings, { running, clock, log, onChange });
@@ -153,3 +147,8 @@ const partsOf = ({
   yieldTickets,
   changes,
 });
+
+const keepAddressesIn =
+  (log: Log) =>
+  (next: DaemonSettings): unknown =>
+    keepAddresses(next, log);

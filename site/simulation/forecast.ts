@@ -7,6 +7,7 @@ import type { MemberId } from '../../core/base/address.ts';
 import { seededRandom } from '../../core/base/random.ts';
 import type { RingConfig, TicketConfig } from '../../core/ring/config/model.ts';
 import { missingTime } from '../../core/ring/report/missing-time.ts';
+import { shortestLeaseMs } from '../../core/ring/ticket/lease-times.ts';
 import type { Fault } from './plan.ts';
 import { openStage, UNTIL_LIFTED, type Stage } from './stage.ts';
 
@@ -104,7 +105,7 @@ const PHASES = [0, 0.3, 0.6, 0.9];
 const BRIDGED_STEPS = 6;
 
 async function bridgedMs(request: ForecastRequest): Promise<number> {
-  let [survived, failed] = [0, request.ticket.expireMs];
+  let [survived, failed] = [0, shortestLeaseMs(request.ticket)];
   for (let step = 0; step < BRIDGED_STEPS; step += 1) {
     const spanMs = (survived + failed) / 2;
     if (await survives(request, spanMs)) survived = spanMs;
@@ -137,6 +138,7 @@ export function quickTicket(ticket: TicketConfig, stopMs: number): TicketConfig 
   const withExpire = (expireMs: number): TicketConfig => ({
     ...ticket,
     expireMs,
+    shortLeaseMs: undefined,
     timeoutMs: Math.min(ticket.timeoutMs, quick.timeoutMs),
     retries: Math.min(ticket.retries, quick.retries),
     renewalMs: Math.floor(expireMs / 2),

@@ -19,6 +19,7 @@ import { withMembers, withTicket, withValues } from './plan-config.ts';
 import { HOLDER, OTHERS, type Fault } from './plan.ts';
 import { shutDown } from './shut-down.ts';
 import { strikeWitness } from './strike-witness.ts';
+import { takeDown, endProcess } from './take-down.ts';
 
 const REPAIR_EVERY_MS = 30_000;
 
@@ -47,9 +48,8 @@ function strikeHost(ring: Ring, host: Host, fault: HostFault): () => void {
     case 'suspend':
       return suspend(ring, host, fault.behindMs);
     case 'restart':
-      return exitAsPlanned(ring, host);
     case 'kill':
-      return takeDown(ring, host, { tornRate: fault.tornRate, why: 'killed' });
+      return endProcess(ring, host, fault);
     case 'reboot':
     case 'power-loss':
     case 'forget':
@@ -223,33 +223,6 @@ function suspend(ring: Ring, host: Host, behindMs: number): () => void {
     goOn();
     startDaemon(ring, host);
   };
-}
-
-function takeDown(
-  ring: Ring,
-  host: Host,
-  end: { readonly tornRate: number; readonly why: string },
-): () => void {
-  host.downs += 1;
-  endDaemon(ring, host, end.tornRate, end.why);
-  return () => {
-    host.downs -= 1;
-    startDaemon(ring, host);
-  };
-}
-
-function exitAsPlanned(ring: Ring, host: Host): () => void {
-  let isOver = false;
-  let start = (): void => {
-    isOver = true;
-  };
-  hand(ring, host, (running) =>
-    running.prepareExit(() => {
-      start = takeDown(ring, host, { tornRate: 1, why: 'stopped' });
-      if (isOver) start();
-    }),
-  );
-  return () => start();
 }
 
 function runTwice(ring: Ring, fault: Extract<HostFault, { kind: 'copy' }>): () => void {

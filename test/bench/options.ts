@@ -19,7 +19,7 @@ it in the same run. Judges nothing: a slow machine gives slow numbers.
 
 Options:
   --only NAME,...  only these parts: ${partNames.join(', ')}
-  --quick          fewer and shorter measurements, at most 12 min instead of 40
+  --quick          fewer and shorter measurements, about 15 min instead of 100
   --output-format text|json
                    json: one JSON object on standard output
   -h, --help       this help

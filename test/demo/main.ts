@@ -6,6 +6,7 @@ import { logTails, openMembers, type Members } from './members.ts';
 import { openNarrator, seconds, silentNarrator, stageOf, type Narrator } from './narrator.ts';
 import { readOptions, usage, type DemoOptions } from './options.ts';
 import { watchPages, type PageWatch } from './page-watch.ts';
+import { showPostgres } from './postgres.ts';
 import { howToTalk, introduction } from './prose.ts';
 import { pageUrl, ticket, type DemoRing } from './plan.ts';
 import { prepareRing } from './ring.ts';
@@ -38,6 +39,7 @@ async function main(argv: readonly string[]): Promise<number> {
   const options = readOptions(argv);
   if (options === 'help') return write(process.stdout, usage, 0);
   if ('wrong' in options) return write(process.stderr, `error: ${options.wrong}\n\n${usage}`, 1);
+  if (options.isPostgres) return postgresDemo(options);
   const run: Run = {
     narrator: narratorFor(options),
     results: [],
@@ -54,6 +56,21 @@ async function main(argv: readonly string[]): Promise<number> {
   const logs = await takeDown(run, failure).catch(reasonOf);
   run.narrator.close();
   return conclude(run, { options, failure, logs });
+}
+
+async function postgresDemo({ outputFormat }: DemoOptions): Promise<number> {
+  const stage = outputFormat === 'text' ? process.stdout : process.stderr;
+  const measured = await showPostgres((line) => stage.write(`${line}\n`), interruption()).catch(
+    reasonOf,
+  );
+  if (measured === null) return EXIT_INTERRUPTED;
+  const result =
+    typeof measured === 'string'
+      ? { ok: false, failure: measured }
+      : { ok: true, failure: null, measured };
+  if (outputFormat === 'json')
+    await write(process.stdout, `${JSON.stringify(result, null, 2)}\n`, 0);
+  return result.failure === null ? 0 : write(process.stderr, `error: ${result.failure}\n`, 1);
 }
 
 /** Runs all steps, unless a signal interrupts them. */

@@ -5,13 +5,14 @@ import { outputFormatOf, type OutputFormat } from '../support/output-format.ts';
 export interface DemoOptions {
   /** Keeps the ring running after the last step, until Ctrl-C. */
   readonly staysUp: boolean;
+  readonly isPostgres: boolean;
   readonly outputFormat: OutputFormat;
 }
 
 export const usage = `\
 Usage:
   npm run demo
-  npm run demo -- [--once | --stay] [--output-format text|json]
+  npm run demo -- [--once | --stay | --postgres] [--output-format text|json]
 
 Shows a failover with two sites and an arbitrator on this machine. A web page
 runs at the site that holds a ticket: site 1 gets the ticket and is killed,
@@ -21,6 +22,8 @@ Options:
   --once         stop everything after the last step [default]
   --stay         keep the ring running after the last step, and print commands
                  to try; Ctrl-C stops it
+  --postgres     show a database instead: a client writes through a move and a
+                 power cut; needs root and Debian's postgresql
   --output-format text|json
                  json: print one JSON object with all steps and measured times
   -h, --help     print this help
@@ -42,6 +45,7 @@ export function readOptions(argv: readonly string[]): DemoOptions | 'help' | { w
       args: [...argv],
       options: {
         once: { type: 'boolean', default: false },
+        postgres: { type: 'boolean', default: false },
         stay: { type: 'boolean', default: false },
         'output-format': { type: 'string', default: 'text' },
         help: { type: 'boolean', short: 'h', default: false },
@@ -50,7 +54,9 @@ export function readOptions(argv: readonly string[]): DemoOptions | 'help' | { w
     if (values.help) return 'help';
     const outputFormat = outputFormatOf(values['output-format']);
     if (values.once && values.stay) return { wrong: 'use either --once or --stay, not both' };
-    return { staysUp: values.stay, outputFormat };
+    if (values.postgres && values.stay)
+      return { wrong: '--postgres always stops after its last step; leave out --stay' };
+    return { staysUp: values.stay, isPostgres: values.postgres, outputFormat };
   } catch (thrown) {
     return { wrong: thrown instanceof Error ? thrown.message : String(thrown) };
   }

@@ -3,12 +3,12 @@ import { execFile } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { promisify } from 'node:util';
-import type { RingConfig } from '../../ring/config/model.ts';
+import type { DaemonSettings } from '../settings.ts';
 
 const CHRT_MS = 5000;
 
 /** Without root or without util-linux nothing changes, and `lease-tight` shows whether that matters. */
-export async function raisePriorityFor({ tickets }: RingConfig): Promise<void> {
+export async function raisePriorityFor({ config: { tickets } }: DaemonSettings): Promise<void> {
   if (tickets.every(({ shortLeaseMs }) => shortLeaseMs === undefined)) return;
   try {
     // Otherwise the resources would inherit the priority, and compete with the daemon again.

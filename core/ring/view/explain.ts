@@ -18,7 +18,12 @@ import {
 import { pauseText, waitAt } from './gate-text.ts';
 import type { Standing, Trouble } from '../report/named-state.ts';
 import { otherCopies, type CopyFacts } from '../readiness/copies.ts';
-import { failoverOutlook, PAUSED, votesWithoutReport } from '../readiness/failover-outlook.ts';
+import {
+  failoverOutlook,
+  PAUSED,
+  votesWithoutReport,
+  type OutlookFacts,
+} from '../readiness/failover-outlook.ts';
 import { FENCED } from './leftovers.ts';
 import { levelOf } from './level.ts';
 import { distinctNames, type MemberNames } from './member-names.ts';
@@ -228,8 +233,7 @@ function ticketState(
   const facts = { ticket, ring, holder, config };
   const standby = sitesThatCanRun(facts).map(({ address }) => address);
   const failover = failoverOutlook(facts);
-  const hasQuorum = ring.spare >= 0;
-  const standing = standingOf(ticket, holder, ring);
+  const [hasQuorum, standing] = [ring.spare >= 0, standingOf(ticket, holder, ring)];
   const findings = ticketFindings(facts, standing, standby);
   const stopping = findings.flatMap(({ code, member }) =>
     code === 'still-stopping' ? (member ?? []) : [],
@@ -254,6 +258,7 @@ function ticketState(
     failover,
     ...copiesOf(facts),
     ...databasesOf(facts),
+    ...headroomOf(facts),
     holder: ticket.leader,
     ...(ticket.withoutQuorum === undefined ? {} : { withoutQuorum: ticket.withoutQuorum }),
     summary: isSpecial
@@ -371,4 +376,9 @@ const unknownSince = (standing: Standing, { cutOff }: RingState) =>
 function copiesOf(facts: CopyFacts): Pick<Readiness['tickets'][number], 'copies'> {
   const copies = otherCopies(facts);
   return copies.length === 0 ? {} : { copies };
+}
+
+function headroomOf({ holder, config }: OutlookFacts): { readonly headroomMs?: number } {
+  const { headroomMs } = ticketIn(holder?.report, config.name) ?? {};
+  return config.shortLeaseMs === undefined || headroomMs === undefined ? {} : { headroomMs };
 }

@@ -4,6 +4,7 @@ import type { Static } from 'typebox';
 import { FailoverOutlook } from '../readiness/outlook-document.ts';
 import { copiesField } from '../report/copy-report.ts';
 import { ClockDocument } from '../report/heard-reports.ts';
+import { leaseFields } from '../report/lease-report.ts';
 import { withoutQuorumField } from '../report/leaseless-report.ts';
 import { Capacity, buildCommit } from '../report/member-report.ts';
 import { namesIn, standings, troubles, type Trouble } from '../report/named-state.ts';
@@ -164,6 +165,7 @@ const about = {
   verdict: Type.Optional(Verdict),
   level: Type.Optional(Type.Enum(namesIn(levels))),
   failover: Type.Optional(FailoverOutlook),
+  headroomMs: leaseFields.headroomMs,
   copies: copiesField,
   databases: Type.Optional(
     Type.Array(SiteDatabase, {

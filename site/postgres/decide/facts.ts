@@ -1,6 +1,6 @@
 /** Everything that a keeper observes before it decides. The ring's record and the outcomes are older than all the rest. */
 import type { Configuration, KeeperOrder, Wal } from '../../../core/api/postgres-notes.ts';
-import { PoolerRecord } from '../../../core/api/postgres-poolers.ts';
+import type { PoolerRecord } from '../../../core/api/postgres-poolers.ts';
 import type { Following, Outcome, Waiting } from './actions.ts';
 import type { RingRecord } from './ring-record.ts';
 import type { Branch } from './wal.ts';

@@ -22,9 +22,7 @@ function restartServer(round: KeeperRound, order: NonNullable<KeeperMemory['orde
   const { memory } = round;
   const { id, hasStopped = false } = order;
   if (memory.failure !== null) return endOrder(round, { failure: memory.failure });
-  const isHolding =
-    round.poolers?.pause?.purpose === id && (!hasStopped || memory.running.main?.kind === 'stop');
-  if (isHolding) round.holdFor = id;
+  if (isStillHolding(round, id, hasStopped)) round.holdFor = id;
   if (memory.running.main !== undefined) return;
   if (hasStopped) return isOpenAgain(round) ? endOrder(round, {}) : undefined;
   if (hasCheckpoint(round, id) && mayStop(round, id) && begin(round, { kind: 'stop' }))
@@ -36,6 +34,14 @@ function restartServer(round: KeeperRound, order: NonNullable<KeeperMemory['orde
 /** The standby has written its checkpoint, and asks the primary to stop waiting for it. */
 export const isAboutToStop = ({ memory: { order, checkpoints } }: KeeperRound): boolean =>
   order?.task.kind === 'restart' && order.hasStopped !== true && checkpoints.includes(order.id);
+
+/** The server looks open for a moment after its stop has begun, which must not end the pause. */
+const isStillHolding = (
+  { poolers, memory }: KeeperRound,
+  id: string,
+  hasStopped: boolean,
+): boolean =>
+  poolers?.pause?.purpose === id && (!hasStopped || memory.running.main?.kind === 'stop');
 
 const isOpenAgain = ({ server, intent, inspection }: KeeperRound): boolean =>
   server?.isOpen === true && server.role === intent && inspection !== null;

@@ -4,13 +4,8 @@
  * A pause never expires in PgBouncer. So the primary records it first, and no pooler is paused before every keeper that
  * reports has stored that record. Whichever keeper survives can then resume the poolers.
  */
-import {
-  PoolerPause,
-  poolerName,
-  Pooler,
-  isLoopbackHost,
-  PoolerRecord,
-} from '../../../core/api/postgres-poolers.ts';
+import type { PoolerPause, Pooler, PoolerRecord } from '../../../core/api/postgres-poolers.ts';
+import { poolerName, isLoopbackHost } from '../../../core/api/postgres-poolers.ts';
 import { secondsText } from '../../../core/base/span.ts';
 import type { RingRecord } from './ring-record.ts';
 import type { KeeperRound } from './round.ts';

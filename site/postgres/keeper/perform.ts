@@ -1,8 +1,8 @@
 /** Carries out the actions of a step. Each throws the reason of a failure. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { KeeperTask } from '../../../core/api/postgres-notes.ts';
-import { Pooler } from '../../../core/api/postgres-poolers.ts';
+import type { KeeperTask } from '../../../core/api/postgres-notes.ts';
+import type { Pooler } from '../../../core/api/postgres-poolers.ts';
 import {
   configurationFiles,
   errorInConfiguration,

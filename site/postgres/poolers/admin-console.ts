@@ -1,6 +1,6 @@
 /** Talks to the console of one PgBouncer. */
 import { Client, DatabaseError } from 'pg';
-import { Pooler } from '../../../core/api/postgres-poolers.ts';
+import type { Pooler } from '../../../core/api/postgres-poolers.ts';
 import { PostgresFailure } from '../../../core/host/postgres/server.ts';
 import { preferringTls } from '../keeper/connection.ts';
 import { orNullAfter } from '../keeper/session.ts';

@@ -1,5 +1,6 @@
 /** Pauses, redirects and resumes one PgBouncer. Each function throws the reason of a failure. */
-import { Pooler, isLoopbackHost } from '../../../core/api/postgres-poolers.ts';
+import type { Pooler } from '../../../core/api/postgres-poolers.ts';
+import { isLoopbackHost } from '../../../core/api/postgres-poolers.ts';
 import { withPort } from '../../../core/base/address.ts';
 import { reasonOf } from '../../../core/host/postgres/owner.ts';
 import { PostgresFailure } from '../../../core/host/postgres/server.ts';

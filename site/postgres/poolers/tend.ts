@@ -1,12 +1,8 @@
 /** Carries out what `decide/poolers.ts` wants. Each pooler has its own connection, so that a silent one delays no other. */
 import { isDeepStrictEqual } from 'node:util';
-import { KeeperTask } from '../../../core/api/postgres-notes.ts';
-import {
-  PoolerPause,
-  POOLERS_MAX,
-  poolerName,
-  Pooler,
-} from '../../../core/api/postgres-poolers.ts';
+import type { KeeperTask } from '../../../core/api/postgres-notes.ts';
+import type { PoolerPause, Pooler } from '../../../core/api/postgres-poolers.ts';
+import { POOLERS_MAX, poolerName } from '../../../core/api/postgres-poolers.ts';
 import { secondsText } from '../../../core/base/span.ts';
 import { errnoText } from '../../../core/host/errno.ts';
 import { reasonOf } from '../../../core/host/postgres/owner.ts';

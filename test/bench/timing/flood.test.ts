@@ -194,6 +194,25 @@ describeWith(['linux', 'geobooth-build'], 'a flood', () => {
       }
     }, 60_000);
 
+    test('of status requests in the name of a site leaves the memory of both sites bounded', async () => {
+      const burst = async (): Promise<number[]> => {
+        for (let count = 1; count <= 20_000; count += 1) {
+          await listener.say(ring.addressOf(1), {
+            command: 'status',
+            from: ring.idOf(2),
+            options: count,
+          });
+          if (count % 100 === 0)
+            await Promise.all([1, 2].map((member) => listener.settle(ring.addressOf(member))));
+        }
+        return members.map(({ pid }) => residentMbOf(pid));
+      };
+      const [first, , third] = [await burst(), await burst(), await burst()];
+      expect(Math.max(...third.map((mb, index) => mb - (first[index] ?? 0)))).toBeLessThan(
+        MEMORY_MARGIN_MB.datagrams,
+      );
+    }, 180_000);
+
     test(`of ${String(STREAMS)} streams changes nothing`, async () => {
       const random = seededRandom(SEED + 1);
       const before = await stateOf(ring, members);

@@ -50,6 +50,10 @@ export const postgresPage = ['Set it up', 'Rehearse a failover'].flatMap((title)
 export const operationsSection = (title: string) =>
   linesOf(sectionOf('docs/postgresql-operations.md', title), [...hostNames, 'client' as const]);
 
+export const fastFailoverPage = ['Choose the failover time', 'Hold clients with PgBouncer'].map(
+  (title) => linesOf(sectionOf('docs/fast-failover.md', title), hostNames),
+);
+
 export const lastSitePage = linesOf(sectionOf('docs/last-site.md', 'Run the service'), hostNames);
 
 export const witnessPage = linesOf(sectionOf('docs/witness.md', 'Add a witness'), hostNames);

@@ -14,6 +14,7 @@ import type { Mutant } from './mutant.ts';
 import { pacemakerMutants } from './pacemaker.ts';
 import { quorumMutants } from './quorums.ts';
 import { reloadMutants } from './reloads.ts';
+import { shortLeaseMutants } from './short-leases.ts';
 import { singleLineMutants } from './single-lines.ts';
 import { voteMutants } from './votes.ts';
 import { witnessMutants } from './witness.ts';
@@ -26,6 +27,7 @@ export const allMutants: readonly Mutant[] = [
   ...keeperMutants,
   ...witnessMutants,
   ...killMutants,
+  ...shortLeaseMutants,
   ...moveMutants,
   ...worstDayMutants,
   ...voteMutants,

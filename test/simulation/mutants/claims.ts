@@ -103,20 +103,12 @@ const claims: readonly (readonly [rule: string, claim: string, ...changes: Chang
   [
     'R5',
     'a leader has promised itself the ticket',
-    [
-      'election',
-      '    promise: { to: self.id, term, until: after(now, config.expireMs), spanMs: config.expireMs },\n',
-      '',
-    ],
+    ['election', '    promise: ownPromise(state, context, term),\n', ''],
   ],
   [
     'R5',
     "a leader's own promise is of the present term",
-    [
-      'election',
-      'promise: { to: self.id, term, until',
-      'promise: { to: self.id, term: term - 1, until',
-    ],
+    ['election', 'ownPromise(state, context, term)', 'ownPromise(state, context, term - 1)'],
   ],
   [
     'R4',
@@ -207,11 +199,7 @@ const claims: readonly (readonly [rule: string, claim: string, ...changes: Chang
   [
     'R1',
     'the own promise lasts as long as the lease',
-    [
-      'leader-renewal',
-      'const until = after(now, config.expireMs);',
-      'const until = after(now, config.timeoutMs);',
-    ],
+    ['lease-length', 'after(now, spanMs)', 'after(now, config.timeoutMs)'],
   ],
 ];
 

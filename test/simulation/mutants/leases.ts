@@ -81,7 +81,7 @@ export const leaseMutants: readonly Mutant[] = [
       },
       {
         file: 'core/ring/ticket/lease-times.ts',
-        find: 'Math.max(validForMs, config.expireMs)',
+        find: 'Math.max(validForMs, mayBeShort ? shortestLeaseMs(config) : config.expireMs)',
         replace: 'validForMs',
       },
       {
@@ -102,7 +102,7 @@ export const leaseMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/lease-times.ts',
-        find: 'Math.max(validForMs, config.expireMs)',
+        find: 'Math.max(validForMs, mayBeShort ? shortestLeaseMs(config) : config.expireMs)',
         replace: 'Math.max(0, config.expireMs)',
       },
       {
@@ -124,7 +124,7 @@ export const leaseMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/lease-times.ts',
-        find: 'Math.max(validForMs, config.expireMs)',
+        find: 'Math.max(validForMs, mayBeShort ? shortestLeaseMs(config) : config.expireMs)',
         replace: '1000 * Math.floor(Math.max(validForMs, config.expireMs) / 1000)',
       },
       {

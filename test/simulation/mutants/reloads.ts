@@ -38,11 +38,7 @@ export const reloadMutants: readonly Mutant[] = [
         find: 'const config = valuesOfRound(turn.state, turn.context);',
         replace: 'const { config } = turn.context;',
       },
-      {
-        file: 'core/ring/ticket/leader-renewal.ts',
-        find: 'nextRenewal, surrenderAt, valuesOfRound } from',
-        replace: 'nextRenewal, surrenderAt } from',
-      },
+      { file: 'core/ring/ticket/leader-renewal.ts', find: '  valuesOfRound,\n', replace: '' },
     ],
     scenarios: ['reload-between-heartbeat-and-ack'],
     seeds: 10,

@@ -3,6 +3,7 @@
  * does not compile.
  */
 import { expect, test, vi } from 'vitest';
+import { withRenewal } from '../../../core/ring/member/headroom.ts';
 import {
   databaseTroubles,
   type DatabaseTrouble,
@@ -17,7 +18,7 @@ import { ticketDocuments } from '../../../core/ring/report/ring-snapshot.ts';
 import type { WitnessReport } from '../../../core/ring/report/witness-report.ts';
 import type { WitnessCode } from '../../../core/ring/witness/store.ts';
 import { assert } from '../../../core/base/assert.ts';
-import { after } from '../../../core/base/instant.ts';
+import { after, instantOf } from '../../../core/base/instant.ts';
 import { err, ok } from '../../../core/base/problem.ts';
 import { noteStops, stepTicket } from '../../../core/ring/member/run-ticket.ts';
 import type { XmlElement } from '../../../core/cluster/xml/element.ts';
@@ -257,6 +258,12 @@ function inspected(kind: InspectionKind, returnCode: number): KnowledgePlan {
   );
 }
 
+function renewLate(desk: Desk): void {
+  hold(desk);
+  for (const slot of desk.member.tickets.values())
+    slot.headroom = withRenewal(undefined, 100, instantOf(0));
+}
+
 function loseAcks({ member }: Desk): void {
   const arbitrator = [...member.peers.values()].at(-1);
   assert(arbitrator !== undefined, 'the ring has other members');
@@ -446,6 +453,22 @@ const rows: Readonly<Record<Trouble, Row>> = {
   'stop-unconfirmed': [() => inspected('probe', 1), at2],
   'not-monitored': [() => host(gated, {}, (on) => void commit(on, TICKET, true)), at2],
   'kill-unavailable': [() => site({ meta: { web: 'kill-at-deadline=true' } }), at2],
+  'lease-tight': [
+    () =>
+      daemon(
+        {
+          config: ringConfig(2, 1, [
+            ...lines,
+            'expire = 60',
+            'renewal-freq = 5',
+            '#geobooth: short-lease = 10',
+          ]),
+        },
+        {},
+        renewLate,
+      ),
+    at2,
+  ],
   'packet-loss': [() => daemon({}, {}, loseAcks), '192.0.2.13'],
   'revoke-not-stored': [
     () =>

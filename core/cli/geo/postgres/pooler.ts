@@ -1,8 +1,9 @@
 /** Runs `geo postgres pooler add|remove|list`, which manage the PgBouncer instances that hold the clients during a move. */
+import { isIPv6 } from 'node:net';
 import { resolve } from 'node:path';
-import { KeeperTask } from '../../../api/postgres-notes.ts';
-import { PoolerRecord, poolerName, Pooler, isLoopbackHost } from '../../../api/postgres-poolers.ts';
-import { isIpv6 } from '../../../base/address.ts';
+import type { KeeperTask } from '../../../api/postgres-notes.ts';
+import type { PoolerRecord, Pooler } from '../../../api/postgres-poolers.ts';
+import { poolerName, isLoopbackHost } from '../../../api/postgres-poolers.ts';
 import { assert } from '../../../base/assert.ts';
 import { readBounded } from '../../../host/bounded-file.ts';
 import { PostgresFailure, waitFor } from '../../../host/postgres/server.ts';
@@ -20,7 +21,7 @@ const refusal = (message: string): PostgresFailure =>
 
 export function placeOfPooler(word = ''): Pick<Pooler, 'host' | 'port'> {
   const [, bracketed, plain, port = USUAL_PORT] =
-    /^(?:\[([\da-f:.]+)\]|([\w.-]+))(?::(\d{1,5}))?$/i.exec(isIpv6(word) ? `[${word}]` : word) ??
+    /^(?:\[([\da-f:.]+)\]|([\w.-]+))(?::(\d{1,5}))?$/i.exec(isIPv6(word) ? `[${word}]` : word) ??
     [];
   const host = bracketed ?? plain;
   if (host === undefined || Number(port) < 1 || Number(port) > 65_535)

@@ -1,4 +1,5 @@
 /** Formats the explanation of a ticket and the readiness of its ring as text. */
+import { spanText } from '../../../base/span.ts';
 import { stepText } from '../../../ring/view/headline-without-daemon.ts';
 import { isWitnessAddress } from '../../../ring/config/witness-address.ts';
 import type { Explanation, ReportedFinding, Readiness } from '../../../ring/view/explanation.ts';
@@ -47,12 +48,18 @@ export function outlookLines({
   holder,
   standbySites,
   failover,
-}: Pick<Explanation, 'holder' | 'standbySites' | 'failover'>): readonly string[] {
+  headroomMs,
+}: Pick<Explanation, 'holder' | 'standbySites' | 'failover' | 'headroomMs'>): readonly string[] {
   if (holder === null)
     return [`sites that can take the ticket: ${standbySites.join(', ') || 'none'}`];
   if (failover === undefined)
     return [`sites that can take over: ${standbySites.join(', ') || 'none'}`];
-  return [outlookText(holder, failover)];
+  return [
+    outlookText(holder, failover),
+    ...(headroomMs === undefined
+      ? []
+      : [`the worst recent renewal of its short lease had ${spanText(headroomMs)} to spare`]),
+  ];
 }
 
 /** One line per finding, with the command that helps on the next line. */

@@ -1,0 +1,99 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { leaseLimitOf } from '../../../../core/cli/geo/ticket/measure-ring.ts';
+import { instantOf } from '../../../../core/base/instant.ts';
+import { updateTicket } from '../../../../core/ring/config/edit/ticket.ts';
+import { parseConfig } from '../../../../core/ring/config/parse.ts';
+import { leastHeadroomMs, withRenewal } from '../../../../core/ring/member/headroom.ts';
+import {
+  effectOf,
+  fastestOptions,
+  timeOptions,
+  tunedOptions,
+} from '../../../../core/ring/readiness/tuning.ts';
+import { ticketConfig } from '../ticket/bench.ts';
+
+const plain = { ...ticketConfig, isAcquireAfterSet: false };
+const FILE = 'site = 192.0.2.1\nsite = 192.0.2.2\narbitrator = 192.0.2.3\nticket = "db"\n';
+const parse = (text: string | Uint8Array) =>
+  parseConfig(Buffer.from(text), { path: 'booth.conf', resolve: () => null });
+
+const anyFacts = fc.record({
+  roundTripMs: fc.nat(600),
+  flushMs: fc.nat(100),
+  stopMs: fc.constantFrom(0, 250, 5000, 40_000),
+  rivals: fc.nat(2),
+  hasWitness: fc.boolean(),
+  limit: fc.constantFrom(null, { leastExpireMs: 30_000, leastTimeoutMs: 1000, cause: '' }),
+});
+
+test('every time from the best one on is kept, by a valid file that a second run leaves alone', () => {
+  fc.assert(
+    fc.property(anyFacts, fc.oneof(fc.nat(20_000), fc.nat(3_000_000)), (facts, extraMs) => {
+      const bestMs = effectOf(fastestOptions(plain, facts), facts).failoverMs;
+      expect(tunedOptions(plain, facts, bestMs - 1)).toBeNull();
+      const tuned = tunedOptions(plain, facts, bestMs + extraMs) ?? expect.unreachable();
+      expect(effectOf(tuned, facts).failoverMs).toBeLessThanOrEqual(bestMs + extraMs);
+      expect(effectOf(tuned, facts).survivesMs).toBeGreaterThanOrEqual(999);
+      expect(tunedOptions(tuned, facts, bestMs + extraMs)).toBe(tuned);
+      const edit = updateTicket(
+        { path: 'booth.conf', bytes: Buffer.from(FILE) },
+        { name: 'db', options: new Map(Object.entries(timeOptions(tuned))) },
+        false,
+      );
+      const { config } = parse(edit.ok ? edit.value.bytes : '');
+      expect(config?.tickets).toEqual([tuned]);
+      expect(
+        facts.limit === null || (config?.leaseUnit === 's' && tuned.shortLeaseMs === undefined),
+      ).toBe(true);
+    }),
+  );
+});
+
+test.each([
+  ['an embedded site', {}, undefined],
+  ['Pacemaker', { report: { cluster: 'pacemaker', flushMs: 1 } }, 30_000],
+  ['an older release', { report: { cluster: 'embedded' } }, 20_000],
+  [
+    'a booth arbitrator',
+    { role: 'arbitrator', report: null, problem: { code: 'report-booth' } },
+    20_000,
+  ],
+  ['a witness', { role: 'arbitrator', address: '100::13' }, 20_000],
+])('the least expire with %s', (_, part, leastMs) => {
+  const member = {
+    address: '192.0.2.1',
+    role: 'site',
+    problem: null,
+    report: { cluster: 'embedded', flushMs: 1 },
+    ...part,
+  };
+  expect(leaseLimitOf([member as never], plain)?.leastExpireMs).toBe(leastMs);
+});
+
+test.each([
+  ['#geobooth: short-lease = 10', 10_000, []],
+  ['\t# geobooth:short-lease="10"\r', 10_000, []],
+  ['# short-lease = 10', undefined, []],
+  ['#geobooth: any other remark', undefined, []],
+  ['short-lease = 10', undefined, ['config-unknown-key']],
+  ['#geobooth: short-lease = 30', undefined, ['config-short-lease-ignored']],
+  ['#geobooth: short-lease = 9', undefined, ['config-short-lease-ignored']],
+  ['#geobooth: short-lease = 10500ms', undefined, ['config-short-lease-ignored']],
+])('the line %j', (line, shortLeaseMs, codes) => {
+  const { config, problems } = parse(
+    `authfile = /k\n${FILE}expire = 30\nrenewal-freq = 5\ntimeout = 1\nretries = 3\n${line}\n`,
+  );
+  expect([config?.tickets[0]?.shortLeaseMs, problems.map(({ code }) => code)]).toEqual([
+    shortLeaseMs,
+    codes,
+  ]);
+});
+
+test('the worst renewal is remembered for some minutes', () => {
+  let headroom = withRenewal(undefined, 300, instantOf(0));
+  const shown = [100, 200, 300, 400].map((seconds) =>
+    leastHeadroomMs((headroom = withRenewal(headroom, 2000, instantOf(1000 * seconds)))),
+  );
+  expect(shown).toEqual([300, 300, 300, 2000]);
+});

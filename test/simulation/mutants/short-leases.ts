@@ -1,0 +1,33 @@
+/** Mutants of short and long leases (R24). */
+import { SHORT_LEASE_THEME } from '../draw-short-leases.ts';
+import type { Mutant } from './mutant.ts';
+
+const common = { rule: 'R24', seeds: 20, theme: SHORT_LEASE_THEME };
+
+export const shortLeaseMutants: readonly Mutant[] = [
+  {
+    ...common,
+    name: 'abstention-for-a-short-lease',
+    recreates:
+      'a member without its journal votes again after the short lease, although it may have promised a long one',
+    edits: [
+      {
+        file: 'core/ring/ticket/lease-times.ts',
+        find: 'after(startedAt, config.expireMs)',
+        replace: 'after(startedAt, shortestLeaseMs(config))',
+      },
+    ],
+  },
+  {
+    ...common,
+    name: 'short-promise-for-a-long-lease',
+    recreates: 'a follower promises the short lease, whatever the holder asks for',
+    edits: [
+      {
+        file: 'core/ring/ticket/lease-times.ts',
+        find: 'Math.max(validForMs, mayBeShort',
+        replace: 'Math.max(0, mayBeShort',
+      },
+    ],
+  },
+];
