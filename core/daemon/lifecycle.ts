@@ -47,7 +47,7 @@ export async function serve(
   }
   const { running, cluster, reloads } = started.value;
   const { member } = running;
-  steps.push({ name: 'leases', boundMs: STEP_MS, run: promisify(running.prepareExit) });
+  steps.push({ name: 'leases', boundMs: STEP_MS, run: () => promisify(running.prepareExit)() });
   steps.push(leaveStep({ cluster, member, service }), {
     name: 'systemd',
     boundMs: STEP_MS,

@@ -1,12 +1,5 @@
 /** Remembers how close the recent renewals of a lease came to the moment at which the service would have been stopped. */
-import { type Instant, instantOf } from '../../base/instant.ts';
-import {
-  COMMIT_MARGIN_MS_MIN,
-  leaseEnd,
-  shortestLeaseMs,
-  renewalSpanMs,
-} from '../ticket/lease-times.ts';
-import { stopBefore, type Timing } from '../ticket/stop-in-time.ts';
+import type { Instant } from '../../base/instant.ts';
 
 export interface Headroom {
   readonly since: Instant;
@@ -28,13 +21,3 @@ export function withRenewal(before: Headroom | undefined, leftMs: number, now: I
 
 export const leastHeadroomMs = ({ leastMs, earlierMs }: Headroom): number =>
   Math.floor(Math.min(leastMs, earlierMs));
-
-/** What a renewal of the shortest lease leaves if it takes no time. */
-export function fullHeadroomMs(config: Timing, stopMs: number): number {
-  const sentAt = instantOf(0);
-  const until = leaseEnd(sentAt, { expireMs: shortestLeaseMs(config) });
-  return Math.max(
-    0,
-    stopBefore({ sentAt, until }, config, stopMs) - COMMIT_MARGIN_MS_MIN - renewalSpanMs(config),
-  );
-}

@@ -159,9 +159,7 @@ function revokeAtHome(before: MoveState, facts: MoveFacts): Decision {
   if (answer?.isDone === true) {
     // If the resources stopped earlier, one more check is enough, and no new step is shown.
     const hasStopped = before.steps.some(({ step }) => step === 'drain');
-    return hasStopped
-      ? drain({ ...before, stage: drained }, drained, facts)
-      : stay(enter(before, drained, facts));
+    return stay(hasStopped ? { ...before, stage: drained } : enter(before, drained, facts));
   }
   if (answer?.wasIdle === true && before.tries === 1) {
     return end(before, facts, 'nowhere', byOthers);

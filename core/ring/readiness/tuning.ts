@@ -2,11 +2,10 @@
 import { spanText } from '../../base/span.ts';
 import { printSpan } from '../config/duration.ts';
 import type { TicketConfig } from '../config/model.ts';
-import { fullHeadroomMs } from '../member/headroom.ts';
 import { MAX_DRIFT } from '../ticket/clock-drift.ts';
 import { standsAfterMs } from '../ticket/election-times.ts';
 import { COMMIT_MARGIN_MS_MIN, shortestLeaseMs } from '../ticket/lease-times.ts';
-import { overrunMs } from '../ticket/stop-in-time.ts';
+import { overrunMs, fullHeadroomMs } from '../ticket/stop-in-time.ts';
 import { type ElectionScene, SLOW_CLOCK, electionMs } from './failover-outlook.ts';
 
 export interface TuningFacts extends ElectionScene {

@@ -2,8 +2,9 @@
 import * as Type from 'typebox';
 import type { Problem } from '../../base/problem.ts';
 import { spanText } from '../../base/span.ts';
-import { fullHeadroomMs, leastHeadroomMs } from '../member/headroom.ts';
+import { leastHeadroomMs } from '../member/headroom.ts';
 import type { Member, TicketSlot } from '../member/model.ts';
+import { fullHeadroomMs } from '../ticket/stop-in-time.ts';
 
 export const leaseFields = {
   stopMs: Type.Optional(

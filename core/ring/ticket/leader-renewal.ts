@@ -10,7 +10,7 @@ import type { Lease } from './state.ts';
 import { nameOf, type Turn, change, persist, tell } from './turn.ts';
 import { isQuorum } from './quorum.ts';
 import type { PeerMessage } from './input.ts';
-import { leaseEnd, nextRenewal, surrenderAt, valuesOfRound, leftMs } from './lease-times.ts';
+import { leaseEnd, leftMs, nextRenewal, surrenderAt, valuesOfRound } from './lease-times.ts';
 import { dropOwnPromise } from './lease-expiry.ts';
 import { settleRevoke } from './revoke.ts';
 import { noteBackers } from './backers.ts';

@@ -2,7 +2,7 @@
  * Calculates when a holder that cannot renew its lease begins to stop what runs under the ticket, so that everything has
  * stopped when another site may start it (R19), and by how much the stops may overrun that.
  */
-import { type Instant, after, earlier, later } from '../../base/instant.ts';
+import { type Instant, after, earlier, later, instantOf } from '../../base/instant.ts';
 import type { TicketConfig } from '../config/model.ts';
 import {
   COMMIT_MARGIN_MS_MIN,
@@ -10,6 +10,7 @@ import {
   renewalSpanMs,
   surrenderAt,
   shortestLeaseMs,
+  leaseEnd,
 } from './lease-times.ts';
 import type { Lease, TicketState } from './state.ts';
 import { type TicketContext } from './turn.ts';
@@ -95,3 +96,13 @@ export const beyondLeaseMs = (config: Timing, stopMs: number): number =>
     0,
     Math.ceil(stopMs - Math.max(0, shortestLeaseMs(config) * (1 - MAX_DRIFT) - triedMs(config))),
   );
+
+/** What a renewal of the shortest lease leaves if it takes no time. */
+export function fullHeadroomMs(config: Timing, stopMs: number): number {
+  const sentAt = instantOf(0);
+  const until = leaseEnd(sentAt, { expireMs: shortestLeaseMs(config) });
+  return Math.max(
+    0,
+    stopBefore({ sentAt, until }, config, stopMs) - COMMIT_MARGIN_MS_MIN - renewalSpanMs(config),
+  );
+}

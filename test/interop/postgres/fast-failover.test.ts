@@ -105,9 +105,9 @@ describeWith(needs, 'fast failovers and moves', () => {
     expect(await hosts.say(one, 'geo metrics')).toMatch(
       /^geobooth_ticket_lease_headroom_seconds.* \d/m,
     );
-    expect(await hosts.say(one, '/usr/sbin/booth list -c /etc/booth/booth.conf')).toContain(
-      `leader: ${addresses[one]}`,
-    );
+    // Debian's booth hangs where IPv6 is on.
+    const list = 'sysctl -qw net.ipv6.conf.all.disable_ipv6=1; timeout 20 /usr/sbin/booth list';
+    expect(await hosts.say('arbitrator-node', list)).toContain(`leader: ${addresses[one]}`);
   });
 
   test(
@@ -119,6 +119,9 @@ describeWith(needs, 'fast failovers and moves', () => {
           hostNames.map((host) => hosts.say(host, 'geo booth stop && sleep 5 && geo booth start')),
         );
       expect(await noticed(restart)).toMatchObject({ errors: [], promotions: 0 });
+      expect(await hosts.say(one, 'cat /var/lib/geobooth/booth/daemon.log')).not.toContain(
+        '"level":"error"',
+      );
     },
   );
 
@@ -171,12 +174,14 @@ describeWith(needs, 'fast failovers and moves', () => {
     'the clients of the pooler at %s get no error in moves and a restart',
     STORY,
     async (pooler) => {
-      const work = () =>
-        move()
-          .then(move)
-          .then(() => untilProtected(hosts, primary))
-          .then(() => hosts.say(primary, 'geo postgres restart db'));
-      expect(await noticed(work, pooler)).toMatchObject({ errors: [], lost: 0, promotions: 2 });
+      const restart = () =>
+        untilProtected(hosts, primary).then(() => hosts.say(primary, 'geo postgres restart db'));
+      for (const work of [move, move, restart])
+        expect(await noticed(work, pooler)).toMatchObject({
+          errors: [],
+          lost: 0,
+          promotions: Number(work === move),
+        });
     },
   );
 

@@ -38,7 +38,11 @@ export const reloadMutants: readonly Mutant[] = [
         find: 'const config = valuesOfRound(turn.state, turn.context);',
         replace: 'const { config } = turn.context;',
       },
-      { file: 'core/ring/ticket/leader-renewal.ts', find: '  valuesOfRound,\n', replace: '' },
+      {
+        file: 'core/ring/ticket/leader-renewal.ts',
+        find: 'nextRenewal, surrenderAt, valuesOfRound } from',
+        replace: 'nextRenewal, surrenderAt } from',
+      },
     ],
     scenarios: ['reload-between-heartbeat-and-ack'],
     seeds: 10,

@@ -66,7 +66,7 @@ export const ticketCommands: readonly Command[] = [
       '--request-timeout',
     ],
     example: 'booth ticket tune db --failover 5s',
-    run: async (...call) => (await import('../ticket/ticket-tune.ts')).ticketTune(...call),
+    run: async (...call) => (await import('../config/ticket-tune.ts')).ticketTune(...call),
   },
   {
     name: 'booth ticket remove|booth ticket delete',

@@ -56,13 +56,7 @@ test.each<[string, (on: Bench) => unknown]>([
   [
     'the standby is behind',
     (on) =>
-      on.give({
-        kind: 'copy',
-        request: 2,
-        wanted: { kind: 'behind', site: B.id },
-        token: null,
-        isUnderstood: true,
-      }),
+      on.replace({ ...on.state(), copies: { term: 1, serial: 0, generation: 1, behind: [B.id] } }),
   ],
   ['the site cannot stop', (on) => on.changeStops({ cannotStop: 'maintenance' })],
 ])('the lease is long while %s', (_, arrange) => {
