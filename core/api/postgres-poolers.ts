@@ -15,6 +15,8 @@ export const Pooler = Type.Object({
   /** The site on whose host it runs; absent: the keeper of the primary looks after it. */
   site: Type.Optional(Type.String()),
   include: Type.Optional(Type.String()),
+  /** The databases that the included file had when it was added, for sites that cannot read it. */
+  listed: Type.Optional(Type.Array(Type.String())),
 });
 export type Pooler = Static<typeof Pooler>;
 

@@ -39,13 +39,17 @@ export interface MovePorts {
 
 export type MoveRun = RunningProcedure<MoveState>;
 
-export const runMove = (first: MoveState, ports: MovePorts): MoveRun =>
-  driveProcedure(moveProcedure, first, {
+export function runMove(first: MoveState, ports: MovePorts): MoveRun {
+  const { ticket, id, from, to } = first.order;
+  const asked = new Set<string>();
+  const run = driveProcedure(moveProcedure, first, {
     observe: async (state) => {
       const facts = await observeMove(state, ports);
       if (state.stage.kind === 'check' && isReady(moveReadiness(state.order, facts)))
-        for (const [site] of preparingKeepers(state.order, facts))
-          void askToPrepare(site, state.order, ports);
+        for (const [site] of preparingKeepers(state.order, facts)) {
+          asked.add(site);
+          void tellKeeper(site, { ticket, move: { id, from, to } }, ports);
+        }
       return facts;
     },
     save: ports.keep,
@@ -55,18 +59,23 @@ export const runMove = (first: MoveState, ports: MovePorts): MoveRun =>
       return at === null ? null : ports.ask(change, first.order, at);
     },
   });
+  void run.ended.then(() =>
+    Promise.all([...asked].map((site) => tellKeeper(site, { ticket, endedMove: id }, ports))),
+  );
+  return run;
+}
 
 const PREPARE_MS = 2000;
 
 /** The progress shows in the site's report. A lost request is repeated after the next observation. */
-async function askToPrepare(
+async function tellKeeper(
   site: string,
-  { ticket, id, from, to }: MoveOrder,
+  request: KeeperRequest,
   { member, dial }: MovePorts,
 ): Promise<void> {
   const at = memberAt(member, site);
   if (at === null) return;
-  const request: KeeperRequest = { ticket, move: { id, from, to } };
+
   const conversation = dial(at, {
     command: 'keeper',
     from: member.setup.self.id,

@@ -67,6 +67,7 @@ export function keeperDesk(world: DeskWorld, peers: Pick<PeerReports, 'latest'>)
     const tray = trays.get(ticket) ?? { waiting: null };
     trays.set(ticket, tray);
     const untilMs = clock.now() + KEPT_MS;
+    if (request.endedMove === tray.move?.value.id) delete tray.move;
     if (move !== undefined) tray.move = { value: move, untilMs };
     if (order !== undefined) tray.order = { value: order, untilMs };
     release(ticket, tray, known !== undefined);
@@ -108,16 +109,14 @@ function viewOf(
   { member, clock }: DeskWorld,
   peers: Pick<PeerReports, 'latest'>,
   slot: TicketSlot,
-  tray: Tray,
+  { move, order }: Tray,
 ): KeeperView {
   const moment = { now: clock.now(), epochMs: clock.epochMs() };
   const { floor, sole } = slot.state;
   const { config, self } = member.setup;
   const all = [...member.peers.values()];
   const copies = copiesDocument(member, slot, moment);
-  // Otherwise a quick failover back would prepare the same move again.
-  if (copies.holder === tray.move?.value.to) delete tray.move;
-  const { move, order } = tray;
+
   const sites = copies.sites.map(({ address, isAnswering }) => {
     const peer = all.find((one) => one.member.address.text === address);
     const latest = peer && peers.latest(peer, moment.epochMs);

@@ -203,3 +203,6 @@ export function sql(
 }
 
 export const sqlText = (value: string): string => `E'${value.replaceAll(/['\\]/g, '$&$&')}'`;
+
+export const poolersFile = (server: Pick<Server, 'pgdata'>): string =>
+  join(ownFolder(server), 'poolers.json');

@@ -17,6 +17,8 @@ export const KeeperRequest = Type.Object({
   known: Type.Optional(text),
   /** From the member that is about to move the ticket. It must be repeated. */
   move: Type.Optional(ComingMove),
+  /** The id of a move that has ended, so that no keeper goes on to hold clients for it. */
+  endedMove: Type.Optional(text),
   /** From a command, for the keeper. */
   order: Type.Optional(sealedText),
 });

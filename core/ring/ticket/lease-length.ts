@@ -34,9 +34,17 @@ export function ownPromise(
 
 function isShortLeaseUseful(state: TicketState, context: TicketContext): boolean {
   const { config, stops, isGuarded, members } = context;
-  if (!isGuarded || stops?.cannotStop !== undefined || members.some(isWitness)) return false;
+  if (
+    !isGuarded ||
+    config.handler !== null ||
+    stops?.cannotStop !== undefined ||
+    members.some(isWitness)
+  )
+    return false;
   const absent = absentMembers(state, context);
-  const voters = peersOf(context).flatMap(({ id }) => (absent.includes(id) ? [] : id));
+  const voters = peersOf(context).flatMap(({ id }) =>
+    absent.includes(id) || !context.markedPeers.has(id) ? [] : id,
+  );
   const mayTakeOver = (id: MemberId): boolean =>
     isSiteId(context, id) &&
     !isBehind(state.copies, id) &&

@@ -20,9 +20,11 @@ export const PAUSE_DEADLINE_MS = 60_000;
 export interface StoredPoolers extends PoolerRecord {
   /** When this site first heard of the pause. */
   readonly pauseEpochMs: number;
+  /** Those that this site has paused and not resumed itself. The resume of another site may have come before its pause. */
+  readonly paused: readonly Pooler[];
 }
 
-export const noPoolers: StoredPoolers = { version: 0, poolers: [], pauseEpochMs: 0 };
+export const noPoolers: StoredPoolers = { version: 0, poolers: [], pauseEpochMs: 0, paused: [] };
 
 export interface PoolerScene {
   readonly epochMs: number;
@@ -53,12 +55,20 @@ export function mergedPause(own: PoolerPause | undefined, heard: PoolerPause): P
   };
 }
 
+const isNewerList = (one: PoolerRecord, other: PoolerRecord): boolean =>
+  one.version === other.version
+    ? JSON.stringify(one.poolers) > JSON.stringify(other.poolers)
+    : one.version > other.version;
+
+export const hasPooler = (list: readonly Pooler[], pooler: Pooler): boolean =>
+  list.some((one) => poolerName(one) === poolerName(pooler));
+
 /** What has to be on disk before this keeper acts or reports. */
 export function nextPoolerRecord(before: StoredPoolers, scene: PoolerScene): StoredPoolers {
   const { ring, epochMs, run, holdFor } = scene;
   const heard = (ring?.others ?? []).flatMap(({ note }) => note?.poolers ?? []);
   const { version, poolers } = heard.reduce(
-    (best, one) => (one.version > best.version ? one : best),
+    (best, one) => (isNewerList(one, best) ? one : best),
     before,
   );
   const known = heard
@@ -77,6 +87,7 @@ export function nextPoolerRecord(before: StoredPoolers, scene: PoolerScene): Sto
       : known;
   if (pause === undefined) return { ...before, version, poolers };
   const next = {
+    ...before,
     version,
     poolers,
     pauseEpochMs: pause.serial === before.pause?.serial ? before.pauseEpochMs : epochMs,
@@ -148,19 +159,30 @@ export interface PoolerTask {
 /** null: another keeper looks after the pooler, or it has to stay as it is. `self`: the address of this site. */
 export function poolerTask(
   pooler: Pooler,
-  { pause }: StoredPoolers,
+  record: StoredPoolers,
   scene: PoolerScene,
   self: string,
 ): PoolerTask | null {
+  const { pause, poolers, paused } = record;
   const isHere = pooler.site === self;
   const isOwn = pooler.site === undefined ? scene.isOpenPrimary : isHere;
   const host = isHere && pooler.include !== undefined ? primaryHost(scene, self) : null;
-  const isPending = pause !== undefined && !pause.resumed.includes(poolerName(pooler));
-  if (isPending && pause.failure !== undefined)
-    return isHere || !isLoopbackHost(pooler.host) ? { kind: 'release', host } : null;
-  if (!isOwn) return null;
-  return isPending ? taskInPause(pooler, pause, scene, host) : { kind: 'check', host };
+  const isPending =
+    pause !== undefined &&
+    hasPooler(poolers, pooler) &&
+    !pause.resumed.includes(poolerName(pooler));
+  if (!isPending)
+    return hasPooler(paused, pooler)
+      ? { kind: 'release', host }
+      : isOwn
+        ? { kind: 'check', host }
+        : null;
+  if (pause.failure !== undefined) return canReach(pooler, self) ? { kind: 'release', host } : null;
+  return isOwn ? taskInPause(pooler, pause, scene, host) : null;
 }
+
+export const canReach = ({ site, host }: Pooler, self: string): boolean =>
+  site === self || !isLoopbackHost(host);
 
 function taskInPause(
   pooler: Pooler,

@@ -1,4 +1,5 @@
 /** Pauses, redirects and resumes one PgBouncer. Each function throws the reason of a failure. */
+import { lookup } from 'node:dns/promises';
 import type { Pooler } from '../../../core/api/postgres-poolers.ts';
 import { isLoopbackHost } from '../../../core/api/postgres-poolers.ts';
 import { withPort } from '../../../core/base/address.ts';
@@ -14,7 +15,7 @@ export interface PoolerAccess {
   readonly pooler: Pooler;
   readonly admin: AdminConsole;
   readonly resource: Resource;
-  /** The addresses of all sites. */
+  /** The addresses of all sites and of their servers, this site first. */
   readonly sites: readonly string[];
 }
 
@@ -23,18 +24,23 @@ const quoted = ({ name }: ConsoleRow): string => `"${String(name).replaceAll('"'
 /** The rows of SHOW DATABASES that belong to the ticket. A database for the wildcard is listed while it is in use. */
 async function ownDatabases({
   admin,
-  pooler: { databases },
+  pooler,
+  sites,
+  resource,
 }: PoolerAccess): Promise<readonly ConsoleRow[]> {
   const rows = (await admin.run('SHOW DATABASES')).filter(({ name }) => name !== 'pgbouncer');
-  return databases.length === 0 || databases.includes('*')
-    ? rows
-    : rows.filter(({ name }) => databases.includes(String(name)));
+  const names = pooler.databases.length > 0 ? pooler.databases : (pooler.listed ?? []);
+  const isForWildcard = ({ host, port }: ConsoleRow): boolean =>
+    names.includes('*') && sites.includes(String(host)) && Number(port) === resource.port;
+  return rows.filter(
+    (row) => names.length === 0 || names.includes(String(row['name'])) || isForWildcard(row),
+  );
 }
 
 /** The same access with the databases that the included file has now. */
-function withFile(access: PoolerAccess, host: string | null): PoolerAccess {
+export function withFile(access: PoolerAccess, host: string | null): PoolerAccess {
   const { pooler, resource } = access;
-  if (pooler.include === undefined) return access;
+  if (pooler.include === undefined || pooler.site !== access.sites[0]) return access;
   return {
     ...access,
     pooler: {
@@ -75,7 +81,7 @@ export async function directPooler(
   given: PoolerAccess,
   host: string | null,
 ): Promise<readonly ConsoleRow[]> {
-  const access = host === null ? given : withFile(given, host);
+  const access = withFile(given, host);
   const { databases, include = '' } = access.pooler;
   const isRight = (rows: readonly ConsoleRow[]): boolean =>
     host === null ||
@@ -127,7 +133,11 @@ export async function proveRoutes(
     }),
   );
   for (const [name, { host, port }] of routes) {
-    if (port === resource.port && (sites.includes(host) || isLoopbackHost(host)))
+    const resolved = await lookup(host, { all: true });
+    if (
+      port === resource.port &&
+      resolved.some(({ address }) => sites.includes(address) || isLoopbackHost(address))
+    )
       throw new PostgresFailure(
         `it connects directly to ${name}, so it cannot follow the primary; use --include or HAProxy`,
       );

@@ -1,21 +1,22 @@
 /** Keeps the poolers beside the data directory, where only the owner of the server can read their passwords. */
-import { join } from 'node:path';
 import * as Type from 'typebox';
 import { Check } from 'typebox/schema';
-import { PoolerRecord } from '../../../core/api/postgres-poolers.ts';
+import { PoolerRecord, Pooler } from '../../../core/api/postgres-poolers.ts';
 import { parseJson } from '../../../core/base/json.ts';
 import { readAsOwner, writeAsOwner } from '../../../core/host/postgres/owner.ts';
-import { ownFolder } from '../../../core/host/postgres/server.ts';
+import { poolersFile } from '../../../core/host/postgres/server.ts';
 import { noPoolers, type StoredPoolers } from '../decide/poolers.ts';
 import type { Resource } from '../resource.ts';
 
-const Stored = Type.Object({ ...PoolerRecord.properties, pauseEpochMs: Type.Number() });
-
-const pathOf = (resource: Resource): string => join(ownFolder(resource), 'poolers.json');
+const Stored = Type.Object({
+  ...PoolerRecord.properties,
+  pauseEpochMs: Type.Number(),
+  paused: Type.Array(Pooler),
+});
 
 /** If the file is missing or damaged, the other sites have the record. */
 export function readPoolers(resource: Resource): StoredPoolers {
-  const bytes = resource.isPresent ? readAsOwner(resource.owner, pathOf(resource)) : null;
+  const bytes = resource.isPresent ? readAsOwner(resource.owner, poolersFile(resource)) : null;
   const stored = parseJson(Buffer.from(bytes ?? '', 'latin1').toString());
   return Check(Stored, stored) ? stored : noPoolers;
 }
@@ -23,6 +24,6 @@ export function readPoolers(resource: Resource): StoredPoolers {
 export const writePoolers = (resource: Resource, record: StoredPoolers): void =>
   writeAsOwner(
     resource.owner,
-    pathOf(resource),
+    poolersFile(resource),
     Buffer.from(`${JSON.stringify(record)}\n`).toString('latin1'),
   );

@@ -18,6 +18,8 @@ import {
   mergedPause,
   DRAIN_MS,
   poolerTask,
+  canReach,
+  hasPooler,
 } from '../decide/poolers.ts';
 import type { KeeperFinding } from '../decide/round.ts';
 import type { Resource } from '../resource.ts';
@@ -30,6 +32,7 @@ import {
   proveRoutes,
   pausePooler,
   type PoolerAccess,
+  withFile,
 } from './operate.ts';
 import { readPoolers, writePoolers } from './record-file.ts';
 
@@ -72,17 +75,23 @@ export const newTending = (resource: Resource, wake: () => void, say: Tending['s
 export function tendPoolers(tending: Tending, scene: PoolerScene): readonly KeeperFinding[] {
   const { ring } = scene;
   tending.scene = scene;
-  if (ring !== null) tending.sites = [ring.self, ...ring.others].map(({ address }) => address);
+  if (ring !== null)
+    tending.sites = [ring.self, ...ring.others].flatMap(({ address, note }) => [
+      ...new Set([address, (address === ring.self.address ? scene.host : note?.host) ?? address]),
+    ]);
   keepRecord(tending, nextPoolerRecord(tending.record, scene));
   const {
     record,
     lines,
     sites: [self = ''],
   } = tending;
+  const all = [
+    ...record.poolers,
+    ...record.paused.filter((one) => !hasPooler(record.poolers, one)),
+  ];
   for (const [key, { admin }] of lines)
-    if (!record.poolers.some((one) => JSON.stringify(one) === key) && lines.delete(key))
-      admin.close();
-  return record.poolers.flatMap((pooler): readonly KeeperFinding[] => {
+    if (!all.some((one) => JSON.stringify(one) === key) && lines.delete(key)) admin.close();
+  return all.flatMap((pooler): readonly KeeperFinding[] => {
     const task = poolerTask(pooler, record, scene, self);
     const line = lineTo(tending, pooler);
     if (task === null) line.trouble = null;
@@ -107,7 +116,7 @@ export function tendPoolers(tending: Tending, scene: PoolerScene): readonly Keep
   });
 }
 
-/** A pause that cannot be stored fails. Everything else must work on a full disk too. */
+/** A pause fails if the primary cannot store it. Everything else must work on a full disk too. */
 function keepRecord(tending: Tending, next: StoredPoolers): void {
   const { record, resource } = tending;
   if (isDeepStrictEqual(next, record)) return;
@@ -115,8 +124,12 @@ function keepRecord(tending: Tending, next: StoredPoolers): void {
   try {
     writePoolers(resource, next);
   } catch (thrown) {
-    const failure = `cannot record the pause of PgBouncer at ${tending.sites[0] ?? 'a site'}: ${errnoText(thrown)}`;
-    if (next.pause !== undefined && next.pause.serial !== record.pause?.serial)
+    const failure = `cannot record the pause of PgBouncer: ${errnoText(thrown)}`;
+    if (
+      next.pause !== undefined &&
+      next.pause.run === tending.scene?.run &&
+      next.pause.serial !== record.pause?.serial
+    )
       tending.record = { ...next, pause: { ...next.pause, failure } };
   }
   tending.wake();
@@ -175,7 +188,16 @@ async function performTask(
       ...tending.record,
       pause: mergedPause(tending.record.pause, { ...pause, ...part }),
     });
+  const notePaused = (...added: readonly Pooler[]): void =>
+    keepRecord(tending, {
+      ...tending.record,
+      paused: [...tending.record.paused.filter((one) => poolerName(one) !== name), ...added],
+    });
+  // A pooler that was removed gets one last attempt.
+  if (!hasPooler(tending.record.poolers, access.pooler))
+    return releasePooler(access, null).finally(() => notePaused());
   if (kind === 'pause') {
+    notePaused(access.pooler);
     // A pooler that is down must not prevent the move.
     const isDrained = await pausePooler(access).catch((thrown: unknown) => {
       note({ settled: [name] });
@@ -188,8 +210,7 @@ async function performTask(
             failure: `cannot pause PgBouncer ${name}, because a transaction has not ended within ${secondsText(DRAIN_MS)}; end it, or try again later`,
           },
     );
-    // Another keeper may have resumed it just before this pause arrived.
-    if (tending.record.pause?.failure !== undefined) await releasePooler(access, null);
+
     return;
   }
   if (kind === 'release') await releasePooler(access, host);
@@ -199,6 +220,7 @@ async function performTask(
     await resumeDatabases(access, rows);
   }
   note({ resumed: [name] });
+  notePaused();
 }
 
 /** The orders of `geo postgres pooler`. The other keepers take the new list from the next note. */
@@ -215,19 +237,26 @@ export async function obeyPoolerOrder(
   try {
     if (kind === 'remove-pooler') {
       const isPaused = tending.record.pause?.resumed.includes(name) === false;
-      const remark = isPaused
-        ? await releasePooler(access, null).catch(
-            () => `${name} may still be paused; check that with SHOW DATABASES on its console`,
-          )
-        : undefined;
+      const isFree =
+        !isPaused ||
+        (canReach(pooler, self) &&
+          (await releasePooler(access, null).then(
+            () => true,
+            () => false,
+          )));
       replacePooler(tending, name, []);
-      return typeof remark === 'string' ? { remark } : {};
+      return isFree
+        ? {}
+        : { remark: `${name} may still be paused; check that with SHOW DATABASES on its console` };
     }
     const remark = await examinePooler(
       access,
       kind === 'add-pooler' && scene !== null ? primaryHost(scene, self) : null,
     );
-    if (kind === 'add-pooler') replacePooler(tending, name, [pooler]);
+    if (kind === 'add-pooler')
+      replacePooler(tending, name, [
+        { ...pooler, listed: withFile(access, null).pooler.databases },
+      ]);
     return remark === undefined ? {} : { remark };
   } catch (thrown) {
     return { failure: `PgBouncer ${name}: ${reasonOf(thrown)}` };

@@ -168,6 +168,10 @@ describeWith(needs, 'fast failovers and moves', () => {
     const listed = await hosts.say(one, 'geo postgres pooler list db --output-format json');
     expect(JSON.parse(listed).poolers).toHaveLength(2);
     expect(listed).not.toContain(POOLER_PASSWORD);
+    expect(await hosts.run(two, 'geo postgres release db')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('[postgres-pooler]'),
+    });
   });
 
   test.each([two, 'client'] as const)(

@@ -82,6 +82,18 @@ test('a pooler that any site has resumed is not resumed again, because an operat
   ]);
 });
 
+test('a site resumes what it has paused itself, even after another resume or a removal', () => {
+  const pause = { ...begun.pause, resumed: ['127.0.0.1:6432 at b'] };
+  const own = { ...begun, paused: [atB] };
+  expect(decide('b', own, { ...begun, pause } as StoredPoolers).kinds).toEqual([
+    undefined,
+    'release',
+  ]);
+  expect(poolerTask(atB, { ...own, poolers: [] }, { ring: null } as PoolerScene, 'b')?.kind).toBe(
+    'release',
+  );
+});
+
 test.each([
   ['app = host=old port=5432\n', 'app = host=new port=5432\n', ['app']],
   [

@@ -10,6 +10,7 @@ import { updateTicket } from '../../../ring/config/edit/ticket.ts';
 import type { TicketConfig } from '../../../ring/config/model.ts';
 import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
 import { isWitnessAddress } from '../../../ring/config/witness-address.ts';
+import type { FailoverOutlook } from '../../../ring/readiness/outlook-document.ts';
 import type { RingKnowledge } from '../../../ring/readiness/reachability.ts';
 import {
   boundingCauses,
@@ -17,8 +18,10 @@ import {
   timeOptions,
   type TuningFacts,
   haveSameTimes,
+  effectOf,
 } from '../../../ring/readiness/tuning.ts';
 import { ticketIn } from '../../../ring/report/member-report.ts';
+import { outlookText } from '../../../ring/view/outlook-text.ts';
 import { freeAfterMs } from '../../../ring/view/watchdog-fit.ts';
 import { USUAL_TIMEOUT_MS } from '../../../ring/witness/pace.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
@@ -57,6 +60,11 @@ export async function ticketTune(call: Call, terminal: Terminal): Promise<ExitCo
   const tuning = { call, terminal, ...found.value };
   if (wantedMs !== undefined) return tune(tuning, wantedMs);
   show(tuning, tuning.ticket, false);
+  tellPresent(
+    tuning,
+    await presentOutlook(tuning),
+    effectOf(tuning.ticket, tuning.facts).failoverMs,
+  );
   return exitCode.success;
 }
 
@@ -131,6 +139,7 @@ async function tune(tuning: Tuning, wantedMs: number): Promise<ExitCode> {
       'info',
       isSame ? 'the ticket has these options already' : 'nothing was changed, because of --dry-run',
     );
+    tellPresent(tuning, await presentOutlook(tuning), isSame ? wantedMs : Infinity);
     return exitCode.success;
   }
   const booths = boothMembers(tuning);
@@ -204,29 +213,49 @@ const WAIT_MS_MAX = 30_000;
 const ASK_EVERY_MS = 500;
 
 /** Promises never shorten, so the new time holds only when those for the previous lease have ended. */
-async function awaitEffect({ call, terminal, ticket }: Tuning, wantedMs: number): Promise<void> {
-  const surplusMs = async (): Promise<number> => {
-    const ring = await ringReadiness(call);
-    const found = (ring.ok ? ring.value.tickets : []).find(
-      (one) => one.ticket === ticket.name && one.holder !== null,
+async function awaitEffect(tuning: Tuning, wantedMs: number): Promise<void> {
+  let outlook = await presentOutlook(tuning);
+  const leftMs = (): number => (outlook?.withinMs ?? 0) - wantedMs;
+  if (leftMs() > 0 && leftMs() < WAIT_MS_MAX) {
+    tell(
+      tuning.terminal,
+      'info',
+      `waiting about ${spanText(leftMs())} for the previous lease to end`,
     );
-    return (found?.failover?.withinMs ?? 0) - wantedMs;
-  };
-  let leftMs = await surplusMs();
-  if (leftMs > 0 && leftMs < WAIT_MS_MAX) {
-    tell(terminal, 'info', `waiting about ${spanText(leftMs)} for the previous lease to end`);
-    for (
-      const endMs = performance.now() + WAIT_MS_MAX;
-      leftMs > 0 && performance.now() < endMs;
-      leftMs = await surplusMs()
-    )
+    const endMs = performance.now() + WAIT_MS_MAX;
+    while (leftMs() > 0 && performance.now() < endMs) {
       await pause(ASK_EVERY_MS);
+      outlook = await presentOutlook(tuning);
+    }
   }
-  if (leftMs > 0)
-    tellErrors(terminal, [
-      warning(
-        'failover-time-caution',
-        `a failover would still take up to ${spanText(wantedMs + leftMs)} now, as the previous lease has to end first; "geo status ${ticket.name}" shows the present time`,
-      ),
-    ]);
+  tellPresent(tuning, outlook, wantedMs);
+}
+
+/** undefined: no site holds the ticket, or the daemon does not say. */
+async function presentOutlook({ call, ticket }: Tuning): Promise<FailoverOutlook | undefined> {
+  const ring = await ringReadiness(call);
+  return (ring.ok ? ring.value.tickets : []).find(
+    (one) => one.ticket === ticket.name && one.holder !== null,
+  )?.failover;
+}
+
+/** The options say what a healthy ring does. This warns if the ring would do worse at the moment. */
+function tellPresent(
+  { terminal, ticket }: Tuning,
+  outlook: FailoverOutlook | undefined,
+  wantedMs: number,
+): void {
+  if (
+    outlook === undefined ||
+    (outlook.withinMs !== null && outlook.withinMs <= Math.ceil(wantedMs / 1000) * 1000)
+  )
+    return;
+  const why =
+    outlook.obstacle === null ? ', for example because a longer lease has to end first' : '';
+  tellErrors(terminal, [
+    warning(
+      'failover-time-caution',
+      `at the moment, ${outlookText('the holder', outlook)}${why}; see "geo status ${ticket.name}"`,
+    ),
+  ]);
 }

@@ -1,9 +1,11 @@
 /** Runs `geo postgres pooler add|remove|list`, which manage the PgBouncer instances that hold the clients during a move. */
 import { isIPv6 } from 'node:net';
 import { resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { KeeperTask } from '../../../api/postgres-notes.ts';
 import type { PoolerRecord, Pooler } from '../../../api/postgres-poolers.ts';
 import { poolerName, isLoopbackHost } from '../../../api/postgres-poolers.ts';
+import { withPort } from '../../../base/address.ts';
 import { assert } from '../../../base/assert.ts';
 import { readBounded } from '../../../host/bounded-file.ts';
 import { PostgresFailure, waitFor } from '../../../host/postgres/server.ts';
@@ -59,25 +61,50 @@ function ownKeeper(session: Session): KeeperAt {
   return own;
 }
 
-async function changeList(session: Session, task: KeeperTask, what: string): Promise<void> {
-  const own = ownKeeper(session);
+type ListChange = Extract<KeeperTask, { pooler: Pooler }>;
+
+/** Of two changes at different sites at the same time, one is overwritten and has to be repeated. */
+async function changeList(session: Session, task: ListChange, what: string): Promise<void> {
   if (session.call.flags.has('--dry-run')) return tell(session.terminal, 'info', `would ${what}`);
+  for (let tries = session.copies.sites.length; tries > 0; tries -= 1)
+    if (await spreadChange(session, task)) return showPoolers(session);
+  throw refusal(
+    `cannot ${what}, because other commands keep changing the poolers; run this one again`,
+  );
+}
+
+async function spreadChange(session: Session, task: ListChange): Promise<boolean> {
+  const own = ownKeeper(session);
   const { remark } = await orderTask(own, task);
   if (remark !== undefined) warnOf(session, remark);
-  const { version } = await recordAt(own);
   for (const keeper of allKeepers(session)) {
-    const hasIt = (): Promise<boolean> =>
-      recordAt(keeper).then(
-        (theirs) => theirs.version >= version,
+    const agrees = (): Promise<boolean> =>
+      Promise.all([recordAt(keeper), recordAt(own)]).then(
+        ([theirs, ours]) => isDeepStrictEqual(theirs.poolers, ours.poolers),
         () => false,
       );
-    if (!(await waitFor(hasIt, SPREAD_MS, 100)))
+    if (!(await waitFor(agrees, SPREAD_MS, 100)))
       warnOf(
         session,
         `the keeper at ${keeper.at} does not answer; it gets the change when it is back`,
       );
   }
-  await showPoolers(session);
+  const found = (await recordAt(own)).poolers.find(
+    (one) => poolerName(one) === poolerName(task.pooler),
+  );
+  return task.kind === 'remove-pooler'
+    ? found === undefined
+    : isDeepStrictEqual(found, { ...found, ...task.pooler });
+}
+
+/** Without the keeper of this site, nobody would redirect or resume the poolers on its host. */
+export async function refuseWithOwnPoolers(session: Session): Promise<void> {
+  const record = await recordAt(ownKeeper(session)).catch(() => null);
+  const own = record?.poolers.find(({ site }) => site === session.self);
+  if (own !== undefined)
+    throw refusal(
+      `PgBouncer ${poolerName(own)} depends on this site; first run: geo postgres pooler remove ${session.ticket} ${withPort(own.host, own.port)}`,
+    );
 }
 
 export const poolerAdd = postgresCommand(
@@ -137,7 +164,7 @@ async function showPoolers(session: Session): Promise<void> {
   if (call.format === 'json')
     return printJson(terminal, {
       ticket,
-      poolers: poolers.map(({ password: _password, ...shown }) => shown),
+      poolers: poolers.map(({ password: _password, listed: _listed, ...shown }) => shown),
     });
   const rows = poolers.map((one) => [
     poolerName(one),

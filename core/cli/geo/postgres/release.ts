@@ -1,14 +1,20 @@
 /** Runs `geo postgres release TICKET`, which hands the server of this host back to whatever ran it before. */
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { readCopies } from '../../../client/ask-copies.ts';
-import { asOwner } from '../../../host/postgres/owner.ts';
+import { removeAsOwner } from '../../../host/postgres/owner.ts';
 import { writeRecord } from '../../../host/postgres/record.ts';
 import { passwordFile, rewindMark } from '../../../host/postgres/replication-settings.ts';
-import { configured, PostgresFailure, postmasterOf } from '../../../host/postgres/server.ts';
+import {
+  configured,
+  PostgresFailure,
+  postmasterOf,
+  poolersFile,
+} from '../../../host/postgres/server.ts';
 import { tell } from '../../terminal/terminal.ts';
 import { setAccess } from './access.ts';
 import { findServer } from './find-server.ts';
 import { discardFloor, leaveReplication, markOtherSites } from './own-use.ts';
+import { refuseWithOwnPoolers } from './pooler.ts';
 import { deleteResource, resourceId } from './resource.ts';
 import { faultOfOwnData, must, postgresCommand, runSteps, warnOf, type Step } from './session.ts';
 import { handBack } from './starter.ts';
@@ -20,6 +26,7 @@ export const postgresRelease = postgresCommand(async (session) => {
     return tell(terminal, 'info', `this host has no PostgreSQL server for ticket "${ticket}"`);
   const server = await findServer(record.pgdata, null);
   const isPrimary = copies.holder === self;
+  await refuseWithOwnPoolers(session);
   if (existsSync(rewindMark(server)))
     throw new PostgresFailure(
       `a rewind was interrupted, so the data is unusable; first copy it again: geo postgres standby ${ticket} --replace-data`,
@@ -55,7 +62,8 @@ export const postgresRelease = postgresCommand(async (session) => {
       run: async () => {
         if (postmasterOf(server) === null) leaveReplication(server, isPrimary);
         await setAccess(server, false);
-        asOwner(server.owner, () => rmSync(passwordFile(server), { force: true }));
+        for (const secrets of [passwordFile(server), poolersFile(server)])
+          removeAsOwner(server.owner, secrets);
         await handBack(server, record.starter, true);
         await writeRecord(call.here.stateDir, ticket, null);
       },
