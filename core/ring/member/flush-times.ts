@@ -7,6 +7,6 @@ export function noteFlush({ flushesMs }: Member, tookMs: number): void {
   if (flushesMs.push(tookMs) > SAMPLES) flushesMs.shift();
 }
 
-/** The median, because the first writes compete with the start of the daemon, and retries cover a single slow one. */
+/** The lower quartile, because the first writes compete with the start of the daemon, and retries cover a single slow one. */
 export const usualFlushMs = ({ flushesMs }: Member): number =>
-  Math.ceil(flushesMs.toSorted((a, b) => a - b)[Math.floor((flushesMs.length - 1) / 2)] ?? 0);
+  Math.ceil(flushesMs.toSorted((a, b) => a - b)[Math.floor((flushesMs.length - 1) / 4)] ?? 0);

@@ -15,16 +15,16 @@ import {
   type DatabaseHosts,
   type Name,
   type Site,
-} from './database-hosts.ts';
-import { dropPackets } from './links.ts';
+} from '../postgres/database-hosts.ts';
+import { dropPackets } from '../postgres/links.ts';
 import {
   INCLUDED,
   PASSWORD_FILE,
   POOLER_PASSWORD,
   atConsole,
   startPgBouncer,
-} from './pgbouncer.ts';
-import { TUNE, setUpDatabase, startLoad, untilProtected } from './under-load.ts';
+} from '../postgres/pgbouncer.ts';
+import { TUNE, setUpDatabase, startLoad, untilProtected } from '../postgres/under-load.ts';
 
 const needs = [
   'linux',
