@@ -144,7 +144,7 @@ const table = {
   },
   'short-lease': {
     scope: 'ticket',
-    value: { kind: 'span', minMs: 1000, defaultMs: null },
+    value: { kind: 'span', minMs: 1, defaultMs: null },
     repeated: 'replaces',
     inDefaults: 'ignored',
     help: 'replaces expire while a failover is possible; its line begins with #geobooth:',

@@ -14,7 +14,7 @@ export interface WalSource extends Pick<ControlDetails, 'segmentBytes' | 'pageBy
 const PAGE = { info: 2, address: 8, continued: 16 } as const;
 const PAGE_HEADER_BYTES = { short: 24, long: 40 } as const;
 const [CONTINUES_RECORD, REPLACES_RECORD] = [0x1, 0x8];
-const RECORD = { info: 16, manager: 17, crc: 20 } as const;
+const RECORD = { previous: 8, info: 16, manager: 17, crc: 20 } as const;
 const RECORD_HEADER_BYTES = 24;
 /** The record that ends a segment early. */
 const SWITCH = { manager: 0, info: 0x40 } as const;
@@ -67,17 +67,25 @@ function pagesOf({ pageAt, segmentBytes }: WalSource): Pages {
   };
 }
 
-/** The end of the record that begins there; null: it is incomplete or damaged. */
-function recordEnd(source: WalSource, pages: Pages, lsn: number): number | null {
+interface WalRecord {
+  readonly begin: number;
+  readonly end: number;
+  /** Where it says that the record before it begins. */
+  readonly previous: number;
+}
+
+/** The record that follows this boundary; null: it is incomplete or damaged. */
+function recordAfter(source: WalSource, pages: Pages, lsn: number): WalRecord | null {
   const header = new Uint8Array(RECORD_HEADER_BYTES);
-  let [length, read, crc] = [0, 0, -1];
+  let [begin, length, read, crc] = [0, 0, 0, -1];
   for (let start = roundedDown(lsn, source.pageBytes); ; start += source.pageBytes) {
     const page = pages(start);
     if (page === null) return null;
     // After a crash in the middle of a record, the server continues on the first missing page.
-    if (read > 0 && (page.info & REPLACES_RECORD) !== 0) return recordEnd(source, pages, start);
+    if (read > 0 && (page.info & REPLACES_RECORD) !== 0) return recordAfter(source, pages, start);
     const offset = Math.max(lsn - start, page.headerBytes);
-    if (read === 0) length = page.view.getUint32(offset, IS_LITTLE_ENDIAN);
+    if (read === 0)
+      [begin, length] = [start + offset, page.view.getUint32(offset, IS_LITTLE_ENDIAN)];
     if (length < RECORD_HEADER_BYTES) return null;
     const part = page.bytes.subarray(offset, offset + length - read);
     const ofHeader = Math.max(0, RECORD_HEADER_BYTES - read);
@@ -93,7 +101,12 @@ function recordEnd(source: WalSource, pages: Pages, lsn: number): number | null 
     const isSwitch =
       header[RECORD.manager] === SWITCH.manager &&
       ((header[RECORD.info] ?? 0) & 0xf0) === SWITCH.info;
-    return roundedUp(start + offset + part.length, isSwitch ? source.segmentBytes : 8);
+    const end = roundedUp(start + offset + part.length, isSwitch ? source.segmentBytes : 8);
+    return {
+      begin,
+      end,
+      previous: Number(viewOf(header).getBigUint64(RECORD.previous, IS_LITTLE_ENDIAN)),
+    };
   }
 }
 
@@ -111,15 +124,29 @@ function firstRecordFrom({ pageBytes }: WalSource, pages: Pages, from: number): 
   }
 }
 
+/** The record that ends at this boundary; null: it does not begin on the same page. */
+function recordBefore(source: WalSource, pages: Pages, lsn: number): WalRecord | null {
+  let end = firstRecordFrom(source, pages, roundedDown(lsn, source.pageBytes)) ?? lsn;
+  while (end < lsn) {
+    const record = recordAfter(source, pages, end);
+    if (record === null || record.end === lsn) return record;
+    ({ end } = record);
+  }
+  return null;
+}
+
 /** `known`: a boundary between two records that the copy has reached. A segment is flushed before the next one begins, so only the last ones are read. */
 export function endOfWal(source: WalSource, known: number): number {
   const { segmentBytes } = source;
   const pages = pagesOf(source);
   const endAfter = (from: number): number => {
-    let end = from;
-    for (let next: number | null = from; next !== null; next = recordEnd(source, pages, end))
-      end = next;
-    return end;
+    for (let last = recordBefore(source, pages, from); ;) {
+      const end = last?.end ?? from;
+      const next = recordAfter(source, pages, end);
+      // The rest of a standby's last page can have old records, whose checksums are right.
+      if (next === null || (last !== null && next.previous !== last.begin)) return end;
+      last = next;
+    }
   };
   let unwritten = roundedDown(known, segmentBytes);
   while (pages(unwritten) !== null) unwritten += segmentBytes;

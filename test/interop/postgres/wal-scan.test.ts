@@ -47,13 +47,13 @@ describeWith(needs, 'the end of the WAL', () => {
         `-h '' -k ${directory.path} -c wal_level=minimal -c max_wal_senders=0 -c autovacuum=off`,
       ]);
       const details = await controlDetails(server);
-      const scanned = () =>
+      const scanned = (replayLsn = 0) =>
         dataReader(server)({
           control: readControl(server),
           details,
           pid: null,
           end: null,
-          replayLsn: 0,
+          replayLsn,
         }).wal.end;
       let lines: string[] = [];
       for (const script of [
@@ -74,6 +74,12 @@ describeWith(needs, 'the end of the WAL', () => {
       // A commit record follows the short message.
       expect(scanned() - before).toBeGreaterThan(0);
       expect(scanned() - before).toBeLessThan(100);
+      // An intact old record after the end, as in a reused file, is no part of the WAL.
+      const end = scanned();
+      const last = join(pgdata, 'pg_wal', segmentFile([], end, details.segmentBytes));
+      const [from, to] = [before % details.segmentBytes, end % details.segmentBytes];
+      writeFileSync(last, readFileSync(last).copyWithin(to, from, to));
+      expect([scanned(), scanned(end)]).toEqual([end, end]);
     },
   );
 });
