@@ -18,6 +18,7 @@ import {
   type ObservedHost,
 } from './checker.ts';
 import { driftOf } from './drift.ts';
+import { createForgetfulMajority } from './forgetful-majority.ts';
 import { createNewWitness } from './new-witness.ts';
 import { createOperatorBook } from './operator-book.ts';
 import { createPauses } from './pauses.ts';
@@ -89,7 +90,7 @@ export const recovery: CheckerKind = {
     let standbyUntilMs = 0;
     const delayed = new WeakSet<RingMessage>();
     const pauses = createPauses(scene);
-    const witness = createNewWitness(plan);
+    const witness = createNewWitness(plan); const forgetful = createForgetfulMajority(plan);
     /** The members that serve and reach each other; null: the faults in force leave no such clear picture. */
     const healthyOnes = (): readonly ObservedHost[] | null => {
       if (![...faults].every(({ kind }) => SILENCING.has(kind))) return null;
@@ -126,7 +127,7 @@ export const recovery: CheckerKind = {
         (host) => host.isSite && isLeaving(plan, host.name) && !healthy.includes(host),
       );
       if ((!isWhole || isSiteRemoved) && pauses.mayBePaused(ticket, healthy)) return;
-      if (witness.blocks(ticket, !isWhole)) return;
+      if (witness.blocks(ticket, !isWhole) || forgetful.blocks(ticket)) return;
       if (!isWhole) measure('recoveries beside a silent member', 1);
       if (healthy.some((host) => host.resource(ticket) !== 'stopped')) return;
       // The standby of a move whose daemon is lost ends after a fixed time.
@@ -207,7 +208,7 @@ export const recovery: CheckerKind = {
         if (seen.kind === 'fault' && seen.isOver) endFault(seen.item);
         else if (seen.kind === 'fault') faults.add(seen.item);
         pauses.observe(seen);
-        witness.observe(seen);
+        witness.observe(seen); forgetful.observe(seen);
         noteDelay(seen);
         // The stop of a silent site delays nothing, but a site that is heard keeps the gate shut until it has stopped.
         const isHeardStop =
