@@ -8,6 +8,8 @@ export const shortLeaseMutants: readonly Mutant[] = [
   {
     ...common,
     name: 'abstention-for-a-short-lease',
+    theme: 'long-lease-forgotten',
+    scenarios: ['long-lease-forgotten'],
     recreates:
       'a member without its journal votes again after the short lease, although it may have promised a long one',
     edits: [

@@ -45,6 +45,21 @@ export const lostJournalScenarios: readonly Scenario[] = [
     }),
   },
   {
+    name: 'long-lease-forgotten',
+    story:
+      'A takes a long lease while B is away. A is cut off, the arbitrator loses its journal, and an operator grants the ticket to B: the arbitrator must wait for the long lease.',
+    plan: planOf({
+      ticket: { shortLeaseMs: 10_000, renewalMs: 2500, timeoutMs: 500 },
+      items: [
+        grant('A'),
+        cut('B', 'AC', 10_000, 50_000),
+        cut('A', 'BC', 55_000, 2 * LEASE_MS),
+        forget('C', 56_000),
+        grant('B', 70_000),
+      ],
+    }),
+  },
+  {
     name: 'revoked-and-forgotten-by-the-site',
     story:
       'The same, but the site loses its journal, and hears of the old holder from the arbitrator, which missed the revoke.',

@@ -18,6 +18,9 @@ export const pacedValues = (values: TicketValues, pace: number): TicketValues =>
   return {
     expireMs,
     timeoutMs,
+    ...(values.shortLeaseMs === undefined
+      ? {}
+      : { shortLeaseMs: Math.round(values.shortLeaseMs * pace) }),
     retries: values.retries,
     // Rounding must not make it shorter than all repetitions take.
     renewalMs: Math.max(Math.floor(values.renewalMs * pace), timeoutMs * (values.retries + 1) + 1),
