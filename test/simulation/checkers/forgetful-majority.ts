@@ -7,7 +7,10 @@ export function createForgetfulMajority({ tickets, hosts }: Plan) {
   return {
     observe: (seen: Observation): void => {
       if (seen.kind === 'forgot') for (const members of forgetful.values()) members.add(seen.host);
-      if (seen.kind === 'sent' && (seen.message.command === 'heartbeat' || seen.message.command === 'ack'))
+      if (
+        seen.kind === 'sent' &&
+        (seen.message.command === 'heartbeat' || seen.message.command === 'ack')
+      )
         forgetful.get(seen.message.ticket)?.delete(seen.host);
     },
     blocks: (ticket: string): boolean => (forgetful.get(ticket)?.size ?? 0) > hosts.length / 2,

@@ -90,7 +90,8 @@ export const recovery: CheckerKind = {
     let standbyUntilMs = 0;
     const delayed = new WeakSet<RingMessage>();
     const pauses = createPauses(scene);
-    const witness = createNewWitness(plan); const forgetful = createForgetfulMajority(plan);
+    const witness = createNewWitness(plan);
+    const forgetful = createForgetfulMajority(plan);
     /** The members that serve and reach each other; null: the faults in force leave no such clear picture. */
     const healthyOnes = (): readonly ObservedHost[] | null => {
       if (![...faults].every(({ kind }) => SILENCING.has(kind))) return null;
@@ -208,7 +209,8 @@ export const recovery: CheckerKind = {
         if (seen.kind === 'fault' && seen.isOver) endFault(seen.item);
         else if (seen.kind === 'fault') faults.add(seen.item);
         pauses.observe(seen);
-        witness.observe(seen); forgetful.observe(seen);
+        witness.observe(seen);
+        forgetful.observe(seen);
         noteDelay(seen);
         // The stop of a silent site delays nothing, but a site that is heard keeps the gate shut until it has stopped.
         const isHeardStop =
