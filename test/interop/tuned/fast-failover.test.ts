@@ -232,4 +232,21 @@ describeWith(needs, 'fast failovers and moves', () => {
     await hosts.say(one, `geo postgres pooler remove db ${addresses.client}`);
     await untilStatus(hosts, two, /^db up(?!.*PgBouncer)/);
   });
+
+  test(
+    'after the arbitrator has gone back to booth, tuning offers no short time',
+    STORY,
+    async () => {
+      await hosts.say(
+        'arbitrator-node',
+        'geo booth stop; sysctl -qw net.ipv6.conf.all.disable_ipv6=1; /usr/sbin/boothd daemon -S -l /run/booth.pid >/dev/null 2>&1 </dev/null &',
+      );
+      await waitUntil(
+        'the refusal',
+        async () =>
+          /runs booth.*failover-time-impossible/s.test((await hosts.run(one, TUNE)).stderr),
+        PATIENCE,
+      );
+    },
+  );
 });
