@@ -1,7 +1,7 @@
 /**
  * Chooses the length of each lease of a ticket that has `short-lease` (R24).
  *
- * No lease is longer than `expire`, so every wait that stands in for a forgotten promise uses `expire` and covers them all.
+ * No lease is longer than `expire`, so every wait for the end of a forgotten promise uses `expire` and covers them all.
  * The holder alone decides to ask for less, and does so only while that would speed up a failover.
  */
 import type { MemberId } from '../../base/address.ts';

@@ -80,7 +80,7 @@ export const unreachableMs = ({ config, stops }: Pick<TicketContext, 'config' | 
 export const isAbstaining = ({ abstainUntil }: DurableTicket, now: Instant): boolean =>
   abstainUntil !== null && abstainUntil > now;
 
-/** R24: the sender states the whole lease, and this promise does not stand in for a forgotten one. */
+/** R24: the sender states the whole lease, and this promise does not replace a forgotten one. */
 export const mayPromiseLess = ({ state, context }: Turn, { isMarked }: PeerMessage): boolean =>
   isMarked && !isAbstaining(state, context.now);
 
