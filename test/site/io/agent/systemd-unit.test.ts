@@ -1,5 +1,5 @@
 // Answers of systemctl, mostly from a fake one. Units of a real systemd are in test/processes/real-systemd.test.ts.
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type {
@@ -37,8 +37,10 @@ function installSystemctl(onAction = 'exit 0'): void {
   );
 }
 
+/** Replaces the state in one step, because the fake systemctl may be reading it. */
 const show = (active: string, more = 'LoadState=loaded\nResult=success'): void => {
-  writeFileSync(state, `${more}\nActiveState=${active}\nSubState=x\n`);
+  writeFileSync(`${state}.new`, `${more}\nActiveState=${active}\nSubState=x\n`);
+  renameSync(`${state}.new`, state);
 };
 
 const unit = (action: string, type = 'nginx', timeoutMs = 5000): AgentOperation =>
