@@ -95,11 +95,19 @@ const unheard: Heard = {
   wall: null,
 };
 
+/** A member that has gone back to booth is not asked for reports any more, so its last report and error would stay for ever. */
+function stillValid(known: Heard | undefined, peer: Peer | undefined): Heard {
+  if (known === undefined) return unheard;
+  const runsBooth = peer !== undefined && hasSpoken(peer) && !isGeobooth(peer);
+  const wasAsked = known.fresh !== null || known.failed !== null;
+  return runsBooth && wasAsked ? { ...unheard, asking: known.asking } : known;
+}
+
 /** `onNews` is called when a report has arrived after an announcement. */
 export function peerReports(options: PeerReportsOptions, onNews: () => void): PeerReports {
   const { member, clock } = options;
   const heard = new Map<MemberId, Heard>();
-  const heardOf = ({ id }: RingMember): Heard => heard.get(id) ?? unheard;
+  const heardOf = ({ id }: RingMember): Heard => stillValid(heard.get(id), member.peers.get(id));
   /** `unasked`: no request has begun since the announcement. */
   const announced = new Map<MemberId, 'unasked' | 'asked'>();
   /** One request at a time per member, so that no older answer arrives after a newer one. */

@@ -11,7 +11,7 @@ import {
   type LeaseLimit,
 } from '../../../ring/readiness/tuning.ts';
 import type { HeardReport } from '../../../ring/report/heard-reports.ts';
-import { ticketIn, contactIn } from '../../../ring/report/member-report.ts';
+import { ticketIn } from '../../../ring/report/member-report.ts';
 
 /** For a store that answers within half a second. A ring that works with less may keep one second. */
 const WITNESS_TIMEOUT_MS = 2000;
@@ -22,21 +22,6 @@ const PACEMAKER_LEASE_MS = 30_000;
 
 export const runsBooth = ({ problem: found }: HeardReport): boolean =>
   found?.code === 'report-booth';
-
-/** A member that has gone back to booth is not asked again, so its last report and its last error are out of date. */
-export function withBoothMembers(knowledge: RingKnowledge): RingKnowledge {
-  const { reports } = knowledge;
-  const own = reports.members.find(({ address }) => address === reports.server)?.report ?? null;
-  const members = reports.members.map((one) => {
-    const contact = contactIn(own, one.address);
-    const isBooth =
-      contact?.isGeobooth === false && contact.agoMs !== null && !isWitnessAddress(one.address);
-    return isBooth
-      ? { ...one, report: null, problem: { code: 'report-booth', message: 'it runs booth' } }
-      : one;
-  });
-  return { ...knowledge, reports: { ...reports, members } };
-}
 
 export async function measureRing(
   ring: OwnRing,

@@ -29,7 +29,7 @@ import { ringWords, printJson, type Terminal, tellErrors, tell } from '../../ter
 import { ownKnowledge } from '../cib/ring-knowledge.ts';
 import { activateFile } from './activate-file.ts';
 import { ringReadiness } from '../fetch/ring-from-http.ts';
-import { measureRing, runsBooth, withBoothMembers } from './measure-ring.ts';
+import { measureRing, runsBooth } from './measure-ring.ts';
 import { tuningDocument, tuningText, bestSeconds } from './tuning-text.ts';
 
 /** Longer leases would not fit the wire format of every ring. */
@@ -91,9 +91,7 @@ async function survey(
         'a failover needs two sites and a third member; add one with "geo booth member add"',
       ),
     ]);
-  const knowledge = await ownKnowledge(call.here, call.requestTimeoutMs ?? REQUEST_MS).then(
-    (known) => known && withBoothMembers(known),
-  );
+  const knowledge = await ownKnowledge(call.here, call.requestTimeoutMs ?? REQUEST_MS);
   if (knowledge === null)
     return err([
       problem(
