@@ -44,12 +44,16 @@ export function createExcuses(scene: CheckScene, runs: ServiceRuns): Excuses {
   const unenforced = createUnenforcedLeases(scene);
   const delays = createPacemakerDelays(scene);
   const journals = createLostJournals(scene);
-  /** A site that still runs the service says so every `timeout`. Each message counts for a lease, from its first try. */
-  const wasSilent = ({ site, ticket }: ServiceRun, { silentMs }: ServiceRun): boolean =>
+  /** A site that still runs the service says so every `timeout`. Each message counts for a lease, from its first try; that of a stopping site for the long one. */
+  const wasSilent = (
+    { site, ticket }: ServiceRun,
+    { silentMs, heardStopping }: ServiceRun,
+  ): boolean =>
     valuesIn(plan, ticket).some(
       ({ expireMs, shortLeaseMs = expireMs, timeoutMs }) =>
         (silentMs.get(site.name) ?? Infinity) >=
-        shortLeaseMs * (1 - drift) - timeoutMs * (1 + drift),
+        (heardStopping.has(site.name) ? expireMs : shortLeaseMs) * (1 - drift) -
+          timeoutMs * (1 + drift),
     );
   const hasFailed = ({ site, ticket, stop }: ServiceRun): boolean =>
     stop !== null && (site.hasStopFailed(ticket) || nowMs() > stop.beganAtMs + stop.timeoutMs);

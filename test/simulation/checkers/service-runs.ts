@@ -9,6 +9,8 @@ export interface ServiceRun {
   readonly startedAtMs: number;
   /** For how long each other site had been silent when the daemon first told its cluster to start under this lease; absent: always. */
   readonly silentMs: ReadonlyMap<string, number>;
+  /** The sites whose last message before that silence said that they were stopping. */
+  readonly heardStopping: ReadonlySet<string>;
   /** null: the stop has not begun. */
   stop: { readonly beganAtMs: number; readonly timeoutMs: number } | null;
 }
@@ -18,6 +20,19 @@ export interface ServiceRuns {
   /** The runs that have not ended, oldest first; also those on a suspended machine. */
   readonly of: (ticket: string) => readonly ServiceRun[];
 }
+
+type Silences = Pick<ServiceRun, 'silentMs' | 'heardStopping'>;
+type LastMessages = Map<string, { readonly atMs: number; readonly message: RingMessage }>;
+
+const saysStopping = ({ from, handover }: RingMessage): boolean =>
+  handover?.statements.some(({ site, state }) => site === from && state === 'stopping') === true;
+
+const silencesAt = (nowMs: number, senders: LastMessages = new Map()): Silences => ({
+  silentMs: new Map([...senders].map(([from, { atMs }]) => [from, nowMs - atMs])),
+  heardStopping: new Set(
+    [...senders].flatMap(([from, { message }]) => (saysStopping(message) ? from : [])),
+  ),
+});
 
 export function createServiceRuns({ hosts, nowMs }: CheckScene): ServiceRuns {
   const sites = new Map(hosts.filter(({ isSite }) => isSite).map((site) => [site.name, site]));
@@ -35,15 +50,16 @@ export function createServiceRuns({ hosts, nowMs }: CheckScene): ServiceRuns {
     sentAtMs.set(message, round.sentAtMs);
   };
   /** By receiver and ticket: when each site sent the newest message that has arrived. */
-  const heard = new Map<string, Map<string, number>>();
-  const silences = new Map<string, ReadonlyMap<string, number>>();
+  const heard = new Map<string, LastMessages>();
+  const silences = new Map<string, Silences>();
   const tokens = new Map<string, number>();
   const of = (ticket: string): readonly ServiceRun[] => runs.get(ticket) ?? [];
   const onArrival = ({ host, from, message }: Extract<Observation, { kind: 'arrived' }>): void => {
     if (!sites.has(from) || sites.get(host)?.isServing() !== true) return;
     const key = `${host} ${message.ticket}`;
-    const senders = heard.get(key) ?? new Map<string, number>();
-    senders.set(from, Math.max(senders.get(from) ?? 0, sentAtMs.get(message) ?? 0));
+    const senders: LastMessages = heard.get(key) ?? new Map();
+    const atMs = sentAtMs.get(message) ?? 0;
+    if (atMs >= (senders.get(from)?.atMs ?? 0)) senders.set(from, { atMs, message });
     heard.set(key, senders);
   };
   const onResource = ({
@@ -57,8 +73,8 @@ export function createServiceRuns({ hosts, nowMs }: CheckScene): ServiceRuns {
     const own = of(ticket).find((run) => run.site === site);
     if (state === 'stopped') runs.set(ticket, others);
     else if (state === 'running') {
-      const silentMs = silences.get(`${host} ${ticket}`) ?? new Map<string, number>();
-      runs.set(ticket, [...others, { site, ticket, startedAtMs: nowMs(), silentMs, stop: null }]);
+      const known = silences.get(`${host} ${ticket}`) ?? silencesAt(nowMs());
+      runs.set(ticket, [...others, { site, ticket, startedAtMs: nowMs(), ...known, stop: null }]);
     } else if (own !== undefined)
       own.stop = { beganAtMs: nowMs(), timeoutMs: site.stopTimeoutMs() };
   };
@@ -73,8 +89,7 @@ export function createServiceRuns({ hosts, nowMs }: CheckScene): ServiceRuns {
         // A holder waits for other sites once for each lease, and not again when it restarts the service under that lease.
         if (tokens.get(key) === seen.term) return;
         tokens.set(key, seen.term);
-        const senders = [...(heard.get(key) ?? [])];
-        silences.set(key, new Map(senders.map(([from, atMs]) => [from, nowMs() - atMs])));
+        silences.set(key, silencesAt(nowMs(), heard.get(key)));
         // A service that maintenance mode has kept running is the newest run once its site holds the ticket again.
         const older = of(seen.ticket).slice(0, -1);
         if (older.some(({ site, stop }) => site.name === seen.host && stop === null))
