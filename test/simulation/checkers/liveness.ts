@@ -6,6 +6,7 @@
 import type { Observation } from '../../../site/simulation/observation.ts';
 import { isLeaving, type PlanItem } from '../../../site/simulation/plan.ts';
 import { automaticTickets, type CheckerKind } from './checker.ts';
+import { createForgetfulMajority } from './forgetful-majority.ts';
 import { createNewWitness } from './new-witness.ts';
 import { createOperatorBook } from './operator-book.ts';
 
@@ -29,6 +30,7 @@ export const liveness: CheckerKind = {
     const book = createOperatorBook(nowMs, {});
     const tickets = automaticTickets(plan);
     const witness = createNewWitness(plan);
+    const forgetfulMajority = createForgetfulMajority(plan);
     const isOneGone = hosts.some(({ name }) => isLeaving(plan, name));
     const holdersOf = (ticket: string) =>
       hosts.filter((host) => host.resource(ticket) === 'running');
@@ -96,17 +98,19 @@ export const liveness: CheckerKind = {
         if ((stoodAtMs.get(`${name} ${ticket}`) ?? 0) > calmAtMs)
           report(`long after healing ${name} still stands for ${ticket}, which is revoked`);
     };
+    const mayWait = (ticket: string): boolean =>
+      doubtful.has(ticket) ||
+      abandoned.has(ticket) ||
+      isGrantForgotten(ticket) ||
+      isPastUnknown(ticket) ||
+      forgetfulMajority.blocks(ticket) ||
+      witness.blocks(ticket, isOneGone);
     const judgeEnd = (): void => {
       for (const { name, prerequisite } of tickets) {
         if (book.belief(name) === 'revoked') judgeRevoked(name);
         const holders = holdersOf(name);
-        const mayWait =
-          doubtful.has(name) ||
-          abandoned.has(name) ||
-          isGrantForgotten(name) ||
-          isPastUnknown(name) ||
-          witness.blocks(name, isOneGone);
-        const isHeld = holders.length === 1 || (holders.length === 0 && mayWait);
+
+        const isHeld = holders.length === 1 || (holders.length === 0 && mayWait(name));
         if (book.belief(name) === 'held' && prerequisite === null && !isHeld)
           report(`after healing ${name} is held at ${String(holders.length)} sites`);
         for (const host of hosts)
@@ -166,6 +170,7 @@ export const liveness: CheckerKind = {
       observe: (seen) => {
         book.observe(seen);
         witness.observe(seen);
+        forgetfulMajority.observe(seen);
         if (seen.kind === 'forgot') forgetful.add(seen.host);
         if (seen.kind === 'logged') onLogged(seen);
         endAbandonment(seen);
