@@ -94,6 +94,8 @@ export const lostJournalScenarios: readonly Scenario[] = [
         grant('A'),
         mute('BC', 'A', 40_000, 52_000),
         mute('A', 'C', 40_000, 52_000),
+        // B must miss that A releases the ticket, which would end its promise.
+        mute('A', 'B', 80_000, 12_000),
         clusterDown('B', 81_900, LEASE_MS),
         forget('B', 82_000),
         { ...grant('A', 95_000), isForced: true } as PlanItem,
