@@ -51,3 +51,10 @@ export const hasByteOrderMark = (bytes: Uint8Array): boolean =>
 
 export const withoutByteOrderMark = (bytes: Uint8Array): Uint8Array =>
   hasByteOrderMark(bytes) ? bytes.subarray(3) : bytes;
+
+/** The text of a file in UTF-8, or in UTF-16 with a byte-order mark, as PowerShell writes it. The mark is removed. */
+export function unicodeText(bytes: Uint8Array): string {
+  const mark = Buffer.from(bytes.subarray(0, 2)).toString('hex');
+  const encoding = mark === 'fffe' ? 'utf-16le' : mark === 'feff' ? 'utf-16be' : 'utf-8';
+  return new TextDecoder(encoding).decode(bytes);
+}

@@ -1,10 +1,11 @@
 /** Sends conditional reads and writes to S3 and compatible stores, signed with SigV4, and to Azure with a SAS token. */
 import { createSecureContext } from 'node:tls';
+import { md5 } from '@noble/hashes/legacy.js';
 import aws4 from 'aws4';
 import { Agent, type Dispatcher, ProxyAgent } from 'undici';
 import { err, ok, type Result } from '../../base/problem.ts';
 import { secondsText } from '../../base/span.ts';
-import { errnoText } from '../../host/errno.ts';
+import { errnoText, errnoCode } from '../../host/errno.ts';
 import { isUntrustedCertificate, trustedAuthorities } from '../../host/trusted-authorities.ts';
 import { OBJECT_BYTES_MAX } from '../../ring/witness/memory.ts';
 import { credentialProgram, type CredentialProgram } from './credential-program.ts';
@@ -14,8 +15,8 @@ import {
   type StoreFailure,
   type StoreRequest,
 } from './object-store.ts';
-import { failureOf, type Refusal } from './refusals.ts';
-import type { Access, WitnessSettings } from './settings.ts';
+import { failureOf, type Refusal, isFailedCondition } from './refusals.ts';
+import { type Access, type WitnessSettings, namesOnlyBucket } from './settings.ts';
 
 /** Longer than the time between two regular reads, so that they share one connection. */
 const IDLE_MS = 15_000;
@@ -62,12 +63,12 @@ export function httpStore(settings: WitnessSettings): ObjectStore {
       if (Buffer.byteLength(body) > OBJECT_BYTES_MAX) return err(tooLarge(settings.url));
       const condition =
         version === null ? { 'if-none-match': '*' } : { 'if-match': spelled(version) };
-      const headers = { ...condition, 'content-type': 'application/json' };
+      // A bucket with a default Object Lock retention refuses a write without a checksum.
+      const checksum = Buffer.from(md5(Buffer.from(body))).toString('base64');
+      const headers = { ...condition, 'content-type': 'application/json', 'content-md5': checksum };
       const answer = await exchange(connection, { ...request, method: 'PUT', headers, body });
       if (!answer.ok) return answer;
-      const { status } = answer.value;
-      // 409 is a concurrent write in S3, and an existing blob in Azure.
-      return status === 412 || status === 409 ? ok(null) : versionIn(connection, answer.value);
+      return isFailedCondition(answer.value) ? ok(null) : versionIn(connection, answer.value);
     },
     close: () => disconnect(connection),
   };
@@ -85,6 +86,8 @@ function versionIn({ settings, credentials }: Connection, answer: Answer): Outco
     if (isRefused && credentials.kind === 'program') credentials.doubt();
     return err(failure);
   }
+  if (/^(?:<\?xml[^>]*>)?\s*<ListBucketResult\b/.test(answer.body))
+    return unreachable(namesOnlyBucket(answer.url));
   const version = answer.header('etag') ?? '';
   return /^[!-~]{1,200}$/.test(version)
     ? ok(version)
@@ -117,8 +120,16 @@ async function disconnect(connection: Connection): Promise<void> {
   await dispatcher?.destroy();
 }
 
+/** How OpenSSL, depending on its version, reports an answer in plain HTTP. */
+const NOT_TLS: ReadonlySet<string> = new Set([
+  'ERR_SSL_WRONG_VERSION_NUMBER',
+  'ERR_SSL_PACKET_LENGTH_TOO_LONG',
+]);
+
 function causeText(thrown: unknown, { proxy }: WitnessSettings): string {
   const cause = thrown instanceof Error && thrown.cause !== undefined ? thrown.cause : thrown;
+  if (NOT_TLS.has(errnoCode(cause)))
+    return `${proxy === null ? 'that port' : 'that port, or that of the proxy,'} does not speak TLS; check the port, or write http:// on a private network`;
   const hint = isUntrustedCertificate(cause) ? '; name its authority with ca_bundle' : '';
   return `${errnoText(cause)}${proxy === null ? '' : ' (through the proxy)'}${hint}`;
 }

@@ -1,4 +1,5 @@
 /** Reads and writes the format of AWS credential files: `[name]` begins a profile, and `key = value` belongs to it. */
+import { unicodeText } from '../../base/file-text.ts';
 import { err, ok, type Result } from '../../base/problem.ts';
 
 export type Profile = Readonly<Record<string, string>>;
@@ -10,7 +11,7 @@ export type Profiles = ReadonlyMap<string, Profile>;
 export function readProfiles(bytes: Uint8Array): Result<Profiles, number> {
   const profiles = new Map<string, Profile>();
   let name = 'default';
-  for (const [index, raw] of textOf(bytes)
+  for (const [index, raw] of unicodeText(bytes)
     .split(/\r\n?|\n/)
     .entries()) {
     const line = raw.trim();
@@ -22,13 +23,6 @@ export function readProfiles(bytes: Uint8Array): Result<Profiles, number> {
     profiles.set(name, { ...profiles.get(name), ...entry });
   }
   return ok(profiles);
-}
-
-/** PowerShell writes UTF-16 with a byte-order mark. The decoder removes the mark. */
-function textOf(bytes: Uint8Array): string {
-  const mark = Buffer.from(bytes.subarray(0, 2)).toString('hex');
-  const encoding = mark === 'fffe' ? 'utf-16le' : mark === 'feff' ? 'utf-16be' : 'utf-8';
-  return new TextDecoder(encoding).decode(bytes);
 }
 
 function entryIn(line: string): Profile | null {

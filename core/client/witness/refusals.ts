@@ -19,9 +19,27 @@ const wordIn = (text: string | undefined): string | undefined =>
 const elementIn = (body: string, tag: string): string | undefined =>
   wordIn(new RegExp(`<${tag}>([^<]{1,64})</${tag}>`).exec(body)?.[1]);
 
+const codeOf = ({ header, body }: Refusal): string =>
+  wordIn(header('x-ms-error-code')) ?? elementIn(body, 'Code') ?? '';
+
+/** S3 answers 409 to a concurrent write. Azure uses 409 and 412 also for blobs that are immutable, disabled or leased. */
+export const isFailedCondition = (refusal: Refusal): boolean =>
+  (refusal.status === 409 || refusal.status === 412) &&
+  (refusal.header('x-ms-error-code') === undefined ||
+    /^(?:BlobAlreadyExists|\w*ConditionNotMet)$/.test(codeOf(refusal)));
+
+/** The credentials must go to no other host than the one that the operator has named. */
+const redirected = ({ url, status }: Refusal, said: string): StoreFailure | null =>
+  Math.floor(status / 100) === 3
+    ? {
+        code: 'witness-unreachable',
+        message: `the store redirects ${url} ${said}, and geobooth follows no redirect; use the host name of the bucket's region, such as BUCKET.s3.eu-west-3.amazonaws.com`,
+      }
+    : null;
+
 export function failureOf(refusal: Refusal, settings: WitnessSettings): StoreFailure {
   const { method, url, status, header, body } = refusal;
-  const code = wordIn(header('x-ms-error-code')) ?? elementIn(body, 'Code') ?? '';
+  const code = codeOf(refusal);
   const said = `(${`${String(status)} ${code}`.trim()})`;
   const region = wordIn(header('x-amz-bucket-region')) ?? elementIn(body, 'Region');
   if (status === 404) {
@@ -32,7 +50,7 @@ export function failureOf(refusal: Refusal, settings: WitnessSettings): StoreFai
     const message = `the bucket of ${url} is in the region ${region}, not ${settings.region} ${said}`;
     return { code: 'witness-unreachable', message };
   }
-  const denial = denialOf({ ...refusal, code, said }, settings);
+  const denial = redirected(refusal, said) ?? denialOf({ ...refusal, code, said }, settings);
   if (denial !== null) return denial;
   const message = `the store failed to ${method === 'GET' ? 'read' : 'write'} ${url} ${said}`;
   // S3 and Azure both tell clients to repeat a request after 500. SeaweedFS sometimes sends it to racing writes.
@@ -41,7 +59,14 @@ export function failureOf(refusal: Refusal, settings: WitnessSettings): StoreFai
 }
 
 function denialOf(
-  { method, url, status, code, said }: Refusal & { readonly code: string; readonly said: string },
+  {
+    method,
+    url,
+    status,
+    code,
+    said,
+    body,
+  }: Refusal & { readonly code: string; readonly said: string },
   { access }: WitnessSettings,
 ): StoreFailure | null {
   if (code === 'RequestTimeTooSkewed')
@@ -59,6 +84,11 @@ function denialOf(
   const verb = method === 'GET' ? 'read' : 'write';
   return {
     code: 'witness-denied',
-    message: `the store refuses the credentials to ${verb} ${url} ${said}${doubt}`,
+    message: `the store refuses the credentials to ${verb} ${url} ${said}${kmsHint(body) ?? doubt}`,
   };
 }
+
+const kmsHint = (body: string): string | null =>
+  /\bkms:\w/.test(body)
+    ? '; the bucket uses SSE-KMS, so they also need kms:GenerateDataKey and kms:Decrypt'
+    : null;

@@ -3,6 +3,7 @@
  * file of its own because it contains secrets, and because releases before 8a2e4991 refuse unknown keys in `NAME.local.conf`.
  */
 import { join, parse } from 'node:path';
+import { unicodeText } from '../../base/file-text.ts';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { readBounded } from '../../host/bounded-file.ts';
@@ -10,6 +11,7 @@ import { errnoText } from '../../host/errno.ts';
 import type { WitnessTrouble } from '../../ring/witness/store.ts';
 import { removeBoothFile } from '../here/booth-files.ts';
 import { untrustedFiles } from '../here/untrusted-files.ts';
+import { exportedKeys } from './exported-keys.ts';
 import { profilesText, readProfiles, type Profile, type Profiles } from './profiles.ts';
 import { credentialKeys, settingsOf, type WitnessSettings } from './settings.ts';
 
@@ -60,8 +62,14 @@ function profilesIn(bytes: Uint8Array, path: string): Result<Profiles, string> {
 /** The known keys of the only profile in the file, or of `default`. */
 export function readCredentials(path: string): Result<Profile, string> {
   const bytes = readBounded(path, { bytesMax: FILE_BYTES_MAX, isSecret: true, mayBePipe: true });
-  const profiles = bytes.ok ? profilesIn(bytes.value, path) : err(bytes.error.message);
-  if (!profiles.ok) return profiles;
+  if (!bytes.ok) return err(bytes.error.message);
+  const exported = exportedKeys(unicodeText(bytes.value));
+  if (exported !== null) return ok(exported);
+  const profiles = profilesIn(bytes.value, path);
+  if (!profiles.ok)
+    return err(
+      `${profiles.error}; for S3, the file needs the lines "aws_access_key_id = ..." and "aws_secret_access_key = ..."`,
+    );
   const [only = {}, second] = profiles.value.values();
   const profile = second === undefined ? only : profiles.value.get('default');
   if (profile === undefined) return err(`${path} has several profiles, and none is [default]`);

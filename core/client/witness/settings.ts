@@ -60,6 +60,12 @@ export function settingsOf(written: Profile): Result<WitnessSettings, string> {
   });
 }
 
+const BUCKET_IN_PATH =
+  /^s3(?:\.dualstack)?(?:\.[a-z]{2}(?:-[a-z]+)+-\d+)?\.amazonaws\.com$|\.blob\.core\.windows\.net$/;
+
+export const namesOnlyBucket = (url: string): string =>
+  `${url} names only a bucket; add a name for the object, as in ${url}/ring`;
+
 /** The URL in its one spelling. */
 export function objectUrl(text: string): Result<string, string> {
   const url = URL.canParse(text) ? new URL(text) : null;
@@ -69,6 +75,8 @@ export function objectUrl(text: string): Result<string, string> {
     return err('the URL must contain no token or password; put them into the credentials file');
   if (url.hash !== '' || !/^(?:\/[\w.~-]+)+$/.test(url.pathname))
     return err('the URL must end in the name of an object, made of letters, digits and . _ ~ - /');
+  if (BUCKET_IN_PATH.test(url.hostname) && url.pathname.lastIndexOf('/') === 0)
+    return err(namesOnlyBucket(url.href));
   if (/^169\.254\.|^\[fe80:|^\[fd00:ec2::/.test(url.hostname))
     return err('the URL names a link-local or metadata address, which cannot be a store');
   return ok(`${url.origin}${url.pathname}`);
@@ -77,7 +85,7 @@ export function objectUrl(text: string): Result<string, string> {
 /** Other stores ignore the region, or accept this default. */
 function regionIn(url: string): string {
   const pattern =
-    /(?:^|\.)s3[.-](?:dualstack\.)?([a-z]{2}(?:-[a-z]+)+-\d)\.amazonaws\.com(?:\.cn)?$/;
+    /(?:\.|\bs3-(?:fips-)?)([a-z]{2}(?:-[a-z]+)+-\d+)(?:\.vpce)?\.amazonaws\.com(?:\.cn)?$/;
   return pattern.exec(new URL(url).hostname)?.[1] ?? 'us-east-1';
 }
 

@@ -71,7 +71,10 @@ function reportOf(address: string, keeper: StoreKeeper, state: WitnessState): Wi
     writtenEpochMs,
     probedEpochMs,
     expiresEpochMs: keeper.expiresEpochMs(),
+    ...urlField(keeper.url()),
     trouble:
       found === null ? null : { code: found.code, message: found.message.slice(0, MESSAGE_MAX) },
   };
 }
+
+const urlField = (url: string | null): Pick<WitnessReport, 'url'> => (url === null ? {} : { url });

@@ -28,6 +28,8 @@ export interface KeeperOptions {
 export interface StoreKeeper extends Pick<TrustFile, 'trust' | 'save'> {
   readonly id: RingMember['id'];
   readonly store: WitnessStore;
+  /** null: the settings have not been read. */
+  readonly url: () => string | null;
   /** When the credentials expire; null: unknown. */
   readonly expiresEpochMs: () => number | null;
   /** The last probe was not allowed to write, which a site that only reads would otherwise learn in a failover. */
@@ -81,6 +83,7 @@ export function keepStore(options: KeeperOptions, { id, address }: RingMember): 
           return written;
         }),
     },
+    url: () => keeper.opened?.settings.url ?? null,
     expiresEpochMs: () => {
       const access = keeper.opened?.settings.access;
       return access?.kind === 'sas' ? access.expiresEpochMs : null;

@@ -7,6 +7,9 @@ const timeOf = (description: string) => orNull(Type.Number({ description }));
 
 export const WitnessReport = Type.Object({
   address: Type.String({ maxLength: 64 }),
+  url: Type.Optional(
+    Type.String({ description: 'of its object; absent: the site has no settings for it' }),
+  ),
   serial: Type.Integer({ description: 'the highest version of its object that a site has seen' }),
   readEpochMs: timeOf('the last successful read of this daemon'),
   writtenEpochMs: timeOf('the last successful write of this daemon'),

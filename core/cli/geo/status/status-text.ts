@@ -167,10 +167,11 @@ function witnessEntry(
         writtenEpochMs === null
           ? 'has not written since its start'
           : `wrote ${ago(writtenEpochMs)}`;
-      const probed = probedEpochMs === null ? 'no probe yet' : `probed ${ago(probedEpochMs)}`;
-      return `${nameOf(memberNames, site)} ${written}, ${probed}`;
+      const probed = probedEpochMs === null ? '' : `, probed ${ago(probedEpochMs)}`;
+      return `${nameOf(memberNames, site)} ${written}${probed}`;
     });
-  const text = `${address}: ${[isThere ? 'answers' : 'GIVES NO VOTE', ...uses].join('; ')}`;
+  const url = witnesses.find((one) => one.address === address && one.url !== undefined)?.url;
+  const text = `${url ?? address}: ${[isThere ? 'answers' : 'GIVES NO VOTE', ...uses].join('; ')}`;
   return { text, weight: isThere ? 'good' : 'error' };
 }
 

@@ -22,10 +22,13 @@ export const newWitnessAddress = (): string =>
   witnessAddress(Array.from({ length: 4 }, () => randomInt(0x1_0000)));
 
 /** The result says whether the store wants its ETags in quotes. */
-export async function checkStore(settings: WitnessSettings): Promise<Result<boolean, Problem>> {
-  const trouble = await withStore(settings, probeStore);
+export async function checkStore(
+  settings: WitnessSettings,
+  races?: number,
+): Promise<Result<boolean, Problem>> {
+  const trouble = await withStore(settings, (store) => probeStore(store, races));
   if (trouble === refusesRightVersion && settings.quotesVersions)
-    return checkStore({ ...settings, quotesVersions: false });
+    return checkStore({ ...settings, quotesVersions: false }, races);
   if (trouble === null) return ok(settings.quotesVersions);
   const advice = trouble.code === 'witness-unsafe' ? '; use another store, or a later version' : '';
   return err(problem(trouble.code, `${trouble.message}${advice}`));

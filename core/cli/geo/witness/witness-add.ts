@@ -14,6 +14,7 @@ import {
 import { askRing } from '../../../client/ask-ring.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { remotePeer } from '../../../client/find-peer.ts';
+import { FEW_RACES, PROBE_SUFFIX } from '../../../client/witness/probe.ts';
 import { objectUrl } from '../../../client/witness/settings.ts';
 import type { MemberEdit } from '../../../ring/config/edit/member.ts';
 import type { RingConfig } from '../../../ring/config/model.ts';
@@ -68,7 +69,7 @@ export async function addWitness(call: Call, terminal: Terminal): Promise<ExitCo
   if (BEYOND_REPAIR.has(known?.problem?.code ?? ''))
     return tellErrors(terminal, [keyInUse(settings)]);
   tellErrors(terminal, [...plan.warnings, ...cautions(settings.url, plan.after)]);
-  if (call.flags.has('--dry-run')) return showPlan(plan, terminal);
+  if (call.flags.has('--dry-run')) return tryAddition(planned.value, terminal);
   const found = await prepare(planned.value, call, terminal);
   tellErrors(terminal, found);
   if (hasErrors(found)) {
@@ -81,6 +82,18 @@ export async function addWitness(call: Call, terminal: Terminal): Promise<ExitCo
   }
   tellOfOtherClusters(reports, terminal);
   return finishChange(plan, call, terminal);
+}
+
+/** Only a write shows a missing bucket or keys that can only read, so a dry run probes the store too. */
+async function tryAddition({ settings, plan }: Addition, terminal: Terminal): Promise<ExitCode> {
+  const checked = await checkStore(settings, FEW_RACES);
+  if (!checked.ok) return tellErrors(terminal, [checked.error]);
+  tell(
+    terminal,
+    'info',
+    `the store has passed a short probe, which has written only ${settings.url}${PROBE_SUFFIX}`,
+  );
+  return showPlan(plan, terminal);
 }
 
 /** Checks everything that can be checked before anything is written. */
