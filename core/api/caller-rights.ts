@@ -30,6 +30,7 @@ export type Caller =
       readonly user: string;
       readonly rights: readonly Right[];
       readonly purpose?: Purpose;
+      readonly isVoteOnly?: boolean;
     };
 
 /** `denied`: the token lacks the right; `unknown`: the request has no valid token. */
@@ -50,3 +51,12 @@ const isInvited = (caller: Caller): boolean =>
 /** The right of that name, or null. */
 export const rightNamed = (word: string): Right | null =>
   rights.find((right) => right === word) ?? null;
+
+/**
+ * The ring's key gives these anyway. The right `key` is left out too, because it also gives the password with which
+ * PostgreSQL can be told to run programs.
+ */
+export const voterRights: readonly Right[] = ['read', 'operate'];
+
+export const exceedsVoting = (held: readonly Right[]): boolean =>
+  held.some((right) => !voterRights.includes(right));

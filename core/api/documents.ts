@@ -255,6 +255,12 @@ export const CallerDocument = Type.Object(
     server: Type.String(),
     release: Type.Optional(Type.String({ description: 'version of the programs that answer' })),
     epochMs: Type.Optional(Type.Number({ description: 'wall clock of the server' })),
+    administrators: Type.Optional(
+      Type.Array(Type.String(), { description: 'the members that can run programs on this host' }),
+    ),
+    isVoteOnly: Type.Optional(
+      Type.Boolean({ description: 'true: the token is an invitation with --vote-only' }),
+    ),
   },
   { title: 'Caller' },
 );
@@ -270,6 +276,11 @@ export const TokenRequest = Type.Object(
     user: Type.String({ pattern: '^[A-Za-z0-9_.:@-]{1,64}$' }),
     rights: Type.Array(right, { minItems: 1, maxItems: rights.length, uniqueItems: true }),
     lifetimeMs: Type.Optional(Type.Integer({ minimum: 1000, maximum: 315_360_000_000 })),
+    isVoteOnly: Type.Optional(
+      Type.Boolean({
+        description: 'of an invitation: its member gets only the rights read and operate',
+      }),
+    ),
     purpose: Type.Optional(purpose),
   },
   { ...closed, title: 'TokenRequest' },

@@ -41,12 +41,21 @@ export const TrustRequest = Type.Object(
       ...memberAddress,
       description: 'another member that is to trust the new one; default: the member that answers',
     }),
+    isForVoter: Type.Optional(
+      Type.Boolean({ description: 'true: the token has only the rights read and operate' }),
+    ),
   },
   { ...closed, title: 'TrustRequest' },
 );
 
 export const MemberTrust = Type.Object(
-  { ...trustFields, member: memberAddress },
+  {
+    ...trustFields,
+    member: memberAddress,
+    isVoteOnly: Type.Optional(
+      Type.Boolean({ description: 'true: it gets only the rights read and operate' }),
+    ),
+  },
   { ...closed, title: 'MemberTrust' },
 );
 export type MemberTrust = Static<typeof MemberTrust>;
@@ -61,3 +70,8 @@ export const TrustDocument = Type.Object(
 export type TrustDocument = Static<typeof TrustDocument>;
 
 export const JoinDocument = Type.Object({ member: Type.String() }, { title: 'Join' });
+
+export const MemberRestriction = Type.Object(
+  { member: memberAddress },
+  { ...closed, title: 'MemberRestriction' },
+);

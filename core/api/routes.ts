@@ -27,16 +27,9 @@ import {
   TokenName,
   TokenRequest,
 } from './documents.ts';
+import { joinRoutes } from './join-routes.ts';
 import { PostgresOffer } from './postgres-offer.ts';
 import { clusterRoutes } from './cluster-routes.ts';
-import {
-  JoinDocument,
-  MemberTrust,
-  PortsDocument,
-  PortsRequest,
-  TrustDocument,
-  TrustRequest,
-} from './join-documents.ts';
 import {
   HeldDocument,
   UpDocument,
@@ -355,44 +348,7 @@ export const routes = {
     answers: { 200: TokenListDocument },
   },
   ...pageRoutes,
-  joinPorts: {
-    method: 'POST',
-    url: '/join/ports',
-    need: 'invited',
-    summary: 'Try the ports of the host that joins, and send a datagram to its ring port',
-    body: PortsRequest,
-    answers: { 200: PortsDocument },
-  },
-  joinTrust: {
-    method: 'POST',
-    url: '/join/trust',
-    need: 'invited',
-    summary: 'Exchange tokens with the host that joins, so that both hosts trust each other',
-    body: TrustRequest,
-    answers: { 200: TrustDocument },
-  },
-  memberTrust: {
-    method: 'POST',
-    url: '/members/trust',
-    need: 'administer',
-    summary: 'Exchange tokens with a new member, which another member has admitted',
-    body: MemberTrust,
-    answers: { 200: TrustDocument },
-  },
-  joinUndo: {
-    method: 'DELETE',
-    url: '/join/trust',
-    need: 'invited',
-    summary: 'Withdraw the trust, because the host could not join',
-    answers: { 200: JoinDocument },
-  },
-  joinEnd: {
-    method: 'POST',
-    url: '/join/end',
-    need: 'invited',
-    summary: 'Mark the invitation as used, because the host has joined',
-    answers: { 200: JoinDocument },
-  },
+  ...joinRoutes,
 } as const satisfies Record<string, Route>;
 
 /** Answers to any request that fails. */

@@ -43,8 +43,13 @@ const DELETED_MAX = 1000;
 export function mergeSiteStates(own: SiteState, stored: SiteState): SiteState {
   const deleted = new Set([...stored.deleted, ...own.deleted]);
   const tokens = new Map(stored.tokens.map((token) => [token.id, token]));
+  // A token can lose rights, but never gain any.
   for (const token of own.tokens)
-    if (!tokens.has(token.id) || token.isUsed === true) tokens.set(token.id, token);
+    if (
+      token.isUsed === true ||
+      token.rights.length < (tokens.get(token.id)?.rights.length ?? Infinity)
+    )
+      tokens.set(token.id, token);
   const isNewer = own.certificate.revision > stored.certificate.revision;
   return {
     ...stored,

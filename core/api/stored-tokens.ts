@@ -14,6 +14,7 @@ export const StoredTokens = Type.Array(
     expiresEpochMs: Type.Union([Type.Number(), Type.Null()]),
     purpose: Type.Optional(Type.Enum(purposes)),
     isUsed: Type.Optional(Type.Boolean()),
+    isVoteOnly: Type.Optional(Type.Boolean()),
   }),
   { maxItems: TOKENS_MAX },
 );

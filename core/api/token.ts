@@ -5,7 +5,7 @@
  */
 import { parseCookie } from 'cookie';
 import { createHash, timingSafeEqual } from 'node:crypto';
-import type { Purpose, Right } from './caller-rights.ts';
+import { type Purpose, type Right, exceedsVoting } from './caller-rights.ts';
 
 /** A token as the daemon stores it. */
 export interface TokenRecord {
@@ -23,6 +23,8 @@ export interface TokenRecord {
   readonly purpose?: Purpose;
   /** An invitation is used up when its member has joined. */
   readonly isUsed?: boolean;
+  /** The member of this invitation gets only `voterRights`. */
+  readonly isVoteOnly?: boolean;
 }
 
 /** What a client sends: `ID.SECRET` after `Bearer `. */
@@ -125,3 +127,12 @@ export function matchToken(
   const isRight = kept.length === given.length && timingSafeEqual(kept, given);
   return isRight ? record : null;
 }
+
+/** The members that have joined, and can do more than vote on this host. */
+export const administratorsIn = (records: readonly TokenRecord[]): readonly string[] => [
+  ...new Set(
+    records.flatMap(({ purpose, user, rights }) =>
+      purpose === 'member' && exceedsVoting(rights) ? user : [],
+    ),
+  ),
+];

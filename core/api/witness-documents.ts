@@ -23,3 +23,8 @@ export const WitnessSetting = Type.Object(
 );
 
 export const WitnessSet = Type.Object({ address, isSet: Type.Boolean() }, { title: 'WitnessSet' });
+
+export const WitnessSettingList = Type.Object(
+  { witnesses: Type.Array(Type.Object(WitnessSetting.properties)) },
+  { title: 'WitnessSettings' },
+);

@@ -282,3 +282,12 @@ function changed(peer: ApiPeer, thrown: unknown): ApiFailure {
     `intercepting the connection`;
   return { kind: 'strange', problems: [problem('certificate-changed', message)] };
 }
+
+/** For requests that earlier releases do not know. */
+export const withUpgradeHint = (peer: ApiPeer, found: Problem): Problem =>
+  found.code === 'api-unknown'
+    ? problem(
+        'release-differs',
+        `${nameOf(peer)} runs an earlier release of geobooth; upgrade it, and restart its daemon`,
+      )
+    : found;

@@ -63,7 +63,7 @@ const rows: readonly (readonly [ExitCode, readonly ProgramName[], readonly strin
   [
     exitCode.partly,
     ['geo'],
-    ['host auth', 'booth sync', 'site drain', 'site standby'],
+    ['host auth', 'booth sync', 'member restrict', 'site drain', 'site standby'],
     'partly done, partly failed',
   ],
   [exitCode.attention, ['geo'], ['doctor'], 'warnings, but no errors'],

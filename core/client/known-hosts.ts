@@ -25,6 +25,8 @@ const KnownHost = Type.Object({
   user: Type.String(),
   /** Present if the host runs pcsd. */
   kind: Type.Optional(Type.Literal('pcsd')),
+  /** Present if this host has joined there with `--vote-only`. */
+  onlyVotes: Type.Optional(Type.Boolean()),
 });
 export type KnownHost = Static<typeof KnownHost>;
 

@@ -80,6 +80,10 @@ const optionTable = {
     value: null,
     help: 'with --force: run the service although the other members are lost',
   },
+  '--vote-only': {
+    value: null,
+    help: 'the new arbitrator gets no right to run programs on other members',
+  },
   '--hand-over': { value: null, help: 'move the tickets of this site to other sites first' },
   '--skip-offline': { value: null, help: 'skip unreachable members' },
   '--credentials': {

@@ -67,8 +67,12 @@ function callerOf({ tokens }: HostWorld, request: FastifyRequest): Caller {
 }
 
 /** Only who knows the secret gets to know what has become of an invitation. */
-function refuseOver(reply: FastifyReply, { user, isUsed }: TokenRecord, server: string): void {
-  const again = `run on ${server}: geo booth invite ${user}`;
+function refuseOver(
+  reply: FastifyReply,
+  { user, isUsed, isVoteOnly }: TokenRecord,
+  server: string,
+): void {
+  const again = `run on ${server}: geo booth invite ${isVoteOnly === true ? '--vote-only ' : ''}${user}`;
   if (isUsed === true)
     sendProblem(reply, 401, 'invitation-used', `${user} has joined with this invitation: ${again}`);
   else sendProblem(reply, 401, 'invitation-expired', `the invitation has expired: ${again}`);

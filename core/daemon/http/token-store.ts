@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import * as Type from 'typebox';
 import { Check } from 'typebox/schema';
+import { voterRights } from '../../api/caller-rights.ts';
 import {
   digestOf,
   findToken,
@@ -33,11 +34,13 @@ export interface TokenStore {
   readonly remove: (id: string) => Promise<Result<boolean, Problem>>;
   /** Like `remove`, but the token is remembered, so that its user is told why it is refused. */
   readonly useUp: (id: string) => Promise<Result<null, Problem>>;
+  /** Leaves the member only `voterRights`, and ends an invitation that would give it more. */
+  readonly restrict: (member: string) => Promise<Result<null, Problem>>;
   /** Takes over the tokens of the whole site. They are valid at once; resolves when they are on disk. */
   readonly replaceAll: (tokens: readonly TokenRecord[]) => Promise<Result<null, Problem>>;
 }
 
-type WantedToken = Pick<TokenRecord, 'user' | 'rights' | 'purpose'> & {
+type WantedToken = Pick<TokenRecord, 'user' | 'rights' | 'purpose' | 'isVoteOnly'> & {
   readonly lifetimeMs: number | null;
 };
 
@@ -82,6 +85,7 @@ export const withoutTokens = (found: Problem): TokenStore => ({
   make: () => Promise.resolve(err(found)),
   remove: () => Promise.resolve(err(found)),
   useUp: () => Promise.resolve(err(found)),
+  restrict: () => Promise.resolve(err(found)),
   replaceAll: () => Promise.resolve(err(found)),
 });
 
@@ -134,11 +138,21 @@ function tokenStore(
       if (!written.ok) replace((one) => before ?? one);
       return written;
     },
+    restrict: (member) => {
+      tokens = tokens.flatMap((one) => (one.user === member ? restricted(one) : one));
+      return write();
+    },
     replaceAll: (all) => {
       tokens = all;
       return write();
     },
   };
+}
+
+function restricted(token: TokenRecord): readonly TokenRecord[] {
+  if (token.purpose === 'invitation')
+    return token.isUsed === true || token.isVoteOnly === true ? [token] : [];
+  return [{ ...token, rights: token.rights.filter((right) => voterRights.includes(right)) }];
 }
 
 const isKept = ({ expiresEpochMs: end, purpose }: TokenRecord, now: number): boolean =>
@@ -161,7 +175,7 @@ export function newCredential(draw: (bytes: number) => Buffer = randomBytes): Cr
 
 const recordOf = (
   { id, secret }: Credential,
-  { user, rights: held, lifetimeMs, purpose }: WantedToken,
+  { user, rights: held, lifetimeMs, purpose, isVoteOnly }: WantedToken,
   now: number,
 ): TokenRecord => ({
   id,
@@ -171,6 +185,7 @@ const recordOf = (
   createdEpochMs: now,
   expiresEpochMs: lifetimeMs === null ? null : now + lifetimeMs,
   ...(purpose === undefined ? {} : { purpose }),
+  ...(isVoteOnly === true ? { isVoteOnly } : {}),
 });
 
 async function save(path: string, tokens: readonly TokenRecord[]): Promise<Result<null, Problem>> {

@@ -22,7 +22,7 @@ import { forgetFormerWitnesses, ownSettings, sendSettings } from './witness-sett
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { whileWaiting, type Waiting } from '../../terminal/progress.ts';
 import { printJson, ringWords, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
-import { inviteOne } from '../join/invite.ts';
+import { inviteOne, siteCannotOnlyVote } from '../join/invite.ts';
 import { RELOAD_MS } from '../config/booth-reload.ts';
 import { replaceConfig } from '../../../client/here/replace-config.ts';
 
@@ -54,6 +54,9 @@ export async function changeMembersBy(
     const message = `a witness must be the only member that is not a site; to exchange it for the arbitrator: geo booth member replace witness ${edit.address}`;
     return tellErrors(terminal, [problem('witness-beside-arbitrator', message)]);
   }
+  const site = plan.added.find(({ role }) => role === 'site');
+  if (site !== undefined && call.flags.has('--vote-only'))
+    return tellErrors(terminal, [siteCannotOnlyVote(site)]);
   tellErrors(terminal, plan.warnings);
   return call.flags.has('--dry-run')
     ? showPlan(plan, terminal)
@@ -183,7 +186,7 @@ async function joinLine(
   const typed = edit.kind === 'replace' ? edit.by : edit.address;
   if (!self.ok || typed !== member.address.text) return null;
   const change = edit.kind === 'add' ? edit.role : edit.address;
-  const invited = await inviteOne(member, self.value, here, change);
+  const invited = await inviteOne(member, self.value, { here, flags }, change);
   return invited.ok ? `sudo geo booth join${ringWords(flags)} ${invited.value.text}` : null;
 }
 

@@ -16,7 +16,7 @@ export const joinCommands: readonly Command[] = [
     name: 'booth invite',
     takes: '<member>...',
     does: 'print the command that a member runs to join the ring, valid once and for 1 h; also starts the daemon of this host',
-    flags,
+    flags: [...flags, '--vote-only'],
     example: 'booth invite 192.0.2.12 192.0.2.13',
     run: async (...call) => (await import('../join/invite.ts')).inviteMembers(...call),
   },

@@ -130,15 +130,19 @@ async function setUp(call: Call, terminal: Terminal, wanted: Wanted): Promise<Ex
   }
 }
 
-/** Prints the line with which the ring goes on: it invites all members but this host. */
+/** Prints the commands that invite all other members. */
 async function tellNext({ flags }: Call, terminal: Terminal): Promise<void> {
   // Reads the new files.
   const ring = await hereOf(flags).here.ring();
   const members = ring.ok ? ring.value.config.members : [];
   const own = ring.ok && ring.value.nearest.ok ? ring.value.nearest.value : members[0];
-  const others = members.filter((member) => member !== own).map(({ address }) => address.text);
-  const line = `sudo geo booth invite${ringWords(flags)} ${others.join(' ')}`;
-  tell(terminal, 'info', `next, on this host: ${line}`);
+  for (const role of ['site', 'arbitrator']) {
+    const others = members
+      .filter((member) => member !== own && member.role === role)
+      .map(({ address }) => address.text);
+    const line = `sudo geo booth invite${ringWords(flags)}${role === 'site' ? '' : ' --vote-only'} ${others.join(' ')}`;
+    if (others.length > 0) tell(terminal, 'info', `next, on this host: ${line}`);
+  }
 }
 
 const problemsOf = (edit: ConfigEdit): readonly Problem[] =>

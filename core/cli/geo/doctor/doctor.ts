@@ -12,6 +12,7 @@ import { findCluster } from '../fetch/cluster-state.ts';
 import { bad, good, ofProblem, type Diagnosis, reportedCheck } from './diagnosis.ts';
 import { eventChecks, historyCheck, hostChecks } from './host-checks.ts';
 import { lateStops } from '../status/late-stops.ts';
+import { rightsChecks } from './rights-checks.ts';
 import { witnessChecks } from './witness-checks.ts';
 import { ringChecks } from './ring-checks.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
@@ -105,6 +106,7 @@ export async function examine(call: Pick<Call, 'flags' | 'here'>): Promise<reado
     ...eventChecks(local),
     ...ring,
     ...(await exposureChecks(call.here)),
+    ...(await rightsChecks(call)),
     ...(role === 'site' ? await witnessChecks(config) : []),
   ];
 }

@@ -13,6 +13,7 @@ import type { RingMember } from '../../../ring/config/model.ts';
 import { findMember } from '../../../ring/config/own-member.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { printJson, ringWords, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
+import { onlyVotes } from './member-rights.ts';
 import { isRunByCluster, startHere } from './start-here.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
 import { resolveHostName } from '../../../client/here/host-names.ts';
@@ -31,12 +32,16 @@ export async function inviteMembers(call: Call, terminal: Terminal): Promise<Exi
   const found = await Promise.all(words.map((word) => memberOf(word, config.members, self.value)));
   const unknown = found.flatMap((one) => (one.ok ? [] : [one.error]));
   if (unknown.length > 0) return tellErrors(terminal, unknown);
+  const members = found.flatMap((one) => (one.ok ? [one.value] : []));
+  const isVoteOnly = flags.has('--vote-only');
+  const site = members.find(({ role }) => role === 'site');
+  if (isVoteOnly && site !== undefined) return tellErrors(terminal, [siteCannotOnlyVote(site)]);
   const isServed = (await here.activeNode())?.ok === true;
   const started = isServed ? ok(null) : await startHere(here, self.value, terminal);
   if (!started.ok) return tellErrors(terminal, started.error);
   const invitations = [];
-  for (const member of found.flatMap((one) => (one.ok ? [one.value] : []))) {
-    const made = await inviteOne(member, self.value, here);
+  for (const member of members) {
+    const made = await inviteOne(member, self.value, call);
     if (!made.ok) return tellErrors(terminal, made.error);
     const { text, expiresEpochMs } = made.value;
     const command = `sudo geo booth join${ringWords(flags)} ${text}`;
@@ -48,10 +53,19 @@ export async function inviteMembers(call: Call, terminal: Terminal): Promise<Exi
       tell(terminal, 'info', `run this on ${member}, within 1 h; it works once:`);
       terminal.out(`${command}\n`);
     }
+  for (const { address } of members.filter(({ role }) => role === 'arbitrator' && !isVoteOnly))
+    tell(
+      terminal,
+      'info',
+      `${address.text} will be able to run programs on all members; to prevent that, invite it with --vote-only`,
+    );
   if (isRunByCluster(here, self.value) && !isServed && (await here.daemonPid()) === null)
     tell(terminal, 'info', clusterLine(self.value));
   return exitCode.success;
 }
+
+export const siteCannotOnlyVote = ({ address }: RingMember): Problem =>
+  problem('usage', `${address.text} is a site, and only an arbitrator can be limited to voting`);
 
 /** What starts the daemon of a site where Pacemaker runs it. */
 export const clusterLine = ({ address }: RingMember): string =>
@@ -78,10 +92,19 @@ async function memberOf(
 export async function inviteOne(
   member: RingMember,
   self: RingMember,
-  here: Here,
+  { here, flags }: Pick<Call, 'here' | 'flags'>,
   change?: string,
 ): Promise<Result<{ readonly text: string; readonly expiresEpochMs: number }, readonly Problem[]>> {
+  // A new member takes its configuration from the inviting host, and gives it all rights.
+  if (self.role === 'arbitrator' && (await onlyVotes({ here, flags })))
+    return err([
+      problem(
+        'api-denied',
+        `this arbitrator may only vote, so it cannot invite ${member.address.text}; run the command at a site`,
+      ),
+    ]);
   const body = {
+    ...(flags.has('--vote-only') ? { isVoteOnly: true } : {}),
     user: member.address.text,
     rights: ['read', 'key'],
     lifetimeMs: LIFETIME_MS,

@@ -8,19 +8,22 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { CallerDocument, LiveDocument, TokenMade } from '../../../api/documents.ts';
 import { readInvitation, type Invitation } from '../../../api/invitation.ts';
 import { JoinDocument, PortsDocument, TrustDocument } from '../../../api/join-documents.ts';
-import { rights } from '../../../api/caller-rights.ts';
+import { rights, voterRights } from '../../../api/caller-rights.ts';
 import { credentialText, readToken } from '../../../api/token.ts';
+import { WitnessSettingList } from '../../../api/witness-documents.ts';
 import { problem, type Problem, err, ok, type Result, warning } from '../../../base/problem.ts';
 import { askApi } from '../../../client/ask-api.ts';
 import { askRing } from '../../../client/ask-ring.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { localPeer, peerOf } from '../../../client/find-peer.ts';
+import type { Here } from '../../../client/here/here.ts';
 import { replaceRing } from '../../../client/here/ring-files.ts';
 import { changeKnownHosts, readKnownHosts } from '../../../client/known-hosts.ts';
 import { knownHostsPath } from '../../../client/known-hosts-path.ts';
 import { readSecrets } from '../../../client/read-secrets.ts';
+import { installWitness } from '../../../client/witness/install.ts';
 import { tryPort } from '../../../daemon/http/try-ports.ts';
-import { hostsAmong } from '../../../ring/config/witness-address.ts';
+import { hostsAmong, isWitness } from '../../../ring/config/witness-address.ts';
 import type { RingMember } from '../../../ring/config/model.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { hereOf } from '../../terminal/run-program.ts';
@@ -199,6 +202,7 @@ async function becomeMember(
   if (!trusted.ok) return trusted;
   // From here on the host is a member, and stays one whatever happens to the invitation.
   await forgetJoin(here);
+  tellErrors(terminal, await fetchWitnessSettings(invitation, offer, here));
   await useUp(invitation, terminal);
   return ok(null);
 }
@@ -247,12 +251,18 @@ async function trustAll(join: Join): Promise<Result<null, readonly Problem[]>> {
 
 /** Each host gets a token of the other, with all rights, as after "geo host auth" on both. */
 async function exchangeTrust(
-  { invitation, offer: { self, inviter }, call: { here, flags }, terminal }: Join,
+  {
+    invitation,
+    offer: { self, inviter, voters, isVoteOnly },
+    call: { here, flags },
+    terminal,
+  }: Join,
   other: RingMember,
 ): Promise<Result<null, readonly Problem[]>> {
   const name = other.address.text;
   const asked = { method: 'POST', timeoutMs: REQUEST_MS } as const;
-  const wanted = { user: name, rights, purpose: 'member' };
+  const isForVoter = other.id !== inviter.id && voters.includes(other);
+  const wanted = { user: name, rights: isForVoter ? voterRights : rights, purpose: 'member' };
   const own = { ...asked, path: '/tokens', body: wanted, answer: TokenMade };
   await withdrawTokens(here, name);
   const made = await askApi(localPeer(here.stateDir), own);
@@ -262,6 +272,7 @@ async function exchangeTrust(
     port: apiPortOf(here.local.apiListen, here.stateDir),
     isNode: isRunByCluster(here, self),
     ...(other.id === inviter.id ? {} : { at: name }),
+    ...(isForVoter ? { isForVoter } : {}),
   };
   const theirs = { ...asked, path: '/join/trust', body, answer: TrustDocument };
   const trusted = await askApi(inviterOf(invitation), theirs);
@@ -270,7 +281,13 @@ async function exchangeTrust(
   if (token === null) return err([problem('token-form', `${name} sent no token`)]);
   const { fingerprint } = token;
   const port = trusted.value.port ?? invitation.port;
-  const host = { address: name, port, fingerprint, token: credentialText(token) };
+  const host = {
+    address: name,
+    port,
+    fingerprint,
+    token: credentialText(token),
+    ...(isVoteOnly ? { onlyVotes: true } : {}),
+  };
   const path = knownHostsPath(flags.get('--known-hosts'));
   const user = invitation.member;
   const saved = await changeKnownHosts(path, (hosts) => ({ ...hosts, [name]: { ...host, user } }));
@@ -278,6 +295,33 @@ async function exchangeTrust(
   if (other.id === inviter.id)
     terminal.account?.changes.push({ kind: 'file', name: path, state: 'written' });
   return ok(null);
+}
+
+/** A site without them lacks only the vote of the witness, so a failure is a warning. */
+async function fetchWitnessSettings(
+  invitation: Invitation,
+  { config, self }: Offer,
+  { configPath }: Here,
+): Promise<readonly Problem[]> {
+  const address = config.members.find(isWitness)?.address.text;
+  if (address === undefined || self.role !== 'site') return [];
+  const sent = await askApi(inviterOf(invitation), {
+    method: 'GET',
+    path: '/join/witness',
+    timeoutMs: REQUEST_MS,
+    answer: WitnessSettingList,
+  });
+  const settings =
+    (sent.ok ? sent.value.witnesses : []).find((one) => one.address === address)?.settings ?? null;
+  const stored = settings === null ? null : await installWitness(configPath, address, settings);
+  if (stored?.ok === true) return [];
+  const why = stored?.error.message ?? `${invitation.from} has not sent them`;
+  return [
+    warning(
+      'witness-unset',
+      `this site did not get the settings of the witness: ${why}; at a site that has them, run: geo booth witness update`,
+    ),
+  ];
 }
 
 const TRIES = 3;

@@ -42,6 +42,9 @@ export interface Offer {
   readonly inviter: RingMember;
   /** False: the cluster of the site brings the address up later. */
   readonly isAddressUp: boolean;
+  readonly isVoteOnly: boolean;
+  /** The arbitrators that only vote at the inviting host, and so get no more rights here. */
+  readonly voters: readonly RingMember[];
   /** Warnings. */
   readonly findings: readonly Problem[];
 }
@@ -82,8 +85,25 @@ export async function readOffer(
     ...(place.ok ? [] : [place.error]),
   ];
   if (hasErrors(found) || !place.ok) return err(found);
-  return ok({ files, config: parsed.config, ...place.value, findings: found });
+  return ok({
+    files,
+    config: parsed.config,
+    ...place.value,
+    ...rightsIn(caller.value, parsed.config),
+    findings: found,
+  });
 }
+
+const rightsIn = (
+  { isVoteOnly = false, administrators }: CallerDocument,
+  { members }: RingConfig,
+): Pick<Offer, 'isVoteOnly' | 'voters'> => ({
+  isVoteOnly,
+  voters: members.filter(
+    ({ role, address }) =>
+      role === 'arbitrator' && administrators?.includes(address.text) === false,
+  ),
+});
 
 /** Adds this member as `geo booth member` does on the inviting host, once the daemon here answers. */
 export async function withMember(

@@ -5,8 +5,14 @@
 import type { FastifyReply } from 'fastify';
 import { type MemberTrust, TrustDocument } from '../../../api/join-documents.ts';
 import { routes } from '../../../api/routes.ts';
-import { credentialText, printToken, readToken, type TokenRecord } from '../../../api/token.ts';
-import { rights, type Caller } from '../../../api/caller-rights.ts';
+import {
+  credentialText,
+  printToken,
+  readToken,
+  type TokenRecord,
+  administratorsIn,
+} from '../../../api/token.ts';
+import { rights, type Caller, voterRights } from '../../../api/caller-rights.ts';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { askApi } from '../../../client/ask-api.ts';
 import { remotePeer } from '../../../client/find-peer.ts';
@@ -16,12 +22,14 @@ import { optionsOf, type RoutedApp } from '../route-options.ts';
 import { tryPorts } from '../try-ports.ts';
 import type { HostWorld } from '../world.ts';
 
+function refuse(reply: FastifyReply, { code, message }: Problem): FastifyReply {
+  sendProblem(reply, 503, code, message);
+  return reply;
+}
+
 export function addJoinRoutes(app: RoutedApp, world: HostWorld): void {
   const { tokens, knownHosts, log } = world;
-  const refuse = (reply: FastifyReply, { code, message }: Problem): FastifyReply => {
-    sendProblem(reply, 503, code, message);
-    return reply;
-  };
+
   /** What the member has got before; `isOnlyNow`: only with this invitation. */
   const tokensOf = (caller: Caller, isOnlyNow: boolean): readonly TokenRecord[] => {
     const { id, member } = invitationOf(caller);
@@ -41,25 +49,26 @@ export function addJoinRoutes(app: RoutedApp, world: HostWorld): void {
   });
   app.route({
     ...optionsOf(routes.joinTrust),
-    handler: async ({ caller, body: { at, ...trust } }, reply) => {
-      const { member } = invitationOf(caller);
-      const earlier = tokensOf(caller, trust.isNode);
+    handler: async ({ caller, body: { at, isForVoter = false, ...trust } }, reply) => {
+      const { member, isVoteOnly } = invitationOf(caller);
+      if (at !== undefined && !isForVoter && isVoter(tokens.list(), at))
+        return refuse(
+          reply,
+          problem(
+            'release-differs',
+            `${at} may only vote, and the release of the new member would give it all rights`,
+          ),
+        );
+      // Only the nodes of a site keep their earlier tokens.
+      const wanted = { ...trust, member, ...(isVoteOnly ? { isVoteOnly, isNode: false } : {}) };
       const trusted =
         at === undefined
-          ? await trustMember(world, { ...trust, member }, earlier)
-          : await introduce(at, { ...trust, member }, knownHosts);
+          ? await trustMember(world, wanted, tokensOf(caller, wanted.isNode))
+          : await introduce(at, wanted, knownHosts);
       return trusted.ok ? reply.send(trusted.value) : refuse(reply, trusted.error);
     },
   });
-  app.route({
-    ...optionsOf(routes.memberTrust),
-    handler: async ({ body }, reply) => {
-      const isEarlier = ({ purpose, user }: TokenRecord): boolean =>
-        purpose === 'member' && user === body.member && !body.isNode;
-      const trusted = await trustMember(world, body, tokens.list().filter(isEarlier));
-      return trusted.ok ? reply.send(trusted.value) : refuse(reply, trusted.error);
-    },
-  });
+  addTrustRoutes(app, world);
   app.route({
     ...optionsOf(routes.joinUndo),
     handler: async ({ caller }, reply) => {
@@ -83,10 +92,42 @@ export function addJoinRoutes(app: RoutedApp, world: HostWorld): void {
   });
 }
 
+const isVoter = (all: readonly TokenRecord[], member: string): boolean =>
+  all.some(({ purpose, user }) => purpose === 'member' && user === member) &&
+  !administratorsIn(all).includes(member);
+
+/** What a member that this host trusts may ask on behalf of another one. */
+function addTrustRoutes(app: RoutedApp, world: HostWorld): void {
+  const { tokens, log } = world;
+  app.route({
+    ...optionsOf(routes.memberTrust),
+    handler: async ({ body }, reply) => {
+      const isEarlier = ({ purpose, user }: TokenRecord): boolean =>
+        purpose === 'member' && user === body.member && !body.isNode;
+      const trusted = await trustMember(world, body, tokens.list().filter(isEarlier));
+      return trusted.ok ? reply.send(trusted.value) : refuse(reply, trusted.error);
+    },
+  });
+  app.route({
+    ...optionsOf(routes.restrictMember),
+    handler: async ({ body: { member } }, reply) => {
+      const done = await tokens.restrict(member);
+      if (!done.ok) return refuse(reply, done.error);
+      log.write({
+        level: 'info',
+        event: 'member-trusted',
+        message: `${member} now has only the rights read and operate on this host`,
+        fields: { member },
+      });
+      return reply.send({ member });
+    },
+  });
+}
+
 /** Stores the token of the new member, and makes one for it in place of `earlier` ones. */
 async function trustMember(
   { tokens, certificate, knownHosts, log, server }: HostWorld,
-  { member, port, token }: MemberTrust,
+  { member, port, token, isVoteOnly = false }: MemberTrust,
   earlier: readonly TokenRecord[],
 ): Promise<Result<TrustDocument, Problem>> {
   const shown = readToken(token);
@@ -95,13 +136,23 @@ async function trustMember(
     return err(problem('token-form', 'the request has no valid token'));
   const theirs = { fingerprint: shown.fingerprint, token: credentialText(shown), user: server };
   const host = { address: member, port, ...theirs };
-  const known = await changeKnownHosts(knownHosts, (hosts) => ({ ...hosts, [member]: host }));
+  const known = await changeKnownHosts(knownHosts, (hosts) => ({
+    ...hosts,
+    [member]: { ...host, ...(hosts[member]?.onlyVotes === true ? { onlyVotes: true } : {}) },
+  }));
   if (!known.ok) return known;
-  const wanted = { user: member, rights, lifetimeMs: null, purpose: 'member' } as const;
+  const wanted = {
+    user: member,
+    rights: isVoteOnly ? voterRights : rights,
+    lifetimeMs: null,
+    purpose: 'member',
+  } as const;
   const made = await tokens.make(wanted);
   if (!made.ok) return made;
   for (const { id } of earlier) await tokens.remove(id);
-  const message = `${member} and this host trust each other`;
+  const message = isVoteOnly
+    ? `${member} trusts this host, and has only the rights read and operate here`
+    : `${member} and this host trust each other`;
   log.write({ level: 'info', event: 'member-trusted', message, fields: { member } });
   return ok({ token: printToken({ fingerprint, ...made.value.credential }) });
 }
@@ -124,7 +175,11 @@ async function introduce(
 }
 
 /** The check of the caller lets only invitations pass. */
-function invitationOf(caller: Caller): { readonly id: string; readonly member: string } {
+function invitationOf(caller: Caller): {
+  readonly id: string;
+  readonly member: string;
+  readonly isVoteOnly: boolean;
+} {
   if (caller.kind !== 'token') throw new Error('no invitation');
-  return { id: caller.id, member: caller.user };
+  return { id: caller.id, member: caller.user, isVoteOnly: caller.isVoteOnly === true };
 }

@@ -20,7 +20,12 @@ export function addServiceRoutes(app: RoutedApp, world: ApiWorld): void {
   });
   app.route({
     ...optionsOf(routes.postgresOffer),
-    handler: ({ params: { ticket } }, reply) => {
+    handler: ({ params: { ticket }, caller }, reply) => {
+      // An invitation has the right `key` only to fetch the key of the ring.
+      if (caller.kind === 'token' && caller.purpose === 'invitation') {
+        sendProblem(reply, 403, 'api-denied', 'an invitation gives no access to a database');
+        return reply;
+      }
       const slot = world.member.tickets.get(ticket);
       const offer =
         slot &&

@@ -1,7 +1,7 @@
 /** HTTP requests that show the caller's token, and on the host itself list, create and delete tokens. */
 import { rights } from '../../../api/caller-rights.ts';
 import { routes } from '../../../api/routes.ts';
-import { printToken, type TokenRecord } from '../../../api/token.ts';
+import { printToken, type TokenRecord, administratorsIn } from '../../../api/token.ts';
 import { version } from '../../../base/version.ts';
 import { nameOf } from './config.ts';
 import { sendProblem } from '../refusal.ts';
@@ -35,6 +35,8 @@ export function addTokenRoutes(app: RoutedApp, world: HostWorld): void {
       server,
       release: version,
       epochMs: Date.now(),
+      administrators: [...administratorsIn(tokens.list())],
+      ...(caller.kind === 'token' && caller.isVoteOnly === true ? { isVoteOnly: true } : {}),
     }),
   });
   app.route({ ...optionsOf(routes.tokens), handler: list });
