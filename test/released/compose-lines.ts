@@ -47,6 +47,10 @@ const values: Readonly<Record<string, string>> = {
   '--replace': '127.0.213.3',
   '--pgdata': 'data',
   '--max-lag': '64MB',
+  '--failover': '5s',
+  '--admin-user': 'admin',
+  '--password-file': 'password',
+  '--include': 'db.ini',
 };
 
 /** Which files a command works on, and how it answers: the lines without further options show these. */

@@ -49,7 +49,9 @@ async function recordConfigurations(dist: string, folder: string): Promise<void>
   );
   const missing = keys
     .map((line) => line.split('\t')[0] ?? '')
-    .filter((key) => !files.some((text) => new RegExp(`^ *${key} = `, 'm').test(text)));
+    .filter(
+      (key) => !files.some((text) => new RegExp(`^ *(?:#geobooth: )?${key} = `, 'm').test(text)),
+    );
   if (missing.length > 0) throw new Error(`configurations/every.conf lacks ${missing.join(', ')}`);
   const read = Object.fromEntries(await readConfigurations(dist, target));
   writeFileSync(join(target, 'read.json'), `${JSON.stringify(read, null, 1)}\n`);

@@ -10,7 +10,7 @@ export const releases: readonly string[] = readdirSync(import.meta.dirname).filt
 );
 
 /** The name of its folder, and its commit or tag. */
-export const LAST_RELEASE = '533ffc3f';
+export const LAST_RELEASE = '18b192fb';
 
 export const fileOf = (release: string, name: string): string =>
   join(import.meta.dirname, release, name);
