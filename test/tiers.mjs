@@ -25,6 +25,7 @@ export const tiers = {
     interop: { folder: 'test/interop', workers: 3 },
     rings: { folder: 'test/interop/rings', workers: 1 },
     chapter: { folder: 'test/interop/chapter', workers: 3 },
+    apply: { folder: 'test/interop/apply', workers: 2 },
     evidence: { folder: 'test/interop/evidence', workers: 3 },
     pacemaker: { folder: 'test/interop/pacemaker', workers: 3 },
     postgres: { folder: 'test/interop/postgres', workers: 3 },

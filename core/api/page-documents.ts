@@ -1,8 +1,9 @@
 /** Schemas for the web page: links that log in, sessions, and what only the page draws. */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
-import { OperationDocument, TokenRequest } from './documents.ts';
+import { OperationDocument } from './documents.ts';
 import { orNull } from '../ring/report/or-null.ts';
+import { TokenRequest } from './token-documents.ts';
 
 /** Makes a link. `rights`: what its session may do. */
 export const LinkRequest = Type.Pick(TokenRequest, ['user', 'rights'], {

@@ -4,7 +4,6 @@
  */
 import type { TSchema } from 'typebox';
 import {
-  CallerDocument,
   ChangeRequest,
   ConfigDocument,
   ConfigPush,
@@ -22,10 +21,7 @@ import {
   OperationName,
   ProblemDocument,
   TicketName,
-  TokenListDocument,
-  TokenMade,
   TokenName,
-  TokenRequest,
 } from './documents.ts';
 import { joinRoutes } from './join-routes.ts';
 import { PostgresOffer } from './postgres-offer.ts';
@@ -43,6 +39,8 @@ import { ReportsDocument } from '../ring/report/heard-reports.ts';
 import { DrillRequest, DrillsDocument } from './drill-documents.ts';
 import { MovePlanDocument, MoveQuery, MoveRequest } from './move-documents.ts';
 import { pageRoutes } from './page-routes.ts';
+import { taskRoutes } from './task-routes.ts';
+import { CallerDocument, TokenRequest, TokenMade, TokenListDocument } from './token-documents.ts';
 import { WitnessSet, WitnessSetting } from './witness-documents.ts';
 import type { Need } from './caller-rights.ts';
 
@@ -349,6 +347,7 @@ export const routes = {
   },
   ...pageRoutes,
   ...joinRoutes,
+  ...taskRoutes,
 } as const satisfies Record<string, Route>;
 
 /** Answers to any request that fails. */

@@ -2,6 +2,7 @@
  * The table of all problem codes, from which docs/codes.md is generated. A code never changes, because scripts may
  * match it. Programs import only the types of this module, so the texts are not bundled.
  */
+import { applyCodes } from './apply-codes.ts';
 import { clusterCodes } from './cluster-codes.ts';
 
 // prettier-ignore
@@ -373,6 +374,7 @@ export const codes = {
     'loss-policy': 'The `loss-policy` of a resource prevents a clean stop.',
   },
   ...clusterCodes,
+  ...applyCodes,
 } as const;
 
 type Table = typeof codes;

@@ -9,6 +9,8 @@ export const exitCode = {
   failure: 1,
   /** The named site is not configured, or gave no definite answer. */
   unknownSite: 2,
+  /** Of `geo diff`, which like diff(1) uses 1 for differences. */
+  trouble: 2,
   /** The request was accepted, but its outcome is not known yet. */
   undecided: 3,
   /** Done on some hosts, failed on others. */
@@ -45,6 +47,8 @@ const rows: readonly (readonly [ExitCode, readonly ProgramName[], readonly strin
   [exitCode.success, ['geo', ...booth], ['revoke'], 'also if no site held the ticket'],
   [exitCode.failure, all, [], 'refused or failed; the reason is on stderr'],
   [exitCode.failure, ['geo'], ['geo status'], 'with --check: WARNING'],
+  [exitCode.failure, ['geo'], ['geo diff'], 'there are differences'],
+  [exitCode.trouble, ['geo'], ['geo diff'], 'refused or failed; the reason is on stderr'],
   [exitCode.unknownSite, ['geo'], ['geo status'], 'with --check: CRITICAL'],
   [
     exitCode.unknownSite,
@@ -65,6 +69,12 @@ const rows: readonly (readonly [ExitCode, readonly ProgramName[], readonly strin
     ['geo'],
     ['host auth', 'booth sync', 'member restrict', 'site drain', 'site standby'],
     'partly done, partly failed',
+  ],
+  [
+    exitCode.partly,
+    ['geo'],
+    ['geo apply'],
+    'other hosts have to join first, or need a step by hand',
   ],
   [exitCode.attention, ['geo'], ['doctor'], 'warnings, but no errors'],
   [exitCode.attention, ['geo'], ['booth health'], 'the daemon works, but something else does not'],
@@ -91,5 +101,9 @@ export function exitCodeLines(program: ProgramName, command: string | null): rea
       commands.some((end) => ` ${program} ${command}`.endsWith(` ${end}`)));
   return exitCodeTable
     .filter(applies)
+    .filter(
+      ({ code, commands }) =>
+        command !== 'diff' || code !== exitCode.failure || commands.length > 0,
+    )
     .map((row) => `  ${row.code}  ${command === null ? meaningWithCommands(row) : row.meaning}`);
 }

@@ -30,9 +30,11 @@ const KnownHost = Type.Object({
 });
 export type KnownHost = Static<typeof KnownHost>;
 
+export const HostsByName = Type.Record(Type.String(), KnownHost);
+
 const KnownHostsFile = Type.Object({
   version: Type.Literal(1),
-  hosts: Type.Record(Type.String(), KnownHost),
+  hosts: HostsByName,
 });
 
 /** By the name that the operator gave the host. */

@@ -4,7 +4,7 @@
  */
 import { hostname } from 'node:os';
 import { randomUUID } from 'node:crypto';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { problem, type Problem, ok } from '../base/problem.ts';
 import { nodeFiles } from '../host/node-files.ts';
 import type { Log } from '../ring/member/ports.ts';
@@ -82,7 +82,6 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
   const credentials = {
     key: () => member.setup.key,
     challenge: randomUUID(),
-    secret: () => sharing?.state()?.secret ?? null,
   };
   const http = { stateDir, server, place, trustedProxies, epochMs, log, onFinding };
   const served = await serveHttp({ ...http, sharing, credentials }, (own): ApiWorld => {
@@ -109,6 +108,7 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
       place: place === null ? null : { ...place, address: apiListen?.address ?? server },
       pageFolder: join(programFolder(), 'page'),
       cluster: options.cluster?.answer,
+      geoOptions: geoOptionsOf(settings),
     };
   });
   return {
@@ -121,6 +121,14 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
     },
   };
 }
+
+/** To geo, `--state-dir` means an embedded cluster. */
+const geoOptionsOf = ({ config, self, stateDir, local }: DaemonSettings): readonly string[] => [
+  ...['--config', resolve(config.path), '--self', self.address.text],
+  ...(local.cluster === 'embedded' || self.role !== 'site'
+    ? ['--state-dir', resolve(stateDir)]
+    : []),
+];
 
 /** Also answers other members' requests for the report of this one. */
 function openReports(

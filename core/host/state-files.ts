@@ -45,6 +45,7 @@ export const stateFiles = {
   'cib.xml.refused-*': file('secret', 'an edited `cib.xml` that had errors', 'no effect'),
   'attributes/': file('secret', 'embedded cluster: permanent attributes that agents have set', 'the agents find them unset'),
   'postgres/*.json': file('secret', 'for each ticket with a PostgreSQL server: its data directory, the replication password, and what started the server before', 'the server keeps running, but `geo postgres` no longer knows it: restore the file'),
+  'invitations.json': file('secret', 'the open invitations of `geo apply`, so that a second run prints the same ones', 'the next run prints new ones, which replace the old ones'),
   'ring-id': file('text', 'the label `ring` of the [metrics](monitoring.md#what-the-metrics-say)', 'the other members supply it'),
   'known-members.json': file('text', 'the [names](configuration.md#names) of the members, and which tickets have resources at each site', 'a member that does not answer is shown by its address'),
   'ring-settings.json': file('text', 'whether [`move-on-failure`](tickets.md#when-the-holder-cannot-run-the-service) is on in the ring', 'the other members supply it'),

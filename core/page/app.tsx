@@ -1,7 +1,7 @@
 /** The web page of a member: logs in, follows the ring and puts the parts of the page together. */
 import { render, type ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { CallerDocument } from '../api/documents.ts';
+import type { CallerDocument } from '../api/token-documents.ts';
 import { toleranceText } from '../ring/view/tolerance.ts';
 import { ask, type Answer } from './ask.ts';
 import { Change } from './change.tsx';

@@ -12,7 +12,7 @@ import {
   laterTicket,
   removal,
   ring,
-  shownConfiguration,
+  laterChange,
   wayBack,
 } from '../interop/chapter/typed-pages.ts';
 
@@ -35,11 +35,10 @@ describeWith(needs, 'a ring of three hosts', () => {
     async () => {
       hosts = await makeChapterHosts();
       const story = await begin(hosts);
+      await story.saveRingFile('cluster1-node1');
       await story.type(ring);
       await story.untilOnlyAt(1);
-      expect((await hosts.run('arbitrator-node', 'cat /etc/booth/booth.conf')).stdout).toBe(
-        shownConfiguration,
-      );
+
       const outputOf = async (line: string) => (await hosts?.run('cluster2-node1', line))?.stdout;
       // The members' reports arrive one after the other.
       const eventually = (line: string) =>
@@ -67,6 +66,8 @@ describeWith(needs, 'a ring of three hosts', () => {
       await story.type(wayBack);
       await story.untilOnlyAt(1);
 
+      await story.type(laterChange);
+      await story.untilOnlyAt(1);
       await story.type(removal);
       for (const host of sites) {
         const { stdout } = await hosts.run(host, 'geo booth status; geo constraint ticket show');

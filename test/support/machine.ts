@@ -209,6 +209,9 @@ const checks = {
       ? null
       : 'needs a machine that has systemctl but was not booted with systemd',
   pgbouncer: () => needPrograms(['pgbouncer'], 'install pgbouncer'),
+  mariadb: () =>
+    needPrograms(['mariadbd', 'mariadb', 'mkfs.ext4'], 'install mariadb-server and e2fsprogs'),
+  ansible: () => needPrograms(['ansible-playbook'], 'install ansible-core'),
   patroni: () => needPrograms(['patroni', 'etcd'], 'install patroni, python3-etcd and etcd-server'),
   clients: () =>
     needPrograms(['haproxy', 'named', 'nsupdate'], 'install haproxy, bind9 and bind9-dnsutils'),

@@ -1,7 +1,9 @@
 /** geo, the operator's command: pcs's words and grammar, with `geo` for `pcs`. */
+import { TASK_COMMAND } from '../../api/task-routes.ts';
 import { runLine } from '../terminal/run-program.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { Call, Command, Program } from '../terminal/command.ts';
+import { applyCommands, taskCommand } from './commands/apply-commands.ts';
 import { boothCommands } from './commands/booth-commands.ts';
 import { constraintCommands } from './commands/constraint-commands.ts';
 import { hostCommands } from './commands/host-commands.ts';
@@ -22,6 +24,7 @@ import { respelled } from './translate/pcs-spellings.ts';
 /** All of them, in the order of the help. */
 const commands: readonly Command[] = [
   ...statusCommands,
+  ...applyCommands,
   ...boothCommands,
   ...postgresCommands,
   ...resourceCommands,
@@ -46,7 +49,7 @@ const commands: readonly Command[] = [
 
 export const geo: Program = {
   name: 'geo',
-  does: 'Manages the tickets of a ring of sites, and the resources that follow them. To create a ring, begin with "geo booth setup". If something is wrong, begin with "geo status".',
+  does: 'Manages the tickets of a ring of sites, and the resources that follow them. To create a ring, begin with "geo apply" or "geo booth setup". If something is wrong, begin with "geo status".',
   commands,
   replaced: async () => (await import('./translate/unsupported-commands.ts')).unsupportedCommands,
   respell: respelled,
@@ -86,6 +89,8 @@ const COMPLETE = '__complete';
 
 /** Runs a line of geo. */
 export async function geoProgram(argv: readonly string[], terminal: Terminal): Promise<number> {
+  if (argv[0] === TASK_COMMAND)
+    return runLine({ ...geo, commands: [...commands, taskCommand] }, argv, terminal);
   if (argv[0] !== COMPLETE) return runLine(geo, argv, terminal);
   const { completeWords } = await import('./completion/complete-words.ts');
   return completeWords(geo, argv.slice(1), terminal);

@@ -27,6 +27,8 @@ export interface Command {
   readonly hostAt?: number;
   /** Its messages show members by their names. */
   readonly showsNames?: true;
+  /** The exit code of a wrong command line, if 1 has another meaning. */
+  readonly usageExit?: ExitCode;
   /** Example without the name of the program. */
   readonly example: string;
   /** Values of `--output-format`; default: text and json. */
@@ -105,7 +107,7 @@ export function misused(call: Call, terminal: Terminal, problems: readonly Probl
   if (call.program.manner === 'pcs') {
     terminal.err(`\n${takesText(call.program, call.command)}\n`);
   }
-  return exitCode.failure;
+  return call.command.usageExit ?? exitCode.failure;
 }
 
 /** Refuses with one reason. */

@@ -84,6 +84,10 @@ const optionTable = {
     value: null,
     help: 'the new arbitrator gets no right to run programs on other members',
   },
+  '--prune': {
+    value: null,
+    help: 'remove what geo apply has created, if it is no longer in the file',
+  },
   '--hand-over': { value: null, help: 'move the tickets of this site to other sites first' },
   '--skip-offline': { value: null, help: 'skip unreachable members' },
   '--credentials': {

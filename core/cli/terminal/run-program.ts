@@ -168,8 +168,11 @@ async function refuseLine(
   { argv, fault }: { readonly argv: readonly string[]; readonly fault: Problem },
   terminal: Terminal,
 ): Promise<number> {
-  const refuse = (to: Terminal): Promise<number> =>
-    Promise.resolve(tellErrorsAs(program, to, [fault]));
+  const { usageExit } = follow(program, plainWords(argv)).found?.command ?? {};
+  const refuse = (to: Terminal): Promise<number> => {
+    const exit = tellErrorsAs(program, to, [fault]);
+    return Promise.resolve(usageExit ?? exit);
+  };
   return isJsonWanted(argv) && program.manner === 'pcs'
     ? withJsonReport(refuse, terminal)
     : refuse(terminal);

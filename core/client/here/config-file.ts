@@ -35,7 +35,7 @@ export const localConfigPath = (path: string): string =>
   `${path.replace(/(?<=[^/])\.[^./]*$/, '')}.local.conf`;
 
 /**
- * `NAME.defaults` has what `geo booth setup` has chosen for a new ring. It is a file of its own, because a release before 8a2e4991
+ * `NAME.defaults` has what `geo booth setup` has chosen for a new ring, and the name that `geo apply` has given. It is a file of its own, because a release before 8a2e4991
  * does not start with a setting that it does not know in `NAME.local.conf`.
  */
 export const defaultsPath = (path: string): string =>
@@ -152,8 +152,11 @@ export function readRingFile(path: string): Result<Uint8Array, Problem> {
 export function readLocalFile(configPath: string): ParsedLocalSettings {
   const { settings, problems } = readSettingsFile(localConfigPath(configPath));
   // Nothing else is taken from there, so that the file needs no check of who may write it.
-  const { movesOnFailure } = readSettingsFile(defaultsPath(configPath)).settings;
-  const defaults = movesOnFailure === undefined ? {} : { movesOnFailure };
+  const { movesOnFailure, memberName } = readSettingsFile(defaultsPath(configPath)).settings;
+  const defaults = {
+    ...(movesOnFailure === undefined ? {} : { movesOnFailure }),
+    ...(memberName === undefined ? {} : { memberName }),
+  };
   return { settings: { ...defaults, ...settings }, problems };
 }
 

@@ -14,6 +14,7 @@ import { addConfigRoutes } from './routes/config.ts';
 import { lateSerializers, lateValidators } from './lazy-schemas.ts';
 import { apiLimits } from './limits.ts';
 import { addJoinRoutes } from './routes/join.ts';
+import { addTaskRoutes } from './routes/tasks.ts';
 import { addMemberRoutes } from './routes/with-member.ts';
 import { addPcsdRoutes } from './routes/pcsd.ts';
 import { sendProblem } from './refusal.ts';
@@ -64,6 +65,7 @@ export async function buildApp(world: ApiWorld | HostWorld, options: AppOptions 
   addWitnessRoute(app, world);
   addTokenRoutes(app, world);
   addJoinRoutes(app, world);
+  addTaskRoutes(app, world);
   await addPcsdRoutes(app, world);
   await app.ready();
   return app;

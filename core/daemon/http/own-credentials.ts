@@ -7,22 +7,27 @@ import type { TokenStore } from './token-store.ts';
 export interface OwnCredentials {
   readonly key: () => AuthKey | null;
   readonly challenge: string;
-  /** The secret of the site's nodes; null: there is none. */
-  readonly secret: () => string | null;
 }
 
-export const withOwnCredentials = (store: TokenStore, own: OwnCredentials): TokenStore => ({
+/** `secret`: that of the site's nodes, if there is one. */
+export const withOwnCredentials = (
+  store: TokenStore,
+  own: OwnCredentials | undefined,
+  secret: () => string | null,
+): TokenStore => ({
   ...store,
   find: (presented) =>
     presented?.id.startsWith('-') === true
-      ? matchToken(recordsOf(own), presented)
+      ? matchToken(recordsOf(own, secret()), presented)
       : store.find(presented),
 });
 
-function recordsOf({ key, challenge, secret }: OwnCredentials): readonly TokenRecord[] {
-  const ofNodes = secret();
+function recordsOf(
+  own: OwnCredentials | undefined,
+  ofNodes: string | null,
+): readonly TokenRecord[] {
   return [
-    recordOf(keyCredential(key(), challenge)),
+    ...(own === undefined ? [] : [recordOf(keyCredential(own.key(), own.challenge))]),
     ...(ofNodes === null ? [] : [recordOf(nodeCredential(ofNodes))]),
   ];
 }

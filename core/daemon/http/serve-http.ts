@@ -42,7 +42,7 @@ export interface HttpOptions {
   readonly otherNames?: readonly string[];
   /** Present at a Pacemaker site. */
   readonly sharing?: Sharing | null;
-  /** Present in a daemon, which also answers the other nodes of its site. */
+  /** Present in a daemon, which also answers those who have the key of the ring. */
   readonly credentials?: OwnCredentials;
 }
 
@@ -50,7 +50,7 @@ export interface HttpOptions {
 const SHARE_MS = 2000;
 
 /** The part that is the same with and without a member. */
-export type OwnWorld = Omit<HostWorld, 'config'>;
+export type OwnWorld = Omit<HostWorld, 'config' | 'geoOptions'>;
 
 /** Always opens the unix socket, and HTTPS unless it is off. Reports what it cannot open, never rejects. */
 export async function serveHttp(
@@ -67,7 +67,7 @@ export async function serveHttp(
     : withoutTokens(opened.error);
   if (sharing !== null)
     await Promise.race([sharing.share(), pause(SHARE_MS, null, { ref: false })]);
-  const tokens = credentials === undefined ? stored : withOwnCredentials(stored, credentials);
+  const tokens = withOwnCredentials(stored, credentials, () => sharing?.state()?.secret ?? null);
   const shown = identity === null ? null : await shownCertificates(identity, options);
   const nowMs = (): number => performance.now();
   const gate = connectionGate(apiLimits, nowMs, trustedProxies);

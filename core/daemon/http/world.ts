@@ -63,6 +63,8 @@ export interface HostWorld {
   readonly trustedProxies: readonly string[];
   /** The file of hosts that `geo` trusts here; members that join are added. */
   readonly knownHosts: string;
+  /** The options with which `geo` finds this ring and member. */
+  readonly geoOptions: readonly string[];
 }
 
 /** Changes the configuration of the running daemon, as a whole or not at all. */

@@ -52,6 +52,9 @@ export function contents({ dist, node, licence, run, format, texts }) {
   link('/usr/share/booth/service-runnable', '../../libexec/geobooth/handlers/service-runnable');
   link('/usr/share/geobooth/alerts', '../../libexec/geobooth/alerts');
   link('/usr/share/geobooth/monitoring', '../../libexec/geobooth/monitoring');
+  file('/usr/share/geobooth/ring.schema.json', 'docs/ring.schema.json');
+  for (const name of filesIn('docs/examples'))
+    file(`/usr/share/geobooth/examples/${name}`, `docs/examples/${name}`);
   // Firewalls that were opened for booth stay open.
   places.set('/usr/lib/firewalld/services/booth.xml', { text: firewallService('booth', [9929]) });
   const ports = [9929, 19929];

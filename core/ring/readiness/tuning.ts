@@ -49,6 +49,9 @@ export function effectOf(config: TicketConfig, facts: TuningFacts): TimingEffect
 /** A message and its answer are each written to a journal first. */
 const exchangeMs = ({ roundTripMs, flushMs }: TuningFacts): number => roundTripMs + 2 * flushMs;
 
+/** Longer leases would not fit the wire format of every ring. */
+export const FAILOVER_MS_MAX = 3_600_000;
+
 /** Enough for the restart of a daemon on a busy host. */
 export const LONG_LEASE_MS = 20_000;
 const TIMEOUT_MS = { least: 150, most: 5000 } as const;

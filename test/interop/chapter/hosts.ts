@@ -32,6 +32,8 @@ export interface Hosts<Name extends string> {
   run(host: Name, line: string, input?: string): Promise<CommandOutcome>;
   /** What is on the host's disk, as seen from outside; `etc-booth` in it is its /etc/booth. */
   folderOf(host: Name): string;
+  /** The arguments of `nsenter` that come before a line for the host's shell. */
+  inside(host: Name): string[];
   /** Makes a file on the host's disk. */
   write(host: Name, path: string, text: string): void;
   /** Starts what is enabled; the power must be on. */
@@ -143,6 +145,7 @@ export async function makeHosts<Name extends string>(
       runCommand('nsenter', [...inside(host), line], { input, timeoutMs: LINE_MS }),
     router,
     folderOf,
+    inside,
     write: (host, path, text) => {
       writeFileSync(join(folderOf(host), path), text);
     },

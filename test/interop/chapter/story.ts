@@ -2,10 +2,11 @@
 import { expect } from 'vitest';
 import { waitUntil } from '../../support/wait-until.ts';
 import type { ChapterHosts, HostName } from './hosts.ts';
-import type { TypedLine } from './typed-pages.ts';
+import { type TypedLine, yamlOf } from './typed-pages.ts';
 
 const patience = { timeoutMs: 240_000, everyMs: 500 };
-const sudo = 'sudo() { "$@"; }\n';
+/** This folder belongs to one host, and survives a power cut. */
+const sudo = 'sudo() { "$@"; }\ncd /etc/booth\n';
 
 export type Story = ReturnType<typeof tellStory>;
 
@@ -19,13 +20,26 @@ export function tellStory(hosts: Pick<ChapterHosts, 'run' | 'logs'>) {
     return (await hosts.run('arbitrator-node', wget)).code === 0;
   };
   return {
-    /** Each line must succeed. */
+    /** Saves the file of Getting started where lines are typed. */
+    saveRingFile: async (host: HostName): Promise<void> => {
+      expect(
+        (await hosts.run(host, 'cat >/etc/booth/ring.yaml', yamlOf('docs/getting-started.md')))
+          .code,
+      ).toBe(0);
+    },
+    /** Each line must succeed. `geo apply` may wait for hosts that it has invited, and `geo diff` must show a difference. */
     type: async (lines: readonly TypedLine[]): Promise<void> => {
       for (const { host, command } of lines) {
         const input = command.endsWith('booth join') ? invitations.shift() : '';
         const { code, stdout, stderr } = await hosts.run(host, sudo + command, input);
-        expect(code, `${host}: ${command}\n${stdout}${stderr}\n${hosts.logs(host)}`).toBe(0);
-        if (command.includes('booth invite')) invitations.push(...stdout.trim().split('\n'));
+        const printed = stdout.match(/^sudo geo booth join .*/gm) ?? [];
+        const expected = command.includes('geo diff')
+          ? 1
+          : command.includes('geo apply') && printed.length > 0
+            ? 4
+            : 0;
+        expect(code, `${host}: ${command}\n${stdout}${stderr}\n${hosts.logs(host)}`).toBe(expected);
+        invitations.push(...printed);
       }
     },
     untilOnlyAt: (site: 1 | 2): Promise<unknown> => {

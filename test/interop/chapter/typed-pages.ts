@@ -20,17 +20,28 @@ const blockIn = (text: string): readonly string[] => {
 };
 
 /** What is typed before site 1 is lost, while it is lost, and after it has returned. */
-export const [ring = [], duringFailover = [], wayBack = []] = [
+export const [ring = [], duringFailover = [], wayBack = [], laterChange = []] = [
   'Set up the ring',
   'Watch a failover',
   'Move the service back',
+  'Change the ring',
 ].map((title) => linesOf(sectionOf('docs/getting-started.md', title), hostNames));
 
-/** The booth.conf that Getting started explains, without its comments. */
+/** The first YAML that a page shows. */
+export const yamlOf = (page: string): string =>
+  /^```yaml\n([^]*?)^```$/m.exec(readFileSync(join(root, page), 'utf8'))?.[1] ?? '';
+
+export const ringByCommands = linesOf(
+  sectionOf('docs/setting-up.md', 'Set up the ring'),
+  hostNames,
+);
+
+export const runbook = (title: string) => linesOf(sectionOf('docs/runbooks.md', title), hostNames);
+
+/** The booth.conf that the manual explains, without its comments. */
 export const shownConfiguration = (
-  /^```ini\n([^]*?)^```$/m.exec(
-    sectionOf('docs/getting-started.md', 'The configuration file'),
-  )?.[1] ?? ''
+  /^```ini\n([^]*?)^```$/m.exec(sectionOf('docs/setting-up.md', 'The configuration file'))?.[1] ??
+  ''
 ).replaceAll(/^ *(?:#.*)?\n/gm, '');
 
 /** What is typed on all hosts, in a clone of the sources. */
@@ -54,7 +65,7 @@ export const fastFailoverPage = ['Choose the failover time', 'Hold clients with 
   (title) => linesOf(sectionOf('docs/fast-failover.md', title), hostNames),
 );
 
-export const lastSitePage = linesOf(sectionOf('docs/last-site.md', 'Run the service'), hostNames);
+export const lastSitePage = runbook('Only one site is left');
 
 export const witnessPage = linesOf(sectionOf('docs/witness.md', 'Add a witness'), hostNames);
 

@@ -4,19 +4,18 @@ import { postgresPage } from '../chapter/typed-pages.ts';
 import { sites, type DatabaseHosts } from './database-hosts.ts';
 
 export async function typePostgresPage(hosts: DatabaseHosts): Promise<void> {
-  let [said, invitations] = ['', new Map<string, string>()];
+  const invitations: string[] = [];
   expect(postgresPage.length).toBeGreaterThan(6);
   for (const { host, command } of postgresPage) {
     if (command.includes(' move ') && hosts.writes().length === 0) {
       await hosts.startWriter();
       await hosts.nextCommit(sites[0]);
     }
-    said = await hosts.say(host, command.replace(/^sudo /, ''), invitations.get(host));
-    const [second, third] = said.match(/geobooth1\.\S+/g) ?? [];
-    if (second !== undefined && third !== undefined)
-      invitations = new Map([
-        [sites[1], second],
-        ['arbitrator-node', third],
-      ]);
+    const said = await hosts.say(
+      host,
+      command.replace(/^sudo /, ''),
+      command.endsWith(' join') ? invitations.shift() : '',
+    );
+    invitations.push(...(said.match(/geobooth1\.\S+/g) ?? []));
   }
 }

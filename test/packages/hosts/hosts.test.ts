@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { HostName } from '../../interop/chapter/hosts.ts';
 import { tellStory, type Story } from '../../interop/chapter/story.ts';
-import { ring, unitFile, wayBack } from '../../interop/chapter/typed-pages.ts';
+import { ring, ringByCommands, unitFile, wayBack } from '../../interop/chapter/typed-pages.ts';
 import {
   makeTemporaryDirectory,
   type TemporaryDirectory,
@@ -131,6 +131,7 @@ describe('a ring that was installed from packages', () => {
         expect((await hosts().host(name).run('command -v node')).code).toBe(1);
         await hosts().host(name).say(install(today));
       }
+      await story().saveRingFile(one);
       await story().type(ring);
       await story().untilOnlyAt(1);
       expect(ring.length + names.length).toBeLessThanOrEqual(12);
@@ -147,10 +148,40 @@ describe('a ring that was installed from packages', () => {
         'geo booth ticket add db && booth-keygen /root/new.key && mv /root/new.key /etc/booth/booth.key';
       await hosts().host(one).say(`${change} && geo booth sync --activate`);
       await story().untilListed(arbitrator, 'ticket: db');
-      await hosts().host(arbitrator).say('geo booth ticket remove db && geo booth sync --activate');
+      await hosts().host(two).say('geo booth ticket remove db && geo booth sync --activate');
+      expect((await hosts().host(arbitrator).run('geo booth sync --activate')).stderr).toContain(
+        '[api-denied]',
+      );
       expect(await hosts().host(arbitrator).say('geo doctor || test $? = 5')).not.toMatch(
         /^ERROR/m,
       );
+    },
+    STORY_MS,
+  );
+
+  test(
+    'geo apply names the unprivileged arbitrator, and restarts the daemons of the sites through systemd',
+    async () => {
+      const apply = (edit: string) =>
+        hosts()
+          .host(one)
+          .say(
+            `sed '${edit}' /etc/booth/ring.yaml >/root/new.yaml && geo apply /root/new.yaml --prune`,
+          );
+      await keepHeld(hosts(), [one], async () => {
+        await apply('s/arbitrator-node/cloud/; $a settings: { check-listen: 19930 }');
+        await hosts()
+          .host(two)
+          .say('wget -qO- 192.168.11.100:19930/tickets/apacheticket/held-here');
+        await hosts()
+          .host(arbitrator)
+          .say('systemctl restart booth@booth && geo status | grep "as cloud sees"');
+        await apply('');
+      });
+      await expectConfined(hosts().host(arbitrator));
+      await hosts()
+        .host(one)
+        .say('cd /usr/share/geobooth && test -s ring.schema.json -a -s examples/ansible/site.yaml');
     },
     STORY_MS,
   );
@@ -265,7 +296,7 @@ echo '${config}' >/etc/booth/booth.conf && systemctl enable --now booth@booth`);
       const tie =
         '--disabled && geo constraint ticket add $1 website && geo resource enable website';
       await story().type(
-        ring
+        ringByCommands
           .filter(({ command }) => / (?:resource|grant) /.test(command))
           .map((line) => ({ ...line, command: line.command.replace(/--ticket (\S+)/, tie) })),
       );

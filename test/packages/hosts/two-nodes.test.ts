@@ -245,6 +245,41 @@ describe.each(['geo', 'pcs'])('a ring that is set up with %s', (tool) => {
     STORY_MS,
   );
 
+  test(
+    'the running ring is exported and adopted without a stop',
+    async () => {
+      const before = await stops();
+      for (const name of [a1, a2, b1, b2] as const)
+        await on(name, 'systemctl enable --now geobooth-host');
+      const { active, passive } = await nodes();
+      await on(
+        b1,
+        (await on(active, `geo booth invite ${SITE_2} 2>/dev/null`)).replace('sudo ', ''),
+      );
+      await on(
+        arbitrator,
+        (await on(active, 'geo booth invite --vote-only 192.168.99.100 2>/dev/null')).replace(
+          'sudo ',
+          '',
+        ),
+      );
+      expect(
+        await on(
+          passive,
+          'geo export /root/ring.yaml 2>/dev/null && geo diff /root/ring.yaml 2>&1',
+        ),
+      ).toBe('');
+      await on(
+        passive,
+        "sed -i 's/expire: 60/expire: 70/; s/timeout: 10s/timeout: 12s/' /root/ring.yaml && geo apply /root/ring.yaml",
+      );
+      for (const name of all) await on(name, 'grep "expire = 70" /etc/booth/booth.conf');
+      await on(b2, 'pcs resource config website | grep timeout=12s && geo diff');
+      expect(await stops()).toBe(before);
+    },
+    STORY_MS,
+  );
+
   test('geo recognizes settings that Pacemaker 3 has added or removed', async () => {
     await on(a1, 'geo property set no-quorum-policy=fence');
     const { stderr } = await hosts.host(a1).run('geo property set stonith-action=poweroff');

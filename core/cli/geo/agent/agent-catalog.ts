@@ -24,10 +24,10 @@ import { agentSearchPath, usualFolders } from '../../../host/agent-folders.ts';
 const METADATA_TIMEOUT_MS = 30_000;
 const METADATA_MAX_BYTES = 4 << 20;
 
-const ocfRoot = (): string => process.env['OCF_ROOT'] ?? usualFolders.ocfRoot;
+export const ocfRoot = (): string => process.env['OCF_ROOT'] ?? usualFolders.ocfRoot;
 /** Provider of the agents that come with geobooth, in a folder beside this program. */
 const SHIPPED = 'geobooth';
-const shippedFolder = (): string => {
+export const shippedFolder = (): string => {
   const program = process.argv[1] ?? '';
   return join(dirname(existsSync(program) ? realpathSync(program) : program), 'agents');
 };
@@ -138,7 +138,7 @@ export function readMetadata(
   const { standard, type } = name;
   switch (standard) {
     case 'ocf':
-      return runForMetadata(name, programOf(name), timeoutMs);
+      return runForMetadata(name, ocfProgramOf(name), timeoutMs);
     case 'stonith':
       return runForMetadata(name, join(fenceFolder, type), timeoutMs);
     case 'lsb':
@@ -164,9 +164,9 @@ const isUnit = (type: string): boolean => {
 };
 
 /** True if the OCF agent is installed, even if it prints no valid meta-data. */
-export const isInstalled = (name: AgentName): boolean => isProgram(programOf(name));
+export const isInstalled = (name: AgentName): boolean => isProgram(ocfProgramOf(name));
 
-function programOf({ provider, type }: AgentName): string {
+export function ocfProgramOf({ provider, type }: AgentName): string {
   const shipped = join(shippedFolder(), type);
   if (provider === SHIPPED && isProgram(shipped)) return shipped;
   return join(ocfRoot(), 'resource.d', provider ?? '', type);

@@ -10,7 +10,8 @@ import {
   type TuningFacts,
   type LeaseLimit,
 } from '../../../ring/readiness/tuning.ts';
-import type { HeardReport } from '../../../ring/report/heard-reports.ts';
+import type { ReportsDocument } from '../../../ring/report/heard-reports.ts';
+import { type HeardReport } from '../../../ring/report/heard-reports.ts';
 import { ticketIn } from '../../../ring/report/member-report.ts';
 
 /** For a store that answers within half a second. A ring that works with less may keep one second. */
@@ -20,14 +21,34 @@ const PROBE_MS = 3000;
 /** The daemon waits 5 s for a tool of Pacemaker that hangs, and then repeats the renewal. */
 const PACEMAKER_LEASE_MS = 30_000;
 
-export const runsBooth = ({ problem: found }: HeardReport): boolean =>
-  found?.code === 'report-booth';
+type Heard = Pick<HeardReport, 'address' | 'role' | 'report' | 'problem'>;
+
+export const runsBooth = ({ problem: found }: Heard): boolean => found?.code === 'report-booth';
 
 export async function measureRing(
   ring: OwnRing,
   { reports }: RingKnowledge,
   ticket: TicketConfig,
 ): Promise<Result<TuningFacts, Problem>> {
+  const delays = await measureDelays(ring, reports);
+  if (!delays.ok) return delays;
+  const { members } = ring.config;
+  return ok({
+    ...delays.value,
+    stopMs: Math.max(
+      0,
+      ...reports.members.map(({ report }) => ticketIn(report, ticket.name)?.stopMs ?? 0),
+    ),
+    rivals: Math.max(0, members.filter(({ role }) => role === 'site').length - 2),
+    hasWitness: members.some(isWitness),
+    limit: leaseLimitOf(reports.members, ticket),
+  });
+}
+
+export async function measureDelays(
+  ring: OwnRing,
+  reports: ReportsDocument,
+): Promise<Result<Pick<TuningFacts, 'roundTripMs' | 'flushMs'>, Problem>> {
   const silent = reports.members.find(
     (one) => one.problem !== null && !runsBooth(one) && one.problem.code !== 'report-none',
   );
@@ -47,10 +68,6 @@ export async function measureRing(
     // The way between two other members is taken to be no longer than the way through this host.
     roundTripMs: Math.ceil(longestMs + secondMs),
     flushMs: Math.max(0, ...all.map(({ flushMs = 0 }) => flushMs)),
-    stopMs: Math.max(0, ...all.map((one) => ticketIn(one, ticket.name)?.stopMs ?? 0)),
-    rivals: Math.max(0, members.filter(({ role }) => role === 'site').length - 2),
-    hasWitness: members.some(isWitness),
-    limit: leaseLimitOf(reports.members, ticket),
   });
 }
 
@@ -78,7 +95,7 @@ async function roundTripTo(member: RingMember, { key }: OwnRing): Promise<Result
 }
 
 export function leaseLimitOf(
-  members: readonly HeardReport[],
+  members: readonly Heard[],
   { handler, timeoutMs }: TicketConfig,
 ): LeaseLimit | null {
   const [cause] = [
@@ -97,7 +114,7 @@ export function leaseLimitOf(
   };
 }
 
-function whyNotShort(member: HeardReport): string | null {
+function whyNotShort(member: Heard): string | null {
   const { address, role, report } = member;
   if (isWitnessAddress(address))
     return 'a witness is too slow for short leases, which need an arbitrator';

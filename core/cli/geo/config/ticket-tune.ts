@@ -19,6 +19,7 @@ import {
   type TuningFacts,
   haveSameTimes,
   effectOf,
+  FAILOVER_MS_MAX,
 } from '../../../ring/readiness/tuning.ts';
 import { ticketIn } from '../../../ring/report/member-report.ts';
 import { outlookText } from '../../../ring/view/outlook-text.ts';
@@ -31,9 +32,6 @@ import { activateFile } from './activate-file.ts';
 import { ringReadiness } from '../fetch/ring-from-http.ts';
 import { measureRing, runsBooth } from './measure-ring.ts';
 import { tuningDocument, tuningText, bestSeconds } from './tuning-text.ts';
-
-/** Longer leases would not fit the wire format of every ring. */
-const FAILOVER_MS_MAX = 3_600_000;
 
 interface Tuning {
   readonly call: Call;

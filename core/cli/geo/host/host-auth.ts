@@ -3,7 +3,7 @@
  * it. The token names the host's certificate, so that its secret is only sent to the right host.
  */
 import { readFile } from 'node:fs/promises';
-import { CallerDocument } from '../../../api/documents.ts';
+import { CallerDocument } from '../../../api/token-documents.ts';
 import { credentialText, readToken, type TokenText } from '../../../api/token.ts';
 import { withPort } from '../../../base/address.ts';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';

@@ -4,6 +4,7 @@
  * over once it runs, so that hosts need to trust this host only once.
  */
 import { hostname } from 'node:os';
+import { resolve as resolvePath } from 'node:path';
 import { problem, type Problem, type Result } from '../../../base/problem.ts';
 import { mergeLocalConfig } from '../../../ring/config/local-config.ts';
 import { configFiles } from '../../../daemon/http/config-files.ts';
@@ -81,6 +82,7 @@ function opener(here: Here, log: Log): () => Promise<Listening> {
     const served = await serveHttp({ ...options, place, sharing, otherNames }, (own) => ({
       ...own,
       config: configFiles({ path, name }, null, () => null),
+      geoOptions: ['--config', resolvePath(path)],
     }));
     return { close: async () => void (await Promise.all([served.close(), sharing?.close()])) };
   };

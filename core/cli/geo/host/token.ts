@@ -1,6 +1,6 @@
 /** Runs `geo token create|list|delete`, which manage access to this host's daemon over HTTPS. */
-import { TokenListDocument, TokenMade } from '../../../api/documents.ts';
 import { rightNamed, rights, type Right } from '../../../api/caller-rights.ts';
+import { TokenMade, TokenListDocument } from '../../../api/token-documents.ts';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';

@@ -1,7 +1,7 @@
 /** Runs `geo booth invite MEMBER...`, which prints the line that is typed on the host of a new member. */
 import { createSocket } from 'node:dgram';
-import { TokenMade } from '../../../api/documents.ts';
 import { printInvitation } from '../../../api/invitation.ts';
+import { TokenMade } from '../../../api/token-documents.ts';
 import { readToken } from '../../../api/token.ts';
 import { isSameAddress } from '../../../base/address.ts';
 import { type Problem, err, ok, type Result, problem } from '../../../base/problem.ts';
@@ -29,13 +29,14 @@ export async function inviteMembers(call: Call, terminal: Terminal): Promise<Exi
   if (!ring.ok) return tellErrors(terminal, ring.error);
   const { config, likely: self } = ring.value;
   if (!self.ok) return tellErrors(terminal, [self.error]);
-  const found = await Promise.all(words.map((word) => memberOf(word, config.members, self.value)));
-  const unknown = found.flatMap((one) => (one.ok ? [] : [one.error]));
-  if (unknown.length > 0) return tellErrors(terminal, unknown);
-  const members = found.flatMap((one) => (one.ok ? [one.value] : []));
   const isVoteOnly = flags.has('--vote-only');
-  const site = members.find(({ role }) => role === 'site');
-  if (isVoteOnly && site !== undefined) return tellErrors(terminal, [siteCannotOnlyVote(site)]);
+  const found = await Promise.all(words.map((word) => memberOf(word, config.members, self.value)));
+  const members = found.flatMap((one) => (one.ok ? [one.value] : []));
+  const faults = [
+    ...found.flatMap((one) => (one.ok ? [] : [one.error])),
+    ...members.filter(({ role }) => isVoteOnly && role === 'site').map(siteCannotOnlyVote),
+  ];
+  if (faults.length > 0) return tellErrors(terminal, faults);
   const isServed = (await here.activeNode())?.ok === true;
   const started = isServed ? ok(null) : await startHere(here, self.value, terminal);
   if (!started.ok) return tellErrors(terminal, started.error);
@@ -90,7 +91,7 @@ async function memberOf(
 
 /** `change`: see `Invitation`. */
 export async function inviteOne(
-  member: RingMember,
+  member: Pick<RingMember, 'address' | 'port'>,
   self: RingMember,
   { here, flags }: Pick<Call, 'here' | 'flags'>,
   change?: string,
@@ -134,7 +135,11 @@ export async function inviteOne(
 }
 
 /** The address in booth.conf or, while a cluster has not brought that up, the one that this host sends from. */
-async function placeFor(member: RingMember, self: RingMember, here: Here): Promise<string> {
+async function placeFor(
+  member: Pick<RingMember, 'address' | 'port'>,
+  self: RingMember,
+  here: Here,
+): Promise<string> {
   const isUp = allLocalAddresses().some(({ address }) => isSameAddress(address, self.address));
   if (isUp || !isRunByCluster(here, self)) return self.address.text;
   const socket = createSocket(member.address.family === 6 ? 'udp6' : 'udp4');

@@ -5,10 +5,11 @@
  * that was killed is finished by the same command. Only the last step uses the invitation up.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { CallerDocument, LiveDocument, TokenMade } from '../../../api/documents.ts';
+import { LiveDocument } from '../../../api/documents.ts';
 import { readInvitation, type Invitation } from '../../../api/invitation.ts';
 import { JoinDocument, PortsDocument, TrustDocument } from '../../../api/join-documents.ts';
 import { rights, voterRights } from '../../../api/caller-rights.ts';
+import { CallerDocument, TokenMade } from '../../../api/token-documents.ts';
 import { credentialText, readToken } from '../../../api/token.ts';
 import { WitnessSettingList } from '../../../api/witness-documents.ts';
 import { problem, type Problem, err, ok, type Result, warning } from '../../../base/problem.ts';
@@ -47,6 +48,7 @@ import { anyAddress, canListenAt } from '../../../host/local-address.ts';
 /** For the ports, which are tried for 3 s. */
 const TRY_MS = 15_000;
 const HEARD_MS = 30_000;
+const LISTED_MS = 5000;
 const LOOK_MS = 500;
 
 export async function joinRing(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -223,6 +225,9 @@ async function waitUntilHeard(
     const seen = ring.ok
       ? ring.value.members.find(({ address }) => address === self.address.text)
       : undefined;
+    // `geo booth member add` lists a new member at once, but `geo apply` does so only in its next run.
+    if (ring.ok && seen === undefined && performance.now() > until - HEARD_MS + LISTED_MS)
+      return ok(null);
     const agoMs = seen?.heard?.agoMs ?? null;
     if (agoMs !== null && agoMs <= performance.now() - sinceMs) return ok(null);
     await pause(LOOK_MS);

@@ -1,6 +1,6 @@
 /** Asks the members that this host trusts what it may do there, and who else can run programs there. */
 import { exceedsVoting } from '../../../api/caller-rights.ts';
-import { CallerDocument } from '../../../api/documents.ts';
+import { CallerDocument } from '../../../api/token-documents.ts';
 import { parseAddress } from '../../../base/address.ts';
 import type { Result } from '../../../base/problem.ts';
 import { askApi, type ApiPeer, type ApiFailure } from '../../../client/ask-api.ts';

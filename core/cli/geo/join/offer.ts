@@ -1,8 +1,8 @@
 /** Reads what the inviting host offers, and checks it against this host; changes nothing. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { CallerDocument } from '../../../api/documents.ts';
 import type { Invitation } from '../../../api/invitation.ts';
+import { CallerDocument } from '../../../api/token-documents.ts';
 import { credentialText } from '../../../api/token.ts';
 import { withPort } from '../../../base/address.ts';
 import { version } from '../../../base/version.ts';

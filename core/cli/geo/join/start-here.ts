@@ -1,6 +1,6 @@
 /** Starts what answers other hosts here, now and after a reboot: the daemon, or `geo host serve` where a cluster runs it. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { CallerDocument } from '../../../api/documents.ts';
+import { CallerDocument } from '../../../api/token-documents.ts';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { askApi } from '../../../client/ask-api.ts';
 import { exitCode } from '../../../client/exit-code.ts';

@@ -66,7 +66,7 @@ const rhelPlaces = (): readonly Place[] =>
     .filter((pgdata) => existsSync(pgdata))
     .map(inData);
 
-async function placeOf(given: string | null): Promise<Place> {
+export async function placeOfServer(given: string | null): Promise<Place> {
   const debian = await debianPlaces();
   if (given !== null)
     return debian.find(({ pgdata }) => pgdata === resolve(given)) ?? inData(resolve(given));
@@ -84,7 +84,7 @@ export async function findServer(
   given: string | null,
   wanted: number | null,
 ): Promise<FoundServer> {
-  const place = await placeOf(given);
+  const place = await placeOfServer(given);
   const { pgdata, debian } = place;
   const owner = ownerOf(pgdata);
   const own =

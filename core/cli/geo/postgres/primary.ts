@@ -103,8 +103,7 @@ async function setUpSteps(
   const { stateDir } = call.here;
   // A run that was killed has left its record, and perhaps a stopped server.
   if (left !== null && !call.flags.has('--dry-run')) await handBack(server, left.starter, true);
-  await checkServer(server, maxLag === undefined);
-  await checkListening(server);
+  await checkPrimary(server, maxLag === undefined);
   const offer = await offerOf(server, left?.offer.password ?? newPassword(), maxLag);
   const record: PostgresRecord = {
     offer,
@@ -184,6 +183,12 @@ const promoteStep = (session: Session, server: FoundServer): Step => ({
       throw new PostgresFailure(`it is not promoted; see "geo status ${session.ticket}"`);
   },
 });
+
+/** Throws unless the server can become the first primary. */
+export async function checkPrimary(server: FoundServer, isSynchronous: boolean): Promise<void> {
+  await checkServer(server, isSynchronous);
+  await checkListening(server);
+}
 
 async function checkServer(server: FoundServer, isSynchronous: boolean): Promise<void> {
   if (postmasterOf(server) === null)

@@ -1,5 +1,6 @@
 /** The resource with which the cluster of this site runs the server. */
 import type { PostgresOffer } from '../../../api/postgres-offer.ts';
+import { databaseId } from '../../../apply/model.ts';
 import { KILL_META } from '../../../base/kill-target.ts';
 import { findResource } from '../../../cluster/cib/edit/document.ts';
 import { attribute, descendantsNamed } from '../../../cluster/xml/element.ts';
@@ -9,8 +10,7 @@ import type { FoundServer } from './find-server.ts';
 import { geo, must, type Session, type Step } from './session.ts';
 import { logOf } from './starter.ts';
 
-export const resourceId = ({ ticket }: Session): string =>
-  `postgres-${ticket.replaceAll('/', '-')}`;
+export const resourceId = ({ ticket }: Session): string => databaseId(ticket);
 
 const cloneId = (session: Session): string => `${resourceId(session)}-clone`;
 

@@ -13,7 +13,7 @@ import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
 import type { CopiesDocument } from '../../../ring/member/copies-document.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { untilSignalled } from '../../terminal/interruption.ts';
-import { runLine } from '../../terminal/run-program.ts';
+import { runQuietly } from '../../terminal/run-quietly.ts';
 import { ringWords, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { ringReadiness } from '../fetch/ring-from-http.ts';
 
@@ -161,20 +161,8 @@ async function rollBack(begun: readonly Step[]): Promise<string> {
 
 /** Runs another command of geo for the same ring. What it prints is shown only if it fails. */
 export async function geo({ call }: Session, ...words: readonly string[]): Promise<void> {
-  const shared = (['--name', '--config', '--state-dir'] as const).flatMap((flag) => {
-    const value = call.flags.get(flag);
-    return value === undefined ? [] : [flag, value];
-  });
-  let said = '';
-  const collect = (text: string): void => void (said += text);
-  const quiet = { out: collect, err: collect, isWatched: false, isOutWatched: false };
-  if ((await runLine(call.program, [...words, ...shared], quiet)) === exitCode.success) return;
-  throw new PostgresFailure(
-    said
-      .replaceAll(/^(?:Error|Warning|info): /gm, '')
-      .replaceAll(/\s+/g, ' ')
-      .trim(),
-  );
+  const { exit, said } = await runQuietly(call, words);
+  if (exit !== exitCode.success) throw new PostgresFailure(said);
 }
 
 export const warnOf = (

@@ -1,0 +1,249 @@
+/** Finds what a file wants of one site: it applies `at`, reads secrets, and puts addresses in place of names. */
+import { isSameAddressText } from '../../base/address.ts';
+import { bytesOfSize } from '../../base/byte-size.ts';
+import type { Problem, Result } from '../../base/problem.ts';
+import { nearest } from '../../base/spelling.ts';
+import { listed } from '../../cluster/cib/edit/document.ts';
+import { parseBoolean } from '../../cluster/cib/value.ts';
+import { excerpt } from '../../ring/config/excerpt.ts';
+import type { Values, WantedSite, WantedDatabase } from '../model.ts';
+import { type WantedResource, databaseId } from '../model.ts';
+import { withoutEmpty, mapValues } from '../parts.ts';
+import { faultsOfSetting } from '../site/local-settings.ts';
+import type { Path } from './read-yaml.ts';
+import type { RingFile } from './schema.ts';
+import { type FileResource, type FileTicket, type Value, type FileDatabase } from './schema.ts';
+
+export interface FileScene {
+  readonly content: RingFile;
+  /** Addresses by name. */
+  readonly sites: ReadonlyMap<string, string>;
+  readonly readSecret: (path: string) => Result<string, string>;
+  readonly lineOf: (path: Path) => number;
+  readonly refuse: (path: Path, message: string, code?: Problem['code']) => void;
+}
+
+export const listOf = (value: string | readonly string[] | undefined): string[] =>
+  [value ?? []].flat().filter((one) => one !== '');
+
+function unknownName(what: string, name: string, known: readonly string[]): string {
+  const meant = nearest(name, known);
+  const hint =
+    meant === null
+      ? known.length === 0
+        ? ''
+        : `; expected ${listed(known)}`
+      : `; did you mean ${meant}?`;
+  return `${excerpt(name)} is not ${what}${hint}`;
+}
+
+/** Its address. */
+export function siteNamed(name: string, path: Path, { sites, refuse }: FileScene): string {
+  const address =
+    sites.get(name) ?? [...sites.values()].find((one) => isSameAddressText(one, name));
+  if (address === undefined)
+    refuse(path, unknownName('a site of this file', name, [...sites.keys()]));
+  return address ?? '';
+}
+
+interface SiteScene extends FileScene {
+  readonly site: string;
+}
+
+export function wantedSite(site: string, file: FileScene): WantedSite {
+  const scene = { ...file, site };
+  const { content } = file;
+  const tickets = Object.entries(content.tickets ?? {});
+  const own = overrideIn(content, [], scene);
+  const taken = new Set(
+    tickets.flatMap(([name, { postgres }]) => (postgres === undefined ? [] : databaseId(name))),
+  );
+  return {
+    tickets: tickets.map(([name]) => name),
+    resources: tickets.flatMap(([name, ticket]) => resourcesOf(name, ticket, taken, scene)),
+    databases: tickets.flatMap(([name, { postgres }]) =>
+      postgres === undefined ? [] : databaseOf(name, postgres, scene),
+    ),
+    properties: { ...content.properties, ...own?.properties },
+    settings: settingsIn(content.settings ?? {}, own?.settings ?? {}, scene),
+    handlers: tickets.flatMap(([, ticket]) =>
+      listOf(ticket['before-acquire-handler']?.trim().split(/\s/, 1)),
+    ),
+    ignored: listOf(content.ignore),
+    prunes: false,
+  };
+}
+
+function overrideIn<T>(
+  { at = {} }: { readonly at?: Readonly<Record<string, T>> },
+  path: Path,
+  { site, sites, refuse }: SiteScene,
+): T | undefined {
+  for (const name of Object.keys(at).filter((one) => !sites.has(one)))
+    refuse(
+      [...path, 'at', name],
+      unknownName('a site of this file', name, [...sites.keys()]),
+      'apply-unknown-key',
+    );
+  return Object.hasOwn(at, site) ? at[site] : undefined;
+}
+
+function valuesIn(
+  written: Readonly<Record<string, Value>>,
+  pathOf: (name: string) => Path,
+  { readSecret, refuse }: FileScene,
+): Values {
+  const found: Values = { values: {}, secrets: [], kept: [] };
+  for (const [name, value] of Object.entries(written)) {
+    if (typeof value === 'string') found.values[name] = value;
+    else if (Object.keys(value).length !== 1)
+      refuse(pathOf(name), `${name} needs either file or keep`);
+    else if (value.file === undefined) found.kept.push(name);
+    else {
+      const secret = readSecret(value.file);
+      if (secret.ok) found.values[name] = secret.value;
+      else refuse(pathOf(name), `${name}: ${secret.error}`, 'apply-secret');
+      found.secrets.push(name);
+    }
+  }
+  return found;
+}
+
+function resourcesOf(
+  ticket: string,
+  { resources = [], postgres }: FileTicket,
+  taken: Set<string>,
+  scene: SiteScene,
+): readonly WantedResource[] {
+  const earlier = postgres === undefined ? [] : [databaseId(ticket)];
+  return resources.flatMap((written, index) => {
+    const path = ['tickets', ticket, 'resources', index];
+    const sites = listOf(written.sites ?? scene.site).map((name) =>
+      siteNamed(name, [...path, 'sites'], scene),
+    );
+    if (!sites.includes(scene.sites.get(scene.site) ?? '')) return [];
+    const resource = resourceOf({ after: earlier.slice(-1), ...written }, path, scene);
+    const { name, after, meta } = resource;
+    if (taken.has(name))
+      scene.refuse(
+        path,
+        `there is already a resource ${excerpt(name)}; choose another name`,
+        'apply-duplicate',
+      );
+    if (/(?:^|:geobooth:)postgres$/.test(resource.agent))
+      scene.refuse([...path, 'agent'], 'use the key postgres of the ticket instead of this agent');
+    for (const key of Object.keys(meta).filter((one) => one.startsWith('geobooth-')))
+      scene.refuse([...path, 'meta', key], `geo apply sets ${key} itself`);
+    for (const first of after.filter((one) => !earlier.includes(one)))
+      scene.refuse(
+        [...path, 'after'],
+        unknownName(`a resource of ticket ${ticket} above ${name}`, first, earlier),
+      );
+    taken.add(name);
+    earlier.push(name);
+    return { ...resource, ticket };
+  });
+}
+
+function resourceOf(
+  written: FileResource,
+  path: Path,
+  scene: SiteScene,
+): Omit<WantedResource, 'ticket'> {
+  const own = overrideIn(written, path, scene) ?? {};
+  const { name, agent, clone, after, 'loss-policy': lossPolicy = null } = { ...written, ...own };
+  const parameters = { ...written.parameters, ...own.parameters };
+  const pathOf = (key: string): Path => [
+    ...path,
+    ...(own.parameters?.[key] === undefined ? [] : ['at', scene.site]),
+    'parameters',
+    key,
+  ];
+  const operations = mapValues({ ...written.operations, ...own.operations }, (options, action) => {
+    const common = written.operations?.[action];
+    return (
+      Array.isArray(options) ? options : [{ ...(Array.isArray(common) ? {} : common), ...options }]
+    ).map(withoutEmpty);
+  });
+  return {
+    name,
+    agent,
+    operations,
+    lossPolicy,
+    parameters: valuesIn(parameters, pathOf, scene),
+    meta: withoutEmpty({ ...written.meta, ...own.meta }),
+    clone: clone === undefined ? null : withoutEmpty({ ...written.clone, ...own.clone }),
+    after: [...new Set(listOf(after))],
+    line: scene.lineOf(path),
+    parameterLines: mapValues(parameters, (_, key) => scene.lineOf(pathOf(key))),
+  };
+}
+
+function databaseOf(ticket: string, written: FileDatabase, scene: SiteScene): WantedDatabase {
+  const path = ['tickets', ticket, 'postgres'];
+  const server = { ...written, ...overrideIn(written, path, scene) };
+  const {
+    pgdata = null,
+    waldir = null,
+    node = null,
+    'max-lag': lag = '',
+    'keep-wal': wal = '',
+  } = server;
+  for (const key of ['max-lag', 'keep-wal'] as const)
+    if (server[key] && !bytesOfSize(server[key]))
+      scene.refuse([...path, key], `${key} must be a size such as 64MB`);
+  for (const key of ['pgdata', 'waldir'] as const)
+    if (server[key]?.startsWith('/') === false)
+      scene.refuse([...path, key], `${key} must be an absolute path`);
+  return {
+    ticket,
+    pgdata,
+    waldir,
+    node,
+    parameters: { max_lag: lag, ...withoutEmpty({ keep_wal: wal }) },
+    settings: valuesIn(written.settings ?? {}, (name) => [...path, 'settings', name], scene),
+    line: scene.lineOf(path),
+  };
+}
+
+type Settings = NonNullable<RingFile['settings']>;
+
+function settingsIn(common: Settings, own: Settings, scene: SiteScene): Values {
+  const pathOf = (key: string): Path => [
+    ...(Object.hasOwn(own, key) ? ['at', scene.site] : []),
+    'settings',
+    key,
+  ];
+  const joined = mapValues<Value | string[], Value>({ ...common, ...own }, (value) =>
+    Array.isArray(value) ? value.join('\n') : value,
+  );
+  const found = valuesIn(joined, pathOf, scene);
+  const values = mapValues(found.values, (value, key) => {
+    const lines = listOf(value.split('\n'))
+      .map((line) => settingLine(key, line, pathOf(key), scene))
+      .join('\n');
+    for (const fault of faultsOfSetting(key, lines))
+      scene.refuse(pathOf(key), fault.message, fault.code);
+    return lines;
+  });
+  return { ...found, values };
+}
+
+/** Ansible and other tools of YAML 1.1 turn `on` into `true` when they write a file. */
+function settingLine(key: string, line: string, path: Path, scene: SiteScene): string {
+  const isOn = key === 'move-on-failure' || key === 'dead-man' ? parseBoolean(line) : null;
+  if (isOn !== null) return isOn ? 'on' : 'off';
+  const [first = '', ...rest] = line.trim().split(/\s+/);
+  const tickets = [...Object.keys(scene.content.tickets ?? {}), ...listOf(scene.content.ignore)];
+  if (['prefer', 'failover-sites', 'drill'].includes(key) && !tickets.includes(first))
+    scene.refuse(
+      path,
+      `${key} begins with a ticket, but ${unknownName('a ticket of this file', first, tickets)}`,
+    );
+  const isSite = (index: number): boolean =>
+    key === 'failover-sites' || (key === 'prefer' && index === 0);
+  return [
+    first,
+    ...rest.map((word, index) => (isSite(index) ? siteNamed(word, path, scene) : word)),
+  ].join(' ');
+}

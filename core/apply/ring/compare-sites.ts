@@ -1,0 +1,109 @@
+/** Compares the sites with each other. */
+import type { Texts, Part } from '../model.ts';
+import {
+  keyOfPart,
+  clusterParts,
+  valueParts,
+  withoutEmpty,
+  mapValues,
+  differencesOf,
+} from '../parts.ts';
+import type { HostSurvey, ServerSurvey } from '../tasks.ts';
+import { configParts } from './plan-config.ts';
+import { serverSettingParts } from './plan-databases.ts';
+import { witnessParts } from './plan-members.ts';
+import {
+  type SurveyedMember,
+  type RingSurvey,
+  type PlannedDifference,
+  surveyedCluster,
+  sitesOf,
+  configLines,
+  located,
+} from './plan.ts';
+
+export const settingParts = (settings: Texts): readonly Part[] =>
+  valueParts(
+    'setting',
+    mapValues(withoutEmpty(settings), (value) => value.replaceAll('\n', '; ')),
+    ['webhook'],
+  );
+
+function allClusterParts(site: SurveyedMember): readonly Part[] {
+  const cluster = surveyedCluster(site)?.found;
+  return cluster === undefined ? [] : [...clusterParts(cluster), ...cluster.others];
+}
+
+/** The tickets, what is tied to them, and the settings of the ring. */
+export const serviceParts = (site: SurveyedMember): readonly Part[] => [
+  ...[...configParts(configLines(site.hosts[0])), ...allClusterParts(site)].filter(
+    ({ ticket }) => ticket !== null,
+  ),
+  ...settingParts(site.hosts[0]?.settings ?? {}),
+];
+
+export const knownServers = ({ hosts }: SurveyedMember): readonly ServerSurvey[] =>
+  hosts.flatMap(({ servers }) => servers.filter(({ isKnown }) => isKnown));
+
+/** What sites have also without a ring. Fence devices and the like always belong to one site. */
+const surroundingParts = (site: SurveyedMember): readonly Part[] => [
+  ...allClusterParts(site).filter(
+    ({ ticket, kind }) => ticket === null && ['property', 'defaults', 'resource'].includes(kind),
+  ),
+  ...knownServers(site).flatMap(({ ticket, settings }) => serverSettingParts(ticket, settings)),
+];
+
+/** An embedded cluster needs other properties than Pacemaker, and a site without a server has no settings for it. */
+const isComparable = (
+  { kind, ticket }: Part,
+  [site, other]: readonly [SurveyedMember, SurveyedMember],
+): boolean =>
+  ticket === null
+    ? kind === 'resource' ||
+      surveyedCluster(site)?.found.isPacemaker === surveyedCluster(other)?.found.isPacemaker
+    : knownServers(other).some((server) => server.ticket === ticket);
+
+/** Those of its surroundings that another site lacks, or has with other values. */
+export function unequalParts(survey: RingSurvey, site: SurveyedMember): readonly Part[] {
+  const own = surroundingParts(site);
+  const keys = new Set(
+    sitesOf(survey).flatMap((other) =>
+      differencesOf(
+        surroundingParts(other),
+        own.filter((part) => isComparable(part, [site, other])),
+      )
+        .filter(({ state }) => state !== 'removed')
+        .map(keyOfPart),
+    ),
+  );
+  return own.filter((part) => keys.has(keyOfPart(part)));
+}
+
+const hostParts = (host: HostSurvey | undefined): readonly Part[] => [
+  ...configParts(configLines(host)),
+  ...settingParts(host?.settings ?? {}),
+  ...witnessParts(host?.witness ?? null),
+];
+
+/** Each member is compared with the first site, and each further node with the node of its daemon. */
+export function compareSites(survey: RingSurvey): readonly PlannedDifference[] {
+  const [first] = sitesOf(survey);
+  if (first === undefined) return [];
+  const partsOf = (site: SurveyedMember, other: SurveyedMember): readonly Part[] => [
+    ...hostParts(site.hosts[0]),
+    ...allClusterParts(site).filter(({ ticket }) => ticket !== null),
+    ...surroundingParts(site).filter((part) => isComparable(part, [site, other])),
+  ];
+  return survey.members.flatMap((member) =>
+    member.hosts.flatMap((host, index) => {
+      const [base, own] =
+        index > 0
+          ? [hostParts(member.hosts[0]), hostParts(host)]
+          : member.role === 'site'
+            ? [partsOf(first, member), partsOf(member, first)]
+            : [configParts(configLines(first.hosts[0])), configParts(configLines(host))];
+      const place = `${located(member, host).place}, compared with ${index > 0 ? `node ${member.hosts[0]?.node ?? ''}` : first.label}`;
+      return differencesOf(base, own).map((one) => ({ ...one, member: member.address, place }));
+    }),
+  );
+}

@@ -1,0 +1,224 @@
+/** Plans the booth.conf of all members. What the file does not describe must be the same everywhere, so that no edit is lost. */
+import { fileText } from '../../base/file-text.ts';
+import { problem, type Problem, warning } from '../../base/problem.ts';
+import { secondsText } from '../../base/span.ts';
+import { joinLines, type FileLine } from '../../ring/config/edit/text.ts';
+import type { TicketConfig } from '../../ring/config/model.ts';
+import { effectOf, type TuningFacts } from '../../ring/readiness/tuning.ts';
+import type { Part, Difference } from '../model.ts';
+import { partOf, differencesOf, mapValues, differenceAbout, withoutEmpty } from '../parts.ts';
+import { settingsInLines } from '../site/local-settings.ts';
+import type { HostSurvey } from '../tasks.ts';
+import { type MatchedTicket, isSameTicket, matchTicket } from './match-ticket.ts';
+import {
+  configLines,
+  located,
+  holds,
+  taskStep,
+  labelOf,
+  addDifferences,
+  type PlanScene,
+  type RingPlan,
+  ownConfigLines,
+  type SurveyedMember,
+  type PlanStep,
+  surveyedCluster,
+  sitesOf,
+} from './plan.ts';
+import {
+  parseStanza,
+  withStanzas,
+  ticketPart,
+  stanzasIn,
+  withInherited,
+  type Stanza,
+  globalsIn,
+} from './ticket-stanzas.ts';
+
+interface WantedStanza extends MatchedTicket {
+  readonly remark: string | null;
+}
+
+/** Returns the new text. */
+export function planConfig(scene: PlanScene, plan: RingPlan): string {
+  const lines = ownConfigLines(scene);
+  const { stanzas } = stanzasIn(lines);
+  const wanted = wantedStanzas(scene, plan);
+  const changed = [...wanted].filter(([name, ticket]) => !matches(stanzas.get(name), ticket));
+  const text = fileText(
+    changed.length === 0
+      ? joinLines(lines)
+      : withStanzas(lines, new Map(changed.map(([name, { options }]) => [name, options]))),
+  );
+  for (const [name, ticket] of changed)
+    checkHeldTicket(scene, { old: stanzas.get(name), ticket }, plan);
+  const listed = scene.members.filter(({ isNew }) => !isNew);
+  const needs = listed.map((member) => compareMember(scene, { member, wanted, text }, plan));
+  const isActivated = needs.some(({ daemon }) => daemon);
+  if (isActivated) plan.steps.push(...activationSteps(scene, text, plan));
+  else plan.steps.push(...needs.flatMap(({ nodes }) => nodes));
+  return text;
+}
+
+const matches = (stanza: Stanza | undefined, ticket: MatchedTicket): boolean =>
+  stanza !== undefined && isSameTicket(stanza, ticket);
+
+function wantedStanzas(scene: PlanScene, plan: RingPlan): ReadonlyMap<string, WantedStanza> {
+  const { stanzas, defaults } = stanzasIn(ownConfigLines(scene));
+  const atSites = sitesOf(scene).map(({ hosts }) => stanzasIn(configLines(hosts[0])).stanzas);
+  return new Map(
+    scene.file.tickets.flatMap((ticket) => {
+      const { name, line, failoverMs } = ticket;
+      const stopMs = Math.max(
+        0,
+        ...sitesOf(scene).map((site) => surveyedCluster(site)?.stopsMs[name] ?? 0),
+      );
+      const factsFor = (config: TicketConfig): TuningFacts => ({
+        ...scene.factsFor(config),
+        stopMs,
+      });
+      const matched = matchTicket(ticket, {
+        inherited: stanzas.get(name)?.inherited ?? defaults,
+        present: atSites.flatMap((all) => all.get(name) ?? []),
+        factsFor,
+      });
+      if (!matched.ok) {
+        plan.problems.push(...matched.error.map((found) => ({ ...found, where: { line } })));
+        return [];
+      }
+      const effect = effectOf(matched.value.config, factsFor(matched.value.config));
+      const remark =
+        failoverMs === null
+          ? null
+          : `fails over within ${secondsText(effect.failoverMs, Math.ceil)}, and survives a network outage of ${secondsText(effect.survivesMs, Math.floor)}`;
+      return [[name, { ...matched.value, remark }] as const];
+    }),
+  );
+}
+
+function checkHeldTicket(
+  scene: PlanScene,
+  { old, ticket: { config } }: { readonly old: Stanza | undefined; readonly ticket: MatchedTicket },
+  plan: RingPlan,
+): void {
+  const holder = scene.members.find((member) => holds(scene, member, config.name));
+  const before = old && parseStanza(old.name, withInherited(old)).config?.tickets[0];
+  if (holder === undefined || before === undefined) return;
+  if (before.mode !== config.mode)
+    plan.problems.push(
+      problem(
+        'apply-conflict',
+        `the mode of ${config.name} cannot change while ${holder.label} holds it; first stop its service: geo booth ticket revoke ${config.name}`,
+      ),
+    );
+  if (config.handler !== null && JSON.stringify(config.handler) !== JSON.stringify(before.handler))
+    plan.interruptions.push({
+      ...located(holder),
+      what: `stop the service of ${config.name} if its new before-acquire-handler fails`,
+    });
+}
+
+/** All of a booth.conf that has an effect. */
+export function configParts(lines: readonly FileLine[]): readonly Part[] {
+  const { site = '', arbitrator = '' } = mapValues(settingsInLines(lines), (value) =>
+    value.split('\n').toSorted().join(', '),
+  );
+  return [
+    partOf('file', 'booth.conf', withoutEmpty({ ...globalsIn(lines), site, arbitrator })),
+    ...[...stanzasIn(lines).stanzas.values()].map((stanza) =>
+      ticketPart(stanza.name, withInherited(stanza)),
+    ),
+  ];
+}
+
+interface Comparison {
+  readonly member: SurveyedMember;
+  readonly wanted: ReadonlyMap<string, WantedStanza>;
+  readonly text: string;
+}
+
+function compareMember(
+  scene: PlanScene,
+  { member, wanted, text }: Comparison,
+  plan: RingPlan,
+): { readonly daemon: boolean; readonly nodes: readonly PlanStep[] } {
+  const target = configParts(configLines({ config: text }));
+  const described = new Set(scene.file.tickets.map(({ name }) => name));
+  const own = stanzasIn(ownConfigLines(scene)).stanzas;
+  const outdated = member.hosts.filter((host) => {
+    const lines = configLines(host);
+    const { stanzas } = stanzasIn(lines);
+    const differences = differencesOf(configParts(lines), target).flatMap((one) => {
+      const ticket = wanted.get(one.ticket ?? '');
+      if (ticket === undefined) return one;
+      return matches(stanzas.get(one.name), ticket)
+        ? []
+        : { ...one, ...(ticket.remark === null ? {} : { remark: ticket.remark }) };
+    });
+    const isDaemon = host === member.hosts[0];
+    const isExpected = ({ ticket, state }: Difference): boolean =>
+      ticket !== null &&
+      (described.has(ticket) ||
+        (state !== 'changed' &&
+          scene.prunes &&
+          (stanzas.get(ticket) ?? own.get(ticket))?.isOwn === true));
+    if (isDaemon && !differences.every(isExpected)) plan.problems.push(editedByHand(scene, member));
+    if (isDaemon && !member.usesItsFile)
+      differences.push({
+        ...differenceAbout(partOf('file', 'booth.conf', {}), 'changed'),
+        remark: 'the daemon has not loaded it',
+      });
+    addDifferences(plan, located(member, host), differences);
+    return differences.length > 0;
+  });
+  return {
+    daemon: outdated.some((host) => host === member.hosts[0]),
+    nodes: outdated.map((host) => copyStep(member, host, text)),
+  };
+}
+
+const editedByHand = (scene: PlanScene, { label }: SurveyedMember): Problem =>
+  problem(
+    'apply-conflict',
+    `booth.conf differs between ${label} and ${labelOf(scene, scene.self)} in lines that the file does not describe; on the host with the right one, first run: geo booth sync --activate`,
+  );
+
+const copyStep = (member: SurveyedMember, host: HostSurvey, text: string): PlanStep =>
+  taskStep('write booth.conf', member, { kind: 'config', text }, host);
+
+export function activationSteps(
+  { members }: PlanScene,
+  text: string,
+  plan: RingPlan,
+): readonly PlanStep[] {
+  for (const { access, label } of members) {
+    if (access === 'silent')
+      plan.problems.push(
+        problem(
+          'apply-conflict',
+          `booth.conf cannot change while ${label} does not answer; start its daemon`,
+        ),
+      );
+    if (access === 'untrusted')
+      plan.problems.push(
+        warning(
+          'apply-waits',
+          `${label} has not joined by invitation, so copy the new booth.conf there, and reload or restart its daemon`,
+        ),
+      );
+  }
+  return [
+    { what: 'activate booth.conf at all members', action: { kind: 'activate', text } },
+    ...members.flatMap((member) => [
+      ...member.hosts.slice(1).map((host) => copyStep(member, host, text)),
+      ...(member.missedNodes.length === 0
+        ? []
+        : [
+            taskStep('copy booth.conf to the other nodes', member, {
+              kind: 'sync-nodes',
+              nodes: [...member.missedNodes],
+            }),
+          ]),
+    ]),
+  ];
+}

@@ -1,0 +1,261 @@
+/** Plans the commands of `geo postgres`. Data is only ever copied from the holder, and only to a site that has no server yet. */
+import { problem } from '../../base/problem.ts';
+import type { WantedTicket } from '../file/wanted-ring.ts';
+import type { Part, WantedDatabase, Texts } from '../model.ts';
+import {
+  filterValues,
+  differencesOf,
+  mapValues,
+  differenceAbout,
+  valueParts,
+  withoutEmpty,
+  partOf,
+} from '../parts.ts';
+import type { HostSurvey, ServerSurvey } from '../tasks.ts';
+import {
+  labelOf,
+  addDifferences,
+  type PlanScene,
+  type RingPlan,
+  type SurveyedMember,
+  taskStep,
+  sitesOf,
+  surveyedCluster,
+  located,
+  holds,
+} from './plan.ts';
+
+interface Server {
+  readonly site: SurveyedMember;
+  readonly wanted: WantedDatabase;
+  readonly isSetUp: boolean;
+  /** Absent: its node does not answer, or is unknown. */
+  readonly host?: HostSurvey;
+  readonly found?: ServerSurvey;
+}
+
+/** Returns the tickets that the setup of a primary grants. */
+export const planDatabases = (scene: PlanScene, plan: RingPlan): readonly string[] =>
+  scene.file.tickets.flatMap((ticket) => {
+    const servers = sitesOf(scene).flatMap((site) =>
+      site.wanted.databases
+        .filter((one) => one.ticket === ticket.name)
+        .map((wanted) => serverAt(site, wanted, plan)),
+    );
+    const isNew = servers.length > 0 && servers.every(({ isSetUp }) => !isSetUp);
+    const source = servers.every(({ isSetUp }) => isSetUp)
+      ? undefined
+      : sourceAmong(servers, ticket, scene, plan);
+    if (source !== undefined) {
+      if (isNew) planPrimary(source, plan);
+      for (const server of servers.filter((one) => one !== source && !one.isSetUp))
+        planStandby(server, source, scene, plan);
+    }
+    planServerSettings(
+      servers.filter((one) => one.isSetUp || one === source),
+      scene,
+      plan,
+    );
+    return isNew ? ticket.name : [];
+  });
+
+function serverAt(site: SurveyedMember, wanted: WantedDatabase, plan: RingPlan): Server {
+  const { ticket, node, line } = wanted;
+  const isSetUp =
+    surveyedCluster(site)?.found.databases.some((one) => one.ticket === ticket) === true;
+  const all = site.hosts.flatMap((host) =>
+    host.servers.filter((one) => one.ticket === ticket).map((found) => ({ host, found })),
+  );
+  const server = { site, wanted, isSetUp };
+  if (isSetUp) return { ...server, ...all.find(({ found }) => found.isKnown) };
+  const named = all.filter(({ host }) => node === null || host.node === null || host.node === node);
+  const [only, second] = named.filter(({ found }) => found.fault === null);
+  const isClear = second === undefined && (node !== null || site.missedNodes.length === 0);
+  if (only !== undefined && isClear) return { ...server, ...only };
+  const why = isClear
+    ? (named[0]?.found.fault ?? `the node ${node ?? ''} does not answer`)
+    : `name the node that runs PostgreSQL, as in at: { ${site.label}: { node: NAME } }`;
+  plan.problems.push(problem('postgres-not-found', `${site.label}: ${why}`, { line }));
+  return server;
+}
+
+/** `start-at` counts only while no site has a server. Afterwards it may name a site that was wiped. */
+function sourceAmong(
+  servers: readonly Server[],
+  { name, startAt }: WantedTicket,
+  scene: PlanScene,
+  plan: RingPlan,
+): Server | undefined {
+  const holder = scene.holders.get(name);
+  const existing = servers.filter(({ isSetUp }) => isSetUp);
+  const refuse = (message: string): undefined =>
+    void plan.problems.push(
+      problem('postgres-wrong-site', message, { line: servers[0]?.wanted.line ?? 1 }),
+    );
+  if (existing.length > 0)
+    return (
+      existing.find(({ site }) => site.address === holder) ??
+      refuse(
+        `a new standby copies from the holder of ${name}, but no site with the database holds it; see "geo status ${name}"`,
+      )
+    );
+  if (holder !== undefined && startAt !== null && holder !== startAt)
+    return refuse(
+      `it is unclear which site has the data, because ${labelOf(scene, holder)} holds ${name}, and start-at names ${labelOf(scene, startAt)}; move the ticket, or correct start-at`,
+    );
+  return (
+    servers.find(({ site }) => site.address === startAt) ??
+    refuse(`ticket ${name} needs start-at, to name the site that has the data`)
+  );
+}
+
+const optionWords = (options: Readonly<Record<string, string | null>>): readonly string[] =>
+  Object.entries(options).flatMap(([flag, value]) => (value ? [flag, value] : []));
+
+function addSetup(
+  { site, host, wanted: { ticket, pgdata } }: Server,
+  {
+    role,
+    words,
+    remark,
+  }: { readonly role: string; readonly words: readonly string[]; readonly remark: string },
+  plan: RingPlan,
+): void {
+  addDifferences(plan, located(site, host), [
+    { ...differenceAbout(partOf('database', ticket, {}, ticket), 'created'), remark },
+  ]);
+  plan.steps.push(
+    taskStep(
+      `set up the ${role} of ${ticket}`,
+      site,
+      {
+        kind: 'command',
+        words: ['postgres', role, ticket, ...optionWords({ '--pgdata': pgdata }), ...words],
+      },
+      host,
+    ),
+  );
+}
+
+function planPrimary(server: Server, plan: RingPlan): void {
+  const {
+    site,
+    host,
+    found,
+    wanted: {
+      line,
+      parameters: { max_lag: lag = '' },
+    },
+  } = server;
+  if (found?.primaryFault)
+    plan.problems.push(
+      problem('postgres-settings', `${site.label}: ${found.primaryFault}`, { line }),
+    );
+  plan.interruptions.push({ ...located(site, host), what: 'restart PostgreSQL once' });
+  addSetup(
+    server,
+    {
+      role: 'primary',
+      words: lag === '' ? [] : ['--async', '--max-lag', lag],
+      remark: 'its server becomes the primary',
+    },
+    plan,
+  );
+}
+
+function planStandby(
+  server: Server,
+  source: Server,
+  { replacesData }: PlanScene,
+  plan: RingPlan,
+): void {
+  const {
+    site: { label },
+    found: { version = null, ownData = null } = {},
+    wanted: { line, waldir },
+  } = server;
+  const needed = source.found?.version ?? null;
+  if (version !== null && needed !== null && version !== needed)
+    plan.problems.push(
+      problem(
+        'postgres-not-found',
+        `${label} has PostgreSQL ${version}, and ${source.site.label} has ${needed}; install the same major version`,
+        { line },
+      ),
+    );
+  if (ownData !== null && !replacesData)
+    plan.problems.push(
+      problem(
+        'postgres-data-in-the-way',
+        `${label} has data of its own in ${ownData}; add --replace-data to copy that of ${source.site.label} there, and to keep the present data under another name`,
+      ),
+    );
+  addSetup(
+    server,
+    {
+      role: 'standby',
+      words: [...optionWords({ '--waldir': waldir }), ...(replacesData ? ['--replace-data'] : [])],
+      remark: `its server becomes a standby of ${source.site.label}`,
+    },
+    plan,
+  );
+}
+
+export const serverSettingParts = (
+  ticket: string,
+  settings: Texts,
+  secrets: readonly string[] = [],
+): readonly Part[] =>
+  valueParts(`PostgreSQL setting of ${ticket}:`, settings, secrets).map((part) => ({
+    ...part,
+    ticket,
+  }));
+
+function planServerSettings(servers: readonly Server[], scene: PlanScene, plan: RingPlan): void {
+  const known = servers.flatMap(({ found, ...server }) =>
+    found === undefined ? [] : { ...server, ...found },
+  );
+  const main = known.find(({ site, ticket }) => holds(scene, site, ticket)) ?? known[0];
+  if (main === undefined) return;
+  const { site, host, ticket } = main;
+  for (const { settings, changes, wanted, ...server } of known) {
+    const next = withoutEmpty(
+      mapValues({ ...settings, ...changes }, (value) => (value === '' ? "''" : (value ?? ''))),
+    );
+    const [before = [], after = []] = [settings, next].map((all) =>
+      serverSettingParts(
+        ticket,
+        filterValues(all, (_, name) => name in changes),
+        wanted.settings.secrets.map((name) => name.toLowerCase()),
+      ),
+    );
+    addDifferences(plan, located(server.site, server.host), differencesOf(before, after));
+  }
+  const changes = [...new Map(known.flatMap((one) => Object.entries(one.changes)))].map(
+    ([name, value]) => `${name}=${value === null ? 'DEFAULT' : `'${value.replaceAll("'", "''")}'`}`,
+  );
+  const restarts = [...new Set(known.flatMap((one) => one.restarts))].join(', ');
+  if (changes.length > 0)
+    plan.steps.push(
+      taskStep(
+        `change the PostgreSQL settings of ${ticket}`,
+        site,
+        { kind: 'command', words: ['postgres', 'config', ticket, ...changes] },
+        host,
+      ),
+    );
+  if (restarts === '') return;
+  addDifferences(plan, located(site, host), [
+    {
+      ...differenceAbout(partOf('database', ticket, {}, ticket), 'changed'),
+      remark: `needs a restart for ${restarts}`,
+    },
+  ]);
+  plan.interruptions.push({ ...located(site, host), what: `restart PostgreSQL for ${restarts}` });
+  // After a change, the next survey shows whether the servers really wait for a restart.
+  if (changes.length === 0)
+    plan.steps.push({
+      ...taskStep('', site, { kind: 'command', words: ['postgres', 'restart', ticket] }, host),
+      what: `restart the servers of ${ticket}`,
+    });
+}

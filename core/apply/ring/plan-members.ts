@@ -1,0 +1,166 @@
+/** Plans new members and the witness. It never removes a vote, because only an operator can know that a member is gone. */
+import { problem, type Problem } from '../../base/problem.ts';
+import { isWitnessAddress } from '../../ring/config/witness-address.ts';
+import type { WantedRing } from '../file/wanted-ring.ts';
+import type { Part, Texts } from '../model.ts';
+import { withoutEmpty, partOf, differencesOf } from '../parts.ts';
+import {
+  sitesOf,
+  located,
+  addDifferences,
+  type PlanScene,
+  type RingPlan,
+  type SurveyedMember,
+  taskStep,
+  type RingSurvey,
+} from './plan.ts';
+
+export type ListedMember = Pick<SurveyedMember, 'address' | 'written' | 'role' | 'label'>;
+
+/** The members of the ring that the file does not have, each with the command that removes or replaces it. */
+export function memberConflicts(
+  file: WantedRing,
+  listed: readonly ListedMember[],
+): readonly Problem[] {
+  const added = file.members.filter(({ address }) =>
+    listed.every((one) => one.address !== address),
+  );
+  return listed.flatMap(({ address, written, role, label }) => {
+    const isBucket = isWitnessAddress(address);
+    if (
+      isBucket
+        ? file.witness !== null
+        : file.members.some((one) => one.address === address && one.role === role)
+    )
+      return [];
+    const successor = added.find((one) => one.role === role);
+    const replace =
+      successor &&
+      `member replace ${role === 'site' ? '' : '--vote-only '}${isBucket ? 'witness' : written} ${successor.written}`;
+    const byWitness =
+      role === 'arbitrator' && file.witness !== null
+        ? witnessCommand(file.witness, written)
+        : undefined;
+    const command =
+      replace ?? byWitness ?? (isBucket ? 'witness remove' : `member remove ${written}`);
+    return problem(
+      'apply-conflict',
+      `the ${isBucket ? 'witness' : `${role} ${label}`} is not in the file, and geo apply removes no vote; add it to the file, or first run: geo booth ${command}`,
+    );
+  });
+}
+
+type Witness = NonNullable<WantedRing['witness']>;
+
+const witnessCommand = ({ url, credentials = 'FILE' }: Witness, replaced: string): string =>
+  `witness add ${url} --credentials ${credentials} --replace ${replaced}`;
+
+const witnessWords = (
+  verb: string,
+  { url, credentials = '', region }: Witness,
+): readonly string[] => [
+  'booth',
+  'witness',
+  verb,
+  url,
+  '--credentials',
+  credentials,
+  ...(region === undefined ? [] : ['--region', region]),
+];
+
+export function planMembers(scene: PlanScene, plan: RingPlan): void {
+  for (const member of scene.members.filter(({ isNew }) => isNew)) {
+    const { role, written, label } = member;
+    addDifferences(
+      plan,
+      located(member),
+      differencesOf([], [partOf(role, label, { address: written })]),
+    );
+    plan.steps.push({
+      what: `add ${label} to the ring`,
+      action: { kind: 'command', words: ['booth', 'member', 'add', role, written] },
+      endsRound: true,
+    });
+  }
+  const { witness } = scene.file;
+  if (witness === null) return;
+  if (scene.witness !== null)
+    return planWitnessSettings(scene, { witness, address: scene.witness }, plan);
+  if (scene.witnessSettings === null) plan.problems.push(needsCredentials(witness));
+  for (const site of sitesOf(scene))
+    addDifferences(plan, located(site), differencesOf([], [partOf('witness', witness.url, {})]));
+  plan.steps.push({
+    what: 'probe the store, and add the witness',
+    action: { kind: 'command', words: witnessWords('add', witness) },
+    endsRound: true,
+  });
+}
+
+export const needsCredentials = ({ line }: Witness): Problem =>
+  problem(
+    'apply-secret',
+    'the witness needs the key credentials, because no site has its settings',
+    { line },
+  );
+
+export const storedWitness = (survey: RingSurvey): Texts | null =>
+  sitesOf(survey)
+    .flatMap(({ hosts }) => hosts)
+    .find(({ witness }) => witness !== null)?.witness ?? null;
+
+export const witnessParts = (settings: Texts | null): readonly Part[] =>
+  settings === null
+    ? []
+    : [
+        {
+          ...partOf('witness', 'settings', withoutEmpty(settings)),
+          secrets: Object.keys(settings).filter((key) => key !== 'url' && key !== 'region'),
+        },
+      ];
+
+function planWitnessSettings(
+  scene: PlanScene,
+  { witness, address }: { readonly witness: Witness; readonly address: string },
+  plan: RingPlan,
+): void {
+  const stored = storedWitness(scene);
+  const settings =
+    scene.witnessSettings ??
+    (stored && { ...stored, ...withoutEmpty({ region: witness.region ?? '' }) });
+  if (settings === null) return void plan.problems.push(needsCredentials(witness));
+  if (stored !== null && stored['url'] !== witness.url)
+    return void plan.problems.push(
+      problem(
+        'apply-conflict',
+        `the witness is ${stored['url'] ?? ''}, and geo apply removes no vote; to replace it, first run: geo booth ${witnessCommand(witness, 'witness')}`,
+        { line: witness.line },
+      ),
+    );
+  const outdated = sitesOf(scene)
+    .flatMap((site) =>
+      site.hosts.map((host) => ({
+        site,
+        host,
+        differences: differencesOf(witnessParts(host.witness), witnessParts(settings)),
+      })),
+    )
+    .filter(({ differences }) => differences.length > 0);
+  // That command also tests whether new credentials can write.
+  if (scene.witnessSettings !== null && outdated.some(({ site, host }) => host === site.hosts[0]))
+    plan.steps.push({
+      what: 'update the credentials of the witness',
+      action: { kind: 'command', words: witnessWords('update', witness) },
+      endsRound: true,
+    });
+  for (const { site, host, differences } of outdated) {
+    addDifferences(plan, located(site, host), differences);
+    plan.steps.push(
+      taskStep(
+        'store the settings of the witness',
+        site,
+        { kind: 'witness', address, settings },
+        host,
+      ),
+    );
+  }
+}

@@ -1,0 +1,146 @@
+/** What is known of a running ring, and the plan that makes it match a file. */
+import { fileBytes } from '../../base/file-text.ts';
+import type { Problem } from '../../base/problem.ts';
+import type { MemberRole } from '../../base/role.ts';
+import { readLines, type FileLine } from '../../ring/config/edit/text.ts';
+import type { TicketConfig } from '../../ring/config/model.ts';
+import type { TuningFacts } from '../../ring/readiness/tuning.ts';
+import type { WantedRing } from '../file/wanted-ring.ts';
+import type { WantedSite, Difference, Texts } from '../model.ts';
+import type { AddressedTask } from '../tasks.ts';
+import { type HostSurvey, type Task, type ClusterSurvey } from '../tasks.ts';
+
+export interface SurveyedMember {
+  readonly address: string;
+  readonly written: string;
+  readonly role: MemberRole;
+  /** For people. */
+  readonly label: string;
+  readonly reportedName: string | null;
+  /** Only an arbitrator may be other than `trusted`. */
+  readonly access: 'trusted' | 'untrusted' | 'silent';
+  /** It has joined, but the other members do not list it yet. */
+  readonly isNew: boolean;
+  readonly usesItsFile: boolean;
+  /** That of the daemon comes first. */
+  readonly hosts: readonly HostSurvey[];
+  readonly missedNodes: readonly string[];
+  readonly wanted: WantedSite;
+}
+
+export interface RingSurvey {
+  readonly self: string;
+  /** Without the witness. */
+  readonly members: readonly SurveyedMember[];
+  readonly witness: string | null;
+  /** By ticket. */
+  readonly holders: ReadonlyMap<string, string>;
+  /** The tickets that any member knows to have been granted. */
+  readonly granted: ReadonlySet<string>;
+}
+
+export interface PlanScene extends RingSurvey {
+  readonly file: WantedRing;
+  readonly factsFor: (config: TicketConfig) => Omit<TuningFacts, 'stopMs'>;
+  /** As the sites would store them; null: the file names no credentials. */
+  readonly witnessSettings: Texts | null;
+  readonly isForced: boolean;
+  readonly prunes: boolean;
+  readonly replacesData: boolean;
+}
+
+export interface Located {
+  readonly member: string;
+  /** The name of the member, and that of a node that does not run its daemon. */
+  readonly place: string;
+}
+
+export type PlannedDifference = Difference & Located;
+
+export type StepAction =
+  | ({
+      readonly kind: 'task';
+      readonly member: string;
+      readonly restartsDaemon?: boolean;
+    } & AddressedTask)
+  /** A command of geo on this host. */
+  | { readonly kind: 'command'; readonly words: readonly string[] }
+  | { readonly kind: 'activate'; readonly text: string };
+
+export interface PlanStep {
+  /** Such as `grant web to paris`. */
+  readonly what: string;
+  readonly action: StepAction;
+  /** It outdates the later steps, so the ring is surveyed again. */
+  readonly endsRound?: true;
+}
+
+/** The planners add to it in the order in which the steps run. */
+export interface RingPlan {
+  readonly differences: PlannedDifference[];
+  readonly interruptions: (Located & { readonly what: string })[];
+  readonly steps: PlanStep[];
+  readonly problems: Problem[];
+}
+
+export const emptyPlan = (): RingPlan => ({
+  differences: [],
+  interruptions: [],
+  steps: [],
+  problems: [],
+});
+
+/** null: the daemon runs on that host. */
+const nodeOf = ({ hosts: [first] }: SurveyedMember, host: HostSurvey | undefined): string | null =>
+  host === first ? null : (host?.node ?? null);
+
+export function located(member: SurveyedMember, host?: HostSurvey): Located {
+  const node = nodeOf(member, host);
+  return {
+    member: member.address,
+    place: node === null ? member.label : `${member.label} (node ${node})`,
+  };
+}
+
+export function addDifferences(
+  plan: RingPlan,
+  where: Located,
+  differences: readonly Difference[],
+): void {
+  for (const one of differences) plan.differences.push({ ...one, ...where });
+}
+
+export const taskStep = (
+  what: string,
+  member: SurveyedMember,
+  task: Task,
+  host?: HostSurvey,
+): PlanStep & { readonly action: { readonly kind: 'task' } } => ({
+  what: `${what} at ${located(member, host).place}`,
+  action: { kind: 'task', member: member.address, node: nodeOf(member, host), task },
+});
+
+export const sitesOf = ({ members }: RingSurvey): readonly SurveyedMember[] =>
+  members.filter(({ role }) => role === 'site');
+
+export const surveyedCluster = ({ hosts: [first] }: SurveyedMember): ClusterSurvey | null =>
+  first?.cluster ?? null;
+
+export const labelOf = ({ members }: RingSurvey, address: string): string =>
+  members.find((one) => one.address === address)?.label ?? address;
+
+/** `ticket` null: any ticket. */
+export const holds = (
+  { holders }: RingSurvey,
+  { address }: SurveyedMember,
+  ticket: string | null,
+): boolean =>
+  ticket === null ? [...holders.values()].includes(address) : holders.get(ticket) === address;
+
+export function configLines(host: Pick<HostSurvey, 'config'> | undefined): readonly FileLine[] {
+  const lines = readLines(fileBytes(host?.config ?? ''), '');
+  return lines.ok ? lines.value : [];
+}
+
+export const ownConfigLines = ({ members, self }: RingSurvey): readonly FileLine[] =>
+  configLines(members.find(({ address }) => address === self)?.hosts[0]);

@@ -1,0 +1,103 @@
+/** Finds what a ring has beyond its file. `geo apply` leaves it alone, and `geo diff` shows it. */
+import { warning } from '../../base/problem.ts';
+import type { Part, WantedSite, Values } from '../model.ts';
+import { databaseId } from '../model.ts';
+import { keyOfPart, partOf, differenceAbout } from '../parts.ts';
+import { unequalParts, serviceParts } from './compare-sites.ts';
+import { serverSettingParts } from './plan-databases.ts';
+import {
+  addDifferences,
+  surveyedCluster,
+  sitesOf,
+  configLines,
+  located,
+  type PlanScene,
+  type RingPlan,
+  type SurveyedMember,
+} from './plan.ts';
+import { stanzasIn } from './ticket-stanzas.ts';
+
+export function addUnlisted(scene: PlanScene, plan: RingPlan): void {
+  const { ignored, tickets } = scene.file;
+  const described = new Set(tickets.map(({ name }) => name));
+  const planned = new Set(plan.differences.map((one) => `${one.member} ${keyOfPart(one)}`));
+  for (const site of sitesOf(scene)) {
+    const wanted = wantedKeys(site.wanted);
+    const isUnlisted = (part: Part): boolean =>
+      !wanted.has(keyOfPart(part)) &&
+      !planned.has(`${site.address} ${keyOfPart(part)}`) &&
+      !ignored.includes(part.kind === 'database' ? databaseId(part.name) : part.name) &&
+      (part.ticket === null || described.has(part.ticket) || !ignored.includes(part.ticket));
+    const unequal = unequalParts(scene, site).filter(isUnlisted);
+    const own = ownKeys(site);
+    const found = [
+      ...serviceParts(site).filter(isUnlisted),
+      ...unequal.filter(({ kind }) => kind !== 'resource'),
+      ...surplusOrders(site),
+    ];
+    addDifferences(
+      plan,
+      located(site),
+      found.map((part) => ({
+        ...differenceAbout(part, 'unlisted'),
+        remark: own.has(keyOfPart(part))
+          ? 'no longer in the file; --prune removes it'
+          : (part.facts['why'] ??
+            'not in the file; add it there, list it under ignore, or remove it by hand'),
+      })),
+    );
+    for (const { name } of unequal.filter(({ kind }) => kind === 'resource'))
+      plan.problems.push(
+        warning(
+          'apply-unlisted',
+          `${site.label} has the resource ${name}, which is tied to no ticket of this ring; if that is right, add it to ignore`,
+        ),
+      );
+  }
+}
+
+const namesIn = ({ values, kept }: Values): readonly string[] => [...Object.keys(values), ...kept];
+
+const wantedKeys = ({
+  tickets,
+  resources,
+  databases,
+  properties,
+  settings,
+}: WantedSite): ReadonlySet<string> =>
+  new Set([
+    ...tickets.map((name) => `ticket ${name}`),
+    ...resources.map(({ name }) => `resource ${name}`),
+    ...databases.flatMap(({ ticket, settings: own }) => [
+      `database ${ticket}`,
+      ...serverSettingParts(
+        ticket,
+        Object.fromEntries(namesIn(own).map((name) => [name.toLowerCase(), ''])),
+      ).map(keyOfPart),
+    ]),
+    ...Object.keys(properties).map((name) => `property ${name}`),
+    ...namesIn(settings).map((name) => `setting ${name}`),
+  ]);
+
+const ownKeys = (site: SurveyedMember): ReadonlySet<string> =>
+  new Set([
+    ...[...stanzasIn(configLines(site.hosts[0])).stanzas.values()].flatMap(({ name, isOwn }) =>
+      isOwn ? `ticket ${name}` : [],
+    ),
+    ...(surveyedCluster(site)?.found.resources ?? []).flatMap(({ name, isOwn }) =>
+      isOwn ? `resource ${name}` : [],
+    ),
+    ...(site.hosts[0]?.ownSettings ?? []).map((name) => `setting ${name}`),
+  ]);
+
+/** A hand-made group or constraint may order two resources that the file leaves independent. */
+function surplusOrders(site: SurveyedMember): readonly Part[] {
+  const { found, differences = [] } = surveyedCluster(site) ?? {};
+  const afters = new Map(site.wanted.resources.map(({ name, after }) => [name, after]));
+  return (differences.length === 0 ? (found?.resources ?? []) : []).flatMap(
+    ({ name, ticket, after }) =>
+      after
+        .filter((first) => afters.has(first) && afters.get(name)?.includes(first) === false)
+        .map((first) => partOf('order', `${name} after ${first}`, {}, ticket)),
+  );
+}

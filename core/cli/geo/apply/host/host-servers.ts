@@ -1,0 +1,157 @@
+/** Looks at the PostgreSQL servers of this host, with the checks of `geo postgres`. */
+import { existsSync } from 'node:fs';
+import { resolve, join } from 'node:path';
+import type { WantedDatabase, Texts, WantedSite } from '../../../../apply/model.ts';
+import { mapValues, filterValues } from '../../../../apply/parts.ts';
+import type { ServerSurvey } from '../../../../apply/tasks.ts';
+import { type Problem, problem } from '../../../../base/problem.ts';
+import { findAccount } from '../../../../host/account.ts';
+import {
+  isManagedSetting,
+  hostSettings,
+  errorInConfiguration,
+} from '../../../../host/postgres/configuration.ts';
+import { reasonOf } from '../../../../host/postgres/owner.ts';
+import { readRecord } from '../../../../host/postgres/record.ts';
+import {
+  type SettingChanges,
+  writtenSettings,
+} from '../../../../host/postgres/replication-settings.ts';
+import {
+  hasFile,
+  sql,
+  postmasterOf,
+  STANDBY_SIGNAL,
+  RECOVERY_SIGNAL,
+  type Server,
+} from '../../../../host/postgres/server.ts';
+import type { Call } from '../../../terminal/command.ts';
+import { changesIn } from '../../postgres/config.ts';
+import { contentOf } from '../../postgres/copy-data.ts';
+import { findServer, placeOfServer, type FoundServer } from '../../postgres/find-server.ts';
+import { checkPrimary } from '../../postgres/primary.ts';
+
+export async function surveyServers(
+  { here }: Call,
+  { databases }: WantedSite,
+  tickets: readonly string[],
+  problems: Problem[],
+): Promise<ServerSurvey[]> {
+  const found: ServerSurvey[] = [];
+  for (const ticket of tickets) {
+    const [record, wanted] = [
+      readRecord(here.stateDir, ticket),
+      databases.find((one) => one.ticket === ticket),
+    ];
+    if (record === null && wanted === undefined) continue;
+    const survey: ServerSurvey = {
+      ticket,
+      isKnown: record !== null,
+      version: null,
+      fault: null,
+      primaryFault: null,
+      ownData: null,
+      settings: {},
+      changes: {},
+      restarts: [],
+    };
+    const server = await serverFor(record?.pgdata ?? wanted?.pgdata ?? null, survey);
+    found.push(survey);
+    if (server === null) continue;
+    survey.version = server.version;
+    survey.settings = settingsOf(server);
+    if (wanted === undefined) continue;
+    await compare(server, wanted, survey).catch((thrown: unknown) =>
+      problems.push(problem('postgres-settings', reasonOf(thrown), { line: wanted.line })),
+    );
+  }
+  return found;
+}
+
+/** An empty folder can become a standby, but not the primary. */
+async function serverFor(given: string | null, survey: ServerSurvey): Promise<FoundServer | null> {
+  try {
+    return await findServer(given, null);
+  } catch (thrown) {
+    const place = await placeOfServer(given).catch(() => null);
+    const isEmpty =
+      place !== null &&
+      !existsSync(join(place.pgdata, 'PG_VERSION')) &&
+      findAccount('postgres') !== null;
+    survey.primaryFault = reasonOf(thrown).replace('--pgdata', 'the key pgdata');
+    survey.fault = isEmpty ? null : survey.primaryFault;
+    return null;
+  }
+}
+
+/** The keeper sets `hot_standby_feedback` at a standby only. */
+function settingsOf(server: Server): Texts {
+  const own = [...writtenSettings(server)].filter(
+    ([name]) =>
+      name !== '' &&
+      !isManagedSetting(name) &&
+      !hostSettings.includes(name) &&
+      name !== 'hot_standby_feedback',
+  );
+  return mapValues(Object.fromEntries(own), unquoted);
+}
+
+const unquoted = (written: string): string =>
+  Buffer.from(written, 'latin1')
+    .toString()
+    .replaceAll(/''|\\(.)/g, (_, escaped: string | undefined = "'") =>
+      escaped === 'n' ? '\n' : escaped,
+    );
+
+async function compare(
+  server: FoundServer,
+  wanted: WantedDatabase,
+  survey: ServerSurvey,
+): Promise<void> {
+  const { pgdata } = server;
+  if (wanted.pgdata !== null && resolve(wanted.pgdata) !== pgdata)
+    throw new Error(
+      `the server of ${wanted.ticket} is in ${pgdata}, and not in ${wanted.pgdata}; correct pgdata, or first run there: geo postgres release ${wanted.ticket}`,
+    );
+  const isCopy = [STANDBY_SIGNAL, RECOVERY_SIGNAL, 'backup_label'].some((name) =>
+    hasFile(server, name),
+  );
+  survey.ownData =
+    !isCopy && contentOf(server, pgdata).some((name) => name !== 'pg_wal') ? pgdata : null;
+  if (!survey.isKnown)
+    survey.primaryFault = await checkPrimary(server, wanted.parameters['max_lag'] === '').then(
+      () => null,
+      reasonOf,
+    );
+  const values = changesIn(Object.entries(wanted.settings.values).map((pair) => pair.join('=')));
+  const present = mapValues(Object.fromEntries(writtenSettings(server)), unquoted);
+  survey.changes = filterValues(values, (value, name) => value !== (present[name] ?? null));
+  const fault =
+    Object.keys(survey.changes).length > 0 && hasFile(server, 'PG_VERSION')
+      ? await errorInConfiguration(server, survey.changes)
+      : null;
+  if (fault !== null) throw new Error(`the settings would not work: ${fault}`);
+  if (Object.keys(values).length > 0 && postmasterOf(server)?.isReady === true)
+    survey.restarts = await restartsFor(server, values, survey.changes);
+}
+
+/** A standby may keep a higher limit than its file has, so only the primary says whether a restart is still due. */
+async function restartsFor(
+  server: Server,
+  values: SettingChanges,
+  changes: SettingChanges,
+): Promise<string[]> {
+  const rows = await sql(
+    server,
+    `select lower(name), not pg_is_in_recovery() and (pending_restart or name in (select name from pg_file_settings where error is not null)), current_setting(name)
+    from pg_settings where context = 'postmaster'`,
+  );
+  return rows.split('\n').flatMap((row) => {
+    const [name = '', isPending, ...running] = row.split('|');
+    return (
+      name in changes ? changes[name] !== running.join('|') : name in values && isPending === 't'
+    )
+      ? name
+      : [];
+  });
+}

@@ -1,0 +1,98 @@
+/** Carries out a task of `geo apply` on this host, or passes it on to another node of this site. */
+import { text as readAll } from 'node:stream/consumers';
+import { Check } from 'typebox/schema';
+import { AddressedTask, type TaskOutcome, type Task } from '../../../../apply/tasks.ts';
+import { fileText, fileBytes } from '../../../../base/file-text.ts';
+import { parseJson } from '../../../../base/json.ts';
+import { type Problem, warning, type Result } from '../../../../base/problem.ts';
+import { type ExitCode, exitCode } from '../../../../client/exit-code.ts';
+import { replaceConfig } from '../../../../client/here/replace-config.ts';
+import { knownHostsPath } from '../../../../client/known-hosts-path.ts';
+import { readKnownHosts } from '../../../../client/known-hosts.ts';
+import { installWitness } from '../../../../client/witness/install.ts';
+import { configNameOf } from '../../../../ring/config/config-name.ts';
+import type { Call } from '../../../terminal/command.ts';
+import { quietly, runQuietly } from '../../../terminal/run-quietly.ts';
+import type { Terminal } from '../../../terminal/terminal.ts';
+import { ownNodeName } from '../../cib/own-node.ts';
+import { ASK_MS, nodeSender } from '../../config/pull-and-sync.ts';
+import { borrowTrust } from './borrow-trust.ts';
+import { changeCluster } from './host-cluster.ts';
+import { changeSettings } from './host-settings.ts';
+import { nodePeer } from './node-peer.ts';
+import { sendTask, otherRelease } from './send-task.ts';
+import { surveyHost } from './survey-host.ts';
+
+/** The daemon gives the task on standard input. */
+export async function answerTask(call: Call, terminal: Terminal): Promise<ExitCode> {
+  const addressed = parseJson(await readAll(process.stdin));
+  terminal.out(
+    JSON.stringify(
+      Check(AddressedTask, addressed)
+        ? await performTask(call, addressed)
+        : { problems: [otherRelease] },
+    ),
+  );
+  return exitCode.success;
+}
+
+export async function performTask(call: Call, { node, task }: AddressedTask): Promise<TaskOutcome> {
+  if (node !== null && node !== ownNodeName()) {
+    const peer = await nodePeer(call, node);
+    return peer.ok ? sendTask(peer.value, { node, task }) : { problems: [peer.error] };
+  }
+  if (task.kind === 'survey') return surveyHost(call, task.wanted, node === null);
+  if (task.kind !== 'trust') return { problems: await change(call, task, node === null) };
+  const hosts = await readKnownHosts(knownHostsPath(undefined));
+  return hosts.ok ? { problems: [], trust: hosts.value } : { problems: [hosts.error] };
+}
+
+const problemsOf = (result: Result<unknown, Problem>): readonly Problem[] =>
+  result.ok ? [] : [result.error];
+
+async function change(
+  call: Call,
+  task: Exclude<Task, { kind: 'survey' | 'trust' }>,
+  hasDaemon: boolean,
+): Promise<readonly Problem[]> {
+  const { configPath } = call.here;
+  switch (task.kind) {
+    case 'prune':
+    case 'configure':
+      return changeCluster(call, task);
+    case 'settings':
+      return changeSettings(call, task, hasDaemon);
+    case 'config':
+      return problemsOf(await replaceConfig(configPath, fileBytes(task.text)));
+    case 'sync-nodes':
+      return syncNodes(call, task.nodes);
+    case 'witness':
+      return problemsOf(await installWitness(configPath, task.address, task.settings));
+    case 'command':
+      // A new standby fetches the password from the holder, which this node may never have met.
+      if (task.words[1] === 'standby') await borrowTrust(call);
+      return (await runQuietly(call, task.words)).problems;
+  }
+}
+
+async function syncNodes(call: Call, nodes: readonly string[]): Promise<readonly Problem[]> {
+  const { bytes, configPath } = call.here;
+  if (!bytes.ok) return [bytes.error];
+  const sent = {
+    ring: configNameOf(configPath),
+    text: fileText(bytes.value),
+    key: null,
+    timeoutMs: ASK_MS,
+  };
+  const { exit } = await quietly(async (terminal) =>
+    (await nodeSender(nodes, sent, call, terminal)()).tell(),
+  );
+  return exit === exitCode.success
+    ? []
+    : [
+        warning(
+          'apply-waits',
+          `${nodes.join(' and ')} did not get the new booth.conf; apply the file again when "geo host serve" answers there, or copy ${configPath}`,
+        ),
+      ];
+}

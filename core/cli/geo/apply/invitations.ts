@@ -1,0 +1,110 @@
+/** Invites the members that have not joined. A second run prints the same invitations, because a new one would replace the first. */
+import * as Type from 'typebox';
+import type { Static } from 'typebox';
+import { TokenListDocument } from '../../../api/token-documents.ts';
+import { parseAddress } from '../../../base/address.ts';
+import { err, type Result, ok, problem, type Problem } from '../../../base/problem.ts';
+import { askApi } from '../../../client/ask-api.ts';
+import { REQUEST_MS } from '../../../client/dial.ts';
+import type { Here } from '../../../client/here/here.ts';
+import { keptValue } from '../../../host/kept-value.ts';
+import { statePath } from '../../../host/state-files.ts';
+import type { RingMember } from '../../../ring/config/model.ts';
+import type { Call } from '../../terminal/command.ts';
+import { peerOrHostService } from '../../terminal/selected-peer.ts';
+import { type Terminal, ringWords } from '../../terminal/terminal.ts';
+import { inviteOne } from '../join/invite.ts';
+import { startHere } from '../join/start-here.ts';
+import type { Reach, ReachedMember } from './reach-members.ts';
+
+const Invited = Type.Object({
+  member: Type.String(),
+  role: Type.String(),
+  invitation: Type.String(),
+  expiresEpochMs: Type.Number(),
+});
+
+export type OpenInvitation = Static<typeof Invited> & {
+  readonly name: string;
+  readonly command: string;
+};
+
+/** Less would not be enough to use it. */
+const LEFT_MS_MIN = 600_000;
+
+export async function inviteUnjoined(
+  { call, self, unjoined }: Reach,
+  terminal: Terminal,
+): Promise<Result<readonly OpenInvitation[], readonly Problem[]>> {
+  const { here, flags } = call;
+  const started =
+    (await here.activeNode())?.ok === true ? ok(null) : await startHere(here, self, terminal);
+  if (!started.ok)
+    return err(
+      started.error.length > 0
+        ? started.error
+        : [problem('apply-failed', 'the daemon of this host did not start')],
+    );
+  const kept = keptValue(statePath(here.stateDir, 'invitations.json'), Type.Array(Invited), []);
+  const open = await openTokenIds(here);
+  const usable = kept
+    .get()
+    .filter(
+      ({ invitation, expiresEpochMs }) =>
+        expiresEpochMs - Date.now() > LEFT_MS_MIN &&
+        open.some((id) => invitation.includes(`.${id}.`)),
+    );
+  const all: OpenInvitation[] = [];
+  for (const member of unjoined) {
+    const earlier = usable.find((one) => one.member === member.address && one.role === member.role);
+    const made = earlier === undefined ? await invite(member, self, call) : ok(earlier);
+    if (!made.ok) return made;
+    all.push({
+      ...made.value,
+      name: member.label,
+      command: `sudo geo booth join${ringWords(flags)} ${made.value.invitation}`,
+    });
+  }
+  kept.set(all.map(({ name: _name, command: _command, ...stored }) => stored));
+  return ok(all);
+}
+
+async function openTokenIds(here: Here): Promise<readonly string[]> {
+  const peer = await peerOrHostService(here);
+  const list = peer.ok
+    ? await askApi(peer.value, {
+        method: 'GET',
+        path: '/tokens',
+        timeoutMs: REQUEST_MS,
+        answer: TokenListDocument,
+      })
+    : null;
+  return list?.ok === true
+    ? list.value.tokens.flatMap(({ id, rights }) => (rights.length > 0 ? id : []))
+    : [];
+}
+
+async function invite(
+  { address: member, written, role, isNew }: ReachedMember,
+  self: RingMember,
+  { here, flags }: Call,
+): Promise<Result<Static<typeof Invited>, readonly Problem[]>> {
+  const address = parseAddress(isNew ? written : member);
+  if (address === null)
+    return err([
+      problem(
+        'apply-conflict',
+        `only an address can be invited to a running ring; first run: geo booth member add ${role} ${written}`,
+      ),
+    ]);
+  const inviting = { here, flags: role === 'site' ? flags : new Map(flags).set('--vote-only', '') };
+  const made = await inviteOne(
+    { address, port: self.port },
+    self,
+    inviting,
+    isNew ? role : undefined,
+  );
+  return made.ok
+    ? ok({ member, role, invitation: made.value.text, expiresEpochMs: made.value.expiresEpochMs })
+    : made;
+}

@@ -1,0 +1,87 @@
+/** Reads a ring file, the secrets that it names, and the addresses of its host names. */
+import { resolve, dirname } from 'node:path';
+import { readRingDescription } from '../../../apply/file/read-file.ts';
+import { fileLimits } from '../../../apply/file/read-yaml.ts';
+import { type WantedRing, wantedRing } from '../../../apply/file/wanted-ring.ts';
+import type { Texts } from '../../../apply/model.ts';
+import { parseAddress } from '../../../base/address.ts';
+import { unicodeText } from '../../../base/file-text.ts';
+import { ok, type Problem, err, type Result, problem } from '../../../base/problem.ts';
+import { resolveHostName } from '../../../client/here/host-names.ts';
+import { objectUrl } from '../../../client/witness/settings.ts';
+import { storableText } from '../../../cluster/xml/characters.ts';
+import { readBounded } from '../../../host/bounded-file.ts';
+import { MEMBERS_MAX } from '../../../ring/config/keywords-and-defaults.ts';
+import type { Call } from '../../terminal/command.ts';
+import { givenSettings } from '../witness/given-settings.ts';
+
+export async function loadFile(
+  path: string,
+  { flags }: Call,
+): Promise<Result<WantedRing, readonly Problem[]>> {
+  const bytes = readBounded(path === '-' ? '/dev/stdin' : path, {
+    bytesMax: fileLimits.bytes,
+    mayBePipe: true,
+  });
+  if (!bytes.ok)
+    return err([
+      problem(
+        bytes.error.reason === 'too-large' ? 'apply-limit' : 'apply-syntax',
+        bytes.error.message,
+      ),
+    ]);
+  const read = readRingDescription(bytes.value, path);
+  if (!read.ok) return read;
+  const { sites, arbitrators = {} } = read.value.content;
+  const written = [...Object.values(sites), ...Object.values(arbitrators)].slice(0, MEMBERS_MAX);
+  const addresses = new Map(
+    await Promise.all(written.map(async (one) => [one, await addressOf(one)] as const)),
+  );
+  const beside = (file: string): string => resolve(dirname(path), file);
+  const wanted = wantedRing(read.value, {
+    addressOf: (one) => addresses.get(one) ?? null,
+    readSecret: (file) => secretIn(beside(file)),
+    prunes: flags.has('--prune'),
+  });
+  if (!wanted.ok || wanted.value.witness === null) return wanted;
+  const { witness } = wanted.value;
+  const url = objectUrl(witness.url);
+  if (!url.ok) return err([problem('apply-value', url.error, { file: path, line: witness.line })]);
+  const credentials =
+    witness.credentials === undefined ? {} : { credentials: beside(witness.credentials) };
+  return ok({ ...wanted.value, witness: { ...witness, ...credentials, url: url.value } });
+}
+
+/** The resolver would read `192.0.2.010` as an octal number, and `10.1` as an address. */
+async function addressOf(written: string): Promise<string | null> {
+  const mayBeName = /^[\w.:%-]+$/.test(written) && !/^[\d.]+$/.test(written);
+  return (
+    (parseAddress(written) ?? (mayBeName ? await resolveHostName(written) : null))?.text ?? null
+  );
+}
+
+const SECRET_BYTES_MAX = 16 << 10;
+
+function secretIn(path: string): Result<string, string> {
+  const bytes = readBounded(path, { bytesMax: SECRET_BYTES_MAX, isSecret: true });
+  if (!bytes.ok) return err(bytes.error.message);
+  const text = unicodeText(bytes.value).replace(/[\r\n]+$/, '');
+  return text === '' || storableText(text).includes('\ufffd')
+    ? err(`${path} must have the secret as UTF-8 text`)
+    : ok(text);
+}
+
+/** What the sites would store; null: the file names no credentials. */
+export function witnessSettingsOf(
+  { witness }: WantedRing,
+  stored: Texts | null,
+  call: Call,
+): Result<Texts | null, Problem> {
+  if (witness?.credentials === undefined) return ok(null);
+  const flags = new Map(call.flags).set('--credentials', witness.credentials);
+  if (witness.region !== undefined) flags.set('--region', witness.region);
+  const given = givenSettings({ ...call, flags }, { ...stored, url: witness.url });
+  return given.ok
+    ? ok(given.value.profile)
+    : err({ ...given.error, where: { line: witness.line } });
+}

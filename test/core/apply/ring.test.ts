@@ -1,0 +1,122 @@
+import { describe, expect, test } from 'vitest';
+import { lockAfter } from '../../../core/api/apply-lock.ts';
+import { cibWith, CONFIG, LYON, MEMBERS, PARIS, planned, ringPlan, wanted } from './described.ts';
+
+const web = (fields: string) => `${MEMBERS}tickets: { web: { ${fields} } }`;
+const everywhere = (config: string) => [{ config }, { config }, { config }];
+const service = (name: string) => `resources: [{ name: ${name}, agent: ocf:geobooth:dummy }]`;
+
+test('each ticket changes at its standby before its holder', () => {
+  const text = `${MEMBERS}tickets: { web: { ${service('a')} }, db: { ${service('b')} } }`;
+  const { steps } = ringPlan(text, everywhere(`${CONFIG}ticket = db\n`), {
+    holders: { web: PARIS, db: LYON },
+  });
+  expect(steps.map(({ action }) => [action.member, ...action.task.scope])).toEqual([
+    [PARIS, 'db'],
+    [LYON, 'web'],
+    [PARIS, 'web'],
+    [LYON, 'db'],
+  ]);
+});
+
+test('a renamed resource is removed everywhere before it is created anywhere', () => {
+  const root = planned(cibWith(), wanted(web(service('a')))).next;
+  const { steps } = ringPlan(web(service('b')), [{ root }, { root }], { prunes: true });
+  expect(steps.map(({ action }) => action.task.kind)).toEqual([
+    'prune',
+    'prune',
+    'configure',
+    'configure',
+  ]);
+});
+
+describe('booth.conf', () => {
+  test('keeps its times when a later measurement is slower', () => {
+    const { text } = ringPlan(web('failover: 5s')).steps[0].action;
+    expect(ringPlan(web('failover: 5s'), everywhere(text), { flushMs: 900 })).toMatchObject({
+      steps: [],
+      codes: [],
+    });
+    expect(ringPlan(web('failover: 5s'), [], { flushMs: 900 }).codes).toEqual([
+      'failover-time-impossible',
+    ]);
+  });
+
+  test('keeps comments, defaults, and tickets that were made by hand', () => {
+    const config = `${CONFIG.replace('ticket = web', 'ticket = __defaults__\n timeout = 2\nticket = web')}# why\n expire = 70\nticket = mine\n`;
+    expect(ringPlan(web('expire: 70s, timeout: 2000ms'), everywhere(config)).steps).toEqual([]);
+    const { steps } = ringPlan(web('expire: 80'), everywhere(config), { prunes: true });
+    expect(steps).toMatchObject([
+      { action: { text: config.replace('# why\n expire = 70', '  expire = 80\n# why') } },
+    ]);
+  });
+
+  test.each(['ticket = mine\n', 'maxtimeskew = 9\n'])(
+    'is not overwritten if one site has %j',
+    (line) => {
+      expect(ringPlan(web('expire: 900'), [{}, { config: CONFIG + line }]).codes).toEqual([
+        'apply-conflict',
+      ]);
+    },
+  );
+
+  test('a new handler counts as an interruption of a held ticket', () => {
+    expect(
+      ringPlan(web('before-acquire-handler: /bin/true'), [], { holders: { web: LYON } })
+        .interruptions,
+    ).toMatchObject([{ member: LYON }]);
+  });
+});
+
+describe('PostgreSQL', () => {
+  const text = web('start-at: paris, postgres: {}');
+  const server = {
+    ticket: 'web',
+    isKnown: false,
+    version: 15,
+    fault: null,
+    primaryFault: null,
+    ownData: '/data',
+    settings: {},
+    changes: {},
+    restarts: [],
+  };
+  const fresh = { servers: [server] };
+  const setUp = {
+    root: planned(cibWith(), wanted(text)).next,
+    servers: [{ ...server, isKnown: true }],
+  };
+
+  test.each([
+    ['a new ring', [fresh, fresh], {}, [`primary ${PARIS}`, `standby ${LYON}`], []],
+    ['a wiped start-at', [fresh, setUp], { web: LYON }, [`standby ${PARIS}`], []],
+    ['sites that are set up', [setUp, setUp], { web: LYON }, [], []],
+    ['a wiped holder', [fresh, setUp], { web: PARIS }, [], ['postgres-wrong-site']],
+    ['a holder that is not start-at', [fresh, fresh], { web: LYON }, [], ['postgres-wrong-site']],
+  ])('--replace-data with %s', (_, hosts, holders, ...expected) => {
+    const plan = ringPlan(text, hosts, { holders, replacesData: true });
+    expect([
+      plan.steps.map(({ action }) => `${action.task.words[1]} ${action.member}`),
+      plan.codes,
+    ]).toEqual(expected);
+  });
+});
+
+test.each([
+  ['take', 99, false, 'first'],
+  ['take', 100, false, 'second'],
+  ['take', 100, true, 'first'],
+  ['renew', 100, false, 'first'],
+  ['release', 0, false, 'first'],
+])(
+  'a second run that wants to %s a lock at %i ms, with a running change: %s',
+  (action, nowMs, isChanging, holder) => {
+    expect(
+      lockAfter(
+        { run: 'first', host: 'a', untilMs: 100 },
+        { action, run: 'second', host: 'b' },
+        { nowMs, isChanging },
+      ).run,
+    ).toBe(holder);
+  },
+);
