@@ -59,7 +59,7 @@ export const WantedDatabase = Type.Object({
   pgdata: orNull(text),
   waldir: orNull(text),
   node: orNull(text),
-  /** Of its resource. */
+  /** The parameters of the database resource. */
   parameters: Texts,
   settings: Values,
   line: Type.Integer(),
@@ -67,7 +67,7 @@ export const WantedDatabase = Type.Object({
 export type WantedDatabase = Static<typeof WantedDatabase>;
 
 export const WantedSite = Type.Object({
-  /** Those of the file. */
+  /** The tickets in the ring file. */
   tickets: words,
   resources: Type.Array(WantedResource),
   databases: Type.Array(WantedDatabase),
@@ -109,7 +109,20 @@ export type Part = Static<typeof Part>;
 export const FoundCluster = Type.Object({
   isPacemaker: flag,
   resources: Type.Array(TiedResource),
-  databases: Type.Array(Type.Object({ ticket: text, parameters: Texts })),
+  databases: Type.Array(
+    Type.Object({
+      ticket: text,
+      parameters: Texts,
+      /** The settings whose values are from files. */
+      secrets: words,
+      /** Such as `disabled`. */
+      fault: orNull(text),
+    }),
+  ),
+  /** The file does not set these, but sites of one kind should agree on them. */
+  traits: Type.Array(Part),
+  /** The primitives of each ticket, including those that a file cannot express. */
+  tied: Type.Record(text, words),
   properties: Texts,
   /** What a file cannot express. */
   others: Type.Array(Part),

@@ -78,8 +78,17 @@ export const clusterParts = ({
   databases,
   properties,
 }: FoundCluster): readonly Part[] => [
-  ...databases.map(({ ticket, parameters: { max_lag: lag = '', keep_wal: wal = '' } }) =>
-    partOf('database', ticket, withoutEmpty({ 'max-lag': lag, 'keep-wal': wal }), ticket),
+  ...databases.map(({ ticket, secrets, parameters: { max_lag: lag = '', keep_wal: wal = '' } }) =>
+    partOf(
+      'database',
+      ticket,
+      withoutEmpty({
+        'max-lag': lag,
+        'keep-wal': wal,
+        'settings from files': secrets.toSorted().join(', '),
+      }),
+      ticket,
+    ),
   ),
   ...resources.map(resourcePart),
   ...valueParts('property', properties),

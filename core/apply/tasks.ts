@@ -11,7 +11,9 @@ const words = Type.Array(text);
 const Task = Type.Union([
   /** Changes nothing. */
   Type.Object({ kind: Type.Literal('survey'), wanted: WantedSite }),
-  /** Asks a node of the own site for the members that it trusts. */
+  /** Has the host exchange tokens with the members that it has missed when it joined. */
+  Type.Object({ kind: Type.Literal('complete-trust') }),
+  /** Asks for the tokens that the host has for other members. */
   Type.Object({ kind: Type.Literal('trust') }),
   Type.Object({
     kind: Type.Enum(['prune', 'configure']),
@@ -45,8 +47,8 @@ const ServerSurvey = Type.Object({
   /** Why this host can have no server, and why it could not be the first primary. */
   fault: orNull(text),
   primaryFault: orNull(text),
-  /** The folder, if it has data that is neither a standby nor a backup. */
-  ownData: orNull(text),
+  /** null: its folder is empty. `isCopy`: it is a standby or a backup. */
+  data: orNull(Type.Object({ folder: text, system: text, isCopy: flag, hasClients: flag })),
   /** From postgresql.auto.conf. */
   settings: Texts,
   changes: Type.Record(text, orNull(text)),
@@ -87,7 +89,7 @@ export const TaskAnswer = Type.Object({
       code: text,
       severity: Type.Enum(['error', 'warning']),
       message: text,
-      /** A line without a file is one of the ring file. */
+      /** If `file` is absent, `line` refers to the ring file. */
       where: Type.Optional(
         Type.Object({ file: Type.Optional(text), line: Type.Optional(Type.Integer()) }),
       ),

@@ -4,8 +4,11 @@ import {
   isMap,
   isScalar,
   isSeq,
+  CST,
+  Lexer,
   LineCounter,
   parseDocument,
+  Parser,
   type Alias,
   type ParsedNode,
   type YAMLError,
@@ -54,6 +57,8 @@ export function readYaml(bytes: Uint8Array, file: string): Result<Tree, readonly
         { file, line: unreadable + 1 },
       ),
     ]);
+  const excess = excessIn(text, file);
+  if (excess !== null) return err([excess]);
   const lineCounter = new LineCounter();
   const document = parseDocument(text, {
     schema: 'failsafe',
@@ -75,10 +80,33 @@ export function readYaml(bytes: Uint8Array, file: string): Result<Tree, readonly
   const [fault] = [...document.errors, ...document.warnings];
   const tree =
     fault === undefined
-      ? treeOf(document.contents, reading, 0)
+      ? treeOf(document.contents, reading)
       : reading.refuse(reading.lineAt(fault.pos[0]), faultText(fault, text));
   return problems.length === 0 ? ok(tree) : err(problems);
 }
+
+const tooManyValues = `the file has more than ${fileLimits.values} values, including those that aliases repeat`;
+
+/** The library builds the document recursively, so the limits are checked before it begins. */
+function excessIn(text: string, file: string): Problem | null {
+  const parser = new Parser();
+  let separators = 0;
+  for (const lexeme of new Lexer().lex(text)) {
+    Array.from(parser.next(lexeme));
+    if (SEPARATORS.has(CST.tokenType(lexeme))) separators += 1;
+    // The stack also has the document and the current value, and an entry of a mapping can have two separators.
+    const isDeep = parser.stack.length > fileLimits.depth + 2;
+    if (isDeep || separators > 2 * fileLimits.values)
+      return problem(
+        'apply-limit',
+        isDeep ? `the file is nested more than ${fileLimits.depth} levels deep` : tooManyValues,
+        { file, line: text.slice(0, parser.offset).split('\n').length },
+      );
+  }
+  return null;
+}
+
+const SEPARATORS: ReadonlySet<string | null> = new Set(['comma', 'seq-item-ind', 'map-value-ind']);
 
 function faultText({ code, message }: YAMLError, text: string): string {
   const kind = fileKindOf(text);
@@ -91,33 +119,22 @@ function faultText({ code, message }: YAMLError, text: string): string {
   return `invalid YAML: ${message.slice(0, 200)}`;
 }
 
-function treeOf(node: ParsedNode | null, reading: Reading, depth: number): Tree {
+function treeOf(node: ParsedNode | null, reading: Reading): Tree {
   const { lineAt, refuse, anchors, values: before } = reading;
   const line = lineAt(node?.range[0] ?? 0);
   if (node === null || before > fileLimits.values) return { kind: 'text', text: '', line };
   const anchor = isAlias(node) ? anchors.get(node.source) : undefined;
   reading.values += anchor?.values ?? 1;
-  if (reading.values > fileLimits.values)
-    return refuse(
-      line,
-      `the file has more than ${fileLimits.values} values, including those that aliases repeat`,
-      'apply-limit',
-    );
-  if (depth > fileLimits.depth)
-    return refuse(
-      line,
-      `the file is nested more than ${fileLimits.depth} levels deep`,
-      'apply-limit',
-    );
+  if (reading.values > fileLimits.values) return refuse(line, tooManyValues, 'apply-limit');
   if (isAlias(node))
     return (
       anchor?.tree ??
       refuse(
         line,
-        `no anchor ${excerpt(node.source)} ends above this alias; put a value that begins with * in quotes`,
+        `no anchor ${excerpt(node.source)} is fully defined before this alias; put a value that begins with * in quotes`,
       )
     );
-  const tree = contentOf(node, reading, depth);
+  const tree = contentOf(node, reading);
   // Otherwise a few aliases of a long text could fill the memory.
   if (tree.kind === 'text') reading.values += Math.floor(tree.text.length / CHARACTERS_PER_VALUE);
   if (node.anchor !== undefined)
@@ -127,25 +144,21 @@ function treeOf(node: ParsedNode | null, reading: Reading, depth: number): Tree 
 
 const CHARACTERS_PER_VALUE = 32;
 
-function contentOf(node: Exclude<ParsedNode, Alias>, reading: Reading, depth: number): Tree {
+function contentOf(node: Exclude<ParsedNode, Alias>, reading: Reading): Tree {
   const line = reading.lineAt(node.range[0]);
   if (isScalar(node) && storableText(node.source) !== node.source)
     return reading.refuse(
       line,
       'this value has a control character; to keep a backslash, use single quotes',
     );
-  if (isMap(node)) return { kind: 'map', entries: entriesOf(node, reading, depth), line };
+  if (isMap(node)) return { kind: 'map', entries: entriesOf(node, reading), line };
   return isSeq(node)
-    ? { kind: 'list', items: node.items.map((item) => treeOf(item, reading, depth + 1)), line }
+    ? { kind: 'list', items: node.items.map((item) => treeOf(item, reading)), line }
     : { kind: 'text', text: node.source, line };
 }
 
 /** Each value gets the line of its key. */
-function entriesOf(
-  { items }: YAMLMap.Parsed,
-  reading: Reading,
-  depth: number,
-): ReadonlyMap<string, Tree> {
+function entriesOf({ items }: YAMLMap.Parsed, reading: Reading): ReadonlyMap<string, Tree> {
   const { lineAt, refuse } = reading;
   const entries = new Map<string, Tree>();
   for (const { key, value } of items) {
@@ -164,7 +177,7 @@ function entriesOf(
         line,
         `${excerpt(name)} has no value; write "key: value", and put a value that contains a comma in quotes`,
       );
-    else entries.set(name, { ...treeOf(value, reading, depth + 1), line });
+    else entries.set(name, { ...treeOf(value, reading), line });
   }
   return withMerged(entries, reading);
 }

@@ -134,7 +134,11 @@ function membersIn(
   }
   if (Object.keys(content.sites).length < 2) refuse(['sites'], 'a ring needs at least two sites');
   if (content.witness !== undefined && all.some(({ role }) => role === 'arbitrator'))
-    refuse(['witness'], 'a ring has either a witness or arbitrators', 'witness-beside-arbitrator');
+    refuse(
+      ['witness'],
+      'a ring cannot have both a witness and arbitrators',
+      'witness-beside-arbitrator',
+    );
   return all;
 }
 
@@ -192,7 +196,10 @@ function failoverIn(ticket: FileTicket, path: Path, { content, refuse }: FileSce
       `failover must be a time of at most 1h, such as 30s, but is ${excerpt(ticket.failover)}`,
     );
   if (derived.length > 0)
-    refuse(path, `failover decides ${derived.join(' and ')}; remove one or the other`);
+    refuse(
+      path,
+      `failover cannot be combined with ${derived.join(' and ')}; remove one or the other`,
+    );
   if (hosts.length < 3 && content.witness === undefined)
     refuse(
       path,

@@ -118,18 +118,20 @@ function resourcesOf(
   const earlier = postgres === undefined ? [] : [databaseId(ticket)];
   return resources.flatMap((written, index) => {
     const path = ['tickets', ticket, 'resources', index];
+    if (taken.has(written.name))
+      scene.refuse(
+        path,
+        `there is already a resource ${excerpt(written.name)}; choose another name`,
+        'apply-duplicate',
+      );
+    taken.add(written.name);
     const sites = listOf(written.sites ?? scene.site).map((name) =>
       siteNamed(name, [...path, 'sites'], scene),
     );
     if (!sites.includes(scene.sites.get(scene.site) ?? '')) return [];
     const resource = resourceOf({ after: earlier.slice(-1), ...written }, path, scene);
     const { name, after, meta } = resource;
-    if (taken.has(name))
-      scene.refuse(
-        path,
-        `there is already a resource ${excerpt(name)}; choose another name`,
-        'apply-duplicate',
-      );
+
     if (/(?:^|:geobooth:)postgres$/.test(resource.agent))
       scene.refuse([...path, 'agent'], 'use the key postgres of the ticket instead of this agent');
     for (const key of Object.keys(meta).filter((one) => one.startsWith('geobooth-')))
@@ -139,7 +141,7 @@ function resourcesOf(
         [...path, 'after'],
         unknownName(`a resource of ticket ${ticket} above ${name}`, first, earlier),
       );
-    taken.add(name);
+
     earlier.push(name);
     return { ...resource, ticket };
   });
@@ -238,7 +240,7 @@ function settingLine(key: string, line: string, path: Path, scene: SiteScene): s
   if (['prefer', 'failover-sites', 'drill'].includes(key) && !tickets.includes(first))
     scene.refuse(
       path,
-      `${key} begins with a ticket, but ${unknownName('a ticket of this file', first, tickets)}`,
+      `${key} must begin with a ticket name, but ${unknownName('a ticket of this file', first, tickets)}`,
     );
   const isSite = (index: number): boolean =>
     key === 'failover-sites' || (key === 'prefer' && index === 0);

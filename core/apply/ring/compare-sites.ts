@@ -1,4 +1,5 @@
 /** Compares the sites with each other. */
+import { parseBoolean } from '../../cluster/cib/value.ts';
 import type { Texts, Part } from '../model.ts';
 import {
   keyOfPart,
@@ -7,6 +8,7 @@ import {
   withoutEmpty,
   mapValues,
   differencesOf,
+  filterValues,
 } from '../parts.ts';
 import type { HostSurvey, ServerSurvey } from '../tasks.ts';
 import { configParts } from './plan-config.ts';
@@ -20,6 +22,7 @@ import {
   sitesOf,
   configLines,
   located,
+  databaseAt,
 } from './plan.ts';
 
 export const settingParts = (settings: Texts): readonly Part[] =>
@@ -34,36 +37,56 @@ function allClusterParts(site: SurveyedMember): readonly Part[] {
   return cluster === undefined ? [] : [...clusterParts(cluster), ...cluster.others];
 }
 
+const HALTING: readonly string[] = ['maintenance-mode', 'stop-all-resources'];
+
 /** The tickets, what is tied to them, and the settings of the ring. */
 export const serviceParts = (site: SurveyedMember): readonly Part[] => [
   ...[...configParts(configLines(site.hosts[0])), ...allClusterParts(site)].filter(
     ({ ticket }) => ticket !== null,
   ),
   ...settingParts(site.hosts[0]?.settings ?? {}),
+  ...valueParts(
+    'property',
+    filterValues(
+      surveyedCluster(site)?.found.properties ?? {},
+      (value, name) => HALTING.includes(name) && parseBoolean(value) === true,
+    ),
+  ),
 ];
+
+const traitsOf = (site: SurveyedMember): readonly Part[] =>
+  surveyedCluster(site)?.found.traits ?? [];
 
 export const knownServers = ({ hosts }: SurveyedMember): readonly ServerSurvey[] =>
   hosts.flatMap(({ servers }) => servers.filter(({ isKnown }) => isKnown));
 
-/** What sites have also without a ring. Fence devices and the like always belong to one site. */
+/** Properties, defaults, settings of PostgreSQL, and resources without a ticket. Fence devices and the like always belong to one site. */
 const surroundingParts = (site: SurveyedMember): readonly Part[] => [
   ...allClusterParts(site).filter(
     ({ ticket, kind }) => ticket === null && ['property', 'defaults', 'resource'].includes(kind),
   ),
-  ...knownServers(site).flatMap(({ ticket, settings }) => serverSettingParts(ticket, settings)),
+  ...knownServers(site).flatMap(({ ticket, settings }) =>
+    serverSettingParts(ticket, settings, databaseAt(site, ticket)?.secrets),
+  ),
+  ...traitsOf(site),
 ];
 
 /** An embedded cluster needs other properties than Pacemaker, and a site without a server has no settings for it. */
-const isComparable = (
-  { kind, ticket }: Part,
+function isComparable(
+  part: Part,
   [site, other]: readonly [SurveyedMember, SurveyedMember],
-): boolean =>
-  ticket === null
-    ? kind === 'resource' ||
-      surveyedCluster(site)?.found.isPacemaker === surveyedCluster(other)?.found.isPacemaker
-    : knownServers(other).some((server) => server.ticket === ticket);
+): boolean {
+  const { kind, name, ticket } = part;
+  if (ticket !== null) return knownServers(other).some((server) => server.ticket === ticket);
+  if (traitsOf(site).includes(part) && !traitsOf(other).some((one) => one.name === name))
+    return false;
+  return (
+    kind === 'resource' ||
+    surveyedCluster(site)?.found.isPacemaker === surveyedCluster(other)?.found.isPacemaker
+  );
+}
 
-/** Those of its surroundings that another site lacks, or has with other values. */
+/** The surrounding parts of a site that are missing or different at another site. */
 export function unequalParts(survey: RingSurvey, site: SurveyedMember): readonly Part[] {
   const own = surroundingParts(site);
   const keys = new Set(

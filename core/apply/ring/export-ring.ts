@@ -21,6 +21,7 @@ import {
   type RingSurvey,
   surveyedCluster,
   sitesOf,
+  databaseAt,
 } from './plan.ts';
 import { globalsIn, stanzasIn, withInherited, type Stanza } from './ticket-stanzas.ts';
 
@@ -128,7 +129,7 @@ function databaseOf(ticket: string, scene: Exporting): Fields | undefined {
     ...withOverrides(servers),
     settings: hideSecrets(
       filterValues(settings, (_, name) => !scene.ignored.has(name)),
-      { owner: ticket, secrets: [] },
+      { owner: ticket, secrets: sites.flatMap((site) => databaseAt(site, ticket)?.secrets ?? []) },
       scene,
     ),
   });

@@ -67,7 +67,7 @@ export function matchTicket(
       ],
       inherited,
     );
-  // Measurements differ each time, so they are no reason to change times that keep the failover.
+  // Measurements vary, so existing options are kept if they meet the failover time.
   const isTuned = (config: TicketConfig): boolean =>
     tunedOptions(config, { ...factsFor(config), roundTripMs: 0, flushMs: 0 }, failoverMs) ===
     config;

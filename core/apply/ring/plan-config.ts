@@ -180,7 +180,7 @@ function compareMember(
 const editedByHand = (scene: PlanScene, { label }: SurveyedMember): Problem =>
   problem(
     'apply-conflict',
-    `booth.conf differs between ${label} and ${labelOf(scene, scene.self)} in lines that the file does not describe; on the host with the right one, first run: geo booth sync --activate`,
+    `booth.conf differs between ${label} and ${labelOf(scene, scene.self)} in lines that the ring file does not describe; on the host with the correct booth.conf, first run: geo booth sync --activate`,
   );
 
 const copyStep = (member: SurveyedMember, host: HostSurvey, text: string): PlanStep =>

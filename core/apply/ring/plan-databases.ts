@@ -1,7 +1,7 @@
 /** Plans the commands of `geo postgres`. Data is only ever copied from the holder, and only to a site that has no server yet. */
 import { problem } from '../../base/problem.ts';
 import type { WantedTicket } from '../file/wanted-ring.ts';
-import type { Part, WantedDatabase, Texts } from '../model.ts';
+import { type Part, type WantedDatabase, type Texts, databaseId } from '../model.ts';
 import {
   filterValues,
   differencesOf,
@@ -20,9 +20,9 @@ import {
   type SurveyedMember,
   taskStep,
   sitesOf,
-  surveyedCluster,
   located,
   holds,
+  databaseAt,
 } from './plan.ts';
 
 interface Server {
@@ -46,6 +46,11 @@ export const planDatabases = (scene: PlanScene, plan: RingPlan): readonly string
     const source = servers.every(({ isSetUp }) => isSetUp)
       ? undefined
       : sourceAmong(servers, ticket, scene, plan);
+    const holderFirst = servers.toSorted(
+      (a, b) =>
+        Number(holds(scene, b.site, ticket.name)) - Number(holds(scene, a.site, ticket.name)),
+    );
+    for (const server of holderFirst) planResumption(server, scene, plan);
     if (source !== undefined) {
       if (isNew) planPrimary(source, plan);
       for (const server of servers.filter((one) => one !== source && !one.isSetUp))
@@ -61,8 +66,7 @@ export const planDatabases = (scene: PlanScene, plan: RingPlan): readonly string
 
 function serverAt(site: SurveyedMember, wanted: WantedDatabase, plan: RingPlan): Server {
   const { ticket, node, line } = wanted;
-  const isSetUp =
-    surveyedCluster(site)?.found.databases.some((one) => one.ticket === ticket) === true;
+  const isSetUp = databaseAt(site, ticket) !== undefined;
   const all = site.hosts.flatMap((host) =>
     host.servers.filter((one) => one.ticket === ticket).map((found) => ({ host, found })),
   );
@@ -113,7 +117,7 @@ const optionWords = (options: Readonly<Record<string, string | null>>): readonly
   Object.entries(options).flatMap(([flag, value]) => (value ? [flag, value] : []));
 
 function addSetup(
-  { site, host, wanted: { ticket, pgdata } }: Server,
+  { site, host, isSetUp, wanted: { ticket, pgdata } }: Server,
   {
     role,
     words,
@@ -122,7 +126,10 @@ function addSetup(
   plan: RingPlan,
 ): void {
   addDifferences(plan, located(site, host), [
-    { ...differenceAbout(partOf('database', ticket, {}, ticket), 'created'), remark },
+    {
+      ...differenceAbout(partOf('database', ticket, {}, ticket), isSetUp ? 'changed' : 'created'),
+      remark,
+    },
   ]);
   plan.steps.push(
     taskStep(
@@ -163,6 +170,38 @@ function planPrimary(server: Server, plan: RingPlan): void {
   );
 }
 
+/** A setup that was killed leaves the resource disabled, but so does an operator who restores a backup. */
+function planResumption(server: Server, scene: PlanScene, plan: RingPlan): void {
+  const {
+    site,
+    host,
+    wanted: { ticket },
+  } = server;
+  const [id, fault] = [databaseId(ticket), databaseAt(site, ticket)?.fault ?? null];
+  if (fault === null || scene.file.ignored.includes(id)) return;
+  if (fault !== 'disabled' || host === undefined || !scene.holders.has(ticket))
+    return void plan.problems.push(
+      problem(
+        'apply-conflict',
+        `${id} is ${fault} at ${site.label}; correct that there, or list it under ignore`,
+      ),
+    );
+  plan.interruptions.push({ ...located(site, host), what: `resume the disabled resource ${id}` });
+  addSetup(
+    server,
+    {
+      role: holds(scene, site, ticket) ? 'primary' : 'standby',
+      words: [],
+      remark: 'its server is disabled, and starts again',
+    },
+    plan,
+  );
+}
+
+/** The folder, unless it is empty or can follow the original as it is. */
+const dataInTheWay = (data: ServerSurvey['data'], original: ServerSurvey['data']): string | null =>
+  data === null || (data.isCopy && data.system === (original ?? data).system) ? null : data.folder;
+
 function planStandby(
   server: Server,
   source: Server,
@@ -171,10 +210,16 @@ function planStandby(
 ): void {
   const {
     site: { label },
-    found: { version = null, ownData = null } = {},
+    found: { version = null, data = null } = {},
     wanted: { line, waldir },
   } = server;
-  const needed = source.found?.version ?? null;
+  const { version: needed = null, data: original = null } = source.found ?? {};
+  const ownData = dataInTheWay(data, original);
+  if (data?.hasClients === true)
+    plan.interruptions.push({
+      ...located(server.site, server.host),
+      what: 'end the connections of PostgreSQL',
+    });
   if (version !== null && needed !== null && version !== needed)
     plan.problems.push(
       problem(
@@ -187,14 +232,17 @@ function planStandby(
     plan.problems.push(
       problem(
         'postgres-data-in-the-way',
-        `${label} has data of its own in ${ownData}; add --replace-data to copy that of ${source.site.label} there, and to keep the present data under another name`,
+        `${label} has data of its own in ${ownData}; add --replace-data to replace it with a copy from ${source.site.label}; the old data is kept under another name`,
       ),
     );
   addSetup(
     server,
     {
       role: 'standby',
-      words: [...optionWords({ '--waldir': waldir }), ...(replacesData ? ['--replace-data'] : [])],
+      words: [
+        ...optionWords({ '--waldir': waldir }),
+        ...(ownData === null ? [] : ['--replace-data']),
+      ],
       remark: `its server becomes a standby of ${source.site.label}`,
     },
     plan,
@@ -226,7 +274,10 @@ function planServerSettings(servers: readonly Server[], scene: PlanScene, plan: 
       serverSettingParts(
         ticket,
         filterValues(all, (_, name) => name in changes),
-        wanted.settings.secrets.map((name) => name.toLowerCase()),
+        [
+          ...wanted.settings.secrets.map((name) => name.toLowerCase()),
+          ...(databaseAt(site, ticket)?.secrets ?? []),
+        ],
       ),
     );
     addDifferences(plan, located(server.site, server.host), differencesOf(before, after));

@@ -45,7 +45,7 @@ export function memberConflicts(
       replace ?? byWitness ?? (isBucket ? 'witness remove' : `member remove ${written}`);
     return problem(
       'apply-conflict',
-      `the ${isBucket ? 'witness' : `${role} ${label}`} is not in the file, and geo apply removes no vote; add it to the file, or first run: geo booth ${command}`,
+      `the ${isBucket ? 'witness' : `${role} ${label}`} is not in the file, and geo apply never removes a member; add it to the file, or first run: geo booth ${command}`,
     );
   });
 }
@@ -99,7 +99,7 @@ export function planMembers(scene: PlanScene, plan: RingPlan): void {
 export const needsCredentials = ({ line }: Witness): Problem =>
   problem(
     'apply-secret',
-    'the witness needs the key credentials, because no site has its settings',
+    'the witness needs "credentials: FILE", because no site has its settings',
     { line },
   );
 
@@ -132,7 +132,7 @@ function planWitnessSettings(
     return void plan.problems.push(
       problem(
         'apply-conflict',
-        `the witness is ${stored['url'] ?? ''}, and geo apply removes no vote; to replace it, first run: geo booth ${witnessCommand(witness, 'witness')}`,
+        `the witness is ${stored['url'] ?? ''}, and geo apply never removes a member; to replace it, first run: geo booth ${witnessCommand(witness, 'witness')}`,
         { line: witness.line },
       ),
     );

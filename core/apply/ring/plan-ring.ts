@@ -2,7 +2,7 @@
 import { fileText } from '../../base/file-text.ts';
 import { problem, warning } from '../../base/problem.ts';
 import type { WantedTicket } from '../file/wanted-ring.ts';
-import { keyOfPart, differenceAbout, clusterParts, partOf, differencesOf } from '../parts.ts';
+import { differenceAbout, partOf, differencesOf } from '../parts.ts';
 import { prunedResources } from '../site/match-cluster.ts';
 import type { HostSurvey } from '../tasks.ts';
 import { settingParts } from './compare-sites.ts';
@@ -162,6 +162,9 @@ function planPrunedTickets(scene: PlanScene, text: string, plan: RingPlan): void
   for (const name of names) {
     for (const member of scene.members) {
       addDifferences(plan, located(member), differencesOf([ticketPart(name, [])], []));
+      // Scripts and load balancers may follow a ticket that has no resources.
+      if (holds(scene, member, name))
+        plan.interruptions.push({ ...located(member), what: `revoke ${name}` });
       const left = leftOf(name, member);
       if (left.length > 0)
         plan.problems.push(
@@ -197,11 +200,8 @@ function planPrunedTickets(scene: PlanScene, text: string, plan: RingPlan): void
 function leftOf(ticket: string, member: SurveyedMember): readonly string[] {
   const cluster = surveyedCluster(member)?.found;
   if (cluster === undefined) return [];
-  const pruned = new Set(
-    prunedResources(cluster, member.wanted).map(({ name }) => `resource ${name}`),
+  const pruned = new Set(prunedResources(cluster, member.wanted).map(({ name }) => name));
+  return (new Map(Object.entries(cluster.tied)).get(ticket) ?? []).filter(
+    (name) => !pruned.has(name),
   );
-  return [...clusterParts(cluster), ...cluster.others]
-    .filter((part) => part.ticket === ticket)
-    .map(keyOfPart)
-    .filter((key) => !pruned.has(key));
 }

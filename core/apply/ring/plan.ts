@@ -6,7 +6,8 @@ import { readLines, type FileLine } from '../../ring/config/edit/text.ts';
 import type { TicketConfig } from '../../ring/config/model.ts';
 import type { TuningFacts } from '../../ring/readiness/tuning.ts';
 import type { WantedRing } from '../file/wanted-ring.ts';
-import type { WantedSite, Difference, Texts } from '../model.ts';
+import type { FoundCluster } from '../model.ts';
+import { type WantedSite, type Difference, type Texts } from '../model.ts';
 import type { AddressedTask } from '../tasks.ts';
 import { type HostSurvey, type Task, type ClusterSurvey } from '../tasks.ts';
 
@@ -22,7 +23,7 @@ export interface SurveyedMember {
   /** It has joined, but the other members do not list it yet. */
   readonly isNew: boolean;
   readonly usesItsFile: boolean;
-  /** That of the daemon comes first. */
+  /** The host that runs the daemon comes first. */
   readonly hosts: readonly HostSurvey[];
   readonly missedNodes: readonly string[];
   readonly wanted: WantedSite;
@@ -71,7 +72,7 @@ export interface PlanStep {
   /** Such as `grant web to paris`. */
   readonly what: string;
   readonly action: StepAction;
-  /** It outdates the later steps, so the ring is surveyed again. */
+  /** This step invalidates the later steps, so the ring is surveyed again. */
   readonly endsRound?: true;
 }
 
@@ -125,6 +126,12 @@ export const sitesOf = ({ members }: RingSurvey): readonly SurveyedMember[] =>
 
 export const surveyedCluster = ({ hosts: [first] }: SurveyedMember): ClusterSurvey | null =>
   first?.cluster ?? null;
+
+export const databaseAt = (
+  site: SurveyedMember,
+  ticket: string,
+): FoundCluster['databases'][number] | undefined =>
+  surveyedCluster(site)?.found.databases.find((one) => one.ticket === ticket);
 
 export const labelOf = ({ members }: RingSurvey, address: string): string =>
   members.find((one) => one.address === address)?.label ?? address;

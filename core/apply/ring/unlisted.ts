@@ -20,6 +20,9 @@ import { stanzasIn } from './ticket-stanzas.ts';
 export function addUnlisted(scene: PlanScene, plan: RingPlan): void {
   const { ignored, tickets } = scene.file;
   const described = new Set(tickets.map(({ name }) => name));
+  const anywhere = new Set(
+    sitesOf(scene).flatMap(({ wanted }) => wanted.resources.map(({ name }) => name)),
+  );
   const planned = new Set(plan.differences.map((one) => `${one.member} ${keyOfPart(one)}`));
   for (const site of sitesOf(scene)) {
     const wanted = wantedKeys(site.wanted);
@@ -30,10 +33,13 @@ export function addUnlisted(scene: PlanScene, plan: RingPlan): void {
       (part.ticket === null || described.has(part.ticket) || !ignored.includes(part.ticket));
     const unequal = unequalParts(scene, site).filter(isUnlisted);
     const own = ownKeys(site);
+    const isLocal = ({ kind, name }: Part): boolean => kind === 'resource' && !anywhere.has(name);
+    const listed = [...serviceParts(site).filter(isUnlisted), ...surplusOrders(site)];
     const found = [
-      ...serviceParts(site).filter(isUnlisted),
-      ...unequal.filter(({ kind }) => kind !== 'resource'),
-      ...surplusOrders(site),
+      ...listed,
+      ...unequal.filter(
+        (part) => !isLocal(part) && listed.every((one) => keyOfPart(one) !== keyOfPart(part)),
+      ),
     ];
     addDifferences(
       plan,
@@ -42,11 +48,10 @@ export function addUnlisted(scene: PlanScene, plan: RingPlan): void {
         ...differenceAbout(part, 'unlisted'),
         remark: own.has(keyOfPart(part))
           ? 'no longer in the file; --prune removes it'
-          : (part.facts['why'] ??
-            'not in the file; add it there, list it under ignore, or remove it by hand'),
+          : remarkOn(part, unequal.includes(part)),
       })),
     );
-    for (const { name } of unequal.filter(({ kind }) => kind === 'resource'))
+    for (const { name } of unequal.filter(isLocal))
       plan.problems.push(
         warning(
           'apply-unlisted',
@@ -55,6 +60,12 @@ export function addUnlisted(scene: PlanScene, plan: RingPlan): void {
       );
   }
 }
+
+const remarkOn = ({ facts }: Part, isUnequal: boolean): string =>
+  facts['why'] ??
+  (isUnequal
+    ? 'not in the file, and differs between the sites; "geo diff" shows how'
+    : 'not in the file; add it there, list it under ignore, or remove it by hand');
 
 const namesIn = ({ values, kept }: Values): readonly string[] => [...Object.keys(values), ...kept];
 

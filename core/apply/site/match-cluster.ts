@@ -12,6 +12,7 @@ import {
   type Edit,
   conclude,
   refuse,
+  findResource,
 } from '../../cluster/cib/edit/document.ts';
 import { LEASE_END } from '../../cluster/cib/edit/lease-end.ts';
 import { setMeta } from '../../cluster/cib/edit/meta.ts';
@@ -22,10 +23,11 @@ import { updateResource } from '../../cluster/cib/edit/update-resource.ts';
 import { readCib } from '../../cluster/cib/read/read.ts';
 import { missingStopMonitors } from '../../cluster/scheduler/ticket-loss/stop-monitors.ts';
 import { childrenNamed, writeXml, type XmlElement } from '../../cluster/xml/element.ts';
-import type { WantedSite, Texts, FoundCluster } from '../model.ts';
+import type { WantedDatabase } from '../model.ts';
+import { type WantedSite, type Texts, type FoundCluster } from '../model.ts';
 import { type TiedResource, type WantedResource, databaseId } from '../model.ts';
 import { matchResource, afterEdit } from './match-resource.ts';
-import { type ClusterScene, ticketTies, agentIn } from './read-cluster.ts';
+import { type ClusterScene, ticketTies, agentIn, SECRETS_META } from './read-cluster.ts';
 import { isOwnConstraint, withOrders, resourceIndex } from './start-order.ts';
 
 /** The tickets whose resources are changed. null means the properties of the cluster. */
@@ -116,16 +118,8 @@ export function matchCluster(
     if (edit.ok && edit.value.root !== next) changed.add(resource.name);
     if (edit.ok) next = edit.value.root;
   }
-  for (const { ticket, parameters } of wanted.databases.filter((one) => isInScope(one.ticket))) {
-    const change = {
-      id: databaseId(ticket),
-      agent: null,
-      parameters: new Map(Object.entries(parameters)),
-      operations: [],
-      meta: new Map<string, string>(),
-    };
-    next = afterEdit(next, updateResource(next, change, false), findings);
-  }
+  for (const database of wanted.databases.filter((one) => isInScope(one.ticket)))
+    next = afterEdit(next, matchDatabase(next, database), findings);
   const listed = new Set([
     ...wanted.resources.map(({ name }) => name),
     ...wanted.databases.map(({ ticket }) => databaseId(ticket)),
@@ -138,6 +132,23 @@ export function matchCluster(
   );
 }
 
+function matchDatabase(root: XmlElement, { ticket, parameters, settings }: WantedDatabase): Edit {
+  const id = databaseId(ticket);
+  const primitive = findResource(root, id)?.element;
+  const lower = (names: readonly string[]): readonly string[] =>
+    names.map((name) => name.toLowerCase());
+  // A setting that the file no longer has keeps its value, and so stays a secret.
+  const earlier = (
+    (primitive && valueIn(primitive, 'meta_attributes', SECRETS_META))?.split(' ') ?? []
+  ).filter((name) => !lower(Object.keys(settings.values)).includes(name));
+  const meta = new Map([[SECRETS_META, [...earlier, ...lower(settings.secrets)].join(' ')]]);
+  return updateResource(
+    root,
+    { id, agent: null, parameters: new Map(Object.entries(parameters)), operations: [], meta },
+    false,
+  );
+}
+
 /** A problem that names a parameter gets the line of that parameter. */
 function withLine(found: Problem, { name, line, parameterLines }: WantedResource): Problem {
   const [, own = line] =
@@ -147,7 +158,7 @@ function withLine(found: Problem, { name, line, parameterLines }: WantedResource
   return { ...found, where: { line: own } };
 }
 
-/** A member cannot do without an attribute of its group. The members that keep the attribute get it themselves. */
+/** A resource cannot unset an attribute of its group, so the attribute moves to the resources that keep it. */
 function withoutGroupMeta(
   root: XmlElement,
   resources: readonly WantedResource[],

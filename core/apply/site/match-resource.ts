@@ -129,7 +129,9 @@ function conflictOf(
   const isSameKind =
     (cloneAround(found) === null) === (clone === null) &&
     isPromotableResource(found) === (parseBoolean(clone?.['promotable'] ?? '') === true);
-  return isSameKind ? null : `it would become a clone, another kind of clone, or none; ${again}`;
+  return isSameKind
+    ? null
+    : `geo apply cannot convert between a plain resource, a clone and a promotable clone; ${again}`;
 }
 
 /** Tickets and orders are constraints, which are set apart from the resource. */

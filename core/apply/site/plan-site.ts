@@ -1,12 +1,15 @@
 /** Predicts what the file would change in the cluster of a site, and what that would do to running services. */
-import { KILL_META } from '../../base/kill-target.ts';
-import type { Problem } from '../../base/problem.ts';
+import { KILL_META, killAttribute } from '../../base/kill-target.ts';
+import { type Problem, hasErrors } from '../../base/problem.ts';
 import { withNeededSchema, newFindings } from '../../cluster/cib/check.ts';
 import { startFindings, findResource } from '../../cluster/cib/edit/document.ts';
 import { disableResources } from '../../cluster/cib/edit/meta.ts';
+import type { Cib } from '../../cluster/cib/model.ts';
 import { readCib } from '../../cluster/cib/read/read.ts';
 import { withoutNumber } from '../../cluster/scheduler/cluster/model.ts';
 import { sideEffects } from '../../cluster/scheduler/explain/side-effects.ts';
+import { hostCib } from '../../cluster/scheduler/host-cib.ts';
+import { membersOf } from '../../cluster/scheduler/host-primitives.ts';
 import type { PlanContext } from '../../cluster/scheduler/plan-cluster.ts';
 import type { ResourceChange } from '../../cluster/scheduler/result/simulation.ts';
 import { longestStops } from '../../cluster/scheduler/ticket-loss/longest-stop.ts';
@@ -14,6 +17,7 @@ import type { XmlElement } from '../../cluster/xml/element.ts';
 import type { WantedSite, Part, WantedDatabase, Difference, FoundCluster } from '../model.ts';
 import { noValues, type WantedResource, databaseId } from '../model.ts';
 import { differencesOf, clusterParts, keyOfPart } from '../parts.ts';
+import { faultsOfResult } from './check-result.ts';
 import {
   withoutPruned,
   prunedResources,
@@ -57,7 +61,10 @@ export function planSite(
     ...pruned,
     ...replacedResources(base, wanted, scene).map(({ name }) => name),
   ]);
-  const differences = differencesOf(partsOf(base, before), partsOf(next, readCluster(next, scene)));
+  const after = readCluster(next, scene);
+  if (!hasErrors(findings.list))
+    findings.list.push(...faultsOfResult({ before, after }, wanted, scene));
+  const differences = differencesOf(partsOf(base, before), partsOf(next, after));
   const stages =
     differences.length === 0
       ? []
@@ -68,11 +75,31 @@ export function planSite(
     interruptions: [
       ...new Set(stages.flatMap((stage) => interruptionsOf([base, stage], scene, moment))),
     ],
-    stopsMs: longestStops(readCib(next, moment).cib),
+    stopsMs: longestStops(withKillableUnits(modelOf(next, scene, moment))),
     problems: [
       ...findings.list,
       ...(differences.length === 0 ? [] : newFindings(base, withNeededSchema(base, next).root)),
     ],
+  };
+}
+
+function modelOf(root: XmlElement, { isPacemaker }: ClusterScene, moment: PlanContext): Cib {
+  const { cib } = readCib(root, moment);
+  const [node] = cib.nodeStates;
+  return isPacemaker || node === undefined ? cib : hostCib(cib, { node: node.name, inFlight: [] });
+}
+
+/** Only its first probe shows whether a systemd unit can be killed. If it cannot, the next survey counts its timeouts. */
+function withKillableUnits(cib: Cib): Cib {
+  const assumed = membersOf(cib).map(
+    ({ primitive: { id, type } }) => [killAttribute(id), type] as const,
+  );
+  return {
+    ...cib,
+    nodeStates: cib.nodeStates.map((node) => ({
+      ...node,
+      attributes: new Map([...assumed, ...node.attributes]),
+    })),
   };
 }
 
@@ -165,7 +192,7 @@ export function interruptionsOf(
   scene: ClusterScene,
   moment: PlanContext,
 ): readonly string[] {
-  const [before, after] = [readCib(root, moment).cib, readCib(next, moment).cib];
+  const [before, after] = [modelOf(root, scene, moment), modelOf(next, scene, moment)];
   const stops = sideEffects({ before, after, intended: new Set() }, moment).filter(
     ({ action }) => !HARMLESS.has(action),
   );

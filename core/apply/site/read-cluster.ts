@@ -18,7 +18,7 @@ import {
 } from '../../cluster/xml/element.ts';
 import type { FoundCluster, Texts } from '../model.ts';
 import { type TiedResource, databaseId } from '../model.ts';
-import { resourcePart, withoutEmpty, filterValues } from '../parts.ts';
+import { resourcePart, withoutEmpty, filterValues, partOf } from '../parts.ts';
 import { wantedOperations, operationsIn, unusualOperations } from './operations.ts';
 import { otherSections, otherConstraints } from './other-parts.ts';
 import {
@@ -28,6 +28,7 @@ import {
   resourceIndex,
   type ResourceIndex,
   ordersIn,
+  colocationsIn,
 } from './start-order.ts';
 
 export interface ClusterScene {
@@ -195,6 +196,8 @@ export function readCluster(root: XmlElement, scene: ClusterScene): FoundCluster
     resources: [],
     databases: [],
     others: [],
+    traits: [],
+    tied: {},
     properties: filterValues(
       withoutEmpty(properties),
       (_, name) => clusterProperties.has(name) && !setByCluster.includes(name),
@@ -210,8 +213,18 @@ export function readCluster(root: XmlElement, scene: ClusterScene): FoundCluster
   const orders = ordersIn(root, index).filter(
     ({ first, then }) => tickets.has(first) && tickets.get(first) === byName.get(then)?.ticket,
   );
-  for (const { first, then } of new Map(orders.map((one) => [pairOf(one), one])).values())
+  const together = new Set(
+    [...colocationsIn(root, index), ...orders.filter(({ constraint }) => constraint === null)].map(
+      pairOf,
+    ),
+  );
+  for (const [pair, { first, then }] of new Map(orders.map((one) => [pairOf(one), one]))) {
     byName.get(then)?.after.push(first);
+    if (scene.isPacemaker)
+      cluster.traits.push(
+        partOf('colocation', `${then}-with-${first}`, { exists: String(together.has(pair)) }),
+      );
+  }
   return {
     ...cluster,
     others: [
@@ -247,10 +260,22 @@ function addPrimitive(
       facts: { ...part.facts, why },
     });
   };
+  for (const { ticket } of ties)
+    cluster.tied[ticket] = [
+      ...(Object.hasOwn(cluster.tied, ticket) ? (cluster.tied[ticket] ?? []) : []),
+      name,
+    ];
   const { ticket: served = '' } = parameters;
   if (agent === DATABASE_AGENT && name === databaseId(served) && scene.tickets.has(served)) {
-    cluster.databases.push({ ticket: served, parameters });
-    const fault = tie === undefined ? 'not tied to its ticket' : haltIn(resource);
+    const fault = faultOfDatabase(resource, tie);
+    cluster.databases.push({ ticket: served, parameters, secrets: resource.secrets, fault });
+    cluster.traits.push(
+      partOf(
+        'definition of',
+        name,
+        resourcePart({ ...resource, parameters: {}, secrets: [] }).facts,
+      ),
+    );
     if (fault !== null) addOther(`it is ${fault}`, served);
   } else if (tie === undefined) {
     if (!isInBoothGroup(found)) addOther('it is tied to no ticket of this ring', null);
@@ -261,6 +286,11 @@ function addPrimitive(
     else addOther(why, tie.ticket);
   }
 }
+
+const faultOfDatabase = (resource: TiedResource, tie: TicketTie | undefined): string | null =>
+  tie?.isOnlyPromoted === true && tie.lossPolicy === 'demote'
+    ? haltIn(resource)
+    : 'not tied to its ticket with role Promoted and loss-policy demote';
 
 const isInBoothGroup = ({ element: own, around: [outer = own] }: FoundResource): boolean =>
   [own, ...innerResources(outer)].some((one) => attribute(one, 'type') === boothSiteAgent.type);

@@ -39,7 +39,8 @@ export interface Order {
 const PREFIX = 'apply-';
 
 export const isOwnConstraint = (constraint: XmlElement): boolean =>
-  idOf(constraint).startsWith(PREFIX);
+  constraint.name !== 'rsc_location' &&
+  new RegExp(`^${PREFIX}.+-(?:after|with)-.`).test(idOf(constraint));
 
 export type ResourceIndex = ReadonlyMap<string, FoundResource>;
 

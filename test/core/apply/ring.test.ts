@@ -1,6 +1,18 @@
 import { describe, expect, test } from 'vitest';
 import { lockAfter } from '../../../core/api/apply-lock.ts';
-import { cibWith, CONFIG, LYON, MEMBERS, PARIS, planned, ringPlan, wanted } from './described.ts';
+import { exportRing } from '../../../core/apply/ring/export-ring.ts';
+import { disableResources, setMeta } from '../../../core/cluster/cib/edit/meta.ts';
+import {
+  cibWith,
+  CONFIG,
+  LYON,
+  MEMBERS,
+  PARIS,
+  planned,
+  ringPlan,
+  wanted,
+  surveyed,
+} from './described.ts';
 
 const web = (fields: string) => `${MEMBERS}tickets: { web: { ${fields} } }`;
 const everywhere = (config: string) => [{ config }, { config }, { config }];
@@ -28,6 +40,17 @@ test('a renamed resource is removed everywhere before it is created anywhere', (
     'configure',
     'configure',
   ]);
+});
+
+test('a ticket is not pruned while it is the second ticket of a resource', () => {
+  const ties = ['web', 'db']
+    .map((ticket) => `<rsc_ticket id="${ticket}" ticket="${ticket}" rsc="h"/>`)
+    .join('');
+  const root = cibWith('<primitive id="h" class="ocf" provider="geobooth" type="dummy"/>', ties);
+  const config = ringPlan(`${MEMBERS}tickets: { web: {}, db: {} }`).steps[0].action.text;
+  expect(
+    ringPlan(web(''), [{ config, root }, { config }, { config }], { prunes: true }).codes,
+  ).toEqual(['apply-conflict']);
 });
 
 describe('booth.conf', () => {
@@ -76,7 +99,7 @@ describe('PostgreSQL', () => {
     version: 15,
     fault: null,
     primaryFault: null,
-    ownData: '/data',
+    data: { folder: '/data', system: '1', isCopy: false, hasClients: false },
     settings: {},
     changes: {},
     restarts: [],
@@ -88,9 +111,56 @@ describe('PostgreSQL', () => {
   };
 
   test.each([
+    [{ isCopy: true }, [], 0],
+    [{ isCopy: true, system: '2' }, ['postgres-data-in-the-way'], 0],
+    [{ isCopy: true, hasClients: true }, [], 1],
+  ])('a new standby whose data has %j', (data, codes, interruptions) => {
+    const plan = ringPlan(
+      text,
+      [setUp, { servers: [{ ...server, data: { ...server.data, ...data } }] }],
+      { holders: { web: PARIS } },
+    );
+    expect([plan.codes, plan.interruptions.length]).toEqual([codes, interruptions]);
+  });
+
+  test('a change by hand to its resource shows', () => {
+    const { root } = setMeta(
+      setUp.root,
+      'postgres-web',
+      new Map([['kill-at-deadline', 'false']]),
+    ).value;
+    expect(ringPlan(text, [setUp, { ...setUp, root }]).differences.at(-1)).toMatchObject({
+      name: 'postgres-web',
+      state: 'unlisted',
+    });
+  });
+
+  test('a setting from a file is not exported', () => {
+    const root = planned(
+      cibWith(),
+      wanted(web('postgres: { settings: { app.salt: { file: secret } } }')),
+    ).next;
+    const host = {
+      root,
+      servers: [{ ...server, isKnown: true, settings: { 'app.salt': 'planted' } }],
+    };
+    expect(
+      exportRing(surveyed(wanted(MEMBERS), [host, host]), () => false).content.tickets.web.postgres
+        .settings,
+    ).toEqual({ 'app.salt': { keep: 'true' } });
+  });
+
+  test.each([
     ['a new ring', [fresh, fresh], {}, [`primary ${PARIS}`, `standby ${LYON}`], []],
     ['a wiped start-at', [fresh, setUp], { web: LYON }, [`standby ${PARIS}`], []],
     ['sites that are set up', [setUp, setUp], { web: LYON }, [], []],
+    [
+      'a setup that was killed',
+      [{ ...setUp, root: disableResources(setUp.root, ['postgres-web-clone']).value.root }, fresh],
+      { web: PARIS },
+      [`primary ${PARIS}`, `standby ${LYON}`],
+      [],
+    ],
     ['a wiped holder', [fresh, setUp], { web: PARIS }, [], ['postgres-wrong-site']],
     ['a holder that is not start-at', [fresh, fresh], { web: LYON }, [], ['postgres-wrong-site']],
   ])('--replace-data with %s', (_, hosts, holders, ...expected) => {

@@ -130,6 +130,18 @@ describe('resources that were made by hand', () => {
 
   test.each([
     ['the opposite order', group, tie('g'), named('b', 'a')],
+    [
+      'two loss policies in one constraint',
+      group,
+      tie('g'),
+      [{ name: 'a', 'loss-policy': 'freeze' }, { name: 'b' }],
+    ],
+    [
+      'a new member with another loss policy',
+      group,
+      tie('g'),
+      [...named('a', 'b'), { name: 'c', 'loss-policy': 'freeze' }],
+    ],
     ['another ticket', dummy('a'), tie('a', 'db'), named('a')],
     ['a clone of a plain resource', dummy('a'), tie('a'), [{ name: 'a', clone: {} }]],
     [
@@ -170,4 +182,31 @@ test('--prune removes only the settings that were added', () => {
     settingChanges(added, { ...nothingWanted, prunes: true }).value,
   );
   expect(Buffer.from(pruned).toString()).toBe('# mine\nself = 10.0.0.1\ndead-man = off\n');
+});
+
+test.each([
+  [false, 250],
+  [true, 10_000],
+])('a kill at the deadline counts unless the site runs Pacemaker: %s', (isPacemaker, web) => {
+  const file = fileOf([
+    {
+      name: 'a',
+      agent: 'ocf:geobooth:command',
+      parameters: { command: 'x' },
+      meta: { 'kill-at-deadline': 'true' },
+    },
+  ]);
+  expect(planned(cibWith(), file, 0, isPacemaker).stopsMs).toEqual({ web });
+});
+
+test('a renamed service needs --prune, or it would run twice', () => {
+  const service = (name, prunes) =>
+    fileOf(
+      [{ name, agent: 'ocf:geobooth:command', parameters: { command: 'x', user: name } }],
+      prunes,
+    );
+  const { next } = planned(cibWith(), service('old', false));
+  expect(
+    [false, true].map((prunes) => planned(next, service('new', prunes)).problems),
+  ).toMatchObject([[{ code: 'apply-conflict' }], []]);
 });

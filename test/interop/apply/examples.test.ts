@@ -133,6 +133,11 @@ describeWith([...labNeeds, 'postgresql', 's3-store'], 'the example with PostgreS
     ]);
     await ring.apply(paris);
 
+    await ring.say(lyon, 'geo resource disable postgres-db-clone --wait');
+    expect((await ring.apply(paris, '', 1)).codes).toEqual(['apply-interrupts']);
+    await ring.apply(paris, '--force');
+    await ring.untilProtected(lyon, 'paris');
+
     await ring.wipe(paris);
     await hosts.nextCommit(lyon);
     await ring.say(paris, 'pg_createcluster $(ls /usr/lib/postgresql | tail -n 1) main --start');

@@ -72,6 +72,9 @@ describeWith(
       for (const node of nodes) {
         expect(await ring.apply(node)).toMatchObject({ isChanged: false, findings: [] });
         await ring.expectExportMatches(node);
+        expect(await ring.say(node, 'geo token list | grep 99.100 | grep -v invitation')).toMatch(
+          /^\S+ \S+ read operate$/,
+        );
       }
     });
 

@@ -17,7 +17,7 @@ import { type SiteLocks, lockSites } from './lock-sites.ts';
 import { planFor } from './make-plan.ts';
 import { planNewRing, createRing, hasNoRing } from './new-ring.ts';
 import { shownProblems, withoutSecretValues, planText } from './plan-text.ts';
-import { reachMembers, type Reach } from './reach-members.ts';
+import { reachMembers, type Reach, completeTrustAtSites } from './reach-members.ts';
 import { confirmConfig, runStep } from './run-step.ts';
 import { serviceStates, type ServiceState } from './service-states.ts';
 
@@ -25,7 +25,7 @@ interface Run {
   readonly call: Call;
   readonly terminal: Terminal;
   readonly file: WantedRing;
-  /** By their JSON, because a later round plans again what an earlier one has not reached. */
+  /** Deduplicated by their JSON, because a later round plans again what an earlier one has not reached. */
   readonly changes: Map<string, PlannedDifference>;
   readonly problems: Problem[];
   readonly steps: string[];
@@ -49,9 +49,15 @@ export async function applyFile(call: Call, terminal: Terminal): Promise<ExitCod
     invitations: [],
     services: [],
   };
-  if (call.flags.has('--dry-run')) accept(run, await previewOf(file.value, call));
+  if (call.flags.has('--dry-run')) await preview(run);
   else if (!hasNoRing(call) || (await create(run))) await configure(run);
   return conclude(run);
+}
+
+async function preview(run: Run): Promise<void> {
+  const plan = await previewOf(run.file, run.call);
+  accept(run, plan);
+  run.problems.push(...plan.differences.filter(({ state }) => state === 'unlisted').map(leftAlone));
 }
 
 /** Shows the plan. False: it must not be carried out. */
@@ -127,6 +133,7 @@ async function converge(run: Run, locks: SiteLocks): Promise<boolean> {
     const plan = await planFor(reach, run.file);
     if (!accept(run, plan)) return false;
     if (plan.steps.length === 0) {
+      if (run.steps.length > 0) await completeTrustAtSites(reach);
       run.problems.push(...(await confirmConfig(reach)), ...plan.differences.map(leftAlone));
       return true;
     }
@@ -217,7 +224,7 @@ function lastLine({ call, file: { path }, steps, problems }: Run, exit: ExitCode
   if (exit === exitCode.failure)
     return steps.length === 0
       ? 'nothing was changed'
-      : 'what these steps have changed stays; fix the cause, and run the command again';
+      : 'the changes made so far were not rolled back; fix the cause, and run the command again';
   const state = problems.some(({ code }) => code === 'apply-unlisted')
     ? `has everything in ${path}`
     : `matches ${path}`;

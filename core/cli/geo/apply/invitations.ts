@@ -29,7 +29,7 @@ export type OpenInvitation = Static<typeof Invited> & {
   readonly command: string;
 };
 
-/** Less would not be enough to use it. */
+/** An invitation is reused only if it stays valid for at least this long. */
 const LEFT_MS_MIN = 600_000;
 
 export async function inviteUnjoined(
@@ -94,7 +94,7 @@ async function invite(
     return err([
       problem(
         'apply-conflict',
-        `only an address can be invited to a running ring; first run: geo booth member add ${role} ${written}`,
+        `only an address can be invited to a running ring; first run: geo booth member add ${role} ${written}${role === 'site' ? '' : ' --vote-only'}`,
       ),
     ]);
   const inviting = { here, flags: role === 'site' ? flags : new Map(flags).set('--vote-only', '') };

@@ -20,7 +20,7 @@ import { knownNames } from '../fetch/named-call.ts';
 import { clusterLine } from '../join/invite.ts';
 import { askCaller } from '../join/member-rights.ts';
 import { isRunByCluster } from '../join/start-here.ts';
-import { borrowTrust } from './host/borrow-trust.ts';
+import { completeTrust } from './host/complete-trust.ts';
 import { performTask } from './host/perform-task.ts';
 import { sendTask } from './host/send-task.ts';
 
@@ -54,7 +54,7 @@ export async function reachMembers(
   const { likely } = ring.value;
   if (!likely.ok) return err([likely.error]);
   if (likely.value.role !== 'site') return err([atArbitrator]);
-  await borrowTrust(call);
+  await completeTrust(call);
   const listed = await listedMembers(call, ring.value, file);
   const conflicts = file === null ? [] : memberConflicts(file, listed);
   if (conflicts.length > 0) return err(conflicts);
@@ -124,7 +124,7 @@ async function reachOne(
   const unchecked = [
     warning(
       'apply-unchecked',
-      `the files of ${listed.label} were not compared: ${code === 'host-unknown' ? 'it has not joined by invitation' : message}`,
+      `the files of ${listed.label} were not compared: ${code === 'host-unknown' ? `it does not trust this host, which "geo booth invite --vote-only ${listed.address}" would change` : message}`,
     ),
   ];
   if (known?.role === 'arbitrator' && (await isAnswering(known, { ring })))
@@ -159,13 +159,13 @@ const ownDaemonDown = (found: Problem, { here }: Call, self: RingMember): Proble
 const siteDown = ({ code, message }: Problem, { label, address }: ListedMember): Problem =>
   problem(
     code,
-    `all sites must answer, but ${label} does not (${message}); start its daemon, which at a new Pacemaker site is "geo booth create ip ${address}", or if it was rebuilt, run here: geo booth invite ${address}`,
+    `all sites must answer, but ${label} does not (${message}); start its daemon. At a new Pacemaker site, run there "geo booth create ip ${address}". If the site was rebuilt, run here: geo booth invite ${address}`,
   );
 
 export const notJoined = ({ label, address, role }: ListedMember): Problem =>
   (role === 'site' ? problem : warning)(
     'host-unknown',
-    `this host cannot read ${label}, because that has not joined by invitation; run here: geo booth invite ${role === 'site' ? '' : '--vote-only '}${address}`,
+    `this host has no token with the right administer for ${label}; run here: geo booth invite ${role === 'site' ? '' : '--vote-only '}${address}`,
   );
 
 /** A passive node needs no `geo host serve` for its own tasks. */
@@ -178,4 +178,11 @@ export async function taskAt(
     return performTask({ ...call, ...hereOf(call.flags) }, addressed);
   const peer = members.find((one) => one.address === address)?.peer ?? null;
   return peer === null ? { problems: [] } : sendTask(peer, addressed);
+}
+
+/** So that any site can apply the file after this one is lost. This site comes first, because the others ask its daemon's node. */
+export async function completeTrustAtSites(reach: Reach): Promise<void> {
+  const others = reach.members.flatMap(({ role, address }) => (role === 'site' ? address : []));
+  for (const address of new Set([reach.self.address.text, ...others]))
+    await taskAt(reach, address, { node: null, task: { kind: 'complete-trust' } });
 }

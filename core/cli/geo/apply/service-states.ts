@@ -17,7 +17,7 @@ export interface ServiceState {
 
 type Seen = Readiness['tickets'][number];
 
-/** For the reports of the members, and for the checks of a standby. */
+/** How long to wait for the reports of the members, and for the checks of a standby. */
 const SETTLE_MS = 20_000;
 const [START_MS, AGAIN_MS] = [3_600_000, 500];
 

@@ -51,7 +51,7 @@ export async function changeMembersBy(
   if (!planned.ok) return tellErrors(terminal, planned.error);
   const plan = planned.value;
   if (plan.after.members.some(isWitness) && plan.added.some(({ role }) => role === 'arbitrator')) {
-    const message = `a witness must be the only member that is not a site; to exchange it for the arbitrator: geo booth member replace witness ${edit.address}`;
+    const message = `a witness must be the only member that is not a site; to exchange it for the arbitrator: geo booth member replace witness ${edit.address} --vote-only`;
     return tellErrors(terminal, [problem('witness-beside-arbitrator', message)]);
   }
   const site = plan.added.find(({ role }) => role === 'site');

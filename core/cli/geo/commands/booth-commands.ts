@@ -122,7 +122,7 @@ const memberCommands: readonly Command[] = [
     takes: 'site|arbitrator <address>',
     does: 'add a member to the running ring, on all members, and wait until the change is complete',
     flags: [...memberFlags, '--vote-only'],
-    example: 'booth member add arbitrator 192.0.2.14',
+    example: 'booth member add arbitrator 192.0.2.14 --vote-only',
     run: async (...call) => (await import('../booth/booth-member.ts')).changeMembers(...call),
   },
   {
@@ -146,7 +146,7 @@ const memberCommands: readonly Command[] = [
   {
     name: 'booth member restrict',
     takes: '<address>',
-    does: 'take from an arbitrator the right to run programs on the other members, as if it had been invited with --vote-only',
+    does: 'revoke the right of an arbitrator to run programs on the other members, as if it had been invited with --vote-only',
     flags: [...ringFlags, '--state-dir', '--known-hosts', '--output-format'],
     memberAt: 0,
     example: 'booth member restrict 192.0.2.13',

@@ -125,7 +125,7 @@ const unlessInterrupting =
       : err([
           problem(
             'apply-interrupts',
-            `by now, this would ${found.join(', ')}; add --force to allow that`,
+            `the cluster has changed since the plan was made, and this step would now ${found.join(', ')}; add --force to allow that`,
           ),
         ]);
   };

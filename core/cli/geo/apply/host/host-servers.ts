@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { resolve, join } from 'node:path';
 import type { WantedDatabase, Texts, WantedSite } from '../../../../apply/model.ts';
-import { mapValues, filterValues } from '../../../../apply/parts.ts';
+import { mapValues, filterValues, nothingToKeep, withKept } from '../../../../apply/parts.ts';
 import type { ServerSurvey } from '../../../../apply/tasks.ts';
 import { type Problem, problem } from '../../../../base/problem.ts';
 import { findAccount } from '../../../../host/account.ts';
@@ -11,11 +11,13 @@ import {
   hostSettings,
   errorInConfiguration,
 } from '../../../../host/postgres/configuration.ts';
+import { readControl } from '../../../../host/postgres/control-file.ts';
 import { reasonOf } from '../../../../host/postgres/owner.ts';
 import { readRecord } from '../../../../host/postgres/record.ts';
 import {
   type SettingChanges,
   writtenSettings,
+  rewindMark,
 } from '../../../../host/postgres/replication-settings.ts';
 import {
   hasFile,
@@ -50,7 +52,7 @@ export async function surveyServers(
       version: null,
       fault: null,
       primaryFault: null,
-      ownData: null,
+      data: null,
       settings: {},
       changes: {},
       restarts: [],
@@ -113,11 +115,9 @@ async function compare(
     throw new Error(
       `the server of ${wanted.ticket} is in ${pgdata}, and not in ${wanted.pgdata}; correct pgdata, or first run there: geo postgres release ${wanted.ticket}`,
     );
-  const isCopy = [STANDBY_SIGNAL, RECOVERY_SIGNAL, 'backup_label'].some((name) =>
-    hasFile(server, name),
-  );
-  survey.ownData =
-    !isCopy && contentOf(server, pgdata).some((name) => name !== 'pg_wal') ? pgdata : null;
+  survey.data = await dataOf(server);
+  const [missing] = survey.isKnown ? withKept(wanted.settings, survey.settings).missing : [];
+  if (missing !== undefined) throw new Error(nothingToKeep(missing).message);
   if (!survey.isKnown)
     survey.primaryFault = await checkPrimary(server, wanted.parameters['max_lag'] === '').then(
       () => null,
@@ -133,6 +133,22 @@ async function compare(
   if (fault !== null) throw new Error(`the settings would not work: ${fault}`);
   if (Object.keys(values).length > 0 && postmasterOf(server)?.isReady === true)
     survey.restarts = await restartsFor(server, values, survey.changes);
+}
+
+const CLIENTS =
+  "select count(*) from pg_stat_activity where backend_type = 'client backend' and pid <> pg_backend_pid()";
+
+async function dataOf(server: Server): Promise<ServerSurvey['data']> {
+  if (contentOf(server, server.pgdata).every((name) => name === 'pg_wal')) return null;
+  return {
+    folder: server.pgdata,
+    system: hasFile(server, 'global/pg_control') ? readControl(server).system : '',
+    isCopy:
+      [STANDBY_SIGNAL, RECOVERY_SIGNAL, 'backup_label'].some((name) => hasFile(server, name)) &&
+      !existsSync(rewindMark(server)),
+    hasClients:
+      postmasterOf(server) !== null && (await sql(server, CLIENTS).catch(() => 'unknown')) !== '0',
+  };
 }
 
 /** A standby may keep a higher limit than its file has, so only the primary says whether a restart is still due. */

@@ -7,8 +7,6 @@ import { parseJson } from '../../../../base/json.ts';
 import { type Problem, warning, type Result } from '../../../../base/problem.ts';
 import { type ExitCode, exitCode } from '../../../../client/exit-code.ts';
 import { replaceConfig } from '../../../../client/here/replace-config.ts';
-import { knownHostsPath } from '../../../../client/known-hosts-path.ts';
-import { readKnownHosts } from '../../../../client/known-hosts.ts';
 import { installWitness } from '../../../../client/witness/install.ts';
 import { configNameOf } from '../../../../ring/config/config-name.ts';
 import type { Call } from '../../../terminal/command.ts';
@@ -16,7 +14,8 @@ import { quietly, runQuietly } from '../../../terminal/run-quietly.ts';
 import type { Terminal } from '../../../terminal/terminal.ts';
 import { ownNodeName } from '../../cib/own-node.ts';
 import { ASK_MS, nodeSender } from '../../config/pull-and-sync.ts';
-import { borrowTrust } from './borrow-trust.ts';
+import { rightsAtMembers } from '../../join/member-rights.ts';
+import { completeTrust } from './complete-trust.ts';
 import { changeCluster } from './host-cluster.ts';
 import { changeSettings } from './host-settings.ts';
 import { nodePeer } from './node-peer.ts';
@@ -43,8 +42,11 @@ export async function performTask(call: Call, { node, task }: AddressedTask): Pr
   }
   if (task.kind === 'survey') return surveyHost(call, task.wanted, node === null);
   if (task.kind !== 'trust') return { problems: await change(call, task, node === null) };
-  const hosts = await readKnownHosts(knownHostsPath(undefined));
-  return hosts.ok ? { problems: [], trust: hosts.value } : { problems: [hosts.error] };
+  const known = await rightsAtMembers(call);
+  return {
+    problems: [],
+    trust: Object.fromEntries(known.map(({ member, host }) => [member.address.text, host])),
+  };
 }
 
 const problemsOf = (result: Result<unknown, Problem>): readonly Problem[] =>
@@ -64,13 +66,15 @@ async function change(
       return changeSettings(call, task, hasDaemon);
     case 'config':
       return problemsOf(await replaceConfig(configPath, fileBytes(task.text)));
+    case 'complete-trust':
+      return completeTrust(call).then(() => []);
     case 'sync-nodes':
       return syncNodes(call, task.nodes);
     case 'witness':
       return problemsOf(await installWitness(configPath, task.address, task.settings));
     case 'command':
       // A new standby fetches the password from the holder, which this node may never have met.
-      if (task.words[1] === 'standby') await borrowTrust(call);
+      if (task.words[1] === 'standby') await completeTrust(call);
       return (await runQuietly(call, task.words)).problems;
   }
 }

@@ -59,12 +59,16 @@ export async function validateResources(
       continue;
     problems.push(
       cib.nodes.length > 1
-        ? warning('apply-invalid', `${name} could not run on the node ${node.name}: ${reason}`, {
-            line,
-          })
+        ? warning(
+            'apply-invalid',
+            `${name} failed validation on the node ${node.name}: ${reason}`,
+            {
+              line,
+            },
+          )
         : problem(
             'apply-invalid',
-            `${name} could not run: ${reason}; fix that, or if the agent is wrong, add meta: { validate-at-standby: false }`,
+            `${name} failed validation: ${reason}; fix that, or if the agent is wrong, add meta: { validate-at-standby: false }`,
             { line },
           ),
     );
