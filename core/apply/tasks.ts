@@ -61,6 +61,8 @@ const ClusterSurvey = Type.Object({
   found: FoundCluster,
   differences: Type.Array(Difference),
   interruptions: words,
+  /** The new resources whose services run already. */
+  runningOutside: words,
   stopsMs: Type.Record(text, Type.Number()),
 });
 export type ClusterSurvey = Static<typeof ClusterSurvey>;

@@ -90,7 +90,7 @@ function wantedStanzas(scene: PlanScene, plan: RingPlan): ReadonlyMap<string, Wa
       const remark =
         failoverMs === null
           ? null
-          : `fails over within ${secondsText(effect.failoverMs, Math.ceil)}, and survives a network outage of ${secondsText(effect.survivesMs, Math.floor)}`;
+          : `fails over within ${secondsText(effect.failoverMs, Math.ceil)}, allows ${secondsText(stopMs, Math.ceil)} for stopping, and survives a network outage of ${secondsText(effect.survivesMs, Math.floor)}`;
       return [[name, { ...matched.value, remark }] as const];
     }),
   );

@@ -105,11 +105,29 @@ function planClusters(scene: PlanScene, plan: RingPlan): void {
   for (const site of sitesOf(scene)) {
     const { differences = [], interruptions = [] } = surveyedCluster(site) ?? {};
     addDifferences(plan, located(site), differences);
-    plan.interruptions.push(...interruptions.map((what) => ({ ...located(site), what })));
+    plan.interruptions.push(
+      ...[...interruptions, ...outsideStops(scene, site)].map((what) => ({
+        ...located(site),
+        what,
+      })),
+    );
   }
   for (const kind of ['prune', 'configure'] as const)
     for (const isHeld of [false, true])
       plan.steps.push(...sitesOf(scene).flatMap((site) => clusterStep(scene, site, kind, isHeld)));
+}
+
+/** A site without the ticket stops a service that it finds running. That needs no consent if it is a second copy of the holder's. */
+function outsideStops(scene: PlanScene, site: SurveyedMember): readonly string[] {
+  const running = new Set(surveyedCluster(site)?.runningOutside);
+  return site.wanted.resources
+    .filter(({ name }) => running.has(name))
+    .flatMap(({ name, ticket }) => {
+      const holder = scene.members.find((member) => holds(scene, member, ticket));
+      const isCopy =
+        holder && surveyedCluster(holder)?.found.resources.some((one) => one.name === name);
+      return holder === site || isCopy === true ? [] : `stop ${name} (started outside the cluster)`;
+    });
 }
 
 function clusterStep(

@@ -1,6 +1,6 @@
 /** Makes one resource of a CIB match the file, with the edits and checks of `geo resource`. */
 import type { Place } from '../../cluster/cib/edit/place.ts';
-import { err, problem } from '../../base/problem.ts';
+import { err, problem, type Problem } from '../../base/problem.ts';
 import { agentNameText } from '../../cluster/cib/agent-metadata.ts';
 import { withConstraintsChanged } from '../../cluster/cib/edit/constraint.ts';
 import { createResource, type AgentFacts } from '../../cluster/cib/edit/create-resource.ts';
@@ -122,7 +122,7 @@ function conflictOf(
     return `it is a ${found.element.name}; choose another name`;
   const why = whyNotInFile(found, ties);
   if (why !== null) return `${why}; move it from resources to ignore`;
-  const again = `first remove it at all sites, with --prune or with: geo resource delete ${name}`;
+  const again = `give it a new name and use --prune, or first run at each site: geo resource delete ${name}`;
   const other = ties.find((one) => one.ticket !== ticket);
   if (other !== undefined)
     return `it is tied to ticket ${other.ticket}, and could run at two sites while it changes tickets; ${again}`;
@@ -151,6 +151,11 @@ const isSame = (present: TiedResource, target: TiedResource): boolean =>
 const allMeta = ({ meta, isOwn, secrets }: TiedResource): Texts =>
   withoutEmpty({ ...meta, [OWN_META]: isOwn ? 'true' : '', [SECRETS_META]: secrets.join(' ') });
 
+const withRenameHint = (found: Problem): Problem =>
+  found.code === 'edit-duplicate'
+    ? { ...found, message: `${found.message}, or --prune if you have renamed the resource` }
+    : found;
+
 function create(root: XmlElement, target: TiedResource, agent: AgentFacts, place: Place): Edit {
   const fault = agent.metadata === null ? null : checkParameters(agent.metadata, target.parameters);
   const edit = createResource(
@@ -167,9 +172,8 @@ function create(root: XmlElement, target: TiedResource, agent: AgentFacts, place
     },
     false,
   );
-  return edit.ok && fault !== null
-    ? refused('edit-value', `resource "${target.name}": ${fault}`)
-    : edit;
+  if (!edit.ok) return err(edit.error.map(withRenameHint));
+  return fault !== null ? refused('edit-value', `resource "${target.name}": ${fault}`) : edit;
 }
 
 function created(

@@ -69,12 +69,15 @@ export function planSite(
     differences.length === 0
       ? []
       : [...(stopped.ok && stopped.value.root !== base ? [stopped.value.root] : []), next];
+  const interruptions = new Set(
+    stages.flatMap((stage) => interruptionsOf([base, stage], scene, moment)),
+  );
   return {
     next,
     differences: withoutRoutine(differences, wanted, before),
-    interruptions: [
-      ...new Set(stages.flatMap((stage) => interruptionsOf([base, stage], scene, moment))),
-    ],
+    interruptions: [...interruptions].filter(
+      (what) => !(what.startsWith('stop ') && interruptions.has(what.replace('stop', 'restart'))),
+    ),
     stopsMs: longestStops(withKillableUnits(modelOf(next, scene, moment))),
     problems: [
       ...findings.list,

@@ -74,7 +74,12 @@ function refuseOver(
 ): void {
   const again = `run on ${server}: geo booth invite ${isVoteOnly === true ? '--vote-only ' : ''}${user}`;
   if (isUsed === true)
-    sendProblem(reply, 401, 'invitation-used', `${user} has joined with this invitation: ${again}`);
+    sendProblem(
+      reply,
+      401,
+      'invitation-used',
+      `the invitation has been used already; for a new one, ${again}`,
+    );
   else sendProblem(reply, 401, 'invitation-expired', `the invitation has expired: ${again}`);
 }
 

@@ -74,7 +74,7 @@ export function withExport(found: Finding, { ticket, ring, holder }: SiteFacts):
   return finding(
     found.code,
     found.member ?? null,
-    `${found.message}; to print the commands that create the resources of ${model.address}, run there: geo resource config --output-format cmd`,
+    `${found.message}; apply your ring file, or to print the commands that create the resources of ${model.address}, run there: geo resource config --output-format cmd`,
   );
 }
 

@@ -68,10 +68,10 @@ export const CONFIG = `site = ${PARIS}\nsite = ${LYON}\narbitrator = 10.0.0.3\nt
 /** `hosts`: what differs from a blank host, for each member. */
 export function surveyed(file, hosts = [], holders = {}) {
   const members = file.members.map(({ site, ...member }, index) => {
-    const { root = cibWith(), ...own } = { ...hosts[index] };
+    const { root = cibWith(), runningOutside = [], ...own } = { ...hosts[index] };
     const cluster =
       member.role === 'site'
-        ? { ...planned(root, file, index), found: readCluster(root, scene) }
+        ? { ...planned(root, file, index), found: readCluster(root, scene), runningOutside }
         : null;
     const host = {
       node: null,

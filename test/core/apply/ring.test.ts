@@ -42,6 +42,21 @@ test('a renamed resource is removed everywhere before it is created anywhere', (
   ]);
 });
 
+test.each([
+  ['no site holds the ticket', {}, false, ['lyon']],
+  ['the other site holds it', { web: PARIS }, false, ['lyon']],
+  ['the other site holds it, and has the resource', { web: PARIS }, true, []],
+  ['its own site holds it', { web: LYON }, false, []],
+])(
+  'the interruptions of a service that was started by hand, if %s',
+  (_, holders, hasIt, places) => {
+    const text = web(service('a'));
+    const root = hasIt ? planned(cibWith(), wanted(text)).next : cibWith();
+    const { interruptions } = ringPlan(text, [{ root }, { runningOutside: ['a'] }], { holders });
+    expect(interruptions.map(({ place }) => place)).toEqual(places);
+  },
+);
+
 test('a ticket is not pruned while it is the second ticket of a resource', () => {
   const ties = ['web', 'db']
     .map((ticket) => `<rsc_ticket id="${ticket}" ticket="${ticket}" rsc="h"/>`)

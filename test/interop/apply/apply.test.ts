@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { describeWith } from '../../support/requirements.ts';
 import { chapterAddresses, makeHosts } from '../chapter/hosts.ts';
-import { yamlOf } from '../chapter/typed-pages.ts';
+import { startOver, yamlOf } from '../chapter/typed-pages.ts';
 import {
   atLabAddresses,
   cloud,
@@ -41,6 +41,13 @@ describeWith([...labNeeds, 'ocf-agents'], 'a ring with a file', () => {
       { code: 'edit-option', where: { file: FILE, line: 13 } },
     ]);
     expect(await ring.say(paris, 'ls /etc/booth')).toBe('ring.yaml');
+  });
+
+  test('a new ring with a wrong address is removed as the manual says', SLOW, async () => {
+    await ring.begin(text.replace('22.100', '22.101'), [paris]);
+    ring.save(text);
+    expect((await ring.apply(paris, '', 1)).codes).toEqual(['apply-conflict', 'apply-conflict']);
+    for (const { command } of startOver) await ring.say(paris, command.replace('sudo ', ''));
   });
 
   test('two runs and two joins give a protected service', SLOW, async () => {
@@ -115,6 +122,17 @@ describeWith([...labNeeds, 'ocf-agents'], 'a ring with a file', () => {
     expect(await service(paris)).toMatch(/^\d+ \S+ 1001$/);
     ring.save(text);
     await ring.apply(paris, '--force');
+  });
+
+  test('a service that was started by hand is stopped only with --force', SLOW, async () => {
+    await ring.say(lyon, 'touch /run/by-hand');
+    ring.save(withResource('extra', 'x, state: /run/by-hand'));
+    expect((await ring.apply(paris, '', 1)).codes).toEqual(['apply-interrupts']);
+    await ring.say(lyon, 'test -e /run/by-hand');
+    expect((await ring.apply(paris, '--force')).services).toMatchObject([{ level: 'protected' }]);
+    await ring.say(lyon, 'test ! -e /run/by-hand');
+    ring.save(text);
+    await ring.apply(paris, '--prune --force');
   });
 
   test('two runs at once do not mix', SLOW, async () => {

@@ -59,4 +59,21 @@ describeWith([...labNeeds, 'ocf-agents'], 'the runbooks', () => {
     await story.untilOnlyAt(1);
     await ring.say(paris, 'geo booth ticket held apacheticket');
   });
+
+  test('the last site runs the service while the other hosts are rebuilt', SLOW, async () => {
+    await hosts.restorePower(lyon);
+    await ring.untilProtected(lyon, paris);
+    await ring.wipe(cloud);
+    await ring.wipe(paris);
+    await ring.until(lyon, 'geo status | grep -e --without-quorum');
+    await story.type(runbook('Only one site is left'));
+    await ring.until(lyon, 'test -s /run/apache.pid');
+    const before = await pidAt(lyon);
+    await story.type([
+      ...runbook('Rebuild the arbitrator').slice(0, -1),
+      ...runbook('Rebuild a site'),
+    ]);
+    await ring.untilProtected(paris, lyon);
+    expect(await pidAt(lyon)).toBe(before);
+  });
 });

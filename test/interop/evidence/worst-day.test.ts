@@ -30,7 +30,9 @@ import {
 } from './ring.ts';
 
 const SHORT = 'expire=15 renewal-freq=5 timeout=1 retries=3';
-const ALONE = lastSitePage.map(({ command }) => command.replace(/^sudo /, '')).join('\n');
+const ALONE = lastSitePage
+  .map(({ command }) => command.replace(/^sudo /, '').replace('apacheticket', 'db'))
+  .join('\n');
 
 async function serveAlone(hosts: DatabaseHosts): Promise<void> {
   await Promise.all([hosts.cutPower(one), hosts.cutPower(arbitrator)]);

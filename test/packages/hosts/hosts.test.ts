@@ -187,6 +187,36 @@ describe('a ring that was installed from packages', () => {
   );
 
   test(
+    'geo apply takes over a systemd service that is enabled, and runs at both sites',
+    async () => {
+      for (const site of [one, two])
+        await hosts()
+          .host(site)
+          .say(
+            `printf '%s\\n' [Service] 'ExecStart=/bin/sleep 9999' [Install] WantedBy=multi-user.target >/etc/systemd/system/app.service && systemctl enable --now app`,
+          );
+      const [holder, standby] = [hosts().host(one), hosts().host(two)];
+      const pid = 'systemctl show --property=MainPID --value app';
+      const before = await holder.say(pid);
+      await holder.say(
+        `(cat /etc/booth/ring.yaml; echo '      - { name: app, agent: systemd:app, operations: { stop: { timeout: 2s } } }') >/root/new.yaml`,
+      );
+      const refused = JSON.parse((await holder.run('geo apply /root/new.yaml --json')).stdout);
+      expect(new Set(refused.findings.map(({ code }) => code))).toEqual(
+        new Set(['apply-starts-at-boot', 'apply-interrupts']),
+      );
+      for (const host of [holder, standby])
+        await host.say('systemctl is-active app && systemctl disable app');
+      expect(
+        JSON.parse(await holder.say('geo apply /root/new.yaml --force --json')).findings,
+      ).toEqual([]);
+      expect([await holder.say(pid), await standby.say(pid)]).toEqual([before, '0\n']);
+      await holder.say('geo apply /etc/booth/ring.yaml --prune --force');
+    },
+    STORY_MS,
+  );
+
+  test(
     'the arbitrator notices a journal that was restored from a backup',
     async () => {
       const host = hosts().host(arbitrator);

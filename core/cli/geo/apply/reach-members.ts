@@ -57,7 +57,7 @@ export async function reachMembers(
   await completeTrust(call);
   const listed = await listedMembers(call, ring.value, file);
   const conflicts = file === null ? [] : memberConflicts(file, listed);
-  if (conflicts.length > 0) return err(conflicts);
+  if (conflicts.length > 0) return err([...conflicts, ...(await startOverHint(call, listed))]);
   // A ring takes one new member at a time.
   const added = (file?.members ?? [])
     .filter(({ address }) => listed.every((one) => one.address !== address))
@@ -77,6 +77,24 @@ export async function reachMembers(
     // In a new ring of Pacemaker sites, the other sites have no daemon yet either.
     problems: problems.some(isWait) ? problems.filter(isWait) : problems,
   });
+}
+
+/** A member cannot be replaced without a quorum, which a ring lacks until another host has joined. */
+async function startOverHint(
+  { flags }: Call,
+  listed: readonly ListedMember[],
+): Promise<readonly Problem[]> {
+  const peers = await Promise.all(
+    listed.map(({ address }) => remotePeer(address, flags.get('--known-hosts'))),
+  );
+  return peers.some((peer) => peer.ok)
+    ? []
+    : [
+        problem(
+          'apply-conflict',
+          'that command needs a quorum, but no other host has joined by invitation; to correct a new ring, follow "Start over" on the page "Getting started" of the manual',
+        ),
+      ];
 }
 
 async function listedMembers(

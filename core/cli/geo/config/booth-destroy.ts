@@ -5,6 +5,7 @@ import { hasErrors, problem, unlessForced, warning, type Problem } from '../../.
 import { findBooth } from '../../../cluster/cib/edit/booth-resources.ts';
 import { idOf, sectionOf } from '../../../cluster/cib/edit/document.ts';
 import { leaseRulesOf } from '../../../cluster/cib/edit/lease-end.ts';
+import { statePath } from '../../../host/state-files.ts';
 import { authFileOf } from '../../../ring/config/edit/authfile.ts';
 import { readLines } from '../../../ring/config/edit/text.ts';
 import { ticketNames } from '../../../ring/config/edit/ticket.ts';
@@ -21,7 +22,7 @@ import { keptKeysIn } from '../../../client/here/member-and-key.ts';
 import { type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { instanceOf } from '../service/booth-resource.ts';
 
-/** Deletes the files that `geo booth setup` writes, their backups, and the copies of the key in the state directory. */
+/** Deletes the files that `geo booth setup` writes, their backups, and the copies of the key and of invitations in the state directory. */
 export async function boothDestroy(call: Call, terminal: Terminal): Promise<ExitCode> {
   const place = boothPlace(call);
   if (!place.ok) return tellErrors(terminal, [place.error]);
@@ -35,6 +36,7 @@ export async function boothDestroy(call: Call, terminal: Terminal): Promise<Exit
   const { configPath } = place.value;
   const optional = [
     ...Object.values(keptKeysIn(stateDir)),
+    statePath(stateDir, 'invitations.json'),
     defaultsPath(configPath),
     witnessFilePath(configPath),
   ];

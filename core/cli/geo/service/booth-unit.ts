@@ -106,6 +106,10 @@ export interface UnitState {
   readonly isEnabled: boolean;
 }
 
+/** The exit code of `is-enabled` is 0 for a static unit too. */
+export const startsAtBoot = (unit: string): boolean =>
+  systemctl(['is-enabled', '--', unit], LOOK_MS)?.stdout.trim() === 'enabled';
+
 /** Without systemd the unit is neither active nor enabled. */
 export function unitState(unit: string): UnitState {
   const active = systemctl(['is-active', '--', unit], LOOK_MS);

@@ -69,11 +69,12 @@ function stateOfRunning(rsc: PrimitiveRsc, isWanted: boolean): string | null {
 /** The last failure in the operation history; null when no operation failed. */
 function lastFailure({ records }: PrimitiveRsc): string | null {
   for (const [node, { operations }] of records) {
-    const failed = lastFailed(operations.filter((entry) => !isStoppedProbe(entry)));
+    const failed = lastFailed(operations.filter((entry) => !isAnsweredProbe(entry)));
     if (failed !== null) return failureText(failed, node.name);
   }
   return null;
 }
 
-const isStoppedProbe = (entry: HistoryEntry): boolean =>
-  isProbe(entry) && entry.returnCode === RC.notRunning;
+/** A probe that finds the resource running is recorded like a failure, because it was expected to be stopped. */
+const isAnsweredProbe = (entry: HistoryEntry): boolean =>
+  isProbe(entry) && [RC.notRunning, RC.ok, RC.promoted].some((code) => code === entry.returnCode);

@@ -23,6 +23,7 @@ import { quietly } from '../../../terminal/run-quietly.ts';
 import { findAgent, agentFacts } from '../../agent/agent-catalog.ts';
 import { changeCib } from '../../cib/change-cib.ts';
 import { openSource, type CibSource } from '../../cib/cib-source.ts';
+import { enabledUnits, runningOutside } from './outside-services.ts';
 import { validateResources } from './validate-resources.ts';
 
 async function sceneOf(
@@ -69,12 +70,14 @@ export async function surveyCluster(
   const plan = planSite(source.value.root, wanted, scene, momentHere());
   problems.push(
     ...plan.problems,
+    ...enabledUnits(wanted, scene),
     ...(hasErrors(plan.problems) ? [] : await validateResources(plan, wanted, scene)),
   );
   return {
     found: readCluster(source.value.root, scene),
     differences: [...plan.differences],
     interruptions: [...plan.interruptions],
+    runningOutside: hasErrors(problems) ? [] : [...(await runningOutside(plan, wanted, scene))],
     stopsMs: plan.stopsMs,
   };
 }

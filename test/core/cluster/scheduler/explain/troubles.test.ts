@@ -37,6 +37,11 @@ const cases: readonly (readonly [string, Site, readonly string[]])[] = [
     ['ticket: a is not running: ticket T is not granted here (constraint t0)'],
   ],
   [
+    'a resource that was found running without its ticket, and was stopped',
+    { resources: ['a'], tickets: ['T a'], history: { a: 'probe=0 stop' } },
+    ['ticket: a is not running: ticket T is not granted here (constraint t0)'],
+  ],
+  [
     'what is disabled and nobody may stop, but not what is disabled and does not run',
     {
       resources: ['a', 'b'],

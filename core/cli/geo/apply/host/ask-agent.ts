@@ -1,0 +1,66 @@
+/** Calls the OCF agent of a resource that the cluster does not have yet, with an action that changes nothing. */
+import type { AgentName } from '../../../../cluster/cib/agent-metadata.ts';
+import { hostname } from 'node:os';
+import { join, dirname } from 'node:path';
+import type { ClusterScene } from '../../../../apply/site/read-cluster.ts';
+import type { Cib } from '../../../../cluster/cib/model.ts';
+import { withoutNumber } from '../../../../cluster/scheduler/cluster/model.ts';
+import { membersOf, type Member } from '../../../../cluster/scheduler/host-primitives.ts';
+import { operationFor } from '../../../../cluster/transition/operation-for.ts';
+import { OCF } from '../../../../cluster/transition/operation.ts';
+import { agentSearchPath } from '../../../../host/agent-folders.ts';
+import { runBounded } from '../../../../host/bounded-program.ts';
+import { ocfRoot, ocfProgramOf, shippedFolder } from '../../agent/agent-catalog.ts';
+import { ownNodeName } from '../../cib/own-node.ts';
+
+export interface AgentQuestion {
+  readonly cib: Cib;
+  readonly member: Member;
+  readonly agent: AgentName;
+  readonly operation: 'validate-all' | 'monitor';
+}
+
+export const membersByName = (cib: Cib): ReadonlyMap<string, Member> =>
+  new Map(membersOf(cib).map((member) => [withoutNumber(member.primitive.id), member]));
+
+export function askAgent(
+  { cib, member, agent, operation }: AgentQuestion,
+  { isPacemaker }: ClusterScene,
+): Promise<{ readonly code: number | null; readonly reason: string }> {
+  const node = { id: '1', name: isPacemaker ? ownNodeName() : hostname() };
+  const { environment, timeoutMs } = operationFor(cib, member, { operation, intervalMs: 0 }, node);
+  const tools = isPacemaker ? '' : join(dirname(shippedFolder()), 'agent-tools');
+  const around = {
+    PATH: agentSearchPath(`${tools}:${process.env['PATH'] ?? ''}`),
+    LC_ALL: 'C',
+    OCF_ROOT: ocfRoot(),
+    // At a lower check level, an agent of OCF 1.1 validates only its parameters.
+    OCF_CHECK_LEVEL: operation === 'monitor' ? '0' : '10',
+  };
+  return new Promise((resolve) => {
+    runBounded(
+      {
+        file: ocfProgramOf(agent),
+        args: [operation],
+        environment: { ...environment, ...around },
+        timeoutMs,
+        graceMs: 0,
+      },
+      (end) => {
+        if (end.kind === 'not-started')
+          return resolve({
+            code: OCF.notInstalled,
+            reason: `its agent cannot be started (${end.errno})`,
+          });
+        const said =
+          /^ocf-exit-reason:(.+)$/m.exec(end.stderr)?.[1] ?? end.stderr.trim().split('\n').at(-1);
+        resolve({
+          code: end.code,
+          reason:
+            said?.slice(0, 300) ||
+            (end.code === null ? 'its agent does not answer' : `its agent returns ${end.code}`),
+        });
+      },
+    );
+  });
+}
