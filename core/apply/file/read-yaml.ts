@@ -108,10 +108,14 @@ function excessIn(text: string, file: string): Problem | null {
 
 const SEPARATORS: ReadonlySet<string | null> = new Set(['comma', 'seq-item-ind', 'map-value-ind']);
 
-function faultText({ code, message }: YAMLError, text: string): string {
+function faultText({ code, message, pos: [from, to] }: YAMLError, text: string): string {
   const kind = fileKindOf(text);
   if (kind === BOOTH_CONF)
     return 'expected YAML or JSON, and found a booth.conf; "geo export" writes the file for a running ring';
+  if (/^```/m.test(text))
+    return 'invalid YAML: remove the lines with ```, which belong to Markdown';
+  if (text.slice(from, to).includes('\u00a0'))
+    return 'invalid YAML: this line or the next has a no-break space (U+00A0); replace it with an ordinary space';
   if (code === 'MULTIPLE_DOCS')
     return 'a second document begins here, but the file may have only one';
   if (code === 'BLOCK_AS_IMPLICIT_KEY')

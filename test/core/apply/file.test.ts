@@ -73,6 +73,8 @@ test.each([
   ['a tag', resource('parameters: { p: !vault x }'), 'apply-syntax', 8, '!vault'],
   ['a control character', resource('parameters: { p: "a\\0b" }'), 'apply-syntax', 8, 'control'],
   ['Latin-1', Buffer.from(resource('meta: { p: é }'), 'latin1'), 'apply-syntax', 8, 'UTF-8'],
+  ['a no-break space', 'sites:\n  a:\u00a0192.0.2.1\n  b: 192.0.2.2', 'apply-syntax', 2, 'U+00A0'],
+  ['a Markdown fence', `\`\`\`yaml\n${MEMBERS}\`\`\``, 'apply-syntax', 1, 'Markdown'],
   ['a second document', `${MEMBERS}---\na: b`, 'apply-syntax', 3, 'document'],
   [
     'a missing secret',
