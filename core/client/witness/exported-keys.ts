@@ -29,13 +29,14 @@ function jsonFields(text: string): Fields | null {
   return fields.length === 0 ? null : fields;
 }
 
-/** A spreadsheet may have saved the file with semicolons or quotes. With several users, it is unknown which is meant. */
+/** A spreadsheet may have saved the file with semicolons, tabs, quotes or empty rows. With several users, it is unknown which is meant. */
 function csvFields(text: string): Fields | null {
   const [names = [], values = [], second] = text
     .trim()
     .split(/[\r\n]+/)
+    .filter((line) => /\w/.test(line))
     .map((line) =>
-      [...line.matchAll(/(?:^|[,;])(?:"((?:[^"]|"")*)"|([^,;]*))/g)].map(([, quoted, plain]) =>
+      [...line.matchAll(/(?:^|[,;\t])(?:"((?:[^"]|"")*)"|([^,;\t]*))/g)].map(([, quoted, plain]) =>
         (quoted ?? plain ?? '').trim(),
       ),
     );

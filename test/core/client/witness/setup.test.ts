@@ -13,6 +13,7 @@ test.each([
   'Access key ID,Secret access key\r\nID,a/b+c\r\n',
   'User name,Password,Access key ID,Secret access key,Console login link\nring,"x,""y",ID,a/b+c,https://example.com',
   '"Access key ID";"Secret access key"\n"ID";"a/b+c"',
+  'Access key ID\tSecret access key\n\t\nID\ta/b+c',
   '{"AccessKey": {"UserName": "ring", "AccessKeyId": "ID", "SecretAccessKey": "a/b+c"}}',
   '{"Version": 1, "AccessKeyId": "ID", "SecretAccessKey": "a/b+c"}',
 ])('the keys are found in %j', (text) => {
