@@ -164,9 +164,10 @@ test('random command sequences never crash geo or corrupt the CIB', async () => 
         const code = await geoProgram(['-f', path, ...words], terminal);
         const after = readFileSync(path, 'utf8');
         const what = JSON.stringify(words);
-        expect([0, 1], what).toContain(code);
-        if (code === 1) expect(said, what).toMatch(/^(?:Warning|Error|info|Usage)/);
-        if (code === 1) expect(after, what).toBe(before);
+        const failure = words[0] === 'diff' ? 2 : 1;
+        expect([0, failure], what).toContain(code);
+        if (code === failure) expect(said, what).toMatch(/^(?:Warning|Error|info|Usage)/);
+        if (code === failure) expect(after, what).toBe(before);
         if (after === before) continue;
         const root = readXml(after);
         if (!root.ok) throw new Error(`${what}: ${root.error.message}`);
