@@ -134,7 +134,7 @@ add rule ip lab input ip saddr { ${from.map((one) => chapterAddresses[one]).join
     await until(
       second,
       'geo status --full',
-      /witness 100::\S+: answers; cluster1-node1 wrote .* ago, probed .* ago/,
+      /witness https:\S+\/ring: answers; cluster1-node1 wrote .* ago, probed .* ago/,
       BOTH_PROBES,
     );
   });
