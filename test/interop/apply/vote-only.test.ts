@@ -1,4 +1,4 @@
-/** An arbitrator that only votes gets no other right, whoever joins when and where. */
+/** An arbitrator that only votes gets no other right, in any order of joining. */
 import { afterEach, expect, test } from 'vitest';
 import { describeWith } from '../../support/requirements.ts';
 import { chapterAddresses, hostNames, makeChapterHosts } from '../chapter/hosts.ts';
