@@ -38,6 +38,8 @@ const resourceFields = {
 
 const WantedResource = Type.Object({
   ...resourceFields,
+  /** Its previous name. */
+  was: Type.Optional(text),
   parameters: Values,
   line: Type.Integer(),
   parameterLines: Type.Record(text, Type.Integer()),
@@ -69,6 +71,8 @@ export type WantedDatabase = Static<typeof WantedDatabase>;
 export const WantedSite = Type.Object({
   /** The tickets in the ring file. */
   tickets: words,
+  /** The previous name of each renamed ticket, by its new name. Absent if there is none. */
+  renamedTickets: Type.Optional(Texts),
   resources: Type.Array(WantedResource),
   databases: Type.Array(WantedDatabase),
   properties: Texts,

@@ -79,6 +79,7 @@ const overrides = <P extends TProperties>(fields: P): TOptional<TRecord<'^.*$', 
 const FileResource = closed(
   {
     name: Type.String({ description: 'the id of the resource' }),
+    was: text('its previous name, to rename it'),
     ...resourceFields,
     agent: Type.String({ description: 'such as ocf:heartbeat:apache or systemd:nginx' }),
     sites: names('the sites that have it; default: all'),
@@ -114,6 +115,7 @@ const option = (key: TicketKey): TOptional<TString> => text(keywords[key].help);
 
 const FileTicket = closed(
   {
+    was: text('its previous name, to rename it'),
     failover: text('the longest time until another site takes over, such as 30s'),
     'start-at': text('the site that gets the ticket if it was never granted'),
     expire: option('expire'),

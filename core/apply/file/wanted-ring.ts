@@ -18,6 +18,7 @@ import {
 } from '../ring/ticket-stanzas.ts';
 import type { ReadFile } from './read-file.ts';
 import { fileLimits, type Path, lineOf } from './read-yaml.ts';
+import { checkRenames } from './renames.ts';
 import type { RingFile } from './schema.ts';
 import { type FileTicket } from './schema.ts';
 import { wantedSite, type FileScene, listOf, siteNamed } from './wanted-site.ts';
@@ -34,6 +35,8 @@ export interface WantedMember {
 
 export interface WantedTicket {
   readonly name: string;
+  /** Its previous name. */
+  readonly was: string | null;
   readonly options: TicketOptions;
   readonly failoverMs: number | null;
   /** An address. */
@@ -79,6 +82,7 @@ export function wantedRing(
   };
   checkSize(scene);
   if (problems.size > 0) return err([...problems.values()]);
+  checkRenames(scene);
   const ring: WantedRing = {
     path: file,
     tickets: Object.entries(content.tickets ?? {}).map(([name, ticket]) =>
@@ -169,6 +173,7 @@ function ticketIn(name: string, ticket: FileTicket, scene: FileScene): WantedTic
       scene.refuse([...path, key], `${key} needs an automatic ticket`);
   return {
     name,
+    was: ticket.was || null,
     options,
     failoverMs: failoverIn(ticket, [...path, 'failover'], scene),
     startAt: start === undefined ? null : siteNamed(start, [...path, 'start-at'], scene),

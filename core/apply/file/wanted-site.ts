@@ -58,8 +58,10 @@ export function wantedSite(site: string, file: FileScene): WantedSite {
   const taken = new Set(
     tickets.flatMap(([name, { postgres }]) => (postgres === undefined ? [] : databaseId(name))),
   );
+  const renamed = tickets.flatMap(([name, { was }]) => (was ? [[name, was] as const] : []));
   return {
     tickets: tickets.map(([name]) => name),
+    ...(renamed.length > 0 && { renamedTickets: Object.fromEntries(renamed) }),
     resources: tickets.flatMap(([name, ticket]) => resourcesOf(name, ticket, taken, scene)),
     databases: tickets.flatMap(([name, { postgres }]) =>
       postgres === undefined ? [] : databaseOf(name, postgres, scene),
@@ -169,6 +171,7 @@ function resourceOf(
   });
   return {
     name,
+    ...(written.was ? { was: written.was } : {}),
     agent,
     operations,
     lossPolicy,
