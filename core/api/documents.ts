@@ -6,6 +6,7 @@ import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { REVERT_AFTER_MS } from './config-limits.ts';
 import { moveFailures, MoveStepDocument } from './move-documents.ts';
+import { RecordedChange } from './change-record.ts';
 import { ticketEvents } from '../ring/history/record.ts';
 import { orNull } from '../ring/report/or-null.ts';
 
@@ -280,6 +281,7 @@ const HistoryRecordDocument = Type.Object({
   downMs: Type.Optional(
     Type.Number({ description: 'of `service-up`: how long the service was down' }),
   ),
+  change: Type.Optional(RecordedChange),
   event: Type.Enum(ticketEvents, {
     description:
       'release: the holder gave the ticket up; loss: the lease expired; gap, damage: records of the history are missing or were changed',

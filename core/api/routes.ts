@@ -23,6 +23,7 @@ import {
   TicketName,
   TokenName,
 } from './documents.ts';
+import { ChangeRecord, ChangeRecorded } from './change-record.ts';
 import { joinRoutes } from './join-routes.ts';
 import { PostgresOffer } from './postgres-offer.ts';
 import { clusterRoutes } from './cluster-routes.ts';
@@ -249,6 +250,15 @@ export const routes = {
     summary: 'Who held which ticket, since when and why, as recorded by this member',
     query: HistoryQuery,
     answers: { 200: HistoryDocument },
+  },
+  recordChange: {
+    method: 'POST',
+    url: '/history/changes',
+    need: 'administer',
+    summary: 'Record that a command which changes the ring has begun or ended',
+    body: ChangeRecord,
+    bodyBytesMax: CONFIG_BODY_BYTES_MAX,
+    answers: { 200: ChangeRecorded },
   },
   config: {
     method: 'GET',

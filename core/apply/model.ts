@@ -68,6 +68,12 @@ export const WantedDatabase = Type.Object({
 });
 export type WantedDatabase = Static<typeof WantedDatabase>;
 
+/** How the file wants a site to differ from the others; see `cluster/cib/edit/apply-notes.ts`. */
+const Overrides = Type.Record(
+  text,
+  Type.Object({ keys: Type.Record(text, words), omitted: words }),
+);
+
 export const WantedSite = Type.Object({
   /** The tickets in the ring file. */
   tickets: words,
@@ -82,6 +88,8 @@ export const WantedSite = Type.Object({
   handlers: words,
   ignored: words,
   prunes: flag,
+  /** By ticket. Release 0.6.0 does not send it. */
+  overrides: Type.Optional(Overrides),
 });
 export type WantedSite = Static<typeof WantedSite>;
 
@@ -130,6 +138,8 @@ export const FoundCluster = Type.Object({
   properties: Texts,
   /** What a file cannot express. */
   others: Type.Array(Part),
+  /** By ticket, as the last `geo apply` has noted them. Release 0.6.0 does not send it. */
+  overrides: Type.Optional(Overrides),
 });
 export type FoundCluster = Static<typeof FoundCluster>;
 

@@ -31,7 +31,7 @@ export function History({ version }: { readonly version: string }) {
   const named = useNamed();
   const records = (history?.events ?? []).map((one) => ({
     ...one,
-    event: writtenEvent(one.event, one.about),
+    event: writtenEvent(one.event, one),
   }));
   const events = newestFirst(records);
   return (

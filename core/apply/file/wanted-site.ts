@@ -10,6 +10,7 @@ import type { Values, WantedSite, WantedDatabase } from '../model.ts';
 import { type WantedResource, databaseId } from '../model.ts';
 import { withoutEmpty, mapValues } from '../parts.ts';
 import { faultsOfSetting } from '../site/local-settings.ts';
+import { overridesOf } from './site-overrides.ts';
 import type { Path } from './read-yaml.ts';
 import type { RingFile } from './schema.ts';
 import { type FileResource, type FileTicket, type Value, type FileDatabase } from './schema.ts';
@@ -59,10 +60,11 @@ export function wantedSite(site: string, file: FileScene): WantedSite {
     tickets.flatMap(([name, { postgres }]) => (postgres === undefined ? [] : databaseId(name))),
   );
   const renamed = tickets.flatMap(([name, { was }]) => (was ? [[name, was] as const] : []));
+  const resources = tickets.flatMap(([name, ticket]) => resourcesOf(name, ticket, taken, scene));
   return {
     tickets: tickets.map(([name]) => name),
     ...(renamed.length > 0 && { renamedTickets: Object.fromEntries(renamed) }),
-    resources: tickets.flatMap(([name, ticket]) => resourcesOf(name, ticket, taken, scene)),
+    resources,
     databases: tickets.flatMap(([name, { postgres }]) =>
       postgres === undefined ? [] : databaseOf(name, postgres, scene),
     ),
@@ -73,6 +75,7 @@ export function wantedSite(site: string, file: FileScene): WantedSite {
     ),
     ignored: listOf(content.ignore),
     prunes: false,
+    overrides: overridesOf(content, site, resources),
   };
 }
 

@@ -1,5 +1,6 @@
 /** Describes a CIB in the terms of the file, and lists what those terms cannot express. */
 import { setByCluster, clusterProperties } from '../../cluster/cib/cluster-property.ts';
+import { siteOverridesIn } from '../../cluster/cib/edit/apply-notes.ts';
 import { boothSiteAgent } from '../../cluster/cib/edit/booth-resources.ts';
 import type { AgentFacts } from '../../cluster/cib/edit/create-resource.ts';
 import { idOf, type FoundResource, innerResources } from '../../cluster/cib/edit/document.ts';
@@ -198,6 +199,7 @@ export function readCluster(root: XmlElement, scene: ClusterScene): FoundCluster
     others: [],
     traits: [],
     tied: {},
+    overrides: siteOverridesIn(root),
     properties: filterValues(
       withoutEmpty(properties),
       (_, name) => clusterProperties.has(name) && !setByCluster.includes(name),

@@ -7,6 +7,7 @@
  * the newest hash, kept elsewhere, reveals that. One copy is kept in a file of its own.
  */
 import { createHash } from 'node:crypto';
+import { changeRunIn } from './change-run.ts';
 import {
   ticketEvents,
   writtenEvent,
@@ -222,7 +223,7 @@ export function historyRecord(value: unknown): HistoryRecord | null {
   const about = {
     number,
     timeEpochMs,
-    event: writtenEvent(known, fields['about']),
+    event: writtenEvent(known, fields),
     ticket,
     site,
     term,
@@ -238,6 +239,7 @@ export function historyRecord(value: unknown): HistoryRecord | null {
     why,
     ...telling,
     ...downtimeIn(fields),
+    ...runIn(fields),
   };
 }
 
@@ -245,6 +247,11 @@ const downtimeIn = ({
   downMs,
 }: Readonly<Record<string, unknown>>): Pick<HistoryRecord, 'downMs'> =>
   typeof downMs === 'number' ? { downMs } : {};
+
+function runIn(fields: Readonly<Record<string, unknown>>): Pick<HistoryRecord, 'change'> {
+  const change = changeRunIn(fields['change']);
+  return change === null ? {} : { change };
+}
 
 const fieldsOf = (value: unknown): Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null ? { ...value } : {};

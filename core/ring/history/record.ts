@@ -3,14 +3,16 @@
  * its own history of the whole ring.
  */
 import type { LogEvent } from '../../base/log-event.ts';
+import { changeRunIn, type ChangeRun } from './change-run.ts';
 
-/** What happened to members, not to a ticket; see `ring/view/ring-watch.ts`. */
+/** What happened to members, not to one ticket; see `ring/view/ring-watch.ts` and `change-run.ts`. */
 export const memberEvents = [
   'member-lost',
   'member-back',
   'quorum-lost',
   'quorum-back',
   'reloaded',
+  'change',
 ] as const;
 type MemberEvent = (typeof memberEvents)[number];
 
@@ -72,6 +74,8 @@ export interface HistoryDraft {
   readonly why: string;
   /** Of `service-up`: how long the service was down; absent: unknown. */
   readonly downMs?: number;
+  /** Of `change`: the run of a command that changes the ring. */
+  readonly change?: ChangeRun;
   /** The record comes from another member, which has it under this number. */
   readonly told?: { readonly by: string; readonly number: number } | undefined;
 }
@@ -92,12 +96,17 @@ export function memberDrafts(
   if (event === null) return [];
   const site = typeof fields['member'] === 'string' ? fields['member'] : null;
   const about = { timeEpochMs, event, ticket: null, site, term: null };
-  return [{ ...about, by: 'ring', isForced: false, outcome: 'done', why: message }];
+  const draft = { ...about, by: 'ring', isForced: false, outcome: 'done', why: message } as const;
+  const change = event === 'change' ? changeRunIn(fields) : null;
+  if (change === null) return [draft];
+  const outcome = change.state === 'begun' || change.state === 'done' ? 'done' : 'failed';
+  return [{ ...draft, by: change.user, outcome, change }];
 }
 
 /**
  * A record as it is stored and sent. Release 213be57 takes a history with an event that it does not know for damaged, so
- * a later event is written as a `gap`, and `about` has its name.
+ * a later event is written as a `gap`, and `about` has its name. Release 0.6.0 shows a name that it does not know as
+ * missing records, so a `change` is written as `reloaded`, and recognised by its field `change`.
  */
 export type WrittenRecord<T extends HistoryDraft> = Omit<T, 'event'> & {
   readonly event: TicketEvent;
@@ -105,14 +114,19 @@ export type WrittenRecord<T extends HistoryDraft> = Omit<T, 'event'> & {
 };
 
 export function writtenRecord<T extends HistoryDraft>(record: T): WrittenRecord<T> {
-  const about = laterEventOf(record.event);
+  const about = record.event === 'change' ? 'reloaded' : laterEventOf(record.event);
   const event = ticketEvents.find((one) => one === record.event) ?? 'gap';
   return { ...record, event, ...(about === null ? {} : { about }) };
 }
 
 /** The event of a written record. */
-export const writtenEvent = (event: TicketEvent, about: unknown): HistoryEvent =>
-  event === 'gap' ? (laterEventOf(about) ?? event) : event;
+export function writtenEvent(
+  event: TicketEvent,
+  { about, change }: { readonly about?: unknown; readonly change?: unknown },
+): HistoryEvent {
+  if (event !== 'gap') return event;
+  return change === undefined ? (laterEventOf(about) ?? event) : 'change';
+}
 
 /** In `by`: the member took the ticket out of its own service. */
 export const FREEZE = 'freeze';
@@ -159,10 +173,16 @@ export interface HistoryChoice {
 const isAboutHistory = (record: HistoryRecord): boolean =>
   record.ticket === null && !isAboutMembers(record);
 
+const concerns = (record: HistoryRecord, ticket: string): boolean =>
+  record.ticket === ticket || record.change?.tickets.includes(ticket) === true;
+
 function hasWords(record: HistoryRecord, words: readonly string[]): boolean {
   if (words.every((word) => word === '')) return true;
   const { event, ticket, site, by, why, outcome } = record;
-  const text = [event, ticket, site, by, why, outcome].join(' ').toLowerCase();
+  const { changes = [], tickets = [] } = record.change ?? {};
+  const text = [event, ticket, site, by, why, outcome, ...changes, ...tickets]
+    .join(' ')
+    .toLowerCase();
   return words.every((word) => text.includes(word));
 }
 
@@ -174,7 +194,7 @@ export function chooseRecords(
   const words = text.toLowerCase().split(/\s+/);
   const isChosen = (record: HistoryRecord): boolean =>
     hasWords(record, words) &&
-    (ticket === null || record.ticket === ticket || isAboutHistory(record)) &&
+    (ticket === null || concerns(record, ticket) || isAboutHistory(record)) &&
     (site === null || record.site === site || isAboutHistory(record)) &&
     (sinceEpochMs === null || record.timeEpochMs >= sinceEpochMs);
   const chosen = records.filter(isChosen);

@@ -37,7 +37,10 @@ export async function askRemoteHistory(
   const { events, faults, elsewhere = [] } = asked.value;
   return ok({
     records: chooseRecords(
-      events.map(({ about, event, ...rest }) => ({ ...rest, event: writtenEvent(event, about) })),
+      events.map(({ about, event, ...rest }) => ({
+        ...rest,
+        event: writtenEvent(event, { ...rest, about }),
+      })),
       choice,
     ),
     faults: faults.map(receivedProblem),

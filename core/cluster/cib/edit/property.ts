@@ -30,15 +30,17 @@ export function setProperties(root: XmlElement, values: NameValues, isForced: bo
   const removed = [...values].filter(([, value]) => value === '').map(([name]) => name);
   checkRemovals(sets, removed, findings);
   checkProperties(root, values, findings);
+  return conclude(findings, withUncheckedProperties(root, values));
+}
+
+/** Also sets properties that Pacemaker does not define. An empty value removes a property. */
+export function withUncheckedProperties(root: XmlElement, values: NameValues): XmlElement {
   const ids = idsOf(root);
   const given = new Map([...values].filter(([, value]) => value !== ''));
-  return conclude(
-    findings,
-    withSection(root, 'crm_config', (section) =>
-      sets.length === 0
-        ? withChild(section, blockWithId(KIND, takeId(ids, FIRST_SET), given, ids))
-        : withValues(section, { kind: KIND, values }, ids),
-    ),
+  return withSection(root, 'crm_config', (section) =>
+    plainBlocks(section, KIND).length === 0
+      ? withChild(section, blockWithId(KIND, takeId(ids, FIRST_SET), given, ids))
+      : withValues(section, { kind: KIND, values }, ids),
   );
 }
 

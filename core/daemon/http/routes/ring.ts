@@ -7,11 +7,13 @@ import {
   ringDocument,
   ticketDocument,
 } from '../../../ring/report/ring-snapshot.ts';
+import { changeEvent } from '../../../ring/history/change-run.ts';
 import { chooseRecords, writtenRecord } from '../../../ring/history/record.ts';
 import { timeLine } from '../../../ring/history/time-line.ts';
 import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
 import { sendProblem } from '../refusal.ts';
 import { optionsOf, type RoutedApp } from '../route-options.ts';
+import { userOf } from './grant-and-revoke.ts';
 import type { ApiWorld } from '../world.ts';
 
 /** `snapshotMs`: how old the lists may be; single tickets are always current. */
@@ -73,11 +75,23 @@ export function addRingRoutes(app: RoutedApp, world: ApiWorld, snapshotMs: numbe
 
 const HISTORY_LIMIT = 100;
 
+const LOCAL = 'root at this member';
+
 const DAY_MS = 86_400_000;
 
-/** Reads the history from the member's disk. */
+/** Reads the history from the member's disk, and adds the runs of commands to it. */
 export function addHistoryRoutes(app: RoutedApp, world: ApiWorld): void {
   const { member, history, moment } = world;
+  app.route({
+    ...optionsOf(routes.recordChange),
+    handler: (request) => {
+      const { caller, body } = request;
+      const credential =
+        caller.kind === 'token' ? `token ${caller.id} of ${userOf(request)}` : LOCAL;
+      world.log.write(changeEvent({ ...body, credential }));
+      return { server: member.setup.self.address.text };
+    },
+  });
   app.route({
     ...optionsOf(routes.timeLine),
     handler: async ({ query }, reply) => {
