@@ -11,7 +11,7 @@ import { keptValue } from '../../../host/kept-value.ts';
 import { statePath } from '../../../host/state-files.ts';
 import type { RingMember } from '../../../ring/config/model.ts';
 import type { Call } from '../../terminal/command.ts';
-import { peerOrHostService } from '../../terminal/selected-peer.ts';
+import { peerOrHostService } from '../../../client/own-peer.ts';
 import { type Terminal, ringWords } from '../../terminal/terminal.ts';
 import { inviteOne } from '../join/invite.ts';
 import { startHere } from '../join/start-here.ts';

@@ -13,8 +13,8 @@ import type { RingMember } from '../../../ring/config/model.ts';
 import { isWitnessAddress } from '../../../ring/config/witness-address.ts';
 import type { Call } from '../../terminal/command.ts';
 import { hereOf } from '../../terminal/run-program.ts';
-import { peerOfSite } from '../../terminal/selected-peer.ts';
-import { isAnswering } from '../booth/member-plan.ts';
+import { peerOfSite } from '../../../client/own-peer.ts';
+import { isAnswering } from '../../../client/member-handle.ts';
 import { ownNodeName } from '../cib/own-node.ts';
 import { knownNames } from '../fetch/named-call.ts';
 import { clusterLine } from '../join/invite.ts';
@@ -145,7 +145,7 @@ async function reachOne(
       `the files of ${listed.label} were not compared: ${code === 'host-unknown' ? `it does not trust this host, which "geo booth invite --vote-only ${listed.address}" would change` : message}`,
     ),
   ];
-  if (known?.role === 'arbitrator' && (await isAnswering(known, { ring })))
+  if (known?.role === 'arbitrator' && (await isAnswering(known, ring)))
     return { member: { ...member, access: 'untrusted' }, mustJoin: false, problems: unchecked };
   if (known === self)
     return { member, mustJoin: false, problems: [ownDaemonDown(peer.error, call, self)] };

@@ -4,7 +4,8 @@ import type { Trouble } from '../../../ring/report/named-state.ts';
 import { printJson, tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import type { Call } from '../../terminal/command.ts';
-import { ownPeer, selectedPeer } from '../../terminal/selected-peer.ts';
+import { selectedPeer } from '../../terminal/selected-peer.ts';
+import { ownPeer } from '../../../client/own-peer.ts';
 import { isBoothItself } from '../../../host/process-line.ts';
 
 /** Problems that a restart, or another host of the site, may solve. */

@@ -17,7 +17,8 @@ import { remotePeer } from '../../../client/find-peer.ts';
 import type { MemberEdit } from '../../../ring/config/edit/member.ts';
 import type { RingMember } from '../../../ring/config/model.ts';
 import { hostsAmong, isWitness, isWitnessAddress } from '../../../ring/config/witness-address.ts';
-import { isAnswering, planChange, showPlan, type Plan } from './member-plan.ts';
+import { planChange, showPlan, type Plan } from './member-plan.ts';
+import { isAnswering } from '../../../client/member-handle.ts';
 import { forgetFormerWitnesses, ownSettings, sendSettings } from './witness-settings.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { whileWaiting, type Waiting } from '../../terminal/progress.ts';
@@ -154,7 +155,7 @@ async function bringIn(
   { call, terminal }: Session,
 ): Promise<Problem | null> {
   const address = member.address.text;
-  if (await isAnswering(member, plan)) return null;
+  if (await isAnswering(member, plan.ring)) return null;
   const { text, key } = plan;
   const peer = await remotePeer(address, call.flags.get('--known-hosts'));
   const sent = peer.ok
@@ -169,7 +170,7 @@ async function bringIn(
     const until = performance.now() + START_MS;
     while (performance.now() < until) {
       await pause(LOOK_MS);
-      if (await isAnswering(member, plan)) return true;
+      if (await isAnswering(member, plan.ring)) return true;
     }
     return false;
   });

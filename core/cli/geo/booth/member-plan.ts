@@ -11,7 +11,7 @@ import {
 } from '../../../base/problem.ts';
 import type { ApiPeer } from '../../../client/ask-api.ts';
 import { askRing } from '../../../client/ask-ring.ts';
-import { commandDial } from '../../../client/command-dial.ts';
+import { isAnswering } from '../../../client/member-handle.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { readConfigFile } from '../../../client/here/config-file.ts';
@@ -24,7 +24,7 @@ import { hostsAmong, isWitness } from '../../../ring/config/witness-address.ts';
 import { ticketsAfter, type TicketAfter } from '../../../ring/readiness/votes-after.ts';
 import type { RingDocument } from '../../../ring/report/ring-documents.ts';
 import type { Call } from '../../terminal/command.ts';
-import { peerOfSite } from '../../terminal/selected-peer.ts';
+import { peerOfSite } from '../../../client/own-peer.ts';
 import { showDiff, tell, type Terminal } from '../../terminal/terminal.ts';
 import { configDiff } from '../config/edit-config.ts';
 import { ownKnowledge } from '../cib/ring-knowledge.ts';
@@ -112,7 +112,7 @@ async function withPrediction(
 ): Promise<Result<Plan, readonly Problem[]>> {
   // The daemon needs some seconds to notice that a member is gone.
   const kept = hostsAmong(plan.after.members).filter((one) => !plan.added.includes(one));
-  const answers = await Promise.all(kept.map((one) => isAnswering(one, plan)));
+  const answers = await Promise.all(kept.map((one) => isAnswering(one, plan.ring)));
   const stopped = kept.flatMap(({ address }, index) =>
     answers[index] === true ? [] : address.text,
   );
@@ -170,16 +170,4 @@ export function showPlan({ diff, tickets }: Plan, terminal: Terminal): ExitCode 
   for (const { outcome, message } of tickets)
     if (outcome !== 'no-quorum') tell(terminal, 'info', message);
   return exitCode.success;
-}
-
-const ANSWER_MS = 5000;
-
-export async function isAnswering(
-  member: RingMember,
-  { ring }: Pick<Plan, 'ring'>,
-): Promise<boolean> {
-  const conversation = commandDial(ring)(member, { command: 'list', from: member.id });
-  const answer = await conversation.next(ANSWER_MS);
-  conversation.close();
-  return answer.ok && answer.value.form === 'text';
 }

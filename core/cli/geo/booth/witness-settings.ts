@@ -11,7 +11,7 @@ import { readWitnessFile, witnessFilePath } from '../../../client/witness/settin
 import type { RingMember } from '../../../ring/config/model.ts';
 import { isWitnessAddress } from '../../../ring/config/witness-address.ts';
 import type { Call } from '../../terminal/command.ts';
-import { peerOfSite } from '../../terminal/selected-peer.ts';
+import { peerOfSite } from '../../../client/own-peer.ts';
 import { tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { otherNodes } from '../cib/cluster-nodes.ts';
 

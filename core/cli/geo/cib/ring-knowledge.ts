@@ -5,7 +5,7 @@ import type { Here } from '../../../client/here/here.ts';
 import type { RingKnowledge } from '../../../ring/readiness/reachability.ts';
 import { ReportsDocument } from '../../../ring/report/heard-reports.ts';
 import { askRing } from '../../../client/ask-ring.ts';
-import { peerOfSite } from '../../terminal/selected-peer.ts';
+import { peerOfSite } from '../../../client/own-peer.ts';
 
 /** null: the daemon gives none. */
 export async function reportsAt(

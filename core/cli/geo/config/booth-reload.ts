@@ -6,7 +6,7 @@ import { askApi, type RemotePeer } from '../../../client/ask-api.ts';
 import type { Here } from '../../../client/here/here.ts';
 import type { Call } from '../../terminal/command.ts';
 import { receivedProblem, type Problem, problem } from '../../../base/problem.ts';
-import { peerOfSite } from '../../terminal/selected-peer.ts';
+import { peerOfSite } from '../../../client/own-peer.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
 import { configFingerprint } from '../../../client/here/replace-config.ts';
 import { predictReload } from '../fetch/predict-ring.ts';

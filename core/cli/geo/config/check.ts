@@ -31,7 +31,7 @@ import { findCluster, ticketsTied } from '../fetch/cluster-state.ts';
 import { healthCheckDoubts } from './health-check-doubts.ts';
 import { lateStops } from '../status/late-stops.ts';
 import type { Call } from '../../terminal/command.ts';
-import { ownPeer } from '../../terminal/selected-peer.ts';
+import { ownPeer } from '../../../client/own-peer.ts';
 
 /** Checks booth.conf, NAME.local.conf and the key; exits with 0 if a daemon would start with them. */
 export async function check({ here, format }: Call, terminal: Terminal): Promise<ExitCode> {

@@ -3,7 +3,7 @@ import { exceedsVoting } from '../../../api/caller-rights.ts';
 import { readCredential } from '../../../api/token.ts';
 import { hostsAmong } from '../../../ring/config/witness-address.ts';
 import type { Call } from '../../terminal/command.ts';
-import { peerOfSite } from '../../terminal/selected-peer.ts';
+import { peerOfSite } from '../../../client/own-peer.ts';
 import { rightsAtMembers, askCaller } from '../join/member-rights.ts';
 import { bad, type Diagnosis } from './diagnosis.ts';
 

@@ -10,7 +10,7 @@ import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { spanWithUnitMs } from '../../../base/span.ts';
 import { valuesOf } from '../../terminal/options.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
-import { peerOrHostService } from '../../terminal/selected-peer.ts';
+import { peerOrHostService } from '../../../client/own-peer.ts';
 
 /** Default user of a token, as in the manuals of pcs; a name for the log, not an account. */
 const USER = 'hacluster';

@@ -17,7 +17,7 @@ import { onlyVotes } from './member-rights.ts';
 import { isRunByCluster, startHere } from './start-here.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
 import { resolveHostName } from '../../../client/here/host-names.ts';
-import { peerOrHostService } from '../../terminal/selected-peer.ts';
+import { peerOrHostService } from '../../../client/own-peer.ts';
 import { apiPortOf } from '../../../client/here/api-port.ts';
 
 const LIFETIME_MS = 3_600_000;

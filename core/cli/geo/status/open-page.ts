@@ -7,7 +7,7 @@ import type { Call } from '../../terminal/command.ts';
 import { valuesOf } from '../../terminal/options.ts';
 import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
-import { peerOrHostService } from '../../terminal/selected-peer.ts';
+import { peerOrHostService } from '../../../client/own-peer.ts';
 
 /** What a session of the page can do; the page has no use for the other rights. */
 const sessions = { read: ['read'], operate: ['read', 'operate'] } as const;

@@ -7,7 +7,7 @@ import { requestMemberReport } from '../../../client/request-member-report.ts';
 import { membersSeen } from '../../../ring/readiness/reachability.ts';
 import { ticketIn } from '../../../ring/report/member-report.ts';
 import { Explanation } from '../../../ring/view/explanation.ts';
-import { peerOfSite } from '../../terminal/selected-peer.ts';
+import { peerOfSite } from '../../../client/own-peer.ts';
 import { ownKnowledge } from '../cib/ring-knowledge.ts';
 
 /** Time for the news of the change to reach the daemon of this host. */

@@ -10,7 +10,7 @@ import { objectUrl } from '../../../client/witness/settings.ts';
 import { isWitnessAddress } from '../../../ring/config/witness-address.ts';
 import type { ReportsDocument } from '../../../ring/report/heard-reports.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
-import { peerOfSite } from '../../terminal/selected-peer.ts';
+import { peerOfSite } from '../../../client/own-peer.ts';
 import { printJson, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { changeMembersBy } from '../booth/booth-member.ts';
 import { forgetFormerWitnesses, ownSettings, sendSettings } from '../booth/witness-settings.ts';

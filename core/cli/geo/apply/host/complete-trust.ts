@@ -18,8 +18,8 @@ import { HostsByName, changeKnownHosts, type KnownHost } from '../../../../clien
 import type { RingMember } from '../../../../ring/config/model.ts';
 import { hostsAmong } from '../../../../ring/config/witness-address.ts';
 import type { Call } from '../../../terminal/command.ts';
-import { peerOrHostService } from '../../../terminal/selected-peer.ts';
-import { isAnswering } from '../../booth/member-plan.ts';
+import { peerOrHostService } from '../../../../client/own-peer.ts';
+import { isAnswering } from '../../../../client/member-handle.ts';
 import { otherNodes } from '../../cib/cluster-nodes.ts';
 import { askCaller, rightsAtMembers } from '../../join/member-rights.ts';
 import { isRunByCluster } from '../../join/start-here.ts';
@@ -36,7 +36,7 @@ export async function completeTrust(call: Call): Promise<void> {
   const lacking = hostsAmong(ring.value.config.members).filter(
     ({ id }) => id !== self.id && usable.every(({ member }) => member.id !== id),
   );
-  const answers = await Promise.all(lacking.map((one) => isAnswering(one, { ring: ring.value })));
+  const answers = await Promise.all(lacking.map((one) => isAnswering(one, ring.value)));
   const running = new Set(lacking.filter((_, index) => answers[index]));
   if (running.size === 0) return;
   await takeFromNodes(call, running);

@@ -1,0 +1,21 @@
+/** What the surveys and the steps of an operation may use. It has neither flags nor a terminal. */
+import type { Here } from '../client/here/here.ts';
+import { memberHandle, type MemberHandle } from '../client/member-handle.ts';
+
+export interface OperationContext {
+  /** Reads the files of this host again, because an earlier step may have changed them. */
+  readonly here: () => Here;
+  /** The file with the tokens for other hosts; undefined: the usual one. */
+  readonly knownHosts: string | undefined;
+  /** The options that select the ring, for a command that a message suggests. Each begins with a space. */
+  readonly ringOptions: string;
+  /** null: each request has its own default. */
+  readonly requestTimeoutMs: number | null;
+  /** Shows the operator a line at once. */
+  readonly inform: (text: string) => void;
+  /** Says what the current step waits for, and how long at most; null: unknown. */
+  readonly waitFor: (what: string, leftMs: number | null) => void;
+}
+
+export const memberAt = ({ here, knownHosts }: OperationContext, host: string): MemberHandle =>
+  memberHandle(here(), host, knownHosts);
