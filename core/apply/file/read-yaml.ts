@@ -57,6 +57,15 @@ export function readYaml(bytes: Uint8Array, file: string): Result<Tree, readonly
         { file, line: unreadable + 1 },
       ),
     ]);
+  const conflict = text.split('\n').findIndex((line) => CONFLICT_MARKER.test(line));
+  if (conflict >= 0)
+    return err([
+      problem(
+        'apply-syntax',
+        'this line marks an unresolved merge conflict; keep one version, and remove the lines with <<<<<<<, ======= and >>>>>>>',
+        { file, line: conflict + 1 },
+      ),
+    ]);
   const excess = excessIn(text, file);
   if (excess !== null) return err([excess]);
   const lineCounter = new LineCounter();
@@ -84,6 +93,9 @@ export function readYaml(bytes: Uint8Array, file: string): Result<Tree, readonly
       : reading.refuse(reading.lineAt(fault.pos[0]), faultText(fault, text));
   return problems.length === 0 ? ok(tree) : err(problems);
 }
+
+/** Some of these lines are valid YAML, so the parser alone would not report them. */
+const CONFLICT_MARKER = /^(?:<{7}|={7}|>{7}|\|{7})(?: |$)/;
 
 const tooManyValues = `the file has more than ${fileLimits.values} values, including those that aliases repeat`;
 

@@ -60,7 +60,10 @@ const resourceFields = {
   agent: text('such as ocf:heartbeat:apache or systemd:nginx'),
   parameters: mapOf(Value, 'as in "geo resource describe AGENT"'),
   operations: mapOf(
-    oneOrMore(Operation, 'replaces what the agent recommends; []: none'),
+    oneOrMore(
+      Operation,
+      'changes what the agent recommends; a list of several replaces it; []: none',
+    ),
     'by action, such as stop',
   ),
   meta: mapOf(Type.String(), 'meta attributes, such as kill-at-deadline'),

@@ -1,4 +1,5 @@
 /** Compares the sites with each other. */
+import { isDefaultValue } from '../../cluster/cib/cluster-property.ts';
 import { parseBoolean } from '../../cluster/cib/value.ts';
 import type { Texts, Part } from '../model.ts';
 import {
@@ -63,7 +64,11 @@ export const knownServers = ({ hosts }: SurveyedMember): readonly ServerSurvey[]
 /** Properties, defaults, settings of PostgreSQL, and resources without a ticket. Fence devices and the like always belong to one site. */
 const surroundingParts = (site: SurveyedMember): readonly Part[] => [
   ...allClusterParts(site).filter(
-    ({ ticket, kind }) => ticket === null && ['property', 'defaults', 'resource'].includes(kind),
+    ({ ticket, kind, name, facts: { value = '' } }) =>
+      ticket === null &&
+      (kind === 'property'
+        ? !isDefaultValue(name, value)
+        : ['defaults', 'resource'].includes(kind)),
   ),
   ...knownServers(site).flatMap(({ ticket, settings }) =>
     serverSettingParts(ticket, settings, databaseAt(site, ticket)?.secrets),

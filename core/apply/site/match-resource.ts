@@ -41,9 +41,11 @@ import {
   withKept,
   mapValues,
 } from '../parts.ts';
+import { doubtfulTimes } from './doubtful-times.ts';
 import {
   givenOperations,
-  operationsIn,
+  completedOperations,
+  spelledOperations,
   unusualOperations,
   wantedOperations,
 } from './operations.ts';
@@ -85,31 +87,35 @@ export function matchResource(
       problem('apply-conflict', `resource "${wanted.name}" cannot be changed, because ${conflict}`),
     ]);
   const present = found === undefined ? null : describeResource(root, found, ties[0], scene);
-  const { values, missing } = withKept(wanted.parameters, present?.parameters ?? {});
+  const { parameters = {}, allOperations: had = {} } = present ?? {};
+  const { values, missing } = withKept(wanted.parameters, parameters);
   if (missing.length > 0) return err(missing.map(nothingToKeep));
   const agent = scene.agentNamed(wanted.agent);
+  const operations = completedOperations(root, wanted.operations, agent, had);
   const target: TiedResource = {
     ...wanted,
+    operations,
     agent: agentNameText(agent.name),
     parameters: withoutEmpty(values),
     secrets: [
       ...wanted.parameters.secrets,
       ...wanted.parameters.kept.filter((name) => present?.secrets.includes(name)),
     ],
-    allOperations: operationsIn(wantedOperations(root, wanted, agent)),
+    allOperations: spelledOperations(root, operations, agent),
     isOwn: present?.isOwn ?? true,
   };
   const findings = startFindings();
+  findings.list.push(...doubtfulTimes(wanted, had));
   const next =
     present === null
       ? created(root, target, agent, findings)
       : isSame(present, target)
         ? root
         : updated(root, [present, target], agent, findings);
-  const now = next === root ? found : (findResource(next, wanted.name) ?? undefined);
+  const now = next === root ? (found ?? null) : findResource(next, wanted.name);
   return conclude(
     findings,
-    now === undefined ? next : tied(next, { found: now, ties, wanted }, findings),
+    now === null ? next : tied(next, { found: now, ties, wanted }, findings),
   );
 }
 

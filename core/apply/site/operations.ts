@@ -1,4 +1,4 @@
-/** Brings the operations of a resource into one spelling, so that `60s` equals `1min`. */
+/** Decides which operations a resource of the file gets, and brings them into one spelling, so that `60s` equals `1min`. */
 import type { AgentFacts } from '../../cluster/cib/edit/create-resource.ts';
 import { startFindings, type IdsInUse } from '../../cluster/cib/edit/document.ts';
 import { pairsIn } from '../../cluster/cib/edit/name-values.ts';
@@ -73,3 +73,56 @@ export const unusualOperations = (all: Operations, usual: Operations): Operation
     { ...mapValues(usual, () => []), ...all },
     (options, name) => operationsText(options) !== operationsText(usual[name] ?? []),
   );
+
+const isBasic = ({ OCF_CHECK_LEVEL: level = '0' }: Texts): boolean => level === '0';
+
+/** What the agent recommends. Its deeper monitors need further parameters, and would fail without them. */
+export function usualOperations(root: XmlElement, agent: AgentFacts): Operations {
+  const all = spelledOperations(root, {}, agent);
+  const basic = all['monitor']?.filter(isBasic) ?? [];
+  return { ...all, monitor: basic.length > 0 ? basic : [{ interval: '60s' }] };
+}
+
+export const spelledOperations = (
+  root: XmlElement,
+  operations: Operations,
+  agent: AgentFacts,
+): Operations => operationsIn(wantedOperations(root, { name: 'any', operations }, agent));
+
+/**
+ * Completes the operations of the file. Version 0.6.0 took them literally, and added all monitors of the agent, as pcs does.
+ * A resource that has such operations keeps them, so that an upgrade changes nothing.
+ */
+export function completedOperations(
+  root: XmlElement,
+  written: Operations,
+  agent: AgentFacts,
+  present: Operations,
+): Operations {
+  const [usual, literal] = [usualOperations(root, agent), spelledOperations(root, written, agent)];
+  const isLiteral = (action: string, all: Operations): boolean =>
+    operationsText(literal[action] ?? []) === operationsText(all[action] ?? []);
+  const completed = mapValues(written, (all, action) => {
+    const [only, ...others] = all;
+    return only === undefined || others.length > 0 || isLiteral(action, present)
+      ? all
+      : withUsual(only, usual[action] ?? []);
+  });
+  return isLiteral('monitor', usual) || isLiteral('monitor', present)
+    ? completed
+    : { monitor: usual['monitor'] ?? [], ...completed };
+}
+
+/** Options without a role or an interval apply to the monitor of each role. */
+function withUsual(given: Texts, usual: readonly Texts[]): Texts[] {
+  const { role, interval } = given;
+  if (!isBasic(given) || usual.length === 0) return [given];
+  if (role === undefined && interval === undefined)
+    return usual.map((one) => ({ ...without(one, 'start-delay'), ...given }));
+  const isPromoted = (name = ''): boolean => todaysRole(name) === 'Promoted';
+  const same = usual.find((one) => isPromoted(one['role']) === isPromoted(role)) ?? {};
+  return [{ ...without(same, 'start-delay', 'role'), ...given }];
+}
+
+const without = (options: Texts, ...keys: readonly string[]): Texts =>
+  filterValues(options, (_, key) => !keys.includes(key));

@@ -20,7 +20,7 @@ import {
 import type { FoundCluster, Texts } from '../model.ts';
 import { type TiedResource, databaseId } from '../model.ts';
 import { resourcePart, withoutEmpty, filterValues, partOf } from '../parts.ts';
-import { wantedOperations, operationsIn, unusualOperations } from './operations.ts';
+import { usualOperations, operationsIn, unusualOperations } from './operations.ts';
 import { otherSections, otherConstraints } from './other-parts.ts';
 import {
   pairOf,
@@ -163,10 +163,7 @@ export function describeResource(
     ticket: tie?.ticket ?? '',
     parameters: textsIn(primitive, 'instance_attributes'),
     secrets: secrets?.split(' ') ?? [],
-    operations: unusualOperations(
-      allOperations,
-      operationsIn(wantedOperations(root, { name, operations: {} }, agentNamed(agent))),
-    ),
+    operations: unusualOperations(allOperations, usualOperations(root, agentNamed(agent))),
     clone: isClone ? textsIn(outer, 'meta_attributes') : null,
     lossPolicy:
       tie === undefined || tie.lossPolicy === usualLossPolicy(found) ? null : tie.lossPolicy,

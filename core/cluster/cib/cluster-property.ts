@@ -143,3 +143,10 @@ export function warnOfValues(section: XmlElement, properties: Options, { warn }:
     warn('cib-fence-without-fencing', message);
   }
 }
+
+/** Whether the property has the same effect as if it were not set. */
+export function isDefaultValue(name: string, value: string): boolean {
+  const { type, default: usual = '' } = clusterProperties.get(name) ?? {};
+  const read = type === 'boolean' ? parseBoolean : type === 'time' ? parseCibDurationMs : null;
+  return value === usual || (read !== null && read(value) !== null && read(value) === read(usual));
+}

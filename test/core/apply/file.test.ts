@@ -75,6 +75,14 @@ test.each([
   ['Latin-1', Buffer.from(resource('meta: { p: é }'), 'latin1'), 'apply-syntax', 8, 'UTF-8'],
   ['a no-break space', 'sites:\n  a:\u00a0192.0.2.1\n  b: 192.0.2.2', 'apply-syntax', 2, 'U+00A0'],
   ['a Markdown fence', `\`\`\`yaml\n${MEMBERS}\`\`\``, 'apply-syntax', 1, 'Markdown'],
+  [
+    'a merge conflict',
+    `${MEMBERS}<<<<<<< HEAD\nignore: a\n=======\nignore: b\n>>>>>>> topic\n`,
+    'apply-syntax',
+    3,
+    'merge conflict',
+  ],
+  ['the rest of a conflict', `${MEMBERS}>>>>>>> 1a2b (fix: x)\n`, 'apply-syntax', 3, 'conflict'],
   ['a second document', `${MEMBERS}---\na: b`, 'apply-syntax', 3, 'document'],
   [
     'a missing secret',

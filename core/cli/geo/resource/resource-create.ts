@@ -12,7 +12,7 @@ import { readOperations, readParameters, readResourceWords } from './resource-wo
 import { changeCib } from '../cib/change-cib.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';
 import { tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
-import { ok } from '../../../base/problem.ts';
+import { ok, type Problem, warning } from '../../../base/problem.ts';
 import { cloneAround, findResource, idOf, type Edit } from '../../../cluster/cib/edit/document.ts';
 import {
   addTicketConstraint,
@@ -67,6 +67,7 @@ async function create(
     isDisabled: call.flags.has('--disabled'),
     onlyMonitor: call.flags.has('--no-default-ops'),
   };
+  tellErrors(terminal, deepMonitors(wanted));
   const [ticket, isForced] = [call.flags.get('--ticket'), call.flags.has('--force')];
   return changeCib(call, terminal, (root, isPacemaker) => {
     const created = createResource(root, wanted, isForced);
@@ -80,6 +81,21 @@ async function create(
       ? ok({ root: watched.value.root, warnings: [...warnings, ...tied.value.warnings] })
       : watched;
   });
+}
+
+/** pcs adds these too, and this command creates the same XML. */
+function deepMonitors({ id, agent, operations }: NewResource): readonly Problem[] {
+  const depths = (agent.metadata?.actions ?? []).flatMap(({ name, depth }) =>
+    name === 'monitor' && Number(depth) > 0 ? [depth] : [],
+  );
+  return depths.length === 0 || operations.some(({ name }) => name === 'monitor')
+    ? []
+    : [
+        warning(
+          'edit-consequence',
+          `${id} also gets the agent's monitors of depth ${depths.join(', ')}, which fail if they lack their parameters; for only the basic monitor, create it with: op monitor interval=10s`,
+        ),
+      ];
 }
 
 /** The embedded cluster probes stopped resources by itself. */
