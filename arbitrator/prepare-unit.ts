@@ -17,7 +17,7 @@ import {
 import { basename, dirname, join } from 'node:path';
 import { problem, type Problem, renderProblem } from '../core/base/problem.ts';
 import { readSettings } from '../core/cli/booth/daemon-arguments.ts';
-import { askTool } from '../core/cli/terminal/system-tool.ts';
+import { askTool } from '../core/host/system-tool.ts';
 import { openUpTo } from '../core/client/here/state-dir.ts';
 import { untrustedFiles } from '../core/client/here/untrusted-files.ts';
 import { isProgram } from '../core/daemon/process/program.ts';

@@ -5,7 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { readOwn } from '../../core/cli/geo/cib/cib-source.ts';
+import { readOwn } from '../../core/client/cluster/cib-source.ts';
 import { readCib } from '../../core/cluster/cib/read/read.ts';
 import { momentHere } from '../../core/host/named-time.ts';
 import {

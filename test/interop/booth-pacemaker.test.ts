@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { geoProgram } from '../../core/cli/geo/geo-program.ts';
-import { openPacemaker, writePacemaker } from '../../core/cli/geo/cib/pacemaker-cib.ts';
+import { openPacemaker, writePacemaker } from '../../core/client/cluster/pacemaker-cib.ts';
 import { withTickets } from '../../core/cluster/cib/patch-ticket.ts';
 import { describeWith } from '../support/requirements.ts';
 import { makeTemporaryDirectory, type TemporaryDirectory } from '../support/temporary-directory.ts';

@@ -8,7 +8,7 @@ import {
   providers,
   readMetadata,
   usableStandards,
-} from './agent-catalog.ts';
+} from '../../../client/cluster/agent-catalog.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';

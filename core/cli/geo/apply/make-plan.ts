@@ -16,7 +16,7 @@ import { witnessAddress } from '../../../ring/config/witness-address.ts';
 import type { TuningFacts } from '../../../ring/readiness/tuning.ts';
 import type { HeardReport } from '../../../ring/report/heard-reports.ts';
 import type { Call } from '../../terminal/command.ts';
-import { ownKnowledge } from '../cib/ring-knowledge.ts';
+import { ownKnowledge } from '../../../client/ring-knowledge.ts';
 import { measureDelays, leaseLimitOf } from '../config/measure-ring.ts';
 import { witnessSettingsOf } from './load-file.ts';
 import type { Reach } from './reach-members.ts';

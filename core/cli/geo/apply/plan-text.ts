@@ -3,7 +3,7 @@ import type { WantedRing } from '../../../apply/file/wanted-ring.ts';
 import { listOf } from '../../../apply/file/wanted-site.ts';
 import type { RingPlan, PlannedDifference } from '../../../apply/ring/plan.ts';
 import type { Problem } from '../../../base/problem.ts';
-import { secretsIn, isSecretName } from '../report/without-secrets.ts';
+import { secretsIn, isSecretName } from '../../../host/without-secrets.ts';
 
 /** A path is no secret, even if the name of its parameter says "password". */
 export const looksSecret = (name: string, value: string): boolean =>

@@ -15,14 +15,14 @@ import type { Call } from '../../terminal/command.ts';
 import { hereOf } from '../../terminal/run-program.ts';
 import { peerOfSite } from '../../../client/own-peer.ts';
 import { isAnswering } from '../../../client/member-handle.ts';
-import { ownNodeName } from '../cib/own-node.ts';
+import { ownNodeName } from '../../../client/cluster/own-node.ts';
 import { knownNames } from '../fetch/named-call.ts';
 import { clusterLine } from '../join/invite.ts';
 import { askCaller } from '../join/member-rights.ts';
 import { isRunByCluster } from '../join/start-here.ts';
 import { completeTrust } from './host/complete-trust.ts';
 import { performTask } from './host/perform-task.ts';
-import { sendTask } from './host/send-task.ts';
+import { sendTask } from '../../../operations/apply/send-task.ts';
 
 export interface ReachedMember extends ListedMember, Pick<SurveyedMember, 'access' | 'isNew'> {
   /** null: it is not `trusted`. */

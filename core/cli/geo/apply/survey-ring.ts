@@ -13,7 +13,7 @@ import { isWitness } from '../../../ring/config/witness-address.ts';
 import type { TicketDocument } from '../../../ring/report/ring-documents.ts';
 import { distinctNames } from '../../../ring/view/member-names.ts';
 import type { Call } from '../../terminal/command.ts';
-import { reportsAt } from '../cib/ring-knowledge.ts';
+import { reportsAt } from '../../../client/ring-knowledge.ts';
 import {
   reachMembers,
   notJoined,

@@ -29,7 +29,7 @@ const impediments: ReadonlySet<Trouble> = new Set([
 
 /** Exit code 0: the daemon works; 5: something hinders it; 1: it fails; 7: it is not running. */
 export async function boothHealth(call: Call, terminal: Terminal): Promise<ExitCode> {
-  const { readinessOf } = await import('../fetch/ring-from-http.ts');
+  const { readinessOf } = await import('../../../client/ring-knowledge.ts');
   // Pacemaker probes every node, so a passive one must not answer for the daemon of its site.
   const peer = call.flags.has('--node') ? await selectedPeer(call) : ownPeer(call.here);
   const ready = await readinessOf(peer);

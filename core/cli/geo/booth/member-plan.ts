@@ -27,7 +27,7 @@ import type { Call } from '../../terminal/command.ts';
 import { peerOfSite } from '../../../client/own-peer.ts';
 import { showDiff, tell, type Terminal } from '../../terminal/terminal.ts';
 import { configDiff } from '../config/edit-config.ts';
-import { ownKnowledge } from '../cib/ring-knowledge.ts';
+import { ownKnowledge } from '../../../client/ring-knowledge.ts';
 import { heldIn } from '../ticket/move.ts';
 import { lostQuorums } from '../fetch/predict-ring.ts';
 

@@ -13,7 +13,7 @@ import { isWitnessAddress } from '../../../ring/config/witness-address.ts';
 import type { Call } from '../../terminal/command.ts';
 import { peerOfSite } from '../../../client/own-peer.ts';
 import { tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
-import { otherNodes } from '../cib/cluster-nodes.ts';
+import { otherNodes } from '../../../client/cluster/cluster-nodes.ts';
 
 export interface SentSettings {
   readonly address: string;

@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import { ok, type Result, type Problem } from '../../../base/problem.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { clusterOf } from '../../../client/here/member-and-key.ts';
-import { readOwn, type CibSource } from './cib-source.ts';
-import { openPacemaker } from './pacemaker-cib.ts';
+import { readOwn, type CibSource } from '../../../client/cluster/cib-source.ts';
+import { openPacemaker } from '../../../client/cluster/pacemaker-cib.ts';
 import { statePath } from '../../../host/state-files.ts';
 
 /** Works without a valid booth.conf; null: this host has no CIB. */

@@ -4,8 +4,8 @@ import { idOf, type FoundResource } from '../../../cluster/cib/edit/document.ts'
 import { pairsOf } from '../../../cluster/cib/edit/name-values.ts';
 import { childrenNamed, type XmlElement } from '../../../cluster/xml/element.ts';
 import { nodesOfResource } from './resource-nodes.ts';
-import { ownNodeName } from './own-node.ts';
-import { openPacemaker } from './pacemaker-cib.ts';
+import { ownNodeName } from '../../../client/cluster/own-node.ts';
+import { openPacemaker } from '../../../client/cluster/pacemaker-cib.ts';
 import { boothResourceIn } from '../../../client/here/booth-group.ts';
 
 export interface DaemonStep {

@@ -8,7 +8,7 @@ import { ticketEffects } from '../../../cluster/scheduler/explain/ticket-effects
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { momentHere } from '../../../host/named-time.ts';
 import type { Call } from '../../terminal/command.ts';
-import { ownReports } from './ring-knowledge.ts';
+import { ownReports } from '../../../client/ring-knowledge.ts';
 
 export async function predictChange(
   { here, words }: Call,

@@ -2,7 +2,8 @@
 import type { Problem } from '../../../base/problem.ts';
 import { withPromotableClones } from '../../../cluster/cib/read/old-versions.ts';
 import type { Call } from '../../terminal/command.ts';
-import { openSource, type CibSource } from './cib-source.ts';
+import { type CibSource } from '../../../client/cluster/cib-source.ts';
+import { openSource } from './selected-cib.ts';
 import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 

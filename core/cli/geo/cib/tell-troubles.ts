@@ -5,7 +5,7 @@ import { idOf } from '../../../cluster/cib/edit/document.ts';
 import { readCib } from '../../../cluster/cib/read/read.ts';
 import { troublesIn, type Trouble } from '../../../cluster/scheduler/explain/troubles.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
-import { readAgain, type CibSource } from './cib-source.ts';
+import { readAgain, type CibSource } from '../../../client/cluster/cib-source.ts';
 import { tellErrors, tell, type Terminal } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { momentHere } from '../../../host/named-time.ts';

@@ -24,7 +24,8 @@ import {
 import { readPairs } from '../../terminal/options.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { changeCib } from '../cib/change-cib.ts';
-import { openSource, readSource, type CibSource } from '../cib/cib-source.ts';
+import { readSource, type CibSource } from '../../../client/cluster/cib-source.ts';
+import { openSource } from '../cib/selected-cib.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { constraintsJson } from '../constraint/constraint-json.ts';
 import { constraintKinds, constraintLines } from '../constraint/constraint-lines.ts';

@@ -15,7 +15,7 @@ import { setUtilization } from '../../../cluster/cib/edit/utilization.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { readPairs } from '../../terminal/options.ts';
 import { changeCib } from '../cib/change-cib.ts';
-import type { CibSource } from '../cib/cib-source.ts';
+import type { CibSource } from '../../../client/cluster/cib-source.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';
 import { exportResources } from './export-resources.ts';
 import { fencingLines } from '../stonith/fencing-lines.ts';

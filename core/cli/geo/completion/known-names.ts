@@ -13,11 +13,11 @@ import {
   installedAgents,
   providers,
   usableStandards,
-} from '../agent/agent-catalog.ts';
+} from '../../../client/cluster/agent-catalog.ts';
 import type { Here } from '../../../client/here/here.ts';
 import type { Call, Program } from '../../terminal/command.ts';
 import { optionsAt, withValues } from './known-options.ts';
-import { readSource } from '../cib/cib-source.ts';
+import { readSource } from '../../../client/cluster/cib-source.ts';
 import { ringsIn } from '../../../client/here/ring-tickets.ts';
 import type { NamesOf } from './complete-line.ts';
 
@@ -48,7 +48,7 @@ async function cibOf({ flags, here }: Pick<Call, 'flags' | 'here'>): Promise<Xml
 async function ownSource({ cluster }: Here): Promise<ReturnType<typeof readSource> | null> {
   if (!cluster.ok) return null;
   if (cluster.value.kind === 'embedded') return readSource(cluster.value.cibPath, false);
-  const { openPacemaker } = await import('../cib/pacemaker-cib.ts');
+  const { openPacemaker } = await import('../../../client/cluster/pacemaker-cib.ts');
   return openPacemaker();
 }
 

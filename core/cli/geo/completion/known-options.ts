@@ -4,7 +4,7 @@ import { cloneMeta, resourceMeta } from '../../../cluster/cib/misspelled-meta.ts
 import { attributesOf, type Words } from '../../../cluster/cib/schema/facts.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { isTicketKey, keywordNames, keywords } from '../../../ring/config/keywords-and-defaults.ts';
-import { findAgent, readMetadata } from '../agent/agent-catalog.ts';
+import { findAgent, readMetadata } from '../../../client/cluster/agent-catalog.ts';
 
 /** A shell waits no longer for the parameters of an agent. */
 const METADATA_TIMEOUT_MS = 2000;

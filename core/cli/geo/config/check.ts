@@ -91,7 +91,7 @@ export const startObstacles = async (here: Here): Promise<readonly Problem[]> =>
 /** null: no daemon runs on this host. */
 async function askDaemon(here: Here): Promise<Readiness | null> {
   if (!existsSync(localSocketIn(here.stateDir))) return null;
-  const { readinessOf } = await import('../fetch/ring-from-http.ts');
+  const { readinessOf } = await import('../../../client/ring-knowledge.ts');
   const ready = await readinessOf(ownPeer(here));
   return ready.ok ? ready.value : null;
 }

@@ -37,7 +37,7 @@ import {
   tellReload,
 } from '../../terminal/terminal.ts';
 import { predictReload } from '../fetch/predict-ring.ts';
-import { otherNodes } from '../cib/cluster-nodes.ts';
+import { otherNodes } from '../../../client/cluster/cluster-nodes.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import type { ApiFailure, RemotePeer } from '../../../client/ask-api.ts';
 import { fetchKey, fetchRing, sendRing, type SentRing } from '../../../client/fetch-ring.ts';

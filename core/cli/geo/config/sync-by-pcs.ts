@@ -2,7 +2,7 @@
 import { remotePeer } from '../../../client/find-peer.ts';
 import { configNameOf } from '../../../ring/config/config-name.ts';
 import type { Call } from '../../terminal/command.ts';
-import { askTool } from '../../terminal/system-tool.ts';
+import { askTool } from '../../../host/system-tool.ts';
 import { tell, type Terminal } from '../../terminal/terminal.ts';
 
 const SYNC_MS = 120_000;

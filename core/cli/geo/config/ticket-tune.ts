@@ -27,7 +27,7 @@ import { freeAfterMs } from '../../../ring/view/watchdog-fit.ts';
 import { USUAL_TIMEOUT_MS } from '../../../ring/witness/pace.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { ringWords, printJson, type Terminal, tellErrors, tell } from '../../terminal/terminal.ts';
-import { ownKnowledge } from '../cib/ring-knowledge.ts';
+import { ownKnowledge } from '../../../client/ring-knowledge.ts';
 import { activateFile } from './activate-file.ts';
 import { ringReadiness } from '../fetch/ring-from-http.ts';
 import { measureRing, runsBooth } from './measure-ring.ts';

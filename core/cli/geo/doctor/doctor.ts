@@ -6,7 +6,7 @@ import { clusterOf, readKey, whoAmI } from '../../../client/here/member-and-key.
 import { exposures } from '../../../ring/view/exposure.ts';
 import { folded } from '../../terminal/wrap-lines.ts';
 import { printable, printJson, type Terminal } from '../../terminal/terminal.ts';
-import { ownKnowledge } from '../cib/ring-knowledge.ts';
+import { ownKnowledge } from '../../../client/ring-knowledge.ts';
 import { clockCorrectionCheck } from './clock-correction.ts';
 import { findCluster } from '../fetch/cluster-state.ts';
 import { bad, good, ofProblem, type Diagnosis, reportedCheck } from './diagnosis.ts';

@@ -15,7 +15,7 @@ import { formatSpan } from '../../../ring/config/duration.ts';
 
 export async function pacemakerChecks(here: Here): Promise<readonly Diagnosis[]> {
   if (!here.cluster.ok || here.cluster.value.kind !== 'pacemaker') return [];
-  const { openPacemaker } = await import('../cib/pacemaker-cib.ts');
+  const { openPacemaker } = await import('../../../client/cluster/pacemaker-cib.ts');
   const source = openPacemaker();
   if (!source.ok) return [];
   const { root } = source.value;

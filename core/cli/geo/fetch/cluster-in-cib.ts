@@ -99,7 +99,7 @@ const pacemakerDaemons: readonly string[] = [
 
 /** Reads the state of the Pacemaker cluster to which this host belongs. */
 export async function readPacemakerState(): Promise<Result<ClusterState, Problem>> {
-  const { openPacemaker } = await import('../cib/pacemaker-cib.ts');
+  const { openPacemaker } = await import('../../../client/cluster/pacemaker-cib.ts');
   const source = openPacemaker();
   if (!source.ok) return err(source.error[0] ?? problem('cluster-unreadable', 'no cib'));
   const { root, path } = source.value;

@@ -3,7 +3,7 @@ import { warning, type Problem } from '../../../base/problem.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { ticketsAfter, type TicketAfter } from '../../../ring/readiness/votes-after.ts';
 import { ticketIn } from '../../../ring/report/member-report.ts';
-import { ownKnowledge, ownReports } from '../cib/ring-knowledge.ts';
+import { ownKnowledge, ownReports } from '../../../client/ring-knowledge.ts';
 
 export const lostQuorums = (tickets: readonly TicketAfter[]): readonly Problem[] =>
   tickets.flatMap(({ outcome, message }) =>

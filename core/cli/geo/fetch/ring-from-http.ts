@@ -1,29 +1,19 @@
 /** Asks a daemon over HTTP how the ring is: the one of this host, or the one named by `--node`. */
-import { Readiness } from '../../../ring/view/explanation.ts';
+import type { Readiness } from '../../../ring/view/explanation.ts';
 import type { RingDocument, TicketDocument } from '../../../ring/report/ring-documents.ts';
 import { type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { localTimeText } from '../../../host/local-time.ts';
-import { askApi, type ApiPeer } from '../../../client/ask-api.ts';
+import { readinessOf } from '../../../client/ring-knowledge.ts';
 import { askRing } from '../../../client/ask-ring.ts';
 import type { ShownRing } from './shown-status.ts';
 import type { Call } from '../../terminal/command.ts';
 import { selectedPeer } from '../../terminal/selected-peer.ts';
-import { REQUEST_MS } from '../../../client/dial.ts';
 
 /** Which members can vote, and which problems the ring has. */
 export async function ringReadiness(
   call: Pick<Call, 'flags' | 'here'>,
 ): Promise<Result<Readiness, readonly Problem[]>> {
   return readinessOf(await selectedPeer(call));
-}
-
-export async function readinessOf(
-  peer: Result<ApiPeer, Problem>,
-): Promise<Result<Readiness, readonly Problem[]>> {
-  if (!peer.ok) return err([peer.error]);
-  const question = { method: 'GET', path: '/readiness', timeoutMs: REQUEST_MS } as const;
-  const answer = await askApi(peer.value, { ...question, answer: Readiness });
-  return answer.ok ? ok(answer.value) : err(answer.error.problems);
 }
 
 /** Resolves with the ring in the form that `geo status` shows, with local times. */

@@ -10,7 +10,7 @@ import {
   postmasterOf,
 } from '../../../host/postgres/server.ts';
 import { shutDown } from '../../../host/postgres/shut-down.ts';
-import { askTool } from '../../terminal/system-tool.ts';
+import { askTool } from '../../../host/system-tool.ts';
 import type { FoundServer } from './find-server.ts';
 
 /** The checkpoint of a shutdown, or a crash recovery, takes long on a large server. */

@@ -5,7 +5,12 @@ import {
   type XmlElement,
   type XmlNode,
 } from '../../../cluster/xml/element.ts';
-import { isSecretName, REMOVED, secretsIn, type RemoveSecrets } from './without-secrets.ts';
+import {
+  isSecretName,
+  REMOVED,
+  secretsIn,
+  type RemoveSecrets,
+} from '../../../host/without-secrets.ts';
 
 /** These hashes cover all parameters of a resource, so they would allow guessing its password offline. */
 const isDigest = (name: string): boolean => /^op-(?:\w+-)?digest$|^#digests-/.test(name);

@@ -4,7 +4,7 @@ import { err, ok, type Result } from '../../../base/problem.ts';
 import { PACEMAKER_CIB } from '../../../client/here/pacemaker-node.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { readXml } from '../../../cluster/xml/read.ts';
-import { askTool } from '../../terminal/system-tool.ts';
+import { askTool } from '../../../host/system-tool.ts';
 import { notCollected, partOf, type BundlePart } from './bundle-part.ts';
 import { openFolder, readWhole } from './owned-folder.ts';
 

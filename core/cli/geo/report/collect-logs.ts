@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { err, ok, type Result } from '../../../base/problem.ts';
 import { errnoText } from '../../../host/errno.ts';
-import { askTool } from '../../terminal/system-tool.ts';
+import { askTool } from '../../../host/system-tool.ts';
 import { collected, notCollected, type BundlePart } from './bundle-part.ts';
 import {
   readEnd,

@@ -8,7 +8,7 @@ import { readXml } from '../../../cluster/xml/read.ts';
 import { stateFileOf, stateName } from '../../../host/state-files.ts';
 import { secretsOfCib } from './cib-secrets.ts';
 import { readWhole, type OwnedFolder } from './owned-folder.ts';
-import { isSecretName, secretsIn } from './without-secrets.ts';
+import { isSecretName, secretsIn } from '../../../host/without-secrets.ts';
 
 /** `keyFiles` are the files that consist of one secret. Files with unsafe permissions are read too. */
 export function secretsOfConfiguration(

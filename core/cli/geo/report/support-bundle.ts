@@ -21,7 +21,7 @@ import { collectPostgres } from './collect-postgres.ts';
 import { collectState } from './collect-state.ts';
 import { openFolder } from './owned-folder.ts';
 import { secretsOfConfiguration, secretsOfState } from './stored-secrets.ts';
-import { secretRemover, type RemoveSecrets } from './without-secrets.ts';
+import { secretRemover, type RemoveSecrets } from '../../../host/without-secrets.ts';
 
 export interface Bundle {
   readonly files: readonly TarFile[];

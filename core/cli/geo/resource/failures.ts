@@ -11,12 +11,12 @@ import { askCib } from '../../../client/here/cib-requests.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { changeCib } from '../cib/change-cib.ts';
-import { openSource } from '../cib/cib-source.ts';
+import { openSource } from '../cib/selected-cib.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { indented, textOfLines } from '../text/indented.ts';
-import { changeAnswer } from '../cib/write-cib.ts';
+import { changeAnswer } from '../../../client/cluster/write-cib.ts';
 import { showCib } from '../cib/show-cib.ts';
-import { askTool } from '../../terminal/system-tool.ts';
+import { askTool } from '../../../host/system-tool.ts';
 import { tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 
 /** Forgets failures of the named resources, or of all, and makes the cluster check these resources again. */

@@ -18,7 +18,7 @@ import type { Call } from '../../terminal/command.ts';
 import { changeCib } from '../cib/change-cib.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { untilSignalled } from '../../terminal/interruption.ts';
-import { openPacemaker } from '../cib/pacemaker-cib.ts';
+import { openPacemaker } from '../../../client/cluster/pacemaker-cib.ts';
 import { tell, type Terminal, tellErrors, withoutChanges } from '../../terminal/terminal.ts';
 import { nodesOfResource } from '../cib/resource-nodes.ts';
 import { waiting } from './resource-restart.ts';

@@ -5,7 +5,7 @@ import { addOperation } from '../../../cluster/cib/edit/operation.ts';
 import { agentOf, updateResource } from '../../../cluster/cib/edit/update-resource.ts';
 import { readCib } from '../../../cluster/cib/read/read.ts';
 import { missingStopMonitors } from '../../../cluster/scheduler/ticket-loss/stop-monitors.ts';
-import { agentFacts, findAgent } from '../agent/agent-catalog.ts';
+import { agentFacts, findAgent } from '../../../client/cluster/agent-catalog.ts';
 import { readPairs, splitAt, wordsBehind } from '../../terminal/options.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { readOperations, readParameters, readResourceWords } from './resource-words.ts';

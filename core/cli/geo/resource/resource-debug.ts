@@ -7,7 +7,7 @@ import type { Primitive } from '../../../cluster/cib/model.ts';
 import { primitivesOf } from '../../../cluster/cib/query.ts';
 import { readCib } from '../../../cluster/cib/read/read.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
-import { openSource } from '../cib/cib-source.ts';
+import { openSource } from '../cib/selected-cib.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';
 import { shellWord } from '../cib/command-lines.ts';
 import { type Terminal, tellErrors } from '../../terminal/terminal.ts';

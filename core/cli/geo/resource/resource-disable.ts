@@ -9,7 +9,7 @@ import { sideEffects } from '../../../cluster/scheduler/explain/side-effects.ts'
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { changeCib } from '../cib/change-cib.ts';
-import { openSource } from '../cib/cib-source.ts';
+import { openSource } from '../cib/selected-cib.ts';
 import { printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { renderSimulation } from '../text/simulation-text.ts';

@@ -3,7 +3,7 @@ import { cloneResource, primitivesOf, uncloneResource } from '../../../cluster/c
 import { idOf } from '../../../cluster/cib/edit/document.ts';
 import { addToGroup, leaveGroup } from '../../../cluster/cib/edit/group.ts';
 import { agentOf } from '../../../cluster/cib/edit/update-resource.ts';
-import { agentFacts } from '../agent/agent-catalog.ts';
+import { agentFacts } from '../../../client/cluster/agent-catalog.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { readBeside, readCloneWords } from './resource-words.ts';
 import { changeCib } from '../cib/change-cib.ts';

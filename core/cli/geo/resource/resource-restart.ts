@@ -8,7 +8,7 @@ import { setMeta, unknownResource } from '../../../cluster/cib/edit/meta.ts';
 import { valueIn } from '../../../cluster/cib/edit/name-values.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { changeCib } from '../cib/change-cib.ts';
-import { openSource } from '../cib/cib-source.ts';
+import { openSource } from '../cib/selected-cib.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { untilSignalled } from '../../terminal/interruption.ts';
 import { type Terminal, tellErrors, withoutChanges } from '../../terminal/terminal.ts';

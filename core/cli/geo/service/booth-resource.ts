@@ -16,12 +16,13 @@ import { allLocalAddresses } from '../../../host/local-address.ts';
 import { askCib } from '../../../client/here/cib-requests.ts';
 import type { RingMember } from '../../../ring/config/model.ts';
 import { readConfigBytes, readConfigFile } from '../../../client/here/config-file.ts';
-import { agentFacts, isInstalled } from '../agent/agent-catalog.ts';
+import { agentFacts, isInstalled } from '../../../client/cluster/agent-catalog.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { type BoothPlace, boothPlace } from '../../terminal/booth-place.ts';
-import { changeCib, type Change } from '../cib/change-cib.ts';
+import { changeCib } from '../cib/change-cib.ts';
+import { type Change } from '../../../client/cluster/edit-cib.ts';
 import { runJob } from './control-service.ts';
-import { openSource } from '../cib/cib-source.ts';
+import { openSource } from '../cib/selected-cib.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { tell, type Terminal, tellErrors, withoutChanges } from '../../terminal/terminal.ts';
 

@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { errnoCode, errnoText } from '../../../host/errno.ts';
-import { askTool } from '../../terminal/system-tool.ts';
+import { askTool } from '../../../host/system-tool.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { secondsText } from '../../../base/span.ts';
 import { findDaemonAt } from '../../../host/socket-holder.ts';

@@ -21,7 +21,7 @@ import { readRule } from '../rule/rule-words.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { parseBoolean } from '../../../cluster/cib/value.ts';
 import { changeCib } from '../cib/change-cib.ts';
-import { ownNodeName } from '../cib/own-node.ts';
+import { ownNodeName } from '../../../client/cluster/own-node.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { runningHere } from '../fetch/stopping-text.ts';
 import { tell, type Terminal } from '../../terminal/terminal.ts';

@@ -15,7 +15,7 @@ import type { RingConfig, TicketConfig } from '../../../ring/config/model.ts';
 import { printConfig } from '../../../ring/config/print.ts';
 import { slowStopsWarning } from '../../../ring/report/slow-stops.ts';
 import type { Call } from '../../terminal/command.ts';
-import { askTool } from '../../terminal/system-tool.ts';
+import { askTool } from '../../../host/system-tool.ts';
 import {
   printAnswerText,
   printJson,

@@ -24,7 +24,7 @@ import { simulate } from '../../../cluster/scheduler/result/simulation.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { printJson, tellProblems, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { readSavedCib, type SavedCib } from '../cib/read-cib.ts';
+import { readSavedCib, type SavedCib } from '../../../client/cluster/read-cib.ts';
 import { renderSimulation } from '../text/simulation-text.ts';
 import type { Call } from '../../terminal/command.ts';
 import { valuesOf } from '../../terminal/options.ts';
@@ -83,7 +83,7 @@ async function readOwnCib({ cluster }: Here): Promise<Result<SavedCib, Problem>>
     return err(problem('cib-unknown', message));
   }
   if (cluster.value.kind === 'embedded') return readCibFile(cluster.value.cibPath);
-  const { openPacemaker } = await import('../cib/pacemaker-cib.ts');
+  const { openPacemaker } = await import('../../../client/cluster/pacemaker-cib.ts');
   const source = openPacemaker();
   if (source.ok) return source;
   return err(source.error[0] ?? problem('cib-unreadable', 'there is no CIB'));

@@ -1,7 +1,7 @@
 /** Runs `geo status -f FILE`, which shows the state of a cluster from a CIB in a file, without asking a daemon. */
 import { readCib } from '../../../cluster/cib/read/read.ts';
 import { printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';
-import { readSource } from '../cib/cib-source.ts';
+import { readSource } from '../../../client/cluster/cib-source.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { indented, textOfLines } from '../text/indented.ts';
 import { resourceStates, stateLines } from '../resource/resource-status.ts';

@@ -208,7 +208,7 @@ async function showDetails({ ring, cluster }: ShownStatus, terminal: Terminal): 
 /** null: the CIB became unreadable after the table was printed. */
 async function detailsIn({ path, kind }: ClusterState): Promise<ClusterDetails | null> {
   const { clusterDetails } = await import('./cluster-details.ts');
-  const { readAgain } = await import('../cib/cib-source.ts');
+  const { readAgain } = await import('../../../client/cluster/cib-source.ts');
   const source = await readAgain({ path, isFile: false, isPacemaker: kind === 'pacemaker' });
   return source.ok ? clusterDetails(source.value.root) : null;
 }

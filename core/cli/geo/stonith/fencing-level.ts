@@ -13,7 +13,7 @@ import {
 import { splitAt, wordsBehind } from '../../terminal/options.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { changeCib } from '../cib/change-cib.ts';
-import { openSource } from '../cib/cib-source.ts';
+import { openSource } from '../cib/selected-cib.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { textOfLines } from '../text/indented.ts';
 import { fencingLines } from './fencing-lines.ts';

@@ -8,7 +8,7 @@ import { membersSeen } from '../../../ring/readiness/reachability.ts';
 import { ticketIn } from '../../../ring/report/member-report.ts';
 import { Explanation } from '../../../ring/view/explanation.ts';
 import { peerOfSite } from '../../../client/own-peer.ts';
-import { ownKnowledge } from '../cib/ring-knowledge.ts';
+import { ownKnowledge } from '../../../client/ring-knowledge.ts';
 
 /** Time for the news of the change to reach the daemon of this host. */
 const PATIENCE_MS = 2000;

@@ -18,7 +18,7 @@ import { printable, printJson, tell, type Terminal, tellErrors } from '../../ter
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { askApi, type ApiPeer } from '../../../client/ask-api.ts';
 import { askRing } from '../../../client/ask-ring.ts';
-import { reportsAt } from '../cib/ring-knowledge.ts';
+import { reportsAt } from '../../../client/ring-knowledge.ts';
 import { ringReadiness } from '../fetch/ring-from-http.ts';
 import { planLines } from './move-lines.ts';
 import { addressOfSite, ticketAndSite } from './ticket-and-site.ts';

@@ -10,13 +10,14 @@ import { askCib, TICKET_BUSY, type TicketAction } from '../../../client/here/cib
 import { MOVE_MARK, operatorStandby } from '../../../ring/member/geo-attributes.ts';
 import { attribute, type XmlElement } from '../../../cluster/xml/element.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
-import { openSource, readSource, type CibSource } from '../cib/cib-source.ts';
+import { readSource, type CibSource } from '../../../client/cluster/cib-source.ts';
+import { openSource } from '../cib/selected-cib.ts';
 import { whileWaiting } from '../../terminal/progress.ts';
 import { printJson, tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { lockFolderOf } from '../../../host/lock-file.ts';
-import { askTool } from '../../terminal/system-tool.ts';
-import { changeAnswer, writeCibFile } from '../cib/write-cib.ts';
+import { askTool } from '../../../host/system-tool.ts';
+import { changeAnswer, writeCibFile } from '../../../client/cluster/write-cib.ts';
 import type { ShownResource } from '../../../cluster/scheduler/shown-resources.ts';
 import { runningHere } from '../fetch/stopping-text.ts';
 import { instanceOf } from '../service/booth-resource.ts';

@@ -28,7 +28,7 @@ import { finishChange } from '../booth/booth-member.ts';
 import { planChange, showPlan, type Plan } from '../booth/member-plan.ts';
 import { sendSettings } from '../booth/witness-settings.ts';
 import { withAddresses } from '../fetch/named-call.ts';
-import { ownKnowledge, reportsAt } from '../cib/ring-knowledge.ts';
+import { ownKnowledge, reportsAt } from '../../../client/ring-knowledge.ts';
 import {
   checkStore,
   createObject,

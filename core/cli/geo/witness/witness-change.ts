@@ -14,7 +14,7 @@ import { peerOfSite } from '../../../client/own-peer.ts';
 import { printJson, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { changeMembersBy } from '../booth/booth-member.ts';
 import { forgetFormerWitnesses, ownSettings, sendSettings } from '../booth/witness-settings.ts';
-import { reportsAt } from '../cib/ring-knowledge.ts';
+import { reportsAt } from '../../../client/ring-knowledge.ts';
 import { givenSettings, type GivenSettings } from './given-settings.ts';
 
 export async function removeWitness(call: Call, terminal: Terminal): Promise<ExitCode> {

@@ -10,8 +10,8 @@ import { operationFor } from '../../../../cluster/transition/operation-for.ts';
 import { OCF } from '../../../../cluster/transition/operation.ts';
 import { agentSearchPath } from '../../../../host/agent-folders.ts';
 import { runBounded } from '../../../../host/bounded-program.ts';
-import { ocfRoot, ocfProgramOf, shippedFolder } from '../../agent/agent-catalog.ts';
-import { ownNodeName } from '../../cib/own-node.ts';
+import { ocfRoot, ocfProgramOf, shippedFolder } from '../../../../client/cluster/agent-catalog.ts';
+import { ownNodeName } from '../../../../client/cluster/own-node.ts';
 
 export interface AgentQuestion {
   readonly cib: Cib;

@@ -20,11 +20,11 @@ import { hostsAmong } from '../../../../ring/config/witness-address.ts';
 import type { Call } from '../../../terminal/command.ts';
 import { peerOrHostService } from '../../../../client/own-peer.ts';
 import { isAnswering } from '../../../../client/member-handle.ts';
-import { otherNodes } from '../../cib/cluster-nodes.ts';
+import { otherNodes } from '../../../../client/cluster/cluster-nodes.ts';
 import { askCaller, rightsAtMembers } from '../../join/member-rights.ts';
 import { isRunByCluster } from '../../join/start-here.ts';
-import { nodePeer } from './node-peer.ts';
-import { sendTask } from './send-task.ts';
+import { nodePeer } from '../../../../operations/apply/node-peer.ts';
+import { sendTask } from '../../../../operations/apply/send-task.ts';
 
 export async function completeTrust(call: Call): Promise<void> {
   const ring = await call.here.ring();
@@ -69,7 +69,9 @@ async function takeFromNodes(call: Call, lacking: Set<RingMember>): Promise<void
   const [nodes, active] = [await otherNodes(call.here), await call.here.activeNode()];
   for (const node of nodes.ok ? nodes.value : []) {
     const peer =
-      active?.ok === true && active.value.node === node ? active : await nodePeer(call, node);
+      active?.ok === true && active.value.node === node
+        ? active
+        : await nodePeer(call.here, node, call.flags.get('--known-hosts'));
     for (const [{ address }, host] of await workingTrust(peer, lacking))
       await remember(call, address.text, host);
   }

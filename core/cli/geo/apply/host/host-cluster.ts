@@ -20,9 +20,10 @@ import type { XmlElement } from '../../../../cluster/xml/element.ts';
 import { momentHere } from '../../../../host/named-time.ts';
 import type { Call } from '../../../terminal/command.ts';
 import { quietly } from '../../../terminal/run-quietly.ts';
-import { findAgent, agentFacts } from '../../agent/agent-catalog.ts';
+import { findAgent, agentFacts } from '../../../../client/cluster/agent-catalog.ts';
 import { changeCib } from '../../cib/change-cib.ts';
-import { openSource, type CibSource } from '../../cib/cib-source.ts';
+import { type CibSource } from '../../../../client/cluster/cib-source.ts';
+import { openSource } from '../../cib/selected-cib.ts';
 import { enabledUnits, runningOutside } from './outside-services.ts';
 import { validateResources } from './validate-resources.ts';
 

@@ -12,14 +12,14 @@ import { configNameOf } from '../../../../ring/config/config-name.ts';
 import type { Call } from '../../../terminal/command.ts';
 import { quietly, runQuietly } from '../../../terminal/run-quietly.ts';
 import type { Terminal } from '../../../terminal/terminal.ts';
-import { ownNodeName } from '../../cib/own-node.ts';
+import { ownNodeName } from '../../../../client/cluster/own-node.ts';
 import { ASK_MS, nodeSender } from '../../config/pull-and-sync.ts';
 import { rightsAtMembers } from '../../join/member-rights.ts';
 import { completeTrust } from './complete-trust.ts';
 import { changeCluster } from './host-cluster.ts';
 import { changeSettings } from './host-settings.ts';
-import { nodePeer } from './node-peer.ts';
-import { sendTask, otherRelease } from './send-task.ts';
+import { nodePeer } from '../../../../operations/apply/node-peer.ts';
+import { sendTask, otherRelease } from '../../../../operations/apply/send-task.ts';
 import { surveyHost } from './survey-host.ts';
 
 /** The daemon gives the task on standard input. */
@@ -37,7 +37,7 @@ export async function answerTask(call: Call, terminal: Terminal): Promise<ExitCo
 
 export async function performTask(call: Call, { node, task }: AddressedTask): Promise<TaskOutcome> {
   if (node !== null && node !== ownNodeName()) {
-    const peer = await nodePeer(call, node);
+    const peer = await nodePeer(call.here, node, call.flags.get('--known-hosts'));
     return peer.ok ? sendTask(peer.value, { node, task }) : { problems: [peer.error] };
   }
   if (task.kind === 'survey') return surveyHost(call, task.wanted, node === null);

@@ -9,7 +9,7 @@ import { parseBoolean } from '../../../../cluster/cib/value.ts';
 import { basesIn, WITHOUT_FILES } from '../../../../cluster/scheduler/ticket-loss/stop-monitors.ts';
 import { OCF } from '../../../../cluster/transition/operation.ts';
 import { momentHere } from '../../../../host/named-time.ts';
-import { ownNodeName } from '../../cib/own-node.ts';
+import { ownNodeName } from '../../../../client/cluster/own-node.ts';
 import { membersByName, askAgent } from './ask-agent.ts';
 
 export async function validateResources(

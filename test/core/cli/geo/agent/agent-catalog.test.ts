@@ -8,7 +8,7 @@ import {
   installedAgents,
   providers,
   readMetadata,
-} from '../../../../../core/cli/geo/agent/agent-catalog.ts';
+} from '../../../../../core/client/cluster/agent-catalog.ts';
 import {
   makeTemporaryDirectory,
   type TemporaryDirectory,

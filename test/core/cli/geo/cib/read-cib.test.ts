@@ -1,6 +1,6 @@
 // What somebody gives for a CIB by mistake is called by its name.
 import { expect, test } from 'vitest';
-import { readCibText } from '../../../../../core/cli/geo/cib/read-cib.ts';
+import { readCibText } from '../../../../../core/client/cluster/read-cib.ts';
 
 test.each([
   ['# Notes\n', 'xml-text-outside-root', 'found other text'],

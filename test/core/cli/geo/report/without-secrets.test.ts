@@ -1,6 +1,6 @@
 /** What is taken out of a text before somebody else sees it. */
 import { expect, test } from 'vitest';
-import { secretRemover } from '../../../../../core/cli/geo/report/without-secrets.ts';
+import { secretRemover } from '../../../../../core/host/without-secrets.ts';
 import { secretsOfCib } from '../../../../../core/cli/geo/report/cib-secrets.ts';
 import { xml } from '../../../cluster/cib/cib-text.ts';
 

@@ -1,6 +1,6 @@
 /** Finds the name of this host in its Pacemaker cluster. */
 import { hostname } from 'node:os';
-import { askTool } from '../../terminal/system-tool.ts';
+import { askTool } from '../../host/system-tool.ts';
 
 const TOOL_MS = 10_000;
 

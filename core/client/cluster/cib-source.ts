@@ -1,16 +1,15 @@
-/** Opens the CIB that a command works on: a file (`-f`), or the CIB of the cluster of this host. */
+/** Opens a CIB in a file, or the CIB of the cluster of this host. */
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { hostname } from 'node:os';
-import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
-import { schemaWarnings } from '../../../cluster/cib/check.ts';
-import { withPlaces } from '../../../cluster/cib/problem-place.ts';
-import { CIB_SCHEMA, emptyCib, SITE_NODE_ID } from '../../../cluster/cib/empty.ts';
-import { element, type XmlElement, withoutFormatting } from '../../../cluster/xml/element.ts';
-import type { Call } from '../../terminal/command.ts';
-import { readRunningCib } from '../../../client/here/cib-requests.ts';
-import { whoAmI } from '../../../client/here/member-and-key.ts';
-import type { Here } from '../../../client/here/here.ts';
+import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { schemaWarnings } from '../../cluster/cib/check.ts';
+import { withPlaces } from '../../cluster/cib/problem-place.ts';
+import { CIB_SCHEMA, emptyCib, SITE_NODE_ID } from '../../cluster/cib/empty.ts';
+import { element, type XmlElement, withoutFormatting } from '../../cluster/xml/element.ts';
+import { readRunningCib } from '../here/cib-requests.ts';
+import { whoAmI } from '../here/member-and-key.ts';
+import type { Here } from '../here/here.ts';
 import { readCibText, readSavedCib } from './read-cib.ts';
 
 export interface CibSource {
@@ -29,17 +28,17 @@ export interface CibSource {
   readonly doubts?: readonly Problem[] | undefined;
 }
 
-/** Opens the CIB that the flags name. */
-export async function openSource({
-  command,
-  flags,
-  here,
-}: Call): Promise<Result<CibSource, readonly Problem[]>> {
-  const file = flags.get('-f');
-  if (file !== undefined) {
-    const isNew = command.flags.includes('--dry-run') && !existsSync(file);
-    return isNew ? ok({ path: file, root: emptyDocument(), isFile: true }) : readSource(file, true);
-  }
+/** `mayBeNew`: a missing file counts as an empty CIB. */
+export const openFile = (file: string, mayBeNew: boolean): Result<CibSource, readonly Problem[]> =>
+  mayBeNew && !existsSync(file)
+    ? ok({ path: file, root: emptyDocument(), isFile: true })
+    : readSource(file, true);
+
+/** `mayBeNew`: an embedded cluster that has never run counts as empty, so that it can be configured. */
+export async function openCluster(
+  here: Here,
+  mayBeNew = false,
+): Promise<Result<CibSource, readonly Problem[]>> {
   const { cluster } = here;
   if (!cluster.ok) return err([cluster.error]);
   if (cluster.value.kind === 'pacemaker') {
@@ -47,7 +46,7 @@ export async function openSource({
     return openPacemaker();
   }
   const path = cluster.value.cibPath;
-  if (!command.flags.includes('--dry-run') || existsSync(path)) return readOwn(path);
+  if (!mayBeNew || existsSync(path)) return readOwn(path);
   const root = await newCluster(here, path);
   if (root === null) return readOwn(path);
   return ok({ path, root, isFile: false, isNew: true });

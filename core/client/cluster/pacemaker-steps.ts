@@ -1,9 +1,9 @@
 /** Asks a Pacemaker cluster which actions are pending, for `--wait`. */
-import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
-import { readCib } from '../../../cluster/cib/read/read.ts';
-import type { XmlElement } from '../../../cluster/xml/element.ts';
+import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { readCib } from '../../cluster/cib/read/read.ts';
+import type { XmlElement } from '../../cluster/xml/element.ts';
 import { openPacemaker } from './pacemaker-cib.ts';
-import { awaitTool } from '../../terminal/system-tool.ts';
+import { awaitTool } from '../../host/system-tool.ts';
 
 /** Longest wait of one call: an interrupted `geo` leaves `crm_resource` running until then. */
 const ASK_SECONDS_MAX = 10;

@@ -1,20 +1,21 @@
 /** Reaches another node of this Pacemaker site, with the certificate and the secret that the nodes share through the CIB. */
 import { X509Certificate, createHash } from 'node:crypto';
-import { nodeCredential } from '../../../../api/site-access.ts';
-import { emptySiteState } from '../../../../api/site-state.ts';
-import { credentialText } from '../../../../api/token.ts';
-import { type Problem, ok, type Result } from '../../../../base/problem.ts';
-import type { ApiPeer } from '../../../../client/ask-api.ts';
-import { REQUEST_MS } from '../../../../client/dial.ts';
-import { remotePeer } from '../../../../client/find-peer.ts';
-import { apiPortOf } from '../../../../client/here/api-port.ts';
-import { readStateInCib } from '../../../../client/here/site-state-store.ts';
-import type { Call } from '../../../terminal/command.ts';
-import { askTool } from '../../../terminal/system-tool.ts';
+import { nodeCredential } from '../../api/site-access.ts';
+import { emptySiteState } from '../../api/site-state.ts';
+import { credentialText } from '../../api/token.ts';
+import { type Problem, ok, type Result } from '../../base/problem.ts';
+import type { ApiPeer } from '../../client/ask-api.ts';
+import { REQUEST_MS } from '../../client/dial.ts';
+import { remotePeer } from '../../client/find-peer.ts';
+import { apiPortOf } from '../../client/here/api-port.ts';
+import { readStateInCib } from '../../client/here/site-state-store.ts';
+import type { Here } from '../../client/here/here.ts';
+import { askTool } from '../../host/system-tool.ts';
 
 export async function nodePeer(
-  { here, flags }: Call,
+  here: Here,
   node: string,
+  knownHosts: string | undefined,
 ): Promise<Result<ApiPeer, Problem>> {
   const ring = await here.ring();
   const stored = ring.ok ? await readStateInCib(here.ringName, ring.value.key) : null;
@@ -23,7 +24,7 @@ export async function nodePeer(
     certificate: { pem },
   } = stored?.ok === true && typeof stored.value !== 'string' ? stored.value : emptySiteState;
   // A ring without a key shares neither.
-  if (secret === null || pem === null) return remotePeer(node, flags.get('--known-hosts'));
+  if (secret === null || pem === null) return remotePeer(node, knownHosts);
   return ok({
     kind: 'remote',
     name: node,

@@ -4,17 +4,17 @@
  */
 import { statSync, existsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
-import { writeFileAtomic, makeFolder } from '../../../host/atomic-file.ts';
-import { errnoText } from '../../../host/errno.ts';
-import { readSavedXml } from '../../../host/saved-xml.ts';
-import { type XmlElement, formatXml } from '../../../cluster/xml/element.ts';
-import { XML_MAX_CHARACTERS } from '../../../cluster/xml/read.ts';
-import { readVersion } from '../../../cluster/cib/version.ts';
-import { adoptConfiguration } from '../../../cluster/cib/adopt.ts';
-import { askCib, OUTDATED, type CibAnswer } from '../../../client/here/cib-requests.ts';
+import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { writeFileAtomic, makeFolder } from '../../host/atomic-file.ts';
+import { errnoText } from '../../host/errno.ts';
+import { readSavedXml } from '../../host/saved-xml.ts';
+import { type XmlElement, formatXml } from '../../cluster/xml/element.ts';
+import { XML_MAX_CHARACTERS } from '../../cluster/xml/read.ts';
+import { readVersion } from '../../cluster/cib/version.ts';
+import { adoptConfiguration } from '../../cluster/cib/adopt.ts';
+import { askCib, OUTDATED, type CibAnswer } from '../here/cib-requests.ts';
 import { readSource, type CibSource } from './cib-source.ts';
-import { lockFolderOf } from '../../../host/lock-file.ts';
+import { lockFolderOf } from '../../host/lock-file.ts';
 
 /** The mode of the file. Only the owner can read a new file, as it may have passwords of fence devices. */
 const modeOf = (path: string): number =>

@@ -5,20 +5,20 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
-import type { CibVersion } from '../../../cluster/cib/model.ts';
-import { CIB_SCHEMA } from '../../../cluster/cib/empty.ts';
-import { readVersion, withConfigurationChange } from '../../../cluster/cib/version.ts';
-import { OUTDATED } from '../../../client/here/cib-requests.ts';
+import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import type { CibVersion } from '../../cluster/cib/model.ts';
+import { CIB_SCHEMA } from '../../cluster/cib/empty.ts';
+import { readVersion, withConfigurationChange } from '../../cluster/cib/version.ts';
+import { OUTDATED } from '../here/cib-requests.ts';
 import {
   attribute,
   type XmlElement,
   formatXml,
   withoutFormatting,
-} from '../../../cluster/xml/element.ts';
-import { readXml } from '../../../cluster/xml/read.ts';
-import { askTool, type ToolAnswer } from '../../terminal/system-tool.ts';
-import { removedSetting } from '../../../cluster/cib/removed-settings.ts';
+} from '../../cluster/xml/element.ts';
+import { readXml } from '../../cluster/xml/read.ts';
+import { askTool, type ToolAnswer } from '../../host/system-tool.ts';
+import { removedSetting } from '../../cluster/cib/removed-settings.ts';
 
 const TOOL_MS = 60_000;
 const NAME = 'cib of the Pacemaker cluster';

@@ -1,8 +1,8 @@
 /** Runs programs such as systemctl or crm_resource, with limits on time and output. */
 import { spawnSync } from 'node:child_process';
-import { runBounded } from '../../host/bounded-program.ts';
-import { errnoCode, errnoText } from '../../host/errno.ts';
-import { secondsText } from '../../base/span.ts';
+import { runBounded } from './bounded-program.ts';
+import { errnoCode, errnoText } from './errno.ts';
+import { secondsText } from '../base/span.ts';
 
 const OUTPUT_BYTES_MAX = 64 << 20;
 

@@ -1,13 +1,13 @@
 /** Has a host carry out a task, and waits for the outcome. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { Check } from 'typebox/schema';
-import { TaskDocument, TASK_WAIT_MS } from '../../../../api/task-routes.ts';
-import type { AddressedTask } from '../../../../apply/tasks.ts';
-import { type TaskOutcome, TaskAnswer } from '../../../../apply/tasks.ts';
-import { parseJson } from '../../../../base/json.ts';
-import { receivedProblem, problem } from '../../../../base/problem.ts';
-import { type ApiPeer, askApi, withUpgradeHint } from '../../../../client/ask-api.ts';
-import { REQUEST_MS } from '../../../../client/dial.ts';
+import { TaskDocument, TASK_WAIT_MS } from '../../api/task-routes.ts';
+import type { AddressedTask } from '../../apply/tasks.ts';
+import { type TaskOutcome, TaskAnswer } from '../../apply/tasks.ts';
+import { parseJson } from '../../base/json.ts';
+import { receivedProblem, problem } from '../../base/problem.ts';
+import { type ApiPeer, askApi, withUpgradeHint } from '../../client/ask-api.ts';
+import { REQUEST_MS } from '../../client/dial.ts';
 
 /** The task continues while its host is unreachable, so a short outage is no reason to give up. */
 const SILENT_MS = 60_000;

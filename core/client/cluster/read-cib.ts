@@ -1,9 +1,9 @@
 /** Reads a CIB that somebody has saved, and tells what the text is if it is no CIB. */
-import { fileKindOf } from '../../../base/file-kind.ts';
-import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
-import type { XmlElement } from '../../../cluster/xml/element.ts';
-import { readXml, XML_MAX_CHARACTERS } from '../../../cluster/xml/read.ts';
-import { readSavedXml, type UnreadXml } from '../../../host/saved-xml.ts';
+import { fileKindOf } from '../../base/file-kind.ts';
+import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import type { XmlElement } from '../../cluster/xml/element.ts';
+import { readXml, XML_MAX_CHARACTERS } from '../../cluster/xml/read.ts';
+import { readSavedXml, type UnreadXml } from '../../host/saved-xml.ts';
 
 export interface SavedCib {
   readonly path: string;

@@ -5,7 +5,7 @@
 import { spawnSync, type SpawnSyncOptionsWithStringEncoding } from 'node:child_process';
 import { accessSync, constants, existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
+import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import {
   type AgentAction,
   type AgentMetadata,
@@ -14,11 +14,11 @@ import {
   agentNameText,
   parseAgentName,
   standards,
-} from '../../../cluster/cib/agent-metadata.ts';
-import type { AgentFacts } from '../../../cluster/cib/edit/create-resource.ts';
-import { errnoCode, errnoText } from '../../../host/errno.ts';
-import { secondsText } from '../../../base/span.ts';
-import { agentSearchPath, usualFolders } from '../../../host/agent-folders.ts';
+} from '../../cluster/cib/agent-metadata.ts';
+import type { AgentFacts } from '../../cluster/cib/edit/create-resource.ts';
+import { errnoCode, errnoText } from '../../host/errno.ts';
+import { secondsText } from '../../base/span.ts';
+import { agentSearchPath, usualFolders } from '../../host/agent-folders.ts';
 
 /** An agent that takes longer to print its meta-data has hung. */
 const METADATA_TIMEOUT_MS = 30_000;

@@ -1,11 +1,13 @@
 /** Asks the daemon of this site what it knows of the other members, so that a command can predict its effect. */
-import { askApi, type ApiPeer } from '../../../client/ask-api.ts';
-import { REQUEST_MS } from '../../../client/dial.ts';
-import type { Here } from '../../../client/here/here.ts';
-import type { RingKnowledge } from '../../../ring/readiness/reachability.ts';
-import { ReportsDocument } from '../../../ring/report/heard-reports.ts';
-import { askRing } from '../../../client/ask-ring.ts';
-import { peerOfSite } from '../../../client/own-peer.ts';
+import { askApi, type ApiPeer } from './ask-api.ts';
+import { REQUEST_MS } from './dial.ts';
+import type { Here } from './here/here.ts';
+import type { RingKnowledge } from '../ring/readiness/reachability.ts';
+import { ReportsDocument } from '../ring/report/heard-reports.ts';
+import { askRing } from './ask-ring.ts';
+import { peerOfSite } from './own-peer.ts';
+import { type Problem, err, ok, type Result } from '../base/problem.ts';
+import { Readiness } from '../ring/view/explanation.ts';
 
 /** null: the daemon gives none. */
 export async function reportsAt(
@@ -40,4 +42,13 @@ export async function ownKnowledge(
   if (reports === null) return null;
   const ring = await askRing(peer.value, timeoutMs);
   return ring.ok ? { config, ring: ring.value, reports } : null;
+}
+
+export async function readinessOf(
+  peer: Result<ApiPeer, Problem>,
+): Promise<Result<Readiness, readonly Problem[]>> {
+  if (!peer.ok) return err([peer.error]);
+  const question = { method: 'GET', path: '/readiness', timeoutMs: REQUEST_MS } as const;
+  const answer = await askApi(peer.value, { ...question, answer: Readiness });
+  return answer.ok ? ok(answer.value) : err(answer.error.problems);
 }

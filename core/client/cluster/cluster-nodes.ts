@@ -1,9 +1,9 @@
 /** Names the other nodes of this site's Pacemaker cluster, which need the same booth.conf. */
-import { type Problem, ok, type Result } from '../../../base/problem.ts';
-import { nodeName, nodesOf } from '../../../cluster/cib/edit/node.ts';
-import { attribute } from '../../../cluster/xml/element.ts';
-import type { Here } from '../../../client/here/here.ts';
-import { clusterOf } from '../../../client/here/member-and-key.ts';
+import { type Problem, ok, type Result } from '../../base/problem.ts';
+import { nodeName, nodesOf } from '../../cluster/cib/edit/node.ts';
+import { attribute } from '../../cluster/xml/element.ts';
+import type { Here } from '../here/here.ts';
+import { clusterOf } from '../here/member-and-key.ts';
 import { ownNodeName } from './own-node.ts';
 
 /** Names from the CIB; none without a Pacemaker cluster. Remote nodes are left out, as they run no booth. */
