@@ -7,6 +7,8 @@ import type { Static } from 'typebox';
 import { Pooler, PoolerRecord } from './postgres-poolers.ts';
 
 const texts = Type.Record(Type.String(), Type.String());
+/** Settings in postgresql.auto.conf; null: absent. */
+const values = Type.Record(Type.String(), Type.Union([Type.String(), Type.Null()]));
 
 export const Wal = Type.Object({
   system: Type.String(),
@@ -59,19 +61,26 @@ export const KeeperNote = Type.Object({
       failure: Type.Optional(Type.String()),
       remark: Type.Optional(Type.String()),
       files: Type.Optional(texts),
+      /** After a check: the present values of the checked settings. */
+      written: Type.Optional(values),
     }),
   ),
 });
 export type KeeperNote = Static<typeof KeeperNote>;
 
+/** Keepers of releases before 0.7.0 ignore what a task expects. */
 export const KeeperTask = Type.Union([
-  /** null removes a setting from postgresql.auto.conf. */
   Type.Object({
     kind: Type.Enum(['check', 'set']),
-    changes: Type.Record(Type.String(), Type.Union([Type.String(), Type.Null()])),
+    changes: values,
+    expected: Type.Optional(values),
   }),
-  Type.Object({ kind: Type.Literal('restart') }),
-  Type.Object({ kind: Type.Enum(['check-pooler', 'add-pooler', 'remove-pooler']), pooler: Pooler }),
+  Type.Object({ kind: Type.Literal('restart'), expectsPrimary: Type.Optional(Type.Boolean()) }),
+  Type.Object({
+    kind: Type.Enum(['check-pooler', 'add-pooler', 'remove-pooler']),
+    pooler: Pooler,
+    expectedVersion: Type.Optional(Type.Number()),
+  }),
   Type.Object({ kind: Type.Literal('read-files') }),
   Type.Object({ kind: Type.Literal('drop-slot'), name: Type.String() }),
 ]);
@@ -84,6 +93,28 @@ export const KeeperOrder = Type.Object({
   task: KeeperTask,
 });
 export type KeeperOrder = Static<typeof KeeperOrder>;
+
+/** Why a keeper refuses a task that was planned for another state; null: it does not. A value that is already set is no obstacle. */
+export function outdatedBecause(
+  task: KeeperTask,
+  present: {
+    readonly written?: Static<typeof values>;
+    readonly version?: number;
+    readonly isPrimary?: boolean;
+  },
+): string | null {
+  const changed =
+    'changes' in task
+      ? Object.entries(task.expected ?? {}).find(
+          ([name, value]) => ![value, task.changes[name]].includes(present.written?.[name] ?? null),
+        )?.[0]
+      : 'pooler' in task
+        ? (task.expectedVersion ?? present.version) !== present.version && 'the list of poolers'
+        : task.kind === 'restart' &&
+          (task.expectsPrimary ?? present.isPrimary) !== present.isPrimary &&
+          'the role of the server';
+  return changed ? `${changed} has changed since the command began; run it again` : null;
+}
 
 /** The names of the settings that are not the same in all of them. */
 export const differingSettings = (all: readonly Configuration[]): readonly string[] =>

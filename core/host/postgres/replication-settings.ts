@@ -78,6 +78,22 @@ export const writtenSettings = (server: Server): ReadonlyMap<string, string> =>
     ]),
   );
 
+/** The inverse of the quoting in `settingLine`. */
+export const unquoted = (written: string): string =>
+  Buffer.from(written, 'latin1')
+    .toString()
+    .replaceAll(/''|\\(.)/g, (_, escaped: string | undefined = "'") =>
+      escaped === 'n' ? '\n' : escaped,
+    );
+
+/** The changes that would restore the present values of these settings. */
+export function presentValues(server: Server, names: readonly string[]): SettingChanges {
+  const written = new Map(
+    [...writtenSettings(server)].map(([name, value]) => [name, unquoted(value)]),
+  );
+  return Object.fromEntries(names.map((name) => [name, written.get(name) ?? null]));
+}
+
 const MARK = '# geobooth';
 
 /** Replaces the lines that geobooth has added to a configuration file. */

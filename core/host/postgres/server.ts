@@ -148,11 +148,12 @@ export async function waitFor(
   isDone: () => boolean | Promise<boolean>,
   limitMs: number,
   everyMs = 20,
+  stop?: AbortSignal,
 ): Promise<boolean> {
   const endMs = performance.now() + limitMs;
   while (!(await isDone())) {
     if (performance.now() >= endMs) return false;
-    await pause(everyMs);
+    await pause(everyMs, undefined, { signal: stop });
   }
   return true;
 }

@@ -74,6 +74,7 @@ export interface ActionResult {
   readonly lacksWal?: boolean;
   readonly files?: Record<string, string>;
   /** For the operator who has given the order. */ readonly remark?: string;
+  readonly written?: Readonly<Record<string, string | null>>;
 }
 
 export interface Outcome extends ActionResult {

@@ -1,4 +1,5 @@
 /** Takes the orders of `geo postgres`, and restarts the server for them. */
+import { outdatedBecause } from '../../../core/api/postgres-notes.ts';
 import type { KeeperMemory } from './memory.ts';
 import { endOrder } from './outcomes.ts';
 import { holdClients } from './poolers.ts';
@@ -25,6 +26,8 @@ function restartServer(round: KeeperRound, order: NonNullable<KeeperMemory['orde
   if (isStillHolding(round, id, hasStopped)) round.holdFor = id;
   if (memory.running.main !== undefined) return;
   if (hasStopped) return isOpenAgain(round) ? endOrder(round, {}) : undefined;
+  const failure = outdatedBecause(order.task, { isPrimary: round.intent === 'primary' });
+  if (failure !== null) return endOrder(round, { failure });
   if (hasCheckpoint(round, id) && mayStop(round, id) && begin(round, { kind: 'stop' }))
     memory.order = { ...order, hasStopped: true };
   else if (memory.failures.checkpoint?.lastMs === round.nowMs)

@@ -82,7 +82,7 @@ export function notePromotion({ memory }: KeeperRound, part: Partial<Promotion>)
 
 export function endOrder(
   { memory, nowMs }: KeeperRound,
-  { failure, files, remark }: ActionResult,
+  { failure, files, remark, written }: ActionResult,
 ): void {
   if (memory.order === null) return;
   memory.reply = {
@@ -91,6 +91,7 @@ export function endOrder(
     ...(failure === undefined ? {} : { failure }),
     ...(remark === undefined ? {} : { remark }),
     ...(files === undefined ? {} : { files }),
+    ...(written === undefined ? {} : { written }),
   };
   memory.order = null;
 }

@@ -1,7 +1,7 @@
 /** Carries out the actions of a step. Each throws the reason of a failure. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { KeeperTask } from '../../../core/api/postgres-notes.ts';
+import { outdatedBecause, type KeeperTask } from '../../../core/api/postgres-notes.ts';
 import type { Pooler } from '../../../core/api/postgres-poolers.ts';
 import {
   configurationFiles,
@@ -10,6 +10,7 @@ import {
 import { controlDetails, type ControlDetails } from '../../../core/host/postgres/control-file.ts';
 import { asOwner } from '../../../core/host/postgres/owner.ts';
 import {
+  presentValues,
   writeSettings,
   type SettingChanges,
 } from '../../../core/host/postgres/replication-settings.ts';
@@ -217,11 +218,13 @@ async function obey(
   const server = watched.resource;
   if (task.kind === 'read-files') return { files: configurationFiles(server) };
   if (task.kind === 'drop-slot') return dropSlot(server, task.name, false).then(() => ({}));
+  const written = presentValues(server, Object.keys(task.changes));
   const failure =
+    outdatedBecause(task, { written }) ??
     (await errorInConfiguration(server, task.changes)) ??
     (await refusalOfChanges(watched, task.changes));
   if (failure !== null) return { failure };
-  if (task.kind === 'check') return {};
+  if (task.kind === 'check') return { written };
   if (postmasterOf(server)?.isReady !== true) {
     writeSettings(server, task.changes);
     return {};
@@ -231,9 +234,12 @@ async function obey(
     const loaded = (): Promise<unknown> => connection.run('select pg_conf_load_time()::text');
     const before = await loaded();
     writeSettings(server, task.changes);
-    return (await waitFor(async () => (await loaded()) !== before, RELOAD_MS))
-      ? {}
-      : { failure: 'the file is changed, but the server has not reloaded it' };
+    if (await waitFor(async () => (await loaded()) !== before, RELOAD_MS)) return {};
+    throw new PostgresFailure('the server has not reloaded its configuration');
+  } catch (thrown) {
+    // The command relies on a failed order having changed nothing.
+    writeSettings(server, written);
+    throw thrown;
   } finally {
     connection.close();
   }

@@ -1,6 +1,6 @@
 /** Carries out what `decide/poolers.ts` wants. Each pooler has its own connection, so that a silent one delays no other. */
 import { isDeepStrictEqual } from 'node:util';
-import type { KeeperTask } from '../../../core/api/postgres-notes.ts';
+import { outdatedBecause, type KeeperTask } from '../../../core/api/postgres-notes.ts';
 import type { PoolerPause, Pooler } from '../../../core/api/postgres-poolers.ts';
 import { POOLERS_MAX, poolerName } from '../../../core/api/postgres-poolers.ts';
 import { secondsText } from '../../../core/base/span.ts';
@@ -226,8 +226,11 @@ async function performTask(
 /** The orders of `geo postgres pooler`. The other keepers take the new list from the next note. */
 export async function obeyPoolerOrder(
   tending: Tending,
-  { kind, pooler }: Extract<KeeperTask, { pooler: Pooler }>,
+  task: Extract<KeeperTask, { pooler: Pooler }>,
 ): Promise<ActionResult> {
+  const { kind, pooler } = task;
+  const failure = outdatedBecause(task, tending.record);
+  if (failure !== null) return { failure };
   const access = { ...tending, pooler, admin: adminConsole(pooler) };
   const {
     scene,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { changesIn } from '../../../core/cli/geo/postgres/config.ts';
+import { changesIn } from '../../../core/operations/database/settings.ts';
 import { isFloorValue } from '../../../core/ring/wire/floor.ts';
 import { floorOf, floorText } from '../../../site/postgres/decide/data-floor.ts';
 import { branchesOf, lsnOf } from '../../../site/postgres/decide/wal.ts';

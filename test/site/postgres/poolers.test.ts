@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { placeOfPooler } from '../../../core/cli/geo/postgres/pooler.ts';
+import { placeOfPooler } from '../../../core/operations/database/poolers.ts';
 import {
   PAUSE_DEADLINE_MS,
   nextPoolerRecord,

@@ -43,7 +43,7 @@ export const postgresCommands: readonly Command[] = [
     does: 'restart the servers of all sites for new settings or programs, the standbys first; clients pause once',
     flags,
     example: 'postgres restart db',
-    run: async (...call) => (await import('../postgres/restart.ts')).postgresRestart(...call),
+    run: async (...call) => (await import('../postgres/config.ts')).postgresRestart(...call),
   },
   {
     name: 'postgres pooler add',

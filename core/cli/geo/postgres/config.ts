@@ -1,86 +1,52 @@
-/** Runs `geo postgres config TICKET [NAME=VALUE...]`, which compares the sites, or changes settings at all of them. */
+/** Runs `geo postgres config`, which compares the sites or changes settings at all of them, and `geo postgres restart`. */
 import { differingSettings, haveSameRules } from '../../../api/postgres-notes.ts';
-import {
-  hostSettings,
-  isManagedSetting,
-  SENDERS_MIN,
-} from '../../../host/postgres/configuration.ts';
-import type { SettingChanges } from '../../../host/postgres/replication-settings.ts';
+import { warning } from '../../../base/problem.ts';
 import { PostgresFailure } from '../../../host/postgres/server.ts';
-import { printable, printJson, ringWords, tell } from '../../terminal/terminal.ts';
+import { keepersOf, type Keepers } from '../../../operations/database/keepers.ts';
+import {
+  changeSettings,
+  changesIn,
+  restartServers,
+} from '../../../operations/database/settings.ts';
+import { printable, printJson, tell, tellErrors } from '../../terminal/terminal.ts';
 import { tableOf } from '../status/status-table.ts';
-import { allKeepers, noteAt, orderTask, type KeeperAt } from './keepers.ts';
-import { postgresCommand, runSteps, warnOf, type Session, type Step } from './session.ts';
+import { postgresCommand, runAndReport, type PostgresCall } from './postgres-command.ts';
 
 export const postgresConfig = postgresCommand(
-  async (session) => {
-    const { call, terminal, ticket } = session;
-    const changes = changesIn(call.words.slice(1));
-    const [keepers, names] = [allKeepers(session), Object.keys(changes).join(', ')];
-    if (names === '') return showDifferences(session, keepers.toReversed());
-    await Promise.all(keepers.map((keeper) => orderTask(keeper, { kind: 'check', changes })));
-    const steps = keepers.map((keeper): Step => ({
-      what: `set ${names} at ${keeper.at}`,
-      run: async () => void (await orderTask(keeper, { kind: 'set', changes })),
-    }));
-    if (!(await runSteps(session, steps))) return;
-    const pending = new Set(
-      (await Promise.all(keepers.map(noteAt))).flatMap(({ pendingRestart }) => pendingRestart),
-    );
+  async (command) => {
+    const { call, terminal, context, ticket } = command;
+    const [changes, open] = [changesIn(call.words.slice(1)), keepersOf(context, ticket)];
+    if (Object.keys(changes).length === 0) return showDifferences(command, await open());
+    if (!(await runAndReport(command, () => changeSettings(open, changes)))) return;
     tell(terminal, 'info', 'all sites have the new values');
-    if (pending.size > 0)
-      warnOf(
-        session,
-        `a restart is needed for ${[...pending].join(', ')}: sudo geo postgres restart ${ticket}${ringWords(call.flags)}`,
-        'restart-pending',
-      );
+    const { sites, note } = await open();
+    const notes = await Promise.all(sites.map(({ site }) => note(site)));
+    const pending = [...new Set(notes.flatMap(({ pendingRestart }) => pendingRestart))].join(', ');
+    const message = `a restart is needed for ${pending}: sudo geo postgres restart ${ticket}${context.ringOptions}`;
+    if (pending !== '') tellErrors(terminal, [warning('restart-pending', message)]);
   },
   { takesMore: true },
 );
 
-/** Why geobooth does not make that change; null: it does. */
-function refusalOf(name: string, value: string): string | null {
-  if (name === 'wal_keep_size') return 'it follows the parameter keep_wal of the resource';
-  if (isManagedSetting(name)) return 'geobooth manages it';
-  if (/^(?:include(?:_dir|_if_exists)?|config_file)$/.test(name) || hostSettings.includes(name))
-    return 'it belongs to one host, so set it in postgresql.conf there';
-  const isFatal =
-    (name === 'wal_level' && /^minimal$/i.test(value)) ||
-    (name === 'max_wal_senders' && Number(value) < SENDERS_MIN);
-  return isFatal ? 'replication would not work with that value' : null;
-}
-
-/** Quotes around a value are those of postgresql.conf, which people copy along with it. */
-export function changesIn(words: readonly string[]): SettingChanges {
-  const changes = new Map<string, string | null>();
-  for (const word of words) {
-    const [, typed, value = ''] =
-      /^\s*([a-z_]\w*(?:\.[a-z_]\w*)?)\s*=\s*(.*?)\s*$/is.exec(word) ?? [];
-    if (typed === undefined)
-      throw new PostgresFailure(`"${word}" is not of the form NAME=VALUE`, 'postgres-settings');
-    const name = typed.toLowerCase();
-    const plain = /^'((?:[^']|'')*)'$/.exec(value)?.[1]?.replaceAll("''", "'") ?? value;
-    const refusal = changes.has(name) ? 'it is given twice' : refusalOf(name, plain);
-    if (refusal !== null)
-      throw new PostgresFailure(`cannot set ${name}: ${refusal}`, 'postgres-settings');
-    changes.set(name, /^default$/i.test(value) ? null : plain);
-  }
-  return Object.fromEntries(changes);
-}
+export const postgresRestart = postgresCommand(async (command) => {
+  const { terminal, context, ticket } = command;
+  if (await runAndReport(command, () => restartServers(keepersOf(context, ticket))))
+    tell(terminal, 'info', `all servers of ticket "${ticket}" have restarted`);
+});
 
 async function showDifferences(
-  { call, terminal, ticket }: Session,
-  keepers: readonly KeeperAt[],
+  { call, terminal, ticket }: PostgresCall,
+  keepers: Keepers,
 ): Promise<void> {
   const all = await Promise.all(
-    keepers.map(async (keeper) => {
-      const { configuration } = await noteAt(keeper);
+    keepers.sites.toReversed().map(async ({ site }) => {
+      const { configuration } = await keepers.note(site);
       if (configuration === undefined)
         throw new PostgresFailure(
-          `the configuration at ${keeper.at} is unknown, because its keeper has no connection to the server; see "geo status ${ticket}"`,
+          `the configuration at ${site} is unknown, because its keeper has no connection to the server; see "geo status ${ticket}"`,
           'keeper-silent',
         );
-      return { site: keeper.at, ...configuration };
+      return { site, ...configuration };
     }),
   );
   const sites = all.map(({ site }) => site);

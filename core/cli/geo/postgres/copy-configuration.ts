@@ -14,8 +14,8 @@ import {
 } from '../../../host/postgres/owner.ts';
 import { settingLine } from '../../../host/postgres/replication-settings.ts';
 import { configured, PostgresFailure } from '../../../host/postgres/server.ts';
-import type { FoundServer } from './find-server.ts';
-import { orderTask, type KeeperAt } from './keepers.ts';
+import type { FoundServer } from '../../../operations/database/find-server.ts';
+import { orderTask, type KeeperAt } from '../../../operations/database/keepers.ts';
 import type { Step } from './session.ts';
 
 /** The files that differ are kept with `suffix`, and the settings that belong to this host keep their values. */

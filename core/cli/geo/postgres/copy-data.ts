@@ -36,8 +36,12 @@ import {
   type Server,
 } from '../../../host/postgres/server.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import type { FoundServer } from './find-server.ts';
-import { adoptLostAndFound, LOST_AND_FOUND, makeFolderFor } from './folders.ts';
+import type { FoundServer } from '../../../operations/database/find-server.ts';
+import {
+  adoptLostAndFound,
+  LOST_AND_FOUND,
+  makeFolderFor,
+} from '../../../operations/database/folders.ts';
 import type { Step } from './session.ts';
 
 export interface CopyPlan {

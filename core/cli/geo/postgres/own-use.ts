@@ -6,7 +6,8 @@ import { asOwner, listAsOwner, removeAsOwner, writeAsOwner } from '../../../host
 import { setOwnLines, writeSettings } from '../../../host/postgres/replication-settings.ts';
 import { STANDBY_SIGNAL, timelineFile, type Server } from '../../../host/postgres/server.ts';
 import { NO_FLOOR } from '../../../ring/wire/floor.ts';
-import { type Session, must } from './session.ts';
+import { type Session } from './session.ts';
+import { must } from '../../../operations/database/database.ts';
 
 export async function markOtherSites(session: Session): Promise<void> {
   for (const { address } of session.copies.sites.filter(({ isSelf }) => !isSelf))

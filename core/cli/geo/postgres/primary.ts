@@ -17,9 +17,14 @@ import {
 } from '../../../host/postgres/server.ts';
 import type { Flags } from '../../terminal/options.ts';
 import { ringWords, tell } from '../../terminal/terminal.ts';
-import { createRole, newPassword, setAccess, writePassword } from './access.ts';
-import { type FoundServer, findServer } from './find-server.ts';
-import { adoptLostAndFound } from './folders.ts';
+import {
+  createRole,
+  newPassword,
+  setAccess,
+  writePassword,
+} from '../../../operations/database/access.ts';
+import { type FoundServer, findServer } from '../../../operations/database/find-server.ts';
+import { adoptLostAndFound } from '../../../operations/database/folders.ts';
 import { discardFloor, leaveReplication, markOtherSites } from './own-use.ts';
 import {
   createResource,
@@ -30,14 +35,15 @@ import {
   upgradeSteps,
 } from './resource.ts';
 import { checkRestore, restoreSteps } from './restored.ts';
-import { type Session, type Step, geo, must, postgresCommand, runSteps } from './session.ts';
+import { type Session, type Step, geo, sessionCommand, runSteps } from './session.ts';
+import { must } from '../../../operations/database/database.ts';
 import { handBack, starterOf, takeOver } from './starter.ts';
 
 const WAIT_MS = 300_000;
 /** The start of the resource has waited for the cluster already. */
 const PROMOTED_MS = 30_000;
 
-export const postgresPrimary = postgresCommand(async (session) => {
+export const postgresPrimary = sessionCommand(async (session) => {
   const { call, terminal, ticket, self, copies, record } = session;
   const maxLag = maxLagIn(call.flags);
   const isSetUp = record !== null && (await hasResource(session));

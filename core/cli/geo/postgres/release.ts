@@ -10,23 +10,25 @@ import {
   postmasterOf,
   poolersFile,
 } from '../../../host/postgres/server.ts';
+import { keepersOf } from '../../../operations/database/keepers.ts';
 import { tell } from '../../terminal/terminal.ts';
-import { setAccess } from './access.ts';
-import { findServer } from './find-server.ts';
+import { setAccess } from '../../../operations/database/access.ts';
+import { findServer } from '../../../operations/database/find-server.ts';
 import { discardFloor, leaveReplication, markOtherSites } from './own-use.ts';
-import { refuseWithOwnPoolers } from './pooler.ts';
+import { refuseWithOwnPoolers } from '../../../operations/database/poolers.ts';
 import { deleteResource, resourceId } from './resource.ts';
-import { faultOfOwnData, must, postgresCommand, runSteps, warnOf, type Step } from './session.ts';
+import { faultOfOwnData, sessionCommand, runSteps, warnOf, type Step } from './session.ts';
+import { must } from '../../../operations/database/database.ts';
 import { handBack } from './starter.ts';
 
 /** No step is rolled back. Each can be repeated, so the same command finishes a release that has failed. */
-export const postgresRelease = postgresCommand(async (session) => {
+export const postgresRelease = sessionCommand(async (session) => {
   const { call, terminal, ticket, self, copies, record } = session;
   if (record === null)
     return tell(terminal, 'info', `this host has no PostgreSQL server for ticket "${ticket}"`);
   const server = await findServer(record.pgdata, null);
   const isPrimary = copies.holder === self;
-  await refuseWithOwnPoolers(session);
+  await refuseWithOwnPoolers(await keepersOf(session.context, ticket)());
   if (existsSync(rewindMark(server)))
     throw new PostgresFailure(
       `a rewind was interrupted, so the data is unusable; first copy it again: geo postgres standby ${ticket} --replace-data`,

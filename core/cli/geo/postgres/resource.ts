@@ -6,8 +6,9 @@ import { findResource } from '../../../cluster/cib/edit/document.ts';
 import { attribute, descendantsNamed } from '../../../cluster/xml/element.ts';
 import { openSource } from '../cib/selected-cib.ts';
 import { ownNodeName } from '../../../client/cluster/own-node.ts';
-import type { FoundServer } from './find-server.ts';
-import { geo, must, type Session, type Step } from './session.ts';
+import type { FoundServer } from '../../../operations/database/find-server.ts';
+import { geo, type Session, type Step } from './session.ts';
+import { must } from '../../../operations/database/database.ts';
 import { logOf } from './starter.ts';
 
 export const resourceId = ({ ticket }: Session): string => databaseId(ticket);

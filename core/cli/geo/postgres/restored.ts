@@ -22,8 +22,8 @@ import {
 } from '../../../host/postgres/server.ts';
 import { shutDown } from '../../../host/postgres/shut-down.ts';
 import { whileWaiting } from '../../terminal/progress.ts';
-import { createRole, setAccess, writePassword } from './access.ts';
-import type { FoundServer } from './find-server.ts';
+import { createRole, setAccess, writePassword } from '../../../operations/database/access.ts';
+import type { FoundServer } from '../../../operations/database/find-server.ts';
 import { discardFloor, markOtherSites } from './own-use.ts';
 import { resourceId, stopResource } from './resource.ts';
 import { warnOf, type Session, type Step } from './session.ts';

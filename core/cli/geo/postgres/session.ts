@@ -2,88 +2,35 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Code } from '../../../base/codes.ts';
-import { problem, warning, type Problem, type Result } from '../../../base/problem.ts';
-import { type CopyAsker, readCopies } from '../../../client/ask-copies.ts';
-import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import type { OwnRing } from '../../../client/here/own-ring.ts';
+import { warning } from '../../../base/problem.ts';
+import { exitCode } from '../../../client/exit-code.ts';
 import { reasonOf } from '../../../host/postgres/owner.ts';
-import { type PostgresRecord, readRecord } from '../../../host/postgres/record.ts';
+import type { PostgresRecord } from '../../../host/postgres/record.ts';
 import { PostgresFailure } from '../../../host/postgres/server.ts';
-import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
-import type { CopiesDocument } from '../../../ring/member/copies-document.ts';
-import { type Call, misusedBecause } from '../../terminal/command.ts';
+import { openDatabase, type Database } from '../../../operations/database/database.ts';
+import type { Call } from '../../terminal/command.ts';
+import { postgresCommand } from './postgres-command.ts';
 import { untilSignalled } from '../../terminal/interruption.ts';
 import { runQuietly } from '../../terminal/run-quietly.ts';
 import { ringWords, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { ringReadiness } from '../fetch/ring-from-http.ts';
 
-export interface Session extends CopyAsker {
+export interface Session extends Database {
   readonly call: Call;
   readonly terminal: Terminal;
-  /** The address of this site. */
-  readonly self: string;
-  /** The record of copies when the command began. */
-  readonly copies: CopiesDocument;
-  /** null: this host has no server for the ticket yet. */
-  readonly record: PostgresRecord | null;
-}
-
-export function must<T>(result: Result<T, Problem | readonly Problem[]>): T {
-  if (result.ok) return result.value;
-  throw new PostgresFailure(
-    [result.error]
-      .flat()
-      .map(({ message }) => message)
-      .join('; '),
-  );
 }
 
 const codeOf = (thrown: unknown): Code =>
   thrown instanceof PostgresFailure ? thrown.code : 'postgres-failed';
 
-/** Makes the handler of a command. `work` throws the reason of a failure. */
-export const postgresCommand =
-  (
-    work: (session: Session) => Promise<void>,
-    { takesMore = false }: { readonly takesMore?: boolean } = {},
-  ) =>
-  async (call: Call, terminal: Terminal): Promise<ExitCode> => {
-    const [ticket, surplus] = call.words;
-    if (ticket === undefined || (surplus !== undefined && !takesMore))
-      return misusedBecause(call, terminal, 'name one ticket');
-    const ring = await call.here.ring();
-    if (!ring.ok) return tellErrors(terminal, ring.error);
-    try {
-      const self = ownSite(ring.value, ticket);
-      const asker = { ring: ring.value, ticket };
-      const record = readRecord(call.here.stateDir, ticket);
-      if (record !== null) checkSameData(call, ticket, record);
-      await work({ ...asker, call, terminal, self, record, copies: must(await readCopies(asker)) });
-      return exitCode.success;
-    } catch (thrown) {
-      return tellErrors(terminal, [problem(codeOf(thrown), reasonOf(thrown))]);
-    }
-  };
-
-function ownSite({ config: { tickets }, self }: OwnRing, name: string): string {
-  const [ticket, { role, address }] = [tickets.find((one) => one.name === name), must(self)];
-  if (ticket === undefined)
-    throw new PostgresFailure(
-      unknownTicket(
-        name,
-        tickets.map((one) => one.name),
-      ).message,
-    );
-  if (ticket.mode === 'manual')
-    throw new PostgresFailure(
-      `ticket "${name}" is manual; only a quorum can decide which copy of the data is current`,
-    );
-  if (role !== 'site')
-    throw new PostgresFailure('this host is an arbitrator; run the command at a site');
-  if (process.getuid?.() !== 0)
-    throw new PostgresFailure('this command needs root; run it with sudo');
-  return address.text;
-}
+export const sessionCommand = (
+  work: (session: Session) => Promise<void>,
+): ReturnType<typeof postgresCommand> =>
+  postgresCommand(async ({ call, terminal, context, ticket }) => {
+    const database = await openDatabase(context, ticket);
+    if (database.record !== null) checkSameData(call, ticket, database.record);
+    await work({ ...database, call, terminal });
+  });
 
 const realPathOf = (path: string): string =>
   existsSync(path) ? realpathSync(path) : resolve(path);

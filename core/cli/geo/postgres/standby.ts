@@ -35,12 +35,17 @@ import {
 } from '../../../host/postgres/server.ts';
 import { whileWaiting } from '../../terminal/progress.ts';
 import { tell } from '../../terminal/terminal.ts';
-import { setAccess, writePassword } from './access.ts';
+import { setAccess, writePassword } from '../../../operations/database/access.ts';
 import { configurationStep } from './copy-configuration.ts';
 import { contentOf, copySteps, separateWalOf } from './copy-data.ts';
-import { type FoundServer, findServer } from './find-server.ts';
-import { adoptLostAndFound } from './folders.ts';
-import { isCurrentAt, noteAt, orderTask, type KeeperAt } from './keepers.ts';
+import { type FoundServer, findServer } from '../../../operations/database/find-server.ts';
+import { adoptLostAndFound } from '../../../operations/database/folders.ts';
+import {
+  isCurrentAt,
+  noteAt,
+  orderTask,
+  type KeeperAt,
+} from '../../../operations/database/keepers.ts';
 import {
   createResource,
   deleteResource,
@@ -52,20 +57,20 @@ import {
 } from './resource.ts';
 import {
   faultOfOwnData,
-  must,
-  postgresCommand,
+  sessionCommand,
   runSteps,
   warnOf,
   type Session,
   type Step,
 } from './session.ts';
+import { must } from '../../../operations/database/database.ts';
 import { handBack, starterOf, takeOver } from './starter.ts';
 
 const CATCH_UP_MS = 600_000;
 /** A standby that only waits for its next connection is current within this time, and needs no new copy. */
 const RECONNECT_MS = 15_000;
 
-export const postgresStandby = postgresCommand(async (session) => {
+export const postgresStandby = sessionCommand(async (session) => {
   const { call, terminal, ticket, self, copies, record } = session;
   const { holder } = copies;
   if (holder === null)
@@ -84,7 +89,7 @@ export const postgresStandby = postgresCommand(async (session) => {
     offer.version,
   );
   const isSetUp = record !== null && (await hasResource(session));
-  const isCurrent = (): Promise<boolean> => isCurrentAt(session, holder, self);
+  const isCurrent = (): Promise<boolean> => isCurrentAt({ ...session, at: holder }, self);
   const isFollowing =
     isSetUp &&
     postmasterOf(server) !== null &&
@@ -132,7 +137,7 @@ async function setUp(session: Session, standby: Standby): Promise<boolean> {
     await whileWaiting(
       session.terminal,
       { what: 'the standby to catch up', leftMs: CATCH_UP_MS },
-      () => catchUp(session, () => isCurrentAt(session, primary.at, session.self)),
+      () => catchUp(session, () => isCurrentAt(primary, session.self)),
     );
   return runSteps(session, later);
 }

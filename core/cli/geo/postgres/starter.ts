@@ -11,7 +11,7 @@ import {
 } from '../../../host/postgres/server.ts';
 import { shutDown } from '../../../host/postgres/shut-down.ts';
 import { askTool } from '../../../host/system-tool.ts';
-import type { FoundServer } from './find-server.ts';
+import type { FoundServer } from '../../../operations/database/find-server.ts';
 
 /** The checkpoint of a shutdown, or a crash recovery, takes long on a large server. */
 const SERVER_MS = 3_600_000;

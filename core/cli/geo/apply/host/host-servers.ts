@@ -16,6 +16,7 @@ import { reasonOf } from '../../../../host/postgres/owner.ts';
 import { readRecord } from '../../../../host/postgres/record.ts';
 import {
   type SettingChanges,
+  unquoted,
   writtenSettings,
   rewindMark,
 } from '../../../../host/postgres/replication-settings.ts';
@@ -28,9 +29,13 @@ import {
   type Server,
 } from '../../../../host/postgres/server.ts';
 import type { Call } from '../../../terminal/command.ts';
-import { changesIn } from '../../postgres/config.ts';
+import { changesIn } from '../../../../operations/database/settings.ts';
 import { contentOf } from '../../postgres/copy-data.ts';
-import { findServer, placeOfServer, type FoundServer } from '../../postgres/find-server.ts';
+import {
+  findServer,
+  placeOfServer,
+  type FoundServer,
+} from '../../../../operations/database/find-server.ts';
 import { checkPrimary } from '../../postgres/primary.ts';
 
 export async function surveyServers(
@@ -97,13 +102,6 @@ function settingsOf(server: Server): Texts {
   );
   return mapValues(Object.fromEntries(own), unquoted);
 }
-
-const unquoted = (written: string): string =>
-  Buffer.from(written, 'latin1')
-    .toString()
-    .replaceAll(/''|\\(.)/g, (_, escaped: string | undefined = "'") =>
-      escaped === 'n' ? '\n' : escaped,
-    );
 
 async function compare(
   server: FoundServer,

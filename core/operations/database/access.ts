@@ -1,8 +1,8 @@
 /** Lets the other sites connect: the role `geobooth`, its password file, and the lines in pg_hba.conf. */
 import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto';
-import { writeAsOwner } from '../../../host/postgres/owner.ts';
-import { passwordFile, ROLE, setOwnLines } from '../../../host/postgres/replication-settings.ts';
-import { type Server, configured, ownFolder, sql } from '../../../host/postgres/server.ts';
+import { writeAsOwner } from '../../host/postgres/owner.ts';
+import { passwordFile, ROLE, setOwnLines } from '../../host/postgres/replication-settings.ts';
+import { type Server, configured, ownFolder, sql } from '../../host/postgres/server.ts';
 import { makeFolderFor } from './folders.ts';
 
 export const newPassword = (): string => randomBytes(32).toString('base64url');

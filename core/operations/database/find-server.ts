@@ -1,10 +1,10 @@
 /** Finds the PostgreSQL server of this host in the layouts of Debian and RHEL, or at `--pgdata`. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { findAccount } from '../../../host/account.ts';
-import type { FileOwner } from '../../../host/atomic-file.ts';
-import { readAsOwner, runAsOwner } from '../../../host/postgres/owner.ts';
-import { type Server, PostgresFailure } from '../../../host/postgres/server.ts';
+import { findAccount } from '../../host/account.ts';
+import type { FileOwner } from '../../host/atomic-file.ts';
+import { readAsOwner, runAsOwner } from '../../host/postgres/owner.ts';
+import { type Server, PostgresFailure } from '../../host/postgres/server.ts';
 
 export interface FoundServer extends Server {
   readonly version: number;

@@ -10,9 +10,9 @@ import {
   statSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { errnoCode, errnoText } from '../../../host/errno.ts';
-import { makeAsOwner } from '../../../host/postgres/owner.ts';
-import { type Server, PostgresFailure } from '../../../host/postgres/server.ts';
+import { errnoCode, errnoText } from '../../host/errno.ts';
+import { makeAsOwner } from '../../host/postgres/owner.ts';
+import { type Server, PostgresFailure } from '../../host/postgres/server.ts';
 
 /** Root creates the folder only where the owner cannot, and thus cannot have put a link either. */
 export function makeFolderFor({ owner }: Server, folder: string): void {
