@@ -7,6 +7,7 @@ import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { problem, type Problem, ok } from '../base/problem.ts';
 import { nodeFiles } from '../host/node-files.ts';
+import { runBook } from '../ring/history/change-run.ts';
 import type { Log } from '../ring/member/ports.ts';
 import type { Tally } from '../ring/metrics/tally.ts';
 import { reportText } from '../ring/report/own-report.ts';
@@ -42,7 +43,7 @@ export interface ControlPlane {
 
 export interface ControlPlaneOptions extends Omit<
   DaemonReportsOptions,
-  'settings' | 'config' | 'moves' | 'local' | 'onKnowledge'
+  'settings' | 'config' | 'moves' | 'local' | 'onKnowledge' | 'runs'
 > {
   readonly settings: DaemonSettings;
   readonly reloading: Reloading;
@@ -63,7 +64,8 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
   const moving = () => underWay().map((move) => reportedMove(move, clock.epochMs()));
   let onKnowledge: RingReportsOptions['onKnowledge'] = () => undefined;
   const observe: typeof onKnowledge = (knowledge) => onKnowledge(knowledge);
-  const reports = openReports(options, { moves: moving, onKnowledge: observe }, () => access);
+  const runs = runBook();
+  const reports = openReports(options, { moves: moving, onKnowledge: observe, runs }, () => access);
   const live = liveSettings(settings, member, clock);
   const sharing = await sharingOf(options);
   const share = sharing?.share;
@@ -102,6 +104,7 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
       moves,
       drills,
       events,
+      runs,
       tally: options.tally,
       history: historyReader(nodeFiles, stateDir),
       runsElsewhere: () => runsElsewhere(sharing?.state() ?? emptySiteState, hostname()),
@@ -133,7 +136,7 @@ const geoOptionsOf = ({ config, self, stateDir, local }: DaemonSettings): readon
 /** Also answers other members' requests for the report of this one. */
 function openReports(
   options: ControlPlaneOptions,
-  moves: Pick<DaemonReportsOptions, 'moves' | 'onKnowledge'>,
+  moves: Pick<DaemonReportsOptions, 'moves' | 'onKnowledge' | 'runs'>,
   access: () => SiteAccess | null,
 ): RingReports {
   const { reloading, reportRequests, askers, onFinding } = options;

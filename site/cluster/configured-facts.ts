@@ -1,6 +1,8 @@
 /** What the configuration of a cluster adds to the report on a ticket. */
 import { isFencingEnabled } from '../../core/cluster/cib/cluster-property.ts';
+import { siteOverrides } from '../../core/cluster/cib/edit/apply-notes.ts';
 import type { Cib } from '../../core/cluster/cib/model.ts';
+import { withoutNumber } from '../../core/cluster/scheduler/cluster/model.ts';
 import {
   membersOf,
   parametersOfMember,
@@ -15,7 +17,7 @@ import type { ClusterTicketReport, Obstacle } from '../../core/ring/report/membe
 import type { ClusterSnapshot } from './ticket-report.ts';
 
 export type ConfiguredFacts = Required<
-  Pick<ClusterTicketReport, 'definitions' | 'warnings' | 'alsoStops' | 'hasFencing'>
+  Pick<ClusterTicketReport, 'definitions' | 'warnings' | 'alsoStops' | 'hasFencing' | 'omitted'>
 >;
 
 export function configuredFacts({
@@ -27,19 +29,24 @@ export function configuredFacts({
     isFencingEnabled(cib.properties) &&
     (cib.isOneHost !== true ||
       membersOf(cib).some(({ primitive }) => primitive.class === 'stonith'));
+  const notes = siteOverrides(cib.properties);
   return (ticket) => {
+    const { keys = {}, omitted = [] } = notes.get(ticket) ?? {};
+    const overrides = new Map(Object.entries(keys));
     const members = ticketDependents(cib, ticket).flat();
     const active = members.filter(({ primitive }) =>
       isActive(byId.get(primitive.id)?.role ?? 'stopped'),
     );
     return {
       hasFencing,
+      omitted,
       definitions: Object.fromEntries(
         members.map((one) => [
           one.primitive.id,
           {
             agent: agentText(one.primitive),
             parameters: Object.fromEntries(parametersOfMember(one)),
+            overrides: overrides.get(withoutNumber(one.primitive.id)) ?? [],
           },
         ]),
       ),

@@ -6,6 +6,7 @@ import type {
 } from '../../core/ring/report/member-report.ts';
 import type { HeldBack } from '../../core/cluster/cib/cluster-report.ts';
 import { effectText, hasFailed, lastFailed } from '../../core/cluster/cib/failed-operation.ts';
+import { withoutNumber } from '../../core/cluster/scheduler/cluster/model.ts';
 import { membersOf } from '../../core/cluster/scheduler/host-primitives.ts';
 import { instancesText, type Instance } from '../../core/cluster/scheduler/instances.ts';
 import {
@@ -15,7 +16,7 @@ import {
 } from '../../core/cluster/scheduler/resource-state.ts';
 import { areNodesInStandby } from '../../core/cluster/scheduler/in-standby.ts';
 import type { Cib, HistoryEntry } from '../../core/cluster/cib/model.ts';
-import { clusterFlag } from '../../core/cluster/cib/query.ts';
+import { clusterFlag, primitivesOf } from '../../core/cluster/cib/query.ts';
 import { isTrueWord } from '../../core/cluster/cib/value.ts';
 import { isForMove } from '../../core/ring/member/geo-attributes.ts';
 import { failuresIn, type Failures } from './failures.ts';
@@ -144,7 +145,12 @@ function failuresOf(
 ): Pick<ClusterTicketReport['resources'][number], 'failures'> {
   if (failures === undefined) return {};
   const last = lastFailed(operationsOf(cib, id));
-  return { failures: last === null ? failures : { ...failures, last: cut(effectText(last)) } };
+  return { failures: last === null ? failures : { ...failures, last: effectAt(cib, id, last) } };
+}
+
+function effectAt(cib: Cib, id: string, failed: HistoryEntry): string {
+  const found = primitivesOf(cib).find(({ primitive }) => primitive.id === withoutNumber(id));
+  return cut(effectText(failed, found?.primitive));
 }
 
 /** Other members know no finer words. */
@@ -170,7 +176,7 @@ function troubleOf(
 ): { readonly wrong?: string } {
   const isBroken = isFailed || isBlocked || heldBack?.hasFailed === true;
   const failed = isBroken ? lastFailed(operationsOf(cib, id)) : null;
-  if (failed !== null) return { wrong: cut(effectText(failed)) };
+  if (failed !== null) return { wrong: effectAt(cib, id, failed) };
   if (heldBack === undefined) return {};
   const effect = heldBack.isUnpromoted === true ? 'is not promoted' : 'does not run';
   return { wrong: cut(`${effect}: ${heldBack.why}`) };

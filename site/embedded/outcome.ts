@@ -1,4 +1,5 @@
 /** Handles the end of an operation: records it, updates the plan, and reports changes and failures. */
+import { operationText } from '../../core/cluster/cib/failed-operation.ts';
 import { operationKey, withoutResourceHistory } from '../../core/cluster/cib/patch-history.ts';
 import { withTransientAttribute } from '../../core/cluster/cib/patch-node.ts';
 import { nodeStateOf, operationDefault } from '../../core/cluster/cib/query.ts';
@@ -117,7 +118,13 @@ function noteSurprise(turn: Turn, underWay: Underway, outcome: OperationOutcome)
   emit(turn, { kind: 'change', change: { kind: 'failure', resource, reason } });
   log(turn, isProbe ? 'info' : 'warning', 'operation-failed', {
     message: `resource ${resource}: ${reason}`,
-    fields: { resource, operation, returnCode: outcome.returnCode, output: outcome.output },
+    fields: {
+      resource,
+      operation,
+      intervalMs,
+      returnCode: outcome.returnCode,
+      output: outcome.output,
+    },
   });
 }
 
@@ -132,7 +139,8 @@ function onFailOf({ state }: Turn, { member, operation, intervalMs }: Underway):
   return fenceCalls(state.cib, state.node.name).length > 0 ? 'fence' : null;
 }
 
-const failureReason = ({ operation }: Underway, outcome: OperationOutcome): string => {
+const failureReason = (underWay: Underway, outcome: OperationOutcome): string => {
+  const operation = operationText(underWay, underWay.member.primitive);
   const how = outcome.status === 'timeout' ? 'timed out' : `failed with code ${outcome.returnCode}`;
   return `${operation} ${how}${outcome.exitReason === '' ? '' : `: ${outcome.exitReason}`}`;
 };

@@ -8,6 +8,7 @@ import { switchedOff } from '../../core/cluster/scheduler/explain/switched-off.t
 import type { ClusterTicketReport } from '../../core/ring/report/member-report.ts';
 import type { Problem, Result } from '../../core/base/problem.ts';
 import type { HeldBack } from '../../core/cluster/cib/cluster-report.ts';
+import { skippedRuns } from '../../core/cluster/cib/edit/apply-notes.ts';
 import { clusterOption } from '../../core/cluster/cib/query.ts';
 import { isSiteInStandby } from '../../core/cluster/cib/site-standby.ts';
 import { heldBack } from '../../core/cluster/scheduler/explain/held-back.ts';
@@ -77,6 +78,7 @@ export function clusterReports(
       factsOf,
     } = plans;
     const tied = tiedResources(snapshot);
+    const skipped = skippedRuns(snapshot.cib.properties);
     await planAll(
       snapshot,
       tickets.filter((ticket) => !planned.has(ticket) && tied.has(ticket)),
@@ -96,6 +98,7 @@ export function clusterReports(
           ...(tied.has(ticket) ? factsOf(ticket) : { targets: [] }),
           longestStopMs: stopsMs[ticket] ?? 0,
           ...withReason(cannotStop.get(ticket)),
+          ...withSkipped(skipped.get(ticket)),
           isIdle,
           isSiteInStandby: isSiteInStandby(snapshot.cib),
           clusterName: clusterOption(snapshot.cib, 'cluster-name'),
@@ -131,6 +134,10 @@ function newPlans(snapshot: ClusterSnapshot): Plans {
 
 const withReason = (cannotStop: string | undefined): Pick<ClusterTicketReport, 'cannotStop'> =>
   cannotStop === undefined ? {} : { cannotStop };
+
+const withSkipped = (
+  skipped: ClusterTicketReport['skipped'],
+): Pick<ClusterTicketReport, 'skipped'> => (skipped === undefined ? {} : { skipped });
 
 async function planAll(
   snapshot: ClusterSnapshot,

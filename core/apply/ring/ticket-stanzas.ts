@@ -18,6 +18,7 @@ import {
   isKeyword,
 } from '../../ring/config/keywords-and-defaults.ts';
 import { parseConfig, type ParsedConfig } from '../../ring/config/parse.ts';
+import { applyMark } from '../../ring/report/applied-file.ts';
 import type { Texts, Part } from '../model.ts';
 import { partOf, filterValues } from '../parts.ts';
 import { settingsInLines } from '../site/local-settings.ts';
@@ -37,8 +38,6 @@ export interface Stanza {
   /** `geo apply` has created it. */
   readonly isOwn: boolean;
 }
-
-const markOf = (ticket: string): string => `# geo apply has created ${ticket}.`;
 
 const isOption = (key: string): boolean => isKeyword(key) && isTicketKey(key);
 
@@ -64,7 +63,7 @@ export function stanzasIn(lines: readonly FileLine[]): {
         name: value,
         options,
         inherited: defaults(),
-        isOwn: lines[index + 1]?.raw.trim() === markOf(value),
+        isOwn: lines[index + 1]?.raw.trim() === applyMark(value),
       });
   }
   return { stanzas, defaults: defaults() };
@@ -89,7 +88,7 @@ export function withStanzas(
   const { stanzas } = stanzasIn(lines);
   const below = (name: string, options: TicketOptions): readonly FileLine[] =>
     newLines([
-      ...(stanzas.get(name)?.isOwn === false ? [] : [`  ${markOf(name)}`]),
+      ...(stanzas.get(name)?.isOwn === false ? [] : [`  ${applyMark(name)}`]),
       ...optionLines(options),
     ]);
   let ticket = '';
@@ -99,7 +98,7 @@ export function withStanzas(
     const options = changes.get(ticket);
     if (options === undefined) return line;
     if (key === 'ticket') return options === null ? [] : [line, ...below(ticket, options)];
-    return isOption(key) || line.raw.trim() === markOf(ticket) ? [] : line;
+    return isOption(key) || line.raw.trim() === applyMark(ticket) ? [] : line;
   });
   const added = [...changes].flatMap(([name, options]) =>
     options === null || stanzas.has(name)

@@ -1,5 +1,5 @@
 /** Finds and describes failed operations of resources. */
-import type { HistoryEntry } from './model.ts';
+import type { HistoryEntry, Primitive } from './model.ts';
 import { OP_STATUS } from './patch-history.ts';
 
 /** True when an operation ended with another result than expected. */
@@ -11,12 +11,25 @@ export const hasFailed = ({ returnCode, expectedReturnCode, status }: HistoryEnt
 export const lastFailed = <T extends HistoryEntry>(entries: readonly T[]): T | null =>
   entries.findLast(hasFailed) ?? null;
 
+/** Tells the monitors of a resource apart, in the terms of its configuration: `monitor interval=30s OCF_CHECK_LEVEL=10`. */
+export function operationText(
+  { operation, intervalMs }: Pick<HistoryEntry, 'operation' | 'intervalMs'>,
+  primitive: Primitive | undefined,
+): string {
+  if (intervalMs === 0) return operation;
+  const level = primitive?.operations
+    .find((one) => one.isEnabled && one.name === operation && one.intervalMs === intervalMs)
+    ?.instanceAttributes.get('OCF_CHECK_LEVEL');
+  const interval = intervalMs % 1000 === 0 ? `${intervalMs / 1000}s` : `${intervalMs}ms`;
+  return `${operation} interval=${interval}${level === undefined ? '' : ` OCF_CHECK_LEVEL=${level}`}`;
+}
+
 /** For people: `its start on alpha failed: WHAT THE AGENT SAID`, or `failed (code 1, error)` if it said nothing. */
-export function failureText(failed: HistoryEntry, node: string): string {
-  const { operation, status, returnCode, exitReason: said } = failed;
+export function failureText(failed: HistoryEntry, node: string, primitive?: Primitive): string {
+  const { status, returnCode, exitReason: said } = failed;
   const how = status === OP_STATUS.timeout ? 'timed out' : 'failed';
   const why = said !== '' ? `: ${said}` : how === 'failed' ? ` (${codeText(returnCode)})` : '';
-  return `its ${operation} on ${node} ${how}${why}`;
+  return `its ${operationText(failed, primitive)} on ${node} ${how}${why}`;
 }
 
 const effects: ReadonlyMap<string, string> = new Map([
@@ -28,13 +41,15 @@ const effects: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** What is wrong with a resource after this failure, in few words: `does not start (apache2ctl: not found)`. */
-export function effectText({ operation, status, returnCode, exitReason }: HistoryEntry): string {
+export function effectText(failed: HistoryEntry, primitive?: Primitive): string {
+  const { operation, intervalMs, status, returnCode, exitReason } = failed;
   const why =
     exitReason !== ''
       ? exitReason
       : status === OP_STATUS.timeout
         ? 'no answer in time'
         : codeText(returnCode);
+  if (intervalMs > 0) return `failed its ${operationText(failed, primitive)} (${why})`;
   return `${effects.get(operation) ?? `failed to ${operation}`} (${why})`;
 }
 

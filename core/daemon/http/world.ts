@@ -7,6 +7,7 @@ import type {
   OperationDocument,
   RunElsewhere,
 } from '../../api/documents.ts';
+import type { RunBook } from '../../ring/history/change-run.ts';
 import type { MovePurpose } from '../../ring/move/model.ts';
 import type { ReportsDocument } from '../../ring/report/heard-reports.ts';
 import type { DrillRequest, DrillsDocument } from '../../api/drill-documents.ts';
@@ -39,6 +40,7 @@ export interface ApiWorld extends HostWorld {
   readonly reloading: ConfigReloading;
   readonly events: EventFeed;
   readonly history: HistoryReader;
+  readonly runs: RunBook;
   /** When the daemon of this site ran on other nodes, which have the history of those times. */
   readonly runsElsewhere?: () => readonly RunElsewhere[];
   readonly tally: Tally;

@@ -2,6 +2,7 @@
 import { apiPortOf } from '../../client/here/api-port.ts';
 import { defer } from '../../host/defer.ts';
 import type { ConfigRevision } from '../../ring/config/revision.ts';
+import type { RunBook } from '../../ring/history/change-run.ts';
 import type { MemberReport } from '../../ring/report/member-report.ts';
 import { memberDial } from '../network/member-dial.ts';
 import { otherPortOf } from './ask-port.ts';
@@ -13,7 +14,9 @@ import { ringReports, type RingReports, type RingReportsOptions } from './ring-r
 import { keptSettings } from './stored-settings.ts';
 
 export type DaemonReportsOptions = OwnReportOptions &
-  Omit<RingReportsOptions, 'dial' | 'defer' | 'otherPortOf' | 'withMemory' | 'makeReport'>;
+  Omit<RingReportsOptions, 'dial' | 'defer' | 'otherPortOf' | 'withMemory' | 'makeReport'> & {
+    readonly runs: RunBook;
+  };
 
 export function daemonReports(options: DaemonReportsOptions): RingReports {
   const {
@@ -25,7 +28,9 @@ export function daemonReports(options: DaemonReportsOptions): RingReports {
   const apiPort = apiPortOf(local().apiListen, stateDir);
   const ringId = keptRingId(stateDir, () => clock.epochMs());
   const settings = keptSettings(stateDir);
-  const outages = outageLog(stateDir, options.log);
+  const outages = outageLog(stateDir, options.log, (ticket) =>
+    options.runs.changeOf(ticket, clock.now()),
+  );
   const reports = ringReports({
     ...options,
     onKnowledge: (knowledge) => {

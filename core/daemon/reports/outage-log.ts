@@ -13,7 +13,11 @@ export interface OutageLog {
   readonly past: () => Record<string, PastOutage>;
 }
 
-export function outageLog(stateDir: string, log: Log): OutageLog {
+export function outageLog(
+  stateDir: string,
+  log: Log,
+  changeOf: (ticket: string) => string | null,
+): OutageLog {
   const kept = keptValue(
     statePath(stateDir, 'services.json'),
     Type.Record(Type.String(), ServiceRecord),
@@ -27,7 +31,7 @@ export function outageLog(stateDir: string, log: Log): OutageLog {
   );
   return {
     follow: (knowledge) => {
-      const found = watchOutages(watch, knowledge);
+      const found = watchOutages(watch, knowledge, changeOf);
       ({ watch } = found);
       for (const event of found.events) log.write(event);
       kept.set(Object.fromEntries([...watch].map(([ticket, { record }]) => [ticket, record])));

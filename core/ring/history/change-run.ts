@@ -86,3 +86,28 @@ export function changeRunIn(value: unknown): ChangeRun | null {
     tickets: textsIn(value['tickets']),
   };
 }
+
+export interface RunBook {
+  readonly note: (run: ChangeRun, nowMs: number) => void;
+  /** The run that is changing the ticket, for people; null: none. */
+  readonly changeOf: (ticket: string, nowMs: number) => string | null;
+}
+
+/** A command that was killed never reports its end. */
+const RUN_MS_MAX = 30 * 60_000;
+/** The report that shows a restart may arrive just after the end of the run. */
+const LATE_MS = 10_000;
+
+/** Remembers the latest run, so that the stops that it causes are not taken for failures. A lock keeps runs apart. */
+export function runBook(): RunBook {
+  let latest: { readonly run: ChangeRun; readonly untilMs: number } | null = null;
+  return {
+    note: (run, nowMs) => {
+      latest = { run, untilMs: nowMs + (run.state === 'begun' ? RUN_MS_MAX : LATE_MS) };
+    },
+    changeOf: (ticket, nowMs) =>
+      latest !== null && nowMs < latest.untilMs && latest.run.tickets.includes(ticket)
+        ? runText(latest.run)
+        : null,
+  };
+}

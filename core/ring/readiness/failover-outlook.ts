@@ -14,6 +14,7 @@ import { onlyVotes, WITHOUT_REPORT_MS, type SeenMember } from './reachability.ts
 import {
   failoverReadiness,
   hasCurrentReport,
+  isOutdated,
   otherSites,
   sitesThatCanRun,
   wouldStand,
@@ -43,7 +44,10 @@ export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
   if (refusal !== undefined) return none('no-site', refusal.message.replace(/, so .*/, ''));
   const able = sitesThatCanRun(facts).filter((site) => !isStillStopping(site, facts));
   if (able.length === 0) return withoutReadySite(facts);
-  const elected = able.filter((site) => wouldBeElected(site, facts));
+  const elected = goingFirst(
+    able.filter((site) => wouldBeElected(site, facts)),
+    facts,
+  );
   if (elected.length === 0) return none('no-quorum', withoutQuorumText(able, facts));
   for (const site of ring.present.filter((one) => one !== holder && !able.includes(one))) {
     const why = whyNotYielding(site, elected, facts);
@@ -70,6 +74,15 @@ export function failoverOutlook(facts: OutlookFacts): FailoverOutlook {
       ),
     obstacle: null,
   };
+}
+
+/** A site with an older definition lets the others go first, if its release can do that and it gets their reports. */
+function goingFirst(sites: readonly SeenMember[], facts: SiteFacts): readonly SeenMember[] {
+  const current = sites.filter((site) => !isOutdated(site, facts));
+  const yields = ({ report }: SeenMember): boolean =>
+    report?.knowsSkippedSites === true &&
+    current.some(({ address }) => contactIn(report, address)?.isAnswering !== false);
+  return sites.filter((site) => current.includes(site) || !yields(site));
 }
 
 function withoutReadySite(facts: SiteFacts): FailoverOutlook {

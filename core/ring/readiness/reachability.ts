@@ -99,6 +99,10 @@ export const isRefusal = ({ problem }: HeardReport): boolean =>
 export const hasNoDaemon = ({ latest, isThere }: SeenMember): boolean =>
   !isThere && latest?.problem?.cause === 'ECONNREFUSED' && latest.problem.otherPort === undefined;
 
+/** This member has never heard of it, not even before its own last restart. */
+export const hasNeverJoined = ({ member, isThere, heardAgoMs, latest }: SeenMember): boolean =>
+  !isThere && !isWitness(member) && heardAgoMs === null && latest?.remembered === undefined;
+
 /** Some member hears two hosts with this address, so nothing that either says counts. */
 export const runsTwice = ({ address }: SeenMember, seen: readonly SeenMember[]): boolean =>
   seen.some(

@@ -2,6 +2,7 @@
 import { copyOf } from './copies.ts';
 import { ticketIn, type SiteTicketReport } from '../report/member-report.ts';
 import { ruleOf } from './obstacles.ts';
+import { outdatedSites } from './outdated-sites.ts';
 import { isRefused, runsTwice, type SeenMember } from './reachability.ts';
 import type { TicketDocument } from '../report/ring-documents.ts';
 import type { RingVotes } from './ring-votes.ts';
@@ -92,9 +93,14 @@ export const wouldStand = (site: SeenMember, facts: SiteFacts): boolean =>
   currentReport(site, facts)?.obstacles.every((one) => ruleOf(one).failover !== 'excluded') ===
     true;
 
-/** 2: the site would run the whole service; 1: a part of it; 0: nothing. */
+export const isOutdated = (
+  { address }: SeenMember,
+  { ring, ticket }: Pick<SiteFacts, 'ring' | 'ticket'>,
+): boolean => outdatedSites(ring.seen, ticket.ticket).includes(address);
+
+/** 3: the site would run the whole service; 2: by an older definition; 1: a part of it; 0: nothing. */
 export function fitnessOf(site: SeenMember, facts: SiteFacts): number {
-  if (canRun(site, facts)) return 2;
+  if (canRun(site, facts)) return isOutdated(site, facts) ? 2 : 3;
   if (!site.isThere || !wouldStand(site, facts)) return 0;
   const { resources = [], standby } = currentReport(site, facts) ?? {};
   return standby?.isOn !== true && resources.some(({ wrong }) => wrong === undefined) ? 1 : 0;

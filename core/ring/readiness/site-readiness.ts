@@ -12,6 +12,7 @@ import {
 import { waitCause } from '../report/wait-cause.ts';
 import { behindText } from './copies.ts';
 import { ruleOf } from './obstacles.ts';
+import { APPLY_AGAIN, latestSkipped, OUTDATED } from './outdated-sites.ts';
 import { isOnlyPartOf, untiedHere } from './tied-resources.ts';
 
 /** What is known about a ticket at one member. */
@@ -23,13 +24,16 @@ export type SiteObservation =
   /** The member works, but cannot report on the ticket, for example because it runs booth. */
   | { readonly kind: 'mute'; readonly reason: string };
 
-/** Only an operator may give a ticket to a site that has just a part of the service. */
+/**
+ * Only an operator may give a ticket to a site that has just a part of the service. A site with an older definition is
+ * better than no service, so it is an obstacle only to moves that are planned.
+ */
 const purposes = {
-  failover: { isAutomatic: true, isMove: false, needsAll: true },
-  move: { isAutomatic: false, isMove: true, needsAll: false },
-  drill: { isAutomatic: false, isMove: true, needsAll: true },
-  failback: { isAutomatic: true, isMove: true, needsAll: true },
-  'move-on-failure': { isAutomatic: true, isMove: true, needsAll: true },
+  failover: { isAutomatic: true, isMove: false, needsAll: true, isPlanned: false },
+  move: { isAutomatic: false, isMove: true, needsAll: false, isPlanned: true },
+  drill: { isAutomatic: false, isMove: true, needsAll: true, isPlanned: true },
+  failback: { isAutomatic: true, isMove: true, needsAll: true, isPlanned: true },
+  'move-on-failure': { isAutomatic: true, isMove: true, needsAll: true, isPlanned: false },
 } as const;
 export type Purpose = keyof typeof purposes;
 
@@ -42,6 +46,8 @@ export interface Candidate {
   readonly hasService: boolean;
   /** The ticket's resources at each site that shows what the service consists of. */
   readonly models: readonly (readonly string[])[];
+  /** What is known at the other members, which say whether this site has missed a run of `geo apply`. */
+  readonly others?: readonly SiteObservation[];
 }
 
 /** The site is ready if both lists are empty. */
@@ -52,7 +58,7 @@ export interface SiteReadiness {
 }
 
 export function readinessFor(purpose: Purpose, candidate: Candidate): SiteReadiness {
-  const { isAutomatic, isMove, needsAll } = purposes[purpose];
+  const { isAutomatic, isMove, needsAll, isPlanned } = purposes[purpose];
   const { address, site, hasService } = candidate;
   const { obstacles: reported = [], startWait } = site.kind === 'report' ? site.ticket : {};
   const relevant = reported.filter((one) => {
@@ -68,6 +74,7 @@ export function readinessFor(purpose: Purpose, candidate: Candidate): SiteReadin
       ...lag(candidate),
       ...lasting.map((one) => withRemedy(one, address)),
       ...(needsAll ? missingParts(candidate) : []),
+      ...(isPlanned ? olderDefinition(candidate) : []),
     ],
     waits: [
       ...temporary
@@ -97,9 +104,20 @@ function lag({ copy }: Candidate): readonly Obstacle[] {
   return [{ code: 'copy-behind', message }];
 }
 
+function olderDefinition({ address, site, others = [] }: Candidate): readonly Obstacle[] {
+  const notes = [site, ...others].map((one) =>
+    one.kind === 'report' ? one.ticket.skipped : undefined,
+  );
+  if (!latestSkipped(notes).includes(address)) return [];
+  const message = `${address} ${OUTDATED}; to update it: ${APPLY_AGAIN}`;
+  return [{ code: 'definitions-differ', message }];
+}
+
 function missingParts({ address, site, models }: Candidate): readonly Obstacle[] {
-  const here = site.kind === 'report' ? site.ticket.resources.map(({ id }) => id) : [];
-  const whole = here.length === 0 ? undefined : models.find((model) => isOnlyPartOf(here, model));
+  const { resources = [], omitted = [] } = site.kind === 'report' ? site.ticket : {};
+  const here = resources.map(({ id }) => id);
+  const wanted = models.map((model) => model.filter((id) => !omitted.includes(id)));
+  const whole = here.length === 0 ? undefined : wanted.find((model) => isOnlyPartOf(here, model));
   if (whole === undefined) return [];
   return [
     { code: 'resources-differ', message: `${address} lacks ${untiedHere(here, whole).join(', ')}` },

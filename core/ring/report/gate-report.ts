@@ -8,7 +8,7 @@ import { contextOf } from '../member/run-ticket.ts';
 import { shownHolder } from '../ticket/holders.ts';
 import { unreachableMs, shortestLeaseMs } from '../ticket/lease-times.ts';
 import type { TicketState } from '../ticket/state.ts';
-import type { StartWait } from './member-report.ts';
+import type { StartWait } from './start-wait.ts';
 import type { TicketDocument } from './ring-documents.ts';
 
 const sceneOf = ({ setup, counted }: Member, { config }: TicketSlot, { now }: Moment) => ({

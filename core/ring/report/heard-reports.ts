@@ -1,6 +1,7 @@
 /** Schemas of the reports of all members as one member has them: with their age, or the reason why there is none. */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
+import { SkippedSites } from './applied-file.ts';
 import { clusterKind, isAsking, memberName, MemberReport } from './member-report.ts';
 import { orNull } from './or-null.ts';
 
@@ -29,6 +30,7 @@ export const Remembered = Type.Object(
     name: memberName,
     cluster: clusterKind,
     tiedTickets: Type.Array(Type.String(), { description: 'tickets that have resources there' }),
+    skipped: Type.Optional(Type.Array(Type.Object({ ticket: text, ...SkippedSites.properties }))),
   },
   { description: 'from its last report, also across restarts of the member that answers' },
 );

@@ -6,6 +6,7 @@
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { KeeperSummary } from '../member/keeper-report.ts';
+import { appliedFields } from './applied-file.ts';
 import { copiesField } from './copy-report.ts';
 import type { Definition } from './definitions.ts';
 import { leaseFields, flushField } from './lease-report.ts';
@@ -17,6 +18,7 @@ import { orNull } from './or-null.ts';
 import { PastOutage } from './outage.ts';
 import { UnderTicket } from './resource-report.ts';
 import { RingSettings } from './ring-settings.ts';
+import { StartWait } from './start-wait.ts';
 import { WitnessReport } from './witness-report.ts';
 
 const text = Type.String({ maxLength: 1000 });
@@ -68,28 +70,6 @@ const Standby = Type.Object({
   }),
 });
 
-const StartWait = Type.Object(
-  {
-    site: orNull(
-      Type.String({
-        maxLength: 1000,
-        description: 'where the service may still run; null: at any site that does not answer',
-      }),
-    ),
-    cause: Type.Enum(['stopping', 'stuck', 'unread', 'silent', 'undeclared']),
-    leftMs: orNull(
-      Type.Number({
-        description: 'until the wait ends if that site says nothing more; null: it does not end',
-      }),
-    ),
-  },
-  {
-    description:
-      'what this site waits for before it starts the service; if another site holds the ticket, what a move would wait for',
-  },
-);
-export type StartWait = Static<typeof StartWait>;
-
 export const SiteTicketReport = Type.Object({
   ticket: Type.String({ maxLength: 63 }),
   isHeldHere: Type.Boolean(),
@@ -137,6 +117,7 @@ export const SiteTicketReport = Type.Object({
   ),
   copies: copiesField,
   ...leaseFields,
+  ...appliedFields,
   keeper: Type.Optional(KeeperSummary),
   withoutQuorum: withoutQuorumField,
   cannotStop: Type.Optional(
@@ -187,7 +168,14 @@ export interface ResourcePlaces {
 /** The part of the report that comes from the site's cluster. */
 export type ClusterTicketReport = Pick<
   SiteTicketReport,
-  'resources' | 'waitingFor' | 'obstacles' | 'standby' | 'warnings' | 'alsoStops' | 'keeper'
+  | 'resources'
+  | 'waitingFor'
+  | 'obstacles'
+  | 'standby'
+  | 'warnings'
+  | 'alsoStops'
+  | 'keeper'
+  | keyof typeof appliedFields
 > & {
   /** By resource. */
   readonly definitions?: Readonly<Record<string, Definition>>;
@@ -360,6 +348,9 @@ export const MemberReport = Type.Object(
       Type.Boolean({
         description: 'true: it notifies the other members of every change of its resources',
       }),
+    ),
+    knowsSkippedSites: Type.Optional(
+      Type.Boolean({ description: 'true: after missing a run, it lets other sites go first' }),
     ),
     capacity: Type.Optional(Capacity),
     shortcomings: Type.Optional(

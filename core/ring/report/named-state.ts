@@ -228,7 +228,7 @@ export const troubles = {
   'definitions-differ': {
     severity: 'notice',
     means:
-      'a resource has another agent or other parameters than at the holder, which may be intended',
+      'a resource has another agent or other parameters than at the holder, and the ring file does not ask for that; a warning if the site has missed a run of `geo apply`',
   },
   'resource-invalid': {
     severity: 'error',

@@ -86,6 +86,7 @@ export function memberReport(member: Member, moment: Moment, around: Surrounding
     takeovers: takeoversOf(member, moment),
     ...(around.movesOnFailure === true ? { movesOnFailure: true } : {}),
     ...(cluster === 'embedded' ? { announcesChanges: true } : {}),
+    ...(self.role === 'site' ? { knowsSkippedSites: true } : {}),
     ...lastResortOf(around),
     capacity: capacityOf(member),
     shortcomings: [...twinsHeard(member), ...lossyLinks(member, moment), ...shortcomings].map(
@@ -298,12 +299,14 @@ function fromCluster(
     definitions,
     standby,
     keeper,
+    skipped,
+    omitted = [],
     alsoStops = [],
     warnings: own = [],
   }: ClusterTicketReport,
   ofLease: readonly Obstacle[],
   key: AuthKey | null,
-): Pick<SiteTicketReport, 'resources' | 'warnings' | 'standby' | 'alsoStops' | 'keeper'> {
+): Pick<SiteTicketReport, 'resources'> & Partial<SiteTicketReport> {
   const warnings = [...ofLease, ...own.slice(0, 50).map(withinLimit)];
   return {
     resources: resources.slice(0, RESOURCES_MAX).map((one) => {
@@ -316,6 +319,8 @@ function fromCluster(
     ...(standby === undefined ? {} : { standby }),
     ...(keeper === undefined ? {} : { keeper }),
     ...(alsoStops.length === 0 ? {} : { alsoStops }),
+    ...(skipped === undefined ? {} : { skipped }),
+    ...(omitted.length === 0 ? {} : { omitted }),
   };
 }
 

@@ -32,6 +32,8 @@ const ticketEssence = (one: SiteTicketReport): readonly unknown[] => [
   codesOf(one.obstacles),
   codesOf(one.warnings),
   one.cannotStop,
+  one.skipped,
+  one.omitted,
   one.withoutQuorum,
   one.startWait?.cause,
   one.keeper && summaryEssence(one.keeper),

@@ -1,5 +1,5 @@
 /** Puts the reason why a site delays the start of a service into words. */
-import type { StartWait } from './member-report.ts';
+import type { StartWait } from './start-wait.ts';
 
 const causes: Readonly<Record<StartWait['cause'], string>> = {
   stopping: 'is still stopping the service',

@@ -33,7 +33,9 @@ import { assert } from '../../base/assert.ts';
 import { ringState, withoutVotes, type RingState } from './ring-findings.ts';
 import { contactAgoMs, type RingKnowledge, type SeenMember } from '../readiness/reachability.ts';
 import {
+  failingStandbys,
   findingsAt,
+  missedRuns,
   noStandby,
   otherDefinitions,
   unevenlyTied,
@@ -175,6 +177,7 @@ const mayBeOutdated: ReadonlySet<Trouble> = new Set([
   'config-not-active',
   'key-differs',
   'resources-differ',
+  'definitions-differ',
   'nothing-tied',
   'being-moved',
   'copy-behind',
@@ -230,7 +233,7 @@ function ticketState(
         };
   const sites = ring.seen.filter(({ member }) => member.role === 'site');
   const holder = sites.find(({ address }) => address === ticket.leader) ?? null;
-  const facts = { ticket, ring, holder, config };
+  const facts = { ticket, ring, holder, config, takenEpochMs: past.takenEpochMs };
   const standby = sitesThatCanRun(facts).map(({ address }) => address);
   const failover = failoverOutlook(facts);
   const [hasQuorum, standing] = [ring.spare >= 0, standingOf(ticket, holder, ring)];
@@ -273,6 +276,7 @@ function ticketState(
       ticket,
       about,
       standby,
+      takenEpochMs: past.takenEpochMs,
       seen: ring.seen,
       cutOff: ring.cutOff,
       findings: [...ring.findings, ...findings],
@@ -282,7 +286,7 @@ function ticketState(
 }
 
 function ticketFindings(
-  facts: SiteFacts & { readonly ring: RingState },
+  facts: SiteFacts & { readonly ring: RingState; readonly takenEpochMs: number },
   standing: Standing,
   standby: readonly string[],
 ): readonly Finding[] {
@@ -307,7 +311,9 @@ function ticketFindings(
       .map((one) => withExport(one, facts)),
     ...atArbitrators,
     ...unevenlyTied(sites, ticket.ticket),
+    ...missedRuns(facts),
     ...otherDefinitions(facts),
+    ...failingStandbys(facts),
     ...(ticket.withoutQuorum === undefined ? pauseFindings(ticket, ring.seen, standby) : []),
     ...(sites.some((site) => site !== holder && votesWithoutReport(site, facts))
       ? []

@@ -125,7 +125,8 @@ export type Verdict = Static<typeof Verdict>;
 
 export const levels = {
   protected: 'the service is up, and a failover would work',
-  unprotected: 'the service is up, but a failover would not work',
+  unprotected:
+    'the service is up, but a failover would not work; or no resource is tied to the ticket',
   down: 'the service does not run, or only a part of it',
   unknown: 'this member cannot know whether the service runs',
 } as const;

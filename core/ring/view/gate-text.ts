@@ -1,5 +1,6 @@
 /** Says why automatic failover is paused, and why a site does not start the service yet. */
-import { ticketIn, type StartWait } from '../report/member-report.ts';
+import { ticketIn } from '../report/member-report.ts';
+import type { StartWait } from '../report/start-wait.ts';
 import type { SeenMember } from '../readiness/reachability.ts';
 import type { TicketDocument } from '../report/ring-documents.ts';
 import { spanText } from '../../base/span.ts';

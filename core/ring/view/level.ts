@@ -3,7 +3,7 @@ import type { FailoverOutlook } from '../readiness/outlook-document.ts';
 import type { Level, Verdict } from './explanation.ts';
 import { ticketIn } from '../report/member-report.ts';
 import { cannotReport, hasCurrentReport, type SiteFacts } from '../readiness/ready-sites.ts';
-import { isUnobserved } from './service-state.ts';
+import { isUnobserved, isUntied } from './service-state.ts';
 
 export function levelOf(
   { state, weight }: Verdict,
@@ -14,6 +14,7 @@ export function levelOf(
   if (state !== 'up') return 'down';
   if (failover.obstacle?.cause === 'unconfirmed' && weight !== 'error') return 'unknown';
   if (failover.obstacle !== null || weight === 'error') return 'unprotected';
+  if (isUntied(ticketIn(facts.holder?.report, facts.ticket.ticket))) return 'unprotected';
   return isServiceSeen(facts) ? 'protected' : 'unknown';
 }
 

@@ -1,7 +1,12 @@
 /** Chooses the one command that an operator should type next for a ticket, and where. */
 import { ruleOf } from '../readiness/obstacles.ts';
+import { APPLY_AGAIN, outdatedSites } from '../readiness/outdated-sites.ts';
+import { isFromRingFile } from '../report/applied-file.ts';
 import { ticketIn } from '../report/member-report.ts';
 import { FENCED } from './leftovers.ts';
+import { doubtfulFailureAt, sameFailureAt } from './repeated-failures.ts';
+import { isUntied } from './service-state.ts';
+import { JOIN } from './unreached-members.ts';
 import type { CutOff } from './without-quorum.ts';
 import type { Explanation, Finding, Readiness } from './explanation.ts';
 import { revokeSurplus, silentClaims } from './double-grant.ts';
@@ -19,6 +24,7 @@ export interface StepFacts {
   readonly findings: readonly Finding[];
   readonly seen: readonly SeenMember[];
   readonly cutOff: CutOff | null;
+  readonly takenEpochMs: number;
 }
 
 /**
@@ -38,6 +44,8 @@ export function nextStep(facts: StepFacts): Step {
   if (fenced !== undefined) return remedyIn([fenced]);
   // A grant or revoke by hand would disturb the move.
   if (findings.some(({ code }) => code === 'being-moved')) return null;
+  const unjoined = findings.find(({ next }) => next === JOIN);
+  if (unjoined !== undefined && ticket.term === 0) return remedyIn([unjoined]);
   if (about.standing === 'holder-silent' && cutOff !== null && cutOff.better !== null) {
     // A host that refuses connections can be reached: its daemon may be all that the quorum lacks.
     const dead = findings.find(({ code, next }) => code === 'member-silent' && next !== undefined);
@@ -47,18 +55,40 @@ export function nextStep(facts: StepFacts): Step {
   return firstGrant(facts) ?? moveAway(facts) ?? remedyIn(findings);
 }
 
-function firstGrant({ ticket, about, standby, findings }: StepFacts): Step {
+function firstGrant({ ticket, about, standby, findings, seen }: StepFacts): Step {
   const [site] = standby;
   const isStopping = findings.some(({ code }) => code === 'still-stopping');
   if (about.standing !== 'never-granted' || site === undefined || isStopping) return null;
+  const report = seen.find(({ address }) => address === site)?.report;
+  // The run that creates the resources also grants the ticket, at the site that the file names.
+  if (
+    isUntied(ticketIn(report, ticket.ticket)) &&
+    isFromRingFile(report?.config.text, ticket.ticket)
+  )
+    return { member: site, command: APPLY_AGAIN };
   return { member: null, command: `geo booth ticket grant ${ticket.ticket} ${site}` };
 }
 
-function moveAway({ ticket: { ticket, leader }, about, findings, seen }: StepFacts): Step {
+/** A service that is down may still be better off at a site where it has failed in another way. */
+function moveTarget({ ticket, about, seen, takenEpochMs }: StepFacts): string | undefined {
+  const holder = seen.find(({ address }) => address === ticket.leader) ?? null;
+  const failureAt = about.verdict?.isFailing === true ? doubtfulFailureAt : sameFailureAt;
+  const outdated = outdatedSites(seen, ticket.ticket);
+  return seen.find(
+    (site) =>
+      about.standbySites.includes(site.address) &&
+      !outdated.includes(site.address) &&
+      failureAt(site, { ticket, holder, takenEpochMs }) === undefined,
+  )?.address;
+}
+
+function moveAway(facts: StepFacts): Step {
+  const { about, findings, seen } = facts;
+  const { ticket, leader } = facts.ticket;
   const held = ticketIn(seen.find(({ address }) => address === leader)?.report, ticket);
   // The move would be refused, because it stops another service.
   if (held?.alsoStops !== undefined) return null;
-  const [target] = about.standbySites;
+  const target = moveTarget(facts);
   const isDown =
     about.verdict?.state === 'down' ||
     about.verdict?.state === 'partly' ||

@@ -41,15 +41,18 @@ interface Scene {
   readonly seen: readonly SeenMember[];
   readonly nowEpochMs: number;
   readonly isUnheld: boolean;
+  /** The command that is changing the ticket; null: none. */
+  readonly change: string | null;
   readonly events: LogEvent[];
 }
 
 type Resource = SiteTicketReport['resources'][number];
 
-/** Call it with each new set of reports. */
+/** Call it with each new set of reports. `changeOf`: the command that is changing a ticket, if any. */
 export function watchOutages(
   before: OutageWatch,
   knowledge: RingKnowledge,
+  changeOf: (ticket: string) => string | null = () => null,
 ): { readonly watch: OutageWatch; readonly events: readonly LogEvent[] } {
   const ring = ringVotes(knowledge);
   const unheld = unheldTickets(knowledge, ring);
@@ -60,6 +63,7 @@ export function watchOutages(
       seen: ring.seen,
       nowEpochMs: knowledge.ring.takenEpochMs,
       isUnheld: unheld.has(ticket.ticket),
+      change: changeOf(ticket.ticket),
       events,
     });
     return next === undefined ? [] : [[ticket.ticket, next] as const];
@@ -237,9 +241,10 @@ function causeOf({ record, upEpochMs, wasSilent }: WatchedService, scene: Scene)
     return {
       why: `it stopped at ${site} while the daemon of ${seen.find(({ isSelf }) => isSelf)?.address ?? site} was not running`,
     };
-  return report === undefined || wasSilent
-    ? { why: `${site} stopped answering` }
-    : stopIn(report, site);
+  if (report === undefined || wasSilent) return { why: `${site} stopped answering` };
+  return scene.change === null
+    ? stopIn(report, site)
+    : { why: `a planned stop at ${site}, for ${scene.change}`, isPlanned: true };
 }
 
 function faultIn(
@@ -262,6 +267,10 @@ function faultIn(
       };
 }
 
+/** Reports have the scheduler's reason only as text. */
+const isReconfigured = ({ reason }: Resource): boolean =>
+  reason.includes('its configuration has changed');
+
 function stopIn({ standby, resources, isHeldHere }: SiteTicketReport, site: string): Cause {
   if (standby?.isOn === true)
     return { why: `the ticket was put into standby at ${site}`, isPlanned: true };
@@ -272,7 +281,7 @@ function stopIn({ standby, resources, isHeldHere }: SiteTicketReport, site: stri
   if (down === undefined) return { why: `it was restarted at ${site}` };
   return {
     why: `at ${site}, ${down.id} ${down.wrong ?? `was stopped${down.reason === '' ? '' : `: ${down.reason}`}`}`,
-    isPlanned: down.isSwitchedOff === true,
+    isPlanned: down.isSwitchedOff === true || resources.some(isReconfigured),
   };
 }
 

@@ -6,6 +6,7 @@ import type { Verdict, VerdictState } from './explanation.ts';
 import { isUnseen, ticketIn, type SiteTicketReport } from '../report/member-report.ts';
 import type { SeenMember } from '../readiness/reachability.ts';
 import { hasCurrentReport, runsNothing, type SiteFacts } from '../readiness/ready-sites.ts';
+import { failedText, recentFailures } from './repeated-failures.ts';
 
 interface ServiceFacts extends Pick<SiteFacts, 'ticket' | 'ring'> {
   readonly takenEpochMs: number;
@@ -20,6 +21,10 @@ export const verdict = (state: VerdictState, weight: Severity, text: string): Ve
 /** Without its keeper, a database that runs may be unable to commit. */
 export const isUnobserved = (report: SiteTicketReport): boolean =>
   isUnseen(report) || report.obstacles.some(({ code }) => code === 'keeper-silent');
+
+/** A site without a cluster never has resources, and does not report that as a problem. */
+export const isUntied = (report: SiteTicketReport | undefined): boolean =>
+  report?.obstacles.some(({ code }) => code === 'nothing-tied') === true;
 
 /** A holder that can send but not receive keeps its lease for a while. Its last report does not show that the service is still up. */
 const isUnconfirmed = (holder: SeenMember, report: SiteTicketReport): boolean =>
@@ -40,6 +45,8 @@ export function serviceAt(holder: SeenMember, facts: ServiceFacts): Verdict {
   const { resources, isHeldHere, standby } = found;
   if (runsNothing(holder, facts))
     return verdict('down', 'error', `DOWN at ${address}: no resource is tied to the ticket there`);
+  if (isUntied(found))
+    return verdict('up', 'warning', `held by ${address}, but no resource is tied to it`);
   if (resources.length === 0) return verdict('up', 'good', `held by ${address}`);
   if (standby?.isOn === true) {
     return verdict('down', 'warning', `stopped at ${address}: the ticket is in standby there`);
@@ -64,21 +71,12 @@ export function serviceAt(holder: SeenMember, facts: ServiceFacts): Verdict {
   return withFailures(starting, found, takenEpochMs);
 }
 
-/** A fail count stays until it is cleaned up, so only recent failures belong on the first line. */
-const RECENT_MS = 3_600_000;
-
 /** Names the resource that has failed most often, if it keeps failing. */
-function withFailures(
-  service: Verdict,
-  { resources }: SiteTicketReport,
-  nowEpochMs: number,
-): Verdict {
-  const [worst] = resources
-    .flatMap(({ id, failures }) => (failures === undefined ? [] : { id, ...failures }))
-    .filter(({ count, lastEpochMs }) => count > 1 && nowEpochMs - lastEpochMs < RECENT_MS)
-    .toSorted((a, b) => b.count - a.count);
+function withFailures(service: Verdict, report: SiteTicketReport, nowEpochMs: number): Verdict {
+  const worst = recentFailures(report, nowEpochMs).find(({ count }) => count > 1);
   if (worst === undefined) return service;
-  const text = `${service.text}, but ${worst.id} has failed ${String(worst.count)} times`;
+  const why = worst.last === undefined ? '' : `: it ${worst.last}`;
+  const text = `${service.text}, but ${failedText(worst)}${why}`;
   return { ...verdict(service.state, 'warning', text), isFailing: true };
 }
 

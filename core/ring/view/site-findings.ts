@@ -1,13 +1,16 @@
 /** Lists what each site reports about a ticket, and where the sites differ. */
-import type { SeenMember } from '../readiness/reachability.ts';
-import { otherSites, type SiteFacts } from '../readiness/ready-sites.ts';
+import { hasNeverJoined, type SeenMember } from '../readiness/reachability.ts';
+import { APPLY_AGAIN, OUTDATED, outdatedSites } from '../readiness/outdated-sites.ts';
+import { otherSites, sitesThatCanRun, type SiteFacts } from '../readiness/ready-sites.ts';
 import { untiedHere } from '../readiness/tied-resources.ts';
+import { isFromRingFile } from '../report/applied-file.ts';
 import { definitionDifferences } from '../report/definitions.ts';
 import type { SiteTicketReport } from '../report/member-report.ts';
 import { ticketIn } from '../report/member-report.ts';
 import { isTrouble } from '../report/named-state.ts';
 import { untriedHandler } from '../report/untried-handler.ts';
 import { finding, type Finding } from './explanation.ts';
+import { doubtfulFailureAt, failedText, type FailureFacts } from './repeated-failures.ts';
 
 /** What keeps a site from taking or running the ticket, as the site itself reports it. */
 export function findingsAt(site: SeenMember, ticket: string): readonly Finding[] {
@@ -42,10 +45,12 @@ function stillStopping(site: SeenMember, { waitingFor }: SiteTicketReport): read
 export function unevenlyTied(sites: readonly SeenMember[], name: string): readonly Finding[] {
   const tied = sites.flatMap(({ address, isThere, report }) => {
     const found = isThere ? ticketIn(report, name) : undefined;
-    return found === undefined ? [] : [{ address, ids: found.resources.map(({ id }) => id) }];
+    if (found === undefined) return [];
+    return [{ address, ids: found.resources.map(({ id }) => id), omitted: found.omitted ?? [] }];
   });
-  return tied.flatMap(({ address, ids }) => {
+  return tied.flatMap(({ address, ids, omitted }) => {
     const missing = new Set(tied.flatMap((other) => untiedHere(ids, other.ids)));
+    for (const id of omitted) missing.delete(id);
     if (missing.size === 0) return [];
     const message = `not tied to the ticket at this site, but at another site: ${[...missing].join(', ')}`;
     return [finding('resources-differ', address, message)];
@@ -70,13 +75,44 @@ export function withExport(found: Finding, { ticket, ring, holder }: SiteFacts):
   const model = [holder, ...ring.seen].find(
     (one) => (ticketIn(one?.report, ticket.ticket)?.resources.length ?? 0) > 0,
   );
-  if (!model) return found;
+  if (!model) return withRingFile(found, { ticket, ring, holder });
   return finding(
     found.code,
     found.member ?? null,
     `${found.message}; apply your ring file, or to print the commands that create the resources of ${model.address}, run there: geo resource config --output-format cmd`,
   );
 }
+
+/** The next `geo apply` would report a resource that was tied by hand. */
+function withRingFile(found: Finding, { ticket, ring }: SiteFacts): Finding {
+  const own = ring.seen.find(({ isSelf }) => isSelf)?.report;
+  if (!isFromRingFile(own?.config.text, ticket.ticket)) return found;
+  const step = ring.seen.some(hasNeverJoined)
+    ? 'once all members have joined, run'
+    : 'check that the ring file has its resources, then run';
+  return finding(found.code, found.member ?? null, `${found.message}; ${step}: ${APPLY_AGAIN}`);
+}
+
+/** Release 0.6.0 refuses an answer with a code that it does not know, so this shares the code of `otherDefinitions`. */
+export const missedRuns = ({ ring, ticket }: SiteFacts): readonly Finding[] =>
+  outdatedSites(ring.seen, ticket.ticket)
+    .filter((address) => ring.seen.some((one) => one.address === address))
+    .map((address) => {
+      const isThere = ring.present.some((one) => one.address === address);
+      const message = `${address} ${OUTDATED}${isThere ? '' : `; when it is back: ${APPLY_AGAIN}`}`;
+      const found = finding('definitions-differ', address, message, isThere ? APPLY_AGAIN : null);
+      return { ...found, severity: 'warning' };
+    });
+
+/** A site that has failed for good reports that itself. */
+export const failingStandbys = (facts: SiteFacts & FailureFacts): readonly Finding[] =>
+  sitesThatCanRun(facts).flatMap((site) => {
+    const failure = doubtfulFailureAt(site, facts);
+    if (failure === undefined) return [];
+    const why = failure.last === undefined ? '' : `: it ${failure.last}`;
+    const message = `${failedText(failure)} at ${site.address}${why}; once the cause is fixed, run there: geo resource cleanup ${failure.id}`;
+    return { ...finding('resource-failed', site.address, message), severity: 'warning' };
+  });
 
 /** Sites may differ on purpose, for example in an address, so this has no effect on their readiness. */
 export function otherDefinitions(facts: SiteFacts): readonly Finding[] {

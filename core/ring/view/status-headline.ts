@@ -12,7 +12,8 @@ import { mayRunText } from './without-quorum.ts';
 import { forcedGrant, overrunText, pauseText, startWaitText, waitAt } from './gate-text.ts';
 import { allBehindText } from '../readiness/copies.ts';
 import { silentClaims } from './double-grant.ts';
-import { cannotReport, hasCurrentReport } from '../readiness/ready-sites.ts';
+import { cannotReport, hasCurrentReport, isOutdated } from '../readiness/ready-sites.ts';
+import { doubtfulFailureAt, failedText } from './repeated-failures.ts';
 import { serviceAt, verdict } from './service-state.ts';
 import type { Verdict } from './explanation.ts';
 import { ticketIn, type MoveUnderWay, type SiteTicketReport } from '../report/member-report.ts';
@@ -79,7 +80,7 @@ function heldTwice(facts: VerdictFacts): Verdict {
   }
   const { state, weight, text } = serviceAt(holder, facts);
   const warning = `also granted to ${silent.join(' and ')}, which does not answer and runs the service whenever it is up; as soon as it answers: geo booth ticket revoke ${ticket.ticket} ${silent[0] ?? ''}`;
-  return verdict(state, weight === 'error' ? weight : 'warning', `${text}; ${warning}`);
+  return verdict(state, atLeastWarning(weight), `${text}; ${warning}`);
 }
 
 const pauseOf = ({ ticket, ring, standby }: VerdictFacts): string | null =>
@@ -147,7 +148,30 @@ function atHolder(facts: VerdictFacts, holder: SeenMember): Verdict {
     const text = `held by ${address}, which runs booth: unknown what runs there`;
     return withSuccessor(facts, verdict('up', 'notice', text), false);
   }
-  return { ...withOutlook(facts, found, { state, weight, text: service }, age), ...marks };
+  const own = isOutdated(holder, facts)
+    ? verdict(state, atLeastWarning(weight), `${service} (${OLDER})`)
+    : verdict(state, weight, service);
+  return { ...withOutlook(facts, found, own, age), ...marks };
+}
+
+const OLDER = 'older definition';
+
+const atLeastWarning = (weight: Verdict['weight']): Verdict['weight'] =>
+  weight === 'error' ? weight : 'warning';
+
+/** Why these sites may not run the service as it should, although they would take over; empty: no reason. */
+function reservations(facts: VerdictFacts, addresses: readonly string[]): string {
+  const sites = facts.ring.seen.filter(({ address }) => addresses.includes(address));
+  return sites
+    .flatMap((site) => {
+      const failure = doubtfulFailureAt(site, facts);
+      const place = sites.length === 1 ? 'there' : `at ${site.address}`;
+      return [
+        ...(isOutdated(site, facts) ? [`${OLDER} ${place}`] : []),
+        ...(failure === undefined ? [] : [`${failedText(failure)} ${place}`]),
+      ];
+    })
+    .join(', ');
 }
 
 /** Adds to the state of the service what would happen to it next. */
@@ -208,15 +232,22 @@ function withSuccessor(facts: VerdictFacts, service: Verdict, isDown: boolean): 
   const { standby, failover } = facts;
   const { state, weight, text } = service;
   const { sites, obstacle } = failover;
-  const canTake = standby.length === 0 ? '' : `; ${standby.join(' or ')} can take it`;
+  const doubts = reservations(facts, isDown || obstacle !== null ? standby : sites);
+  const remark = doubts === '' ? '' : ` (${doubts})`;
+  const canTake = standby.length === 0 ? '' : `; ${standby.join(' or ')} can take it${remark}`;
   if (isDown && canTake !== '') return verdict(state, weight, `${text}${canTake}`);
-  if (obstacle === null)
-    return verdict(state, weight, `${text}; next: ${sites.join(' or ')} (${readyText(facts)})`);
+  if (obstacle === null) {
+    const next = `${text}; next: ${sites.join(' or ')}`;
+    if (doubts === '') return verdict(state, weight, `${next} (${readyText(facts)})`);
+    // "not confirmed" and a possible loss of data still have to be said.
+    const rest = readyText(facts).replace(/^ready(?:, |$)/, '');
+    return verdict(state, atLeastWarning(weight), `${next} (${doubts}${rest && `, ${rest}`})`);
+  }
   if (isDown) return verdict(state, weight, `${text}; ${obstacle.message}`);
   if (obstacle.cause === 'unconfirmed')
     return verdict(
       state,
-      weight === 'error' ? weight : 'warning',
+      atLeastWarning(weight),
       `${text}; failover not confirmed: ${obstacle.message}`,
     );
   // The operator has chosen a manual ticket, so it is neither green nor an alarm.
@@ -226,11 +257,7 @@ function withSuccessor(facts: VerdictFacts, service: Verdict, isDown: boolean): 
       weight === 'good' ? 'notice' : weight,
       `${text}; ${obstacle.message}${canTake}`,
     );
-  return verdict(
-    state,
-    weight === 'error' ? weight : 'warning',
-    `${text}; UNPROTECTED: ${obstacle.message}`,
-  );
+  return verdict(state, atLeastWarning(weight), `${text}; UNPROTECTED: ${obstacle.message}`);
 }
 
 /** Says "ready" only of sites that have confirmed it. */

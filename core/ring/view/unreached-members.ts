@@ -1,19 +1,23 @@
 /** Says why a member does not answer or gives no report, and what helps. */
 import { spanText } from '../../base/span.ts';
+import { isFromRingFile } from '../report/applied-file.ts';
 import { contactIn } from '../report/member-report.ts';
 import { finding, type Finding } from './explanation.ts';
 import {
   CLOCK_REFUSED,
+  hasNeverJoined,
   hasNoDaemon,
   KEY_REFUSED,
   type SeenMember,
 } from '../readiness/reachability.ts';
 
+export const JOIN = 'geo booth join';
+
 /** null: the member answers and reports. */
 export const unreachedFinding = (one: SeenMember, seen: readonly SeenMember[]): Finding | null =>
   one.isThere
     ? (brokenPathFinding(one, seen) ?? missingReportFinding(one))
-    : (otherPortFinding(one, seen) ?? silenceFinding(one));
+    : (otherPortFinding(one, seen) ?? notJoinedFinding(one, seen) ?? silenceFinding(one));
 
 const portOf = ({ latest }: SeenMember): number | undefined => latest?.problem?.otherPort;
 
@@ -30,6 +34,17 @@ function otherPortFinding(one: SeenMember, seen: readonly SeenMember[]): Finding
   const [odd, port] = withThem < withUs ? [one, one.member.port] : [self, theirs];
   const message = `${text}; set port = ${String(port)} in booth.conf of ${odd.address}, and restart its daemon`;
   return finding('port-differs', odd.address, message, 'geo booth restart');
+}
+
+/** The first `geo apply` lists all members before they have joined. The resources come with the second run. */
+function notJoinedFinding(one: SeenMember, seen: readonly SeenMember[]): Finding | null {
+  const own = seen.find(({ isSelf }) => isSelf)?.report;
+  const isNewRing = own?.tickets.some(
+    ({ ticket, resources }) => resources.length === 0 && isFromRingFile(own.config.text, ticket),
+  );
+  if (isNewRing !== true || !hasNeverJoined(one)) return null;
+  const message = `${one.address} has never answered; if it has not joined yet, use the invitation that geo apply prints`;
+  return finding('member-silent', one.address, message, JOIN);
 }
 
 function silenceFinding(one: SeenMember): Finding {

@@ -34,5 +34,9 @@ export async function runOcfAgent(
     if (fault !== null) return answered(OCF.notConfigured, fault);
   }
   const environment = { ...operation.environment, ...agentSurroundings(folders) };
-  return outcomeOf(await sequence.run({ file, args: [action], environment }), { file, timeoutMs });
+  return outcomeOf(await sequence.run({ file, args: [action], environment }), {
+    file,
+    timeoutMs,
+    isRecurring: operation.intervalMs > 0,
+  });
 }

@@ -10,6 +10,8 @@ export interface Judgement {
   /** The name in messages. */
   readonly file: string;
   readonly timeoutMs: number;
+  /** A recurring monitor has started well before, so its output is seldom the cause of a failure. */
+  readonly isRecurring?: boolean;
   /** Translates the exit code into an OCF code; absent: it is one already. */
   readonly codeOf?: (exitCode: number) => number;
   /** Finds the reason in the output; default: the text after `ocf-exit-reason:`. */
@@ -41,7 +43,8 @@ export function outcomeOf(end: ProgramEnd, judgement: Judgement): OperationOutco
     return { status: 'error', returnCode: OCF.generic, exitReason, output, execMs };
   }
   const returnCode = judgement.codeOf === undefined ? code : judgement.codeOf(code);
-  const exitReason = reason === '' && isError(returnCode) ? lastWordsOf(end) : reason;
+  const exitReason =
+    reason === '' && isError(returnCode) ? guessedReason(end, returnCode, judgement) : reason;
   return { status: 'done', returnCode, exitReason, output, execMs };
 }
 
@@ -49,14 +52,28 @@ export function outcomeOf(end: ProgramEnd, judgement: Judgement): OperationOutco
 const isError = (returnCode: number): boolean =>
   ![OCF.success, OCF.notRunning, OCF.promoted].some((code) => code === returnCode);
 
+function guessedReason(
+  end: { readonly stderr: string },
+  returnCode: number,
+  { isRecurring = false }: Judgement,
+): string {
+  const words = lastWordsOf(end);
+  return isRecurring && words !== '' && !isErrorLine(words)
+    ? `code ${String(returnCode)} without a reason; last output: ${words}`
+    : words;
+}
+
+/** As `ocf_log err` prints it. */
+const isErrorLine = (line: string): boolean => /\b(?:ERROR|CRIT):/.test(line);
+
 /**
- * What an agent printed last, if it gives no reason: often the shell's complaint about a missing program, whose
- * `/path/of/agent: line 220: ` is left out.
+ * The last error that an agent logged, or else what it printed last: often the shell's complaint about a missing program,
+ * whose `/path/of/agent: line 220: ` is left out.
  */
 function lastWordsOf({ stderr }: { readonly stderr: string }): string {
   const isChatter = (line: string): boolean => /\b(?:INFO|DEBUG):/.test(line);
   const said = stderr.split('\n').filter((line) => !isChatter(line));
-  const words = lastLineOf({ stderr: said.join('\n') });
+  const words = said.findLast(isErrorLine)?.trim() ?? lastLineOf({ stderr: said.join('\n') });
   return words.replace(/^\/\S+: (?:line )?\d+: /, '').slice(0, EXIT_REASON_LIMIT_CHARS);
 }
 

@@ -225,7 +225,7 @@ describe('a failure', () => {
     expect(host.changes).toContainEqual({
       kind: 'failure',
       resource: 'ip',
-      reason: 'monitor failed with code 7',
+      reason: 'monitor interval=10s failed with code 7',
     });
     host.calls.length = 0;
     host.running.delete('httpd');

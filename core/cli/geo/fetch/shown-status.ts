@@ -65,4 +65,6 @@ export interface ShownStatus {
   readonly cluster: ClusterState | null;
   /** null: the daemon did not answer over HTTP, or is release 213be57. */
   readonly readiness: Readiness | null;
+  /** Present: this host is not a member, as these members have said over HTTPS. */
+  readonly unlistedBy?: readonly string[];
 }

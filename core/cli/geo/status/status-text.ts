@@ -22,7 +22,7 @@ export const renderStatus = (status: ShownStatus, paint: Paint, isOneTicket = fa
     hereLines(status, paint),
     memberLines(status, paint),
     problemLines(
-      status.readiness?.findings ?? [],
+      status.unlistedBy === undefined ? (status.readiness?.findings ?? []) : [],
       paint,
       status.readiness?.tickets,
       namesOf(status),
@@ -122,8 +122,18 @@ const openDrain = ({ ticket, lostEpochMs, waitingFor }: TicketDrain): string => 
   return `ticket ${ticket} was lost here at ${localTimeText(lostEpochMs)}, but these resources may still run: ${left}`;
 };
 
-function memberLines({ ring, readiness }: ShownStatus, paint: Paint): readonly string[] {
+function memberLines(
+  { ring, readiness, unlistedBy }: ShownStatus,
+  paint: Paint,
+): readonly string[] {
   if (ring === null) return [];
+  if (unlistedBy !== undefined)
+    return [
+      folded(
+        `Ring ${ring.name}: booth.conf of ${unlistedBy.join(' and ')} does not list this host`,
+        2,
+      ),
+    ];
   const names = readiness?.memberNames ?? {};
   const head = `Ring ${ring.name} as ${nameOf(names, ring.server)} sees it`;
   if (readiness === null) return [folded(`${head}:`, 2), ...ring.peers.map(heardLine)];

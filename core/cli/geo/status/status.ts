@@ -84,11 +84,23 @@ async function look(call: Call): Promise<Look> {
     cluster: cluster.ok ? cluster.value : null,
     readiness,
   };
+  const verdicts = ticketVerdicts(seen, await leftAlone(call, seen));
   return {
-    all: { ...seen, verdicts: ticketVerdicts(seen, await leftAlone(call, seen)) },
+    all: { ...seen, verdicts, ...(await asOutsider(call, readiness)) },
     problems: [...doubts, ...(ring.ok ? late : ring.error)],
     isWhole: ring.ok && cluster.ok,
   };
+}
+
+/** What replaces the daemon's view on a host that has joined, but that the others do not list yet. */
+async function asOutsider(call: Call, readiness: Readiness | null): Promise<Partial<ShownStatus>> {
+  const isAlone = readiness?.peers.every((one) => !one.isThere && one.heardAgoMs === null);
+  if (readiness === null || isAlone !== true || call.flags.has('--node')) return {};
+  const { membersWithoutUs, outsiderVerdicts } = await import('./not-a-member.ts');
+  const unlistedBy = await membersWithoutUs(call, readiness);
+  return unlistedBy.length === 0
+    ? {}
+    : { unlistedBy, verdicts: outsiderVerdicts(readiness, unlistedBy) };
 }
 
 /** Omits that the local daemon does not answer if the verdicts already report it. */

@@ -67,10 +67,10 @@ function stateOfRunning(rsc: PrimitiveRsc, isWanted: boolean): string | null {
 }
 
 /** The last failure in the operation history; null when no operation failed. */
-function lastFailure({ records }: PrimitiveRsc): string | null {
+function lastFailure({ records, primitive }: PrimitiveRsc): string | null {
   for (const [node, { operations }] of records) {
     const failed = lastFailed(operations.filter((entry) => !isAnsweredProbe(entry)));
-    if (failed !== null) return failureText(failed, node.name);
+    if (failed !== null) return failureText(failed, node.name, primitive);
   }
   return null;
 }

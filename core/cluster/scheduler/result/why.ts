@@ -283,7 +283,7 @@ function constraintsOn(
 function failureOn(rsc: PrimitiveRsc, node: Node | null): readonly string[] {
   const entries = node === null ? [] : (rsc.records.get(node)?.operations ?? []);
   const failed = lastFailed(entries);
-  return failed === null || node === null ? [] : [failureText(failed, node.name)];
+  return failed === null || node === null ? [] : [failureText(failed, node.name, rsc.primitive)];
 }
 
 /** Why nothing is planned for a resource: why it is stopped or unmanaged, or which tickets let it run. */

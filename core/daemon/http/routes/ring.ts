@@ -88,7 +88,9 @@ export function addHistoryRoutes(app: RoutedApp, world: ApiWorld): void {
       const { caller, body } = request;
       const credential =
         caller.kind === 'token' ? `token ${caller.id} of ${userOf(request)}` : LOCAL;
-      world.log.write(changeEvent({ ...body, credential }));
+      const run = { ...body, credential };
+      world.runs.note(run, moment().now);
+      world.log.write(changeEvent(run));
       return { server: member.setup.self.address.text };
     },
   });

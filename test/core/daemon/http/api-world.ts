@@ -17,6 +17,7 @@ import { historyReader } from '../../../../core/daemon/history/read-history.ts';
 import { nodeFiles } from '../../../../core/host/node-files.ts';
 import { distDirectory } from '../../../support/machine.ts';
 import { openRig, type Rig } from '../manual-ports.ts';
+import { runBook } from '../../../../core/ring/history/change-run.ts';
 import { newTally } from '../../../../core/ring/metrics/tally.ts';
 import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 
@@ -93,6 +94,7 @@ export function apiWorld(
       history: historyReader(nodeFiles, folder),
       log: { write: (event) => logged.push(event) },
       certificate: () => ({ fingerprint: 'ab'.repeat(32), endsEpochMs: 2_000_000_000_000 }),
+      runs: runBook(),
       tally: newTally(),
       trustedProxies: [],
       place: { address: '10.0.0.1', port: 19_929 },

@@ -145,3 +145,15 @@ test('an invitation is replaced by a new one, and remembered when it is over', a
   expect(tokens.findOver(other.credential)).toEqual(other.record);
   expect(tokens.findOver({ ...other.credential, secret: 's'.repeat(43) })).toBeNull();
 });
+
+test('the run of a command is logged with the credential that the member has seen', async () => {
+  const run = { operation: 'apply', state: 'begun', user: 'alice', host: 'paris' };
+  const body = { ...run, changes: ['restart web'], tickets: ['db'], credential: 'invented' };
+  expect((await post('/history/changes', JSON.stringify(body))).statusCode).toBe(200);
+  expect(world.logged.filter(({ event }) => event === 'change')).toMatchObject([
+    { fields: { ...run, credential: 'root at this member' } },
+  ]);
+  expect(world.api.runs.changeOf('db', world.api.moment().now)).toContain('alice');
+  const wrong = JSON.stringify({ ...body, state: 'maybe' });
+  expect((await post('/history/changes', wrong)).statusCode).toBe(400);
+});

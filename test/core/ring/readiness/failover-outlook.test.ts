@@ -181,7 +181,7 @@ test('a holder without resources is down if a site had some when it last answere
   const dead = { ...silent, report: null, latest: { ...silent.latest, remembered } };
   const holder = { ticket: obstacle('nothing-tied') };
   expect(ticketOf({ members: { 1: holder, 2: dead } })?.level).toBe('down');
-  expect(ticketOf({ members: { 1: holder, 2: holder } })?.level).toBe('protected');
+  expect(ticketOf({ members: { 1: holder, 2: holder } })?.level).toBe('unprotected');
 });
 
 test('a member that has missed a change does not name the former holder', () => {

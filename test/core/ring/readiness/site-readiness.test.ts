@@ -27,3 +27,30 @@ test.each<[string, string[], string[], readonly string[]]>([
   };
   expect(purposes.filter((one) => isReady(readinessFor(one, candidate)))).toEqual(expected);
 });
+
+const reportWith = (more: object) => ({
+  kind: 'report' as const,
+  ticket: {
+    ...{ ticket: 'db', isHeldHere: false, waitingFor: [], obstacles: [] },
+    resources: [{ id: 'web', state: 'stopped' as const, reason: '' }],
+    ...more,
+  },
+});
+const readyFor = (more: object) => {
+  const plain = { address: '192.0.2.12', copy: undefined, hasService: true, models: [['web']] };
+  const candidate = { ...plain, site: reportWith({}), ...more };
+  return purposes.filter((one) => isReady(readinessFor(one, candidate)));
+};
+
+test('a site that has missed a run is ready only for emergencies', () => {
+  const others = [reportWith({ skipped: { sites: ['192.0.2.12'], epochMs: 1 } })];
+  expect(readyFor({ others })).toEqual(['failover', 'move-on-failure']);
+  const site = reportWith({ skipped: { sites: ['192.0.2.11'], epochMs: 2 } });
+  expect(readyFor({ others, site })).toEqual(purposes);
+});
+
+test('a site may lack the resources that the ring file wants elsewhere, but no others', () => {
+  const site = reportWith({ omitted: ['backup'] });
+  expect(readyFor({ site, models: [['web', 'backup']] })).toEqual(purposes);
+  expect(readyFor({ site, models: [['web', 'backup', 'address']] })).toEqual(['move']);
+});

@@ -25,14 +25,18 @@ const failures = { count: 1, lastEpochMs: START + 9000, last: 'has crashed' };
 const again = { sinceEpochMs: START + 20_000 };
 
 /** The reports are 10 s apart. */
-function outagesIn(plans: KnowledgePlan[]) {
+function outagesIn(plans: KnowledgePlan[], change: string | null = null) {
   let watch: OutageWatch = new Map();
   return plans.flatMap((plan, index) => {
     const knowledge = knowledgeOf(plan);
-    const found = watchOutages(watch, {
-      ...knowledge,
-      ring: { ...knowledge.ring, takenEpochMs: START + index * 10_000 },
-    });
+    const found = watchOutages(
+      watch,
+      {
+        ...knowledge,
+        ring: { ...knowledge.ring, takenEpochMs: START + index * 10_000 },
+      },
+      () => change,
+    );
     ({ watch } = found);
     return found.events;
   });
@@ -88,4 +92,23 @@ test.each<[string, KnowledgePlan[]]>([
   ],
 ])('%s is no outage', (_, plans) => {
   expect(outagesIn(plans)).toEqual([]);
+});
+
+test.each<[string, Partial<Resource>, string | null, boolean]>([
+  ['a restart during a run', again, 'geo apply', true],
+  ['a stop during a run', { state: 'stopping' }, 'geo apply', true],
+  ['a crash during a run', { state: 'failed', failures }, 'geo apply', false],
+  ['a restart without a run', again, null, false],
+  [
+    'a changed resource',
+    { state: 'stopping', reason: 'its configuration has changed' },
+    null,
+    true,
+  ],
+])('whether %s is planned', (_, web, change, isPlanned) => {
+  expect(outagesIn([at(1), at(1, web)], change)[0]).toMatchObject({
+    event: 'service-down',
+    level: isPlanned ? 'info' : 'error',
+    fields: { isPlanned },
+  });
 });
