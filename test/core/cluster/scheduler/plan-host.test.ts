@@ -522,7 +522,7 @@ describe('a failure', () => {
 
   it('is named in the reason', () => {
     expect(reasonFor(planned({ ...one, history: failedMonitor }), 'web')).toBe(
-      'its monitor on alpha failed (code 7, not running)',
+      'its monitor interval=10s on alpha failed (code 7, not running)',
     );
     expect(reasonFor(planned({ ...one, history: { web: 'start stop=timeout' } }), 'web')).toBe(
       'blocked: its stop on alpha timed out',

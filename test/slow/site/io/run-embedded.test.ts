@@ -125,7 +125,7 @@ describe('the embedded cluster with real agents', () => {
     expect(await fetchPage()).toContain('berlin');
     expect(linesOf(calls)).toEqual(['start ip', 'start mail', 'stop mail', 'start mail']);
     expect(logs.find(({ event }) => event === 'operation-failed')?.message).toMatch(
-      /^resource page: monitor failed with code /,
+      /^resource page: monitor interval=\w+ failed with code /,
     );
     await opened.stop({ stopResources: true });
     expect(storedCib()).toMatch(/fail-count-page#monitor_300" value="1"/);
