@@ -2,7 +2,7 @@
  * Two PostgreSQL sites with a witness. A release keeps geobooth's files of both sites and the object of the witness. The data
  * directories are not kept, so empty ones are made in their place.
  */
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { floorOf, type DataFloor } from '../../site/postgres/decide/data-floor.ts';
 import { segmentFile } from '../../site/postgres/keeper/wal-files.ts';
@@ -13,23 +13,13 @@ import {
   untilStatus,
   type DatabaseHosts,
 } from '../interop/postgres/database-hosts.ts';
+import { filesIn, write } from './host-files.ts';
 import { ofOtherBoot } from './journal-clock.ts';
 import { setUpWithWitness } from '../interop/postgres/witness-setup.ts';
 
 const isKept =
   /^(?:etc-booth\/|var-lib-geobooth\/|.*\/(?:main\.geobooth\/.*|postgresql\.auto\.conf|pg_hba\.conf|start\.conf|standby\.signal)$)/;
 const isLeftOut = /\.(?:log|raw)$|\/main\.(?!geobooth\/)/;
-
-const filesIn = (folder: string): readonly string[] =>
-  readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(
-    (name) => statSync(join(folder, name), { throwIfNoEntry: false })?.isFile() === true,
-  );
-
-function write(path: string, text: string): void {
-  mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-  // Latin-1 keeps every byte of a key.
-  writeFileSync(path, text, { mode: 0o600, encoding: 'latin1' });
-}
 
 /** Sets the ring up with the programs in `GEOBOOTH_DIST`, cuts the power of both sites, and stores what they have left. */
 export async function recordDatabaseRing(target: string): Promise<void> {

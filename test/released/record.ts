@@ -1,6 +1,7 @@
 /** Writes the folder of a release: what it offers, as data, and what its daemons store. */
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { runOnAppliedRing, storeAppliedRing } from './applied-ring.ts';
 import { commandsOf, printCommands } from './commands.ts';
 import { composeLines } from './compose-lines.ts';
 import { keysOf, readConfigurations } from './configuration.ts';
@@ -23,6 +24,7 @@ const parts: Readonly<Record<string, (dist: string, folder: string) => Promise<v
   state: (dist, folder) => makeState(dist, join(folder, 'state')),
   ring: recordRing,
   database: (_, folder) => recordDatabaseRing(join(folder, 'database')),
+  'ring-file': (_, folder) => recordRingFile(folder),
 };
 
 /** `DIST RELEASE [PART...]`: the folder of built programs, the name that the release gets here, and by default all parts. */
@@ -79,6 +81,16 @@ async function recordRing(dist: string, folder: string): Promise<void> {
   writeFileSync(join(folder, 'ring.txt'), transcript.lines);
   writeFileSync(join(folder, 'ring-documents.txt'), transcript.documents);
   writeFileSync(join(folder, 'routes.txt'), printRoutes(once.routes));
+}
+
+async function recordRingFile(folder: string): Promise<void> {
+  const target = join(folder, 'applied');
+  cpSync(join(here, 'ring-files'), join(target, 'files'), { recursive: true });
+  await storeAppliedRing(target);
+  const lines = linesIn(join(here, 'ring-file-lines.txt'));
+  const transcript = printTranscript(await runOnAppliedRing(target, lines));
+  writeFileSync(join(folder, 'ring-file.txt'), transcript.lines);
+  writeFileSync(join(folder, 'ring-file-documents.txt'), transcript.documents);
 }
 
 function commonOf(one: Entry, other: Entry): Entry {

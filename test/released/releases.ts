@@ -10,7 +10,7 @@ export const releases: readonly string[] = readdirSync(import.meta.dirname).filt
 );
 
 /** The name of its folder, and its commit or tag. */
-export const LAST_RELEASE = '18b192fb';
+export const LAST_RELEASE = '1620335d';
 
 export const fileOf = (release: string, name: string): string =>
   join(import.meta.dirname, release, name);
@@ -18,11 +18,14 @@ export const fileOf = (release: string, name: string): string =>
 export const readOf = (release: string, name: string): string =>
   readFileSync(fileOf(release, name), 'utf8');
 
-/** `name`: `lines`, or those of a ring that runs. */
-export const entriesOf = (release: string, name: 'lines' | 'ring'): readonly Entry[] =>
+/** `name`: `lines`, those of a ring that runs, or those of the ring file. */
+export const entriesOf = (
+  release: string,
+  name: 'lines' | 'ring' | 'ring-file',
+): readonly Entry[] =>
   readTranscript({
     lines: readOf(release, `${name}.txt`),
-    documents: readOf(release, name === 'lines' ? 'documents.txt' : 'ring-documents.txt'),
+    documents: readOf(release, name === 'lines' ? 'documents.txt' : `${name}-documents.txt`),
   });
 
 /**

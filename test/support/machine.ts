@@ -216,6 +216,7 @@ const checks = {
   clients: () =>
     needPrograms(['haproxy', 'named', 'nsupdate'], 'install haproxy, bind9 and bind9-dnsutils'),
   browser: () => needPrograms(['chromium', 'nginx'], 'install chromium and nginx'),
+  nginx: () => needPrograms(['nginx'], 'install nginx'),
   man: () => needPrograms(['man'], 'install man-db'),
   pcsd: () => needPrograms(['pcsd', 'ruby', 'openssl'], 'install pcs and openssl'),
   promtool: () => needPrograms(['promtool'], 'install prometheus'),
