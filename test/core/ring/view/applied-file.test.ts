@@ -130,7 +130,7 @@ describe('a ticket without resources', () => {
 
   test('leads from the first geo apply to the joins, and then to the second', () => {
     const config = { running: 'a', file: 'a', text: applyMark(TICKET) };
-    const joined = { report: { config }, ticket: { obstacles, isHeldHere: false } };
+    const joined = { report: { config, heard: [] }, ticket: { obstacles, isHeldHere: false } };
     const unheard = { report: null, agoMs: null, isGeobooth: false, latest: unreachable };
     const ticket = { state: 'unknown', leader: null, term: 0, isHeldHere: false } as const;
     const first = statusOf({ ticket, members: { 1: joined, 2: unheard, 3: unheard } });
