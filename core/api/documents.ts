@@ -148,6 +148,17 @@ export const FingerprintDocument = Type.Object(
       }),
     ),
     isActive: Type.Boolean({ description: 'the file is active: both fingerprints are equal' }),
+    history: Type.Optional(
+      Type.Object(
+        {
+          versions: Type.Array(
+            Type.Object({ revision: Type.Number(), fingerprint: Type.String() }),
+          ),
+          keys: Type.Array(Type.String()),
+        },
+        { description: 'the configurations and keys that this member has used, the latest first' },
+      ),
+    ),
   },
   { title: 'ConfigFingerprint' },
 );
@@ -169,10 +180,24 @@ const SentKey = Type.Optional(
   ),
 );
 
+const ExpectedConfig = Type.Object(
+  {
+    file: orNull(Type.String({ maxLength: 128 })),
+    running: orNull(Type.String({ maxLength: 128 })),
+  },
+  {
+    ...closed,
+    description:
+      'the fingerprints from GET /config/fingerprint; the request is refused with 412 if they have changed',
+  },
+);
+export type ExpectedConfig = Static<typeof ExpectedConfig>;
+
 export const ConfigPush = Type.Object(
   {
     text: Type.String({ description: 'the complete booth.conf' }),
     key: SentKey,
+    expected: Type.Optional(ExpectedConfig),
   },
   { ...closed, title: 'ConfigPush' },
 );
@@ -200,6 +225,7 @@ export const ConfigReload = Type.Object(
       }),
     ),
     key: SentKey,
+    expected: Type.Optional(ExpectedConfig),
     isTrial: Type.Optional(
       Type.Boolean({ description: 'report what would change, and change nothing' }),
     ),

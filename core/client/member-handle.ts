@@ -22,7 +22,12 @@ export const memberHandle = (here: Here, host: string, knownHosts?: string): Mem
   handleFor(async () => {
     const ring = await here.ring();
     const isOwn = ring.ok && ring.value.likely.ok && ring.value.likely.value.address.text === host;
-    return isOwn ? peerOrHostService(here) : remotePeer(host, knownHosts);
+    if (isOwn) return peerOrHostService(here);
+    // On the active node, the daemon answers in place of `geo host serve`, and only at the address of the site.
+    const active = await here.activeNode();
+    return active?.ok === true && active.value.node === host
+      ? active
+      : remotePeer(host, knownHosts);
   });
 
 export const handleFor = (peer: MemberHandle['peer']): MemberHandle => ({

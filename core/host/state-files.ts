@@ -32,7 +32,7 @@ export const stateFiles = {
   'key-in-use': file('secret', 'the key of the running daemon', 'if the key changed, the next start accepts only the new one'),
   'accepted-members': file('text', 'the member list that an operator has accepted for the next start', 'the daemon refuses to start again'),
   'probation': file('secret', 'an unconfirmed `sync --activate`, and the configuration and key to roll back to', 'after a restart the new configuration stays active'),
-  'config-revisions': file('text', 'the numbers of the active and the previous configuration, which show whose file is newer', 'the configuration is numbered again'),
+  'config-revisions': file('text', 'the fingerprints of the configurations and keys that were used, which show whose files are newer', 'the configuration is numbered again'),
   'history': file('decoded', 'events of the tickets', 'the history starts again'),
   'history.end': file('text', "the end of the history's chain of hashes", 'the end of the history cannot be verified'),
   'history.behind': file('text', 'replaces `history.end` while events cannot be written', 'the next start does not record that events are missing'),

@@ -2,6 +2,14 @@
 import type { Here } from '../client/here/here.ts';
 import { memberHandle, type MemberHandle } from '../client/member-handle.ts';
 
+export type HostChange =
+  | { readonly kind: 'file'; readonly name: string; readonly state: 'written' }
+  | {
+      readonly kind: 'service';
+      readonly name: string;
+      readonly state: 'started' | 'stopped' | 'restarted' | 'enabled' | 'disabled';
+    };
+
 export interface OperationContext {
   /** Reads the files of this host again, because an earlier step may have changed them. */
   readonly here: () => Here;
@@ -15,7 +23,13 @@ export interface OperationContext {
   readonly inform: (text: string) => void;
   /** Says what the current step waits for, and how long at most; null: unknown. */
   readonly waitFor: (what: string, leftMs: number | null) => void;
+  /** Adds a file or a service of this host to the JSON report of the command. */
+  readonly noteChange?: (change: HostChange) => void;
+  /** Replaces the transports, so that the members can be simulated. */
+  readonly reach?: (host: string) => MemberHandle;
 }
 
-export const memberAt = ({ here, knownHosts }: OperationContext, host: string): MemberHandle =>
-  memberHandle(here(), host, knownHosts);
+export const memberAt = (
+  { here, knownHosts, reach }: OperationContext,
+  host: string,
+): MemberHandle => reach?.(host) ?? memberHandle(here(), host, knownHosts);

@@ -23,6 +23,8 @@ export interface Operation<Survey, Action, Planned extends Plan<Action> = Plan<A
   readonly perform: (action: Action, signal: AbortSignal) => Promise<readonly Problem[]>;
   /** The run succeeds only once a new survey leaves no step to do. */
   readonly converges?: true;
+  /** It must be possible while another operation holds the lock and waits for it. */
+  readonly needsNoLock?: boolean;
   /** The file that describes the change. */
   readonly file?: { readonly name: string; readonly digest: string };
 }

@@ -27,6 +27,7 @@ export const contextOf = (
   requestTimeoutMs,
   inform: (text) => tell(terminal, 'info', text),
   waitFor: () => undefined,
+  noteChange: (change) => terminal.account?.changes.push(change),
 });
 
 /** Runs the operation, or with `--dry-run` only plans it. The command prints the outcome. */
@@ -42,11 +43,13 @@ export function runChange<Survey, Action, Planned extends Plan<Action>>(
         ...contextOf(call, terminal),
         waitFor: (what, leftMs) => expect({ what, leftMs }),
       };
+      const operation = operationFor(context);
       // The run that has sent a task holds the lock.
-      const ports = process.argv.includes(TASK_COMMAND)
-        ? nestedPorts(signal)
-        : { ...nestedPorts(signal), lock: () => lockRing(context, signal) };
-      return runOperation(operationFor(context), ports, {
+      const ports =
+        process.argv.includes(TASK_COMMAND) || operation.needsNoLock
+          ? nestedPorts(signal)
+          : { ...nestedPorts(signal), lock: () => lockRing(context, signal) };
+      return runOperation(operation, ports, {
         isDryRun: call.flags.has('--dry-run'),
         ...options,
         onStep: (step, number) => {

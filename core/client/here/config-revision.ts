@@ -1,29 +1,34 @@
-/** Keeps the revisions of booth.conf in the state directory of the daemon. */
+/** Keeps the history of booth.conf and of the key in the state directory of the daemon. */
 import { readFileSync } from 'node:fs';
-import type { ConfigRevision } from '../../ring/config/revision.ts';
+import type { ConfigHistory } from '../../ring/config/revision.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { statePath } from '../../host/state-files.ts';
 
 const pathIn = (stateDir: string): string => statePath(stateDir, 'config-revisions');
 
-/** The revision in force, then the one before it; empty: no daemon has noted one, or the file is damaged. */
-export function readRevisions(stateDir: string): readonly ConfigRevision[] {
+/** Empty: no daemon has written it, or the file is damaged. */
+export function readConfigHistory(stateDir: string): ConfigHistory {
   try {
-    const lines = readFileSync(pathIn(stateDir), 'utf8').trimEnd().split('\n');
-    return lines.flatMap((line) => {
-      const [, number, fingerprint] = /^([1-9]\d{0,8}) (\S+)$/.exec(line) ?? [];
-      if (number === undefined || fingerprint === undefined) return [];
-      return [{ revision: Number(number), fingerprint }];
-    });
+    const text = readFileSync(pathIn(stateDir), 'utf8');
+    return {
+      versions: [...text.matchAll(/^([1-9]\d{0,8}) (\S+)$/gm)].map(
+        ([, number, fingerprint = '']) => ({ revision: Number(number), fingerprint }),
+      ),
+      keys: [...text.matchAll(/^key (\S+)$/gm)].map(([, fingerprint = '']) => fingerprint),
+    };
   } catch {
-    return [];
+    return { versions: [], keys: [] };
   }
 }
 
-/** A failure is ignored: the number only helps to compare files, and the next change is noted again. */
-export function writeRevisions(stateDir: string, revisions: readonly ConfigRevision[]): void {
-  const lines = revisions.map(
-    ({ revision, fingerprint }) => `${String(revision)} ${fingerprint}\n`,
-  );
-  void writeFileAtomic(pathIn(stateDir), lines.join(''), 0o600).catch(() => undefined);
+/** A failure is ignored: the history only helps to compare files, and the next change writes it again. */
+export async function writeConfigHistory(
+  stateDir: string,
+  { versions, keys }: ConfigHistory,
+): Promise<void> {
+  const lines = [
+    ...versions.map(({ revision, fingerprint }) => `${String(revision)} ${fingerprint}\n`),
+    ...keys.map((fingerprint) => `key ${fingerprint}\n`),
+  ];
+  await writeFileAtomic(pathIn(stateDir), lines.join(''), 0o600).catch(() => undefined);
 }

@@ -4,7 +4,7 @@ import { type Problem, ok, type Result } from '../../base/problem.ts';
 import { isAboutMembers, type HistoryDraft } from '../../ring/history/record.ts';
 import { ALERT_TIMEOUT_MS, runAgents, TIMESTAMP_FORMAT, type AlertTarget } from './run-agents.ts';
 import { sendWebhooks, type WebhookQueue } from './send-webhooks.ts';
-import { readWebhookSecret } from './webhook-secret.ts';
+import { readWebhookSecret } from '../../host/webhook-secret.ts';
 import type { HistoryListener } from '../history/follow-log.ts';
 import { nodeFiles } from '../../host/node-files.ts';
 import { version } from '../../base/version.ts';

@@ -1,6 +1,11 @@
 /** Reads and replaces booth.conf of this member for the HTTP interface. Never reads the key. */
 import { CONFIG_BYTES_MAX } from '../../api/config-limits.ts';
-import type { ConfigDocument, ConfigPushed, FingerprintDocument } from '../../api/documents.ts';
+import type {
+  ConfigDocument,
+  ConfigPushed,
+  ExpectedConfig,
+  FingerprintDocument,
+} from '../../api/documents.ts';
 import { fileBytes, fileText } from '../../base/file-text.ts';
 import { problem, warning, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import type { RingConfig, RingMember } from '../../ring/config/model.ts';
@@ -19,11 +24,11 @@ export interface ConfigFiles {
   readonly inForce: (others?: readonly ConfigRevision[]) => ConfigInForce | null;
   /**
    * Replaces the file, and the key if one is given, when the whole text is valid: both or neither.
-   * `ifMatch`: only if the file still has this fingerprint; null: always. Calls are done in their order.
+   * `expected`: only if the host still has these fingerprints; null: always. Calls are done in their order.
    */
   readonly push: (
     text: string,
-    ifMatch: string | null,
+    expected: Partial<ExpectedConfig> | null,
     key?: KeyFile,
   ) => Promise<Result<ConfigPushed, readonly Problem[]>>;
 }
@@ -49,14 +54,15 @@ export function configFiles(
   let pushing: Promise<unknown> = Promise.resolve();
   const replace = async (
     text: string,
-    ifMatch: string | null,
+    expected: Partial<ExpectedConfig> | null,
     key: KeyFile | undefined,
   ): Promise<Result<ConfigPushed, readonly Problem[]>> => {
     const bytes = fileBytes(text);
     if (bytes.length > CONFIG_BYTES_MAX) return err([tooLarge]);
     const before = readConfigBytes(path);
     const old = before.ok ? configFingerprint(before.value) : null;
-    if (ifMatch !== null && ifMatch !== old) return err([outdated(old)]);
+    const changed = changedSince(expected, { file: old, running: runningPrint() });
+    if (changed.length > 0) return err(changed);
     const { config, problems } = await parseConfigBytes(bytes, path);
     if (config === null) return err(problems);
     const placed = key === undefined ? ok(null) : await placeKey(path, key);
@@ -77,7 +83,7 @@ export function configFiles(
       if (!file.ok) return file;
       const text = fileText(file.value);
       const fingerprint = configFingerprint(file.value);
-      const revision = revisionOfFile(fingerprint, revisions?.latest() ?? null);
+      const revision = revisionOfFile(fingerprint, revisions?.history().versions[0] ?? null);
       return ok({ name, fingerprint, text, ...(revision === null ? {} : { revision }) });
     },
     inForce: (others) => {
@@ -90,10 +96,13 @@ export function configFiles(
       const file = readConfigBytes(path);
       const print = file.ok ? configFingerprint(file.value) : null;
       const active = runningPrint();
-      return { name, file: print, running: active, isActive: print !== null && print === active };
+      const { versions = [], keys = [] } = revisions?.history() ?? {};
+      const history = { versions: [...versions], keys: [...keys] };
+      const isActive = print !== null && print === active;
+      return { name, file: print, running: active, isActive, history };
     },
-    push: (text, ifMatch, key) => {
-      const pushed = pushing.then(() => replace(text, ifMatch, key));
+    push: (text, expected, key) => {
+      const pushed = pushing.then(() => replace(text, expected, key));
       pushing = pushed.catch(() => undefined);
       return pushed;
     },
@@ -116,11 +125,18 @@ export const tooLarge = problem(
   `the configuration is too large: the limit over the network is ${String(CONFIG_BYTES_MAX)} bytes`,
 );
 
-const outdated = (now: string | null): Problem =>
-  problem(
-    CONFIG_OUTDATED,
-    `the configuration was changed since you read it (${now === null ? 'the file is gone' : `its fingerprint is now ${now}`}): read it again`,
-  );
+/** Refuses a request that was planned against another booth.conf. */
+export function changedSince(
+  expected: Partial<ExpectedConfig> | null,
+  now: ExpectedConfig,
+): readonly Problem[] {
+  const { file = now.file, running = now.running } = expected ?? {};
+  if (file === now.file && running === now.running) return [];
+  const found = file === now.file ? now.running : now.file;
+  const state = found === null ? 'it is gone' : `its fingerprint is now ${found}`;
+  const message = `the configuration was changed since it was read (${state}): run the command again`;
+  return [problem(CONFIG_OUTDATED, message)];
+}
 
 const warnIfRemoved = ({ members }: RingConfig, self: RingMember | null): Problem[] =>
   self === null || members.some(({ id, role }) => id === self.id && role === self.role)

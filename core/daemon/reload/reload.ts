@@ -7,7 +7,7 @@ import { problem, type Problem, err, ok } from '../../base/problem.ts';
 import { activate, isActive, type ActiveConfig, type ReloadScene } from './active-config.ts';
 import { describeReload, isKeyChanged, reloadObstacles } from './compare-settings.ts';
 import { confirmationTimer } from './confirmation-timer.ts';
-import { configFiles, type ConfigFiles } from '../http/config-files.ts';
+import { changedSince, configFiles, type ConfigFiles } from '../http/config-files.ts';
 import type { ConfigReloading } from '../http/world.ts';
 import { readReplaced, restoreFiles, type ReplacedFiles } from './replaced-files.ts';
 import { logRevert, revertConfig, type ReloadOutcome, type ReloadWork } from './revert-config.ts';
@@ -30,6 +30,7 @@ export function reloading(started: DaemonSettings, scene: ReloadScene): Reloadin
   const running = (): Uint8Array => active.current.configBytes;
   const files = configFiles(started.config, started.self, running, revisions);
   files.inForce();
+  revisions.noteKey(fingerprintsOf(started).keyFingerprint);
   let last: Promise<unknown> = Promise.resolve();
   const inTurn = <T>(run: () => Promise<T>): Promise<T> => {
     const done = last.then(run);
@@ -86,6 +87,8 @@ async function reload(wanted: ConfigReload, work: ReloadWork): Promise<ReloadOut
   const { running } = scene;
   const sent = sentFiles(wanted);
   if (!sent.ok) return sent;
+  const outdated = changedSince(wanted.expected ?? null, files.fingerprint());
+  if (outdated.length > 0) return err(outdated);
   const before = active.current;
   const read = await settingsFor(before.flags, before.self.role, sent.value);
   if (!read.ok) return read;
@@ -106,6 +109,7 @@ async function reload(wanted: ConfigReload, work: ReloadWork): Promise<ReloadOut
   }
   active.undo = undo;
   files.inForce();
+  work.revisions.noteKey(undo.since.keyFingerprint);
   if (unconfirmed === null) await confirmation.forget();
   confirmation.start(unconfirmed);
   return ok(describeReload(before, next, { running, isActive: true }));
@@ -148,12 +152,16 @@ function undoOf(
 
 /** Replaces the files, then the settings in force; if either fails, restores the files. */
 async function replaceConfig(
-  { text }: ConfigReload,
+  { text, expected }: ConfigReload,
   { next, replaced, sent }: Replacing,
   { active, files, scene }: ReloadWork,
 ): Promise<readonly Problem[]> {
   if (text !== undefined) {
-    const pushed = await files.push(text, null, ...(sent.key === null ? [] : [sent.key]));
+    const pushed = await files.push(
+      text,
+      expected ?? null,
+      ...(sent.key === null ? [] : [sent.key]),
+    );
     if (!pushed.ok) return pushed.error;
   }
   const refused = await activate(next, active, scene);

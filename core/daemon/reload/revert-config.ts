@@ -9,7 +9,7 @@ import type { ConfirmationTimer } from './confirmation-timer.ts';
 import type { ConfigFiles } from '../http/config-files.ts';
 import { restoreFiles } from './replaced-files.ts';
 import type { RevisionBook } from './revision-book.ts';
-import type { Fingerprints } from './unconfirmed-file.ts';
+import { fingerprintsOf, type Fingerprints } from './unconfirmed-file.ts';
 
 export interface ReloadWork {
   readonly active: ActiveConfig;
@@ -33,7 +33,9 @@ export async function revertConfig(
   const former = { ...undo.settings, local: before.local };
   const refused = await activate(former, active, scene);
   if (refused.length > 0) return err(refused);
-  revisions.revert();
+  const { fingerprint, keyFingerprint } = fingerprintsOf(former);
+  revisions.revertTo(fingerprint);
+  revisions.noteKey(keyFingerprint);
   active.undo = null;
   // Files that another program has changed since the reload stay as they are.
   const isConfigOurs = files.fingerprint().file === undo.since.fingerprint;

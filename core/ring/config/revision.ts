@@ -7,6 +7,13 @@ export interface ConfigRevision {
   readonly fingerprint: string;
 }
 
+/** What a member has used, the latest first. */
+export interface ConfigHistory {
+  readonly versions: readonly ConfigRevision[];
+  /** The fingerprints of the keys. */
+  readonly keys: readonly string[];
+}
+
 /** `last`: what this member used before; null: nothing is known. `others`: what other members use. */
 export function nextRevision(
   fingerprint: string,

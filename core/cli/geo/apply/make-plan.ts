@@ -17,7 +17,7 @@ import type { TuningFacts } from '../../../ring/readiness/tuning.ts';
 import type { HeardReport } from '../../../ring/report/heard-reports.ts';
 import type { Call } from '../../terminal/command.ts';
 import { ownKnowledge } from '../../../client/ring-knowledge.ts';
-import { measureDelays, leaseLimitOf } from '../config/measure-ring.ts';
+import { measureDelays, leaseLimitOf } from '../../../operations/config/measure-ring.ts';
 import { witnessSettingsOf } from './load-file.ts';
 import type { Reach } from './reach-members.ts';
 import { surveyRing } from './survey-ring.ts';

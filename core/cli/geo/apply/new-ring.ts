@@ -15,7 +15,7 @@ import { ok, type Result, problem, type Problem, err, hasErrors } from '../../..
 import type { MemberRole } from '../../../base/role.ts';
 import { parseConfigBytes } from '../../../client/here/config-file.ts';
 import { onlyMemberNear, clusterOf, whoAmI } from '../../../client/here/member-and-key.ts';
-import { tryPort } from '../../../daemon/http/try-ports.ts';
+import { tryPort } from '../../../host/try-ports.ts';
 import { PORT_BY_DEFAULT } from '../../../ring/config/keywords-and-defaults.ts';
 import type { Call } from '../../terminal/command.ts';
 import { runQuietly, quietly } from '../../terminal/run-quietly.ts';

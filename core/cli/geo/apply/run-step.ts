@@ -5,14 +5,14 @@ import { ok, type Problem, type Ok, problem } from '../../../base/problem.ts';
 import { spanText } from '../../../base/span.ts';
 import { type ApiPeer, askApi } from '../../../client/ask-api.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
-import { exitCode } from '../../../client/exit-code.ts';
 import { configFingerprint } from '../../../client/here/replace-config.ts';
 import { waitFor } from '../../../host/postgres/server.ts';
 import type { RingMember } from '../../../ring/config/model.ts';
 import { ReadyDocument } from '../../../ring/report/ring-documents.ts';
-import { runQuietly, quietly } from '../../terminal/run-quietly.ts';
-import { activateEverywhere, type Activation } from '../config/activate-config.ts';
-import { ASK_MS } from '../config/pull-and-sync.ts';
+import { runQuietly } from '../../terminal/run-quietly.ts';
+import { distributeConfig } from '../../../operations/config/config-operation.ts';
+import { contextOf } from '../../terminal/run-change.ts';
+import { processTerminal } from '../../terminal/terminal.ts';
 import { taskAt, type Reach } from './reach-members.ts';
 import { foundAt } from './survey-ring.ts';
 
@@ -79,17 +79,12 @@ const trustedMembers = ({
   });
 
 async function activate(reach: Reach, text: string): Promise<readonly Problem[]> {
-  const activation: Activation = {
-    text,
-    key: null,
-    members: trustedMembers(reach),
-    timeoutMs: ASK_MS,
-    skipOffline: false,
-    isJson: false,
-    // The plan has steps of its own for the nodes of all sites.
-    sendToNodes: () => Promise.resolve({ nodes: [], tell: () => exitCode.success }),
-  };
-  return (await quietly((terminal) => activateEverywhere(activation, terminal))).problems;
+  const context = contextOf(reach.call, processTerminal());
+  const members = trustedMembers(reach).map(({ member }) => member.address.text);
+  const choices = { activates: true, skipOffline: false, isForced: false };
+  // The plan has steps of its own for the nodes of all sites.
+  const wanted = { ...choices, text, key: null, members, nodes: [] };
+  return distributeConfig(context, wanted, new AbortController().signal);
 }
 
 /** If a run was killed between activating booth.conf and confirming it, the members would revert it some minutes later. */

@@ -4,7 +4,7 @@ import { chooseBooth } from '../../../cluster/cib/edit/booth-resources.ts';
 import { idOf, startFindings } from '../../../cluster/cib/edit/document.ts';
 import { clusterOf } from '../../../client/here/member-and-key.ts';
 import type { Call } from '../../terminal/command.ts';
-import { unitOf, unitState, type UnitJob } from '../service/booth-unit.ts';
+import { unitOf, unitState, type UnitJob } from '../../../client/service/booth-unit.ts';
 import { runJob } from '../service/control-service.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { stepThroughPacemaker, activeDaemonResource } from '../cib/daemon-resource.ts';

@@ -24,7 +24,7 @@ import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { whileWaiting, type Waiting } from '../../terminal/progress.ts';
 import { printJson, ringWords, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { inviteOne, siteCannotOnlyVote } from '../join/invite.ts';
-import { RELOAD_MS } from '../config/booth-reload.ts';
+import { RELOAD_MS } from '../../../operations/config/send-config.ts';
 import { replaceConfig } from '../../../client/here/replace-config.ts';
 
 const LOOK_MS = 1000;

@@ -8,7 +8,8 @@ import { findMember } from '../../../ring/config/own-member.ts';
 import { hostsAmong } from '../../../ring/config/witness-address.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { type Terminal, tellErrors, printJson, tell } from '../../terminal/terminal.ts';
-import { peersIn } from '../config/pull-and-sync.ts';
+import { memberAt } from '../../../operations/context.ts';
+import { contextOf } from '../../terminal/run-change.ts';
 import { siteCannotOnlyVote } from '../join/invite.ts';
 
 export async function restrictMember(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -23,10 +24,15 @@ export async function restrictMember(call: Call, terminal: Terminal): Promise<Ex
   if (!found.ok) return tellErrors(terminal, [found.error]);
   if (found.value.role === 'site') return tellErrors(terminal, [siteCannotOnlyVote(found.value)]);
   const member = found.value.address.text;
-  const others = (await peersIn(config, self.value, call)).filter(
-    (one) => one.member.id !== found.value.id,
+  const others = hostsAmong(config.members)
+    .map((one) => ({
+      member: one,
+      peer: memberAt(contextOf(call, terminal), one.address.text).peer(),
+    }))
+    .filter((one) => one.member.id !== found.value.id);
+  const outcomes = await Promise.all(
+    others.map(async ({ peer }) => restrictAt(await peer, member)),
   );
-  const outcomes = await Promise.all(others.map(({ peer }) => restrictAt(peer, member)));
   const restrictedAt = others.flatMap((one, index) =>
     outcomes[index]?.length === 0 ? one.member.address.text : [],
   );

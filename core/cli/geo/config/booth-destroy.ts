@@ -15,7 +15,7 @@ import { lockFolder } from '../../../host/lock-file.ts';
 import type { Call } from '../../terminal/command.ts';
 import { boothPlace, type BoothPlace } from '../../terminal/booth-place.ts';
 import { findBoothSource } from '../cib/booth-source.ts';
-import { unitOf, unitState } from '../service/booth-unit.ts';
+import { unitOf, unitState } from '../../../client/service/booth-unit.ts';
 import { witnessFilePath } from '../../../client/witness/settings-file.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { keptKeysIn } from '../../../client/here/member-and-key.ts';

@@ -9,10 +9,9 @@ import { receivedProblem, type Problem, problem } from '../../../base/problem.ts
 import { peerOfSite } from '../../../client/own-peer.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
 import { configFingerprint } from '../../../client/here/replace-config.ts';
+import { reloadedText } from '../../../operations/config/config-report.ts';
+import { RELOAD_MS } from '../../../operations/config/send-config.ts';
 import { predictReload } from '../fetch/predict-ring.ts';
-
-/** Long, because the daemon asks its cluster about every new ticket. */
-export const RELOAD_MS = 60_000;
 
 /** After an error the daemon continues with its old configuration. */
 export async function reloadConfig(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -41,19 +40,4 @@ async function otherFileAt(peer: RemotePeer, { bytes }: Here): Promise<readonly 
   if (there.value.file === configFingerprint(bytes.value)) return [];
   const message = `not reloaded, because ${peer.name} has another booth.conf than this node: run "geo booth sync" on the node that has the right one`;
   return [problem('config-of-other-nodes', message)];
-}
-
-/** Describes what has changed, or would change. */
-export function reloadedText(reloaded: ConfigReloaded): string {
-  const { isActive, added, removed, changed, isKeyNew } = reloaded;
-  const parts = [
-    ...added.map((name) => `ticket ${name} added`),
-    ...removed.map((name) => `ticket ${name} removed`),
-    ...changed.map(({ ticket, settings }) => `ticket ${ticket}: ${settings.join(', ')}`),
-    ...(isKeyNew
-      ? ['new key (the old key is accepted too, until all members have the new one)']
-      : []),
-  ];
-  const what = parts.length === 0 ? 'tickets and key are unchanged' : parts.join('; ');
-  return `${isActive ? 'active' : 'valid, not active yet'}: ${what}`;
 }

@@ -28,9 +28,12 @@ import { USUAL_TIMEOUT_MS } from '../../../ring/witness/pace.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { ringWords, printJson, type Terminal, tellErrors, tell } from '../../terminal/terminal.ts';
 import { ownKnowledge } from '../../../client/ring-knowledge.ts';
-import { activateFile } from './activate-file.ts';
+import { fileText } from '../../../base/file-text.ts';
+import { filesToSync } from '../../../operations/config/files-to-sync.ts';
+import { contextOf } from '../../terminal/run-change.ts';
+import { sendConfig } from './pull-and-sync.ts';
 import { ringReadiness } from '../fetch/ring-from-http.ts';
-import { measureRing, runsBooth } from './measure-ring.ts';
+import { measureRing, runsBooth } from '../../../operations/config/measure-ring.ts';
 import { tuningDocument, tuningText, bestSeconds } from './tuning-text.ts';
 
 interface Tuning {
@@ -141,7 +144,13 @@ async function tune(tuning: Tuning, wantedMs: number): Promise<ExitCode> {
     return exitCode.success;
   }
   const booths = boothMembers(tuning);
-  const exit = await activateFile({ bytes: edited.value, without: booths }, call, terminal);
+  const choices = { activates: true, skipOffline: false, isForced: false };
+  const found = await filesToSync(contextOf(call, terminal), choices, null);
+  if (!found.ok) return tellErrors(terminal, found.error);
+  const { wanted } = found.value;
+  const members = wanted.members.filter((one) => !booths.includes(one));
+  const sent = { ...wanted, members, text: fileText(edited.value), key: null };
+  const exit = await sendConfig(sent, { ...call, format: 'text' }, terminal);
   if (exit !== exitCode.success) return exit;
   show(tuning, tuned, true);
   if (booths.length === 0) return awaitEffect(tuning, wantedMs).then(() => exit);

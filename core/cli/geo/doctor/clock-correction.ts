@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { MAX_DRIFT } from '../../../ring/ticket/clock-drift.ts';
-import { bad, good, type Diagnosis } from './diagnosis.ts';
+import { bad, good, type Diagnosis } from '../../../base/diagnosis.ts';
 
 const CONFIGURATIONS = ['/etc/chrony/chrony.conf', '/etc/chrony.conf'];
 /** What chrony allows itself if `maxslewrate` is not set. */

@@ -9,8 +9,9 @@ import { printable, printJson, type Terminal } from '../../terminal/terminal.ts'
 import { ownKnowledge } from '../../../client/ring-knowledge.ts';
 import { clockCorrectionCheck } from './clock-correction.ts';
 import { findCluster } from '../fetch/cluster-state.ts';
-import { bad, good, ofProblem, type Diagnosis, reportedCheck } from './diagnosis.ts';
-import { eventChecks, historyCheck, hostChecks } from './host-checks.ts';
+import { bad, good, ofProblem, type Diagnosis, reportedCheck } from '../../../base/diagnosis.ts';
+import { historyCheck, hostChecks } from './host-checks.ts';
+import { eventChecks } from '../../../host/event-checks.ts';
 import { lateStops } from '../status/late-stops.ts';
 import { rightsChecks } from './rights-checks.ts';
 import { witnessChecks } from './witness-checks.ts';

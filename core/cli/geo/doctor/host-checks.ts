@@ -7,14 +7,12 @@ import type { LocalConfig, RingConfig } from '../../../ring/config/model.ts';
 import { errnoCode, errnoText } from '../../../host/errno.ts';
 import { readGuardTrouble } from '../../../client/here/status-files.ts';
 import { watchdogDoubts } from '../../../client/here/watchdog-doubts.ts';
-import { readPrivateAuthorities } from '../../../host/trusted-authorities.ts';
-import { readWebhookSecret } from '../../../daemon/alert/webhook-secret.ts';
 import { identityPath } from '../../../daemon/http/load-certificate.ts';
 import { readHistory } from '../../../daemon/history/read-history.ts';
 import { readJournal } from '../../../daemon/journal/journal-format.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { nodeFiles } from '../../../host/node-files.ts';
-import { bad, good, ofProblem, type Diagnosis } from './diagnosis.ts';
+import { bad, good, ofProblem, type Diagnosis } from '../../../base/diagnosis.ts';
 import { statePath } from '../../../host/state-files.ts';
 
 /** The checks that need no other member. */
@@ -127,42 +125,6 @@ export async function historyCheck(stateDir: string): Promise<Diagnosis> {
   const others = more.length === 0 ? '' : ` (and ${String(more.length)} more)`;
   const remedy = 'compare with the other members: geo booth history --node NODE';
   return bad('history', 'warning', `${ofProblem('history', fault).message}${others}`, remedy);
-}
-
-/** Checks the program and the webhook that receive events, if configured. */
-export function eventChecks({
-  eventAgent,
-  webhookSecret,
-  webhookCa,
-}: Pick<LocalConfig, 'eventAgent' | 'webhookSecret' | 'webhookCa'>): readonly Diagnosis[] {
-  const checks: Diagnosis[] = [];
-  if (eventAgent !== null) {
-    const { program } = eventAgent;
-    try {
-      accessSync(program, constants.X_OK);
-      checks.push(good('event-agent', `${program} can be run`));
-    } catch (thrown) {
-      const message = `events are not reported, because ${program} cannot be run: ${errnoText(thrown)}`;
-      checks.push(bad('event-agent', 'error', message, 'correct event-agent in NAME.local.conf'));
-    }
-  }
-  if (webhookSecret !== null) {
-    const secret = readWebhookSecret(webhookSecret);
-    checks.push(
-      secret.ok
-        ? good('webhook-secret', `${webhookSecret} can be used`)
-        : ofProblem('webhook-secret', secret.error),
-    );
-  }
-  if (webhookCa !== null) {
-    const found = readPrivateAuthorities(webhookCa);
-    checks.push(
-      found.ok
-        ? good('webhook-ca', `${webhookCa} can be used`)
-        : bad('webhook-ca', 'error', `webhook-ca: ${found.error}`),
-    );
-  }
-  return checks;
 }
 
 function guardCheck(stateDir: string): Diagnosis {

@@ -9,7 +9,7 @@ import { readCib } from '../../../cluster/cib/read/read.ts';
 import { missingStopMonitors } from '../../../cluster/scheduler/ticket-loss/stop-monitors.ts';
 import { childrenNamed, type XmlElement, descendantsNamed } from '../../../cluster/xml/element.ts';
 import type { TicketConfig } from '../../../ring/config/model.ts';
-import { bad, type Diagnosis } from './diagnosis.ts';
+import { bad, type Diagnosis } from '../../../base/diagnosis.ts';
 import { leaseRulesOf } from '../../../cluster/cib/edit/lease-end.ts';
 import { formatSpan } from '../../../ring/config/duration.ts';
 

@@ -5,7 +5,7 @@ import { hostsAmong } from '../../../ring/config/witness-address.ts';
 import type { Call } from '../../terminal/command.ts';
 import { peerOfSite } from '../../../client/own-peer.ts';
 import { rightsAtMembers, askCaller } from '../join/member-rights.ts';
-import { bad, type Diagnosis } from './diagnosis.ts';
+import { bad, type Diagnosis } from '../../../base/diagnosis.ts';
 
 export async function rightsChecks(
   call: Pick<Call, 'here' | 'flags'>,

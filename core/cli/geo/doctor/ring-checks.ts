@@ -9,7 +9,7 @@ import type { SitePeer } from '../../../client/site-peer.ts';
 import { inspectDaemon } from '../../../client/here/inspect-daemon.ts';
 import { commandDial } from '../../../client/command-dial.ts';
 import { requestText } from '../../../client/text-request.ts';
-import { bad, good, type Diagnosis } from './diagnosis.ts';
+import { bad, good, type Diagnosis } from '../../../base/diagnosis.ts';
 
 export interface RingToCheck {
   readonly ring: OwnRing;

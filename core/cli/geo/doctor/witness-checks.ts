@@ -7,7 +7,7 @@ import type { RingConfig } from '../../../ring/config/model.ts';
 import { isWitness } from '../../../ring/config/witness-address.ts';
 import { witnessRemedies } from '../../../ring/view/witness-findings.ts';
 import type { WitnessTrouble } from '../../../ring/witness/store.ts';
-import { bad, good, type Diagnosis } from './diagnosis.ts';
+import { bad, good, type Diagnosis } from '../../../base/diagnosis.ts';
 
 export const witnessChecks = ({ members, path }: RingConfig): Promise<readonly Diagnosis[]> =>
   Promise.all(

@@ -23,7 +23,7 @@ import { changeKnownHosts, readKnownHosts } from '../../../client/known-hosts.ts
 import { knownHostsPath } from '../../../client/known-hosts-path.ts';
 import { readSecrets } from '../../../client/read-secrets.ts';
 import { installWitness } from '../../../client/witness/install.ts';
-import { tryPort } from '../../../daemon/http/try-ports.ts';
+import { tryPort } from '../../../host/try-ports.ts';
 import { hostsAmong, isWitness } from '../../../ring/config/witness-address.ts';
 import type { RingMember } from '../../../ring/config/model.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';

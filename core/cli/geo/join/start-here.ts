@@ -9,7 +9,7 @@ import type { Here } from '../../../client/here/here.ts';
 import { clusterOf } from '../../../client/here/member-and-key.ts';
 import { configNameOf } from '../../../ring/config/config-name.ts';
 import type { RingMember } from '../../../ring/config/model.ts';
-import { runUnitJob, unitOf, unitState } from '../service/booth-unit.ts';
+import { runUnitJob, unitOf, unitState } from '../../../client/service/booth-unit.ts';
 import { bootLine, runJob } from '../service/control-service.ts';
 import { tell, type Terminal } from '../../terminal/terminal.ts';
 import { secondsText } from '../../../base/span.ts';

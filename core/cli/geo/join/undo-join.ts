@@ -20,8 +20,8 @@ import { forgetHost } from '../../../client/known-hosts.ts';
 import { makeFolder, removeUnfinished, writeFileAtomic } from '../../../host/atomic-file.ts';
 import { errnoText } from '../../../host/errno.ts';
 import { configNameOf } from '../../../ring/config/config-name.ts';
-import { runUnitJob, unitOf } from '../service/booth-unit.ts';
-import { stopOwnDaemon } from '../service/start-without-systemd.ts';
+import { runUnitJob, unitOf } from '../../../client/service/booth-unit.ts';
+import { stopOwnDaemon } from '../../../client/service/start-without-systemd.ts';
 import type { Offer } from './offer.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
 

@@ -12,7 +12,7 @@ import { clusterOf } from '../../../client/here/member-and-key.ts';
 import { formatXml } from '../../../cluster/xml/element.ts';
 import { statePath } from '../../../host/state-files.ts';
 import type { TarFile } from '../../../host/tar.ts';
-import { type Diagnosis, reportedCheck } from '../doctor/diagnosis.ts';
+import { type Diagnosis, reportedCheck } from '../../../base/diagnosis.ts';
 import { collected, collectedJson, notCollected, type BundlePart } from './bundle-part.ts';
 import { cibWithoutSecrets, secretsOfCib } from './cib-secrets.ts';
 import { collectCibFile, collectPacemakerCib } from './collect-cib.ts';

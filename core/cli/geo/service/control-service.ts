@@ -1,11 +1,16 @@
 /** Starts, stops and enables the daemon of this host through systemd or, without systemd, directly. */
 import { resolve } from 'node:path';
 import { problem, warning, type Problem, err, ok, type Result } from '../../../base/problem.ts';
-import { runUnitJob, unitOf, type UnitJob } from './booth-unit.ts';
+import { runUnitJob, unitOf, type UnitJob } from '../../../client/service/booth-unit.ts';
 import { whileWaiting } from '../../terminal/progress.ts';
 import { tellErrors, tell, type Terminal } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { END_MS, startOwnDaemon, stopOwnDaemon, runningDaemon } from './start-without-systemd.ts';
+import {
+  END_MS,
+  startOwnDaemon,
+  stopOwnDaemon,
+  runningDaemon,
+} from '../../../client/service/start-without-systemd.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { configNameOf } from '../../../ring/config/config-name.ts';
 

@@ -66,11 +66,11 @@ export function addConfigRoutes(app: RoutedApp, { config, log }: HostWorld): voi
     ...optionsOf(routes.pushConfig),
     handler: async (request, reply) => {
       const match = request.headers['if-match'];
-      const ifMatch = match === undefined || match === '*' ? null : unquoted(match);
-      const { text, key } = request.body;
+      const ifMatch = match === undefined || match === '*' ? null : { file: unquoted(match) };
+      const { text, key, expected } = request.body;
       const sent =
         key === undefined ? [] : [{ name: key.name, bytes: Buffer.from(key.data, 'base64') }];
-      const pushed = await config.push(text, ifMatch, ...sent);
+      const pushed = await config.push(text, { ...expected, ...ifMatch }, ...sent);
       if (!pushed.ok) {
         sendFindings(reply, refusedStatus(pushed.error), pushed.error);
         return reply;

@@ -19,7 +19,7 @@ import { remotePeer } from '../../../client/find-peer.ts';
 import { changeKnownHosts, forgetHost } from '../../../client/known-hosts.ts';
 import { sendProblem } from '../refusal.ts';
 import { optionsOf, type RoutedApp } from '../route-options.ts';
-import { tryPorts } from '../try-ports.ts';
+import { tryPorts } from '../../../host/try-ports.ts';
 import type { HostWorld } from '../world.ts';
 
 function refuse(reply: FastifyReply, { code, message }: Problem): FastifyReply {

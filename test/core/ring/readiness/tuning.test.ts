@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { leaseLimitOf } from '../../../../core/cli/geo/config/measure-ring.ts';
+import { leaseLimitOf } from '../../../../core/operations/config/measure-ring.ts';
 import { instantOf } from '../../../../core/base/instant.ts';
 import { updateTicket } from '../../../../core/ring/config/edit/ticket.ts';
 import { parseConfig } from '../../../../core/ring/config/parse.ts';

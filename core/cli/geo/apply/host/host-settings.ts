@@ -30,9 +30,9 @@ import { mergeLocalConfig, parseLocalConfig } from '../../../../ring/config/loca
 import type { LocalConfig } from '../../../../ring/config/model.ts';
 import type { Call } from '../../../terminal/command.ts';
 import { runQuietly } from '../../../terminal/run-quietly.ts';
-import { RELOAD_MS } from '../../config/booth-reload.ts';
+import { RELOAD_MS } from '../../../../operations/config/send-config.ts';
 import { CONFIG_MODE } from '../../config/edit-config.ts';
-import { eventChecks } from '../../doctor/host-checks.ts';
+import { eventChecks } from '../../../../host/event-checks.ts';
 
 function linesAt(path: string): Result<readonly FileLine[], readonly Problem[]> {
   const bytes = readConfigBytes(path);

@@ -8,7 +8,7 @@ import { readCib } from '../../../../cluster/cib/read/read.ts';
 import { parseBoolean } from '../../../../cluster/cib/value.ts';
 import { OCF } from '../../../../cluster/transition/operation.ts';
 import { momentHere } from '../../../../host/named-time.ts';
-import { unitState, startsAtBoot } from '../../service/booth-unit.ts';
+import { unitState, startsAtBoot } from '../../../../client/service/booth-unit.ts';
 import { membersByName, askAgent } from './ask-agent.ts';
 
 /** The new resources that run on this host already. */

@@ -4,16 +4,17 @@ import { Check } from 'typebox/schema';
 import { AddressedTask, type TaskOutcome, type Task } from '../../../../apply/tasks.ts';
 import { fileText, fileBytes } from '../../../../base/file-text.ts';
 import { parseJson } from '../../../../base/json.ts';
-import { type Problem, warning, type Result } from '../../../../base/problem.ts';
+import { hasErrors, type Problem, warning, type Result } from '../../../../base/problem.ts';
 import { type ExitCode, exitCode } from '../../../../client/exit-code.ts';
 import { replaceConfig } from '../../../../client/here/replace-config.ts';
 import { installWitness } from '../../../../client/witness/install.ts';
-import { configNameOf } from '../../../../ring/config/config-name.ts';
 import type { Call } from '../../../terminal/command.ts';
-import { quietly, runQuietly } from '../../../terminal/run-quietly.ts';
+import { runQuietly } from '../../../terminal/run-quietly.ts';
 import type { Terminal } from '../../../terminal/terminal.ts';
 import { ownNodeName } from '../../../../client/cluster/own-node.ts';
-import { ASK_MS, nodeSender } from '../../config/pull-and-sync.ts';
+import { distributeConfig } from '../../../../operations/config/config-operation.ts';
+import { contextOf } from '../../../terminal/run-change.ts';
+import { processTerminal } from '../../../terminal/terminal.ts';
 import { rightsAtMembers } from '../../join/member-rights.ts';
 import { completeTrust } from './complete-trust.ts';
 import { changeCluster } from './host-cluster.ts';
@@ -82,16 +83,10 @@ async function change(
 async function syncNodes(call: Call, nodes: readonly string[]): Promise<readonly Problem[]> {
   const { bytes, configPath } = call.here;
   if (!bytes.ok) return [bytes.error];
-  const sent = {
-    ring: configNameOf(configPath),
-    text: fileText(bytes.value),
-    key: null,
-    timeoutMs: ASK_MS,
-  };
-  const { exit } = await quietly(async (terminal) =>
-    (await nodeSender(nodes, sent, call, terminal)()).tell(),
-  );
-  return exit === exitCode.success
+  const choices = { activates: false, skipOffline: false, isForced: true };
+  const wanted = { ...choices, text: fileText(bytes.value), key: null, members: [], nodes };
+  const context = contextOf(call, processTerminal());
+  return !hasErrors(await distributeConfig(context, wanted, new AbortController().signal))
     ? []
     : [
         warning(

@@ -1,11 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import {
-  certificateCheck,
-  eventChecks,
-  historyCheck,
-} from '../../../../../core/cli/geo/doctor/host-checks.ts';
+import { certificateCheck, historyCheck } from '../../../../../core/cli/geo/doctor/host-checks.ts';
+import { eventChecks } from '../../../../../core/host/event-checks.ts';
 import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
 
 test('geo doctor tells of a history that was changed, and of none where there is none', async () => {

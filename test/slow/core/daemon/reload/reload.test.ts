@@ -19,7 +19,12 @@ import { assert } from '../../../../../core/base/assert.ts';
 import { instantOf } from '../../../../../core/base/instant.ts';
 import type { LogEvent } from '../../../../../core/base/log-event.ts';
 import { type Problem, ok } from '../../../../../core/base/problem.ts';
-import { activateEverywhere } from '../../../../../core/cli/geo/config/activate-config.ts';
+import { localPeer } from '../../../../../core/client/find-peer.ts';
+import { resolveHere } from '../../../../../core/client/here/here.ts';
+import { handleFor } from '../../../../../core/client/member-handle.ts';
+import { configOperation } from '../../../../../core/operations/config/config-operation.ts';
+import { configReport } from '../../../../../core/operations/config/config-report.ts';
+import { nestedPorts, runOperation } from '../../../../../core/operations/runner.ts';
 import { formerKeyAtStart } from '../../../../../core/daemon/reload/former-key.ts';
 import { reloading, type Reloading } from '../../../../../core/daemon/reload/reload.ts';
 import { readSettings } from '../../../../../core/cli/booth/daemon-arguments.ts';
@@ -317,6 +322,26 @@ describe('a new key', () => {
   });
 });
 
+test('a member refuses a reload and a copy that were planned against another booth.conf', async () => {
+  const host = await start();
+  const planned = { file: printOf(A), running: printOf(A) };
+  await host.reloads.files.push(B, planned);
+  expect(codesOf(await host.reloads.reload({ text: C, expected: planned }))).toEqual([
+    'config-outdated',
+  ]);
+  await host.reloads.reload({});
+  const outdated = { file: printOf(B), running: printOf(A) };
+  expect(codesOf(await host.reloads.reload({ text: C, expected: outdated }))).toEqual([
+    'config-outdated',
+  ]);
+  expect(await host.reloads.files.push(C, outdated)).toMatchObject({
+    error: [{ code: 'config-outdated' }],
+  });
+  expect(host.seen()).toEqual([B, B]);
+  await host.reloads.reload({ text: C, expected: { file: printOf(B), running: printOf(B) } });
+  expect(host.seen()).toEqual([C, C]);
+});
+
 test('a reload at a Pacemaker site reports that the other nodes need the changed configuration', async () => {
   const host = await start('host', 0, 'pacemaker');
   const other = { value: { findings: [{ code: 'config-of-other-nodes' }] } };
@@ -353,40 +378,33 @@ test('sync --activate with a long timeout rolls back all members if one fails, a
       return app;
     }),
   );
-  const { config } = hosts[0]?.settings() ?? {};
-  assert(config !== undefined, 'there is a first host');
-  const printed = { out: '', err: '' };
-  const activate = (text: string): Promise<number> =>
-    activateEverywhere(
-      {
-        text,
-        key: null,
-        timeoutMs: 2_000_000,
-        skipOffline: false,
-        isJson: true,
-        sendToNodes: () => Promise.resolve({ nodes: [], tell: () => 0 }),
-        members: hosts.map(({ stateDir }, index) => {
-          const member = config.members[index];
-          assert(member !== undefined, 'as many members as hosts');
-          const socketPath = join(stateDir, 'api.sock');
-          return { member, peer: ok({ kind: 'local', socketPath }) };
-        }),
-      },
-      {
-        isWatched: false,
-        isOutWatched: false,
-        out: (text) => void (printed.out += text),
-        err: (text) => void (printed.err += text),
-      },
-    );
-  expect(await activate(B), printed.err).toBe(0);
+  const addresses = ['192.0.2.11', '192.0.2.12', '192.0.2.13'];
+  const { path: configPath = '', stateDir = '' } = hosts[0] ?? {};
+  const context = {
+    here: () => resolveHere({ configPath, stateDir, self: '192.0.2.11' }),
+    knownHosts: undefined,
+    ringOptions: '',
+    requestTimeoutMs: 2_000_000,
+    inform: () => undefined,
+    waitFor: () => undefined,
+    reach: (host: string) =>
+      handleFor(async () => ok(localPeer(hosts[addresses.indexOf(host)]?.stateDir ?? ''))),
+  };
+  const activate = async (text: string) => {
+    const choices = { activates: true, skipOffline: false, isForced: false };
+    const wanted = { ...choices, text, key: null, members: addresses, nodes: [] };
+    const operation = configOperation(context, 'sync', wanted);
+    const ports = nestedPorts(new AbortController().signal);
+    return configReport(operation, await runOperation(operation, ports));
+  };
+  expect(await activate(B)).toMatchObject({ exit: 0, problems: [] });
   for (const host of hosts) expect(host.seen()).toEqual([B, B]);
 
-  printed.out = '';
   refuseCopies(hosts[2]?.path ?? '');
-  expect(await activate(C)).toBe(1);
+  const failed = await activate(C);
+  expect(failed.exit).toBe(1);
   for (const host of hosts) expect(host.seen()).toEqual([B, B]);
-  expect(JSON.parse(printed.out)).toMatchObject({
+  expect(failed.document).toMatchObject({
     isActive: false,
     members: [{ isActive: false }, { isActive: false }, { problems: [{ code: 'config-write' }] }],
   });

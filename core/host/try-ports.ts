@@ -1,9 +1,9 @@
 /** Tries whether the ports of a host that joins the ring can be reached from here. */
 import { createSocket } from 'node:dgram';
 import { connect } from 'node:net';
-import { isIpv6 } from '../../base/address.ts';
-import { errnoText } from '../../host/errno.ts';
-import { secondsText } from '../../base/span.ts';
+import { isIpv6 } from '../base/address.ts';
+import { errnoText } from './errno.ts';
+import { secondsText } from '../base/span.ts';
 
 export interface TriedPorts {
   readonly address: string;

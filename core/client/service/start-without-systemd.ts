@@ -2,15 +2,15 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
-import { errnoCode, errnoText } from '../../../host/errno.ts';
-import { askTool } from '../../../host/system-tool.ts';
-import type { Here } from '../../../client/here/here.ts';
-import { secondsText } from '../../../base/span.ts';
-import { findDaemonAt } from '../../../host/socket-holder.ts';
-import { localSocketIn } from '../../../client/here/member-and-key.ts';
-import { isDaemon } from '../../../host/process-line.ts';
-import { findDaemonOf } from '../../../client/here/hidden-daemon.ts';
+import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { errnoCode, errnoText } from '../../host/errno.ts';
+import { askTool } from '../../host/system-tool.ts';
+import type { Here } from '../here/here.ts';
+import { secondsText } from '../../base/span.ts';
+import { findDaemonAt } from '../../host/socket-holder.ts';
+import { localSocketIn } from '../here/member-and-key.ts';
+import { isDaemon } from '../../host/process-line.ts';
+import { findDaemonOf } from '../here/hidden-daemon.ts';
 
 /** Longer than the daemon itself waits until it is ready. */
 const READY_MS = 60_000;

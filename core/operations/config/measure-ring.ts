@@ -1,18 +1,14 @@
 /** Finds out what bounds the failover time of a ticket: the links, the disks, the stops and the kinds of members. */
-import { type Problem, type Result, err, ok, problem } from '../../../base/problem.ts';
-import type { OwnRing } from '../../../client/here/own-ring.ts';
-import { openLine } from '../../../client/tcp-dial.ts';
-import type { RingMember, TicketConfig } from '../../../ring/config/model.ts';
-import { isWitness, isWitnessAddress, hostsAmong } from '../../../ring/config/witness-address.ts';
-import type { RingKnowledge } from '../../../ring/readiness/reachability.ts';
-import {
-  LONG_LEASE_MS,
-  type TuningFacts,
-  type LeaseLimit,
-} from '../../../ring/readiness/tuning.ts';
-import type { ReportsDocument } from '../../../ring/report/heard-reports.ts';
-import { type HeardReport } from '../../../ring/report/heard-reports.ts';
-import { ticketIn } from '../../../ring/report/member-report.ts';
+import { type Problem, type Result, err, ok, problem } from '../../base/problem.ts';
+import type { OwnRing } from '../../client/here/own-ring.ts';
+import { openLine } from '../../client/tcp-dial.ts';
+import type { RingMember, TicketConfig } from '../../ring/config/model.ts';
+import { isWitness, isWitnessAddress, hostsAmong } from '../../ring/config/witness-address.ts';
+import type { RingKnowledge } from '../../ring/readiness/reachability.ts';
+import { LONG_LEASE_MS, type TuningFacts, type LeaseLimit } from '../../ring/readiness/tuning.ts';
+import type { ReportsDocument } from '../../ring/report/heard-reports.ts';
+import { type HeardReport } from '../../ring/report/heard-reports.ts';
+import { ticketIn } from '../../ring/report/member-report.ts';
 
 /** For a store that answers within half a second. A ring that works with less may keep one second. */
 const WITNESS_TIMEOUT_MS = 2000;

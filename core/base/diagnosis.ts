@@ -1,5 +1,5 @@
 /** Makes the results of `geo doctor`: one per check, with a remedy if there is one. */
-import type { Problem, Severity } from '../../../base/problem.ts';
+import type { Problem, Severity } from './problem.ts';
 
 /** The result of a check. Its code is the name of the check, for example `key` or `clock`. */
 export type Diagnosis = Problem<string, Severity>;

@@ -1,8 +1,8 @@
 /** Reads the secret that signs messages to the webhook. */
 import { readFileSync, statSync } from 'node:fs';
-import { withoutByteOrderMark } from '../../base/file-text.ts';
-import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
-import { errnoText } from '../../host/errno.ts';
+import { withoutByteOrderMark } from '../base/file-text.ts';
+import { problem, type Problem, err, ok, type Result } from '../base/problem.ts';
+import { errnoText } from './errno.ts';
 
 const SECRET_BYTES_MIN = 16;
 const SECRET_BYTES_MAX = 4096;
