@@ -1,13 +1,9 @@
 /** Runs `booth list`, `peers`, `grant` and `revoke`, with the same output on stdout as booth. */
-import { problem, type Problem, ok, type Result } from '../../base/problem.ts';
-import {
-  requestChange,
-  type ChangeQuestion,
-  type ChangeReport,
-  type Comment,
-} from '../../client/change-request.ts';
+import { problem, type Problem, type Result } from '../../base/problem.ts';
+import type { ChangeReport } from '../../client/change-request.ts';
+import { changeTicket, type TicketChange } from '../../client/change-ticket.ts';
 import { exitCode, type ExitCode } from '../../client/exit-code.ts';
-import { clientId, findServer, ticketOrOnly } from '../../client/find-server.ts';
+import { clientId, findServer } from '../../client/find-server.ts';
 import { commandDial } from '../../client/command-dial.ts';
 import { requestText } from '../../client/text-request.ts';
 import {
@@ -82,16 +78,6 @@ async function printAsJson(
   return printParsed(terminal, parsePeerList(text), (peers) => ({ server, peers }));
 }
 
-export interface TicketChange {
-  readonly change: 'grant' | 'revoke';
-  /** null: the only ticket of the configuration. */
-  readonly ticket: string | null;
-  /** As typed; null: the member on this host. */
-  readonly site: string | null;
-  readonly wait: ChangeQuestion['options'];
-  readonly requestTimeoutMs: number | null;
-}
-
 /** Grants or revokes a ticket. */
 export const changeCommand =
   (change: 'grant' | 'revoke') =>
@@ -145,31 +131,6 @@ function ticketIn({ flags, words }: Call): Result<string | null, Problem> {
     return checkedName(named ?? word ?? null, 'ticket name', MAX_NAME_BYTES);
   const message = `unexpected "${unexpected}": name one ticket`;
   return { ok: false, error: problem('usage', message) };
-}
-
-/** Requests the change from a member. Fails only if no member was asked. */
-export async function changeTicket(
-  { change, site, wait, requestTimeoutMs, ...asked }: TicketChange,
-  ring: OwnRing,
-  comment: Comment,
-): Promise<Result<ChangeReport & { readonly ticket: string }, Problem>> {
-  const { config, self } = ring;
-  const server = await findServer(config, { site, self, onlySites: change });
-  if (!server.ok) return server;
-  const ticket = ticketOrOnly(config, asked.ticket);
-  if (!ticket.ok) return ticket;
-  const from = clientId(config, self);
-  if (!from.ok) return from;
-  const question = {
-    change,
-    ticket: ticket.value,
-    options: wait,
-    server: server.value,
-    from: from.value,
-    requestTimeoutMs,
-  };
-  const report = await requestChange(question, { config, dial: commandDial(ring) }, comment);
-  return ok({ ...report, ticket: ticket.value });
 }
 
 /** The JSON document for a grant or revoke. */

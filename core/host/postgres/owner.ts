@@ -110,6 +110,8 @@ export interface Run extends Pick<Launch, 'env' | 'cwd'> {
   /** Absent: no limit. */
   readonly timeoutMs?: number;
   readonly onStderr?: (text: string) => void;
+  /** Kills the program and its children. */
+  readonly signal?: AbortSignal;
 }
 
 const OUTPUT_MAX = 1 << 20;
@@ -119,7 +121,11 @@ export function runAsOwner(
   line: readonly string[],
   run: Run = {},
 ): Promise<Ended> {
-  const child = spawnAsOwner(owner, line, { env: run.env ?? {}, cwd: run.cwd ?? '/' });
+  const child = spawnAsOwner(owner, line, {
+    env: run.env ?? {},
+    cwd: run.cwd ?? '/',
+    detached: run.signal !== undefined,
+  });
   let [stdout, stderr] = ['', ''];
   child.stdout?.setEncoding('utf8').on('data', (text: string) => {
     stdout = (stdout + text).slice(-OUTPUT_MAX);
@@ -137,6 +143,12 @@ export function runAsOwner(
     child.stderr?.destroy();
   };
   const timer = run.timeoutMs === undefined ? undefined : setTimeout(giveUp, run.timeoutMs);
+  const cancel = (): void => {
+    if (child.pid !== undefined && child.exitCode === null && child.signalCode === null)
+      process.kill(-child.pid, 'SIGKILL');
+  };
+  if (run.signal?.aborted === true) cancel();
+  run.signal?.addEventListener('abort', cancel);
   return new Promise((resolve) => {
     child.on('error', (thrown) => {
       stderr += thrown.message;

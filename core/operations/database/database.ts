@@ -80,10 +80,15 @@ function ownSite({ config: { tickets }, self }: OwnRing, name: string): string {
   return address.text;
 }
 
+export interface DatabasePlan<Action> extends Plan<Action> {
+  /** What the operator is told after the last step. */
+  readonly results?: readonly string[];
+}
+
 interface ThrowingOperation<Survey, Action> {
   readonly name: string;
   readonly survey: () => Promise<Survey>;
-  readonly plan: (survey: Survey) => Plan<Action>;
+  readonly plan: (survey: Survey) => DatabasePlan<Action>;
   /** Returns warnings. */
   readonly perform: (
     action: Action,
@@ -98,7 +103,7 @@ export function databaseOperation<Survey, Action>({
   survey,
   plan,
   perform,
-}: ThrowingOperation<Survey, Action>): Operation<Survey, Action> {
+}: ThrowingOperation<Survey, Action>): Operation<Survey, Action, DatabasePlan<Action>> {
   let surveyed: Result<Survey, readonly Problem[]> = err([]);
   return {
     name: `postgres ${name}`,

@@ -1,9 +1,9 @@
 /** Implements `--wait`: waits until the cluster has done what follows from a change, and fails if a resource has failed. */
 import { untilIdle } from '../../../client/cluster/wait-until-idle.ts';
-import type { ExitCode } from '../../../client/exit-code.ts';
+import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { whileWaiting } from '../../terminal/progress.ts';
-import { tellErrors, type Terminal } from '../../terminal/terminal.ts';
-import type { MadeChange } from './tell-troubles.ts';
+import { tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
+import type { MadeChange } from '../../../client/cluster/troubles-after.ts';
 
 /** A change whose consequences are waited for. */
 export interface Waiting extends MadeChange {
@@ -20,6 +20,9 @@ export async function waitUntilSettled(waiting: Waiting, terminal: Terminal): Pr
       untilIdle(source, { timeoutMs, waitFor: (what, leftMs) => expect({ what, leftMs }) }),
   );
   if (problems.length > 0) return tellErrors(terminal, problems);
-  const { tellTroubles } = await import('./tell-troubles.ts');
-  return tellTroubles(waiting, terminal);
+  const { troublesAfter } = await import('../../../client/cluster/troubles-after.ts');
+  const waiters = await troublesAfter(waiting);
+  if (!waiters.ok) return tellErrors(terminal, waiters.error);
+  for (const text of waiters.value) tell(terminal, 'info', text);
+  return exitCode.success;
 }

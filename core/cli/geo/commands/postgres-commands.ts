@@ -11,7 +11,7 @@ export const postgresCommands: readonly Command[] = [
     does: 'make the running PostgreSQL server of this host the primary, tie it to the ticket, and grant the ticket here; the server restarts once',
     flags: [...flags, '--pgdata', '--async', '--max-lag', '--restored'],
     example: 'postgres primary db',
-    run: async (...call) => (await import('../postgres/primary.ts')).postgresPrimary(...call),
+    run: async (...call) => (await import('../postgres/server.ts')).postgresPrimary(...call),
   },
   {
     name: 'postgres standby',
@@ -19,7 +19,7 @@ export const postgresCommands: readonly Command[] = [
     does: 'follow the site that holds the ticket, with a new copy of its data or with the standby or restored backup that is here',
     flags: [...flags, '--pgdata', '--replace-data', '--waldir', '--known-hosts'],
     example: 'postgres standby db --replace-data',
-    run: async (...call) => (await import('../postgres/standby.ts')).postgresStandby(...call),
+    run: async (...call) => (await import('../postgres/server.ts')).postgresStandby(...call),
   },
   {
     name: 'postgres status',
@@ -75,6 +75,6 @@ export const postgresCommands: readonly Command[] = [
     does: 'hand the server of this host back to systemd: writable at the holder of the ticket, read-only elsewhere',
     flags,
     example: 'postgres release db',
-    run: async (...call) => (await import('../postgres/release.ts')).postgresRelease(...call),
+    run: async (...call) => (await import('../postgres/server.ts')).postgresRelease(...call),
   },
 ];

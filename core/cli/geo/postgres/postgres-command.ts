@@ -1,8 +1,13 @@
 /** What the commands of `geo postgres` share: the ticket as their first argument, and how they print steps and failures. */
-import { hasErrors } from '../../../base/problem.ts';
+import { hasErrors, type Problem } from '../../../base/problem.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import type { OperationContext } from '../../../operations/context.ts';
-import { explainOutcome, problemsIn, Refusal } from '../../../operations/database/database.ts';
+import {
+  explainOutcome,
+  problemsIn,
+  Refusal,
+  type DatabasePlan,
+} from '../../../operations/database/database.ts';
 import type { Operation } from '../../../operations/runner.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { contextOf, runChange } from '../../terminal/run-change.ts';
@@ -34,25 +39,25 @@ export const postgresCommand =
 /** False after a dry run, which only lists the steps. Throws if the operation fails. */
 export async function runAndReport<Survey, Action>(
   { call, terminal }: PostgresCall,
-  operationFor: (context: OperationContext) => Operation<Survey, Action>,
+  operationFor: (context: OperationContext) => Operation<Survey, Action, DatabasePlan<Action>>,
 ): Promise<boolean> {
-  let planned: readonly string[] = [];
+  const [planned, shown]: [string[], Problem[]] = [[], []];
   const outcome = await runChange(call, terminal, operationFor, {
     onPlan: ({ steps, problems }) => {
-      planned = steps.map(({ what }) => what);
       if (hasErrors(problems)) return;
+      planned.push(...steps.map(({ what }) => what));
+      shown.push(...problems);
       if (terminal.account !== undefined) terminal.account.steps = planned;
       tellErrors(terminal, problems);
     },
     onStep: ({ what }, number) =>
       tell(terminal, 'info', `step ${String(number)} of ${String(planned.length)}: ${what}`),
   });
-  const problems = explainOutcome(outcome).filter(
-    (one) => one.severity === 'error' || outcome.plan?.problems.includes(one) !== true,
-  );
+  const problems = explainOutcome(outcome).filter((one) => !shown.includes(one));
   if (hasErrors(problems)) throw new Refusal(problems);
   tellErrors(terminal, problems);
-  if (outcome.state === 'previewed')
-    for (const what of planned) tell(terminal, 'info', `would ${what}`);
-  return outcome.state === 'done';
+  const isDone = outcome.state === 'done';
+  const lines = isDone ? (outcome.plan?.results ?? []) : planned.map((what) => `would ${what}`);
+  for (const line of lines) tell(terminal, 'info', line);
+  return isDone;
 }

@@ -1,5 +1,4 @@
 /** Forgets failures of resources (`geo resource cleanup|refresh`) and shows how many there are (`failcount`). */
-import { dirname } from 'node:path';
 import { problem } from '../../../base/problem.ts';
 import { primitivesOf } from '../../../cluster/cib/edit/clone.ts';
 import { forgetFailures, primitiveIds } from '../../../cluster/cib/edit/forget-failures.ts';
@@ -7,16 +6,14 @@ import { unknownResource } from '../../../cluster/cib/edit/meta.ts';
 import { failCount } from '../../../cluster/cib/fail-count.ts';
 import { scoreText } from '../../../cluster/cib/value.ts';
 import { readCib } from '../../../cluster/cib/read/read.ts';
-import { askCib } from '../../../client/here/cib-requests.ts';
+import { cleanUp } from '../../../client/cluster/clean-up.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { changeCib } from '../cib/change-cib.ts';
 import { openSource } from '../cib/selected-cib.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { indented, textOfLines } from '../text/indented.ts';
-import { changeAnswer } from '../../../client/cluster/write-cib.ts';
 import { showCib } from '../cib/show-cib.ts';
-import { askTool } from '../../../host/system-tool.ts';
 import { tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 
 /** Forgets failures of the named resources, or of all, and makes the cluster check these resources again. */
@@ -31,7 +28,7 @@ export async function resourceCleanup(call: Call, terminal: Terminal): Promise<E
   }
   const source = await openSource(call);
   if (!source.ok) return tellErrors(terminal, source.error);
-  const { root, path, isPacemaker } = source.value;
+  const { root, isPacemaker } = source.value;
   const unconfigured = call.words.filter((id) => primitivesOf(root, id).length === 0);
   // A deleted resource whose stop has failed keeps its history, and blocks its ticket.
   const deleted = unconfigured.filter((id) => hasHistory(root, id));
@@ -43,18 +40,12 @@ export async function resourceCleanup(call: Call, terminal: Terminal): Promise<E
     );
   }
   const resources = [...primitiveIds(root, call.words), ...deleted];
-  if (isPacemaker === true) return cleanupPacemaker(call, terminal, resources);
-  const answer = await askCib(dirname(path), { kind: 'cleanup', resources });
-  if (!answer.ok) return tellErrors(terminal, [answer.error]);
-  if (answer.value === null) {
-    const message =
-      'no daemon runs here, so there are no failures to clear; the daemon checks all resources when it starts';
-    return tellErrors(terminal, [problem('cluster-not-running', message, { file: path })]);
-  }
-  const cleaned = changeAnswer(answer.value);
+  const isRefresh = call.verb.at(-1) === 'refresh';
+  const cleaned = await cleanUp(source.value, { names: call.words, resources, isRefresh });
   const code = tellErrors(terminal, cleaned.ok ? cleaned.value : cleaned.error);
   if (!cleaned.ok) return code;
-  tell(terminal, 'info', `cleaned up: ${resources.join(', ')}`);
+  const names = (isPacemaker === true ? call.words : resources).join(', ');
+  tell(terminal, 'info', `cleaned up: ${names === '' ? 'all resources' : names}`);
   noteCleaned(terminal, resources);
   return exitCode.success;
 }
@@ -72,30 +63,6 @@ async function cleanupFile(call: Call, terminal: Terminal): Promise<ExitCode> {
 function noteCleaned(terminal: Terminal, resources: readonly string[]): void {
   for (const name of resources)
     terminal.account?.changes.push({ kind: 'resource', name, state: 'cleaned' });
-}
-
-const TOOL_MS = 120_000;
-
-/** `refresh` forgets successful operations too, so that the cluster probes the resources anew. */
-function cleanupPacemaker(
-  { words, verb }: Call,
-  terminal: Terminal,
-  resources: readonly string[],
-): ExitCode {
-  const job = verb.at(-1) === 'refresh' ? '--refresh' : '--cleanup';
-  const runs = words.length === 0 ? [[job]] : words.map((id) => [job, '--resource', id]);
-  for (const args of runs) {
-    const { code, said } = askTool('crm_resource', args, { timeoutMs: TOOL_MS });
-    if (code === 0) continue;
-    const why = said === '' ? `exit code ${String(code)}` : said;
-    return tellErrors(terminal, [
-      problem('cib-pacemaker', `crm_resource ${args.join(' ')}: ${why}`),
-    ]);
-  }
-  const what = words.length === 0 ? 'all resources' : words.join(', ');
-  tell(terminal, 'info', `cleaned up: ${what}`);
-  noteCleaned(terminal, resources);
-  return exitCode.success;
 }
 
 interface Count {

@@ -1,10 +1,7 @@
 /** Creates and changes resources and fence devices: `geo resource create|update`, `geo stonith create|update`. */
 import { type AgentName, agentNameText } from '../../../cluster/cib/agent-metadata.ts';
-import { createResource, type NewResource } from '../../../cluster/cib/edit/create-resource.ts';
-import { addOperation } from '../../../cluster/cib/edit/operation.ts';
+import type { NewResource } from '../../../cluster/cib/edit/create-resource.ts';
 import { agentOf, updateResource } from '../../../cluster/cib/edit/update-resource.ts';
-import { readCib } from '../../../cluster/cib/read/read.ts';
-import { missingStopMonitors } from '../../../cluster/scheduler/ticket-loss/stop-monitors.ts';
 import { agentFacts, findAgent } from '../../../client/cluster/agent-catalog.ts';
 import { readPairs, splitAt, wordsBehind } from '../../terminal/options.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
@@ -12,13 +9,8 @@ import { readOperations, readParameters, readResourceWords } from './resource-wo
 import { changeCib } from '../cib/change-cib.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';
 import { tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
-import { ok, type Problem, warning } from '../../../base/problem.ts';
-import { cloneAround, findResource, idOf, type Edit } from '../../../cluster/cib/edit/document.ts';
-import {
-  addTicketConstraint,
-  type NewTicketConstraint,
-} from '../../../cluster/cib/edit/ticket-constraint.ts';
-import type { XmlElement } from '../../../cluster/xml/element.ts';
+import { type Problem, warning } from '../../../base/problem.ts';
+import { createTiedResource } from '../../../client/cluster/tied-resource.ts';
 
 /** Adds a resource. */
 export function resourceCreate(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -69,18 +61,7 @@ async function create(
   };
   tellErrors(terminal, deepMonitors(wanted));
   const [ticket, isForced] = [call.flags.get('--ticket'), call.flags.has('--force')];
-  return changeCib(call, terminal, (root, isPacemaker) => {
-    const created = createResource(root, wanted, isForced);
-    if (!created.ok || ticket === undefined) return created;
-    const { root: next, warnings } = created.value;
-    const constraint = { ticket, ...subjectOf(next, wanted) };
-    const tied = addTicketConstraint(next, constraint, isForced);
-    if (!tied.ok) return tied;
-    const watched = isPacemaker ? withStopMonitor(tied.value.root, ticket, id) : tied;
-    return watched.ok
-      ? ok({ root: watched.value.root, warnings: [...warnings, ...tied.value.warnings] })
-      : watched;
-  });
+  return changeCib(call, terminal, createTiedResource(wanted, ticket, isForced));
 }
 
 /** pcs adds these too, and this command creates the same XML. */
@@ -96,29 +77,6 @@ function deepMonitors({ id, agent, operations }: NewResource): readonly Problem[
           `${id} also gets the agent's monitors of depth ${depths.join(', ')}, which fail if they lack their parameters; for only the basic monitor, create it with: op monitor interval=10s`,
         ),
       ];
-}
-
-/** The embedded cluster probes stopped resources by itself. */
-function withStopMonitor(root: XmlElement, ticket: string, id: string): Edit {
-  const missing = missingStopMonitors(readCib(root).cib, [ticket]).find(
-    ({ resource }) => resource === id,
-  );
-  return missing === undefined
-    ? ok({ root, warnings: [] })
-    : addOperation(root, id, { name: 'monitor', options: missing.options }, true);
-}
-
-/** A clone is tied as a whole. A promotable one may run at every site, and needs the ticket only to be promoted. */
-function subjectOf(
-  root: XmlElement,
-  { id, place }: NewResource,
-): Pick<NewTicketConstraint, 'resource' | 'role' | 'options'> {
-  const found = findResource(root, id);
-  const clone = found === null ? null : cloneAround(found);
-  if (clone === null) return { resource: id, role: null, options: new Map() };
-  const isPromotable = place.kind === 'clone' && place.isPromotable;
-  const options = new Map(isPromotable ? [['loss-policy', 'demote']] : []);
-  return { resource: idOf(clone), role: isPromotable ? 'Promoted' : null, options };
 }
 
 /** Changes parameters, operations and meta attributes of a resource. */

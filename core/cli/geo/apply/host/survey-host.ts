@@ -11,7 +11,7 @@ import { ownSettings } from '../../booth/witness-settings.ts';
 import { otherNodes } from '../../../../client/cluster/cluster-nodes.ts';
 import { ownNodeName } from '../../../../client/cluster/own-node.ts';
 import { surveyCluster } from './host-cluster.ts';
-import { surveyServers } from './host-servers.ts';
+import { surveyServers } from '../../../../operations/database/survey-servers.ts';
 import { unusableProgram, surveySettings } from './host-settings.ts';
 
 /** `hasDaemon`: false on the other nodes of a Pacemaker site. */
@@ -78,7 +78,7 @@ async function surveySite(
     node: clusterOf(here.local, here.stateDir) === 'pacemaker' ? ownNodeName() : null,
     otherNodes: nodes.ok ? [...nodes.value] : [],
     ...(await surveySettings(call, wanted, hasDaemon, problems)),
-    servers: await surveyServers(call, wanted, tickets, problems),
+    servers: await surveyServers(call.here, wanted, tickets, problems),
     cluster: hasDaemon && needsCluster ? await surveyCluster(call, wanted, problems) : null,
   };
 }

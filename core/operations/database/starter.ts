@@ -1,17 +1,12 @@
 /** Keeps systemd and Debian's scripts from starting the server, which would make it a second primary, and undoes that. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { readAsOwner, writeAsOwner } from '../../../host/postgres/owner.ts';
-import type { Starter } from '../../../host/postgres/record.ts';
-import {
-  PostgresFailure,
-  mustRun,
-  ownFolder,
-  postmasterOf,
-} from '../../../host/postgres/server.ts';
-import { shutDown } from '../../../host/postgres/shut-down.ts';
-import { askTool } from '../../../host/system-tool.ts';
-import type { FoundServer } from '../../../operations/database/find-server.ts';
+import { readAsOwner, writeAsOwner } from '../../host/postgres/owner.ts';
+import type { Starter } from '../../host/postgres/record.ts';
+import { PostgresFailure, mustRun, ownFolder, postmasterOf } from '../../host/postgres/server.ts';
+import { shutDown } from '../../host/postgres/shut-down.ts';
+import { askTool } from '../../host/system-tool.ts';
+import type { FoundServer } from './find-server.ts';
 
 /** The checkpoint of a shutdown, or a crash recovery, takes long on a large server. */
 const SERVER_MS = 3_600_000;

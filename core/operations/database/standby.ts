@@ -1,26 +1,20 @@
-/** Runs `geo postgres standby TICKET`, which follows the holder of the ticket with a new copy of its data, or with the one that is here. */
+/** Lets the server of this host follow the holder of the ticket, with a new copy of its data, or with the one that is here. */
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import type { KeeperNote } from '../../../api/postgres-notes.ts';
-import { PostgresOffer } from '../../../api/postgres-offer.ts';
-import { askApi } from '../../../client/ask-api.ts';
-import { changeCopy, readCopies } from '../../../client/ask-copies.ts';
-import { REQUEST_MS } from '../../../client/dial.ts';
-import { remotePeer } from '../../../client/find-peer.ts';
-import { readControl } from '../../../host/postgres/control-file.ts';
-import {
-  readAsOwner,
-  reasonOf,
-  removeAsOwner,
-  writeAsOwner,
-} from '../../../host/postgres/owner.ts';
-import { type PostgresRecord, writeRecord } from '../../../host/postgres/record.ts';
+import type { KeeperNote } from '../../api/postgres-notes.ts';
+import type { PostgresOffer } from '../../api/postgres-offer.ts';
+import { routes } from '../../api/routes.ts';
+import { changeCopy, readCopies } from '../../client/ask-copies.ts';
+import { REQUEST_MS } from '../../client/dial.ts';
+import { readControl } from '../../host/postgres/control-file.ts';
+import { readAsOwner, reasonOf, removeAsOwner, writeAsOwner } from '../../host/postgres/owner.ts';
+import { type PostgresRecord, writeRecord } from '../../host/postgres/record.ts';
 import {
   AUTO_CONF,
   connectionTo,
   rewindMark,
   setOwnLines,
-} from '../../../host/postgres/replication-settings.ts';
+} from '../../host/postgres/replication-settings.ts';
 import {
   configured,
   hasFile,
@@ -32,20 +26,13 @@ import {
   STANDBY_SIGNAL,
   timelineFile,
   waitFor,
-} from '../../../host/postgres/server.ts';
-import { whileWaiting } from '../../terminal/progress.ts';
-import { tell } from '../../terminal/terminal.ts';
-import { setAccess, writePassword } from '../../../operations/database/access.ts';
+} from '../../host/postgres/server.ts';
+import { setAccess, writePassword } from './access.ts';
 import { configurationStep } from './copy-configuration.ts';
 import { contentOf, copySteps, separateWalOf } from './copy-data.ts';
-import { type FoundServer, findServer } from '../../../operations/database/find-server.ts';
-import { adoptLostAndFound } from '../../../operations/database/folders.ts';
-import {
-  isCurrentAt,
-  noteAt,
-  orderTask,
-  type KeeperAt,
-} from '../../../operations/database/keepers.ts';
+import { type FoundServer, findServer } from './find-server.ts';
+import { adoptLostAndFound } from './folders.ts';
+import { isCurrentAt, noteAt, orderTask, type KeeperAt } from './keepers.ts';
 import {
   createResource,
   deleteResource,
@@ -57,21 +44,36 @@ import {
 } from './resource.ts';
 import {
   faultOfOwnData,
-  sessionCommand,
-  runSteps,
-  warnOf,
-  type Session,
-  type Step,
-} from './session.ts';
-import { must } from '../../../operations/database/database.ts';
+  hostOperation,
+  type HostOperation,
+  type HostStep,
+  type HostWork,
+  type LocalDatabase,
+  type ServerChoice,
+} from './host-steps.ts';
+import { memberAt, type OperationContext } from '../context.ts';
+import { must } from './database.ts';
 import { handBack, starterOf, takeOver } from './starter.ts';
 
 const CATCH_UP_MS = 600_000;
 /** A standby that only waits for its next connection is current within this time, and needs no new copy. */
 const RECONNECT_MS = 15_000;
 
-export const postgresStandby = sessionCommand(async (session) => {
-  const { call, terminal, ticket, self, copies, record } = session;
+export interface StandbyOptions extends ServerChoice {
+  /** Data that is in the way is kept under another name. */
+  readonly replacesData: boolean;
+  readonly waldir?: string | undefined;
+  /** Gets what pg_basebackup prints. */
+  readonly onProgress?: (text: string) => void;
+}
+
+export const setUpStandby = (context: OperationContext, options: StandbyOptions): HostOperation =>
+  hostOperation(context, { ...options, name: 'standby' }, (database) =>
+    standbyWork(database, options),
+  );
+
+async function standbyWork(database: LocalDatabase, options: StandbyOptions): Promise<HostWork> {
+  const { ticket, self, copies, record } = database;
   const { holder } = copies;
   if (holder === null)
     throw new PostgresFailure(
@@ -83,71 +85,59 @@ export const postgresStandby = sessionCommand(async (session) => {
       `this site holds ticket "${ticket}", so its data is not replaced; run this command at another site`,
       'postgres-wrong-site',
     );
-  const offer = await fetchOffer(session, holder);
-  const server = await findServer(
-    record?.pgdata ?? call.flags.get('--pgdata') ?? null,
-    offer.version,
-  );
-  const isSetUp = record !== null && (await hasResource(session));
-  const isCurrent = (): Promise<boolean> => isCurrentAt({ ...session, at: holder }, self);
+  const offer = await fetchOffer(database, holder);
+  const server = await findServer(database.pgdata, offer.version);
+  const isSetUp = record !== null && (await hasResource(database));
+  const isCurrent = (): Promise<boolean> => isCurrentAt({ ...database, at: holder }, self);
   const isFollowing =
     isSetUp &&
     postmasterOf(server) !== null &&
     !existsSync(rewindMark(server)) &&
     (await waitFor(isCurrent, RECONNECT_MS, 250));
-  const primary = { ...session, at: holder, password: offer.password };
+  const primary = { ...database, at: holder, password: offer.password };
   const wanted = { offer, pgdata: server.pgdata, starter: record?.starter ?? starterOf(server) };
-  const standby = { server, primary, record: wanted, isSetUp };
-  if (isSetUp) await runSteps(session, await upgradeSteps(session));
-  if (isFollowing) explainNoCopy(session);
-  else if (!(await setUp(session, standby))) return;
-  tell(
-    terminal,
-    'info',
-    `PostgreSQL ${String(server.version)} in ${server.pgdata} follows ${holder}, and can take over ticket "${ticket}"`,
-  );
-});
+  const standby = { ...options, server, primary, record: wanted, isSetUp };
+  const steps = isSetUp ? [...(await upgradeSteps(database))] : [];
+  if (!isFollowing)
+    steps.push(
+      ...(await setUpSteps(database, standby)),
+      {
+        what: 'wait until the standby has caught up',
+        run: (signal) => catchUp(database, isCurrent, signal),
+        // A standby that is slow to catch up is not rolled back.
+        commits: true,
+      },
+      ...(await slotSteps(database, standby)),
+    );
+  else if (options.replacesData)
+    database.warn(
+      `nothing is copied, because the standby is current; to copy it nevertheless, first run: geo resource disable ${resourceId(database)}-clone --wait`,
+    );
+  const result = `PostgreSQL ${String(server.version)} in ${server.pgdata} follows ${holder}, and can take over ticket "${ticket}"`;
+  return { steps, results: [result] };
+}
 
-async function fetchOffer({ call, ticket }: Session, holder: string): Promise<PostgresOffer> {
-  const peer = must(await remotePeer(holder, call.flags.get('--known-hosts')));
-  const path = `/tickets/${encodeURIComponent(ticket)}/postgres`;
-  const offer = await askApi(peer, {
-    method: 'GET',
-    path,
-    timeoutMs: REQUEST_MS,
-    answer: PostgresOffer,
+async function fetchOffer(
+  { context, ticket }: LocalDatabase,
+  holder: string,
+): Promise<PostgresOffer> {
+  const offer = await memberAt(context, holder).request(routes.postgresOffer, {
+    params: { ticket },
   });
   return must(offer.ok ? offer : { ok: false, error: offer.error.problems });
 }
 
-function explainNoCopy(session: Session): void {
-  if (session.call.flags.has('--replace-data'))
-    warnOf(
-      session,
-      `nothing is copied, because the standby is current; to copy it nevertheless, first run: geo resource disable ${resourceId(session)}-clone --wait`,
-    );
-}
-
-/** False after a dry run. A standby that is slow to catch up is not rolled back. */
-async function setUp(session: Session, standby: Standby): Promise<boolean> {
-  const { primary } = standby;
-  const steps = await setUpSteps(session, standby);
-  const later = await slotSteps(session, standby);
-  if (await runSteps(session, steps))
-    await whileWaiting(
-      session.terminal,
-      { what: 'the standby to catch up', leftMs: CATCH_UP_MS },
-      () => catchUp(session, () => isCurrentAt(primary, session.self)),
-    );
-  return runSteps(session, later);
-}
-
-async function catchUp(session: Session, isCurrent: () => Promise<boolean>): Promise<void> {
-  const { ticket } = session;
+async function catchUp(
+  database: LocalDatabase,
+  isCurrent: () => Promise<boolean>,
+  signal: AbortSignal,
+): Promise<void> {
+  const { ticket, context } = database;
+  context.waitFor('the standby to catch up', CATCH_UP_MS);
   let why = `it keeps trying; see "geo status ${ticket}"`;
   for (let waitedMs = 0; waitedMs < CATCH_UP_MS; waitedMs += RECONNECT_MS) {
-    if (await waitFor(isCurrent, RECONNECT_MS, 250)) return;
-    const fault = await faultOfOwnData(session);
+    if (await waitFor(isCurrent, RECONNECT_MS, 250, signal)) return;
+    const fault = await faultOfOwnData(database);
     if (fault === null) continue;
     why = `${fault}; to copy the data, add --replace-data`;
     break;
@@ -158,15 +148,14 @@ async function catchUp(session: Session, isCurrent: () => Promise<boolean>): Pro
   );
 }
 
-interface Standby {
+interface Standby extends StandbyOptions {
   readonly server: FoundServer;
   readonly primary: KeeperAt;
   readonly record: PostgresRecord;
   readonly isSetUp: boolean;
 }
 
-async function setUpSteps(session: Session, standby: Standby): Promise<readonly Step[]> {
-  const { call, terminal } = session;
+async function setUpSteps(database: LocalDatabase, standby: Standby): Promise<readonly HostStep[]> {
   const {
     server,
     primary,
@@ -184,37 +173,35 @@ async function setUpSteps(session: Session, standby: Standby): Promise<readonly 
   const connection = connectionTo(server, await reachableHost(standby, note?.host), offer.port);
   const suffix = `.before-${new Date().toISOString().replaceAll(/[-:]|\..*/g, '')}`;
   const configuration =
-    isSetUp || offer.isConfigInData || !canCopyConfiguration(session, server, note)
+    isSetUp || offer.isConfigInData || !canCopyConfiguration(database, server, note)
       ? []
       : [configurationStep(server, primary, suffix)];
   const hasData = contentOf(server, pgdata).some((name) => name !== 'pg_wal');
-  if (hasData && !call.flags.has('--replace-data')) {
+  if (hasData && !standby.replacesData) {
     const isBackup = await checkAdoption(standby, connection);
     return [
-      ...stopSteps(session, standby),
+      ...stopSteps(database, standby),
       ...(isBackup ? configuration : []),
       adoptStep(standby),
-      startStep(session, standby),
+      startStep(database, standby),
     ];
   }
-  const given = call.flags.get('--waldir');
-  const { copy, swap } = copySteps(
-    {
-      server,
-      connection,
-      suffix,
-      isSetUp,
-      waldir: given === undefined ? separateWalOf(server) : resolve(given),
-    },
-    terminal,
-  );
-  const run = (): Promise<void> | void => {
+  const { waldir: given, onProgress = (): void => undefined } = standby;
+  const { copy, swap } = copySteps({
+    server,
+    connection,
+    suffix,
+    isSetUp,
+    onProgress,
+    waldir: given === undefined ? separateWalOf(server) : resolve(given),
+  });
+  const run: HostStep['run'] = (signal) => {
     writePassword(server, offer.password);
-    return copy.run();
+    return copy.run(signal);
   };
   return [
     { ...copy, run, what: `copy the data from ${primary.at}` },
-    ...stopSteps(session, standby),
+    ...stopSteps(database, standby),
     {
       ...swap,
       what: hasData
@@ -222,12 +209,12 @@ async function setUpSteps(session: Session, standby: Standby): Promise<readonly 
         : `put the copy in ${pgdata}`,
     },
     ...configuration,
-    startStep(session, standby),
+    startStep(database, standby),
   ];
 }
 
 function canCopyConfiguration(
-  session: Session,
+  database: LocalDatabase,
   { config, owner }: FoundServer,
   note: KeeperNote | null,
 ): boolean {
@@ -238,8 +225,7 @@ function canCopyConfiguration(
         ? null
         : `${dirname(config)} does not belong to the owner of the server`;
   if (why !== null)
-    warnOf(
-      session,
+    database.warn(
       `the configuration is not copied, because ${why}; make the same changes here as at the primary`,
     );
   return why === null;
@@ -289,7 +275,7 @@ async function checkAdoption({ server, record }: Standby, connection: string): P
   return isBackup;
 }
 
-function adoptStep({ server, record }: Standby): Step {
+function adoptStep({ server, record }: Standby): HostStep {
   const { owner, pgdata } = server;
   const files = [AUTO_CONF, STANDBY_SIGNAL, RECOVERY_SIGNAL]
     .map((name) => join(pgdata, name))
@@ -312,17 +298,18 @@ function adoptStep({ server, record }: Standby): Step {
 }
 
 /** The slot keeps the WAL until the standby has caught up, and would fill the disk of the primary afterwards. */
-async function slotSteps(session: Session, { server, primary }: Standby): Promise<readonly Step[]> {
+async function slotSteps(
+  database: LocalDatabase,
+  { server, primary, replacesData }: Standby,
+): Promise<readonly HostStep[]> {
   // A backup may name the slot of another standby.
   const name =
-    session.call.flags.has('--replace-data') ||
-    !hasFile(server, STANDBY_SIGNAL) ||
-    hasFile(server, 'backup_label')
+    replacesData || !hasFile(server, STANDBY_SIGNAL) || hasFile(server, 'backup_label')
       ? ''
       : await configured(server, 'primary_slot_name');
   const run = async (): Promise<void> => {
     await orderTask(primary, { kind: 'drop-slot', name }).catch((thrown: unknown) =>
-      warnOf(session, `the slot ${name} was not dropped: ${reasonOf(thrown)}`),
+      database.warn(`the slot ${name} was not dropped: ${reasonOf(thrown)}`),
     );
   };
   return name === ''
@@ -331,26 +318,26 @@ async function slotSteps(session: Session, { server, primary }: Standby): Promis
 }
 
 function stopSteps(
-  session: Session,
+  database: LocalDatabase,
   { server, primary, record, isSetUp }: Standby,
-): readonly Step[] {
-  const { call, ticket, self } = session;
+): readonly HostStep[] {
+  const { context, ticket, self } = database;
   const { starter } = record;
   const wasRunning = postmasterOf(server) !== null;
   return [
     {
       what: `stop the server in ${server.pgdata}, and keep ${starter.unit ?? 'the system'} from starting it`,
-      run: async () => {
-        if (must(await readCopies(session)).holder === self)
+      run: async (signal) => {
+        if (must(await readCopies(database)).holder === self)
           throw new PostgresFailure('this site has taken the ticket meanwhile');
-        await writeRecord(call.here.stateDir, ticket, record);
-        await stopResource(session);
+        await writeRecord(context.here().stateDir, ticket, record);
+        await stopResource(database, signal);
         await takeOver(server, starter);
       },
-      undo: async () => {
-        if (isSetUp) return wasRunning ? startResource(session) : undefined;
+      undo: async (signal) => {
+        if (isSetUp) return wasRunning ? startResource(database, signal) : undefined;
         await handBack(server, starter, wasRunning);
-        await writeRecord(call.here.stateDir, ticket, null);
+        await writeRecord(context.here().stateDir, ticket, null);
       },
     },
     {
@@ -360,17 +347,17 @@ function stopSteps(
   ];
 }
 
-const startStep = (session: Session, { server, record, isSetUp }: Standby): Step => ({
-  what: `start the standby as the resource ${resourceId(session)}`,
-  run: async () => {
+const startStep = (database: LocalDatabase, { server, record, isSetUp }: Standby): HostStep => ({
+  what: `start the standby as the resource ${resourceId(database)}`,
+  run: async (signal) => {
     removeAsOwner(server.owner, timelineFile(server));
     await setAccess(server, true);
-    if (!isSetUp) await createResource(session, server, record.offer);
-    await startResource(session);
+    if (!isSetUp) await createResource(database, server, record.offer);
+    await startResource(database, signal);
   },
-  undo: async () => {
-    if (isSetUp) return stopResource(session);
-    await deleteResource(session);
+  undo: async (signal) => {
+    if (isSetUp) return stopResource(database, signal);
+    await deleteResource(database, signal);
     await setAccess(server, false);
     setOwnLines(server, server.config, {});
   },

@@ -1,25 +1,25 @@
-/** Looks at the PostgreSQL servers of this host, with the checks of `geo postgres`. */
+/** Surveys the PostgreSQL servers of this host, with the checks of `geo postgres`. */
 import { existsSync } from 'node:fs';
 import { resolve, join } from 'node:path';
-import type { WantedDatabase, Texts, WantedSite } from '../../../../apply/model.ts';
-import { mapValues, filterValues, nothingToKeep, withKept } from '../../../../apply/parts.ts';
-import type { ServerSurvey } from '../../../../apply/tasks.ts';
-import { type Problem, problem } from '../../../../base/problem.ts';
-import { findAccount } from '../../../../host/account.ts';
+import type { WantedDatabase, Texts, WantedSite } from '../../apply/model.ts';
+import { mapValues, filterValues, nothingToKeep, withKept } from '../../apply/parts.ts';
+import type { ServerSurvey } from '../../apply/tasks.ts';
+import { type Problem, problem } from '../../base/problem.ts';
+import { findAccount } from '../../host/account.ts';
 import {
   isManagedSetting,
   hostSettings,
   errorInConfiguration,
-} from '../../../../host/postgres/configuration.ts';
-import { readControl } from '../../../../host/postgres/control-file.ts';
-import { reasonOf } from '../../../../host/postgres/owner.ts';
-import { readRecord } from '../../../../host/postgres/record.ts';
+} from '../../host/postgres/configuration.ts';
+import { readControl } from '../../host/postgres/control-file.ts';
+import { reasonOf } from '../../host/postgres/owner.ts';
+import { readRecord } from '../../host/postgres/record.ts';
 import {
   type SettingChanges,
   unquoted,
   writtenSettings,
   rewindMark,
-} from '../../../../host/postgres/replication-settings.ts';
+} from '../../host/postgres/replication-settings.ts';
 import {
   hasFile,
   sql,
@@ -27,19 +27,15 @@ import {
   STANDBY_SIGNAL,
   RECOVERY_SIGNAL,
   type Server,
-} from '../../../../host/postgres/server.ts';
-import type { Call } from '../../../terminal/command.ts';
-import { changesIn } from '../../../../operations/database/settings.ts';
-import { contentOf } from '../../postgres/copy-data.ts';
-import {
-  findServer,
-  placeOfServer,
-  type FoundServer,
-} from '../../../../operations/database/find-server.ts';
-import { checkPrimary } from '../../postgres/primary.ts';
+} from '../../host/postgres/server.ts';
+import type { Here } from '../../client/here/here.ts';
+import { changesIn } from './settings.ts';
+import { contentOf } from './copy-data.ts';
+import { findServer, placeOfServer, type FoundServer } from './find-server.ts';
+import { checkPrimary } from './primary.ts';
 
 export async function surveyServers(
-  { here }: Call,
+  here: Here,
   { databases }: WantedSite,
   tickets: readonly string[],
   problems: Problem[],

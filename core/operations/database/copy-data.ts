@@ -14,8 +14,8 @@ import {
   unlinkSync,
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { sizeText } from '../../../base/byte-size.ts';
-import { siteFilesIn, siteFilesShelf } from '../../../host/postgres/configuration.ts';
+import { sizeText } from '../../base/byte-size.ts';
+import { siteFilesIn, siteFilesShelf } from '../../host/postgres/configuration.ts';
 import {
   asOwner,
   flushPath,
@@ -25,8 +25,8 @@ import {
   removeAsOwner,
   runAsOwner,
   writeAsOwner,
-} from '../../../host/postgres/owner.ts';
-import { AUTO_CONF, rewindMark } from '../../../host/postgres/replication-settings.ts';
+} from '../../host/postgres/owner.ts';
+import { AUTO_CONF, rewindMark } from '../../host/postgres/replication-settings.ts';
 import {
   mustRun,
   PostgresFailure,
@@ -34,15 +34,10 @@ import {
   STANDBY_SIGNAL,
   walFolder,
   type Server,
-} from '../../../host/postgres/server.ts';
-import type { Terminal } from '../../terminal/terminal.ts';
-import type { FoundServer } from '../../../operations/database/find-server.ts';
-import {
-  adoptLostAndFound,
-  LOST_AND_FOUND,
-  makeFolderFor,
-} from '../../../operations/database/folders.ts';
-import type { Step } from './session.ts';
+} from '../../host/postgres/server.ts';
+import type { FoundServer } from './find-server.ts';
+import { adoptLostAndFound, LOST_AND_FOUND, makeFolderFor } from './folders.ts';
+import type { HostStep } from './host-steps.ts';
 
 export interface CopyPlan {
   readonly server: FoundServer;
@@ -53,6 +48,8 @@ export interface CopyPlan {
   readonly suffix: string;
   /** The site has had its own configuration and keys. */
   readonly isSetUp: boolean;
+  /** Gets what pg_basebackup prints. */
+  readonly onProgress: (text: string) => void;
 }
 
 const STAGE = '.geobooth-copy';
@@ -76,8 +73,7 @@ const TABLESPACES =
 
 export function copySteps(
   plan: CopyPlan,
-  terminal: Terminal,
-): Readonly<Record<'copy' | 'swap', Omit<Step, 'what'>>> {
+): Readonly<Record<'copy' | 'swap', Omit<HostStep, 'what'>>> {
   const { server, connection, waldir } = plan;
   const { owner, pgdata } = server;
   let tablespaces: readonly string[] = [];
@@ -90,7 +86,7 @@ export function copySteps(
   const undos: Undo[] = [];
   return {
     copy: {
-      run: async () => {
+      run: async (signal) => {
         tablespaces = (
           await sql(server, TABLESPACES, { connection: `${connection} dbname=postgres` })
         )
@@ -118,7 +114,7 @@ export function copySteps(
           ...mapped,
           ...(waldir === null ? [] : ['--waldir', stageIn(waldir)]),
         ];
-        await mustRun(server, 'pg_basebackup', args, { onStderr: progressBar(terminal) });
+        await mustRun(server, 'pg_basebackup', args, { onStderr: plan.onProgress, signal });
         writeAsOwner(owner, join(stageIn(pgdata), STANDBY_SIGNAL), '');
         relinkTablespaces(server, stageIn(pgdata), dirname);
       },
@@ -250,19 +246,3 @@ function relinkTablespaces(
     }
   });
 }
-
-const BAR_WIDTH = 40;
-
-/** pg_basebackup prints lines such as `1234/5678 kB (21%), 0/1 tablespace`. */
-const progressBar =
-  (terminal: Terminal) =>
-  (text: string): void => {
-    const [, done, all, percent] = [...text.matchAll(/(\d+)\/(\d+) kB \((\d+)%\)/g)].at(-1) ?? [];
-    if (percent === undefined || !terminal.isWatched) return;
-    const bar = '#'.repeat((Number(percent) * BAR_WIDTH) / 100).padEnd(BAR_WIDTH, '.');
-    const megabytes = [done, all].map((kilobytes) => String(Math.round(Number(kilobytes) / 1024)));
-    terminal.draw?.(
-      `\r[${bar}] ${percent} %, ${megabytes.join(' of ')} MB${/ (\d+)\/\1 tablespace/.test(text) ? '\n' : ''}`,
-      'err',
-    );
-  };

@@ -1,11 +1,13 @@
-/** Runs `geo postgres primary TICKET`, which makes the running server of this host the primary of the ring. */
+/** Makes the running server of this host the primary of the ring. */
 import { statfsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { PostgresOffer } from '../../../api/postgres-offer.ts';
-import { bytesOfSize } from '../../../base/byte-size.ts';
-import { changeCopy, readCopies } from '../../../client/ask-copies.ts';
-import { SENDERS_MIN } from '../../../host/postgres/configuration.ts';
-import { type PostgresRecord, writeRecord } from '../../../host/postgres/record.ts';
+import type { PostgresOffer } from '../../api/postgres-offer.ts';
+import { bytesOfSize } from '../../base/byte-size.ts';
+import { changeCopy, readCopies } from '../../client/ask-copies.ts';
+import { changeTicket } from '../../client/change-ticket.ts';
+import { exitCode } from '../../client/exit-code.ts';
+import { SENDERS_MIN } from '../../host/postgres/configuration.ts';
+import { type PostgresRecord, writeRecord } from '../../host/postgres/record.ts';
 import {
   PostgresFailure,
   STANDBY_SIGNAL,
@@ -14,18 +16,11 @@ import {
   postmasterOf,
   sql,
   waitFor,
-} from '../../../host/postgres/server.ts';
-import type { Flags } from '../../terminal/options.ts';
-import { ringWords, tell } from '../../terminal/terminal.ts';
-import {
-  createRole,
-  newPassword,
-  setAccess,
-  writePassword,
-} from '../../../operations/database/access.ts';
-import { type FoundServer, findServer } from '../../../operations/database/find-server.ts';
-import { adoptLostAndFound } from '../../../operations/database/folders.ts';
-import { discardFloor, leaveReplication, markOtherSites } from './own-use.ts';
+} from '../../host/postgres/server.ts';
+import { createRole, newPassword, setAccess, writePassword } from './access.ts';
+import { type FoundServer, findServer } from './find-server.ts';
+import { adoptLostAndFound } from './folders.ts';
+import { discardFloor, leaveReplication, markOtherSites } from './leave-replication.ts';
 import {
   createResource,
   deleteResource,
@@ -35,20 +30,43 @@ import {
   upgradeSteps,
 } from './resource.ts';
 import { checkRestore, restoreSteps } from './restored.ts';
-import { type Session, type Step, geo, sessionCommand, runSteps } from './session.ts';
-import { must } from '../../../operations/database/database.ts';
+import {
+  hostOperation,
+  type HostOperation,
+  type HostStep,
+  type HostWork,
+  type LocalDatabase,
+  type ServerChoice,
+} from './host-steps.ts';
+import type { OperationContext } from '../context.ts';
+import { must } from './database.ts';
 import { handBack, starterOf, takeOver } from './starter.ts';
 
 const WAIT_MS = 300_000;
 /** The start of the resource has waited for the cluster already. */
 const PROMOTED_MS = 30_000;
 
-export const postgresPrimary = sessionCommand(async (session) => {
-  const { call, terminal, ticket, self, copies, record } = session;
-  const maxLag = maxLagIn(call.flags);
-  const isSetUp = record !== null && (await hasResource(session));
-  const isRestored = call.flags.has('--restored');
-  checkRestore(session, isSetUp);
+export interface PrimaryOptions extends ServerChoice {
+  /** Replicate asynchronously, with at most this lag, such as `64MB`. */
+  readonly maxLag?: string | undefined;
+  /** The operator declares that the data of this site counts, although the ring knows later commits. */
+  readonly isRestored?: boolean;
+}
+
+export const setUpPrimary = (context: OperationContext, options: PrimaryOptions): HostOperation =>
+  hostOperation(context, { ...options, name: 'primary' }, (database) =>
+    primaryWork(database, options),
+  );
+
+async function primaryWork(
+  database: LocalDatabase,
+  { maxLag, isRestored = false }: PrimaryOptions,
+): Promise<HostWork> {
+  const { context, ticket, self, copies, record } = database;
+  if (maxLag !== undefined && !bytesOfSize(maxLag))
+    throw new PostgresFailure(`--max-lag: "${maxLag}" is not a size such as 64MB`);
+  const isSetUp = record !== null && (await hasResource(database));
+  if (isRestored) checkRestore(database, isSetUp);
   if (copies.holder !== null && copies.holder !== self)
     throw new PostgresFailure(
       isSetUp
@@ -58,57 +76,45 @@ export const postgresPrimary = sessionCommand(async (session) => {
     );
   if (isSetUp && maxLag !== undefined && maxLag !== record.offer.maxLag)
     throw new PostgresFailure(
-      `the server is set up already; to change the lag, run at each site: geo resource update ${resourceId(session)} max_lag=${maxLag}`,
+      `the server is set up already; to change the lag, run at each site: geo resource update ${resourceId(database)} max_lag=${maxLag}`,
     );
-  const server = await findServer(record?.pgdata ?? call.flags.get('--pgdata') ?? null, null);
+  const server = await findServer(database.pgdata, null);
   const steps = isSetUp
     ? [
-        grantStep(session),
-        ...(await upgradeSteps(session)),
-        ...(isRestored ? restoreSteps(session, server) : []),
-        promoteStep(session, server),
+        grantStep(database),
+        ...(await upgradeSteps(database)),
+        ...(isRestored ? restoreSteps(database, server) : []),
+        promoteStep(database, server),
       ]
-    : await setUpSteps(session, server, maxLag);
-  if (!(await runSteps(session, steps))) return;
-  tell(
-    terminal,
-    'info',
+    : await setUpSteps(database, server, maxLag);
+  const results = [
     `PostgreSQL ${String(server.version)} in ${server.pgdata} is the primary of ticket "${ticket}"`,
-  );
+  ];
   if (isRestored)
-    tell(
-      terminal,
-      'info',
+    results.push(
       `take a new base backup; the other sites are rewound, or "geo status ${ticket}" asks for a new copy`,
     );
   if (!isSetUp)
-    tell(
-      terminal,
-      'info',
-      `next, at each other site: sudo geo postgres standby ${ticket} --replace-data${ringWords(call.flags)}`,
+    results.push(
+      `next, at each other site: sudo geo postgres standby ${ticket} --replace-data${context.ringOptions}`,
     );
-});
-
-function maxLagIn(flags: Flags): string | undefined {
-  const maxLag = flags.get('--max-lag');
-  if (flags.has('--async') !== (maxLag !== undefined))
-    throw new PostgresFailure(
-      '--async and --max-lag go together, for example: --async --max-lag 64MB',
-    );
-  if (maxLag !== undefined && !bytesOfSize(maxLag))
-    throw new PostgresFailure(`--max-lag: "${maxLag}" is not a size such as 64MB`);
-  return maxLag;
+  return { steps, results };
 }
 
 async function setUpSteps(
-  session: Session,
+  database: LocalDatabase,
   server: FoundServer,
   maxLag: string | undefined,
-): Promise<readonly Step[]> {
-  const { call, ticket, record: left } = session;
-  const { stateDir } = call.here;
+): Promise<readonly HostStep[]> {
+  const { context, ticket, record: left } = database;
+  const { stateDir } = context.here();
   // A run that was killed has left its record, and perhaps a stopped server.
-  if (left !== null && !call.flags.has('--dry-run')) await handBack(server, left.starter, true);
+  const resumption = (left === null ? [] : [left]).map(({ starter }): HostStep => ({
+    what: `run the server in ${server.pgdata} as it ran before the interrupted setup`,
+    run: () => handBack(server, starter, true),
+  }));
+  if (left !== null && postmasterOf(server) === null)
+    return resumption.map((step) => ({ ...step, endsRound: true }));
   await checkPrimary(server, maxLag === undefined);
   const offer = await offerOf(server, left?.offer.password ?? newPassword(), maxLag);
   const record: PostgresRecord = {
@@ -116,24 +122,11 @@ async function setUpSteps(
     pgdata: server.pgdata,
     starter: left?.starter ?? starterOf(server),
   };
-  const revoke = (): Promise<void> => geo(session, 'booth', 'ticket', 'revoke', ticket, '-w');
+  const revoke = (): Promise<void> => requestOwnTicket(database, 'revoke');
   return [
-    { ...grantStep(session), ...(session.copies.holder === null ? { undo: revoke } : {}) },
-    {
-      what: 'record that the other sites do not have the data yet',
-      run: async () => {
-        await markOtherSites(session);
-        await discardFloor(session, server);
-      },
-      undo: async () => {
-        await discardFloor(session, server);
-        const wereCurrent = session.copies.sites.filter(
-          ({ isSelf, isBehind }) => !isSelf && !isBehind,
-        );
-        for (const { address } of wereCurrent)
-          must(await changeCopy(session, { kind: 'current', site: address }, null));
-      },
-    },
+    ...resumption,
+    { ...grantStep(database), ...(database.copies.holder === null ? { undo: revoke } : {}) },
+    markStep(database, server),
     {
       what: 'create the role geobooth, and let it connect in pg_hba.conf',
       run: async () => {
@@ -158,35 +151,63 @@ async function setUpSteps(
       },
     },
     {
-      what: `create the resource ${resourceId(session)}, tied to the ticket`,
-      run: () => createResource(session, server, offer),
-      undo: () => deleteResource(session),
+      what: `create the resource ${resourceId(database)}, tied to the ticket`,
+      run: () => createResource(database, server, offer),
+      undo: (signal) => deleteResource(database, signal),
     },
-    promoteStep(session, server),
+    promoteStep(database, server),
   ];
 }
 
-function grantStep(session: Session): Step {
-  const { ticket, copies } = session;
-  const isGranted = async (): Promise<boolean> => must(await readCopies(session)).isGranted;
+const markStep = (database: LocalDatabase, server: FoundServer): HostStep => ({
+  what: 'record that the other sites do not have the data yet',
+  run: async () => {
+    await markOtherSites(database);
+    await discardFloor(database, server);
+  },
+  undo: async () => {
+    await discardFloor(database, server);
+    const wereCurrent = database.copies.sites.filter(
+      ({ isSelf, isBehind }) => !isSelf && !isBehind,
+    );
+    for (const { address } of wereCurrent)
+      must(await changeCopy(database, { kind: 'current', site: address }, null));
+  },
+});
+
+async function requestOwnTicket(
+  { ring, ticket, context }: LocalDatabase,
+  change: 'grant' | 'revoke',
+): Promise<void> {
+  const wait = { isImmediate: false, isWaiting: true, isWaitingForCommit: false };
+  const asked = { change, ticket, site: null, wait, requestTimeoutMs: context.requestTimeoutMs };
+  const { exit, comment } = must(
+    await changeTicket(asked, ring, (_, leftMs) => context.waitFor(`the ${change}`, leftMs)),
+  );
+  if (exit !== exitCode.success) throw new PostgresFailure(comment);
+}
+
+function grantStep(database: LocalDatabase): HostStep {
+  const { ticket, copies } = database;
+  const isGranted = async (): Promise<boolean> => must(await readCopies(database)).isGranted;
   return {
     what: `grant ticket "${ticket}" to this site`,
-    run: async () => {
-      if (copies.holder === null) await geo(session, 'booth', 'ticket', 'grant', ticket, '-w');
-      if (!(await waitFor(isGranted, WAIT_MS, 200)))
+    run: async (signal) => {
+      if (copies.holder === null) await requestOwnTicket(database, 'grant');
+      if (!(await waitFor(isGranted, WAIT_MS, 200, signal)))
         throw new PostgresFailure(`the grant is still pending; see "geo status ${ticket}"`);
     },
   };
 }
 
-const promoteStep = (session: Session, server: FoundServer): Step => ({
+const promoteStep = (database: LocalDatabase, server: FoundServer): HostStep => ({
   what: 'start the server as the primary',
-  run: async () => {
-    await startResource(session);
+  run: async (signal) => {
+    await startResource(database, signal);
     const isPrimary = (): boolean =>
       postmasterOf(server)?.isReady === true && !hasFile(server, STANDBY_SIGNAL);
-    if (!(await waitFor(isPrimary, PROMOTED_MS, 100)))
-      throw new PostgresFailure(`it is not promoted; see "geo status ${session.ticket}"`);
+    if (!(await waitFor(isPrimary, PROMOTED_MS, 100, signal)))
+      throw new PostgresFailure(`it is not promoted; see "geo status ${database.ticket}"`);
   },
 });
 

@@ -1,15 +1,15 @@
 /** The steps of `geo postgres primary --restored`, with which an operator declares that the data of this site counts. */
 import { closeSync, existsSync, openSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { complaintIn, recoveryTargets } from '../../../host/postgres/configuration.ts';
+import { complaintIn, recoveryTargets } from '../../host/postgres/configuration.ts';
 import {
   asOwner,
   readAsOwner,
   removeAsOwner,
   spawnAsOwner,
   writeAsOwner,
-} from '../../../host/postgres/owner.ts';
-import { rewindMark, writeSettings } from '../../../host/postgres/replication-settings.ts';
+} from '../../host/postgres/owner.ts';
+import { rewindMark, writeSettings } from '../../host/postgres/replication-settings.ts';
 import {
   hasFile,
   ownFolder,
@@ -19,20 +19,18 @@ import {
   RECOVERY_SIGNAL,
   STANDBY_SIGNAL,
   waitFor,
-} from '../../../host/postgres/server.ts';
-import { shutDown } from '../../../host/postgres/shut-down.ts';
-import { whileWaiting } from '../../terminal/progress.ts';
-import { createRole, setAccess, writePassword } from '../../../operations/database/access.ts';
-import type { FoundServer } from '../../../operations/database/find-server.ts';
-import { discardFloor, markOtherSites } from './own-use.ts';
+} from '../../host/postgres/server.ts';
+import { shutDown } from '../../host/postgres/shut-down.ts';
+import { createRole, setAccess, writePassword } from './access.ts';
+import type { FoundServer } from './find-server.ts';
+import { discardFloor, markOtherSites } from './leave-replication.ts';
 import { resourceId, stopResource } from './resource.ts';
-import { warnOf, type Session, type Step } from './session.ts';
+import type { HostStep, LocalDatabase } from './host-steps.ts';
 
 export function checkRestore(
-  { ticket, copies: { holder }, self, call }: Session,
+  { ticket, copies: { holder }, self }: LocalDatabase,
   isSetUp: boolean,
 ): void {
-  if (!call.flags.has('--restored')) return;
   if (!isSetUp)
     throw new PostgresFailure(
       'geobooth does not run a server here yet; start the restored server yourself, and run this command without --restored',
@@ -46,7 +44,7 @@ export function checkRestore(
 }
 
 /** The ring forgets the later commits only after the recovery has succeeded. Until then, a standby can still take over with them. */
-export function restoreSteps(session: Session, server: FoundServer): readonly Step[] {
+export function restoreSteps(database: LocalDatabase, server: FoundServer): readonly HostStep[] {
   if (postmasterOf(server) !== null && !hasFile(server, STANDBY_SIGNAL))
     throw new PostgresFailure(
       'the server runs as the primary, so its data has not been restored; stop the resource, restore it, and run the command again',
@@ -58,20 +56,20 @@ export function restoreSteps(session: Session, server: FoundServer): readonly St
       'postgres-not-found',
     );
   if (!isBackup)
-    warnOf(
-      session,
+    database.warn(
       `${server.pgdata} has no backup to recover, so the primary continues with the data as it is`,
     );
   return [
-    { what: `stop the resource ${resourceId(session)}`, run: () => stopResource(session) },
+    {
+      what: `stop the resource ${resourceId(database)}`,
+      run: (signal) => stopResource(database, signal),
+    },
     ...(isBackup
       ? [
           {
             what: 'recover the backup up to its target, without clients',
-            run: () =>
-              whileWaiting(session.terminal, { what: 'the recovery', leftMs: null }, () =>
-                recover(server, session.record?.offer.password ?? ''),
-              ),
+            run: (signal: AbortSignal) =>
+              recover(server, database.record?.offer.password ?? '', signal),
           },
         ]
       : []),
@@ -80,8 +78,8 @@ export function restoreSteps(session: Session, server: FoundServer): readonly St
       run: async () => {
         // The keeper then begins a timeline that the ring has reserved.
         writeAsOwner(server.owner, join(server.pgdata, STANDBY_SIGNAL), '');
-        await markOtherSites(session);
-        await discardFloor(session, server);
+        await markOtherSites(database);
+        await discardFloor(database, server);
       },
     },
   ];
@@ -89,7 +87,7 @@ export function restoreSteps(session: Session, server: FoundServer): readonly St
 
 const SHUTDOWN_MS = 3_600_000;
 
-async function recover(server: FoundServer, password: string): Promise<void> {
+async function recover(server: FoundServer, password: string, signal: AbortSignal): Promise<void> {
   const { owner, pgdata } = server;
   const log = join(ownFolder(server), 'restore.log');
   writePassword(server, password);
@@ -119,6 +117,7 @@ async function recover(server: FoundServer, password: string): Promise<void> {
   );
   closeSync(output);
   child.on('error', () => undefined);
+  signal.addEventListener('abort', () => child.kill('SIGINT'));
   const hasEnded = (): boolean =>
     child.pid === undefined || child.exitCode !== null || child.signalCode !== null;
   await waitFor(() => hasEnded() || postmasterOf(server)?.isReady === true, Infinity, 100);

@@ -5,21 +5,25 @@ import {
   errorInConfiguration,
   hostSettings,
   isSharedFile,
-} from '../../../host/postgres/configuration.ts';
+} from '../../host/postgres/configuration.ts';
 import {
   makeAsOwner,
   readAsOwner,
   removeAsOwner,
   writeAsOwner,
-} from '../../../host/postgres/owner.ts';
-import { settingLine } from '../../../host/postgres/replication-settings.ts';
-import { configured, PostgresFailure } from '../../../host/postgres/server.ts';
-import type { FoundServer } from '../../../operations/database/find-server.ts';
-import { orderTask, type KeeperAt } from '../../../operations/database/keepers.ts';
-import type { Step } from './session.ts';
+} from '../../host/postgres/owner.ts';
+import { settingLine } from '../../host/postgres/replication-settings.ts';
+import { configured, PostgresFailure } from '../../host/postgres/server.ts';
+import type { FoundServer } from './find-server.ts';
+import { orderTask, type KeeperAt } from './keepers.ts';
+import type { HostStep } from './host-steps.ts';
 
 /** The files that differ are kept with `suffix`, and the settings that belong to this host keep their values. */
-export function configurationStep(server: FoundServer, primary: KeeperAt, suffix: string): Step {
+export function configurationStep(
+  server: FoundServer,
+  primary: KeeperAt,
+  suffix: string,
+): HostStep {
   const { owner, config } = server;
   const replaced = new Map<string, string | null>();
   const write = (path: string, text: string): void => {

@@ -1,17 +1,17 @@
 /** Steps that the primary's setup, its rollback and the release of a server have in common. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { askKeeperDesk, changeCopy } from '../../../client/ask-copies.ts';
-import { asOwner, listAsOwner, removeAsOwner, writeAsOwner } from '../../../host/postgres/owner.ts';
-import { setOwnLines, writeSettings } from '../../../host/postgres/replication-settings.ts';
-import { STANDBY_SIGNAL, timelineFile, type Server } from '../../../host/postgres/server.ts';
-import { NO_FLOOR } from '../../../ring/wire/floor.ts';
-import { type Session } from './session.ts';
-import { must } from '../../../operations/database/database.ts';
+import { askKeeperDesk, changeCopy } from '../../client/ask-copies.ts';
+import { asOwner, listAsOwner, removeAsOwner, writeAsOwner } from '../../host/postgres/owner.ts';
+import { setOwnLines, writeSettings } from '../../host/postgres/replication-settings.ts';
+import { STANDBY_SIGNAL, timelineFile, type Server } from '../../host/postgres/server.ts';
+import { NO_FLOOR } from '../../ring/wire/floor.ts';
+import type { LocalDatabase } from './host-steps.ts';
+import { must } from './database.ts';
 
-export async function markOtherSites(session: Session): Promise<void> {
-  for (const { address } of session.copies.sites.filter(({ isSelf }) => !isSelf))
-    must(await changeCopy(session, { kind: 'behind', site: address }, null));
+export async function markOtherSites(database: LocalDatabase): Promise<void> {
+  for (const { address } of database.copies.sites.filter(({ isSelf }) => !isSelf))
+    must(await changeCopy(database, { kind: 'behind', site: address }, null));
 }
 
 /** Removes the agent's settings from a stopped server. Unless it is made writable, it starts as a standby without a primary. */
@@ -36,11 +36,11 @@ export function leaveReplication(server: Server, isWritable: boolean): void {
 }
 
 /** The next keeper that runs a primary stores a new floor. Call it only while the other sites are marked, and no keeper runs here. */
-export async function discardFloor(session: Session, server: Server): Promise<void> {
+export async function discardFloor(database: LocalDatabase, server: Server): Promise<void> {
   removeAsOwner(server.owner, timelineFile(server));
   if (
-    session.copies.servesKeepers === true &&
-    must(await askKeeperDesk(session, {})).floor !== undefined
+    database.copies.servesKeepers === true &&
+    must(await askKeeperDesk(database, {})).floor !== undefined
   )
-    must(await changeCopy(session, { kind: 'floor', value: NO_FLOOR }, null));
+    must(await changeCopy(database, { kind: 'floor', value: NO_FLOOR }, null));
 }
