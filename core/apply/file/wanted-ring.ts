@@ -3,6 +3,7 @@ import { invisibleHint } from '../../base/invisible.ts';
 import { type Result, problem, type Problem, err, ok } from '../../base/problem.ts';
 import type { MemberRole } from '../../base/role.ts';
 import { spanMsOf } from '../../base/span.ts';
+import { harmsOf, partsOfAnyHost } from '../../cluster/cib/harmful-probe.ts';
 import { printSpan } from '../../ring/config/duration.ts';
 import { excerpt } from '../../ring/config/excerpt.ts';
 import { MEMBERS_MAX, keywords, type TicketKey } from '../../ring/config/keywords-and-defaults.ts';
@@ -16,6 +17,7 @@ import {
   type TicketOptions,
   timeKeys,
 } from '../ring/ticket-stanzas.ts';
+import { harmfulResources } from '../site/harmful-resources.ts';
 import type { ReadFile } from './read-file.ts';
 import { fileLimits, type Path, lineOf } from './read-yaml.ts';
 import { checkRenames } from './renames.ts';
@@ -101,6 +103,13 @@ export function wantedRing(
         : { ...content.witness, line: lineOf(tree, ['witness']) },
     ignored: listOf(content.ignore),
   };
+  const anyHost = partsOfAnyHost(members);
+  for (const { site } of ring.members)
+    for (const found of harmfulResources(site, (resource) => harmsOf(resource, anyHost)))
+      problems.set(`${found.where?.line} ${found.message}`, {
+        ...found,
+        where: { file, ...found.where },
+      });
   return problems.size === 0 ? ok(ring) : err([...problems.values()]);
 }
 
