@@ -4,6 +4,7 @@ import { failoverPart } from './parts/failover.ts';
 import { journalPart } from './parts/journal.ts';
 import { loadPart } from './parts/load.ts';
 import { pacemakerPart } from './parts/pacemaker.ts';
+import { planningPart } from './parts/planning.ts';
 import { postgresPart } from './parts/postgres.ts';
 import { resourcesPart } from './parts/resources.ts';
 import { ringsPart } from './parts/rings.ts';
@@ -21,6 +22,7 @@ const parts: readonly Part[] = [
   wirePart,
   journalPart,
   schedulerPart,
+  planningPart,
   failoverPart,
   witnessPart,
   postgresPart,
