@@ -25,7 +25,10 @@ export async function changeCib(call: Call, terminal: Terminal, change: Change):
     return misused(call, terminal, [wrongFormat(call.format, ['text', 'json'])]);
   }
   const isDryRun = call.flags.has('--dry-run');
-  const edited = await editCib(() => openSource(call), change, {
+  const checked = call.flags.has('-f')
+    ? change
+    : await (await import('./harmless-change.ts')).unlessHarmful(call, change);
+  const edited = await editCib(() => openSource(call), checked, {
     isDryRun,
     onEdited: async (source, made) =>
       void tellErrors(terminal, await warningsBefore(call, source, made)),

@@ -10,6 +10,7 @@ import type { Call } from '../../../terminal/command.ts';
 import { ownSettings } from '../../booth/witness-settings.ts';
 import { otherNodes } from '../../../../client/cluster/cluster-nodes.ts';
 import { ownNodeName } from '../../../../client/cluster/own-node.ts';
+import { surveyHarm } from '../../../../operations/apply/survey-harm.ts';
 import { surveyCluster } from './host-cluster.ts';
 import { surveyServers } from '../../../../operations/database/survey-servers.ts';
 import { unusableProgram, surveySettings } from './host-settings.ts';
@@ -70,6 +71,7 @@ async function surveySite(
   const needsCluster =
     here.local.cluster !== 'none' || wanted.resources.length + wanted.databases.length > 0;
   problems.push(
+    ...(await surveyHarm(here, wanted)),
     ...[...new Set(wanted.handlers)].flatMap((path) =>
       unusableProgram('before-acquire-handler', path),
     ),
