@@ -1,6 +1,7 @@
 /** Makes a CIB match the file in one edit, so that no resource ever exists without its ticket. */
 import { err, problem, type Problem, ok } from '../../base/problem.ts';
 import { agentNameText } from '../../cluster/cib/agent-metadata.ts';
+import { startBatch } from '../../cluster/cib/edit/batch.ts';
 import { constraintsOf } from '../../cluster/cib/edit/constraint.ts';
 import { deleteResources } from '../../cluster/cib/edit/delete-resource.ts';
 import {
@@ -26,7 +27,7 @@ import { childrenNamed, writeXml, type XmlElement } from '../../cluster/xml/elem
 import type { WantedDatabase } from '../model.ts';
 import { type WantedSite, type Texts, type FoundCluster } from '../model.ts';
 import { type TiedResource, type WantedResource, databaseId } from '../model.ts';
-import { matchResource, afterEdit } from './match-resource.ts';
+import { excerptFor, matchResource, afterEdit } from './match-resource.ts';
 import { type ClusterScene, ticketTies, agentIn, SECRETS_META } from './read-cluster.ts';
 import { isOwnConstraint, withOrders, resourceIndex } from './start-order.ts';
 
@@ -110,14 +111,17 @@ export function matchCluster(
   const index = resourceIndex(next);
   const known = { ...scene, index, ties: ticketTies(next, index) };
   const changed = new Set<string>();
+  const batch = startBatch(next);
   for (const resource of resources) {
-    const edit = matchResource(next, resource, known);
+    const edit = batch.edit(excerptFor(resource, known), (part) =>
+      matchResource(part, resource, known),
+    );
     findings.list.push(
       ...(edit.ok ? edit.value.warnings : edit.error).map((found) => withLine(found, resource)),
     );
-    if (edit.ok && edit.value.root !== next) changed.add(resource.name);
-    if (edit.ok) next = edit.value.root;
+    if (edit.isChanged) changed.add(resource.name);
   }
+  next = batch.result();
   for (const database of wanted.databases.filter((one) => isInScope(one.ticket)))
     next = afterEdit(next, matchDatabase(next, database), findings);
   const listed = new Set([
@@ -183,18 +187,22 @@ function withoutGroupMeta(
   return next;
 }
 
-const withStopMonitors = (
+function withStopMonitors(
   root: XmlElement,
   tickets: readonly string[],
   changed: ReadonlySet<string>,
   findings: Findings,
-): XmlElement =>
-  missingStopMonitors(readCib(root).cib, tickets)
-    .filter(({ resource }) => changed.has(resource))
-    .reduce((next, { resource, options }) => {
-      const edit = addOperation(next, resource, { name: 'monitor', options }, true);
-      return edit.ok ? edit.value.root : afterEdit(next, edit, findings);
-    }, root);
+): XmlElement {
+  const batch = startBatch(root);
+  for (const { resource, options } of missingStopMonitors(readCib(root).cib, tickets)) {
+    if (!changed.has(resource)) continue;
+    const edit = batch.edit({ resources: [resource] }, (part) =>
+      addOperation(part, resource, { name: 'monitor', options }, true),
+    );
+    if (!edit.ok) findings.list.push(...edit.error);
+  }
+  return batch.result();
+}
 
 function withProperties(root: XmlElement, wanted: Texts, findings: Findings): XmlElement {
   const present = propertiesOf(root);

@@ -2,6 +2,7 @@
 import type { Place } from '../../cluster/cib/edit/place.ts';
 import { err, problem, type Problem } from '../../base/problem.ts';
 import { agentNameText } from '../../cluster/cib/agent-metadata.ts';
+import type { Excerpt } from '../../cluster/cib/edit/batch.ts';
 import { withConstraintsChanged } from '../../cluster/cib/edit/constraint.ts';
 import { createResource, type AgentFacts } from '../../cluster/cib/edit/create-resource.ts';
 import {
@@ -72,6 +73,20 @@ const mapOf = (values: Texts): NameValues => new Map(Object.entries(values));
 export function afterEdit(root: XmlElement, edit: Edit, findings: Findings): XmlElement {
   findings.list.push(...(edit.ok ? edit.value.warnings : edit.error));
   return edit.ok ? edit.value.root : root;
+}
+
+/** The parts of a CIB that `matchResource` reads or changes. */
+export function excerptFor(
+  { name, agent, after, parameters: { values } }: WantedResource,
+  { agentNamed, ties }: ResourceScene,
+): Excerpt {
+  const { name: type, metadata } = agentNamed(agent);
+  const unique = (metadata?.parameters ?? []).filter(({ uniqueGroup }) => uniqueGroup !== null);
+  return {
+    resources: [name, ...after.slice(0, 1)],
+    constraints: (ties.get(name) ?? []).map(({ constraint }) => constraint),
+    rivals: { type: type.type, values: unique.map((one) => [one.name, values[one.name] ?? '']) },
+  };
 }
 
 export function matchResource(

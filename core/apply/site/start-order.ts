@@ -2,6 +2,7 @@
  * Reads and sets the order in which resources start. Groups and constraints that were made by hand count. New orders
  * are constraints, because those also work for clones, and can be added without moving a resource.
  */
+import { lookUpBy } from '../../base/look-up.ts';
 import { problem } from '../../base/problem.ts';
 import { constraintsOf } from '../../cluster/cib/edit/constraint.ts';
 import {
@@ -118,14 +119,17 @@ export const colocationsIn = (root: XmlElement, index: ResourceIndex): readonly 
 export const pairOf = ({ first, then }: Pick<Order, 'first' | 'then'>): string =>
   `${first} ${then}`;
 
-/** Returns everything that starts after a resource. */
-function followersBy(orders: readonly Order[]): (first: string) => ReadonlySet<string> {
-  const next = new Map<string, readonly string[]>();
-  for (const { first, then } of orders) next.set(first, [...(next.get(first) ?? []), then]);
-  return (first) => {
-    const found = new Set(next.get(first));
-    for (const one of found) for (const then of next.get(one) ?? []) found.add(then);
-    return found;
+/** Returns whether a resource starts after another one, directly or not. */
+function reachOf(orders: readonly Order[]): (first: string, then: string) => boolean {
+  const from = lookUpBy(orders, ({ first }) => [first]);
+  return (first, then) => {
+    const found = new Set([first]);
+    for (const one of found)
+      for (const order of from(one)) {
+        if (order.then === then) return true;
+        found.add(order.then);
+      }
+    return false;
   };
 }
 
@@ -146,16 +150,16 @@ export function withOrders(
     afters.get(order.then)?.includes(order.first) === false;
   const [orders, colocations] = [ordersIn(root, index), colocationsIn(root, index)];
   const [byHand, byAll] = [
-    followersBy(orders.filter((one) => !isOwn(one))),
-    followersBy(orders.filter((one) => !isObsolete(one))),
+    reachOf(orders.filter((one) => !isOwn(one))),
+    reachOf(orders.filter((one) => !isObsolete(one))),
   ];
   const [ordered, colocated] = [new Set(orders.map(pairOf)), new Set(colocations.map(pairOf))];
   const ids = idsOf(root);
   const added = wanted.flatMap(({ name: then, after, line }) =>
     after.flatMap((first) => {
       const [one, other, pair] = [index.get(first), index.get(then), pairOf({ first, then })];
-      if (one === undefined || other === undefined || byHand(first).has(then)) return [];
-      if (!ordered.has(pair) && byAll(then).has(first))
+      if (one === undefined || other === undefined || byHand(first, then)) return [];
+      if (!ordered.has(pair) && byAll(then, first))
         findings.list.push(
           problem(
             'apply-conflict',

@@ -94,11 +94,13 @@ export const cloneAround = (found: FoundResource): XmlElement | null =>
 export const describe = (of: XmlElement): string => `${of.name} "${idOf(of)}"`;
 
 /** The element without some of its children. */
-export const withoutChildren = (of: XmlElement, gone: readonly XmlElement[]): XmlElement =>
-  withChildren(
+export function withoutChildren(of: XmlElement, gone: readonly XmlElement[]): XmlElement {
+  const removed = new Set<unknown>(gone);
+  return withChildren(
     of,
-    of.children.filter((child) => child.kind !== 'element' || !gone.includes(child)),
+    of.children.filter((child) => !removed.has(child)),
   );
+}
 
 /** The whole changed document with warnings, or all problems, errors and warnings, in order. */
 export type Edit = Result<Edited, readonly Problem[]>;

@@ -2,6 +2,7 @@
  * Finds the resources that the loss of a ticket stops on this host. The guard stops these when the daemon has died, and a
  * lost ticket counts as released only when all of them have stopped.
  */
+import { lookUpBy } from '../../../base/look-up.ts';
 import type { Cib } from '../../cib/model.ts';
 import { lossPolicyFor } from '../../cib/query.ts';
 import { withoutNumber } from '../cluster/model.ts';
@@ -33,26 +34,45 @@ export function ticketDependents(cib: Cib, ticket: string): Lists {
 
 type Lists = readonly (readonly Dependent[])[];
 
-/** A search reads the whole configuration, and one report needs its result several times. */
+/** One report needs the result of a search several times. */
 const searched = new WeakMap<Cib, Map<string, Lists>>();
 
-function findDependents(cib: Cib, ticket: string): Lists {
+/** What all tickets of a CIB share, so that the search for one ticket visits only its own resources. */
+interface Graph {
+  readonly positions: ReadonlyMap<Member, number>;
+  readonly named: (id: string) => readonly Member[];
+  readonly constraintsOf: (ticket: string) => Cib['constraints'];
+  readonly linksFrom: (base: Member) => readonly Link[];
+  readonly ordersFrom: (base: Member) => readonly StopOrder[];
+  readonly ordersTo: (follower: Member) => readonly StopOrder[];
+}
+
+const graphs = new WeakMap<Cib, Graph>();
+
+function graphOf(cib: Cib): Graph {
+  const known = graphs.get(cib);
+  if (known !== undefined) return known;
   const members = membersOf(cib);
-  const effects = new Map<Member, Effect>();
-  for (const member of members) {
-    const effect = effectOn(cib, ticket, member);
-    if (effect !== null) effects.set(member, effect);
-  }
-  if (effects.size === 0) return [];
   const links = linksOf(cib, members);
-  const tied = new Map(effects);
-  spread(effects, links);
-  const affected = members.filter((member) => effects.has(member));
-  const orders = [
-    ...links.filter(({ base, follower }) => effects.has(base) && effects.has(follower)),
-    ...stopOrdersOf(cib, affected),
-  ];
-  return listsOf(affected, orders).map((list) =>
+  const orders = [...links, ...stopOrdersOf(cib, members)];
+  const graph: Graph = {
+    positions: new Map(members.map((member, index) => [member, index])),
+    named: lookUpBy(members, idsOf),
+    constraintsOf: lookUpBy(cib.constraints, ({ ticket }) => [ticket]),
+    linksFrom: lookUpBy(links, ({ base }) => [base]),
+    ordersFrom: lookUpBy(orders, ({ base }) => [base]),
+    ordersTo: lookUpBy(orders, ({ follower }) => [follower]),
+  };
+  graphs.set(cib, graph);
+  return graph;
+}
+
+function findDependents(cib: Cib, ticket: string): Lists {
+  if (!graphs.has(cib) && cib.constraints.every((one) => one.ticket !== ticket)) return [];
+  const graph = graphOf(cib);
+  const tied = tiedMembers(graph, ticket);
+  const effects = spread(tied, graph);
+  return listsOf(new Set(effects.keys()), graph).map((list) =>
     list.map((member) => ({
       ...member,
       isOnlyPromoted: effects.get(member) === 'demotes',
@@ -61,85 +81,74 @@ function findDependents(cib: Cib, ticket: string): Lists {
   );
 }
 
-function effectOn(cib: Cib, ticket: string, member: Member): Effect | null {
-  const ids = idsOf(member);
-  const isPromotable = member.clone?.clone.isPromotable === true;
-  let found: Effect | null = null;
-  for (const constraint of cib.constraints) {
-    if (constraint.ticket !== ticket) continue;
-    for (const { resource, role } of constraint.targets) {
-      if (!ids.includes(resource)) continue;
-      const policy = lossPolicyFor(constraint, role);
-      const isForStarted = role === null || role === 'Started';
-      if (policy === 'freeze' || (policy === 'fence' && !isForStarted && role !== 'Promoted')) {
-        continue;
-      }
-      if (role !== 'Promoted' || policy === 'stop') return 'stops';
-      if (isPromotable) found = 'demotes';
+function tiedMembers({ constraintsOf, named }: Graph, ticket: string): ReadonlyMap<Member, Effect> {
+  const effects = new Map<Member, Effect>();
+  const targets = constraintsOf(ticket).flatMap((constraint) =>
+    constraint.targets.map((one) => ({ ...one, policy: lossPolicyFor(constraint, one.role) })),
+  );
+  for (const { resource, role, policy } of targets) {
+    const isForStarted = role === null || role === 'Started';
+    if (policy === 'freeze' || (policy === 'fence' && !isForStarted && role !== 'Promoted')) {
+      continue;
+    }
+    for (const member of named(resource)) {
+      if (role !== 'Promoted' || policy === 'stop') effects.set(member, 'stops');
+      else if (member.clone?.clone.isPromotable === true && !effects.has(member))
+        effects.set(member, 'demotes');
     }
   }
-  return found;
+  return effects;
 }
 
 /** Spreads the effects to all resources that depend on affected ones. */
-function spread(effects: Map<Member, Effect>, links: readonly Link[]): void {
-  for (let isChanging = true; isChanging;) {
-    isChanging = false;
-    for (const { base, follower, needs, loses } of links) {
-      const effect = effects.get(base);
-      if (effect === undefined || (effect === 'demotes' && needs === 'running')) continue;
+function spread(tied: ReadonlyMap<Member, Effect>, graph: Graph): ReadonlyMap<Member, Effect> {
+  const effects = new Map(tied);
+  const changed = [...tied.keys()];
+  for (const base of changed) {
+    for (const { follower, needs, loses } of graph.linksFrom(base)) {
+      if (effects.get(base) === 'demotes' && needs === 'running') continue;
       const known = effects.get(follower);
       if (known === 'stops' || known === loses) continue;
       effects.set(follower, loses);
-      isChanging = true;
+      changed.push(follower);
     }
   }
+  return effects;
 }
 
 /** Puts ordered members into one list, each after the members that stop later. */
-function listsOf(
-  members: readonly Member[],
-  orders: readonly StopOrder[],
-): readonly (readonly Member[])[] {
+function listsOf(members: ReadonlySet<Member>, graph: Graph): readonly (readonly Member[])[] {
+  const asConfigured = (all: ReadonlySet<Member>): ReadonlySet<Member> =>
+    new Set([...all].sort((a, b) => (graph.positions.get(a) ?? 0) - (graph.positions.get(b) ?? 0)));
   const placed = new Set<Member>();
   const lists: (readonly Member[])[] = [];
-  for (const member of members) {
+  for (const member of asConfigured(members)) {
     if (placed.has(member)) continue;
-    const together = connected(member, orders);
-    for (const one of together) placed.add(one);
-    lists.push(
-      inOrder(
-        members.filter((one) => together.has(one)),
-        orders,
-      ),
-    );
+    const together = new Set([member]);
+    for (const at of together) {
+      placed.add(at);
+      const orders = [...graph.ordersFrom(at), ...graph.ordersTo(at)].filter(
+        ({ base, follower }) => members.has(base) && members.has(follower),
+      );
+      for (const { base, follower } of orders) together.add(base).add(follower);
+    }
+    lists.push(inOrder(asConfigured(together), graph));
   }
   return lists;
 }
 
-function connected(start: Member, links: readonly StopOrder[]): ReadonlySet<Member> {
-  const found = new Set([start]);
-  for (const at of found) {
-    for (const { base, follower } of links) {
-      if (base === at) found.add(follower);
-      if (follower === at) found.add(base);
-    }
-  }
-  return found;
-}
-
 /** Sorts bases before their followers; a loop is cut at its first member. */
-function inOrder(members: readonly Member[], links: readonly StopOrder[]): readonly Member[] {
-  const ordered = new Set<Member>();
-  const visiting = new Set<Member>();
+function inOrder(members: ReadonlySet<Member>, { ordersTo }: Graph): readonly Member[] {
+  const ordered: Member[] = [];
+  const visited = new Set<Member>();
   const visit = (member: Member): void => {
-    if (ordered.has(member) || visiting.has(member)) return;
-    visiting.add(member);
-    for (const { base, follower } of links) if (follower === member) visit(base);
-    ordered.add(member);
+    if (visited.has(member) || !members.has(member)) return;
+    visited.add(member);
+    for (const { base } of ordersTo(member)) visit(base);
+    ordered.push(member);
   };
   for (const member of members) visit(member);
-  return [...ordered];
+  return ordered;
 }
 
 /** Ids of the dependents that may still be active, in the order in which they stop. */
@@ -156,14 +165,16 @@ const thawed = new WeakMap<Cib, Cib>();
 
 /** The resources that cannot start without the ticket. That includes those which `freeze` leaves running after its loss. */
 export function gatedResources(cib: Cib, ticket: string): Lists {
-  if (cib.constraints.every(({ lossPolicy }) => lossPolicy !== 'freeze'))
-    return ticketDependents(cib, ticket);
-  const plain = thawed.get(cib) ?? {
-    ...cib,
-    constraints: cib.constraints.map((one) =>
-      one.lossPolicy === 'freeze' ? { ...one, lossPolicy: null } : one,
-    ),
-  };
+  const plain =
+    thawed.get(cib) ??
+    (cib.constraints.every(({ lossPolicy }) => lossPolicy !== 'freeze')
+      ? cib
+      : {
+          ...cib,
+          constraints: cib.constraints.map((one) =>
+            one.lossPolicy === 'freeze' ? { ...one, lossPolicy: null } : one,
+          ),
+        });
   thawed.set(cib, plain);
   return ticketDependents(plain, ticket);
 }

@@ -1,4 +1,5 @@
 /** Finds the resources of a host that must stop when another one stops, because of groups, orders and colocations. */
+import { lookUpBy } from '../../../base/look-up.ts';
 import type { Cib, ResourceRole } from '../../cib/model.ts';
 import { SCORE_INFINITY } from '../../cib/value.ts';
 import { type Member, chainsOf, idsOf } from '../host-primitives.ts';
@@ -18,7 +19,7 @@ export interface Link extends StopOrder {
 
 /** All links between these members. */
 export function linksOf(cib: Cib, members: readonly Member[]): readonly Link[] {
-  const named = namesOf(members);
+  const named = lookUpBy(members, idsOf);
   return [
     ...groupLinks(cib, members),
     ...cib.orders
@@ -46,17 +47,21 @@ export function linksOf(cib: Cib, members: readonly Member[]): readonly Link[] {
 
 /** Every order of stops or demotes between these members, also of constraints that make nothing stop. */
 export function stopOrdersOf(cib: Cib, members: readonly Member[]): readonly StopOrder[] {
-  const named = namesOf(members);
+  const named = lookUpBy(members, idsOf);
   return cib.orders
     .flatMap(stopSequence)
     .flatMap(({ before, after }) => pairs(after.flatMap(named), before.flatMap(named), {}));
 }
 
 /** The ids of the resources that an order stops or demotes before one of these. */
-export const stoppedBefore = (cib: Cib, ids: ReadonlySet<string>): readonly string[] =>
-  cib.orders
-    .flatMap(stopSequence)
-    .flatMap(({ before, after }) => (after.some((id) => ids.has(id)) ? before : []));
+export function stoppedBefore(cib: Cib, ids: ReadonlySet<string>): readonly string[] {
+  const endingIn =
+    sequences.get(cib) ?? lookUpBy(cib.orders.flatMap(stopSequence), ({ after }) => after);
+  sequences.set(cib, endingIn);
+  return [...new Set([...ids].flatMap(endingIn))].flatMap(({ before }) => before);
+}
+
+const sequences = new WeakMap<Cib, (id: string) => readonly StopSequence[]>();
 
 interface StopSequence {
   readonly before: readonly string[];
@@ -72,15 +77,6 @@ function stopSequence({
     return [{ before: first.resources, after: then.resources }];
   const isReversed = isSymmetrical && isUp(first.action) && isUp(then.action);
   return isReversed ? [{ before: then.resources, after: first.resources }] : [];
-}
-
-/** Looks members up by any id that a constraint may use for them. */
-function namesOf(members: readonly Member[]): (id: string) => readonly Member[] {
-  const byId = new Map<string, Member[]>();
-  for (const member of members) {
-    for (const id of idsOf(member)) byId.set(id, [...(byId.get(id) ?? []), member]);
-  }
-  return (id) => byId.get(id) ?? [];
 }
 
 export const isDown = (action: string): boolean => action === 'stop' || action === 'demote';
