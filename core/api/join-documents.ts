@@ -52,6 +52,11 @@ export const MemberTrust = Type.Object(
   {
     ...trustFields,
     member: memberAddress,
+    isInvited: Type.Optional(
+      Type.Boolean({
+        description: 'true: it has a new invitation, so a deleted token is replaced',
+      }),
+    ),
     isVoteOnly: Type.Optional(
       Type.Boolean({ description: 'true: it gets only the rights read and operate' }),
     ),

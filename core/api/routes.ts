@@ -41,7 +41,13 @@ import { DrillRequest, DrillsDocument } from './drill-documents.ts';
 import { MovePlanDocument, MoveQuery, MoveRequest } from './move-documents.ts';
 import { pageRoutes } from './page-routes.ts';
 import { taskRoutes } from './task-routes.ts';
-import { CallerDocument, TokenRequest, TokenMade, TokenListDocument } from './token-documents.ts';
+import {
+  CallerDocument,
+  DeletionQuery,
+  TokenRequest,
+  TokenMade,
+  TokenListDocument,
+} from './token-documents.ts';
 import { WitnessSet, WitnessSetting } from './witness-documents.ts';
 import type { Need } from './caller-rights.ts';
 
@@ -353,6 +359,7 @@ export const routes = {
     need: 'local',
     summary: 'Delete a token, which is invalid at once',
     params: TokenName,
+    query: DeletionQuery,
     answers: { 200: TokenListDocument },
   },
   ...pageRoutes,

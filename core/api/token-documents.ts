@@ -17,6 +17,12 @@ export const CallerDocument = Type.Object(
     administrators: Type.Optional(
       Type.Array(Type.String(), { description: 'the members that can run programs on this host' }),
     ),
+    members: Type.Optional(
+      Type.Array(Type.String(), { description: 'the members that have a token of this host' }),
+    ),
+    withdrawn: Type.Optional(
+      Type.Array(Type.String(), { description: 'the members whose token an operator has deleted' }),
+    ),
     isVoteOnly: Type.Optional(
       Type.Boolean({ description: 'true: the token is an invitation with --vote-only' }),
     ),
@@ -54,6 +60,12 @@ const tokenFields = {
   expiresEpochMs: orNull(Type.Number()),
   purpose: Type.Optional(purpose),
 };
+
+export const DeletionQuery = Type.Object({
+  keepsTrust: Type.Optional(
+    Type.Literal('true', { description: 'the member may get a new token without an invitation' }),
+  ),
+});
 
 export const TokenMade = Type.Object(
   { ...tokenFields, token: Type.String({ description: 'the secret token, shown only here' }) },

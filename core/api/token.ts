@@ -21,7 +21,7 @@ export interface TokenRecord {
   readonly expiresEpochMs: number | null;
   /** Absent: an operator uses the token. */
   readonly purpose?: Purpose;
-  /** An invitation is used up when its member has joined. */
+  /** An invitation is used up when its member has joined, and the token of a member when it is deleted. */
   readonly isUsed?: boolean;
   /** The member of this invitation gets only `voterRights`. */
   readonly isVoteOnly?: boolean;
@@ -128,11 +128,22 @@ export function matchToken(
   return isRight ? record : null;
 }
 
-/** The members that have joined, and can do more than vote on this host. */
-export const administratorsIn = (records: readonly TokenRecord[]): readonly string[] => [
-  ...new Set(
-    records.flatMap(({ purpose, user, rights }) =>
-      purpose === 'member' && exceedsVoting(rights) ? user : [],
-    ),
-  ),
+const usersOf = (records: readonly TokenRecord[], is: (one: TokenRecord) => boolean): string[] => [
+  ...new Set(records.flatMap((one) => (one.purpose === 'member' && is(one) ? one.user : []))),
 ];
+
+/** What remains of a member's token that an operator has deleted. */
+export const isWithdrawn = ({ purpose, isUsed }: TokenRecord): boolean =>
+  purpose === 'member' && isUsed === true;
+
+/** The members that have joined. */
+export const membersIn = (records: readonly TokenRecord[]): readonly string[] =>
+  usersOf(records, (one) => !isWithdrawn(one));
+
+/** The members that have joined, and can do more than vote on this host. */
+export const administratorsIn = (records: readonly TokenRecord[]): readonly string[] =>
+  usersOf(records, ({ rights }) => exceedsVoting(rights));
+
+/** The members whose last token an operator has deleted. Only an invitation gives them a new one. */
+export const withdrawnIn = (records: readonly TokenRecord[]): readonly string[] =>
+  usersOf(records, isWithdrawn).filter((user) => !membersIn(records).includes(user));

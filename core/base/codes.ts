@@ -338,6 +338,7 @@ export const codes = {
     'ticket-unknown': 'There is no ticket with this name.',
     'operation-unknown': 'There is no operation with this id.',
     'token-unknown': 'There is no token with this name.',
+    'token-withdrawn': 'An operator has deleted the token of a member. Only `geo booth invite` restores it.',
     'change-not-a-site': 'An arbitrator cannot hold tickets. Name a site.',
     'change-key-reused': 'The `Idempotency-Key` belongs to another request.',
     'change-too-many': 'Too many changes are in progress. Wait until one has ended.',

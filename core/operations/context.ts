@@ -1,9 +1,12 @@
 /** What the surveys and the steps of an operation may use. It has neither flags nor a terminal. */
 import type { Here } from '../client/here/here.ts';
-import { memberHandle, type MemberHandle } from '../client/member-handle.ts';
+import type { OwnRing } from '../client/here/own-ring.ts';
+import type { RingMember } from '../ring/config/model.ts';
+import { isAnswering, memberHandle, type MemberHandle } from '../client/member-handle.ts';
 
 export type HostChange =
   | { readonly kind: 'file'; readonly name: string; readonly state: 'written' }
+  | { readonly kind: 'resource'; readonly name: string; readonly state: 'restarted' }
   | {
       readonly kind: 'service';
       readonly name: string;
@@ -25,11 +28,18 @@ export interface OperationContext {
   readonly waitFor: (what: string, leftMs: number | null) => void;
   /** Adds a file or a service of this host to the JSON report of the command. */
   readonly noteChange?: (change: HostChange) => void;
-  /** Replaces the transports, so that the members can be simulated. */
+  /** These two replace the transports, so that the members can be simulated. */
   readonly reach?: (host: string) => MemberHandle;
+  readonly isAnswering?: typeof isAnswering;
 }
 
 export const memberAt = (
   { here, knownHosts, reach }: OperationContext,
   host: string,
 ): MemberHandle => reach?.(host) ?? memberHandle(here(), host, knownHosts);
+
+export const answersAt = (
+  context: OperationContext,
+  member: RingMember,
+  ring: OwnRing,
+): Promise<boolean> => (context.isAnswering ?? isAnswering)(member, ring);

@@ -4,17 +4,15 @@
  * Differs from booth: the key never begins with a NUL byte. One in 256 keys of booth does, and booth
  * then runs without authentication. A second file name is refused; booth ignores it.
  */
-import { randomBytes } from 'node:crypto';
 import { closeSync, fchmodSync, fsyncSync, openSync, unlinkSync, writeSync } from 'node:fs';
 import { dirname, isAbsolute } from 'node:path';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { errnoCode, errnoText } from '../../host/errno.ts';
+import { newKey } from '../../host/new-key.ts';
 import { exitCode, type ExitCode } from '../../client/exit-code.ts';
 import { tell, type Terminal } from '../terminal/terminal.ts';
 
 const DEFAULT_KEY_FILE = '/etc/booth/authkey';
-/** The most that booth reads. */
-const KEY_BYTES = 64;
 
 /** Resolves with the exit code. */
 export async function keygenProgram(
@@ -31,13 +29,6 @@ export async function keygenProgram(
   if (written.ok) return exitCode.success;
   tell(terminal, 'error', written.error.message);
   return exitCode.failure;
-}
-
-/** 64 random bytes; the first is not NUL, because booth would take that for an empty key. */
-export function newKey(random: (size: number) => Uint8Array = randomBytes): Uint8Array {
-  let key = random(KEY_BYTES);
-  while (key[0] === 0) key = random(KEY_BYTES);
-  return key;
 }
 
 /** Creates the file with mode 0600 and syncs it; never overwrites a file. */

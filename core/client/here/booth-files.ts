@@ -8,6 +8,7 @@ import { problem, type Problem, err, ok, type Result } from '../../base/problem.
 import { FILE_BYTES_MAX } from '../../ring/config/line-syntax.ts';
 import { syncDirectory, writeFileAtomic, type FileOwner } from '../../host/atomic-file.ts';
 import { errnoCode, errnoText } from '../../host/errno.ts';
+import { readConfigBytes } from './config-file.ts';
 import { dropOldest, numberedFiles } from '../../host/numbered-files.ts';
 import { findAccount } from '../../host/account.ts';
 
@@ -100,6 +101,13 @@ export async function keepOld(
   await writeFileAtomic(copy, bytes, mode, owner);
   await dropOldest(folder, older, OLD_FILES_MAX - 1);
   return copy;
+}
+
+/** What the file contained before it was last replaced. It is empty if no copy was kept. */
+export async function previousFile(path: string): Promise<Uint8Array> {
+  const last = (await numberedFiles(dirname(path), oldPrefix(path), '')).at(-1);
+  const read = last && readConfigBytes(join(dirname(path), last.name));
+  return read?.ok === true ? read.value : new Uint8Array();
 }
 
 const oldPrefix = (path: string): string => `${basename(path)}.old-`;

@@ -9,6 +9,7 @@ import {
   findToken,
   ID_BYTES,
   isOver,
+  isWithdrawn,
   matchToken,
   SECRET_BYTES,
   type Credential,
@@ -34,6 +35,8 @@ export interface TokenStore {
   readonly remove: (id: string) => Promise<Result<boolean, Problem>>;
   /** Like `remove`, but the token is remembered, so that its user is told why it is refused. */
   readonly useUp: (id: string) => Promise<Result<null, Problem>>;
+  /** Like `useUp`, but the token stays invalid even if that cannot be stored. */
+  readonly withdraw: (id: string) => Promise<Result<null, Problem>>;
   /** Leaves the member only `voterRights`, and ends an invitation that would give it more. */
   readonly restrict: (member: string) => Promise<Result<null, Problem>>;
   /** Takes over the tokens of the whole site. They are valid at once; resolves when they are on disk. */
@@ -85,6 +88,7 @@ export const withoutTokens = (found: Problem): TokenStore => ({
   make: () => Promise.resolve(err(found)),
   remove: () => Promise.resolve(err(found)),
   useUp: () => Promise.resolve(err(found)),
+  withdraw: () => Promise.resolve(err(found)),
   restrict: () => Promise.resolve(err(found)),
   replaceAll: () => Promise.resolve(err(found)),
 });
@@ -138,6 +142,10 @@ function tokenStore(
       if (!written.ok) replace((one) => before ?? one);
       return written;
     },
+    withdraw: (id) => {
+      tokens = tokens.map((one) => (one.id === id ? { ...one, rights: [], isUsed: true } : one));
+      return write();
+    },
     restrict: (member) => {
       tokens = tokens.flatMap((one) => (one.user === member ? restricted(one) : one));
       return write();
@@ -158,8 +166,10 @@ function restricted(token: TokenRecord): readonly TokenRecord[] {
 const isKept = ({ expiresEpochMs: end, purpose }: TokenRecord, now: number): boolean =>
   end === null || end + (purpose === 'invitation' ? REMEMBERED_MS : 0) > now;
 
-const isReplaced = ({ user, purpose }: TokenRecord, by: WantedToken): boolean =>
-  purpose === 'invitation' && by.purpose === purpose && user === by.user;
+const isReplaced = (token: TokenRecord, by: WantedToken): boolean =>
+  (token.purpose === 'invitation' || isWithdrawn(token)) &&
+  by.purpose === token.purpose &&
+  by.user === token.user;
 
 const tooMany = problem(
   'api-tokens-full',

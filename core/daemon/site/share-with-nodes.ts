@@ -83,6 +83,7 @@ function sharedStore(store: TokenStore, share: () => Promise<void>): TokenStore 
     make: (wanted) => shared(store.make(wanted)),
     remove: (id) => shared(store.remove(id)),
     useUp: (id) => shared(store.useUp(id)),
+    withdraw: (id) => shared(store.withdraw(id)),
     restrict: (member) => shared(store.restrict(member)),
   };
 }

@@ -27,9 +27,10 @@ export type ConfigAction =
 export interface SurveyedHost {
   /** The address of a member, or the name of a cluster node. */
   readonly host: string;
-  /** The value null: the host cannot be compared. A member that refuses the trial has an error. */
+  /** The value null: the host cannot be compared. After a failed trial, this is its error. */
   readonly state: Result<ConfigState | null, ApiFailure>;
-  readonly trial?: ConfigReloaded;
+  /** null: it has refused the trial. */
+  readonly trial?: ConfigReloaded | null;
 }
 
 export interface ConfigSurvey {

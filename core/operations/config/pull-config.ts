@@ -77,6 +77,8 @@ export function pullOperation(
   const { configPath } = context.here();
   return {
     name: 'pull',
+    // A change of members may ask for this command while it holds the lock.
+    needsNoLock: true,
     stored: () => stored,
     survey: async () => {
       const fetched = await fetchConfig(context, memberAt(context, node), true);

@@ -3,18 +3,19 @@ import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { TokenListDocument } from '../../../api/token-documents.ts';
 import { parseAddress } from '../../../base/address.ts';
-import { err, type Result, ok, problem, type Problem } from '../../../base/problem.ts';
+import { err, hasErrors, type Result, ok, problem, type Problem } from '../../../base/problem.ts';
 import { askApi } from '../../../client/ask-api.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { keptValue } from '../../../host/kept-value.ts';
 import { statePath } from '../../../host/state-files.ts';
 import type { RingMember } from '../../../ring/config/model.ts';
-import type { Call } from '../../terminal/command.ts';
 import { peerOrHostService } from '../../../client/own-peer.ts';
 import { type Terminal, ringWords } from '../../terminal/terminal.ts';
-import { inviteOne } from '../join/invite.ts';
-import { startHere } from '../join/start-here.ts';
+import { createInvitation } from '../../../operations/trust/invite.ts';
+import type { OperationContext } from '../../../operations/context.ts';
+import { contextOf } from '../../terminal/run-change.ts';
+import { startHere } from '../../../operations/trust/start-here.ts';
 import type { Reach, ReachedMember } from './reach-members.ts';
 
 const Invited = Type.Object({
@@ -37,14 +38,9 @@ export async function inviteUnjoined(
   terminal: Terminal,
 ): Promise<Result<readonly OpenInvitation[], readonly Problem[]>> {
   const { here, flags } = call;
-  const started =
-    (await here.activeNode())?.ok === true ? ok(null) : await startHere(here, self, terminal);
-  if (!started.ok)
-    return err(
-      started.error.length > 0
-        ? started.error
-        : [problem('apply-failed', 'the daemon of this host did not start')],
-    );
+  const context = contextOf(call, terminal);
+  const started = (await here.activeNode())?.ok === true ? [] : await startHere(context, self);
+  if (hasErrors(started)) return err(started);
   const kept = keptValue(statePath(here.stateDir, 'invitations.json'), Type.Array(Invited), []);
   const open = await openTokenIds(here);
   const usable = kept
@@ -57,7 +53,7 @@ export async function inviteUnjoined(
   const all: OpenInvitation[] = [];
   for (const member of unjoined) {
     const earlier = usable.find((one) => one.member === member.address && one.role === member.role);
-    const made = earlier === undefined ? await invite(member, self, call) : ok(earlier);
+    const made = earlier === undefined ? await invite(member, self, context) : ok(earlier);
     if (!made.ok) return made;
     all.push({
       ...made.value,
@@ -87,7 +83,7 @@ async function openTokenIds(here: Here): Promise<readonly string[]> {
 async function invite(
   { address: member, written, role, isNew }: ReachedMember,
   self: RingMember,
-  { here, flags }: Call,
+  context: OperationContext,
 ): Promise<Result<Static<typeof Invited>, readonly Problem[]>> {
   const address = parseAddress(isNew ? written : member);
   if (address === null)
@@ -97,13 +93,12 @@ async function invite(
         `only an address can be invited to a running ring; first run: geo booth member add ${role} ${written}${role === 'site' ? '' : ' --vote-only'}`,
       ),
     ]);
-  const inviting = { here, flags: role === 'site' ? flags : new Map(flags).set('--vote-only', '') };
-  const made = await inviteOne(
-    { address, port: self.port },
+  const made = await createInvitation(context, {
+    member: { address, port: self.port },
     self,
-    inviting,
-    isNew ? role : undefined,
-  );
+    isVoteOnly: role !== 'site',
+    change: isNew ? role : undefined,
+  });
   return made.ok
     ? ok({ member, role, invitation: made.value.text, expiresEpochMs: made.value.expiresEpochMs })
     : made;

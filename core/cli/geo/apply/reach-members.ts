@@ -17,10 +17,9 @@ import { peerOfSite } from '../../../client/own-peer.ts';
 import { isAnswering } from '../../../client/member-handle.ts';
 import { ownNodeName } from '../../../client/cluster/own-node.ts';
 import { knownNames } from '../fetch/named-call.ts';
-import { clusterLine } from '../join/invite.ts';
-import { askCaller } from '../join/member-rights.ts';
-import { isRunByCluster } from '../join/start-here.ts';
-import { completeTrust } from './host/complete-trust.ts';
+import { clusterLine } from '../../../operations/trust/invite.ts';
+import { askCaller } from '../../../operations/trust/member-rights.ts';
+import { isRunByCluster } from '../../../operations/trust/start-here.ts';
 import { performTask } from './host/perform-task.ts';
 import { sendTask } from '../../../operations/apply/send-task.ts';
 
@@ -54,7 +53,6 @@ export async function reachMembers(
   const { likely } = ring.value;
   if (!likely.ok) return err([likely.error]);
   if (likely.value.role !== 'site') return err([atArbitrator]);
-  await completeTrust(call);
   const listed = await listedMembers(call, ring.value, file);
   const conflicts = file === null ? [] : memberConflicts(file, listed);
   if (conflicts.length > 0) return err([...conflicts, ...(await startOverHint(call, listed))]);

@@ -1,32 +1,28 @@
 /** Runs `geo booth start|stop|enable|disable|restart`, which control the daemon of this host. */
-import { hasErrors, problem, type Problem } from '../../../base/problem.ts';
-import { chooseBooth } from '../../../cluster/cib/edit/booth-resources.ts';
-import { idOf, startFindings } from '../../../cluster/cib/edit/document.ts';
+import { problem, type Problem } from '../../../base/problem.ts';
 import { clusterOf } from '../../../client/here/member-and-key.ts';
 import type { Call } from '../../terminal/command.ts';
 import { unitOf, unitState, type UnitJob } from '../../../client/service/booth-unit.ts';
 import { runJob } from '../service/control-service.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { stepThroughPacemaker, activeDaemonResource } from '../cib/daemon-resource.ts';
-import { openPacemaker } from '../../../client/cluster/pacemaker-cib.ts';
-import { askTool } from '../../../host/system-tool.ts';
 import { tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { afterDaemon } from '../fetch/stopping-text.ts';
 import { instanceOf } from '../service/booth-resource.ts';
-import { startObstacles } from '../config/check.ts';
 
 const job =
   (what: UnitJob) =>
-  ({ here }: Call, terminal: Terminal): Promise<ExitCode> =>
-    runJob(what, here, terminal);
+  (call: Call, terminal: Terminal): Promise<ExitCode> =>
+    runJob(what, call, terminal);
 
 /** A daemon beside that of Pacemaker would keep it from starting, or run on a node without the address of the site. */
 const jobOutsidePacemaker =
   (what: 'start' | 'enable') =>
-  async ({ here, flags }: Call, terminal: Terminal): Promise<ExitCode> => {
+  async (call: Call, terminal: Terminal): Promise<ExitCode> => {
+    const { here, flags } = call;
     const isPacemaker = clusterOf(here.local, here.stateDir) === 'pacemaker';
     const step = isPacemaker && !flags.has('--force') ? stepThroughPacemaker(here) : null;
-    if (step === null || step.resource === null) return runJob(what, here, terminal);
+    if (step === null || step.resource === null) return runJob(what, call, terminal);
     const instead =
       step.node === null
         ? `to let it start the daemon: ${step.command}`
@@ -94,42 +90,4 @@ export async function boothStop(call: Call, terminal: Terminal): Promise<ExitCod
 export const boothEnable = jobOutsidePacemaker('enable');
 export const boothDisable = job('disable');
 
-const RESTART_MS = 300_000;
-
-/**
- * Restarts the daemon through Pacemaker if Pacemaker runs it, else through systemd. A ticket is kept if
- * the daemon is back before the lease expires.
- */
-export async function boothRestart(call: Call, terminal: Terminal): Promise<ExitCode> {
-  const { here } = call;
-  const booth = instanceOf(here);
-  // A running daemon must not be stopped if the changed configuration prevents the next start.
-  const obstacles = call.flags.has('--force') ? [] : await startObstacles(here);
-  if (obstacles.length > 0) {
-    const message =
-      'not restarted, because the daemon would not start with this configuration: correct it, or use --force to override';
-    return tellErrors(terminal, [...obstacles, problem('service-action-failed', message)]);
-  }
-  const unit = unitOf(booth.name);
-  const isUnitsOwn = unit.ok && unitState(unit.value).isActive;
-  if (clusterOf(here.local, here.stateDir) !== 'pacemaker' || isUnitsOwn)
-    return runJob('restart', here, terminal);
-  const source = openPacemaker();
-  if (!source.ok) return tellErrors(terminal, source.error);
-  const findings = startFindings(call.flags.has('--force'));
-  const services = chooseBooth(source.value.root, booth, findings);
-  tellErrors(terminal, findings.list);
-  if (hasErrors(findings.list)) return exitCode.failure;
-  for (const { element } of services) {
-    const name = idOf(element);
-    const args = ['--restart', '--resource', name];
-    const { code, said } = askTool('crm_resource', args, { timeoutMs: RESTART_MS });
-    if (code === 0) {
-      terminal.account?.changes.push({ kind: 'resource', name, state: 'restarted' });
-      continue;
-    }
-    const message = `crm_resource ${args.join(' ')}: ${said === '' ? `exit code ${String(code)}` : said}`;
-    return tellErrors(terminal, [problem('resource-restart-error', message)]);
-  }
-  return exitCode.success;
-}
+export const boothRestart = job('restart');

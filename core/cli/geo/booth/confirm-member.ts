@@ -2,15 +2,12 @@
  * Runs `geo booth member confirm MEMBER REASON`: an operator says that a member follows the change of the members, or is
  * gone for good. Every member of the ring that waits for it is told, over port 9929.
  */
-import { problem } from '../../../base/problem.ts';
 import { acceptMembers } from '../../../daemon/journal/accepted-members.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { clientId } from '../../../client/find-server.ts';
-import { commandDial } from '../../../client/command-dial.ts';
-import { hostsAmong } from '../../../ring/config/witness-address.ts';
+import { confirmOperation, nobodyWaits } from '../../../operations/members/at-all-members.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { printJson, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
-import { REQUEST_MS } from '../../../client/dial.ts';
+import { runChange } from '../../terminal/run-change.ts';
 
 const VALUE_BYTES_MAX = 127;
 
@@ -23,35 +20,15 @@ export async function confirmMember(call: Call, terminal: Terminal): Promise<Exi
     return misusedBecause(call, terminal, 'the reason is too long: use at most 80 characters');
   const ring = await call.here.ring();
   if (!ring.ok) return tellErrors(terminal, ring.error);
-  const { config, self } = ring.value;
-  const from = clientId(config, self);
-  const [ticket] = config.tickets;
-  if (!from.ok) return tellErrors(terminal, [from.error]);
-  if (ticket === undefined) return tellErrors(terminal, [nobodyWaits(address)]);
-  const request = {
-    command: 'confirm-member',
-    ticket: ticket.name,
-    address,
-    reason: reason.join(' '),
-  } as const;
-  const told = await Promise.all(
-    hostsAmong(config.members).map(async (member) => {
-      const conversation = commandDial(ring.value)(member, { ...request, from: from.value });
-      const answer = await conversation.next(call.requestTimeoutMs ?? REQUEST_MS);
-      conversation.close();
-      const isTold = answer.ok && answer.value.form !== 'text' && answer.value.result === 'success';
-      return isTold ? [member.address.text] : [];
-    }),
+  const { steps } = await runChange(call, terminal, (context) =>
+    confirmOperation(context, ring.value, { address, reason: reason.join(' ') }),
   );
-  const members = told.flat();
+  const members = steps.flatMap((step) => (step.problems.length === 0 ? (step.member ?? []) : []));
   if (call.format === 'json') printJson(terminal, { member: address, members });
   if (members.length === 0) return tellErrors(terminal, [nobodyWaits(address)]);
   tell(terminal, 'info', `${members.join(', ')} no longer waits for ${address}`);
   return exitCode.success;
 }
-
-const nobodyWaits = (address: string) =>
-  problem('member-not-awaited', `no reachable member waits for ${address}: see "geo booth status"`);
 
 /** `geo booth member accept REASON`: the daemon of this host may start although too many members changed. */
 export async function acceptPresentMembers(call: Call, terminal: Terminal): Promise<ExitCode> {

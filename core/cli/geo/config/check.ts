@@ -84,10 +84,6 @@ async function problemsOf(file: ConfigFile): Promise<readonly Problem[]> {
   ];
 }
 
-/** The errors that would keep a daemon from starting with this configuration. */
-export const startObstacles = async (here: Here): Promise<readonly Problem[]> =>
-  (await problemsOf(await here.file())).filter(({ severity }) => severity === 'error');
-
 /** null: no daemon runs on this host. */
 async function askDaemon(here: Here): Promise<Readiness | null> {
   if (!existsSync(localSocketIn(here.stateDir))) return null;

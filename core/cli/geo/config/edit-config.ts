@@ -5,14 +5,12 @@ import type { ConfigBytes } from '../../../ring/config/edit/ticket.ts';
 import { writeBoothFiles } from '../../../client/here/booth-files.ts';
 import { readConfigBytes } from '../../../client/here/config-file.ts';
 import type { Call } from '../../terminal/command.ts';
+import { CONFIG_MODE } from '../../../operations/config/setup-ring.ts';
 import { boothPlace } from '../../terminal/booth-place.ts';
 import { tellErrors, showDiff, type Terminal } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { lockFolderOf } from '../../../host/lock-file.ts';
 import { lineDiff } from '../../../base/line-diff.ts';
-
-/** The same as with pcs; booth.conf has no secrets. */
-export const CONFIG_MODE = 0o644;
 
 /** Changes the configuration of the call; after an error the file is unchanged. */
 export async function changeConfig(

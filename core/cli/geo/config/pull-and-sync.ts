@@ -7,7 +7,6 @@ import { configReport } from '../../../operations/config/config-report.ts';
 import { filesToSync } from '../../../operations/config/files-to-sync.ts';
 import { fetchConfig, pullOperation } from '../../../operations/config/pull-config.ts';
 import { memberAt } from '../../../operations/context.ts';
-import { nestedPorts, runOperation } from '../../../operations/runner.ts';
 import { boothPlace } from '../../terminal/booth-place.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { contextOf, runChange } from '../../terminal/run-change.ts';
@@ -40,8 +39,7 @@ export async function pullConfig(call: Call, terminal: Terminal): Promise<ExitCo
   if (node === undefined || surplus !== undefined)
     return misusedBecause(call, terminal, 'name one host');
   const operation = pullOperation(contextOf(call, terminal), node, call.flags.has('--force'));
-  // Without the lock, because a change of members asks for this command while it holds the lock.
-  const { problems } = await runOperation(operation, nestedPorts(new AbortController().signal));
+  const { problems } = await runChange(call, terminal, () => operation);
   const stored = operation.stored();
   if (stored === null) return tellErrors(terminal, problems);
   const { isChanged, key } = stored;

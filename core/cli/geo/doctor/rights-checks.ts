@@ -4,7 +4,7 @@ import { readCredential } from '../../../api/token.ts';
 import { hostsAmong } from '../../../ring/config/witness-address.ts';
 import type { Call } from '../../terminal/command.ts';
 import { peerOfSite } from '../../../client/own-peer.ts';
-import { rightsAtMembers, askCaller } from '../join/member-rights.ts';
+import { rightsAtMembers, askCaller } from '../../../operations/trust/member-rights.ts';
 import { bad, type Diagnosis } from '../../../base/diagnosis.ts';
 
 export async function rightsChecks(
@@ -17,7 +17,10 @@ export async function rightsChecks(
     ({ role }) => role === 'arbitrator',
   );
   if (arbitrators.length === 0) return [];
-  const [own, others] = await Promise.all([askCaller(peer.value), rightsAtMembers(call)]);
+  const [own, others] = await Promise.all([
+    askCaller(peer.value),
+    rightsAtMembers({ here: () => call.here, knownHosts: call.flags.get('--known-hosts') }),
+  ]);
   const answers = [{ member: self, caller: own.ok ? own.value : null }, ...others];
   const byJoining = arbitrators.flatMap(({ address: { text } }) => {
     const hosts = answers.flatMap(({ member, caller }) =>

@@ -103,7 +103,7 @@ async function startCluster(call: Call, terminal: Terminal): Promise<ExitCode> {
   const answer = await askCib(dirname(source.value.path), { kind: 'pending' });
   if (!answer.ok) return tellErrors(terminal, [answer.error]);
   if (answer.value !== null) return exitCode.success;
-  return runJob('start', call.here, terminal);
+  return runJob('start', call, terminal);
 }
 
 /** Removes the service and its address from the cluster, which then stops them. */

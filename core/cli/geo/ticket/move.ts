@@ -2,7 +2,7 @@
 import { OperationDocument } from '../../../api/documents.ts';
 import { lossesOfMove } from '../../../ring/move/preparation.ts';
 import { ticketIn } from '../../../ring/report/member-report.ts';
-import type { RingDocument } from '../../../ring/report/ring-documents.ts';
+import { heldIn, type HeldTickets } from '../../../ring/readiness/held-tickets.ts';
 import { MovePlanDocument } from '../../../api/move-documents.ts';
 import {
   problem,
@@ -159,30 +159,6 @@ async function heldBy(
     return err([problem('change-not-a-site', message)]);
   }
   return ok(heldIn(found.value, address));
-}
-
-interface HeldTickets {
-  readonly tickets: readonly string[];
-  /** One problem for each ticket that the site may hold as well. */
-  readonly doubts: readonly Problem[];
-}
-
-/**
- * The tickets of a site, as the member `server` knows them. A ticket in state `unknown` may be held by the
- * site, unless it was never granted or the site is `server` itself.
- */
-export function heldIn({ server, tickets }: RingDocument, site: string): HeldTickets {
-  const unknown = tickets.filter(
-    ({ state, term, abstainsMs }) =>
-      state === 'unknown' && (abstainsMs !== null || (term > 0 && site !== server)),
-  );
-  return {
-    tickets: tickets.filter(({ leader }) => leader === site).map(({ ticket }) => ticket),
-    doubts: unknown.map(({ ticket }) => {
-      const message = `${server} does not know which site holds ${ticket}: try again in a few seconds, or ask another member with --node NODE`;
-      return problem('move-not-held', message);
-    }),
-  };
 }
 
 const pathOf = (ticket: string): string => `/tickets/${encodeURIComponent(ticket)}/move`;

@@ -24,11 +24,13 @@ import { USUAL_TIMEOUT_MS, shortestTimeoutMs } from '../../../ring/witness/pace.
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { whileWaiting } from '../../terminal/progress.ts';
 import { tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
-import { finishChange } from '../booth/booth-member.ts';
-import { planChange, showPlan, type Plan } from '../booth/member-plan.ts';
+import { changeMembersBy, showPlan } from '../booth/booth-member.ts';
+import { planMembers, type MemberPlan } from '../../../operations/members/plan-members.ts';
+import { surveyMembers } from '../../../operations/members/survey-members.ts';
+import { contextOf } from '../../terminal/run-change.ts';
 import { sendSettings } from '../booth/witness-settings.ts';
 import { withAddresses } from '../fetch/named-call.ts';
-import { ownKnowledge, reportsAt } from '../../../client/ring-knowledge.ts';
+import { ownKnowledge } from '../../../client/ring-knowledge.ts';
 import {
   checkStore,
   createObject,
@@ -39,6 +41,8 @@ import {
 } from './create-object.ts';
 import { givenSettings, type GivenSettings } from './given-settings.ts';
 import { tellOfOtherClusters } from './witness-change.ts';
+
+type Plan = MemberPlan & { readonly edit: MemberEdit };
 
 interface Addition extends GivenSettings {
   readonly address: string;
@@ -61,14 +65,14 @@ export async function addWitness(call: Call, terminal: Terminal): Promise<ExitCo
   if (!url.ok) return misusedBecause(call, terminal, url.error);
   const given = givenSettings(call, { url: url.value });
   if (!given.ok) return tellErrors(terminal, [given.error]);
-  const planned = await planAddition(given.value, call);
+  const planned = await planAddition(given.value, call, terminal);
   if (!planned.ok) return tellErrors(terminal, planned.error);
   const { plan, settings } = planned.value;
-  const reports = await reportsAt(plan.local);
-  const known = reports?.members.find(({ address }) => address === planned.value.address);
+  const reports = plan.survey.knowledge.reports;
+  const known = reports.members.find(({ address }) => address === planned.value.address);
   if (BEYOND_REPAIR.has(known?.problem?.code ?? ''))
     return tellErrors(terminal, [keyInUse(settings)]);
-  tellErrors(terminal, [...plan.warnings, ...cautions(settings.url, plan.after)]);
+  tellErrors(terminal, cautions(settings.url, plan.after));
   if (call.flags.has('--dry-run')) return tryAddition(planned.value, terminal);
   const found = await prepare(planned.value, call, terminal);
   tellErrors(terminal, found);
@@ -81,7 +85,7 @@ export async function addWitness(call: Call, terminal: Terminal): Promise<ExitCo
     return exitCode.failure;
   }
   tellOfOtherClusters(reports, terminal);
-  return finishChange(plan, call, terminal);
+  return changeMembersBy(plan.edit, call, terminal);
 }
 
 /** Only a write shows a missing bucket or keys that can only read, so a dry run probes the store too. */
@@ -100,6 +104,7 @@ async function tryAddition({ settings, plan }: Addition, terminal: Terminal): Pr
 async function planAddition(
   given: GivenSettings,
   call: Call,
+  terminal: Terminal,
 ): Promise<Result<Addition, readonly Problem[]>> {
   const ring = await call.here.ring();
   if (!ring.ok) return ring;
@@ -113,12 +118,15 @@ async function planAddition(
   if (undo !== null) return err([undo]);
   const edit = await editFor(address, config, call);
   if (!edit.ok) return err([edit.error]);
-  const plan = await planChange(edit.value, call);
-  if (!plan.ok) return plan;
-  if (!mayUse(existing.value, plan.value)) return err([keyInUse(given.settings)]);
-  const silent = await silentSites(plan.value, call);
+  const choices = { isForced: call.flags.has('--force'), isVoteOnly: false };
+  const survey = await surveyMembers(contextOf(call, terminal), edit.value, choices.isForced);
+  if (!survey.ok) return survey;
+  const plan = { ...planMembers(survey.value, choices), edit: edit.value };
+  if (hasErrors(plan.problems)) return err(plan.problems);
+  if (!mayUse(existing.value, plan)) return err([keyInUse(given.settings)]);
+  const silent = await silentSites(plan, call);
   if (silent.length > 0) return err(silent);
-  return ok({ ...given, address, plan: plan.value, isCreated: existing.value !== null });
+  return ok({ ...given, address, plan: plan, isCreated: existing.value !== null });
 }
 
 /** A new witness could not help: until that change has ended, the ring counts the vote of the old one. */
@@ -132,10 +140,10 @@ async function unfinishedRemoval(address: string, { here }: Call): Promise<Probl
   );
 }
 
-const mayUse = (existing: WitnessMemory | null, { after, ring }: Plan): boolean =>
+const mayUse = (existing: WitnessMemory | null, { after, survey }: Plan): boolean =>
   existing === null ||
   isUnused(existing, after.members) ||
-  ring.config.members.some(({ address }) => address.text === existing.witness);
+  survey.knowledge.config.members.some(({ address }) => address.text === existing.witness);
 
 /** A witness hears only sites, so it could not follow a change of the members that needs the word of an arbitrator. */
 async function editFor(
@@ -179,9 +187,10 @@ async function addressOf(name: string, call: Call): Promise<string> {
 }
 
 /** Each site runs the witness itself, so each must be able to take the settings. */
-async function silentSites({ after, ring }: Plan, { flags }: Call): Promise<readonly Problem[]> {
-  const own = ring.likely.ok ? ring.likely.value.id : null;
-  const others = after.members.filter(({ id, role }) => role === 'site' && id !== own);
+async function silentSites({ after, survey }: Plan, { flags }: Call): Promise<readonly Problem[]> {
+  const others = after.members.filter(
+    ({ address, role }) => role === 'site' && address.text !== survey.self,
+  );
   const found = await Promise.all(
     others.map(async ({ address }) => {
       const peer = await remotePeer(address.text, flags.get('--known-hosts'));

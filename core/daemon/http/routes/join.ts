@@ -3,7 +3,7 @@
  * lasting trust, and at last uses the invitation up. Each may be repeated.
  */
 import type { FastifyReply } from 'fastify';
-import { type MemberTrust, TrustDocument } from '../../../api/join-documents.ts';
+import type { MemberTrust, TrustDocument } from '../../../api/join-documents.ts';
 import { routes } from '../../../api/routes.ts';
 import {
   credentialText,
@@ -11,10 +11,12 @@ import {
   readToken,
   type TokenRecord,
   administratorsIn,
+  membersIn,
+  withdrawnIn,
 } from '../../../api/token.ts';
 import { rights, type Caller, voterRights } from '../../../api/caller-rights.ts';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
-import { askApi } from '../../../client/ask-api.ts';
+import { requestRoute } from '../../../client/route-request.ts';
 import { remotePeer } from '../../../client/find-peer.ts';
 import { changeKnownHosts, forgetHost } from '../../../client/known-hosts.ts';
 import { sendProblem } from '../refusal.ts';
@@ -93,8 +95,7 @@ export function addJoinRoutes(app: RoutedApp, world: HostWorld): void {
 }
 
 const isVoter = (all: readonly TokenRecord[], member: string): boolean =>
-  all.some(({ purpose, user }) => purpose === 'member' && user === member) &&
-  !administratorsIn(all).includes(member);
+  membersIn(all).includes(member) && !administratorsIn(all).includes(member);
 
 /** What a member that this host trusts may ask on behalf of another one. */
 function addTrustRoutes(app: RoutedApp, world: HostWorld): void {
@@ -102,6 +103,10 @@ function addTrustRoutes(app: RoutedApp, world: HostWorld): void {
   app.route({
     ...optionsOf(routes.memberTrust),
     handler: async ({ body }, reply) => {
+      if (withdrawnIn(tokens.list()).includes(body.member) && body.isInvited !== true) {
+        const message = `an operator has deleted the token of ${body.member}; to restore it, run on ${world.server}: geo booth invite ${body.member}`;
+        return refuse(reply, problem('token-withdrawn', message));
+      }
       const isEarlier = ({ purpose, user }: TokenRecord): boolean =>
         purpose === 'member' && user === body.member && !body.isNode;
       const trusted = await trustMember(world, body, tokens.list().filter(isEarlier));
@@ -167,9 +172,12 @@ async function introduce(
 ): Promise<Result<TrustDocument, Problem>> {
   const peer = await remotePeer(at, knownHosts);
   if (!peer.ok) return peer;
-  const { method, url: path } = routes.memberTrust;
-  const question = { method, path, body, timeoutMs: INTRODUCE_MS, answer: TrustDocument } as const;
-  const trusted = await askApi(peer.value, question);
+  const send = (sent: MemberTrust) =>
+    requestRoute(peer.value, routes.memberTrust, { body: sent, timeoutMs: INTRODUCE_MS });
+  // Releases up to 0.6.0 reject `isInvited`, and never ask for it.
+  const first = await send(body);
+  const isWithdrawn = !first.ok && first.error.problems[0]?.code === 'token-withdrawn';
+  const trusted = isWithdrawn ? await send({ ...body, isInvited: true }) : first;
   if (trusted.ok) return ok({ ...trusted.value, port: peer.value.port });
   return err(trusted.error.problems[0] ?? problem('host-answer', `${at} has not answered`));
 }

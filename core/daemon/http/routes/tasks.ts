@@ -2,6 +2,9 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import * as Type from 'typebox';
+import { Check } from 'typebox/schema';
+import { parseJson } from '../../../base/json.ts';
 import { type ApplyLock, lockAfter } from '../../../api/apply-lock.ts';
 import { routes } from '../../../api/routes.ts';
 import type { TaskDocument } from '../../../api/task-routes.ts';
@@ -30,6 +33,9 @@ const KEPT_MS = 120_000;
 const SURVEY_MS = 600_000;
 /** A change may copy a large database, and needs time to roll back after a signal. */
 const [CHANGE_MS, GRACE_MS] = [7 * 86_400_000, 60_000];
+
+/** Its answer gives the caller the rights of this host on all other members. */
+const TrustTask = Type.Object({ task: Type.Object({ kind: Type.Literal('trust') }) });
 
 export function addTaskRoutes(app: RoutedApp, { geoOptions, log }: HostWorld): void {
   const tasks = new Map<string, StartedTask>();
@@ -66,6 +72,13 @@ export function addTaskRoutes(app: RoutedApp, { geoOptions, log }: HostWorld): v
           level: 'info',
           event: 'apply-task',
           message: `${callerText(caller, ip)} changes this host with geo apply`,
+          fields: { user: nameOf(caller) },
+        });
+      if (Check(TrustTask, parseJson(body.input)))
+        log.write({
+          level: 'info',
+          event: 'tokens-sent',
+          message: `sent the tokens that this host has for other members to ${callerText(caller, ip)}`,
           fields: { user: nameOf(caller) },
         });
       return reply.send({ id });

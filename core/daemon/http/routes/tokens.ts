@@ -1,7 +1,14 @@
 /** HTTP requests that show the caller's token, and on the host itself list, create and delete tokens. */
 import { rights } from '../../../api/caller-rights.ts';
 import { routes } from '../../../api/routes.ts';
-import { printToken, type TokenRecord, administratorsIn } from '../../../api/token.ts';
+import {
+  printToken,
+  type TokenRecord,
+  administratorsIn,
+  isWithdrawn,
+  membersIn,
+  withdrawnIn,
+} from '../../../api/token.ts';
 import { version } from '../../../base/version.ts';
 import { nameOf } from './config.ts';
 import { sendProblem } from '../refusal.ts';
@@ -26,7 +33,8 @@ const shown = ({
 
 export function addTokenRoutes(app: RoutedApp, world: HostWorld): void {
   const { tokens, certificate, log, server } = world;
-  const list = () => ({ tokens: tokens.list().map(shown) });
+  const present = (): readonly TokenRecord[] => tokens.list().filter((one) => !isWithdrawn(one));
+  const list = () => ({ tokens: present().map(shown) });
   app.route({
     ...optionsOf(routes.caller),
     handler: ({ caller }) => ({
@@ -36,6 +44,8 @@ export function addTokenRoutes(app: RoutedApp, world: HostWorld): void {
       release: version,
       epochMs: Date.now(),
       administrators: [...administratorsIn(tokens.list())],
+      members: [...membersIn(tokens.list())],
+      withdrawn: [...withdrawnIn(tokens.list())],
       ...(caller.kind === 'token' && caller.isVoteOnly === true ? { isVoteOnly: true } : {}),
     }),
   });
@@ -66,10 +76,13 @@ export function addTokenRoutes(app: RoutedApp, world: HostWorld): void {
   });
   app.route({
     ...optionsOf(routes.deleteToken),
-    handler: async ({ params: { id } }, reply) => {
-      const removed = await tokens.remove(id);
-      if (!removed.ok) sendProblem(reply, 503, removed.error.code, removed.error.message);
-      else if (!removed.value) sendProblem(reply, 404, 'token-unknown', `there is no token ${id}`);
+    handler: async ({ params: { id }, query }, reply) => {
+      const token = present().find((one) => one.id === id);
+      const isRemembered = token?.purpose === 'member' && query.keepsTrust === undefined;
+      const removed = token && (await (isRemembered ? tokens.withdraw(id) : tokens.remove(id)));
+      if (removed === undefined)
+        sendProblem(reply, 404, 'token-unknown', `there is no token ${id}`);
+      else if (!removed.ok) sendProblem(reply, 503, removed.error.code, removed.error.message);
       else {
         const message = `deleted token ${id}`;
         log.write({ level: 'info', event: 'token-deleted', message, fields: { token: id } });

@@ -52,6 +52,14 @@ function edited(lines: readonly FileLine[], edit: MemberEdit): FileLine[] | Prob
   return [...lines.slice(0, at), ...written, ...lines.slice(at + 1)];
 }
 
+/** The members as they are written. It is empty if the text cannot be read. */
+export function memberAddresses(bytes: Uint8Array): readonly string[] {
+  const lines = readLines(bytes, '');
+  return lines.ok
+    ? lines.value.filter(isMember).flatMap(({ statement }) => statement?.value ?? [])
+    : [];
+}
+
 const isMember = ({ statement }: FileLine): boolean =>
   statement?.key === 'site' || statement?.key === 'arbitrator';
 

@@ -1,7 +1,7 @@
 import { readFileSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { newKey } from '../../../../core/cli/booth/keygen-program.ts';
+import { newKey } from '../../../../core/host/new-key.ts';
 import { loadKey } from '../../../../core/ring/wire/authentication.ts';
 import { describeWith, distDirectory } from '../../../support/requirements.ts';
 import { runCommand } from '../../../support/run-command.ts';

@@ -31,7 +31,7 @@ import type { LocalConfig } from '../../../../ring/config/model.ts';
 import type { Call } from '../../../terminal/command.ts';
 import { runQuietly } from '../../../terminal/run-quietly.ts';
 import { RELOAD_MS } from '../../../../operations/config/send-config.ts';
-import { CONFIG_MODE } from '../../config/edit-config.ts';
+import { CONFIG_MODE } from '../../../../operations/config/setup-ring.ts';
 import { eventChecks } from '../../../../host/event-checks.ts';
 
 function linesAt(path: string): Result<readonly FileLine[], readonly Problem[]> {

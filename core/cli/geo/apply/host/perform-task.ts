@@ -15,8 +15,8 @@ import { ownNodeName } from '../../../../client/cluster/own-node.ts';
 import { distributeConfig } from '../../../../operations/config/config-operation.ts';
 import { contextOf } from '../../../terminal/run-change.ts';
 import { processTerminal } from '../../../terminal/terminal.ts';
-import { rightsAtMembers } from '../../join/member-rights.ts';
-import { completeTrust } from './complete-trust.ts';
+import { rightsAtMembers } from '../../../../operations/trust/member-rights.ts';
+import { completeTrust } from '../../../../operations/trust/complete-trust.ts';
 import { changeCluster } from './host-cluster.ts';
 import { changeSettings } from './host-settings.ts';
 import { nodePeer } from '../../../../operations/apply/node-peer.ts';
@@ -43,7 +43,7 @@ export async function performTask(call: Call, { node, task }: AddressedTask): Pr
   }
   if (task.kind === 'survey') return surveyHost(call, task.wanted, node === null);
   if (task.kind !== 'trust') return { problems: await change(call, task, node === null) };
-  const known = await rightsAtMembers(call);
+  const known = await rightsAtMembers(contextOf(call, processTerminal()));
   return {
     problems: [],
     trust: Object.fromEntries(known.map(({ member, host }) => [member.address.text, host])),
@@ -68,14 +68,17 @@ async function change(
     case 'config':
       return problemsOf(await replaceConfig(configPath, fileBytes(task.text)));
     case 'complete-trust':
-      return completeTrust(call).then(() => []);
+      return completeTrust(contextOf(call, processTerminal()), new AbortController().signal).then(
+        () => [],
+      );
     case 'sync-nodes':
       return syncNodes(call, task.nodes);
     case 'witness':
       return problemsOf(await installWitness(configPath, task.address, task.settings));
     case 'command':
       // A new standby fetches the password from the holder, which this node may never have met.
-      if (task.words[1] === 'standby') await completeTrust(call);
+      if (task.words[1] === 'standby')
+        await completeTrust(contextOf(call, processTerminal()), new AbortController().signal);
       return (await runQuietly(call, task.words)).problems;
   }
 }

@@ -1,6 +1,6 @@
 // What a site holds, as the member knows that is asked to drain it.
 import { expect, test } from 'vitest';
-import { heldIn } from '../../../../../core/cli/geo/ticket/move.ts';
+import { heldIn } from '../../../../../core/ring/readiness/held-tickets.ts';
 import type { TicketDocument } from '../../../../../core/ring/report/ring-documents.ts';
 import { knowledgeOf } from '../../../ring/view/knowledge.ts';
 

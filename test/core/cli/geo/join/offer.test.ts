@@ -1,6 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { version } from '../../../../../core/base/version.ts';
-import { clockFaults, releaseFaults, withMember } from '../../../../../core/cli/geo/join/offer.ts';
+import {
+  clockFaults,
+  releaseFaults,
+  withMember,
+} from '../../../../../core/operations/trust/offer.ts';
 
 const from = '192.0.2.1';
 

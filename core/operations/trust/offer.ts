@@ -1,96 +1,92 @@
 /** Reads what the inviting host offers, and checks it against this host; changes nothing. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { Invitation } from '../../../api/invitation.ts';
-import { CallerDocument } from '../../../api/token-documents.ts';
-import { credentialText } from '../../../api/token.ts';
-import { withPort } from '../../../base/address.ts';
-import { version } from '../../../base/version.ts';
-import { fileBytes } from '../../../base/file-text.ts';
-import {
-  hasErrors,
-  problem,
-  type Problem,
-  err,
-  ok,
-  type Result,
-  unlessForced,
-} from '../../../base/problem.ts';
-import { askApi, type ApiFailure, type RemotePeer } from '../../../client/ask-api.ts';
-import { fetchKey, fetchRing } from '../../../client/fetch-ring.ts';
-import {
-  parseConfigBytes,
-  readAuthFile,
-  readConfigBytes,
-} from '../../../client/here/config-file.ts';
-import { whoAmI } from '../../../client/here/member-and-key.ts';
-import type { RingFiles } from '../../../client/here/ring-files.ts';
-import { editMember, type MemberEdit } from '../../../ring/config/edit/member.ts';
-import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
-import { findMember } from '../../../ring/config/own-member.ts';
-import type { Call } from '../../terminal/command.ts';
+import type { Invitation } from '../../api/invitation.ts';
+import { routes } from '../../api/routes.ts';
+import type { CallerDocument } from '../../api/token-documents.ts';
+import { credentialText } from '../../api/token.ts';
+import { withPort } from '../../base/address.ts';
+import { version } from '../../base/version.ts';
+import { fileBytes } from '../../base/file-text.ts';
+import { problem, type Problem, err, ok, type Result, unlessForced } from '../../base/problem.ts';
+import type { ApiFailure, ApiPeer } from '../../client/ask-api.ts';
+import type { Here } from '../../client/here/here.ts';
+import { handleFor, type MemberHandle } from '../../client/member-handle.ts';
+import { parseConfigBytes, readAuthFile, readConfigBytes } from '../../client/here/config-file.ts';
+import { whoAmI } from '../../client/here/member-and-key.ts';
+import type { RingFiles } from '../../client/here/ring-files.ts';
+import { editMember, type MemberEdit } from '../../ring/config/edit/member.ts';
+import type { RingConfig, RingMember } from '../../ring/config/model.ts';
+import { findMember } from '../../ring/config/own-member.ts';
+import { fetchConfig } from '../config/pull-config.ts';
+import type { OperationContext } from '../context.ts';
+import type { JoinSurvey } from './plan-join.ts';
 import { isRunByCluster } from './start-here.ts';
-import { REQUEST_MS } from '../../../client/dial.ts';
-import { secondsText } from '../../../base/span.ts';
-import { lookUpNames } from '../../../client/here/host-names.ts';
+import { isUnderWay } from './undo-join.ts';
+import { REQUEST_MS } from '../../client/dial.ts';
+import { secondsText } from '../../base/span.ts';
+import { lookUpNames } from '../../client/here/host-names.ts';
 
-export interface Offer {
+export interface Offer extends JoinSurvey {
   readonly files: RingFiles;
-  readonly config: RingConfig;
-  /** The member that this host becomes. */
-  readonly self: RingMember;
-  readonly inviter: RingMember;
   /** False: the cluster of the site brings the address up later. */
   readonly isAddressUp: boolean;
   readonly isVoteOnly: boolean;
   /** The arbitrators that only vote at the inviting host, and so get no more rights here. */
   readonly voters: readonly RingMember[];
-  /** Warnings. */
-  readonly findings: readonly Problem[];
 }
 
-export const inviterOf = ({ token, from: name, address, port }: Invitation): RemotePeer => {
-  const { fingerprint } = token;
-  const place = { name, address, port, fingerprint };
-  return { kind: 'remote', ...place, token: credentialText(token), isPcsd: false };
-};
+/** What the steps of a join work with. */
+export interface Join {
+  readonly context: OperationContext;
+  readonly invitation: Invitation;
+  readonly offer: Offer;
+  readonly inviter: MemberHandle;
+}
+
+export const fixedHandle = (peer: ApiPeer): MemberHandle =>
+  handleFor(() => Promise.resolve(ok(peer)));
+
+export function inviterOf({ token, from: name, address, port }: Invitation): MemberHandle {
+  const place = { name, address, port, fingerprint: token.fingerprint };
+  return fixedHandle({ kind: 'remote', ...place, token: credentialText(token), isPcsd: false });
+}
 
 export async function readOffer(
+  context: OperationContext,
   invitation: Invitation,
-  call: Call,
+  isForced: boolean,
 ): Promise<Result<Offer, readonly Problem[]>> {
-  const peer = inviterOf(invitation);
-  const timeoutMs = call.requestTimeoutMs ?? REQUEST_MS;
+  const [here, inviter] = [context.here(), inviterOf(invitation)];
+  const timeoutMs = context.requestTimeoutMs ?? REQUEST_MS;
   const askedEpochMs = Date.now();
-  const question = { method: 'GET', path: '/caller', timeoutMs, answer: CallerDocument } as const;
-  const caller = await askApi(peer, question);
+  const caller = await inviter.request(routes.caller, { timeoutMs });
   if (!caller.ok) return err(explained(caller.error, invitation));
   const answeredEpochMs = Date.now();
   const { release = 'unknown', epochMs = answeredEpochMs } = caller.value;
-  const [ring, key] = [await fetchRing(peer, '', timeoutMs), await fetchKey(peer, timeoutMs)];
-  if (!ring.ok) return err(ring.error.problems);
-  if (!key.ok) return err(key.error.problems);
-  const path = call.here.configPath;
-  const config = await withMember(fileBytes(ring.value.document.text), invitation, path);
-  if (!config.ok) return config;
-  const files = { config: config.value, key: key.value };
-  const parsed = await parseConfigBytes(files.config, path);
-  if (parsed.config === null) return err(parsed.problems);
-  const place = placeIn(parsed.config, invitation, call);
-  const clock = { askedEpochMs, answeredEpochMs, epochMs };
-  const found = [
-    ...releaseFaults(release, invitation.from, call.flags.has('--force')),
-    ...clockFaults(clock, parsed.config, invitation.from),
+  const fetched = await fetchConfig({ ...context, requestTimeoutMs: timeoutMs }, inviter, true);
+  if (!fetched.ok) return err(fetched.error.problems);
+  const path = here.configPath;
+  const bytes = await withMember(fileBytes(fetched.value.text), invitation, path);
+  if (!bytes.ok) return bytes;
+  const files = { config: bytes.value, key: fetched.value.key };
+  const { config, problems } = await parseConfigBytes(files.config, path);
+  if (config === null) return err(problems);
+  const place = placeIn(config, invitation, here);
+  const findings = [
+    ...releaseFaults(release, invitation.from, isForced),
+    ...clockFaults({ askedEpochMs, answeredEpochMs, epochMs }, config, invitation.from),
     ...(await filesInTheWay(files, path)),
-    ...(place.ok ? [] : [place.error]),
   ];
-  if (hasErrors(found) || !place.ok) return err(found);
+  if (!place.ok) return err([...findings, place.error]);
   return ok({
     files,
-    config: parsed.config,
+    config,
+    findings,
     ...place.value,
-    ...rightsIn(caller.value, parsed.config),
-    findings: found,
+    ...rightsIn(caller.value, config),
+    isNewHost: isUnderWay(here) || !here.bytes.ok,
+    isRunByCluster: isRunByCluster(here, place.value.self),
   });
 }
 
@@ -199,7 +195,7 @@ type Place = Pick<Offer, 'self' | 'inviter' | 'isAddressUp'>;
 function placeIn(
   config: RingConfig,
   { member, from }: Invitation,
-  { here }: Call,
+  here: Here,
 ): Result<Place, Problem> {
   const self = findMember(config.members, member, null);
   const inviter = findMember(config.members, from, null);

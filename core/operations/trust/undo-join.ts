@@ -6,24 +6,24 @@ import { existsSync, statSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { JoinDocument } from '../../../api/join-documents.ts';
-import { TokenListDocument } from '../../../api/token-documents.ts';
-import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
-import { askApi, type RemotePeer } from '../../../client/ask-api.ts';
-import { askRing } from '../../../client/ask-ring.ts';
-import { localPeer } from '../../../client/find-peer.ts';
-import { removeBoothFile } from '../../../client/here/booth-files.ts';
-import type { Here } from '../../../client/here/here.ts';
-import { keptKeysIn } from '../../../client/here/member-and-key.ts';
-import type { RingFiles } from '../../../client/here/ring-files.ts';
-import { forgetHost } from '../../../client/known-hosts.ts';
-import { makeFolder, removeUnfinished, writeFileAtomic } from '../../../host/atomic-file.ts';
-import { errnoText } from '../../../host/errno.ts';
-import { configNameOf } from '../../../ring/config/config-name.ts';
-import { runUnitJob, unitOf } from '../../../client/service/booth-unit.ts';
-import { stopOwnDaemon } from '../../../client/service/start-without-systemd.ts';
-import type { Offer } from './offer.ts';
-import { REQUEST_MS } from '../../../client/dial.ts';
+import { routes } from '../../api/routes.ts';
+import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { askRing } from '../../client/ask-ring.ts';
+import { localPeer } from '../../client/find-peer.ts';
+import { removeBoothFile } from '../../client/here/booth-files.ts';
+import type { Here } from '../../client/here/here.ts';
+import { keptKeysIn } from '../../client/here/member-and-key.ts';
+import type { RingFiles } from '../../client/here/ring-files.ts';
+import { forgetHost } from '../../client/known-hosts.ts';
+import { makeFolder, removeUnfinished, writeFileAtomic } from '../../host/atomic-file.ts';
+import { errnoText } from '../../host/errno.ts';
+import { configNameOf } from '../../ring/config/config-name.ts';
+import { runUnitJob, unitOf } from '../../client/service/booth-unit.ts';
+import { stopOwnDaemon } from '../../client/service/start-without-systemd.ts';
+import { knownHostsPath } from '../../client/known-hosts-path.ts';
+import { handleFor } from '../../client/member-handle.ts';
+import { discardTokensOf } from './exchange-tokens.ts';
+import type { Join, Offer } from './offer.ts';
 
 const noteOf = ({ configPath }: Here): string => `${configPath}.joining`;
 
@@ -39,7 +39,7 @@ const UNFINISHED = 'geo booth join has not finished: repeat it\n';
 const NEW_STATE = `${UNFINISHED}It has made the state folder, too.\n`;
 
 /** A site that holds a ticket is never taken back. */
-export async function isHolding({ stateDir }: Here): Promise<boolean> {
+async function isHolding({ stateDir }: Here): Promise<boolean> {
   const ring = await askRing(localPeer(stateDir));
   return ring.ok && ring.value.tickets.some(({ isHeldHere }) => isHeldHere);
 }
@@ -69,13 +69,6 @@ const pathsOf = ({ configPath }: Here, { key }: RingFiles): readonly string[] =>
 
 export const forgetJoin = (here: Here): Promise<void> => rm(noteOf(here), { force: true });
 
-export interface JoinToUndo {
-  readonly here: Here;
-  readonly peer: RemotePeer;
-  readonly offer: Offer;
-  readonly knownHosts: string;
-}
-
 const START_MS = 60_000;
 const LOOK_MS = 200;
 
@@ -83,12 +76,14 @@ const LOOK_MS = 200;
  * Each step does nothing where there is nothing to take back. A member that has forgotten its votes abstains when it
  * starts again, so its journal goes, too: unless it is older than the join, or a daemon still writes it.
  */
-export async function undoJoin({ here, peer, offer, knownHosts }: JoinToUndo): Promise<void> {
-  const asked = { method: 'DELETE', timeoutMs: REQUEST_MS } as const;
-  await askApi(peer, { ...asked, path: '/join/trust', answer: JoinDocument });
+export async function undoJoin({ context, inviter, offer }: Join): Promise<void> {
+  const here = context.here();
+  if (!isUnderWay(here) || (await isHolding(here))) return;
+  await inviter.request(routes.joinUndo, {});
+  const own = handleFor(() => Promise.resolve(ok(localPeer(here.stateDir))));
   for (const { address } of offer.config.members) {
-    await forgetHost(knownHosts, address.text);
-    await withdrawTokens(here, address.text);
+    await forgetHost(knownHostsPath(context.knownHosts), address.text);
+    await discardTokensOf(own, address.text);
   }
   const unit = unitOf(configNameOf(here.configPath));
   if (unit.ok) {
@@ -113,14 +108,4 @@ async function stopWithoutSystemd(here: Here): Promise<void> {
   const until = performance.now() + START_MS;
   while ((await here.daemonPid()) === 0 && performance.now() < until) await pause(LOOK_MS);
   await stopOwnDaemon(here);
-}
-
-/** Deletes the tokens that this host has made for a member when it joined. */
-export async function withdrawTokens({ stateDir }: Here, member: string): Promise<void> {
-  const local = localPeer(stateDir);
-  const asked = { timeoutMs: REQUEST_MS, answer: TokenListDocument } as const;
-  const list = await askApi(local, { ...asked, method: 'GET', path: '/tokens' });
-  for (const { id, user, purpose } of list.ok ? list.value.tokens : [])
-    if (purpose === 'member' && user === member)
-      await askApi(local, { ...asked, method: 'DELETE', path: `/tokens/${id}` });
 }

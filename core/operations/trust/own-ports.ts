@@ -4,8 +4,8 @@
  */
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
-import { type Problem, err, ok, type Result } from '../../../base/problem.ts';
-import { bindProblem } from '../../../host/bind-problem.ts';
+import { type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { bindProblem } from '../../host/bind-problem.ts';
 
 export interface OwnPorts {
   /** null: every address of this host. */

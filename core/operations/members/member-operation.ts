@@ -1,0 +1,174 @@
+/** The operation that adds, removes or replaces a member of a running ring. `plan-members.ts` has its steps. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { routes } from '../../api/routes.ts';
+import { fileBytes } from '../../base/file-text.ts';
+import { hasErrors, problem, warning, type Problem } from '../../base/problem.ts';
+import { spanText } from '../../base/span.ts';
+import type { OwnRing } from '../../client/here/own-ring.ts';
+import { replaceConfig } from '../../client/here/replace-config.ts';
+import { readRingKey } from '../../client/here/ring-files.ts';
+import type { MemberEdit } from '../../ring/config/edit/member.ts';
+import type { RingConfig, RingMember } from '../../ring/config/model.ts';
+import { configSender, RELOAD_MS } from '../config/send-config.ts';
+import { answersAt, memberAt, type OperationContext } from '../context.ts';
+import { nestedPorts, runOperation, type Operation } from '../runner.ts';
+import { createInvitation } from '../trust/invite.ts';
+import {
+  leftBehind,
+  planMembers,
+  type MemberAction,
+  type MemberChoices,
+  type MemberPlan,
+  type MemberSurvey,
+} from './plan-members.ts';
+import { surveyMembers } from './survey-members.ts';
+
+export interface WantedMembers extends MemberChoices {
+  readonly edit: MemberEdit;
+  /** Runs once a new site answers, before the members list it. */
+  readonly prepareSite?: (site: RingMember, after: RingConfig) => Promise<readonly Problem[]>;
+}
+
+const POLL_MS = 1000;
+/** How long an operator may need to start the new member. */
+const START_MS = 600_000;
+/** Each member ends the change at its next poll of the others. */
+const OTHERS_MS = 10_000;
+
+export const memberOperation = (
+  context: OperationContext,
+  wanted: WantedMembers,
+): Operation<MemberSurvey, MemberAction, MemberPlan> => ({
+  name: `member ${wanted.edit.kind}`,
+  survey: () => surveyMembers(context, wanted.edit, wanted.isForced),
+  plan: (survey) => planMembers(survey, wanted),
+  perform: async (action, signal) => {
+    const ring = await context.here().ring();
+    if (!ring.ok) return ring.error;
+    const { likely } = ring.value;
+    if (!likely.ok) return [likely.error];
+    return perform(action, { context, wanted, signal, ring: ring.value, self: likely.value });
+  },
+});
+
+/** Runs the operation as a step of another one, which holds the lock. */
+export const changeMembers = async (
+  context: OperationContext,
+  wanted: WantedMembers,
+  signal: AbortSignal,
+): Promise<readonly Problem[]> =>
+  (await runOperation(memberOperation(context, wanted), nestedPorts(signal))).problems;
+
+interface Change {
+  readonly context: OperationContext;
+  readonly wanted: WantedMembers;
+  readonly signal: AbortSignal;
+  readonly ring: OwnRing;
+  readonly self: RingMember;
+}
+
+const asWarning = ({ code, message }: Problem): Problem => warning(code, message);
+
+async function perform(action: MemberAction, change: Change): Promise<readonly Problem[]> {
+  const { context, wanted } = change;
+  const self = change.self.address.text;
+  switch (action.kind) {
+    case 'await-start':
+      return awaitStart(action.member, action.text, change);
+    case 'prepare-site':
+      return (await wanted.prepareSite?.(action.member, action.after)) ?? [];
+    case 'store': {
+      const here = context.here();
+      if ((await here.activeNode()) === null) return [];
+      const stored = await replaceConfig(here.configPath, fileBytes(action.text));
+      return stored.ok ? [] : [asWarning(stored.error)];
+    }
+    case 'send': {
+      const sent = action.action;
+      const problems = await configSender(context, { text: action.text, key: null }).perform(sent);
+      if (sent.kind !== 'reload') return problems.map(asWarning);
+      if (sent.host === self) return problems;
+      if (problems.length === 0) context.inform(`${sent.host} has the new members`);
+      return problems.map((one) => leftBehind(one, sent.host, self));
+    }
+    case 'await-end':
+      return awaitEnd(action, change);
+  }
+}
+
+async function awaitStart(
+  member: RingMember,
+  text: string,
+  change: Change,
+): Promise<readonly Problem[]> {
+  const { context, ring, signal } = change;
+  const address = member.address.text;
+  const instruction = await startInstruction(member, text, change);
+  context.inform(`waiting for ${address}, for up to ${spanText(START_MS)}: ${instruction}`);
+  context.waitFor(address, START_MS);
+  for (const until = performance.now() + START_MS; performance.now() < until;) {
+    await pause(POLL_MS, null, { signal });
+    if (await answersAt(context, member, ring)) return [];
+  }
+  return [problem('member-not-started', `${address} does not answer: nothing was changed here`)];
+}
+
+/** A trusted host gets the files, and any other one an invitation. Only an address can be invited, and only over HTTPS. */
+async function startInstruction(
+  member: RingMember,
+  text: string,
+  { context, self, wanted: { edit, isVoteOnly } }: Change,
+): Promise<string> {
+  const host = member.address.text;
+  const start = 'geo booth enable && geo booth start';
+  const key = await readRingKey(context.here().configPath, fileBytes(text));
+  const sender = key.ok ? configSender(context, { text, key: key.value }) : null;
+  if (sender !== null && !hasErrors(await sender.perform({ kind: 'copy', host })))
+    return `run there: ${start}`;
+  const change = edit.kind === 'add' ? edit.role : edit.address;
+  const isAddress = (edit.kind === 'replace' ? edit.by : edit.address) === host;
+  const invited =
+    isAddress && (await createInvitation(context, { member, self, isVoteOnly, change }));
+  return invited && invited.ok
+    ? `run there: ${invited.value.command}`
+    : `copy the key there, add ${host} to booth.conf, and run there: ${start}`;
+}
+
+/** Says whom the change waits for, whenever that changes. */
+async function awaitEnd(
+  { others, leaseMs }: Extract<MemberAction, { kind: 'await-end' }>,
+  { context, self, signal }: Change,
+): Promise<readonly Problem[]> {
+  const limitMs = 2 * leaseMs + RELOAD_MS;
+  const until = performance.now() + limitMs;
+  for (let told: string | null = null; ; await pause(POLL_MS, null, { signal })) {
+    const seen = await memberAt(context, self.address.text).request(routes.ring, {});
+    if (!seen.ok) return seen.error.problems;
+    const waitsFor = seen.value.membersChange?.waitsFor;
+    if (waitsFor === undefined) break;
+    const names = waitsFor.map(({ address }) => address).join(', ');
+    if (performance.now() > until) return [unfinished(names)];
+    if (told === null)
+      context.inform(
+        `the change ends when the earlier leases have expired, usually within ${spanText(leaseMs)}; waiting for up to ${spanText(limitMs)}`,
+      );
+    if (names !== told)
+      for (const { address, why } of waitsFor) context.inform(`waiting for ${address}: ${why}`);
+    told = names;
+    context.waitFor(names, until - performance.now());
+  }
+  // A member that has not seen the end yet would refuse the next change.
+  const lastMs = performance.now() + OTHERS_MS;
+  for (const host of others)
+    for (; performance.now() < lastMs; await pause(POLL_MS, null, { signal })) {
+      const seen = await memberAt(context, host).request(routes.ring, {});
+      if (!seen.ok || seen.value.membersChange === undefined) break;
+    }
+  return [];
+}
+
+const unfinished = (names: string): Problem =>
+  problem(
+    'members-change-waits',
+    `the change continues, and waits for ${names}; until then, tickets also need a quorum of the former members. If a member is permanently gone, or runs booth with the new booth.conf: geo booth member confirm MEMBER REASON`,
+  );

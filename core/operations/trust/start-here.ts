@@ -1,0 +1,62 @@
+/** Starts what answers other hosts here, now and after a reboot: the daemon, or `geo host serve` where a cluster runs it. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { hasErrors, problem, type Problem } from '../../base/problem.ts';
+import { secondsText } from '../../base/span.ts';
+import { localPeer } from '../../client/find-peer.ts';
+import type { Here } from '../../client/here/here.ts';
+import { clusterOf } from '../../client/here/member-and-key.ts';
+import { runUnitJob, unitOf, unitState } from '../../client/service/booth-unit.ts';
+import { configNameOf } from '../../ring/config/config-name.ts';
+import type { RingMember } from '../../ring/config/model.ts';
+import { bootLine, controlDaemon } from '../config/own-daemon.ts';
+import type { OperationContext } from '../context.ts';
+import { askCaller } from './member-rights.ts';
+
+const HOST_UNIT = 'geobooth-host.service';
+const SERVE = 'geo host serve';
+/** The HTTP interface of a daemon opens after the member runs. */
+const OPEN_MS = 30_000;
+const POLL_MS = 200;
+
+/** Whether the cluster of the site runs the daemon, on one of its nodes. */
+export const isRunByCluster = ({ local, stateDir }: Here, { role }: RingMember): boolean =>
+  role === 'site' && clusterOf(local, stateDir) === 'pacemaker';
+
+export const isServing = async ({ stateDir }: Here): Promise<boolean> =>
+  (await askCaller(localPeer(stateDir))).ok;
+
+/** Returns once this host answers. It changes nothing where all is as it should be. */
+export async function startHere(
+  context: OperationContext,
+  self: RingMember,
+): Promise<readonly Problem[]> {
+  const here = context.here();
+  const isNode = isRunByCluster(here, self);
+  const named = unitOf(configNameOf(here.configPath));
+  if (!isNode && !named.ok) return [named.error];
+  const unit = !isNode && named.ok ? named.value : HOST_UNIT;
+  const enabled = unitState(unit).isEnabled ? undefined : runUnitJob('enable', unit);
+  if (enabled?.ok === false) return [enabled.error];
+  if (enabled?.ok === true) context.noteChange?.({ kind: 'service', name: unit, state: 'enabled' });
+  const isRunning = isNode ? await isServing(here) : (await here.daemonPid()) !== null;
+  const started = isRunning
+    ? []
+    : isNode
+      ? startHostService()
+      : await controlDaemon(context, 'start');
+  if (hasErrors(started)) return started;
+  const line = isNode ? SERVE : bootLine(here);
+  if (enabled === null)
+    context.inform(`this host has no systemd: let its init system run at boot: ${line}`);
+  for (const until = performance.now() + OPEN_MS; performance.now() < until; await pause(POLL_MS))
+    if (await isServing(here)) return started;
+  const message = `nothing answers on this host within ${secondsText(OPEN_MS)}: see the log of ${unit}`;
+  return [problem('daemon-offline', message)];
+}
+
+function startHostService(): readonly Problem[] {
+  const started = runUnitJob('start', HOST_UNIT);
+  if (started !== null) return started.ok ? [] : [started.error];
+  const message = `nothing answers other hosts here, and this host does not run systemd: run "${SERVE}" first`;
+  return [problem('init-system-does-not-support-service-instances', message)];
+}
