@@ -37,7 +37,7 @@ const effects: ReadonlyMap<string, string> = new Map([
   ['stop', 'does not stop'],
   ['promote', 'cannot be promoted'],
   ['demote', 'cannot be demoted'],
-  ['monitor', 'failed'],
+  ['monitor', 'failed its probe'],
 ]);
 
 /** What is wrong with a resource after this failure, in few words: `does not start (apache2ctl: not found)`. */
