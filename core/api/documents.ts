@@ -307,6 +307,9 @@ const HistoryRecordDocument = Type.Object({
   downMs: Type.Optional(
     Type.Number({ description: 'of `service-up`: how long the service was down' }),
   ),
+  successor: Type.Optional(
+    Type.String({ description: 'of `revoke`: a move has handed the ticket over to this site' }),
+  ),
   change: Type.Optional(RecordedChange),
   event: Type.Enum(ticketEvents, {
     description:

@@ -10,11 +10,14 @@ import {
   isLossKnown,
   isUnbroken,
   reasonIn,
+  revokedFor,
   standingIn,
+  successorIn,
   termIn,
   textIn,
   type Held,
   type Observed,
+  type Standing,
 } from './standing.ts';
 import {
   newTicketView,
@@ -35,7 +38,10 @@ export function viewAfter(view: TicketView, record: HistoryRecord): TicketView {
   if (isHeld === null) return view;
   if (isHeld && record.site !== null)
     return { ...view, standing: heldBy(record.site, record.term, null) };
-  return { ...view, standing: { kind: record.event === 'revoke' ? 'revoked' : 'lost' } };
+  return {
+    ...view,
+    standing: record.event === 'revoke' ? revokedFor(record.successor ?? null) : { kind: 'lost' },
+  };
 }
 
 /** Handles one log event of the ticket. Most events do not belong in the history. */
@@ -218,8 +224,7 @@ function onState(view: TicketView, observed: Observed): Observation {
   const { standing } = view;
   if (standing.kind === 'held' && next.kind === 'held' && isUnbroken(standing, next))
     return onStillHeld(known, observed, standing, next);
-  if (next.kind === 'unknown' || (next.kind === standing.kind && next.kind !== 'held'))
-    return only(known);
+  if (next.kind === 'unknown' || isRepeated(standing, next)) return only(known);
   const settled = { ...newTicketView, standing: next };
   switch (next.kind) {
     case 'held': {
@@ -232,17 +237,18 @@ function onState(view: TicketView, observed: Observed): Observation {
       };
     }
     case 'revoked': {
-      const site = standing.kind === 'held' ? standing.site : null;
-      const by = known.ask?.change === 'revoke' ? known.ask.by : 'operator';
       // A grant that an operator requested in the meantime continues.
       const ask = known.ask?.change === 'grant' ? known.ask : null;
-      const draft = { ...draftOf(observed, 'revoke', site), by };
-      return { view: { ...settled, ask }, drafts: [draft] };
+      return { view: { ...settled, ask }, drafts: [revokeOf(known, observed, next.successor)] };
     }
     case 'lost':
       return standing.kind === 'held' ? onNoHolder(known, observed, standing) : only(known);
   }
 }
+
+/** A revoke that ends a hand-over is news, although no site has held the ticket in between. */
+const isRepeated = (before: Standing, now: Standing): boolean =>
+  now.kind === before.kind && now.kind !== 'held' && successorIn(now) === successorIn(before);
 
 /** A manual ticket has no lease to lose: its last holder keeps it until an operator revokes it there. */
 const lossBeforeGrant = (view: TicketView, observed: Observed): readonly HistoryDraft[] =>
@@ -282,6 +288,18 @@ function beaten(view: TicketView, observed: Observed, site: string): readonly Hi
 const isBeaten = ({ ask }: TicketView, site: string): boolean =>
   ask?.change === 'grant' && ask.isBegun && ask.site !== site;
 
+function revokeOf(
+  { standing, ask }: TicketView,
+  observed: Observed,
+  successor: string | undefined,
+): HistoryDraft {
+  const draft = draftOf(observed, 'revoke', standing.kind === 'held' ? standing.site : null);
+  const by = ask?.change === 'revoke' ? ask.by : undefined;
+  return successor === undefined
+    ? { ...draft, by: by ?? 'operator' }
+    : { ...draft, by: by ?? 'move', successor };
+}
+
 function grantOf(view: TicketView, observed: Observed, site: string): HistoryDraft {
   const draft = draftOf(observed, 'grant', site);
   const { ask } = view;
@@ -309,10 +327,11 @@ function causeOf(
   site: string,
 ): string {
   const reason = (candidate ?? site) === site ? last : 'none';
-  if (fields['isLate'] === true && standing.kind !== 'revoked') return 'ring';
-  if (reason === 'admin' || fields['mode'] === 'manual' || standing.kind === 'revoked')
-    return 'operator';
-  return standing.kind === 'unknown' && reason === 'none' ? 'ring' : 'failover';
+  const isHandedOver = successorIn(standing) !== null;
+  const isRevoked = standing.kind === 'revoked' && !isHandedOver;
+  if (fields['isLate'] === true && !isRevoked) return 'ring';
+  if (reason === 'admin' || fields['mode'] === 'manual' || isRevoked) return 'operator';
+  return (standing.kind === 'unknown' || isHandedOver) && reason === 'none' ? 'ring' : 'failover';
 }
 
 function lossOf({ ending }: TicketView, observed: Observed, held: Held): HistoryDraft {

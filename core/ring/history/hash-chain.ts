@@ -238,19 +238,22 @@ export function historyRecord(value: unknown): HistoryRecord | null {
     outcome,
     why,
     ...telling,
-    ...downtimeIn(fields),
-    ...runIn(fields),
+    ...detailsIn(fields),
   };
 }
 
-const downtimeIn = ({
+/** The fields that only some events have. */
+function detailsIn({
   downMs,
-}: Readonly<Record<string, unknown>>): Pick<HistoryRecord, 'downMs'> =>
-  typeof downMs === 'number' ? { downMs } : {};
-
-function runIn(fields: Readonly<Record<string, unknown>>): Pick<HistoryRecord, 'change'> {
-  const change = changeRunIn(fields['change']);
-  return change === null ? {} : { change };
+  successor,
+  change: run,
+}: Readonly<Record<string, unknown>>): Pick<HistoryRecord, 'downMs' | 'successor' | 'change'> {
+  const change = changeRunIn(run);
+  return {
+    ...(typeof downMs === 'number' ? { downMs } : {}),
+    ...(typeof successor === 'string' ? { successor } : {}),
+    ...(change === null ? {} : { change }),
+  };
 }
 
 const fieldsOf = (value: unknown): Readonly<Record<string, unknown>> =>

@@ -34,6 +34,7 @@ function whatHappened(record: HistoryDraft): string {
     case 'drill':
       return `drill at ${where}`;
     case 'revoke':
+      if (record.successor !== undefined) return 'handed over';
       return site === null ? 'revoked' : `revoked at ${where}`;
     case 'release':
       return `released by ${where}`;

@@ -64,7 +64,7 @@ export interface HistoryDraft {
   readonly term: number | null;
   /**
    * `operator at 192.0.2.11`, `alice over HTTP`, `alice over HTTP at 192.0.2.12` (the member that was asked),
-   * `failover`, `expiry`, `step-down`, `cluster`, `ring`, `freeze`.
+   * `failover`, `expiry`, `step-down`, `cluster`, `ring`, `freeze`, `move`.
    */
   readonly by: string;
   /** The operator chose not to wait for unreachable sites. */
@@ -74,6 +74,8 @@ export interface HistoryDraft {
   readonly why: string;
   /** Of `service-up`: how long the service was down; absent: unknown. */
   readonly downMs?: number;
+  /** Of `revoke`: a move has handed the ticket over to the site with this address. */
+  readonly successor?: string;
   /** Of `change`: the run of a command that changes the ring. */
   readonly change?: ChangeRun;
   /** The record comes from another member, which has it under this number. */

@@ -24,8 +24,21 @@ export interface Held {
   readonly unheardEpochMs: number | null;
 }
 
-export type Standing =
-  { readonly kind: 'unknown' } | Held | { readonly kind: 'lost' } | { readonly kind: 'revoked' };
+export type Standing = { readonly kind: 'unknown' } | Held | { readonly kind: 'lost' } | Revoked;
+
+interface Revoked {
+  readonly kind: 'revoked';
+  /** Present: a move has handed the ticket over to this site, and no operator wants the service down (R25). */
+  readonly successor?: string;
+}
+
+export const revokedFor = (successor: string | null): Revoked => ({
+  kind: 'revoked',
+  ...(successor === null ? {} : { successor }),
+});
+
+export const successorIn = (standing: Standing): string | null =>
+  standing.kind === 'revoked' ? (standing.successor ?? null) : null;
 
 export const heldBy = (site: string, term: number | null, token: number | null): Held => ({
   kind: 'held',
@@ -49,7 +62,7 @@ export function standingIn(before: Standing, { event: { fields }, self }: Observ
   if (fields['isHeldHere'] === true) return heldBy(self, termIn(fields), token);
   const leader = textIn(fields, 'leader');
   const state = textIn(fields, 'state');
-  if (leader === 'none') return { kind: 'revoked' };
+  if (leader === 'none') return revokedFor(textIn(fields, 'successor'));
   const wasHere = before.kind === 'held' && before.site === self;
   // The member has just started and has not heard from the others yet.
   const isJustStarted = fields['before'] === 'init' && textIn(fields, 'why') === '';

@@ -77,8 +77,9 @@ export function newTally(): Tally {
 const count = (counts: Map<string, number>, name: string, more = 1): void =>
   void counts.set(name, (counts.get(name) ?? 0) + more);
 
-/** Users and addresses are not named: `operator` stands for all of them. */
-const causeOf = ({ by }: HistoryDraft): string => (/^[a-z-]+$/.test(by) ? by : 'operator');
+/** Users and addresses are not named: `operator` stands for all of them, and for a move whose user is not known yet. */
+const causeOf = ({ by }: HistoryDraft): string =>
+  /^[a-z-]+$/.test(by) && by !== 'move' ? by : 'operator';
 
 /** In seconds: from a fast disk or network to one that costs leases. */
 const bounds = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];

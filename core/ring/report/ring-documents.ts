@@ -28,6 +28,12 @@ export const TicketDocument = Type.Object(
     role: Type.Enum(['init', 'follower', 'candidate', 'leader']),
     term: count,
     leaseLeftMs: orNull(spanMs),
+    successor: Type.Optional(
+      Type.String({
+        description:
+          'with the state `nobody`: the ticket is not revoked, but handed over to this site',
+      }),
+    ),
     commitPendingMs: orNull(spanMs),
     pause: Type.Optional(
       Type.Object(

@@ -369,7 +369,7 @@ function standingOf(
     return holder?.isThere === false ? 'holder-silent' : 'held';
   }
   if (cutOff !== null) return 'holder-silent';
-  if (ticket.role === 'candidate') return 'electing';
+  if (ticket.role === 'candidate' || ticket.successor !== undefined) return 'electing';
   if (ticket.state === 'nobody') return 'revoked';
   return ticket.term === 0 ? 'never-granted' : 'unheld';
 }

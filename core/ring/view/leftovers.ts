@@ -78,7 +78,9 @@ export function stillRunning(facts: VerdictFacts): string | null {
       : leftMs > 0
         ? ` for up to ${spanText(leftMs)}`
         : `, ${spanText(-leftMs)} longer than a stop may take`;
-  return `stopping at ${left}${span}${reason}; grant it only when everything has stopped`;
+  const advice =
+    ticket.successor === undefined ? '; grant it only when everything has stopped' : '';
+  return `stopping at ${left}${span}${reason}${advice}`;
 }
 
 /** What another site has not stopped, and so may run at two sites; null: nothing is known. */
@@ -100,10 +102,14 @@ export function leftElsewhere(
 export const twiceText = ({ ids, address, reason }: Leftover, service: string): string =>
   `DANGER: ${ids} may run at two sites: ${service}, and not stopped at ${address}${reason}; first stop it there by hand, or switch that host off`;
 
-export function revokeText({ origin, takenEpochMs }: VerdictFacts): string {
+export function revokeText({ ticket, origin, takenEpochMs }: VerdictFacts): string {
+  if (ticket.successor !== undefined) return `handed over to ${ticket.successor}`;
   if (origin?.event !== 'revoke' || origin.by === undefined) return 'it was revoked';
   return `revoked by ${askerText(origin.by)} ${spanText(Math.max(0, takenEpochMs - origin.epochMs))} ago`;
 }
+
+export const handOverText = (successor: string): string =>
+  `handed over to ${successor}, which has not taken it yet; if it does not, an ordinary failover follows`;
 
 /** The cluster may still take it for stopped, or leave it alone because of its loss-policy. */
 function foundRunning({ address, report, isThere }: SeenMember, name: string): readonly Leftover[] {

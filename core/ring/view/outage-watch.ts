@@ -236,6 +236,8 @@ function causeOf({ record, upEpochMs, wasSilent }: WatchedService, scene: Scene)
       why: `a move from ${move.from} to ${move.to} by ${move.user}`,
       isPlanned: move.user !== 'failover',
     };
+  if (ticket.successor !== undefined)
+    return { why: `a move from ${site} to ${ticket.successor}`, isPlanned: true };
   if (ticket.state === 'nobody') return { why: 'an operator revoked the ticket', isPlanned: true };
   if (upEpochMs === null)
     return {

@@ -5,7 +5,7 @@
 import { PAUSED, votesWithoutReport } from '../readiness/failover-outlook.ts';
 import { ruleOf } from '../readiness/obstacles.ts';
 import { dataLossText } from './copy-findings.ts';
-import { leftElsewhere, revokeText, stillRunning, twiceText } from './leftovers.ts';
+import { handOverText, leftElsewhere, revokeText, stillRunning, twiceText } from './leftovers.ts';
 import { soleHolderVerdict } from './sole-holder.ts';
 import type { VerdictFacts } from './verdict-facts.ts';
 import { mayRunText } from './without-quorum.ts';
@@ -288,6 +288,8 @@ function heldByNobody(facts: VerdictFacts): Verdict {
   const pause = pauseOf(facts);
   if (left !== null) return verdict('stopping', 'warning', left);
   if (pause !== null) return unknown(`${PAUSED}: ${pause}`, '');
+  if (facts.ticket.successor !== undefined && ring.spare >= 0 && standby.length > 0)
+    return verdict('starting', 'warning', handOverText(facts.ticket.successor));
   if (standing === 'revoked') {
     const silent = ring.seen.filter(({ member, isThere }) => member.role === 'site' && !isThere);
     const names = silent.map(({ address }) => address).join(' or ');

@@ -3,6 +3,7 @@ import { spanText } from '../../base/span.ts';
 import { PAUSED } from '../readiness/failover-outlook.ts';
 import type { FailoverOutlook } from '../readiness/outlook-document.ts';
 import { overrunText, startWaitText, waitAt } from './gate-text.ts';
+import { handOverText } from './leftovers.ts';
 import type { Standing } from '../report/named-state.ts';
 import type { SeenMember } from '../readiness/reachability.ts';
 import type { RingState } from './ring-findings.ts';
@@ -49,6 +50,8 @@ export function summaryOf(
     case 'held-twice':
       return `${name} is granted manually to ${String(claims.length)} sites at the same time: ${claims.join(' and ')}`;
     case 'electing':
+      if (ticket.successor !== undefined && hasQuorum)
+        return `${name} is ${handOverText(ticket.successor)}`;
       return `no holder of ${name} is known here; an election is in progress${hasQuorum ? '' : ', but no site can win it without a quorum'}`;
     case 'unheld':
       return `no holder of ${name} is known here${hasQuorum ? '' : ', and no site can take it without a quorum'}`;

@@ -68,7 +68,20 @@ type Case = readonly [
   before?: readonly HistoryRecord[],
 ];
 
+const handedOver = state({ state: 'follower', leader: 'none', successor: HERE, why: 'x' });
+
 const cases: readonly Case[] = [
+  [
+    'a hand-over names no operator, and the election that replaces its grant is a failover',
+    [follows(THERE), handedOver, handedOver, standsInVain, held],
+    [`grant ${THERE} ring done`, `revoke ${THERE} move done`, `grant ${HERE} failover done`],
+  ],
+  [
+    'a revoke after a hand-over has its own record, also after a restart',
+    [handedOver, revoked, revoked],
+    ['revoke - operator done'],
+    [{ ...record('revoke', THERE), successor: HERE }],
+  ],
   [
     'the cluster does not take a revoke at first',
     [held, ['revoke-requested'], ['revoke-not-stored'], revoked],

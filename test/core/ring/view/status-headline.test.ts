@@ -54,6 +54,12 @@ const atSite1 = (ticket: object, others: KnowledgePlan['members'] = {}): Knowled
 
 const rows: readonly (readonly [string, KnowledgePlan, string, string | null])[] = [
   [
+    'a hand-over whose grant has not followed',
+    { ticket: { ...unheld, successor: two }, members: { 1: { ticket: { isHeldHere: false } } } },
+    `handed over to ${two}, which has not taken it yet; if it does not, an ordinary failover follows`,
+    null,
+  ],
+  [
     'all is well',
     atSite1({ resources: up }),
     `up at ${one} for 3 days; next: ${two} (ready)`,
