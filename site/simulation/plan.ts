@@ -61,6 +61,8 @@ export interface HostPlan {
   readonly isAbsent?: boolean;
   /** An arbitrator that is an object in a store. It can have only the faults of `strike-witness.ts`. */
   readonly isWitness?: boolean;
+  /** It takes a hand-over for a revoke, as release 0.6.0 does. Only in plans without a key. */
+  readonly isOlder?: boolean;
 }
 
 export const storeTroubles = [

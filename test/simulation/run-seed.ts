@@ -26,6 +26,7 @@ import {
 import { standingLines } from './standing.ts';
 import { aim, strike } from '../../site/simulation/strike.ts';
 import { kindOfLine, traceLine, type LineKind } from './trace.ts';
+import { forOlder } from './older-release.ts';
 
 export interface SeedOptions {
   /** Called with every line of the readable trace; absent: none is made. */
@@ -130,9 +131,10 @@ async function live(ring: Ring, plan: Plan, isOver: () => boolean): Promise<void
   const operators = createOperators(ring);
   const planes =
     plan.hasDatabase === true || plan.items.some(isMoveAct) ? runControlPlanes(ring) : null;
+  const older = new Set(plan.hosts.flatMap(({ name, isOlder }) => (isOlder === true ? name : [])));
   ring.deliver = (host, bytes) => {
     hand(ring, host, (running) => {
-      running.receiveDatagram(bytes);
+      running.receiveDatagram(older.has(host.name) ? forOlder(bytes) : bytes);
     });
   };
   for (const host of ring.hosts.values()) startDaemon(ring, host);

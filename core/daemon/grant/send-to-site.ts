@@ -16,9 +16,9 @@ export interface ChangeSettings extends Pick<DaemonSettings, 'config' | 'self' |
   readonly isGeobooth: (site: RingMember) => boolean;
 }
 
-type AskedChange = Pick<WantedChange, 'change' | 'ticket' | 'isForced' | 'user'> &
-  Pick<ClientOptions, 'isHandedOver'> &
-  Pick<ChangeQuestion, 'isOnlyThere'>;
+type AskedChange = Pick<WantedChange, 'change' | 'ticket' | 'isForced' | 'user'> & {
+  readonly ofMove?: Pick<ClientOptions, 'isHandedOver' | 'isUnlessRevoked' | 'successor'>;
+} & Pick<ChangeQuestion, 'isOnlyThere'>;
 
 /**
  * Sends a grant or revoke to the site, and waits until it is done and stored in the cluster. The
@@ -43,7 +43,7 @@ export async function requestChangeAt(
     isImmediate: isForced ?? false,
     isWaiting: true,
     isWaitingForCommit: true,
-    isHandedOver: wanted.isHandedOver ?? false,
+    ...wanted.ofMove,
   };
   const question = { ...wanted, options, server, from: self.id, requestTimeoutMs: null };
   const report = await requestChange(question, { config, dial }, () => undefined);

@@ -5,12 +5,13 @@ import type { MovePorts } from './move-run.ts';
 
 export const moveRequests =
   (settings: ChangeSettings, log: Log): MovePorts['ask'] =>
-  async (change, { ticket, user }, site) => {
+  async (change, { ticket, user, successor, isUnlessRevoked }, site) => {
     if (change === 'standby' || change === 'unstandby') {
       const told = await requestStandbyAt(settings, { ticket, isOn: change === 'standby' }, site);
       return { isDone: told.isDone, wasIdle: false, comment: told.comment ?? '' };
     }
-    const wanted = { change, ticket, user, isHandedOver: change === 'grant', isOnlyThere: true };
+    const ofMove = change === 'grant' ? { isHandedOver: true, isUnlessRevoked } : { successor };
+    const wanted = { change, ticket, user, ofMove, isOnlyThere: true };
     const { outcome, comment } = await requestChangeAt(settings, wanted, site, log);
     const isDone = outcome === 'succeeded' || outcome === 'commit-pending';
     return { isDone, wasIdle: outcome === 'not-owned', comment };

@@ -20,6 +20,7 @@ import { isReady } from '../../ring/readiness/site-readiness.ts';
 import { quorumOf } from '../../ring/ticket/quorum.ts';
 import { driveProcedure, type RunningProcedure } from './drive-procedure.ts';
 import type { ObserveSite } from './observe-site.ts';
+import type { MemberId } from '../../base/address.ts';
 
 export interface MovePorts {
   readonly member: Member;
@@ -28,7 +29,10 @@ export interface MovePorts {
   /** Sends the request to the site and waits for the outcome. */
   readonly ask: (
     request: SiteRequest['change'],
-    order: Pick<MoveOrder, 'ticket' | 'user'>,
+    order: Pick<MoveOrder, 'ticket' | 'user'> & {
+      readonly successor: MemberId;
+      readonly isUnlessRevoked: boolean;
+    },
     site: RingMember,
   ) => Promise<Answer>;
   /** Saves the state of all moves; resolves also when that fails. */
@@ -42,7 +46,7 @@ export type MoveRun = RunningProcedure<MoveState>;
 export function runMove(first: MoveState, ports: MovePorts): MoveRun {
   const { ticket, id, from, to } = first.order;
   const asked = new Set<string>();
-  const run = driveProcedure(moveProcedure, first, {
+  const run: MoveRun = driveProcedure(moveProcedure, first, {
     observe: async (state) => {
       const facts = await observeMove(state, ports);
       if (state.stage.kind === 'check' && isReady(moveReadiness(state.order, facts)))
@@ -56,7 +60,11 @@ export function runMove(first: MoveState, ports: MovePorts): MoveRun {
     defer: ports.defer,
     send: async ({ change, site }) => {
       const at = memberAt(ports.member, first.order[site]);
-      return at === null ? null : ports.ask(change, first.order, at);
+      // A site that has left the ring is nobody's successor, so this one keeps its claim.
+      const next = memberAt(ports.member, site === 'from' ? to : from) ?? at;
+      if (at === null || next === null) return null;
+      const isUnlessRevoked = run.state().handsOver;
+      return ports.ask(change, { ...first.order, successor: next.id, isUnlessRevoked }, at);
     },
   });
   void run.ended.then(() =>

@@ -189,10 +189,11 @@ function decideTicket(call: ClientCall, request: GrantOrRevoke): readonly Member
           isForced: request.options.isImmediate,
           isWaitingForCommit: request.options.isWaitingForCommit,
           isHandedOver: request.options.isHandedOver === true,
+          isUnlessRevoked: request.options.isUnlessRevoked === true,
           isWithoutQuorum: request.options.isWithoutQuorum === true,
           full: isExempt ? null : fullBecause(member),
         }
-      : { kind: 'revoke', request: id },
+      : { kind: 'revoke', request: id, successor: request.options.successor },
   );
 }
 

@@ -231,7 +231,9 @@ function readHolder(value: JsonValue | undefined): Holder | null {
     case 'member': {
       const [id, isReleased] = [numberOf(fields['id']), fields['isReleased']];
       if (id === null || term === null || typeof isReleased !== 'boolean') return null;
-      return { kind: 'member', id: memberIdOf(id), term, isReleased };
+      const successor = isReleased ? numberOf(fields['successor']) : null;
+      const holder = { kind: 'member', id: memberIdOf(id), term, isReleased } as const;
+      return successor === null ? holder : { ...holder, successor: memberIdOf(successor) };
     }
     default:
       return null;

@@ -98,6 +98,8 @@ export interface MoveState {
   readonly revokes: Readonly<Record<Side, 'none' | 'asked' | 'done'>>;
   /** This move has put the ticket into standby at home, and not ended that yet. */
   readonly isInStandby: boolean;
+  /** Both sites know hand-overs, so any revoke is an operator's, and ends the move (R25). */
+  readonly handsOver: boolean;
   /** Resources that ran at home and exist at the target: they have to run there. */
   readonly expected: readonly string[];
 }
@@ -105,7 +107,8 @@ export interface MoveState {
 /** The holder of the ticket, as the member that carries out the move knows it. */
 export type KnownHolder =
   | { readonly kind: 'unknown' }
-  | { readonly kind: 'nobody'; readonly term: number }
+  /** With `successor`, the ticket is not revoked but handed over. */
+  | { readonly kind: 'nobody'; readonly term: number; readonly successor?: number }
   | { readonly kind: 'site'; readonly address: string; readonly term: number };
 
 export interface Answer {

@@ -7,7 +7,14 @@ import { enter } from './progress.ts';
 
 export type MoveRecord = Pick<
   MoveState,
-  'order' | 'steps' | 'heldTerm' | 'placedTerm' | 'revokes' | 'expected' | 'isInStandby'
+  | 'order'
+  | 'steps'
+  | 'heldTerm'
+  | 'placedTerm'
+  | 'revokes'
+  | 'expected'
+  | 'isInStandby'
+  | 'handsOver'
 > & {
   /** Why the ticket was returning home; null: it was on its way to the target. */
   readonly reason: string | null;
@@ -16,7 +23,8 @@ export type MoveRecord = Pick<
 export const recordOf = (state: MoveState): MoveRecord => {
   const { order, steps, heldTerm, placedTerm, revokes, expected, isInStandby, returning } = state;
   const reason = returning === null || returning.cause === 'interrupted' ? null : returning.reason;
-  return { order, steps, heldTerm, placedTerm, revokes, expected, isInStandby, reason };
+  const { handsOver } = state;
+  return { order, steps, heldTerm, placedTerm, revokes, expected, isInStandby, handsOver, reason };
 };
 
 /** First finds out which site holds the ticket now. */
@@ -57,8 +65,9 @@ export function readRecord(value: unknown): MoveRecord | null {
     isOrNull(reason, 'string');
   // Builds before 213be57 had no standby.
   const isInStandby = value['isInStandby'] === true;
+  const handsOver = value['handsOver'] === true;
   return isWhole
-    ? { order, steps, heldTerm, placedTerm, revokes, expected, isInStandby, reason }
+    ? { order, steps, heldTerm, placedTerm, revokes, expected, isInStandby, handsOver, reason }
     : null;
 }
 

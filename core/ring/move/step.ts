@@ -26,7 +26,16 @@ import {
 } from './plan.ts';
 import { isUnseen, type SiteTicketReport } from '../report/member-report.ts';
 import { preparationOf } from './preparation.ts';
-import { ask, end, enter, siteOf, stay, setStepMessage, type Decision } from './progress.ts';
+import {
+  ask,
+  end,
+  enter,
+  siteOf,
+  stay,
+  setStepMessage,
+  type Decision,
+  lookLater,
+} from './progress.ts';
 import {
   byOthers,
   isAwaited,
@@ -38,6 +47,7 @@ import {
   grantOnReturn,
   returnSide,
 } from './return-home.ts';
+import { hasFailedOver, isRevokedByOperator } from './after-hand-over.ts';
 
 /** After this many refusals, the move gives up. */
 const TRIES_MAX = 3;
@@ -64,6 +74,7 @@ export function newMove(order: MoveOrder, nowMs: number): MoveState {
     placedTerm: null,
     expected: [],
     isInStandby: false,
+    handsOver: false,
     revokes: { from: 'none', to: 'none' },
   };
   return enter(bare, stage, { nowMs, epochMs: order.startedEpochMs });
@@ -73,6 +84,7 @@ export function newMove(order: MoveOrder, nowMs: number): MoveState {
 export function stepMove(before: MoveState, facts: MoveFacts): Decision {
   const state = facts.answer === null ? before : withAnswer(before, facts.answer);
   const { stage, returning } = state;
+  if (isRevokedByOperator(state, facts)) return end(state, facts, 'nowhere', byOthers);
   switch (stage.kind) {
     case 'check':
       return check(state, facts);
@@ -120,7 +132,16 @@ function check(state: MoveState, facts: MoveFacts): Decision {
   if (waits.length > 0) return isOverdue(updated, facts) ? tooLong(updated, facts) : stay(updated);
   // A long wait must not leave the move too little time once the service has stopped.
   const sinceMs = facts.nowMs;
-  const begun = { ...updated, sinceMs, heldTerm: holder.term, expected: expectedAt(from, to) };
+  const handsOver = [from, to].every(
+    (site) => site.kind === 'report' && site.ticket.handsOver === true,
+  );
+  const begun = {
+    ...updated,
+    sinceMs,
+    handsOver,
+    heldTerm: holder.term,
+    expected: expectedAt(from, to),
+  };
   return ask(begun, firstRequest(from), 'from', facts);
 }
 
@@ -196,6 +217,7 @@ function drain(
   const watched = isReturning ? stay(before) : watchTarget(before, facts);
   const { state } = watched;
   if (state.stage !== stage) return watched;
+  if (hasFailedOver(state, stage.site, facts)) return afterFailover(state, facts);
   const next = isReturning ? returnSide(state, facts) : 'to';
   const waiting = waitingAt(facts[stage.site]);
   if (waiting === '') return ask(setStepMessage(state, ''), 'grant', next, facts);
@@ -220,6 +242,12 @@ function drain(
   return end(ranOn, facts, 'nowhere', reason);
 }
 
+const afterFailover = (state: MoveState, facts: MoveFacts): Decision =>
+  state.returning === null
+    ? (givenByRing(state, facts) ??
+      turnBack(state, facts, `${state.order.to} has not taken the ticket`))
+    : lookLater(state, facts);
+
 /** Turns back if a stop at home has failed for good, because waiting would only leave the service down; null: none has. */
 function stuckAtHome(state: MoveState, facts: MoveFacts): Decision | null {
   const stuck = facts.from.kind === 'report' ? unstoppable(facts.from.ticket) : '';
@@ -239,7 +267,10 @@ function waitingAt(seen: SiteObservation): string | null {
 /** Grants the ticket to the target. */
 function grantToTarget(state: MoveState, facts: MoveFacts): Decision {
   const { answer } = facts;
-  if (answer?.isDone === true) return stay(enter(state, { kind: 'start' }, facts));
+  const isThere = facts.holder.kind === 'site' && facts.holder.address === state.order.to;
+  // The target may have taken the ticket by itself because this grant came late (R25).
+  if (answer !== null && (answer.isDone || isThere))
+    return stay(enter(state, { kind: 'start' }, facts));
   if (answer !== null) return turnBack(state, facts, answer.comment);
   return isOverdue(state, facts) ? tooLong(state, facts) : watchTarget(state, facts);
 }

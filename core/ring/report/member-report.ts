@@ -76,6 +76,11 @@ export const SiteTicketReport = Type.Object({
   manualTerm: Type.Optional(
     Type.Integer({ description: 'of a manual ticket that this site holds: the term of its grant' }),
   ),
+  handsOver: Type.Optional(
+    Type.Boolean({
+      description: 'true: a move from this site becomes a failover if its grant does not follow',
+    }),
+  ),
   declaresStops: Type.Optional(
     Type.Boolean({
       description:

@@ -331,7 +331,13 @@ function handoverReport(
   slot: TicketSlot,
 ): Pick<
   SiteTicketReport,
-  'manualTerm' | 'declaresStops' | 'cannotStop' | 'startWait' | 'standsWithinMs' | 'release'
+  | 'handsOver'
+  | 'manualTerm'
+  | 'declaresStops'
+  | 'cannotStop'
+  | 'startWait'
+  | 'standsWithinMs'
+  | 'release'
 > {
   const { state, config } = slot;
   if (member.setup.self.role !== 'site') return {};
@@ -344,6 +350,7 @@ function handoverReport(
   const startWait = startWaitOf(member, slot, moment);
   return {
     declaresStops: true,
+    handsOver: true,
     ...(cannotStop === undefined ? {} : { cannotStop }),
     ...(startWait === null ? {} : { startWait }),
     ...(slot.release === undefined ? {} : { release: slot.release }),

@@ -21,6 +21,7 @@ import {
   persist,
   send,
 } from './turn.ts';
+import { rankOf } from './successor.ts';
 
 /**
  * In a MY_INDEX that answers no question: its leader is the last holder, its term the one in which that held the ticket.
@@ -33,10 +34,14 @@ export const isCall = ({ isMarked, command, reason }: PeerMessage): boolean =>
 
 export function callAt(
   { holder, promise, role, election, calledAt }: TicketState,
-  { config }: TicketContext,
+  { config, now }: TicketContext,
 ): Instant | null {
   if (config.mode === 'manual' || holder.kind !== 'member') return null;
-  if (promise === null || role === 'leader' || election !== null) return null;
+  if (role === 'leader' || election !== null) return null;
+  // R25: a site of an older release takes a hand-over for a revoke, and stands only when it is called.
+  if (promise === null && holder.successor !== undefined)
+    return calledAt === null ? now : after(calledAt, config.expireMs);
+  if (promise === null) return null;
   const lostAt = after(promise.until, config.acquireAfterMs);
   return after(calledAt === null ? lostAt : later(lostAt, calledAt), config.expireMs);
 }
@@ -49,7 +54,12 @@ export function callSites(turn: Turn): void {
   const sites = peersOf(context).filter(
     ({ id }) => isSiteId(context, id) && context.markedPeers.has(id),
   );
-  const call = { command: 'my-index', reason: LOST, leader: holder.id, term: holder.term } as const;
+  const call = {
+    command: 'my-index',
+    reason: LOST,
+    leader: holder.successor ?? holder.id,
+    term: rankOf(holder),
+  } as const;
   send(
     turn,
     sites.map(({ id }) => id),
@@ -66,7 +76,7 @@ export function heedCall(turn: Turn, { from, leader, term }: PeerMessage): void 
   if (isBusy || plannedElection !== null || liveHolder(state, context.now) !== null) return;
   // Members that know another holder of this term never acknowledge a revoke of it from here (R17).
   const isInVain = revokeRequest !== null && leader !== context.self.id;
-  if (holder.kind !== 'unknown' && holder.term >= (isInVain ? term + 1 : term)) return;
+  if (holder.kind !== 'unknown' && rankOf(holder) >= (isInVain ? term + 1 : term)) return;
   turn.why = `${nameOf(context, from)} remembers that the ticket was granted, and lost since`;
   // A revoke that is still being told is older than that grant.
   dropOwnPlans(turn);

@@ -122,6 +122,7 @@ function ownerAttribute({ state, context }: Turn): number {
     case 'member':
       // An operator's revoke names no owner from its first write on, so that it needs no second one.
       if (state.revokeRequest !== null && state.holder.id === context.self.id) return OWNER_NOBODY;
+      if (state.holder.successor !== undefined) return OWNER_NOBODY;
       return state.holder.isReleased ? OWNER_UNKNOWN : state.holder.id;
     case 'unknown':
       return OWNER_UNKNOWN;

@@ -5,6 +5,7 @@ import { MAX_DRIFT } from './clock-drift.ts';
 import { shortestLeaseMs } from './lease-times.ts';
 import type { TicketState } from './state.ts';
 import { type TicketContext, type Turn, change, isSite } from './turn.ts';
+import { successorOf } from './successor.ts';
 
 const JITTER_MS_MAX = 1000;
 
@@ -20,12 +21,29 @@ export function planFailover(turn: Turn): void {
   const { state, context } = turn;
   const { now, config, self } = context;
   if (state.holder.kind !== 'member' || !isSite(context) || config.mode === 'manual') return;
-  const at = electionAfterLoss(promiseEnd(state, now), context, 2 * config.timeoutMs);
-  const reason = state.holder.id === self.id ? 'reacquire' : 'ticket-lost';
+  const { id, successor } = state.holder;
+  const at =
+    successor === undefined
+      ? electionAfterLoss(promiseEnd(state, now), context, 2 * config.timeoutMs)
+      : electionAfterHandOver(successor, context);
+  const reason =
+    successor !== undefined ? 'step-down' : id === self.id ? 'reacquire' : 'ticket-lost';
   change(turn, {
     role: state.role === 'init' ? 'follower' : state.role,
     plannedElection: { at, reason },
   });
+}
+
+/** Enough for the grant of a move to arrive. A successor that stands too early only completes the move. */
+const TIMEOUTS_FOR_GRANT = 5;
+
+/** R25: if no grant follows, the successor stands first. The other sites wait as if it had held the ticket and died. */
+function electionAfterHandOver(successor: MemberId, context: TicketContext): Instant {
+  const { now, config, self } = context;
+  const leaseMs = shortestLeaseMs(config);
+  return successor === self.id
+    ? after(now, Math.min(TIMEOUTS_FOR_GRANT * config.timeoutMs, leaseMs / 2))
+    : electionAfterLoss(after(now, leaseMs), context);
 }
 
 /** An election, a second try of a site that did not see the loss itself, and the jitter of both. */
@@ -79,7 +97,9 @@ function sitesAhead(
 ): number {
   const lost = holder.kind === 'member' ? holder.id : null;
   const others = (config.failoverSites ?? []).filter((id) => id !== lost);
-  return failedElections > 0 ? 0 : Math.max(0, others.indexOf(self.id));
+  return failedElections > 0 || successorOf(holder) === self.id
+    ? 0
+    : Math.max(0, others.indexOf(self.id));
 }
 
 /** Why this site does not take the ticket by itself after a failure; null: it does. */

@@ -27,6 +27,7 @@ import {
   persist,
   send,
   tell,
+  failHandOver,
 } from './turn.ts';
 import { isQuorum, meetsEveryQuorum } from './quorum.ts';
 import type { PeerMessage } from './input.ts';
@@ -47,6 +48,7 @@ import {
   planFailover,
   rankedSites,
 } from './election-times.ts';
+import { rankOf, UNLESS_REVOKED } from './successor.ts';
 
 /** An election beside booth takes longer, because a booth leader may count its lease up to 1 s longer than its followers do. */
 export const longestElectionMs = ({ timeoutMs }: TicketContext['config']): number =>
@@ -74,6 +76,8 @@ export function standForElection(turn: Turn, reason: Reason, isHandlerAsked = fa
   if (!isSite(context) || state.role === 'leader' || state.election !== null) return;
   // R15: the ticket may have been revoked while the handler ran.
   if (reason !== 'admin' && (state.holder.kind === 'nobody' || state.sole !== undefined)) return;
+  // R25: no quorum has confirmed the hand-over of this site, and the failover replaces it.
+  if (state.lease === null) failHandOver(turn);
   const obstacle = findObstacle(turn, reason);
   if (obstacle !== null) {
     const isFirst = state.failedElections === 0;
@@ -115,8 +119,10 @@ function findObstacle(turn: Turn, reason: Reason): Postponement | null {
   if (binding !== null) return { retryAt: binding.until, message: null };
   if (state.handler !== null) return { retryAt: soon, message: null };
   // Neither an operator's grant nor a holder that restarts within its lease takes anything over.
-  if (reason === 'admin' || state.lease !== null) return null;
+  if (state.lease !== null || (reason === 'admin' && state.grantRequest?.isUnlessRevoked !== true))
+    return null;
   if (mustNotHelp(turn, context.self.id)) return { retryAt: soon, message: null };
+  if (reason === 'admin') return null;
   const missing = missingNews(turn);
   if (missing !== null) {
     // Any answer may bring it: each one carries the record of copies.
@@ -348,9 +354,16 @@ function nextTerm(state: TicketState, self: MemberId): number {
  * remembers a later revoke refuses then (R15). Booth daemons ignore the field.
  */
 function voteRequest(turn: Turn, reason: Reason) {
-  const { holder } = turn.state;
-  const options = holder.kind === 'member' ? holder.term + 1 : 0;
-  return compose(turn, { command: 'req-vote', reason, options, leader: turn.context.self.id });
+  const { holder, grantRequest } = turn.state;
+  const options = holder.kind === 'member' ? rankOf(holder) + 1 : 0;
+  const result = grantRequest?.isUnlessRevoked === true ? UNLESS_REVOKED : 'success';
+  return compose(turn, {
+    command: 'req-vote',
+    reason,
+    result,
+    options,
+    leader: turn.context.self.id,
+  });
 }
 
 const unheard = (turn: Turn, election: Election): MemberId[] =>

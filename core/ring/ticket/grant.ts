@@ -24,9 +24,11 @@ import { grantManual } from './manual.ts';
 import type { TicketState } from './state.ts';
 import { tryCommitGrant } from './commit-to-cluster.ts';
 import { isAtGate } from './gate.ts';
+import { isGrantOverruled } from './successor.ts';
 
 /** A grant without a quorum fails after this many times the wait that it has anyway. */
 const PATIENCE = 2;
+const REVOKED_MEANWHILE = 'an operator has revoked the ticket during the move';
 const WITHOUT_JOURNAL = 'this member cannot write its journal';
 
 export function onGrantRequest(
@@ -45,6 +47,10 @@ export function onGrantRequest(
   const isOverride = isForced && !isWithoutQuorum && isAtGate(state);
   const refusal = isOverride ? null : refuseGrant(turn, isForced, isWithoutQuorum);
   if (refusal !== null) return answer(turn, request, refusal, true);
+  if (input.isUnlessRevoked === true && state.holder.kind === 'nobody') {
+    refuseAloud(turn, REVOKED_MEANWHILE);
+    return answer(turn, request, 'ticket-idle', true);
+  }
   if (typeof input.full === 'string') {
     refuseAloud(turn, input.full);
     return answerWith(turn, request, { result: 'failed', isFinal: true, reason: 'admin' });
@@ -76,6 +82,7 @@ function beginGrant(
       id: request,
       isForced,
       ...(isWithoutQuorum ? { isWithoutQuorum } : {}),
+      ...(input.isUnlessRevoked === true ? { isUnlessRevoked: true } : {}),
       isHandedOver,
       isWaitingForCommit,
       since: now,
@@ -139,10 +146,12 @@ export function onHandlerForElection(turn: Turn, isSuccess: boolean, detail: str
  * was reported as failed for a lost ticket.
  */
 export function grantEndsAt(
-  { role, grantRequest, lease, round }: TicketState,
+  state: TicketState,
   { now, config, isJournalUsable }: TicketContext,
 ): Instant | null {
+  const { role, grantRequest, lease, round } = state;
   if (grantRequest === null) return null;
+  if (isGrantOverruled(state)) return now;
   if (!isJournalUsable && lease === null && config.mode === 'automatic')
     return role === 'leader' && round !== null ? round.resendAt : now;
   return role === 'leader' ? null : grantRequest.givesUpAt;
@@ -153,13 +162,16 @@ export function giveUpGrant(turn: Turn): void {
   const { grantRequest, role } = turn.state;
   if (grantRequest === null) return;
   const holder = role === 'leader' ? null : leaderShown(turn);
-  const why = turn.context.isJournalUsable
+  const isOverruled = isGrantOverruled(turn.state);
+  const failure = turn.context.isJournalUsable
     ? 'no quorum voted for this site in time'
     : WITHOUT_JOURNAL;
+  const why = isOverruled ? REVOKED_MEANWHILE : failure;
   const message = `grant failed: ${holder === null ? why : `${nameOf(turn.context, holder)} holds the ticket`}`;
   tell(turn, 'warning', { event: 'grant-given-up', message });
   const reason = turn.context.isJournalUsable ? 'reacquire' : 'local-fail';
-  if (holder === null)
+  if (isOverruled) answer(turn, grantRequest.id, 'ticket-idle', true);
+  else if (holder === null)
     answerWith(turn, grantRequest.id, { result: 'failed', isFinal: true, reason });
   else answer(turn, grantRequest.id, 'overgrant', true);
   if (role === 'leader') giveUpLeadership(turn);

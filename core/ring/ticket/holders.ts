@@ -61,10 +61,12 @@ function followedHolder(state: TicketState, now: Instant, self: MemberId): Shown
 export const manualHolder = ({ holder }: TicketState) =>
   holder.kind === 'member' && !holder.isReleased ? holder : null;
 
-/** The revoke that is shown to people; null: the ticket is held, or its holder is unknown. */
+/** The revoke or hand-over that is shown to people; null: the ticket is held, or its holder is unknown. */
 export function shownRevoke({ holder, heard, sole }: TicketState): RevokedHolder | null {
   if (sole !== undefined) return sole.isRevoked ? { kind: 'nobody', term: sole.token } : null;
   const known = heard ?? holder;
+  if (known.kind === 'member' && known.successor !== undefined)
+    return { kind: 'nobody', term: known.term, successor: known.successor };
   return known.kind === 'nobody' ? known : null;
 }
 

@@ -21,11 +21,13 @@ export type TicketInput =
       readonly isWaitingForCommit: boolean;
       /** The last holder has stopped everything, even if it cannot tell. */
       readonly isHandedOver?: boolean;
+      readonly isUnlessRevoked?: boolean;
       readonly isWithoutQuorum?: boolean;
       /** Refuses the grant, and says why this site can hold no further ticket; null or absent: it can. */
       readonly full?: string | null;
     }
-  | { readonly kind: 'revoke'; readonly request: number }
+  /** With `successor`, a move hands the ticket over (R25). */
+  | { readonly kind: 'revoke'; readonly request: number; readonly successor?: MemberId | undefined }
   /** An operator takes the frozen ticket into service again. */
   | { readonly kind: 'unfreeze' }
   /** The cluster here cannot guarantee any more that it stops resources in time (R14). */

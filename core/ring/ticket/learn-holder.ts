@@ -6,6 +6,7 @@ import type { PeerMessage } from './input.ts';
 import { bindingPromise, isAbstaining, promiseSpanMs, mayPromiseLess } from './lease-times.ts';
 import type { TicketPromise } from './state.ts';
 import { electionAfterLoss } from './election-times.ts';
+import { successorOf } from './successor.ts';
 
 /** Believes the holder that a message names, unless this member knows as much already or is named itself. */
 export function learnHolder(turn: Turn, message: PeerMessage): void {
@@ -76,6 +77,7 @@ function isNewsOld({ state, context }: Turn, { from, leader, term }: PeerMessage
   if (isBound && !(isInDoubt && from === leader)) return true;
   // Somebody else may not have heard of the revoke yet (R15).
   if (state.holder.kind === 'nobody' && from !== leader) return true;
+  if (successorOf(state.holder) !== null && from !== leader) return true;
   const { holder } = state;
   // It may have held all the time that this member was away.
   if (from === leader && holder.kind === 'member' && holder.id === leader && !holder.isReleased)

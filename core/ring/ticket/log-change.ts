@@ -1,6 +1,6 @@
 /** Writes one log line for each change that people care about: who holds the ticket, or who tries to get it, and why. */
 import { servesWithoutLease } from '../wire/leaseless.ts';
-import { isShownRevoked, shownHolder } from './holders.ts';
+import { isShownRevoked, shownHolder, shownRevoke } from './holders.ts';
 import { servesAlone } from './sole-holding.ts';
 import { type TicketContext, nameOf, type Turn, tell } from './turn.ts';
 import { QUIET_AFTER_FAILURES } from './election.ts';
@@ -17,6 +17,7 @@ export function tellChange(turn: Turn, before: TicketState): void {
   const time = left > 0 ? `, ${(left / 1000).toFixed(1)} s left` : '';
   const why = turn.why === '' ? '' : `: ${turn.why}`;
   const { mode } = context.config;
+  const successor = shown === null ? shownRevoke(state)?.successor : undefined;
   tell(turn, isVainElection(state) ? 'debug' : 'info', {
     event: 'state',
     message: `${standingText(state, context)}, term ${String(term)}${time}${why}`,
@@ -35,6 +36,7 @@ export function tellChange(turn: Turn, before: TicketState): void {
       ...(shown !== null && servesWithoutLease(declarationOf(state.gate, shown.id))
         ? { isWithoutQuorum: true }
         : {}),
+      ...(successor === undefined ? {} : { successor: nameOf(context, successor) }),
       ...(turn.late === null ? {} : { isLate: true, heldTerm: turn.late.term }),
     },
   });
@@ -47,7 +49,8 @@ function standingText(state: TicketState, context: TicketContext): string {
   if (state.role === 'leader' && !isHeldHere(state, context))
     return `${self} won the election and waits for a quorum to acknowledge it`;
   const leader = leaderText(state, context);
-  if (leader === REVOKED) return 'no holder, the ticket is revoked';
+  if (leader === REVOKED)
+    return `no holder, the ticket is ${isHandedOver(state) ? 'handed over' : 'revoked'}`;
   return leader === UNKNOWN ? 'holder unknown' : `${leader} holds the ticket`;
 }
 
@@ -60,9 +63,12 @@ function isSameToPeople({ state, context }: Turn, before: TicketState): boolean 
     (before.role === state.role &&
       termShown(before, context) === termShown(state, context) &&
       leaderText(before, context) === leaderText(state, context) &&
+      isHandedOver(before) === isHandedOver(state) &&
       (before.lease === null) === (state.lease === null))
   );
 }
+
+const isHandedOver = (state: TicketState): boolean => shownRevoke(state)?.successor !== undefined;
 
 const termShown = (state: TicketState, { now, self }: TicketContext): number =>
   shownHolder(state, { now, self: self.id })?.term ?? state.term;

@@ -6,6 +6,7 @@
 import { loseElection } from './election.ts';
 import type { RingChangedInput } from './input.ts';
 import { type Turn, change, persist } from './turn.ts';
+import { rankOf } from './successor.ts';
 
 export function onRingChanged(turn: Turn, { highestTerm, revokedTerm }: RingChangedInput): void {
   const { role, lease, holder, election, plannedElection } = turn.state;
@@ -14,7 +15,7 @@ export function onRingChanged(turn: Turn, { highestTerm, revokedTerm }: RingChan
   if (election !== null) loseElection(turn, highestTerm, 'the members of the ring have changed');
   const { state } = turn;
   const isRevoked =
-    revokedTerm !== null && (holder.kind === 'unknown' || holder.term <= revokedTerm);
+    revokedTerm !== null && (holder.kind === 'unknown' || rankOf(holder) <= revokedTerm);
   const reason = state.plannedElection?.reason ?? plannedElection?.reason;
   change(turn, {
     term: Math.max(state.term, highestTerm),

@@ -8,6 +8,8 @@ export interface GrantRequest {
   readonly isForced: boolean;
   /** The grant ends a move, which has seen that the last holder has stopped everything. */
   readonly isHandedOver: boolean;
+  /** The grant follows a hand-over, and fails if an operator has revoked the ticket since (R25). */
+  readonly isUnlessRevoked?: boolean;
   /** `-C`: the client waits for the commit; otherwise it stops waiting when the commit is delayed. */
   readonly isWaitingForCommit: boolean;
   readonly isWithoutQuorum?: boolean;
@@ -32,6 +34,8 @@ export interface RevokeRequest {
   readonly isFailedGrant?: boolean;
   /** The ticket was held without a quorum, so the revoke is complete when the cluster has stored it. */
   readonly isLocal?: boolean;
+  /** A move hands the ticket over to this site; absent: an operator revokes it (R25). */
+  readonly successor?: MemberId | undefined;
 }
 
 export type CopyChange =

@@ -5,8 +5,6 @@
  * Differs from booth: a revoke does not wait for acknowledgements of the last renewal; it begins at
  * once, and is told as done when a quorum has it on disk, not before anybody has heard of it.
  */
-import { after } from '../../base/instant.ts';
-import { isShownRevoked } from './holders.ts';
 import {
   nameOf,
   type Turn,
@@ -15,67 +13,20 @@ import {
   change,
   compose,
   forgetHeard,
-  leaderShown,
   persist,
   send,
-  tell,
+  failHandOver,
 } from './turn.ts';
 import { abandonElection, loseElection } from './election.ts';
 import { planFailover } from './election-times.ts';
 import type { PeerMessage } from './input.ts';
 import { bindingPromise, isAbstaining, isOutsider } from './lease-times.ts';
 import { isEveryoneIn, recordAck, startRound } from './round.ts';
-import { pauseText } from './objections.ts';
 import type { RevokeRequest } from './requests.ts';
-import { commitFollowing, commitRevoke } from './commit-to-cluster.ts';
-import { isAtGate, pausedBy } from './gate.ts';
-
-/** A client wants the ticket revoked. */
-export function onRevokeRequest(turn: Turn, request: number): void {
-  const { state, context } = turn;
-  if (state.role === 'leader') {
-    if (isHoldingOrGranting(turn)) return beginRevoke(turn, request);
-    refuseForElection(turn, request);
-    return;
-  }
-  const holder = leaderShown(turn);
-  if (holder !== null && holder !== context.self.id) {
-    answer(turn, request, 'redirect', true);
-  } else if (state.grantRequest !== null) {
-    cancelGrant(turn, request);
-  } else if (
-    context.config.mode === 'automatic' &&
-    state.holder.kind === 'member' &&
-    !isShownRevoked(state)
-  ) {
-    refuseForElection(turn, request);
-  } else if (state.startUp !== null || state.abstainUntil !== null) {
-    refuseForStart(turn, request);
-  } else answer(turn, request, 'ticket-idle', true);
-}
-
-/** After a failover election the leader holds nothing until a quorum has acked, so there is nothing to revoke (R15). */
-const isHoldingOrGranting = ({ state, context }: Turn): boolean =>
-  context.config.mode === 'manual' || state.lease !== null || state.grantRequest !== null;
-
-/** The last lease has ended and an election is under way, so the answer "idle" would be wrong. */
-function refuseForElection(turn: Turn, request: number): void {
-  tell(turn, 'warning', {
-    event: 'revoke-refused',
-    message: 'revoke refused: an election is in progress; try again when it has ended',
-  });
-  answer(turn, request, 'failed', true);
-}
-
-/** Not all members have said yet who holds the ticket, so the answer "idle" could be wrong. */
-function refuseForStart(turn: Turn, request: number): void {
-  tell(turn, 'warning', {
-    event: 'revoke-refused',
-    message:
-      'revoke refused: this member has just started and does not know yet who holds the ticket; try again, or at another site',
-  });
-  answer(turn, request, 'failed', true);
-}
+import { commitFollowing } from './commit-to-cluster.ts';
+import { successorIn } from './successor.ts';
+import type { Holder } from './state.ts';
+import type { MemberId } from '../../base/address.ts';
 
 /** The cluster has stored the revoke: now the other members have to remember it. */
 export function finishRevoke(turn: Turn): void {
@@ -86,6 +37,10 @@ export function finishRevoke(turn: Turn): void {
     answer(turn, state.revokeRequest.id, 'success', true);
     return change(turn, { revokeRequest: null });
   }
+  const { successor } = state.revokeRequest;
+  // R25: another site may have held the ticket since the lease ended, and an operator may have revoked it there.
+  if (successor !== undefined && state.lease === null && context.config.mode === 'automatic')
+    return failHandOver(turn);
   const isHeldHere = holder.kind === 'member' && holder.id === context.self.id;
   // The revoke must cover every term in which other members may know this site as the holder.
   const ownTerm = state.vote?.candidate === context.self.id ? state.vote.term : 0;
@@ -98,7 +53,18 @@ export function finishRevoke(turn: Turn): void {
     change(turn, { revokeRequest: null });
     return;
   }
-  turn.why = 'an operator revoked it at this site';
+  announce(turn, successor === undefined ? revokedTerm : state.term, successor ?? null);
+}
+
+/** Stores the revoke or hand-over of this member, and sends it to the others. */
+export function announce(turn: Turn, revokedTerm: number, named: MemberId | null): void {
+  const { state, context } = turn;
+  turn.why =
+    named === null
+      ? 'an operator revoked it at this site'
+      : handOverText(turn, context.self.id, named);
+  // A manual ticket never fails over.
+  const successor = context.config.mode === 'automatic' ? named : null;
   if (state.handler !== null) turn.effects.push({ kind: 'stop-handler' });
   change(turn, {
     role: 'init',
@@ -108,18 +74,34 @@ export function finishRevoke(turn: Turn): void {
     plannedElection: null,
     election: null,
     handler: null,
-    holder: { kind: 'nobody', term: revokedTerm },
+    holder: holderAfter(context.self.id, revokedTerm, successor),
     claims: state.claims.filter((id) => id !== context.self.id),
   });
+  if (successor !== null) awaitGrant(turn);
   commitFollowing(turn);
   persist(turn);
-  startRound(turn, 'revoke', 'admin');
+  startRound(turn, 'revoke', 'admin', successor ?? undefined);
+}
+
+const holderAfter = (id: MemberId, term: number, successor: MemberId | null): Holder =>
+  successor === null
+    ? { kind: 'nobody', term }
+    : { kind: 'member', id, term, isReleased: true, successor };
+
+const handOverText = ({ context }: Turn, from: MemberId, to: MemberId): string =>
+  `${nameOf(context, from)} handed it over to ${nameOf(context, to)}`;
+
+/** R25: the ticket fails over unless the grant of the move comes first. */
+function awaitGrant(turn: Turn): void {
+  change(turn, { calledAt: turn.context.now });
+  if (turn.state.grantRequest === null) planFailover(turn);
 }
 
 /** An ack to our REVOKE. */
 export function onRevokeAck(turn: Turn, message: PeerMessage): void {
   const { round, holder, term, revokeRequest } = turn.state;
-  const isOurs = round?.command === 'revoke' && holder.kind === 'nobody';
+  const isOurs =
+    round?.command === 'revoke' && round.successor === undefined && holder.kind === 'nobody';
   if (isOurs && revokeRequest !== null && message.term > holder.term) {
     // Another site may have been elected in that term before it heard of the revoke: revoke that, too.
     // After the client has its answer, a higher term belongs to a later grant.
@@ -151,7 +133,7 @@ const outcomeOf = ({ isFailedGrant }: RevokeRequest) =>
     ? ({ result: 'failed', isFinal: true, reason: 'step-down' } as const)
     : ({ result: 'success', isFinal: true } as const);
 
-/** A REVOKE message: its sender held the ticket, and an operator revoked it there. */
+/** A REVOKE message: an operator has revoked the ticket at its sender, or its sender hands the ticket over. */
 export function onRevoked(turn: Turn, message: PeerMessage): void {
   forgetHeard(turn, message);
   const { state, context } = turn;
@@ -172,7 +154,8 @@ export function onRevoked(turn: Turn, message: PeerMessage): void {
       // "revoked" while resources still run there (R15).
       if (bindingPromise(state, message.from, context.now) !== null) return;
       const isHolders = state.holder.id === message.from && message.term === state.holder.term;
-      if (isHolders || message.term > state.holder.term) recordRevoke(turn, message);
+      if (isHolders && state.holder.successor === successorIn(message)) acknowledge(turn, message);
+      else if (isHolders || message.term > state.holder.term) recordRevoke(turn, message);
       else if (context.config.mode === 'manual' && state.holder.id !== message.from)
         endClaim(turn, message);
     }
@@ -201,16 +184,26 @@ function recordRevoke(turn: Turn, message: PeerMessage): void {
   const isOvertaken = state.election !== null && state.election.term <= message.term;
   if (!isOperatorGranting) abandonElection(turn);
   else if (isOvertaken) loseElection(turn, message.term, 'a term up to this one was revoked');
-  turn.why = `an operator revoked it at ${nameOf(context, message.from)}`;
+  const successor = context.config.mode === 'automatic' ? successorIn(message) : null;
+  turn.why =
+    successor === null
+      ? `an operator revoked it at ${nameOf(context, message.from)}`
+      : handOverText(turn, message.from, successor);
   change(turn, {
     role: isOperatorGranting ? turn.state.role : 'init',
     term: Math.max(turn.state.term, message.term),
     isTermContested: true,
-    holder: { kind: 'nobody', term: message.term },
+    holder: holderAfter(message.from, message.term, successor),
     promise: state.promise?.to === message.from ? null : state.promise,
     claims: state.claims.filter((id) => id !== message.from),
     heard: null,
   });
+  if (successor !== null) {
+    // A revoke that this member is still announcing is older than the grant that has just ended.
+    if (state.revokeRequest !== null) answer(turn, state.revokeRequest.id, 'failed', true);
+    change(turn, { round: null, revokeRequest: null });
+    awaitGrant(turn);
+  }
   commitFollowing(turn);
   persist(turn);
   acknowledge(turn, message);
@@ -231,73 +224,3 @@ function acknowledge(turn: Turn, message: PeerMessage): void {
     }),
   );
 }
-
-/**
- * Ends an operator's grant that waits at the gate for a site which does not stop its resources. Other members know this site
- * as the holder already, so the ticket is revoked in the ring.
- */
-export function withdrawGrant(turn: Turn): void {
-  const { state, context } = turn;
-  const { grantRequest } = state;
-  const blocking = isAtGate(state) ? pausedBy(state, context) : undefined;
-  if (grantRequest?.isForced !== false || blocking === undefined) return;
-  tell(turn, 'warning', {
-    event: 'grant-given-up',
-    message: `grant failed: ${pauseText(blocking, context)}`,
-    fields: { sites: [nameOf(context, blocking.site)] },
-  });
-  const { id, electedTerm } = grantRequest;
-  const tellMoreAt = after(turn.context.now, turn.context.config.timeoutMs);
-  const revokeRequest = { id, tellMoreAt, electedTerm, isFailedGrant: true };
-  change(turn, { grantRequest: null, revokeRequest });
-  commitRevoke(turn);
-}
-
-function beginRevoke(turn: Turn, request: number): void {
-  const { state, context } = turn;
-  if (state.revokeRequest !== null || state.isSteppingDown) {
-    answer(turn, request, 'failed', true);
-    return;
-  }
-  tellRequested(turn);
-  if (state.grantRequest !== null) answer(turn, state.grantRequest.id, 'failed', true);
-  if (state.handler !== null) turn.effects.push({ kind: 'stop-handler' });
-  change(turn, {
-    handler: null,
-    grantRequest: null,
-    revokeRequest: {
-      id: request,
-      tellMoreAt: after(context.now, context.config.timeoutMs),
-      electedTerm: state.grantRequest?.electedTerm ?? null,
-    },
-  });
-  commitRevoke(turn);
-}
-
-/**
- * Cancels a grant that is under way. Before its election was won no member remembers anything of it, so
- * the answer is "idle" and a failover of the last holder can still happen (R15). After that, members may
- * know this site as the holder, so the grant has to be revoked in the ring.
- */
-function cancelGrant(turn: Turn, request: number): void {
-  const { grantRequest, handler, holder } = turn.state;
-  if (grantRequest === null) return;
-  if (grantRequest.electedTerm !== null) {
-    abandonElection(turn);
-    beginRevoke(turn, request);
-    return;
-  }
-  tellRequested(turn);
-  turn.why = 'an operator cancelled the grant';
-  if (handler !== null) turn.effects.push({ kind: 'stop-handler' });
-  abandonElection(turn);
-  answer(turn, grantRequest.id, 'failed', true);
-  answer(turn, request, holder.kind === 'member' ? 'failed' : 'ticket-idle', true);
-  change(turn, { grantRequest: null, handler: null, role: 'init' });
-  planFailover(turn);
-}
-
-const tellRequested = (turn: Turn): void => {
-  const message = 'an operator revokes the ticket';
-  tell(turn, 'info', { event: 'revoke-requested', message });
-};

@@ -26,6 +26,7 @@ export function startRound(
   turn: Turn,
   command: Round['command'],
   reason: OutgoingMessage['reason'] = 'none',
+  successor?: MemberId,
 ): void {
   const { now, config, self } = turn.context;
   change(turn, {
@@ -39,6 +40,7 @@ export function startRound(
       stopMs: neededStopMs(turn.state, turn.context),
       acked: [self.id],
       isCounted: false,
+      ...(successor === undefined ? {} : { successor }),
     },
   });
   broadcast(turn, roundMessage(turn, command, reason));
@@ -87,8 +89,14 @@ export function recordAck(turn: Turn, message: PeerMessage): 'ignored' | 'counte
  * A quorum must remember a revoke at the same time. A member that acked more than a lease ago may have lost its journal
  * since, and be free again to help another site.
  */
-const isRevokeStale = ({ context }: Turn, { command, isCounted, sentAt }: Round): boolean =>
-  command === 'revoke' && !isCounted && leaseEnd(sentAt, context.config) <= context.now;
+const isRevokeStale = (
+  { context }: Turn,
+  { command, isCounted, sentAt, successor }: Round,
+): boolean =>
+  command === 'revoke' &&
+  successor === undefined &&
+  !isCounted &&
+  leaseEnd(sentAt, context.config) <= context.now;
 
 export const missingFrom = (turn: Turn, round: Round): readonly MemberId[] =>
   peersOf(turn.context)
@@ -118,6 +126,14 @@ function roundMessage(
       return compose(turn, { command, reason, options, leader: self.id, validForMs });
     }
     case 'revoke': {
+      if (round?.successor !== undefined)
+        return compose(turn, {
+          command,
+          reason,
+          options,
+          leader: round.successor,
+          term: round.term,
+        });
       // The term in which the ticket was held: a later holder must not be revoked.
       const { holder, term } = turn.state;
       const heldTerm = holder.kind === 'nobody' ? holder.term : term;

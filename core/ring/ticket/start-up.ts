@@ -30,7 +30,7 @@ import { startRound } from './round.ts';
 import { BACKING } from './backers.ts';
 import { type DurableTicket, type StartUp, countedAnew } from './state.ts';
 import { commitRevoke, refreshCommit } from './commit-to-cluster.ts';
-import { electionAfterLoss, promiseEnd } from './election-times.ts';
+import { electionAfterLoss, promiseEnd, planFailover } from './election-times.ts';
 import { assumeLease } from './gate.ts';
 
 /** Booth sends STATUS once; a lost answer would cost a member without journal a whole lease. */
@@ -236,6 +236,7 @@ function planFromMemory(turn: Turn): void {
     return;
   }
   change(turn, { role: 'follower' });
+  if (holder.successor !== undefined) return planFailover(turn);
   if (isOwn && state.lease !== null) {
     turn.why = 'this member restarted before its lease expired';
     change(turn, { plannedElection: { at: now, reason: 'reacquire' } });

@@ -73,12 +73,16 @@ export type Holder =
       readonly id: MemberId;
       readonly term: number;
       readonly isReleased: boolean;
+      /** The site to which a move has handed the ticket over; only if `isReleased` (R25). */
+      readonly successor?: MemberId;
     };
 
 /** An operator revoked the ticket in `term`: only an operator can grant it again (R15). */
 export interface RevokedHolder {
   readonly kind: 'nobody';
   readonly term: number;
+  /** Only in what is shown to people: the ticket is not revoked, but on its way to this site (R25). */
+  readonly successor?: MemberId;
 }
 
 export interface TicketPromise {
@@ -226,6 +230,8 @@ export interface Round {
   readonly sentAt: Instant;
   readonly resendAt: Instant;
   readonly resendsLeft: number;
+  /** Of a REVOKE that is a hand-over (R25). */
+  readonly successor?: MemberId;
   /** The stop time that a heartbeat declares. */
   readonly stopMs: number;
   readonly acked: readonly MemberId[];

@@ -10,6 +10,7 @@ import { repeatClaim } from './manual.ts';
 import { isOwnWordLive, question, recordAnswer, settleStartUp } from './start-up.ts';
 import type { TicketState } from './state.ts';
 import { type Turn, change, compose, persist, send } from './turn.ts';
+import { rankOf } from './successor.ts';
 
 const MS_PER_TERM = 1000;
 const TERMS_TOLD_MAX = 2000;
@@ -82,7 +83,7 @@ export const revokedTermIn = ({
 /** Without its journal a member may know of a holder only from somebody who has missed the revoke. */
 const isRevokeNews = ({ holder, isUnconfirmed, lease }: TicketState, term: number): boolean =>
   holder.kind === 'unknown' ||
-  (isUnconfirmed && lease === null && holder.kind === 'member' && holder.term <= term);
+  (isUnconfirmed && lease === null && holder.kind === 'member' && rankOf(holder) <= term);
 
 /**
  * How many terms ago the ticket was revoked, for a member that has lost its journal. It cannot use the

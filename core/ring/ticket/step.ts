@@ -27,7 +27,7 @@ import { assertSound } from './invariants.ts';
 import { learnHolder } from './learn-holder.ts';
 import { heedAutomaticHolder, objectToElection, onManualClaim } from './manual.ts';
 import { onOutdated } from './missed-revoke.ts';
-import { finishRevoke, onRevokeAck, onRevokeRequest, onRevoked, withdrawGrant } from './revoke.ts';
+import { finishRevoke, onRevokeAck, onRevoked } from './revoke.ts';
 import { start } from './start-up.ts';
 import { onMyIndex, onStatus } from './status.ts';
 import { onRingChanged } from './member-list-handover.ts';
@@ -38,6 +38,7 @@ import { tellChange } from './log-change.ts';
 import { runDue, wakeAt } from './timers.ts';
 import { onVoteRequest } from './vote.ts';
 import { changeCopyAlone, hearOtherSite, keepServing, revokeAlone } from './without-quorum.ts';
+import { onHandOverRequest, onRevokeRequest, withdrawGrant } from './revoke-requests.ts';
 
 export interface StepResult {
   readonly state: TicketState;
@@ -110,6 +111,8 @@ function react(turn: Turn, input: TicketInput): void {
     case 'grant':
       return onGrantRequest(turn, input);
     case 'revoke':
+      if (input.successor !== undefined)
+        return onHandOverRequest(turn, input.request, input.successor);
       return sole === undefined
         ? onRevokeRequest(turn, input.request)
         : revokeAlone(turn, sole, input.request);

@@ -13,6 +13,7 @@ import { type TicketState, durableOf } from './state.ts';
 import type { Instant } from '../../base/instant.ts';
 import type { Random } from '../../base/random.ts';
 import type { RingMember, TicketConfig } from '../config/model.ts';
+import { successorIn } from './successor.ts';
 
 export interface Turn {
   state: TicketState;
@@ -69,14 +70,18 @@ export function failGrant(turn: Turn, request: number): void {
 }
 
 /** Stops showing the sender as the holder, when it says itself that it has lost the ticket. */
-export function forgetHeard(turn: Turn, { from, command, term }: PeerMessage): void {
+export function forgetHeard(turn: Turn, message: PeerMessage): void {
+  const { from, command, term } = message;
   const { state, context } = turn;
   const shown = shownHolder(state, { now: context.now, self: context.self.id });
   if (shown?.id !== from || term < shown.term) return;
   if (context.isJournalUsable && state.heard === null) return;
   const isRevoked = command === 'revoke';
-  turn.why = isRevoked ? 'revoked at that site' : 'that site released the ticket';
-  change(turn, { heard: isRevoked ? { kind: 'nobody', term } : null });
+  const successor = successorIn(message);
+  turn.why =
+    isRevoked && successor === null ? 'revoked at that site' : 'that site released the ticket';
+  const heard = { kind: 'nobody', term, ...(successor === null ? {} : { successor }) } as const;
+  change(turn, { heard: isRevoked ? heard : null });
 }
 
 /** The holder that clients are told; null: none is known. */
@@ -199,3 +204,11 @@ export const nameOf = (context: TicketContext, id: MemberId | null): string =>
   id === null
     ? 'nobody'
     : (context.members.find((member) => member.id === id)?.address.text ?? `member ${String(id)}`);
+
+/** Ends the request for a hand-over, if one waits here (R25). */
+export function failHandOver(turn: Turn): void {
+  const { revokeRequest } = turn.state;
+  if (revokeRequest?.successor === undefined) return;
+  answer(turn, revokeRequest.id, 'failed', true);
+  change(turn, { revokeRequest: null });
+}

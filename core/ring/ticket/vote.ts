@@ -23,6 +23,7 @@ import type { PeerMessage } from './input.ts';
 import { mustNotHelp } from './lost-journal.ts';
 import { bindingPromise, isAbstaining, leftMs, isOutsider } from './lease-times.ts';
 import { loseLeadership } from './lease-expiry.ts';
+import { UNLESS_REVOKED } from './successor.ts';
 
 /** A candidate tries again this soon if the reason for the refusal may end at any moment. */
 const ASK_AGAIN_MS = 1000;
@@ -126,13 +127,16 @@ function isOperatorAsking(turn: Turn, message: PeerMessage): boolean {
 }
 
 const isForOperator = ({ state: { lastAdminRequest } }: Turn, message: PeerMessage): boolean =>
-  message.reason === 'admin' ||
+  isOperatorsGrant(message) ||
   (message.reason === 'none' &&
     lastAdminRequest?.from === message.from &&
     lastAdminRequest.term === message.term);
 
+const isOperatorsGrant = ({ reason, isMarked, result }: PeerMessage): boolean =>
+  reason === 'admin' && !(isMarked && result === UNLESS_REVOKED);
+
 function noteAdminRequest(turn: Turn, message: PeerMessage): void {
-  if (message.reason !== 'admin') return;
+  if (!isOperatorsGrant(message)) return;
   change(turn, { lastAdminRequest: { from: message.from, term: message.term } });
 }
 

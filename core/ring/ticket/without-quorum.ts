@@ -19,7 +19,7 @@ import { beginStepDown } from './give-away.ts';
 import { survivorToYieldTo } from './holders.ts';
 import type { CopyInput, PeerMessage } from './input.ts';
 import { loseLeadership } from './lease-expiry.ts';
-import { onRevokeRequest } from './revoke.ts';
+import { onRevokeRequest } from './revoke-requests.ts';
 import { otherSiteIds, type SoleHolding } from './sole-holding.ts';
 import {
   answer,

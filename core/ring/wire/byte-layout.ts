@@ -75,6 +75,9 @@ export const OPTION_WAIT_FOR_COMMIT = 0x4;
 /** Only geobooth sends and reads it. */
 export const OPTION_HANDED_OVER = 0x8;
 export const OPTION_WITHOUT_QUORUM = 0x10;
+export const OPTION_UNLESS_REVOKED = 0x20;
+/** The field `leader` of the revoke names a successor. */
+export const OPTION_SUCCESSOR = 0x40;
 
 /** The number for SHA-1 on the wire. */
 export const HASH_ID_SHA1 = 2;

@@ -20,6 +20,9 @@ import {
   TICKET,
   TICKET_MESSAGE_BYTES,
   TRAILER_BYTES,
+  OPTION_SUCCESSOR,
+  OPTION_UNLESS_REVOKED,
+  viewOf,
 } from './byte-layout.ts';
 import type {
   ClientAnswer,
@@ -133,7 +136,7 @@ function readRequest(payload: Uint8Array, header: Header): Result<ClientRequest,
       const ticket = readTicket(payload, TICKET_MESSAGE_BYTES);
       return ticket === null
         ? err({ reason: 'bad-ticket-name', from, answer: unknownTicketAnswer })
-        : ok({ command, from, ticket, options: optionsOf(header.options) });
+        : ok({ command, from, ticket, options: optionsOf(header.options, payload) });
     }
     default:
       return readAttributeRequest(payload, command, from);
@@ -166,10 +169,14 @@ function readTicket(payload: Uint8Array, neededBytes: number): string | null {
 }
 
 /** Unknown bits are ignored, as in booth. */
-const optionsOf = (bits: number): ClientOptions => ({
+const optionsOf = (bits: number, payload: Uint8Array): ClientOptions => ({
   isImmediate: (bits & OPTION_IMMEDIATE) !== 0,
   isWaiting: (bits & OPTION_WAIT) !== 0,
   isWaitingForCommit: (bits & OPTION_WAIT_FOR_COMMIT) !== 0,
   ...((bits & OPTION_HANDED_OVER) === 0 ? {} : { isHandedOver: true }),
   ...((bits & OPTION_WITHOUT_QUORUM) === 0 ? {} : { isWithoutQuorum: true }),
+  ...((bits & OPTION_UNLESS_REVOKED) === 0 ? {} : { isUnlessRevoked: true }),
+  ...((bits & OPTION_SUCCESSOR) === 0
+    ? {}
+    : { successor: memberIdOf(viewOf(payload).getUint32(TICKET.leader)) }),
 });

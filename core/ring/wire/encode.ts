@@ -38,6 +38,8 @@ import {
   VALUE_FIELD_BYTES,
   viewOf,
   OPT_KEEP_OPEN,
+  OPTION_SUCCESSOR,
+  OPTION_UNLESS_REVOKED,
 } from './byte-layout.ts';
 import type {
   AnswerReason,
@@ -154,6 +156,8 @@ export function encodeRequest(
   const sizeBytes = 'attribute' in request ? ATTRIBUTE_MESSAGE_BYTES : TICKET_MESSAGE_BYTES;
   return assemble(sizeBytes, content, { sentAt, key }, (bytes) => {
     if ('ticket' in request) writeName(bytes, TICKET.name, request.ticket);
+    if ('options' in request)
+      viewOf(bytes).setUint32(TICKET.leader, request.options.successor ?? 0);
     if ('attribute' in request) {
       writeName(bytes, ATTRIBUTE.name, request.attribute);
       const field = { offset: ATTRIBUTE.value, sizeBytes: VALUE_FIELD_BYTES };
@@ -253,6 +257,8 @@ const optionsIn = (request: ClientRequest): number =>
 const optionBits = (options: ClientOptions): number =>
   (options.isImmediate ? OPTION_IMMEDIATE : 0) |
   (options.isWithoutQuorum === true ? OPTION_WITHOUT_QUORUM : 0) |
+  (options.isUnlessRevoked === true ? OPTION_UNLESS_REVOKED : 0) |
+  (options.successor === undefined ? 0 : OPTION_SUCCESSOR) |
   (options.isWaiting ? OPTION_WAIT : 0) |
   (options.isWaitingForCommit ? OPTION_WAIT_FOR_COMMIT : 0) |
   (options.isHandedOver === true ? OPTION_HANDED_OVER : 0);

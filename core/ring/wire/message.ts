@@ -118,6 +118,10 @@ export interface ClientOptions {
   readonly isWaitingForCommit: boolean;
   /** Of a grant: the last holder has stopped everything, as far as a move can find out. */
   readonly isHandedOver?: boolean;
+  /** Of the grant of a move: it fails if an operator has revoked the ticket since the hand-over (R25). */
+  readonly isUnlessRevoked?: boolean;
+  /** Of a revoke: it is a hand-over to this site (R25). */
+  readonly successor?: MemberId;
   /** Of a forced grant: if no quorum answers, the site runs the service without one (R22). */
   readonly isWithoutQuorum?: boolean;
 }

@@ -41,6 +41,8 @@ export const journal: CheckerKind = {
     const revokedIn = new Map<string, number>();
     /** Those that it has not acked yet; a revoke is repeated for as long as somebody misses it. */
     const unacked = new Set<string>();
+    /** R25: the hand-overs that each host has heard, by ticket and term. */
+    const handOvers = new Set<string>();
     /** R15: who acks a revoke remembers it, or that somebody was elected since. */
     const objectionToRevoke = (
       name: string,
@@ -51,10 +53,14 @@ export const journal: CheckerKind = {
       if (holder?.kind === 'nobody') return null;
       // A later one may have come in since, before this ack could leave.
       const term = Math.min(ackedTerm, revokedIn.get(`${name} ${ticket}`) ?? 0);
-      return holder?.kind === 'member' && holder.term > term ? null : 'of no revoke';
+      if (holder?.kind !== 'member') return 'of no revoke';
+      const isHandOver =
+        holder.successor !== undefined && handOvers.has(`${name} ${ticket} ${String(holder.term)}`);
+      return holder.term > term || (isHandOver && holder.term === term) ? null : 'of no revoke';
     };
-    const hearRevoke = (name: string, { ticket, term }: RingMessage): void => {
+    const hearRevoke = (name: string, { ticket, term, leader }: RingMessage): void => {
       const key = `${name} ${ticket}`;
+      if (leader !== null) handOvers.add(`${key} ${String(term)}`);
       if (revokedIn.get(key) !== term) unacked.add(key);
       revokedIn.set(key, term);
     };

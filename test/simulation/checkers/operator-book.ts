@@ -83,6 +83,8 @@ export function createOperatorBook(
   return {
     belief: (ticket) => bookOf(ticket).belief,
     observe: (seen) => {
+      // R25: a move changes nothing about whether the operators want the service to run.
+      if ('movedBy' in seen && seen.movedBy !== undefined) return;
       if (seen.kind === 'asked') onAsked(seen);
       else if (seen.kind === 'answered') onAnswer(seen);
       else if (seen.kind === 'process' && seen.what === 'ended') forgetRequests(seen.host);

@@ -196,7 +196,8 @@ export const recovery: CheckerKind = {
         noteChange();
     };
     const inform = (seen: Observation): void => {
-      if (seen.kind === 'asked' && seen.verb === 'revoke') informed.get(seen.ticket)?.clear();
+      if (seen.kind === 'asked' && seen.verb === 'revoke' && seen.movedBy === undefined)
+        informed.get(seen.ticket)?.clear();
       if (seen.kind === 'forgot') for (const sites of informed.values()) sites.delete(seen.host);
       if (seen.kind === 'sent' && isOfLease(seen.message))
         informed.get(seen.message.ticket)?.add(seen.host);

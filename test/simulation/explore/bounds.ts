@@ -42,5 +42,6 @@ export const SLOW_LOOK_MS = 8000;
 export const QUIET_MS = 10_000;
 /** A schedule ends this long after its last fault, unless it reaches a known state before. */
 export const HORIZON_MS = 40_000 + 2 * TICKET.expireMs;
-/** The numbers of the requests that change the record of copies. Grants and revokes have 1 and 2. */
+export const REVOKE_REQUEST = 2;
+/** The numbers of the requests that change the record of copies. Grants have 1, and hand-overs 5. */
 export const COPY_REQUESTS = { behind: 3, current: 4 } as const;

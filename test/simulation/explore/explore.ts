@@ -5,7 +5,7 @@
 import type { ExceptionName } from '../exceptions.ts';
 import { HORIZON_MS } from './bounds.ts';
 import { ALL_FAULTS, type Fault, type FaultKind, strike } from './faults.ts';
-import { judge } from './oracle.ts';
+import { judge, judgeIntent } from './oracle.ts';
 import { type Replay, type Schedule, replay } from './replay.ts';
 import { remembered } from './transitions.ts';
 import { type Visited, newVisited, visit } from './visited.ts';
@@ -131,7 +131,15 @@ function play(progress: Progress, world: World, schedule: Schedule): void {
   const endMs = world.elapsedMs + HORIZON_MS;
   let exception: ExceptionName | null = null;
   progress.schedules += 1;
-  for (let advances = 0; world.elapsedMs <= endMs; advances += 1) {
+  const kinds = schedule.map(({ fault }) => fault.kind);
+  for (let advances = 0; ; advances += 1) {
+    const isAtHorizon = world.elapsedMs > endMs;
+    const missed =
+      isAtHorizon || world.ledger.revoke === 'undone'
+        ? judgeIntent(world, kinds, isAtHorizon)
+        : null;
+    if (missed !== null) return report(progress, missed, schedule, advances);
+    if (isAtHorizon) break;
     const verdict = judge(world);
     if (verdict?.kind === 'violation' || advances > ADVANCES_MAX) {
       const text = verdict?.kind === 'violation' ? verdict.text : 'the messages never end';

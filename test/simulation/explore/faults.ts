@@ -10,6 +10,7 @@ import {
   type Site,
   otherSite,
   TICKET,
+  REVOKE_REQUEST,
 } from './bounds.ts';
 import { type Cluster, type ClusterChange, isChangeWaiting } from './cluster.ts';
 import { isActive, withExcuse, withLostJournal } from './oracle.ts';
@@ -28,6 +29,8 @@ export type FaultKind =
   | 'force'
   | 'revoke'
   | 'move'
+  | 'abandon'
+  | 'older'
   | 'copy';
 
 export interface Fault {
@@ -148,11 +151,16 @@ const suspensionsOf = (site: Site): readonly Fault[] => [
   },
 ];
 
-const REVOKE = keyedEvent({ kind: 'request', input: { kind: 'revoke', request: 2 } });
+const REVOKE = keyedEvent({ kind: 'request', input: { kind: 'revoke', request: REVOKE_REQUEST } });
 const [GRANT, FORCE] = [grantEvent('plain'), grantEvent('forced')];
 
 function requestsOf(site: Site): readonly Fault[] {
   const isPossible = (world: World): boolean => isAwake(world, site);
+  const successor = MEMBERS[otherSite(site)].id;
+  const handOver = keyedEvent({
+    kind: 'request',
+    input: { kind: 'revoke', request: 5, successor },
+  });
   const request = (kind: FaultKind, text: string, event: typeof GRANT): Fault => ({
     kind,
     text,
@@ -169,7 +177,7 @@ function requestsOf(site: Site): readonly Fault[] {
       isPossible: (world) => isPossible(world) && world.hosts[site].host.ticket.lease !== null,
       strike: (world) => {
         world.movingTo = otherSite(site);
-        give(world, site, REVOKE);
+        give(world, site, handOver);
       },
     },
   ];
@@ -217,7 +225,29 @@ const exitOf = (name: Name): Fault => ({
   strike: (world) => give(world, name, EXIT),
 });
 
+const abandon: Fault = {
+  kind: 'abandon',
+  text: 'the move is abandoned',
+  isPossible: (world) => isQuiet(world) && world.movingTo !== null,
+  strike: (world) => {
+    world.movingTo = null;
+  },
+};
+
+const DOWNGRADE = keyedEvent({ kind: 'downgrade' });
+
+/** Only at the start: a member of an older release has never known of a hand-over. */
+const olderOf = (name: Name): Fault => ({
+  kind: 'older',
+  text: `${name} runs release 0.6.0`,
+  isPossible: (world) => isAwake(world, name) && world.elapsedMs === 0 && world.movingTo === null,
+  strike: (world) => give(world, name, DOWNGRADE),
+});
+
 export const ALL_FAULTS: readonly Fault[] = [
+  abandon,
+  olderOf('B'),
+  olderOf('X'),
   ...(TICKET.shortLeaseMs === undefined ? [] : NAMES.map(exitOf)),
   ...CUTS.map(cutOf),
   drop,

@@ -28,6 +28,7 @@ import {
   STOP_MS,
   TICKET,
   nameOfId,
+  REVOKE_REQUEST,
 } from './bounds.ts';
 import {
   type Cluster,
@@ -41,6 +42,7 @@ import {
 import { CLOCK_START_MS } from './fingerprint.ts';
 import { aged, nonceOf } from './ageing.ts';
 import { type StartKind, startInput } from './starts.ts';
+import { asReadByOlder } from '../older-release.ts';
 
 export interface Host {
   readonly name: Name;
@@ -60,6 +62,8 @@ export interface Host {
   readonly stops: TicketStops | null;
   /** When a slow first look at the cluster ends. */
   readonly readAt: Instant | null;
+  /** It reads messages as release 0.6.0 does. */
+  readonly isOlder: boolean;
 }
 
 export type Datagram = Omit<PeerMessage, 'handover'> & { readonly handover: Handover | null };
@@ -69,6 +73,7 @@ export type HostEvent =
   | { readonly kind: 'receive'; readonly datagram: Datagram }
   | { readonly kind: 'start'; readonly how: StartKind }
   | { readonly kind: 'request'; readonly input: TicketInput }
+  | { readonly kind: 'downgrade' }
   | { readonly kind: 'change'; readonly change: ClusterChange };
 
 export interface Reaction {
@@ -78,6 +83,8 @@ export interface Reaction {
   readonly grant: { readonly token: number; readonly isForced: boolean } | null;
   /** A quorum has stored that the other site is behind, so the service continues without it. */
   readonly isAlone: boolean;
+  /** An operator has been told that the ticket is revoked. */
+  readonly isRevoked: boolean;
   /** The journal or the cluster has changed. */
   readonly isNews: boolean;
 }
@@ -88,6 +95,7 @@ interface Work {
   readonly sent: Reaction['sent'][number][];
   grant: Reaction['grant'];
   isAlone: boolean;
+  isRevoked: boolean;
   isNews: boolean;
 }
 
@@ -103,19 +111,30 @@ export const newHost = (name: Name): Host => ({
   cluster: name === 'X' ? null : newCluster(STOP_MS[name]),
   stops: null,
   readAt: null,
+  isOlder: false,
 });
 
 export const hostDueAt = ({ wakeAt, readAt, cluster, now }: Host): Instant | null =>
   earliest([wakeAt, readAt, cluster === null ? null : clusterDueAt(cluster, now)]);
 
 export function react(host: Host, event: HostEvent): Reaction {
-  const work: Work = { host: { ...host }, sent: [], grant: null, isAlone: false, isNews: false };
+  const work: Work = {
+    host: { ...host },
+    sent: [],
+    grant: null,
+    isAlone: false,
+    isRevoked: false,
+    isNews: false,
+  };
   switch (event.kind) {
     case 'elapse':
       elapse(work, event.spanMs);
       break;
     case 'receive':
-      receive(work, event.datagram);
+      receive(work, host.isOlder ? asReadByOlder(event.datagram) : event.datagram);
+      break;
+    case 'downgrade':
+      update(work, { isOlder: true });
       break;
     case 'start':
       start(work, event.how);
@@ -200,6 +219,8 @@ function give(work: Work, input: TicketInput): void {
     if (effect.kind === 'send') send(work, effect, handoverOf(state, context));
     if (effect.kind === 'answer' && effect.request === COPY_REQUESTS.behind)
       work.isAlone ||= effect.result === 'success';
+    if (effect.kind === 'answer' && effect.request === REVOKE_REQUEST)
+      work.isRevoked ||= effect.result === 'success';
     if (effect.kind !== 'persist') continue;
     work.isNews = true;
     update(work, { journal: effect.record });

@@ -15,6 +15,8 @@ export interface Ledger {
   readonly lacking: { readonly site: Site; readonly forgetful: readonly Name[] } | null;
   /** That site has got a grant that no exception covers. */
   readonly isWriteLost: boolean;
+  /** `confirmed`: an operator has revoked the ticket. `undone`: a site has got a grant since. */
+  readonly revoke: 'none' | 'confirmed' | 'undone';
   /** Why the service at each site may overlap with that of the other one. */
   readonly excuses: Readonly<Record<Site, readonly ExceptionName[]>>;
 }
@@ -25,6 +27,7 @@ export const emptyLedger: Ledger = {
   isTokenStale: false,
   lacking: null,
   isWriteLost: false,
+  revoke: 'none',
   excuses: { A: [], B: [] },
 };
 
@@ -39,7 +42,10 @@ export function recorded(
   site: Site,
   { event, transition, other }: { event: HostEvent; transition: Transition; other: Host },
 ): Ledger {
-  const ledger = withWrites(withoutEndedExcuses(before, site, event, transition), site, transition);
+  const ledger = withRevoke(
+    withWrites(withoutEndedExcuses(before, site, event, transition), site, transition),
+    transition,
+  );
   const { grant } = transition;
   // A machine that was suspended may write its old grant again.
   if (grant === null || ledger.excuses[site].includes('suspended-machine')) return ledger;
@@ -50,6 +56,11 @@ export function recorded(
     : { ...ledger, holder: site, token, isTokenStale: token <= ledger.token };
   const isSkipped = isForced && isActive(other) && !hasGrant(other);
   return isSkipped ? withExcuse(next, otherSite(site), 'forced-grant') : next;
+}
+
+function withRevoke(ledger: Ledger, { isRevoked, grant }: Transition): Ledger {
+  if (isRevoked) return { ...ledger, revoke: 'confirmed' };
+  return grant !== null && ledger.revoke === 'confirmed' ? { ...ledger, revoke: 'undone' } : ledger;
 }
 
 function withWrites(ledger: Ledger, site: Site, { isAlone, grant }: Transition): Ledger {
@@ -125,4 +136,23 @@ export function judge({ hosts, ledger, suspended }: Scene): Verdict | null {
   return exception === undefined
     ? { kind: 'violation', text: 'the service runs at both sites' }
     : { kind: 'excused', exception };
+}
+
+const WITHOUT_OPERATOR = ['move', 'abandon', 'cut', 'drop', 'restart', 'reboot'];
+
+/** R25: these faults alone neither keep the service down nor undo a revoke. null: all is well. */
+export function judgeIntent(
+  { hosts, ledger }: Scene,
+  kinds: readonly string[],
+  isAtHorizon: boolean,
+): string | null {
+  const hasOnly = (...more: string[]): boolean =>
+    kinds.every((kind) => WITHOUT_OPERATOR.includes(kind) || more.includes(kind));
+  if (ledger.revoke === 'undone' && hasOnly('revoke', 'lost-journal'))
+    return 'the ticket is granted after a revoke';
+  const isDown =
+    isAtHorizon && SITES.every((site) => hosts[site].host.cluster?.service !== 'running');
+  return isDown && hasOnly('older')
+    ? 'the service stays down although nobody has revoked the ticket'
+    : null;
 }

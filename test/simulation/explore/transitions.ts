@@ -31,7 +31,7 @@ export interface Delivery extends KeyedEvent {
   readonly to: Name;
 }
 
-export interface Transition extends Pick<Reaction, 'grant' | 'isAlone' | 'isNews'> {
+export interface Transition extends Pick<Reaction, 'grant' | 'isAlone' | 'isRevoked' | 'isNews'> {
   readonly next: KeyedHost;
   readonly sent: readonly Delivery[];
   /** A quorum has acknowledged the lease of this host. */
@@ -50,7 +50,7 @@ export function keyedHost(host: Host): KeyedHost {
 
 /** Calls `step` every time. */
 export const computed: Transitions = ({ host }, { event }) => {
-  const { host: next, sent, grant, isAlone, isNews } = react(host, event);
+  const { host: next, sent, grant, isAlone, isRevoked, isNews } = react(host, event);
   const leaseEnd = ({ ticket }: Host): number => ticket.lease?.until ?? 0;
   return {
     next: keyedHost(next),
@@ -60,6 +60,7 @@ export const computed: Transitions = ({ host }, { event }) => {
     }),
     grant,
     isAlone,
+    isRevoked,
     isNews,
     isRenewed: event.kind === 'receive' && leaseEnd(next) > leaseEnd(host),
   };
@@ -82,7 +83,7 @@ export function remembered(): Transitions {
       hosts.clear();
       deliveries.clear();
     }
-    const { next, sent, grant, isAlone, isNews, isRenewed } = computed(from, event);
+    const { next, sent, grant, isAlone, isRevoked, isNews, isRenewed } = computed(from, event);
     sources.push(from);
     from.known = {
       eventKey: event.key,
@@ -91,6 +92,7 @@ export function remembered(): Transitions {
       sent: sent.map((one) => shared(deliveries, one)),
       grant,
       isAlone,
+      isRevoked,
       isNews,
       isRenewed,
     };

@@ -49,6 +49,7 @@ export const grantEvent = (how: 'plain' | 'forced' | 'handed-over'): KeyedEvent 
       request: 1,
       isForced: how === 'forced',
       isHandedOver: how === 'handed-over',
+      isUnlessRevoked: how === 'handed-over',
       isWaitingForCommit: true,
     },
   });

@@ -19,6 +19,7 @@ import { singleLineMutants } from './single-lines.ts';
 import { voteMutants } from './votes.ts';
 import { witnessMutants } from './witness.ts';
 import { worstDayMutants } from './worst-day.ts';
+import { handOverMutants } from './hand-overs.ts';
 
 export const allMutants: readonly Mutant[] = [
   ...leaseMutants,
@@ -29,6 +30,7 @@ export const allMutants: readonly Mutant[] = [
   ...killMutants,
   ...shortLeaseMutants,
   ...moveMutants,
+  ...handOverMutants,
   ...worstDayMutants,
   ...voteMutants,
   ...grantMutants,

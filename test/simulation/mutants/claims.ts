@@ -18,8 +18,8 @@ const claims: readonly (readonly [rule: string, claim: string, ...changes: Chang
     'a vote is never forgotten',
     [
       'revoke',
-      "    holder: { kind: 'nobody', term: revokedTerm },",
-      "    vote: null, holder: { kind: 'nobody', term: revokedTerm },",
+      '    holder: holderAfter(context.self.id, revokedTerm, successor),',
+      '    vote: null, holder: holderAfter(context.self.id, revokedTerm, successor),',
     ],
   ],
   [
@@ -84,7 +84,7 @@ const claims: readonly (readonly [rule: string, claim: string, ...changes: Chang
     'R17',
     'a grant and a revoke are never under way together',
     ['step', "'success', true);\n    change(turn, { grantRequest: null });", "'success', true);"],
-    ['revoke', '    grantRequest: null,\n    revokeRequest: {', '    revokeRequest: {'],
+    ['revoke-requests', '    handler: null,\n    grantRequest: null,\n', '    handler: null,\n'],
   ],
   [
     'R8',

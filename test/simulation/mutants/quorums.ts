@@ -243,9 +243,9 @@ export const quorumMutants: readonly Mutant[] = [
       },
       {
         file: 'core/ring/ticket/revoke.ts',
-        find: "  startRound(turn, 'revoke', 'admin');\n}\n\n/** An ack to our REVOKE. */",
+        find: "  startRound(turn, 'revoke', 'admin', successor ?? undefined);\n",
         replace:
-          "  startRound(turn, 'revoke', 'admin');\n  settleRevoke(turn);\n}\n\n/** An ack to our REVOKE. */",
+          "  startRound(turn, 'revoke', 'admin', successor ?? undefined);\n  settleRevoke(turn);\n",
       },
     ],
     scenarios: ['cluster-keeps-it', 'restart-after-a-revoke'],

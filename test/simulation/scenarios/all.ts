@@ -20,6 +20,7 @@ import { shutdownScenarios } from './shutdowns.ts';
 import type { Scenario } from './scenario.ts';
 import { suspensionScenarios } from './suspensions.ts';
 import { witnessScenarios } from './witness.ts';
+import { handOverScenarios } from './hand-overs.ts';
 
 export const allScenarios: readonly Scenario[] = [
   ...leaseScenarios,
@@ -41,6 +42,7 @@ export const allScenarios: readonly Scenario[] = [
   ...idleSiteScenarios,
   ...witnessScenarios,
   ...serviceScenarios,
+  ...handOverScenarios,
 ];
 
 export function scenarioNamed(name: string): Scenario {
