@@ -8,11 +8,12 @@ import type { OwnRing } from '../../client/here/own-ring.ts';
 import { replaceConfig } from '../../client/here/replace-config.ts';
 import { readRingKey } from '../../client/here/ring-files.ts';
 import type { MemberEdit } from '../../ring/config/edit/member.ts';
-import type { RingConfig, RingMember } from '../../ring/config/model.ts';
+import type { RingMember } from '../../ring/config/model.ts';
 import { configSender, RELOAD_MS } from '../config/send-config.ts';
 import { answersAt, memberAt, type OperationContext } from '../context.ts';
 import { nestedPorts, runOperation, type Operation } from '../runner.ts';
 import { createInvitation } from '../trust/invite.ts';
+import { forgetFormerWitnesses, introduceWitness } from '../witness/send-settings.ts';
 import {
   leftBehind,
   planMembers,
@@ -25,8 +26,6 @@ import { surveyMembers } from './survey-members.ts';
 
 export interface WantedMembers extends MemberChoices {
   readonly edit: MemberEdit;
-  /** Runs once a new site answers, before the members list it. */
-  readonly prepareSite?: (site: RingMember, after: RingConfig) => Promise<readonly Problem[]>;
 }
 
 const POLL_MS = 1000;
@@ -70,13 +69,13 @@ interface Change {
 const asWarning = ({ code, message }: Problem): Problem => warning(code, message);
 
 async function perform(action: MemberAction, change: Change): Promise<readonly Problem[]> {
-  const { context, wanted } = change;
+  const { context, signal } = change;
   const self = change.self.address.text;
   switch (action.kind) {
     case 'await-start':
       return awaitStart(action.member, action.text, change);
     case 'prepare-site':
-      return (await wanted.prepareSite?.(action.member, action.after)) ?? [];
+      return introduceWitness(context, action.member.address.text, action.after);
     case 'store': {
       const here = context.here();
       if ((await here.activeNode()) === null) return [];
@@ -91,8 +90,10 @@ async function perform(action: MemberAction, change: Change): Promise<readonly P
       if (problems.length === 0) context.inform(`${sent.host} has the new members`);
       return problems.map((one) => leftBehind(one, sent.host, self));
     }
-    case 'await-end':
-      return awaitEnd(action, change);
+    case 'await-end': {
+      const problems = await awaitEnd(action, change);
+      return problems.length > 0 ? problems : forgetFormerWitnesses(context, action.after, signal);
+    }
   }
 }
 

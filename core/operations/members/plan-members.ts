@@ -48,7 +48,7 @@ export type MemberAction =
   | { readonly kind: 'send'; readonly action: ConfigAction; readonly text: string }
   /** The daemon replaces the file on its own node only. */
   | { readonly kind: 'store'; readonly text: string }
-  | { readonly kind: 'await-end'; readonly others: readonly string[]; readonly leaseMs: number };
+  | { readonly kind: 'await-end'; readonly after: RingConfig; readonly others: readonly string[]; readonly leaseMs: number };
 
 export interface MemberPlan extends Plan<MemberAction> {
   readonly survey: MemberSurvey;
@@ -151,7 +151,7 @@ function changeSteps(
     {
       what: 'wait until all members follow',
       member: null,
-      action: { kind: 'await-end', others, leaseMs },
+      action: { kind: 'await-end', after, others, leaseMs },
     },
   ];
 }

@@ -13,7 +13,7 @@ import { storableText } from '../../../cluster/xml/characters.ts';
 import { readBounded } from '../../../host/bounded-file.ts';
 import { MEMBERS_MAX } from '../../../ring/config/keywords-and-defaults.ts';
 import type { Call } from '../../terminal/command.ts';
-import { givenSettings } from '../witness/given-settings.ts';
+import { givenSettings } from '../../../operations/witness/given-settings.ts';
 
 export async function loadFile(
   path: string,
@@ -78,9 +78,8 @@ export function witnessSettingsOf(
   call: Call,
 ): Result<Texts | null, Problem> {
   if (witness?.credentials === undefined) return ok(null);
-  const flags = new Map(call.flags).set('--credentials', witness.credentials);
-  if (witness.region !== undefined) flags.set('--region', witness.region);
-  const given = givenSettings({ ...call, flags }, { ...stored, url: witness.url });
+  const input = { credentialsFile: witness.credentials, region: witness.region };
+  const given = givenSettings(call.here, input, { ...stored, url: witness.url });
   return given.ok
     ? ok(given.value.profile)
     : err({ ...given.error, where: { line: witness.line } });

@@ -1,17 +1,18 @@
 /** Runs `geo booth member add|remove|replace`. */
 import { fileBytes } from '../../../base/file-text.ts';
-import { warning, type Problem } from '../../../base/problem.ts';
+import type { Problem } from '../../../base/problem.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { memberOperation } from '../../../operations/members/member-operation.ts';
 import type { MemberPlan } from '../../../operations/members/plan-members.ts';
+import type { OperationContext } from '../../../operations/context.ts';
+import type { Plan } from '../../../operations/plan.ts';
+import type { Operation, Outcome } from '../../../operations/runner.ts';
 import type { MemberEdit } from '../../../ring/config/edit/member.ts';
-import type { RingConfig, RingMember } from '../../../ring/config/model.ts';
-import { isWitness, isWitnessAddress } from '../../../ring/config/witness-address.ts';
+import { isWitnessAddress } from '../../../ring/config/witness-address.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { runChange } from '../../terminal/run-change.ts';
 import { printJson, showDiff, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { configDiff } from '../config/edit-config.ts';
-import { forgetFormerWitnesses, ownSettings, sendSettings } from './witness-settings.ts';
 
 export async function changeMembers(call: Call, terminal: Terminal): Promise<ExitCode> {
   const edit = editIn(call);
@@ -25,11 +26,17 @@ export async function changeMembers(call: Call, terminal: Terminal): Promise<Exi
   return changeMembersBy(edit, call, terminal);
 }
 
-export async function changeMembersBy(
-  edit: MemberEdit,
+export async function changeMembersBy(edit: MemberEdit, call: Call, terminal: Terminal): Promise<ExitCode> {
+  const wanted = { edit, isForced: call.flags.has('--force'), isVoteOnly: call.flags.has('--vote-only') };
+  const outcome = await runShowingProblems(call, terminal, (context) => memberOperation(context, wanted));
+  return reportMembers(outcome, call, terminal);
+}
+
+export async function runShowingProblems<Survey, Action, Planned extends Plan<Action>>(
   call: Call,
   terminal: Terminal,
-): Promise<ExitCode> {
+  operationFor: (context: OperationContext) => Operation<Survey, Action, Planned>,
+): Promise<Outcome<Action, Planned>> {
   // The problems of a plan are shown before its waits, and only once.
   const shown = new Set<string>();
   const show = (problems: readonly Problem[]): void => {
@@ -39,19 +46,16 @@ export async function changeMembersBy(
     );
     for (const { message } of problems) shown.add(message);
   };
-  const { state, plan, problems, steps } = await runChange(
-    call,
-    terminal,
-    (context) =>
-      memberOperation(context, {
-        edit,
-        isForced: call.flags.has('--force'),
-        isVoteOnly: call.flags.has('--vote-only'),
-        prepareSite: (site, after) => introduceWitness(site, after, call),
-      }),
-    { onPlan: (next) => show(next.problems) },
-  );
-  show(problems);
+  const outcome = await runChange(call, terminal, operationFor, { onPlan: (next) => show(next.problems) });
+  show(outcome.problems);
+  return outcome;
+}
+
+export function reportMembers(
+  { state, plan, steps }: Outcome<unknown, Omit<MemberPlan, 'steps'>>,
+  call: Call,
+  terminal: Terminal,
+): ExitCode {
   if (state === 'previewed' && plan !== null) return showPlan(plan, terminal);
   if (plan === null || steps.length === 0) return exitCode.failure;
   const members = plan.after.members.map(({ address }) => address.text);
@@ -60,11 +64,10 @@ export async function changeMembersBy(
   tell(terminal, 'info', `the change has ended: ${members.join(', ')}`);
   for (const name of plan.removed.filter((one) => !isWitnessAddress(one)))
     tell(terminal, 'info', `on ${name} run now: geo booth stop && geo booth disable`);
-  await forgetFormerWitnesses(plan.after.members, call, terminal);
   return exitCode.success;
 }
 
-export function showPlan({ survey, after, predictions }: MemberPlan, terminal: Terminal): ExitCode {
+function showPlan({ survey, after, predictions }: Omit<MemberPlan, 'steps'>, terminal: Terminal): ExitCode {
   showDiff(
     terminal,
     configDiff(after.path, fileBytes(survey.ownText), fileBytes(survey.next.text)),
@@ -72,18 +75,6 @@ export function showPlan({ survey, after, predictions }: MemberPlan, terminal: T
   for (const { outcome, message } of predictions)
     if (outcome !== 'no-quorum') tell(terminal, 'info', message);
   return exitCode.success;
-}
-
-/** A new site needs the settings of the witness. Without them it only lacks that vote, which `geo status` shows. */
-async function introduceWitness(
-  site: RingMember,
-  { members }: RingConfig,
-  call: Call,
-): Promise<readonly Problem[]> {
-  const address = members.find(isWitness)?.address.text ?? '';
-  const settings = ownSettings(call, address);
-  const found = settings === null ? [] : await sendSettings({ address, settings }, [site], call);
-  return found.map(({ code, message }) => warning(code, message));
 }
 
 /** null: the words are not those of the command. */

@@ -17,7 +17,7 @@ export const witnessCommands: readonly Command[] = [
     does: 'create an object in S3 or Azure Blob Storage, and add it to the running ring as a member that votes',
     flags: [...flags, '--credentials', '--region', '--replace', '--dry-run', '--force'],
     example: 'booth witness add https://s3.example.com/bucket/ring --credentials witness.ini',
-    run: async (...call) => (await import('../witness/witness-add.ts')).addWitness(...call),
+    run: async (...call) => (await import('../witness/witness-add.ts')).witnessAdd(...call),
   },
   {
     name: 'booth witness update',
@@ -25,7 +25,7 @@ export const witnessCommands: readonly Command[] = [
     does: 'send new credentials for the witness, or the settings of this host, to all sites',
     flags: [...flags, '--credentials', '--region'],
     example: 'booth witness update --credentials witness.ini',
-    run: async (...call) => (await import('../witness/witness-change.ts')).updateWitness(...call),
+    run: async (...call) => (await import('../witness/witness-change.ts')).witnessUpdate(...call),
   },
   {
     name: 'booth witness remove',

@@ -5,7 +5,7 @@ import { createServer, type RequestListener } from 'node:http';
 import { createServer as createTcpServer, type AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
-import { checkStore } from '../../../../core/cli/geo/witness/create-object.ts';
+import { checkStore } from '../../../../core/operations/witness/create-object.ts';
 import { withStore } from '../../../../core/client/witness/open-store.ts';
 import { settingsOf, type WitnessSettings } from '../../../../core/client/witness/settings.ts';
 

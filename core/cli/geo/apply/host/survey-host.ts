@@ -7,7 +7,7 @@ import { clusterOf } from '../../../../client/here/member-and-key.ts';
 import type { OwnRing } from '../../../../client/here/own-ring.ts';
 import { isWitness } from '../../../../ring/config/witness-address.ts';
 import type { Call } from '../../../terminal/command.ts';
-import { ownSettings } from '../../booth/witness-settings.ts';
+import { ownSettings } from '../../../../operations/witness/send-settings.ts';
 import { otherNodes } from '../../../../client/cluster/cluster-nodes.ts';
 import { ownNodeName } from '../../../../client/cluster/own-node.ts';
 import { surveyHarm } from '../../../../operations/apply/survey-harm.ts';
@@ -34,7 +34,7 @@ export async function surveyHost(
   const survey: HostSurvey = {
     config: here.bytes.ok ? fileText(here.bytes.value) : '',
     memberName: here.local.memberName ?? null,
-    witness: ownSettings(call, config?.members.find(isWitness)?.address.text ?? ''),
+    witness: ownSettings(call.here, config?.members.find(isWitness)?.address.text ?? ''),
     ...(isSite ? await surveySite(call, { wanted, tickets, hasDaemon }, problems) : onlyVoting),
   };
   return { survey, problems };

@@ -1,13 +1,18 @@
-/** Makes the settings of a witness from the options of a command. */
-import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
-import type { Profile } from '../../../client/witness/profiles.ts';
+/** Makes the settings of a witness from what an operator has given. */
+import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import type { Profile } from '../../client/witness/profiles.ts';
 import {
   readCredentials,
   settingsHere,
   witnessFilePath,
-} from '../../../client/witness/settings-file.ts';
-import type { WitnessSettings } from '../../../client/witness/settings.ts';
-import type { Call } from '../../terminal/command.ts';
+} from '../../client/witness/settings-file.ts';
+import type { WitnessSettings } from '../../client/witness/settings.ts';
+import type { Here } from '../../client/here/here.ts';
+
+export interface SettingsInput {
+  readonly credentialsFile?: string | undefined;
+  readonly region?: string | undefined;
+}
 
 export interface GivenSettings {
   /** As the sites store them. */
@@ -24,12 +29,12 @@ const PLACE_KEYS: ReadonlySet<string> = new Set([
   'etag_quotes',
 ]);
 
-/** `before`: what the options do not replace. */
+/** `before`: what the input does not replace. */
 export function givenSettings(
-  { flags, here }: Call,
+  here: Here,
+  { credentialsFile: path, region }: SettingsInput,
   before: Profile,
 ): Result<GivenSettings, Problem> {
-  const [path, region] = [flags.get('--credentials'), flags.get('--region')];
   const credentials = path === undefined ? ok(before) : readCredentials(path);
   if (!credentials.ok) return err(problem('witness-unset', credentials.error));
   const place = Object.entries(before).filter(([key]) => PLACE_KEYS.has(key));

@@ -1,22 +1,22 @@
 /** Probes a store and creates the object of a new witness in it. Only this command does that, never a daemon. */
 import { randomInt } from 'node:crypto';
-import { instantOf } from '../../../base/instant.ts';
-import { parseJsonObject } from '../../../base/json.ts';
-import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
-import { problemOf } from '../../../client/witness/install.ts';
-import { PATIENT_MS } from '../../../client/witness/object-store.ts';
-import { withStore } from '../../../client/witness/open-store.ts';
-import { probeStore, refusesRightVersion } from '../../../client/witness/probe.ts';
-import type { WitnessSettings } from '../../../client/witness/settings.ts';
-import type { RingMember } from '../../../ring/config/model.ts';
-import { isWitnessAddress, witnessAddress } from '../../../ring/config/witness-address.ts';
-import { isSameList } from '../../../ring/member/member-list.ts';
+import { instantOf } from '../../base/instant.ts';
+import { parseJsonObject } from '../../base/json.ts';
+import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
+import { problemOf } from '../../client/witness/install.ts';
+import { PATIENT_MS } from '../../client/witness/object-store.ts';
+import { withStore } from '../../client/witness/open-store.ts';
+import { probeStore, refusesRightVersion } from '../../client/witness/probe.ts';
+import type { WitnessSettings } from '../../client/witness/settings.ts';
+import type { RingMember } from '../../ring/config/model.ts';
+import { isWitnessAddress, witnessAddress } from '../../ring/config/witness-address.ts';
+import { isSameList } from '../../ring/member/member-list.ts';
 import {
   firstMemory,
   memoryText,
   readMemory,
   type WitnessMemory,
-} from '../../../ring/witness/memory.ts';
+} from '../../ring/witness/memory.ts';
 
 export const newWitnessAddress = (): string =>
   witnessAddress(Array.from({ length: 4 }, () => randomInt(0x1_0000)));
