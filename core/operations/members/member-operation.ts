@@ -13,7 +13,7 @@ import { configSender, RELOAD_MS } from '../config/send-config.ts';
 import { answersAt, memberAt, type OperationContext } from '../context.ts';
 import { nestedPorts, runOperation, type Operation } from '../runner.ts';
 import { createInvitation } from '../trust/invite.ts';
-import { forgetFormerWitnesses, introduceWitness } from '../witness/send-settings.ts';
+import { forgetWitnesses, introduceWitness } from '../witness/send-settings.ts';
 import {
   leftBehind,
   planMembers,
@@ -92,7 +92,9 @@ async function perform(action: MemberAction, change: Change): Promise<readonly P
     }
     case 'await-end': {
       const problems = await awaitEnd(action, change);
-      return problems.length > 0 ? problems : forgetFormerWitnesses(context, action.after, signal);
+      if (problems.length > 0) return problems;
+      return (await runOperation(forgetWitnesses(context, action.after), nestedPorts(signal)))
+        .problems;
     }
   }
 }

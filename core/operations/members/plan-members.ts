@@ -48,7 +48,12 @@ export type MemberAction =
   | { readonly kind: 'send'; readonly action: ConfigAction; readonly text: string }
   /** The daemon replaces the file on its own node only. */
   | { readonly kind: 'store'; readonly text: string }
-  | { readonly kind: 'await-end'; readonly after: RingConfig; readonly others: readonly string[]; readonly leaseMs: number };
+  | {
+      readonly kind: 'await-end';
+      readonly after: RingConfig;
+      readonly others: readonly string[];
+      readonly leaseMs: number;
+    };
 
 export interface MemberPlan extends Plan<MemberAction> {
   readonly survey: MemberSurvey;

@@ -13,9 +13,22 @@ import { memberAt, type OperationContext } from '../context.ts';
 import { changeMembers, memberOperation, type WantedMembers } from '../members/member-operation.ts';
 import type { MemberPlan } from '../members/plan-members.ts';
 import type { Operation } from '../runner.ts';
-import { checkStore, createObject, existingWitness, isUnused, keyInUse, newWitnessAddress } from './create-object.ts';
+import {
+  checkStore,
+  createObject,
+  existingWitness,
+  isUnused,
+  keyInUse,
+  newWitnessAddress,
+} from './create-object.ts';
 import { givenSettings, type GivenSettings, type SettingsInput } from './given-settings.ts';
-import { editFor, planAddition, type AdditionPlan, type AdditionSurvey, type WitnessAction } from './plan-witness.ts';
+import {
+  editFor,
+  planAddition,
+  type AdditionPlan,
+  type AdditionSurvey,
+  type WitnessAction,
+} from './plan-witness.ts';
 import { performAtSite, sitesIn } from './send-settings.ts';
 
 export interface NewWitness extends SettingsInput {
@@ -51,8 +64,15 @@ export function addWitness(
         return [];
       }
       if (action.kind !== 'create')
-        return performAtSite(context, action, { ...profile, ...(quotesVersions ? {} : { etag_quotes: 'off' }) });
-      const failure = await createObject({ ...settings, quotesVersions }, address, members.after.members);
+        return performAtSite(context, action, {
+          ...profile,
+          ...(quotesVersions ? {} : { etag_quotes: 'off' }),
+        });
+      const failure = await createObject(
+        { ...settings, quotesVersions },
+        address,
+        members.after.members,
+      );
       if (failure !== null) return [failure];
       context.inform(`${settings.url} is the witness ${address}`);
       return [];
@@ -65,7 +85,9 @@ async function surveyAddition(
   input: NewWitness,
 ): Promise<Result<Addition, readonly Problem[]>> {
   const [here, url] = [context.here(), objectUrl(input.url)];
-  const given = url.ok ? givenSettings(here, input, { url: url.value }) : err(problem('usage', url.error));
+  const given = url.ok
+    ? givenSettings(here, input, { url: url.value })
+    : err(problem('usage', url.error));
   if (!given.ok) return err([given.error]);
   const ring = await here.ring();
   if (!ring.ok) return ring;
@@ -88,7 +110,9 @@ async function surveyAddition(
   if (!mayUse(existing.value, config, members)) return err([keyInUse(settings)]);
   const sites = await sitesIn(here, members.after);
   // Each site runs the witness itself, so each must be able to take the settings.
-  const answers = await Promise.all(sites.sites.map((site) => memberAt(context, site).request(routes.ring, {})));
+  const answers = await Promise.all(
+    sites.sites.map((site) => memberAt(context, site).request(routes.ring, {})),
+  );
   const silent = answers.flatMap((one) => (one.ok ? [] : one.error.problems));
   if (silent.length > 0) return err(silent);
   const isCreated = existing.value !== null;
@@ -113,11 +137,18 @@ const BEYOND_REPAIR: ReadonlySet<string> = new Set([
   'witness-outdated',
 ]);
 
-function mayUse(existing: WitnessMemory | null, before: RingConfig, { after, survey }: MemberPlan): boolean {
+function mayUse(
+  existing: WitnessMemory | null,
+  before: RingConfig,
+  { after, survey }: MemberPlan,
+): boolean {
   if (existing === null) return true;
-  const known = survey.knowledge.reports.members.find(({ address }) => address === existing.witness);
+  const known = survey.knowledge.reports.members.find(
+    ({ address }) => address === existing.witness,
+  );
   return (
     !BEYOND_REPAIR.has(known?.problem?.code ?? '') &&
-    (isUnused(existing, after.members) || before.members.some(({ address }) => address.text === existing.witness))
+    (isUnused(existing, after.members) ||
+      before.members.some(({ address }) => address.text === existing.witness))
   );
 }

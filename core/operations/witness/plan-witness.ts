@@ -18,11 +18,6 @@ export interface Sites {
   readonly self: string | null;
 }
 
-export interface FormerWitness {
-  readonly witness: string;
-  readonly url: string;
-}
-
 const storeAt = (site: string, witness: string): Step<WitnessAction> => ({
   what: `store the settings of the witness at ${site}`,
   member: site,
@@ -41,9 +36,9 @@ export const planUpdate = (survey: Sites & { readonly witness: string }): Plan<W
 /** This host comes last, because a second run finds the former witnesses in its file. */
 export const forgetSteps = (
   { sites, self }: Sites,
-  former: readonly FormerWitness[],
+  former: readonly string[],
 ): readonly Step<WitnessAction>[] =>
-  former.flatMap(({ witness }) =>
+  former.flatMap((witness) =>
     sites
       .toSorted((a, b) => Number(a === self) - Number(b === self))
       .map((site) => ({
@@ -78,6 +73,7 @@ export function planAddition(survey: AdditionSurvey): AdditionPlan {
     ...(isCreated ? {} : { undo: { kind: 'forget', site, witness } }),
   }));
   return {
+    ...members,
     steps: [
       {
         what: 'probe the conditional writes of the store',

@@ -1,6 +1,6 @@
 /** Gives every host that may run the daemon of a site the settings of a witness, or takes them away. */
 import { routes } from '../../api/routes.ts';
-import { warning, type Problem } from '../../base/problem.ts';
+import { ok, warning, type Problem } from '../../base/problem.ts';
 import { otherNodes } from '../../client/cluster/cluster-nodes.ts';
 import type { Here } from '../../client/here/here.ts';
 import { installWitness } from '../../client/witness/install.ts';
@@ -11,8 +11,8 @@ import { readWitnessFile, witnessFilePath } from '../../client/witness/settings-
 import type { RingConfig } from '../../ring/config/model.ts';
 import { isWitness, isWitnessAddress } from '../../ring/config/witness-address.ts';
 import { memberAt, type OperationContext } from '../context.ts';
-import { nestedPorts, runOperation } from '../runner.ts';
-import { forgetSteps, type FormerWitness, type Sites, type WitnessAction } from './plan-witness.ts';
+import type { Operation } from '../runner.ts';
+import { forgetSteps, type Sites, type WitnessAction } from './plan-witness.ts';
 
 interface SentSettings {
   readonly address: string;
@@ -106,34 +106,35 @@ export async function introduceWitness(
     : (await sendTo(context, site, { address, settings })).map(asWarning);
 }
 
-/** The witnesses that this host has settings for, and that are not among these members. */
-export function formerWitnesses(here: Here, { members }: RingConfig): readonly FormerWitness[] {
-  const profiles = readWitnessFile(witnessFilePath(here.configPath));
-  return [...(profiles.ok ? profiles.value : [])]
-    .filter(
-      ([name]) => isWitnessAddress(name) && members.every(({ address }) => address.text !== name),
-    )
-    .map(([witness, { url = '' }]) => ({ witness, url }));
-}
-
-/** Call it only after the change of the members has ended, and with the ring locked. Returns warnings. */
-export async function forgetFormerWitnesses(
+/**
+ * Removes the settings of witnesses that are not members from all sites. Run it only after the change of the members has ended.
+ * `after` undefined: the members in the booth.conf of this host.
+ */
+export const forgetWitnesses = (
   context: OperationContext,
-  after: RingConfig,
-  signal: AbortSignal,
-): Promise<readonly Problem[]> {
-  const here = context.here();
-  const former = formerWitnesses(here, after);
-  const { problems } = await runOperation(
-    {
-      name: 'witness remove',
-      survey: async () => ({ ok: true, value: await sitesIn(here, after) }),
-      plan: (sites) => ({ steps: forgetSteps(sites, former), problems: [] }),
-      perform: (action: WitnessAction) => performAtSite(context, action, null),
-    },
-    nestedPorts(signal),
-  );
-  for (const { url } of former)
-    context.inform(`you can delete the objects ${url} and ${url}${PROBE_SUFFIX} now`);
-  return problems;
-}
+  after?: RingConfig,
+): Operation<Sites & { readonly former: readonly string[] }, WitnessAction> => ({
+  name: 'witness remove',
+  survey: async () => {
+    const here = context.here();
+    const ring = await here.ring();
+    if (!ring.ok) return ring;
+    const config = after ?? ring.value.config;
+    const profiles = readWitnessFile(witnessFilePath(here.configPath));
+    const former = [...(profiles.ok ? profiles.value.keys() : [])].filter(
+      (name) =>
+        isWitnessAddress(name) && config.members.every(({ address }) => address.text !== name),
+    );
+    return ok({ ...(await sitesIn(here, config)), former });
+  },
+  plan: (survey) => ({ steps: forgetSteps(survey, survey.former), problems: [] }),
+  perform: async (action) => {
+    const urlHere = (): string | undefined =>
+      'witness' in action ? ownSettings(context.here(), action.witness)?.['url'] : undefined;
+    const url = urlHere();
+    const problems = await performAtSite(context, action, null);
+    if (url !== undefined && urlHere() === undefined)
+      context.inform(`you can delete the objects ${url} and ${url}${PROBE_SUFFIX} now`);
+    return problems;
+  },
+});

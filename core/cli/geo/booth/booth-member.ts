@@ -26,9 +26,19 @@ export async function changeMembers(call: Call, terminal: Terminal): Promise<Exi
   return changeMembersBy(edit, call, terminal);
 }
 
-export async function changeMembersBy(edit: MemberEdit, call: Call, terminal: Terminal): Promise<ExitCode> {
-  const wanted = { edit, isForced: call.flags.has('--force'), isVoteOnly: call.flags.has('--vote-only') };
-  const outcome = await runShowingProblems(call, terminal, (context) => memberOperation(context, wanted));
+export async function changeMembersBy(
+  edit: MemberEdit,
+  call: Call,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  const wanted = {
+    edit,
+    isForced: call.flags.has('--force'),
+    isVoteOnly: call.flags.has('--vote-only'),
+  };
+  const outcome = await runShowingProblems(call, terminal, (context) =>
+    memberOperation(context, wanted),
+  );
   return reportMembers(outcome, call, terminal);
 }
 
@@ -46,7 +56,9 @@ export async function runShowingProblems<Survey, Action, Planned extends Plan<Ac
     );
     for (const { message } of problems) shown.add(message);
   };
-  const outcome = await runChange(call, terminal, operationFor, { onPlan: (next) => show(next.problems) });
+  const outcome = await runChange(call, terminal, operationFor, {
+    onPlan: (next) => show(next.problems),
+  });
   show(outcome.problems);
   return outcome;
 }
@@ -67,7 +79,10 @@ export function reportMembers(
   return exitCode.success;
 }
 
-function showPlan({ survey, after, predictions }: Omit<MemberPlan, 'steps'>, terminal: Terminal): ExitCode {
+function showPlan(
+  { survey, after, predictions }: Omit<MemberPlan, 'steps'>,
+  terminal: Terminal,
+): ExitCode {
   showDiff(
     terminal,
     configDiff(after.path, fileBytes(survey.ownText), fileBytes(survey.next.text)),

@@ -11,15 +11,24 @@ import { withAddresses } from '../fetch/named-call.ts';
 import { settingsInput, tellOfOtherClusters } from './witness-change.ts';
 
 export async function witnessAdd(call: Call, terminal: Terminal): Promise<ExitCode> {
-  const { flags, words: [typed, surplus] } = call;
+  const {
+    flags,
+    words: [typed, surplus],
+  } = call;
   if (typed === undefined || surplus !== undefined || !flags.has('--credentials'))
     return misusedBecause(call, terminal, 'name the URL of the object, and --credentials FILE');
   const url = objectUrl(typed);
   if (!url.ok) return misusedBecause(call, terminal, url.error);
   const named = flags.get('--replace');
-  const replaces = named === undefined || named === 'witness' ? named : await addressOf(named, call);
+  const replaces =
+    named === undefined || named === 'witness' ? named : await addressOf(named, call);
   const outcome = await runShowingProblems(call, terminal, (context) =>
-    addWitness(context, { ...settingsInput(call), url: typed, replaces, isForced: flags.has('--force') }),
+    addWitness(context, {
+      ...settingsInput(call),
+      url: typed,
+      replaces,
+      isForced: flags.has('--force'),
+    }),
   );
   const { state, plan, steps } = outcome;
   if (plan === null || state === 'refused') return exitCode.failure;
@@ -27,11 +36,19 @@ export async function witnessAdd(call: Call, terminal: Terminal): Promise<ExitCo
     // Only a write shows a missing bucket or keys that can only read, so a dry run probes the store too.
     const checked = await checkStore(plan.settings, FEW_RACES);
     if (!checked.ok) return tellErrors(terminal, [checked.error]);
-    tell(terminal, 'info', `the store has passed a short probe, which has written only ${url.value}${PROBE_SUFFIX}`);
+    tell(
+      terminal,
+      'info',
+      `the store has passed a short probe, which has written only ${url.value}${PROBE_SUFFIX}`,
+    );
   } else if (steps.some(({ commits }) => commits))
     tellOfOtherClusters(plan.survey.knowledge.reports, terminal);
   else {
-    tell(terminal, 'info', 'the members of the ring are unchanged; correct that, and repeat the command');
+    tell(
+      terminal,
+      'info',
+      'the members of the ring are unchanged; correct that, and repeat the command',
+    );
     return exitCode.failure;
   }
   return reportMembers(outcome, call, terminal);
@@ -42,4 +59,3 @@ async function addressOf(name: string, call: Call): Promise<string> {
   const { words } = await withAddresses({ ...call, command, words: [name] });
   return words[0] ?? name;
 }
-

@@ -5,15 +5,12 @@ import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { peerOfSite } from '../../../client/own-peer.ts';
 import { reportsAt } from '../../../client/ring-knowledge.ts';
 import type { SettingsInput } from '../../../operations/witness/given-settings.ts';
-import {
-  forgetFormerWitnesses,
-  formerWitnesses,
-} from '../../../operations/witness/send-settings.ts';
+import { forgetWitnesses } from '../../../operations/witness/send-settings.ts';
 import { noWitness, updateWitness } from '../../../operations/witness/update-witness.ts';
 import { isWitnessAddress } from '../../../ring/config/witness-address.ts';
 import type { ReportsDocument } from '../../../ring/report/heard-reports.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
-import { contextOf, runChange, untilInterrupted } from '../../terminal/run-change.ts';
+import { runChange } from '../../terminal/run-change.ts';
 import { printJson, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { changeMembersBy } from '../booth/booth-member.ts';
 
@@ -29,13 +26,10 @@ export async function removeWitness(call: Call, terminal: Terminal): Promise<Exi
   );
   if (address !== undefined) return changeMembersBy({ kind: 'remove', address }, call, terminal);
   // The daemons may have ended the change after an earlier command was interrupted.
-  const ring = await call.here.ring();
-  if (!ring.ok || formerWitnesses(call.here, ring.value.config).length === 0)
-    return tellErrors(terminal, [noWitness]);
-  const { config } = ring.value;
-  if (!call.flags.has('--dry-run'))
-    tellErrors(terminal, await untilInterrupted((signal) => forgetFormerWitnesses(contextOf(call, terminal), config, signal)));
-  return exitCode.success;
+  const { state, plan, problems } = await runChange(call, terminal, forgetWitnesses);
+  tellErrors(terminal, problems);
+  if (plan?.steps.length === 0) return tellErrors(terminal, [noWitness]);
+  return state === 'done' || state === 'previewed' ? exitCode.success : exitCode.failure;
 }
 
 /** Sends new credentials, or the settings of this host, to all sites. */
