@@ -270,19 +270,10 @@ function ticketState(
     ...unknownSince(standing, ring),
     standbySites: hasQuorum ? [...standby] : [],
   };
-  return {
-    about,
-    next: nextStep({
-      ticket,
-      about,
-      standby,
-      takenEpochMs: past.takenEpochMs,
-      seen: ring.seen,
-      cutOff: ring.cutOff,
-      findings: [...ring.findings, ...findings],
-    }),
-    findings,
-  };
+  const all = [...ring.findings, ...findings];
+  const { seen, cutOff } = ring;
+  const next = nextStep({ ...facts, about, standby, seen, cutOff, findings: all });
+  return { about, next, findings };
 }
 
 function ticketFindings(

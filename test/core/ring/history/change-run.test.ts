@@ -26,7 +26,7 @@ const stored = (more: Partial<ChangeRun> = {}) =>
 
 test('a run is read back whole, and names user, file and changes', () => {
   expect(stored()).toMatchObject([{ event: 'change', by: 'alice', outcome: 'done', change: run }]);
-  expect(recordText(stored()[0]!)).toBe(
+  expect(recordText(stored()[0])).toBe(
     'geo apply ring.yaml (abababababab) by alice on paris is complete: lyon: changed resource vip',
   );
 });

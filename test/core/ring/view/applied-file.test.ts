@@ -74,8 +74,8 @@ describe('a site that has missed a run', () => {
   });
 
   test('is remembered after a restart, while the site with the note is down', () => {
-    const { report } = knowledgeOf({ members: { 2: skipping(one) } }).reports.members[1]!;
-    const latest = { ...unreachable, remembered: remember(undefined, report!) };
+    const { report } = knowledgeOf({ members: { 2: skipping(one) } }).reports.members[1];
+    const latest = { ...unreachable, remembered: remember(undefined, report) };
     const { differing } = statusOf({
       members: { 1: site(), 2: { report: null, agoMs: null, latest } },
     });
