@@ -26,7 +26,7 @@ export async function membersWithoutUs(
 }
 
 export const outsiderVerdicts = (
-  { server, map, tickets }: Readiness,
+  { map, tickets }: Readiness,
   [member = '']: readonly string[],
 ): readonly TicketVerdict[] => {
   const role = map?.members.find(({ isServer }) => isServer)?.role ?? 'site';
@@ -35,7 +35,7 @@ export const outsiderVerdicts = (
     state: 'unknown',
     level: 'unknown',
     weight: 'warning',
-    text: `unknown here: this host is not a member of the ring yet; the next geo apply makes it one, or, without a ring file, geo booth member add ${role} ${server}`,
+    text: `unknown here: this host is not a member of the ring; if it has just joined, the next geo apply makes it one, or geo booth member add ${role} ADDRESS`,
     next: { member, command: 'geo apply FILE' },
   }));
 };
