@@ -3,7 +3,7 @@ import { msBetween } from '../../base/instant.ts';
 import type { MemberId } from '../../base/address.ts';
 import { pendingUntil, shownLeader } from '../member/booth-list-text.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
-import { isShownRevoked, shownHolder } from '../ticket/holders.ts';
+import { isShownRevoked, shownHolder, shownRevoke } from '../ticket/holders.ts';
 import { servesAlone } from '../ticket/sole-holding.ts';
 import { copiesKnownHere } from './copy-report.ts';
 import { failoverOf } from './gate-report.ts';
@@ -48,11 +48,13 @@ export function ticketDocument(member: Member, slot: TicketSlot, moment: Moment)
   const hasLease =
     config.mode === 'automatic' && (leaseless.withoutQuorum === undefined || state.lease !== null);
   const isKnown = leader !== null || isShownRevoked(state);
+  const successor = leader === null ? shownRevoke(state)?.successor : undefined;
   return {
     ticket: config.name,
     mode: config.mode,
     state: leader !== null ? 'granted' : isKnown ? 'nobody' : 'unknown',
     leader: leader === null ? null : addressOf(member, leader),
+    ...(successor === undefined ? {} : { successor: addressOf(member, successor) }),
     isHeldHere: isHeldHere(slot, moment),
     role: state.role,
     term: shown?.term ?? state.term,
