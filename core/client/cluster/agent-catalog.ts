@@ -130,6 +130,22 @@ export function agentFacts(name: AgentName): AgentFacts {
     : { name, metadata: null, trouble: metadata.error.message };
 }
 
+/**
+ * The same for an agent of another host. `isMissing`: that host may have it, although this one does not.
+ * All units have the same meta-data, and so do all init scripts.
+ */
+export function assumedFacts(name: AgentName): AgentFacts & { readonly isMissing: boolean } {
+  const facts = agentFacts(name);
+  if (facts.metadata !== null || name.provider === SHIPPED) return { ...facts, isMissing: false };
+  const metadata =
+    name.standard === 'systemd'
+      ? usualMetadata(name.type, 100, 60)
+      : name.provider === null && name.standard !== 'stonith'
+        ? usualMetadata(name.type, 15, 15)
+        : null;
+  return { ...facts, metadata, isMissing: true };
+}
+
 /** Reads the agent's meta-data. */
 export function readMetadata(
   name: AgentName,

@@ -1,5 +1,6 @@
 /** Reads a ring file, the secrets that it names, and the addresses of its host names. */
 import { resolve, dirname } from 'node:path';
+import { UNREAD_SECRET } from '../../../apply/file/check-offline.ts';
 import { readRingDescription } from '../../../apply/file/read-file.ts';
 import { fileLimits } from '../../../apply/file/read-yaml.ts';
 import { type WantedRing, wantedRing } from '../../../apply/file/wanted-ring.ts';
@@ -7,7 +8,7 @@ import type { Texts } from '../../../apply/model.ts';
 import { parseAddress } from '../../../base/address.ts';
 import { unicodeText } from '../../../base/file-text.ts';
 import { ok, type Problem, err, type Result, problem } from '../../../base/problem.ts';
-import { resolveHostName } from '../../../client/here/host-names.ts';
+import { type LookUp, resolveHostName } from '../../../client/here/host-names.ts';
 import { objectUrl } from '../../../client/witness/settings.ts';
 import { storableText } from '../../../cluster/xml/characters.ts';
 import { readBounded } from '../../../host/bounded-file.ts';
@@ -15,9 +16,11 @@ import { MEMBERS_MAX } from '../../../ring/config/keywords-and-defaults.ts';
 import type { Call } from '../../terminal/command.ts';
 import { givenSettings } from '../../../operations/witness/given-settings.ts';
 
+/** `isOffline`: host names and secrets get placeholders, so the result is only good for checks. */
 export async function loadFile(
   path: string,
   { flags }: Call,
+  isOffline = false,
 ): Promise<Result<WantedRing, readonly Problem[]>> {
   const bytes = readBounded(path === '-' ? '/dev/stdin' : path, {
     bytesMax: fileLimits.bytes,
@@ -34,13 +37,14 @@ export async function loadFile(
   if (!read.ok) return read;
   const { sites, arbitrators = {} } = read.value.content;
   const written = [...Object.values(sites), ...Object.values(arbitrators)].slice(0, MEMBERS_MAX);
+  const lookUp = isOffline ? placeholdersFor(written) : resolveHostName;
   const addresses = new Map(
-    await Promise.all(written.map(async (one) => [one, await addressOf(one)] as const)),
+    await Promise.all(written.map(async (one) => [one, await addressOf(one, lookUp)] as const)),
   );
   const beside = (file: string): string => resolve(dirname(path), file);
   const wanted = wantedRing(read.value, {
     addressOf: (one) => addresses.get(one) ?? null,
-    readSecret: (file) => secretIn(beside(file)),
+    readSecret: (file) => (isOffline ? ok(UNREAD_SECRET) : secretIn(beside(file))),
     prunes: flags.has('--prune'),
   });
   if (!wanted.ok || wanted.value.witness === null) return wanted;
@@ -53,11 +57,18 @@ export async function loadFile(
 }
 
 /** The resolver would read `192.0.2.010` as an octal number, and `10.1` as an address. */
-async function addressOf(written: string): Promise<string | null> {
+async function addressOf(written: string, lookUp: LookUp): Promise<string | null> {
   const mayBeName = /^[\w.:%-]+$/.test(written) && !/^[\d.]+$/.test(written);
   return (
-    (parseAddress(written) ?? (mayBeName ? await resolveHostName(written) : null))?.text ?? null
+    (parseAddress(written) ?? (mayBeName ? await lookUp(written) : null))?.text ?? null
   );
+}
+
+/** Each name gets an address that no network uses, of the same family as the other members. */
+function placeholdersFor(written: readonly string[]): LookUp {
+  const prefix = written.some((one) => parseAddress(one)?.family === 6) ? '100::' : '192.88.99.';
+  const names = written.map((one) => one.toLowerCase());
+  return (name) => Promise.resolve(parseAddress(`${prefix}${names.indexOf(name.toLowerCase()) + 1}`));
 }
 
 const SECRET_BYTES_MAX = 16 << 10;

@@ -37,8 +37,8 @@ export const statusCommands: readonly Command[] = [
   },
   {
     name: 'check',
-    takes: '',
-    does: 'check a configuration',
+    takes: '[<file>]',
+    does: 'check the configuration of this host, or a ring file without a ring',
     flags: [...ringFlags, '--output-format'],
     example: 'check -c ./booth.conf',
     run: async (...call) => (await import('../config/check.ts')).check(...call),

@@ -1,4 +1,4 @@
-/** Runs `geo check`, which reports all errors and warnings of a configuration. */
+/** Runs `geo check`, which reports all errors and warnings of a configuration or a ring file. */
 import { existsSync } from 'node:fs';
 import {
   hasErrors,
@@ -29,12 +29,17 @@ import type { Here } from '../../../client/here/here.ts';
 import { watchdogDoubts } from '../../../client/here/watchdog-doubts.ts';
 import { findCluster, ticketsTied } from '../fetch/cluster-state.ts';
 import { healthCheckDoubts } from './health-check-doubts.ts';
+import { count, countsText } from './problem-counts.ts';
 import { lateStops } from '../status/late-stops.ts';
-import type { Call } from '../../terminal/command.ts';
+import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { ownPeer } from '../../../client/own-peer.ts';
 
 /** Checks booth.conf, NAME.local.conf and the key; exits with 0 if a daemon would start with them. */
-export async function check({ here, format }: Call, terminal: Terminal): Promise<ExitCode> {
+export async function check(call: Call, terminal: Terminal): Promise<ExitCode> {
+  const { here, format, words } = call;
+  if (words.length > 1) return misusedBecause(call, terminal, 'name at most one file');
+  if (words[0] !== undefined)
+    return (await import('./check-ring-file.ts')).checkRingFile(words[0], call, terminal);
   const path = here.configPath;
   const file = await here.file();
   const ready = await askDaemon(here);
@@ -136,11 +141,9 @@ interface Findings {
 function printFindings(findings: Findings, terminal: Terminal): void {
   const { path, config, problems, isValid, capacity } = findings;
   for (const found of problems) terminal.out(`${renderProblem(found)}\n`);
-  const errors = problems.filter(({ severity }) => severity === 'error').length;
-  const counts = `${count(errors, 'error')}, ${count(problems.length - errors, 'warning')}`;
   const ring = config === null ? '' : `, ${describeRing(config)}`;
   const room = capacity === null ? '' : `; ${capacityText(capacity)}`;
-  terminal.out(`${path}: ${isValid ? 'valid' : 'not valid'} (${counts}${ring}${room})\n`);
+  terminal.out(`${path}: ${isValid ? 'valid' : 'not valid'} (${countsText(problems)}${ring}${room})\n`);
 }
 
 const describeRing = ({ members, tickets, authFile }: RingConfig): string => {
@@ -152,6 +155,3 @@ const describeRing = ({ members, tickets, authFile }: RingConfig): string => {
     authFile === null ? 'no authentication' : 'authenticated',
   ].join(', ');
 };
-
-const count = (number: number, noun: string): string =>
-  `${number} ${noun}${number === 1 ? '' : 's'}`;

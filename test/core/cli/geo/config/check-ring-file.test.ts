@@ -1,0 +1,61 @@
+import { readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
+import { geo } from '../run-geo.ts';
+
+let folder;
+beforeAll(async () => void (folder = await makeTemporaryDirectory('check-file')));
+afterAll(() => folder.remove());
+
+const MEMBERS = 'sites: { a: a.invalid, b: 192.0.2.2 }\narbitrators: { c: 192.0.2.3 }\n';
+
+async function checked(resource, members = MEMBERS) {
+  const path = join(folder.path, 'ring.yaml');
+  writeFileSync(
+    path,
+    `${members}tickets:\n  web:\n    failover: 30s\n    resources:\n      - { name: app, ${resource} }\n`,
+  );
+  const { code, out } = await geo(['check', path, '--json']);
+  return { code, ...JSON.parse(out) };
+}
+
+test.each(readdirSync('docs/examples').filter((name) => name.endsWith('.yaml')))(
+  'the example %s is valid',
+  async (name) => {
+    const { code, text } = await geo(['check', `docs/examples/${name}`]);
+    expect(text).toContain('valid (0 errors, 0 warnings)');
+    expect(code).toBe(0);
+  },
+);
+
+test('host names, secrets and missing agents are named as unchecked, and are no errors', async () => {
+  const result = await checked(
+    'agent: "ocf:acme:db", clone: { promotable: true }, parameters: { p: { file: absent }, q: { keep: true } }',
+  );
+  expect(result).toMatchObject({ code: 0, isValid: true, problems: [] });
+  for (const word of ['a.invalid', 'secrets', 'ocf:acme:db'])
+    expect(result.unchecked.join()).toContain(word);
+});
+
+test.each([
+  ['agent: "ocf:acme:db", paramters: {}', 'apply-unknown-key', 7],
+  ['agent: "ocf:acme:db", after: db', 'apply-value', 7],
+  ['agent: "ocf:acme"', 'edit-agent', 7],
+  ['agent: "ocf:geobooth:comand"', 'edit-agent', 7],
+  ['agent: "systemd:absent", parameters: { p: 1 }', 'edit-option', 7],
+  ['agent: "ocf:acme:db", operations: { stop: { timeout: 5ms } }', 'apply-value', 7],
+  ['agent: "ocf:acme:db", operations: { stop: { timeout: 5m } }', 'failover-time-impossible', 5],
+  ['agent: IPaddr2, parameters: { ip: 192.0.2.2 }', 'harmful-resource', 7],
+])('%s is refused', async (resource, code, line) => {
+  expect(await checked(resource)).toMatchObject({
+    code: 1,
+    isValid: false,
+    problems: [{ code, where: { file: join(folder.path, 'ring.yaml'), line } }],
+  });
+});
+
+test('members that booth.conf cannot have together are refused', async () => {
+  const members = MEMBERS.replace('a.invalid', '"2001:db8::1"');
+  expect(await checked('agent: "ocf:acme:db"', members)).toMatchObject({ code: 1 });
+});
