@@ -1,10 +1,8 @@
 /** Checks a ring file without a ring. It plans the file for blank sites, so its findings are those of `geo apply`. */
-import { fileBytes } from '../../base/file-text.ts';
-import { problem, type Problem } from '../../base/problem.ts';
+import type { Problem } from '../../base/problem.ts';
 import type { AgentMetadata, AgentParameter } from '../../cluster/cib/agent-metadata.ts';
 import type { AgentFacts } from '../../cluster/cib/edit/create-resource.ts';
 import { emptyCib } from '../../cluster/cib/empty.ts';
-import { parseConfig } from '../../ring/config/parse.ts';
 import type { WantedResource, WantedSite } from '../model.ts';
 import { matchTicket } from '../ring/match-ticket.ts';
 import type { PlanScene } from '../ring/plan.ts';
@@ -40,7 +38,6 @@ export function checkOffline(file: WantedRing, facts: OfflineFacts): readonly Pr
     ),
   }));
   return [
-    ...faultsOfMembers(file),
     ...plans.flatMap(({ label, problems }) =>
       problems.map(({ override: _, ...found }) => ({ ...found, member: label })),
     ),
@@ -56,14 +53,6 @@ export function checkOffline(file: WantedRing, facts: OfflineFacts): readonly Pr
     }),
   ];
 }
-
-const faultsOfMembers = ({ members }: WantedRing): readonly Problem[] =>
-  parseConfig(fileBytes(members.map(({ role, address }) => `${role} = ${address}\n`).join('')), {
-    path: 'booth.conf',
-    resolve: () => null,
-  }).problems.flatMap(({ severity, code, message }) =>
-    severity === 'error' ? problem(code, message) : [],
-  );
 
 /** A blank site has no value to keep, but the real one may. */
 const withoutKept = (site: WantedSite): WantedSite => ({
@@ -99,7 +88,8 @@ function assumedAgent(
   return { ...agent, metadata: { ...metadata, parameters } };
 }
 
-const ACTIONS = 'start stop monitor promote demote notify reload reload-agent migrate_to migrate_from status meta-data validate-all restart force-reload recover methods';
+const ACTIONS =
+  'start stop monitor promote demote notify reload reload-agent migrate_to migrate_from status meta-data validate-all restart force-reload recover methods';
 
 /** Its timeouts are as short as any agent's, so that `failover` is refused only for those that the file gives. */
 const anyMetadata = (users: readonly WantedResource[]): AgentMetadata => ({

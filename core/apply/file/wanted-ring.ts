@@ -1,4 +1,5 @@
 /** Turns a file into what it wants of the ring and of each site, and checks what its schema cannot. */
+import { isSameAddressText } from '../../base/address.ts';
 import { invisibleHint } from '../../base/invisible.ts';
 import { type Result, problem, type Problem, err, ok } from '../../base/problem.ts';
 import type { MemberRole } from '../../base/role.ts';
@@ -134,7 +135,11 @@ function membersIn(
     const path = [`${role}s`, label];
     const same = all
       .slice(0, index)
-      .find((one) => one.address === address || one.label.toLowerCase() === label.toLowerCase());
+      .find(
+        (one) =>
+          isSameAddressText(one.address, address) ||
+          one.label.toLowerCase() === label.toLowerCase(),
+      );
     if (label !== written && !isMemberName(label))
       refuse(path, `${excerpt(label)} must be ${memberNameForm}`);
     if (address === '')

@@ -78,10 +78,14 @@ const isBasic = ({ OCF_CHECK_LEVEL: level = '0' }: Texts): boolean => level === 
 
 /** What the agent recommends. Its deeper monitors need further parameters, and would fail without them. */
 export function usualOperations(root: XmlElement, agent: AgentFacts): Operations {
-  const all = spelledOperations(root, {}, agent);
+  const all = recommended.get(agent) ?? spelledOperations(root, {}, agent);
+  recommended.set(agent, all);
   const basic = all['monitor']?.filter(isBasic) ?? [];
   return { ...all, monitor: basic.length > 0 ? basic : [{ interval: '60s' }] };
 }
+
+/** Many resources have the same agent. In the common spelling, its operations do not depend on the CIB. */
+const recommended = new WeakMap<AgentFacts, Operations>();
 
 export const spelledOperations = (
   root: XmlElement,

@@ -59,16 +59,13 @@ export async function loadFile(
 /** The resolver would read `192.0.2.010` as an octal number, and `10.1` as an address. */
 async function addressOf(written: string, lookUp: LookUp): Promise<string | null> {
   const mayBeName = /^[\w.:%-]+$/.test(written) && !/^[\d.]+$/.test(written);
-  return (
-    (parseAddress(written) ?? (mayBeName ? await lookUp(written) : null))?.text ?? null
-  );
+  return (parseAddress(written) ?? (mayBeName ? await lookUp(written) : null))?.text ?? null;
 }
 
-/** Each name gets an address that no network uses, of the same family as the other members. */
+/** Each name gets an address that no network uses. */
 function placeholdersFor(written: readonly string[]): LookUp {
-  const prefix = written.some((one) => parseAddress(one)?.family === 6) ? '100::' : '192.88.99.';
   const names = written.map((one) => one.toLowerCase());
-  return (name) => Promise.resolve(parseAddress(`${prefix}${names.indexOf(name.toLowerCase()) + 1}`));
+  return (name) => Promise.resolve(parseAddress(`100::${names.indexOf(name.toLowerCase()) + 1}`));
 }
 
 const SECRET_BYTES_MAX = 16 << 10;

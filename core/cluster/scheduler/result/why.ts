@@ -1,4 +1,5 @@
 /** Explains each planned change to people: the constraint, ticket, failure or option behind it. */
+import { lookUpBy } from '../../../base/look-up.ts';
 import { failureText, lastFailed } from '../../cib/failed-operation.ts';
 import type { OrderConstraint } from '../../cib/model.ts';
 import { scoreText, SCORE_INFINITY } from '../../cib/value.ts';
@@ -244,12 +245,28 @@ function ordersBehind(run: Run, rsc: PrimitiveRsc, reason: string): readonly str
     }
     return has(first.resources, isThis) && has(then.resources, isOther);
   };
-  return run.cib.orders.filter(isBehind).map(({ id, first, then }) => {
+  const suspects = other.includes(':') ? run.cib.orders : ordersOf(run, rsc);
+  return suspects.filter(isBehind).map(({ id, first, then }) => {
     const [before = '', after = ''] = [first, then].map(
       ({ action, resources }) => `${action} ${resources.join(', ')}`,
     );
     return `order constraint ${id}: ${before}, then ${after}`;
   });
+}
+
+const orderIndexes = new WeakMap<Run, (rsc: Rsc) => readonly OrderConstraint[]>();
+
+/** The order constraints that name the resource, or a group or clone around it. */
+function ordersOf(run: Run, rsc: Rsc): readonly OrderConstraint[] {
+  const resourcesIn = ({ first, then }: OrderConstraint): ReadonlySet<Rsc> =>
+    new Set(
+      [...first.resources, ...then.resources]
+        .flatMap((id) => rscNamed(run, id) ?? [])
+        .flatMap((named) => [named, ...primitivesIn(named)]),
+    );
+  const index = orderIndexes.get(run) ?? lookUpBy(run.cib.orders, resourcesIn);
+  orderIndexes.set(run, index);
+  return index(rsc);
 }
 
 function isPartOf(rsc: Rsc, id: string): boolean {

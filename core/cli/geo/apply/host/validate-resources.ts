@@ -39,7 +39,13 @@ export async function validateResources(
       { cib, member, agent: agent.name, operation: 'validate-all' },
       scene,
     );
+    const remedy = REMEDIES.find(([pattern]) => pattern.test(`${agent.name.type}: ${reason}`))?.[1];
+    if (remedy !== undefined)
+      problems.push(
+        problem('apply-invalid', `${name} failed validation: ${reason}; ${remedy}`, { line }),
+      );
     if (
+      remedy !== undefined ||
       code === OCF.success ||
       code === OCF.unimplemented ||
       (bases.length > 0 && code !== OCF.notInstalled)
@@ -63,6 +69,14 @@ export async function validateResources(
   }
   return problems;
 }
+
+/** Failures that do not depend on other resources, and whose message does not say what to do. */
+const REMEDIES: readonly (readonly [RegExp, string])[] = [
+  [
+    /^nginx: Invalid STATUSURL/,
+    'the agent cannot derive a URL from the configuration of nginx; add the parameter status10url: http://localhost/',
+  ],
+];
 
 const canValidate = ({ name, metadata }: AgentFacts, meta: Texts): boolean =>
   name.standard === 'ocf' &&

@@ -4,6 +4,9 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
 import { geo } from '../run-geo.ts';
 
+// The shipped agents are in a folder beside the program.
+process.argv[1] = join(process.cwd(), 'site/geo');
+
 let folder;
 beforeAll(async () => void (folder = await makeTemporaryDirectory('check-file')));
 afterAll(() => folder.remove());
@@ -16,8 +19,8 @@ async function checked(resource, members = MEMBERS) {
     path,
     `${members}tickets:\n  web:\n    failover: 30s\n    resources:\n      - { name: app, ${resource} }\n`,
   );
-  const { code, out } = await geo(['check', path, '--json']);
-  return { code, ...JSON.parse(out) };
+  const { code, text } = await geo(['check', path, '--json']);
+  return { code, ...JSON.parse(text) };
 }
 
 test.each(readdirSync('docs/examples').filter((name) => name.endsWith('.yaml')))(
@@ -43,6 +46,7 @@ test.each([
   ['agent: "ocf:acme:db", after: db', 'apply-value', 7],
   ['agent: "ocf:acme"', 'edit-agent', 7],
   ['agent: "ocf:geobooth:comand"', 'edit-agent', 7],
+  ['agent: "ocf:geobooth:dummy", parameters: { stat: x }', 'edit-option', 7],
   ['agent: "systemd:absent", parameters: { p: 1 }', 'edit-option', 7],
   ['agent: "ocf:acme:db", operations: { stop: { timeout: 5ms } }', 'apply-value', 7],
   ['agent: "ocf:acme:db", operations: { stop: { timeout: 5m } }', 'failover-time-impossible', 5],
@@ -55,7 +59,7 @@ test.each([
   });
 });
 
-test('members that booth.conf cannot have together are refused', async () => {
-  const members = MEMBERS.replace('a.invalid', '"2001:db8::1"');
+test('two members with one host name are refused', async () => {
+  const members = MEMBERS.replace('192.0.2.2', 'A.invalid');
   expect(await checked('agent: "ocf:acme:db"', members)).toMatchObject({ code: 1 });
 });
