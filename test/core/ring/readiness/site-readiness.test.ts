@@ -31,7 +31,10 @@ test.each<[string, string[], string[], readonly string[]]>([
 const reportWith = (more: object) => ({
   kind: 'report' as const,
   ticket: {
-    ...{ ticket: 'db', isHeldHere: false, waitingFor: [], obstacles: [] },
+    ticket: 'db',
+    isHeldHere: false,
+    waitingFor: [],
+    obstacles: [],
     resources: [{ id: 'web', state: 'stopped' as const, reason: '' }],
     ...more,
   },
