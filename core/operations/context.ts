@@ -1,4 +1,5 @@
 /** What the surveys and the steps of an operation may use. It has neither flags nor a terminal. */
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Here } from '../client/here/here.ts';
 import type { OwnRing } from '../client/here/own-ring.ts';
 import type { RingMember } from '../ring/config/model.ts';
@@ -12,6 +13,11 @@ export type HostChange =
       readonly name: string;
       readonly state: 'started' | 'stopped' | 'restarted' | 'enabled' | 'disabled';
     };
+
+interface PollClock {
+  readonly nowMs: () => number;
+  readonly pause: (spanMs: number, signal: AbortSignal) => Promise<void>;
+}
 
 export interface OperationContext {
   /** Reads the files of this host again, because an earlier step may have changed them. */
@@ -28,9 +34,10 @@ export interface OperationContext {
   readonly waitFor: (what: string, leftMs: number | null) => void;
   /** Adds a file or a service of this host to the JSON report of the command. */
   readonly noteChange?: (change: HostChange) => void;
-  /** These two replace the transports, so that the members can be simulated. */
+  /** These three replace the transports and the clock, so that the members can be simulated. */
   readonly reach?: (host: string) => MemberHandle;
   readonly isAnswering?: typeof isAnswering;
+  readonly clock?: PollClock;
 }
 
 export const memberAt = (
@@ -43,3 +50,23 @@ export const answersAt = (
   member: RingMember,
   ring: OwnRing,
 ): Promise<boolean> => (context.isAnswering ?? isAnswering)(member, ring);
+
+const realClock: PollClock = {
+  nowMs: () => performance.now(),
+  pause: (spanMs, signal) => pause(spanMs, undefined, { signal }),
+};
+
+const POLL_MS = 1000;
+
+/** Calls `isDone` once a second. False: the time has run out. It throws when `signal` is aborted. */
+export async function pollUntil(
+  { clock = realClock }: OperationContext,
+  { limitMs, signal }: { readonly limitMs: number; readonly signal: AbortSignal },
+  isDone: (leftMs: number) => Promise<boolean>,
+): Promise<boolean> {
+  for (const until = clock.nowMs() + limitMs; !(await isDone(until - clock.nowMs()));) {
+    if (clock.nowMs() > until) return false;
+    await clock.pause(POLL_MS, signal);
+  }
+  return true;
+}

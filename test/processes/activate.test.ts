@@ -172,6 +172,47 @@ describeWith(['linux', 'geobooth-build'], 'one configuration at all members', ()
     for (const index of [1, 2]) expect(await seenAt(index)).toEqual(['t,two,three', 't,two,three']);
   }, 300_000);
 
+  test('a member that was away replaces neither the newer booth.conf nor the newer key', async () => {
+    await start(3);
+    const trusted = ['--known-hosts', join(ring.folder, 'known-hosts-3.json')];
+    for (const index of [1, 2]) {
+      const rights = ['--right', 'read,administer', '--state-dir', member(index).stateDir];
+      const made = await geo(['token', 'create', ...rights]);
+      await geo(['host', 'auth', ring.addressOf(index), ...trusted], made.stdout);
+    }
+    const here = [
+      '-c',
+      configOf(3),
+      '--state-dir',
+      member(3).stateDir,
+      '--self',
+      ring.addressOf(3),
+    ];
+    const expectRefused = async (...words: readonly string[]) => {
+      const line = ['booth', ...words, ...here, ...trusted, '--output-format', 'json'];
+      const options = { ...LONG, cwd: folderOf(3) };
+      const refused = await runCommand(join(distDirectory, 'geo'), line, options);
+      expect(refused, refused.stderr).toMatchObject({ code: 1 });
+      expect(refused.stdout).toContain('"config-newer"');
+    };
+    await expectRefused('member', 'remove', ring.addressOf(2), '--force');
+    // With an edit of its own, its file has the same revision number as the newer one.
+    writeFileSync(configOf(3), readFileSync(configOf(3), 'utf8') + ticketLines('four'));
+    await expectRefused('sync', '--activate');
+    await expectRefused('sync');
+    for (const index of [1, 2]) expect(await seenAt(index)).toEqual(['t,two,three', 't,two,three']);
+    expect(await sync()).toMatchObject({ code: 0 });
+    expect(await seenAt(3)).toEqual(['t,two,three', 't,two,three']);
+
+    await member(3).stop();
+    writeFileSync(keyOf(1), 'the third key of the ring');
+    expect(await sync('--skip-offline')).toMatchObject({ code: 0 });
+    await start(3);
+    await expectRefused('sync', '--activate');
+    expect(readFileSync(keyOf(2), 'utf8')).toBe('the third key of the ring');
+    await member(3).stop();
+  }, 600_000);
+
   test('a newer booth.conf is not replaced with an older one without being told', async () => {
     writeFileSync(
       configOf(1),

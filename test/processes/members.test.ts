@@ -151,7 +151,8 @@ describeWith(['linux', 'geobooth-build'], 'a ring whose members change', () => {
     await member(5).kill();
     const done = await change('remove', ring.addressOf(5));
     expect(done, done.stderr).toMatchObject({ code: 0 });
-    await untilChanged(2);
+    const repeated = await change('remove', ring.addressOf(5));
+    expect(repeated, repeated.stderr).toMatchObject({ code: 0 });
     expect((await ringAt(2)).members).toHaveLength(3);
     expect((await ringAt(2)).tickets).toMatchObject([{ leader: ring.addressOf(1) }]);
   }, 300_000);

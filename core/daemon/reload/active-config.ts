@@ -1,6 +1,6 @@
 /** Keeps the settings that a running daemon works with, and puts others in force. */
 import type { Problem } from '../../base/problem.ts';
-import type { Clock, Log } from '../../ring/member/ports.ts';
+import type { Clock, Defer, Log } from '../../ring/member/ports.ts';
 import { isKeyChanged } from './compare-settings.ts';
 import { writeFormerKey, writeKeyInUse } from './former-key.ts';
 import type { RunningMember } from '../run-member.ts';
@@ -11,6 +11,8 @@ import { fingerprintsOf, type Fingerprints, type Undo } from './unconfirmed-file
 export interface ReloadScene {
   readonly running: RunningMember;
   readonly clock: Clock;
+  /** The default is a timer that does not keep the process alive. */
+  readonly defer?: Defer;
   readonly log: Log;
   /** Called with the new settings once they are in force. */
   readonly onChange: (settings: DaemonSettings) => void;

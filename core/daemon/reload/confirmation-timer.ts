@@ -3,7 +3,8 @@ import { readFile } from 'node:fs/promises';
 import { REVERT_AFTER_MS } from '../../api/config-limits.ts';
 import { type Problem, ok, type Result } from '../../base/problem.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
-import type { Clock } from '../../ring/member/ports.ts';
+import type { Defer } from '../../ring/member/ports.ts';
+import type { ReloadScene } from './active-config.ts';
 import {
   removeUnconfirmed,
   unconfirmedPath,
@@ -23,14 +24,15 @@ export interface ConfirmationTimer {
   readonly forget: () => Promise<Result<null, Problem>>;
 }
 
+const inBackground: Defer = (afterMs, call) => void setTimeout(call, afterMs).unref();
+
 /** `revert` is called when the time is over. */
 export function confirmationTimer(
   stateDir: string,
-  clock: Clock,
+  { clock, defer = inBackground }: Pick<ReloadScene, 'clock' | 'defer'>,
   revert: (undo: Undo) => Promise<void>,
 ): ConfirmationTimer {
   let pending: Unconfirmed | null = null;
-  let timer: NodeJS.Timeout | undefined;
   const path = unconfirmedPath(stateDir);
   const forget = (): Promise<Result<null, Problem>> => removeUnconfirmed(stateDir);
   return {
@@ -44,14 +46,15 @@ export function confirmationTimer(
       );
     },
     start: (next) => {
-      clearTimeout(timer);
       pending = next;
       if (next === null) return;
       // The limits protect against a wall clock that was set while the daemon was down.
       const leftMs = next.untilEpochMs - clock.epochMs();
       const { minimum, maximum } = REVERT_AFTER_MS;
       const spanMs = Math.min(maximum, Math.max(minimum, leftMs));
-      timer = setTimeout(() => void revert(next.undo), spanMs).unref();
+      defer(spanMs, () => {
+        if (pending === next) void revert(next.undo);
+      });
     },
     forget,
   };

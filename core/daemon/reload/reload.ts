@@ -19,6 +19,8 @@ import { fingerprintsOf, readUnconfirmed, type Undo } from './unconfirmed-file.t
 export interface Reloading extends ConfigReloading {
   /** booth.conf as a file, compared with the configuration in force. */
   readonly files: ConfigFiles;
+  /** Resolves when the history of booth.conf is on disk. */
+  readonly written: () => Promise<void>;
   /** NAME.local.conf as it is in force. */
   readonly local: () => DaemonSettings['local'];
 }
@@ -37,7 +39,7 @@ export function reloading(started: DaemonSettings, scene: ReloadScene): Reloadin
     last = done.catch(() => undefined);
     return done;
   };
-  const confirmation = confirmationTimer(started.stateDir, scene.clock, (undo) =>
+  const confirmation = confirmationTimer(started.stateDir, scene, (undo) =>
     inTurn(async () => {
       const done = await revertConfig(undo.since, work);
       // A failed revert is logged and not repeated, not even at the next start, which may be much later.
@@ -52,6 +54,7 @@ export function reloading(started: DaemonSettings, scene: ReloadScene): Reloadin
   void inTurn(() => resumeConfirmation(work));
   return {
     files,
+    written: revisions.written,
     local: () => active.current.local,
     reload: (wanted) => inTurn(() => reload(wanted, work)),
     revert: (named) => inTurn(() => revertConfig(named, work)),

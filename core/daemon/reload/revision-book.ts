@@ -8,6 +8,7 @@ import {
 
 export interface RevisionBook {
   readonly history: () => ConfigHistory;
+  readonly written: () => Promise<void>;
   /** Records the active configuration. `others`: what other members use; default: as in the last call. */
   readonly note: (fingerprint: string, others?: readonly ConfigRevision[]) => ConfigRevision;
   /** Records the fingerprint of the active key. */
@@ -30,6 +31,7 @@ export function openRevisionBook(stateDir: string): RevisionBook {
   };
   return {
     history: () => history,
+    written: () => written,
     note: (fingerprint, others = heard) => {
       heard = others;
       const [latest = null] = history.versions;

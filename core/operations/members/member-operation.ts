@@ -1,5 +1,4 @@
 /** The operation that adds, removes or replaces a member of a running ring. `plan-members.ts` has its steps. */
-import { setTimeout as pause } from 'node:timers/promises';
 import { routes } from '../../api/routes.ts';
 import { fileBytes } from '../../base/file-text.ts';
 import { hasErrors, problem, warning, type Problem } from '../../base/problem.ts';
@@ -10,7 +9,7 @@ import { readRingKey } from '../../client/here/ring-files.ts';
 import type { MemberEdit } from '../../ring/config/edit/member.ts';
 import type { RingMember } from '../../ring/config/model.ts';
 import { configSender, RELOAD_MS } from '../config/send-config.ts';
-import { answersAt, memberAt, type OperationContext } from '../context.ts';
+import { answersAt, memberAt, pollUntil, type OperationContext } from '../context.ts';
 import { nestedPorts, runOperation, type Operation } from '../runner.ts';
 import { createInvitation } from '../trust/invite.ts';
 import { forgetWitnesses, introduceWitness } from '../witness/send-settings.ts';
@@ -28,7 +27,6 @@ export interface WantedMembers extends MemberChoices {
   readonly edit: MemberEdit;
 }
 
-const POLL_MS = 1000;
 /** How long an operator may need to start the new member. */
 const START_MS = 600_000;
 /** Each member ends the change at its next poll of the others. */
@@ -109,10 +107,8 @@ async function awaitStart(
   const instruction = await startInstruction(member, text, change);
   context.inform(`waiting for ${address}, for up to ${spanText(START_MS)}: ${instruction}`);
   context.waitFor(address, START_MS);
-  for (const until = performance.now() + START_MS; performance.now() < until;) {
-    await pause(POLL_MS, null, { signal });
-    if (await answersAt(context, member, ring)) return [];
-  }
+  const limit = { limitMs: START_MS, signal };
+  if (await pollUntil(context, limit, () => answersAt(context, member, ring))) return [];
   return [problem('member-not-started', `${address} does not answer: nothing was changed here`)];
 }
 
@@ -143,31 +139,30 @@ async function awaitEnd(
   { context, self, signal }: Change,
 ): Promise<readonly Problem[]> {
   const limitMs = 2 * leaseMs + RELOAD_MS;
-  const until = performance.now() + limitMs;
-  for (let told: string | null = null; ; await pause(POLL_MS, null, { signal })) {
-    const seen = await memberAt(context, self.address.text).request(routes.ring, {});
-    if (!seen.ok) return seen.error.problems;
-    const waitsFor = seen.value.membersChange?.waitsFor;
-    if (waitsFor === undefined) break;
+  const ringAt = (host: string) => memberAt(context, host).request(routes.ring, {});
+  let obstacles: readonly Problem[] = [];
+  let told: string | null = null;
+  await pollUntil(context, { limitMs, signal }, async (leftMs) => {
+    const seen = await ringAt(self.address.text);
+    const waitsFor = seen.ok ? seen.value.membersChange?.waitsFor : undefined;
+    obstacles = seen.ok ? [] : seen.error.problems;
+    if (waitsFor === undefined) return true;
     const names = waitsFor.map(({ address }) => address).join(', ');
-    if (performance.now() > until) return [unfinished(names)];
+    const duration = `usually within ${spanText(leaseMs)}; waiting for up to ${spanText(limitMs)}`;
     if (told === null)
-      context.inform(
-        `the change ends when the earlier leases have expired, usually within ${spanText(leaseMs)}; waiting for up to ${spanText(limitMs)}`,
-      );
+      context.inform(`the change ends when the earlier leases have expired, ${duration}`);
     if (names !== told)
       for (const { address, why } of waitsFor) context.inform(`waiting for ${address}: ${why}`);
-    told = names;
-    context.waitFor(names, until - performance.now());
-  }
+    context.waitFor(names, leftMs);
+    [told, obstacles] = [names, [unfinished(names)]];
+    return false;
+  });
   // A member that has not seen the end yet would refuse the next change.
-  const lastMs = performance.now() + OTHERS_MS;
-  for (const host of others)
-    for (; performance.now() < lastMs; await pause(POLL_MS, null, { signal })) {
-      const seen = await memberAt(context, host).request(routes.ring, {});
-      if (!seen.ok || seen.value.membersChange === undefined) break;
-    }
-  return [];
+  if (obstacles.length === 0)
+    await pollUntil(context, { limitMs: OTHERS_MS, signal }, async () =>
+      (await Promise.all(others.map(ringAt))).every((one) => !one.ok || !one.value.membersChange),
+    );
+  return obstacles;
 }
 
 const unfinished = (names: string): Problem =>

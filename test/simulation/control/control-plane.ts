@@ -24,6 +24,7 @@ import { reportMaker, witnessView } from './own-report.ts';
 
 export interface ControlPlanes {
   readonly act: (act: MoveAct) => void;
+  readonly reportsOf: (running: RunningMember) => ReturnType<ReportExchange['all']> | undefined;
   /** No further automatic moves begin. */
   readonly endAutomation: () => void;
 }
@@ -121,6 +122,7 @@ export function runControlPlanes(ring: Ring): ControlPlanes {
   }
 
   return {
+    reportsOf: (running) => planes.get(running)?.reports.all(),
     endAutomation: () => void (automated = []),
     act: (act) => {
       if (act.kind !== 'automate')
