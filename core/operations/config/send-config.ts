@@ -6,11 +6,12 @@ import { fileBytes } from '../../base/file-text.ts';
 import { ok, problem, type Problem, type Result } from '../../base/problem.ts';
 import type { ApiFailure } from '../../client/ask-api.ts';
 import { sendToPcsd } from '../../client/ask-pcsd.ts';
+import { REQUEST_MS } from '../../client/dial.ts';
 import { configFingerprint } from '../../client/here/replace-config.ts';
 import { fileFingerprint, type KeyFile } from '../../client/here/ring-files.ts';
 import { awaitTool } from '../../host/system-tool.ts';
 import { configNameOf } from '../../ring/config/config-name.ts';
-import { memberAt, type OperationContext } from '../context.ts';
+import { memberAt, pollUntil, type OperationContext } from '../context.ts';
 import { problemsAt, type ConfigAction, type ConfigChoices } from './plan-config.ts';
 import type { ConfigState } from './plan-versions.ts';
 
@@ -145,7 +146,12 @@ async function revert(host: string, sending: Sending): Promise<readonly Problem[
   const before = sending.activated.get(host);
   if (before?.ok === false && before.error.kind === 'refused') return [];
   const member = memberAt(sending.context, host);
-  const answer = await member.request(routes.revertConfig, namingInput(sending));
-  const failures = failuresOf(host, answer);
+  let failures: readonly Problem[] = [];
+  // A site cannot drop a ticket that it has just added until its cluster has stored that ticket.
+  const limit = { limitMs: REQUEST_MS, signal: new AbortController().signal };
+  await pollUntil(sending.context, limit, async () => {
+    failures = failuresOf(host, await member.request(routes.revertConfig, namingInput(sending)));
+    return failures.every(({ code }) => code !== 'reload-ticket-in-use');
+  });
   return failures.some(({ code }) => code === 'reload-nothing-to-revert') ? [] : failures;
 }

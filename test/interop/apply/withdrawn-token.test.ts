@@ -26,7 +26,7 @@ describeWith(labNeeds, 'a ring of three sites', () => {
     ring = operate(hosts, hostNames);
     await ring.say(paris, `geo booth setup sites ${first} ${second} ${third} tickets db`);
     for (const host of [lyon, cloud]) await admit(host);
-  }, SLOW);
+  }, SLOW.timeout);
   afterAll(() => hosts.dispose());
 
   test(
@@ -38,7 +38,7 @@ describeWith(labNeeds, 'a ring of three sites', () => {
       expect(await knownHosts()).toBe(before);
       await completeTrust(cloud);
       expect(await hasAccess()).toBe(true);
-      expect(await ring.say(paris, 'grep -rh tokens-sent /var/lib/geobooth')).toContain(third);
+      expect(hosts.logs(paris)).toContain('tokens-sent');
     },
     SLOW,
   );

@@ -108,7 +108,8 @@ async function interrupt(name, at, fault, boundary, oldRelease) {
         'the command says that nothing was activated, but a member uses the new file',
       );
     const isUndone = isAtomic && fault === 'Ctrl-C' && boundary < 2 * first.length;
-    if (isUndone && !claimsNothing) violations.push('Ctrl-C has not undone the activation');
+    if (isUndone && !claimsNothing)
+      violations.push(`Ctrl-C has not undone the activation: ${codesOf(problems)}`);
     await ring.pass(victim === undefined ? REVERT_MS : FAILOVER_MS);
     if (ring.runningAt.size !== 1) violations.push('the service has not come back');
     const isUnconfirmed = isAtomic && isKilled && boundary <= 2 * first.length;

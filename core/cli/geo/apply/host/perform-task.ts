@@ -68,9 +68,7 @@ async function change(
     case 'config':
       return problemsOf(await replaceConfig(configPath, fileBytes(task.text)));
     case 'complete-trust':
-      return completeTrust(contextOf(call, processTerminal()), new AbortController().signal).then(
-        () => [],
-      );
+      return completeTrust(contextOf(call, processTerminal()), new AbortController().signal);
     case 'sync-nodes':
       return syncNodes(call, task.nodes);
     case 'witness':
