@@ -153,5 +153,8 @@ async function revert(host: string, sending: Sending): Promise<readonly Problem[
     failures = failuresOf(host, await member.request(routes.revertConfig, namingInput(sending)));
     return failures.every(({ code }) => code !== 'reload-ticket-in-use');
   });
-  return failures.some(({ code }) => code === 'reload-nothing-to-revert') ? [] : failures;
+  // A member that has activated the files has nothing to revert only if another command has built on them.
+  const isUnchanged =
+    !before?.ok && failures.some(({ code }) => code === 'reload-nothing-to-revert');
+  return isUnchanged ? [] : failures;
 }

@@ -13,7 +13,7 @@ const LONG_MS = 600_000;
 describe.each(Object.keys(operations))('%s', (name) => {
   // At the holder, the command dies with it. At the standby, it sees the holder die.
   test.each(faults)('is safe if %s', { timeout: LONG_MS }, async (fault) => {
-    for (const at of fault.endsWith('dies') ? 'AB' : 'B') {
+    for (const at of /dies|second/.test(fault) ? 'AB' : 'B') {
       const { cases, violations } = await enumerate(name, at, fault);
       expect(violations).toEqual([]);
       expect(cases).toBeGreaterThan(2);
