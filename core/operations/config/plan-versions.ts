@@ -27,7 +27,7 @@ export interface Replacement {
   /** The fingerprint of the key; null: the host keeps its own. */
   readonly key: string | null;
   /** The state from which they were derived. */
-  readonly base: Pick<ConfigState, 'file' | 'versions' | 'keys'>;
+  readonly base: Pick<ConfigState, 'file' | 'text' | 'versions' | 'keys'>;
 }
 
 /** What `target` would lose; null: nothing. `histories`: those of other hosts, which fill the gaps in that of the base. */
@@ -36,7 +36,7 @@ export function lostChange(
   next: Replacement,
   histories: readonly ConfigHistory[],
 ): string | null {
-  if (isNewer(target, next, histories)) return changeText(next.text, target.text);
+  if (isNewer(target, next, histories)) return changeText(next.base.text, target.text);
   const { key, keys } = target;
   const isKeyOlder = next.key !== null && next.key !== key && keys.slice(1).includes(next.key);
   return isKeyOlder && !next.base.keys.includes(keys[0] ?? '') ? 'its newer key' : null;
