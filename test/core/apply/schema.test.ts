@@ -27,6 +27,7 @@ test.each([
   'ring-file.md',
   'examples/apache.yaml',
   'examples/mariadb.yaml',
+  'examples/nginx.yaml',
   'examples/postgresql.yaml',
 ])('an editor and the reader agree about %s', (name) => {
   const right = name.endsWith('.md')

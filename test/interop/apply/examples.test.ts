@@ -40,53 +40,84 @@ async function withVolume(name: string, fill: string) {
   return { hosts, ring };
 }
 
-describeWith([...labNeeds, 'ocf-agents', 'mariadb'], 'an example with a shared volume', () => {
-  test('Apache moves with its address and its files', SLOW, async () => {
-    const { ring } = await withVolume('webdata', 'echo from-the-volume >/mnt/page');
-    for (const site of [paris, lyon])
+describeWith(
+  [...labNeeds, 'ocf-agents', 'mariadb', 'nginx'],
+  'an example with a shared volume',
+  () => {
+    test('Apache moves with its address and its files', SLOW, async () => {
+      const { ring } = await withVolume('webdata', 'echo from-the-volume >/mnt/page');
+      for (const site of [paris, lyon])
+        await ring.say(
+          site,
+          'mkdir -p /var/www && sed -i s,/usr/share,/var/www, /etc/apache2/apache2.conf',
+        );
+      await ring.begin(example('apache.yaml'), hostNames);
+      expect(await ring.apply(paris)).toMatchObject({
+        findings: [],
+        services: [{ level: 'protected' }],
+      });
+      expect(await ring.say(cloud, 'wget -qO- 192.168.11.80/page')).toBe('from-the-volume');
       await ring.say(
-        site,
-        'mkdir -p /var/www && sed -i s,/usr/share,/var/www, /etc/apache2/apache2.conf',
+        paris,
+        'geo move apacheticket lyon && ! mountpoint /var/www && ! ip address | grep 11.80',
       );
-    await ring.begin(example('apache.yaml'), hostNames);
-    expect(await ring.apply(paris)).toMatchObject({
-      findings: [],
-      services: [{ level: 'protected' }],
+      expect(await ring.say(cloud, 'wget -qO- 192.168.22.80/page')).toBe('from-the-volume');
+      expect((await ring.apply(lyon)).isChanged).toBe(false);
+      await ring.expectExportMatches(paris);
     });
-    expect(await ring.say(cloud, 'wget -qO- 192.168.11.80/page')).toBe('from-the-volume');
-    await ring.say(
-      paris,
-      'geo move apacheticket lyon && ! mountpoint /var/www && ! ip address | grep 11.80',
-    );
-    expect(await ring.say(cloud, 'wget -qO- 192.168.22.80/page')).toBe('from-the-volume');
-    expect((await ring.apply(lyon)).isChanged).toBe(false);
-    await ring.expectExportMatches(paris);
-  });
 
-  test('MariaDB keeps its commits through a move and a power cut', SLOW, async () => {
-    const { hosts, ring } = await withVolume(
-      'dbdata',
-      'mariadb-install-db --user=mysql --datadir=/mnt',
+    test(
+      "nginx keeps running with Debian's configuration, and moves with its address and its files",
+      SLOW,
+      async () => {
+        const { ring } = await withVolume('webdata', 'echo from-the-volume >/mnt/page');
+        await ring.begin(example('nginx.yaml'), hostNames);
+        expect(await ring.apply(paris)).toMatchObject({
+          findings: [],
+          services: [{ level: 'protected' }],
+        });
+        const pid = await ring.say(paris, 'cat /run/nginx.pid');
+        // The agent also lists monitors of higher levels, which fail without further parameters.
+        expect(await ring.say(paris, 'geo cluster cib scope=resources')).not.toMatch(
+          /OCF_CHECK_LEVEL" value="[1-9]/,
+        );
+        expect(await ring.say(cloud, 'wget -qO- 192.168.11.80/page')).toBe('from-the-volume');
+        expect((await ring.apply(lyon)).isChanged).toBe(false);
+        await ring.expectExportMatches(paris);
+        expect(await ring.say(paris, 'cat /run/nginx.pid')).toBe(pid);
+        await ring.say(
+          paris,
+          'geo move web lyon && ! mountpoint /var/www/html && ! pgrep -x nginx',
+        );
+        expect(await ring.say(cloud, 'wget -qO- 192.168.22.80/page')).toBe('from-the-volume');
+      },
     );
-    await ring.begin(example('mariadb.yaml'), hostNames);
-    expect(await ring.apply(paris)).toMatchObject({
-      findings: [],
-      services: [{ level: 'protected' }],
+
+    test('MariaDB keeps its commits through a move and a power cut', SLOW, async () => {
+      const { hosts, ring } = await withVolume(
+        'dbdata',
+        'mariadb-install-db --user=mysql --datadir=/mnt',
+      );
+      await ring.begin(example('mariadb.yaml'), hostNames);
+      expect(await ring.apply(paris)).toMatchObject({
+        findings: [],
+        services: [{ level: 'protected' }],
+      });
+      await ring.say(
+        paris,
+        'mariadb',
+        'create database shop; create table shop.orders (id int); insert into shop.orders values (1)',
+      );
+      await ring.say(paris, 'geo move db lyon && ! mountpoint /var/lib/mysql');
+      await ring.untilProtected(paris, 'lyon');
+      await ring.say(lyon, 'mariadb', 'insert into shop.orders values (2)');
+      expect((await ring.apply(lyon)).isChanged).toBe(false);
+      await hosts.cutPower(lyon);
+      await ring.until(paris, 'geo status | grep "up at paris"');
+      expect(await ring.say(paris, 'mariadb -N', 'select sum(id) from shop.orders')).toBe('3');
     });
-    await ring.say(
-      paris,
-      'mariadb',
-      'create database shop; create table shop.orders (id int); insert into shop.orders values (1)',
-    );
-    await ring.say(paris, 'geo move db lyon && ! mountpoint /var/lib/mysql');
-    await ring.untilProtected(paris, 'lyon');
-    await ring.say(lyon, 'mariadb', 'insert into shop.orders values (2)');
-    expect((await ring.apply(lyon)).isChanged).toBe(false);
-    await hosts.cutPower(lyon);
-    await ring.until(paris, 'geo status | grep "up at paris"');
-    expect(await ring.say(paris, 'mariadb -N', 'select sum(id) from shop.orders')).toBe('3');
-  });
-});
+  },
+);
 
 describeWith([...labNeeds, 'postgresql', 's3-store'], 'the example with PostgreSQL', () => {
   test('loses no commit when the site of start-at is wiped and rebuilt', SLOW, async () => {

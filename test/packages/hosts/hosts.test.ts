@@ -181,7 +181,9 @@ describe('a ring that was installed from packages', () => {
       await expectConfined(hosts().host(arbitrator));
       await hosts()
         .host(one)
-        .say('cd /usr/share/geobooth && test -s ring.schema.json -a -s examples/ansible/site.yaml');
+        .say(
+          'cd /usr/share/geobooth && test -s ring.schema.json -a -s examples/nginx.yaml -a -s examples/ansible/site.yaml',
+        );
     },
     STORY_MS,
   );
