@@ -26,6 +26,7 @@ export const tiers = {
     rings: { folder: 'test/interop/rings', workers: 1 },
     chapter: { folder: 'test/interop/chapter', workers: 3 },
     apply: { folder: 'test/interop/apply', workers: 2 },
+    edits: { folder: 'test/interop/edits', workers: 1 },
     evidence: { folder: 'test/interop/evidence', workers: 3 },
     pacemaker: { folder: 'test/interop/pacemaker', workers: 3 },
     postgres: { folder: 'test/interop/postgres', workers: 3 },

@@ -40,5 +40,7 @@ for program in geo boothd booth geostore booth-keygen; do
   ln -sf "$programs/$program" "/usr/local/sbin/$program"
 done
 ip link set lo up
+# What a test adds to each boot of this host.
+[ ! -e "$folder/boot.bash" ] || . "$folder/boot.bash"
 echo ready
 while read -r _; do :; done
