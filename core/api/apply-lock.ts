@@ -1,4 +1,4 @@
-/** Decides which run of `geo apply` may change a site. */
+/** Decides which run of an operation may change a site. */
 import { APPLY_LOCK_MS, type LockRequest } from './task-routes.ts';
 
 export interface ApplyLock extends Pick<LockRequest, 'run' | 'host'> {

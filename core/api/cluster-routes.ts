@@ -76,6 +76,9 @@ const ClusterEdit = Type.Object(
   {
     base: Type.String({ description: '`admin_epoch.epoch` of the CIB that was edited' }),
     document: Type.String({ description: 'the whole CIB; its status section is ignored' }),
+    stopped: Type.Optional(
+      Type.Array(Type.String(), { description: 'refuse the change if one of these may run' }),
+    ),
   },
   { ...closed, title: 'ClusterEdit' },
 );

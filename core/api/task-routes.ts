@@ -14,6 +14,9 @@ export const TASK_CHARACTERS_MAX = 4 << 20;
 /** How long a request for the outcome waits. */
 export const TASK_WAIT_MS = 3000;
 
+/** A task is cancelled if nobody has asked for its outcome for this long, so that it ends soon after its run. */
+export const TASK_ABANDONED_MS = 30_000;
+
 /** A run that was killed blocks the next one for this long. */
 export const APPLY_LOCK_MS = 10_000;
 
@@ -62,7 +65,7 @@ export const taskRoutes = {
     url: '/apply/tasks',
     need: 'administer',
     summary:
-      'Start a task of geo apply, geo diff or geo export, which continues when the client disconnects',
+      'Start a task of geo apply, geo diff or geo export, which is cancelled if nobody asks for its outcome for 30 s',
     body: TaskRequest,
     bodyBytesMax: 2 * TASK_CHARACTERS_MAX,
     answers: { 200: TaskDocument },
@@ -75,11 +78,19 @@ export const taskRoutes = {
     params: Type.Object({ id }),
     answers: { 200: TaskDocument },
   },
+  cancelTask: {
+    method: 'DELETE',
+    url: '/apply/tasks/:id',
+    need: 'administer',
+    summary: 'Cancel a task, and wait a few seconds for it to undo its work',
+    params: Type.Object({ id }),
+    answers: { 200: TaskDocument },
+  },
   applyLock: {
     method: 'POST',
     url: '/apply/lock',
     need: 'administer',
-    summary: 'Take, renew or release the lock that keeps two runs of geo apply apart',
+    summary: 'Take, renew or release the lock that keeps two changes of the ring apart',
     body: LockRequest,
     answers: { 200: LockDocument },
   },

@@ -9,6 +9,9 @@ const words = Type.Array(text);
 export const Texts = Type.Record(text, text);
 export type Texts = Static<typeof Texts>;
 
+export const Lists = Type.Record(text, words);
+export type Lists = Static<typeof Lists>;
+
 /** By action. */
 const Operations = Type.Record(text, Type.Array(Texts));
 export type Operations = Static<typeof Operations>;
@@ -88,6 +91,8 @@ export const WantedSite = Type.Object({
   handlers: words,
   ignored: words,
   prunes: flag,
+  /** The caller keeps a resource from running twice while it changes its ticket. Release 0.6.0 does not. */
+  mayChangeTickets: Type.Optional(flag),
   /** By ticket. Release 0.6.0 does not send it. */
   overrides: Type.Optional(Overrides),
 });

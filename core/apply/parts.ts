@@ -1,4 +1,5 @@
 /** Reduces resources, tickets and settings to named facts, so that one comparison serves all of them. */
+import { createHash } from 'node:crypto';
 import { problem, type Problem } from '../base/problem.ts';
 import type { Part, Difference, Texts, FoundCluster, Values } from './model.ts';
 import { type TiedResource } from './model.ts';
@@ -93,6 +94,16 @@ export const clusterParts = ({
   ...resources.map(resourcePart),
   ...valueParts('property', properties),
 ];
+
+/** Identifies the resources of these tickets, so that a site can refuse a step that was planned for others. */
+export function definitionDigest(
+  { resources }: FoundCluster,
+  scope: readonly (string | null)[],
+): string {
+  const tickets = new Set(scope);
+  const parts = resources.filter(({ ticket }) => tickets.has(ticket)).map(resourcePart);
+  return createHash('sha256').update(JSON.stringify(parts)).digest('hex');
+}
 
 export const keyOfPart = ({ kind, name }: Pick<Part, 'kind' | 'name'>): string => `${kind} ${name}`;
 

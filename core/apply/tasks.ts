@@ -3,18 +3,45 @@ import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import type { Problem } from '../base/problem.ts';
 import { orNull } from '../ring/report/or-null.ts';
-import { FoundCluster, Difference, WantedSite, Texts } from './model.ts';
+import { DatabaseTask } from './database-task.ts';
+import { FoundCluster, Difference, Lists, WantedSite, Texts } from './model.ts';
 
 const [text, flag] = [Type.String(), Type.Boolean()];
 const words = Type.Array(text);
 
+const ChangeTask = Type.Object({
+  kind: Type.Literal('change'),
+  wanted: WantedSite,
+  /** The tickets whose resources are changed. null means the properties of the cluster. */
+  scope: Type.Array(orNull(text)),
+  /** The `definitionDigest` of the scope when the step was planned; null: any. */
+  expected: orNull(text),
+  isForced: flag,
+  /** By resource: the tickets that it needs besides its own, because another site may still run it for them. */
+  formerTickets: Lists,
+  /** By ticket: the sites that have an older definition. */
+  skippedSites: Lists,
+  /** When the run began. */
+  epochMs: Type.Number(),
+});
+export type ChangeTask = Static<typeof ChangeTask>;
+
 const Task = Type.Union([
   /** Changes nothing. */
-  Type.Object({ kind: Type.Literal('survey'), wanted: WantedSite }),
+  Type.Object({
+    kind: Type.Literal('survey'),
+    wanted: WantedSite,
+    checksTrust: Type.Optional(flag),
+  }),
   /** Has the host exchange tokens with the members that it has missed when it joined. */
   Type.Object({ kind: Type.Literal('complete-trust') }),
   /** Asks for the tokens that the host has for other members. */
   Type.Object({ kind: Type.Literal('trust') }),
+  ChangeTask,
+  DatabaseTask,
+  /** Deletes the state of tickets that booth.conf no longer has. */
+  Type.Object({ kind: Type.Literal('forget-tickets') }),
+  /** Release 0.6.0 sends and understands these in place of `change`. */
   Type.Object({
     kind: Type.Enum(['prune', 'configure']),
     wanted: WantedSite,
@@ -27,9 +54,11 @@ const Task = Type.Union([
   /** Lets `geo booth sync` or pcs copy booth.conf to nodes that run no `geo host serve`. */
   Type.Object({ kind: Type.Literal('sync-nodes'), nodes: words }),
   Type.Object({ kind: Type.Literal('witness'), address: text, settings: Texts }),
+  /** Only for members and callers of release 0.6.0. */
   Type.Object({ kind: Type.Literal('command'), words }),
 ]);
 export type Task = Static<typeof Task>;
+export type OlderClusterTask = Extract<Task, { kind: 'prune' | 'configure' }>;
 
 export const AddressedTask = Type.Object({
   /** The node of a Pacemaker site; null: the host of the daemon. */
@@ -64,10 +93,23 @@ const ClusterSurvey = Type.Object({
   /** The new resources whose services run already. */
   runningOutside: words,
   stopsMs: Type.Record(text, Type.Number()),
+  /** What earlier runs and operators have left in the cluster. Absent: the site runs release 0.6.0. */
+  notes: Type.Optional(
+    Type.Object({
+      formerTickets: Lists,
+      skippedSites: Lists,
+      hasTemporaryStops: flag,
+      ticketsInStandby: words,
+    }),
+  ),
 });
 export type ClusterSurvey = Static<typeof ClusterSurvey>;
 
 const HostSurvey = Type.Object({
+  /** Absent: it runs release 0.6.0, which knows some tasks only as command lines. */
+  hasTypedTasks: Type.Optional(flag),
+  /** The members with which it has yet to exchange tokens. Only present if the task has asked for them. */
+  missingTrust: Type.Optional(words),
   /** Its name in Pacemaker; null: the member has one host. */
   node: orNull(text),
   otherNodes: words,

@@ -18,6 +18,8 @@ export const applyCodes = {
     'apply-failed': 'A step has failed. The earlier steps stay done, and the next run continues.',
     'apply-unlisted': 'The ring has something that is not in the file.',
     'apply-unchecked': 'A node or an arbitrator could not be asked, so its files were not compared.',
+    'apply-skipped': 'A site does not answer, and `--skip-offline` has left it as it was.',
+    'apply-disturbed': 'A service has failed, or has moved to another site, while the command ran.',
     'apply-unprotected': 'The ring matches the file, but a service is down or could not fail over.',
     'change-interrupted': 'The command was interrupted. Running it again completes the change.',
     'rollback-failed': 'A step has failed, and an earlier step could not be undone.',

@@ -17,6 +17,8 @@ export interface BoundedProgram {
   readonly input?: string;
   /** More than 0. */
   readonly timeoutMs: number;
+  /** The time begins again whenever the program writes to standard output. */
+  readonly reportsProgress?: boolean;
   /** Time between TERM and KILL; 0: KILL at once. */
   readonly graceMs: number;
   /** How much of the end of standard output is kept; default 4096, as of standard error. */
@@ -104,6 +106,8 @@ function follow(
     timer = setTimeout(() => signalGroup(pid, 'SIGKILL'), program.graceMs);
   };
   timer = setTimeout(() => stop('timeout'), program.timeoutMs);
+  if (program.reportsProgress === true)
+    child.stdout?.on('data', () => void (cause === null && !hasEnded && timer.refresh()));
   /** Returns the function that reports the result, once the output is read. */
   const noteEnd = (code: number | null, signal: NodeJS.Signals | null): (() => void) => {
     hasEnded = true;

@@ -16,11 +16,13 @@ export interface Operation<Survey, Action, Planned extends Plan<Action> = Plan<A
   /** For the history, such as `member remove`. */
   readonly name: string;
   /** Changes nothing. If something cannot be read, that is an error, and never "no difference". */
-  readonly survey: () => Promise<Result<Survey, readonly Problem[]>>;
+  readonly survey: (signal: AbortSignal) => Promise<Result<Survey, readonly Problem[]>>;
   /** A pure function. */
   readonly plan: (survey: Survey) => Planned;
   /** Every wait in it is bounded, and ends with `signal`. */
   readonly perform: (action: Action, signal: AbortSignal) => Promise<readonly Problem[]>;
+  /** Observes the result, once no step is left. An error makes the run fail. */
+  readonly verify?: (plans: readonly Planned[], signal: AbortSignal) => Promise<readonly Problem[]>;
   /** The run succeeds only once a new survey leaves no step to do. */
   readonly converges?: true;
   /** It must be possible while another operation holds the lock and waits for it. */
@@ -102,7 +104,7 @@ export async function runOperation<Survey, Action, Planned extends Plan<Action>>
   const lock = await ports.lock(ports.signal);
   if (!lock.ok) return { state: 'refused', plan: null, steps: [], problems: lock.error };
   try {
-    const isDone = await performRounds(run, lock.value);
+    const isDone = (await performRounds(run, lock.value)) && (await isVerified(run));
     if (run.steps.length === 0) return outcomeOf(run, isDone ? 'done' : 'refused');
     const state = isDone ? 'done' : ports.signal.aborted ? 'interrupted' : 'failed';
     if (!isDone) await rollBack(run);
@@ -133,7 +135,7 @@ const outcomeOf = <Survey, Action, Planned extends Plan<Action>>(
 async function nextPlan<Survey, Action, Planned extends Plan<Action>>(
   run: Run<Survey, Action, Planned>,
 ): Promise<Planned | null> {
-  const survey = await run.operation.survey();
+  const survey = await run.operation.survey(run.ports.signal);
   if (!survey.ok) {
     run.problems.push(...survey.error);
     return null;
@@ -170,6 +172,17 @@ async function performRounds<Survey, Action, Planned extends Plan<Action>>(
       if (!(await performBatch(run, batch, lock))) return false;
     if (!run.operation.converges && !plan.steps.some(({ endsRound }) => endsRound)) return true;
   }
+}
+
+async function isVerified<Survey, Action, Planned extends Plan<Action>>({
+  operation,
+  plans,
+  ports,
+  problems,
+}: Run<Survey, Action, Planned>): Promise<boolean> {
+  const found = (await operation.verify?.(plans, ports.signal)) ?? [];
+  problems.push(...found);
+  return !hasErrors(found);
 }
 
 export const interrupted = problem('change-interrupted', 'the command was interrupted');

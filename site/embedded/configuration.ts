@@ -5,6 +5,7 @@ import { membersOf } from '../../core/cluster/scheduler/host-primitives.ts';
 import type { Dependent } from '../../core/cluster/scheduler/ticket-loss/dependents.ts';
 import { versionText } from '../../core/cluster/cib/version.ts';
 import { adoptConfiguration } from '../../core/cluster/cib/adopt.ts';
+import { withLastingStops } from '../../core/cluster/cib/edit/temporary-stop.ts';
 import { withFailuresCleared } from '../../core/cluster/cib/fail-count.ts';
 import { withoutResourceHistory } from '../../core/cluster/cib/patch-history.ts';
 import { nodeStateOf } from '../../core/cluster/cib/query.ts';
@@ -40,7 +41,8 @@ export function adoptForeign(turn: Turn, foreign: XmlElement): void {
   const tickets = undeclaredTickets(state, stopLimits);
   const inForce = state.waitingChange?.inForce ?? childNamed(state.document, 'configuration');
   if (tickets.length === 0 || inForce === null) return putInForce(turn, model);
-  turn.state = { ...turn.state, waitingChange: { inForce, stopLimits } };
+  const lasting = withLastingStops(inForce, moment.epochMs / 1000);
+  turn.state = { ...turn.state, waitingChange: { inForce: lasting, stopLimits } };
   const message = `cluster configuration ${versionText(model.cib.version)} takes effect when a quorum has acknowledged its stops for ticket ${tickets.join(', ')}`;
   log(turn, 'info', 'configuration-waits', { message, fields: { tickets } });
 }

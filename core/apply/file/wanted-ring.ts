@@ -95,7 +95,7 @@ export function wantedRing(
       ...member,
       site:
         member.role === 'site'
-          ? { ...wantedSite(member.label, scene), prunes: around.prunes }
+          ? { ...wantedSite(member.label, scene), prunes: around.prunes, mayChangeTickets: true }
           : nothingWanted,
     })),
     witness:

@@ -11,6 +11,7 @@ import {
   differencesOf,
   filterValues,
 } from '../parts.ts';
+import { withoutOverrides } from '../site-overrides.ts';
 import type { HostSurvey, ServerSurvey } from '../tasks.ts';
 import { configParts } from './plan-config.ts';
 import { serverSettingParts } from './plan-databases.ts';
@@ -131,7 +132,12 @@ export function compareSites(survey: RingSurvey): readonly PlannedDifference[] {
             ? [partsOf(first, member), partsOf(member, first)]
             : [configParts(configLines(first.hosts[0])), configParts(configLines(host))];
       const place = `${located(member, host).place}, compared with ${index > 0 ? `node ${member.hosts[0]?.node ?? ''}` : first.label}`;
-      return differencesOf(base, own).map((one) => ({ ...one, member: member.address, place }));
+      const clusters = [first, member].flatMap((one) => surveyedCluster(one)?.found ?? []);
+      return withoutOverrides(differencesOf(base, own), clusters).map((one) => ({
+        ...one,
+        member: member.address,
+        place,
+      }));
     }),
   );
 }

@@ -16,11 +16,12 @@ import { exportResources } from './export-resources.ts';
 import { storedWitness } from './plan-members.ts';
 import {
   labelOf,
-  ownConfigLines,
+  referenceConfigLines,
   type SurveyedMember,
   type RingSurvey,
   surveyedCluster,
   sitesOf,
+  skippedSitesOf,
   databaseAt,
 } from './plan.ts';
 import { globalsIn, stanzasIn, withInherited, type Stanza } from './ticket-stanzas.ts';
@@ -32,7 +33,7 @@ export interface ExportedRing {
 
 export function exportRing(survey: RingSurvey, isSecret: Exporting['isSecret']): ExportedRing {
   const scene: Exporting = { survey, isSecret, ignored: new Set(), omissions: new Set() };
-  const lines = ownConfigLines(survey);
+  const lines = referenceConfigLines(survey);
   const { stanzas } = stanzasIn(lines);
   const membersOf = (role: MemberRole): Fields =>
     Object.fromEntries(
@@ -41,6 +42,8 @@ export function exportRing(survey: RingSurvey, isSecret: Exporting['isSecret']):
         .map(({ label, written }) => [label, written]),
     );
   omitOthers(scene);
+  for (const { label } of skippedSitesOf(survey))
+    scene.omissions.add(`what differs at ${label}, which does not answer`);
   for (const key of Object.keys(globalsIn(lines)).filter(
     (one) => !['authfile', 'enable-authfile', 'transport'].includes(one),
   ))
@@ -141,7 +144,7 @@ function siteFields(
   scene: Exporting,
 ): Fields {
   const { properties = {}, isPacemaker = false } = surveyedCluster(site)?.found ?? {};
-  const labels = new Map(sitesOf(scene.survey).map(({ address, label }) => [address, label]));
+  const labels = new Map(scene.survey.members.map(({ address, label }) => [address, label]));
   const settings = mapValues(
     hideSecrets(
       site.hosts[0]?.settings ?? {},

@@ -19,7 +19,7 @@ import {
   addDifferences,
   type PlanScene,
   type RingPlan,
-  ownConfigLines,
+  referenceConfigLines,
   type SurveyedMember,
   type PlanStep,
   surveyedCluster,
@@ -34,6 +34,7 @@ import {
   type Stanza,
   globalsIn,
 } from './ticket-stanzas.ts';
+import { tiedAt } from './transfers.ts';
 
 interface WantedStanza extends MatchedTicket {
   readonly remark: string | null;
@@ -41,7 +42,7 @@ interface WantedStanza extends MatchedTicket {
 
 /** Returns the new text. */
 export function planConfig(scene: PlanScene, plan: RingPlan): string {
-  const lines = ownConfigLines(scene);
+  const lines = referenceConfigLines(scene);
   const { stanzas } = stanzasIn(lines);
   const wanted = wantedStanzas(scene, plan);
   const changed = [...wanted].filter(([name, ticket]) => !matches(stanzas.get(name), ticket));
@@ -55,7 +56,10 @@ export function planConfig(scene: PlanScene, plan: RingPlan): string {
   const listed = scene.members.filter(({ isNew }) => !isNew);
   const needs = listed.map((member) => compareMember(scene, { member, wanted, text }, plan));
   const isActivated = needs.some(({ daemon }) => daemon);
-  if (isActivated) plan.steps.push(...activationSteps(scene, text, plan));
+  if (isActivated)
+    plan.steps.push(
+      ...activationSteps(scene, { from: fileText(joinLines(lines)), to: text }, plan),
+    );
   else plan.steps.push(...needs.flatMap(({ nodes }) => nodes));
   return text;
 }
@@ -64,7 +68,7 @@ const matches = (stanza: Stanza | undefined, ticket: MatchedTicket): boolean =>
   stanza !== undefined && isSameTicket(stanza, ticket);
 
 function wantedStanzas(scene: PlanScene, plan: RingPlan): ReadonlyMap<string, WantedStanza> {
-  const { stanzas, defaults } = stanzasIn(ownConfigLines(scene));
+  const { stanzas, defaults } = stanzasIn(referenceConfigLines(scene));
   const atSites = sitesOf(scene).map(({ hosts }) => stanzasIn(configLines(hosts[0])).stanzas);
   return new Map(
     scene.file.tickets.flatMap((ticket) => {
@@ -144,7 +148,8 @@ function compareMember(
 ): { readonly daemon: boolean; readonly nodes: readonly PlanStep[] } {
   const target = configParts(configLines({ config: text }));
   const described = new Set(scene.file.tickets.map(({ name }) => name));
-  const own = stanzasIn(ownConfigLines(scene)).stanzas;
+  const renamed = new Set(scene.file.tickets.map(({ was }) => was));
+  const own = stanzasIn(referenceConfigLines(scene)).stanzas;
   const outdated = member.hosts.filter((host) => {
     const lines = configLines(host);
     const { stanzas } = stanzasIn(lines);
@@ -159,10 +164,12 @@ function compareMember(
     const isExpected = ({ ticket, state }: Difference): boolean =>
       ticket !== null &&
       (described.has(ticket) ||
+        (state !== 'changed' && renamed.has(ticket)) ||
         (state !== 'changed' &&
           scene.prunes &&
           (stanzas.get(ticket) ?? own.get(ticket))?.isOwn === true));
-    if (isDaemon && !differences.every(isExpected)) plan.problems.push(editedByHand(scene, member));
+    const unexpected = isDaemon ? differences.filter((one) => !isExpected(one)) : [];
+    plan.problems.push(...conflictsIn(unexpected, scene, member));
     if (isDaemon && !member.usesItsFile)
       differences.push({
         ...differenceAbout(partOf('file', 'booth.conf', {}), 'changed'),
@@ -177,26 +184,43 @@ function compareMember(
   };
 }
 
+/** A member that has missed a change catches up, unless that would leave resources without their ticket. */
+function conflictsIn(
+  unexpected: readonly Difference[],
+  scene: PlanScene,
+  member: SurveyedMember,
+): readonly Problem[] {
+  if (!member.hasOlderConfig) return unexpected.length === 0 ? [] : [editedByHand(scene, member)];
+  return unexpected.flatMap(({ ticket, state }) =>
+    state === 'removed' && ticket !== null && tiedAt(member, ticket).length > 0
+      ? problem(
+          'apply-conflict',
+          `${member.label} has missed the removal of ticket ${ticket}, and still has its resources; add --prune`,
+        )
+      : [],
+  );
+}
+
 const editedByHand = (scene: PlanScene, { label }: SurveyedMember): Problem =>
   problem(
     'apply-conflict',
-    `booth.conf differs between ${label} and ${labelOf(scene, scene.self)} in lines that the ring file does not describe; on the host with the correct booth.conf, first run: geo booth sync --activate`,
+    `booth.conf differs between ${label} and ${labelOf(scene, scene.reference)} in lines that the ring file does not describe; on the host with the correct booth.conf, first run: geo booth sync --activate`,
   );
 
 const copyStep = (member: SurveyedMember, host: HostSurvey, text: string): PlanStep =>
   taskStep('write booth.conf', member, { kind: 'config', text }, host);
 
 export function activationSteps(
-  { members }: PlanScene,
-  text: string,
+  { members, skipsOffline }: PlanScene,
+  { from, to: text }: { readonly from: string; readonly to: string },
   plan: RingPlan,
 ): readonly PlanStep[] {
   for (const { access, label } of members) {
-    if (access === 'silent')
+    if (access === 'silent' && !skipsOffline)
       plan.problems.push(
         problem(
           'apply-conflict',
-          `booth.conf cannot change while ${label} does not answer; start its daemon`,
+          `booth.conf cannot change while ${label} does not answer; start its daemon, or add --skip-offline`,
         ),
       );
     if (access === 'untrusted')
@@ -208,7 +232,11 @@ export function activationSteps(
       );
   }
   return [
-    { what: 'activate booth.conf at all members', action: { kind: 'activate', text } },
+    {
+      what: 'activate booth.conf at all members',
+      member: null,
+      action: { kind: 'activate', from, to: text },
+    },
     ...members.flatMap((member) => [
       ...member.hosts.slice(1).map((host) => copyStep(member, host, text)),
       ...(member.missedNodes.length === 0

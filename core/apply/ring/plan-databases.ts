@@ -1,4 +1,4 @@
-/** Plans the commands of `geo postgres`. Data is only ever copied from the holder, and only to a site that has no server yet. */
+/** Plans the setup and the settings of PostgreSQL. Data is only ever copied from the holder, and only to a site that has no server yet. */
 import { problem } from '../../base/problem.ts';
 import type { WantedTicket } from '../file/wanted-ring.ts';
 import { type Part, type WantedDatabase, type Texts, databaseId } from '../model.ts';
@@ -113,16 +113,14 @@ function sourceAmong(
   );
 }
 
-const optionWords = (options: Readonly<Record<string, string | null>>): readonly string[] =>
-  Object.entries(options).flatMap(([flag, value]) => (value ? [flag, value] : []));
+type Setup =
+  | { readonly job: 'primary'; readonly maxLag?: string }
+  | { readonly job: 'standby'; readonly replacesData: boolean; readonly waldir?: string };
 
 function addSetup(
   { site, host, isSetUp, wanted: { ticket, pgdata } }: Server,
-  {
-    role,
-    words,
-    remark,
-  }: { readonly role: string; readonly words: readonly string[]; readonly remark: string },
+  setup: Setup,
+  remark: string,
   plan: RingPlan,
 ): void {
   addDifferences(plan, located(site, host), [
@@ -133,12 +131,9 @@ function addSetup(
   ]);
   plan.steps.push(
     taskStep(
-      `set up the ${role} of ${ticket}`,
+      `set up the ${setup.job} of ${ticket}`,
       site,
-      {
-        kind: 'command',
-        words: ['postgres', role, ticket, ...optionWords({ '--pgdata': pgdata }), ...words],
-      },
+      { kind: 'database', ticket, ...setup, ...(pgdata ? { pgdata } : {}) },
       host,
     ),
   );
@@ -161,11 +156,8 @@ function planPrimary(server: Server, plan: RingPlan): void {
   plan.interruptions.push({ ...located(site, host), what: 'restart PostgreSQL once' });
   addSetup(
     server,
-    {
-      role: 'primary',
-      words: lag === '' ? [] : ['--async', '--max-lag', lag],
-      remark: 'its server becomes the primary',
-    },
+    { job: 'primary', ...(lag === '' ? {} : { maxLag: lag }) },
+    'its server becomes the primary',
     plan,
   );
 }
@@ -189,11 +181,8 @@ function planResumption(server: Server, scene: PlanScene, plan: RingPlan): void 
   plan.interruptions.push({ ...located(site, host), what: `resume the disabled resource ${id}` });
   addSetup(
     server,
-    {
-      role: holds(scene, site, ticket) ? 'primary' : 'standby',
-      words: [],
-      remark: 'its server is disabled, and starts again',
-    },
+    holds(scene, site, ticket) ? { job: 'primary' } : { job: 'standby', replacesData: false },
+    'its server is disabled, and starts again',
     plan,
   );
 }
@@ -237,14 +226,8 @@ function planStandby(
     );
   addSetup(
     server,
-    {
-      role: 'standby',
-      words: [
-        ...optionWords({ '--waldir': waldir }),
-        ...(ownData === null ? [] : ['--replace-data']),
-      ],
-      remark: `its server becomes a standby of ${source.site.label}`,
-    },
+    { job: 'standby', replacesData: ownData !== null, ...(waldir ? { waldir } : {}) },
+    `its server becomes a standby of ${source.site.label}`,
     plan,
   );
 }
@@ -282,16 +265,14 @@ function planServerSettings(servers: readonly Server[], scene: PlanScene, plan: 
     );
     addDifferences(plan, located(server.site, server.host), differencesOf(before, after));
   }
-  const changes = [...new Map(known.flatMap((one) => Object.entries(one.changes)))].map(
-    ([name, value]) => `${name}=${value === null ? 'DEFAULT' : `'${value.replaceAll("'", "''")}'`}`,
-  );
+  const changes = known.flatMap((one) => Object.entries(one.changes));
   const restarts = [...new Set(known.flatMap((one) => one.restarts))].join(', ');
   if (changes.length > 0)
     plan.steps.push(
       taskStep(
         `change the PostgreSQL settings of ${ticket}`,
         site,
-        { kind: 'command', words: ['postgres', 'config', ticket, ...changes] },
+        { kind: 'database', job: 'config', ticket, changes: Object.fromEntries(changes) },
         host,
       ),
     );
@@ -306,7 +287,7 @@ function planServerSettings(servers: readonly Server[], scene: PlanScene, plan: 
   // After a change, the next survey shows whether the servers really wait for a restart.
   if (changes.length === 0)
     plan.steps.push({
-      ...taskStep('', site, { kind: 'command', words: ['postgres', 'restart', ticket] }, host),
+      ...taskStep('', site, { kind: 'database', job: 'restart', ticket }, host),
       what: `restart the servers of ${ticket}`,
     });
 }

@@ -6,6 +6,7 @@ import type { Part, Texts } from '../model.ts';
 import { withoutEmpty, partOf, differencesOf } from '../parts.ts';
 import {
   sitesOf,
+  labelOf,
   located,
   addDifferences,
   type PlanScene,
@@ -55,20 +56,19 @@ type Witness = NonNullable<WantedRing['witness']>;
 const witnessCommand = ({ url, credentials = 'FILE' }: Witness, replaced: string): string =>
   `witness add ${url} --credentials ${credentials} --replace ${replaced}`;
 
-const witnessWords = (
-  verb: string,
-  { url, credentials = '', region }: Witness,
-): readonly string[] => [
-  'booth',
-  'witness',
-  verb,
-  url,
-  '--credentials',
-  credentials,
-  ...(region === undefined ? [] : ['--region', region]),
-];
+/** So that any site can apply the file after this one is lost. */
+function planTrust(scene: PlanScene, plan: RingPlan): void {
+  for (const site of sitesOf(scene)) {
+    const names = (site.hosts[0]?.missingTrust ?? []).map((one) => labelOf(scene, one));
+    if (names.length > 0)
+      plan.steps.push(
+        taskStep(`exchange tokens with ${names.join(', ')}`, site, { kind: 'complete-trust' }),
+      );
+  }
+}
 
 export function planMembers(scene: PlanScene, plan: RingPlan): void {
+  planTrust(scene, plan);
   for (const member of scene.members.filter(({ isNew }) => isNew)) {
     const { role, written, label } = member;
     addDifferences(
@@ -78,7 +78,8 @@ export function planMembers(scene: PlanScene, plan: RingPlan): void {
     );
     plan.steps.push({
       what: `add ${label} to the ring`,
-      action: { kind: 'command', words: ['booth', 'member', 'add', role, written] },
+      member: null,
+      action: { kind: 'add-member', role, written },
       endsRound: true,
     });
   }
@@ -91,7 +92,8 @@ export function planMembers(scene: PlanScene, plan: RingPlan): void {
     addDifferences(plan, located(site), differencesOf([], [partOf('witness', witness.url, {})]));
   plan.steps.push({
     what: 'probe the store, and add the witness',
-    action: { kind: 'command', words: witnessWords('add', witness) },
+    member: null,
+    action: { kind: 'add-witness' },
     endsRound: true,
   });
 }
@@ -149,7 +151,8 @@ function planWitnessSettings(
   if (scene.witnessSettings !== null && outdated.some(({ site, host }) => host === site.hosts[0]))
     plan.steps.push({
       what: 'update the credentials of the witness',
-      action: { kind: 'command', words: witnessWords('update', witness) },
+      member: null,
+      action: { kind: 'update-witness' },
       endsRound: true,
     });
   for (const { site, host, differences } of outdated) {

@@ -5,6 +5,7 @@ import type { MemberRole } from '../../base/role.ts';
 import { readLines, type FileLine } from '../../ring/config/edit/text.ts';
 import type { TicketConfig } from '../../ring/config/model.ts';
 import type { TuningFacts } from '../../ring/readiness/tuning.ts';
+import { wordsOf } from '../database-task.ts';
 import type { WantedRing } from '../file/wanted-ring.ts';
 import type { FoundCluster } from '../model.ts';
 import { type WantedSite, type Difference, type Texts } from '../model.ts';
@@ -18,11 +19,13 @@ export interface SurveyedMember {
   /** For people. */
   readonly label: string;
   readonly reportedName: string | null;
-  /** Only an arbitrator may be other than `trusted`. */
+  /** A site is `silent` only with `--skip-offline`, and never `untrusted`. */
   readonly access: 'trusted' | 'untrusted' | 'silent';
   /** It has joined, but the other members do not list it yet. */
   readonly isNew: boolean;
   readonly usesItsFile: boolean;
+  /** It has missed a change of booth.conf, and has made none of its own. */
+  readonly hasOlderConfig: boolean;
   /** The host that runs the daemon comes first. */
   readonly hosts: readonly HostSurvey[];
   readonly missedNodes: readonly string[];
@@ -30,7 +33,8 @@ export interface SurveyedMember {
 }
 
 export interface RingSurvey {
-  readonly self: string;
+  /** The member whose booth.conf a plan edits. It is that of this host, unless this site has missed a change. */
+  readonly reference: string;
   /** Without the witness. */
   readonly members: readonly SurveyedMember[];
   readonly witness: string | null;
@@ -38,6 +42,8 @@ export interface RingSurvey {
   readonly holders: ReadonlyMap<string, string>;
   /** The tickets that any member knows to have been granted. */
   readonly granted: ReadonlySet<string>;
+  /** By ticket: the sites whose copy of the data is behind. */
+  readonly behind: ReadonlyMap<string, readonly string[]>;
 }
 
 export interface PlanScene extends RingSurvey {
@@ -48,6 +54,9 @@ export interface PlanScene extends RingSurvey {
   readonly isForced: boolean;
   readonly prunes: boolean;
   readonly replacesData: boolean;
+  readonly skipsOffline: boolean;
+  /** When the run began. */
+  readonly epochMs: number;
 }
 
 export interface Located {
@@ -64,13 +73,25 @@ export type StepAction =
       readonly member: string;
       readonly restartsDaemon?: boolean;
     } & AddressedTask)
-  /** A command of geo on this host. */
-  | { readonly kind: 'command'; readonly words: readonly string[] }
-  | { readonly kind: 'activate'; readonly text: string };
+  | { readonly kind: 'add-member'; readonly role: MemberRole; readonly written: string }
+  | { readonly kind: 'add-witness' | 'update-witness' }
+  /** `from`: the booth.conf that the step was planned for. */
+  | { readonly kind: 'activate'; readonly from: string; readonly to: string }
+  /** A revoke names the site that is expected to hold the ticket. */
+  | { readonly kind: 'grant' | 'revoke'; readonly ticket: string; readonly site: string }
+  | {
+      readonly kind: 'mark-copy';
+      readonly ticket: string;
+      readonly holder: string;
+      readonly site: string;
+      readonly isBehind: boolean;
+    };
 
+/** A step for the runner in `core/operations`. */
 export interface PlanStep {
   /** Such as `grant web to paris`. */
   readonly what: string;
+  readonly member: string | null;
   readonly action: StepAction;
   /** This step invalidates the later steps, so the ring is surveyed again. */
   readonly endsRound?: true;
@@ -118,11 +139,36 @@ export const taskStep = (
   host?: HostSurvey,
 ): PlanStep & { readonly action: { readonly kind: 'task' } } => ({
   what: `${what} at ${located(member, host).place}`,
-  action: { kind: 'task', member: member.address, node: nodeOf(member, host), task },
+  member: member.address,
+  action: {
+    kind: 'task',
+    member: member.address,
+    node: nodeOf(member, host),
+    task: isOlder(member, host) ? olderTask(task) : task,
+  },
 });
 
+/** A task for another node passes through the node of the daemon. */
+const isOlder = ({ hosts: [first] }: SurveyedMember, host = first): boolean =>
+  first?.hasTypedTasks !== true || host?.hasTypedTasks !== true;
+
+function olderTask(task: Task): Task {
+  if (task.kind === 'database') return { kind: 'command', words: wordsOf(task) };
+  return task.kind === 'forget-tickets'
+    ? { kind: 'command', words: ['booth', 'ticket', 'cleanup'] }
+    : task;
+}
+
+/** The sites that answer. */
 export const sitesOf = ({ members }: RingSurvey): readonly SurveyedMember[] =>
-  members.filter(({ role }) => role === 'site');
+  members.filter(({ role, access }) => role === 'site' && access !== 'silent');
+
+export const skippedSitesOf = ({ members }: RingSurvey): readonly SurveyedMember[] =>
+  members.filter(({ role, access }) => role === 'site' && access === 'silent');
+
+/** Its cluster is changed by the tasks of release 0.6.0. */
+export const isOlderSite = (site: SurveyedMember): boolean =>
+  surveyedCluster(site) !== null && surveyedCluster(site)?.notes === undefined;
 
 export const surveyedCluster = ({ hosts: [first] }: SurveyedMember): ClusterSurvey | null =>
   first?.cluster ?? null;
@@ -149,5 +195,5 @@ export function configLines(host: Pick<HostSurvey, 'config'> | undefined): reado
   return lines.ok ? lines.value : [];
 }
 
-export const ownConfigLines = ({ members, self }: RingSurvey): readonly FileLine[] =>
-  configLines(members.find(({ address }) => address === self)?.hosts[0]);
+export const referenceConfigLines = ({ members, reference }: RingSurvey): readonly FileLine[] =>
+  configLines(members.find(({ address }) => address === reference)?.hosts[0]);

@@ -51,25 +51,32 @@ function secondCopies(
     new Set(before.resources.map(({ name }) => name)),
     new Set([...resources.map(({ name }) => name), ...ignored]),
   ];
-  const left = new Map(
-    after.resources
-      .filter(({ name }) => !listed.has(name))
-      .map((one) => [serviceOf(one, scene), one]),
-  );
+  const left = after.resources.filter(({ name }) => !listed.has(name));
+  const own = new Map(left.flatMap((one) => (one.isOwn ? [[agentType(one), one.name]] : [])));
+  const byHand = new Map(left.map((one) => [serviceOf(one, scene), one.name]));
   return after.resources
     .filter(({ name }) => !old.has(name))
     .flatMap((one) => {
-      const same = left.get(serviceOf(one, scene));
-      if (same === undefined) return [];
-      const remedy = same.isOwn
-        ? 'add --prune'
-        : `first run at each site: geo resource delete ${same.name}`;
-      return problem(
-        'apply-conflict',
-        `${one.name} seems to run the same service as ${same.name}, which is not in the file; to replace it, ${remedy}; to run both, list ${same.name} under ignore`,
-      );
+      const [abandoned, same] = [own.get(agentType(one)), byHand.get(serviceOf(one, scene))];
+      if (abandoned !== undefined) return mayBeRenamed(one.name, abandoned);
+      return same === undefined
+        ? []
+        : problem(
+            'apply-conflict',
+            `${one.name} seems to run the same service as ${same}, which is not in the file; if it is the same, add "was: ${same}"; to run both, list ${same} under ignore`,
+          );
     });
 }
+
+/** The file may leave out the standard and the provider. */
+export const agentType = ({ agent }: { readonly agent: string }): string =>
+  agent.slice(agent.lastIndexOf(':') + 1).toLowerCase();
+
+export const mayBeRenamed = (name: string, abandoned: string): Problem =>
+  problem(
+    'apply-conflict',
+    `${name} is new, and has the same agent as ${abandoned}, which is no longer in the file; if it is a new name, add "was: ${abandoned}"; to remove ${abandoned}, add --prune; to run both, list ${abandoned} under ignore`,
+  );
 
 /** The first required parameter of an agent usually names what it manages, such as a device, an address or a command. */
 function serviceOf(

@@ -39,7 +39,10 @@ export function prunedResources(
   { resources }: FoundCluster,
   wanted: WantedSite,
 ): readonly TiedResource[] {
-  const kept = new Set([...wanted.resources.map(({ name }) => name), ...wanted.ignored]);
+  const kept = new Set([
+    ...wanted.resources.flatMap(({ name, was = name }) => [name, was]),
+    ...wanted.ignored,
+  ]);
   const isLeftAlone = (ticket: string): boolean =>
     wanted.ignored.includes(ticket) && !wanted.tickets.includes(ticket);
   return resources.filter(

@@ -146,7 +146,7 @@ function conflictOf(
   const again = `give it a new name and use --prune, or first run at each site: geo resource delete ${name}`;
   const other = ties.find((one) => one.ticket !== ticket);
   if (other !== undefined)
-    return `it is tied to ticket ${other.ticket}, and could run at two sites while it changes tickets; ${again}`;
+    return `it is tied to ticket ${other.ticket} in a way that geo apply cannot change; ${again}`;
   const isSameKind =
     (cloneAround(found) === null) === (clone === null) &&
     isPromotableResource(found) === (parseBoolean(clone?.['promotable'] ?? '') === true);
@@ -174,7 +174,7 @@ const allMeta = ({ meta, isOwn, secrets }: TiedResource): Texts =>
 
 const withRenameHint = (found: Problem): Problem =>
   found.code === 'edit-duplicate'
-    ? { ...found, message: `${found.message}, or --prune if you have renamed the resource` }
+    ? { ...found, message: `${found.message}, or "was" if you have renamed the resource` }
     : found;
 
 function create(root: XmlElement, target: TiedResource, agent: AgentFacts, place: Place): Edit {

@@ -2,30 +2,26 @@
 import { KILL_META, killAttribute } from '../../base/kill-target.ts';
 import { type Problem, hasErrors } from '../../base/problem.ts';
 import { withNeededSchema, newFindings } from '../../cluster/cib/check.ts';
-import { startFindings, findResource } from '../../cluster/cib/edit/document.ts';
-import { disableResources } from '../../cluster/cib/edit/meta.ts';
+import { skippedSitesIn } from '../../cluster/cib/edit/apply-notes.ts';
+import { findResource, idOf } from '../../cluster/cib/edit/document.ts';
+import { temporaryStopsIn, withoutTemporaryStops } from '../../cluster/cib/edit/temporary-stop.ts';
 import type { Cib } from '../../cluster/cib/model.ts';
-import { readCib } from '../../cluster/cib/read/read.ts';
-import { withoutNumber } from '../../cluster/scheduler/cluster/model.ts';
-import { sideEffects } from '../../cluster/scheduler/explain/side-effects.ts';
-import { hostCib } from '../../cluster/scheduler/host-cib.ts';
+import { ticketStates, withTickets } from '../../cluster/cib/patch-ticket.ts';
+import { parseBoolean } from '../../cluster/cib/value.ts';
 import { membersOf } from '../../cluster/scheduler/host-primitives.ts';
 import type { PlanContext } from '../../cluster/scheduler/plan-cluster.ts';
-import type { ResourceChange } from '../../cluster/scheduler/result/simulation.ts';
 import { longestStops } from '../../cluster/scheduler/ticket-loss/longest-stop.ts';
-import type { XmlElement } from '../../cluster/xml/element.ts';
+import { attribute, type XmlElement } from '../../cluster/xml/element.ts';
 import type { WantedSite, Part, WantedDatabase, Difference, FoundCluster } from '../model.ts';
 import { noValues, type WantedResource, databaseId } from '../model.ts';
-import { differencesOf, clusterParts, keyOfPart } from '../parts.ts';
+import { differenceAbout, differencesOf, clusterParts, keyOfPart, resourcePart } from '../parts.ts';
+import type { ClusterSurvey } from '../tasks.ts';
+import { modelOf, transitionOf } from './change-site.ts';
 import { faultsOfResult } from './check-result.ts';
-import {
-  withoutPruned,
-  prunedResources,
-  replacedResources,
-  matchCluster,
-} from './match-cluster.ts';
-import { matchResource, afterEdit } from './match-resource.ts';
-import { readCluster, type ClusterScene, DATABASE_AGENT, haltIn } from './read-cluster.ts';
+import { formerTiesIn } from './former-ties.ts';
+import { matchResource } from './match-resource.ts';
+import { newDefinition } from './new-definition.ts';
+import { readCluster, type ClusterScene, DATABASE_AGENT, ticketTies } from './read-cluster.ts';
 import { isOwnConstraint, resourceIndex, colocationsIn } from './start-order.ts';
 
 export interface SitePlan {
@@ -44,52 +40,101 @@ export function planSite(
   scene: ClusterScene,
   moment: PlanContext,
 ): SitePlan {
-  const findings = startFindings();
-  const base = wanted.databases.reduce(
-    (next, database) => withDatabase(next, database, scene),
-    root,
+  const base = withGrantsFollowing(
+    wanted.databases.reduce((next, database) => withDatabase(next, database, scene), root),
+    wanted,
   );
-  const before = readCluster(base, scene);
-  const pruned = prunedResources(before, wanted).map(({ name }) => name);
-  const without = afterEdit(base, withoutPruned(base, pruned), findings);
-  const next = afterEdit(
-    without,
-    matchCluster(without, wanted, scene, () => true),
-    findings,
-  );
-  const stopped = disableResources(base, [
-    ...pruned,
-    ...replacedResources(base, wanted, scene).map(({ name }) => name),
-  ]);
+  const isInScope = (): boolean => true;
+  const definition = newDefinition(base, wanted, scene, isInScope);
+  const { before, renamed, renames, next } = definition;
   const after = readCluster(next, scene);
-  if (!hasErrors(findings.list))
-    findings.list.push(...faultsOfResult({ before, after }, wanted, scene));
-  const differences = differencesOf(partsOf(base, before), partsOf(next, after));
-  const stages =
-    differences.length === 0
-      ? []
-      : [...(stopped.ok && stopped.value.root !== base ? [stopped.value.root] : []), next];
-  const interruptions = new Set(
-    stages.flatMap((stage) => interruptionsOf([base, stage], scene, moment)),
+  const problems = [...definition.problems];
+  const old = renames.size === 0 ? before : readCluster(renamed, scene);
+  if (!hasErrors(problems)) problems.push(...faultsOfResult({ before: old, after }, wanted, scene));
+  const differences = withRenames(
+    differencesOf(partsOf(renamed, old), partsOf(next, after)),
+    renames,
+    after,
   );
+  const isChanged = differences.length > 0 && !hasErrors(problems);
+  const change = { ...definition, root: base, after, wanted, isInScope };
+  const transition = isChanged ? transitionOf(change, scene, moment) : null;
   return {
     next,
     differences: withoutRoutine(differences, wanted, before),
-    interruptions: [...interruptions].filter(
-      (what) => !(what.startsWith('stop ') && interruptions.has(what.replace('stop', 'restart'))),
-    ),
+    interruptions: transition?.ok === true ? transition.value.interruptions : [],
     stopsMs: longestStops(withKillableUnits(modelOf(next, scene, moment))),
     problems: [
-      ...findings.list,
-      ...(differences.length === 0 ? [] : newFindings(base, withNeededSchema(base, next).root)),
+      ...problems,
+      ...(transition?.ok === false ? transition.error : []),
+      ...(isChanged ? newFindings(base, withNeededSchema(base, next).root) : []),
     ],
   };
 }
 
-function modelOf(root: XmlElement, { isPacemaker }: ClusterScene, moment: PlanContext): Cib {
-  const { cib } = readCib(root, moment);
-  const [node] = cib.nodeStates;
-  return isPacemaker || node === undefined ? cib : hostCib(cib, { node: node.name, inFlight: [] });
+/** What the plan of a site has found out, without its agents' checks. */
+export function clusterSurvey(
+  root: XmlElement,
+  { differences, interruptions, stopsMs }: SitePlan,
+  scene: ClusterScene,
+): Omit<ClusterSurvey, 'runningOutside'> {
+  return {
+    found: readCluster(withoutTemporaryStops(root), scene),
+    differences: [...differences],
+    interruptions: [...interruptions],
+    stopsMs,
+    notes: {
+      formerTickets: formerTiesIn(root),
+      skippedSites: skippedSitesIn(root),
+      hasTemporaryStops: temporaryStopsIn(root).size > 0,
+      ticketsInStandby: ticketStates(root).flatMap((state) =>
+        parseBoolean(attribute(state, 'standby') ?? '') === true ? idOf(state) : [],
+      ),
+    },
+  };
+}
+
+/** Before a resource gets another ticket, the ring grants that ticket to the site that runs the resource. */
+function withGrantsFollowing(root: XmlElement, wanted: WantedSite): XmlElement {
+  const ties = ticketTies(root, resourceIndex(root));
+  const held = new Set(
+    ticketStates(root).flatMap((one) => (attribute(one, 'granted') === 'true' ? idOf(one) : [])),
+  );
+  const following = wanted.resources.flatMap(({ name, was = name, ticket }) =>
+    (ties.get(name) ?? ties.get(was))?.some((tie) => held.has(tie.ticket)) ? ticket : [],
+  );
+  for (const [ticket, old] of Object.entries(wanted.renamedTickets ?? {}))
+    if (held.has(old)) following.push(ticket);
+  const grants = [...new Set(following)].flatMap((ticket) =>
+    held.has(ticket) ? [] : { ticket, attributes: { granted: 'true' } },
+  );
+  const granted = withTickets(root, grants, 0);
+  return granted.ok ? granted.value : root;
+}
+
+/** Shows a renamed resource as a changed one. */
+function withRenames(
+  differences: readonly Difference[],
+  renames: ReadonlyMap<string, string>,
+  { resources }: FoundCluster,
+): readonly Difference[] {
+  const formerNames = new Map([...renames].map(([old, name]) => [name, old]));
+  const isRenamed = ({ kind, name }: Difference): boolean =>
+    kind === 'resource' && formerNames.has(name);
+  const details = new Map(differences.filter(isRenamed).map((one) => [one.name, one.details]));
+  return [
+    ...resources.flatMap((resource) => {
+      const { name } = resource;
+      const from = formerNames.get(name);
+      return from === undefined
+        ? []
+        : differenceAbout(resourcePart(resource), 'changed', [
+            { key: 'name', from, to: name, isSecret: false },
+            ...(details.get(name) ?? []),
+          ]);
+    }),
+    ...differences.filter((one) => !isRenamed(one)),
+  ];
 }
 
 /** Only its first probe shows whether a systemd unit can be killed. If it cannot, the next survey counts its timeouts. */
@@ -185,31 +230,4 @@ function withDatabase(
   };
   const edit = matchResource(root, resource, { ...scene, index: new Map(), ties: new Map() });
   return edit.ok ? edit.value.root : root;
-}
-
-const HARMLESS: ReadonlySet<ResourceChange['action']> = new Set(['Start', 'Promote', 'Reload']);
-
-/** What needs `--force`: stopping something that runs, and overruling an operator who has halted a resource at the holder. */
-export function interruptionsOf(
-  [root, next]: readonly [XmlElement, XmlElement],
-  scene: ClusterScene,
-  moment: PlanContext,
-): readonly string[] {
-  const [before, after] = [modelOf(root, scene, moment), modelOf(next, scene, moment)];
-  const stops = sideEffects({ before, after, intended: new Set() }, moment).filter(
-    ({ action }) => !HARMLESS.has(action),
-  );
-  const halts = new Map(readCluster(root, scene).resources.map((one) => [one.name, haltIn(one)]));
-  const resumed = readCluster(next, scene).resources.flatMap((one) => {
-    const halt = halts.get(one.name) ?? null;
-    return halt !== null &&
-      haltIn(one) !== halt &&
-      before.tickets.get(one.ticket)?.isGranted === true
-      ? `resume the ${halt} resource ${one.name}`
-      : [];
-  });
-  return [
-    ...stops.map(({ action, resource }) => `${action.toLowerCase()} ${withoutNumber(resource)}`),
-    ...resumed,
-  ];
 }

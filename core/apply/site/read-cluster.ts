@@ -43,6 +43,9 @@ export interface ClusterScene {
 export const OWN_META = 'geobooth-applied';
 export const SECRETS_META = 'geobooth-from-files';
 
+/** The ids of [former ties](./former-ties.ts) begin with this. They are no part of a definition. */
+export const FORMER_TIE = 'apply-former-';
+
 export const DATABASE_AGENT = 'ocf:geobooth:postgres';
 
 export const textsIn = (owner: XmlElement, kind: BlockKind): Texts =>
@@ -64,7 +67,7 @@ export function ticketTies(
   index: ResourceIndex,
 ): ReadonlyMap<string, readonly TicketTie[]> {
   const named = new Map<string, readonly TicketTie[]>();
-  for (const one of readCib(root).cib.constraints)
+  for (const one of readCib(root).cib.constraints.filter(({ id }) => !id.startsWith(FORMER_TIE)))
     for (const { resource, role } of one.targets)
       named.set(resource, [
         ...(named.get(resource) ?? []),

@@ -133,6 +133,23 @@ function reachOf(orders: readonly Order[]): (first: string, then: string) => boo
   };
 }
 
+/** These resources, and all that come after one of them. */
+export function withFollowers(
+  resources: readonly Pick<WantedResource, 'name' | 'after'>[],
+  names: Iterable<string>,
+): ReadonlySet<string> {
+  const followers = new Map<string, string[]>();
+  for (const { name, after } of resources)
+    for (const first of after) {
+      const known = followers.get(first) ?? [];
+      followers.set(first, known);
+      known.push(name);
+    }
+  const found = new Set(names);
+  for (const name of found) for (const follower of followers.get(name) ?? []) found.add(follower);
+  return found;
+}
+
 /** `listed`: all resources of the file. An order after any other resource stays as long as that resource does. */
 export function withOrders(
   root: XmlElement,

@@ -3,6 +3,7 @@ import { TASK_COMMAND } from '../../api/task-routes.ts';
 import { stopSignals } from '../../host/shutdown.ts';
 import type { OperationContext } from '../../operations/context.ts';
 import type { Plan } from '../../operations/plan.ts';
+import { recordRun } from '../../operations/record-run.ts';
 import { lockRing } from '../../operations/ring-lock.ts';
 import {
   nestedPorts,
@@ -10,6 +11,7 @@ import {
   type Operation,
   type Outcome,
   type RunOptions,
+  type RunPorts,
 } from '../../operations/runner.ts';
 import type { Call } from './command.ts';
 import { whileWaiting } from './progress.ts';
@@ -44,11 +46,13 @@ export function runChange<Survey, Action, Planned extends Plan<Action>>(
         waitFor: (what, leftMs) => expect({ what, leftMs }),
       };
       const operation = operationFor(context);
-      // The run that has sent a task holds the lock.
-      const ports =
-        process.argv.includes(TASK_COMMAND) || operation.needsNoLock
-          ? nestedPorts(signal)
-          : { ...nestedPorts(signal), lock: () => lockRing(context, signal) };
+      // The run that has sent a task holds the lock, and writes the record.
+      const [nested, isTask] = [nestedPorts(signal), process.argv.includes(TASK_COMMAND)];
+      const ports: RunPorts = {
+        signal,
+        lock: isTask || operation.needsNoLock ? nested.lock : () => lockRing(context, signal),
+        record: isTask ? nested.record : (record) => recordRun(context, record),
+      };
       return runOperation(operation, ports, {
         isDryRun: call.flags.has('--dry-run'),
         ...options,

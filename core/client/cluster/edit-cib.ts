@@ -20,6 +20,8 @@ export interface EditedCib {
 
 export interface EditOptions {
   readonly isDryRun?: boolean;
+  /** Called after the edit. The cluster refuses the write if one of these resources may run by then. */
+  readonly expectStopped?: () => readonly string[];
   /** Called once, before anything is written. */
   readonly onEdited?: (source: CibSource, edit: Edit) => Promise<void>;
 }
@@ -32,7 +34,7 @@ const RETRY_MS = 20;
 export async function editCib(
   open: () => Promise<Result<CibSource, readonly Problem[]>>,
   change: Change,
-  { isDryRun = false, onEdited }: EditOptions = {},
+  { isDryRun = false, onEdited, expectStopped }: EditOptions = {},
 ): Promise<Result<EditedCib, readonly Problem[]>> {
   for (let attempt = 1; ; attempt += 1) {
     const opened = await open();
@@ -43,7 +45,7 @@ export async function editCib(
     if (!made.ok) return made;
     const { root: next, warnings } = made.value;
     const isWritten = !isDryRun && writeXml(source.root) !== writeXml(next);
-    const written = isWritten ? await write(source, next) : ok([]);
+    const written = isWritten ? await write(source, next, expectStopped?.() ?? []) : ok([]);
     if (written.ok)
       return ok({
         source,
@@ -88,12 +90,13 @@ function withoutRepeats(known: readonly Problem[], found: readonly Problem[]): r
 async function write(
   source: CibSource,
   next: XmlElement,
+  stopped: readonly string[],
 ): Promise<Result<readonly Problem[], readonly Problem[]>> {
   if (source.isPacemaker === true) {
     const { writePacemaker } = await import('./pacemaker-cib.ts');
-    return writePacemaker(source, next);
+    return writePacemaker(source, next, stopped);
   }
-  if (!source.isFile) return writeLive(source, next);
+  if (!source.isFile) return writeLive(source, next, stopped);
   const written = await writeCibFile(source.path, withConfigurationChange(next, Date.now()));
   return written.ok ? ok([]) : written;
 }

@@ -16,6 +16,8 @@ import {
   formatXml,
   withoutFormatting,
 } from '../../cluster/xml/element.ts';
+import { activeAmong } from '../../cluster/scheduler/active-resources.ts';
+import { momentHere } from '../../host/named-time.ts';
 import { readXml } from '../../cluster/xml/read.ts';
 import { askTool, type ToolAnswer } from '../../host/system-tool.ts';
 import { removedSetting } from '../../cluster/cib/removed-settings.ts';
@@ -47,6 +49,7 @@ export function openPacemaker(): Result<PacemakerCib, readonly Problem[]> {
 export async function writePacemaker(
   source: Pick<PacemakerCib, 'root'>,
   next: XmlElement,
+  stopped: readonly string[] = [],
 ): Promise<Result<readonly Problem[], readonly Problem[]>> {
   const folder = await mkdtemp(join(tmpdir(), 'geo-cib-'));
   try {
@@ -59,7 +62,7 @@ export async function writePacemaker(
     });
     // Exit code 1 means that the documents differ.
     if (diff.code !== 1 || diff.stdout === '') return err([failed('crm_diff', diff)]);
-    return await applyPatch(folder, diff.stdout, source.root, next);
+    return await applyPatch(folder, diff.stdout, { root: source.root, stopped }, next);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
@@ -76,7 +79,7 @@ const VERSIONS_MAX = 20;
 async function applyPatch(
   folder: string,
   text: string,
-  root: XmlElement,
+  { root, stopped }: { readonly root: XmlElement; readonly stopped: readonly string[] },
   next: XmlElement,
 ): Promise<Result<readonly Problem[], readonly Problem[]>> {
   const path = join(folder, 'patch.xml');
@@ -92,7 +95,7 @@ async function applyPatch(
     const found = failed('cibadmin --patch', { ...done, said });
     const isOutdated = done.code === TOO_OLD || /update diff failed/i.test(done.said);
     if (!isOutdated) return err([found]);
-    const now = versionNow();
+    const now = stopped.length === 0 ? versionNow() : versionWhileStopped(stopped);
     if (now === null || attempt === VERSIONS_MAX || isOtherConfiguration(now, readVersion(root))) {
       return err([{ ...found, code: OUTDATED }]);
     }
@@ -102,6 +105,14 @@ async function applyPatch(
 
 const isOtherConfiguration = (a: CibVersion, b: CibVersion): boolean =>
   a.adminEpoch !== b.adminEpoch || a.epoch !== b.epoch;
+
+/** null also if one of these resources may run. */
+function versionWhileStopped(stopped: readonly string[]): CibVersion | null {
+  const now = openPacemaker();
+  return now.ok && activeAmong(now.value.root, stopped, momentHere()).length === 0
+    ? readVersion(now.value.root)
+    : null;
+}
 
 function versionNow(): CibVersion | null {
   const { code, stdout } = askTool('cibadmin', ['--query', '--no-children'], {

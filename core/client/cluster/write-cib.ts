@@ -67,9 +67,18 @@ const versionOf = (root: XmlElement): string => {
 };
 
 /** Applies the document's configuration; returns warnings, or the reason why nothing has changed. */
-export async function writeLive(source: CibSource, next: XmlElement): Promise<Written> {
+export async function writeLive(
+  source: CibSource,
+  next: XmlElement,
+  stopped: readonly string[] = [],
+): Promise<Written> {
   const base = versionOf(source.root);
-  const request = { kind: 'configure', base, document: formatXml(next) } as const;
+  const request = {
+    kind: 'configure',
+    base,
+    document: formatXml(next),
+    ...(stopped.length === 0 ? {} : { stopped }),
+  } as const;
   const answer = await askCib(dirname(source.path), request);
   if (!answer.ok) return err([answer.error]);
   if (answer.value === null) return writeWithoutDaemon(source, next);

@@ -29,6 +29,8 @@ export type CibRequest =
       readonly base: string;
       /** The whole CIB; its status section is ignored. */
       readonly document: string;
+      /** The change counts as outdated if one of these resources may run. */
+      readonly stopped?: readonly string[];
     }
   /** Delete the failures of these primitives and check their state again. */
   | { readonly kind: 'cleanup'; readonly resources: readonly string[] }

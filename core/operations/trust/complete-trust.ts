@@ -8,7 +8,7 @@ import type { ApiPeer } from '../../client/ask-api.ts';
 import { otherNodes } from '../../client/cluster/cluster-nodes.ts';
 import { peerOf } from '../../client/find-peer.ts';
 import { HostsByName, type KnownHost } from '../../client/known-hosts.ts';
-import { isAnswering } from '../../client/member-handle.ts';
+import { handleFor, isAnswering } from '../../client/member-handle.ts';
 import { requestRoute } from '../../client/route-request.ts';
 import { hostsAmong } from '../../ring/config/witness-address.ts';
 import { nodePeer } from '../apply/node-peer.ts';
@@ -108,7 +108,10 @@ async function workingToken(
   member: string,
 ): Promise<KnownHost | null> {
   if (!peer.ok) return null;
-  const { trust } = await sendTask(peer.value, { node: null, task: { kind: 'trust' } });
+  const { trust } = await sendTask(
+    handleFor(() => Promise.resolve(peer)),
+    { node: null, task: { kind: 'trust' } },
+  );
   const host = Check(HostsByName, trust) ? trust[member] : undefined;
   if (host === undefined) return null;
   const caller = await askCaller(peerOf(member, host));

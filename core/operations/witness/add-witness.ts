@@ -104,7 +104,7 @@ async function surveyAddition(
   if (!edit.ok) return err([edit.error]);
   const wanted = { edit: edit.value, isForced: input.isForced, isVoteOnly: false };
   const change = memberOperation(context, wanted);
-  const found = await change.survey();
+  const found = await change.survey(new AbortController().signal);
   if (!found.ok) return found;
   const members = change.plan(found.value);
   if (!mayUse(existing.value, config, members)) return err([keyInUse(settings)]);

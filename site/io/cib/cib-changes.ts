@@ -1,6 +1,7 @@
 /** Answers requests of `geo` to change the running cluster, or refuses them if the cluster has changed meanwhile. */
 import { problem, warning, type Problem, type Result } from '../../../core/base/problem.ts';
 import { readCib } from '../../../core/cluster/cib/read/read.ts';
+import { activeAmong } from '../../../core/cluster/scheduler/active-resources.ts';
 import { forOneHost } from '../../../core/cluster/scheduler/host-cib.ts';
 import { longestStops } from '../../../core/cluster/scheduler/ticket-loss/longest-stop.ts';
 import { explainedResources } from '../../../core/cluster/scheduler/shown-resources.ts';
@@ -127,7 +128,7 @@ const refused = (problems: readonly Problem[]): CibAnswer => ({ kind: 'refused',
 
 async function configure(
   cluster: Changeable,
-  { base, document }: Extract<CibRequest, { readonly kind: 'configure' }>,
+  { base, document, stopped = [] }: Extract<CibRequest, { readonly kind: 'configure' }>,
 ): Promise<CibAnswer> {
   const { adminEpoch, epoch } = readVersion(cluster.document());
   const inForce = `${adminEpoch}.${epoch}`;
@@ -135,6 +136,9 @@ async function configure(
     const message = `somebody else changed the configuration while you edited it (you edited ${base}, now ${inForce} is active); make your change again`;
     return refused([problem(OUTDATED, message)]);
   }
+  const active = activeAmong(cluster.documentNow(), stopped, momentHere());
+  if (active.length > 0)
+    return refused([problem(OUTDATED, `${active.join(', ')} has started; make your change again`)]);
   const read = readXml(document);
   if (!read.ok) return refused([read.error]);
   const foreign = withoutFormatting(read.value);

@@ -4,8 +4,7 @@ import { expect } from 'vitest';
 import { readRingDescription } from '../../../core/apply/file/read-file.ts';
 import { wantedRing } from '../../../core/apply/file/wanted-ring.ts';
 import { planRing } from '../../../core/apply/ring/plan-ring.ts';
-import { planSite } from '../../../core/apply/site/plan-site.ts';
-import { readCluster } from '../../../core/apply/site/read-cluster.ts';
+import { clusterSurvey, planSite } from '../../../core/apply/site/plan-site.ts';
 import { parseAddress } from '../../../core/base/address.ts';
 import { err, ok } from '../../../core/base/problem.ts';
 import { parseAgentName, readAgentMetadata } from '../../../core/cluster/cib/agent-metadata.ts';
@@ -71,9 +70,14 @@ export function surveyed(file, hosts = [], holders = {}) {
     const { root = cibWith(), runningOutside = [], ...own } = { ...hosts[index] };
     const cluster =
       member.role === 'site'
-        ? { ...planned(root, file, index), found: readCluster(root, scene), runningOutside }
+        ? {
+            ...clusterSurvey(root, planned(root, file, index), scene),
+            runningOutside,
+            ...(own.hasTypedTasks === false ? { notes: undefined } : {}),
+          }
         : null;
     const host = {
+      hasTypedTasks: true,
       node: null,
       config: CONFIG,
       memberName: member.label,
@@ -96,7 +100,8 @@ export function surveyed(file, hosts = [], holders = {}) {
     };
   });
   return {
-    self: PARIS,
+    reference: PARIS,
+    behind: new Map(),
     members,
     witness: null,
     holders: new Map(Object.entries(holders)),

@@ -31,17 +31,6 @@ test('each ticket changes at its standby before its holder', () => {
   ]);
 });
 
-test('a renamed resource is removed everywhere before it is created anywhere', () => {
-  const root = planned(cibWith(), wanted(web(service('a')))).next;
-  const { steps } = ringPlan(web(service('b')), [{ root }, { root }], { prunes: true });
-  expect(steps.map(({ action }) => action.task.kind)).toEqual([
-    'prune',
-    'prune',
-    'configure',
-    'configure',
-  ]);
-});
-
 test.each([
   ['no site holds the ticket', {}, false, ['lyon']],
   ['the other site holds it', { web: PARIS }, false, ['lyon']],
@@ -62,7 +51,7 @@ test('a ticket is not pruned while it is the second ticket of a resource', () =>
     .map((ticket) => `<rsc_ticket id="${ticket}" ticket="${ticket}" rsc="h"/>`)
     .join('');
   const root = cibWith('<primitive id="h" class="ocf" provider="geobooth" type="dummy"/>', ties);
-  const config = ringPlan(`${MEMBERS}tickets: { web: {}, db: {} }`).steps[0].action.text;
+  const config = ringPlan(`${MEMBERS}tickets: { web: {}, db: {} }`).steps[0].action.to;
   expect(
     ringPlan(web(''), [{ config, root }, { config }, { config }], { prunes: true }).codes,
   ).toEqual(['apply-conflict']);
@@ -70,7 +59,7 @@ test('a ticket is not pruned while it is the second ticket of a resource', () =>
 
 describe('booth.conf', () => {
   test('keeps its times when a later measurement is slower', () => {
-    const { text } = ringPlan(web('failover: 5s')).steps[0].action;
+    const { to: text } = ringPlan(web('failover: 5s')).steps[0].action;
     expect(ringPlan(web('failover: 5s'), everywhere(text), { flushMs: 900 })).toMatchObject({
       steps: [],
       codes: [],
@@ -85,7 +74,7 @@ describe('booth.conf', () => {
     expect(ringPlan(web('expire: 70s, timeout: 2000ms'), everywhere(config)).steps).toEqual([]);
     const { steps } = ringPlan(web('expire: 80'), everywhere(config), { prunes: true });
     expect(steps).toMatchObject([
-      { action: { text: config.replace('# why\n expire = 70', '  expire = 80\n# why') } },
+      { action: { to: config.replace('# why\n expire = 70', '  expire = 80\n# why') } },
     ]);
   });
 
@@ -181,7 +170,7 @@ describe('PostgreSQL', () => {
   ])('--replace-data with %s', (_, hosts, holders, ...expected) => {
     const plan = ringPlan(text, hosts, { holders, replacesData: true });
     expect([
-      plan.steps.map(({ action }) => `${action.task.words[1]} ${action.member}`),
+      plan.steps.map(({ action }) => `${action.task.job} ${action.member}`),
       plan.codes,
     ]).toEqual(expected);
   });

@@ -142,7 +142,7 @@ describe('resources that were made by hand', () => {
       tie('g'),
       [...named('a', 'b'), { name: 'c', 'loss-policy': 'freeze' }],
     ],
-    ['another ticket', dummy('a'), tie('a', 'db'), named('a')],
+    ['another ticket for a member of a group', group, tie('g', 'db'), named('a', 'b')],
     ['a clone of a plain resource', dummy('a'), tie('a'), [{ name: 'a', clone: {} }]],
     [
       'the loss of a constraint',

@@ -1,5 +1,4 @@
 /** Runs `geo diff [FILE]`. Like diff(1), it exits with 1 for differences and with 2 for errors. */
-import type { WantedRing } from '../../../apply/file/wanted-ring.ts';
 import { compareSites } from '../../../apply/ring/compare-sites.ts';
 import type { RingPlan } from '../../../apply/ring/plan.ts';
 import { hasErrors, problem, type Problem } from '../../../base/problem.ts';
@@ -7,12 +6,14 @@ import { type ExitCode, exitCode } from '../../../client/exit-code.ts';
 import { errnoText } from '../../../host/errno.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { type Terminal, tellErrors, printJson } from '../../terminal/terminal.ts';
-import { loadFile } from './load-file.ts';
-import { planFor, failedPlan } from './make-plan.ts';
-import { planNewRing, hasNoRing } from './new-ring.ts';
+import { loadFile } from '../../../operations/apply/load-file.ts';
 import { shownProblems, withoutSecretValues, planText } from './plan-text.ts';
-import { reachMembers } from './reach-members.ts';
-import { surveyWithoutFile } from './survey-ring.ts';
+import { surveyWithoutFile } from '../../../operations/apply/survey-ring.ts';
+import { planApply } from '../../../operations/apply/plan-apply.ts';
+import type { ApplyRequest } from '../../../operations/apply/request.ts';
+import { surveyForFile } from '../../../operations/apply/survey-for-file.ts';
+import { contextOf } from '../../terminal/run-change.ts';
+import { requestOf } from './request-of.ts';
 
 /** `geo apply` refuses these, but to `geo diff` they are differences. */
 const REFUSALS: ReadonlySet<string> = new Set(['apply-conflict', 'postgres-data-in-the-way']);
@@ -20,9 +21,11 @@ const REFUSALS: ReadonlySet<string> = new Set(['apply-conflict', 'postgres-data-
 export async function diffRing(call: Call, terminal: Terminal): Promise<ExitCode> {
   const [path, surplus] = call.words;
   if (surplus !== undefined) return misusedBecause(call, terminal, 'name at most one file');
-  const plan = await (path === undefined ? betweenSites(call) : againstFile(path, call)).catch(
-    (thrown: unknown) => failedPlan([problem('apply-failed', errnoText(thrown))]),
-  );
+  // Interruptions are shown, and need no consent.
+  const request = { ...requestOf(call, contextOf(call, terminal)), isForced: true };
+  const plan = await (
+    path === undefined ? betweenSites(request) : againstFile(path, request)
+  ).catch((thrown: unknown) => failedPlan([problem('apply-failed', errnoText(thrown))]));
   const isDifferent =
     plan.differences.length > 0 || plan.problems.some(({ code }) => REFUSALS.has(code));
   const findings = plan.problems.map((one): Problem =>
@@ -40,21 +43,25 @@ export async function diffRing(call: Call, terminal: Terminal): Promise<ExitCode
   return isDifferent ? exitCode.failure : exitCode.success;
 }
 
-async function betweenSites(call: Call): Promise<RingPlan> {
-  const found = await surveyWithoutFile(call);
+type Comparison = Pick<RingPlan, 'differences' | 'interruptions' | 'problems'>;
+
+const failedPlan = (problems: readonly Problem[]): Comparison => ({
+  differences: [],
+  interruptions: [],
+  problems: [...problems],
+});
+
+async function betweenSites(request: ApplyRequest): Promise<Comparison> {
+  const found = await surveyWithoutFile(request);
   const plan = failedPlan(shownProblems(found.ok ? found.value.problems : found.error, null));
   return found.ok ? { ...plan, differences: [...compareSites(found.value.survey)] } : plan;
 }
 
-async function againstFile(path: string, call: Call): Promise<RingPlan> {
-  const file = await loadFile(path, call);
+async function againstFile(path: string, request: ApplyRequest): Promise<Comparison> {
+  const file = await loadFile(path, request);
   if (!file.ok) return failedPlan(file.error);
-  const plan = await previewOf(file.value, call);
+  const { signal } = new AbortController();
+  const surveyed = await surveyForFile(request, file.value, { checksTrust: true, signal });
+  const plan = surveyed.ok ? planApply(surveyed.value.found) : failedPlan(surveyed.error);
   return { ...plan, problems: [...shownProblems(plan.problems, file.value)] };
-}
-
-export async function previewOf(file: WantedRing, call: Call): Promise<RingPlan> {
-  if (hasNoRing(call)) return planNewRing(call, file);
-  const reach = await reachMembers(call, file);
-  return reach.ok ? planFor(reach.value, file) : failedPlan(reach.error);
 }

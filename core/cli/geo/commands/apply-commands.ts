@@ -9,6 +9,7 @@ const flags: readonly FlagName[] = [
   '--state-dir',
   '--self',
   '--known-hosts',
+  '--skip-offline',
   '--output-format',
 ];
 
@@ -47,5 +48,5 @@ export const taskCommand: Command = {
   does: 'carry out a task of geo apply',
   flags: [...flags, '--dry-run'],
   example: TASK_COMMAND,
-  run: async (...call) => (await import('../apply/host/perform-task.ts')).answerTask(...call),
+  run: async (...call) => (await import('../apply/answer-task.ts')).answerTask(...call),
 };

@@ -7,13 +7,17 @@ import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { momentHere } from '../../../host/named-time.ts';
 import type { Call } from '../../terminal/command.ts';
 import { printJson, type Terminal } from '../../terminal/terminal.ts';
-import { loadFile } from '../apply/load-file.ts';
-import { tuningFacts } from '../apply/make-plan.ts';
+import { loadFile } from '../../../operations/apply/load-file.ts';
+import { tuningFacts } from '../../../operations/apply/new-ring.ts';
 import { shownProblems } from '../apply/plan-text.ts';
 import { countsText } from './problem-counts.ts';
 
-export async function checkRingFile(path: string, call: Call, terminal: Terminal): Promise<ExitCode> {
-  const file = await loadFile(path, call, true);
+export async function checkRingFile(
+  path: string,
+  call: Call,
+  terminal: Terminal,
+): Promise<ExitCode> {
+  const file = await loadFile(path, { isOffline: true });
   const { problems, unchecked } = file.ok
     ? findingsOf(file.value)
     : { problems: file.error, unchecked: ['the rest of the file, until these errors are fixed'] };
@@ -51,7 +55,9 @@ function findingsOf(file: WantedRing): {
       ...databases.map((one) => one.settings),
     ])
     .some(({ secrets, kept }) => secrets.length + kept.length > 0);
-  const names = file.members.flatMap(({ written, address }) => (written === address ? [] : written));
+  const names = file.members.flatMap(({ written, address }) =>
+    written === address ? [] : written,
+  );
   const unchecked = [
     missing.length > 0 &&
       `the names, parameters and default timeouts of agents that this host lacks: ${missing.join(', ')}`,

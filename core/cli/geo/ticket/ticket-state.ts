@@ -1,23 +1,22 @@
 /** Runs `geo booth ticket standby|unstandby|cleanup`, which change the ticket states in the site's cluster. */
-import { dirname } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
-import { ticketStates, withoutTicket, withTickets } from '../../../cluster/cib/patch-ticket.ts';
-import { withStatusChange } from '../../../cluster/cib/version.ts';
+import { ticketStates } from '../../../cluster/cib/patch-ticket.ts';
 import { readLines } from '../../../ring/config/edit/text.ts';
 import { ticketNames } from '../../../ring/config/edit/ticket.ts';
-import { askCib, TICKET_BUSY, type TicketAction } from '../../../client/here/cib-requests.ts';
-import { MOVE_MARK, operatorStandby } from '../../../ring/member/geo-attributes.ts';
-import { attribute, type XmlElement } from '../../../cluster/xml/element.ts';
+import type { TicketAction } from '../../../client/here/cib-requests.ts';
+import { attribute } from '../../../cluster/xml/element.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
-import { readSource, type CibSource } from '../../../client/cluster/cib-source.ts';
+import type { CibSource } from '../../../client/cluster/cib-source.ts';
+import {
+  abandonedTickets,
+  changeTicketState,
+  forgetTicket,
+  PATIENCE_MS,
+} from '../../../client/cluster/ticket-states.ts';
 import { openSource } from '../cib/selected-cib.ts';
 import { whileWaiting } from '../../terminal/progress.ts';
 import { printJson, tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { lockFolderOf } from '../../../host/lock-file.ts';
-import { askTool } from '../../../host/system-tool.ts';
-import { changeAnswer, writeCibFile } from '../../../client/cluster/write-cib.ts';
 import type { ShownResource } from '../../../cluster/scheduler/shown-resources.ts';
 import { runningHere } from '../fetch/stopping-text.ts';
 import { instanceOf } from '../service/booth-resource.ts';
@@ -44,7 +43,7 @@ async function changeOne(
   if (action === 'standby') await warnOfOtherTickets(ticket, call.here, terminal);
   const isTied = ({ tickets }: ShownResource): boolean => tickets.includes(ticket);
   const stopping = action === 'standby' ? await runningHere(call.here, isTied) : null;
-  const exit = await changeState(source.value, { ticket, action }, terminal);
+  const exit = await changeState(ticket, action, source.value, terminal);
   if (exit === exitCode.success && stopping !== null) tell(terminal, 'info', stopping);
   return exit === exitCode.success ? report(call.format, [ticket], action, terminal) : exit;
 }
@@ -75,34 +74,18 @@ export async function ticketCleanup(call: Call, terminal: Terminal): Promise<Exi
   if (surplus !== undefined) return misusedBecause(call, terminal, 'name at most one ticket');
   const source = await openSource(call);
   if (!source.ok) return tellErrors(terminal, source.error);
-  const tickets = ticket === undefined ? abandonedTickets(call, source.value) : ok([ticket]);
-  if (!tickets.ok) return tellErrors(terminal, tickets.error);
-  const refusals = tickets.value.flatMap(
+  const ring = ticket === undefined ? configuredTickets(call) : null;
+  if (ring?.ok === false) return tellErrors(terminal, ring.error);
+  const tickets = ring === null ? call.words : abandonedTickets(source.value, ring.value);
+  const refusals = tickets.flatMap(
     (one) => missingState(source.value, one) ?? heldHere(call, source.value, one) ?? [],
   );
   if (refusals.length > 0) return tellErrors(terminal, refusals);
-  for (const one of tickets.value) {
-    const exit = await forget(source.value, one, terminal);
+  for (const one of tickets) {
+    const exit = await changeState(one, 'forget', source.value, terminal);
     if (exit !== exitCode.success) return exit;
   }
-  return report(call.format, tickets.value, 'forget', terminal);
-}
-
-/** After a failure, ends the standby again if the ticket was not in standby before. */
-async function forget(source: CibSource, ticket: string, terminal: Terminal): Promise<ExitCode> {
-  const wanted = { ticket, action: 'forget' } as const;
-  if (source.isPacemaker !== true) {
-    const done = await askDaemon(source, wanted, 0);
-    if (done.ok || !isBusy(done.error)) return tellDone(done, wanted, terminal);
-  }
-  const standby = await changeState(source, { ticket, action: 'standby' }, terminal);
-  if (standby !== exitCode.success) return standby;
-  const exit = await changeState(source, wanted, terminal);
-  const before = ticketStates(source.root).find((state) => attribute(state, 'id') === ticket);
-  const wasStandby = before !== undefined && attribute(before, 'standby') === 'true';
-  if (exit !== exitCode.success && !wasStandby)
-    await changeState(source, { ticket, action: 'unstandby' }, terminal);
-  return exit;
+  return report(call.format, tickets, 'forget', terminal);
 }
 
 function missingState({ root }: CibSource, ticket: string): Problem | null {
@@ -122,22 +105,6 @@ function heldHere(call: Call, { root, isPacemaker }: CibSource, ticket: string):
   return problem('booth-ticket-operation-failed', message);
 }
 
-/** Tickets that the cluster stores for this ring, but that the configuration no longer has. */
-function abandonedTickets(
-  call: Call,
-  { root }: CibSource,
-): Result<readonly string[], readonly Problem[]> {
-  const ring = configuredTickets(call);
-  if (!ring.ok) return ring;
-  const { name, names } = ring.value;
-  return ok(
-    ticketStates(root)
-      .filter((state) => attribute(state, 'booth-cfg-name') === name)
-      .map((state) => attribute(state, 'id') ?? '')
-      .filter((ticket) => !names.includes(ticket)),
-  );
-}
-
 interface ConfiguredTickets {
   /** Name of the ring. */
   readonly name: string;
@@ -152,11 +119,6 @@ function configuredTickets({ here }: Call): Result<ConfiguredTickets, readonly P
   return ok({ name: instanceOf(here).name, names: ticketNames(lines.value) });
 }
 
-interface Action {
-  readonly ticket: string;
-  readonly action: TicketAction;
-}
-
 const words: Readonly<Record<TicketAction, string>> = {
   standby: 'in standby',
   unstandby: 'no longer in standby',
@@ -164,86 +126,19 @@ const words: Readonly<Record<TicketAction, string>> = {
 };
 
 async function changeState(
+  ticket: string,
+  action: TicketAction,
   source: CibSource,
-  wanted: Action,
   terminal: Terminal,
 ): Promise<ExitCode> {
-  if (source.isPacemaker === true) return tellDone(askPacemaker(source, wanted), wanted, terminal);
-  const expected = { what: `the resources of ${wanted.ticket} to stop`, leftMs: PATIENCE_MS };
-  const done = await whileWaiting(terminal, expected, () => askDaemon(source, wanted));
-  return tellDone(done, wanted, terminal);
-}
-
-function tellDone(done: Done, wanted: Action, terminal: Terminal): ExitCode {
+  const expected = { what: `the resources of ${ticket} to stop`, leftMs: PATIENCE_MS };
+  const done = await whileWaiting(terminal, expected, () =>
+    action === 'forget'
+      ? forgetTicket(source, ticket)
+      : changeTicketState(source, { ticket, action }),
+  );
   if (!done.ok) return tellErrors(terminal, done.error);
   tellErrors(terminal, done.value);
-  tell(terminal, 'info', `ticket "${wanted.ticket}" is ${words[wanted.action]}`);
+  tell(terminal, 'info', `ticket "${ticket}" is ${words[action]}`);
   return exitCode.success;
-}
-
-type Done = Result<readonly Problem[], readonly Problem[]>;
-
-const CRM_TICKET_MS = 60_000;
-const crmTicketArguments: Readonly<Record<TicketAction, readonly string[]>> = {
-  standby: ['--standby'],
-  unstandby: ['--activate'],
-  forget: ['--cleanup', '--force'],
-};
-
-function askPacemaker({ root }: CibSource, { ticket, action }: Action): Done {
-  const state = ticketStates(root).find((one) => attribute(one, 'id') === ticket);
-  const isMarked = state !== undefined && attribute(state, MOVE_MARK) !== null;
-  // Without the mark, the end of a running move does not undo the operator's change.
-  const unmark = isMarked && action !== 'forget' ? ['--delete-attr', MOVE_MARK] : [];
-  const args = [...crmTicketArguments[action], ...unmark, '--ticket', ticket];
-  const { code, said } = askTool('crm_ticket', args, { timeoutMs: CRM_TICKET_MS });
-  if (code === 0) return ok([]);
-  const message = `crm_ticket ${args.join(' ')}: ${said === '' ? `exit code ${String(code)}` : said}`;
-  return err([problem('booth-ticket-operation-failed', message)]);
-}
-
-/** Time for resources to stop; after that an operator should find out why they still run. */
-const PATIENCE_MS = 120_000;
-const ASK_AGAIN_MS = 250;
-
-const isBusy = (problems: readonly Problem[]): boolean =>
-  problems.some(({ code }) => code === TICKET_BUSY);
-
-async function askDaemon(
-  source: CibSource,
-  { ticket, action }: Action,
-  patienceMs = PATIENCE_MS,
-): Promise<Done> {
-  const deadline = performance.now() + patienceMs;
-  for (;;) {
-    const answer = await askCib(dirname(source.path), { kind: 'ticket', ticket, action });
-    if (!answer.ok) return err([answer.error]);
-    if (answer.value === null) return changeUnattended(source.path, { ticket, action });
-    const done = changeAnswer(answer.value);
-    if (done.ok) return done;
-    if (!isBusy(done.error) || performance.now() >= deadline) return done;
-    await sleep(ASK_AGAIN_MS);
-  }
-}
-
-/** Without a daemon this command changes the file itself. */
-async function changeUnattended(path: string, wanted: Action): Promise<Done> {
-  const lock = await lockFolderOf(path, { what: 'cib', code: 'cib-locked' });
-  if (!lock.ok) return err([lock.error]);
-  try {
-    const now = readSource(path, false);
-    if (!now.ok) return now;
-    const changed = changedRoot(now.value.root, wanted);
-    if (!changed.ok) return err([changed.error]);
-    const written = await writeCibFile(path, withStatusChange(changed.value));
-    return written.ok ? ok([]) : written;
-  } finally {
-    await lock.value.release();
-  }
-}
-
-function changedRoot(root: XmlElement, { ticket, action }: Action): Result<XmlElement, Problem> {
-  if (action === 'forget') return ok(withoutTicket(root, ticket));
-  const attributes = operatorStandby(action === 'standby');
-  return withTickets(root, [{ ticket, attributes }], Date.now());
 }

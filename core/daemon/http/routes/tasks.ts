@@ -5,17 +5,25 @@ import { setTimeout as pause } from 'node:timers/promises';
 import * as Type from 'typebox';
 import { Check } from 'typebox/schema';
 import { parseJson } from '../../../base/json.ts';
+import type { FastifyReply } from 'fastify';
 import { type ApplyLock, lockAfter } from '../../../api/apply-lock.ts';
 import { routes } from '../../../api/routes.ts';
 import type { TaskDocument } from '../../../api/task-routes.ts';
 import {
   TASK_CHARACTERS_MAX,
+  TASK_ABANDONED_MS,
   TASK_COMMAND,
   type TaskRequest,
   TASK_WAIT_MS,
 } from '../../../api/task-routes.ts';
+import { spanText } from '../../../base/span.ts';
 import { agentSearchPath } from '../../../host/agent-folders.ts';
-import { type BoundedProgram, runBounded } from '../../../host/bounded-program.ts';
+import {
+  type BoundedProgram,
+  type ProgramEnd,
+  runBounded,
+  type RunningProgram,
+} from '../../../host/bounded-program.ts';
 import { programFolder } from '../../process/program.ts';
 import { sendProblem } from '../refusal.ts';
 import { type RoutedApp, optionsOf } from '../route-options.ts';
@@ -25,14 +33,18 @@ import { nameOf, callerText } from './config.ts';
 interface StartedTask {
   readonly isChange: boolean;
   readonly ended: Promise<TaskDocument>;
+  readonly cancel: () => void;
+  /** Cancels the task, unless its caller refreshes it. */
+  readonly abandonment: NodeJS.Timeout;
   isRunning: boolean;
 }
 
 const [RUNNING_MAX, KEPT_MAX] = [8, 32];
 const KEPT_MS = 120_000;
-const SURVEY_MS = 600_000;
-/** A change may copy a large database, and needs time to roll back after a signal. */
-const [CHANGE_MS, GRACE_MS] = [7 * 86_400_000, 60_000];
+/** A task writes a blank every few seconds, and bounds its own waits. One that is silent for this long hangs. */
+const SILENT_MS = 180_000;
+/** A task needs time to roll back after a signal. */
+const GRACE_MS = 60_000;
 
 /** Its answer gives the caller the rights of this host on all other members. */
 const TrustTask = Type.Object({ task: Type.Object({ kind: Type.Literal('trust') }) });
@@ -57,14 +69,13 @@ export function addTaskRoutes(app: RoutedApp, { geoOptions, log }: HostWorld): v
       for (const [old] of [...tasks].filter(([, one]) => !one.isRunning).slice(0, -KEPT_MAX))
         tasks.delete(old);
       const id = randomUUID();
-      const task = {
-        isChange: body.isChange,
-        isRunning: true,
-        ended: runGeo(id, body, geoOptions),
-      };
+      const { ended, cancel } = runGeo(id, body, geoOptions);
+      const abandonment = setTimeout(cancel, TASK_ABANDONED_MS).unref();
+      const task = { isChange: body.isChange, isRunning: true, ended, cancel, abandonment };
       tasks.set(id, task);
       void task.ended.then(() => {
         task.isRunning = false;
+        clearTimeout(abandonment);
         setTimeout(() => tasks.delete(id), KEPT_MS).unref();
       });
       if (body.isChange)
@@ -86,19 +97,13 @@ export function addTaskRoutes(app: RoutedApp, { geoOptions, log }: HostWorld): v
   });
   app.route({
     ...optionsOf(routes.task),
-    handler: async ({ params: { id } }, reply) => {
-      const task = tasks.get(id);
-      if (task !== undefined)
-        return reply.send(
-          await Promise.race([task.ended, pause(TASK_WAIT_MS, { id }, { ref: false })]),
-        );
-      sendProblem(
-        reply,
-        404,
-        'task-unknown',
-        'the outcome of the step is unknown, because the daemon has restarted',
-      );
-      return reply;
+    handler: ({ params: { id } }, reply) => sendOutcome(id, tasks.get(id), reply),
+  });
+  app.route({
+    ...optionsOf(routes.cancelTask),
+    handler: ({ params: { id } }, reply) => {
+      tasks.get(id)?.cancel();
+      return sendOutcome(id, tasks.get(id), reply);
     },
   });
   app.route({
@@ -113,41 +118,54 @@ export function addTaskRoutes(app: RoutedApp, { geoOptions, log }: HostWorld): v
   });
 }
 
+async function sendOutcome(
+  id: string,
+  task: StartedTask | undefined,
+  reply: FastifyReply,
+): Promise<FastifyReply> {
+  if (task === undefined) {
+    const message = 'the outcome of the step is unknown, because the daemon has restarted';
+    sendProblem(reply, 404, 'task-unknown', message);
+    return reply;
+  }
+  if (task.isRunning) task.abandonment.refresh();
+  return reply.send(await Promise.race([task.ended, pause(TASK_WAIT_MS, { id }, { ref: false })]));
+}
+
 /** The other variables describe this process to systemd, Pacemaker or the guard, and would mislead a daemon that the task starts. */
 const INHERITED = /^(?:HOME|TZ|OCF_ROOT|XDG_CONFIG_HOME|NODE_EXTRA_CA_CERTS|SSL_CERT_\w+)$/;
 
 /** The task goes through standard input, because it may contain secrets. */
-const runGeo = (
+function runGeo(
   id: string,
-  { input, isChange }: TaskRequest,
+  { input }: TaskRequest,
   options: readonly string[],
-): Promise<TaskDocument> =>
-  new Promise((resolve) => {
-    const inherited = Object.entries(process.env).filter(([name]) => INHERITED.test(name));
-    const program: BoundedProgram = {
-      file: process.execPath,
-      args: [join(programFolder(), 'geo'), TASK_COMMAND, ...options],
-      environment: { ...Object.fromEntries(inherited), PATH: agentSearchPath(process.env['PATH']) },
-      input,
-      timeoutMs: isChange ? CHANGE_MS : SURVEY_MS,
-      graceMs: GRACE_MS,
-      outputCharactersMax: TASK_CHARACTERS_MAX,
-    };
-    runBounded(program, (end) => {
-      if (end.kind === 'not-started')
-        resolve({ id, output: '', failure: `geo cannot be started: ${end.errno}` });
-      else if (end.isCut)
-        resolve({
-          id,
-          output: '',
-          failure: `the answer has more than ${TASK_CHARACTERS_MAX} characters`,
-        });
-      else if (end.code === 0) resolve({ id, output: end.stdout });
-      else
-        resolve({
-          id,
-          output: '',
-          failure: `geo has ended with ${String(end.cause ?? end.signal ?? end.code)}: ${end.stderr.trim().slice(0, 500)}`,
-        });
-    });
+): Pick<StartedTask, 'ended' | 'cancel'> {
+  const inherited = Object.entries(process.env).filter(([name]) => INHERITED.test(name));
+  const program: BoundedProgram = {
+    file: process.execPath,
+    args: [join(programFolder(), 'geo'), TASK_COMMAND, ...options],
+    environment: { ...Object.fromEntries(inherited), PATH: agentSearchPath(process.env['PATH']) },
+    input,
+    timeoutMs: SILENT_MS,
+    reportsProgress: true,
+    graceMs: GRACE_MS,
+    outputCharactersMax: TASK_CHARACTERS_MAX,
+  };
+  let running: RunningProgram | undefined;
+  const ended = new Promise<TaskDocument>((resolve) => {
+    running = runBounded(program, (end) => resolve({ id, ...outcomeOf(end) }));
   });
+  return { ended, cancel: () => running?.cancel() };
+}
+
+function outcomeOf(end: ProgramEnd): Omit<TaskDocument, 'id'> {
+  const failed = (failure: string): Omit<TaskDocument, 'id'> => ({ output: '', failure });
+  if (end.kind === 'not-started') return failed(`geo cannot be started: ${end.errno}`);
+  if (end.isCut) return failed(`the answer has more than ${TASK_CHARACTERS_MAX} characters`);
+  if (end.code === 0) return { output: end.stdout };
+  if (end.cause === 'timeout')
+    return failed(`its process was ended, because it had hung for ${spanText(SILENT_MS)}`);
+  const how = String(end.cause ?? end.signal ?? end.code);
+  return failed(`geo has ended with ${how}: ${end.stderr.trim().slice(0, 500)}`);
+}

@@ -1,17 +1,17 @@
 /** Calls the OCF agent of a resource that the cluster does not have yet, with an action that changes nothing. */
-import type { AgentName } from '../../../../cluster/cib/agent-metadata.ts';
+import type { AgentName } from '../../cluster/cib/agent-metadata.ts';
 import { hostname } from 'node:os';
 import { join, dirname } from 'node:path';
-import type { ClusterScene } from '../../../../apply/site/read-cluster.ts';
-import type { Cib } from '../../../../cluster/cib/model.ts';
-import { withoutNumber } from '../../../../cluster/scheduler/cluster/model.ts';
-import { membersOf, type Member } from '../../../../cluster/scheduler/host-primitives.ts';
-import { operationFor } from '../../../../cluster/transition/operation-for.ts';
-import { OCF } from '../../../../cluster/transition/operation.ts';
-import { agentSearchPath } from '../../../../host/agent-folders.ts';
-import { runBounded } from '../../../../host/bounded-program.ts';
-import { ocfRoot, ocfProgramOf, shippedFolder } from '../../../../client/cluster/agent-catalog.ts';
-import { ownNodeName } from '../../../../client/cluster/own-node.ts';
+import type { ClusterScene } from '../../apply/site/read-cluster.ts';
+import type { Cib } from '../../cluster/cib/model.ts';
+import { withoutNumber } from '../../cluster/scheduler/cluster/model.ts';
+import { membersOf, type Member } from '../../cluster/scheduler/host-primitives.ts';
+import { operationFor } from '../../cluster/transition/operation-for.ts';
+import { OCF } from '../../cluster/transition/operation.ts';
+import { agentSearchPath } from '../../host/agent-folders.ts';
+import { runBounded } from '../../host/bounded-program.ts';
+import { ocfRoot, ocfProgramOf, shippedFolder } from '../../client/cluster/agent-catalog.ts';
+import { ownNodeName } from '../../client/cluster/own-node.ts';
 
 export interface AgentQuestion {
   readonly cib: Cib;

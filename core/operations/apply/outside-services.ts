@@ -1,14 +1,14 @@
 /** Finds the services of the file that something other than the cluster has started, or would start at boot. */
-import type { AgentName } from '../../../../cluster/cib/agent-metadata.ts';
-import type { WantedSite } from '../../../../apply/model.ts';
-import type { SitePlan } from '../../../../apply/site/plan-site.ts';
-import type { ClusterScene } from '../../../../apply/site/read-cluster.ts';
-import { type Problem, warning } from '../../../../base/problem.ts';
-import { readCib } from '../../../../cluster/cib/read/read.ts';
-import { parseBoolean } from '../../../../cluster/cib/value.ts';
-import { OCF } from '../../../../cluster/transition/operation.ts';
-import { momentHere } from '../../../../host/named-time.ts';
-import { unitState, startsAtBoot } from '../../../../client/service/booth-unit.ts';
+import type { AgentName } from '../../cluster/cib/agent-metadata.ts';
+import type { WantedSite } from '../../apply/model.ts';
+import type { SitePlan } from '../../apply/site/plan-site.ts';
+import type { ClusterScene } from '../../apply/site/read-cluster.ts';
+import { type Problem, warning } from '../../base/problem.ts';
+import { readCib } from '../../cluster/cib/read/read.ts';
+import { parseBoolean } from '../../cluster/cib/value.ts';
+import { OCF } from '../../cluster/transition/operation.ts';
+import { momentHere } from '../../host/named-time.ts';
+import { unitState, startsAtBoot } from '../../client/service/booth-unit.ts';
 import { membersByName, askAgent } from './ask-agent.ts';
 
 /** The new resources that run on this host already. */

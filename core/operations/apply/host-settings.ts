@@ -1,38 +1,28 @@
 /** Compares and changes the settings of this host, and has its daemon use them. */
 import { accessSync, constants } from 'node:fs';
-import { ConfigReloaded } from '../../../../api/documents.ts';
-import { settingKeys } from '../../../../apply/file/schema.ts';
-import type { WantedSite, Texts } from '../../../../apply/model.ts';
-import { filterValues } from '../../../../apply/parts.ts';
+import { settingKeys } from '../../apply/file/schema.ts';
+import type { WantedSite, Texts } from '../../apply/model.ts';
+import { filterValues } from '../../apply/parts.ts';
 import {
   withSettings,
   settingChanges,
   ownSettingKeys,
   settingsInLines,
-} from '../../../../apply/site/local-settings.ts';
-import type { HostSurvey, Task } from '../../../../apply/tasks.ts';
-import { withoutByteOrderMark } from '../../../../base/file-text.ts';
-import { type Problem, err, type Result, ok, problem } from '../../../../base/problem.ts';
-import { askApi } from '../../../../client/ask-api.ts';
-import { exitCode } from '../../../../client/exit-code.ts';
-import { localPeer } from '../../../../client/find-peer.ts';
-import { writeBoothFiles, type BoothFile } from '../../../../client/here/booth-files.ts';
-import {
-  defaultsPath,
-  readConfigBytes,
-  localConfigPath,
-} from '../../../../client/here/config-file.ts';
-import type { Here } from '../../../../client/here/here.ts';
-import { errnoText } from '../../../../host/errno.ts';
-import { localRestartReasons } from '../../../../ring/config/difference.ts';
-import { readLines, type FileLine, joinLines } from '../../../../ring/config/edit/text.ts';
-import { mergeLocalConfig, parseLocalConfig } from '../../../../ring/config/local-config.ts';
-import type { LocalConfig } from '../../../../ring/config/model.ts';
-import type { Call } from '../../../terminal/command.ts';
-import { runQuietly } from '../../../terminal/run-quietly.ts';
-import { RELOAD_MS } from '../../../../operations/config/send-config.ts';
-import { CONFIG_MODE } from '../../../../operations/config/setup-ring.ts';
-import { eventChecks } from '../../../../host/event-checks.ts';
+} from '../../apply/site/local-settings.ts';
+import type { HostSurvey, Task } from '../../apply/tasks.ts';
+import { withoutByteOrderMark } from '../../base/file-text.ts';
+import { hasErrors, type Problem, err, type Result, ok, problem } from '../../base/problem.ts';
+import { writeBoothFiles, type BoothFile } from '../../client/here/booth-files.ts';
+import { defaultsPath, readConfigBytes, localConfigPath } from '../../client/here/config-file.ts';
+import { errnoText } from '../../host/errno.ts';
+import { localRestartReasons } from '../../ring/config/difference.ts';
+import { readLines, type FileLine, joinLines } from '../../ring/config/edit/text.ts';
+import { mergeLocalConfig, parseLocalConfig } from '../../ring/config/local-config.ts';
+import type { LocalConfig } from '../../ring/config/model.ts';
+import { CONFIG_MODE } from '../config/setup-ring.ts';
+import { eventChecks } from '../../host/event-checks.ts';
+import { controlDaemon, reloadDaemon, restartDaemon } from '../config/own-daemon.ts';
+import type { OperationContext } from '../context.ts';
 
 function linesAt(path: string): Result<readonly FileLine[], readonly Problem[]> {
   const bytes = readConfigBytes(path);
@@ -46,11 +36,12 @@ type SettingsSurvey = Pick<
 >;
 
 export async function surveySettings(
-  { here }: Call,
+  context: OperationContext,
   wanted: WantedSite,
   hasDaemon: boolean,
   problems: Problem[],
 ): Promise<SettingsSurvey> {
+  const here = context.here();
   const read = linesAt(localConfigPath(here.configPath));
   const lines = read.ok ? read.value : [];
   const found = read.ok ? settingChanges(lines, wanted) : read;
@@ -61,11 +52,14 @@ export async function surveySettings(
   const needsRestart =
     localRestartReasons(configOf(joinLines(lines)), configOf(withSettings(lines, changes))).length >
     0;
+  const pending =
+    hasDaemon && here.bytes.ok ? await pendingActivation(context) : ok('none' as const);
+  if (!pending.ok) problems.push(...pending.error);
   return {
     settings: filterValues(settingsInLines(lines), (_, key) => settingKeys.includes(key)),
     ownSettings: [...ownSettingKeys(lines)],
     settingChanges: changes,
-    activation: hasDaemon ? (needsRestart ? 'restart' : await pendingActivation(here)) : 'none',
+    activation: hasDaemon && needsRestart ? 'restart' : pending.ok ? pending.value : 'none',
   };
 }
 
@@ -91,43 +85,40 @@ const faultsOf = (local: LocalConfig): readonly Problem[] => [
 ];
 
 /** An earlier run may have been interrupted after it had written the file. */
-async function pendingActivation({ stateDir }: Here): Promise<HostSurvey['activation']> {
-  const tried = await askApi(localPeer(stateDir), {
-    method: 'POST',
-    path: '/config/reload',
-    body: { isTrial: true },
-    timeoutMs: RELOAD_MS,
-    answer: ConfigReloaded,
-  });
-  if (tried.ok)
-    return tried.value.changed.some(({ settings }) =>
-      settings.some((key) => settingKeys.includes(key)),
-    )
-      ? 'reload'
-      : 'none';
-  return tried.error.problems.some(({ code }) => code === 'reload-needs-restart')
-    ? 'restart'
-    : 'none';
+async function pendingActivation(
+  context: OperationContext,
+): Promise<Result<HostSurvey['activation'], readonly Problem[]>> {
+  const tried = await reloadDaemon(context, true);
+  if (tried.ok) {
+    const keys = tried.value.changed.flatMap(({ settings }) => settings);
+    return ok(keys.some((key) => settingKeys.includes(key)) ? 'reload' : 'none');
+  }
+  const codes = tried.error.map(({ code }) => code);
+  if (codes.includes('reload-needs-restart')) return ok('restart');
+  // The daemon refuses the files on its disk, so they differ from those that it uses.
+  return codes.some((code) => /^(?:reload-(?!stopped)|config-)/.test(code)) ? ok('reload') : tried;
 }
 
 /** The files are restored if the daemon refuses them. */
 export async function changeSettings(
-  call: Call,
+  context: OperationContext,
   task: Extract<Task, { kind: 'settings' }>,
   hasDaemon: boolean,
 ): Promise<readonly Problem[]> {
-  const files = changedFiles(call.here.configPath, task);
+  const files = changedFiles(context.here().configPath, task);
   if (!files.ok) return files.error;
   const written = await writeBoothFiles(files.value);
   if (!written.ok) return [written.error];
   if (!hasDaemon) return [];
-  const verb = (await pendingActivation(call.here)) === 'restart' ? 'restart' : 'reload';
-  const { exit, problems } = await runQuietly(call, ['booth', verb]);
-  if (exit === exitCode.success) return [];
+  const pending = await pendingActivation(context);
+  const isRestart = pending.ok && pending.value === 'restart';
+  const reloaded = isRestart ? null : await reloadDaemon(context, false);
+  const problems =
+    reloaded?.ok === false ? reloaded.error : isRestart ? await restartDaemon(context, false) : [];
+  if (!hasErrors(problems)) return [];
   await written.value();
-  if (verb === 'restart' && (await call.here.daemonPid()) === null)
-    await runQuietly(call, ['booth', 'start']);
-  return problems;
+  const isDown = isRestart && (await context.here().daemonPid()) === null;
+  return [...problems, ...(isDown ? await controlDaemon(context, 'start') : [])];
 }
 
 /** A name goes to NAME.defaults, because an arbitrator without privileges may not write NAME.local.conf. */

@@ -1,15 +1,15 @@
 /** Asks the agents of new and changed resources whether they could run on this host, before any site is changed. */
-import type { WantedSite, Texts } from '../../../../apply/model.ts';
-import type { SitePlan } from '../../../../apply/site/plan-site.ts';
-import type { ClusterScene } from '../../../../apply/site/read-cluster.ts';
-import { warning, problem, type Problem } from '../../../../base/problem.ts';
-import type { AgentFacts } from '../../../../cluster/cib/edit/create-resource.ts';
-import { readCib } from '../../../../cluster/cib/read/read.ts';
-import { parseBoolean } from '../../../../cluster/cib/value.ts';
-import { basesIn, WITHOUT_FILES } from '../../../../cluster/scheduler/ticket-loss/stop-monitors.ts';
-import { OCF } from '../../../../cluster/transition/operation.ts';
-import { momentHere } from '../../../../host/named-time.ts';
-import { ownNodeName } from '../../../../client/cluster/own-node.ts';
+import type { WantedSite, Texts } from '../../apply/model.ts';
+import type { SitePlan } from '../../apply/site/plan-site.ts';
+import type { ClusterScene } from '../../apply/site/read-cluster.ts';
+import { warning, problem, type Problem } from '../../base/problem.ts';
+import type { AgentFacts } from '../../cluster/cib/edit/create-resource.ts';
+import { readCib } from '../../cluster/cib/read/read.ts';
+import { parseBoolean } from '../../cluster/cib/value.ts';
+import { basesIn, WITHOUT_FILES } from '../../cluster/scheduler/ticket-loss/stop-monitors.ts';
+import { OCF } from '../../cluster/transition/operation.ts';
+import { momentHere } from '../../host/named-time.ts';
+import { ownNodeName } from '../../client/cluster/own-node.ts';
 import { membersByName, askAgent } from './ask-agent.ts';
 
 export async function validateResources(

@@ -1,27 +1,35 @@
 /** Reads a ring file, the secrets that it names, and the addresses of its host names. */
+import { createHash } from 'node:crypto';
 import { resolve, dirname } from 'node:path';
-import { UNREAD_SECRET } from '../../../apply/file/check-offline.ts';
-import { readRingDescription } from '../../../apply/file/read-file.ts';
-import { fileLimits } from '../../../apply/file/read-yaml.ts';
-import { type WantedRing, wantedRing } from '../../../apply/file/wanted-ring.ts';
-import type { Texts } from '../../../apply/model.ts';
-import { parseAddress } from '../../../base/address.ts';
-import { unicodeText } from '../../../base/file-text.ts';
-import { ok, type Problem, err, type Result, problem } from '../../../base/problem.ts';
-import { type LookUp, resolveHostName } from '../../../client/here/host-names.ts';
-import { objectUrl } from '../../../client/witness/settings.ts';
-import { storableText } from '../../../cluster/xml/characters.ts';
-import { readBounded } from '../../../host/bounded-file.ts';
-import { MEMBERS_MAX } from '../../../ring/config/keywords-and-defaults.ts';
-import type { Call } from '../../terminal/command.ts';
-import { givenSettings } from '../../../operations/witness/given-settings.ts';
+import { UNREAD_SECRET } from '../../apply/file/check-offline.ts';
+import { readRingDescription } from '../../apply/file/read-file.ts';
+import { fileLimits } from '../../apply/file/read-yaml.ts';
+import { type WantedRing, wantedRing } from '../../apply/file/wanted-ring.ts';
+import type { Texts } from '../../apply/model.ts';
+import { parseAddress } from '../../base/address.ts';
+import { unicodeText } from '../../base/file-text.ts';
+import { ok, type Problem, err, type Result, problem } from '../../base/problem.ts';
+import { type LookUp, resolveHostName } from '../../client/here/host-names.ts';
+import { objectUrl } from '../../client/witness/settings.ts';
+import { storableText } from '../../cluster/xml/characters.ts';
+import { readBounded } from '../../host/bounded-file.ts';
+import { MEMBERS_MAX } from '../../ring/config/keywords-and-defaults.ts';
+import type { Here } from '../../client/here/here.ts';
+import { givenSettings } from '../witness/given-settings.ts';
+
+export interface LoadedFile extends WantedRing {
+  /** SHA-256 of its content. */
+  readonly digest: string;
+}
 
 /** `isOffline`: host names and secrets get placeholders, so the result is only good for checks. */
 export async function loadFile(
   path: string,
-  { flags }: Call,
-  isOffline = false,
-): Promise<Result<WantedRing, readonly Problem[]>> {
+  {
+    prunes = false,
+    isOffline = false,
+  }: { readonly prunes?: boolean; readonly isOffline?: boolean },
+): Promise<Result<LoadedFile, readonly Problem[]>> {
   const bytes = readBounded(path === '-' ? '/dev/stdin' : path, {
     bytesMax: fileLimits.bytes,
     mayBePipe: true,
@@ -41,19 +49,21 @@ export async function loadFile(
   const addresses = new Map(
     await Promise.all(written.map(async (one) => [one, await addressOf(one, lookUp)] as const)),
   );
-  const beside = (file: string): string => resolve(dirname(path), file);
+  const beside = (name: string): string => resolve(dirname(path), name);
   const wanted = wantedRing(read.value, {
     addressOf: (one) => addresses.get(one) ?? null,
-    readSecret: (file) => (isOffline ? ok(UNREAD_SECRET) : secretIn(beside(file))),
-    prunes: flags.has('--prune'),
+    readSecret: (name) => (isOffline ? ok(UNREAD_SECRET) : secretIn(beside(name))),
+    prunes,
   });
-  if (!wanted.ok || wanted.value.witness === null) return wanted;
-  const { witness } = wanted.value;
+  if (!wanted.ok) return wanted;
+  const file = { ...wanted.value, digest: createHash('sha256').update(bytes.value).digest('hex') };
+  const { witness } = file;
+  if (witness === null) return ok(file);
   const url = objectUrl(witness.url);
   if (!url.ok) return err([problem('apply-value', url.error, { file: path, line: witness.line })]);
   const credentials =
     witness.credentials === undefined ? {} : { credentials: beside(witness.credentials) };
-  return ok({ ...wanted.value, witness: { ...witness, ...credentials, url: url.value } });
+  return ok({ ...file, witness: { ...witness, ...credentials, url: url.value } });
 }
 
 /** The resolver would read `192.0.2.010` as an octal number, and `10.1` as an address. */
@@ -83,11 +93,11 @@ function secretIn(path: string): Result<string, string> {
 export function witnessSettingsOf(
   { witness }: WantedRing,
   stored: Texts | null,
-  call: Call,
+  here: Here,
 ): Result<Texts | null, Problem> {
   if (witness?.credentials === undefined) return ok(null);
-  const input = { credentialsFile: witness.credentials, region: witness.region };
-  const given = givenSettings(call.here, input, { ...stored, url: witness.url });
+  const { credentials: credentialsFile, region, url } = witness;
+  const given = givenSettings(here, { credentialsFile, region }, { ...stored, url });
   return given.ok
     ? ok(given.value.profile)
     : err({ ...given.error, where: { line: witness.line } });

@@ -1,0 +1,177 @@
+/** Carries out one step of `geo apply`. Changes of the configuration, the members, the witness and trust are operations of their own. */
+import { routes } from '../../api/routes.ts';
+import type { WantedRing } from '../../apply/file/wanted-ring.ts';
+import type { StepAction } from '../../apply/ring/plan.ts';
+import { hasErrors, problem, type Problem } from '../../base/problem.ts';
+import { spanText } from '../../base/span.ts';
+import { configFingerprint } from '../../client/here/replace-config.ts';
+import { waitFor } from '../../host/postgres/server.ts';
+import { distributeConfig } from '../config/config-operation.ts';
+import type { ConfigState } from '../config/plan-versions.ts';
+import { setUpRing, type WantedSetup } from '../config/setup-ring.ts';
+import { surveyConfig } from '../config/survey-config.ts';
+import { memberAt, type OperationContext } from '../context.ts';
+import { changeMembers } from '../members/member-operation.ts';
+import { nestedPorts, runOperation } from '../runner.ts';
+import { addWitness } from '../witness/add-witness.ts';
+import { updateWitness } from '../witness/update-witness.ts';
+import { performTrust } from '../trust/complete-trust.ts';
+import type { TrustAction } from '../trust/plan-trust.ts';
+import { taskAt, type Reach } from './reach-members.ts';
+import { foundAt } from './survey-ring.ts';
+import { grantOrRevoke, markCopy } from './ticket-steps.ts';
+import { correctMembers, type Correction } from './unjoined-ring.ts';
+
+export type ApplyAction =
+  | StepAction
+  | { readonly kind: 'create-ring'; readonly setup: WantedSetup }
+  | ({ readonly kind: 'correct-members' } & Correction)
+  | ({ readonly kind: 'trust' } & TrustAction);
+
+/** What the survey of the current round has found. */
+export interface Round {
+  readonly context: OperationContext;
+  readonly file: WantedRing;
+  /** null: the ring does not run yet. */
+  readonly reach: Reach | null;
+  /** The member whose booth.conf the plan has edited. */
+  readonly reference: string | null;
+}
+
+/** The plan takes care of what these warn about. */
+const COVERED: ReadonlySet<string> = new Set([
+  'config-of-other-nodes',
+  'restart-pending',
+  'host-unknown',
+  'config-members-even',
+]);
+
+export async function performStep(
+  round: Round,
+  action: ApplyAction,
+  signal: AbortSignal,
+): Promise<readonly Problem[]> {
+  const problems = await problemsOf(round, action, signal);
+  return foundAt(
+    '',
+    problems.filter(({ severity, code }) => severity === 'error' || !COVERED.has(code)),
+  );
+}
+
+async function problemsOf(
+  round: Round,
+  action: ApplyAction,
+  signal: AbortSignal,
+): Promise<readonly Problem[]> {
+  const { context, reach } = round;
+  switch (action.kind) {
+    case 'create-ring':
+      return errorsIn(await setUpRing(context, action.setup, { isForced: false, isDryRun: false }));
+    case 'correct-members':
+      return correctMembers(context, action);
+    case 'trust':
+      return performTrust(context, action);
+    case 'task':
+      return runTask(context, action, signal);
+    case 'activate':
+      return activate(round, action, signal);
+    case 'grant':
+    case 'revoke':
+      return grantOrRevoke(context, action, reach?.self.address.text ?? action.site, signal);
+    case 'mark-copy':
+      return markCopy(context, action);
+    case 'add-member':
+      return addMember(context, action, signal);
+    case 'add-witness':
+    case 'update-witness':
+      return changeWitness(round, action.kind, signal);
+  }
+}
+
+const addMember = (
+  context: OperationContext,
+  { role, written: address }: Extract<StepAction, { kind: 'add-member' }>,
+  signal: AbortSignal,
+): Promise<readonly Problem[]> =>
+  changeMembers(
+    context,
+    { edit: { kind: 'add', role, address }, isForced: false, isVoteOnly: false },
+    signal,
+  );
+
+async function changeWitness(
+  { context, file }: Round,
+  kind: 'add-witness' | 'update-witness',
+  signal: AbortSignal,
+): Promise<readonly Problem[]> {
+  const { url = '', credentials: credentialsFile, region } = file.witness ?? {};
+  const [witness, ports] = [{ url, credentialsFile, region }, nestedPorts(signal)];
+  const { problems } = await (kind === 'add-witness'
+    ? runOperation(addWitness(context, { ...witness, isForced: false }), ports)
+    : runOperation(updateWitness(context, witness), ports));
+  return problems;
+}
+
+const errorsIn = ({ problems }: { readonly problems: readonly Problem[] }): readonly Problem[] =>
+  hasErrors(problems) ? problems : [];
+
+const [RESTART_MS, AGAIN_MS] = [120_000, 250];
+
+async function runTask(
+  context: OperationContext,
+  action: Extract<StepAction, { kind: 'task' }>,
+  signal: AbortSignal,
+): Promise<readonly Problem[]> {
+  const { problems } = await taskAt(context, action, signal);
+  // The answer is lost with the daemon. The next survey shows whether the new one uses the settings.
+  if (action.restartsDaemon !== true || problems.some(({ code }) => code !== 'task-unknown'))
+    return problems;
+  // The next member must not restart before this one is back.
+  const votes = async (): Promise<boolean> => {
+    const ready = await memberAt(context, action.member).request(routes.ready, {});
+    return ready.ok && ready.value.isReady;
+  };
+  const message = `its daemon does not vote ${spanText(RESTART_MS)} after the restart; see "geo status"`;
+  return (await waitFor(votes, RESTART_MS, AGAIN_MS, signal))
+    ? []
+    : [problem('host-offline', message)];
+}
+
+const trustedIn = (reach: Reach | null): readonly string[] =>
+  (reach?.members ?? []).flatMap(({ address, access, isNew }) =>
+    access === 'trusted' && !isNew ? address : [],
+  );
+
+async function activate(
+  { context, reach, reference }: Round,
+  { from, to }: Extract<StepAction, { kind: 'activate' }>,
+  signal: AbortSignal,
+): Promise<readonly Problem[]> {
+  const found = await surveyConfig(context, reference ?? '');
+  if (!found.ok) return found.error.problems;
+  const base: ConfigState | null = found.value;
+  if (base?.text !== from)
+    return [
+      problem(
+        'config-newer',
+        'booth.conf has changed since the plan was made; run the command again',
+      ),
+    ];
+  const choices = { activates: true, skipOffline: false, isForced: false };
+  // The plan has steps of its own for the nodes of all sites.
+  const wanted = { ...choices, text: to, key: null, members: trustedIn(reach), nodes: [], base };
+  return distributeConfig(context, wanted, signal);
+}
+
+/** If a run was killed between activating booth.conf and confirming it, the members would revert it some minutes later. */
+export async function confirmConfig({ context, reach }: Round): Promise<readonly Problem[]> {
+  const { bytes } = context.here();
+  if (!bytes.ok) return [bytes.error];
+  const body = { fingerprint: configFingerprint(bytes.value) };
+  const answers = await Promise.all(
+    trustedIn(reach).map((one) => memberAt(context, one).request(routes.confirmConfig, { body })),
+  );
+  return answers
+    .flatMap((one) => (one.ok ? [] : one.error.problems))
+    .filter(({ code }) => code !== 'reload-nothing-to-confirm');
+}

@@ -1,0 +1,124 @@
+/** Reads what this host has, and checks what the file wants of it. It changes nothing. */
+import type { WantedSite } from '../../apply/model.ts';
+import type { ClusterSurvey, HostSurvey, Task, TaskOutcome } from '../../apply/tasks.ts';
+import { fileText } from '../../base/file-text.ts';
+import { hasErrors, type Problem, ok } from '../../base/problem.ts';
+import { clusterOf } from '../../client/here/member-and-key.ts';
+import type { OwnRing } from '../../client/here/own-ring.ts';
+import { isWitness } from '../../ring/config/witness-address.ts';
+import { otherNodes } from '../../client/cluster/cluster-nodes.ts';
+import { ownNodeName } from '../../client/cluster/own-node.ts';
+import { surveyHarm } from './survey-harm.ts';
+import { surveyServers } from '../database/survey-servers.ts';
+import { unusableProgram, surveySettings } from './host-settings.ts';
+import { clusterSurvey, planSite } from '../../apply/site/plan-site.ts';
+import { openCluster } from '../../client/cluster/cib-source.ts';
+import type { Here } from '../../client/here/here.ts';
+import { momentHere } from '../../host/named-time.ts';
+import type { OperationContext } from '../context.ts';
+import { surveyTrust } from '../trust/complete-trust.ts';
+import { planTrust } from '../trust/plan-trust.ts';
+import { ownSettings } from '../witness/send-settings.ts';
+import { clusterContext } from './cluster-context.ts';
+import { enabledUnits, runningOutside } from './outside-services.ts';
+import { validateResources } from './validate-resources.ts';
+
+/** `hasDaemon`: false on the other nodes of a Pacemaker site. */
+export async function surveyHost(
+  context: OperationContext,
+  { wanted, checksTrust }: Omit<Extract<Task, { kind: 'survey' }>, 'kind'>,
+  hasDaemon: boolean,
+): Promise<TaskOutcome> {
+  const here = context.here();
+  const ring = await here.ring();
+  // A new ring has no file yet, and that of a passive node is about to be replaced.
+  if (!ring.ok && here.bytes.ok && hasDaemon) return { problems: ring.error };
+  const config = ring.ok ? ring.value.config : null;
+  const isSite = !ring.ok || !isArbitrator(ring.value);
+  const problems: Problem[] = [];
+  const tickets = [
+    ...new Set([...wanted.tickets, ...(config?.tickets ?? []).map(({ name }) => name)]),
+  ];
+  const trust = checksTrust && isSite && hasDaemon ? await surveyTrust(context) : null;
+  if (trust?.ok === false) return { problems: trust.error };
+  const survey: HostSurvey = {
+    hasTypedTasks: true,
+    missingTrust:
+      trust === null ? [] : planTrust(trust.value).steps.map(({ action }) => action.member),
+    config: here.bytes.ok ? fileText(here.bytes.value) : '',
+    memberName: here.local.memberName ?? null,
+    witness: ownSettings(here, config?.members.find(isWitness)?.address.text ?? ''),
+    ...(isSite ? await surveySite(context, { wanted, tickets, hasDaemon }, problems) : onlyVoting),
+  };
+  return { survey, problems };
+}
+
+const isArbitrator = ({ self }: OwnRing): boolean => self.ok && self.value.role === 'arbitrator';
+
+type SiteSurvey = Omit<HostSurvey, 'config' | 'memberName' | 'witness'>;
+
+const onlyVoting: SiteSurvey = {
+  node: null,
+  otherNodes: [],
+  settings: {},
+  ownSettings: [],
+  settingChanges: {},
+  activation: 'none',
+  servers: [],
+  cluster: null,
+};
+
+interface Asked {
+  readonly wanted: WantedSite;
+  readonly tickets: readonly string[];
+  readonly hasDaemon: boolean;
+}
+
+async function surveySite(
+  context: OperationContext,
+  { wanted, tickets, hasDaemon }: Asked,
+  problems: Problem[],
+): Promise<SiteSurvey> {
+  const here = context.here();
+  const nodes = hasDaemon ? await otherNodes(here) : ok([]);
+  const needsCluster =
+    here.local.cluster !== 'none' || wanted.resources.length + wanted.databases.length > 0;
+  problems.push(
+    ...(nodes.ok ? [] : nodes.error),
+    ...(await surveyHarm(here, wanted)),
+    ...[...new Set(wanted.handlers)].flatMap((path) =>
+      unusableProgram('before-acquire-handler', path),
+    ),
+  );
+  return {
+    node: clusterOf(here.local, here.stateDir) === 'pacemaker' ? ownNodeName() : null,
+    otherNodes: nodes.ok ? [...nodes.value] : [],
+    ...(await surveySettings(context, wanted, hasDaemon, problems)),
+    servers: await surveyServers(here, wanted, tickets, problems),
+    cluster: hasDaemon && needsCluster ? await surveyCluster(here, wanted, problems) : null,
+  };
+}
+
+async function surveyCluster(
+  here: Here,
+  wanted: WantedSite,
+  problems: Problem[],
+): Promise<ClusterSurvey | null> {
+  const source = await openCluster(here, true);
+  if (!source.ok) {
+    problems.push(...source.error);
+    return null;
+  }
+  const { root, doubts = [] } = source.value;
+  const scene = await clusterContext(here, source.value, wanted);
+  const plan = planSite(root, wanted, scene, momentHere());
+  problems.push(
+    // The daemon has not answered, and its file may be out of date.
+    ...doubts.map((one): Problem => ({ ...one, severity: 'error' })),
+    ...plan.problems,
+    ...enabledUnits(wanted, scene),
+    ...(hasErrors(plan.problems) ? [] : await validateResources(plan, wanted, scene)),
+  );
+  const outside = hasErrors(problems) ? [] : await runningOutside(plan, wanted, scene);
+  return { ...clusterSurvey(root, plan, scene), runningOutside: [...outside] };
+}

@@ -1,0 +1,182 @@
+// What geo apply plans or refuses when names and tickets change. test/simulation/changes plays the steps.
+import { describe, expect, test } from 'vitest';
+import { withSkippedSites } from '../../../core/cluster/cib/edit/apply-notes.ts';
+import { planRing } from '../../../core/apply/ring/plan-ring.ts';
+import { cibWith, LYON, MEMBERS, PARIS, planned, ringPlan, surveyed, wanted } from './described.ts';
+
+const resource = (name, more = '') => `{ name: ${name}, agent: 'ocf:geobooth:dummy', ${more} }`;
+const file = (tickets) => `${MEMBERS}tickets: { ${tickets} }`;
+const ticket = (name, resources, more = '') => `${name}: { resources: [${resources}], ${more} }`;
+
+/** The hosts of a ring that has this file. */
+function hostsWith(tickets, more = {}) {
+  const text = file(tickets);
+  const empty = `site = ${PARIS}\nsite = ${LYON}\narbitrator = 10.0.0.3\n`;
+  const config = ringPlan(
+    text,
+    [0, 1, 2].map(() => ({ config: empty })),
+  ).steps[0].action.to;
+  const root = planned(cibWith(), wanted(text)).next;
+  return [{ config, root }, { config, root, ...more }, { config }];
+}
+
+const kinds = ({ steps }) => steps.map(({ action }) => action.task?.kind ?? action.kind);
+const behindAtParis = new Map([['web', [PARIS]]]);
+
+describe('a renamed resource', () => {
+  const hosts = hostsWith(ticket('web', [resource('a'), resource('b')]));
+  const renamed = (more) => file(ticket('web', [resource('new', more), resource('b')]));
+
+  test.each([
+    ['without was or --prune', '', false, ['apply-conflict']],
+    ['with --prune', '', true, []],
+    ['with was', 'was: a', false, []],
+  ])('%s', (_, more, prunes, codes) => {
+    const plan = ringPlan(renamed(more), hosts, { prunes, holders: { web: LYON } });
+    expect([plan.codes, kinds(plan)]).toEqual([codes, ['change', 'change']]);
+  });
+
+  test('is shown as one change', () => {
+    expect(planned(hosts[0].root, wanted(renamed('was: a'))).differences).toMatchObject([
+      { name: 'new', state: 'changed', details: [{ key: 'name', from: 'a', to: 'new' }] },
+    ]);
+  });
+
+  test('keeps the constraints that were made by hand', () => {
+    const root = cibWith(
+      '<primitive id="a" class="ocf" provider="geobooth" type="dummy"/>',
+      '<rsc_ticket id="t" ticket="web" rsc="a"/><rsc_location id="mine" rsc="a" node="host" score="5"/>',
+    );
+    const { next, problems } = planned(
+      root,
+      wanted(file(ticket('web', resource('new', 'was: a')))),
+    );
+    expect(problems).toEqual([]);
+    expect(JSON.stringify(next)).toContain('["id","mine"],["rsc","new"]');
+  });
+
+  test('at a site of release 0.6.0, what comes after it is disabled until the new one exists', () => {
+    const older = hostsWith(ticket('web', [resource('a'), resource('b')]), {
+      hasTypedTasks: false,
+    });
+    const plan = ringPlan(renamed(''), older, { prunes: true, holders: { web: LYON } });
+    expect(kinds(plan)).toEqual(['change', 'command', 'prune', 'configure']);
+    expect(plan.steps[1].action.task.words).toEqual(['resource', 'disable', 'b', '--wait']);
+    expect(ringPlan(renamed('was: a'), older).codes).toEqual(['release-differs']);
+  });
+});
+
+describe('a renamed ticket', () => {
+  const hosts = hostsWith(ticket('web', resource('a'), 'start-at: paris'));
+  const renamed = file(ticket('db', resource('a'), 'was: web, start-at: paris'));
+
+  test('goes to the site of the service, with the record of copies, before a resource needs it', () => {
+    const { steps, codes } = ringPlan(renamed, hosts, {
+      holders: { web: LYON },
+      behind: behindAtParis,
+    });
+    expect(codes).toEqual([]);
+    expect(steps.slice(1, 5)).toMatchObject([
+      { action: { kind: 'grant', ticket: 'db', site: LYON } },
+      { action: { kind: 'mark-copy', ticket: 'db', site: PARIS, isBehind: true } },
+      { member: PARIS, action: { task: { formerTickets: { a: ['web'] } } } },
+      { member: LYON, endsRound: true },
+    ]);
+  });
+
+  test.each([
+    ['no site holds it', hosts, { granted: new Set(['web']) }],
+    [
+      'a site runs release 0.6.0',
+      hostsWith(ticket('web', resource('a')), { hasTypedTasks: false }),
+      { holders: { web: LYON } },
+    ],
+    [
+      'it has attr-prereq',
+      hostsWith(ticket('web', resource('a'), 'attr-prereq: auto x eq 1')),
+      { holders: { web: LYON } },
+    ],
+  ])('is refused if %s', (_, present, ring) => {
+    expect(ringPlan(renamed, present, ring).codes).toEqual(['apply-conflict']);
+  });
+
+  test.each([
+    ['the same agent', resource('b')],
+    ['another agent', "{ name: b, agent: 'ocf:geobooth:command', parameters: { command: x } }"],
+  ])('without was, and with %s, does not start on data that is behind', (_, successor) => {
+    const text = file(ticket('db', successor, 'start-at: paris'));
+    const { problems } = ringPlan(text, hosts, {
+      prunes: true,
+      holders: { web: LYON },
+      behind: behindAtParis,
+    });
+    expect(problems[0]).toMatchObject({ code: 'apply-conflict', severity: 'error' });
+  });
+});
+
+describe('a resource that goes to another ticket', () => {
+  const hosts = hostsWith(`${ticket('web', resource('a'))}, db: {}`);
+  const moved = (name) => file(`web: {}, ${ticket('db', resource(name))}`);
+
+  test.each([
+    [PARIS, []],
+    [LYON, ['apply-conflict']],
+  ])('needs both tickets at one site: the new one at %s', (db, codes) => {
+    expect(ringPlan(moved('a'), hosts, { holders: { web: PARIS, db } }).codes).toEqual(codes);
+  });
+
+  test('under a new name, is created only in the next round, and is not taken for a service that was started by hand', () => {
+    const present = hosts.with(0, { ...hosts[0], runningOutside: ['b'] });
+    const plan = ringPlan(moved('b'), present, { prunes: true, holders: { web: PARIS, db: LYON } });
+    expect(plan.steps).toMatchObject([
+      { member: LYON, action: { task: { scope: ['web'] } } },
+      { member: PARIS, action: { task: { scope: ['web'] } }, endsRound: true },
+    ]);
+    expect(plan.interruptions).toEqual([]);
+  });
+});
+
+describe('a site that is skipped', () => {
+  const present = `${ticket('web', resource('a'))}, db: {}`;
+  const hosts = hostsWith(present);
+
+  function planWithoutLyon(tickets) {
+    const ring = wanted(file(tickets), true);
+    const survey = surveyed(ring, hosts, { web: PARIS, db: PARIS });
+    const members = survey.members.map((one) =>
+      one.address === LYON ? { ...one, access: 'silent', hosts: [] } : one,
+    );
+    const factsFor = () => ({
+      rivals: 0,
+      hasWitness: false,
+      roundTripMs: 1,
+      flushMs: 1,
+      limit: null,
+    });
+    return planRing({ ...survey, members, file: ring, factsFor, prunes: true, skipsOffline: true });
+  }
+
+  test('is noted for the tickets that change, in the same write', () => {
+    const { steps } = planWithoutLyon(`${ticket('web', [resource('a'), resource('b')])}, db: {}`);
+    expect(steps.map(({ action }) => action.task.skippedSites)).toEqual([{ web: [LYON], db: [] }]);
+  });
+
+  test('is not noted if nothing changes', () => {
+    expect(planWithoutLyon(present).steps).toEqual([]);
+  });
+
+  test.each(['a', 'b'])('keeps a service from going to another ticket as %s', (name) => {
+    const { problems } = planWithoutLyon(`web: {}, ${ticket('db', resource(name))}`);
+    expect(problems).toMatchObject([{ code: 'apply-conflict' }]);
+  });
+
+  test('stays noted until a survey shows that it has caught up', () => {
+    const text = file(`${ticket('web', [resource('a'), resource('b')])}, db: {}`);
+    const root = withSkippedSites(planned(hosts[0].root, wanted(text)).next, { web: [LYON] }, 1);
+    const notes = (lyon) =>
+      ringPlan(text, [{ ...hosts[0], root }, { ...hosts[1], root: lyon }, hosts[2]]).steps.map(
+        ({ action }) => action.task.skippedSites.web,
+      );
+    expect([notes(hosts[1].root), notes(root)]).toEqual([[[LYON]], [[], []]]);
+  });
+});
