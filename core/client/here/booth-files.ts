@@ -103,11 +103,11 @@ export async function keepOld(
   return copy;
 }
 
-/** What the file contained before it was last replaced. It is empty if no copy was kept. */
-export async function previousFile(path: string): Promise<Uint8Array> {
-  const last = (await numberedFiles(dirname(path), oldPrefix(path), '')).at(-1);
-  const read = last && readConfigBytes(join(dirname(path), last.name));
-  return read?.ok === true ? read.value : new Uint8Array();
+/** The copies that were kept when the file was replaced. */
+export async function previousFiles(path: string): Promise<readonly Uint8Array[]> {
+  const copies = await numberedFiles(dirname(path), oldPrefix(path), '');
+  const read = copies.map(({ name }) => readConfigBytes(join(dirname(path), name)));
+  return read.flatMap((one) => (one.ok ? [one.value] : []));
 }
 
 const oldPrefix = (path: string): string => `${basename(path)}.old-`;

@@ -5,6 +5,8 @@ import { otherNodes } from '../../client/cluster/cluster-nodes.ts';
 import { readConfigFile } from '../../client/here/config-file.ts';
 import { onlyMemberNear, whoAmI } from '../../client/here/member-and-key.ts';
 import { KEY_ELSEWHERE, readRingKey } from '../../client/here/ring-files.ts';
+import type { Here } from '../../client/here/here.ts';
+import type { RingConfig, RingMember } from '../../ring/config/model.ts';
 import { hostsAmong } from '../../ring/config/witness-address.ts';
 import type { OperationContext } from '../context.ts';
 import type { WantedConfig } from './send-config.ts';
@@ -25,13 +27,41 @@ export async function filesToSync(
   const file = await (detached === null ? here.usableFile() : readConfigFile(detached.configPath));
   const { path, config, bytes, problems } = file;
   if (config === null || bytes === null || hasErrors(problems)) return err(problems);
-  const ring = detached === null ? await here.ring() : null;
-  const exact = whoAmI(config, here.self);
-  const guessed = exact.ok || here.self !== null ? exact : onlyMemberNear(config);
-  const found = ring?.ok === true ? ring.value.likely : guessed;
+  const found = await senderIn(config, here, detached !== null);
   // Before `geo booth create ip`, no node of a cluster has the address of its site.
   if (!found.ok && (here.self !== null || choices.activates)) return err([found.error]);
-  const self = found.ok ? found.value : null;
+  return withTargets(
+    { path, config, bytes, detached },
+    found.ok ? found.value : null,
+    here,
+    choices,
+  );
+}
+
+async function senderIn(
+  config: RingConfig,
+  here: Here,
+  isDetached: boolean,
+): Promise<Result<RingMember, Problem>> {
+  const ring = isDetached ? null : await here.ring();
+  if (ring?.ok === true) return ring.value.likely;
+  const exact = whoAmI(config, here.self);
+  return exact.ok || here.self !== null ? exact : onlyMemberNear(config);
+}
+
+interface ValidFile {
+  readonly path: string;
+  readonly config: RingConfig;
+  readonly bytes: Uint8Array;
+  readonly detached: { readonly keyPath: string } | null;
+}
+
+async function withTargets(
+  { path, config, bytes, detached }: ValidFile,
+  self: RingMember | null,
+  here: Here,
+  choices: ConfigChoices,
+): Promise<Result<FilesToSync, readonly Problem[]>> {
   const key = await readRingKey(path, bytes, detached?.keyPath);
   if (!key.ok && key.error.code !== KEY_ELSEWHERE) return err([key.error]);
   const nodes = self?.role === 'arbitrator' ? ok([]) : await otherNodes(here);

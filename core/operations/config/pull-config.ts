@@ -48,10 +48,10 @@ export async function fetchConfig(
   }
   const config = await host.request(routes.config, { timeoutMs });
   if (!config.ok) return config;
-  const key = isWithKey ? await host.request(routes.key, { timeoutMs }) : null;
-  if (key?.ok === false && key.error.problems.every(({ code }) => code !== 'api-denied'))
-    return key;
-  const { name = null, data = null } = key?.ok === true ? key.value : {};
+  if (!isWithKey) return ok({ ...config.value, key: null });
+  const key = await host.request(routes.key, { timeoutMs });
+  if (!key.ok && key.error.problems.every(({ code }) => code !== 'api-denied')) return key;
+  const { name, data } = key.ok ? key.value : { name: null, data: null };
   const isSent = name !== null && data !== null;
   return ok({ ...config.value, key: isSent ? { name, bytes: Buffer.from(data, 'base64') } : null });
 }

@@ -56,8 +56,7 @@ export async function setUpRing(
   { detached, tickets = [], moreText = '', ...members }: WantedSetup,
   { isForced, isDryRun }: { readonly isForced: boolean; readonly isDryRun: boolean },
 ): Promise<SetupOutcome> {
-  const path = detached?.configPath ?? context.here().configPath;
-  const keyPath = detached?.keyPath ?? resolve(dirname(path), `${configNameOf(path)}.key`);
+  const { configPath: path, keyPath } = detached ?? usualPaths(context.here().configPath);
   const ring = { ...members, tickets, authFile: keyPath, path };
   const edit = newRing(ring, await lookUpNames(ringText(ring)), isForced);
   const findings = edit.ok ? edit.value.warnings : edit.error;
@@ -84,6 +83,11 @@ export async function setUpRing(
     await lock.value.release();
   }
 }
+
+const usualPaths = (configPath: string): NonNullable<WantedSetup['detached']> => ({
+  configPath,
+  keyPath: resolve(dirname(configPath), `${configNameOf(configPath)}.key`),
+});
 
 const missingFolder = (folder: string): Problem =>
   problem('booth-path-not-exists', `folder ${folder} does not exist: create it first`);

@@ -72,6 +72,8 @@ async function perform(action: MemberAction, change: Change): Promise<readonly P
   switch (action.kind) {
     case 'await-start':
       return awaitStart(action.member, action.text, change);
+    case 'await-vote':
+      return awaitVote(action.host, action.leaseMs, change).then(() => []);
     case 'prepare-site':
       return introduceWitness(context, action.member.address.text, action.after);
     case 'store': {
@@ -110,6 +112,17 @@ async function awaitStart(
   const limit = { limitMs: START_MS, signal };
   if (await pollUntil(context, limit, () => answersAt(context, member, ring))) return [];
   return [problem('member-not-started', `${address} does not answer: nothing was changed here`)];
+}
+
+/** If the new member cannot be asked, it votes once the time has run out. */
+function awaitVote(host: string, limitMs: number, { context, signal }: Change): Promise<boolean> {
+  const why = 'the holder needs its vote, and a new member abstains for one lease';
+  context.inform(`waiting for ${host}, for up to ${spanText(limitMs)}: ${why}`);
+  context.waitFor(`the vote of ${host}`, limitMs);
+  return pollUntil(context, { limitMs, signal }, async () => {
+    const seen = await memberAt(context, host).request(routes.ring, {});
+    return seen.ok && seen.value.tickets.every(({ abstainsMs }) => abstainsMs === null);
+  });
 }
 
 /** A trusted host gets the files, and any other one an invitation. Only an address can be invited, and only over HTTPS. */

@@ -5,7 +5,7 @@
  * the change themselves (R18). No step is undone, because a return to the former list is a change of its own. The plan has only
  * the steps that are left, so the same command completes an interrupted change.
  */
-import { problem, unlessForced, warning, type Problem } from '../../base/problem.ts';
+import { hasErrors, problem, unlessForced, warning, type Problem } from '../../base/problem.ts';
 import type { RingConfig, RingMember } from '../../ring/config/model.ts';
 import { hostsAmong, isWitness } from '../../ring/config/witness-address.ts';
 import { heldIn } from '../../ring/readiness/held-tickets.ts';
@@ -28,8 +28,6 @@ export interface MemberSurvey {
   readonly before: readonly string[];
   readonly after: RingConfig;
   readonly next: Replacement;
-  /** The booth.conf of this host. */
-  readonly ownText: string;
   /** What the daemon of this member knows. */
   readonly knowledge: RingKnowledge;
   /** The members of `after`, without a witness. */
@@ -44,6 +42,8 @@ export interface MemberSurvey {
 export type MemberAction =
   /** Has the operator start the new member, and waits for it. */
   | { readonly kind: 'await-start'; readonly member: RingMember; readonly text: string }
+  /** A new member abstains for one lease. */
+  | { readonly kind: 'await-vote'; readonly host: string; readonly leaseMs: number }
   | { readonly kind: 'prepare-site'; readonly member: RingMember; readonly after: RingConfig }
   | { readonly kind: 'send'; readonly action: ConfigAction; readonly text: string }
   /** The daemon replaces the file on its own node only. */
@@ -82,6 +82,11 @@ export function planMembers(survey: MemberSurvey, choices: MemberChoices): Membe
   const risks = predictions.flatMap(({ outcome, message }) =>
     outcome === 'no-quorum' ? problem('stops-other-service', message) : [],
   );
+  const failures = kept.flatMap(({ host, state, trial }) => {
+    if (state.ok) return [];
+    const found = problemsAt(host, { ...state.error, kind: 'refused' }, false);
+    return { host, found, isRequired: host === self || (!hasBegun && trial === null) };
+  });
   const problems = [
     ...survey.findings,
     ...roleFaults(after, added, choices.isVoteOnly),
@@ -89,19 +94,24 @@ export function planMembers(survey: MemberSurvey, choices: MemberChoices): Membe
     ...removed.flatMap((site) => ticketsAt(site, knowledge)),
     // Once the change has begun, a refusal would only leave it half done.
     ...risks.map((one) => unlessForced(one, choices.isForced || hasBegun)),
-    ...kept.flatMap(({ host, state, trial }) => {
-      const failure = state.ok ? null : state.error;
-      if (failure === null) return [];
-      const isRequired = host === self || (!hasBegun && trial === null);
-      const found = problemsAt(host, { ...failure, kind: 'refused' }, false);
-      return isRequired ? found : found.map((one) => leftBehind(one, host, self));
-    }),
+    ...failures.flatMap(({ isRequired, found }) => (isRequired ? found : [])),
   ];
+  // A refused change leaves nobody behind.
+  const advice = failures.flatMap(({ host, found }) =>
+    found.map((one) => leftBehind(one, host, self)),
+  );
+  if (!hasErrors(problems)) problems.push(...advice);
   const starting = hostsAmong(added).filter(({ address }) => silent.includes(address.text));
+  const newHosts = hostsAmong(added).map(({ address }) => address.text);
+  const needsNewVote = ticketsAfter(knowledge, {
+    stopped: [...stopped, ...newHosts],
+    members: addresses,
+  }).some(({ outcome }) => outcome === 'no-quorum');
+  const voteSteps = needsNewVote && !hasBegun ? newHosts.map((host) => voteStep(host, after)) : [];
   const steps =
     starting.length > 0 && !hasBegun
       ? starting.map((member) => startStep(member, next))
-      : changeSteps(survey, added);
+      : [...voteSteps, ...changeSteps(survey, added)];
   const summary = [
     ...added.map(({ address }) => `add the member ${address.text}`),
     ...removed.map((address) => `remove the member ${address}`),
@@ -115,6 +125,15 @@ const startStep = (member: RingMember, { text }: Replacement): Step<MemberAction
   member: member.address.text,
   action: { kind: 'await-start', member, text },
   endsRound: true,
+});
+
+const longestLeaseMs = (...configs: readonly RingConfig[]): number =>
+  Math.max(0, ...configs.flatMap(({ tickets }) => tickets.map(({ expireMs }) => expireMs)));
+
+const voteStep = (host: string, after: RingConfig): Step<MemberAction> => ({
+  what: `wait until ${host} votes`,
+  member: host,
+  action: { kind: 'await-vote', host, leaseMs: longestLeaseMs(after) },
 });
 
 function changeSteps(
@@ -134,8 +153,7 @@ function changeSteps(
     lacking.filter(({ host }) => host === self),
   );
   const others = members.flatMap(({ host, state }) => (state.ok && host !== self ? host : []));
-  const tickets = [...after.tickets, ...knowledge.config.tickets];
-  const leaseMs = Math.max(0, ...tickets.map(({ expireMs }) => expireMs));
+  const leaseMs = longestLeaseMs(after, knowledge.config);
   return [
     ...added
       .filter(({ role }) => role === 'site' && own.length > 0)

@@ -4,7 +4,7 @@ import { parseAddress } from '../../base/address.ts';
 import { fileBytes, fileText } from '../../base/file-text.ts';
 import { err, ok, warning, type Problem, type Result } from '../../base/problem.ts';
 import { otherNodes } from '../../client/cluster/cluster-nodes.ts';
-import { previousFile } from '../../client/here/booth-files.ts';
+import { previousFiles } from '../../client/here/booth-files.ts';
 import { readConfigFile } from '../../client/here/config-file.ts';
 import type { Here } from '../../client/here/here.ts';
 import { lookUpNames, lookUpOrRemember, withUnreachable } from '../../client/here/host-names.ts';
@@ -50,21 +50,12 @@ export async function surveyMembers(
     ...present.map(({ state }) =>
       memberAddresses(fileBytes((state.ok && state.value?.text) || '')),
     ),
-    memberAddresses(await previousFile(here.configPath)),
+    ...(await previousFiles(here.configPath)).map(memberAddresses),
   ]);
   if (!edited.ok) return edited;
   const { text, after, before = config.members.map(({ address }) => address.text) } = edited.value;
-  const base = await ownBase(context, present);
-  const next = replacementOf({ text, key: null }, base);
-  const { trial } = configSender(context, { text, key: null });
-  const tried = async (host: string): Promise<SurveyedHost> => {
-    const found = await stateOf(host);
-    const answer = found.state.ok && found.state.value?.running ? await trial(host) : null;
-    if (answer?.ok !== false) return found;
-    const { kind, problems } = answer.error;
-    const isRefusal = kind === 'refused' && problems[0]?.code !== 'api-denied';
-    return { host, state: answer, ...(isRefusal ? { trial: null } : {}) };
-  };
+  const next = replacementOf({ text, key: null }, await ownBase(context, present));
+  const tried = async (host: string) => withTrial(context, await stateOf(host), text);
   const nodes = likely.value.role === 'site' ? await otherNodes(here) : ok([]);
   const [members, atNodes, silent] = await Promise.all([
     // A member that removes itself refuses the trial.
@@ -87,12 +78,25 @@ export async function surveyMembers(
     after,
     next,
     members,
-    ownText: base.text,
     knowledge: { config, ring: seen.value, reports: reports.value },
     silent: silent.flat(),
     nodes: atNodes,
     findings: [...edited.value.warnings, ...missed.map(missedNode)],
   });
+}
+
+async function withTrial(
+  context: OperationContext,
+  found: SurveyedHost,
+  text: string,
+): Promise<SurveyedHost> {
+  const { host, state } = found;
+  if (!state.ok || !state.value?.running) return found;
+  const answer = await configSender(context, { text, key: null }).trial(host);
+  if (answer.ok) return found;
+  const { kind, problems } = answer.error;
+  const isRefusal = kind === 'refused' && problems[0]?.code !== 'api-denied';
+  return { host, state: answer, ...(isRefusal ? { trial: null } : {}) };
 }
 
 const addressesOf = ({ members }: RingConfig): readonly string[] =>
@@ -112,7 +116,25 @@ interface EditedFile {
   readonly warnings: readonly Problem[];
 }
 
-/** `earlier`: the lists that the ring may have had before. They tell a repeated command from a mistyped one. */
+const addressesIn = (edit: MemberEdit): Readonly<Record<'gone' | 'come', string | null>> => ({
+  gone: edit.kind === 'add' ? null : edit.address,
+  come: edit.kind === 'add' ? edit.address : edit.kind === 'replace' ? edit.by : null,
+});
+
+/** `earlier`: the lists that the ring may have had before. They distinguish a repeated command from a mistyped one. */
+function isRepetition(
+  edit: MemberEdit,
+  present: readonly string[],
+  earlier: readonly (readonly string[])[],
+): boolean {
+  const { gone, come } = addressesIn(edit);
+  const hasEdit = !present.includes(gone ?? '') && (come === null || present.includes(come));
+  const lacksEdit = (list: readonly string[]): boolean =>
+    list.length > 0 && (gone === null || list.includes(gone)) && !list.includes(come ?? '');
+  // A witness has a new address each time, so only an earlier run can have listed it.
+  return hasEdit && (earlier.some(lacksEdit) || isWitnessAddress(come ?? ''));
+}
+
 async function editedFile(
   { bytes, configPath: path, stateDir, ringName }: Here,
   edit: MemberEdit,
@@ -120,21 +142,13 @@ async function editedFile(
   earlier: readonly (readonly string[])[],
 ): Promise<Result<EditedFile, readonly Problem[]>> {
   if (!bytes.ok) return err([bytes.error]);
-  const gone = edit.kind === 'add' ? null : edit.address;
-  const come = edit.kind === 'add' ? edit.address : edit.kind === 'replace' ? edit.by : null;
-  const hasEdit = (list: readonly string[]): boolean =>
-    (gone === null || !list.includes(gone)) && (come === null || list.includes(come));
-  const lacksEdit = (list: readonly string[]): boolean =>
-    list.length > 0 && (gone === null || list.includes(gone)) && !list.includes(come ?? '');
+  const { gone, come } = addressesIn(edit);
   const remembered = lookUpOrRemember({ stateDir, ring: ringName });
   // A new member must have an address. One that leaves may have lost its name already.
   const lookUp = come === null ? withUnreachable(remembered) : remembered;
   const names = Buffer.concat([bytes.value, fileBytes(come === null ? '' : `\nsite = ${come}\n`)]);
   const resolve = await lookUpNames(names, lookUp);
-  // A witness has a new address each time, so only an earlier run can have listed it.
-  const isRepeated =
-    hasEdit(memberAddresses(bytes.value)) &&
-    (earlier.some(lacksEdit) || isWitnessAddress(come ?? ''));
+  const isRepeated = isRepetition(edit, memberAddresses(bytes.value), earlier);
   const edited = isRepeated
     ? ok({ bytes: bytes.value, warnings: [] })
     : editMember({ path, bytes: bytes.value }, edit, { resolve, isForced });

@@ -83,13 +83,13 @@ async function perform(
     case 'use-invitation':
       return useInvitation(join);
     case 'undo':
-      return undoJoin(join).then(() => []);
+      return undoJoin(join.context, join.inviter, join.offer).then(() => []);
   }
 }
 
 async function storeFiles({ context, offer }: Join): Promise<readonly Problem[]> {
   const here = context.here();
-  const noted = offer.isNewHost ? await noteJoin(here, offer) : null;
+  const noted = offer.isNewHost ? await noteJoin(here, offer.files) : null;
   if (noted?.ok === false) return noted.error;
   const replaced = await replaceRing(here.configPath, offer.files);
   if (!replaced.ok) return replaced.error;
@@ -192,7 +192,8 @@ export async function isListed(
   context: OperationContext,
   { from, member, change }: Invitation,
 ): Promise<boolean> {
-  if (change === undefined) return true;
   const ring = await memberAt(context, from).request(routes.ring, {});
-  return ring.ok && ring.value.members.some(({ address }) => address === member);
+  // The cluster there may start the daemon only later.
+  if (!ring.ok) return change === undefined;
+  return ring.value.members.some(({ address }) => address === member);
 }

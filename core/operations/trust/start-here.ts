@@ -1,6 +1,6 @@
 /** Starts what answers other hosts here, now and after a reboot: the daemon, or `geo host serve` where a cluster runs it. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { hasErrors, problem, type Problem } from '../../base/problem.ts';
+import { hasErrors, ok, problem, type Problem } from '../../base/problem.ts';
 import { secondsText } from '../../base/span.ts';
 import { localPeer } from '../../client/find-peer.ts';
 import type { Here } from '../../client/here/here.ts';
@@ -32,18 +32,13 @@ export async function startHere(
 ): Promise<readonly Problem[]> {
   const here = context.here();
   const isNode = isRunByCluster(here, self);
-  const named = unitOf(configNameOf(here.configPath));
-  if (!isNode && !named.ok) return [named.error];
-  const unit = !isNode && named.ok ? named.value : HOST_UNIT;
+  const named = isNode ? ok(HOST_UNIT) : unitOf(configNameOf(here.configPath));
+  if (!named.ok) return [named.error];
+  const unit = named.value;
   const enabled = unitState(unit).isEnabled ? undefined : runUnitJob('enable', unit);
   if (enabled?.ok === false) return [enabled.error];
   if (enabled?.ok === true) context.noteChange?.({ kind: 'service', name: unit, state: 'enabled' });
-  const isRunning = isNode ? await isServing(here) : (await here.daemonPid()) !== null;
-  const started = isRunning
-    ? []
-    : isNode
-      ? startHostService()
-      : await controlDaemon(context, 'start');
+  const started = await (isNode ? startHostService(here) : startDaemon(context));
   if (hasErrors(started)) return started;
   const line = isNode ? SERVE : bootLine(here);
   if (enabled === null)
@@ -54,7 +49,11 @@ export async function startHere(
   return [problem('daemon-offline', message)];
 }
 
-function startHostService(): readonly Problem[] {
+const startDaemon = async (context: OperationContext): Promise<readonly Problem[]> =>
+  (await context.here().daemonPid()) === null ? controlDaemon(context, 'start') : [];
+
+async function startHostService(here: Here): Promise<readonly Problem[]> {
+  if (await isServing(here)) return [];
   const started = runUnitJob('start', HOST_UNIT);
   if (started !== null) return started.ok ? [] : [started.error];
   const message = `nothing answers other hosts here, and this host does not run systemd: run "${SERVE}" first`;

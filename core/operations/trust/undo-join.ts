@@ -21,9 +21,10 @@ import { configNameOf } from '../../ring/config/config-name.ts';
 import { runUnitJob, unitOf } from '../../client/service/booth-unit.ts';
 import { stopOwnDaemon } from '../../client/service/start-without-systemd.ts';
 import { knownHostsPath } from '../../client/known-hosts-path.ts';
-import { handleFor } from '../../client/member-handle.ts';
+import { handleFor, type MemberHandle } from '../../client/member-handle.ts';
 import { discardTokensOf } from './exchange-tokens.ts';
-import type { Join, Offer } from './offer.ts';
+import type { OperationContext } from '../context.ts';
+import type { RingConfig } from '../../ring/config/model.ts';
 
 const noteOf = ({ configPath }: Here): string => `${configPath}.joining`;
 
@@ -46,7 +47,7 @@ async function isHolding({ stateDir }: Here): Promise<boolean> {
 
 export async function noteJoin(
   here: Here,
-  { files }: Offer,
+  files: RingFiles,
 ): Promise<Result<null, readonly Problem[]>> {
   const note = noteOf(here);
   try {
@@ -76,7 +77,11 @@ const LOOK_MS = 200;
  * Each step does nothing where there is nothing to take back. A member that has forgotten its votes abstains when it
  * starts again, so its journal goes, too: unless it is older than the join, or a daemon still writes it.
  */
-export async function undoJoin({ context, inviter, offer }: Join): Promise<void> {
+export async function undoJoin(
+  context: OperationContext,
+  inviter: MemberHandle,
+  offer: { readonly config: RingConfig; readonly files: RingFiles },
+): Promise<void> {
   const here = context.here();
   if (!isUnderWay(here) || (await isHolding(here))) return;
   await inviter.request(routes.joinUndo, {});

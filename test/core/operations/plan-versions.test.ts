@@ -26,7 +26,8 @@ test.each([
   ['a copy that is not loaded yet', 'a1', 'b a1', '', true],
   ['an earlier copy from this host', 'c a1', 'b a1', '', false],
   ['the same file, which this host has only pulled', 'b a1', 'b2 a1', '', false],
-])('%s: %s replaces %s', (_, own, target, third, isLost) => {
+])('%s: %s replaces %s', (...row) => {
+  const [, own, target, third, isLost] = row;
   const others = [target, third].filter((one) => one !== '').map((one) => state(one));
   expect(lostChange(others[0], sent(state(own)), others) !== null).toBe(isLost);
 });

@@ -39,6 +39,7 @@ export const operations = {
   'member add': {
     run: member({ kind: 'add', role: 'site', address: addressOf('E') }),
     isIn: (text) => lists(text, 'E'),
+    addsMember: true,
   },
   'member remove': {
     first: 'ABCD',
@@ -48,6 +49,7 @@ export const operations = {
   'member replace': {
     run: member({ kind: 'replace', address: addressOf('C'), by: addressOf('D') }),
     isIn: (text) => !lists(text, 'C') && lists(text, 'D'),
+    addsMember: true,
   },
 };
 
@@ -67,13 +69,11 @@ const membersAt = (ring, at) =>
   [...ring.fileOf(at).matchAll(/192\S+/g)].map(([one]) => nameOf(one));
 const codesOf = (problems) => problems.map(({ code, message }) => `${code}: ${message}`).join('; ');
 
-/** The command runs at `at`, and A holds the ticket. null: the command has fewer requests than `boundary`. */
-async function interrupt(name, at, fault, boundary, oldRelease) {
-  const { first = 'ABC', run, isIn, isAtomic, onlyCopies } = operations[name];
-  const ring = await startRing(first, oldRelease);
-  const { violations } = ring;
-  const other = at === 'A' ? 'B' : 'A';
-  const victim = { 'the holder dies': 'A', 'the standby dies': 'B' }[fault];
+const victimOf = (fault) => ({ 'the holder dies': 'A', 'the standby dies': 'B' })[fault];
+
+/** Boundary 2n is before request n, and 2n + 1 after it. null: the command has fewer requests. */
+async function runWithFault(ring, { name, at, fault, boundary }) {
+  const [other, victim] = [at === 'A' ? 'B' : 'A', victimOf(fault)];
   const isKilled = fault === 'the command is killed' || victim === at;
   const controller = new AbortController();
   let [count, hasSecond, kill] = [0, false, null];
@@ -82,13 +82,10 @@ async function interrupt(name, at, fault, boundary, oldRelease) {
     if (victim !== undefined) await ring.stop(victim);
     if (fault === 'Ctrl-C') controller.abort();
     // Without the lock, as after a partition, or from an older release.
-    if (fault === 'a second operation runs')
-      hasSecond = !hasErrors(
-        await syncWith(withTicket('second'))(ring, other, ring.contextAt(other)),
-      );
-    if (isKilled) await new Promise(() => kill(null));
+    const second = () => syncWith(withTicket('second'))(ring, other, ring.contextAt(other));
+    if (fault === 'a second operation runs') hasSecond = !hasErrors(await second());
+    if (isKilled) await new Promise(() => kill([]));
   };
-  // Boundary 2n is before request n, and 2n + 1 after it.
   const context = ring.contextAt(at, async (send, lost) => {
     const isBefore = count++ === boundary;
     if (isBefore) await strike();
@@ -98,39 +95,61 @@ async function interrupt(name, at, fault, boundary, oldRelease) {
     await strike();
     return fault === 'an answer is lost' ? lost : answer;
   });
+  const running = operations[name].run(ring, at, context, controller.signal);
+  const problems = await Promise.race([running, killed]);
+  return count <= boundary ? null : { problems, hasSecond, isKilled };
+}
+
+async function checkInterruption(ring, { name, fault, boundary }, { problems, isKilled }) {
+  const { first = 'ABC', isIn, isAtomic } = operations[name];
+  const { violations } = ring;
+  const isInUse = () =>
+    [...first].some((one) => ring.isUp(one) && ring.isActive(one) && isIn(ring.fileOf(one)));
+  const claimsNothing = problems.some(({ code }) => code === 'sync-not-activated');
+  if (claimsNothing && isInUse())
+    violations.push('the command says that nothing was activated, but a member uses the new file');
+  const isUnconfirmed = isAtomic && boundary < 2 * first.length;
+  if (isUnconfirmed && fault === 'Ctrl-C' && !claimsNothing)
+    violations.push(`Ctrl-C has not undone the activation: ${codesOf(problems)}`);
+  await ring.pass(victimOf(fault) === undefined ? REVERT_MS : FAILOVER_MS);
+  if (ring.runningAt.size !== 1) violations.push('the service has not come back');
+  if (isUnconfirmed && isKilled && isInUse())
+    violations.push('a member keeps a booth.conf that nobody has confirmed');
+}
+
+async function checkRepetition(ring, { name, at, fault }, { hasSecond }) {
+  const { run, isIn, onlyCopies } = operations[name];
+  const { violations } = ring;
+  if (victimOf(fault) !== undefined) await ring.start(victimOf(fault));
+  await ring.pass(5000);
+  const again = await run(ring, at, ring.contextAt(at), new AbortController().signal);
+  if (hasErrors(again)) violations.push(`the repeated command fails: ${codesOf(again)}`);
+  await ring.pass(REVERT_MS);
+  for (const one of membersAt(ring, at)) {
+    const text = ring.fileOf(one);
+    if (!isIn(text) || text !== ring.fileOf(at) || !(onlyCopies || ring.isActive(one)))
+      violations.push(`${one} lacks the change`);
+    if (hasSecond && !text.includes('second')) violations.push(`${one} has lost the second change`);
+    if (ring.isChanging(one)) violations.push(`${one} has not ended the change`);
+  }
+}
+
+/** The command runs at `at`, and A holds the ticket. */
+async function interrupt(scenario, oldRelease) {
+  const { name, fault, boundary } = scenario;
+  const { first = 'ABC', addsMember } = operations[name];
+  const ring = await startRing(first, oldRelease);
   try {
-    const problems = await Promise.race([run(ring, at, context, controller.signal), killed]);
-    if (count <= boundary) return null;
-    const isNew = (one) => ring.isActive(one) && isIn(ring.fileOf(one));
-    const claimsNothing = problems?.some(({ code }) => code === 'sync-not-activated');
-    if (isAtomic && claimsNothing && [...first].filter(ring.isUp).some(isNew))
-      violations.push(
-        'the command says that nothing was activated, but a member uses the new file',
-      );
-    const isUndone = isAtomic && fault === 'Ctrl-C' && boundary < 2 * first.length;
-    if (isUndone && !claimsNothing)
-      violations.push(`Ctrl-C has not undone the activation: ${codesOf(problems)}`);
-    await ring.pass(victim === undefined ? REVERT_MS : FAILOVER_MS);
-    if (ring.runningAt.size !== 1) violations.push('the service has not come back');
-    const isUnconfirmed = isAtomic && isKilled && boundary <= 2 * first.length;
-    if (isUnconfirmed && [...first].filter(ring.isUp).some(isNew))
-      violations.push('a member keeps a booth.conf that nobody has confirmed');
-    if (victim !== undefined) await ring.start(victim);
-    await ring.pass(5000);
-    const again = await run(ring, at, ring.contextAt(at), new AbortController().signal);
-    if (hasErrors(again)) violations.push(`the repeated command fails: ${codesOf(again)}`);
-    await ring.pass(REVERT_MS);
-    for (const one of membersAt(ring, at)) {
-      const text = ring.fileOf(one);
-      if (!isIn(text) || text !== ring.fileOf(at) || !(onlyCopies || ring.isActive(one)))
-        violations.push(`${one} lacks the change`);
-      if (hasSecond && !text.includes('second'))
-        violations.push(`${one} has lost the second change`);
-      if (ring.isChanging(one)) violations.push(`${one} has not ended the change`);
-    }
-    if (ring.runningAt.size !== 1 || (victim !== 'A' && ring.stops() > 0))
-      violations.push('the service has stopped without need');
-    return violations;
+    const outcome = await runWithFault(ring, scenario);
+    if (outcome === null) return null;
+    await checkInterruption(ring, scenario, outcome);
+    await checkRepetition(ring, scenario, outcome);
+    // A new member abstains at first, so the holder loses its quorum if the standby dies after the last survey.
+    const hasNoQuorum = addsMember && victimOf(fault) === 'B' && boundary > 1;
+    const mayStop = victimOf(fault) === 'A' || hasNoQuorum;
+    if (ring.runningAt.size !== 1 || (!mayStop && ring.stops() > 0))
+      ring.violations.push('the service has stopped without need');
+    return ring.violations;
   } finally {
     await ring.close();
   }
@@ -143,7 +162,7 @@ export async function enumerate(name, at, fault, oldRelease = '') {
   // The state after one request is the state before the next one, unless its answer is lost.
   const stride = fault === 'an answer is lost' ? 1 : 2;
   for (let boundary = 0; boundary < 40; boundary += boundary === 0 ? 1 : stride, cases += 1) {
-    const violations = await interrupt(name, at, fault, boundary, oldRelease);
+    const violations = await interrupt({ name, at, fault, boundary }, oldRelease);
     if (violations === null) break;
     found.push(...violations.map((text) => `${name} at ${at}, ${fault} at ${boundary}: ${text}`));
   }

@@ -67,7 +67,7 @@ export async function startRing(first: string, oldRelease = '') {
   const due: (() => Promise<unknown>)[] = [];
 
   /** Lets the ring run until the work is done. */
-  async function during(work: Promise<any>) {
+  async function during(work: Promise<unknown>) {
     let isDone = false;
     void work.finally(() => (isDone = true));
     ring.isSettling = true;
@@ -141,6 +141,10 @@ export async function startRing(first: string, oldRelease = '') {
       return ok(oldRelease.includes(name) ? older : { ...older, history });
     }
     if (daemon === undefined) return offline(name);
+    return daemonAnswer(daemon, host, route, body);
+  }
+
+  async function daemonAnswer(daemon, host, route, body) {
     if (route === routes.reloadConfig) return answerOf(await daemon.reload(body));
     if (route === routes.confirmConfig) return answerOf(await daemon.confirm(body));
     if (route === routes.revertConfig) return answerOf(await daemon.revert(body));

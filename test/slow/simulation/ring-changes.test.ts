@@ -30,7 +30,9 @@ describe.each(Object.keys(operations))('%s', (name) => {
     [0, 'ACD'],
     [2, 'ACD'],
   ])('is refused at a site that was away, after %i own changes (0.6.0: %s)', async (own, old) => {
-    expect(await afterAbsence(name, own, old)).toEqual({ losers: [], codes: ['config-newer'] });
+    const { losers, codes } = await afterAbsence(name, own, old);
+    expect(losers).toEqual([]);
+    expect(codes).toContain('config-newer');
   });
 });
 

@@ -85,7 +85,7 @@ function showPlan(
 ): ExitCode {
   showDiff(
     terminal,
-    configDiff(after.path, fileBytes(survey.ownText), fileBytes(survey.next.text)),
+    configDiff(after.path, fileBytes(survey.next.base.text), fileBytes(survey.next.text)),
   );
   for (const { outcome, message } of predictions)
     if (outcome !== 'no-quorum') tell(terminal, 'info', message);

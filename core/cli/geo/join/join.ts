@@ -1,5 +1,5 @@
 /** Runs `geo booth join`, which makes this host the member that `geo booth invite` has invited on another one. */
-import { readInvitation } from '../../../api/invitation.ts';
+import { readInvitation, type Invitation } from '../../../api/invitation.ts';
 import { problem, type Problem } from '../../../base/problem.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { readSecrets } from '../../../client/read-secrets.ts';
@@ -18,6 +18,10 @@ export async function joinRing(call: Call, terminal: Terminal): Promise<ExitCode
   const invitation = readInvitation(text.split(/\s+/).at(-1) ?? '');
   if (invitation === null || invitation === 'other-format')
     return tellErrors(terminal, [notReadable(invitation)]);
+  return joinWith(invitation, call, terminal);
+}
+
+async function joinWith(invitation: Invitation, call: Call, terminal: Terminal): Promise<ExitCode> {
   const context = contextOf(call, terminal);
   const operation = joinOperation(context, invitation, call.flags.has('--force'));
   const { state, problems, steps } = await runChange(call, terminal, () => operation);
