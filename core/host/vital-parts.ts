@@ -82,7 +82,7 @@ function askIp<S extends TSchema>(args: readonly string[], schema: S): Static<S>
 }
 
 const OWN_ADDRESS =
-  'an address that the host has for itself; give the service an address of its own, or if it is one, first remove it there with "ip address delete"';
+  'an address that the host has for itself; choose another address; if it belongs only to the service, first remove it from that host by hand';
 
 function networkParts(): Pick<VitalParts, 'addresses' | 'routes' | 'interfaces'> {
   const links = askIp(['address'], Links);

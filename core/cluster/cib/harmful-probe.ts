@@ -146,7 +146,7 @@ const JUDGES: Readonly<Record<Target['kind'], Judge>> = {
         ['', route.device].includes(device) &&
         (gateway === '' || meansAddress(gateway, route.gateway)),
     )
-      ? 'that of a route that the host needs for itself; use another gateway, or a table of its own'
+      ? 'a route that the host needs for itself; use another gateway, or a separate routing table'
       : null,
   interface: (value, { interfaces }) =>
     interfaces.includes(value)

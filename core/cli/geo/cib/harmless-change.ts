@@ -3,14 +3,17 @@ import { newlyProbed, probedResourcesIn } from '../../../apply/site/harmful-reso
 import { err, hasErrors, ok, problem, unlessForced } from '../../../base/problem.ts';
 import type { Change } from '../../../client/cluster/edit-cib.ts';
 import { harmsHere } from '../../../host/vital-parts.ts';
+import { readLines } from '../../../ring/config/edit/text.ts';
 import type { Call } from '../../terminal/command.ts';
 
-export async function unlessHarmful({ here, flags }: Call, change: Change): Promise<Change> {
-  const { config } = await here.usableFile();
-  const members = (config?.members ?? []).map(({ address: { text } }) => ({
-    label: text,
-    address: text,
-  }));
+export function unlessHarmful({ here, flags }: Call, change: Change): Change {
+  // Host names are not resolved, so that a change never waits for DNS.
+  const lines = here.bytes.ok ? readLines(here.bytes.value, '') : here.bytes;
+  const members = (lines.ok ? lines.value : []).flatMap(({ statement: one }) =>
+    one?.key === 'site' || one?.key === 'arbitrator'
+      ? { label: one.value, address: one.value }
+      : [],
+  );
   return (root, isPacemaker) => {
     const edit = change(root, isPacemaker);
     if (!edit.ok) return edit;
