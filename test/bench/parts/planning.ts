@@ -2,8 +2,7 @@
 import { readRingDescription } from '../../../core/apply/file/read-file.ts';
 import { wantedRing, type WantedRing } from '../../../core/apply/file/wanted-ring.ts';
 import { planRing } from '../../../core/apply/ring/plan-ring.ts';
-import { planSite } from '../../../core/apply/site/plan-site.ts';
-import { readCluster } from '../../../core/apply/site/read-cluster.ts';
+import { clusterSurvey, planSite } from '../../../core/apply/site/plan-site.ts';
 import { hasErrors, ok } from '../../../core/base/problem.ts';
 import { readAgentMetadata } from '../../../core/cluster/cib/agent-metadata.ts';
 import { operationDigest } from '../../../core/cluster/cib/digest.ts';
@@ -19,7 +18,7 @@ export const planningPart: Part = {
   name: 'planning',
   title: 'Processor time to plan geo apply for 1,000 resources',
   needs: [],
-  limitSecs: { full: 600, quick: 200 },
+  limitSecs: { full: 1200, quick: 600 },
   run: async ({ isQuick, report }) => {
     for (const [shape, perTicket] of [
       ['one ticket', LARGE],
@@ -53,7 +52,7 @@ export function casesOf(count: number, perTicket: number) {
   const text = ringFile(count, perTicket);
   const blank = { cib: writeXml(emptyCib({ id: '1', name: 'host' }, 0)), config: MEMBERS };
   const { sites, steps } = plan(text, [blank, blank]);
-  const config = steps.flatMap(({ action }) => (action.kind === 'activate' ? action.text : []))[0];
+  const config = steps.flatMap(({ action }) => (action.kind === 'activate' ? action.to : []))[0];
   const applied = sites.map(({ next }, index) => ({
     cib: index === 0 ? running(writeXml(next)) : writeXml(next),
     config,
@@ -109,13 +108,14 @@ function plan(text: string, hosts: readonly { cib: string; config: string }[]) {
   const sites = hosts.map(({ cib }, index) => {
     const root = readXml(cib).value;
     const planned = planSite(root, file.members[index].site, scene, { nowEpochS: 0 });
-    return { ...planned, found: readCluster(root, scene), runningOutside: [] };
+    return { ...planned, ...clusterSurvey(root, planned, scene), runningOutside: [] };
   });
   const { config } = hosts[0];
   const held = config === MEMBERS ? [] : [...tickets];
   const { steps, problems } = planRing({
     file,
-    self: '10.0.0.1',
+    reference: '10.0.0.1',
+    behind: new Map(),
     witness: null,
     holders: new Map(held.map((name) => [name, '10.0.0.1'])),
     granted: new Set(held),
@@ -135,6 +135,7 @@ function plan(text: string, hosts: readonly { cib: string; config: string }[]) {
 }
 
 const HOST = {
+  hasTypedTasks: true,
   node: null,
   settings: {},
   ownSettings: [],

@@ -41,7 +41,10 @@ export const statusCommands: readonly Command[] = [
     does: 'check the configuration of this host, or a ring file without a ring',
     flags: [...ringFlags, '--output-format'],
     example: 'check -c ./booth.conf',
-    run: async (...call) => (await import('../config/check.ts')).check(...call),
+    run: async (call, terminal) =>
+      call.words.length === 0
+        ? (await import('../config/check.ts')).check(call, terminal)
+        : (await import('../apply/check-ring-file.ts')).checkRingFile(call, terminal),
   },
   {
     name: 'doctor',

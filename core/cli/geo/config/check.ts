@@ -1,4 +1,4 @@
-/** Runs `geo check`, which reports all errors and warnings of a configuration or a ring file. */
+/** Runs `geo check`, which reports all errors and warnings of a configuration. */
 import { existsSync } from 'node:fs';
 import {
   hasErrors,
@@ -31,15 +31,11 @@ import { findCluster, ticketsTied } from '../fetch/cluster-state.ts';
 import { healthCheckDoubts } from './health-check-doubts.ts';
 import { count, countsText } from './problem-counts.ts';
 import { lateStops } from '../status/late-stops.ts';
-import { misusedBecause, type Call } from '../../terminal/command.ts';
+import type { Call } from '../../terminal/command.ts';
 import { ownPeer } from '../../../client/own-peer.ts';
 
 /** Checks booth.conf, NAME.local.conf and the key; exits with 0 if a daemon would start with them. */
-export async function check(call: Call, terminal: Terminal): Promise<ExitCode> {
-  const { here, format, words } = call;
-  if (words.length > 1) return misusedBecause(call, terminal, 'name at most one file');
-  if (words[0] !== undefined)
-    return (await import('./check-ring-file.ts')).checkRingFile(words[0], call, terminal);
+export async function check({ here, format }: Call, terminal: Terminal): Promise<ExitCode> {
   const path = here.configPath;
   const file = await here.file();
   const ready = await askDaemon(here);
@@ -143,7 +139,9 @@ function printFindings(findings: Findings, terminal: Terminal): void {
   for (const found of problems) terminal.out(`${renderProblem(found)}\n`);
   const ring = config === null ? '' : `, ${describeRing(config)}`;
   const room = capacity === null ? '' : `; ${capacityText(capacity)}`;
-  terminal.out(`${path}: ${isValid ? 'valid' : 'not valid'} (${countsText(problems)}${ring}${room})\n`);
+  terminal.out(
+    `${path}: ${isValid ? 'valid' : 'not valid'} (${countsText(problems)}${ring}${room})\n`,
+  );
 }
 
 const describeRing = ({ members, tickets, authFile }: RingConfig): string => {

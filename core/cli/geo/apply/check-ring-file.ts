@@ -5,18 +5,16 @@ import { hasErrors, type Problem, renderProblem } from '../../../base/problem.ts
 import { assumedFacts, findAgent } from '../../../client/cluster/agent-catalog.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { momentHere } from '../../../host/named-time.ts';
-import type { Call } from '../../terminal/command.ts';
+import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { printJson, type Terminal } from '../../terminal/terminal.ts';
 import { loadFile } from '../../../operations/apply/load-file.ts';
 import { tuningFacts } from '../../../operations/apply/new-ring.ts';
-import { shownProblems } from '../apply/plan-text.ts';
-import { countsText } from './problem-counts.ts';
+import { shownProblems } from './plan-text.ts';
+import { countsText } from '../config/problem-counts.ts';
 
-export async function checkRingFile(
-  path: string,
-  call: Call,
-  terminal: Terminal,
-): Promise<ExitCode> {
+export async function checkRingFile(call: Call, terminal: Terminal): Promise<ExitCode> {
+  const [path = '', surplus] = call.words;
+  if (surplus !== undefined) return misusedBecause(call, terminal, 'name at most one file');
   const file = await loadFile(path, { isOffline: true });
   const { problems, unchecked } = file.ok
     ? findingsOf(file.value)

@@ -1,6 +1,8 @@
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+// Loaded here, so that the first test does not spend its time on that.
+import '../../../../../core/cli/geo/apply/check-ring-file.ts';
 import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
 import { geo } from '../run-geo.ts';
 
