@@ -12,6 +12,7 @@ import {
   listProblem,
   namesOf,
   type MemberLists,
+  departedFrom,
 } from '../../ring/member/member-list.ts';
 import type { Log } from '../../ring/member/ports.ts';
 import { statePath } from '../../host/state-files.ts';
@@ -47,5 +48,12 @@ export async function listsAtStart(
   await rm(pathIn(stateDir), { force: true });
   const message = `an operator has set the member list of this member to ${namesOf(members)} instead of ${namesOf(known.present)}: ${reason.join(' ')}`;
   log.write({ level: 'warning', event: 'members-accepted', message, fields: {} });
-  return ok({ present: members, former: known.present, isChanging: false, confirmed: [] });
+  return ok({
+    present: members,
+    former: known.present,
+    isChanging: false,
+    confirmed: [],
+    isAccepted: true,
+    ...departedFrom(known),
+  });
 }

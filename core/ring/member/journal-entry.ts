@@ -14,7 +14,7 @@ import type { Copies } from '../wire/copies.ts';
 import { isFloorValue, type Floor } from '../wire/floor.ts';
 import { fieldsOf, numberOf } from './entry-values.ts';
 import { gateOfRelease, readGate, readSpan, writeGate, writeSpan } from './gate-entry.ts';
-import { readLists, writeLists } from './member-list-entry.ts';
+import { readLists, writeLists, readIds } from './member-list-entry.ts';
 import type { MemberLists } from './member-list.ts';
 import type { Member } from './model.ts';
 import type { JournalEntry, JsonValue } from './ports.ts';
@@ -62,6 +62,7 @@ export const ticketEntry = (ticket: string, record: DurableTicket): JournalEntry
   ...(record.frozen === null ? {} : { frozen: { ...record.frozen } }),
   ...(record.isManual ? { isManual: true } : {}),
   ...(record.isUnconfirmed ? { isUnconfirmed: true } : {}),
+  ...(record.unheard === undefined ? {} : { unheard: { ...record.unheard } }),
 });
 
 /** The last entry of every ticket, the removed ones first. */
@@ -145,6 +146,15 @@ export function readRecord(entry: JournalEntry): DurableTicket | null {
   );
 }
 
+/** null: damaged. */
+function readUnheard(entry: JournalEntry): Pick<DurableTicket, 'unheard'> | null {
+  if (!('unheard' in entry)) return {};
+  const { lists, added } = fieldsOf(entry['unheard']) ?? {};
+  return Array.isArray(lists)
+    ? { unheard: { lists: lists.map(readIds), added: readIds(added) } }
+    : null;
+}
+
 function readFloorEntry(entry: JsonValue | undefined): Floor | undefined {
   const { term, serial, waivedFor, value } = fieldsOf(entry) ?? {};
   if (typeof term !== 'number' || typeof serial !== 'number' || !isFloorValue(value))
@@ -166,10 +176,13 @@ function readCopiesEntry(value: JsonValue | undefined): Copies | null {
 }
 
 /** Absent where they are false. */
-function readFlags(entry: JournalEntry): Pick<DurableTicket, 'isManual' | 'isUnconfirmed'> | null {
+function readFlags(
+  entry: JournalEntry,
+): Pick<DurableTicket, 'isManual' | 'isUnconfirmed' | 'unheard'> | null {
   const { isManual = false, isUnconfirmed = false } = entry;
   if (typeof isManual !== 'boolean' || typeof isUnconfirmed !== 'boolean') return null;
-  return { isManual, isUnconfirmed };
+  const unheard = readUnheard(entry);
+  return unheard && { isManual, isUnconfirmed, ...unheard };
 }
 
 /** undefined: damaged; null: the value was stored as null. */

@@ -21,10 +21,12 @@ import {
   showLists,
   type ListProgress,
   type MemberLists,
+  NOTHING_TOLD,
 } from './member-list.ts';
 import type { Member, Moment } from './model.ts';
 import { newPeer } from './peer.ts';
 import { askStatus } from './ask-status.ts';
+import { UNSURE } from '../ticket/lost-journal.ts';
 
 const ASK_MS = 2000;
 
@@ -169,13 +171,14 @@ export function noteLists(member: Member, { now }: Moment, message: RingMessage)
 function withAnswer(
   { setup }: Member,
   progress: ListProgress,
-  { from, ticket, term, result, validFor, leaseUnit }: RingMessage,
+  { from, ticket, term, result, reason, validFor, leaseUnit }: RingMessage,
 ): ListProgress {
-  const known = progress.told.get(ticket) ?? { highestTerm: 0, revokedTerm: null };
+  const known = progress.told.get(ticket) ?? NOTHING_TOLD;
   const validForMs = msOfValidFor(validFor, leaseUnit ?? setup.config.leaseUnit);
   const revokedTerm = result === 'ticket-idle' ? revokedTermIn({ term, validForMs }) : 0;
   const told = {
     highestTerm: Math.max(known.highestTerm, term),
+    unsure: [...known.unsure.filter((id) => id !== from), ...(reason === UNSURE ? [from] : [])],
     revokedTerm: Math.max(known.revokedTerm ?? 0, revokedTerm) || null,
   };
   const tickets = new Set([...(progress.follow.get(from) ?? []), ticket]);

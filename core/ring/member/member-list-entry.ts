@@ -1,5 +1,5 @@
 /** Whom a member counts on, as its journal stores it (R18). */
-import { memberIdOf, memberIdOfAddress, parseAddress } from '../../base/address.ts';
+import { memberIdOf, memberIdOfAddress, parseAddress, type MemberId } from '../../base/address.ts';
 import type { JsonValue } from '../../base/log-event.ts';
 import type { RingMember } from '../config/model.ts';
 import type { MemberLists } from './member-list.ts';
@@ -10,12 +10,14 @@ export const writeLists = ({
   isChanging,
   isWayBack,
   confirmed,
+  departed,
 }: MemberLists): JsonValue => ({
   present: present.map(writeMember),
   former: former?.map(writeMember) ?? null,
   isChanging,
   ...(isWayBack === true ? { isWayBack } : {}),
   confirmed: [...confirmed],
+  ...(departed === undefined ? {} : { departed: [...departed] }),
 });
 
 const writeMember = ({ role, address, port }: RingMember): JsonValue => [role, address.text, port];
@@ -23,20 +25,26 @@ const writeMember = ({ role, address, port }: RingMember): JsonValue => [role, a
 /** null: nothing that this release wrote. */
 export function readLists(value: JsonValue | undefined): MemberLists | null {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return null;
-  const { present, former, isChanging, isWayBack, confirmed } = value as Partial<
+  const { present, former, isChanging, isWayBack, confirmed, departed } = value as Partial<
     Record<string, JsonValue>
   >;
   const [now, before] = [readMembers(present), readMembers(former)];
   if (now === null || (before === null && former !== null)) return null;
-  const ids = Array.isArray(confirmed) ? confirmed.filter((id) => typeof id === 'number') : [];
+
   return {
     present: now,
     former: before,
     isChanging: isChanging === true,
     ...(isWayBack === true ? { isWayBack } : {}),
-    confirmed: ids.map(memberIdOf),
+    confirmed: readIds(confirmed),
+    ...(departed === undefined ? {} : { departed: readIds(departed) }),
   };
 }
+
+export const readIds = (value: JsonValue | undefined): MemberId[] =>
+  Array.isArray(value)
+    ? value.flatMap((id: JsonValue) => (typeof id === 'number' ? memberIdOf(id) : []))
+    : [];
 
 function readMembers(value: JsonValue | undefined): readonly RingMember[] | null {
   if (!Array.isArray(value)) return null;

@@ -29,6 +29,10 @@ export interface MemberLists {
   readonly isWayBack?: true;
   /** Members that cannot show their list or are gone, and that an operator has confirmed to follow the change. */
   readonly confirmed: readonly MemberId[];
+  /** Members that changes before the last one have removed, the latest last; absent: none (R26). */
+  readonly departed?: readonly MemberId[];
+  /** An operator has just set the list, without a change that the former members could follow. It is not stored. */
+  readonly isAccepted?: true;
 }
 
 /** How far a change has got, as this member knows. */
@@ -53,6 +57,8 @@ export interface ListProgress {
 /** What a quorum of the former members may know of a ticket, and this member does not. */
 export interface ToldTicket {
   readonly highestTerm: number;
+  /** Members whose last answer said that they do not know its last state. */
+  readonly unsure: readonly MemberId[];
   /** The last term in which it was revoked; null: nobody remembers a revoke. */
   readonly revokedTerm: number | null;
 }
@@ -63,9 +69,33 @@ type List = readonly Pick<RingMember, 'id'>[];
 export function listsAfter(known: MemberLists | null, members: readonly RingMember[]): MemberLists {
   if (known === null) return { present: members, former: null, isChanging: false, confirmed: [] };
   if (isSameList(known.present, members)) return { ...known, present: members };
-  const change = { present: members, former: known.present, isChanging: true, confirmed: [] };
+  const change = {
+    present: members,
+    former: known.present,
+    isChanging: true,
+    confirmed: [],
+    ...departedFrom(known),
+  };
   return leadsBack(known, members) ? { ...change, isWayBack: true } : change;
 }
+
+const DEPARTED_MAX = 64;
+
+export function departedFrom({
+  present,
+  former,
+  departed = [],
+}: MemberLists): Pick<MemberLists, 'departed'> {
+  const removed = (former ?? []).map(({ id }) => id).filter((id) => !has(present, id));
+  const all = [...new Set([...departed, ...removed])].slice(-DEPARTED_MAX);
+  return all.length === 0 ? {} : { departed: all };
+}
+
+/** The members that the last change has added, and that have never belonged to the ring before. */
+export const addedBy = ({ present, former, departed = [] }: MemberLists): MemberId[] =>
+  present.map(({ id }) => id).filter((id) => !has(former ?? [], id) && !departed.includes(id));
+
+export const NOTHING_TOLD: ToldTicket = { highestTerm: 0, unsure: [], revokedTerm: null };
 
 const leadsBack = ({ former }: MemberLists, next: List): boolean =>
   former !== null && isSameList(former, next);

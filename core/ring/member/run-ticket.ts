@@ -8,7 +8,7 @@ import { step } from '../ticket/step.ts';
 import { marginOf } from './capacity.ts';
 import type { MemberEffect } from './effect.ts';
 import { followChange, watchLists } from './member-list-change.ts';
-import { knowsLists } from './member-list.ts';
+import { knowsLists, addedBy, NOTHING_TOLD, type ListProgress } from './member-list.ts';
 import type { Member, Moment, Recollection, TicketSlot } from './model.ts';
 import type { Peer } from './peer.ts';
 import type { TicketStops } from './ports.ts';
@@ -27,6 +27,7 @@ export function startMember(
     ...[...member.tickets.keys()].flatMap((name) =>
       startTicket(member, moment, name, recollection),
     ),
+    ...(member.lists.isAccepted === true ? endChangeInTickets(member, moment, null) : []),
     ...watchLists(member, moment),
   ];
 }
@@ -94,13 +95,34 @@ export function onAlarm(member: Member, moment: Moment): readonly MemberEffect[]
     member.firstWakeAt = earliest(slots.map(({ wakeAt }) => wakeAt));
   }
   const { listProgress: progress, lists } = member;
-  effects.push(...followChange(member, moment));
+  const ofChange = followChange(member, moment);
+  // The tickets come first, so that the journal never has the end of the change without what follows from it.
   if (lists.isChanging && !member.lists.isChanging)
-    for (const name of member.tickets.keys()) {
-      const told = progress?.told.get(name) ?? { highestTerm: 0, revokedTerm: null };
-      effects.push(...stepTicket(member, moment, name, { kind: 'ring-changed', ...told }));
-    }
-  return effects;
+    effects.push(...endChangeInTickets(member, moment, progress));
+  return [...effects, ...ofChange];
+}
+
+/** Gives each ticket what the members that follow the change have reported (R18, R26). */
+function endChangeInTickets(
+  member: Member,
+  moment: Moment,
+  progress: ListProgress | null,
+): readonly MemberEffect[] {
+  const former = (member.lists.former ?? []).map(({ id }) => id);
+  const added = addedBy(member.lists);
+  return [...member.tickets.keys()].flatMap((name) => {
+    const { unsure, ...told } = progress?.told.get(name) ?? NOTHING_TOLD;
+    const heard = former.filter(
+      (id) => progress?.follow.get(id)?.has(name) === true && !unsure.includes(id),
+    );
+    return stepTicket(member, moment, name, {
+      kind: 'ring-changed',
+      ...told,
+      former,
+      added,
+      heard,
+    });
+  });
 }
 
 /** When `onAlarm` has to run next; null: no deadline. */

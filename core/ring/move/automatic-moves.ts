@@ -2,7 +2,7 @@
 import type { LogEvent } from '../../base/log-event.ts';
 import type { Failback } from '../config/preferred-site.ts';
 import type { RingKnowledge, SeenMember } from '../readiness/reachability.ts';
-import { observationOf, otherSites, type SiteFacts } from '../readiness/ready-sites.ts';
+import { observationOf, otherSites, type SiteFacts, isOutdated } from '../readiness/ready-sites.ts';
 import { ringVotes } from '../readiness/ring-votes.ts';
 import { isReady } from '../readiness/site-readiness.ts';
 import { ticketIn } from '../report/member-report.ts';
@@ -169,7 +169,10 @@ function decideOnFailure(turn: Turn, self: SeenMember, facts: SiteFacts): void {
   const rankOf = (one: SeenMember): number =>
     ticketIn(one.report, ticket)?.standsWithinMs ?? Number.MAX_SAFE_INTEGER;
   const site = otherSites(facts)
-    .toSorted((a, b) => rankOf(a) - rankOf(b))
+    .toSorted(
+      (a, b) =>
+        Number(isOutdated(a, facts)) - Number(isOutdated(b, facts)) || rankOf(a) - rankOf(b),
+    )
     .find((one) => couldMove('move-on-failure', one, facts))?.address;
   if (
     site === undefined ||

@@ -101,6 +101,7 @@ export function moveReadiness(order: Wanted, seen: Omit<Seen, 'timing'>): SiteRe
     copy: copyBehind(order.to, [from, to]),
     hasService: service.length > 0,
     models: [service],
+    others: [from, ...seen.others.map((one) => one.seen)],
   });
   return {
     obstacles: [
@@ -113,12 +114,15 @@ export function moveReadiness(order: Wanted, seen: Omit<Seen, 'timing'>): SiteRe
 
 export function planMove(order: MoveOrder, seen: Seen): MovePlan {
   const { from, to } = seen;
+  // The ring file may want some resources only at other sites.
+  const omitted = to.kind === 'report' ? (to.ticket.omitted ?? []) : [];
+  const wanted = tiedAt(from).filter((id) => !omitted.includes(id));
   return {
     ...moveReadiness(order, seen),
     stops: from.kind === 'report' ? from.ticket.resources.filter(isRunning).map(idOf) : [],
     starts: startsAt(from, to),
-    lacking: untiedHere(tiedAt(to), tiedAt(from)),
-    isIncomplete: to.kind === 'report' && isOnlyPartOf(tiedAt(to), tiedAt(from)),
+    lacking: untiedHere(tiedAt(to), wanted),
+    isIncomplete: to.kind === 'report' && isOnlyPartOf(tiedAt(to), wanted),
     unknown: [unknownOf(order.from, from), unknownOf(order.to, to), untriedAt(order.to, to)].filter(
       (text) => text !== '',
     ),

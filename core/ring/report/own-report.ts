@@ -10,7 +10,7 @@ import { isGeobooth, type Peer } from '../member/peer.ts';
 import { contextOf, isOutsider } from '../member/run-ticket.ts';
 import { twinsText } from '../member/duplicate-member.ts';
 import { shownHolder } from '../ticket/holders.ts';
-import { helplessSite } from '../ticket/lost-journal.ts';
+import { helplessSite, isInDoubt } from '../ticket/lost-journal.ts';
 import { isAbstaining, leftMs } from '../ticket/lease-times.ts';
 import { mayBeGranted } from '../ticket/state.ts';
 import { standsWithinMs } from '../ticket/election-times.ts';
@@ -137,7 +137,7 @@ const takeoversOf = (member: Member, moment: Moment): Record<string, PartInTakeo
     [...member.tickets]
       .filter(([, { config }]) => config.mode === 'automatic')
       .map(([name, slot]) => {
-        const wouldVote = slot.state.frozen === null && !slot.state.isUnconfirmed;
+        const wouldVote = slot.state.frozen === null && !isInDoubt(slot.state);
         const part = {
           wouldVote,
           ...supportedHolder(member, slot, moment),

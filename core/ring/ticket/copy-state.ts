@@ -16,6 +16,7 @@ export const copyState = (state: TicketState): TicketState => ({
   frozen: state.frozen,
   isManual: state.isManual,
   isUnconfirmed: state.isUnconfirmed,
+  unheard: state.unheard,
   role: state.role,
   startUp: state.startUp,
   election: state.election,

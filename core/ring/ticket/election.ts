@@ -25,7 +25,6 @@ import {
   change,
   compose,
   persist,
-  send,
   tell,
   failHandOver,
 } from './turn.ts';
@@ -48,7 +47,7 @@ import {
   planFailover,
   rankedSites,
 } from './election-times.ts';
-import { rankOf, UNLESS_REVOKED } from './successor.ts';
+import { requestVotes } from './vote-request.ts';
 
 /** An election beside booth takes longer, because a booth leader may count its lease up to 1 s longer than its followers do. */
 export const longestElectionMs = ({ timeoutMs }: TicketContext['config']): number =>
@@ -171,7 +170,11 @@ function startElection(turn: Turn, reason: Reason): void {
   });
   turn.why = REASON_TEXTS[reason];
   persist(turn);
-  broadcast(turn, voteRequest(turn, reason));
+  requestVotes(
+    turn,
+    peersOf(context).map(({ id }) => id),
+    reason,
+  );
   evaluateElection(turn);
 }
 
@@ -182,8 +185,7 @@ export function resendVoteRequest(turn: Turn): void {
   change(turn, { election: { ...election, resendAt: null } });
   if (!turn.context.isJournalUsable) return;
   const missing = unheard(turn, election);
-  const isSelective = missing.length < peersOf(turn.context).length;
-  send(turn, missing, voteRequest(turn, election.reason), isSelective);
+  requestVotes(turn, missing, election.reason);
 }
 
 /** Counts a vote. Only the first vote of each voter counts. */
@@ -347,23 +349,6 @@ function nextTerm(state: TicketState, self: MemberId): number {
   const closedTerm = state.holder.kind === 'unknown' ? 0 : state.holder.term;
   const isMine = state.vote?.term === state.term && state.vote.candidate === self;
   return isMine && !state.isTermContested && state.term > closedTerm ? state.term : state.term + 1;
-}
-
-/**
- * `options` carries the term in which the ticket was last held, plus 1 (0: unknown). A voter that
- * remembers a later revoke refuses then (R15). Booth daemons ignore the field.
- */
-function voteRequest(turn: Turn, reason: Reason) {
-  const { holder, grantRequest } = turn.state;
-  const options = holder.kind === 'member' ? rankOf(holder) + 1 : 0;
-  const result = grantRequest?.isUnlessRevoked === true ? UNLESS_REVOKED : 'success';
-  return compose(turn, {
-    command: 'req-vote',
-    reason,
-    result,
-    options,
-    leader: turn.context.self.id,
-  });
 }
 
 const unheard = (turn: Turn, election: Election): MemberId[] =>

@@ -59,6 +59,11 @@ export interface RingChangedInput {
   /** What members with a quorum of the former ones behind them know of the ticket. */
   readonly highestTerm: number;
   readonly revokedTerm: number | null;
+  /** The list before the change, and the members that it has added for the first time. */
+  readonly former: readonly MemberId[];
+  readonly added: readonly MemberId[];
+  /** The other members that have reported all they know of the ticket since they follow the change. */
+  readonly heard: readonly MemberId[];
 }
 
 /** A heartbeat, update or revoke that is authentic, but was refused because of its time. */

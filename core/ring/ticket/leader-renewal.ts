@@ -118,6 +118,7 @@ function onQuorum(turn: Turn): void {
     failedElections: 0,
     ...(lease === null ? { backers: [], silent: null } : {}),
     isUnconfirmed: false,
+    unheard: undefined,
     nextRenewalAt: nextRenewal(round.sentAt, config, turn.context),
   });
   if (lease === null) turn.why = 'a quorum acknowledged its lease';

@@ -6,6 +6,8 @@
  * * by the holder, while its lease runs: then nobody has revoked the ticket;
  * * by so many members with a whole memory that one of them must know of a revoke;
  * * by an operator, who grants the ticket.
+ *
+ * A new member has a lost journal in this sense (R26).
  */
 import { type Instant, after } from '../../base/instant.ts';
 import type { MemberId } from '../../base/address.ts';
@@ -27,15 +29,20 @@ import {
   tell,
 } from './turn.ts';
 import { meetsEveryQuorum } from './quorum.ts';
+import { areEnoughHeard, isBeingAdded } from './former-members.ts';
 
 const REPEAT_MS = 1000;
 /** In an answer to STATUS: its sender does not know the last state of the ticket. */
-const UNSURE: Reason = 'local-fail';
+export const UNSURE: Reason = 'local-fail';
 /**
- * The same to a member that an operator is just adding. Until the change of the list ends, a revoke needs a quorum of
- * the former list (R18). The new member is not in it, so it cannot have forgotten a revoke that counts.
+ * To a member that is being added: every quorum of the former members includes the sender, so its answer is enough (R26).
+ * Releases up to 0.6.0 send `admin` to every such member, however little they know, so that proves nothing.
  */
-const NEW_HERE: Reason = 'admin';
+const KNOWS_ALL: Reason = 'reacquire';
+
+/** This member does not know the last state of the ticket: it is new, has lost its journal, or waits for former members. */
+export const isInDoubt = ({ isUnconfirmed, unheard }: TicketState): boolean =>
+  isUnconfirmed || unheard !== undefined;
 
 /** Whether this member may have forgotten a revoke when it starts. */
 export const isForgetful = (
@@ -53,11 +60,11 @@ export const isForgetful = (
  */
 export function mustNotHelp(turn: Turn, site: MemberId): boolean {
   const { state, context } = turn;
-  if (!state.isUnconfirmed) return false;
+  if (!isInDoubt(state)) return false;
   const name = nameOf(context, site);
   tell(turn, (state.lastState?.wantedBy ?? null) === null ? 'warning' : 'debug', {
     event: 'takeover-refused',
-    message: `${name} wants to take the ticket over, but ${unknownText}; this member supports the takeover when enough other members report that it was not, or when an operator grants the ticket: ${grantCommand(context.config.name, name)}`,
+    message: `${name} wants to take the ticket over, but ${unknownText(state)}; this member supports the takeover when enough other members report that it was not, or when an operator grants the ticket: ${grantCommand(context.config.name, name)}`,
   });
   askEveryone(turn, site);
   return true;
@@ -68,16 +75,18 @@ export function askEveryone(turn: Turn, wantedBy: MemberId | null): void {
   ask(turn, peers, wantedBy);
 }
 
-export const unknownText =
-  'this member is new or has lost its journal, and cannot know whether the ticket was revoked';
+export const unknownText = ({ isUnconfirmed }: TicketState): string =>
+  isUnconfirmed
+    ? 'this member is new or has lost its journal, and cannot know whether the ticket was revoked'
+    : 'the members have changed, and only members that do not answer can know whether data is behind, or whether the ticket was revoked';
 
 export const grantCommand = (ticket: string, site: string): string =>
   `geo booth ticket grant ${ticket} ${site}`;
 
 /** The site that cannot take the ticket over because of this member; null: none, or the ticket is held or revoked. */
 export function helplessSite(state: TicketState, now: Instant): MemberId | null {
-  const { holder, isUnconfirmed, lastState } = state;
-  if (!isUnconfirmed || holder.kind === 'nobody' || liveHolder(state, now) !== null) return null;
+  const { holder, lastState } = state;
+  if (!isInDoubt(state) || holder.kind === 'nobody' || liveHolder(state, now) !== null) return null;
   return lastState?.wantedBy ?? null;
 }
 
@@ -89,11 +98,11 @@ export function askHolder(
   turn: Turn,
   { from, isMarked, term }: Pick<PeerMessage, 'from' | 'isMarked' | 'term'>,
 ): void {
-  const { isUnconfirmed, lastAdminRequest: grant } = turn.state;
-  if (!isUnconfirmed) return;
+  const { lastAdminRequest: grant } = turn.state;
+  if (!isInDoubt(turn.state)) return;
   const isGrantedNow = grant?.from === from && grant.term === term;
   if (isMarked && !isGrantedNow) ask(turn, [from], null);
-  else confirm(turn);
+  else confirmAll(turn);
 }
 
 /** The holder may have answered before a quorum acknowledged it, or the answer was lost. */
@@ -109,7 +118,12 @@ function ask(turn: Turn, to: readonly MemberId[], wantedBy: MemberId | null): vo
   const { state, context } = turn;
   // Answers that were given earlier may be older than the last ack that this member has forgotten.
   if (isAbstaining(state, context.now)) return;
-  const before = state.lastState ?? { number: freshNonce(turn), knownBy: [], wantedBy: null };
+  const before = state.lastState ?? {
+    number: freshNonce(turn),
+    knownBy: [],
+    wholeAt: [],
+    wantedBy: null,
+  };
   change(turn, {
     lastState: {
       ...before,
@@ -122,38 +136,58 @@ function ask(turn: Turn, to: readonly MemberId[], wantedBy: MemberId | null): vo
 
 /** An answer to STATUS may confirm the last state of the ticket. */
 export function hearLastState(turn: Turn, message: PeerMessage): void {
-  const { isUnconfirmed, lastState, startUp } = turn.state;
-  const { from, leader, isMarked, options, reason } = message;
-  if (!isUnconfirmed || !isMarked || options === 0 || reason === UNSURE) return;
-  const isAnswer = options === lastState?.number;
-  const isProof = leader === from || reason === NEW_HERE;
-  if (isProof && (isAnswer || options === startUp?.nonce)) return confirm(turn);
-  if (!isAnswer || lastState.knownBy.includes(from)) return;
-  const knownBy = [...lastState.knownBy, from];
-  change(turn, { lastState: { ...lastState, knownBy } });
+  const { lastState, startUp } = turn.state;
+  const { from, leader, isMarked, options, reason, handover } = message;
+  if (!isInDoubt(turn.state)) return;
+  const isAnswer = isMarked && options === lastState?.number;
+  const isSure = isMarked && reason !== UNSURE;
+  if (isSure && options !== 0 && (isAnswer || options === startUp?.nonce)) {
+    if (leader === from) return confirmAll(turn);
+    if (reason === KNOWS_ALL && turn.state.isUnconfirmed) return confirm(turn);
+  }
+  // booth repeats no number, and refuses the failover of a revoked ticket by itself.
+  if (lastState === null || (isMarked && !isAnswer)) return;
+  const isWhole = isSure || !isMarked || (handover.isSure && handover.copies !== undefined);
+  const knownBy = isSure ? [...new Set([...lastState.knownBy, from])] : lastState.knownBy;
+  const wholeAt = isWhole ? [...new Set([...lastState.wholeAt, from])] : lastState.wholeAt;
+  change(turn, { lastState: { ...lastState, knownBy, wholeAt } });
+  const { isUnconfirmed, unheard } = turn.state;
+  const whole = isUnconfirmed ? wholeAt : [...wholeAt, turn.context.self.id];
+  if (unheard !== undefined && areEnoughHeard(unheard, whole, knownBy))
+    settle(turn, { unheard: undefined });
   // A quorum acknowledges each revoke, maybe with this member. Without `knownBy` there is none: one of them knows.
+  if (!isUnconfirmed) return;
   if (meetsEveryQuorum(turn.context, knownBy)) confirm(turn);
 }
 
-function confirm(turn: Turn): void {
-  change(turn, { isUnconfirmed: false, lastState: null });
+const confirm = (turn: Turn): void => settle(turn, { isUnconfirmed: false });
+
+const confirmAll = (turn: Turn): void => settle(turn, { isUnconfirmed: false, unheard: undefined });
+
+function settle(turn: Turn, known: Partial<Pick<TicketState, 'isUnconfirmed' | 'unheard'>>): void {
+  change(turn, known);
+  if (!isInDoubt(turn.state)) change(turn, { lastState: null });
   persist(turn);
 }
 
 /**
- * Whether this member knows the last state of the ticket, for its answer to the STATUS of `asker`. `toldTerms`: what
+ * Whether this member knows the last state of the ticket, for its answer to a STATUS. `toldTerms`: what
  * the answer says of a revoke; null: nothing.
  */
 export function sureness(
   { state, context }: Turn,
-  asker: MemberId,
+  { from, handover }: PeerMessage,
   toldTerms: number | null,
 ): Reason {
-  const { holder, isUnconfirmed, lease, role } = state;
+  const { holder, lease, role } = state;
   if (lease !== null) return 'none';
   const isRevokeHidden = holder.kind === 'nobody' && toldTerms === null;
   // A leader without a lease has only won an election: an older revoke may still reach its voters.
-  if (isUnconfirmed || isRevokeHidden || role === 'leader') return UNSURE;
-  const [, former] = context.lists;
-  return former?.includes(asker) === false ? NEW_HERE : 'none';
+  if (isInDoubt(state) || isRevokeHidden || role === 'leader') return UNSURE;
+  const [present = [], former = []] = context.lists;
+  const isNew = isBeingAdded(context, from);
+  if (isNew && meetsEveryQuorum({ lists: [former] }, [context.self.id])) return KNOWS_ALL;
+  // R26: a member without a journal counts answers by the new list, which asks for too few if that is the shorter one.
+  const isCounting = isNew || !handover.isSure || handover.copies === undefined;
+  return isCounting && present.length < former.length ? UNSURE : 'none';
 }

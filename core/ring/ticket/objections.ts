@@ -9,6 +9,7 @@ import { meetsEveryQuorum } from './quorum.ts';
 import { otherSiteIds } from './sole-holding.ts';
 import type { Election } from './state.ts';
 import { type TicketContext, type Turn, isSiteId, nameOf } from './turn.ts';
+import { areEnoughHeard, isBeingAdded } from './former-members.ts';
 
 export interface Objection {
   readonly reason: AnswerReason;
@@ -33,16 +34,27 @@ export function findObjection(
   const blocking = pausedBy(state, context);
   if (blocking !== undefined) return { reason: 'step-down', text: pauseText(blocking, context) };
   const silent = missing.find((id) => isSiteId(context, id));
-  const sure = votes.flatMap(({ voter, isSure }) => (isSure ? voter : []));
+  const whole = votes.flatMap(({ voter, isSure }) => (isSure ? voter : []));
+  // A member that is being added has nothing to forget: the former members must know everything (R26).
+  const sure = [
+    ...whole,
+    ...votes.flatMap(({ voter }) => (isBeingAdded(context, voter) ? voter : [])),
+  ];
   const stale = copyObjection(turn, sure, missing);
   if (stale !== null) return { reason: 'split', text: stale };
   // The members of a new ring have no journals either. Its first grant only waits for silent sites (R10).
   const wasHeld = state.holder.kind !== 'unknown' || lastLedTerm(state.gate, context.self.id) > 0;
+  if (wasHeld && state.unheard !== undefined && !areEnoughHeard(state.unheard, whole, whole))
+    return {
+      reason: 'split',
+      text: `too few of the former members have answered to know whether the data at this site is current; ${DATA_ADVICE}`,
+    };
   if (silent === undefined || !wasHeld || meetsEveryQuorum(context, sure)) return null;
   const text = `${nameOf(context, silent)} does not answer, and too many members have lost their journals to know how long its resources may run; ${FORCE_ADVICE}`;
   return { reason: 'ticket-lost', text };
 }
 
+const DATA_ADVICE = 'if the others are lost permanently, grant the ticket with --force';
 const FORCE_ADVICE = 'when you know that they have stopped, grant the ticket with --force';
 
 export const pauseText = (one: Declaration, context: TicketContext): string =>

@@ -9,5 +9,7 @@ export const isQuorum = ({ lists }: TicketContext, ids: readonly MemberId[]): bo
   lists.every((list) => list.filter((id) => ids.includes(id)).length >= quorumOf(list));
 
 /** No quorum exists without one of these members, so together they know whatever a quorum has acknowledged. */
-export const meetsEveryQuorum = ({ lists }: TicketContext, ids: readonly MemberId[]): boolean =>
-  lists.every((list) => list.filter((id) => !ids.includes(id)).length < quorumOf(list));
+export const meetsEveryQuorum = (
+  { lists }: Pick<TicketContext, 'lists'>,
+  ids: readonly MemberId[],
+): boolean => lists.every((list) => list.filter((id) => !ids.includes(id)).length < quorumOf(list));

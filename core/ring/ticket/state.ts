@@ -14,6 +14,7 @@ import type { Reason } from '../wire/message.ts';
 import { type Gate, gateAfterBoot } from './declarations.ts';
 import type { CopyRequest, GrantRequest, RevokeRequest } from './requests.ts';
 import type { SoleHolding } from './sole-holding.ts';
+import type { UnheardMembers } from './former-members.ts';
 
 export interface DurableTicket {
   /** Highest term this member has taken part in; only grows (R11). */
@@ -48,6 +49,8 @@ export interface DurableTicket {
    * its last state yet (R15).
    */
   readonly isUnconfirmed: boolean;
+  /** Present while former members may know more of the ticket than this member has heard (R26). */
+  readonly unheard?: UnheardMembers | undefined;
 }
 
 /** Why this member takes no part in the ticket any more. */
@@ -152,7 +155,7 @@ export interface TicketState extends DurableTicket {
    * shown to people.
    */
   readonly heard: HeardLeader | RevokedHolder | null;
-  /** Asks the others for the last state of the ticket, while it `isUnconfirmed`; null: not asked yet. */
+  /** Asks the others for the last state of the ticket, while it is in doubt; null: not asked yet. */
   readonly lastState: LastStateQuestion | null;
 }
 
@@ -161,6 +164,8 @@ export interface LastStateQuestion {
   readonly number: number;
   /** Members with a whole memory that have answered. */
   readonly knownBy: readonly MemberId[];
+  /** The same, and members that have forgotten nothing but still wait for former members (R26). */
+  readonly wholeAt: readonly MemberId[];
   /** The site that wanted to take the ticket over meanwhile, without the help of this member. */
   readonly wantedBy: MemberId | null;
   /** When to ask the holder again. */
@@ -347,6 +352,7 @@ export const durableOf = (state: TicketState): DurableTicket => ({
   frozen: state.frozen,
   isManual: state.isManual,
   isUnconfirmed: state.isUnconfirmed,
+  unheard: state.unheard,
 });
 
 /** A record written before this host booted: leases have ended, and all other times start again (R7). */

@@ -3,7 +3,7 @@ import { heedCall, isCall } from './call-for-takeover.ts';
 import { BACKING, isBacking } from './backers.ts';
 import { liveHolder } from './holders.ts';
 import type { PeerMessage } from './input.ts';
-import { hearLastState, sureness } from './lost-journal.ts';
+import { hearLastState, sureness, isInDoubt } from './lost-journal.ts';
 import { learnHolder } from './learn-holder.ts';
 import { leftMs } from './lease-times.ts';
 import { repeatClaim } from './manual.ts';
@@ -36,7 +36,7 @@ export function onStatus(turn: Turn, message: PeerMessage): void {
       options: isOwnWordBinding ? 0 : message.options,
       leader,
       result: isBacking(turn, message.from) ? BACKING : terms === null ? 'success' : 'ticket-idle',
-      reason: message.isMarked ? sureness(turn, message.from, terms) : 'none',
+      reason: message.isMarked ? sureness(turn, message, terms) : 'none',
       // The leader's promise to itself lasts longer than its lease and than acks that are still on their way.
       validForMs: leftOrTermsMs,
     }),
@@ -81,9 +81,15 @@ export const revokedTermIn = ({
   Math.max(0, term - Math.round(validForMs / MS_PER_TERM));
 
 /** Without its journal a member may know of a holder only from somebody who has missed the revoke. */
-const isRevokeNews = ({ holder, isUnconfirmed, lease }: TicketState, term: number): boolean =>
-  holder.kind === 'unknown' ||
-  (isUnconfirmed && lease === null && holder.kind === 'member' && rankOf(holder) <= term);
+function isRevokeNews(state: TicketState, term: number): boolean {
+  const { holder, lease } = state;
+  if (holder.kind === 'unknown') return true;
+  return (
+    isInDoubt(state) &&
+    lease === null &&
+    (holder.kind === 'member' ? rankOf(holder) <= term : holder.term < term)
+  );
+}
 
 /**
  * How many terms ago the ticket was revoked, for a member that has lost its journal. It cannot use the

@@ -50,12 +50,20 @@ export function onVoteRequest(turn: Turn, message: PeerMessage): void {
     if (message.reason !== 'none') reject(turn, message, 'you-are-outdated', 0);
     return;
   }
-  if (!isForOperator(turn, message) && mustNotHelp(turn, message.from)) {
+  if (
+    !isForOperator(turn, message) &&
+    !isAskedAsNew(turn, message) &&
+    mustNotHelp(turn, message.from)
+  ) {
     if (message.isMarked) reject(turn, message, 'term-still-valid', ASK_AGAIN_MS);
     return;
   }
   vote(turn, message);
 }
+
+/** R26: the candidate also needs a quorum of the members before this one, and they know what this one does not. */
+const isAskedAsNew = ({ state }: Turn, { isMarked, validForMs }: PeerMessage): boolean =>
+  isMarked && validForMs > 0 && state.unheard === undefined;
 
 /** Votes, or repeats the vote that this member has given in this term already. */
 function vote(turn: Turn, message: PeerMessage): void {

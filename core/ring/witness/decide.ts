@@ -94,7 +94,11 @@ function arbitratorOf({ self, site, memory, last, moment: { now }, random }: Que
   witness.listProgress = progress === null ? null : { ...progress, askAt };
   for (const [name, slot] of witness.tickets) {
     const record = recordFor(slot.config, memory.tickets.get(name)?.value);
-    slot.state = { ...(last?.tickets.get(name)?.state ?? initialState), ...record };
+    slot.state = {
+      ...(last?.tickets.get(name)?.state ?? initialState),
+      ...record,
+      unheard: record.unheard,
+    };
     slot.wakeAt = now;
   }
   witness.firstWakeAt = now;

@@ -3,7 +3,7 @@ import { memberIdOf, type MemberId } from '../../base/address.ts';
 import { instantOf } from '../../base/instant.ts';
 import type { JsonValue } from '../../base/log-event.ts';
 import { fieldsOf, numberOf } from '../member/entry-values.ts';
-import { readLists, writeLists } from '../member/member-list-entry.ts';
+import { readLists, writeLists, readIds } from '../member/member-list-entry.ts';
 import type { ListProgress, MemberLists, ToldTicket } from '../member/member-list.ts';
 import type { JournalEntry } from '../member/ports.ts';
 
@@ -27,7 +27,7 @@ const writeProgress = ({ boundUntil, nonce, follow, told }: StoredProgress): Jso
   boundUntil,
   nonce,
   follow: [...follow].map(([id, tickets]) => [id, ...tickets]),
-  told: [...told].map(([ticket, one]) => [ticket, one.highestTerm, one.revokedTerm]),
+  told: [...told].map(([ticket, one]) => [ticket, one.highestTerm, one.revokedTerm, ...one.unsure]),
 });
 
 /** null: damaged. */
@@ -49,10 +49,12 @@ function readProgress(value: JsonValue | undefined): StoredProgress | undefined 
       ? [memberIdOf(id), new Set(tickets.filter((one) => typeof one === 'string'))]
       : null,
   );
-  const told = readRows(toldRows, ([ticket, highestTerm, revoked]): [string, ToldTicket] | null =>
-    typeof ticket === 'string' && typeof highestTerm === 'number'
-      ? [ticket, { highestTerm, revokedTerm: numberOf(revoked) }]
-      : null,
+  const told = readRows(
+    toldRows,
+    ([ticket, highestTerm, revoked, ...unsure]): [string, ToldTicket] | null =>
+      typeof ticket === 'string' && typeof highestTerm === 'number'
+        ? [ticket, { highestTerm, unsure: readIds(unsure), revokedTerm: numberOf(revoked) }]
+        : null,
   );
   if (typeof nonce !== 'number' || follow === null || told === null) return undefined;
   if (boundUntil !== null && typeof boundUntil !== 'number') return undefined;

@@ -30,6 +30,7 @@ export const MEMBERS: Readonly<Record<Name, RingMember>> = {
   X: configured(RING.members[2]),
 };
 
+export const LISTS = [RING.members.map(({ id }) => id)];
 export const nameOfId = (id: number): Name =>
   configured(NAMES.find((name) => MEMBERS[name].id === id));
 

@@ -17,6 +17,7 @@ import { isActive, withExcuse, withLostJournal } from './oracle.ts';
 import type { StartKind } from './starts.ts';
 import { keyedEvent } from './transitions.ts';
 import { CUTS, type Cut, type World, give, grantEvent } from './world.ts';
+import { isSiteRemoved, MEMBER_FAULTS } from './member-faults.ts';
 
 export type FaultKind =
   | StartKind
@@ -31,6 +32,7 @@ export type FaultKind =
   | 'move'
   | 'abandon'
   | 'older'
+  | 'members'
   | 'copy';
 
 export interface Fault {
@@ -64,7 +66,7 @@ function cutText(cut: Cut): string {
 const cutOf = (cut: Cut): Fault => ({
   kind: 'cut',
   text: cutText(cut),
-  isPossible: (world) => isQuiet(world) && world.cut !== cut,
+  isPossible: (world) => isQuiet(world) && world.cut !== cut && !isSiteRemoved(world),
   strike: (world) => {
     world.cut = cut;
   },
@@ -248,6 +250,7 @@ export const ALL_FAULTS: readonly Fault[] = [
   abandon,
   olderOf('B'),
   olderOf('X'),
+  ...MEMBER_FAULTS,
   ...(TICKET.shortLeaseMs === undefined ? [] : NAMES.map(exitOf)),
   ...CUTS.map(cutOf),
   drop,

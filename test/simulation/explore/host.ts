@@ -29,6 +29,7 @@ import {
   TICKET,
   nameOfId,
   REVOKE_REQUEST,
+  LISTS,
 } from './bounds.ts';
 import {
   type Cluster,
@@ -64,6 +65,8 @@ export interface Host {
   readonly readAt: Instant | null;
   /** It reads messages as release 0.6.0 does. */
   readonly isOlder: boolean;
+  /** The lists of members that it counts on (R18). */
+  readonly lists: TicketContext['lists'];
 }
 
 export type Datagram = Omit<PeerMessage, 'handover'> & { readonly handover: Handover | null };
@@ -74,6 +77,11 @@ export type HostEvent =
   | { readonly kind: 'start'; readonly how: StartKind }
   | { readonly kind: 'request'; readonly input: TicketInput }
   | { readonly kind: 'downgrade' }
+  | {
+      readonly kind: 'members';
+      readonly lists: TicketContext['lists'];
+      readonly ended?: TicketInput;
+    }
   | { readonly kind: 'change'; readonly change: ClusterChange };
 
 export interface Reaction {
@@ -112,6 +120,7 @@ export const newHost = (name: Name): Host => ({
   stops: null,
   readAt: null,
   isOlder: false,
+  lists: LISTS,
 });
 
 export const hostDueAt = ({ wakeAt, readAt, cluster, now }: Host): Instant | null =>
@@ -132,6 +141,10 @@ export function react(host: Host, event: HostEvent): Reaction {
       break;
     case 'receive':
       receive(work, host.isOlder ? asReadByOlder(event.datagram) : event.datagram);
+      break;
+    case 'members':
+      update(work, { lists: event.lists });
+      if (event.ended !== undefined) give(work, event.ended);
       break;
     case 'downgrade':
       update(work, { isOlder: true });
@@ -261,7 +274,6 @@ function send(
   }
 }
 
-const LISTS = [RING.members.map(({ id }) => id)];
 const [NOBODY, NO_ATTRIBUTES] = [new Set<number>(), new Map<string, string>()];
 /** A holder of so many tickets reminds a silent member once a second. The usual ten times would multiply the states. */
 const REMINDED_TICKETS = 200;
@@ -279,7 +291,7 @@ function contextOf(work: Work): TicketContext {
     config: TICKET,
     self: MEMBERS[name],
     members: RING.members,
-    lists: LISTS,
+    lists: work.host.lists,
     outsiders: NOBODY,
     markedPeers: { has: (id) => heard.includes(nameOfId(id)) },
     isJournalUsable: true,

@@ -148,7 +148,7 @@ export function judgeIntent(
 ): string | null {
   const hasOnly = (...more: string[]): boolean =>
     kinds.every((kind) => WITHOUT_OPERATOR.includes(kind) || more.includes(kind));
-  if (ledger.revoke === 'undone' && hasOnly('revoke', 'lost-journal'))
+  if (ledger.revoke === 'undone' && hasOnly('revoke', 'lost-journal', 'members'))
     return 'the ticket is granted after a revoke';
   const isDown =
     isAtHorizon && SITES.every((site) => hosts[site].host.cluster?.service !== 'running');

@@ -20,6 +20,7 @@ import { voteMutants } from './votes.ts';
 import { witnessMutants } from './witness.ts';
 import { worstDayMutants } from './worst-day.ts';
 import { handOverMutants } from './hand-overs.ts';
+import { replacementMutants } from './replacements.ts';
 
 export const allMutants: readonly Mutant[] = [
   ...leaseMutants,
@@ -31,6 +32,7 @@ export const allMutants: readonly Mutant[] = [
   ...shortLeaseMutants,
   ...moveMutants,
   ...handOverMutants,
+  ...replacementMutants,
   ...worstDayMutants,
   ...voteMutants,
   ...grantMutants,

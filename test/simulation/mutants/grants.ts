@@ -216,8 +216,8 @@ export const grantMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/vote.ts',
-        find: 'if (!isForOperator(turn, message) && mustNotHelp(turn, message.from)) {',
-        replace: 'if (message.term < 0 && mustNotHelp(turn, message.from)) {',
+        find: '!isAskedAsNew(turn, message) &&',
+        replace: 'message.term < 0 &&',
       },
     ],
     scenarios: ['revoked-and-forgotten'],

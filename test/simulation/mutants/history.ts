@@ -10,8 +10,8 @@ export const historyMutants: readonly Mutant[] = [
     edits: [
       {
         file: 'core/ring/ticket/election.ts',
-        find: 'voteRequest(turn, election.reason), isSelective',
-        replace: "voteRequest(turn, 'none'), isSelective",
+        find: 'requestVotes(turn, missing, election.reason)',
+        replace: "requestVotes(turn, missing, 'none')",
       },
     ],
     scenarios: ['grant-finds-nobody-first'],

@@ -21,4 +21,5 @@ export const fullTicket: DurableTicket = {
   frozen: { sinceEpochMs: 5, why: 'the term never falls' },
   isManual: true,
   isUnconfirmed: true,
+  unheard: { lists: [[memberIdOf(1), memberIdOf(2)]], added: [memberIdOf(3)] },
 };

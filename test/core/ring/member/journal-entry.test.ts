@@ -144,7 +144,7 @@ test('an entry of release 213be57 is whole', () => {
 
 test.each(
   Object.keys(full).flatMap((field) => [
-    ...(field in newer || field === 'gate' ? [] : [missing(field)]),
+    ...(field in newer || field === 'gate' || field === 'unheard' ? [] : [missing(field)]),
     [`${field} of a wrong type`, { ...full, [field]: [1] }],
     [`${field} with nothing in it`, { ...full, [field]: {} }],
   ]),

@@ -193,21 +193,28 @@ test('an operator need not wait until a site has lost its election', () => {
   expect(sent(on.effects(), 'req-vote')).toMatchObject([{ reason: 'admin' }]);
 });
 
-test('a member that is being added has forgotten nothing, and is told so', () => {
+test('R26: one answer is enough for a new member only if every former quorum includes its sender', () => {
   const [D] = more('arbitrator', 1);
   if (D === undefined) throw new Error('there is one more');
   const members = [A, B, D];
-  const knowing = bench({ members, former: [[A, B, C]] });
-  startFresh(knowing);
-  for (const [asker, reason] of [
-    [D, 'admin'],
-    [B, 'none'],
+  for (const [former, asker, reason] of [
+    [[A, B], D, 'reacquire'],
+    [[A, B], B, 'none'],
+    [[A, B, C], D, 'none'],
   ] as const) {
+    const knowing = bench({ members, former: [former] });
+    startFresh(knowing);
     knowing.hear(asker, { command: 'status', options: 5 });
     expect(sent(knowing.effects(), 'my-index')).toMatchObject([{ reason }]);
   }
-  const added = forgetful({ self: D, members });
-  added.hear(B, voteRequest(B, 4));
-  added.hear(A, answer(added, { reason: 'admin' }));
-  expect(added.state().isUnconfirmed).toBe(false);
+  // Release 0.6.0 answers every new member with `admin`.
+  for (const [reason, isUnconfirmed] of [
+    ['reacquire', false],
+    ['admin', true],
+  ] as const) {
+    const added = forgetful({ self: D, members });
+    added.hear(B, voteRequest(B, 4));
+    added.hear(A, answer(added, { reason }));
+    expect(added.state().isUnconfirmed).toBe(isUnconfirmed);
+  }
 });

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { D_MS, bench, following, granted, startFresh } from './bench.ts';
 
 const news = (highestTerm: number, revokedTerm: number | null) =>
-  ({ kind: 'ring-changed', highestTerm, revokedTerm }) as const;
+  ({ kind: 'ring-changed', highestTerm, revokedTerm, former: [], added: [], heard: [] }) as const;
 
 test('it stands above the terms that others know', () => {
   const on = bench();
