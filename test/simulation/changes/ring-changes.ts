@@ -84,6 +84,8 @@ async function runWithFault(ring, { name, at, fault, boundary }) {
     // Without the lock, as after a partition, or from an older release.
     const second = () => syncWith(withTicket('second'))(ring, other, ring.contextAt(other));
     if (fault === 'a second operation runs') hasSecond = !hasErrors(await second());
+    // Until the clusters have stored the second ticket, they refuse any file without it.
+    if (hasSecond) await ring.pass(3000);
     if (isKilled) await new Promise(() => kill([]));
   };
   const context = ring.contextAt(at, async (send, lost) => {
@@ -156,12 +158,16 @@ async function interrupt(scenario, oldRelease) {
 }
 
 /** Returns the number of cases, and the violations. */
-export async function enumerate(name, at, fault, oldRelease = '') {
+export async function enumerate(name, at, fault, { oldRelease = '', lastBoundary = 40 } = {}) {
   const found: string[] = [];
   let cases = 0;
   // The state after one request is the state before the next one, unless its answer is lost.
   const stride = fault === 'an answer is lost' ? 1 : 2;
-  for (let boundary = 0; boundary < 40; boundary += boundary === 0 ? 1 : stride, cases += 1) {
+  for (
+    let boundary = 0;
+    boundary <= lastBoundary;
+    boundary += boundary === 0 ? 1 : stride, cases += 1
+  ) {
     const violations = await interrupt({ name, at, fault, boundary }, oldRelease);
     if (violations === null) break;
     found.push(...violations.map((text) => `${name} at ${at}, ${fault} at ${boundary}: ${text}`));

@@ -1,43 +1,26 @@
-// Every state between two requests of a change of booth.conf is safe, and the same command completes the change.
-import { describe, expect, test } from 'vitest';
+// A sample of the interruptions in test/seeds/ring-changes.test.ts, and the mutants that show that their checks can fail.
+import { expect, test } from 'vitest';
 import { loadMutant } from '../../simulation/changes/mutant.ts';
-import {
-  afterAbsence,
-  enumerate,
-  faults,
-  operations,
-} from '../../simulation/changes/ring-changes.ts';
+import { afterAbsence, enumerate } from '../../simulation/changes/ring-changes.ts';
 
 const LONG_MS = 600_000;
-
-describe.each(Object.keys(operations))('%s', (name) => {
-  // At the holder, the command dies with it. At the standby, it sees the holder die.
-  test.each(faults)('is safe if %s', { timeout: LONG_MS }, async (fault) => {
-    for (const at of /dies|second/.test(fault) ? 'AB' : 'B') {
-      const { cases, violations } = await enumerate(name, at, fault);
-      expect(violations).toEqual([]);
-      expect(cases).toBeGreaterThan(2);
-    }
-  });
-
-  test('is safe with members of release 0.6.0', { timeout: LONG_MS }, async () => {
-    expect((await enumerate(name, 'B', 'the command is killed', 'ACDE')).violations).toEqual([]);
-  });
-
-  test.each([
-    [0, ''],
-    [2, ''],
-    [0, 'ACD'],
-    [2, 'ACD'],
-  ])('is refused at a site that was away, after %i own changes (0.6.0: %s)', async (own, old) => {
-    const { losers, codes } = await afterAbsence(name, own, old);
-    expect(losers).toEqual([]);
-    expect(codes).toContain('config-newer');
-  });
-});
-
 const SECOND = 'a second operation runs';
 const KILLED = 'the command is killed';
+
+test.each([
+  ['ticket tune', 'B', SECOND],
+  ['member add', 'A', 'the standby dies'],
+  ['member remove', 'B', SECOND],
+  ['member replace', 'B', 'the holder dies'],
+])('%s at %s is safe if %s', { timeout: LONG_MS }, async (name, at, fault) => {
+  const { cases, violations } = await enumerate(name, at, fault);
+  expect(violations).toEqual([]);
+  expect(cases).toBeGreaterThan(2);
+});
+
+test('a site that was away loses no change of the others', { timeout: LONG_MS }, async () => {
+  expect(await afterAbsence('ticket tune', 2)).toEqual({ losers: [], codes: ['config-newer'] });
+});
 
 test.each([
   {
@@ -77,7 +60,9 @@ test.each([
   { timeout: LONG_MS },
   async ({ scenario, found, ...mutant }) => {
     const broken = await loadMutant('test/simulation/changes/ring-changes.ts', mutant);
-    expect((await broken.enumerate(...scenario)).violations.join('\n')).toContain(found);
+    expect(
+      (await broken.enumerate(...scenario, { lastBoundary: 1 })).violations.join('\n'),
+    ).toContain(found);
   },
 );
 
