@@ -5,7 +5,7 @@ import type { KeeperNote, KeeperTask } from '../../api/postgres-notes.ts';
 import { ok, type Problem, type Result } from '../../base/problem.ts';
 import { askKeeperDesk, readCopies, type CopyAsker } from '../../client/ask-copies.ts';
 import { notesKey, openNote } from '../../host/postgres/sealed-notes.ts';
-import { PostgresFailure } from '../../host/postgres/server.ts';
+import { PostgresFailure, waitFor } from '../../host/postgres/server.ts';
 import { sealJson } from '../../host/sealed-json.ts';
 import { SEALED_MAX } from '../../ring/member/keeper-report.ts';
 import type { KeeperRequest } from '../../ring/member/keeper-requests.ts';
@@ -50,6 +50,12 @@ export interface Keepers {
   readonly order: (site: string, task: KeeperTask, signal?: AbortSignal) => Promise<Reply>;
   /** Whether the holder considers that site current. */
   readonly isCurrent: (holder: string, site: string) => Promise<boolean>;
+  /** False after `limitMs`. */
+  readonly until: (
+    isDone: () => Promise<boolean>,
+    limitMs: number,
+    signal?: AbortSignal,
+  ) => Promise<boolean>;
 }
 
 /** An operation calls it in its survey, when the ring is locked. */
@@ -81,6 +87,7 @@ export const keepersOf =
       note: (site) => noteAt(keeper(site)),
       order: (site, task, signal) => orderTask(keeper(site), task, signal),
       isCurrent: (at, site) => isCurrentAt(keeper(at), site),
+      until: (isDone, limitMs, signal) => waitFor(isDone, limitMs, ASK_EVERY_MS, signal),
     };
   };
 

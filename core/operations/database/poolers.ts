@@ -9,7 +9,7 @@ import {
 } from '../../api/postgres-poolers.ts';
 import { withPort } from '../../base/address.ts';
 import { warning, type Problem } from '../../base/problem.ts';
-import { PostgresFailure, waitFor } from '../../host/postgres/server.ts';
+import { PostgresFailure } from '../../host/postgres/server.ts';
 import type { Operation } from '../runner.ts';
 import { databaseOperation } from './database.ts';
 import type { Keepers, OpenKeepers } from './keepers.ts';
@@ -100,7 +100,7 @@ async function changeList(
         ([theirs, ours]) => isDeepStrictEqual(theirs.poolers, ours.poolers),
         () => false,
       );
-    if (!(await waitFor(agrees, SPREAD_MS, 100)))
+    if (!(await keepers.until(agrees, SPREAD_MS)))
       remarks.push(`the keeper at ${site} does not answer; it gets the change when it is back`);
   }
   const found = (await poolersAt(keepers, self)).poolers.find(

@@ -2,7 +2,7 @@
 import { hostSettings, isManagedSetting, SENDERS_MIN } from '../../host/postgres/configuration.ts';
 import { limitNames } from '../../host/postgres/control-file.ts';
 import type { SettingChanges } from '../../host/postgres/replication-settings.ts';
-import { PostgresFailure, waitFor } from '../../host/postgres/server.ts';
+import { PostgresFailure } from '../../host/postgres/server.ts';
 import type { Operation } from '../runner.ts';
 import { databaseOperation } from './database.ts';
 import { UnknownOutcome, type Keepers, type OpenKeepers } from './keepers.ts';
@@ -69,14 +69,20 @@ export const restartServers = (
     plan: planRestart,
     perform: async (
       { site, task, awaited, primary },
-      { ticket, order, note, isCurrent },
+      { ticket, order, note, isCurrent, until },
       signal,
     ) => {
       await order(site, task, signal);
       for (const standby of awaited) {
-        const isBack = async (): Promise<boolean> =>
-          (await note(standby)).isStreaming && isCurrent(primary, standby);
-        if (!(await waitFor(isBack, CATCH_UP_MS, 200, signal)))
+        const isBack = async (): Promise<boolean> => {
+          if ((await note(primary)).role === 'standby')
+            throw new PostgresFailure(
+              `${primary} is no longer the primary; see "geo status ${ticket}"`,
+              'postgres-order-failed',
+            );
+          return (await note(standby)).isStreaming && isCurrent(primary, standby);
+        };
+        if (!(await until(isBack, CATCH_UP_MS, signal)))
           throw new PostgresFailure(
             `${standby} has not caught up; see "geo status ${ticket}"`,
             'postgres-not-caught-up',

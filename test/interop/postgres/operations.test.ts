@@ -17,6 +17,7 @@ import {
   untilStatus,
   type DatabaseHosts,
 } from './database-hosts.ts';
+import { INCLUDED, PASSWORD_FILE, startPgBouncer } from './pgbouncer.ts';
 
 const needs = [
   'linux',
@@ -26,6 +27,7 @@ const needs = [
   'postgresql',
   'other-postgresql',
   'pgbackrest',
+  'pgbouncer',
   'browser',
 ] as const;
 const STORY = { timeout: 400_000 };
@@ -155,6 +157,32 @@ describeWith(needs, 'the page on running PostgreSQL', () => {
     expect(await atBoth('show work_mem; show max_connections')).toEqual(['16MB\n80', '16MB\n80']);
     expect(await hosts.sql(one, 'table staging; drop table staging')).toBe('7');
     expect(await json('geo postgres config db')).toMatchObject({ settings: [], clientRules: [] });
+  });
+
+  test('a setting that the primary cannot write is taken back at the standby', STORY, async () => {
+    const inTheWay = '/var/lib/postgresql/15/main/postgresql.auto.conf.geobooth-new';
+    await hosts.say(one, `mkdir ${inTheWay}`);
+    const failed = await hosts.run(
+      one,
+      `geo postgres config db work_mem=7MB "application_name=it's"`,
+    );
+    await hosts.say(one, `rmdir ${inTheWay}`);
+    expect(failed).toMatchObject({ code: 1, stderr: expect.stringContaining('rolled back') });
+    const query =
+      "show work_mem; select pg_read_file('postgresql.auto.conf') ~ '\\napplication_name'";
+    expect(await atBoth(query)).toEqual(['16MB\nf', '16MB\nf']);
+  });
+
+  test('a pooler that one site adds can be removed at the other', STORY, async () => {
+    const poolers = async () => (await json('geo postgres pooler list db'))['poolers'];
+    await startPgBouncer(hosts, two);
+    await hosts.say(
+      two,
+      `geo postgres pooler add db 127.0.0.1 --include ${INCLUDED} --password-file ${PASSWORD_FILE}`,
+    );
+    expect(await poolers()).toMatchObject([{ site: addresses[two] }]);
+    await hosts.say(one, `geo postgres pooler remove db 127.0.0.1 ${addresses[two]}`);
+    expect(await poolers()).toEqual([]);
   });
 
   test('Back up', STORY, async ({ task }) => {

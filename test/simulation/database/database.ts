@@ -25,7 +25,7 @@ const TICK_MS = 400;
 /** During these faults, commits can succeed while the floor does not rise. */
 const HOLDS_FLOOR = ['refused login', 'killed keeper'];
 
-interface Managed {
+export interface Managed {
   readonly site: DatabaseSite;
   keeper: SimulatedKeeper | null;
   bootId: string;
@@ -33,7 +33,10 @@ interface Managed {
   runningSinceMs: number;
 }
 
-export const keptDatabase = (ring: Ring): CheckerKind => ({
+export const keptDatabase = (
+  ring: Ring,
+  onCreate?: (world: DatabaseWorld, all: readonly Managed[]) => void,
+): CheckerKind => ({
   name: 'database',
   create: (scene) => {
     const first: DataDisk = {
@@ -67,6 +70,7 @@ export const keptDatabase = (ring: Ring): CheckerKind => ({
       snapshots: [first],
       runningSinceMs: Infinity,
     }));
+    onCreate?.(world, all);
     const [kinds, rate] = [drawFaults(world.random), pick(world.random, [0.008, 0.02, 0.05])];
     const tick = (): void => {
       for (const one of all) {

@@ -177,7 +177,7 @@ function perform(
   world.ring.time.after(busyMs + skewed(world.random, 5, 800), () => {
     if (!keeper.isAlive) return;
     applyToModel(world, site, action);
-    done({});
+    done((action.kind === 'obey' ? site.obey?.(action.task) : undefined) ?? {});
   });
 }
 

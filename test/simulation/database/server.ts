@@ -1,7 +1,7 @@
 /** A small model of a PostgreSQL server: WAL on timelines, synchronous replication, late or ignored reloads, and a slow checkpointer. */
-import type { Wal } from '../../../core/api/postgres-notes.ts';
+import type { KeeperTask, Wal } from '../../../core/api/postgres-notes.ts';
 import type { Random } from '../../../core/base/random.ts';
-import type { KeeperAction } from '../../../site/postgres/decide/actions.ts';
+import type { ActionResult, KeeperAction } from '../../../site/postgres/decide/actions.ts';
 import type { Inspection, KeeperFacts } from '../../../site/postgres/decide/facts.ts';
 import { type Following } from '../../../site/postgres/decide/actions.ts';
 import { NO_STANDBY } from '../../../site/postgres/decide/names.ts';
@@ -36,6 +36,8 @@ export interface DatabaseSite {
   readonly address: string;
   disk: DataDisk;
   process: ServerProcess | null;
+  /** Carries out the orders that do not concern the WAL. */
+  obey?: (task: KeeperTask) => ActionResult;
   /** Until when each of these faults lasts. */
   readonly untilMs: Record<'off' | 'broken' | 'typo' | 'checkpointing' | 'lockedOut', number>;
 }
