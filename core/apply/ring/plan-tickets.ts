@@ -110,17 +110,19 @@ export function planFirstGrant(
     );
   addGrant(scene, name, startAt, plan);
   // Whatever the agents are, the new ticket may be meant to replace one that leaves the file.
-  const described = new Set(scene.file.tickets.map((one) => one.name));
-  for (const old of new Set(
-    abandoned.flatMap(({ ticket }) => (described.has(ticket) ? [] : ticket)),
-  )) {
+  const listed = new Set([...scene.file.tickets.map((one) => one.name), ...scene.file.ignored]);
+  const dropped = [
+    ...abandoned.map(({ ticket }) => ticket),
+    ...[...scene.behind].flatMap(([ticket, sites]) => (sites.includes(startAt) ? ticket : [])),
+  ];
+  for (const old of new Set(dropped.filter((ticket) => !listed.has(ticket)))) {
     const holder: string = scene.holders.get(old) ?? startAt;
     const remedy = `if ${name} is the new name of ${old}, add "was: ${old}" to it`;
     if (scene.behind.get(old)?.includes(startAt) === true)
       plan.problems.push(
         problem(
           'apply-conflict',
-          `${name} would start at ${label}, where the data of ${old} is behind; ${remedy}; otherwise remove ${old} in a run of its own`,
+          `${name} would start at ${label}, where the data of ${old} is behind; ${remedy}; otherwise list ${old} under ignore, or remove it in a run of its own`,
         ),
       );
     else if (holder !== startAt)

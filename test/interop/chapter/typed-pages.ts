@@ -20,12 +20,11 @@ const blockIn = (text: string): readonly string[] => {
 };
 
 /** What is typed before site 1 is lost, while it is lost, and after it has returned. */
-export const [ring = [], duringFailover = [], wayBack = [], laterChange = [], startOver = []] = [
+export const [ring = [], duringFailover = [], wayBack = [], laterChange = []] = [
   'Set up the ring',
   'Watch a failover',
   'Move the service back',
   'Change the ring',
-  'Start over',
 ].map((title) => linesOf(sectionOf('docs/getting-started.md', title), hostNames));
 
 /** The first YAML that a page shows. */

@@ -1,11 +1,6 @@
 // The pairs of ring files that the enumeration plays: one for each kind of edit, and generated ones with several edits.
-import { chooser, enumerate, faults, playTrial, type Trial } from './apply-trial.ts';
+import { chooser, enumerate, playTrial, type Trial } from './apply-trial.ts';
 import { edits } from './ring-files.ts';
-
-const [EMBEDDED, PACEMAKER] = [
-  ['embedded', 'embedded'],
-  ['pacemaker', 'pacemaker'],
-];
 
 const directedEdits = [
   'rename:data',
@@ -22,14 +17,17 @@ const directedEdits = [
   'replace the ticket:db',
 ];
 
+/** Two sites of one kind, and a service that has left `start-at`. */
+export const trialOf = (edit: string, kind = 'embedded'): Trial => ({
+  seed: 1,
+  kinds: [kind, kind],
+  edits: [edit],
+  placement: edit.startsWith('move under') ? 'apart' : 'away',
+});
+
 /** Each edit at both kinds of site. */
-export const directedTrials: readonly Trial[] = directedEdits.flatMap((edit, seed) =>
-  [EMBEDDED, PACEMAKER].map((kinds) => ({
-    seed,
-    kinds,
-    edits: [edit],
-    placement: edit.startsWith('move under') ? 'apart' : 'away',
-  })),
+export const directedTrials = directedEdits.flatMap((edit) =>
+  ['embedded', 'pacemaker'].map((kind) => [edit, kind] as const),
 );
 
 export function generatedTrial(seed: number): Trial {
@@ -56,4 +54,4 @@ export async function playGenerated(seed: number) {
   return enumerate(generatedTrial(seed), somePoint);
 }
 
-export { enumerate, faults, playTrial };
+export { enumerate, playTrial };

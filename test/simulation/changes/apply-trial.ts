@@ -67,6 +67,19 @@ function watch(ring, { placement }: Trial, [before, after], seen) {
   };
 }
 
+/** A second operator moves one ticket after the other. As in the ring, a move returns if its service does not start. */
+function moveEachTicket(ring, from, to) {
+  const countRunning = () => ring.sites.reduce((sum, { running }) => sum + running.size, 0);
+  for (const [name, ticket] of ring.tickets) {
+    if (ticket.holder !== from || ticket.behind.includes(to.address)) continue;
+    const before = countRunning();
+    ring.give(name, to);
+    ring.settle();
+    if (countRunning() < before) ring.give(name, from);
+    ring.settle();
+  }
+}
+
 function arm(ring, { fault }: Trial, seen) {
   const holder = ring.tickets.get('shop').holder;
   const standby = ring.sites.find((site) => site !== holder);
@@ -76,10 +89,7 @@ function arm(ring, { fault }: Trial, seen) {
     if (fault.kind === 'holder') ring.powerOff(holder);
     if (fault.kind === 'standby') ring.powerOff(standby);
     if (fault.kind === 'stalled task') ring.pass(45_000);
-    if (fault.kind === 'move')
-      for (const [name, ticket] of ring.tickets)
-        if (ticket.holder === holder && !ticket.behind.includes(standby.address))
-          ring.give(name, standby);
+    if (fault.kind === 'move') moveEachTicket(ring, holder, standby);
     if (fault.kind !== 'runner' && fault.kind !== 'task') ring.settle();
     return fault.kind === 'runner' || fault.kind === 'task' ? fault.kind : null;
   };
@@ -92,6 +102,17 @@ const lasting = (before, after) =>
     const isSameTicket = [ticket.name, ticket.was].includes(old?.ticket.name);
     return old !== undefined && (was === old.name || isSameTicket) ? service : [];
   });
+
+/** The manual asks for both tickets of a resource at one site. If an operator has moved one away, the refusal says how to undo that. */
+async function repeat(ring, file, { fault }: Trial) {
+  const outcome = await ring.apply(file);
+  const moves = outcome.problems.flatMap(({ message }) => {
+    const advice = /first run: geo move (\S+) (\S+)$/.exec(message);
+    return advice === null || fault?.kind !== 'move' ? [] : [advice];
+  });
+  for (const [, ticket, name] of moves) ring.give(ticket, ring.sites.find((site) => site.name === name));
+  return moves.length === 0 ? outcome : ring.apply(file);
+}
 
 export async function playTrial(trial: Trial) {
   const file = editedFile(trial.edits, chooser(trial.seed));
@@ -116,7 +137,7 @@ export async function playTrial(trial: Trial) {
   ring.pass(60_000);
   requireUp(lasting(before, after), 'stays down');
   // Rule 4.
-  const second = await ring.apply(file);
+  const second = await repeat(ring, file, trial);
   if (second.state !== 'done')
     seen.violations.add(
       `cannot be completed: ${second.problems.map(({ message }) => message).join('; ')}`,
