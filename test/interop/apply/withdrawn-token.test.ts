@@ -29,36 +29,28 @@ describeWith(labNeeds, 'a ring of three sites', () => {
   }, SLOW.timeout);
   afterAll(() => hosts.dispose());
 
-  test(
-    'completes missing trust only on request, and logs who gets the tokens',
-    async () => {
-      await ring.say(cloud, `geo host deauth ${second}`);
-      const before = await knownHosts();
-      await hosts.run(cloud, 'geo diff');
-      expect(await knownHosts()).toBe(before);
-      await completeTrust(cloud);
-      expect(await hasAccess()).toBe(true);
-      expect(hosts.logs(paris)).toContain('tokens-sent');
-    },
-    SLOW,
-  );
+  test('completes missing trust only on request, and logs who gets the tokens', SLOW, async () => {
+    await ring.say(cloud, `geo host deauth ${second}`);
+    const before = await knownHosts();
+    await hosts.run(cloud, 'geo diff');
+    expect(await knownHosts()).toBe(before);
+    await completeTrust(cloud);
+    expect(await hasAccess()).toBe(true);
+    expect(hosts.logs(paris)).toContain('tokens-sent');
+  });
 
-  test(
-    'keeps a deleted token deleted until the member is invited again',
-    async () => {
-      const { tokens } = JSON.parse(await ring.say(lyon, 'geo token list --output-format json'));
-      await ring.say(lyon, `geo token delete ${tokens.find(({ user }) => user === third).id}`);
-      await hosts.run(cloud, 'geo export');
-      expect(await completeTrust(cloud)).toContain(`geo booth invite ${third}`);
-      // Now only the host that has deleted the token knows of it.
-      await ring.say(cloud, `geo host deauth ${second}`);
-      await ring.say(lyon, `geo host deauth ${third}`);
-      for (const host of [cloud, lyon])
-        expect(await completeTrust(host)).toContain('token-withdrawn');
-      expect(await hasAccess()).toBe(false);
-      await admit(cloud);
-      expect(await hasAccess()).toBe(true);
-    },
-    SLOW,
-  );
+  test('keeps a deleted token deleted until the member is invited again', SLOW, async () => {
+    const { tokens } = JSON.parse(await ring.say(lyon, 'geo token list --output-format json'));
+    await ring.say(lyon, `geo token delete ${tokens.find(({ user }) => user === third).id}`);
+    await hosts.run(cloud, 'geo export');
+    expect(await completeTrust(cloud)).toContain(`geo booth invite ${third}`);
+    // Now only the host that has deleted the token knows of it.
+    await ring.say(cloud, `geo host deauth ${second}`);
+    await ring.say(lyon, `geo host deauth ${third}`);
+    for (const host of [cloud, lyon])
+      expect(await completeTrust(host)).toContain('token-withdrawn');
+    expect(await hasAccess()).toBe(false);
+    await admit(cloud);
+    expect(await hasAccess()).toBe(true);
+  });
 });
