@@ -36,7 +36,9 @@ describeWith(labNeeds, 'a ring of three sites', () => {
     expect(await knownHosts()).toBe(before);
     await completeTrust(cloud);
     expect(await hasAccess()).toBe(true);
-    expect(hosts.logs(paris)).toContain('tokens-sent');
+    expect(await ring.say(paris, 'grep tokens-sent /var/lib/geobooth/*/daemon.log')).toContain(
+      third,
+    );
   });
 
   test('keeps a deleted token deleted until the member is invited again', SLOW, async () => {
