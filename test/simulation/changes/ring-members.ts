@@ -198,7 +198,13 @@ export async function startRing(first: string, oldRelease = '') {
   operators.act(grant('A'));
   await pass(3000);
   return {
-    ...{ start, stop, pass, contextAt, fileOf, violations, runningAt },
+    start,
+    stop,
+    pass,
+    contextAt,
+    fileOf,
+    violations,
+    runningAt,
     stops: () => stops,
     isUp: (name: string) => daemons.has(name),
     write: (name: string, text: string) => writeFileSync(pathOf(name), text),
