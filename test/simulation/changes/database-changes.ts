@@ -183,15 +183,7 @@ export const faults = [
 
 /** The command runs at the site that survives. False: it has fewer steps than `boundary`. */
 async function disturb(world, { name, fault, boundary }) {
-  const {
-    third,
-    prepare,
-    first,
-    second,
-    isComplete,
-    leftBehind,
-    fault: faultOf,
-  } = operations[name];
+  const { third, prepare, first, second, leftBehind, fault: faultOf } = operations[name];
   const victim = fault.startsWith('the holder')
     ? 'A'
     : fault.startsWith('the standby')
