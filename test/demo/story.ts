@@ -1,7 +1,7 @@
 // The steps of the demo. Each step waits until its claim is true, and fails after a timeout with what was
 // expected and what was seen.
 import { mkdir, rm } from 'node:fs/promises';
-import { readClusterState } from '../../core/cli/geo/fetch/cluster-state.ts';
+import { readClusterState } from '../../core/cli/geo/ring-queries/cluster-state.ts';
 import { waitUntil } from '../support/wait-until.ts';
 import { timesLogged } from './log-lines.ts';
 import { promiseEndsAt, runClient, type Members } from './members.ts';

@@ -5,14 +5,14 @@ import type { AgentFacts } from '../../cluster/cib/edit/create-resource.ts';
 import { emptyCib } from '../../cluster/cib/empty.ts';
 import type { WantedResource, WantedSite } from '../model.ts';
 import { matchTicket } from '../ring/match-ticket.ts';
-import type { PlanScene } from '../ring/plan.ts';
+import type { PlanInput } from '../ring/plan.ts';
 import { planSite } from '../site/plan-site.ts';
 import type { WantedRing } from './wanted-ring.ts';
 
 /** In place of every secret. It is a URL, because `webhook` needs one. */
 export const UNREAD_SECRET = 'https://secret.invalid/';
 
-export interface OfflineFacts extends Pick<PlanScene, 'factsFor'> {
+export interface OfflineFacts extends Pick<PlanInput, 'factsFor'> {
   /** `isMissing`: the sites may have the agent, although this host does not. */
   readonly agentNamed: (text: string) => AgentFacts & { readonly isMissing: boolean };
   readonly nowEpochS: number;

@@ -9,22 +9,22 @@ import {
   sitesOf,
   skippedSitesOf,
   surveyedCluster,
-  type PlanScene,
+  type PlanInput,
 } from './plan.ts';
 import { stanzasIn, withInherited } from './ticket-stanzas.ts';
 import { formerTicketsAt, resourcesAt, tiedAt, type Transfers } from './transfers.ts';
 
-export const checkTransfers = (scene: PlanScene, transfers: Transfers): readonly Problem[] => [
-  ...(scene.prunes ? [] : unannouncedRenames(scene, transfers)),
-  ...renamesAtOlderSites(scene),
+export const checkTransfers = (input: PlanInput, transfers: Transfers): readonly Problem[] => [
+  ...(input.prunes ? [] : unannouncedRenames(input, transfers)),
+  ...renamesAtOlderSites(input),
   ...[...transfers.renamedTickets].flatMap(([name, was]) => {
-    const obstacle = obstacleToRename(scene, name, was);
+    const obstacle = obstacleToRename(input, name, was);
     return obstacle === null
       ? []
       : conflict(`cannot rename ticket ${was} to ${name}, because ${obstacle}`);
   }),
-  ...ticketChanges(scene, transfers).flatMap((change) => {
-    const obstacle = obstacleToChange(scene, change, transfers);
+  ...ticketChanges(input, transfers).flatMap((change) => {
+    const obstacle = obstacleToChange(input, change, transfers);
     const { resource, from, to, isCertain } = change;
     const what = isCertain
       ? `${resource} cannot go from ticket ${from} to ${to}`
@@ -36,9 +36,9 @@ export const checkTransfers = (scene: PlanScene, transfers: Transfers): readonly
 const conflict = (message: string): Problem => problem('apply-conflict', message);
 
 /** Each site checks the same among its own resources, unless it runs release 0.6.0. */
-function unannouncedRenames(scene: PlanScene, { abandoned, arriving }: Transfers): Problem[] {
+function unannouncedRenames(input: PlanInput, { abandoned, arriving }: Transfers): Problem[] {
   const present = new Set(
-    sitesOf(scene).flatMap((site) => resourcesAt(site).map(({ name }) => name)),
+    sitesOf(input).flatMap((site) => resourcesAt(site).map(({ name }) => name)),
   );
   const byAgent = new Map(abandoned.map((one) => [agentType(one), one.name]));
   return arriving.flatMap((one) => {
@@ -47,9 +47,9 @@ function unannouncedRenames(scene: PlanScene, { abandoned, arriving }: Transfers
   });
 }
 
-const renamesAtOlderSites = (scene: PlanScene): readonly Problem[] =>
-  sitesOf(scene)
-    .filter((site) => isOlderSite(site) && !scene.prunes)
+const renamesAtOlderSites = (input: PlanInput): readonly Problem[] =>
+  sitesOf(input)
+    .filter((site) => isOlderSite(site) && !input.prunes)
     .flatMap((site) => {
       const present = new Set(resourcesAt(site).map(({ name }) => name));
       return site.wanted.resources.flatMap(({ name, was = '' }) =>
@@ -62,11 +62,11 @@ const renamesAtOlderSites = (scene: PlanScene): readonly Problem[] =>
       );
     });
 
-function obstacleToRename(scene: PlanScene, name: string, was: string): string | null {
-  const sites = sitesOf(scene);
+function obstacleToRename(input: PlanInput, name: string, was: string): string | null {
+  const sites = sitesOf(input);
   if (sites.some((site) => databaseAt(site, was) !== undefined))
     return 'its database is set up under the old name; keep that name';
-  const stanza = stanzasIn(referenceConfigLines(scene)).stanzas.get(was);
+  const stanza = stanzasIn(referenceConfigLines(input)).stanzas.get(was);
   if (stanza !== undefined && withInherited(stanza).some(([key]) => key === 'attr-prereq'))
     return 'the attributes for its attr-prereq belong to the old name; remove attr-prereq first';
   const resting = sites.find((site) =>
@@ -79,13 +79,13 @@ function obstacleToRename(scene: PlanScene, name: string, was: string): string |
       tiedAt(site, was).length > 0 ||
       tiedAt(site, name).some((one) => formerTicketsAt(site, one).includes(was)),
   );
-  if (scene.granted.has(was) && !scene.holders.has(was) && (isNeeded || !scene.granted.has(name)))
+  if (input.granted.has(was) && !input.holders.has(was) && (isNeeded || !input.granted.has(name)))
     return `no site holds it, and only a holder knows which copies of the data are current; wait for the failover, or grant ${was}`;
-  return absence(scene);
+  return absence(input);
 }
 
-function absence(scene: PlanScene): string | null {
-  const [skipped] = skippedSitesOf(scene);
+function absence(input: PlanInput): string | null {
+  const [skipped] = skippedSitesOf(input);
   return skipped === undefined
     ? null
     : `${skipped.label} does not answer, and could later run the service for the old ticket; make this change when all sites answer`;
@@ -100,8 +100,8 @@ interface TicketChange {
 }
 
 /** One for each pair of tickets. */
-function ticketChanges(scene: PlanScene, transfers: Transfers): readonly TicketChange[] {
-  const possible = (scene.prunes ? transfers.arriving : []).flatMap(({ name, ticket: to }) =>
+function ticketChanges(input: PlanInput, transfers: Transfers): readonly TicketChange[] {
+  const possible = (input.prunes ? transfers.arriving : []).flatMap(({ name, ticket: to }) =>
     (transfers.possibleSources.get(name) ?? []).map((from) => ({ resource: name, from, to })),
   );
   const all = [
@@ -112,31 +112,31 @@ function ticketChanges(scene: PlanScene, transfers: Transfers): readonly TicketC
 }
 
 function obstacleToChange(
-  scene: PlanScene,
+  input: PlanInput,
   { resource, from, to, isCertain }: TicketChange,
   { renamedTickets, pending }: Transfers,
 ): string | null {
-  const older = sitesOf(scene).find(isOlderSite);
+  const older = sitesOf(input).find(isOlderSite);
   if (older !== undefined && isCertain)
     return `${older.label} runs release 0.6.0; upgrade it, or give the resource a new name and use --prune`;
   const isRenamed = renamedTickets.get(to) === from;
-  const holder = scene.holders.get(from);
-  const [unrecorded] = (scene.behind.get(from) ?? []).filter(
-    (site) => !isRenamed && scene.behind.get(to)?.includes(site) !== true,
+  const holder = input.holders.get(from);
+  const [unrecorded] = (input.behind.get(from) ?? []).filter(
+    (site) => !isRenamed && input.behind.get(to)?.includes(site) !== true,
   );
   if (unrecorded !== undefined)
-    return `the data of ${from} is behind at ${labelOf(scene, unrecorded)}, and ${to} has no record of that; wait until that site is current, or, if ${to} is the new name of ${from}, add "was: ${from}" to the ticket`;
+    return `the data of ${from} is behind at ${labelOf(input, unrecorded)}, and ${to} has no record of that; wait until that site is current, or, if ${to} is the new name of ${from}, add "was: ${from}" to the ticket`;
   // A site that no longer has the old definition does not run the resource for the old ticket.
   const runsThere = pending.some((one) => one.resource === resource && one.site.address === holder);
-  const follows = isRenamed ? !runsAlone(scene, to, from) : !scene.granted.has(to);
-  if (holder !== undefined && runsThere && !follows && scene.holders.get(to) !== holder)
-    return `it runs at ${labelOf(scene, holder)}, which does not hold ${to}; first run: geo ${scene.holders.has(to) ? 'move' : 'booth ticket grant'} ${to} ${labelOf(scene, holder)}`;
-  return isRenamed ? null : absence(scene);
+  const follows = isRenamed ? !runsAlone(input, to, from) : !input.granted.has(to);
+  if (holder !== undefined && runsThere && !follows && input.holders.get(to) !== holder)
+    return `it runs at ${labelOf(input, holder)}, which does not hold ${to}; first run: geo ${input.holders.has(to) ? 'move' : 'booth ticket grant'} ${to} ${labelOf(input, holder)}`;
+  return isRenamed ? null : absence(input);
 }
 
 /** The holder of the ticket runs something for it that does not need the former ticket too. */
-export function runsAlone(scene: PlanScene, ticket: string, former: string): boolean {
-  const site = sitesOf(scene).find(({ address }) => address === scene.holders.get(ticket));
+export function runsAlone(input: PlanInput, ticket: string, former: string): boolean {
+  const site = sitesOf(input).find(({ address }) => address === input.holders.get(ticket));
   return (
     site !== undefined &&
     tiedAt(site, ticket).some((name) => !formerTicketsAt(site, name).includes(former))

@@ -15,7 +15,7 @@ import {
   sitesOf,
   surveyedCluster,
   taskStep,
-  type PlanScene,
+  type PlanInput,
   type PlanStep,
   type RingPlan,
   type SurveyedMember,
@@ -23,7 +23,7 @@ import {
 import { areNotesOutdated, skippedSitesAfter } from './skipped-sites.ts';
 import { formerTicketsAt, resourcesAt, tiedAt, type Transfers } from './transfers.ts';
 
-interface Round extends PlanScene {
+interface Round extends PlanInput {
   readonly transfers: Transfers;
   /** These tickets wait for the next round, in which the resources that they may replace are gone. */
   readonly deferred: ReadonlySet<string>;
@@ -31,22 +31,22 @@ interface Round extends PlanScene {
   readonly skippedSites: Lists;
 }
 
-export function planClusters(scene: PlanScene, transfers: Transfers, plan: RingPlan): void {
-  const sites = sitesOf(scene);
+export function planClusters(input: PlanInput, transfers: Transfers, plan: RingPlan): void {
+  const sites = sitesOf(input);
   for (const site of sites) {
     const { differences = [], interruptions = [] } = surveyedCluster(site) ?? {};
     addDifferences(plan, located(site), differences);
-    for (const what of [...interruptions, ...outsideStops(scene, site, transfers)])
+    for (const what of [...interruptions, ...outsideStops(input, site, transfers)])
       plan.interruptions.push({ ...located(site), what });
   }
-  const deferred = deferredTickets(scene, transfers);
-  const formerTickets = formerTicketsOf(scene, transfers, deferred);
+  const deferred = deferredTickets(input, transfers);
+  const formerTickets = formerTicketsOf(input, transfers, deferred);
   const round: Round = {
-    ...scene,
+    ...input,
     transfers,
     deferred,
     formerTickets,
-    skippedSites: skippedSitesAfter(scene, transfers, plan, formerTickets),
+    skippedSites: skippedSitesAfter(input, transfers, plan, formerTickets),
   };
   const scopes = sites.map((site) => ({ site, ...scopesAt(round, site) }));
   const losesResources = (site: SurveyedMember): number =>
@@ -82,7 +82,7 @@ function refuseOlderSites(round: Round, plan: RingPlan): void {
 }
 
 /** A ticket cannot wait for another one that waits for it. Its new resources get former ties instead. */
-function deferredTickets({ prunes }: PlanScene, transfers: Transfers): ReadonlySet<string> {
+function deferredTickets({ prunes }: PlanInput, transfers: Transfers): ReadonlySet<string> {
   const { arriving, possibleSources, pending, renamedTickets } = transfers;
   const involved = new Set([
     ...[...possibleSources.values()].flat(),
@@ -97,7 +97,7 @@ function deferredTickets({ prunes }: PlanScene, transfers: Transfers): ReadonlyS
 }
 
 function formerTicketsOf(
-  scene: PlanScene,
+  input: PlanInput,
   { arriving, possibleSources, pending, renamedTickets }: Transfers,
   deferred: ReadonlySet<string>,
 ): ReadonlyMap<string, readonly string[]> {
@@ -109,7 +109,7 @@ function formerTicketsOf(
     for (const from of deferred.has(ticket) ? [] : (possibleSources.get(name) ?? []))
       add(name, from);
   const unfinished = new Set(pending.map(({ from }) => from));
-  for (const site of sitesOf(scene)) {
+  for (const site of sitesOf(input)) {
     // Sites may have different resources for one service, so all resources of a renamed ticket count.
     const tied = [...renamedTickets.keys()].flatMap((ticket) =>
       tiedAt(site, ticket).map((name) => ({ name, ticket })),
@@ -189,7 +189,7 @@ function changeSteps(round: Round, site: SurveyedMember, scope: Tickets): readon
 
 /** A site without the ticket stops a service that it finds running. That needs no consent if it is a second copy of the holder's. */
 function outsideStops(
-  scene: PlanScene,
+  input: PlanInput,
   site: SurveyedMember,
   { abandoned }: Transfers,
 ): readonly string[] {
@@ -197,13 +197,13 @@ function outsideStops(
   // The cluster has started these itself, under their old names.
   const replaced = new Set(
     abandoned.flatMap((one) =>
-      one.site === site && holds(scene, site, one.ticket) ? agentType(one) : [],
+      one.site === site && holds(input, site, one.ticket) ? agentType(one) : [],
     ),
   );
   return site.wanted.resources
     .filter((one) => running.has(one.name) && !replaced.has(agentType(one)))
     .flatMap(({ name, ticket }) => {
-      const holder = scene.members.find((member) => holds(scene, member, ticket));
+      const holder = input.members.find((member) => holds(input, member, ticket));
       const isCopy = holder && resourcesAt(holder).some((one) => one.name === name);
       return holder === site || isCopy === true ? [] : `stop ${name} (started outside the cluster)`;
     });

@@ -17,7 +17,7 @@ import {
   taskStep,
   labelOf,
   addDifferences,
-  type PlanScene,
+  type PlanInput,
   type RingPlan,
   referenceConfigLines,
   type SurveyedMember,
@@ -41,10 +41,10 @@ interface WantedStanza extends MatchedTicket {
 }
 
 /** Returns the new text. */
-export function planConfig(scene: PlanScene, plan: RingPlan): string {
-  const lines = referenceConfigLines(scene);
+export function planConfig(input: PlanInput, plan: RingPlan): string {
+  const lines = referenceConfigLines(input);
   const { stanzas } = stanzasIn(lines);
-  const wanted = wantedStanzas(scene, plan);
+  const wanted = wantedStanzas(input, plan);
   const changed = [...wanted].filter(([name, ticket]) => !matches(stanzas.get(name), ticket));
   const text = fileText(
     changed.length === 0
@@ -52,13 +52,13 @@ export function planConfig(scene: PlanScene, plan: RingPlan): string {
       : withStanzas(lines, new Map(changed.map(([name, { options }]) => [name, options]))),
   );
   for (const [name, ticket] of changed)
-    checkHeldTicket(scene, { old: stanzas.get(name), ticket }, plan);
-  const listed = scene.members.filter(({ isNew }) => !isNew);
-  const needs = listed.map((member) => compareMember(scene, { member, wanted, text }, plan));
+    checkHeldTicket(input, { old: stanzas.get(name), ticket }, plan);
+  const listed = input.members.filter(({ isNew }) => !isNew);
+  const needs = listed.map((member) => compareMember(input, { member, wanted, text }, plan));
   const isActivated = needs.some(({ daemon }) => daemon);
   if (isActivated)
     plan.steps.push(
-      ...activationSteps(scene, { from: fileText(joinLines(lines)), to: text }, plan),
+      ...activationSteps(input, { from: fileText(joinLines(lines)), to: text }, plan),
     );
   else plan.steps.push(...needs.flatMap(({ nodes }) => nodes));
   return text;
@@ -67,18 +67,18 @@ export function planConfig(scene: PlanScene, plan: RingPlan): string {
 const matches = (stanza: Stanza | undefined, ticket: MatchedTicket): boolean =>
   stanza !== undefined && isSameTicket(stanza, ticket);
 
-function wantedStanzas(scene: PlanScene, plan: RingPlan): ReadonlyMap<string, WantedStanza> {
-  const { stanzas, defaults } = stanzasIn(referenceConfigLines(scene));
-  const atSites = sitesOf(scene).map(({ hosts }) => stanzasIn(configLines(hosts[0])).stanzas);
+function wantedStanzas(input: PlanInput, plan: RingPlan): ReadonlyMap<string, WantedStanza> {
+  const { stanzas, defaults } = stanzasIn(referenceConfigLines(input));
+  const atSites = sitesOf(input).map(({ hosts }) => stanzasIn(configLines(hosts[0])).stanzas);
   return new Map(
-    scene.file.tickets.flatMap((ticket) => {
+    input.file.tickets.flatMap((ticket) => {
       const { name, line, failoverMs } = ticket;
       const stopMs = Math.max(
         0,
-        ...sitesOf(scene).map((site) => surveyedCluster(site)?.stopsMs[name] ?? 0),
+        ...sitesOf(input).map((site) => surveyedCluster(site)?.stopsMs[name] ?? 0),
       );
       const factsFor = (config: TicketConfig): TuningFacts => ({
-        ...scene.factsFor(config),
+        ...input.factsFor(config),
         stopMs,
       });
       const matched = matchTicket(ticket, {
@@ -101,11 +101,11 @@ function wantedStanzas(scene: PlanScene, plan: RingPlan): ReadonlyMap<string, Wa
 }
 
 function checkHeldTicket(
-  scene: PlanScene,
+  input: PlanInput,
   { old, ticket: { config } }: { readonly old: Stanza | undefined; readonly ticket: MatchedTicket },
   plan: RingPlan,
 ): void {
-  const holder = scene.members.find((member) => holds(scene, member, config.name));
+  const holder = input.members.find((member) => holds(input, member, config.name));
   const before = old && parseStanza(old.name, withInherited(old)).config?.tickets[0];
   if (holder === undefined || before === undefined) return;
   if (before.mode !== config.mode)
@@ -142,14 +142,14 @@ interface Comparison {
 }
 
 function compareMember(
-  scene: PlanScene,
+  input: PlanInput,
   { member, wanted, text }: Comparison,
   plan: RingPlan,
 ): { readonly daemon: boolean; readonly nodes: readonly PlanStep[] } {
   const target = configParts(configLines({ config: text }));
-  const described = new Set(scene.file.tickets.map(({ name }) => name));
-  const renamed = new Set(scene.file.tickets.map(({ was }) => was));
-  const own = stanzasIn(referenceConfigLines(scene)).stanzas;
+  const described = new Set(input.file.tickets.map(({ name }) => name));
+  const renamed = new Set(input.file.tickets.map(({ was }) => was));
+  const own = stanzasIn(referenceConfigLines(input)).stanzas;
   const outdated = member.hosts.filter((host) => {
     const lines = configLines(host);
     const { stanzas } = stanzasIn(lines);
@@ -166,10 +166,10 @@ function compareMember(
       (described.has(ticket) ||
         (state !== 'changed' && renamed.has(ticket)) ||
         (state !== 'changed' &&
-          scene.prunes &&
+          input.prunes &&
           (stanzas.get(ticket) ?? own.get(ticket))?.isOwn === true));
     const unexpected = isDaemon ? differences.filter((one) => !isExpected(one)) : [];
-    plan.problems.push(...conflictsIn(unexpected, scene, member));
+    plan.problems.push(...conflictsIn(unexpected, input, member));
     if (isDaemon && !member.usesItsFile)
       differences.push({
         ...differenceAbout(partOf('file', 'booth.conf', {}), 'changed'),
@@ -187,10 +187,10 @@ function compareMember(
 /** A member that has missed a change catches up, unless that would leave resources without their ticket. */
 function conflictsIn(
   unexpected: readonly Difference[],
-  scene: PlanScene,
+  input: PlanInput,
   member: SurveyedMember,
 ): readonly Problem[] {
-  if (!member.hasOlderConfig) return unexpected.length === 0 ? [] : [editedByHand(scene, member)];
+  if (!member.hasOlderConfig) return unexpected.length === 0 ? [] : [editedByHand(input, member)];
   return unexpected.flatMap(({ ticket, state }) =>
     state === 'removed' && ticket !== null && tiedAt(member, ticket).length > 0
       ? problem(
@@ -201,17 +201,17 @@ function conflictsIn(
   );
 }
 
-const editedByHand = (scene: PlanScene, { label }: SurveyedMember): Problem =>
+const editedByHand = (input: PlanInput, { label }: SurveyedMember): Problem =>
   problem(
     'apply-conflict',
-    `booth.conf differs between ${label} and ${labelOf(scene, scene.reference)} in lines that the ring file does not describe; on the host with the correct booth.conf, first run: geo booth sync --activate`,
+    `booth.conf differs between ${label} and ${labelOf(input, input.reference)} in lines that the ring file does not describe; on the host with the correct booth.conf, first run: geo booth sync --activate`,
   );
 
 const copyStep = (member: SurveyedMember, host: HostSurvey, text: string): PlanStep =>
   taskStep('write booth.conf', member, { kind: 'config', text }, host);
 
 export function activationSteps(
-  { members, skipsOffline }: PlanScene,
+  { members, skipsOffline }: PlanInput,
   { from, to: text }: { readonly from: string; readonly to: string },
   plan: RingPlan,
 ): readonly PlanStep[] {

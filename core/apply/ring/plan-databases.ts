@@ -15,7 +15,7 @@ import type { HostSurvey, ServerSurvey } from '../tasks.ts';
 import {
   labelOf,
   addDifferences,
-  type PlanScene,
+  type PlanInput,
   type RingPlan,
   type SurveyedMember,
   taskStep,
@@ -35,9 +35,9 @@ interface Server {
 }
 
 /** Returns the tickets that the setup of a primary grants. */
-export const planDatabases = (scene: PlanScene, plan: RingPlan): readonly string[] =>
-  scene.file.tickets.flatMap((ticket) => {
-    const servers = sitesOf(scene).flatMap((site) =>
+export const planDatabases = (input: PlanInput, plan: RingPlan): readonly string[] =>
+  input.file.tickets.flatMap((ticket) => {
+    const servers = sitesOf(input).flatMap((site) =>
       site.wanted.databases
         .filter((one) => one.ticket === ticket.name)
         .map((wanted) => serverAt(site, wanted, plan)),
@@ -45,20 +45,20 @@ export const planDatabases = (scene: PlanScene, plan: RingPlan): readonly string
     const isNew = servers.length > 0 && servers.every(({ isSetUp }) => !isSetUp);
     const source = servers.every(({ isSetUp }) => isSetUp)
       ? undefined
-      : sourceAmong(servers, ticket, scene, plan);
+      : sourceAmong(servers, ticket, input, plan);
     const holderFirst = servers.toSorted(
       (a, b) =>
-        Number(holds(scene, b.site, ticket.name)) - Number(holds(scene, a.site, ticket.name)),
+        Number(holds(input, b.site, ticket.name)) - Number(holds(input, a.site, ticket.name)),
     );
-    for (const server of holderFirst) planResumption(server, scene, plan);
+    for (const server of holderFirst) planResumption(server, input, plan);
     if (source !== undefined) {
       if (isNew) planPrimary(source, plan);
       for (const server of servers.filter((one) => one !== source && !one.isSetUp))
-        planStandby(server, source, scene, plan);
+        planStandby(server, source, input, plan);
     }
     planServerSettings(
       servers.filter((one) => one.isSetUp || one === source),
-      scene,
+      input,
       plan,
     );
     return isNew ? ticket.name : [];
@@ -87,10 +87,10 @@ function serverAt(site: SurveyedMember, wanted: WantedDatabase, plan: RingPlan):
 function sourceAmong(
   servers: readonly Server[],
   { name, startAt }: WantedTicket,
-  scene: PlanScene,
+  input: PlanInput,
   plan: RingPlan,
 ): Server | undefined {
-  const holder = scene.holders.get(name);
+  const holder = input.holders.get(name);
   const existing = servers.filter(({ isSetUp }) => isSetUp);
   const refuse = (message: string): undefined =>
     void plan.problems.push(
@@ -105,7 +105,7 @@ function sourceAmong(
     );
   if (holder !== undefined && startAt !== null && holder !== startAt)
     return refuse(
-      `it is unclear which site has the data, because ${labelOf(scene, holder)} holds ${name}, and start-at names ${labelOf(scene, startAt)}; move the ticket, or correct start-at`,
+      `it is unclear which site has the data, because ${labelOf(input, holder)} holds ${name}, and start-at names ${labelOf(input, startAt)}; move the ticket, or correct start-at`,
     );
   return (
     servers.find(({ site }) => site.address === startAt) ??
@@ -163,15 +163,15 @@ function planPrimary(server: Server, plan: RingPlan): void {
 }
 
 /** A setup that was killed leaves the resource disabled, but so does an operator who restores a backup. */
-function planResumption(server: Server, scene: PlanScene, plan: RingPlan): void {
+function planResumption(server: Server, input: PlanInput, plan: RingPlan): void {
   const {
     site,
     host,
     wanted: { ticket },
   } = server;
   const [id, fault] = [databaseId(ticket), databaseAt(site, ticket)?.fault ?? null];
-  if (fault === null || scene.file.ignored.includes(id)) return;
-  if (fault !== 'disabled' || host === undefined || !scene.holders.has(ticket))
+  if (fault === null || input.file.ignored.includes(id)) return;
+  if (fault !== 'disabled' || host === undefined || !input.holders.has(ticket))
     return void plan.problems.push(
       problem(
         'apply-conflict',
@@ -181,7 +181,7 @@ function planResumption(server: Server, scene: PlanScene, plan: RingPlan): void 
   plan.interruptions.push({ ...located(site, host), what: `resume the disabled resource ${id}` });
   addSetup(
     server,
-    holds(scene, site, ticket) ? { job: 'primary' } : { job: 'standby', replacesData: false },
+    holds(input, site, ticket) ? { job: 'primary' } : { job: 'standby', replacesData: false },
     'its server is disabled, and starts again',
     plan,
   );
@@ -194,7 +194,7 @@ const dataInTheWay = (data: ServerSurvey['data'], original: ServerSurvey['data']
 function planStandby(
   server: Server,
   source: Server,
-  { replacesData }: PlanScene,
+  { replacesData }: PlanInput,
   plan: RingPlan,
 ): void {
   const {
@@ -242,11 +242,11 @@ export const serverSettingParts = (
     ticket,
   }));
 
-function planServerSettings(servers: readonly Server[], scene: PlanScene, plan: RingPlan): void {
+function planServerSettings(servers: readonly Server[], input: PlanInput, plan: RingPlan): void {
   const known = servers.flatMap(({ found, ...server }) =>
     found === undefined ? [] : { ...server, ...found },
   );
-  const main = known.find(({ site, ticket }) => holds(scene, site, ticket)) ?? known[0];
+  const main = known.find(({ site, ticket }) => holds(input, site, ticket)) ?? known[0];
   if (main === undefined) return;
   const { site, host, ticket } = main;
   for (const { settings, changes, wanted, ...server } of known) {

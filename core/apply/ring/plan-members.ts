@@ -9,7 +9,7 @@ import {
   labelOf,
   located,
   addDifferences,
-  type PlanScene,
+  type PlanInput,
   type RingPlan,
   type SurveyedMember,
   taskStep,
@@ -57,9 +57,9 @@ const witnessCommand = ({ url, credentials = 'FILE' }: Witness, replaced: string
   `witness add ${url} --credentials ${credentials} --replace ${replaced}`;
 
 /** So that any site can apply the file after this one is lost. */
-function planTrust(scene: PlanScene, plan: RingPlan): void {
-  for (const site of sitesOf(scene)) {
-    const names = (site.hosts[0]?.missingTrust ?? []).map((one) => labelOf(scene, one));
+function planTrust(input: PlanInput, plan: RingPlan): void {
+  for (const site of sitesOf(input)) {
+    const names = (site.hosts[0]?.missingTrust ?? []).map((one) => labelOf(input, one));
     if (names.length > 0)
       plan.steps.push(
         taskStep(`exchange tokens with ${names.join(', ')}`, site, { kind: 'complete-trust' }),
@@ -67,9 +67,9 @@ function planTrust(scene: PlanScene, plan: RingPlan): void {
   }
 }
 
-export function planMembers(scene: PlanScene, plan: RingPlan): void {
-  planTrust(scene, plan);
-  for (const member of scene.members.filter(({ isNew }) => isNew)) {
+export function planMembers(input: PlanInput, plan: RingPlan): void {
+  planTrust(input, plan);
+  for (const member of input.members.filter(({ isNew }) => isNew)) {
     const { role, written, label } = member;
     addDifferences(
       plan,
@@ -83,12 +83,12 @@ export function planMembers(scene: PlanScene, plan: RingPlan): void {
       endsRound: true,
     });
   }
-  const { witness } = scene.file;
+  const { witness } = input.file;
   if (witness === null) return;
-  if (scene.witness !== null)
-    return planWitnessSettings(scene, { witness, address: scene.witness }, plan);
-  if (scene.witnessSettings === null) plan.problems.push(needsCredentials(witness));
-  for (const site of sitesOf(scene))
+  if (input.witness !== null)
+    return planWitnessSettings(input, { witness, address: input.witness }, plan);
+  if (input.witnessSettings === null) plan.problems.push(needsCredentials(witness));
+  for (const site of sitesOf(input))
     addDifferences(plan, located(site), differencesOf([], [partOf('witness', witness.url, {})]));
   plan.steps.push({
     what: 'probe the store, and add the witness',
@@ -121,13 +121,13 @@ export const witnessParts = (settings: Texts | null): readonly Part[] =>
       ];
 
 function planWitnessSettings(
-  scene: PlanScene,
+  input: PlanInput,
   { witness, address }: { readonly witness: Witness; readonly address: string },
   plan: RingPlan,
 ): void {
-  const stored = storedWitness(scene);
+  const stored = storedWitness(input);
   const settings =
-    scene.witnessSettings ??
+    input.witnessSettings ??
     (stored && { ...stored, ...withoutEmpty({ region: witness.region ?? '' }) });
   if (settings === null) return void plan.problems.push(needsCredentials(witness));
   if (stored !== null && stored['url'] !== witness.url)
@@ -138,7 +138,7 @@ function planWitnessSettings(
         { line: witness.line },
       ),
     );
-  const outdated = sitesOf(scene)
+  const outdated = sitesOf(input)
     .flatMap((site) =>
       site.hosts.map((host) => ({
         site,
@@ -148,7 +148,7 @@ function planWitnessSettings(
     )
     .filter(({ differences }) => differences.length > 0);
   // That command also tests whether new credentials can write.
-  if (scene.witnessSettings !== null && outdated.some(({ site, host }) => host === site.hosts[0]))
+  if (input.witnessSettings !== null && outdated.some(({ site, host }) => host === site.hosts[0]))
     plan.steps.push({
       what: 'update the credentials of the witness',
       member: null,

@@ -16,7 +16,7 @@ import {
   referenceConfigLines,
   taskStep,
   addDifferences,
-  type PlanScene,
+  type PlanInput,
   type RingPlan,
   type SurveyedMember,
 } from './plan.ts';
@@ -25,36 +25,36 @@ import { stanzasIn } from './ticket-stanzas.ts';
 import { findTransfers } from './transfers.ts';
 import { addUnlisted } from './unlisted.ts';
 
-export function planRing(scene: PlanScene): RingPlan {
+export function planRing(input: PlanInput): RingPlan {
   const plan = emptyPlan();
-  planMembers(scene, plan);
-  const text = planConfig(scene, plan);
-  const standbysFirst = scene.members.toSorted(
-    (a, b) => Number(holds(scene, a, null)) - Number(holds(scene, b, null)),
+  planMembers(input, plan);
+  const text = planConfig(input, plan);
+  const standbysFirst = input.members.toSorted(
+    (a, b) => Number(holds(input, a, null)) - Number(holds(input, b, null)),
   );
-  for (const member of standbysFirst) planSettings(scene, member, plan);
-  const databases = planDatabases(scene, plan);
-  checkSkippedSites(scene, plan);
-  const configured = new Set(stanzasIn(referenceConfigLines(scene)).stanzas.keys());
-  const transfers = findTransfers(scene, configured);
-  plan.problems.push(...checkTransfers(scene, transfers));
-  const placed = new Set([...databases, ...planSuccessors(scene, transfers, plan)]);
-  planClusters(scene, transfers, plan);
-  for (const ticket of scene.file.tickets.filter(({ name }) => !placed.has(name)))
-    planFirstGrant(scene, ticket, transfers, plan);
-  planRemovedTickets(scene, text, transfers, plan);
-  addUnlisted(scene, plan);
+  for (const member of standbysFirst) planSettings(input, member, plan);
+  const databases = planDatabases(input, plan);
+  checkSkippedSites(input, plan);
+  const configured = new Set(stanzasIn(referenceConfigLines(input)).stanzas.keys());
+  const transfers = findTransfers(input, configured);
+  plan.problems.push(...checkTransfers(input, transfers));
+  const placed = new Set([...databases, ...planSuccessors(input, transfers, plan)]);
+  planClusters(input, transfers, plan);
+  for (const ticket of input.file.tickets.filter(({ name }) => !placed.has(name)))
+    planFirstGrant(input, ticket, transfers, plan);
+  planRemovedTickets(input, text, transfers, plan);
+  addUnlisted(input, plan);
   return plan;
 }
 
-function planSettings(scene: PlanScene, member: SurveyedMember, plan: RingPlan): void {
+function planSettings(input: PlanInput, member: SurveyedMember, plan: RingPlan): void {
   const { label, hosts, wanted } = member;
   const usualName = hosts[0]?.memberName === null ? member.reportedName : null;
   // The daemon comes last, because Pacemaker may restart it on another node.
   for (const host of hosts.toReversed()) {
     const { settings, settingChanges: changes, activation } = host;
     const present = host.memberName ?? usualName;
-    const isNamed = scene.file.members.some((one) => one.label === label && one.written !== label);
+    const isNamed = input.file.members.some((one) => one.label === label && one.written !== label);
     const name = isNamed && label !== present ? label : null;
     const differences = [
       ...(name === null
@@ -79,12 +79,12 @@ function planSettings(scene: PlanScene, member: SurveyedMember, plan: RingPlan):
       ...step,
       action: { ...step.action, restartsDaemon: activation === 'restart' },
     });
-    checkSettings(scene, member, host, plan);
+    checkSettings(input, member, host, plan);
   }
 }
 
 function checkSettings(
-  { members, holders }: PlanScene,
+  { members, holders }: PlanInput,
   member: SurveyedMember,
   { activation, settingChanges: changes }: HostSurvey,
   plan: RingPlan,

@@ -14,15 +14,15 @@ import {
   sitesOf,
   surveyedCluster,
   taskStep,
-  type PlanScene,
+  type PlanInput,
   type PlanStep,
   type RingPlan,
 } from './plan.ts';
 import { stanzasIn, ticketPart, withStanzas } from './ticket-stanzas.ts';
 import { formerTicketsAt, tiedAt, type Transfers } from './transfers.ts';
 
-function addGrant(scene: PlanScene, ticket: string, address: string, plan: RingPlan): void {
-  const place = labelOf(scene, address);
+function addGrant(input: PlanInput, ticket: string, address: string, plan: RingPlan): void {
+  const place = labelOf(input, address);
   addDifferences(plan, { member: address, place }, [
     differenceAbout(partOf('grant', ticket, {}, ticket), 'created'),
   ]);
@@ -40,11 +40,11 @@ const revokeStep = (ticket: string, holder: string): PlanStep => ({
 });
 
 const markStep = (
-  scene: PlanScene,
+  input: PlanInput,
   copy: { readonly ticket: string; readonly site: string; readonly isBehind: boolean },
   holder: string,
 ): PlanStep => ({
-  what: `record that the data of ${copy.ticket} is ${copy.isBehind ? 'behind' : 'current'} at ${labelOf(scene, copy.site)}`,
+  what: `record that the data of ${copy.ticket} is ${copy.isBehind ? 'behind' : 'current'} at ${labelOf(input, copy.site)}`,
   member: holder,
   action: { kind: 'mark-copy', holder, ...copy },
 });
@@ -54,71 +54,71 @@ const markStep = (
  * Returns those tickets, for which `start-at` no longer counts.
  */
 export function planSuccessors(
-  scene: PlanScene,
+  input: PlanInput,
   { renamedTickets, pending }: Transfers,
   plan: RingPlan,
 ): ReadonlySet<string> {
   const sources = new Map([
     ...pending.flatMap(({ from, to }) =>
-      scene.granted.has(to) || !scene.holders.has(from) ? [] : [[to, from] as const],
+      input.granted.has(to) || !input.holders.has(from) ? [] : [[to, from] as const],
     ),
     ...renamedTickets,
   ]);
   for (const [ticket, former] of sources) {
-    const [target, holder] = [scene.holders.get(former), scene.holders.get(ticket)];
-    if (target === undefined || (holder !== target && hasTakenOver(scene, ticket, former)))
+    const [target, holder] = [input.holders.get(former), input.holders.get(ticket)];
+    if (target === undefined || (holder !== target && hasTakenOver(input, ticket, former)))
       continue;
-    const recorded = scene.behind.get(ticket) ?? [];
+    const recorded = input.behind.get(ticket) ?? [];
     if (holder !== undefined && holder !== target) {
       // The two tickets have failed over to different sites, after an interrupted run.
       if (recorded.includes(target))
-        plan.steps.push(markStep(scene, { ticket, site: target, isBehind: false }, holder));
+        plan.steps.push(markStep(input, { ticket, site: target, isBehind: false }, holder));
       plan.steps.push(revokeStep(ticket, holder));
     }
-    if (holder !== target) addGrant(scene, ticket, target, plan);
-    for (const site of renamedTickets.has(ticket) ? (scene.behind.get(former) ?? []) : [])
+    if (holder !== target) addGrant(input, ticket, target, plan);
+    for (const site of renamedTickets.has(ticket) ? (input.behind.get(former) ?? []) : [])
       if (!recorded.includes(site))
-        plan.steps.push(markStep(scene, { ticket, site, isBehind: true }, target));
+        plan.steps.push(markStep(input, { ticket, site, isBehind: true }, target));
   }
-  return new Set([...sources].flatMap(([to, from]) => (scene.granted.has(from) ? to : [])));
+  return new Set([...sources].flatMap(([to, from]) => (input.granted.has(from) ? to : [])));
 }
 
 /** The new ticket decides where the service runs, or an operator has revoked it since. */
-function hasTakenOver(scene: PlanScene, ticket: string, former: string): boolean {
-  const isFormerNeeded = sitesOf(scene).some(
+function hasTakenOver(input: PlanInput, ticket: string, former: string): boolean {
+  const isFormerNeeded = sitesOf(input).some(
     (site) =>
       tiedAt(site, former).length > 0 ||
       tiedAt(site, ticket).some((name) => formerTicketsAt(site, name).includes(former)),
   );
-  return scene.granted.has(ticket) && (runsAlone(scene, ticket, former) || !isFormerNeeded);
+  return input.granted.has(ticket) && (runsAlone(input, ticket, former) || !isFormerNeeded);
 }
 
 export function planFirstGrant(
-  scene: PlanScene,
+  input: PlanInput,
   { name, startAt }: WantedTicket,
   { abandoned }: Transfers,
   plan: RingPlan,
 ): void {
-  if (startAt === null || scene.granted.has(name)) return;
-  const label = labelOf(scene, startAt);
-  if (sitesOf(scene).every(({ address }) => address !== startAt))
+  if (startAt === null || input.granted.has(name)) return;
+  const label = labelOf(input, startAt);
+  if (sitesOf(input).every(({ address }) => address !== startAt))
     return void plan.problems.push(
       problem(
         'apply-conflict',
         `${name} cannot start at ${label}, which does not answer; name another site in start-at`,
       ),
     );
-  addGrant(scene, name, startAt, plan);
+  addGrant(input, name, startAt, plan);
   // Whatever the agents are, the new ticket may be meant to replace one that leaves the file.
-  const listed = new Set([...scene.file.tickets.map((one) => one.name), ...scene.file.ignored]);
+  const listed = new Set([...input.file.tickets.map((one) => one.name), ...input.file.ignored]);
   const dropped = [
     ...abandoned.map(({ ticket }) => ticket),
-    ...[...scene.behind].flatMap(([ticket, sites]) => (sites.includes(startAt) ? ticket : [])),
+    ...[...input.behind].flatMap(([ticket, sites]) => (sites.includes(startAt) ? ticket : [])),
   ];
   for (const old of new Set(dropped.filter((ticket) => !listed.has(ticket)))) {
-    const holder: string = scene.holders.get(old) ?? startAt;
+    const holder: string = input.holders.get(old) ?? startAt;
     const remedy = `if ${name} is the new name of ${old}, add "was: ${old}" to it`;
-    if (scene.behind.get(old)?.includes(startAt) === true)
+    if (input.behind.get(old)?.includes(startAt) === true)
       plan.problems.push(
         problem(
           'apply-conflict',
@@ -129,7 +129,7 @@ export function planFirstGrant(
       plan.problems.push(
         warning(
           'apply-conflict',
-          `${name} starts at ${label}, although ${old} runs at ${labelOf(scene, holder)}; ${remedy}`,
+          `${name} starts at ${label}, although ${old} runs at ${labelOf(input, holder)}; ${remedy}`,
         ),
       );
   }
@@ -137,38 +137,38 @@ export function planFirstGrant(
 
 /** `text`: booth.conf with the tickets of the file. */
 export function planRemovedTickets(
-  scene: PlanScene,
+  input: PlanInput,
   text: string,
   transfers: Transfers,
   plan: RingPlan,
 ): void {
   const lines = configLines({ config: text });
-  const kept = new Set([...scene.file.tickets.map(({ name }) => name), ...scene.file.ignored]);
+  const kept = new Set([...input.file.tickets.map(({ name }) => name), ...input.file.ignored]);
   const renamed = new Set(transfers.renamedTickets.values());
   const names = [...stanzasIn(lines).stanzas.values()].flatMap(({ name, isOwn }) =>
-    renamed.has(name) || (scene.prunes && isOwn && !kept.has(name)) ? name : [],
+    renamed.has(name) || (input.prunes && isOwn && !kept.has(name)) ? name : [],
   );
   if (names.length === 0) return;
   for (const name of names) {
-    for (const member of scene.members.filter(({ access }) => access !== 'silent')) {
+    for (const member of input.members.filter(({ access }) => access !== 'silent')) {
       addDifferences(plan, located(member), differencesOf([ticketPart(name, [])], []));
       // Scripts and load balancers may follow a ticket that has no resources.
-      if (holds(scene, member, name))
+      if (holds(input, member, name))
         plan.interruptions.push({ ...located(member), what: `revoke ${name}` });
     }
-    const holder = scene.holders.get(name);
+    const holder = input.holders.get(name);
     if (holder !== undefined) plan.steps.push(revokeStep(name, holder));
   }
   checkLeftovers(
-    scene,
+    input,
     names.filter((name) => !renamed.has(name)),
     transfers,
     plan,
   );
   const without = fileText(withStanzas(lines, new Map(names.map((name) => [name, null]))));
   plan.steps.push(
-    ...activationSteps(scene, { from: text, to: without }, plan),
-    ...sitesOf(scene).flatMap((site) =>
+    ...activationSteps(input, { from: text, to: without }, plan),
+    ...sitesOf(input).flatMap((site) =>
       surveyedCluster(site) === null
         ? []
         : taskStep('delete the state of removed tickets', site, { kind: 'forget-tickets' }),
@@ -178,12 +178,12 @@ export function planRemovedTickets(
 
 /** Refuses to remove a ticket to which something stays tied. */
 function checkLeftovers(
-  scene: PlanScene,
+  input: PlanInput,
   tickets: readonly string[],
   { abandoned }: Transfers,
   plan: RingPlan,
 ): void {
-  for (const site of sitesOf(scene)) {
+  for (const site of sitesOf(input)) {
     const leaving = new Set([
       ...abandoned.flatMap((one) => (one.site === site ? one.name : [])),
       ...site.wanted.resources.flatMap(({ name, was = name }) => [name, was]),

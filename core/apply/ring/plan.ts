@@ -46,7 +46,7 @@ export interface RingSurvey {
   readonly behind: ReadonlyMap<string, readonly string[]>;
 }
 
-export interface PlanScene extends RingSurvey {
+export interface PlanInput extends RingSurvey {
   readonly file: WantedRing;
   readonly factsFor: (config: TicketConfig) => Omit<TuningFacts, 'stopMs'>;
   /** As the sites would store them; null: the file names no credentials. */

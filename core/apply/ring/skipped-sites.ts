@@ -5,7 +5,7 @@ import {
   sitesOf,
   skippedSitesOf,
   surveyedCluster,
-  type PlanScene,
+  type PlanInput,
   type RingPlan,
   type SurveyedMember,
 } from './plan.ts';
@@ -15,8 +15,8 @@ const notedAt = (site: SurveyedMember): ReadonlyMap<string, readonly string[]> =
   new Map(Object.entries(surveyedCluster(site)?.notes?.skippedSites ?? {}));
 
 /** Members, the witness and databases are changed at all sites or at none. */
-export function checkSkippedSites(scene: PlanScene, plan: RingPlan): void {
-  const [skipped] = skippedSitesOf(scene);
+export function checkSkippedSites(input: PlanInput, plan: RingPlan): void {
+  const [skipped] = skippedSitesOf(input);
   const step = plan.steps.find(({ action }) =>
     action.kind === 'task'
       ? action.task.kind === 'database' || action.task.kind === 'command'
@@ -33,14 +33,14 @@ export function checkSkippedSites(scene: PlanScene, plan: RingPlan): void {
 
 /** By ticket. A site stays listed until a survey has shown that it has caught up. */
 export function skippedSitesAfter(
-  scene: PlanScene,
+  input: PlanInput,
   { abandoned }: Transfers,
   { differences }: RingPlan,
   formerTickets: ReadonlyMap<string, readonly string[]>,
 ): Lists {
-  const [sites, absent] = [sitesOf(scene), skippedSitesOf(scene).map(({ address }) => address)];
+  const [sites, absent] = [sitesOf(input), skippedSitesOf(input).map(({ address }) => address)];
   const notes = sites.map(notedAt);
-  const described = new Set(scene.file.tickets.map(({ name }) => name));
+  const described = new Set(input.file.tickets.map(({ name }) => name));
   const changed = new Set(differences.map(({ ticket }) => ticket));
   const outdated = new Set([
     ...differences.map(({ member, ticket }) => `${member} ${ticket}`),
@@ -48,7 +48,7 @@ export function skippedSitesAfter(
       sites.every((one) => tiedAt(one, ticket).includes(name)) ? [] : `${site.address} ${ticket}`,
     ),
   ]);
-  const yielding = yieldingSites(scene, formerTickets);
+  const yielding = yieldingSites(input, formerTickets);
   const tickets = new Set([
     ...yielding.keys(),
     ...(absent.length > 0 ? described : []),
@@ -73,10 +73,10 @@ export function skippedSitesAfter(
  * an older definition, which makes them let that one go first.
  */
 function yieldingSites(
-  scene: PlanScene,
+  input: PlanInput,
   formerTickets: ReadonlyMap<string, readonly string[]>,
 ): ReadonlyMap<string, readonly string[]> {
-  const sites = sitesOf(scene);
+  const sites = sitesOf(input);
   const pairs = sites.flatMap((site) =>
     [...site.wanted.resources, ...resourcesAt(site)].flatMap(({ name, ticket }) =>
       [...(formerTickets.get(name) ?? []), ...formerTicketsAt(site, name)].flatMap((former) => [
@@ -87,7 +87,7 @@ function yieldingSites(
   );
   const tickets = [...new Set(pairs)];
   const unable = new Set(
-    tickets.flatMap((ticket) => [scene.holders.get(ticket), ...(scene.behind.get(ticket) ?? [])]),
+    tickets.flatMap((ticket) => [input.holders.get(ticket), ...(input.behind.get(ticket) ?? [])]),
   );
   const [, ...others] = sites.flatMap(({ address }) => (unable.has(address) ? [] : address));
   return new Map(others.length === 0 ? [] : tickets.map((ticket) => [ticket, others]));

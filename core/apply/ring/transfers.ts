@@ -1,7 +1,7 @@
 /** Finds the services that the file takes from one ticket to another, which is where one could run twice or start on old data. */
 import { databaseId, type TiedResource, type WantedResource } from '../model.ts';
 import { agentType } from '../site/check-result.ts';
-import { sitesOf, surveyedCluster, type PlanScene, type SurveyedMember } from './plan.ts';
+import { sitesOf, surveyedCluster, type PlanInput, type SurveyedMember } from './plan.ts';
 
 /** A site that still runs a resource for another ticket than the file says. */
 export interface Transfer {
@@ -43,10 +43,10 @@ export function formerTicketsAt(site: SurveyedMember, resource: string): readonl
 }
 
 /** `configured`: the tickets in booth.conf. */
-export function findTransfers(scene: PlanScene, configured: ReadonlySet<string>): Transfers {
-  const sites = sitesOf(scene);
+export function findTransfers(input: PlanInput, configured: ReadonlySet<string>): Transfers {
+  const sites = sitesOf(input);
   const renamedTickets = new Map(
-    scene.file.tickets.flatMap(({ name, was }) =>
+    input.file.tickets.flatMap(({ name, was }) =>
       was !== null && configured.has(was) ? [[name, was] as const] : [],
     ),
   );

@@ -11,27 +11,27 @@ import {
   sitesOf,
   configLines,
   located,
-  type PlanScene,
+  type PlanInput,
   type RingPlan,
   type SurveyedMember,
 } from './plan.ts';
 import { stanzasIn } from './ticket-stanzas.ts';
 
-export function addUnlisted(scene: PlanScene, plan: RingPlan): void {
-  const { ignored, tickets } = scene.file;
+export function addUnlisted(input: PlanInput, plan: RingPlan): void {
+  const { ignored, tickets } = input.file;
   const described = new Set(tickets.map(({ name }) => name));
   const anywhere = new Set(
-    sitesOf(scene).flatMap(({ wanted }) => wanted.resources.map(({ name }) => name)),
+    sitesOf(input).flatMap(({ wanted }) => wanted.resources.map(({ name }) => name)),
   );
   const planned = new Set(plan.differences.map((one) => `${one.member} ${keyOfPart(one)}`));
-  for (const site of sitesOf(scene)) {
+  for (const site of sitesOf(input)) {
     const wanted = wantedKeys(site.wanted);
     const isUnlisted = (part: Part): boolean =>
       !wanted.has(keyOfPart(part)) &&
       !planned.has(`${site.address} ${keyOfPart(part)}`) &&
       !ignored.includes(part.kind === 'database' ? databaseId(part.name) : part.name) &&
       (part.ticket === null || described.has(part.ticket) || !ignored.includes(part.ticket));
-    const unequal = unequalParts(scene, site).filter(isUnlisted);
+    const unequal = unequalParts(input, site).filter(isUnlisted);
     const own = ownKeys(site);
     const isLocal = ({ kind, name }: Part): boolean => kind === 'resource' && !anywhere.has(name);
     const listed = [...serviceParts(site).filter(isUnlisted), ...surplusOrders(site)];

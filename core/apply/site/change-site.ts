@@ -28,7 +28,7 @@ import { databaseId, type FoundCluster, type WantedSite } from '../model.ts';
 import { operationsText } from '../parts.ts';
 import type { Scope } from './match-cluster.ts';
 import type { NewDefinition } from './new-definition.ts';
-import { type ClusterScene, haltIn } from './read-cluster.ts';
+import { type ClusterContext, haltIn } from './read-cluster.ts';
 import { withFollowers, withOrders } from './start-order.ts';
 
 export interface SiteChange extends NewDefinition {
@@ -51,7 +51,11 @@ export interface Transition {
   readonly interruptions: readonly string[];
 }
 
-export function modelOf(root: XmlElement, { isPacemaker }: ClusterScene, moment: PlanContext): Cib {
+export function modelOf(
+  root: XmlElement,
+  { isPacemaker }: ClusterContext,
+  moment: PlanContext,
+): Cib {
   const { cib } = readCib(root, moment);
   const [node] = cib.nodeStates;
   return isPacemaker || node === undefined ? cib : hostCib(cib, { node: node.name, inFlight: [] });
@@ -65,12 +69,12 @@ const STORAGE = /:(?:Filesystem|LVM|LVM-activate|drbd|iscsi|crypt|mdraid|Raid1|Z
 /** Fails if the cluster would not stop what has to stop. */
 export function transitionOf(
   change: SiteChange,
-  scene: ClusterScene,
+  context: ClusterContext,
   moment: PlanContext,
 ): Result<Transition, readonly Problem[]> {
   const { root, next, before, renames, retired } = change;
   const actionsIn = (one: XmlElement): readonly ResourceChange[] =>
-    plannedActions(modelOf(one, scene, moment), moment).flatMap((action) =>
+    plannedActions(modelOf(one, context, moment), moment).flatMap((action) =>
       action.action === 'Fence' || HARMLESS.has(action.action)
         ? []
         : { ...action, resource: withoutNumber(action.resource) },

@@ -4,7 +4,7 @@ import { parseBoolean } from '../../cluster/cib/value.ts';
 import type { WantedSite, FoundCluster } from '../model.ts';
 import { type TiedResource } from '../model.ts';
 import { operationsText } from '../parts.ts';
-import type { ClusterScene } from './read-cluster.ts';
+import type { ClusterContext } from './read-cluster.ts';
 
 interface Edited {
   readonly before: FoundCluster;
@@ -14,10 +14,10 @@ interface Edited {
 export const faultsOfResult = (
   edited: Edited,
   wanted: WantedSite,
-  scene: ClusterScene,
+  context: ClusterContext,
 ): readonly Problem[] => [
   ...sharedPolicies(edited, wanted),
-  ...secondCopies(edited, wanted, scene),
+  ...secondCopies(edited, wanted, context),
 ];
 
 /** A ticket constraint that was made by hand can cover several resources. */
@@ -45,7 +45,7 @@ function sharedPolicies({ before, after }: Edited, { resources }: WantedSite): r
 function secondCopies(
   { before, after }: Edited,
   { resources, ignored }: WantedSite,
-  scene: ClusterScene,
+  context: ClusterContext,
 ): readonly Problem[] {
   const [old, listed] = [
     new Set(before.resources.map(({ name }) => name)),
@@ -53,11 +53,11 @@ function secondCopies(
   ];
   const left = after.resources.filter(({ name }) => !listed.has(name));
   const own = new Map(left.flatMap((one) => (one.isOwn ? [[agentType(one), one.name]] : [])));
-  const byHand = new Map(left.map((one) => [serviceOf(one, scene), one.name]));
+  const byHand = new Map(left.map((one) => [serviceOf(one, context), one.name]));
   return after.resources
     .filter(({ name }) => !old.has(name))
     .flatMap((one) => {
-      const [abandoned, same] = [own.get(agentType(one)), byHand.get(serviceOf(one, scene))];
+      const [abandoned, same] = [own.get(agentType(one)), byHand.get(serviceOf(one, context))];
       if (abandoned !== undefined) return mayBeRenamed(one.name, abandoned);
       return same === undefined
         ? []
@@ -81,7 +81,7 @@ export const mayBeRenamed = (name: string, abandoned: string): Problem =>
 /** The first required parameter of an agent usually names what it manages, such as a device, an address or a command. */
 function serviceOf(
   { name, agent, parameters }: TiedResource,
-  { agentNamed }: ClusterScene,
+  { agentNamed }: ClusterContext,
 ): string {
   if (/:(?:dummy|stateful)$/i.test(agent)) return name;
   const main = agentNamed(agent).metadata?.parameters.find(({ isRequired }) => isRequired);

@@ -28,7 +28,7 @@ import type { WantedDatabase } from '../model.ts';
 import { type WantedSite, type Texts, type FoundCluster } from '../model.ts';
 import { type TiedResource, type WantedResource, databaseId } from '../model.ts';
 import { excerptFor, matchResource, afterEdit } from './match-resource.ts';
-import { type ClusterScene, ticketTies, agentIn, SECRETS_META } from './read-cluster.ts';
+import { type ClusterContext, ticketTies, agentIn, SECRETS_META } from './read-cluster.ts';
 import { isOwnConstraint, withOrders, resourceIndex } from './start-order.ts';
 
 /** The tickets whose resources are changed. null means the properties of the cluster. */
@@ -54,7 +54,7 @@ export function prunedResources(
 export function replacedResources(
   root: XmlElement,
   wanted: WantedSite,
-  { agentNamed }: ClusterScene,
+  { agentNamed }: ClusterContext,
 ): readonly WantedResource[] {
   const index = resourceIndex(root);
   return wanted.resources.filter(({ name, agent }) => {
@@ -105,14 +105,14 @@ export function withoutPruned(root: XmlElement, names: readonly string[]): Edit 
 export function matchCluster(
   root: XmlElement,
   wanted: WantedSite,
-  scene: ClusterScene,
+  context: ClusterContext,
   isInScope: Scope,
 ): Edit {
   const findings = startFindings();
   const resources = wanted.resources.filter(({ ticket }) => isInScope(ticket));
   let next = withoutGroupMeta(root, resources, findings);
   const index = resourceIndex(next);
-  const known = { ...scene, index, ties: ticketTies(next, index) };
+  const known = { ...context, index, ties: ticketTies(next, index) };
   const changed = new Set<string>();
   const batch = startBatch(next);
   for (const resource of resources) {
@@ -132,7 +132,7 @@ export function matchCluster(
     ...wanted.databases.map(({ ticket }) => databaseId(ticket)),
   ]);
   next = withOrders(next, resources, listed, findings);
-  if (scene.isPacemaker) next = withStopMonitors(next, wanted.tickets, changed, findings);
+  if (context.isPacemaker) next = withStopMonitors(next, wanted.tickets, changed, findings);
   return conclude(
     findings,
     isInScope(null) ? withProperties(next, wanted.properties, findings) : next,

@@ -54,14 +54,14 @@ import {
   type TicketTie,
   describeResource,
   OWN_META,
-  type ClusterScene,
+  type ClusterContext,
   SECRETS_META,
   usualLossPolicy,
   whyNotInFile,
 } from './read-cluster.ts';
 import { isPromotableResource, type ResourceIndex, constrainedId } from './start-order.ts';
 
-export interface ResourceScene extends ClusterScene {
+export interface ResourceContext extends ClusterContext {
   /** Both are from before any resource was changed. */
   readonly index: ResourceIndex;
   readonly ties: ReadonlyMap<string, readonly TicketTie[]>;
@@ -78,7 +78,7 @@ export function afterEdit(root: XmlElement, edit: Edit, findings: Findings): Xml
 /** The parts of a CIB that `matchResource` reads or changes. */
 export function excerptFor(
   { name, agent, after, parameters: { values } }: WantedResource,
-  { agentNamed, ties }: ResourceScene,
+  { agentNamed, ties }: ResourceContext,
 ): Excerpt {
   const { name: type, metadata } = agentNamed(agent);
   const unique = (metadata?.parameters ?? []).filter(({ uniqueGroup }) => uniqueGroup !== null);
@@ -92,20 +92,20 @@ export function excerptFor(
 export function matchResource(
   root: XmlElement,
   wanted: WantedResource,
-  scene: ResourceScene,
+  context: ResourceContext,
 ): Edit {
-  const found = scene.index.get(wanted.name);
-  const ties = scene.ties.get(wanted.name) ?? [];
+  const found = context.index.get(wanted.name);
+  const ties = context.ties.get(wanted.name) ?? [];
   const conflict = found === undefined ? null : conflictOf(found, ties, wanted);
   if (conflict !== null)
     return err([
       problem('apply-conflict', `resource "${wanted.name}" cannot be changed, because ${conflict}`),
     ]);
-  const present = found === undefined ? null : describeResource(root, found, ties[0], scene);
+  const present = found === undefined ? null : describeResource(root, found, ties[0], context);
   const { parameters = {}, allOperations: had = {} } = present ?? {};
   const { values, missing } = withKept(wanted.parameters, parameters);
   if (missing.length > 0) return err(missing.map(nothingToKeep));
-  const agent = scene.agentNamed(wanted.agent);
+  const agent = context.agentNamed(wanted.agent);
   const operations = completedOperations(root, wanted.operations, agent, had);
   const target: TiedResource = {
     ...wanted,

@@ -14,7 +14,7 @@ import {
   type Scope,
 } from './match-cluster.ts';
 import { afterEdit } from './match-resource.ts';
-import { readCluster, type ClusterScene } from './read-cluster.ts';
+import { readCluster, type ClusterContext } from './read-cluster.ts';
 import { isOwnConstraint, resourceIndex } from './start-order.ts';
 
 export interface NewDefinition {
@@ -32,12 +32,12 @@ export interface NewDefinition {
 export function newDefinition(
   present: XmlElement,
   wanted: WantedSite,
-  scene: ClusterScene,
+  context: ClusterContext,
   isInScope: Scope,
 ): NewDefinition {
   const root = withoutTemporaryStops(present);
   const findings = startFindings();
-  const before = readCluster(root, scene);
+  const before = readCluster(root, context);
   const renames = renamesAt(root, before, wanted, findings.list);
   for (const { ticket, was = '' } of wanted.resources) if (!isInScope(ticket)) renames.delete(was);
   const successors = new Map(
@@ -53,14 +53,16 @@ export function newDefinition(
   );
   const without = afterEdit(renamed, withoutPruned(renamed, pruned), findings);
   const retied = wanted.mayChangeTickets
-    ? withNewTickets(without, wanted, scene.tickets, isInScope)
+    ? withNewTickets(without, wanted, context.tickets, isInScope)
     : without;
-  const replaced = replacedResources(root, wanted, scene).filter(({ ticket }) => isInScope(ticket));
+  const replaced = replacedResources(root, wanted, context).filter(({ ticket }) =>
+    isInScope(ticket),
+  );
   return {
     before,
     renames,
     renamed,
-    next: afterEdit(retied, matchCluster(retied, wanted, scene, isInScope), findings),
+    next: afterEdit(retied, matchCluster(retied, wanted, context, isInScope), findings),
     retired: [...pruned, ...renames.keys(), ...replaced.map(({ name }) => name)],
     problems: findings.list,
   };

@@ -10,7 +10,7 @@ import { isStopping, transitionOf, type SiteChange } from './change-site.ts';
 import { withFormerTies } from './former-ties.ts';
 import type { Scope } from './match-cluster.ts';
 import { newDefinition } from './new-definition.ts';
-import { readCluster, type ClusterScene } from './read-cluster.ts';
+import { readCluster, type ClusterContext } from './read-cluster.ts';
 
 export interface SiteWrite {
   /** It is the given CIB itself while the site only has to wait. */
@@ -25,21 +25,28 @@ export interface SiteWrite {
 export function nextWrite(
   root: XmlElement,
   task: ChangeTask,
-  scene: ClusterScene,
+  context: ClusterContext,
   moment: PlanContext,
 ): Result<SiteWrite, readonly Problem[]> {
   const { wanted, scope, expected, isForced } = task;
   const tickets = new Set(scope);
   const isInScope: Scope = (ticket) => tickets.has(ticket);
-  const definition = newDefinition(root, wanted, scene, isInScope);
+  const definition = newDefinition(root, wanted, context, isInScope);
   if (hasErrors(definition.problems)) return err(definition.problems);
   if (expected !== null && expected !== definitionDigest(definition.before, scope))
     return err([outdated('its resources were changed')]);
   const next = withFormerTies(definition.next, task.formerTickets, isInScope);
-  const change = { ...definition, next, root, wanted, isInScope, after: readCluster(next, scene) };
+  const change = {
+    ...definition,
+    next,
+    root,
+    wanted,
+    isInScope,
+    after: readCluster(next, context),
+  };
   const missing = missingTicket(change, moment);
   if (missing !== undefined) return err([outdated(`it no longer holds ${missing}`)]);
-  const transition = transitionOf(change, scene, moment);
+  const transition = transitionOf(change, context, moment);
   if (!transition.ok) return transition;
   const { mustStop, active, stopping, interruptions } = transition.value;
   if (!isForced && interruptions.length > 0)
@@ -69,10 +76,10 @@ const UNFINISHED = 'geo apply is unfinished';
 export function taskOfOlderCaller(
   { kind, ...task }: OlderClusterTask,
   root: XmlElement,
-  scene: ClusterScene,
+  context: ClusterContext,
 ): ChangeTask {
-  const present = new Set(readCluster(root, scene).resources.map(({ name }) => name));
-  const waiting = kind === 'prune' && scene.tickets.size > 1 ? task.wanted.resources : [];
+  const present = new Set(readCluster(root, context).resources.map(({ name }) => name));
+  const waiting = kind === 'prune' && context.tickets.size > 1 ? task.wanted.resources : [];
   const formerTickets = Object.fromEntries(
     waiting.flatMap(({ name }) => (present.has(name) ? [] : [[name, [UNFINISHED]]])),
   );

@@ -21,7 +21,7 @@ import { faultsOfResult } from './check-result.ts';
 import { formerTiesIn } from './former-ties.ts';
 import { matchResource } from './match-resource.ts';
 import { newDefinition } from './new-definition.ts';
-import { readCluster, type ClusterScene, DATABASE_AGENT, ticketTies } from './read-cluster.ts';
+import { readCluster, type ClusterContext, DATABASE_AGENT, ticketTies } from './read-cluster.ts';
 import { isOwnConstraint, resourceIndex, colocationsIn } from './start-order.ts';
 
 export interface SitePlan {
@@ -37,20 +37,21 @@ export interface SitePlan {
 export function planSite(
   root: XmlElement,
   wanted: WantedSite,
-  scene: ClusterScene,
+  context: ClusterContext,
   moment: PlanContext,
 ): SitePlan {
   const base = withGrantsFollowing(
-    wanted.databases.reduce((next, database) => withDatabase(next, database, scene), root),
+    wanted.databases.reduce((next, database) => withDatabase(next, database, context), root),
     wanted,
   );
   const isInScope = (): boolean => true;
-  const definition = newDefinition(base, wanted, scene, isInScope);
+  const definition = newDefinition(base, wanted, context, isInScope);
   const { before, renamed, renames, next } = definition;
-  const after = readCluster(next, scene);
+  const after = readCluster(next, context);
   const problems = [...definition.problems];
-  const old = renames.size === 0 ? before : readCluster(renamed, scene);
-  if (!hasErrors(problems)) problems.push(...faultsOfResult({ before: old, after }, wanted, scene));
+  const old = renames.size === 0 ? before : readCluster(renamed, context);
+  if (!hasErrors(problems))
+    problems.push(...faultsOfResult({ before: old, after }, wanted, context));
   const differences = withRenames(
     differencesOf(partsOf(renamed, old), partsOf(next, after)),
     renames,
@@ -58,12 +59,12 @@ export function planSite(
   );
   const isChanged = differences.length > 0 && !hasErrors(problems);
   const change = { ...definition, root: base, after, wanted, isInScope };
-  const transition = isChanged ? transitionOf(change, scene, moment) : null;
+  const transition = isChanged ? transitionOf(change, context, moment) : null;
   return {
     next,
     differences: withoutRoutine(differences, wanted, before),
     interruptions: transition?.ok === true ? transition.value.interruptions : [],
-    stopsMs: longestStops(withKillableUnits(modelOf(next, scene, moment))),
+    stopsMs: longestStops(withKillableUnits(modelOf(next, context, moment))),
     problems: [
       ...problems,
       ...(transition?.ok === false ? transition.error : []),
@@ -76,10 +77,10 @@ export function planSite(
 export function clusterSurvey(
   root: XmlElement,
   { differences, interruptions, stopsMs }: SitePlan,
-  scene: ClusterScene,
+  context: ClusterContext,
 ): Omit<ClusterSurvey, 'runningOutside'> {
   return {
-    found: readCluster(withoutTemporaryStops(root), scene),
+    found: readCluster(withoutTemporaryStops(root), context),
     differences: [...differences],
     interruptions: [...interruptions],
     stopsMs,
@@ -210,7 +211,7 @@ function withoutRoutine(
 function withDatabase(
   root: XmlElement,
   { ticket, parameters }: WantedDatabase,
-  scene: ClusterScene,
+  context: ClusterContext,
 ): XmlElement {
   const name = databaseId(ticket);
   if (findResource(root, name) !== null) return root;
@@ -221,13 +222,13 @@ function withDatabase(
     agent: DATABASE_AGENT,
     parameters: { ...noValues, values },
     operations: {},
-    meta: scene.isPacemaker ? {} : { [KILL_META]: 'true' },
+    meta: context.isPacemaker ? {} : { [KILL_META]: 'true' },
     clone: { promotable: 'true', 'clone-max': '1' },
     lossPolicy: null,
     after: [],
     line: 1,
     parameterLines: {},
   };
-  const edit = matchResource(root, resource, { ...scene, index: new Map(), ties: new Map() });
+  const edit = matchResource(root, resource, { ...context, index: new Map(), ties: new Map() });
   return edit.ok ? edit.value.root : root;
 }

@@ -32,7 +32,7 @@ import {
   colocationsIn,
 } from './start-order.ts';
 
-export interface ClusterScene {
+export interface ClusterContext {
   /** Of the ring and of the file. A cluster may also have resources of another ring. */
   readonly tickets: ReadonlySet<string>;
   readonly isPacemaker: boolean;
@@ -138,7 +138,7 @@ export function describeResource(
   root: XmlElement,
   found: FoundResource,
   tie: TicketTie | undefined,
-  { agentNamed }: ClusterScene,
+  { agentNamed }: ClusterContext,
 ): TiedResource {
   const {
     element: primitive,
@@ -188,12 +188,12 @@ export function haltIn({ meta, clone }: Pick<TiedResource, 'meta' | 'clone'>): s
     : null;
 }
 
-export function readCluster(root: XmlElement, scene: ClusterScene): FoundCluster {
+export function readCluster(root: XmlElement, context: ClusterContext): FoundCluster {
   const index = resourceIndex(root);
   const ties = ticketTies(root, index);
   const properties = Object.fromEntries(propertiesOf(root));
   const cluster: FoundCluster = {
-    isPacemaker: scene.isPacemaker,
+    isPacemaker: context.isPacemaker,
     resources: [],
     databases: [],
     others: [],
@@ -206,7 +206,7 @@ export function readCluster(root: XmlElement, scene: ClusterScene): FoundCluster
     ),
   };
   for (const [id, found] of index)
-    if (ties.has(id)) addPrimitive(cluster, { root, found, ties: ties.get(id) ?? [] }, scene);
+    if (ties.has(id)) addPrimitive(cluster, { root, found, ties: ties.get(id) ?? [] }, context);
   const tickets = new Map([
     ...cluster.resources.map(({ name, ticket }) => [name, ticket] as const),
     ...cluster.databases.map(({ ticket }) => [databaseId(ticket), ticket] as const),
@@ -222,7 +222,7 @@ export function readCluster(root: XmlElement, scene: ClusterScene): FoundCluster
   );
   for (const [pair, { first, then }] of new Map(orders.map((one) => [pairOf(one), one]))) {
     byName.get(then)?.after.push(first);
-    if (scene.isPacemaker)
+    if (context.isPacemaker)
       cluster.traits.push(
         partOf('colocation', `${then}-with-${first}`, { exists: String(together.has(pair)) }),
       );
@@ -248,10 +248,10 @@ function addPrimitive(
     readonly found: FoundResource;
     readonly ties: readonly TicketTie[];
   },
-  scene: ClusterScene,
+  context: ClusterContext,
 ): void {
-  const tie = ties.find(({ ticket }) => scene.tickets.has(ticket));
-  const resource = describeResource(root, found, tie, scene);
+  const tie = ties.find(({ ticket }) => context.tickets.has(ticket));
+  const resource = describeResource(root, found, tie, context);
   const { name, agent, parameters } = resource;
   const addOther = (why: string, ticket: string | null): void => {
     const part = resourcePart(resource);
@@ -268,7 +268,7 @@ function addPrimitive(
       name,
     ];
   const { ticket: served = '' } = parameters;
-  if (agent === DATABASE_AGENT && name === databaseId(served) && scene.tickets.has(served)) {
+  if (agent === DATABASE_AGENT && name === databaseId(served) && context.tickets.has(served)) {
     const fault = faultOfDatabase(resource, tie);
     cluster.databases.push({ ticket: served, parameters, secrets: resource.secrets, fault });
     cluster.traits.push(

@@ -19,7 +19,7 @@ import {
 } from './commands/settings-commands.ts';
 import { statusCommands } from './commands/status-commands.ts';
 import { stonithCommands } from './commands/stonith-commands.ts';
-import { respelled } from './translate/pcs-spellings.ts';
+import { respelled } from './other-tools/pcs-spellings.ts';
 
 /** All of them, in the order of the help. */
 const commands: readonly Command[] = [
@@ -51,7 +51,7 @@ export const geo: Program = {
   name: 'geo',
   does: 'Manages the tickets of a ring of sites, and the resources that follow them. To create a ring, begin with "geo apply" or "geo booth setup". If something is wrong, begin with "geo status".',
   commands,
-  replaced: async () => (await import('./translate/unsupported-commands.ts')).unsupportedCommands,
+  replaced: async () => (await import('./other-tools/unsupported-commands.ts')).unsupportedCommands,
   respell: respelled,
   run: runWithNames,
   nouns: {
@@ -79,7 +79,7 @@ async function runWithNames(call: Call, terminal: Terminal): Promise<number> {
   const isNaming = (['--node', '--site', '--to'] as const).some((flag) => flags.has(flag));
   if (!isNaming && (command.memberAt ?? command.hostAt) === undefined)
     return command.run(call, terminal);
-  const { withAddresses, namingTerminal } = await import('./fetch/named-call.ts');
+  const { withAddresses, namingTerminal } = await import('./ring-queries/named-call.ts');
   const shown = command.showsNames === true ? await namingTerminal(call, terminal) : terminal;
   return command.run(await withAddresses(call), shown);
 }

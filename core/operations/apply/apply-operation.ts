@@ -37,7 +37,7 @@ export function applyOperation(request: ApplyRequest, file: LoadedFile): ApplyOp
       const surveyed = await surveyForFile(request, file, { checksTrust, signal });
       if (!surveyed.ok) return surveyed;
       const { found, reach } = surveyed.value;
-      const reference = found.stage === 'running' ? found.scene.reference : null;
+      const reference = found.stage === 'running' ? found.input.reference : null;
       round = { context, file, reach, reference };
       if (before !== null || reach === null || reference === null) return ok(found);
       const reports = await memberAt(context, reach.self.address.text).request(routes.reports, {});

@@ -2,7 +2,7 @@
 import type { AgentName } from '../../cluster/cib/agent-metadata.ts';
 import { hostname } from 'node:os';
 import { join, dirname } from 'node:path';
-import type { ClusterScene } from '../../apply/site/read-cluster.ts';
+import type { ClusterContext } from '../../apply/site/read-cluster.ts';
 import type { Cib } from '../../cluster/cib/model.ts';
 import { withoutNumber } from '../../cluster/scheduler/cluster/model.ts';
 import { membersOf, type Member } from '../../cluster/scheduler/host-primitives.ts';
@@ -25,7 +25,7 @@ export const membersByName = (cib: Cib): ReadonlyMap<string, Member> =>
 
 export function askAgent(
   { cib, member, agent, operation }: AgentQuestion,
-  { isPacemaker }: ClusterScene,
+  { isPacemaker }: ClusterContext,
 ): Promise<{ readonly code: number | null; readonly reason: string }> {
   const node = { id: '1', name: isPacemaker ? ownNodeName() : hostname() };
   const { environment, timeoutMs } = operationFor(cib, member, { operation, intervalMs: 0 }, node);

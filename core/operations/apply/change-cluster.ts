@@ -33,11 +33,11 @@ export async function changeCluster(
   const open = (): ReturnType<typeof openCluster> => openCluster(here);
   const source = await open();
   if (!source.ok) return source.error;
-  const scene = await clusterContext(here, source.value, given.wanted, given.scope);
-  let task = given.kind === 'change' ? given : taskOfOlderCaller(given, source.value.root, scene);
+  const cluster = await clusterContext(here, source.value, given.wanted, given.scope);
+  let task = given.kind === 'change' ? given : taskOfOlderCaller(given, source.value.root, cluster);
   let write: Omit<SiteWrite, 'root'> = { stopped: [], active: [] };
   const edit: Change = (root) => {
-    const next = nextWrite(root, task, scene, momentHere());
+    const next = nextWrite(root, task, cluster, momentHere());
     if (!next.ok) return next;
     write = next.value;
     return ok({ root: next.value.root, warnings: [] });

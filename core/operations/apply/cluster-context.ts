@@ -1,6 +1,6 @@
 /** Opens the cluster of this site for a task, together with the agents that are installed here. */
 import type { WantedSite } from '../../apply/model.ts';
-import type { ClusterScene } from '../../apply/site/read-cluster.ts';
+import type { ClusterContext } from '../../apply/site/read-cluster.ts';
 import { agentFacts, findAgent } from '../../client/cluster/agent-catalog.ts';
 import type { CibSource } from '../../client/cluster/cib-source.ts';
 import type { Here } from '../../client/here/here.ts';
@@ -12,7 +12,7 @@ export async function clusterContext(
   { isPacemaker = false }: CibSource,
   { tickets }: WantedSite,
   scope: readonly (string | null)[] = [],
-): Promise<ClusterScene> {
+): Promise<ClusterContext> {
   const { config } = await here.usableFile();
   const configured = (config?.tickets ?? []).map(({ name }) => name);
   const agents = new Map<string, AgentFacts>();

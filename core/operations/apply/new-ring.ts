@@ -1,7 +1,7 @@
 /** Surveys the first host of a ring that does not exist yet. */
 import type { WantedMember, WantedRing } from '../../apply/file/wanted-ring.ts';
 import { needsCredentials } from '../../apply/ring/plan-members.ts';
-import type { PlanScene, SurveyedMember } from '../../apply/ring/plan.ts';
+import type { PlanInput, SurveyedMember } from '../../apply/ring/plan.ts';
 import { fileBytes } from '../../base/file-text.ts';
 import { err, hasErrors, ok, problem, type Problem, type Result } from '../../base/problem.ts';
 import { parseConfigBytes } from '../../client/here/config-file.ts';
@@ -53,7 +53,7 @@ export async function surveyNewRing(
     hosts: [survey],
     missedNodes: [],
   };
-  const scene: PlanScene = {
+  const input: PlanInput = {
     ...consents,
     file,
     reference: listed.address,
@@ -65,7 +65,7 @@ export async function surveyNewRing(
     witnessSettings: null,
     factsFor: tuningFacts(file, []),
   };
-  return ok({ stage: 'new', scene, name: context.here().ringName, problems });
+  return ok({ stage: 'new', input, name: context.here().ringName, problems });
 }
 
 /** The site of the file that this host is. */
@@ -123,7 +123,7 @@ export function tuningFacts(
   file: WantedRing,
   heard: readonly HeardReport[],
   measured: Pick<TuningFacts, 'roundTripMs' | 'flushMs'> = { roundTripMs: 0, flushMs: 0 },
-): PlanScene['factsFor'] {
+): PlanInput['factsFor'] {
   const witness = {
     address: witnessAddress([0, 0, 0, 1]),
     role: 'arbitrator',

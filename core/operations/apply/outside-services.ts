@@ -2,7 +2,7 @@
 import type { AgentName } from '../../cluster/cib/agent-metadata.ts';
 import type { WantedSite } from '../../apply/model.ts';
 import type { SitePlan } from '../../apply/site/plan-site.ts';
-import type { ClusterScene } from '../../apply/site/read-cluster.ts';
+import type { ClusterContext } from '../../apply/site/read-cluster.ts';
 import { type Problem, warning } from '../../base/problem.ts';
 import { readCib } from '../../cluster/cib/read/read.ts';
 import { parseBoolean } from '../../cluster/cib/value.ts';
@@ -15,7 +15,7 @@ import { membersByName, askAgent } from './ask-agent.ts';
 export async function runningOutside(
   { next, differences }: SitePlan,
   { resources }: WantedSite,
-  scene: ClusterScene,
+  cluster: ClusterContext,
 ): Promise<readonly string[]> {
   const created = new Set(
     differences.flatMap(({ name, state }) => (state === 'created' ? name : [])),
@@ -25,12 +25,13 @@ export async function runningOutside(
   const members = membersByName(cib);
   const running: string[] = [];
   for (const { name, agent: text, clone } of resources.filter((one) => created.has(one.name))) {
-    const [member, { name: agent }] = [members.get(name), scene.agentNamed(text)];
+    const [member, { name: agent }] = [members.get(name), cluster.agentNamed(text)];
     // A promotable clone keeps running without the ticket, and its monitor would set scores in the cluster.
     if (member === undefined || parseBoolean(clone?.['promotable'] ?? '') === true) continue;
     const isRunning =
       agent.standard === 'ocf'
-        ? (await askAgent({ cib, member, agent, operation: 'monitor' }, scene)).code === OCF.success
+        ? (await askAgent({ cib, member, agent, operation: 'monitor' }, cluster)).code ===
+          OCF.success
         : isUnit(agent) && unitState(agent.type).isActive;
     if (isRunning) running.push(name);
   }
@@ -41,9 +42,12 @@ export async function runningOutside(
 const isUnit = ({ standard }: AgentName): boolean =>
   ['systemd', 'service', 'lsb'].includes(standard);
 
-export const enabledUnits = ({ resources }: WantedSite, scene: ClusterScene): readonly Problem[] =>
+export const enabledUnits = (
+  { resources }: WantedSite,
+  cluster: ClusterContext,
+): readonly Problem[] =>
   resources.flatMap(({ name, agent: text, line }) => {
-    const { name: agent } = scene.agentNamed(text);
+    const { name: agent } = cluster.agentNamed(text);
     return isUnit(agent) && startsAtBoot(agent.type)
       ? warning(
           'apply-starts-at-boot',

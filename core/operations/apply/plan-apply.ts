@@ -9,7 +9,7 @@ import {
   emptyPlan,
   labelOf,
   type PlannedDifference,
-  type PlanScene,
+  type PlanInput,
   type RingPlan,
 } from '../../apply/ring/plan.ts';
 import { fileText } from '../../base/file-text.ts';
@@ -24,7 +24,7 @@ export type ApplySurvey =
   /** This host has no ring. The survey has only its own site. */
   | {
       readonly stage: 'new';
-      readonly scene: PlanScene;
+      readonly input: PlanInput;
       readonly name: string;
       readonly problems: readonly Problem[];
     }
@@ -42,7 +42,7 @@ export type ApplySurvey =
       readonly members: readonly ListedMember[];
     }
   | { readonly stage: 'unjoined'; readonly unjoined: readonly ListedMember[] }
-  | { readonly stage: 'running'; readonly scene: PlanScene; readonly problems: readonly Problem[] };
+  | { readonly stage: 'running'; readonly input: PlanInput; readonly problems: readonly Problem[] };
 
 export type ApplyPlan = Plan<ApplyAction> & Pick<RingPlan, 'differences' | 'interruptions'>;
 
@@ -75,8 +75,8 @@ function planFor(survey: ApplySurvey): ApplyPlan {
     case 'unjoined':
       return { ...emptyPlan(), differences: survey.unjoined.map(mustJoin) };
     case 'running': {
-      const plan = planRing(survey.scene);
-      const consent = survey.scene.isForced ? [] : missingConsent(plan.interruptions);
+      const plan = planRing(survey.input);
+      const consent = survey.input.isForced ? [] : missingConsent(plan.interruptions);
       return { ...plan, problems: [...survey.problems, ...plan.problems, ...consent] };
     }
   }
@@ -111,14 +111,14 @@ export function membersOf({ members }: WantedRing): Record<`${MemberRole}s`, rea
 }
 
 /** Resources wait until all sites can be checked. */
-function planNewRing({ scene, name, problems }: Extract<ApplySurvey, { stage: 'new' }>): ApplyPlan {
-  const { file, reference: member } = scene;
+function planNewRing({ input, name, problems }: Extract<ApplySurvey, { stage: 'new' }>): ApplyPlan {
+  const { file, reference: member } = input;
   const plan = emptyPlan();
-  const setup = { ...membersOf(file), moreText: planConfig(scene, plan) };
+  const setup = { ...membersOf(file), moreText: planConfig(input, plan) };
   const ring = differenceAbout(partOf('ring', name, {}), 'created');
   return {
     differences: [
-      { ...ring, member, place: labelOf(scene, member) },
+      { ...ring, member, place: labelOf(input, member) },
       ...plan.differences,
       ...file.members.filter(({ address }) => address !== member).map(mustJoin),
     ],

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { WantedRing } from '../../apply/file/wanted-ring.ts';
 import { memberConflicts, storedWitness } from '../../apply/ring/plan-members.ts';
-import type { PlanScene } from '../../apply/ring/plan.ts';
+import type { PlanInput } from '../../apply/ring/plan.ts';
 import { fileText } from '../../base/file-text.ts';
 import { err, hasErrors, ok, problem, type Problem, type Result } from '../../base/problem.ts';
 import { REQUEST_MS } from '../../client/dial.ts';
@@ -60,14 +60,14 @@ export async function surveyForFile(
   if (!witness.ok) return err([witness.error]);
   const facts = await measuredFacts(request, reach, file);
   if (!facts.ok) return err([facts.error]);
-  const scene = {
+  const input = {
     ...survey,
     ...consents,
     file,
     witnessSettings: witness.value,
     factsFor: facts.value,
   };
-  return ok({ found: { stage: 'running', scene, problems }, reach });
+  return ok({ found: { stage: 'running', input, problems }, reach });
 }
 
 /** null: no exchange of tokens could help. `mayRepair` false: this run has already tried it. */
@@ -94,7 +94,7 @@ async function measuredFacts(
   { context }: ApplyRequest,
   { ring, members }: Reach,
   file: WantedRing,
-): Promise<Result<PlanScene['factsFor'], Problem>> {
+): Promise<Result<PlanInput['factsFor'], Problem>> {
   if (file.tickets.every(({ failoverMs }) => failoverMs === null)) return ok(tuningFacts(file, []));
   const isAsked = (address: string): boolean =>
     members.some((one) => one.address === address && one.access !== 'silent');

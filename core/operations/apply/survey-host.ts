@@ -110,15 +110,15 @@ async function surveyCluster(
     return null;
   }
   const { root, doubts = [] } = source.value;
-  const scene = await clusterContext(here, source.value, wanted);
-  const plan = planSite(root, wanted, scene, momentHere());
+  const cluster = await clusterContext(here, source.value, wanted);
+  const plan = planSite(root, wanted, cluster, momentHere());
   problems.push(
     // The daemon has not answered, and its file may be out of date.
     ...doubts.map((one): Problem => ({ ...one, severity: 'error' })),
     ...plan.problems,
-    ...enabledUnits(wanted, scene),
-    ...(hasErrors(plan.problems) ? [] : await validateResources(plan, wanted, scene)),
+    ...enabledUnits(wanted, cluster),
+    ...(hasErrors(plan.problems) ? [] : await validateResources(plan, wanted, cluster)),
   );
-  const outside = hasErrors(problems) ? [] : await runningOutside(plan, wanted, scene);
-  return { ...clusterSurvey(root, plan, scene), runningOutside: [...outside] };
+  const outside = hasErrors(problems) ? [] : await runningOutside(plan, wanted, cluster);
+  return { ...clusterSurvey(root, plan, cluster), runningOutside: [...outside] };
 }

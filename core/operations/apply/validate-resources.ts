@@ -1,7 +1,7 @@
 /** Asks the agents of new and changed resources whether they could run on this host, before any site is changed. */
 import type { WantedSite, Texts } from '../../apply/model.ts';
 import type { SitePlan } from '../../apply/site/plan-site.ts';
-import type { ClusterScene } from '../../apply/site/read-cluster.ts';
+import type { ClusterContext } from '../../apply/site/read-cluster.ts';
 import { warning, problem, type Problem } from '../../base/problem.ts';
 import type { AgentFacts } from '../../cluster/cib/edit/create-resource.ts';
 import { readCib } from '../../cluster/cib/read/read.ts';
@@ -15,7 +15,7 @@ import { membersByName, askAgent } from './ask-agent.ts';
 export async function validateResources(
   { next, differences }: SitePlan,
   { resources }: WantedSite,
-  scene: ClusterScene,
+  cluster: ClusterContext,
 ): Promise<readonly Problem[]> {
   const changed = new Set(
     differences.flatMap(({ name, details }) =>
@@ -30,14 +30,14 @@ export async function validateResources(
   for (const { name, agent: text, meta, line } of resources.filter((one) =>
     changed.has(one.name),
   )) {
-    const [member, agent] = [members.get(name), scene.agentNamed(text)];
+    const [member, agent] = [members.get(name), cluster.agentNamed(text)];
     if (member === undefined || !canValidate(agent, meta)) continue;
     // What a resource needs, such as the file system with its configuration, may not run here.
     const bases = basesOf(member.primitive.id);
     if (bases.some(({ primitive }) => !WITHOUT_FILES.has(primitive.type))) continue;
     const { code, reason } = await askAgent(
       { cib, member, agent: agent.name, operation: 'validate-all' },
-      scene,
+      cluster,
     );
     const remedy = REMEDIES.find(([pattern]) => pattern.test(`${agent.name.type}: ${reason}`))?.[1];
     if (remedy !== undefined)

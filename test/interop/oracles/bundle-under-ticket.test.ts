@@ -1,7 +1,7 @@
 // Checks how a Pacemaker site reports a bundle that depends on a ticket. Pacemaker generates the cluster states.
 import { expect, test } from 'vitest';
 import { ok } from '../../../core/base/problem.ts';
-import { withBundles } from '../../../core/cli/geo/cib/bundle-status.ts';
+import { withBundles } from '../../../core/cli/geo/cib-access/bundle-status.ts';
 import { readCib } from '../../../core/cluster/cib/read/read.ts';
 import { resourcesOf } from '../../../core/cluster/scheduler/shown-resources.ts';
 import { readXml } from '../../../core/cluster/xml/read.ts';

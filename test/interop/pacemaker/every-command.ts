@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { changesCib } from '../../../core/cli/terminal/command.ts';
 import { geo as geoTable } from '../../../core/cli/geo/geo-program.ts';
-import { unsupportedCommands } from '../../../core/cli/geo/translate/unsupported-commands.ts';
+import { unsupportedCommands } from '../../../core/cli/geo/other-tools/unsupported-commands.ts';
 import { accountLines } from '../../core/cli/geo/command/account-lines.ts';
 import type { LabHost } from '../../lab/ring-lab.ts';
 import { bundleProgram } from '../../support/bundle-program.ts';

@@ -5,7 +5,7 @@
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { addressNamed, type MemberNames } from '../../../core/ring/view/member-names.ts';
-import type { TicketVerdict } from '../../../core/cli/geo/fetch/shown-status.ts';
+import type { TicketVerdict } from '../../../core/cli/geo/ring-queries/shown-status.ts';
 import { stepText } from '../../../core/ring/view/headline-without-daemon.ts';
 import type { Explanation, Readiness } from '../../../core/ring/view/explanation.ts';
 import { distDirectory } from '../../support/requirements.ts';

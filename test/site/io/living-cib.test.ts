@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { readClusterState } from '../../../core/cli/geo/fetch/cluster-state.ts';
+import { readClusterState } from '../../../core/cli/geo/ring-queries/cluster-state.ts';
 import { geoProgram } from '../../../core/cli/geo/geo-program.ts';
 import { ok } from '../../../core/base/problem.ts';
 import { localSocketIn } from '../../../core/client/here/member-and-key.ts';

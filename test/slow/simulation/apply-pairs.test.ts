@@ -71,7 +71,7 @@ test.each([
     file: 'core/apply/ring/transfers.ts',
     from: 'others.length === 0 ? []',
     to: 'true ? []',
-    trial: { edits: ['move under a new name:vip'], placement: 'apart' },
+    trial: { edits: ['move under a new name:vip'], placement: 'away' },
     fault: 'move',
     violation: 'runs twice',
   },

@@ -4,7 +4,7 @@ import type {
   AgentMetadata,
   AgentParameter,
 } from '../../../cluster/cib/agent-metadata.ts';
-import { indented } from '../text/indented.ts';
+import { indented } from '../output/indented.ts';
 
 /** Name, description, parameters, recommended operations. */
 export function agentLines(name: string, metadata: AgentMetadata): readonly string[] {

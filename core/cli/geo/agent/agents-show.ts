@@ -13,7 +13,7 @@ import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { agentLines } from './agent-lines.ts';
-import { textOfLines } from '../text/indented.ts';
+import { textOfLines } from '../output/indented.ts';
 
 const isJson = (call: Call): boolean => call.flags.get('--output-format') === 'json';
 

@@ -20,7 +20,7 @@ export const applyCommands: readonly Command[] = [
     does: 'make all sites match a YAML or JSON file, or create the ring; --force: even if that interrupts a service',
     flags: [...flags, '--dry-run', '--force', '--prune', '--replace-data'],
     example: 'apply ring.yaml',
-    run: async (...call) => (await import('../apply/apply.ts')).applyFile(...call),
+    run: async (...call) => (await import('../ring-file/apply.ts')).applyFile(...call),
   },
   {
     name: 'diff',
@@ -29,7 +29,7 @@ export const applyCommands: readonly Command[] = [
     flags: [...flags, '--prune'],
     usageExit: exitCode.trouble,
     example: 'diff ring.yaml',
-    run: async (...call) => (await import('../apply/diff.ts')).diffRing(...call),
+    run: async (...call) => (await import('../ring-file/diff.ts')).diffRing(...call),
   },
   {
     name: 'export',
@@ -37,7 +37,7 @@ export const applyCommands: readonly Command[] = [
     does: 'describe the running ring as a file for "geo apply", and name what it leaves out',
     flags: [...flags, '--force'],
     example: 'export ring.yaml',
-    run: async (...call) => (await import('../apply/export.ts')).exportFile(...call),
+    run: async (...call) => (await import('../ring-file/export.ts')).exportFile(...call),
   },
 ];
 
@@ -48,5 +48,5 @@ export const taskCommand: Command = {
   does: 'carry out a task of geo apply',
   flags: [...flags, '--dry-run'],
   example: TASK_COMMAND,
-  run: async (...call) => (await import('../apply/answer-task.ts')).answerTask(...call),
+  run: async (...call) => (await import('../ring-file/answer-task.ts')).answerTask(...call),
 };

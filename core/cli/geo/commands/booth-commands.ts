@@ -5,11 +5,11 @@ import { askFlags, fileFlags, ticketCommands } from './ticket-commands.ts';
 import { joinCommands } from './join-commands.ts';
 import { witnessCommands } from './witness-commands.ts';
 
-const setup = () => import('../config/booth-setup.ts');
-const editing = () => import('../config/booth-edit.ts');
-const resources = () => import('../service/booth-resource.ts');
-const destroying = () => import('../config/booth-destroy.ts');
-const daemon = () => import('../booth/booth-daemon.ts');
+const setup = () => import('../booth-conf/booth-setup.ts');
+const editing = () => import('../booth-conf/booth-edit.ts');
+const resources = () => import('../booth-service/booth-resource.ts');
+const destroying = () => import('../booth-conf/booth-destroy.ts');
+const daemon = () => import('../daemon/booth-daemon.ts');
 const peerFlags: readonly FlagName[] = ['--known-hosts', '--self', '--request-timeout'];
 const fileCommands: readonly Command[] = [
   {
@@ -36,7 +36,7 @@ const fileCommands: readonly Command[] = [
     flags: [...ringFlags, '--output-format', ...peerFlags],
     hostAt: 0,
     example: 'booth config 192.0.2.12',
-    run: async (...call) => (await import('../config/booth-config.ts')).boothConfig(...call),
+    run: async (...call) => (await import('../booth-conf/booth-config.ts')).boothConfig(...call),
   },
   {
     name: 'booth enable-authfile',
@@ -84,7 +84,7 @@ const remoteCommands: readonly Command[] = [
     flags: [...ringFlags, '--output-format', '--force', '--state-dir', ...peerFlags],
     hostAt: 0,
     example: 'booth pull 192.0.2.12',
-    run: async (...call) => (await import('../config/pull-and-sync.ts')).pullConfig(...call),
+    run: async (...call) => (await import('../booth-conf/pull-and-sync.ts')).pullConfig(...call),
   },
   {
     name: 'booth sync',
@@ -102,7 +102,7 @@ const remoteCommands: readonly Command[] = [
       ...peerFlags,
     ],
     example: 'booth sync --activate',
-    run: async (...call) => (await import('../config/pull-and-sync.ts')).syncConfig(...call),
+    run: async (...call) => (await import('../booth-conf/pull-and-sync.ts')).syncConfig(...call),
   },
 ];
 
@@ -123,7 +123,7 @@ const memberCommands: readonly Command[] = [
     does: 'add a member to the running ring, on all members, and wait until the change is complete',
     flags: [...memberFlags, '--vote-only'],
     example: 'booth member add arbitrator 192.0.2.14 --vote-only',
-    run: async (...call) => (await import('../booth/booth-member.ts')).changeMembers(...call),
+    run: async (...call) => (await import('../members/booth-member.ts')).changeMembers(...call),
   },
   {
     name: 'booth member remove',
@@ -132,7 +132,7 @@ const memberCommands: readonly Command[] = [
     flags: memberFlags,
     memberAt: 0,
     example: 'booth member remove 192.0.2.13',
-    run: async (...call) => (await import('../booth/booth-member.ts')).changeMembers(...call),
+    run: async (...call) => (await import('../members/booth-member.ts')).changeMembers(...call),
   },
   {
     name: 'booth member replace',
@@ -141,7 +141,7 @@ const memberCommands: readonly Command[] = [
     flags: [...memberFlags, '--vote-only'],
     memberAt: 0,
     example: 'booth member replace 192.0.2.13 192.0.2.14',
-    run: async (...call) => (await import('../booth/booth-member.ts')).changeMembers(...call),
+    run: async (...call) => (await import('../members/booth-member.ts')).changeMembers(...call),
   },
   {
     name: 'booth member restrict',
@@ -150,7 +150,7 @@ const memberCommands: readonly Command[] = [
     flags: [...ringFlags, '--state-dir', '--known-hosts', '--output-format'],
     memberAt: 0,
     example: 'booth member restrict 192.0.2.13',
-    run: async (...call) => (await import('../booth/restrict-member.ts')).restrictMember(...call),
+    run: async (...call) => (await import('../members/restrict-member.ts')).restrictMember(...call),
   },
   {
     name: 'booth member confirm',
@@ -159,7 +159,7 @@ const memberCommands: readonly Command[] = [
     flags: askFlags,
     memberAt: 0,
     example: 'booth member confirm 192.0.2.13 "its host is gone"',
-    run: async (...call) => (await import('../booth/confirm-member.ts')).confirmMember(...call),
+    run: async (...call) => (await import('../members/confirm-member.ts')).confirmMember(...call),
   },
   {
     name: 'booth member accept',
@@ -168,7 +168,7 @@ const memberCommands: readonly Command[] = [
     flags: [...ringFlags, '--state-dir', '--output-format'],
     example: 'booth member accept "all hosts of the old ring are gone"',
     run: async (...call) =>
-      (await import('../booth/confirm-member.ts')).acceptPresentMembers(...call),
+      (await import('../members/confirm-member.ts')).acceptPresentMembers(...call),
   },
 ];
 
@@ -179,7 +179,7 @@ const daemonCommands: readonly Command[] = [
     does: 'load a changed configuration or key into the running daemon of this host; after an error the daemon keeps its current configuration and key',
     flags: [...ringFlags, '--dry-run', '--output-format', '--request-timeout', '--state-dir'],
     example: 'booth reload',
-    run: async (...call) => (await import('../config/booth-reload.ts')).reloadConfig(...call),
+    run: async (...call) => (await import('../booth-conf/booth-reload.ts')).reloadConfig(...call),
   },
   {
     name: 'booth status|status booth',
@@ -187,7 +187,8 @@ const daemonCommands: readonly Command[] = [
     does: 'print tickets, peers, the daemon and the worst problems of the ring; with --full all problems',
     flags: [...askFlags, '--full', '--state-dir'],
     example: 'booth status --output-format json',
-    run: async (...call) => (await import('../booth/booth-status.ts')).boothStatus(...call),
+    run: async (...call) =>
+      (await import('../daemon/booth-status.ts')).boothStatus(...call),
   },
   {
     name: 'booth health',
@@ -195,7 +196,8 @@ const daemonCommands: readonly Command[] = [
     does: 'check the daemon of this host, for scripts and monitoring',
     flags: [...ringFlags, '--output-format', '--request-timeout', '--state-dir'],
     example: 'booth health',
-    run: async (...call) => (await import('../booth/booth-health.ts')).boothHealth(...call),
+    run: async (...call) =>
+      (await import('../daemon/booth-health.ts')).boothHealth(...call),
   },
   {
     name: 'booth history|history',

@@ -18,7 +18,7 @@ export const hostCommands: readonly Command[] = [
       '--password',
     ],
     example: 'host auth site-b addr=192.0.2.12:19929',
-    run: async (...call) => (await import('../host/host-auth.ts')).hostAuth(...call),
+    run: async (...call) => (await import('../host-trust/host-auth.ts')).hostAuth(...call),
   },
   {
     name: 'host deauth',
@@ -26,7 +26,7 @@ export const hostCommands: readonly Command[] = [
     does: 'stop trusting hosts; without a name: all hosts',
     flags: ['--output-format', '--request-timeout', '--known-hosts'],
     example: 'host deauth 192.0.2.12',
-    run: async (...call) => (await import('../host/host-auth.ts')).hostDeauth(...call),
+    run: async (...call) => (await import('../host-trust/host-auth.ts')).hostDeauth(...call),
   },
   {
     name: 'host serve',
@@ -34,7 +34,7 @@ export const hostCommands: readonly Command[] = [
     does: 'answer other hosts while no daemon of the ring runs here; stays in the foreground, for a service manager',
     flags: [...ringFlags, '--output-format', '--state-dir'],
     example: 'host serve',
-    run: async (...call) => (await import('../host/host-serve.ts')).hostServe(...call),
+    run: async (...call) => (await import('../host-trust/host-serve.ts')).hostServe(...call),
   },
   {
     name: 'token create',
@@ -42,7 +42,7 @@ export const hostCommands: readonly Command[] = [
     does: 'create a token for another host and print it; it is never shown again',
     flags: [...ringFlags, '--output-format', '--state-dir', '--right', '--user', '--lifetime'],
     example: 'token create --right read --right key',
-    run: async (...call) => (await import('../host/token.ts')).createToken(...call),
+    run: async (...call) => (await import('../host-trust/token.ts')).createToken(...call),
   },
   {
     name: 'token list',
@@ -50,7 +50,7 @@ export const hostCommands: readonly Command[] = [
     does: 'list the tokens without their secrets',
     flags: [...ringFlags, '--output-format', '--state-dir'],
     example: 'token list',
-    run: async (...call) => (await import('../host/token.ts')).listTokens(...call),
+    run: async (...call) => (await import('../host-trust/token.ts')).listTokens(...call),
   },
   {
     name: 'token delete',
@@ -58,6 +58,6 @@ export const hostCommands: readonly Command[] = [
     does: 'delete a token; the daemon refuses it at once',
     flags: [...ringFlags, '--output-format', '--state-dir'],
     example: 'token delete Xk3v9QpLr2aB',
-    run: async (...call) => (await import('../host/token.ts')).deleteToken(...call),
+    run: async (...call) => (await import('../host-trust/token.ts')).deleteToken(...call),
   },
 ];

@@ -105,7 +105,7 @@ const lifecycle: readonly Command[] = [
     flags: editFlags,
     example: 'resource utilization web memory=512',
     run: async (...call) =>
-      (await import('../cluster/resource-show.ts')).resourceUtilization(...call),
+      (await import('../show-cluster/resource-show.ts')).resourceUtilization(...call),
   },
 ];
 
@@ -227,7 +227,7 @@ const defaults: readonly Command[] = (['resource', 'resource op'] as const).flat
       flags: editFlags,
       example: `${noun} defaults update ${noun === 'resource' ? 'resource-stickiness=100' : 'timeout=90s'}`,
       run: async (...call) =>
-        (await import('../settings/settings-change.ts')).defaultsUpdate(...call),
+        (await import('../cluster-options/settings-change.ts')).defaultsUpdate(...call),
     },
     {
       name: named(noun, 'defaults set create'),
@@ -236,7 +236,7 @@ const defaults: readonly Command[] = (['resource', 'resource op'] as const).flat
       flags: editFlags,
       example: `${noun} defaults set create id=second meta ${noun === 'resource' ? 'priority=1' : 'timeout=90s'}`,
       run: async (...call) =>
-        (await import('../settings/settings-change.ts')).defaultsSetCreate(...call),
+        (await import('../cluster-options/settings-change.ts')).defaultsSetCreate(...call),
     },
     {
       name: named(noun, 'defaults set update'),
@@ -245,7 +245,7 @@ const defaults: readonly Command[] = (['resource', 'resource op'] as const).flat
       flags: editFlags,
       example: `${noun} defaults set update second meta ${noun === 'resource' ? 'priority=2' : 'timeout=60s'}`,
       run: async (...call) =>
-        (await import('../settings/settings-change.ts')).defaultsSetUpdate(...call),
+        (await import('../cluster-options/settings-change.ts')).defaultsSetUpdate(...call),
     },
     {
       name: `${named(noun, 'defaults set delete')}|${named(noun, 'defaults set remove')}`,
@@ -254,7 +254,7 @@ const defaults: readonly Command[] = (['resource', 'resource op'] as const).flat
       flags: editFlags,
       example: `${noun} defaults set delete second`,
       run: async (...call) =>
-        (await import('../settings/settings-change.ts')).defaultsSetDelete(...call),
+        (await import('../cluster-options/settings-change.ts')).defaultsSetDelete(...call),
     },
   ],
 );

@@ -3,10 +3,10 @@ import { cibFlags, editFlags, type Command } from '../../terminal/command.ts';
 
 const showFlags = [...cibFlags, '--output-format'] as const;
 
-const settings = () => import('../settings/settings-change.ts');
-const showing = () => import('../cluster/settings-show.ts');
-const cib = () => import('../cluster/cluster-cib.ts');
-const tags = () => import('../settings/tag.ts');
+const settings = () => import('../cluster-options/settings-change.ts');
+const showing = () => import('../show-cluster/settings-show.ts');
+const cib = () => import('../show-cluster/cluster-cib.ts');
+const tags = () => import('../cluster-options/tag.ts');
 
 export const propertyCommands: readonly Command[] = [
   {
@@ -153,7 +153,7 @@ export const clusterCibCommands: readonly Command[] = [
   },
 ];
 
-const alerts = () => import('../settings/alert.ts');
+const alerts = () => import('../cluster-options/alert.ts');
 const alertSettings = '[description=<text>] [options <name>=<value>...] [meta <name>=<value>...]';
 
 export const alertCommands: readonly Command[] = [

@@ -43,8 +43,8 @@ export const statusCommands: readonly Command[] = [
     example: 'check -c ./booth.conf',
     run: async (call, terminal) =>
       call.words.length === 0
-        ? (await import('../config/check.ts')).check(call, terminal)
-        : (await import('../apply/check-ring-file.ts')).checkRingFile(call, terminal),
+        ? (await import('../booth-conf/check.ts')).check(call, terminal)
+        : (await import('../ring-file/check-ring-file.ts')).checkRingFile(call, terminal),
   },
   {
     name: 'doctor',
@@ -60,7 +60,7 @@ export const statusCommands: readonly Command[] = [
     does: 'write a support bundle of this member, without secrets',
     flags: askFlags,
     example: 'report ./report.tar.gz',
-    run: async (...call) => (await import('../report/report.ts')).supportReport(...call),
+    run: async (...call) => (await import('../support-bundle/report.ts')).supportReport(...call),
   },
   {
     name: 'metrics',

@@ -2,7 +2,7 @@
 import { cibFlags, editFlags, type Command } from '../../terminal/command.ts';
 
 const showFlags = [...cibFlags, '--output-format'] as const;
-const resources = () => import('../cluster/resource-show.ts');
+const resources = () => import('../show-cluster/resource-show.ts');
 const agents = () => import('../agent/agents-show.ts');
 
 const creating = () => import('../resource/resource-create.ts');

@@ -2,7 +2,7 @@
 import { ringFlags, siteFlags, type Command } from '../../terminal/command.ts';
 import type { FlagName } from '../../terminal/options.ts';
 
-const editing = () => import('../config/booth-edit.ts');
+const editing = () => import('../booth-conf/booth-edit.ts');
 const states = () => import('../ticket/ticket-state.ts');
 const standby = () => import('../ticket/site-standby.ts');
 const asking = () => import('../ticket/grant-revoke.ts');
@@ -66,7 +66,7 @@ export const ticketCommands: readonly Command[] = [
       '--request-timeout',
     ],
     example: 'booth ticket tune db --failover 5s',
-    run: async (...call) => (await import('../config/ticket-tune.ts')).ticketTune(...call),
+    run: async (...call) => (await import('../booth-conf/ticket-tune.ts')).ticketTune(...call),
   },
   {
     name: 'booth ticket remove|booth ticket delete',

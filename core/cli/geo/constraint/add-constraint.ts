@@ -6,9 +6,9 @@ import { idOf, withSection } from '../../../cluster/cib/edit/document.ts';
 import { childElements, withChildren, type XmlElement } from '../../../cluster/xml/element.ts';
 import type { Call } from '../../terminal/command.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
-import { changeCib } from '../cib/change-cib.ts';
+import { changeCib } from '../cib-access/change-cib.ts';
 import { type Change } from '../../../client/cluster/edit-cib.ts';
-import { commandsText } from '../cib/command-lines.ts';
+import { commandsText } from '../cib-access/command-lines.ts';
 import { constraintKinds } from './constraint-lines.ts';
 import { constraintCommandsOf } from './render-constraint-commands.ts';
 

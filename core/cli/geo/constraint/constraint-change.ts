@@ -25,11 +25,11 @@ import { readPairs } from '../../terminal/options.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { addConstraint } from './add-constraint.ts';
 import { readSetWords } from './set-words.ts';
-import { changeCib } from '../cib/change-cib.ts';
+import { changeCib } from '../cib-access/change-cib.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { constraintShow } from './constraint-show.ts';
-import { noteUnknownTickets } from '../cib/unknown-tickets.ts';
+import { noteUnknownTickets } from '../cib-access/unknown-tickets.ts';
 import { parseRole } from '../../../cluster/cib/role.ts';
 
 /** The words before the first `NAME=VALUE`, and the rest. */

@@ -2,7 +2,7 @@
 import { constraintsOf, hasSets } from '../../../cluster/cib/edit/constraint.ts';
 import { idOf } from '../../../cluster/cib/edit/document.ts';
 import { type XmlElement, attribute, childrenNamed } from '../../../cluster/xml/element.ts';
-import { indented } from '../text/indented.ts';
+import { indented } from '../output/indented.ts';
 import { idText, ruleLines } from '../rule/rule-lines.ts';
 
 export type ConstraintKind = 'location' | 'order' | 'colocation' | 'ticket';

@@ -14,7 +14,7 @@ import { negated } from '../../../cluster/cib/edit/score.ts';
 import { readPairs } from '../../terminal/options.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { readRule } from '../rule/rule-words.ts';
-import { changeCib } from '../cib/change-cib.ts';
+import { changeCib } from '../cib-access/change-cib.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 import { constraintShow } from './constraint-show.ts';

@@ -12,12 +12,12 @@ import {
 } from '../../../cluster/xml/element.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';
-import { commandsText } from '../cib/command-lines.ts';
+import { commandsText } from '../cib-access/command-lines.ts';
 import { constraintCommandsOf } from './render-constraint-commands.ts';
 import { constraintsJson } from './constraint-json.ts';
 import { constraintKinds, constraintLines, type ConstraintKind } from './constraint-lines.ts';
-import { indented, textOfLines } from '../text/indented.ts';
-import { showCib } from '../cib/show-cib.ts';
+import { indented, textOfLines } from '../output/indented.ts';
+import { showCib } from '../cib-access/show-cib.ts';
 import { type Terminal, tellErrors } from '../../terminal/terminal.ts';
 
 /** Lists constraints; `--full` adds ids. */

@@ -7,7 +7,7 @@ import {
   childElements,
   childrenNamed,
 } from '../../../cluster/xml/element.ts';
-import { shellWord, type CommandPieces } from '../cib/command-lines.ts';
+import { shellWord, type CommandPieces } from '../cib-access/command-lines.ts';
 import type { ConstraintKind } from './constraint-lines.ts';
 import { expressionText } from '../rule/rule-lines.ts';
 

@@ -5,11 +5,11 @@
 import { hostname } from 'node:os';
 import { existsSync } from 'node:fs';
 import { ticketHint } from '../../../ring/config/unknown-ticket.ts';
-import { knownNames } from '../fetch/named-call.ts';
+import { knownNames } from '../ring-queries/named-call.ts';
 import { problem, type Problem, err, ok, type Result, warning } from '../../../base/problem.ts';
 import { chooseRecords, LIMIT_MAX, type HistoryChoice } from '../../../ring/history/record.ts';
 import type { RunElsewhere } from '../../../api/documents.ts';
-import type { SiteHistory } from '../fetch/remote-history.ts';
+import type { SiteHistory } from '../ring-queries/remote-history.ts';
 import type { WholeHistory } from '../../../ring/history/verify-files.ts';
 import { readHistory } from '../../../daemon/history/read-history.ts';
 import { nodeFiles } from '../../../host/node-files.ts';
@@ -82,7 +82,7 @@ async function findHistory(
 ): Promise<Result<FoundHistory, readonly Problem[]>> {
   const active = call.flags.has('--node') ? null : await call.here.activeNode();
   if (call.flags.has('--node') || active?.ok === true) {
-    const { askRemoteHistory } = await import('../fetch/remote-history.ts');
+    const { askRemoteHistory } = await import('../ring-queries/remote-history.ts');
     const asked = await askRemoteHistory(call, choice);
     return asked.ok ? ok({ ...asked.value, doubts: [] }) : asked;
   }

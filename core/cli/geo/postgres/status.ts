@@ -6,7 +6,7 @@ import { databaseTroubles } from '../../../ring/report/database-troubles.ts';
 import { DATABASE_HEADS, databaseCells } from '../../../ring/view/database-table.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { printable, printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';
-import { ringReadiness } from '../fetch/ring-from-http.ts';
+import { ringReadiness } from '../ring-queries/ring-from-http.ts';
 import { tableOf } from '../status/status-table.ts';
 
 export async function postgresStatus(call: Call, terminal: Terminal): Promise<ExitCode> {

@@ -9,11 +9,11 @@ import { readCib } from '../../../cluster/cib/read/read.ts';
 import { cleanUp } from '../../../client/cluster/clean-up.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
-import { changeCib } from '../cib/change-cib.ts';
-import { openSource } from '../cib/selected-cib.ts';
+import { changeCib } from '../cib-access/change-cib.ts';
+import { openSource } from '../cib-access/selected-cib.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { indented, textOfLines } from '../text/indented.ts';
-import { showCib } from '../cib/show-cib.ts';
+import { indented, textOfLines } from '../output/indented.ts';
+import { showCib } from '../cib-access/show-cib.ts';
 import { tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 
 /** Forgets failures of the named resources, or of all, and makes the cluster check these resources again. */

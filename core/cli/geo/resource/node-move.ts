@@ -15,12 +15,12 @@ import { readCib } from '../../../cluster/cib/read/read.ts';
 import { simulate } from '../../../cluster/scheduler/result/simulation.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import type { Call } from '../../terminal/command.ts';
-import { changeCib } from '../cib/change-cib.ts';
+import { changeCib } from '../cib-access/change-cib.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { untilSignalled } from '../../terminal/interruption.ts';
 import { openPacemaker } from '../../../client/cluster/pacemaker-cib.ts';
 import { tell, type Terminal, tellErrors, withoutChanges } from '../../terminal/terminal.ts';
-import { nodesOfResource } from '../cib/resource-nodes.ts';
+import { nodesOfResource } from '../cib-access/resource-nodes.ts';
 import { waiting } from './resource-restart.ts';
 import { momentHere } from '../../../host/named-time.ts';
 

@@ -4,7 +4,7 @@ import { enableResources, manageResources, setMeta } from '../../../cluster/cib/
 import { addOperation, removeOperation } from '../../../cluster/cib/edit/operation.ts';
 import { readPairs } from '../../terminal/options.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
-import { changeCib } from '../cib/change-cib.ts';
+import { changeCib } from '../cib-access/change-cib.ts';
 import { type Change } from '../../../client/cluster/edit-cib.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';
 import type { Terminal } from '../../terminal/terminal.ts';

@@ -6,7 +6,7 @@ import { agentFacts, findAgent } from '../../../client/cluster/agent-catalog.ts'
 import { readPairs, splitAt, wordsBehind } from '../../terminal/options.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { readOperations, readParameters, readResourceWords } from './resource-words.ts';
-import { changeCib } from '../cib/change-cib.ts';
+import { changeCib } from '../cib-access/change-cib.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';
 import { tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { type Problem, warning } from '../../../base/problem.ts';

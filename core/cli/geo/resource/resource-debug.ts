@@ -7,9 +7,9 @@ import type { Primitive } from '../../../cluster/cib/model.ts';
 import { primitivesOf } from '../../../cluster/cib/query.ts';
 import { readCib } from '../../../cluster/cib/read/read.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
-import { openSource } from '../cib/selected-cib.ts';
+import { openSource } from '../cib-access/selected-cib.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';
-import { shellWord } from '../cib/command-lines.ts';
+import { shellWord } from '../cib-access/command-lines.ts';
 import { type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { momentHere } from '../../../host/named-time.ts';
 

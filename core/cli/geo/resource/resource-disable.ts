@@ -8,11 +8,11 @@ import { type ResourceChange, simulate } from '../../../cluster/scheduler/result
 import { sideEffects } from '../../../cluster/scheduler/explain/side-effects.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
-import { changeCib } from '../cib/change-cib.ts';
-import { openSource } from '../cib/selected-cib.ts';
+import { changeCib } from '../cib-access/change-cib.ts';
+import { openSource } from '../cib-access/selected-cib.ts';
 import { printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { renderSimulation } from '../text/simulation-text.ts';
+import { renderSimulation } from '../output/simulation-text.ts';
 import { momentHere } from '../../../host/named-time.ts';
 
 /** `geo resource disable|safe-disable`. */

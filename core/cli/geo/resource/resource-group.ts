@@ -6,7 +6,7 @@ import { agentOf } from '../../../cluster/cib/edit/update-resource.ts';
 import { agentFacts } from '../../../client/cluster/agent-catalog.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
 import { readBeside, readCloneWords } from './resource-words.ts';
-import { changeCib } from '../cib/change-cib.ts';
+import { changeCib } from '../cib-access/change-cib.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 

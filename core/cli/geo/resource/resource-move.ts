@@ -10,9 +10,9 @@ import { nodesOf } from '../../../cluster/cib/edit/node.ts';
 import { readCib } from '../../../cluster/cib/read/read.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
-import { changeCib } from '../cib/change-cib.ts';
-import { openSource } from '../cib/selected-cib.ts';
-import { nodesOfResource } from '../cib/resource-nodes.ts';
+import { changeCib } from '../cib-access/change-cib.ts';
+import { openSource } from '../cib-access/selected-cib.ts';
+import { nodesOfResource } from '../cib-access/resource-nodes.ts';
 import type { ExitCode } from '../../../client/exit-code.ts';
 import { type Terminal, tellErrors } from '../../terminal/terminal.ts';
 

@@ -7,12 +7,12 @@ import { findResource } from '../../../cluster/cib/edit/document.ts';
 import { setMeta, unknownResource } from '../../../cluster/cib/edit/meta.ts';
 import { valueIn } from '../../../cluster/cib/edit/name-values.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
-import { changeCib } from '../cib/change-cib.ts';
-import { openSource } from '../cib/selected-cib.ts';
+import { changeCib } from '../cib-access/change-cib.ts';
+import { openSource } from '../cib-access/selected-cib.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { untilSignalled } from '../../terminal/interruption.ts';
 import { type Terminal, tellErrors, withoutChanges } from '../../terminal/terminal.ts';
-import { nodesOfResource } from '../cib/resource-nodes.ts';
+import { nodesOfResource } from '../cib-access/resource-nodes.ts';
 
 const ROLE = 'target-role';
 

@@ -10,8 +10,8 @@ import { valueIn } from '../../../cluster/cib/edit/name-values.ts';
 import { readCib } from '../../../cluster/cib/read/read.ts';
 import { type XmlElement, childElements } from '../../../cluster/xml/element.ts';
 import { resourcesOf, type ShownResource } from '../../../cluster/scheduler/shown-resources.ts';
-import { indented } from '../text/indented.ts';
-import { bundlesIn, type ShownBundle } from '../cib/bundle-status.ts';
+import { indented } from '../output/indented.ts';
+import { bundlesIn, type ShownBundle } from '../cib-access/bundle-status.ts';
 
 export interface ShownState {
   readonly id: string;

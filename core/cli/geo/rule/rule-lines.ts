@@ -1,6 +1,6 @@
 /** Rules of a CIB as lines of text, and in the syntax of the command line. */
 import { type XmlElement, attribute, childElements } from '../../../cluster/xml/element.ts';
-import { indented } from '../text/indented.ts';
+import { indented } from '../output/indented.ts';
 
 /** `Rule: …` with its expressions below; `isFull` adds ids, `effect` is ` (expired)` or ` (not yet in effect)`. */
 export function ruleLines(rule: XmlElement, isFull: boolean, effect = ''): readonly string[] {

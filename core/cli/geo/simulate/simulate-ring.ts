@@ -23,7 +23,7 @@ import {
   type Terminal,
   tellErrors,
 } from '../../terminal/terminal.ts';
-import { findCluster } from '../fetch/cluster-state.ts';
+import { findCluster } from '../ring-queries/cluster-state.ts';
 import { secondsText } from '../../../base/span.ts';
 
 const RUNS = 100;

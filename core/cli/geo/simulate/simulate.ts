@@ -25,7 +25,7 @@ import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { printJson, tellProblems, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { readSavedCib, type SavedCib } from '../../../client/cluster/read-cib.ts';
-import { renderSimulation } from '../text/simulation-text.ts';
+import { renderSimulation } from '../output/simulation-text.ts';
 import type { Call } from '../../terminal/command.ts';
 import { valuesOf } from '../../terminal/options.ts';
 import type { Here } from '../../../client/here/here.ts';

@@ -9,7 +9,7 @@ import { formatSpan, printSpan } from '../../../ring/config/duration.ts';
 import type { TicketConfig } from '../../../ring/config/model.ts';
 import { overrunMs, type Timing } from '../../../ring/ticket/stop-in-time.ts';
 import { missingTime } from '../../../ring/report/missing-time.ts';
-import type { ClusterState } from '../fetch/shown-status.ts';
+import type { ClusterState } from '../ring-queries/shown-status.ts';
 
 /** None for an embedded cluster, or where `dead-man = off`: there nothing stops the resources, which is said elsewhere. */
 export async function lateStops(

@@ -3,7 +3,7 @@ import { askRing } from '../../../client/ask-ring.ts';
 import { remotePeer } from '../../../client/find-peer.ts';
 import type { Readiness } from '../../../ring/view/explanation.ts';
 import type { Call } from '../../terminal/command.ts';
-import type { TicketVerdict } from '../fetch/shown-status.ts';
+import type { TicketVerdict } from '../ring-queries/shown-status.ts';
 
 /** Status must stay quick when the others are really down. */
 const ANSWER_MS = 2000;

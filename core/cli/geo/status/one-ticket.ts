@@ -1,5 +1,5 @@
 /** Narrows a status to one ticket, for `geo status TICKET`. */
-import type { ShownStatus } from '../fetch/shown-status.ts';
+import type { ShownStatus } from '../ring-queries/shown-status.ts';
 
 /** What concerns the whole ring stays. */
 export function statusOfTicket(shown: ShownStatus, name: string): ShownStatus {

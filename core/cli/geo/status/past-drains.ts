@@ -4,7 +4,7 @@ import { localTimeText } from '../../../host/local-time.ts';
 import type { Origin, Readiness } from '../../../ring/view/explanation.ts';
 import { nameOf } from '../../../ring/view/member-names.ts';
 import { folded } from '../../terminal/wrap-lines.ts';
-import type { ClusterState } from '../fetch/shown-status.ts';
+import type { ClusterState } from '../ring-queries/shown-status.ts';
 
 interface Known extends Pick<Readiness, 'memberNames'> {
   readonly tickets: readonly Pick<Readiness['tickets'][number], 'ticket' | 'since'>[];

@@ -3,8 +3,8 @@ import { renderProblem, type Problem } from '../../../base/problem.ts';
 import type { Level } from '../../../ring/view/explanation.ts';
 import { withNames } from '../../../ring/view/member-names.ts';
 import { printJson, type Terminal } from '../../terminal/terminal.ts';
-import type { ShownStatus, TicketVerdict } from '../fetch/shown-status.ts';
-import { oneLine } from '../text/problem-lines.ts';
+import type { ShownStatus, TicketVerdict } from '../ring-queries/shown-status.ts';
+import { oneLine } from '../output/problem-lines.ts';
 
 /** The exit code is the index. */
 const STATES = ['OK', 'WARNING', 'CRITICAL', 'UNKNOWN'] as const;

@@ -3,11 +3,11 @@ import { readCib } from '../../../cluster/cib/read/read.ts';
 import { printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { readSource } from '../../../client/cluster/cib-source.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { indented, textOfLines } from '../text/indented.ts';
+import { indented, textOfLines } from '../output/indented.ts';
 import { resourceStates, stateLines } from '../resource/resource-status.ts';
 import { clusterDetails, detailLines } from './cluster-details.ts';
 import type { Call } from '../../terminal/command.ts';
-import { isNamed, ticketsIn, unknownTickets } from '../cib/unknown-tickets.ts';
+import { isNamed, ticketsIn, unknownTickets } from '../cib-access/unknown-tickets.ts';
 
 /** Shows resources; with `--full` and as JSON also nodes, tickets and fail counts. */
 export async function statusInFile(

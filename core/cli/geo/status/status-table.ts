@@ -1,7 +1,7 @@
 /** Formats the details of `geo status --full` as tables: leases, packets between the members, agents. */
 import Table from 'cli-table3';
 import type { ShownResource } from '../../../cluster/scheduler/shown-resources.ts';
-import type { ShownRing } from '../fetch/shown-status.ts';
+import type { ShownRing } from '../ring-queries/shown-status.ts';
 
 /** null: no member has answered. */
 export function detailTables(ring: ShownRing | null, resources: readonly ShownResource[]): string {

@@ -5,12 +5,17 @@ import { localTimeText } from '../../../host/local-time.ts';
 import { stepText } from '../../../ring/view/headline-without-daemon.ts';
 import { folded, foldedCommand } from '../../terminal/wrap-lines.ts';
 import { nameOf, withNames, type MemberNames } from '../../../ring/view/member-names.ts';
-import { marginText, outlookLines } from '../text/explanation-text.ts';
-import type { Paint } from '../text/colours.ts';
+import { marginText, outlookLines } from '../output/explanation-text.ts';
+import type { Paint } from '../output/colours.ts';
 import { pastDrains } from './past-drains.ts';
-import { oneLine, problemLines } from '../text/problem-lines.ts';
+import { oneLine, problemLines } from '../output/problem-lines.ts';
 import type { ShownResource } from '../../../cluster/scheduler/shown-resources.ts';
-import type { ClusterState, ShownRing, ShownStatus, TicketVerdict } from '../fetch/shown-status.ts';
+import type {
+  ClusterState,
+  ShownRing,
+  ShownStatus,
+  TicketVerdict,
+} from '../ring-queries/shown-status.ts';
 import { isWitnessAddress } from '../../../ring/config/witness-address.ts';
 import { spanText } from '../../../base/span.ts';
 

@@ -11,16 +11,16 @@ import {
 import { exitCode } from '../../../client/exit-code.ts';
 import { awayLines, awayTickets, type AwayTicket } from '../ticket/away-lines.ts';
 import type { ClusterDetails } from './cluster-details.ts';
-import { findCluster, ticketsTied } from '../fetch/cluster-state.ts';
-import { askToldRing, ringReadiness } from '../fetch/ring-from-http.ts';
-import type { ClusterState, ShownRing, ShownStatus } from '../fetch/shown-status.ts';
+import { findCluster, ticketsTied } from '../ring-queries/cluster-state.ts';
+import { askToldRing, ringReadiness } from '../ring-queries/ring-from-http.ts';
+import type { ClusterState, ShownRing, ShownStatus } from '../ring-queries/shown-status.ts';
 import { ticketVerdicts, type Unexplained } from './whom-to-ask.ts';
 import { statusOfTicket } from './one-ticket.ts';
-import { startStep } from '../fetch/start-step.ts';
+import { startStep } from '../ring-queries/start-step.ts';
 import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
 import { withNames } from '../../../ring/view/member-names.ts';
 import { findStoppedListener } from '../../../host/socket-holder.ts';
-import { unknownTickets } from '../cib/unknown-tickets.ts';
+import { unknownTickets } from '../cib-access/unknown-tickets.ts';
 import type { Call } from '../../terminal/command.ts';
 import type { Here } from '../../../client/here/here.ts';
 import { accessSync, constants, existsSync } from 'node:fs';
@@ -153,7 +153,7 @@ async function askOwnRing(call: Call): Promise<Result<ShownRing, readonly Proble
   const isOpen = active === null ? mayOpen(localSocketIn(call.here.stateDir)) : active.ok;
   const told = isOpen ? await askToldRing(call) : null;
   if (told !== null && (told.ok || (active === null && told.error.some(isSilent)))) return told;
-  const { askListedRing } = await import('../fetch/ring-from-lists.ts');
+  const { askListedRing } = await import('../ring-queries/ring-from-lists.ts');
   return askListedRing(call);
 }
 
@@ -199,7 +199,7 @@ async function show(
     return;
   }
   const { renderStatus } = await import('./status-text.ts');
-  const { coloured, plain } = await import('../text/colours.ts');
+  const { coloured, plain } = await import('../output/colours.ts');
   terminal.out(renderStatus(shown, isColoured(terminal) ? coloured : plain, words.length > 0));
   if (away.length > 0)
     terminal.out(

@@ -7,7 +7,7 @@ import {
 } from '../../../ring/view/headline-without-daemon.ts';
 import { clockText } from '../../../host/local-time.ts';
 import { isRunning } from '../../../cluster/scheduler/shown-resources.ts';
-import type { ClusterState, ShownStatus, TicketVerdict } from '../fetch/shown-status.ts';
+import type { ClusterState, ShownStatus, TicketVerdict } from '../ring-queries/shown-status.ts';
 
 export interface Unexplained {
   /** Those of booth.conf, for a daemon that does not answer. */

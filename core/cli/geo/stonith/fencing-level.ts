@@ -12,12 +12,12 @@ import {
 } from '../../../cluster/cib/edit/fencing-level.ts';
 import { splitAt, wordsBehind } from '../../terminal/options.ts';
 import { type Call, misused, misusedBecause } from '../../terminal/command.ts';
-import { changeCib } from '../cib/change-cib.ts';
-import { openSource } from '../cib/selected-cib.ts';
+import { changeCib } from '../cib-access/change-cib.ts';
+import { openSource } from '../cib-access/selected-cib.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
-import { textOfLines } from '../text/indented.ts';
+import { textOfLines } from '../output/indented.ts';
 import { fencingLines } from './fencing-lines.ts';
-import { showCib } from '../cib/show-cib.ts';
+import { showCib } from '../cib-access/show-cib.ts';
 import { type Terminal, tellErrors } from '../../terminal/terminal.ts';
 
 /** `add LEVEL TARGET DEVICE…`. */

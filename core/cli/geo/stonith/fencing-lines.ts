@@ -5,7 +5,7 @@ import {
   type FencingLevel,
 } from '../../../cluster/cib/edit/fencing-level.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
-import { indented } from '../text/indented.ts';
+import { indented } from '../output/indented.ts';
 
 const kinds = ['node', 'pattern', 'attribute'] as const;
 

@@ -19,7 +19,7 @@ import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { askApi, type ApiPeer } from '../../../client/ask-api.ts';
 import { askRing } from '../../../client/ask-ring.ts';
 import { reportsAt } from '../../../client/ring-knowledge.ts';
-import { ringReadiness } from '../fetch/ring-from-http.ts';
+import { ringReadiness } from '../ring-queries/ring-from-http.ts';
 import { planLines } from './move-lines.ts';
 import { addressOfSite, ticketAndSite } from './ticket-and-site.ts';
 import { UNWATCHED, watchMoves, type MoveWatch, type WatchedMove } from './watch-moves.ts';

@@ -29,7 +29,7 @@ export async function warnOfOtherTickets(
   terminal: Terminal,
 ): Promise<void> {
   if ((await here.usableFile()).config?.tickets.length === 1 || !(await hasDaemon(here))) return;
-  const { predictLoss } = await import('../fetch/predict-ring.ts');
+  const { predictLoss } = await import('../ring-queries/predict-ring.ts');
   tellErrors(terminal, await predictLoss(here, ticket));
 }
 

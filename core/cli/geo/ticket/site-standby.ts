@@ -5,7 +5,7 @@ import { setProperties } from '../../../cluster/cib/edit/property.ts';
 import { SITE_STANDBY } from '../../../cluster/cib/site-standby.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { ringWords, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
-import { changeCib } from '../cib/change-cib.ts';
+import { changeCib } from '../cib-access/change-cib.ts';
 import { drainSite, openQuestion } from './move.ts';
 import { addressOfSite } from './ticket-and-site.ts';
 

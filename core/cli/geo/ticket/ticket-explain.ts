@@ -3,7 +3,7 @@ import { Explanation } from '../../../ring/view/explanation.ts';
 import { printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { askApi } from '../../../client/ask-api.ts';
-import { renderExplanation } from '../text/explanation-text.ts';
+import { renderExplanation } from '../output/explanation-text.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { selectedPeer } from '../../terminal/selected-peer.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';

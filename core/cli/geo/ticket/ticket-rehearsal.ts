@@ -12,7 +12,7 @@ import { readCib } from '../../../cluster/cib/read/read.ts';
 import { heldBack } from '../../../cluster/scheduler/explain/held-back.ts';
 import { hostCib } from '../../../cluster/scheduler/host-cib.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
-import { openSource } from '../cib/selected-cib.ts';
+import { openSource } from '../cib-access/selected-cib.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { momentHere } from '../../../host/named-time.ts';

@@ -13,13 +13,13 @@ import {
   forgetTicket,
   PATIENCE_MS,
 } from '../../../client/cluster/ticket-states.ts';
-import { openSource } from '../cib/selected-cib.ts';
+import { openSource } from '../cib-access/selected-cib.ts';
 import { whileWaiting } from '../../terminal/progress.ts';
 import { printJson, tell, type Terminal, tellErrors } from '../../terminal/terminal.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import type { ShownResource } from '../../../cluster/scheduler/shown-resources.ts';
-import { runningHere } from '../fetch/stopping-text.ts';
-import { instanceOf } from '../service/booth-resource.ts';
+import { runningHere } from '../ring-queries/stopping-text.ts';
+import { instanceOf } from '../booth-service/booth-resource.ts';
 import { warnOfOtherTickets } from './print-consequences.ts';
 
 export const ticketStandby = (call: Call, terminal: Terminal): Promise<ExitCode> =>

@@ -8,7 +8,7 @@ import { problem, type Problem } from '../../../base/problem.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { type Call, misusedBecause } from '../../terminal/command.ts';
 import { printJson, tellErrors, type Terminal } from '../../terminal/terminal.ts';
-import { openSource } from '../cib/selected-cib.ts';
+import { openSource } from '../cib-access/selected-cib.ts';
 
 export async function ticketTerm(call: Call, terminal: Terminal): Promise<ExitCode> {
   const [ticket, surplus] = call.words;

@@ -6,8 +6,8 @@ import { addWitness } from '../../../operations/witness/add-witness.ts';
 import { checkStore } from '../../../operations/witness/create-object.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
-import { reportMembers, runShowingProblems } from '../booth/booth-member.ts';
-import { withAddresses } from '../fetch/named-call.ts';
+import { reportMembers, runShowingProblems } from '../members/booth-member.ts';
+import { withAddresses } from '../ring-queries/named-call.ts';
 import { settingsInput, tellOfOtherClusters } from './witness-change.ts';
 
 export async function witnessAdd(call: Call, terminal: Terminal): Promise<ExitCode> {

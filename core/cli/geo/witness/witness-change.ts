@@ -12,7 +12,7 @@ import type { ReportsDocument } from '../../../ring/report/heard-reports.ts';
 import { misusedBecause, type Call } from '../../terminal/command.ts';
 import { runChange } from '../../terminal/run-change.ts';
 import { printJson, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
-import { changeMembersBy } from '../booth/booth-member.ts';
+import { changeMembersBy } from '../members/booth-member.ts';
 
 export async function removeWitness(call: Call, terminal: Terminal): Promise<ExitCode> {
   if (call.words.length > 0) return misusedBecause(call, terminal, 'expected no arguments');

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { renderProblem, problem } from '../../../../core/base/problem.ts';
 import { historyCsv } from '../../../../core/cli/geo/history/history-text.ts';
-import { pairText } from '../../../../core/cli/geo/text/indented.ts';
+import { pairText } from '../../../../core/cli/geo/output/indented.ts';
 import { onTerminal } from '../../../../core/cli/terminal/terminal.ts';
 import type { HistoryRecord } from '../../../../core/ring/history/record.ts';
 import { attributeListText } from '../../../../core/ring/member/geo-attributes.ts';

@@ -9,7 +9,7 @@ import { namesIn, standings, type Standing } from '../../../../core/ring/report/
 import { ticketDocument } from '../../../../core/ring/report/ring-snapshot.ts';
 import { stepTicket } from '../../../../core/ring/member/run-ticket.ts';
 import type { RingMessage } from '../../../../core/ring/wire/message.ts';
-import { marginText } from '../../../../core/cli/geo/text/explanation-text.ts';
+import { marginText } from '../../../../core/cli/geo/output/explanation-text.ts';
 import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 import { breakTicket, openDesk, type Desk } from '../member/desk.ts';
 import { questionsWhileDiffering, seenAfterGrant } from '../../daemon/http/two-members.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { TicketVerdict } from '../../../../../core/cli/geo/fetch/shown-status.ts';
+import type { TicketVerdict } from '../../../../../core/cli/geo/ring-queries/shown-status.ts';
 import { printCheck } from '../../../../../core/cli/geo/status/status-check.ts';
 
 /** Each ticket is `LEVEL WEIGHT`. */

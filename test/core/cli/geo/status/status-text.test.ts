@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import type { ClusterState } from '../../../../../core/cli/geo/fetch/shown-status.ts';
+import type { ClusterState } from '../../../../../core/cli/geo/ring-queries/shown-status.ts';
 import { detailTables } from '../../../../../core/cli/geo/status/status-table.ts';
-import { coloured, plain } from '../../../../../core/cli/geo/text/colours.ts';
+import { coloured, plain } from '../../../../../core/cli/geo/output/colours.ts';
 import { renderStatus } from '../../../../../core/cli/geo/status/status-text.ts';
 import type {
   ShownRing,
   ShownStatus,
   TicketVerdict,
-} from '../../../../../core/cli/geo/fetch/shown-status.ts';
-import { troubleLines } from '../../../../../core/cli/geo/text/explanation-text.ts';
+} from '../../../../../core/cli/geo/ring-queries/shown-status.ts';
+import { troubleLines } from '../../../../../core/cli/geo/output/explanation-text.ts';
 import type { Readiness } from '../../../../../core/ring/view/explanation.ts';
 
 const counts = { errors: 0, authenticationFailures: 0, invalid: 0 };

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { geo as geoTable } from '../../../../../../core/cli/geo/geo-program.ts';
-import { unsupportedCommands } from '../../../../../../core/cli/geo/translate/unsupported-commands.ts';
+import { unsupportedCommands } from '../../../../../../core/cli/geo/other-tools/unsupported-commands.ts';
 import { describeWith } from '../../../../../support/requirements.ts';
 import { readScripts } from '../../../../../core/cli/geo/pcs/equal-lines.ts';
 

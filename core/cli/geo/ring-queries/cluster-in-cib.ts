@@ -1,0 +1,123 @@
+/** Reads the state of a cluster from its CIB: Pacemaker's, or an embedded one whose daemon does not answer. */
+import { readFileSync, type Stats } from 'node:fs';
+import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
+import type { HeldBack } from '../../../cluster/cib/cluster-report.ts';
+import { heldBack } from '../../../cluster/scheduler/explain/held-back.ts';
+import { readCib } from '../../../cluster/cib/read/read.ts';
+import { readRunningCib } from '../../../client/here/cib-requests.ts';
+import {
+  readGuardFacts,
+  type GuardAct,
+  type GuardFacts,
+} from '../../../client/here/guard-facts.ts';
+import { localTimeText } from '../../../host/local-time.ts';
+import { readClusterReport, readGuardTrouble } from '../../../client/here/status-files.ts';
+import { programsMissing } from '../../../host/running-programs.ts';
+import { expiryDelay } from '../../../cluster/scheduler/ticket-loss/expiry-delay.ts';
+import { longestStops } from '../../../cluster/scheduler/ticket-loss/longest-stop.ts';
+import { forOneHost, hostCib } from '../../../cluster/scheduler/host-cib.ts';
+import { seenNodes } from '../../../cluster/scheduler/seen-nodes.ts';
+import {
+  explainedResources,
+  type ShownResource,
+} from '../../../cluster/scheduler/shown-resources.ts';
+import { attribute } from '../../../cluster/xml/element.ts';
+import { readXml, XML_MAX_CHARACTERS } from '../../../cluster/xml/read.ts';
+import { momentHere } from '../../../host/named-time.ts';
+import { withBundles } from '../cib-access/bundle-status.ts';
+import type { ClusterState } from './shown-status.ts';
+import { statePath } from '../../../host/state-files.ts';
+
+/** `file`: status of `cib.xml`. `doubts`: why the daemon does not answer; undefined: none runs, or one of release 213be57. */
+export async function readEmbeddedCib(
+  stateDir: string,
+  file: Stats,
+  doubts: ClusterState['doubts'],
+): Promise<Result<ClusterState, Problem>> {
+  const path = statePath(stateDir, 'cib.xml');
+  if (!file.isFile() || file.size > XML_MAX_CHARACTERS) {
+    return err(problem('cluster-unreadable', `${path} is not a regular file, or is too large`));
+  }
+  const { told } = doubts === undefined ? await readRunningCib(stateDir) : { told: null };
+  const root = readXml(told?.document ?? readFileSync(path, 'utf8'), path);
+  if (!root.ok) return root;
+  const nowEpochS = Math.floor(Date.now() / 1000);
+  const { cib } = readCib(root.value, momentHere(nowEpochS));
+  const guard = told === null ? await guardSince(stateDir, file.mtimeMs) : null;
+  const host = hostCib(cib, { node: cib.nodes[0]?.name ?? '', inFlight: [] });
+  const wouldNotRun =
+    guard === null
+      ? new Map<string, HeldBack>()
+      : heldBack(host, Object.keys(guard.stopsAt), { nowEpochS });
+  return ok({
+    ...({ kind: 'embedded', path, nodes: [], hasQuorum: true } as const),
+    resources: explainedResources(cib, nowEpochS).map((one) =>
+      guard === null ? one : besideGuard(one, guard, wouldNotRun),
+    ),
+    guardTrouble: readGuardTrouble(stateDir),
+    ...(told?.report ?? readClusterReport(stateDir)),
+    longestStops: longestStops(forOneHost(cib)),
+    doubts,
+    ...(guard === null ? {} : { guard }),
+  });
+}
+
+/** Without what it did before the daemon wrote the CIB. */
+async function guardSince(stateDir: string, writtenMs: number): Promise<GuardFacts> {
+  const facts = await readGuardFacts(stateDir);
+  return { ...facts, acts: facts.acts.filter(({ atEpochMs }) => atEpochMs >= writtenMs) };
+}
+
+/** What is known of a resource without the daemon: the CIB is older than the acts of the guard, and maybe than a start. */
+function besideGuard(
+  resource: ShownResource,
+  { acts, stopsAt }: GuardFacts,
+  wouldNotRun: ReadonlyMap<string, HeldBack>,
+): ShownResource {
+  const act = acts.findLast(({ stopped, failed }) => [...stopped, ...failed].includes(resource.id));
+  if (act !== undefined) return afterAct(resource, act);
+  const isHeld = resource.tickets.some((ticket) => stopsAt[ticket] !== undefined);
+  if (!isHeld || resource.state !== 'stopped' || wouldNotRun.has(resource.id)) return resource;
+  const reason = 'the daemon may have started it just before it exited';
+  return { ...resource, state: 'unknown', reason };
+}
+
+function afterAct(resource: ShownResource, act: GuardAct): ShownResource {
+  const isStopped = act.stopped.includes(resource.id);
+  const what = isStopped ? 'stopped by the guard' : 'the guard could not stop it';
+  const reason = `${what} at ${localTimeText(act.atEpochMs)}`;
+  const now = isStopped ? ({ state: 'stopped', nodes: [] } as const) : { state: 'failed' as const };
+  const word = isStopped ? 'Stopped' : 'FAILED';
+  const instances = resource.instances.map((one) => ({ ...one, state: word }));
+  return { ...resource, ...now, reason, instances };
+}
+
+const pacemakerDaemons: readonly string[] = [
+  ...['corosync', 'pacemakerd', 'pacemaker-based', 'pacemaker-fenced', 'pacemaker-execd'],
+  ...['pacemaker-attrd', 'pacemaker-schedulerd', 'pacemaker-controld'],
+];
+
+/** Reads the state of the Pacemaker cluster to which this host belongs. */
+export async function readPacemakerState(): Promise<Result<ClusterState, Problem>> {
+  const { openPacemaker } = await import('../../../client/cluster/pacemaker-cib.ts');
+  const source = openPacemaker();
+  if (!source.ok) return err(source.error[0] ?? problem('cluster-unreadable', 'no cib'));
+  const { root, path } = source.value;
+  const nowEpochS = Math.floor(Date.now() / 1000);
+  const { cib, unguarded } = readCib(root, momentHere(nowEpochS));
+  return ok({
+    kind: 'pacemaker',
+    path,
+    guardTrouble: null,
+    drains: [],
+    fencing: null,
+    nodes: seenNodes(cib, { nowEpochS }),
+    hasQuorum: attribute(root, 'have-quorum') !== '0',
+    dc: cib.nodes.find(({ id }) => id === attribute(root, 'dc-uuid'))?.name ?? null,
+    missingDaemons: programsMissing(pacemakerDaemons),
+    resources: withBundles(explainedResources(cib, nowEpochS), cib, nowEpochS),
+    longestStops: longestStops(cib),
+    expiryDelay: expiryDelay(cib),
+    doubts: unguarded.length === 0 ? undefined : unguarded,
+  });
+}

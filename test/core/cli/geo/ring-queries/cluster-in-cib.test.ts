@@ -1,0 +1,63 @@
+/** What is said of resources when the daemon is dead: its CIB is older than what it may have started since. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type Server } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { readClusterState } from '../../../../../core/cli/geo/ring-queries/cluster-state.ts';
+import { guardReportPath, guardSocketPath } from '../../../../../core/host/guard-paths.ts';
+import { writeXml } from '../../../../../core/cluster/xml/element.ts';
+import { cibDocument } from '../../../cluster/cib/cib-text.ts';
+import { historyText, resourceText } from '../../../cluster/scheduler/site.ts';
+
+let folder = '';
+let guard: Server | null = null;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'cluster-in-cib-'));
+  const meta = { off: 'target-role=Stopped' };
+  const document = cibDocument({
+    nodes: '<node id="1" uname="alpha"/>',
+    resources: ['web', 'off'].map((id) => resourceText(id, { meta })).join(''),
+    constraints: ['web', 'off']
+      .map((id) => `<rsc_ticket id="t-${id}" ticket="T" rsc="${id}"/>`)
+      .join(''),
+    status: `<node_state id="1" uname="alpha" in_ccm="true" crmd="online" join="member" expected="member">
+      <lrm id="1"><lrm_resources>${historyText(['web', 'probe=7'])}${historyText(['off', 'probe=7'])}</lrm_resources></lrm></node_state>`,
+  });
+  writeFileSync(join(folder, 'cib.xml'), writeXml(document));
+});
+afterEach(async () => {
+  if (guard !== null) await new Promise((resolve) => guard?.close(resolve));
+  guard = null;
+  rmSync(folder, { recursive: true });
+});
+
+async function greet(stopsAt: Readonly<Record<string, number>>): Promise<void> {
+  const server = createServer((socket) => socket.end(`${JSON.stringify({ stopsAt })}\n`));
+  guard = server;
+  await new Promise<void>((resolve) => server.listen(guardSocketPath(folder), resolve));
+}
+
+async function states(): Promise<readonly string[]> {
+  const found = await readClusterState(folder);
+  const resources = found.ok ? (found.value?.resources ?? []) : [];
+  return resources.map(({ id, state }) => `${id} ${state}`);
+}
+
+test('where the guard still has to stop it, it is unknown whether a resource was started', async () => {
+  await greet({ T: Date.now() + 20_000 });
+  expect(await states()).toEqual(['web unknown', 'off stopped']);
+});
+
+test('where the ticket was not held, it is stopped', async () => {
+  await greet({});
+  expect(await states()).toEqual(['web stopped', 'off stopped']);
+});
+
+test('a guard that could neither stop it nor fence the host is believed', async () => {
+  const act = { ticket: 'T', atEpochMs: Date.now() + 1000, stopped: [], failed: ['web'] };
+  writeFileSync(guardReportPath(folder), JSON.stringify([{ ...act, fenceFailure: 'pdu failed' }]));
+  expect(await states()).toEqual(['web failed', 'off stopped']);
+  const found = await readClusterState(folder);
+  expect(found).toMatchObject({ value: { guard: { acts: [{ fenceFailure: 'pdu failed' }] } } });
+});
