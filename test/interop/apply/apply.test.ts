@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { describeWith } from '../../support/requirements.ts';
 import { chapterAddresses, makeHosts } from '../chapter/hosts.ts';
-import { startOver, yamlOf } from '../chapter/typed-pages.ts';
+import { yamlOf } from '../chapter/typed-pages.ts';
 import {
   atLabAddresses,
   cloud,
@@ -43,11 +43,16 @@ describeWith([...labNeeds, 'ocf-agents'], 'a ring with a file', () => {
     expect(await ring.say(paris, 'ls /etc/booth')).toBe('ring.yaml');
   });
 
-  test('a new ring with a wrong address is removed as the manual says', SLOW, async () => {
+  test('a wrong address is corrected in a ring that nobody has joined', SLOW, async () => {
     await ring.begin(text.replace('22.100', '22.101'), [paris]);
     ring.save(text);
-    expect((await ring.apply(paris, '', 1)).codes).toEqual(['apply-conflict', 'apply-conflict']);
-    for (const { command } of startOver) await ring.say(paris, command.replace('sudo ', ''));
+    expect((await ring.apply(paris, '', 4)).invitations).toMatchObject([
+      { member: '192.168.22.100' },
+      { member: '192.168.99.100' },
+    ]);
+    expect(await ring.say(paris, 'cat /etc/booth/booth.conf; geo token list')).not.toContain(
+      '22.101',
+    );
   });
 
   test('two runs and two joins give a protected service', SLOW, async () => {
@@ -177,7 +182,7 @@ describeWith([...labNeeds, 'ocf-agents'], 'a ring with a file', () => {
       );
       await ring.say(
         paris,
-        `geo apply ${FILE} >/run/said 2>&1 & timeout 120 sh -c 'until grep -q "step ${step}:" /run/said; do sleep 0.05; done' && kill -9 $!`,
+        `geo apply ${FILE} --prune --force >/run/said 2>&1 & timeout 120 sh -c 'until grep -q "step ${step}:" /run/said; do sleep 0.05; done' && kill -9 $!`,
       );
       await ring.until(paris, `geo diff ${FILE}; test $? != 2`);
       expect((await ring.apply(lyon, '--prune --force')).services).toMatchObject([

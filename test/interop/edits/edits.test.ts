@@ -128,8 +128,9 @@ function basisOf([{ name, resources }]: Tickets): string {
 async function applyEdit(before: Tickets, edit: Edit, fault: Fault | null): Promise<boolean> {
   const [runner, startsBefore] = [pick(random, sites), databaseStarts().length];
   console.log(`  at ${runner}: geo apply ${optionsOf(edit)}; the database is at ${holder()}`);
-  // A resource can only go to a ticket at the same site.
-  if (edit.kinds.includes('move to another ticket'))
+  // A resource can only go to a ticket at the same site. Removing one and adding a similar one could be such a move.
+  const swaps = edit.kinds.filter((kind) => /^(?:add|remove|rename a side resource)$/.test(kind));
+  if (edit.kinds.includes('move to another ticket') || (edit.needsPrune && swaps.length > 1))
     await shop.ring.say(
       holder(),
       `geo booth ticket held ${before[1].name} || geo move ${before[1].name} ${chapterAddresses[holder()]}`,
