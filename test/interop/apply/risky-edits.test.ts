@@ -81,8 +81,8 @@ describeWith([...labNeeds, 'ocf-agents', 'nginx'], 'a risky edit', () => {
       const at =
         'paris: { parameters: { ip: 192.168.11.80 } }, lyon: { parameters: { ip: 192.168.22.100 } }';
       const address = `{ name: address, agent: ocf:heartbeat:IPaddr2, operations: { stop: { timeout: 5s } }, at: { ${at} } }`;
-      const { findings } = await expectRefused({ more: [address] }, options);
-      expect(JSON.stringify(findings)).toContain('192.168.22.100');
+      const { codes } = await expectRefused({ more: [address] }, options);
+      expect(codes).toEqual(['harmful-resource']);
       await ring.say(lyon, 'ip address | grep -F 192.168.22.100/');
     },
   );
