@@ -31,7 +31,15 @@ testWith(
       const { stateDir, address } = ring.member(index);
       return runOrThrow(
         join(distDirectory, 'geo'),
-        ['booth', ...words, '-c', config, '--state-dir', stateDir, '--self', address],
+        [
+          'booth',
+          ...words,
+          '-c',
+          config,
+          ...(words[0] === 'member' ? [] : ['--state-dir', stateDir]),
+          '--self',
+          address,
+        ],
         LONG,
       );
     };
@@ -46,6 +54,9 @@ testWith(
         () => recordAt(2)['promise'] !== null && recordAt(2)['isUnconfirmed'] !== true,
         LONG,
       );
+      // Until then, the grant would wait for the standby.
+      const isStarted = () => (recordAt(1)['gate'] as { clearedTerm: number }).clearedTerm > 0;
+      await waitUntil('the holder to start the service', isStarted, LONG);
       await ring.member(2).kill();
       await geoAt(1, 'ticket', 'copy', TICKET, ring.addressOf(2), 'behind');
       await Promise.all([1, 3].map((index) => ring.member(index).kill()));

@@ -5,7 +5,7 @@
 import type { ExceptionName } from '../exceptions.ts';
 import { HORIZON_MS } from './bounds.ts';
 import { ALL_FAULTS, type Fault, type FaultKind, strike } from './faults.ts';
-import { judge, judgeIntent } from './oracle.ts';
+import { judge, judgeIntent, isDown } from './oracle.ts';
 import { type Replay, type Schedule, replay } from './replay.ts';
 import { remembered } from './transitions.ts';
 import { type Visited, newVisited, visit } from './visited.ts';
@@ -132,8 +132,9 @@ function play(progress: Progress, world: World, schedule: Schedule): void {
   let exception: ExceptionName | null = null;
   progress.schedules += 1;
   const kinds = schedule.map(({ fault }) => fault.kind);
+  const downIn = new Set<number>();
   for (let advances = 0; ; advances += 1) {
-    const isAtHorizon = world.elapsedMs > endMs;
+    const isAtHorizon = world.elapsedMs > endMs || isDownForEver(world, downIn);
     const missed =
       isAtHorizon || world.ledger.revoke === 'undone'
         ? judgeIntent(world, kinds, isAtHorizon)
@@ -150,6 +151,15 @@ function play(progress: Progress, world: World, schedule: Schedule): void {
     advance(world);
   }
   if (exception !== null) progress.excused[exception] = (progress.excused[exception] ?? 0) + 1;
+}
+
+/** A schedule that repeats a state never reaches its horizon. `downIn`: its earlier states in which no service ran. */
+function isDownForEver(world: World, downIn: Set<number>): boolean {
+  if (world.queue.length > 0 || !world.isNews || !isDown(world)) return false;
+  const key = keyOf(world);
+  if (downIn.has(key)) return true;
+  downIn.add(key);
+  return false;
 }
 
 /** Notes the state if a fault may strike in it. */

@@ -138,21 +138,22 @@ export function judge({ hosts, ledger, suspended }: Scene): Verdict | null {
     : { kind: 'excused', exception };
 }
 
+export const isDown = ({ hosts }: Scene): boolean =>
+  SITES.every((site) => hosts[site].host.cluster?.service !== 'running');
+
 const WITHOUT_OPERATOR = ['move', 'abandon', 'cut', 'drop', 'restart', 'reboot'];
 
 /** R25: these faults alone neither keep the service down nor undo a revoke. null: all is well. */
 export function judgeIntent(
-  { hosts, ledger }: Scene,
+  scene: Scene,
   kinds: readonly string[],
   isAtHorizon: boolean,
 ): string | null {
   const hasOnly = (...more: string[]): boolean =>
     kinds.every((kind) => WITHOUT_OPERATOR.includes(kind) || more.includes(kind));
-  if (ledger.revoke === 'undone' && hasOnly('revoke', 'lost-journal', 'members'))
+  if (scene.ledger.revoke === 'undone' && hasOnly('revoke', 'lost-journal', 'members'))
     return 'the ticket is granted after a revoke';
-  const isDown =
-    isAtHorizon && SITES.every((site) => hosts[site].host.cluster?.service !== 'running');
-  return isDown && hasOnly('older')
+  return isAtHorizon && isDown(scene) && hasOnly('older')
     ? 'the service stays down although nobody has revoked the ticket'
     : null;
 }

@@ -3,7 +3,7 @@ import type { Statement } from '../../../core/ring/wire/handover.ts';
 import { nameOfId } from './bounds.ts';
 import { type Fault, strike } from './faults.ts';
 import type { Datagram, Host } from './host.ts';
-import { judge } from './oracle.ts';
+import { judge, judgeIntent } from './oracle.ts';
 import { type Transitions, computed } from './transitions.ts';
 import { type World, advance, firstWorld } from './world.ts';
 
@@ -41,7 +41,14 @@ export function replay(schedule: Schedule, lastAdvances: number): Replay {
     strike(world, fault);
   }
   pass(lastAdvances);
-  const verdict = judge(world);
+  const missed = judgeIntent(
+    world,
+    schedule.map(({ fault }) => fault.kind),
+    true,
+  );
+  const found = judge(world);
+  const verdict =
+    found?.kind === 'violation' || missed === null ? found : { kind: 'violation', text: missed };
   write(
     verdict?.kind === 'violation'
       ? `VIOLATION ${verdict.text}`

@@ -58,7 +58,7 @@ export const handOverMutants: readonly Mutant[] = [
     edits: [edit('ring/ticket/vote', '!(isMarked && result === UNLESS_REVOKED)', 'true')],
     search: {
       faults: 4,
-      script: ['move from A to B', 'only the link AB is cut', 'revoke at A', 'the network heals'],
+      script: ['move from A to B', 'only B is isolated', 'revoke at A', 'only A is isolated'],
     },
   },
 ];
