@@ -121,7 +121,12 @@ function findObstacle(turn: Turn, reason: Reason): Postponement | null {
   if (state.lease !== null || (reason === 'admin' && state.grantRequest?.isUnlessRevoked !== true))
     return null;
   if (mustNotHelp(turn, context.self.id)) return { retryAt: soon, message: null };
-  if (reason === 'admin') return null;
+  return reason === 'admin' ? null : findObstacleToFailover(turn, reason, soon);
+}
+
+function findObstacleToFailover(turn: Turn, reason: Reason, soon: Instant): Postponement | null {
+  const { context } = turn;
+  const { config } = context;
   const missing = missingNews(turn);
   if (missing !== null) {
     // Any answer may bring it: each one carries the record of copies.

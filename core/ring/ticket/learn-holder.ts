@@ -23,6 +23,7 @@ export function learnHolder(turn: Turn, message: PeerMessage): void {
     : Math.min(message.validForMs, config.expireMs);
   const until = after(now, spanMs);
   if (isFirstHand && prolongPromise(turn, { to: leader, until, spanMs })) return;
+  if (isHearsayAfterHandOver(turn, message)) return;
   if (isNewsOld(turn, message)) return;
   const at = electionAfterLoss(until, context);
   turn.late = { term: isFirstHand ? message.term : null };
@@ -62,6 +63,10 @@ function prolongPromise(
   return true;
 }
 
+/** Only a new holder itself is believed after a hand-over, which the others may have missed (R25). */
+const isHearsayAfterHandOver = ({ state }: Turn, { from, leader }: PeerMessage): boolean =>
+  successorOf(state.holder) !== null && from !== leader;
+
 const isBusy = ({ state, context }: Turn): boolean =>
   context.config.mode === 'manual' ||
   state.role === 'leader' ||
@@ -77,7 +82,7 @@ function isNewsOld({ state, context }: Turn, { from, leader, term }: PeerMessage
   if (isBound && !(isInDoubt && from === leader)) return true;
   // Somebody else may not have heard of the revoke yet (R15).
   if (state.holder.kind === 'nobody' && from !== leader) return true;
-  if (successorOf(state.holder) !== null && from !== leader) return true;
+
   const { holder } = state;
   // It may have held all the time that this member was away.
   if (from === leader && holder.kind === 'member' && holder.id === leader && !holder.isReleased)

@@ -15,7 +15,7 @@ import type { Reason } from '../wire/message.ts';
 import { liveHolder } from './holders.ts';
 import type { PeerMessage, StartInput } from './input.ts';
 import { isAbstaining } from './lease-times.ts';
-import type { TicketState } from './state.ts';
+import type { TicketState, LastStateQuestion } from './state.ts';
 import {
   type TicketContext,
   nameOf,
@@ -137,7 +137,7 @@ function ask(turn: Turn, to: readonly MemberId[], wantedBy: MemberId | null): vo
 /** An answer to STATUS may confirm the last state of the ticket. */
 export function hearLastState(turn: Turn, message: PeerMessage): void {
   const { lastState, startUp } = turn.state;
-  const { from, leader, isMarked, options, reason, handover } = message;
+  const { from, leader, isMarked, options, reason } = message;
   if (!isInDoubt(turn.state)) return;
   const isAnswer = isMarked && options === lastState?.number;
   const isSure = isMarked && reason !== UNSURE;
@@ -146,7 +146,15 @@ export function hearLastState(turn: Turn, message: PeerMessage): void {
     if (reason === KNOWS_ALL && turn.state.isUnconfirmed) return confirm(turn);
   }
   // booth repeats no number, and refuses the failover of a revoked ticket by itself.
-  if (lastState === null || (isMarked && !isAnswer)) return;
+  if (lastState !== null && (isAnswer || !isMarked)) countAnswer(turn, lastState, message);
+}
+
+function countAnswer(
+  turn: Turn,
+  lastState: LastStateQuestion,
+  { from, isMarked, reason, handover }: PeerMessage,
+): void {
+  const isSure = isMarked && reason !== UNSURE;
   const isWhole = isSure || !isMarked || (handover.isSure && handover.copies !== undefined);
   const knownBy = isSure ? [...new Set([...lastState.knownBy, from])] : lastState.knownBy;
   const wholeAt = isWhole ? [...new Set([...lastState.wholeAt, from])] : lastState.wholeAt;

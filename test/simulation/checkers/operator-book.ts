@@ -84,7 +84,7 @@ export function createOperatorBook(
     belief: (ticket) => bookOf(ticket).belief,
     observe: (seen) => {
       // R25: a move changes nothing about whether the operators want the service to run.
-      if ('movedBy' in seen && seen.movedBy !== undefined) return;
+      if ('movedBy' in seen) return;
       if (seen.kind === 'asked') onAsked(seen);
       else if (seen.kind === 'answered') onAnswer(seen);
       else if (seen.kind === 'process' && seen.what === 'ended') forgetRequests(seen.host);

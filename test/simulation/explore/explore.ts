@@ -135,10 +135,7 @@ function play(progress: Progress, world: World, schedule: Schedule): void {
   const downIn = new Set<number>();
   for (let advances = 0; ; advances += 1) {
     const isAtHorizon = world.elapsedMs > endMs || isDownForEver(world, downIn);
-    const missed =
-      isAtHorizon || world.ledger.revoke === 'undone'
-        ? judgeIntent(world, kinds, isAtHorizon)
-        : null;
+    const missed = judgeIntent(world, kinds, isAtHorizon);
     if (missed !== null) return report(progress, missed, schedule, advances);
     if (isAtHorizon) break;
     const verdict = judge(world);

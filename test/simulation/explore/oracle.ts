@@ -149,6 +149,7 @@ export function judgeIntent(
   kinds: readonly string[],
   isAtHorizon: boolean,
 ): string | null {
+  if (!isAtHorizon && scene.ledger.revoke !== 'undone') return null;
   const hasOnly = (...more: string[]): boolean =>
     kinds.every((kind) => WITHOUT_OPERATOR.includes(kind) || more.includes(kind));
   if (scene.ledger.revoke === 'undone' && hasOnly('revoke', 'lost-journal', 'members'))

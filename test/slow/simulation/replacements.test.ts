@@ -109,7 +109,9 @@ function hostsOf({ ring, items }: Story): HostPlan[] {
     ...host(name, 'CDVW'.includes(name) ? 'arbitrator' : 'site'),
     isWitness: 'VW'.includes(name),
     isAbsent: !ring.includes(name),
-    ring: ring.includes(name) ? [...ring] : changes.find((item) => item.host === name)!.ring,
+    ring: ring.includes(name)
+      ? [...ring]
+      : (changes.find((item) => item.host === name)?.ring ?? []),
   }));
   return [
     ...all.filter(({ role }) => role === 'site'),
