@@ -146,11 +146,23 @@ describeWith(labNeeds, 'a ring with members of 0.6.0', () => {
             'state=$(geo booth status --json) && [[ $state != *members-changing* ]]',
           );
       };
-      const added = await ring.say(
-        host,
-        `geo booth member add arbitrator ${NICE} --vote-only 2>&1`,
-      );
-      await ring.say('nice', 'geo booth join --force', /geobooth\d\.\S+/.exec(added)?.[0]);
+      // The command prints the invitation, and waits until the new member has joined.
+      const invitation = "grep -oE 'geobooth[0-9]\\.\\S+' /run/adding";
+      const join = async () => {
+        await ring.until(host, invitation);
+        await ring.say(
+          'nice',
+          'geo booth join --force',
+          await ring.say(host, `${invitation} | head -n 1`),
+        );
+      };
+      await Promise.all([
+        ring.say(
+          host,
+          `set -o pipefail; geo booth member add arbitrator ${NICE} --vote-only 2>&1 | tee /run/adding`,
+        ),
+        join(),
+      ]);
       await untilChanged();
       expect(await listings()).toEqual(['1', '1', '1']);
       await ring.say(host, `geo booth member remove ${NICE}`);
