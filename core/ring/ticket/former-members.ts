@@ -10,13 +10,7 @@
 import type { MemberId } from '../../base/address.ts';
 import { meetsEveryQuorum } from './quorum.ts';
 import type { TicketContext } from './turn.ts';
-
-export interface UnheardMembers {
-  /** The lists of members before each such change. */
-  readonly lists: readonly (readonly MemberId[])[];
-  /** The members that the last change has added. One that returns is not among them, because its old journal proves nothing. */
-  readonly added: readonly MemberId[];
-}
+import type { UnheardMembers } from './state.ts';
 
 /** `whole`: members that have forgotten nothing. `sure`: those of them that know the last state of the ticket. */
 export const areEnoughHeard = (

@@ -14,7 +14,6 @@ import type { Reason } from '../wire/message.ts';
 import { type Gate, gateAfterBoot } from './declarations.ts';
 import type { CopyRequest, GrantRequest, RevokeRequest } from './requests.ts';
 import type { SoleHolding } from './sole-holding.ts';
-import type { UnheardMembers } from './former-members.ts';
 
 export interface DurableTicket {
   /** Highest term this member has taken part in; only grows (R11). */
@@ -51,6 +50,13 @@ export interface DurableTicket {
   readonly isUnconfirmed: boolean;
   /** Present while former members may know more of the ticket than this member has heard (R26). */
   readonly unheard?: UnheardMembers | undefined;
+}
+
+export interface UnheardMembers {
+  /** The lists of members before each such change. */
+  readonly lists: readonly (readonly MemberId[])[];
+  /** The members that the last change has added. One that returns is not among them, because its old journal proves nothing. */
+  readonly added: readonly MemberId[];
 }
 
 /** Why this member takes no part in the ticket any more. */
