@@ -5,6 +5,7 @@ import { fileText } from '../../base/file-text.ts';
 import { hasErrors, type Problem, ok } from '../../base/problem.ts';
 import { clusterOf } from '../../client/here/member-and-key.ts';
 import type { OwnRing } from '../../client/here/own-ring.ts';
+import type { RingConfig } from '../../ring/config/model.ts';
 import { isWitness } from '../../ring/config/witness-address.ts';
 import { otherNodes } from '../../client/cluster/cluster-nodes.ts';
 import { ownNodeName } from '../../client/cluster/own-node.ts';
@@ -39,19 +40,25 @@ export async function surveyHost(
   const tickets = [
     ...new Set([...wanted.tickets, ...(config?.tickets ?? []).map(({ name }) => name)]),
   ];
-  const trust = checksTrust && isSite && hasDaemon ? await surveyTrust(context) : null;
-  if (trust?.ok === false) return { problems: trust.error };
   const survey: HostSurvey = {
     hasTypedTasks: true,
-    missingTrust:
-      trust === null ? [] : planTrust(trust.value).steps.map(({ action }) => action.member),
     config: here.bytes.ok ? fileText(here.bytes.value) : '',
     memberName: here.local.memberName ?? null,
-    witness: ownSettings(here, config?.members.find(isWitness)?.address.text ?? ''),
+    witness: witnessSettings(here, config),
     ...(isSite ? await surveySite(context, { wanted, tickets, hasDaemon }, problems) : onlyVoting),
   };
-  return { survey, problems };
+  const trust = checksTrust && isSite && hasDaemon ? await missingTrust(context, problems) : [];
+  return { survey: { ...survey, missingTrust: trust }, problems };
 }
+
+async function missingTrust(context: OperationContext, problems: Problem[]): Promise<string[]> {
+  const trust = await surveyTrust(context);
+  if (!trust.ok) problems.push(...trust.error);
+  return trust.ok ? planTrust(trust.value).steps.map(({ action }) => action.member) : [];
+}
+
+const witnessSettings = (here: Here, config: RingConfig | null): HostSurvey['witness'] =>
+  ownSettings(here, config?.members.find(isWitness)?.address.text ?? '');
 
 const isArbitrator = ({ self }: OwnRing): boolean => self.ok && self.value.role === 'arbitrator';
 

@@ -4,7 +4,6 @@ import { describeWith } from '../../support/requirements.ts';
 import {
   atLabAddresses,
   cloud,
-  FILE,
   labNeeds,
   lyon,
   operate,

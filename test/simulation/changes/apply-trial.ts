@@ -38,18 +38,15 @@ async function placedRing({ seed, kinds, placement }: Trial) {
 /** Rules 1 and 2, after each action of an agent. */
 function watch(ring, { placement }: Trial, [before, after], seen) {
   const original = new Set(before.keys());
+  const hasOldData = (site, service) =>
+    placement === 'behind' && site.name === 'paris' && before.get(service)?.ticket.name === 'shop';
   ring.observe = (site, action, service) => {
     const violate = (rule, text) => seen.violations.add(`${rule}: ${text} at ${site.name}`);
     if (action === 'stop') seen.stops.push(service);
     if (action === 'start') {
       if (ring.sites.some((other) => other !== site && other.running.has(service)))
         violate('runs twice', service);
-      if (
-        placement === 'behind' &&
-        site.name === 'paris' &&
-        before.get(service)?.ticket.name === 'shop'
-      )
-        violate('starts on old data', service);
+      if (hasOldData(site, service)) violate('starts on old data', service);
     }
     for (const one of site.running) {
       const firsts = [before, after].flatMap((file) =>
@@ -110,7 +107,11 @@ async function repeat(ring, file, { fault }: Trial) {
     const advice = /first run: geo move (\S+) (\S+)$/.exec(message);
     return advice === null || fault?.kind !== 'move' ? [] : [advice];
   });
-  for (const [, ticket, name] of moves) ring.give(ticket, ring.sites.find((site) => site.name === name));
+  for (const [, ticket, name] of moves)
+    ring.give(
+      ticket,
+      ring.sites.find((site) => site.name === name),
+    );
   return moves.length === 0 ? outcome : ring.apply(file);
 }
 

@@ -240,13 +240,13 @@ export async function enumerate(name, chosen = faults) {
   let [trials, boundaries] = [0, Infinity];
   for (const fault of chosen)
     for (let boundary = 0; boundary < boundaries; boundary += 1) {
-      let hasStruck;
+      const seen = { hasStruck: false };
       const [found] = await playOnDatabase(operations[name].third ?? 'C', async (world) => {
-        hasStruck = await disturb(world, { name, fault, boundary });
+        seen.hasStruck = await disturb(world, { name, fault, boundary });
       });
       if (found !== undefined)
         return { trials, violation: `${fault}, before step ${boundary + 1}: ${found}` };
-      if (hasStruck) trials += 1;
+      if (seen.hasStruck) trials += 1;
       else boundaries = boundary;
     }
   return { trials, violation: null };

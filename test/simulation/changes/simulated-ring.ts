@@ -31,7 +31,7 @@ export class SimulatedRing {
   /** By name: `{ holder, behind }` of each ticket that was ever granted. */
   tickets = new Map();
   /** Called at each point at which a fault can strike. It returns `task` or `runner` if that process dies. */
-  strike = (_point: 'step' | 'write' | 'action') => null;
+  strike = (_point: 'step' | 'write' | 'action'): string | null => null;
   /** Called after each start and stop. */
   observe = (_site, _action: string, _service: string) => undefined;
   isRunnerDead = false;
@@ -187,6 +187,17 @@ export class SimulatedRing {
     throw new Error('the step never ends');
   }
 
+  activate(config) {
+    for (const member of [this.arbitrator, ...this.sites.filter(({ isUp }) => isUp)])
+      member.config = config;
+    for (const name of this.tickets.keys())
+      if (!new RegExp(`^ticket = "?${name}"?$`, 'm').test(config)) {
+        this.give(name, null);
+        this.tickets.delete(name);
+      }
+    return [];
+  }
+
   perform(action) {
     if (this.isStruck('step') || this.isRunnerDead) return [offline];
     const ticket = this.tickets.get(action.ticket);
@@ -199,14 +210,7 @@ export class SimulatedRing {
       case 'forget-tickets':
         return [];
       case 'activate':
-        for (const member of [this.arbitrator, ...this.sites.filter(({ isUp }) => isUp)])
-          member.config = action.to;
-        for (const name of this.tickets.keys())
-          if (!new RegExp(`^ticket = "?${name}"?$`, 'm').test(action.to)) {
-            this.give(name, null);
-            this.tickets.delete(name);
-          }
-        return [];
+        return this.activate(action.to);
       case 'grant':
         if (ticket?.holder || ticket?.behind.includes(site.address)) return refused;
         this.give(action.ticket, site);
