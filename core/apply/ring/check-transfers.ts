@@ -1,6 +1,6 @@
 /** Refuses a change of names or tickets that could run a service twice, or start it where its data is behind. */
 import { problem, type Problem } from '../../base/problem.ts';
-import { agentType, mayBeRenamed } from '../site/check-result.ts';
+import { agentType, mayBeRenamed, namesByAgent } from '../site/check-result.ts';
 import {
   databaseAt,
   isOlderSite,
@@ -40,7 +40,7 @@ function unannouncedRenames(input: PlanInput, { abandoned, arriving }: Transfers
   const present = new Set(
     sitesOf(input).flatMap((site) => resourcesAt(site).map(({ name }) => name)),
   );
-  const byAgent = new Map(abandoned.map((one) => [agentType(one), one.name]));
+  const byAgent = namesByAgent(abandoned);
   return arriving.flatMap((one) => {
     const old = byAgent.get(agentType(one));
     return old === undefined || present.has(one.name) ? [] : mayBeRenamed(one.name, old);

@@ -75,10 +75,11 @@ const wantedKeys = ({
   databases,
   properties,
   settings,
+  renamedTickets = {},
 }: WantedSite): ReadonlySet<string> =>
   new Set([
-    ...tickets.map((name) => `ticket ${name}`),
-    ...resources.map(({ name }) => `resource ${name}`),
+    ...[...tickets, ...Object.values(renamedTickets)].map((name) => `ticket ${name}`),
+    ...resources.flatMap(({ name, was = name }) => [`resource ${name}`, `resource ${was}`]),
     ...databases.flatMap(({ ticket, settings: own }) => [
       `database ${ticket}`,
       ...serverSettingParts(

@@ -105,9 +105,10 @@ export function transitionOf(
   const verbs = new Map<string, string>();
   for (const { resource } of stops.filter(isCaused))
     verbs.set(renames.get(resource) ?? resource, 'restart');
-  for (const { action, resource } of afterwards)
-    if (!renames.has(resource) && (action === 'Stop' || !verbs.has(resource)))
-      verbs.set(resource, action.toLowerCase());
+  const waiting = awaitingPromotion(change);
+  for (const { action, resource } of afterwards.filter((one) => !renames.has(one.resource)))
+    if (waiting.has(resource)) verbs.set(resource, 'restart');
+    else if (action === 'Stop' || !verbs.has(resource)) verbs.set(resource, action.toLowerCase());
   for (const name of retired) if (verbs.has(name) && !kept.has(name)) verbs.set(name, 'stop');
   const interruptions = [...verbs].map(([name, verb]) => `${verb} ${name}`);
   return ok({
@@ -116,6 +117,18 @@ export function transitionOf(
     stopping,
     interruptions: [...interruptions, ...resumed(change, cib)],
   });
+}
+
+/** The scheduler cannot foresee the promotion of a new clone, whose agent has set no score yet, or the starts after it. */
+function awaitingPromotion({ before, after }: SiteChange): ReadonlySet<string> {
+  const old = new Set(before.resources.map(({ name }) => name));
+  const clones = after.resources.filter(
+    (one) => !old.has(one.name) && haltIn(one) === null && one.clone?.['promotable'] !== undefined,
+  );
+  return withFollowers(
+    after.resources,
+    clones.map(({ name }) => name),
+  );
 }
 
 const wouldNotStop = (names: readonly string[]): Problem =>

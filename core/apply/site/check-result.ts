@@ -52,7 +52,7 @@ function secondCopies(
     new Set([...resources.map(({ name }) => name), ...ignored]),
   ];
   const left = after.resources.filter(({ name }) => !listed.has(name));
-  const own = new Map(left.flatMap((one) => (one.isOwn ? [[agentType(one), one.name]] : [])));
+  const own = namesByAgent(left.filter(({ isOwn }) => isOwn));
   const byHand = new Map(left.map((one) => [serviceOf(one, context), one.name]));
   return after.resources
     .filter(({ name }) => !old.has(name))
@@ -72,11 +72,26 @@ function secondCopies(
 export const agentType = ({ agent }: { readonly agent: string }): string =>
   agent.slice(agent.lastIndexOf(':') + 1).toLowerCase();
 
-export const mayBeRenamed = (name: string, abandoned: string): Problem =>
-  problem(
+export function namesByAgent(
+  resources: readonly TiedResource[],
+): ReadonlyMap<string, ReadonlySet<string>> {
+  const names = new Map<string, Set<string>>();
+  for (const one of resources)
+    names.set(agentType(one), (names.get(agentType(one)) ?? new Set<string>()).add(one.name));
+  return names;
+}
+
+const NAMES_MAX = 5;
+
+export function mayBeRenamed(name: string, abandoned: ReadonlySet<string>): Problem {
+  const [first = '', ...others] = abandoned;
+  const all = `${[first, ...others.slice(0, NAMES_MAX - 1)].join(', ')}${abandoned.size > NAMES_MAX ? ' and more' : ''}`;
+  const old = others.length === 0 ? first : 'OLD-NAME';
+  return problem(
     'apply-conflict',
-    `${name} is new, and has the same agent as ${abandoned}, which is no longer in the file; if it is a new name, add "was: ${abandoned}"; to remove ${abandoned}, add --prune; to run both, list ${abandoned} under ignore`,
+    `${name} is new, and has the same agent as ${all}, which the file no longer has; if it is a new name, add "was: ${old}"; to remove ${all}, add --prune; to run both, list ${old} under ignore`,
   );
+}
 
 /** The first required parameter of an agent usually names what it manages, such as a device, an address or a command. */
 function serviceOf(

@@ -14,10 +14,12 @@ import {
   conclude,
   refuse,
   findResource,
+  withPrimitives,
+  withSection,
 } from '../../cluster/cib/edit/document.ts';
 import { LEASE_END } from '../../cluster/cib/edit/lease-end.ts';
 import { setMeta } from '../../cluster/cib/edit/meta.ts';
-import { valueIn, pairsIn } from '../../cluster/cib/edit/name-values.ts';
+import { valueIn, pairsIn, withValues } from '../../cluster/cib/edit/name-values.ts';
 import { addOperation } from '../../cluster/cib/edit/operation.ts';
 import { setProperties, propertiesOf } from '../../cluster/cib/edit/property.ts';
 import { updateResource } from '../../cluster/cib/edit/update-resource.ts';
@@ -110,7 +112,7 @@ export function matchCluster(
 ): Edit {
   const findings = startFindings();
   const resources = wanted.resources.filter(({ ticket }) => isInScope(ticket));
-  let next = withoutGroupMeta(root, resources, findings);
+  let next = withoutOldValues(withoutGroupMeta(root, resources, findings), resources);
   const index = resourceIndex(next);
   const known = { ...context, index, ties: ticketTies(next, index) };
   const changed = new Set<string>();
@@ -136,6 +138,33 @@ export function matchCluster(
   return conclude(
     findings,
     isInScope(null) ? withProperties(next, wanted.properties, findings) : next,
+  );
+}
+
+/**
+ * Frees the values that resources give up, so that one resource can take over a unique value of another, such as its address.
+ * Between two tickets that needs two runs, because the tickets change in different steps.
+ */
+function withoutOldValues(root: XmlElement, resources: readonly WantedResource[]): XmlElement {
+  const wanted = new Map(resources.map((one) => [one.name, one]));
+  const pairs = new Set(
+    resources.flatMap(({ ticket, parameters }) =>
+      Object.entries(parameters.values).map((pair) => JSON.stringify([ticket, ...pair])),
+    ),
+  );
+  return withSection(root, 'resources', (section) =>
+    withPrimitives(section, (primitive) => {
+      const { ticket, parameters } = wanted.get(idOf(primitive)) ?? {};
+      const freed = pairsIn(primitive, 'instance_attributes').filter(
+        ([key, value]) =>
+          ![undefined, '', value].includes(parameters?.values[key]) &&
+          pairs.has(JSON.stringify([ticket, key, value])),
+      );
+      const values = new Map(freed.map(([key]) => [key, '']));
+      return values.size === 0
+        ? primitive
+        : withValues(primitive, { kind: 'instance_attributes', values }, new Set());
+    }),
   );
 }
 

@@ -174,7 +174,10 @@ const allMeta = ({ meta, isOwn, secrets }: TiedResource): Texts =>
 
 const withRenameHint = (found: Problem): Problem =>
   found.code === 'edit-duplicate'
-    ? { ...found, message: `${found.message}, or "was" if you have renamed the resource` }
+    ? {
+        ...found,
+        message: `${found.message}, or "was" if you have renamed the resource; a resource of another ticket must give up the value in an earlier run`,
+      }
     : found;
 
 function create(root: XmlElement, target: TiedResource, agent: AgentFacts, place: Place): Edit {

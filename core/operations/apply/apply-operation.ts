@@ -15,8 +15,8 @@ import { surveyForFile } from './survey-for-file.ts';
 export interface ApplyOperation extends Operation<ApplySurvey, ApplyAction, ApplyPlan> {
   /** What the last survey has found. */
   readonly reach: () => Reach | null;
-  /** Empty until the ring matches the file. */
-  readonly services: () => readonly ServiceState[];
+  /** The state of the services, also after a step has failed. Empty if the ring does not run. */
+  readonly services: () => Promise<readonly ServiceState[]>;
 }
 
 export function applyOperation(request: ApplyRequest, file: LoadedFile): ApplyOperation {
@@ -24,15 +24,33 @@ export function applyOperation(request: ApplyRequest, file: LoadedFile): ApplyOp
   const grants = new Map<string, string>();
   let round: Round = { context, file, reach: null, reference: null };
   let before: ReportsDocument | null = null;
-  let services: readonly ServiceState[] = [];
+  let services: readonly ServiceState[] | null = null;
   // An exchange of tokens that fails is not repeated, so that the member can get an invitation instead.
   let checksTrust = true;
+  const observe = async (
+    changed: ReadonlySet<string>,
+    signal: AbortSignal,
+  ): Promise<readonly Problem[]> => {
+    if (round.reach === null || round.reference === null) return [];
+    const self = memberAt(context, round.reach.self.address.text);
+    const isMemberDown = round.reach.members.some(({ access }) => access === 'silent');
+    const seen = await observeServices(
+      self,
+      { file, changed, before, grants, isMemberDown },
+      signal,
+    );
+    services = seen.states;
+    return seen.problems;
+  };
   return {
     name: 'apply',
     converges: true,
     file: { name: file.path, digest: file.digest },
     reach: () => round.reach,
-    services: () => services,
+    services: async () => {
+      if (services === null) await observe(new Set(), new AbortController().signal);
+      return services ?? [];
+    },
     survey: async (signal) => {
       const surveyed = await surveyForFile(request, file, { checksTrust, signal });
       if (!surveyed.ok) return surveyed;
@@ -58,16 +76,8 @@ export function applyOperation(request: ApplyRequest, file: LoadedFile): ApplyOp
       if (round.reach === null || round.reference === null) return [];
       const unconfirmed = await confirmConfig(round);
       const changed = new Set(plans.flatMap(({ tickets = [] }) => tickets));
-      const self = memberAt(context, round.reach.self.address.text);
       context.waitFor('the services', null);
-      const isMemberDown = round.reach.members.some(({ access }) => access === 'silent');
-      const seen = await observeServices(
-        self,
-        { file, changed, before, grants, isMemberDown },
-        signal,
-      );
-      services = seen.states;
-      return [...unconfirmed, ...seen.problems];
+      return [...unconfirmed, ...(await observe(changed, signal))];
     },
   };
 }

@@ -45,7 +45,10 @@ export async function changeCluster(
   const undo = async (cause: readonly Problem[]): Promise<readonly Problem[]> => {
     // If this fails too, the stops end by their date.
     await editCib(open, (root) => ok({ root: withoutTemporaryStops(root), warnings: [] }));
-    return cause;
+    if (task.expected !== null) return cause;
+    // A stop that has failed explains more than the refusal that follows from it.
+    const troubles = await troublesAfter({ source: source.value, words: [], isStart: false });
+    return troubles.ok || signal.aborted ? cause : troubles.error;
   };
   const hasStalled = stallDetector(source.value.root);
   while (!signal.aborted) {

@@ -115,6 +115,17 @@ async function changeWitness(
 const errorsIn = ({ problems }: { readonly problems: readonly Problem[] }): readonly Problem[] =>
   hasErrors(problems) ? problems : [];
 
+/** These mean that the outcome of the task is unknown. */
+const LOST: readonly string[] = ['apply-failed', 'task-unknown', 'host-offline', 'daemon-offline'];
+
+const withOutlook = (found: Problem): Problem =>
+  LOST.includes(found.code)
+    ? {
+        ...found,
+        message: `${found.message}; the site has either the old or the new definition, and starts within a minute what it had stopped for the change`,
+      }
+    : found;
+
 const [RESTART_MS, AGAIN_MS] = [120_000, 250];
 
 async function runTask(
@@ -123,6 +134,7 @@ async function runTask(
   signal: AbortSignal,
 ): Promise<readonly Problem[]> {
   const { problems } = await taskAt(context, action, signal);
+  if (action.task.kind === 'change') return problems.map(withOutlook);
   // The answer is lost with the daemon. The next survey shows whether the new one uses the settings.
   if (action.restartsDaemon !== true || problems.some(({ code }) => code !== 'task-unknown'))
     return problems;

@@ -107,7 +107,7 @@ export function revokeUnknown(
   const site = setup.config.members.find((one) => one.id === id)?.address.text;
   if (site === undefined) return [];
   const next = grantCommand(name, site);
-  const message = `${unknownText(state)}: no site takes ${name} over; unless somebody revoked it on purpose, grant it: ${next}; if the last holder does not answer, make sure that nothing runs there, and add --force`;
+  const message = `${unknownText(state)}: no site takes ${name} over; unless somebody revoked it on purpose, grant it: ${next}; if the last holder does not answer, make sure that nothing runs there, and add --force, which loses any writes that only that site has`;
   return [{ code: 'revoke-unknown', message, next }];
 }
 

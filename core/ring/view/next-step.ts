@@ -3,6 +3,7 @@ import { ruleOf } from '../readiness/obstacles.ts';
 import { APPLY_AGAIN, outdatedSites } from '../readiness/outdated-sites.ts';
 import { isFromRingFile } from '../report/applied-file.ts';
 import { ticketIn } from '../report/member-report.ts';
+import { isUp } from '../report/resource-report.ts';
 import { FENCED } from './leftovers.ts';
 import { doubtfulFailureAt, sameFailureAt } from './repeated-failures.ts';
 import { isUntied } from './service-state.ts';
@@ -88,6 +89,9 @@ function moveAway(facts: StepFacts): Step {
   const held = ticketIn(seen.find(({ address }) => address === leader)?.report, ticket);
   // The move would be refused, because it stops another service.
   if (held?.alsoStops !== undefined) return null;
+  // What an operator or `geo apply` has stopped on purpose is no reason for a move.
+  const stopped = held?.resources.filter((one) => !isUp(one)) ?? [];
+  if (stopped.length > 0 && stopped.every((one) => one.isSwitchedOff === true)) return null;
   const target = moveTarget(facts);
   const isDown =
     about.verdict?.state === 'down' ||

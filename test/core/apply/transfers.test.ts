@@ -180,3 +180,35 @@ describe('a site that is skipped', () => {
     expect([notes(hosts[1].root), notes(root)]).toEqual([[[LYON]], [[], []]]);
   });
 });
+
+test('a renamed resource or ticket is not shown as something that stays', () => {
+  const hosts = hostsWith(ticket('web', resource('a')));
+  const text = file(ticket('db', resource('b', 'was: a'), 'was: web'));
+  const { differences } = ringPlan(text, hosts, { holders: { web: PARIS } });
+  expect(differences.filter(({ state }) => state === 'unlisted')).toEqual([]);
+});
+
+test.each([
+  ['of one ticket can', (a, b) => ticket('web', [a, b]), []],
+  [
+    'of two tickets cannot',
+    (a, b) => `${ticket('web', a)}, ${ticket('db', b)}`,
+    ['edit-duplicate', 'edit-duplicate'],
+  ],
+])('two resources %s exchange a unique value', (_, tickets, codes) => {
+  const fileWith = (a, b) =>
+    wanted(
+      file(
+        tickets(
+          resource('a', `parameters: { state: ${a} }`),
+          resource('b', `parameters: { state: ${b} }`),
+        ),
+      ),
+    );
+  const { next, problems } = planned(
+    planned(cibWith(), fileWith('/1', '/2')).next,
+    fileWith('/2', '/1'),
+  );
+  expect(problems.map(({ code }) => code)).toEqual(codes);
+  if (codes.length === 0) expect(planned(next, fileWith('/2', '/1')).differences).toEqual([]);
+});

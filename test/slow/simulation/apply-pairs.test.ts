@@ -33,8 +33,8 @@ test.each([
   {
     name: 'the stop of a task that has died never ends',
     file: 'core/cluster/cib/edit/temporary-stop.ts',
-    from: 'end: dateText(nowEpochS + TEMPORARY_STOP_S)',
-    to: 'end: dateText(nowEpochS + 86_400)',
+    from: 'end = dateText(nowEpochS + TEMPORARY_STOP_S)',
+    to: 'end = dateText(nowEpochS + 86_400)',
     trial: rename,
     fault: 'task',
     violation: 'stays down',

@@ -56,7 +56,8 @@ export async function applyFile(call: Call, terminal: Terminal): Promise<ExitCod
     changes: withoutSecretValues([...changes.values()]),
     steps: outcome.steps.map(({ what }) => what),
     invitations: invited?.ok === true ? invited.value : [],
-    services: operation.services(),
+    services:
+      outcome.state === 'done' || outcome.steps.length > 0 ? await operation.services() : [],
     findings: shownProblems(problems, file.value),
   });
 }

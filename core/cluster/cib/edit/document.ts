@@ -269,3 +269,15 @@ export function checkValue(
   report(findings, 'edit-value', `${where}: "${value}" is invalid, expected ${listed(allowed)}`);
   return false;
 }
+
+/** Changes each primitive below the element. Returns the element itself if none changes. */
+export function withPrimitives(
+  of: XmlElement,
+  change: (primitive: XmlElement) => XmlElement,
+): XmlElement {
+  if (of.name === 'primitive') return change(of);
+  const children = of.children.map((one) =>
+    one.kind === 'element' ? withPrimitives(one, change) : one,
+  );
+  return children.every((one, at) => one === of.children[at]) ? of : withChildren(of, children);
+}

@@ -11,9 +11,12 @@ import {
   withChildren,
   type XmlElement,
 } from '../../xml/element.ts';
-import { idOf, withoutChildren, withSection } from './document.ts';
+import { idOf, withoutChildren, withPrimitives, withSection } from './document.ts';
 
 export const TEMPORARY_STOP_S = 30;
+
+/** This meta attribute tells a temporary stop from a resource that an operator has disabled. */
+export const STOPPED_UNTIL = 'geobooth-stopped-until';
 
 const PREFIX = 'geobooth-stop-';
 
@@ -26,24 +29,18 @@ const dateText = (epochS: number): string =>
 /** The rule also has a start, so that a clock that is set back cannot extend the stop. */
 function stopFor(name: string, nowEpochS: number): XmlElement {
   const id = `${PREFIX}${name}`;
+  const end = dateText(nowEpochS + TEMPORARY_STOP_S);
   const dates = element('date_expression', {
     id: `${id}.dates`,
     operation: 'in_range',
     start: dateText(nowEpochS - TEMPORARY_STOP_S),
-    end: dateText(nowEpochS + TEMPORARY_STOP_S),
+    end,
   });
   return element('meta_attributes', { id, score: 'INFINITY' }, [
     element('rule', { id: `${id}.rule`, score: 'INFINITY' }, [dates]),
     element('nvpair', { id: `${id}.role`, name: 'target-role', value: 'Stopped' }),
+    element('nvpair', { id: `${id}.end`, name: STOPPED_UNTIL, value: end }),
   ]);
-}
-
-function withPrimitives(of: XmlElement, change: (primitive: XmlElement) => XmlElement): XmlElement {
-  if (of.name === 'primitive') return change(of);
-  const children = of.children.map((one) =>
-    one.kind === 'element' ? withPrimitives(one, change) : one,
-  );
-  return children.every((one, at) => one === of.children[at]) ? of : withChildren(of, children);
 }
 
 /** By primitive: when its stop ends, in epoch seconds. That time may have passed. */

@@ -45,7 +45,7 @@ function troubleOf(run: Run, rsc: PrimitiveRsc): Trouble | null {
   const reasons = reasonsForNoChange(run, rsc);
   const resource = resourceIdOf(rsc);
   const why =
-    failure !== null && (reasons.length === 0 || rsc.isBlocked)
+    failure !== null && (reasons.length === 0 || rsc.isBlocked || (rsc.isFailed && isRunning(rsc)))
       ? [
           failure,
           ...(rsc.isBlocked

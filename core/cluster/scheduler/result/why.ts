@@ -3,6 +3,7 @@ import { lookUpBy } from '../../../base/look-up.ts';
 import { failureText, lastFailed } from '../../cib/failed-operation.ts';
 import type { OrderConstraint } from '../../cib/model.ts';
 import { scoreText, SCORE_INFINITY } from '../../cib/value.ts';
+import { STOPPED_UNTIL } from '../../cib/edit/temporary-stop.ts';
 import { metaOf } from '../cluster/meta.ts';
 import {
   type Node,
@@ -80,7 +81,11 @@ function reasonsAgainst(run: Run, rsc: PrimitiveRsc, node: Node | null): readonl
   if (run.settings.isStoppingAll)
     reasons.push('the cluster stops all resources (stop-all-resources=true)');
   if (metaOf(run, rsc, 'target-role')?.toLowerCase() === 'stopped') {
-    reasons.push('it is disabled (target-role=Stopped)');
+    reasons.push(
+      metaOf(run, rsc, STOPPED_UNTIL) === null
+        ? 'it is disabled (target-role=Stopped)'
+        : 'geo apply has stopped it for a change, and it starts again automatically',
+    );
   }
   if (node === null) return [...reasons, ...separatingColocations(rsc, node)];
   if (!isUsable(node)) reasons.push(`${node.name} ${stateOf(node)}`);

@@ -167,5 +167,6 @@ function outcomeOf(end: ProgramEnd): Omit<TaskDocument, 'id'> {
   if (end.cause === 'timeout')
     return failed(`its process was ended, because it had hung for ${spanText(SILENT_MS)}`);
   const how = String(end.cause ?? end.signal ?? end.code);
-  return failed(`geo has ended with ${how}: ${end.stderr.trim().slice(0, 500)}`);
+  const output = end.stderr.trim().slice(0, 500);
+  return failed(`geo has ended with ${how}${output === '' ? '' : `: ${output}`}`);
 }
