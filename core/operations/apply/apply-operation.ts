@@ -1,6 +1,6 @@
 /** The operation of `geo apply`. It surveys the ring, carries out the plan, and surveys again, until nothing is left to do. */
 import { routes } from '../../api/routes.ts';
-import { ok } from '../../base/problem.ts';
+import { ok, type Problem } from '../../base/problem.ts';
 import type { ReportsDocument } from '../../ring/report/heard-reports.ts';
 import { memberAt } from '../context.ts';
 import type { Operation } from '../runner.ts';
