@@ -72,7 +72,7 @@ export function transitionOf(
   context: ClusterContext,
   moment: PlanContext,
 ): Result<Transition, readonly Problem[]> {
-  const { root, next, before, renames, retired } = change;
+  const { root, next, before, retired } = change;
   const actionsIn = (one: XmlElement): readonly ResourceChange[] =>
     plannedActions(modelOf(one, context, moment), moment).flatMap((action) =>
       action.action === 'Fence' || HARMLESS.has(action.action)
@@ -88,35 +88,51 @@ export function transitionOf(
   const running = new Set(
     resourcesOf(cib, moment.nowEpochS).flatMap((one) => (isRunning(one) ? one.id : [])),
   );
+  const changed = withNewParameters(change);
   const mustStop = withStorageUsers(before, [
     ...retired,
     ...afterwards.flatMap((one) => (/^(?:Stop|Restart)$/.test(one.action) ? one.resource : [])),
     // One that starts just now would later be stopped with parameters that it has not started with.
-    ...withNewParameters(change).filter((name) => !running.has(name)),
+    ...changed.filter((name) => !running.has(name)),
     ...[...temporaryStopsIn(root)].flatMap(([name, endS]) => (endS > moment.nowEpochS ? name : [])),
   ]);
   const active = activeAmong(root, mustStop, moment);
   const stopping = active.length === 0 ? null : withStops(change, new Set(mustStop), moment);
   const stops = stopping === null ? [] : actionsIn(stopping).filter(({ blocked }) => !blocked);
-  const stopped = new Set(stops.map(({ resource }) => resource));
-  const stuck = active.filter((name) => running.has(name) && !stopped.has(name));
+  // A cluster that does not manage a resource now would restart it later, without anybody's consent.
+  const stopSet = new Set(mustStop);
+  const unplanned = changed.filter((name) => running.has(name) && !stopSet.has(name));
+  const trial = withTemporaryStops(root, new Set(unplanned), moment.nowEpochS);
+  const possible = unplanned.length === 0 ? [] : actionsIn(trial).filter(({ blocked }) => !blocked);
+  const stopped = new Set([...stops, ...possible].map(({ resource }) => resource));
+  const stuck = [...active, ...unplanned].filter((one) => running.has(one) && !stopped.has(one));
   if (stuck.length > 0) return err([wouldNotStop(stuck)]);
-  const kept = new Set(change.after.resources.map(({ name }) => name));
-  const verbs = new Map<string, string>();
-  for (const { resource } of stops.filter(isCaused))
-    verbs.set(renames.get(resource) ?? resource, 'restart');
-  const waiting = awaitingPromotion(change);
-  for (const { action, resource } of afterwards.filter((one) => !renames.has(one.resource)))
-    if (waiting.has(resource)) verbs.set(resource, 'restart');
-    else if (action === 'Stop' || !verbs.has(resource)) verbs.set(resource, action.toLowerCase());
-  for (const name of retired) if (verbs.has(name) && !kept.has(name)) verbs.set(name, 'stop');
-  const interruptions = [...verbs].map(([name, verb]) => `${verb} ${name}`);
+  const interruptions = interruptionsOf(change, stops.filter(isCaused), afterwards);
   return ok({
     mustStop,
     active,
     stopping,
     interruptions: [...interruptions, ...resumed(change, cib)],
   });
+}
+
+/** `stops`: under the old definition. `afterwards`: what the new one would do to the resources that run now. */
+function interruptionsOf(
+  change: SiteChange,
+  stops: readonly ResourceChange[],
+  afterwards: readonly ResourceChange[],
+): readonly string[] {
+  const { renames, retired, after } = change;
+  const kept = new Set(after.resources.map(({ name }) => name));
+  const verbs = new Map(
+    stops.map(({ resource }) => [renames.get(resource) ?? resource, 'restart']),
+  );
+  const waiting = awaitingPromotion(change);
+  for (const { action, resource } of afterwards.filter((one) => !renames.has(one.resource)))
+    if (waiting.has(resource)) verbs.set(resource, 'restart');
+    else if (action === 'Stop' || !verbs.has(resource)) verbs.set(resource, action.toLowerCase());
+  for (const name of retired) if (verbs.has(name) && !kept.has(name)) verbs.set(name, 'stop');
+  return [...verbs].map(([name, verb]) => `${verb} ${name}`);
 }
 
 /** The scheduler cannot foresee the promotion of a new clone, whose agent has set no score yet, or the starts after it. */

@@ -3,6 +3,7 @@
  * them start the resource for the old ticket, and others for the new one. Until no site has the old definition, the
  * resource therefore needs both tickets. The constraint for the old one is its *former tie*.
  */
+import { FORMER_TIE } from '../../base/unfinished-apply.ts';
 import { constraintsOf } from '../../cluster/cib/edit/constraint.ts';
 import { cleanId, idOf, idsOf, takeId, withSection } from '../../cluster/cib/edit/document.ts';
 import { leaseAttributeOf } from '../../cluster/cib/edit/lease-end.ts';
@@ -21,7 +22,7 @@ import {
 import type { Lists, WantedSite } from '../model.ts';
 import type { Scope } from './match-cluster.ts';
 import { constrainedId, resourceIndex } from './start-order.ts';
-import { FORMER_TIE, ticketTies } from './read-cluster.ts';
+import { ticketTies } from './read-cluster.ts';
 
 const isFormerTie = (constraint: XmlElement): boolean => idOf(constraint).startsWith(FORMER_TIE);
 

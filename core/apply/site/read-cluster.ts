@@ -1,4 +1,5 @@
 /** Describes a CIB in the terms of the file, and lists what those terms cannot express. */
+import { FORMER_TIE } from '../../base/unfinished-apply.ts';
 import { setByCluster, clusterProperties } from '../../cluster/cib/cluster-property.ts';
 import { siteOverridesIn } from '../../cluster/cib/edit/apply-notes.ts';
 import { boothSiteAgent } from '../../cluster/cib/edit/booth-resources.ts';
@@ -42,9 +43,6 @@ export interface ClusterContext {
 /** Meta attributes: `--prune` may remove the resource, and the values of these parameters are never shown. */
 export const OWN_META = 'geobooth-applied';
 export const SECRETS_META = 'geobooth-from-files';
-
-/** The ids of [former ties](./former-ties.ts) begin with this. They are no part of a definition. */
-export const FORMER_TIE = 'apply-former-';
 
 export const DATABASE_AGENT = 'ocf:geobooth:postgres';
 

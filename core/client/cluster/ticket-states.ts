@@ -32,7 +32,11 @@ export const abandonedTickets = (
     .filter((ticket) => !names.includes(ticket));
 
 /** The standby comes first, because the loss of a ticket can fence nodes. It ends again if the state cannot be deleted. */
-export async function forgetTicket(source: CibSource, ticket: string): Promise<Done> {
+export async function forgetTicket(
+  source: CibSource,
+  ticket: string,
+  onStep?: (action: TicketAction) => void,
+): Promise<Done> {
   const wanted = { ticket, action: 'forget' } as const;
   if (source.isPacemaker !== true) {
     const done = await askDaemon(source, wanted, 0);
@@ -40,10 +44,12 @@ export async function forgetTicket(source: CibSource, ticket: string): Promise<D
   }
   const standby = await changeTicketState(source, { ticket, action: 'standby' });
   if (!standby.ok) return standby;
+  onStep?.('standby');
   const done = await changeTicketState(source, wanted);
   const before = ticketStates(source.root).find((state) => attribute(state, 'id') === ticket);
   if (done.ok || (before !== undefined && attribute(before, 'standby') === 'true')) return done;
   const undone = await changeTicketState(source, { ticket, action: 'unstandby' });
+  if (undone.ok) onStep?.('unstandby');
   return err([...done.error, ...(undone.ok ? [] : undone.error)]);
 }
 

@@ -27,9 +27,9 @@ export async function untilIdle(
     const steps = await stepsLeft(source, leftMs());
     if (!steps.ok) return steps.error;
     if (steps.value.length === 0) return [];
+    waitFor?.(shownSteps(steps.value), leftMs());
     if (leftMs() === 0 || signal?.aborted === true)
       return [unsettled(timeoutMs - leftMs(), steps.value)];
-    waitFor?.(shownSteps(steps.value), leftMs());
     await sleep(Math.min(POLL_MS, leftMs()));
   }
 }

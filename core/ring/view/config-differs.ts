@@ -29,7 +29,7 @@ export function configFindings(
   const others = older.flatMap((one) => one.addresses).join(' and ');
   const lines = older.length === 1 ? differences(newest, older[0]) : '';
   const undo = `geo booth pull ${older[0]?.addresses[0] ?? ''} --force && geo booth reload`;
-  const message = `${newest.addresses.join(' and ')} has a newer booth.conf than ${others}${lines}; if the change was not intended, undo it there: ${undo}; otherwise the other members need it too`;
+  const message = `${newest.addresses.join(' and ')} ${newest.addresses.length > 1 ? 'have' : 'has'} a newer booth.conf than ${others}${lines}; if the change was not intended, undo it there: ${undo}; otherwise the other members need it too`;
   return [finding('config-differs', address, message, 'geo booth sync --activate')];
 }
 

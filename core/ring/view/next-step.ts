@@ -1,4 +1,5 @@
 /** Chooses the one command that an operator should type next for a ticket, and where. */
+import { UNFINISHED_APPLY } from '../../base/unfinished-apply.ts';
 import { ruleOf } from '../readiness/obstacles.ts';
 import { APPLY_AGAIN, outdatedSites } from '../readiness/outdated-sites.ts';
 import { isFromRingFile } from '../report/applied-file.ts';
@@ -53,7 +54,26 @@ export function nextStep(facts: StepFacts): Step {
     if (dead !== undefined) return remedyIn([dead]);
     return { member: cutOff.better, command: `geo booth ticket explain ${name}` };
   }
-  return firstGrant(facts) ?? moveAway(facts) ?? remedyIn(findings);
+  return firstGrant(facts) ?? unfinishedApply(facts) ?? moveAway(facts) ?? remedy(facts);
+}
+
+/** A resource that needs two tickets does not run while they are at different sites. The run brings them together. */
+const unfinishedApply = ({ ticket, seen }: StepFacts): Step =>
+  ticketIn(
+    seen.find(({ address }) => address === ticket.leader)?.report,
+    ticket.ticket,
+  )?.resources.some(({ wrong }) => wrong?.includes(UNFINISHED_APPLY)) === true
+    ? { member: null, command: APPLY_AGAIN }
+    : null;
+
+/** A site that has missed a run of `geo apply` gets its booth.conf and its resources from the next one. */
+function remedy({ ticket, findings, seen }: StepFacts): Step {
+  if (outdatedSites(seen, ticket.ticket).length === 0) return remedyIn(findings);
+  const found = remedyIn(findings.filter(({ code }) => code !== 'config-differs'));
+  const isSiteDown = seen.some(({ member, isThere }) => member.role === 'site' && !isThere);
+  return found?.command === APPLY_AGAIN && isSiteDown
+    ? { ...found, command: `${APPLY_AGAIN} --skip-offline` }
+    : found;
 }
 
 function firstGrant({ ticket, about, standby, findings, seen }: StepFacts): Step {

@@ -71,17 +71,20 @@ describe.each(['embedded', 'pacemaker'])('at %s sites', (kind) => {
     expect((await ring.apply(renamed)).steps).toEqual([]);
   });
 
-  test('a cluster in maintenance mode refuses a rename before any site changes', async () => {
-    const ring = await startedRing();
-    const { cluster } = ring.sites[0];
-    cluster.write(
-      setProperties(cluster.root(), new Map([['maintenance-mode', 'true']]), false).value.root,
-    );
-    expect(await ring.apply(renamed)).toMatchObject({
-      state: 'refused',
-      problems: [{ code: 'apply-conflict' }],
-    });
-  });
+  test.each(['rename:data', 'change an option:data'])(
+    'a cluster in maintenance mode refuses %s before any site changes',
+    async (edit) => {
+      const ring = await startedRing();
+      const { cluster } = ring.sites[0];
+      cluster.write(
+        setProperties(cluster.root(), new Map([['maintenance-mode', 'true']]), false).value.root,
+      );
+      expect(await ring.apply(editedFile([edit], () => 0))).toMatchObject({
+        state: 'refused',
+        problems: [{ code: 'apply-conflict' }],
+      });
+    },
+  );
 
   test('a site refuses a step that was planned for other resources', async () => {
     const ring = await startedRing();

@@ -97,11 +97,16 @@ function conclude(call: Call, terminal: Terminal, report: Report): ExitCode {
   return exit;
 }
 
+const ABOUT_SERVICES: readonly string[] = ['apply-disturbed', 'apply-unprotected'];
+
 function lastLine({ flags, words }: Call, { steps, findings }: Report, exit: ExitCode): string {
   const path = words.join();
   if (flags.has('--dry-run')) return 'nothing was changed, because of --dry-run';
   if (exit === exitCode.partly)
     return `afterwards, run again: sudo geo apply ${path}${ringWords(flags)}`;
+  const errors = findings.filter(({ severity }) => severity === 'error');
+  if (errors.length > 0 && errors.every(({ code }) => ABOUT_SERVICES.includes(code)))
+    return `all changes of ${path} are made, but a service needs attention`;
   if (exit === exitCode.failure)
     return steps.length === 0
       ? 'nothing was changed'

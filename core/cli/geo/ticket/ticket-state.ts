@@ -132,13 +132,15 @@ async function changeState(
   terminal: Terminal,
 ): Promise<ExitCode> {
   const expected = { what: `the resources of ${ticket} to stop`, leftMs: PATIENCE_MS };
+  const inform = (step: TicketAction): void =>
+    tell(terminal, 'info', `ticket "${ticket}" is ${words[step]}`);
   const done = await whileWaiting(terminal, expected, () =>
     action === 'forget'
-      ? forgetTicket(source, ticket)
+      ? forgetTicket(source, ticket, inform)
       : changeTicketState(source, { ticket, action }),
   );
   if (!done.ok) return tellErrors(terminal, done.error);
   tellErrors(terminal, done.value);
-  tell(terminal, 'info', `ticket "${ticket}" is ${words[action]}`);
+  inform(action);
   return exitCode.success;
 }

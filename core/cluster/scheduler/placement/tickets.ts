@@ -2,6 +2,7 @@
  * Applies ticket constraints. A ticket is held when it is granted and not
  * in standby; constraints act only while their ticket is not held.
  */
+import { FORMER_TIE, UNFINISHED_APPLY } from '../../../base/unfinished-apply.ts';
 import type { ResourceRole, TicketConstraint, TicketState, LossPolicy } from '../../cib/model.ts';
 import { lossPolicyFor } from '../../cib/query.ts';
 import {
@@ -55,7 +56,7 @@ function applyTicket(run: Run, constraint: TicketConstraint, { rsc, role }: Targ
   const policy = configured === 'fence' && !run.settings.isFencing ? 'stop' : configured;
   const isGraceful = ticket?.isGranted === true && ticket.isStandby;
   const acting = isGraceful ? gracefulPolicy(policy, role) : policy;
-  const reason = `${whyNotHeld(constraint.ticket, ticket, doubt)} (constraint ${constraint.id})`;
+  const reason = `${whyNotHeld(constraint.ticket, ticket, doubt)} (${originOf(constraint.id)})`;
   const isUnconfirmed = isHeld(ticket) && doubt === 'unconfirmed';
   if (role === 'Promoted' && acting !== 'stop') {
     // Promoted resources stay promoted until the end of the grant is certain.
@@ -142,6 +143,9 @@ function losePromotion(run: Run, rsc: Rsc, policy: LossPolicy, reason: string): 
     if (isPromoted && policy === 'fence') fenceNodes(run, unit);
   }
 }
+
+const originOf = (id: string): string =>
+  id.startsWith(FORMER_TIE) ? UNFINISHED_APPLY : `constraint ${id}`;
 
 function whyNotHeld(
   name: string,
