@@ -31,7 +31,8 @@ interface Round extends PlanInput {
   readonly skippedSites: Lists;
 }
 
-export function planClusters(input: PlanInput, transfers: Transfers, plan: RingPlan): void {
+/** Returns true if some tickets need another round. */
+export function planClusters(input: PlanInput, transfers: Transfers, plan: RingPlan): boolean {
   const sites = sitesOf(input);
   for (const site of sites) {
     const { differences = [], interruptions = [] } = surveyedCluster(site) ?? {};
@@ -62,13 +63,9 @@ export function planClusters(input: PlanInput, transfers: Transfers, plan: RingP
       .toSorted((a, b) => losesResources(b.site) - losesResources(a.site))
       .flatMap(({ site, held }) => (held.length > 0 ? changeSteps(round, site, held) : [])),
   ];
-  const isUnfinished = deferred.size > 0 || round.formerTickets.size > 0;
   if (round.formerTickets.size > 0 && transfers.pending.length === 0) refuseOlderSites(round, plan);
-  plan.steps.push(
-    ...steps.map((step, at): PlanStep =>
-      isUnfinished && at === steps.length - 1 ? { ...step, endsRound: true } : step,
-    ),
-  );
+  plan.steps.push(...steps);
+  return deferred.size > 0 || formerTickets.size > 0;
 }
 
 function refuseOlderSites(round: Round, plan: RingPlan): void {

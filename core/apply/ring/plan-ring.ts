@@ -17,6 +17,7 @@ import {
   taskStep,
   addDifferences,
   type PlanInput,
+  type PlanStep,
   type RingPlan,
   type SurveyedMember,
 } from './plan.ts';
@@ -39,9 +40,14 @@ export function planRing(input: PlanInput): RingPlan {
   const transfers = findTransfers(input, configured);
   plan.problems.push(...checkTransfers(input, transfers));
   const placed = new Set([...databases, ...planSuccessors(input, transfers, plan)]);
-  planClusters(input, transfers, plan);
+  const needsAnotherRound = planClusters(input, transfers, plan);
+  // Once booth.conf has a ticket again that it had before, the members remember its last revoke. So grants belong to this round.
   for (const ticket of input.file.tickets.filter(({ name }) => !placed.has(name)))
     planFirstGrant(input, ticket, transfers, plan);
+  if (needsAnotherRound)
+    plan.steps.push(
+      ...plan.steps.splice(-1).map((last): PlanStep => ({ ...last, endsRound: true })),
+    );
   planRemovedTickets(input, text, transfers, plan);
   addUnlisted(input, plan);
   return plan;

@@ -1,6 +1,6 @@
 /** Plans the grants of new and renamed tickets, and the removal of old ones. */
 import { fileText } from '../../base/file-text.ts';
-import { problem, warning } from '../../base/problem.ts';
+import { problem, warning, type Problem } from '../../base/problem.ts';
 import type { WantedTicket } from '../file/wanted-ring.ts';
 import { differenceAbout, differencesOf, partOf } from '../parts.ts';
 import { runsAlone } from './check-transfers.ts';
@@ -126,13 +126,21 @@ export function planFirstGrant(
         ),
       );
     else if (holder !== startAt)
-      plan.problems.push(
+      warnOfOtherSite(
+        plan,
         warning(
           'apply-conflict',
           `${name} starts at ${label}, although ${old} runs at ${labelOf(input, holder)}; ${remedy}`,
         ),
       );
   }
+}
+
+/** The plan shows it too, because warnings are printed only at the end of a run. */
+function warnOfOtherSite(plan: RingPlan, found: Problem): void {
+  plan.problems.push(found);
+  const grant = plan.differences.pop();
+  if (grant !== undefined) plan.differences.push({ ...grant, remark: found.message });
 }
 
 /** `text`: booth.conf with the tickets of the file. */

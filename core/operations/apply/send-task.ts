@@ -13,6 +13,7 @@ import { parseJson } from '../../base/json.ts';
 import { receivedProblem, problem } from '../../base/problem.ts';
 import type { MemberHandle } from '../../client/member-handle.ts';
 import { REQUEST_MS } from '../../client/dial.ts';
+import { interrupted } from '../runner.ts';
 
 const AGAIN_MS = 500;
 
@@ -39,9 +40,10 @@ export async function sendTask(
     else return { problems: seen.error.problems };
   }
   const cancelled = await host.request(taskRoutes.cancelTask, question);
-  return cancelled.ok && cancelled.value.output !== undefined
+  if (!cancelled.ok || cancelled.value.output === undefined) return { problems: [stillRunning] };
+  return cancelled.value.failure === undefined
     ? outcomeIn(cancelled.value)
-    : { problems: [stillRunning] };
+    : { problems: [interrupted] };
 }
 
 const stillRunning = problem(

@@ -212,3 +212,14 @@ test.each([
   expect(problems.map(({ code }) => code)).toEqual(codes);
   if (codes.length === 0) expect(planned(next, fileWith('/2', '/1')).differences).toEqual([]);
 });
+
+test('a ticket that replaces another is granted in the round that adds it to booth.conf', () => {
+  const text = file(ticket('db', resource('b'), 'start-at: paris'));
+  const plan = ringPlan(text, hostsWith(ticket('web', resource('a'))), {
+    prunes: true,
+    holders: { web: LYON },
+  });
+  const round = plan.steps.slice(0, plan.steps.findIndex(({ endsRound }) => endsRound) + 1);
+  expect(kinds({ steps: round })).toEqual(['activate', 'change', 'change', 'grant']);
+  expect(plan.differences.find(({ kind }) => kind === 'grant').remark).toContain('lyon');
+});

@@ -107,6 +107,8 @@ function lastLine({ flags, words }: Call, { steps, findings }: Report, exit: Exi
   const errors = findings.filter(({ severity }) => severity === 'error');
   if (errors.length > 0 && errors.every(({ code }) => ABOUT_SERVICES.includes(code)))
     return `all changes of ${path} are made, but a service needs attention`;
+  if (steps.length > 0 && errors.some(({ code }) => code === 'change-interrupted'))
+    return 'the changes made so far were not rolled back; run the command again to complete them';
   if (exit === exitCode.failure)
     return steps.length === 0
       ? 'nothing was changed'
