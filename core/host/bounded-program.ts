@@ -105,9 +105,17 @@ function follow(
     signalGroup(pid, program.graceMs > 0 ? 'SIGTERM' : 'SIGKILL');
     timer = setTimeout(() => signalGroup(pid, 'SIGKILL'), program.graceMs);
   };
-  timer = setTimeout(() => stop('timeout'), program.timeoutMs);
+  let expiry: NodeJS.Immediate | undefined;
+  // After this process has stalled, timers fire before it learns that the program has ended in time. So it polls first.
+  const expire = (): void => {
+    expiry = setImmediate(() => (expiry = setImmediate(() => stop('timeout'))));
+  };
+  timer = setTimeout(expire, program.timeoutMs);
   if (program.reportsProgress === true)
-    child.stdout?.on('data', () => void (cause === null && !hasEnded && timer.refresh()));
+    child.stdout?.on('data', () => {
+      clearImmediate(expiry);
+      if (cause === null && !hasEnded) timer.refresh();
+    });
   /** Returns the function that reports the result, once the output is read. */
   const noteEnd = (code: number | null, signal: NodeJS.Signals | null): (() => void) => {
     hasEnded = true;

@@ -55,7 +55,10 @@ async function ask(
   const answer = await site.request(taskRoutes.applyLock, { body, timeoutMs: ANSWER_MS });
   if (!answer.ok) return null;
   const { otherHost } = answer.value;
-  const message = `another command, on ${String(otherHost)}, is changing the ring; run this one again afterwards`;
+  const message =
+    action === 'take'
+      ? `another command, on ${String(otherHost)}, is changing the ring; run this one again afterwards`
+      : `another command, on ${String(otherHost)}, has changed the ring while this one had stalled; check what it did before you repeat this one`;
   return otherHost === null ? [] : [problem('apply-busy', message)];
 }
 

@@ -1,6 +1,6 @@
 /** The operation of `geo apply`. It surveys the ring, carries out the plan, and surveys again, until nothing is left to do. */
 import { routes } from '../../api/routes.ts';
-import { ok, type Problem } from '../../base/problem.ts';
+import { hasErrors, ok, type Problem } from '../../base/problem.ts';
 import type { ReportsDocument } from '../../ring/report/heard-reports.ts';
 import { memberAt } from '../context.ts';
 import type { Operation } from '../runner.ts';
@@ -19,6 +19,11 @@ export interface ApplyOperation extends Operation<ApplySurvey, ApplyAction, Appl
   readonly services: () => Promise<readonly ServiceState[]>;
 }
 
+/** These steps come after the activation of booth.conf, which the members must not revert under them. */
+const reliesOnConfig = (action: ApplyAction): boolean =>
+  action.kind === 'grant' ||
+  (action.kind === 'task' && ['change', 'configure', 'database'].includes(action.task.kind));
+
 export function applyOperation(request: ApplyRequest, file: LoadedFile): ApplyOperation {
   const { context } = request;
   const grants = new Map<string, string>();
@@ -27,6 +32,7 @@ export function applyOperation(request: ApplyRequest, file: LoadedFile): ApplyOp
   let services: readonly ServiceState[] | null = null;
   // An exchange of tokens that fails is not repeated, so that the member can get an invitation instead.
   let checksTrust = true;
+  let isConfirmed = false;
   const observe = async (
     changed: ReadonlySet<string>,
     signal: AbortSignal,
@@ -63,7 +69,12 @@ export function applyOperation(request: ApplyRequest, file: LoadedFile): ApplyOp
       return ok(found);
     },
     plan: planApply,
-    perform: (action, signal) => {
+    perform: async (action, signal) => {
+      if (!isConfirmed && reliesOnConfig(action)) {
+        const unconfirmed = await confirmConfig(round);
+        if (hasErrors(unconfirmed)) return unconfirmed;
+        isConfirmed = true;
+      }
       if (action.kind === 'grant') grants.set(action.ticket, action.site);
       if (
         action.kind === 'trust' ||

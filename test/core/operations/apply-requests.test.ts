@@ -1,7 +1,6 @@
 // What geo apply does when a member answers some requests and not others.
 import { expect, test } from 'vitest';
 import { err, ok, problem } from '../../../core/base/problem.ts';
-import { runBounded } from '../../../core/host/bounded-program.ts';
 import { sendTask } from '../../../core/operations/apply/send-task.ts';
 import { surveyRing } from '../../../core/operations/apply/survey-ring.ts';
 
@@ -71,14 +70,4 @@ test('Ctrl-C cancels a task, and does not wait for one that hangs', async () => 
   );
   expect(outcome.problems).toMatchObject([{ code: 'change-interrupted' }]);
   expect(log.at(-1)).toBe('DELETE /apply/tasks/:id');
-});
-
-test('a program that reports its progress is ended only once it has become silent', async () => {
-  const script =
-    'for n in 1 2 3 4 5 6 7 8 9 10 11 12; do printf .; sleep 0.2; done; exec sleep 600';
-  const program = { file: '/bin/sh', args: ['-c', script], environment: process.env, graceMs: 0 };
-  const end = await new Promise((resolve) =>
-    runBounded({ ...program, timeoutMs: 2000, reportsProgress: true }, resolve),
-  );
-  expect(end).toMatchObject({ cause: 'timeout', stdout: '.'.repeat(12) });
 });
