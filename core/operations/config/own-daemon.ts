@@ -2,14 +2,7 @@
 import { resolve } from 'node:path';
 import type { ConfigReloaded } from '../../api/documents.ts';
 import { routes } from '../../api/routes.ts';
-import {
-  err,
-  hasErrors,
-  problem,
-  warning,
-  type Problem,
-  type Result,
-} from '../../base/problem.ts';
+import { err, hasErrors, problem, warning, type Problem, type Result } from '../../base/problem.ts';
 import { openPacemaker } from '../../client/cluster/pacemaker-cib.ts';
 import { REQUEST_MS } from '../../client/dial.ts';
 import type { Here } from '../../client/here/here.ts';

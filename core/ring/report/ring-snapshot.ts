@@ -48,13 +48,12 @@ export function ticketDocument(member: Member, slot: TicketSlot, moment: Moment)
   const hasLease =
     config.mode === 'automatic' && (leaseless.withoutQuorum === undefined || state.lease !== null);
   const isKnown = leader !== null || isShownRevoked(state);
-  const successor = leader === null ? shownRevoke(state)?.successor : undefined;
   return {
     ticket: config.name,
     mode: config.mode,
     state: leader !== null ? 'granted' : isKnown ? 'nobody' : 'unknown',
     leader: leader === null ? null : addressOf(member, leader),
-    ...(successor === undefined ? {} : { successor: addressOf(member, successor) }),
+    ...(leader === null ? successorOf(member, slot) : {}),
     isHeldHere: isHeldHere(slot, moment),
     role: state.role,
     term: shown?.term ?? state.term,
@@ -67,6 +66,11 @@ export function ticketDocument(member: Member, slot: TicketSlot, moment: Moment)
     failedElections: isStanding(member, slot, moment) ? state.failedElections : 0,
     claims: config.mode === 'manual' ? state.claims.map((id) => addressOf(member, id)) : [],
   };
+}
+
+function successorOf(member: Member, { state }: TicketSlot): Pick<TicketDocument, 'successor'> {
+  const successor = shownRevoke(state)?.successor;
+  return successor === undefined ? {} : { successor: addressOf(member, successor) };
 }
 
 /**

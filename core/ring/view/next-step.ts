@@ -103,15 +103,19 @@ function moveTarget({ ticket, about, seen, takenEpochMs }: StepFacts): string | 
   )?.address;
 }
 
+/** What an operator or `geo apply` has stopped is no reason for a move. */
+function isStoppedOnPurpose(held: ReturnType<typeof ticketIn>): boolean {
+  const stopped = held?.resources.filter((one) => !isUp(one)) ?? [];
+  return stopped.length > 0 && stopped.every((one) => one.isSwitchedOff === true);
+}
+
 function moveAway(facts: StepFacts): Step {
   const { about, findings, seen } = facts;
   const { ticket, leader } = facts.ticket;
   const held = ticketIn(seen.find(({ address }) => address === leader)?.report, ticket);
   // The move would be refused, because it stops another service.
   if (held?.alsoStops !== undefined) return null;
-  // What an operator or `geo apply` has stopped on purpose is no reason for a move.
-  const stopped = held?.resources.filter((one) => !isUp(one)) ?? [];
-  if (stopped.length > 0 && stopped.every((one) => one.isSwitchedOff === true)) return null;
+  if (isStoppedOnPurpose(held)) return null;
   const target = moveTarget(facts);
   const isDown =
     about.verdict?.state === 'down' ||

@@ -187,8 +187,7 @@ const daemonCommands: readonly Command[] = [
     does: 'print tickets, peers, the daemon and the worst problems of the ring; with --full all problems',
     flags: [...askFlags, '--full', '--state-dir'],
     example: 'booth status --output-format json',
-    run: async (...call) =>
-      (await import('../daemon/booth-status.ts')).boothStatus(...call),
+    run: async (...call) => (await import('../daemon/booth-status.ts')).boothStatus(...call),
   },
   {
     name: 'booth health',
@@ -196,8 +195,7 @@ const daemonCommands: readonly Command[] = [
     does: 'check the daemon of this host, for scripts and monitoring',
     flags: [...ringFlags, '--output-format', '--request-timeout', '--state-dir'],
     example: 'booth health',
-    run: async (...call) =>
-      (await import('../daemon/booth-health.ts')).boothHealth(...call),
+    run: async (...call) => (await import('../daemon/booth-health.ts')).boothHealth(...call),
   },
   {
     name: 'booth history|history',

@@ -36,7 +36,10 @@ export const poolerAdd = postgresCommand(
     const { call, context, ticket } = command;
     const [, word, ...databases] = call.words;
     const include = call.flags.get('--include');
-    const operation = addPooler(keepersOf(context, ticket), {
+    const keepers = keepersOf(context, ticket);
+    // A missing ring or database is reported before a mistake in the options.
+    await keepers();
+    const operation = addPooler(keepers, {
       ...placeOfPooler(word),
       user: call.flags.get('--admin-user') ?? 'pgbouncer',
       password: passwordInFile(call.flags.get('--password-file')),
