@@ -53,7 +53,7 @@ export function ticketDocument(member: Member, slot: TicketSlot, moment: Moment)
     mode: config.mode,
     state: leader !== null ? 'granted' : isKnown ? 'nobody' : 'unknown',
     leader: leader === null ? null : addressOf(member, leader),
-    ...(leader === null ? successorOf(member, slot) : {}),
+    ...successorOf(member, slot, leader),
     isHeldHere: isHeldHere(slot, moment),
     role: state.role,
     term: shown?.term ?? state.term,
@@ -68,8 +68,12 @@ export function ticketDocument(member: Member, slot: TicketSlot, moment: Moment)
   };
 }
 
-function successorOf(member: Member, { state }: TicketSlot): Pick<TicketDocument, 'successor'> {
-  const successor = shownRevoke(state)?.successor;
+function successorOf(
+  member: Member,
+  { state }: TicketSlot,
+  leader: MemberId | null,
+): Pick<TicketDocument, 'successor'> {
+  const successor = leader === null ? shownRevoke(state)?.successor : undefined;
   return successor === undefined ? {} : { successor: addressOf(member, successor) };
 }
 
