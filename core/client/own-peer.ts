@@ -10,7 +10,7 @@ import { localSocketIn } from './here/member-and-key.ts';
 export const peerOfSite = async (here: Here): Promise<Result<ApiPeer, Problem>> =>
   (await here.activeNode()) ?? ownPeer(here);
 
-/** For requests that `geo host serve` answers too: it stands in while the daemon of the site runs nowhere. */
+/** For requests that `geo host serve` answers while the daemon of the site is not running. */
 export async function peerOrHostService(here: Here): Promise<Result<ApiPeer, Problem>> {
   const active = await here.activeNode();
   const isUsable = active !== null && (active.ok || !existsSync(localSocketIn(here.stateDir)));

@@ -26,7 +26,7 @@ export interface ConfigOperation extends Operation<ConfigSurvey, ConfigAction>, 
   readonly wanted: WantedConfig;
 }
 
-/** `name`: for the history. `configReport` turns the outcome into what the operator is told. */
+/** `name` is recorded in the history. `configReport` turns the outcome into messages. */
 export function configOperation(
   context: OperationContext,
   name: string,

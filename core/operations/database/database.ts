@@ -81,7 +81,7 @@ function ownSite({ config: { tickets }, self }: OwnRing, name: string): string {
 }
 
 export interface DatabasePlan<Action> extends Plan<Action> {
-  /** What the operator is told after the last step. */
+  /** The messages to print after the last step. */
   readonly results?: readonly string[];
 }
 

@@ -28,7 +28,7 @@ export interface HostStep extends Pick<Step<Work>, 'what' | 'undo' | 'commits' |
 
 export interface HostWork {
   readonly steps: readonly HostStep[];
-  /** What the operator is told after the last step. */
+  /** The messages to print after the last step. */
   readonly results: readonly string[];
 }
 

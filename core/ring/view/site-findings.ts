@@ -104,7 +104,7 @@ export const missedRuns = ({ ring, ticket }: SiteFacts): readonly Finding[] =>
       return { ...found, severity: 'warning' };
     });
 
-/** A site that has failed for good reports that itself. */
+/** A site that has failed permanently reports that itself. */
 export const failingStandbys = (facts: SiteFacts & FailureFacts): readonly Finding[] =>
   sitesThatCanRun(facts).flatMap((site) => {
     const failure = doubtfulFailureAt(site, facts);
