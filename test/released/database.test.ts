@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { instantOf } from '../../core/base/instant.ts';
-import { readRecord } from '../../core/host/postgres/record.ts';
+import { readRecord } from '../../site/data/postgres/server/record.ts';
 import { memoryText, readMemory, withChanges } from '../../core/ring/witness/memory.ts';
-import { floorOf } from '../../site/postgres/decide/data-floor.ts';
+import { floorOf } from '../../site/data/postgres/decide/data-floor.ts';
 import type { HostedStore } from '../interop/chapter/store-host.ts';
 import {
   PATIENCE,

@@ -7,7 +7,7 @@ import { applyCommands, taskCommand } from './commands/apply-commands.ts';
 import { boothCommands } from './commands/booth-commands.ts';
 import { constraintCommands } from './commands/constraint-commands.ts';
 import { hostCommands } from './commands/host-commands.ts';
-import { postgresCommands } from './commands/postgres-commands.ts';
+import { postgresCommands } from '../../../site/data/postgres/commands/command-table.ts';
 import { resourceCommands } from './commands/resource-commands.ts';
 import { resourceShowCommands } from './commands/resource-show-commands.ts';
 import {

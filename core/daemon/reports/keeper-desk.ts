@@ -4,7 +4,7 @@ import { Check } from 'typebox/schema';
 import { parseJson } from '../../base/json.ts';
 import { copiesDocument } from '../../ring/member/copies-document.ts';
 import type { KeeperReport } from '../../ring/member/keeper-report.ts';
-import { keeperEssence } from '../../ring/member/keeper-report.ts';
+import { stableReportText } from '../../ring/member/keeper-report.ts';
 import type { KeeperView } from '../../ring/member/keeper-requests.ts';
 import {
   KEEPER_WAIT_MS,
@@ -96,7 +96,7 @@ function keepReport(
     const id = siteAt(member, site);
     if (id !== undefined && isReplicaState(state)) slot.replicas.set(id, { state, lagBytes, at });
   }
-  if (before === undefined || keeperEssence(before) !== keeperEssence(report)) changes.note();
+  if (before === undefined || stableReportText(before) !== stableReportText(report)) changes.note();
 }
 
 const LATE_MS = 500;

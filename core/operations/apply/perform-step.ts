@@ -5,7 +5,7 @@ import type { StepAction } from '../../apply/ring/plan.ts';
 import { hasErrors, problem, type Problem } from '../../base/problem.ts';
 import { spanText } from '../../base/span.ts';
 import { configFingerprint } from '../../client/here/replace-config.ts';
-import { waitFor } from '../../host/postgres/server.ts';
+import { waitFor } from '../../../site/data/postgres/server/server.ts';
 import { distributeConfig } from '../config/config-operation.ts';
 import type { ConfigState } from '../config/plan-versions.ts';
 import { setUpRing, type WantedSetup } from '../config/setup-ring.ts';

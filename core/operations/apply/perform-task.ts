@@ -8,7 +8,7 @@ import { handleFor } from '../../client/member-handle.ts';
 import { installWitness } from '../../client/witness/install.ts';
 import { distributeConfig } from '../config/config-operation.ts';
 import type { OperationContext } from '../context.ts';
-import { performDatabaseTask } from '../database/perform-task.ts';
+import { performDatabaseTask } from '../../../site/data/postgres/operations/perform-task.ts';
 import { completeTrust } from '../trust/complete-trust.ts';
 import { rightsAtMembers } from '../trust/member-rights.ts';
 import { changeCluster, forgetRemovedTickets } from './change-cluster.ts';

@@ -10,7 +10,7 @@ import { isWitness } from '../../ring/config/witness-address.ts';
 import { otherNodes } from '../../client/cluster/cluster-nodes.ts';
 import { ownNodeName } from '../../client/cluster/own-node.ts';
 import { surveyHarm } from './survey-harm.ts';
-import { surveyServers } from '../database/survey-servers.ts';
+import { surveyServers } from '../../../site/data/postgres/operations/survey-servers.ts';
 import { unusableProgram, surveySettings } from './host-settings.ts';
 import { clusterSurvey, planSite } from '../../apply/site/plan-site.ts';
 import { openCluster } from '../../client/cluster/cib-source.ts';

@@ -75,7 +75,7 @@ export const KeeperReport = Type.Object({
 export type KeeperReport = Static<typeof KeeperReport>;
 
 /** Equal for two summaries that differ only in figures that change all the time. */
-export const summaryEssence = ({
+export const stableSummaryParts = ({
   database: { role, version, timeline, archiver, slots, pendingRestart },
   declines,
   preparation,
@@ -92,7 +92,7 @@ export const summaryEssence = ({
   note,
 ];
 
-export const keeperEssence = ({
+export const stableReportText = ({
   summary,
   outage,
   obstacles,
@@ -100,7 +100,7 @@ export const keeperEssence = ({
   replicas,
 }: KeeperReport): string =>
   JSON.stringify([
-    summaryEssence(summary),
+    stableSummaryParts(summary),
     outage,
     [...obstacles, ...warnings].map(({ code }) => code),
     replicas.map(({ state }) => state),

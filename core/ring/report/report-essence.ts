@@ -1,5 +1,5 @@
 /** Decides which changes of a report the other members must learn of at once. */
-import { summaryEssence } from '../member/keeper-report.ts';
+import { stableSummaryParts } from '../member/keeper-report.ts';
 import type { MemberReport, SiteTicketReport } from './member-report.ts';
 import { type ReportedObstacle } from './member-report.ts';
 
@@ -36,7 +36,7 @@ const ticketEssence = (one: SiteTicketReport): readonly unknown[] => [
   one.omitted,
   one.withoutQuorum,
   one.startWait?.cause,
-  one.keeper && summaryEssence(one.keeper),
+  one.keeper && stableSummaryParts(one.keeper),
   one.copies?.map(({ isBehind, state }) => [isBehind, state]),
 ];
 

@@ -2,12 +2,12 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { controlDetails, readControl } from '../../../core/host/postgres/control-file.ts';
-import { mustRun, sql } from '../../../core/host/postgres/server.ts';
-import { shutDown } from '../../../core/host/postgres/shut-down.ts';
-import { lsnOf } from '../../../site/postgres/decide/wal.ts';
-import { dataReader } from '../../../site/postgres/keeper/read-data.ts';
-import { segmentFile } from '../../../site/postgres/keeper/wal-files.ts';
+import { controlDetails, readControl } from '../../../site/data/postgres/server/control-file.ts';
+import { mustRun, sql } from '../../../site/data/postgres/server/server.ts';
+import { shutDown } from '../../../site/data/postgres/server/shut-down.ts';
+import { lsnOf } from '../../../site/data/postgres/decide/wal.ts';
+import { dataReader } from '../../../site/data/postgres/keeper/read-data.ts';
+import { segmentFile } from '../../../site/data/postgres/keeper/wal-files.ts';
 import { otherPostgres } from '../../support/machine.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { runCommand } from '../../support/run-command.ts';

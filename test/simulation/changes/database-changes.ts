@@ -1,7 +1,7 @@
 // Disturbs each operation on the database and the witness between any two of its steps, and checks the rules of a change.
 import { err, ok, problem } from '../../../core/base/problem.ts';
-import { addPooler, removePooler } from '../../../core/operations/database/poolers.ts';
-import { changeSettings, restartServers } from '../../../core/operations/database/settings.ts';
+import { addPooler, removePooler } from '../../../site/data/postgres/operations/poolers.ts';
+import { changeSettings, restartServers } from '../../../site/data/postgres/operations/settings.ts';
 import { nestedPorts, runOperation } from '../../../core/operations/runner.ts';
 import {
   forgetSteps,

@@ -1,9 +1,9 @@
 // Two sites with the shipped daemon and keeper, and a script that acts on them in simulated time. A holds the ticket.
-import { outdatedBecause } from '../../../core/api/postgres-notes.ts';
-import { poolerName } from '../../../core/api/postgres-poolers.ts';
-import { PostgresFailure } from '../../../core/host/postgres/server.ts';
-import { UnknownOutcome } from '../../../core/operations/database/keepers.ts';
-import { nextPoolerRecord, noPoolers } from '../../../site/postgres/decide/poolers.ts';
+import { outdatedBecause } from '../../../site/data/postgres/documents/notes.ts';
+import { poolerName } from '../../../site/data/postgres/documents/poolers.ts';
+import { PostgresFailure } from '../../../site/data/postgres/server/failure.ts';
+import { UnknownOutcome } from '../../../site/data/postgres/operations/keepers.ts';
+import { nextPoolerRecord, noPoolers } from '../../../site/data/postgres/decide/poolers.ts';
 import { hostOf, strike } from '../../../site/simulation/strike.ts';
 import { assertions } from '../checkers/assertions.ts';
 import { mutualExclusion } from '../checkers/mutual-exclusion.ts';

@@ -1,7 +1,7 @@
 /** Runs a database with its keepers under the first ticket of a plan, and adds the faults that only a database can have. */
 import type { Random } from '../../../core/base/random.ts';
-import type { KeeperFacts } from '../../../site/postgres/decide/facts.ts';
-import { NO_STANDBY } from '../../../site/postgres/decide/names.ts';
+import type { KeeperFacts } from '../../../site/data/postgres/decide/facts.ts';
+import { NO_STANDBY } from '../../../site/data/postgres/decide/names.ts';
 import type { Ring } from '../../../site/simulation/engine/ring.ts';
 import { chance, pick, skewed, stream } from '../../../site/simulation/engine/streams.ts';
 import type { Observation } from '../../../site/simulation/observation.ts';
@@ -284,4 +284,4 @@ const shouldFollow = (ring: Ring, holder: Managed, { site, keeper }: Managed): b
     ({ address }) => address.text === site.address,
   ) &&
   hostOf(ring, site.name).running !== null &&
-  keeper?.last?.memory.hindrance?.kind !== 'ahead';
+  keeper?.last?.memory.followProblem?.kind !== 'ahead';

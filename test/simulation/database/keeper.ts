@@ -1,13 +1,17 @@
 /** Runs the shipped `stepKeeper` against the model of a server, and against the simulated daemon of its site. */
-import type { KeeperNote, KeeperOrder } from '../../../core/api/postgres-notes.ts';
+import type { KeeperNote, KeeperOrder } from '../../../site/data/postgres/documents/notes.ts';
 import type { KeeperView } from '../../../core/ring/member/keeper-requests.ts';
 import type { RequestContent } from '../../../core/ring/wire/extended-requests.ts';
 import type { ClientAnswer } from '../../../core/ring/wire/message.ts';
-import type { ActionResult, KeeperAction, Outcome } from '../../../site/postgres/decide/actions.ts';
-import type { KeeperFacts } from '../../../site/postgres/decide/facts.ts';
-import { newKeeperMemory } from '../../../site/postgres/decide/memory.ts';
-import { ringRecordOf, type RingRecord } from '../../../site/postgres/decide/ring-record.ts';
-import { stepKeeper, type KeeperStep } from '../../../site/postgres/decide/step.ts';
+import type {
+  ActionResult,
+  KeeperAction,
+  Outcome,
+} from '../../../site/data/postgres/decide/actions.ts';
+import type { KeeperFacts } from '../../../site/data/postgres/decide/facts.ts';
+import { newKeeperMemory } from '../../../site/data/postgres/decide/memory.ts';
+import { ringRecordOf, type RingRecord } from '../../../site/data/postgres/decide/ring-record.ts';
+import { stepKeeper, type KeeperStep } from '../../../site/data/postgres/decide/step.ts';
 import { resourceOf } from '../../../site/simulation/engine/embedded/site-document.ts';
 import { skewed } from '../../../site/simulation/engine/streams.ts';
 import { hostOf } from '../../../site/simulation/strike.ts';

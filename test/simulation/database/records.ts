@@ -1,5 +1,5 @@
 /** The true history of a database. Every record is an object of its own, so two that have the same position cannot be mistaken. */
-import type { Wal } from '../../../core/api/postgres-notes.ts';
+import type { Wal } from '../../../site/data/postgres/documents/notes.ts';
 
 export interface WalRecord {
   readonly previous: WalRecord | null;

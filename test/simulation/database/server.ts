@@ -1,10 +1,10 @@
 /** A small model of a PostgreSQL server: WAL on timelines, synchronous replication, late or ignored reloads, and a slow checkpointer. */
-import type { KeeperTask, Wal } from '../../../core/api/postgres-notes.ts';
+import type { KeeperTask, Wal } from '../../../site/data/postgres/documents/notes.ts';
 import type { Random } from '../../../core/base/random.ts';
-import type { ActionResult, KeeperAction } from '../../../site/postgres/decide/actions.ts';
-import type { Inspection, KeeperFacts } from '../../../site/postgres/decide/facts.ts';
-import { type Following } from '../../../site/postgres/decide/actions.ts';
-import { NO_STANDBY } from '../../../site/postgres/decide/names.ts';
+import type { ActionResult, KeeperAction } from '../../../site/data/postgres/decide/actions.ts';
+import type { Inspection, KeeperFacts } from '../../../site/data/postgres/decide/facts.ts';
+import { type Following } from '../../../site/data/postgres/decide/actions.ts';
+import { NO_STANDBY } from '../../../site/data/postgres/decide/names.ts';
 import type { Ring } from '../../../site/simulation/engine/ring.ts';
 import { chance, skewed } from '../../../site/simulation/engine/streams.ts';
 import type { CommitLedger } from './ledger.ts';
@@ -159,7 +159,7 @@ export function observeModel(
   return {
     data: {
       wal: walOf(disk),
-      aims: [],
+      targetTimelines: [],
       newestTimeline: timelineAt(disk.last),
       ownTimeline: disk.ownTimeline,
       isCleanPrimary: disk.isCleanPrimary,

@@ -2,7 +2,7 @@
 import { DATABASE_THEME } from '../database/draw-database.ts';
 import { MOST_SEEDS, type Mutant } from './mutant.ts';
 
-const DECIDE = 'site/postgres/decide';
+const DECIDE = 'site/data/postgres/decide';
 
 const rows = [
   [

@@ -290,7 +290,7 @@ const noVote = (code: WitnessCode, member: string | null = null): Row => [
   member,
 ];
 
-/** test/site/postgres shows when a keeper reports each of them. */
+/** test/site/data/postgres shows when a keeper reports each of them. */
 const ofKeepers = Object.fromEntries(
   namesIn(databaseTroubles).map((code): [string, Row] => [
     code,

@@ -16,7 +16,7 @@ test.each(['witness add', 'witness add, repeated'])(
 );
 
 const [ORDERS, WITNESS] = [
-  'core/operations/database/plan-keeper-orders.ts',
+  'site/data/postgres/operations/plan-keeper-orders.ts',
   'core/operations/witness/plan-witness.ts',
 ];
 

@@ -2,8 +2,8 @@
 import { basename, dirname, resolve } from 'node:path';
 import { isRecord, parseJsonObject } from '../../../base/json.ts';
 import { attribute, descendantsNamed, type XmlElement } from '../../../cluster/xml/element.ts';
-import { passwordFile } from '../../../host/postgres/replication-settings.ts';
-import { keeperLog, ownFolder } from '../../../host/postgres/server.ts';
+import { passwordFile } from '../../../../site/data/postgres/server/replication-settings.ts';
+import { keeperLog, ownFolder } from '../../../../site/data/postgres/server/server.ts';
 import { statePath } from '../../../host/state-files.ts';
 import { notCollected, type BundlePart } from './bundle-part.ts';
 import { collectLog } from './collect-logs.ts';

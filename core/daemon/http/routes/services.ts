@@ -1,7 +1,7 @@
 /** HTTP requests about the service of a ticket: whether it is up here, and how another site can replicate its database. */
 import { routes } from '../../../api/routes.ts';
-import { readRecord } from '../../../host/postgres/record.ts';
-import { openOffer } from '../../../host/postgres/sealed-notes.ts';
+import { readRecord } from '../../../../site/data/postgres/server/record.ts';
+import { openOffer } from '../../../../site/data/postgres/server/sealed-notes.ts';
 import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
 import { recentKeeperReport } from '../../../ring/report/with-keeper.ts';
 import { sendProblem } from '../refusal.ts';

@@ -1,0 +1,188 @@
+/**
+ * The actions of the agent `ocf:geobooth:postgres`. Each returns its OCF exit code, or throws the reason of a failure. They tell the
+ * keeper what the cluster wants. Only demote and stop act themselves, because they must work whatever has happened to the keeper.
+ */
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { OCF } from '../../../../core/cluster/transition/operation.ts';
+import { rewindMark } from '../server/replication-settings.ts';
+import {
+  hasFile,
+  isKilled,
+  keeperLog,
+  postmasterOf,
+  processesOf,
+  processFile,
+  STANDBY_SIGNAL,
+  waitFor,
+  type Postmaster,
+} from '../server/server.ts';
+import { PostgresFailure } from '../server/failure.ts';
+import { KEEPER_NAME } from '../../../io/kill/find-processes.ts';
+import { killAll } from '../../../io/kill/kill-all.ts';
+import { shutDown } from '../server/shut-down.ts';
+import {
+  endKeeper,
+  ensureKeeper,
+  keeperOf,
+  readKeeperState,
+  scoreText,
+  wakeKeeper,
+  type KeeperState,
+} from './keeper-process.ts';
+import { lostProcesses } from './lost-server.ts';
+import {
+  HINTS,
+  readRuntimeFile,
+  setPhase,
+  writeRuntimeFile,
+  type Phase,
+  type Resource,
+} from './resource.ts';
+
+/** `limitMs`: the timeout of the action. */
+export type Action = (resource: Resource, limitMs: number) => Promise<number>;
+
+/** A longer recovery continues after the start has returned. */
+const START_MS = 10_000;
+/** Of an action, this much is left for an immediate shutdown, or for reporting why it has failed. */
+const RESERVE_MS = 1500;
+const SCORE_MS = 5000;
+const CHECK_MS = 10;
+
+const patience = (limitMs: number): number => Math.max(limitMs / 2, limitMs - RESERVE_MS);
+
+/** The score never depends on the primary: a standby that has lost it is needed most. */
+function setScore(resource: Resource): void {
+  const score = scoreText(readKeeperState(resource)?.canPromote !== false);
+  const { status } = spawnSync(
+    'crm_attribute',
+    ['-l', 'reboot', '-n', `master-${resource.id}`, '-v', score],
+    { stdio: 'ignore', timeout: SCORE_MS },
+  );
+  writeRuntimeFile(resource, 'score', status === 0 ? score : null);
+}
+
+const runningServer = (resource: Resource): Postmaster | null =>
+  resource.isPresent ? postmasterOf(resource) : null;
+
+const isPrimary = (resource: Resource): boolean =>
+  runningServer(resource) !== null && !hasFile(resource, STANDBY_SIGNAL);
+
+/** A keeper of an earlier release is replaced, and so is one that hangs without waiting for a disk. Neither is interrupted in a rewind. */
+async function renewKeeper(resource: Resource): Promise<void> {
+  const pid = keeperOf(resource);
+  const isOld = pid !== null && !processFile(pid, 'cmdline').includes(KEEPER_NAME);
+  const isHung =
+    readKeeperState(resource)?.isOverdue === true &&
+    !/\) D /.test(processFile(pid ?? 0, 'stat')) &&
+    !existsSync(rewindMark(resource));
+  if (isOld ? readRuntimeFile(resource, 'phase') !== 'restarting' : isHung)
+    await endKeeper(resource);
+  ensureKeeper(resource);
+}
+
+/** False: the time has run out. */
+async function ask(
+  resource: Resource,
+  phase: Phase,
+  wanted: KeeperState['condition'],
+  limitMs: number,
+): Promise<boolean> {
+  setPhase(resource, phase);
+  await renewKeeper(resource);
+  wakeKeeper(resource);
+  const pid = Number(readRuntimeFile(resource, 'keeper'));
+  return waitFor(
+    () => {
+      const state = readKeeperState(resource);
+      if (state?.condition === 'failed') throw new PostgresFailure(state.reason);
+      if (!/^State:\s+[^ZX]/m.test(processFile(pid, 'status')))
+        throw new PostgresFailure(`the keeper has ended; see ${keeperLog(resource)}`);
+      return state?.condition === wanted;
+    },
+    limitMs,
+    CHECK_MS,
+  );
+}
+
+export const start: Action = async (resource, limitMs) => {
+  if (isPrimary(resource))
+    throw new PostgresFailure(
+      `another program has started the server in ${resource.pgdata} as a primary`,
+    );
+  await endKeeper(resource);
+  await ask(resource, 'standby', 'standby', Math.min(START_MS, patience(limitMs)));
+  setScore(resource);
+  return OCF.success;
+};
+
+export const promote: Action = async (resource, limitMs) => {
+  if (!(await ask(resource, `promote ${process.pid}`, 'primary', patience(limitMs))))
+    throw new PostgresFailure(
+      `the server has not finished its recovery in time; see ${resource.log}`,
+    );
+  setPhase(resource, 'promoted');
+  return OCF.success;
+};
+
+/** A server that cannot commit would not finish a checkpoint either. */
+async function endServer(resource: Resource, limitMs: number): Promise<void> {
+  const state = readKeeperState(resource);
+  // A keeper without a recent state most likely waits for the same disk.
+  const isStalled = state?.condition === 'stalled' || state?.isOverdue === true;
+  await endKeeper(resource);
+  const lost = lostProcesses(resource);
+  killAll(() => [...lost, ...lostProcesses(resource)]);
+  if (resource.isPresent) await shutDown(resource, isStalled ? 0 : patience(limitMs));
+}
+
+/** Returns as soon as the primary has ended, because another site waits for that. The keeper starts the standby. */
+export const demote: Action = async (resource, limitMs) => {
+  await endServer(resource, limitMs);
+  setPhase(resource, 'standby');
+  ensureKeeper(resource);
+  return OCF.success;
+};
+
+export const stop: Action = async (resource, limitMs) => {
+  await endServer(resource, limitMs);
+  for (const note of ['phase', 'score', 'conf'] as const) writeRuntimeFile(resource, note, null);
+  return OCF.success;
+};
+
+export class FailedPrimary extends PostgresFailure {}
+
+/** The script of the agent answers most monitors itself. This one runs for a probe, and if the keeper has news or is gone. */
+export const monitor: Action = async (resource) => {
+  const [phase, state] = [readRuntimeFile(resource, 'phase'), readKeeperState(resource)];
+  const why =
+    state === null
+      ? failureWithoutKeeper(resource, phase)
+      : state.condition === 'failed'
+        ? state.reason
+        : null;
+  if (why !== null)
+    throw new (phase === 'promoted' || isPrimary(resource) ? FailedPrimary : PostgresFailure)(why);
+  if (phase === null) return OCF.notRunning;
+  await renewKeeper(resource);
+  setScore(resource);
+  return phase === 'promoted' ? OCF.promoted : OCF.success;
+};
+
+function failureWithoutKeeper(resource: Resource, phase: string | null): string | null {
+  // The keeper of an earlier release is restarting the standby.
+  if (phase === 'restarting' && keeperOf(resource) !== null) return null;
+  if (lostProcesses(resource).some((pid) => !isKilled(pid)))
+    return `the server still runs, but ${resource.pgdata}/postmaster.pid is gone`;
+  const postmaster = runningServer(resource);
+  if (postmaster === null) {
+    const isExpected =
+      phase === null ? !processesOf(resource).every(isKilled) : phase === 'promoted';
+    return isExpected ? `the server has ended; see ${resource.log}` : null;
+  }
+  const isOurs = phase !== null && processFile(postmaster.pid, 'cmdline').includes(HINTS);
+  return isOurs && isPrimary(resource) === (phase === 'promoted')
+    ? null
+    : 'the server was started or promoted without geobooth';
+}

@@ -1,0 +1,38 @@
+/** Finds a server that keeps running after its data directory was renamed or unmounted, or its lock file was removed. */
+import { readFileSync, statSync } from 'node:fs';
+import {
+  identityIn,
+  identityOf,
+  pidsWith,
+  startTimeOf,
+  traitOf,
+} from '../../../io/kill/find-processes.ts';
+import { readRuntimeFile, writeRuntimeFile, type Place } from './resource.ts';
+
+/** Notes the server while its lock file names it. Returns its processes if that file is gone. */
+export function lostProcesses(place: Place): readonly number[] {
+  const trait = {
+    ...traitOf({ kind: 'postgres', pgdata: place.pgdata }, place.runtime),
+    names: ['postgres', 'postmaster'],
+  };
+  const noted = readRuntimeFile(place, 'server');
+  const listed = pidIn(trait.pidFile);
+  const pid = Number.parseInt(noted ?? '', 10);
+  const isListed = listed !== null && identityOf(listed, trait) === identityAt(trait.path);
+  // Another volume that is mounted over the directory may have a lock file too.
+  if (nameOf(pid) === noted && identityOf(pid, trait) !== '')
+    return isListed && listed === pid ? [] : pidsWith(trait, identityOf(pid, trait));
+  if (isListed) writeRuntimeFile(place, 'server', nameOf(listed));
+  return [];
+}
+
+const nameOf = (pid: number): string => `${String(pid)} ${startTimeOf(pid) ?? ''}`;
+const identityAt = (path: string): string => identityIn(statSync(path, { bigint: true }));
+
+function pidIn(file: string): number | null {
+  try {
+    return Number.parseInt(readFileSync(file, 'utf8'), 10);
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,80 @@
+/** Defines the commands `geo postgres …`, which let a PostgreSQL server follow a ticket. */
+import { ringFlags, type Command } from '../../../../core/cli/terminal/command.ts';
+import type { FlagName } from '../../../../core/cli/terminal/options.ts';
+
+const flags: readonly FlagName[] = [...ringFlags, '--state-dir', '--dry-run', '--output-format'];
+
+export const postgresCommands: readonly Command[] = [
+  {
+    name: 'postgres primary',
+    takes: '<ticket>',
+    does: 'make the running PostgreSQL server of this host the primary, tie it to the ticket, and grant the ticket here; the server restarts once',
+    flags: [...flags, '--pgdata', '--async', '--max-lag', '--restored'],
+    example: 'postgres primary db',
+    run: async (...call) => (await import('./server.ts')).postgresPrimary(...call),
+  },
+  {
+    name: 'postgres standby',
+    takes: '<ticket>',
+    does: 'follow the site that holds the ticket, with a new copy of its data or with the standby or restored backup that is here',
+    flags: [...flags, '--pgdata', '--replace-data', '--waldir', '--known-hosts'],
+    example: 'postgres standby db --replace-data',
+    run: async (...call) => (await import('./server.ts')).postgresStandby(...call),
+  },
+  {
+    name: 'postgres status',
+    takes: '<ticket>',
+    does: 'show the role, version, timeline, lag, archiver, slots and pending restart of the server at each site',
+    flags,
+    example: 'postgres status db',
+    run: async (...call) => (await import('./status.ts')).postgresStatus(...call),
+  },
+  {
+    name: 'postgres config',
+    takes: '<ticket> [<name>=<value>]...',
+    does: 'show how the configurations of the sites differ, or check new settings and make them at all sites; the value DEFAULT removes one',
+    flags,
+    example: 'postgres config db work_mem=16MB',
+    run: async (...call) => (await import('./config.ts')).postgresConfig(...call),
+  },
+  {
+    name: 'postgres restart',
+    takes: '<ticket>',
+    does: 'restart the servers of all sites for new settings or programs, the standbys first; clients pause once',
+    flags,
+    example: 'postgres restart db',
+    run: async (...call) => (await import('./config.ts')).postgresRestart(...call),
+  },
+  {
+    name: 'postgres pooler add',
+    takes: '<ticket> <host>[:<port>] [<database>]...',
+    does: 'let moves and restarts pause a PgBouncer, so that its clients only wait; it follows the primary through --include or a balancer',
+    flags: [...flags, '--admin-user', '--password-file', '--include'],
+    example: 'postgres pooler add db 192.0.2.9 --password-file /root/secret',
+    run: async (...call) => (await import('./pooler.ts')).poolerAdd(...call),
+  },
+  {
+    name: 'postgres pooler remove|postgres pooler delete',
+    takes: '<ticket> <host>[:<port>] [<site>]',
+    does: 'stop controlling a PgBouncer; a loopback address means this site, unless the address of another one follows',
+    flags,
+    example: 'postgres pooler remove db 192.0.2.9',
+    run: async (...call) => (await import('./pooler.ts')).poolerRemove(...call),
+  },
+  {
+    name: 'postgres pooler list',
+    takes: '<ticket>',
+    does: 'show the PgBouncer instances that moves and restarts pause',
+    flags,
+    example: 'postgres pooler list db',
+    run: async (...call) => (await import('./pooler.ts')).poolerList(...call),
+  },
+  {
+    name: 'postgres release',
+    takes: '<ticket>',
+    does: 'hand the server of this host back to systemd: writable at the holder of the ticket, read-only elsewhere',
+    flags,
+    example: 'postgres release db',
+    run: async (...call) => (await import('./server.ts')).postgresRelease(...call),
+  },
+];

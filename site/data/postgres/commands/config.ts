@@ -1,0 +1,77 @@
+/** Runs `geo postgres config`, which compares the sites or changes settings at all of them, and `geo postgres restart`. */
+import { differingSettings, haveSameRules } from '../documents/notes.ts';
+import { warning } from '../../../../core/base/problem.ts';
+import { PostgresFailure } from '../server/failure.ts';
+import { keepersOf, type Keepers } from '../operations/keepers.ts';
+import { changeSettings, changesIn, restartServers } from '../operations/settings.ts';
+import { printable, printJson, tell, tellErrors } from '../../../../core/cli/terminal/terminal.ts';
+import { tableOf } from '../../../../core/cli/geo/status/status-table.ts';
+import { postgresCommand, runAndReport, type PostgresCall } from './postgres-command.ts';
+
+export const postgresConfig = postgresCommand(
+  async (command) => {
+    const { call, terminal, context, ticket } = command;
+    const [changes, open] = [changesIn(call.words.slice(1)), keepersOf(context, ticket)];
+    if (Object.keys(changes).length === 0) return showDifferences(command, await open());
+    if (!(await runAndReport(command, () => changeSettings(open, changes)))) return;
+    tell(terminal, 'info', 'all sites have the new values');
+    const { sites, note } = await open();
+    const notes = await Promise.all(sites.map(({ site }) => note(site)));
+    const pending = [...new Set(notes.flatMap(({ pendingRestart }) => pendingRestart))].join(', ');
+    const message = `a restart is needed for ${pending}: sudo geo postgres restart ${ticket}${context.ringOptions}`;
+    if (pending !== '') tellErrors(terminal, [warning('restart-pending', message)]);
+  },
+  { takesMore: true },
+);
+
+export const postgresRestart = postgresCommand(async (command) => {
+  const { terminal, context, ticket } = command;
+  if (await runAndReport(command, () => restartServers(keepersOf(context, ticket))))
+    tell(terminal, 'info', `all servers of ticket "${ticket}" have restarted`);
+});
+
+async function showDifferences(
+  { call, terminal, ticket }: PostgresCall,
+  keepers: Keepers,
+): Promise<void> {
+  const all = await Promise.all(
+    keepers.sites.toReversed().map(async ({ site }) => {
+      const { configuration } = await keepers.note(site);
+      if (configuration === undefined)
+        throw new PostgresFailure(
+          `the configuration at ${site} is unknown, because its keeper has no connection to the server; see "geo status ${ticket}"`,
+          'keeper-silent',
+        );
+      return { site, ...configuration };
+    }),
+  );
+  const sites = all.map(({ site }) => site);
+  const settings = differingSettings(all).map((name) => ({
+    name,
+    values: Object.fromEntries(all.map((one) => [one.site, one.settings[name] ?? null])),
+  }));
+  const clientRules = haveSameRules(all)
+    ? []
+    : all.map((one) => ({ site: one.site, rules: one.clientRules }));
+  if (call.format === 'json') return printJson(terminal, { ticket, sites, settings, clientRules });
+  const rows = settings.map(({ name, values }) => [
+    name,
+    ...sites.map((site) => values[site] ?? '(default)'),
+  ]);
+  const ownRules = clientRules.flatMap(({ site, rules }) =>
+    rules
+      .filter((rule) => !all.every((one) => one.clientRules.includes(rule)))
+      .map((rule) => `  only at ${site}: ${rule}\n`),
+  );
+  const parts = [
+    ...(rows.length === 0 ? [] : [tableOf(['Setting', ...sites], rows)]),
+    ...(clientRules.length === 0
+      ? []
+      : [
+          `pg_hba.conf differs${ownRules.length === 0 ? ' in the order or the number of its rules' : ':'}\n${ownRules.join('')}`,
+        ]),
+  ];
+  terminal.out(
+    printable(parts.join('\n') || 'All sites have the same settings and client rules.\n'),
+  );
+}

@@ -1,0 +1,56 @@
+/** Runs `geo postgres primary`, `standby` and `release`, which put the server of this host under geobooth, or hand it back. */
+import { PostgresFailure } from '../server/failure.ts';
+import { setUpPrimary } from '../operations/primary.ts';
+import { releaseServer } from '../operations/release.ts';
+import { setUpStandby } from '../operations/standby.ts';
+import type { Terminal } from '../../../../core/cli/terminal/terminal.ts';
+import { postgresCommand, runAndReport } from './postgres-command.ts';
+
+export const postgresPrimary = postgresCommand(async (command) => {
+  const { flags } = command.call;
+  if (flags.has('--async') !== flags.has('--max-lag'))
+    throw new PostgresFailure(
+      '--async and --max-lag go together, for example: --async --max-lag 64MB',
+    );
+  await runAndReport(command, (context) =>
+    setUpPrimary(context, {
+      ticket: command.ticket,
+      pgdata: flags.get('--pgdata'),
+      maxLag: flags.get('--max-lag'),
+      isRestored: flags.has('--restored'),
+    }),
+  );
+});
+
+export const postgresStandby = postgresCommand(async (command) => {
+  const { flags } = command.call;
+  await runAndReport(command, (context) =>
+    setUpStandby(context, {
+      ticket: command.ticket,
+      pgdata: flags.get('--pgdata'),
+      waldir: flags.get('--waldir'),
+      replacesData: flags.has('--replace-data'),
+      onProgress: progressBar(command.terminal),
+    }),
+  );
+});
+
+export const postgresRelease = postgresCommand(async (command) => {
+  await runAndReport(command, (context) => releaseServer(context, command.ticket));
+});
+
+const BAR_WIDTH = 40;
+
+/** pg_basebackup prints lines such as `1234/5678 kB (21%), 0/1 tablespace`. */
+const progressBar =
+  (terminal: Terminal) =>
+  (text: string): void => {
+    const [, done, all, percent] = [...text.matchAll(/(\d+)\/(\d+) kB \((\d+)%\)/g)].at(-1) ?? [];
+    if (percent === undefined || !terminal.isWatched) return;
+    const bar = '#'.repeat((Number(percent) * BAR_WIDTH) / 100).padEnd(BAR_WIDTH, '.');
+    const megabytes = [done, all].map((kilobytes) => String(Math.round(Number(kilobytes) / 1024)));
+    terminal.draw?.(
+      `\r[${bar}] ${percent} %, ${megabytes.join(' of ')} MB${/ (\d+)\/\1 tablespace/.test(text) ? '\n' : ''}`,
+      'err',
+    );
+  };

@@ -1,0 +1,127 @@
+/** Describes the server for the daemon and for the other keepers. */
+import type { KeeperNote } from '../documents/notes.ts';
+import type { DatabaseFacts, KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
+import type { ArchiveFacts } from './facts.ts';
+import { mustAskOthers } from './judge-data.ts';
+import { isAboutToStop } from './orders.ts';
+import { replicasOf } from './replication.ts';
+import { NEAR_BYTES, replayLagOf, type KeeperRound } from './round.ts';
+import { failoverSlotsOf } from './slots.ts';
+import { latestTimeline } from './wal.ts';
+
+/** A note is sent with every report, so it has only the end of a long history. */
+const TIMELINES_MAX = 32;
+const FILES_KEPT_MS = 20_000;
+
+export function noteOf(round: KeeperRound): KeeperNote {
+  const { setup, server, memory, inspection, ring } = round;
+  const { promotion, unarchivedWal } = memory;
+  const { configuration = null, pendingRestart = [], archive } = inspection ?? {};
+  const checkpointFor = memory.checkpoints.find((one) => one === ring?.move?.id);
+  return {
+    run: setup.run,
+    role: server?.role ?? 'stopped',
+    ...replicationIn(round),
+    ...walIn(round),
+    ...(promotion !== null && mustAskOthers(round) ? { question: promotion.question } : {}),
+    failoverSlots: failoverSlotsOf(round),
+    hasStoppedCleanly: memory.hasStoppedCleanly,
+    ...(checkpointFor === undefined ? {} : { checkpointFor }),
+    ...(unarchivedWal?.isWhole === true && archive?.keptFiles === 0
+      ? { archived: { from: unarchivedWal.from, until: unarchivedWal.until } }
+      : {}),
+    ...(configuration === null ? {} : { configuration }),
+    pendingRestart: [...pendingRestart],
+    ...replyIn(round),
+  };
+}
+
+function replicationIn(
+  round: KeeperRound,
+): Pick<KeeperNote, 'isStreaming' | 'isLeaving' | 'awaits'> {
+  const { server, ring, memory, data } = round;
+  return {
+    isStreaming: server?.isStreaming === true,
+    isLeaving: 'fault' in data || memory.followProblem !== null || isAboutToStop(round),
+    awaits: (ring?.others ?? [])
+      .filter(({ slot }) => server?.session?.names.includes(slot) === true)
+      .map(({ address }) => address),
+  };
+}
+
+function walIn({ ring, server, data }: KeeperRound): Pick<KeeperNote, 'wal' | 'answers'> {
+  const question = ring?.holder?.note?.question;
+  const isShown =
+    'wal' in data &&
+    server?.role !== 'primary' &&
+    ring?.self.isBehind === false &&
+    (question !== undefined || server?.isStreaming !== true);
+  return {
+    ...(isShown ? { wal: { ...data.wal, branches: data.wal.branches.slice(-TIMELINES_MAX) } } : {}),
+    ...(question === undefined ? {} : { answers: question }),
+  };
+}
+
+function replyIn({ memory: { reply }, nowMs }: KeeperRound): Pick<KeeperNote, 'reply'> {
+  if (reply === null) return {};
+  const { atMs, files, ...rest } = reply;
+  return { reply: files !== undefined && nowMs - atMs < FILES_KEPT_MS ? { ...rest, files } : rest };
+}
+
+export function databaseFactsOf(round: KeeperRound): DatabaseFacts {
+  const { server, data, inspection } = round;
+  const replayLagBytes = replayLagOf(round);
+  const known = {
+    role: server?.role ?? 'stopped',
+    ...('wal' in data ? { timeline: latestTimeline(data.wal).timeline } : {}),
+    ...(replayLagBytes === null ? {} : { replayLagBytes }),
+  } as const;
+  if (inspection === null || inspection.version === null) return known;
+  const { version, archive, slots, pendingRestart } = inspection;
+  return {
+    ...known,
+    version,
+    archiver: archiverOf(archive, known.role),
+    slots: slots
+      .slice(0, 50)
+      .map(({ name, kind, isActive, keptBytes }) => ({ name, kind, isActive, keptBytes })),
+    pendingRestart: pendingRestart.slice(0, 100),
+  };
+}
+
+function archiverOf(
+  archive: ArchiveFacts | null,
+  role: DatabaseFacts['role'],
+): NonNullable<DatabaseFacts['archiver']> {
+  if (archive === null) return { state: 'off', waitingFiles: 0 };
+  const { refused, waitingFiles, keptFiles } = archive;
+  return role === 'primary'
+    ? { state: refused === null ? 'working' : 'failing', waitingFiles: waitingFiles + keptFiles }
+    : { state: 'idle', waitingFiles: keptFiles };
+}
+
+/** How long a promotion would replay. Only a replay that has a backlog and is not held up shows its speed. */
+export function takeoverMsOf(round: KeeperRound): number {
+  const { memory, server, nowMs } = round;
+  const lagBytes = replayLagOf(round) ?? 0;
+  const { lsn, atMs, bytesPerMs } = memory.replay;
+  const reached =
+    lagBytes > NEAR_BYTES && server?.session?.isReplayHeld === false ? server.session.recordLsn : 0;
+  const measured =
+    lsn > 0 && reached > lsn && nowMs > atMs ? (reached - lsn) / (nowMs - atMs) : bytesPerMs;
+  memory.replay = { lsn: reached, atMs: nowMs, bytesPerMs: (3 * bytesPerMs + measured) / 4 };
+  return Math.round(lagBytes / memory.replay.bytesPerMs);
+}
+
+export function knownReplicas(round: KeeperRound): KeeperReport['replicas'] {
+  const { ring, server, data, memory, obstacles } = round;
+  if (ring === null) return [];
+  if (server?.role === 'primary')
+    return 'wal' in data && server.session !== null ? replicasOf(round, ring, data) : [];
+  const state = obstacles.some(({ code }) => code === 'copy-unusable')
+    ? 'unusable'
+    : memory.running.main?.kind === 'rewind'
+      ? 'rewinding'
+      : null;
+  return state === null ? [] : [{ site: ring.self.address, state, lagBytes: null }];
+}

@@ -1,0 +1,148 @@
+/** Everything that a keeper observes before it decides. The ring's record and the outcomes are older than all the rest. */
+import type { Configuration, KeeperOrder, Wal } from '../documents/notes.ts';
+import type { PoolerRecord } from '../documents/poolers.ts';
+import type { Following, Outcome, Waiting } from './actions.ts';
+import type { RingRecord } from './ring-record.ts';
+import type { TimelineEntry } from './wal.ts';
+
+export interface KeeperFacts {
+  readonly nowMs: number;
+  readonly setup: KeeperSetup;
+  /** What the cluster wants. `promote` lasts as long as that action of the agent. */
+  readonly intent: 'standby' | 'promote' | 'primary';
+  /** null: the daemon does not answer. */
+  readonly ring: RingRecord | null;
+  readonly outcomes: readonly Outcome[];
+  readonly order: KeeperOrder | null;
+  /** Absent: there are none. */
+  readonly poolers?: PoolerRecord;
+  readonly data: Data | DataFault;
+  readonly server: RunningServer | null;
+  /** The WAL needs higher limits than the server was started with. */
+  readonly needsHigherLimits: boolean;
+  /** For how long a test write to the server's disks has not succeeded. */
+  readonly diskSilentMs: number;
+  readonly isDiskFull: boolean;
+  /** null: there has been none since the server started or changed its role. */
+  readonly inspection: Inspection | null;
+}
+
+export interface KeeperSetup {
+  readonly run: string;
+  readonly resource: string;
+  readonly ticket: string;
+  /** null: replication is synchronous. */
+  readonly maxLagBytes: number | null;
+  readonly keepWalBytes: number;
+}
+
+export interface DataFault {
+  readonly fault: 'missing' | 'restored' | 'half-rewound';
+  readonly detail: string;
+}
+
+export interface Data {
+  /** It ends with a complete record, unless the server is a primary, or streams and the last step did not ask for that. */
+  readonly wal: Wal;
+  /** Later timelines that a standby may be heading for, although it has none of their WAL. */
+  readonly targetTimelines: readonly TimelineEntry[];
+  /** The highest number in the name of any WAL file. */
+  readonly newestTimeline: number;
+  /** The last timeline on which this copy was the primary; 0: none. */
+  readonly ownTimeline: number;
+  /** It was shut down cleanly as a primary, and has not been a standby since. */
+  readonly isCleanPrimary: boolean;
+  /** In postgresql.auto.conf. */
+  readonly written: Waiting;
+}
+
+export interface RunningServer {
+  readonly role: 'primary' | 'standby';
+  /** It accepts connections in that role. */
+  readonly isOpen: boolean;
+  readonly isInCrashRecovery: boolean;
+  /** It was started with a replication slot, through which logical slots can follow. */
+  readonly usesSlot: boolean;
+  readonly following: Following | null;
+  readonly isStreaming: boolean;
+  /** null: the keeper has no connection, or no answer. */
+  readonly session: SessionFacts | null;
+  /** Why the last attempts to log in have failed; null: the last one has not. A refusal concerns only the keeper. */
+  readonly login: {
+    readonly kind: 'refused' | 'silent';
+    readonly forMs: number;
+    readonly why: string;
+  } | null;
+}
+
+export interface SessionFacts {
+  /** `synchronous_standby_names` in force. */
+  readonly names: string;
+  /** The server's default makes a commit wait until a standby has it on disk. */
+  readonly isCommitSafe: boolean;
+  /** Backends wait for standbys only after the checkpointer has read the setting. It has no reload pending. */
+  readonly isEnforced: boolean;
+  /** A session waits for a standby, or for the disk of the WAL. */
+  readonly hasWaiters: boolean;
+  /** The end of the last record that was begun, or that a standby has replayed. */
+  readonly recordLsn: number;
+  /** The replay is paused, or waits for a query. */
+  readonly isReplayHeld: boolean;
+  readonly senders: readonly WalSender[];
+}
+
+export interface WalSender {
+  readonly name: string;
+  readonly isStreaming: boolean;
+  /** Its process has read a setting that names it. */
+  readonly isAwaited: boolean;
+  readonly hasSlot: boolean;
+  readonly flushLsn: number;
+  readonly replayLsn: number;
+}
+
+/** What changes slowly, and is therefore read only every few seconds. */
+export interface Inspection {
+  readonly version: string | null;
+  /** Why the server would not start with its files; null: it would. */
+  readonly configError: string | null;
+  readonly ignoresReloads: boolean;
+  readonly configuration: Configuration | null;
+  readonly pendingRestart: readonly string[];
+  readonly hasUnlogged: boolean;
+  /** The roles and databases whose commits do not wait for a standby. */
+  readonly unsynced: readonly string[];
+  readonly checkpointTimeline: number;
+  readonly slots: readonly Slot[];
+  readonly syncsSlots: boolean;
+  /** null: the server does not archive. */
+  readonly archive: ArchiveFacts | null;
+}
+
+export interface Slot {
+  readonly name: string;
+  readonly kind: 'logical' | 'physical';
+  readonly isActive: boolean;
+  readonly keptBytes: number;
+  readonly isFailover: boolean;
+  readonly isSynced: boolean;
+  /** It is neither temporary nor invalidated. */
+  readonly isUsable: boolean;
+  /** 0 before PostgreSQL 17. */
+  readonly idleMs: number;
+}
+
+export interface ArchiveFacts {
+  readonly isReadable: boolean;
+  readonly waitingFiles: number;
+  /** Files that the keeper has set aside, to archive them itself. */
+  readonly keptFiles: number;
+  /** Where the first segment begins that this server has not archived, the present one, and the oldest one that it has. */
+  readonly nextLsn: number;
+  readonly presentLsn: number;
+  readonly oldestLsn: number;
+  /** Where the last base backup began; 0: unknown. */
+  readonly backupLsn: number;
+  /** The file that the archiver is failing to store. */
+  readonly refused: { readonly name: string; readonly timeline: number } | null;
+}

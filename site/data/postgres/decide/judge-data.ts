@@ -1,0 +1,74 @@
+/** Decides whether the data of this site may become the primary. */
+import type { Wal } from '../documents/notes.ts';
+import { meetsFloor, type DataFloor } from './data-floor.ts';
+import type { DataFault, KeeperFacts } from './facts.ts';
+import type { Site } from './ring-record.ts';
+import type { KeeperFinding, KeeperRound } from './round.ts';
+import { isLater, latestTimeline, lsnText } from './wal.ts';
+
+export const newCopyCommand = ({ setup }: KeeperFacts): string =>
+  `geo postgres standby ${setup.ticket} --replace-data`;
+
+/** null: nothing is known against it. */
+export function objectionToData(round: KeeperRound): KeeperFinding | null {
+  const { data, ring, memory, setup } = round;
+  if ('fault' in data) return faultFinding(round, data);
+  if (ring === null) return null;
+  const [{ floor }, { wal }] = [ring, data];
+  if (floor !== null && floor.system !== wal.system)
+    return {
+      code: 'data-foreign',
+      message: `the data here is that of another database; its system identifier is ${wal.system} instead of ${floor.system}, so check that the right volume is mounted`,
+    };
+  if (ring.isWaived || ring.self.isBehind) return null;
+  const choice =
+    ring.token === null
+      ? ''
+      : `; bring back a site that has them, or accept their loss here: geo postgres primary ${setup.ticket} --restored`;
+  if (floor !== null && !meetsFloor(wal, floor))
+    return {
+      code: 'data-outdated',
+      message: `the data here lacks acknowledged commits; it ends at ${lsnText(wal.end)} on timeline ${String(latestTimeline(wal).timeline)}, without ${lsnText(floor.lsn)} on timeline ${String(floor.timeline)}${choice}`,
+    };
+  const later = ring.others.find(
+    (site) => (memory.isUnproven || isOwedAll(round, site)) && hasLaterWal(site, wal, floor),
+  );
+  return later === undefined
+    ? null
+    : {
+        code: 'data-outdated',
+        message: `${later.address} has later commits than the server here${choice}`,
+      };
+}
+
+/** A snapshot that is younger than the last heartbeat meets the floor, so only another copy can reveal it. */
+const hasLaterWal = ({ isBehind, note }: Site, own: Wal, floor: DataFloor | null): boolean =>
+  !isBehind &&
+  note?.wal?.system === own.system &&
+  meetsFloor(note.wal, floor) &&
+  isLater(note.wal, own);
+
+function faultFinding(round: KeeperRound, { fault, detail }: DataFault): KeeperFinding {
+  const {
+    ring,
+    setup: { ticket },
+  } = round;
+  if (fault === 'missing')
+    return { code: 'data-missing', message: `${detail}; check that its volume is mounted` };
+  if (fault === 'half-rewound')
+    return { code: 'copy-unusable', message: detail, next: newCopyCommand(round) };
+  const isElsewhere = ring !== null && ring.holder !== null && ring.holder !== ring.self;
+  return isElsewhere
+    ? { code: 'data-restored', message: detail, next: `geo postgres standby ${ticket}` }
+    : {
+        code: 'data-restored',
+        message: `${detail}; to continue from it, and discard all later commits: geo postgres primary ${ticket} --restored`,
+      };
+}
+
+export const mustAskOthers = ({ memory, setup }: KeeperRound): boolean =>
+  memory.isUnproven || setup.maxLagBytes !== null;
+
+/** A planned move loses nothing even with asynchronous replication, although the connection may break during the shutdown. */
+const isOwedAll = ({ setup, intent }: KeeperRound, { note }: Site): boolean =>
+  setup.maxLagBytes !== null && intent === 'promote' && note?.hasStoppedCleanly === true;

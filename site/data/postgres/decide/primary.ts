@@ -1,0 +1,119 @@
+/** The work of the keeper while its server is the primary. */
+import { archivedLsnOf, watchArchive } from './archive.ts';
+import { floorText, floorToContinue } from './data-floor.ts';
+import type { Data } from './facts.ts';
+import { countedSites, sendersOf, waitingOf, watchStandbys } from './replication.ts';
+import type { RingRecord } from './ring-record.ts';
+import {
+  begin,
+  changeRecord,
+  hasCheckpoint,
+  lastedMs,
+  noteStandby,
+  standbyAt,
+  type KeeperRound,
+} from './round.ts';
+import { keepSlotsOfPrimary } from './slots.ts';
+import { latestTimeline, positionAt } from './wal.ts';
+
+const RELOAD_AGAIN_MS = 1000;
+const UNAPPLIED_MS = 5000;
+const RAISE_EVERY_MS = 1000;
+/** WAL is flushed and sent up to the end of a record or of a page. Every size of a page is a multiple of this. */
+const PAGE_BYTES = 1024;
+
+/** `mayDecide`: false if the data lacks commits. The sites that have them must then stay current. */
+export function keepPrimary(round: KeeperRound, data: Data, mayDecide: boolean): void {
+  const { memory, ring } = round;
+  lastedMs(round, 'primary');
+  if (ring === null || ring.token === null || !mayDecide) return applyWaiting(round, data, false);
+  const changes = watchStandbys(round, ring, data);
+  const before = memory.waiting;
+  memory.waiting = waitingOf(round, ring, latestTimeline(data.wal).timeline);
+  applyWaiting(round, data, before?.names !== memory.waiting.names);
+  const mark = changes.find(({ kind }) => kind === 'behind');
+  if (mark !== undefined) changeRecord(round, ring, mark);
+  const [clear] = mark === undefined ? changes : [];
+  watchArchive(round, ring, data);
+  raiseFloor(round, ring, data);
+  // The request may take effect even if it fails.
+  if (clear?.kind === 'current' && changeRecord(round, ring, clear))
+    noteStandby(round, clear.site, { isMarked: false });
+  keepSlotsOfPrimary(round);
+  allowRewinds(round, ring, data);
+}
+
+/** The file counts as well as the running value, because any reload applies it. */
+function applyWaiting(round: KeeperRound, { written }: Data, isNew: boolean): void {
+  const {
+    memory: { waiting },
+    server,
+  } = round;
+  if (waiting === null) return;
+  const isWritten = written.names === waiting.names && written.slots === waiting.slots;
+  if (isWritten && (server?.session?.names ?? waiting.names) === waiting.names) return;
+  const forMs = isNew ? 0 : lastedMs(round, 'unapplied');
+  round.isEager ||= forMs < RELOAD_AGAIN_MS;
+  if (!isWritten) begin(round, { kind: 'wait-for', waiting });
+  else if (forMs >= RELOAD_AGAIN_MS) begin(round, { kind: 'wait-for', waiting }, RELOAD_AGAIN_MS);
+  if (forMs >= UNAPPLIED_MS)
+    round.obstacles.push({
+      code: 'database-misconfigured',
+      message: 'the server does not apply the change of synchronous_standby_names; see its log',
+    });
+}
+
+/** What this site and all sites that may take over have on disk; 0: unknown. */
+export const commonLsn = (round: KeeperRound, ring: RingRecord, { wal }: Data): number =>
+  Math.min(
+    wal.end,
+    ...countedSites(round, ring).map(({ address }) => standbyAt(round, address).lsn ?? 0),
+  );
+
+function raiseFloor(round: KeeperRound, ring: RingRecord, data: Data): void {
+  const { memory, server, nowMs } = round;
+  if (!ring.takesFloor || nowMs < memory.raiseAtMs) return;
+  const before = floorToContinue(data.wal, ring.floor, ring.isWaived);
+  const common = commonLsn(round, ring, data);
+  const recordLsn = server?.session?.recordLsn ?? 0;
+  const lsn =
+    common % PAGE_BYTES === 0
+      ? ([recordLsn, memory.recordLsn].find((one) => one <= common) ?? 0)
+      : common;
+  if (memory.recordLsn <= common) memory.recordLsn = recordLsn;
+  const haveAllFollowed = common > 0 && ring.others.every(({ isBehind }) => !isBehind);
+  const value = floorText({
+    ...before,
+    ...(lsn > before.lsn ? positionAt(data.wal, lsn) : {}),
+    archivedLsn: archivedLsnOf(round, before),
+    doubtedLsn: haveAllFollowed ? 0 : before.doubtedLsn,
+  });
+  // The first floor and the end of a waiver do not wait for a heartbeat.
+  const isFirst = before !== ring.floor;
+  if (
+    (isFirst || value !== floorText(before)) &&
+    changeRecord(round, ring, { kind: isFirst ? 'floor' : 'next-floor', value })
+  )
+    memory.raiseAtMs = nowMs + RAISE_EVERY_MS;
+}
+
+/** The checkpointer releases no commit while it hurries, so this waits until no commit depends on it. */
+function allowRewinds(round: KeeperRound, ring: RingRecord, { wal }: Data): void {
+  const { inspection, server, memory } = round;
+  const { timeline } = latestTimeline(wal);
+  const session = server?.session;
+  if (
+    inspection === null ||
+    inspection.checkpointTimeline === timeline ||
+    session?.isEnforced !== true ||
+    session.names !== memory.waiting?.names
+  )
+    return;
+  const isNeeded = ring.others.some(
+    (site) =>
+      standbyAt(round, site.address).isMarked &&
+      (site.note?.isLeaving ?? (site.isAlive && sendersOf(round, site, timeline).length === 0)),
+  );
+  if (isNeeded && lastedMs(round, 'leaving') >= RELOAD_AGAIN_MS)
+    hasCheckpoint(round, `timeline ${String(timeline)}`);
+}

@@ -1,0 +1,217 @@
+/**
+ * Decides what the primary does about each standby, so that a site which the ring considers current has every acknowledged commit.
+ * Commits stop waiting for a site only after a quorum has marked it as behind. The mark is cleared only after they wait for it again,
+ * and it has all earlier ones.
+ */
+import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
+import type { WantedCopy } from '../../../../core/ring/wire/extended-requests.ts';
+import type { Data, KeeperFacts, WalSender } from './facts.ts';
+import { type Waiting } from './actions.ts';
+import { isAwaitedIn, standbyName, waitingForAll } from './names.ts';
+import type { RingRecord, Site } from './ring-record.ts';
+import { lastedMs, NEAR_BYTES, noteStandby, standbyAt, type KeeperRound } from './round.ts';
+import { latestTimeline } from './wal.ts';
+
+/** Commits at a new primary wait this long for the standby of a site that is alive. Then a failed move can still return. */
+const CONNECT_MS = 3000;
+/** A signal reaches the processes of the server one after the other, so one observation does not prove that all have it. */
+const ENFORCED_MS = 100;
+/** After this time without a session, the notes of the other keepers have to show who is connected. */
+const BLIND_MS = 3000;
+/** The sender of a broken connection ends sooner. */
+const DOUBLED_MS = 5000;
+
+export const countedSites = (round: KeeperRound, { others }: RingRecord): readonly Site[] =>
+  others.filter(({ address }) => {
+    const { isMarked, isJoining } = standbyAt(round, address);
+    return !isMarked || isJoining;
+  });
+
+export const sendersOf = (
+  { server }: KeeperFacts,
+  site: Site,
+  timeline: number,
+): readonly WalSender[] =>
+  server?.session?.senders.filter(({ name }) => name === standbyName(site, timeline)) ?? [];
+
+/** A logical subscriber must not get what a site that may take over lacks. It would wait for ever for a standby without a slot. */
+export function waitingOf(round: KeeperRound, ring: RingRecord, timeline: number): Waiting {
+  const sites = countedSites(round, ring);
+  const withSlot =
+    round.server?.usesSlot === false
+      ? []
+      : sites.filter(
+          (site) =>
+            !sendersOf(round, site, timeline).some(
+              ({ isStreaming, hasSlot }) => isStreaming && !hasSlot,
+            ),
+        );
+  return {
+    names:
+      round.setup.maxLagBytes === null
+        ? waitingForAll(sites.map((site) => standbyName(site, timeline)))
+        : '',
+    slots: withSlot
+      .map(({ slot }) => slot)
+      .toSorted()
+      .join(','),
+  };
+}
+
+/** Notes what each standby has confirmed, and whether commits should wait for it. Returns the changes that the record needs. */
+export function watchStandbys(
+  round: KeeperRound,
+  ring: RingRecord,
+  data: Data,
+): readonly WantedCopy[] {
+  return ring.others.flatMap((site): WantedCopy[] => {
+    const { address } = site;
+    if (!standbyAt(round, address).isMarked)
+      return needsMark(round, site, data) ? [{ kind: 'behind', site: address }] : [];
+    return !ring.isProvisional && hasJoined(round, site, data)
+      ? [{ kind: 'current', site: address }]
+      : [];
+  });
+}
+
+/** undefined: the site has no standby that the primary can rely on. */
+function reliableSender(round: KeeperRound, site: Site, { wal }: Data): WalSender | undefined {
+  const { maxLagBytes } = round.setup;
+  const [sender, second] = sendersOf(round, site, latestTimeline(wal).timeline);
+  if (second !== undefined && lastedMs(round, 'doubled') >= DOUBLED_MS)
+    round.warnings.push({
+      code: 'standby-name-taken',
+      message: `two servers replicate under the name of ${site.address}; stop the copy of that standby, or change its primary_conninfo`,
+    });
+  if (
+    sender?.isStreaming !== true ||
+    second !== undefined ||
+    site.isRemoved ||
+    site.note?.isLeaving === true
+  )
+    return undefined;
+  const isUsable =
+    maxLagBytes === null
+      ? round.server?.session?.isCommitSafe === true
+      : wal.end - sender.flushLsn <= maxLagBytes;
+  return isUsable ? sender : undefined;
+}
+
+function needsMark(round: KeeperRound, site: Site, data: Data): boolean {
+  const { address } = site;
+  const sender = reliableSender(round, site, data);
+  // A standby that confirms less than before has returned from a snapshot.
+  if (
+    mayHaveMissedCommits(round, site, data) ||
+    (sender?.flushLsn ?? Infinity) < (standbyAt(round, address).lsn ?? 0)
+  )
+    noteStandby(round, address, { isTainted: true });
+  else if (sender !== undefined) noteStandby(round, address, { lsn: sender.flushLsn });
+  if (site.isBehind || standbyAt(round, address).isTainted) return true;
+  return sender === undefined && !isWorthWaitingFor(round, site);
+}
+
+function mayHaveMissedCommits(
+  { server, setup, memory }: KeeperRound,
+  site: Site,
+  { wal, written }: Data,
+): boolean {
+  const session = server?.session ?? null;
+  if (setup.maxLagBytes !== null || (session === null && memory.running.main !== undefined))
+    return false;
+  return (
+    session?.isCommitSafe === false ||
+    !isAwaitedIn(session?.names ?? written.names, standbyName(site, latestTimeline(wal).timeline))
+  );
+}
+
+function isWorthWaitingFor(round: KeeperRound, { isAlive, isRemoved, note }: Site): boolean {
+  const { server, inspection, setup } = round;
+  // The commits could not be released, and the mark would only prevent a failover.
+  if (setup.maxLagBytes === null && inspection?.ignoresReloads === true) return true;
+  if (isRemoved || note?.isLeaving === true) return false;
+  if (server?.session === null)
+    return !isLockedOut(round) || (setup.maxLagBytes === null && note?.isStreaming === true);
+  const isExpected = isAlive && lastedMs(round, 'primary') < CONNECT_MS;
+  round.isEager ||= isExpected;
+  return isExpected;
+}
+
+/** A server that does not answer at all commits nothing, and its standby is then needed most. */
+const isLockedOut = ({ server }: KeeperRound): boolean =>
+  server?.login?.kind === 'refused' && server.login.forMs >= BLIND_MS;
+
+/** The mark is cleared at half of the limit, so that a lag near the limit does not change it all the time. */
+const nearBytes = (maxLagBytes: number | null): number =>
+  maxLagBytes === null ? NEAR_BYTES : maxLagBytes / 2;
+
+function hasJoined(round: KeeperRound, site: Site, data: Data): boolean {
+  const {
+    nowMs,
+    setup: { maxLagBytes },
+  } = round;
+  const { address } = site;
+  const sender = reliableSender(round, site, data);
+  const before = standbyAt(round, address);
+  const isJoining =
+    sender !== undefined &&
+    (before.isJoining || data.wal.end - sender.flushLsn <= nearBytes(maxLagBytes));
+  const enforcedSinceMs =
+    isJoining && before.isJoining && isEnforced(round, sender, data)
+      ? (before.enforcedSinceMs ?? nowMs)
+      : null;
+  const isProven = nowMs - (enforcedSinceMs ?? nowMs) >= ENFORCED_MS;
+  const joinLsn =
+    isJoining && !mayHaveMissedCommits(round, site, data)
+      ? (before.joinLsn ?? (isProven ? data.wal.end : null))
+      : null;
+  noteStandby(round, address, {
+    isJoining,
+    enforcedSinceMs,
+    joinLsn,
+    lsn: sender?.flushLsn ?? before.lsn,
+  });
+  round.isEager ||= isJoining && joinLsn === null;
+  return hasReplayed(sender, joinLsn);
+}
+
+/** Only the replay shows that the WAL fits the data of the standby. */
+const hasReplayed = (sender: WalSender | undefined, lsn: number | null): boolean =>
+  sender !== undefined && lsn !== null && Math.min(sender.flushLsn, sender.replayLsn) >= lsn;
+
+function isEnforced(
+  { server, setup }: KeeperRound,
+  { isAwaited }: WalSender,
+  { written }: Data,
+): boolean {
+  const session = server?.session;
+  return (
+    setup.maxLagBytes !== null ||
+    (isAwaited && session?.isEnforced === true && session.names === written.names)
+  );
+}
+
+/** For status. */
+export function replicasOf(
+  round: KeeperRound,
+  ring: RingRecord,
+  { wal }: Data,
+): KeeperReport['replicas'] {
+  return ring.others.map((site) => {
+    const [sender] = sendersOf(round, site, latestTimeline(wal).timeline);
+    const lsn = (sender?.flushLsn ?? 0) || standbyAt(round, site.address).lsn;
+    const state =
+      sender === undefined
+        ? 'absent'
+        : site.isBehind || !sender.isStreaming
+          ? 'catching-up'
+          : sender.isAwaited
+            ? 'sync'
+            : 'async';
+    return {
+      site: site.address,
+      state,
+      lagBytes: lsn === null ? null : Math.max(0, wal.end - lsn),
+    };
+  });
+}

@@ -1,0 +1,68 @@
+/** What a keeper knows of the ring and of the other keepers. */
+import type { KeeperNote } from '../documents/notes.ts';
+import type { KeeperView } from '../../../../core/ring/member/keeper-requests.ts';
+import { type ComingMove } from '../../../../core/ring/member/keeper-requests.ts';
+import { floorOf, type DataFloor } from './data-floor.ts';
+import { slotName } from './names.ts';
+
+export interface Site {
+  readonly address: string;
+  /** The name of its replication slot, and the beginning of the name of its standby. */
+  readonly slot: string;
+  readonly isBehind: boolean;
+  /** Its daemon has acknowledged the running lease, or its keeper reports. */
+  readonly isAlive: boolean;
+  readonly isRemoved: boolean;
+  /** Its keeper writes no notes. */
+  readonly isTooOld: boolean;
+  readonly note: KeeperNote | null;
+}
+
+export interface RingRecord {
+  readonly self: Site;
+  readonly others: readonly Site[];
+  readonly holder: Site | null;
+  /** The fencing token; null: this site may not run the service. */
+  readonly token: number | null;
+  readonly generation: number;
+  /** The ticket is held without a quorum. */
+  readonly isProvisional: boolean;
+  readonly floor: DataFloor | null;
+  readonly isWaived: boolean;
+  readonly takesFloor: boolean;
+  readonly move: ComingMove | null;
+}
+
+/** null: the daemon is not that of a site. */
+export function ringRecordOf(
+  view: KeeperView,
+  open: (note: string) => KeeperNote | null,
+): RingRecord | null {
+  const { copies, floor } = view;
+  const sites = copies.sites.map(({ address, isBehind, isAnswering, isSelf }, index): Site => {
+    const { isRemoved = false, isTooOld = true, isOverdue = false, note } = view.sites[index] ?? {};
+    return {
+      address,
+      slot: slotName(address),
+      isBehind,
+      isAlive: isAnswering || (note !== undefined && !isOverdue),
+      isRemoved,
+      isTooOld,
+      note: note === undefined || isSelf ? null : open(note),
+    };
+  });
+  const self = sites[copies.sites.findIndex(({ isSelf }) => isSelf)];
+  if (self === undefined) return null;
+  return {
+    self,
+    others: sites.filter((one) => one !== self),
+    holder: sites.find(({ address }) => address === copies.holder) ?? null,
+    token: copies.isGranted ? copies.token : null,
+    generation: copies.generation,
+    isProvisional: copies.isProvisional === true,
+    floor: floor === undefined ? null : floorOf(floor),
+    isWaived: view.isFloorWaived,
+    takesFloor: view.takesFloor,
+    move: view.move ?? null,
+  };
+}

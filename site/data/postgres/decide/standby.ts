@@ -1,0 +1,163 @@
+/** The work of the keeper at a standby: it follows the holder of the ticket, after a rewind if their WAL has diverged. */
+import type { Wal } from '../documents/notes.ts';
+import { hasKeptUnarchivedWal } from './archive.ts';
+import { meetsFloor } from './data-floor.ts';
+import type { Data, KeeperFacts, RunningServer } from './facts.ts';
+import { type Upstream } from './actions.ts';
+import type { KeeperMemory } from './memory.ts';
+import { standbyName } from './names.ts';
+import type { RingRecord, Site } from './ring-record.ts';
+import { begin, lastedMs, replayLagOf, startStandby, type KeeperRound } from './round.ts';
+import { keepSlotsOfStandby } from './slots.ts';
+import { divergence, isSameTimeline, latestTimeline, lsnText, type Position } from './wal.ts';
+
+/** Commits at a new primary wait for this standby, so it asks without a pause for this long. */
+const EAGER_MS = 10_000;
+const ASK_EVERY_MS = { eager: 40, calm: 1000 } as const;
+/** WAL from the archive is fetched only this far ahead of the replay. */
+const FETCH_AHEAD_BYTES = 256 << 20;
+
+export function keepStandby(round: KeeperRound, data: Data): void {
+  const { server, ring, memory } = round;
+  if (memory.running.main !== undefined) return;
+  if (server === null) return isResting(round, data) ? undefined : startStandby(round);
+  if (round.needsHigherLimits) return void begin(round, { kind: 'stop' });
+  if (ring === null || ring.holder === null || ring.holder === ring.self) return;
+  if (!isFollowing(round, ring, server)) return seekPrimary(round, ring, ring.holder, data);
+  memory.followProblem = null;
+  memory.failures = { ...memory.failures, 'ask-primary': undefined };
+  if (data.wal.end >= (memory.leader?.lsn ?? Infinity)) memory.isUnproven = false;
+  keepSlotsOfStandby(round, ring.holder);
+}
+
+/** A start as a standby empties the unlogged tables, so a former primary stays stopped while it may get the ticket back. */
+export function isResting({ ring, inspection }: KeeperFacts, { isCleanPrimary }: Data): boolean {
+  if (!isCleanPrimary) return false;
+  return (
+    ring === null ||
+    (ring.holder === null ? inspection?.hasUnlogged !== false : ring.holder === ring.self)
+  );
+}
+
+/** A standby passes on to the next timeline of its primary automatically, but must then connect again under another name. */
+function isFollowing(
+  { memory: { leader }, data }: KeeperRound,
+  { holder, self }: RingRecord,
+  { isStreaming, following }: RunningServer,
+): boolean {
+  if (!isStreaming || leader === null || leader.site !== holder?.address || 'fault' in data)
+    return false;
+  return (
+    following?.name === standbyName(self, leader.timeline) &&
+    data.targetTimelines.length === 0 &&
+    latestTimeline(data.wal).timeline === leader.timeline
+  );
+}
+
+function seekPrimary(
+  round: KeeperRound,
+  ring: RingRecord,
+  { address, note }: Site,
+  data: Data,
+): void {
+  const { outcomes, server } = round;
+  const { upstream } =
+    outcomes.find(({ action }) => action.kind === 'ask-primary' && action.site === address) ?? {};
+  const isEager = lastedMs(round, 'adrift') < EAGER_MS && !ring.self.isBehind;
+  round.isEager ||= isEager;
+  if (upstream !== undefined) return join(round, ring, data, upstream);
+  const hosts = [...new Set([note?.host ?? address, address])];
+  begin(
+    round,
+    {
+      kind: 'ask-primary',
+      site: address,
+      hosts,
+      slot: server?.usesSlot === true ? ring.self.slot : null,
+    },
+    ASK_EVERY_MS[isEager ? 'eager' : 'calm'],
+  );
+}
+
+function join(round: KeeperRound, ring: RingRecord, data: Data, upstream: Upstream): void {
+  const { memory } = round;
+  // The primary has continued since it answered.
+  const growing = { ...upstream.wal, end: Infinity };
+  const fork = divergence(data.wal, growing);
+  const refusal = refusalToJoin(ring, data, growing, fork);
+  if (refusal !== null) {
+    memory.followProblem = refusal;
+    return;
+  }
+  if (memory.followProblem?.kind !== 'unusable')
+    memory.followProblem = fork && { kind: 'diverged', why: '' };
+  if (!hasKeptUnarchivedWal(round, ring, upstream, fork?.lsn ?? data.wal.end)) return;
+  if (fork === null) follow(round, ring, data, upstream);
+  // Until the site is marked, its data may be needed: the holder has acknowledged nothing without it.
+  else if (ring.self.isBehind && upstream.isCheckpointed)
+    begin(round, { kind: 'rewind', upstream, from: fork.lsn });
+}
+
+function refusalToJoin(
+  { floor }: RingRecord,
+  { wal, ownTimeline }: Data,
+  primary: Wal,
+  fork: Position | null,
+): KeeperMemory['followProblem'] {
+  if (wal.system !== primary.system)
+    return {
+      kind: 'unusable',
+      why: 'the data here is from another database system than that of the primary',
+    };
+  if (fork === null) return null;
+  // Only the site that has written a timeline may have more of it than the site that has continued it after a crash.
+  const isDoubted =
+    floor !== null &&
+    floor.doubtedLsn > 0 &&
+    fork.lsn >= floor.doubtedLsn &&
+    ownTimeline < fork.timeline;
+  if (isDoubted || !meetsFloor(primary, floor))
+    return {
+      kind: 'ahead',
+      why: `this site has commits after ${lsnText(fork.lsn)} that the primary has lost, so it is not rewound`,
+    };
+  return latestTimeline(wal).timeline === latestTimeline(primary).timeline
+    ? {
+        kind: 'unusable',
+        why: 'one of the servers was promoted without geobooth, so both have the same timeline',
+      }
+    : null;
+}
+
+function follow(
+  round: KeeperRound,
+  { self, holder }: RingRecord,
+  { wal, targetTimelines }: Data,
+  { host, oldestLsn, wal: theirs }: Upstream,
+): void {
+  const { memory, server } = round;
+  if (server === null || holder === null) return;
+  const { timeline } = latestTimeline(theirs);
+  const following = { host, name: standbyName(self, timeline) };
+  const isSameLeader =
+    memory.leader?.site === holder.address && memory.leader.timeline === timeline;
+  if (!isSameLeader) memory.leader = { site: holder.address, timeline, lsn: theirs.end };
+  if (server.following?.name !== following.name) {
+    // A standby cannot leave the timeline that it heads for, except for a later part of it. A start forgets that target.
+    const isMisled = targetTimelines.some(
+      (target) => !theirs.branches.some((one) => isSameTimeline(one, target)),
+    );
+    return void begin(round, isMisled ? { kind: 'stop' } : { kind: 'follow', following });
+  }
+  if (server.isStreaming) return;
+  if (server.following.host !== host) begin(round, { kind: 'follow', following });
+  else if (wal.end < oldestLsn && (replayLagOf(round) ?? 0) < FETCH_AHEAD_BYTES)
+    begin(round, {
+      kind: 'fetch-wal',
+      range: {
+        branches: theirs.branches,
+        from: wal.end,
+        until: Math.min(oldestLsn, wal.end + FETCH_AHEAD_BYTES),
+      },
+    });
+}

@@ -1,0 +1,126 @@
+/**
+ * What the keepers of a database tell each other and `geo postgres`, and what that command asks of them. Both travel through the
+ * daemons, encrypted with the password for replication, which an arbitrator does not have.
+ */
+import * as Type from 'typebox';
+import type { Static } from 'typebox';
+import { Pooler, PoolerRecord } from './poolers.ts';
+
+const texts = Type.Record(Type.String(), Type.String());
+/** Settings in postgresql.auto.conf; null: absent. */
+const values = Type.Record(Type.String(), Type.Union([Type.String(), Type.Null()]));
+
+export const Wal = Type.Object({
+  system: Type.String(),
+  /** The oldest first. `begin` is 0 where it is unknown. */
+  branches: Type.Array(Type.Object({ timeline: Type.Integer(), begin: Type.Number() })),
+  end: Type.Number(),
+});
+/** The history of one copy of the data. */
+export type Wal = Static<typeof Wal>;
+
+export const Configuration = Type.Object({
+  /** What the files set, unless it belongs to one host or is managed by geobooth. */
+  settings: texts,
+  clientRules: Type.Array(Type.String()),
+});
+export type Configuration = Static<typeof Configuration>;
+
+export const KeeperNote = Type.Object({
+  /** Differs for each keeper process. */
+  run: Type.String(),
+  role: Type.Enum(['primary', 'standby', 'stopped']),
+  /** The address of its node, where that may differ from the address of the site. */
+  host: Type.Optional(Type.String()),
+  /** Present while it does not grow, and with an answer. */
+  wal: Type.Optional(Wal),
+  /** It asks the other sites for their WAL. */
+  question: Type.Optional(Type.String()),
+  /** `wal` was read after this question had arrived. */
+  answers: Type.Optional(Type.String()),
+  isStreaming: Type.Boolean(),
+  hasStoppedCleanly: Type.Optional(Type.Boolean()),
+  /** Its standby cannot follow, or is about to stop, so commits should not wait for it. */
+  isLeaving: Type.Boolean(),
+  /** The sites for which commits wait. */
+  awaits: Type.Array(Type.String()),
+  /** The logical slots that would work after a failover to this site, or that should. */
+  failoverSlots: Type.Array(Type.String()),
+  /** It has written a checkpoint for this move. */
+  checkpointFor: Type.Optional(Type.String()),
+  /** WAL that the primary no longer has, and that this site has archived. */
+  archived: Type.Optional(Type.Object({ from: Type.Number(), until: Type.Number() })),
+  configuration: Type.Optional(Configuration),
+  pendingRestart: Type.Array(Type.String()),
+  /** As it is on its disk; absent: its release knows no poolers. */
+  poolers: Type.Optional(PoolerRecord),
+  /** The last order that it has finished. */
+  reply: Type.Optional(
+    Type.Object({
+      id: Type.String(),
+      failure: Type.Optional(Type.String()),
+      remark: Type.Optional(Type.String()),
+      files: Type.Optional(texts),
+      /** After a check: the present values of the checked settings. */
+      written: Type.Optional(values),
+    }),
+  ),
+});
+export type KeeperNote = Static<typeof KeeperNote>;
+
+/** Keepers of releases before 0.7.0 ignore what a task expects. */
+export const KeeperTask = Type.Union([
+  Type.Object({
+    kind: Type.Enum(['check', 'set']),
+    changes: values,
+    expected: Type.Optional(values),
+  }),
+  Type.Object({ kind: Type.Literal('restart'), expectsPrimary: Type.Optional(Type.Boolean()) }),
+  Type.Object({
+    kind: Type.Enum(['check-pooler', 'add-pooler', 'remove-pooler']),
+    pooler: Pooler,
+    expectedVersion: Type.Optional(Type.Number()),
+  }),
+  Type.Object({ kind: Type.Literal('read-files') }),
+  Type.Object({ kind: Type.Literal('drop-slot'), name: Type.String() }),
+]);
+export type KeeperTask = Static<typeof KeeperTask>;
+
+/** An order names the one before it, or the run of the keeper, so that nobody can replay it. */
+export const KeeperOrder = Type.Object({
+  id: Type.String(),
+  after: Type.String(),
+  task: KeeperTask,
+});
+export type KeeperOrder = Static<typeof KeeperOrder>;
+
+/** Why a keeper refuses a task that was planned for another state; null: it does not. A value that is already set is no obstacle. */
+export function outdatedBecause(
+  task: KeeperTask,
+  present: {
+    readonly written?: Static<typeof values>;
+    readonly version?: number;
+    readonly isPrimary?: boolean;
+  },
+): string | null {
+  const changed =
+    'changes' in task
+      ? Object.entries(task.expected ?? {}).find(
+          ([name, value]) => ![value, task.changes[name]].includes(present.written?.[name] ?? null),
+        )?.[0]
+      : 'pooler' in task
+        ? (task.expectedVersion ?? present.version) !== present.version && 'the list of poolers'
+        : task.kind === 'restart' &&
+          (task.expectsPrimary ?? present.isPrimary) !== present.isPrimary &&
+          'the role of the server';
+  return changed ? `${changed} has changed since the command began; run it again` : null;
+}
+
+/** The names of the settings that are not the same in all of them. */
+export const differingSettings = (all: readonly Configuration[]): readonly string[] =>
+  [...new Set(all.flatMap(({ settings }) => Object.keys(settings)))]
+    .filter((name) => new Set(all.map(({ settings }) => settings[name])).size > 1)
+    .toSorted();
+
+export const haveSameRules = (all: readonly Configuration[]): boolean =>
+  new Set(all.map(({ clientRules }) => clientRules.join('\n'))).size <= 1;

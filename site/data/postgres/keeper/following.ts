@@ -1,0 +1,96 @@
+/**
+ * Tells the standby where its primary is, through a service file of libpq. A backup of the data directory then does not inherit the
+ * name that confirms commits, and the change works even while the server ignores reloads.
+ */
+import { join } from 'node:path';
+import { type Resource } from '../agent/resource.ts';
+import { readAsOwner, writeAsOwner } from '../server/owner.ts';
+import {
+  connectionFields,
+  connectionText,
+  writeSettings,
+  writtenSettings,
+} from '../server/replication-settings.ts';
+import {
+  type Server,
+  ownFolder,
+  postmasterOf,
+  processesTitled,
+  processFile,
+  signal,
+  waitFor,
+} from '../server/server.ts';
+import { PostgresFailure } from '../server/failure.ts';
+import { type Following } from '../decide/actions.ts';
+import { accountOf } from './connection.ts';
+
+/** The synchronisation of slots needs the database in the setting itself. */
+export const CONNINFO = 'primary_conninfo=service=geobooth dbname=postgres';
+
+export const serviceFile = (server: Server): string => join(ownFolder(server), 'service.conf');
+
+/** Such a server still reads `primary_conninfo` from postgresql.auto.conf. */
+export const isStartedByOldRelease = (pid: number): boolean =>
+  !processFile(pid, 'cmdline').includes(CONNINFO);
+
+/** The primary notices the loss of a standby after this time, and commits wait until then. */
+const SENDER_TIMEOUT = '3s';
+const DISCONNECT_MS = 10_000;
+
+const fieldsFor = (
+  resource: Resource,
+  { host, name }: Following,
+): Readonly<Record<string, string>> => ({
+  ...connectionFields(resource, host, resource.port),
+  application_name: name,
+  options: `-c wal_sender_timeout=${SENDER_TIMEOUT}`,
+});
+
+/** The server reads this file instead of its owner's, whose services therefore follow. */
+export function writeService(resource: Resource, following: Following | null): void {
+  const fields =
+    following === null ? { host: '/geobooth-knows-no-primary' } : fieldsFor(resource, following);
+  const lines = Buffer.from(
+    Object.entries(fields)
+      .map(([name, value]) => `${name}=${value}\n`)
+      .join(''),
+  ).toString('latin1');
+  const ofOwner =
+    readAsOwner(resource.owner, join(accountOf(resource).homedir, '.pg_service.conf')) ?? '';
+  writeAsOwner(resource.owner, serviceFile(resource), `[geobooth]\n${lines}\n${ofOwner}`);
+}
+
+export function followingOf(server: Server, isOld: boolean): Following | null {
+  const text = isOld
+    ? writtenSettings(server).get('primary_conninfo')
+    : readAsOwner(server.owner, serviceFile(server))?.split('\n\n')[0];
+  const [, host, name] = /\bhost=(\S+).*\bapplication_name=(\w+)/s.exec(text ?? '') ?? [];
+  return host === undefined || name === undefined ? null : { host, name };
+}
+
+/** Resolves when the former connection has ended. */
+export async function changeFollowing(
+  resource: Resource,
+  following: Following | null,
+): Promise<void> {
+  const { pid } = postmasterOf(resource) ?? {};
+  if (pid === undefined) return;
+  if (isStartedByOldRelease(pid))
+    writeSettings(resource, {
+      primary_conninfo: following === null ? '' : connectionText(fieldsFor(resource, following)),
+    });
+  else writeService(resource, following);
+  const clients = processesTitled(resource, /: (?:walreceiver|slotsync worker)/);
+  for (const one of clients) signal(one, 'SIGTERM');
+  if (
+    !(await waitFor(
+      () => clients.every((one) => processFile(one, 'cmdline') === ''),
+      DISCONNECT_MS,
+      5,
+    ))
+  )
+    throw new PostgresFailure('the standby does not disconnect from its former primary');
+  // This ends the pause before the next attempt to connect.
+  if (following !== null)
+    for (const one of processesTitled(resource, /: startup/)) signal(one, 'SIGHUP');
+}

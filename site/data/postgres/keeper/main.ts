@@ -1,0 +1,252 @@
+/** The program geobooth-keeper. It observes, lets `stepKeeper` decide, and carries that out, until the agent ends it. */
+import { randomUUID } from 'node:crypto';
+import { existsSync, statSync, writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { lastLines, spawnAsOwner } from '../server/owner.ts';
+import { reasonOf } from '../server/failure.ts';
+import { keeperLog, processFile } from '../server/server.ts';
+import { KEEPER_NAME } from '../../../io/kill/find-processes.ts';
+import { actionTable, type KeeperAction, type Outcome } from '../decide/actions.ts';
+import type { KeeperFacts } from '../decide/facts.ts';
+import { newKeeperMemory } from '../decide/memory.ts';
+import type { KeeperFinding } from '../decide/round.ts';
+import { needsExactWal, stepKeeper, type KeeperStep, bounded } from '../decide/step.ts';
+import { latestTimeline } from '../decide/wal.ts';
+import { writeKeeperState, type KeeperState } from '../agent/keeper-process.ts';
+import { controlPoolers, newPoolerControl } from '../poolers/tend.ts';
+import { type Resource, resourceOf, readRuntimeFile } from '../agent/resource.ts';
+import { keeperMail } from './mail.ts';
+import { observeServer, watchServer, type Observed, type Watched } from './observe.ts';
+import { performAction, type KeeperParts } from './perform.ts';
+import { linkToRing } from './ring-link.ts';
+import { orNullAfter } from './session.ts';
+import { noteOwnTimeline } from './start-server.ts';
+import { upstreamAsker } from './upstream.ts';
+
+const STATE_EVERY_MS = 15_000;
+const RETRY_MS = 500;
+/** The value of Debian's unit for PostgreSQL. */
+const OOM_SCORE = '-900';
+
+function intentOf(resource: Resource): KeeperFacts['intent'] {
+  const phase = readRuntimeFile(resource, 'phase') ?? '';
+  if (phase === 'promoted') return 'primary';
+  const [, pid] = /^promote (\d+)$/.exec(phase) ?? [];
+  if (pid === undefined) return 'standby';
+  if (processFile(Number(pid), 'cmdline').endsWith('\0promote\0')) return 'promote';
+  // The action may have succeeded between the two reads.
+  return readRuntimeFile(resource, 'phase') === phase ? 'standby' : intentOf(resource);
+}
+
+/** Another process writes, because the log is on the disk of the database, which may stall. */
+function openLog(resource: Resource): (text: string) => void {
+  const { stdin } = spawnAsOwner(resource.owner, ['tee', '-a', keeperLog(resource)], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+  }).on('error', () => undefined);
+  stdin?.on('error', () => undefined);
+  let recent: readonly string[] = [];
+  return (text) => {
+    if (recent.includes(text) || stdin?.writableNeedDrain !== false) return;
+    recent = [...recent.slice(-1), text];
+    stdin.write(`${new Date().toISOString()} ${text}\n`);
+  };
+}
+
+function identityOfFile(path: string): string {
+  const { dev, ino, uid } = statSync(path, { throwIfNoEntry: false }) ?? {};
+  return [dev, ino, uid].join();
+}
+
+/** A wake-up during a step is not lost, but ends the next pause. */
+function alarmClock(): {
+  readonly wake: () => void;
+  readonly sleep: (spanMs: number) => Promise<void>;
+} {
+  let [isWoken, ring] = [false, (): void => undefined];
+  return {
+    wake: () => {
+      isWoken = true;
+      ring();
+    },
+    sleep: async (spanMs) => {
+      await orNullAfter(
+        isWoken ? 0 : spanMs,
+        new Promise<void>((resolve) => {
+          ring = resolve;
+        }),
+      );
+      isWoken = false;
+    },
+  };
+}
+
+function stateOf(
+  { resource, started }: Watched,
+  { memory: { failure }, role, refusal, report }: KeeperStep,
+  { diskSilentMs, server }: Observed,
+): KeeperState {
+  const canPromote = refusal === null;
+  if (failure === null) {
+    const isStalled =
+      report.obstacles.some(({ code }) => code === 'database-stalled') &&
+      (diskSilentMs > 0 || server?.login?.kind === 'silent');
+    return { condition: isStalled ? 'stalled' : (role ?? 'changing'), canPromote, reason: '' };
+  }
+  const complaint =
+    server === null && started !== null && existsSync(resource.log)
+      ? ` (${started.complaint()})`
+      : '';
+  return {
+    condition: 'failed',
+    canPromote,
+    reason: canPromote ? `${failure}${complaint}; see ${resource.log}` : failure,
+  };
+}
+
+function startAction(
+  place: KeeperParts,
+  action: KeeperAction,
+  data: Observed['data'],
+  done: (outcome: Outcome) => void,
+): void {
+  const { kind, ...details } = action;
+  const [, does] = actionTable[kind];
+  // The values of settings may be secret.
+  const isQuiet =
+    kind === 'ask-primary' ||
+    kind === 'obey' ||
+    (action.kind === 'change-record' && action.wanted.kind === 'next-floor');
+  if (!isQuiet)
+    place.say(
+      `${does} ${JSON.stringify(details, (key, value: unknown) => (key === 'branches' ? undefined : value))}`,
+    );
+  performAction(place, action, data).then(
+    (result) => done({ action, ...result }),
+    (thrown: unknown) => {
+      place.say(`cannot ${does}: ${reasonOf(thrown)}`);
+      done({ action, failure: reasonOf(thrown) });
+    },
+  );
+}
+
+const blindness = ({ inspectionFailure: why }: Watched): readonly KeeperFinding[] =>
+  why === null
+    ? []
+    : [
+        {
+          code: 'keeper-failing',
+          message: `the keeper cannot inspect the server: ${lastLines(why)}`,
+        },
+      ];
+
+/** What a report has room for beside the other warnings. */
+const POOLER_WARNINGS_MAX = 8;
+
+/** Returns the function that makes one step. */
+function stepper(place: KeeperParts): () => Promise<KeeperStep> {
+  const { watched, link, say, poolers } = place;
+  const { resource } = watched;
+  const mail = keeperMail(resource, link);
+  const setup = { ...resource, resource: resource.id, run: randomUUID() };
+  const finished: Outcome[] = [];
+  let [memory, written, codes] = [newKeeperMemory, { text: '', atMs: 0 }, ''];
+  return async () => {
+    const given = { ...mail.read(), intent: intentOf(resource), outcomes: [...finished] };
+    const observed = await observeServer(watched, {
+      isExact: needsExactWal(given),
+      isUrgent: Boolean(given.ring?.move),
+    });
+    const nowMs = performance.now();
+    const step = stepKeeper(memory, {
+      ...given,
+      ...observed,
+      setup,
+      nowMs,
+      poolers: poolers.record,
+    });
+    finished.splice(0, given.outcomes.length);
+    ({ memory } = step);
+    for (const action of step.actions)
+      startAction(place, action, observed.data, (outcome) => {
+        finished.push(outcome);
+        watched.wake();
+      });
+    const facts = {
+      epochMs: Date.now(),
+      run: setup.run,
+      ring: given.ring,
+      isOpenPrimary: step.role === 'primary',
+      host: mail.host(),
+      holdFor: step.holdFor,
+    };
+    const obstacles = [...step.report.obstacles, ...blindness(watched)];
+    const warnings = [
+      ...step.report.warnings,
+      ...bounded(controlPoolers(poolers, facts)).slice(0, POOLER_WARNINGS_MAX),
+    ];
+    mail.send({ ...step.report, obstacles, warnings }, { ...step.note, poolers: poolers.record });
+    const findings = [...obstacles, ...warnings];
+    for (const { code, message } of findings) if (!codes.includes(code)) say(message);
+    codes = findings.map(({ code }) => code).join();
+    const state = stateOf(watched, step, observed);
+    if (JSON.stringify(state) !== written.text || nowMs - written.atMs >= STATE_EVERY_MS) {
+      writeKeeperState(resource, state);
+      if (state.reason !== '') say(state.reason);
+      written = { text: JSON.stringify(state), atMs: nowMs };
+    }
+    if (step.role === 'primary' && 'wal' in observed.data)
+      noteOwnTimeline(resource, observed.data, latestTimeline(observed.data.wal).timeline);
+    // What a server logs after it has opened says little about a later crash.
+    if (observed.server?.role === 'primary' || observed.server?.isStreaming === true)
+      watched.started = null;
+    return step;
+  };
+}
+
+/** Ends if the data directory or this program is replaced. The next monitor starts a new keeper. */
+async function keep(resource: Resource): Promise<void> {
+  const { wake, sleep } = alarmClock();
+  process.on('SIGUSR2', wake);
+  // A kill at the deadline finds the keeper by its name and its working directory.
+  writeFileSync('/proc/self/comm', KEEPER_NAME);
+  if (resource.isPresent) process.chdir(resource.pgdata);
+  const say = openLog(resource);
+  process.on('uncaughtExceptionMonitor', (thrown) => say(String(thrown.stack)));
+  await writeFile('/proc/self/oom_score_adj', OOM_SCORE).catch(() =>
+    say('this host allows no protection from the OOM killer'),
+  );
+  const [data, program] = [resource.pgdata, process.argv[1] ?? ''].map(identityOfFile);
+  const link = linkToRing(resource, wake, say);
+  await link.refresh();
+  const step = stepper({
+    watched: watchServer(resource, wake),
+    link,
+    say,
+    poolers: newPoolerControl(resource, wake, say),
+    askPrimary: upstreamAsker(resource),
+  });
+  // A keeper that was started twice gets the lock only after the agent has ended the other one.
+  while (
+    identityOfFile(resource.pgdata) === data &&
+    readRuntimeFile(resource, 'keeper') === String(process.pid)
+  ) {
+    const last = await step().catch(
+      (thrown: unknown) => void say(`cannot observe the server: ${reasonOf(thrown)}`),
+    );
+    const isIdle =
+      last !== undefined &&
+      last.role !== null &&
+      last.memory.order === null &&
+      last.memory.promotion === null &&
+      !Object.values(last.memory.running).some(Boolean);
+    if (
+      isIdle &&
+      identityOfFile(process.argv[1] ?? '') !== program &&
+      intentOf(resource) !== 'promote'
+    )
+      return;
+    await sleep(last?.pauseMs ?? RETRY_MS);
+  }
+}
+
+void keep(resourceOf(process.env)).then(() => process.exit(0));

@@ -1,0 +1,255 @@
+/** Observes the server, its files and its disks for the next step. */
+import { controlDetails, readControl, type ControlDetails } from '../server/control-file.ts';
+import { asOwner } from '../server/owner.ts';
+import { reasonOf } from '../server/failure.ts';
+import {
+  hasFile,
+  postmasterOf,
+  processesTitled,
+  processFile,
+  STANDBY_SIGNAL,
+  type Postmaster,
+} from '../server/server.ts';
+import type { KeeperFacts, RunningServer } from '../decide/facts.ts';
+import { lostProcesses } from '../agent/lost-server.ts';
+import { type Resource, absenceText } from '../agent/resource.ts';
+import type { ArchiveCommands } from './archive.ts';
+import { diskProbe, hasFullDisk } from './disk-probe.ts';
+import { followingOf, isStartedByOldRelease } from './following.ts';
+import { inspector, type Inspected, type InspectionTarget } from './inspect.ts';
+import { dataReader, faultOfData, type DataQuestion } from './read-data.ts';
+import { localSession, type Activity, type LocalSession } from './session.ts';
+import { isAbove, isStartedWithSlot, type StartedServer } from './start-server.ts';
+import { pageHeaderBytes, roundedDown } from './wal-scan.ts';
+
+export type Observed = Pick<
+  KeeperFacts,
+  'data' | 'server' | 'needsHigherLimits' | 'diskSilentMs' | 'isDiskFull' | 'inspection'
+>;
+
+/** What the observations and the actions of a keeper share. */
+export interface Watched {
+  readonly resource: Resource;
+  readonly session: LocalSession;
+  readonly wake: () => void;
+  readonly readData: ReturnType<typeof dataReader>;
+  readonly inspect: ReturnType<typeof inspector>;
+  readonly probe: ReturnType<typeof diskProbe>;
+  /** Names the process and the role, or the stopped data, that `target` and `inspected` describe. */
+  subject: string;
+  target: InspectionTarget | null;
+  inspected: Inspected | null;
+  inspectedMs: number;
+  inspecting: Promise<void> | null;
+  /** Why the last inspection has failed. */
+  inspectionFailure: string | null;
+  commands: ArchiveCommands | null;
+  started: StartedServer | null;
+  /** Since when a standby without a primary has found nothing more to replay. */
+  idle: { readonly lsn: number; readonly sinceMs: number } | null;
+}
+
+export const watchServer = (resource: Resource, wake: () => void): Watched => ({
+  resource,
+  wake,
+  session: localSession(resource, wake),
+  readData: dataReader(resource),
+  inspect: inspector(resource),
+  probe: diskProbe(resource),
+  subject: '',
+  target: null,
+  inspected: null,
+  inspectedMs: -Infinity,
+  inspecting: null,
+  inspectionFailure: null,
+  commands: null,
+  started: null,
+  idle: null,
+});
+
+const INSPECT_EVERY_MS = { urgent: 400, usual: 5000 } as const;
+
+export interface ObserveWish {
+  readonly isExact: boolean;
+  /** A move waits for the archiver or the slots. */
+  readonly isUrgent: boolean;
+}
+
+export async function observeServer(watched: Watched, wish: ObserveWish): Promise<Observed> {
+  const { resource, session } = watched;
+  const nothing = {
+    server: null,
+    needsHigherLimits: false,
+    diskSilentMs: 0,
+    isDiskFull: false,
+    inspection: null,
+  };
+  if (!resource.isPresent)
+    return { ...nothing, data: { fault: 'missing', detail: absenceText(resource) } };
+  const postmaster = postmasterOf(resource);
+  const activity = await session.activity(postmaster);
+  if (postmaster !== null) return observeData(watched, wish, postmaster, activity);
+  const fault = faultOfData(resource);
+  if (fault !== null) return { ...nothing, data: fault };
+  return observeData(watched, wish, null, null).catch((thrown: unknown) => ({
+    ...nothing,
+    data: { fault: 'missing', detail: `the data directory cannot be read: ${reasonOf(thrown)}` },
+  }));
+}
+
+async function observeData(
+  watched: Watched,
+  wish: ObserveWish,
+  postmaster: Postmaster | null,
+  answer: Activity | null,
+): Promise<Observed> {
+  const { resource } = watched;
+  const [control, isStandby] = asOwner(
+    resource.owner,
+    () => [readControl(resource), hasFile(resource, STANDBY_SIGNAL)] as const,
+  );
+  const activity = answer?.isStandby === isStandby ? answer : null;
+  const pid = postmaster?.pid ?? null;
+  const details = await detailsFor(watched, JSON.stringify([pid ?? control, isStandby]));
+  const data = asOwner(resource.owner, () =>
+    watched.readData({ control, details, pid, ...positionsIn(watched, activity, wish) }),
+  );
+  watched.target = {
+    details,
+    pid,
+    isStandby,
+    lsn: data.wal.end,
+    connection: activity && watched.session.connection(),
+  };
+  await inspectIfDue(watched, watched.target, wish);
+  const server =
+    postmaster &&
+    serverFacts(watched, watched.target, activity, {
+      isOpen: postmaster.isReady && (isStandby || control.state === 'in production'),
+      isInCrashRecovery: control.state === 'in crash recovery',
+    });
+  return {
+    data,
+    server,
+    needsHigherLimits: isStandby && (await lacksLimits(watched, pid, activity)),
+    diskSilentMs: watched.probe(postmaster !== null),
+    isDiskFull: hasFullDisk(resource),
+    inspection: watched.inspected,
+  };
+}
+
+/** A standby with too low a limit ends, or pauses its replay if it has opened already. */
+async function lacksLimits(
+  { resource, started, inspected }: Watched,
+  pid: number | null,
+  activity: Activity | null,
+): Promise<boolean> {
+  const limits =
+    pid === null ? started?.limits : activity?.isPaused === true ? inspected?.limits : undefined;
+  return limits !== undefined && isAbove(await controlDetails(resource), limits);
+}
+
+/** The standby looks for further WAL twice a second. */
+const IDLE_MS = 2000;
+
+function positionsIn(
+  watched: Watched,
+  activity: Activity | null,
+  { isExact }: ObserveWish,
+): Pick<DataQuestion, 'end' | 'replayLsn'> {
+  if (activity?.recordLsn !== watched.idle?.lsn || activity?.isStreaming !== false)
+    watched.idle = null;
+  if (activity === null) return { end: null, replayLsn: 0 };
+  const { isStandby, isStreaming, isReplayIdle, flushLsn, recordLsn } = activity;
+  if (isReplayIdle && !isStreaming) {
+    watched.idle ??= { lsn: recordLsn, sinceMs: performance.now() };
+    // Whatever follows a damaged record does not count.
+    if (performance.now() - watched.idle.sinceMs >= IDLE_MS)
+      return { end: recordLsn, replayLsn: recordLsn };
+  }
+  return {
+    end: !isStandby || (isStreaming && !isExact) ? flushLsn : null,
+    replayLsn: isStandby ? recordLsn : 0,
+  };
+}
+
+async function detailsFor(watched: Watched, subject: string): Promise<ControlDetails> {
+  if (watched.target !== null && subject === watched.subject) return watched.target.details;
+  const details = await controlDetails(watched.resource);
+  [watched.subject, watched.inspected, watched.inspectedMs] = [subject, null, performance.now()];
+  // This notes the new server, so that a stop finds it without its data directory.
+  lostProcesses(watched.resource);
+  return details;
+}
+
+/** Only a stopped server is worth waiting for, because no commit depends on the next step then. */
+async function inspectIfDue(
+  watched: Watched,
+  { pid, connection }: InspectionTarget,
+  { isUrgent }: ObserveWish,
+): Promise<void> {
+  const { inspected, inspectedMs, inspecting, inspectionFailure } = watched;
+  if (pid === null && inspected === null) return inspectNow(watched);
+  const isFirst =
+    connection !== null && (inspected?.version ?? null) === null && inspectionFailure === null;
+  if (
+    inspecting === null &&
+    (isFirst || performance.now() - inspectedMs >= INSPECT_EVERY_MS[isUrgent ? 'urgent' : 'usual'])
+  )
+    void inspectNow(watched).then(isFirst || isUrgent ? watched.wake : undefined);
+}
+
+/** Never rejects. */
+export async function inspectNow(watched: Watched): Promise<void> {
+  while (watched.inspecting !== null) await watched.inspecting;
+  const { target, subject } = watched;
+  if (target === null) return;
+  const keep = (inspected: Inspected): void => {
+    [watched.commands, watched.inspectionFailure] = [inspected.commands, null];
+    if (subject === watched.subject) watched.inspected = inspected;
+  };
+  watched.inspecting = watched
+    .inspect(target)
+    .then(
+      keep,
+      (thrown: unknown) =>
+        void (watched.inspectionFailure =
+          target.connection?.isOpen() === false ? null : reasonOf(thrown)),
+    )
+    .finally(() => ([watched.inspecting, watched.inspectedMs] = [null, performance.now()]));
+  await watched.inspecting;
+}
+
+/** A process with a signal to handle is runnable, however long it has to wait for a processor. */
+const isAsleep = (pid: number): boolean => /\) S /.test(processFile(pid, 'stat'));
+
+function serverFacts(
+  { resource, session }: Watched,
+  { pid: known, isStandby, details }: InspectionTarget,
+  activity: Activity | null,
+  progress: Pick<RunningServer, 'isOpen' | 'isInCrashRecovery'>,
+): RunningServer {
+  const pid = known ?? 0;
+  const isOld = isStartedByOldRelease(pid);
+  return {
+    role: isStandby ? 'standby' : 'primary',
+    ...progress,
+    usesSlot: isStartedWithSlot(pid),
+    following: isStandby ? followingOf(resource, isOld) : null,
+    isStreaming:
+      activity?.isStreaming ?? processesTitled(resource, /: walreceiver streaming/).length > 0,
+    login: session.login(),
+    session: activity && {
+      ...activity,
+      recordLsn: withoutPageHeader(activity.recordLsn, details),
+      isEnforced: isAsleep(pid) && (activity.waitsForStandby || isAsleep(activity.sleeper)),
+      isReplayHeld: activity.isPaused || activity.hasConflict,
+    },
+  };
+}
+
+/** If a record ends with its page, the next one is inserted after the header of the next page. */
+function withoutPageHeader(lsn: number, { pageBytes, segmentBytes }: ControlDetails): number {
+  const start = roundedDown(lsn, pageBytes);
+  return lsn - start === pageHeaderBytes(start, segmentBytes) ? start : lsn;
+}

@@ -1,0 +1,245 @@
+/** Carries out the actions of a step. Each throws the reason of a failure. */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { outdatedBecause, type KeeperTask } from '../documents/notes.ts';
+import type { Pooler } from '../documents/poolers.ts';
+import { configurationFiles, errorInConfiguration } from '../server/configuration.ts';
+import { controlDetails, type ControlDetails } from '../server/control-file.ts';
+import { asOwner } from '../server/owner.ts';
+import {
+  presentValues,
+  writeSettings,
+  type SettingChanges,
+} from '../server/replication-settings.ts';
+import {
+  postmasterOf,
+  processesTitled,
+  signal,
+  sqlText,
+  waitFor,
+  type Server,
+} from '../server/server.ts';
+import { PostgresFailure } from '../server/failure.ts';
+import { shutDown } from '../server/shut-down.ts';
+import { actionTable, type ActionResult, type KeeperAction } from '../decide/actions.ts';
+import type { Data, DataFault } from '../decide/facts.ts';
+import { obeyPoolerOrder, type PoolerControl } from '../poolers/tend.ts';
+import {
+  archiveKept,
+  fetchSegments,
+  keepUnarchived,
+  lastArchivedTimeline,
+  setAside,
+  type Archive,
+} from './archive.ts';
+import { connectLocally, type SqlConnection } from './connection.ts';
+import { changeFollowing } from './following.ts';
+import { inspectNow, type Watched } from './observe.ts';
+import { promoteServer } from './promote.ts';
+import { rewindData } from './rewind.ts';
+import type { RingLink } from './ring-link.ts';
+import { IS_CONFLICT } from './session.ts';
+import { startServer, waitingSettings } from './start-server.ts';
+import type { upstreamAsker } from './upstream.ts';
+import { createSlot } from './upstream.ts';
+import { segmentsIn } from './wal-files.ts';
+
+export interface KeeperParts {
+  readonly watched: Watched;
+  readonly link: RingLink;
+  readonly poolers: PoolerControl;
+  readonly askPrimary: ReturnType<typeof upstreamAsker>;
+  readonly say: (text: string) => void;
+}
+
+/** The cluster does not know of a stop by the keeper, so nothing limits it but this. */
+const SHUTDOWN_MS = 300_000;
+
+/** `data`: as the step has seen it. */
+export async function performAction(
+  place: KeeperParts,
+  action: KeeperAction,
+  data: Data | DataFault,
+): Promise<ActionResult> {
+  const { watched } = place;
+  if (action.kind === 'change-record')
+    return place.link.change(action.wanted, action.token).then(() => ({}));
+  if (action.kind === 'ask-primary') return place.askPrimary(action);
+  if ('fault' in data) throw new PostgresFailure(data.detail);
+  const result =
+    (await changeRole(place, action, data)) ??
+    (await useArchive(watched, action, data)) ??
+    (await maintain(place, action));
+  // The next step must see the effect, or it would repeat the action.
+  if (actionTable[action.kind][0] !== 'main' || action.kind === 'keep-unarchived')
+    await inspectNow(watched);
+  return result;
+}
+
+const archiveOf = ({ resource, commands }: Watched): Archive => ({ server: resource, commands });
+const detailsOf = async ({ target, resource }: Watched): Promise<ControlDetails> =>
+  target?.details ?? controlDetails(resource);
+
+/** null: the action is of another kind. */
+async function changeRole(
+  { watched, say }: KeeperParts,
+  action: KeeperAction,
+  data: Data,
+): Promise<ActionResult | null> {
+  const { resource } = watched;
+  if (action.kind === 'rewind')
+    return rewindData({
+      ...archiveOf(watched),
+      ...action,
+      ...(await detailsOf(watched)),
+      server: resource,
+      wal: data.wal,
+      say,
+    }).finally(() => {
+      // An inspection during the rewind has not found the configuration files.
+      watched.subject = '';
+    });
+  if (action.kind === 'start')
+    watched.started = await startServer(resource, data, action, watched.wake);
+  else if (action.kind === 'stop') await shutDown(resource, SHUTDOWN_MS);
+  else if (action.kind === 'follow') await changeFollowing(resource, action.following);
+  else if (action.kind === 'promote')
+    await promoteServer(archiveOf(watched), data, await detailsOf(watched), action);
+  else if (action.kind === 'wait-for')
+    writeSettings(resource, waitingSettings(action.waiting, true));
+  else return null;
+  return {};
+}
+
+async function useArchive(
+  watched: Watched,
+  action: KeeperAction,
+  { ownTimeline }: Data,
+): Promise<ActionResult | null> {
+  const archive = archiveOf(watched);
+  if (action.kind === 'find-timeline')
+    return { timeline: await lastArchivedTimeline(archive, action.after) };
+  if ('range' in action) {
+    const { segmentBytes } = await detailsOf(watched);
+    const names = segmentsIn(action.range, segmentBytes);
+    return {
+      lacksWal:
+        action.kind === 'fetch-wal'
+          ? (await fetchSegments(archive, names)) < names.length
+          : !(await keepUnarchived(archive, names, ownTimeline, segmentBytes)),
+    };
+  }
+  if (action.kind === 'archive-kept') await archiveKept(archive);
+  else if (action.kind === 'set-aside') {
+    await setAside(archive.server, action.name);
+    // After three failures, the archiver would pause for a minute.
+    for (const pid of processesTitled(archive.server, /: archiver/)) signal(pid, 'SIGHUP');
+  } else return null;
+  return {};
+}
+
+const HURRY = `select case when pg_is_wal_replay_paused() then pg_wal_replay_resume() end, (select count(pg_terminate_backend(pid)) from pg_stat_activity
+  where backend_type = 'client backend' and application_name <> 'geobooth' and xact_start is not null
+    and exists (select from pg_stat_activity where ${IS_CONFLICT})) where pg_is_in_recovery()`;
+
+async function maintain(
+  { watched, poolers }: KeeperParts,
+  action: KeeperAction,
+): Promise<ActionResult> {
+  const { resource, session } = watched;
+  if (action.kind === 'obey')
+    return 'pooler' in action.task
+      ? obeyPoolerOrder(poolers, action.task)
+      : obey(watched, action.task);
+  if (action.kind === 'sync-slots')
+    writeSettings(resource, {
+      sync_replication_slots: action.isOn ? 'on' : null,
+      hot_standby_feedback: action.isOn ? 'on' : null,
+    });
+  else if (action.kind === 'hurry-replay') await session.connection()?.run(HURRY);
+  else if (action.kind === 'checkpoint')
+    await withConnection(resource, async ({ run }) => {
+      await run('checkpoint');
+      if (action.switchesWal === true) await run('select pg_switch_wal()');
+    });
+  else if (action.kind === 'create-slot')
+    await withConnection(resource, (connection) => createSlot(connection, action.name));
+  else if (action.kind === 'drop-slot') await dropSlot(resource, action.name, true);
+  return {};
+}
+
+/** Whatever writes may take long, and must not block the connection that observes. */
+async function withConnection(
+  server: Server,
+  use: (connection: SqlConnection) => Promise<unknown>,
+): Promise<void> {
+  const connection = await connectLocally(server);
+  await use(connection).finally(connection.close);
+}
+
+const dropSlot = (server: Server, name: string, isForced: boolean): Promise<void> =>
+  withConnection(server, async ({ run }) => {
+    const slot = `pg_replication_slots where slot_name = ${sqlText(name)}`;
+    if (isForced) await run(`select pg_terminate_backend(active_pid, 5000) from ${slot}`);
+    await run(`select pg_drop_replication_slot(slot_name) from ${slot}`);
+  });
+
+/** What a check of the files does not find. A restart changes nothing, and must not stop a server whose pg_hba.conf is broken. */
+async function refusalOfChanges(watched: Watched, changes: SettingChanges): Promise<string | null> {
+  await inspectNow(watched);
+  const { resource, inspected } = watched;
+  const { wal_level: level, synchronous_commit: commit } = changes;
+  if (Object.keys(changes).length === 0) return inspected?.configError ?? null;
+  if (
+    level !== undefined &&
+    level?.toLowerCase() !== 'logical' &&
+    inspected?.slots.some(({ kind }) => kind === 'logical') === true
+  )
+    return 'its logical slots need wal_level = logical';
+  if (resource.maxLagBytes === null && !/^(?:on|true|yes|1|remote_apply)$/i.test(commit ?? 'on'))
+    return 'no standby could take over unless synchronous_commit is on or remote_apply';
+  const [missing] = Object.entries(changes).flatMap(([name, path]) =>
+    /^ssl_\w+_(?:file|dir)$/.test(name) &&
+    path &&
+    !asOwner(resource.owner, () => existsSync(resolve(resource.pgdata, path)))
+      ? path
+      : [],
+  );
+  return missing === undefined ? null : `${missing} does not exist`;
+}
+
+async function obey(
+  watched: Watched,
+  task: Exclude<KeeperTask, { kind: 'restart' } | { pooler: Pooler }>,
+): Promise<ActionResult> {
+  const server = watched.resource;
+  if (task.kind === 'read-files') return { files: configurationFiles(server) };
+  if (task.kind === 'drop-slot') return dropSlot(server, task.name, false).then(() => ({}));
+  const written = presentValues(server, Object.keys(task.changes));
+  const failure =
+    outdatedBecause(task, { written }) ??
+    (await errorInConfiguration(server, task.changes)) ??
+    (await refusalOfChanges(watched, task.changes));
+  if (failure !== null) return { failure };
+  if (task.kind === 'check') return { written };
+  if (postmasterOf(server)?.isReady !== true) {
+    writeSettings(server, task.changes);
+    return {};
+  }
+  const connection = await connectLocally(server);
+  try {
+    const loaded = (): Promise<unknown> => connection.run('select pg_conf_load_time()::text');
+    const before = await loaded();
+    writeSettings(server, task.changes);
+    if (await waitFor(async () => (await loaded()) !== before, RELOAD_MS)) return {};
+    throw new PostgresFailure('the server has not reloaded its configuration');
+  } catch (thrown) {
+    // The command relies on a failed order having changed nothing.
+    writeSettings(server, written);
+    throw thrown;
+  } finally {
+    connection.close();
+  }
+}
+
+const RELOAD_MS = 10_000;

@@ -1,0 +1,104 @@
+/** Reads from the files of a server what its data is. */
+import { existsSync, statSync } from 'node:fs';
+import type { Wal } from '../documents/notes.ts';
+import type { ControlDetails, ControlFile } from '../server/control-file.ts';
+import { asOwner, readAsOwner } from '../server/owner.ts';
+import { rewindMark, writtenSettings } from '../server/replication-settings.ts';
+import {
+  type Server,
+  hasFile,
+  RECOVERY_SIGNAL,
+  STANDBY_SIGNAL,
+  timelineFile,
+  walFolder,
+} from '../server/server.ts';
+import type { Data, DataFault } from '../decide/facts.ts';
+import { NO_STANDBY } from '../decide/names.ts';
+import { isSameTimeline, latestTimeline } from '../decide/wal.ts';
+import { backupStart, scanWal, timelinesOf, type Timelines } from './wal-files.ts';
+
+export interface DataQuestion {
+  readonly control: ControlFile;
+  readonly details: ControlDetails;
+  /** null: the server is stopped, so an operator may replace its files at any time. */
+  readonly pid: number | null;
+  /** What the server itself has said, if that is exact enough. */
+  readonly end: number | null;
+  /** The end of a record that it has replayed; 0: unknown. */
+  readonly replayLsn: number;
+}
+
+export const isRewinding = (server: Server): boolean =>
+  asOwner(server.owner, () => existsSync(rewindMark(server)));
+
+export function faultOfData(server: Server): DataFault | null {
+  if (isRewinding(server))
+    return {
+      fault: 'half-rewound',
+      detail: 'a rewind or a copy was interrupted, so the data is unusable',
+    };
+  return hasFile(server, RECOVERY_SIGNAL)
+    ? {
+        fault: 'restored',
+        detail: `the data was restored from a backup, and has a ${RECOVERY_SIGNAL}`,
+      }
+    : null;
+}
+
+/** Returns a function that remembers how far it has read the WAL of a running server. */
+export function dataReader(server: Server): (question: DataQuestion) => Data {
+  let last: {
+    readonly key: string;
+    readonly timelines: Timelines;
+    readonly wal: Wal;
+    readonly isScanned: boolean;
+  } | null = null;
+  return ({ control, details, pid, end, replayLsn }) => {
+    const backup = hasFile(server, 'backup_label') ? backupStart(server) : null;
+    const start = backup ?? control;
+    const changedNs = asOwner(
+      server.owner,
+      () => statSync(walFolder(server), { bigint: true }).ctimeNs,
+    );
+    const key = [pid, control.system, control.state, start.redoLsn, changedNs].join();
+    const known = last?.key === key ? last : null;
+    const timelines =
+      end !== null && known?.wal.end === end ? known.timelines : timelinesOf(server, start);
+    const endOn = (branches: Wal['branches']): number => {
+      const isSame =
+        known?.isScanned === true &&
+        isSameTimeline(latestTimeline(known.wal), latestTimeline({ branches }));
+      return (
+        end ??
+        scanWal(
+          server,
+          details,
+          branches,
+          Math.max(start.redoLsn, replayLsn, isSame ? known.wal.end : 0),
+        )
+      );
+    };
+    let wal: Wal = { system: control.system, branches: [], end: 0 };
+    // A timeline counts only from its first record on.
+    for (const branches of timelines.candidates) {
+      wal = { ...wal, branches, end: endOn(branches) };
+      if (wal.end > latestTimeline(wal).begin) break;
+    }
+    last = { key, timelines, wal, isScanned: end === null };
+    const written = writtenSettings(server);
+    return {
+      wal,
+      targetTimelines: timelines.later.filter(
+        ({ timeline }) => timeline > Math.max(latestTimeline(wal).timeline, details.neededTimeline),
+      ),
+      newestTimeline: timelines.newest,
+      ownTimeline: Number(readAsOwner(server.owner, timelineFile(server))),
+      isCleanPrimary:
+        control.state === 'shut down' && backup === null && !hasFile(server, STANDBY_SIGNAL),
+      written: {
+        names: written.get('synchronous_standby_names') ?? NO_STANDBY,
+        slots: written.get('synchronized_standby_slots') ?? '',
+      },
+    };
+  };
+}

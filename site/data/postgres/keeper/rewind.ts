@@ -1,0 +1,194 @@
+/** Takes a diverged standby back to the WAL of the primary. The WAL that this discards is kept for the operator. */
+import { closeSync, createReadStream, createWriteStream, openSync } from 'node:fs';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { createGzip } from 'node:zlib';
+import type { Wal } from '../documents/notes.ts';
+import { siteFilesIn, savedSiteFilesFolder } from '../server/configuration.ts';
+import {
+  asOwner,
+  flushPath,
+  lastLines,
+  makeAsOwner,
+  moveAsOwner,
+  removeAsOwner,
+  writeAsOwner,
+} from '../server/owner.ts';
+import { connectionTo, rewindMark } from '../server/replication-settings.ts';
+import {
+  runTool,
+  mustRun,
+  ownFolder,
+  placeOptions,
+  STANDBY_SIGNAL,
+  walFolder,
+} from '../server/server.ts';
+import { PostgresFailure } from '../server/failure.ts';
+import { shutDown } from '../server/shut-down.ts';
+import type { ActionResult } from '../decide/actions.ts';
+import { type Upstream } from '../decide/actions.ts';
+import { type Resource, HINTS } from '../agent/resource.ts';
+import { fetchSegments, isArchived, setArchiveStatus, type Archive } from './archive.ts';
+import { removeStaleLocks } from './stale-locks.ts';
+import { asOptions } from './start-server.ts';
+import {
+  backupStart,
+  isSegment,
+  segmentFile,
+  segmentLsn,
+  segmentsIn,
+  walFiles,
+} from './wal-files.ts';
+
+export interface Rewind extends Archive {
+  readonly server: Resource;
+  readonly segmentBytes: number;
+  readonly wal: Wal;
+  readonly upstream: Upstream;
+  /** Where the two histories part. */
+  readonly from: number;
+  readonly say: (text: string) => void;
+}
+
+const BEGINNING_MAX = 65_536;
+/** pg_rewind reads backwards to the last common checkpoint, and names only the first segment that it lacks. */
+const FETCHED_AT_ONCE = 8;
+/** The largest value, in MB. */
+const KEEP_ALL = 'wal_keep_size=2147483647';
+
+/** Leaves the server stopped, unless the WAL for it is missing. */
+export async function rewindData(rewind: Rewind): Promise<ActionResult> {
+  const { server, upstream, from, segmentBytes, say } = rewind;
+  const { owner, pgdata } = server;
+  // A rewind would succeed without that WAL, but the server could not start afterwards.
+  if (
+    from < upstream.oldestLsn &&
+    !(await isArchived(rewind, segmentFile(upstream.wal.branches, from, segmentBytes)))
+  )
+    return { lacksWal: true };
+  const common = holdCommonWal(rewind);
+  try {
+    // The restartpoint of a clean shutdown would recycle WAL.
+    await shutDown(server, 0);
+    await removeStaleLocks(server);
+    say(`the WAL that the primary does not have is kept in ${await keepDivergedWal(rewind)}`);
+    // pg_rewind takes the timeline of its target from the last checkpoint, which a standby cannot write.
+    removeAsOwner(owner, join(pgdata, STANDBY_SIGNAL));
+    await mustRun(server, 'postgres', [
+      '--single',
+      ...placeOptions(server),
+      ...asOptions([HINTS, KEEP_ALL, 'synchronous_standby_names=']),
+      'template1',
+    ]);
+    await runWithoutSiteFiles(rewind);
+    await restoreCommonWal(rewind, common);
+    asOwner(owner, () => flushPath(walFolder(server)));
+    removeAsOwner(owner, rewindMark(server));
+    return {};
+  } finally {
+    for (const descriptor of common.values()) closeSync(descriptor);
+    writeAsOwner(owner, join(pgdata, STANDBY_SIGNAL), '');
+  }
+}
+
+async function runWithoutSiteFiles(rewind: Rewind): Promise<void> {
+  const { server } = rewind;
+  const { owner, pgdata } = server;
+  const [savedFolder, names] = [savedSiteFilesFolder(server), siteFilesIn(server, pgdata)];
+  writeAsOwner(owner, rewindMark(server), '');
+  makeAsOwner(owner, savedFolder);
+  await moveAsOwner(owner, pgdata, names, savedFolder);
+  const { failure, isUsable } = await runRewind(rewind);
+  for (const name of names) removeAsOwner(owner, join(pgdata, name));
+  await moveAsOwner(owner, savedFolder, names, pgdata);
+  if (failure === null) return;
+  if (isUsable) removeAsOwner(owner, rewindMark(server));
+  throw new PostgresFailure(`pg_rewind failed: ${failure}`);
+}
+
+async function runRewind(
+  rewind: Rewind,
+): Promise<{ readonly failure: string | null; readonly isUsable: boolean }> {
+  const { server, upstream, wal, segmentBytes } = rewind;
+  const args = [
+    '--progress',
+    '--no-ensure-shutdown',
+    '-D',
+    server.pgdata,
+    '--source-server',
+    `${connectionTo(server, upstream.host, server.port)} dbname=postgres`,
+  ];
+  // The output that is returned has only the end of a long run.
+  let beginning = '';
+  const onStderr = (text: string): void =>
+    void (beginning = (beginning + text).slice(0, BEGINNING_MAX));
+  const { code, stderr } = await runTool(server, 'pg_rewind', args, { onStderr });
+  if (code === 0) return { failure: null, isUsable: true };
+  // It says how much it will copy before it changes a file.
+  const isUsable = code !== null && !beginning.includes('need to copy');
+  const [, missing] = /could not open file ".*\/([0-9A-F]{24})": No such file/.exec(stderr) ?? [];
+  if (isUsable && missing !== undefined) {
+    const until = segmentLsn(missing, segmentBytes);
+    const earlier = segmentsIn(
+      { branches: wal.branches, from: Math.max(0, until - FETCHED_AT_ONCE * segmentBytes), until },
+      segmentBytes,
+    );
+    if ((await fetchSegments(rewind, [missing, ...earlier.toReversed()]).catch(() => 0)) > 0)
+      return runRewind(rewind);
+  }
+  return { failure: lastLines(stderr), isUsable };
+}
+
+/** pg_rewind deletes segments that the primary no longer has, although the recovery from the last common checkpoint needs them. */
+function holdCommonWal({ server, from, segmentBytes }: Rewind): ReadonlyMap<string, number> {
+  const names = walFiles(server).filter(
+    (name) => isSegment(name) && segmentLsn(name, segmentBytes) + segmentBytes <= from,
+  );
+  return new Map(
+    asOwner(server.owner, () =>
+      names.map((name) => [name, openSync(join(walFolder(server), name), 'r')]),
+    ),
+  );
+}
+
+async function restoreCommonWal(
+  { server, segmentBytes }: Rewind,
+  held: ReadonlyMap<string, number>,
+): Promise<void> {
+  const [present, firstLsn] = [new Set(walFiles(server)), backupStart(server)?.redoLsn ?? Infinity];
+  for (const [name, descriptor] of held) {
+    if (present.has(name) || segmentLsn(name, segmentBytes) + segmentBytes <= firstLsn) continue;
+    const to = asOwner(server.owner, () => openSync(join(walFolder(server), name), 'w', 0o600));
+    await pipeline(
+      createReadStream('', { fd: descriptor, autoClose: false }),
+      createWriteStream('', { fd: to, flush: true }),
+    );
+    setArchiveStatus(server, [name], 'done');
+  }
+}
+
+/** Returns the folder. A repeated attempt uses the same one. */
+async function keepDivergedWal({ server, wal, from, segmentBytes }: Rewind): Promise<string> {
+  const { owner } = server;
+  const names = walFiles(server).filter(
+    (name) =>
+      /^[0-9A-F]{24}(?:\.partial)?$/.test(name) &&
+      segmentLsn(name, segmentBytes) + segmentBytes > from &&
+      segmentLsn(name, segmentBytes) <= wal.end,
+  );
+  const folder = join(
+    ownFolder(server),
+    `diverged-${segmentFile(wal.branches, from, segmentBytes)}`,
+  );
+  makeAsOwner(owner, folder);
+  for (const name of names) {
+    const source = asOwner(owner, () => openSync(join(walFolder(server), name), 'r'));
+    const to = asOwner(owner, () => openSync(join(folder, `${name}.gz`), 'w', 0o600));
+    await pipeline(
+      createReadStream('', { fd: source }),
+      createGzip({ level: 1 }),
+      createWriteStream('', { fd: to, flush: true }),
+    );
+  }
+  return folder;
+}

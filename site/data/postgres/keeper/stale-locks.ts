@@ -1,0 +1,31 @@
+/**
+ * Removes the lock files of a server that has crashed. PostgreSQL refuses to start if such a file is empty, or if any process of
+ * its user has the pid in it. After a reboot that can be a client or a second server, because pids are assigned in the same order.
+ */
+import { rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { asOwner, readAsOwner } from '../server/owner.ts';
+import { type Server, configured, processesOf } from '../server/server.ts';
+
+export async function removeStaleLocks(server: Server): Promise<void> {
+  const { owner, pgdata } = server;
+  const dataLock = join(pgdata, 'postmaster.pid');
+  const lines = readAsOwner(owner, dataLock)?.split('\n');
+  if (lines === undefined) return;
+  const [, dataDirectory = pgdata, , port = ''] = lines;
+  // A socket in /tmp survives a reboot. Its lock file names the data directory, which may by now be that of another server.
+  const socketLocks = (await socketFolders(server))
+    .map((folder) => resolve(pgdata, folder, `.s.PGSQL.${port}.lock`))
+    .filter((path) => readAsOwner(owner, path)?.split('\n')[1] === dataDirectory);
+  // The backends of a killed postmaster can still write, so the locks must keep a new server out until they have ended.
+  if (processesOf(server).length > 0) return;
+  for (const path of [...socketLocks, dataLock])
+    asOwner(owner, () => rmSync(path, { force: true }));
+}
+
+async function socketFolders(server: Server): Promise<readonly string[]> {
+  const list = await configured(server, 'unix_socket_directories');
+  return [...list.matchAll(/"([^"]*)"|[^,\s][^,]*/g)].map(
+    ([plain, quoted]) => quoted ?? plain.trim(),
+  );
+}

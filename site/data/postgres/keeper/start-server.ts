@@ -1,0 +1,234 @@
+/** Starts the server. */
+import { chmodSync, closeSync, fstatSync, openSync, readSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Waiting } from '../decide/actions.ts';
+import { errnoCode } from '../../../../core/host/errno.ts';
+import { complaintIn, majorVersion, recoveryTargets } from '../server/configuration.ts';
+import { controlDetails, type ControlDetails } from '../server/control-file.ts';
+import { asOwner, makeAsOwner, spawnAsOwner, writeAsOwner } from '../server/owner.ts';
+import {
+  setOwnLines,
+  settingLine,
+  writeSettings,
+  type SettingChanges,
+} from '../server/replication-settings.ts';
+import {
+  type Server,
+  configured,
+  hasFile,
+  ownFolder,
+  placeOptions,
+  postmasterOf,
+  processesOf,
+  processesTitled,
+  processFile,
+  STANDBY_SIGNAL,
+  timelineFile,
+  waitFor,
+  walFolder,
+} from '../server/server.ts';
+import { PostgresFailure } from '../server/failure.ts';
+import type { KeeperAction } from '../decide/actions.ts';
+import type { Data } from '../decide/facts.ts';
+import { NO_STANDBY } from '../decide/names.ts';
+import { latestTimeline } from '../decide/wal.ts';
+import { type Resource, HINTS, runtimeFile, writeRuntimeFile } from '../agent/resource.ts';
+import { accountOf } from './connection.ts';
+import { CONNINFO, serviceFile, writeService } from './following.ts';
+import { removeStaleLocks } from './stale-locks.ts';
+import { isHistory, timelineOf, walFiles } from './wal-files.ts';
+
+export const asOptions = (settings: readonly string[]): readonly string[] =>
+  settings.flatMap((one) => ['-c', one]);
+
+const SLOT_OPTION = 'primary_slot_name=';
+
+export const isStartedWithSlot = (pid: number): boolean =>
+  processFile(pid, 'cmdline').includes(`${SLOT_OPTION}geobooth`);
+
+/** Before version 17, the second setting would make every reload fail. */
+export const waitingSettings = ({ names, slots }: Waiting, usesSlot: boolean): SettingChanges => ({
+  synchronous_standby_names: names,
+  synchronized_standby_slots: usesSlot && slots !== '' ? slots : null,
+});
+
+export interface StartedServer {
+  /** The limits that its WAL needed at the start. */
+  readonly limits: ControlDetails['limits'];
+  /** What it has logged since then about its end. */
+  readonly complaint: () => string;
+}
+
+const LEFTOVERS_MS = 5000;
+
+/** Resolves when the server has begun its recovery. Throws if it has ended before that. */
+export async function startServer(
+  resource: Resource,
+  data: Data,
+  { waiting, slot }: Extract<KeeperAction, { kind: 'start' }>,
+  onExit: () => void,
+): Promise<StartedServer> {
+  const { owner, pgdata } = resource;
+  const [details, settings, usesSlot] = await Promise.all([
+    controlDetails(resource),
+    fixedSettings(resource),
+    canSyncSlots(resource),
+  ]);
+  const limits = waiting === null ? await raisedLimits(resource, details) : [];
+  makeAsOwner(owner, ownFolder(resource));
+  if (waiting === null && !hasFile(resource, STANDBY_SIGNAL))
+    writeAsOwner(owner, join(pgdata, STANDBY_SIGNAL), '');
+  if (waiting !== null) noteOwnTimeline(resource, data, latestTimeline(data.wal).timeline);
+  writeSettings(resource, {
+    ...waitingSettings(waiting ?? { names: NO_STANDBY, slots: '' }, usesSlot),
+    primary_conninfo: null,
+    primary_slot_name: null,
+    ...(usesSlot ? {} : { sync_replication_slots: null }),
+  });
+  writeService(resource, null);
+  addFallback(resource);
+  hideLaterHistoryFiles(
+    resource,
+    Math.max(latestTimeline(data.wal).timeline, details.neededTimeline),
+  );
+  await waitFor(() => processesOf(resource).length === 0, LEFTOVERS_MS);
+  await removeStaleLocks(resource);
+  const log = asOwner(owner, () => openSync(resource.log, 'a', 0o640));
+  const logStart = fstatSync(log).size;
+  const options = asOptions([
+    ...settings,
+    ...limits,
+    `${SLOT_OPTION}${usesSlot ? (slot ?? '') : ''}`,
+  ]);
+  // The postmaster inherits the keeper's protection from the OOM killer, and its children give that up.
+  const env = {
+    PGSERVICEFILE: serviceFile(resource),
+    HOME: accountOf(resource).homedir,
+    PG_OOM_ADJUST_FILE: '/proc/self/oom_score_adj',
+    PG_OOM_ADJUST_VALUE: '0',
+  };
+  const child = spawnAsOwner(
+    owner,
+    [join(resource.bindir, 'postgres'), ...placeOptions(resource), ...options],
+    { stdio: ['ignore', log, log], detached: true, cwd: pgdata, env },
+  );
+  closeSync(log);
+  child
+    .on('error', () => undefined)
+    .on('exit', onExit)
+    .unref();
+  const hasEnded = (): boolean =>
+    child.pid === undefined || child.exitCode !== null || child.signalCode !== null;
+  await waitFor(
+    () =>
+      hasEnded() ||
+      postmasterOf(resource)?.isReady === true ||
+      processesTitled(resource, /: startup/).length > 0,
+    Infinity,
+    10,
+  );
+  const complaint = (): string => complaintIn(logSince(resource, logStart));
+  if (hasEnded() && !isAbove(await controlDetails(resource), details.limits))
+    throw new PostgresFailure(`the server does not start: ${complaint()}`);
+  return { limits: details.limits, complaint };
+}
+
+export const isAbove = ({ limits }: ControlDetails, known: ControlDetails['limits']): boolean =>
+  Object.entries(limits).some(([name, needed]) => needed > (known[name] ?? Infinity));
+
+export function noteOwnTimeline(server: Server, { ownTimeline }: Data, timeline: number): void {
+  if (timeline !== ownTimeline)
+    writeAsOwner(server.owner, timelineFile(server), `${String(timeline)}\n`);
+}
+
+const canSyncSlots = async (server: Server): Promise<boolean> =>
+  majorVersion(server) >= 17 && (await configured(server, 'wal_level')) === 'logical';
+
+/** With a lower limit, a standby does not start, or pauses its replay and cannot be promoted. */
+async function raisedLimits(
+  server: Server,
+  { limits }: ControlDetails,
+): Promise<readonly string[]> {
+  const raised = Object.entries(limits).map(async ([name, needed]) =>
+    needed > Number(await configured(server, name)) ? [`${name}=${String(needed)}`] : [],
+  );
+  return (await Promise.all(raised)).flat();
+}
+
+/** A standby fetches history files before it knows whether it can follow, and does not start if the newest one does not continue its WAL. */
+function hideLaterHistoryFiles(server: Server, timeline: number): void {
+  for (const name of walFiles(server).filter((one) => isHistory(one) && timelineOf(one) > timeline))
+    asOwner(server.owner, () =>
+      renameSync(join(walFolder(server), name), join(walFolder(server), `unused-${name}`)),
+    );
+}
+
+/**
+ * After ALTER SYSTEM RESET ALL and a reload, commits wait until the keeper has repaired the setting. The included file exists only
+ * while geobooth runs the server.
+ */
+function addFallback(resource: Resource): void {
+  const path = runtimeFile(resource, 'conf');
+  writeRuntimeFile(resource, 'conf', `${settingLine('synchronous_standby_names', NO_STANDBY)}\n`);
+  chmodSync(path, 0o644);
+  try {
+    setOwnLines(resource, resource.config, { last: [settingLine('include_if_exists', path)] });
+  } catch (thrown) {
+    // With a read-only configuration, the keeper still marks the standbys within seconds.
+    if (!['EACCES', 'EPERM', 'EROFS'].includes(errnoCode(thrown))) throw thrown;
+  }
+}
+
+/** These are on the command line, so that no copied or edited file can change them. */
+async function fixedSettings(resource: Resource): Promise<readonly string[]> {
+  const isLocalOnly = (await configured(resource, 'listen_addresses'))
+    .split(',')
+    .every((one) => /^\s*(?:localhost|127\.[\d.]+|::1|)\s*$/.test(one));
+  return [
+    HINTS,
+    CONNINFO,
+    // A slot would not keep the WAL from before a promotion, which a rewind needs.
+    `wal_keep_size=${String(Math.ceil(resource.keepWalBytes / 2 ** 20))}MB`,
+    `port=${String(resource.port)}`,
+    'hot_standby=on',
+    // From a shared archive, a standby would fetch the history of a timeline that it must not follow. The keeper fetches for it.
+    'restore_command=',
+    // A target that is left from a restore would end the replay early, and a promotion would discard the later commits.
+    ...recoveryTargets.map((name) => `${name}=`),
+    'recovery_target_timeline=latest',
+    'recovery_min_apply_delay=0',
+    // A standby confirms commits as flushed even without these.
+    'fsync=on',
+    'full_page_writes=on',
+    // Commits at a new primary wait until the standby has connected.
+    'wal_retrieve_retry_interval=500ms',
+    'wal_receiver_timeout=10s',
+    ...(isLocalOnly ? ['listen_addresses=*'] : []),
+    // Debian names a folder in /run that only its own scripts create.
+    ...(majorVersion(resource) === 14 ? ['stats_temp_directory=pg_stat_tmp'] : []),
+  ];
+}
+
+const LOG_BYTES_MAX = 16_384;
+
+/** Without the complaints of clients and of the WAL receiver, which do not end a server. */
+function logSince({ owner, log }: Resource, start: number): string {
+  const bytes = Buffer.alloc(LOG_BYTES_MAX);
+  const descriptor = asOwner(owner, () => openSync(log, 'r'));
+  const text = bytes.toString(
+    'utf8',
+    0,
+    readSync(
+      descriptor,
+      bytes,
+      0,
+      bytes.length,
+      Math.max(start, fstatSync(descriptor).size - bytes.length),
+    ),
+  );
+  closeSync(descriptor);
+  return text.replaceAll(
+    /^.*(?:the database system is|could not connect to the primary|Consistent recovery state).*\n/gm,
+    '',
+  );
+}

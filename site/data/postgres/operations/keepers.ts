@@ -1,0 +1,158 @@
+/** Reads the notes of the keepers at all sites, and gives them orders. */
+import { randomUUID } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { KeeperNote, KeeperTask } from '../documents/notes.ts';
+import { ok, type Problem, type Result } from '../../../../core/base/problem.ts';
+import { askKeeperDesk, readCopies, type CopyAsker } from '../../../../core/client/ask-copies.ts';
+import { notesKey, openNote } from '../server/sealed-notes.ts';
+import { waitFor } from '../server/server.ts';
+import { PostgresFailure } from '../server/failure.ts';
+import { sealJson } from '../../../../core/host/sealed-json.ts';
+import { SEALED_MAX } from '../../../../core/ring/member/keeper-report.ts';
+import type { KeeperRequest } from '../../../../core/ring/member/keeper-requests.ts';
+import type { OperationContext } from '../../../../core/operations/context.ts';
+import { openDatabase } from './database.ts';
+
+export interface KeeperAt extends CopyAsker {
+  readonly at: string;
+  readonly password: string;
+}
+
+/** null: the daemon has no recent note of its keeper. */
+async function exchange(
+  keeper: KeeperAt,
+  content: Pick<KeeperRequest, 'order'>,
+): Promise<Result<KeeperNote | null, Problem>> {
+  const view = await askKeeperDesk(keeper, content);
+  if (!view.ok) return view;
+  const { note } =
+    view.value.sites[view.value.copies.sites.findIndex(({ isSelf }) => isSelf)] ?? {};
+  return ok(note === undefined ? null : openNote(note, keeper.password));
+}
+
+export async function noteAt(keeper: KeeperAt): Promise<KeeperNote> {
+  const note = await exchange(keeper, {});
+  if (note.ok && note.value !== null) return note.value;
+  throw new PostgresFailure(
+    `the keeper at ${keeper.at} does not answer${note.ok ? '' : ` (${note.error.message})`}; see "geo status ${keeper.ticket}"`,
+    'keeper-silent',
+  );
+}
+
+/** The keepers of one database, as an operation sees them. The functions throw if a keeper is silent or refuses. */
+export interface Keepers {
+  readonly ticket: string;
+  readonly self: string;
+  readonly holder: string | null;
+  /** The standbys first. */
+  readonly sites: readonly { readonly site: string; readonly isBehind: boolean }[];
+  readonly note: (site: string) => Promise<KeeperNote>;
+  /** `signal` ends only the wait. The keeper finishes an order that it has taken. */
+  readonly order: (site: string, task: KeeperTask, signal?: AbortSignal) => Promise<Reply>;
+  /** Whether the holder considers that site current. */
+  readonly isCurrent: (holder: string, site: string) => Promise<boolean>;
+  /** False after `limitMs`. */
+  readonly until: (
+    isDone: () => Promise<boolean>,
+    limitMs: number,
+    signal?: AbortSignal,
+  ) => Promise<boolean>;
+}
+
+/** An operation calls it in its survey, when the ring is locked. */
+export type OpenKeepers = () => Promise<Keepers>;
+
+export const keepersOf =
+  (context: OperationContext, ticket: string): OpenKeepers =>
+  async () => {
+    const { record, copies, ring, self } = await openDatabase(context, ticket);
+    if (record === null)
+      throw new PostgresFailure(
+        `this host has no PostgreSQL server for ticket "${ticket}"; run the command on a host that has one`,
+        'postgres-wrong-site',
+      );
+    const { holder } = copies;
+    const keeper = (at: string): KeeperAt => ({
+      ring,
+      ticket,
+      at,
+      password: record.offer.password,
+    });
+    return {
+      ticket,
+      self,
+      holder,
+      sites: copies.sites
+        .map(({ address, isBehind }) => ({ site: address, isBehind }))
+        .toSorted((a, b) => Number(a.site === holder) - Number(b.site === holder)),
+      note: (site) => noteAt(keeper(site)),
+      order: (site, task, signal) => orderTask(keeper(site), task, signal),
+      isCurrent: (at, site) => isCurrentAt(keeper(at), site),
+      until: (isDone, limitMs, signal) => waitFor(isDone, limitMs, ASK_EVERY_MS, signal),
+    };
+  };
+
+/** The keeper may have carried out the order. After any other failure, it has changed nothing. */
+export class UnknownOutcome extends PostgresFailure {}
+
+const ASK_EVERY_MS = 200;
+/** A restart includes checkpoints of a large server. */
+const ORDER_MS = 3_600_000;
+const SILENT_MS = 30_000;
+
+type Reply = NonNullable<KeeperNote['reply']>;
+
+function accepted({ at }: KeeperAt, { kind }: KeeperTask, reply: Reply): Reply {
+  if (reply.failure === undefined) return reply;
+  throw kind === 'check'
+    ? new PostgresFailure(
+        `the configuration would not work at ${at}: ${reply.failure}; nothing was changed`,
+        'postgres-settings',
+      )
+    : new PostgresFailure(`${at}: ${reply.failure}`, 'postgres-order-failed');
+}
+
+/** Throws if the keeper refuses the task, or if its outcome is unknown. */
+export async function orderTask(
+  keeper: KeeperAt,
+  task: KeeperTask,
+  signal?: AbortSignal,
+): Promise<Reply> {
+  const { run, reply: last } = await noteAt(keeper);
+  const id = randomUUID();
+  const order = sealJson({ id, after: last?.id ?? run, task }, notesKey(keeper.password));
+  if (order.length > SEALED_MAX)
+    throw new PostgresFailure(
+      'the settings have more than 25 kB after compression; change fewer at once',
+      'postgres-settings',
+    );
+  const startedMs = performance.now();
+  for (
+    let heardMs = startedMs;
+    performance.now() - heardMs < SILENT_MS && heardMs - startedMs < ORDER_MS;
+    await pause(ASK_EVERY_MS, undefined, { signal })
+  ) {
+    const note = await exchange(keeper, { order });
+    if (!note.ok || note.value === null) continue;
+    const { reply } = note.value;
+    heardMs = performance.now();
+    if (reply?.id === id) return accepted(keeper, task, reply);
+    if (note.value.run !== run) break;
+    if (reply?.id !== last?.id)
+      throw new PostgresFailure(
+        `${keeper.at}: another command has come first; run this one again`,
+        'postgres-order-failed',
+      );
+  }
+  throw new UnknownOutcome(
+    `${keeper.at}: the keeper has not answered, so the outcome is unknown; see "geo status ${keeper.ticket}"`,
+    'postgres-order-failed',
+  );
+}
+
+export async function isCurrentAt(holder: CopyAsker, site: string): Promise<boolean> {
+  const copies = await readCopies(holder);
+  return (
+    copies.ok && copies.value.sites.some(({ address, isBehind }) => address === site && !isBehind)
+  );
+}

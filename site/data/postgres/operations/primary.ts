@@ -1,0 +1,298 @@
+/** Makes the running server of this host the primary of the ring. */
+import { statfsSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { PostgresOffer } from '../../../../core/api/postgres-offer.ts';
+import { bytesOfSize } from '../../../../core/base/byte-size.ts';
+import { changeCopy, readCopies } from '../../../../core/client/ask-copies.ts';
+import { changeTicket } from '../../../../core/client/change-ticket.ts';
+import { exitCode } from '../../../../core/client/exit-code.ts';
+import { SENDERS_MIN } from '../server/configuration.ts';
+import { type PostgresRecord, writeRecord } from '../server/record.ts';
+import {
+  STANDBY_SIGNAL,
+  configured,
+  hasFile,
+  postmasterOf,
+  sql,
+  waitFor,
+} from '../server/server.ts';
+import { PostgresFailure } from '../server/failure.ts';
+import { createRole, newPassword, setAccess, writePassword } from './access.ts';
+import { type FoundServer, findServer } from './find-server.ts';
+import { adoptLostAndFound } from './folders.ts';
+import { discardFloor, leaveReplication, markOtherSites } from './leave-replication.ts';
+import {
+  createResource,
+  deleteResource,
+  hasResource,
+  resourceId,
+  startResource,
+  upgradeSteps,
+} from './resource.ts';
+import { checkRestore, restoreSteps } from './restored.ts';
+import {
+  hostOperation,
+  type HostOperation,
+  type HostStep,
+  type HostWork,
+  type LocalDatabase,
+  type ServerChoice,
+} from './host-steps.ts';
+import type { OperationContext } from '../../../../core/operations/context.ts';
+import { must } from './database.ts';
+import { handBack, starterOf, takeOver } from './starter.ts';
+
+const WAIT_MS = 300_000;
+/** The start of the resource has waited for the cluster already. */
+const PROMOTED_MS = 30_000;
+
+export interface PrimaryOptions extends ServerChoice {
+  /** Replicate asynchronously, with at most this lag, such as `64MB`. */
+  readonly maxLag?: string | undefined;
+  /** The operator declares that the data of this site counts, although the ring knows later commits. */
+  readonly isRestored?: boolean;
+}
+
+export const setUpPrimary = (context: OperationContext, options: PrimaryOptions): HostOperation =>
+  hostOperation(context, { ...options, name: 'primary' }, (database) =>
+    primaryWork(database, options),
+  );
+
+async function primaryWork(
+  database: LocalDatabase,
+  { maxLag, isRestored = false }: PrimaryOptions,
+): Promise<HostWork> {
+  const { context, ticket, self, copies, record } = database;
+  if (maxLag !== undefined && !bytesOfSize(maxLag))
+    throw new PostgresFailure(`--max-lag: "${maxLag}" is not a size such as 64MB`);
+  const isSetUp = record !== null && (await hasResource(database));
+  if (isRestored) checkRestore(database, isSetUp);
+  if (copies.holder !== null && copies.holder !== self)
+    throw new PostgresFailure(
+      isSetUp
+        ? `this site is a standby of ${copies.holder}; to make it the primary: geo move ${ticket} ${self}`
+        : `${copies.holder} holds ticket "${ticket}"; if that site has the data, run here: geo postgres standby ${ticket}; if not, revoke the ticket first`,
+      'postgres-wrong-site',
+    );
+  if (isSetUp && maxLag !== undefined && maxLag !== record.offer.maxLag)
+    throw new PostgresFailure(
+      `the server is set up already; to change the lag, run at each site: geo resource update ${resourceId(database)} max_lag=${maxLag}`,
+    );
+  const server = await findServer(database.pgdata, null);
+  const steps = isSetUp
+    ? [
+        grantStep(database),
+        ...(await upgradeSteps(database)),
+        ...(isRestored ? restoreSteps(database, server) : []),
+        promoteStep(database, server),
+      ]
+    : await setUpSteps(database, server, maxLag);
+  const results = [
+    `PostgreSQL ${String(server.version)} in ${server.pgdata} is the primary of ticket "${ticket}"`,
+  ];
+  if (isRestored)
+    results.push(
+      `take a new base backup; the other sites are rewound, or "geo status ${ticket}" asks for a new copy`,
+    );
+  if (!isSetUp)
+    results.push(
+      `next, at each other site: sudo geo postgres standby ${ticket} --replace-data${context.ringOptions}`,
+    );
+  return { steps, results };
+}
+
+async function setUpSteps(
+  database: LocalDatabase,
+  server: FoundServer,
+  maxLag: string | undefined,
+): Promise<readonly HostStep[]> {
+  const { context, ticket, record: left } = database;
+  const { stateDir } = context.here();
+  // A run that was killed has left its record, and perhaps a stopped server.
+  const resumption = (left === null ? [] : [left]).map(({ starter }): HostStep => ({
+    what: `run the server in ${server.pgdata} as it ran before the interrupted setup`,
+    run: () => handBack(server, starter, true),
+  }));
+  if (left !== null && postmasterOf(server) === null)
+    return resumption.map((step) => ({ ...step, endsRound: true }));
+  await checkPrimary(server, maxLag === undefined);
+  const offer = await offerOf(server, left?.offer.password ?? newPassword(), maxLag);
+  const record: PostgresRecord = {
+    offer,
+    pgdata: server.pgdata,
+    starter: left?.starter ?? starterOf(server),
+  };
+  const revoke = (): Promise<void> => requestOwnTicket(database, 'revoke');
+  return [
+    ...resumption,
+    { ...grantStep(database), ...(database.copies.holder === null ? { undo: revoke } : {}) },
+    markStep(database, server),
+    {
+      what: 'create the role geobooth, and let it connect in pg_hba.conf',
+      run: async () => {
+        await writeRecord(stateDir, ticket, record);
+        writePassword(server, offer.password);
+        adoptLostAndFound(server, server.pgdata);
+        await createRole(server, offer.password);
+        await setAccess(server, true);
+      },
+      undo: async () => {
+        await setAccess(server, false);
+        await sql(server, 'select pg_reload_conf()');
+        await writeRecord(stateDir, ticket, null);
+      },
+    },
+    {
+      what: `stop the server in ${server.pgdata}, and keep ${record.starter.unit ?? 'the system'} from starting it`,
+      run: () => takeOver(server, record.starter),
+      undo: () => {
+        if (postmasterOf(server) === null) leaveReplication(server, true);
+        return handBack(server, record.starter, true);
+      },
+    },
+    {
+      what: `create the resource ${resourceId(database)}, tied to the ticket`,
+      run: () => createResource(database, server, offer),
+      undo: (signal) => deleteResource(database, signal),
+    },
+    promoteStep(database, server),
+  ];
+}
+
+const markStep = (database: LocalDatabase, server: FoundServer): HostStep => ({
+  what: 'record that the other sites do not have the data yet',
+  run: async () => {
+    await markOtherSites(database);
+    await discardFloor(database, server);
+  },
+  undo: async () => {
+    await discardFloor(database, server);
+    const wereCurrent = database.copies.sites.filter(
+      ({ isSelf, isBehind }) => !isSelf && !isBehind,
+    );
+    for (const { address } of wereCurrent)
+      must(await changeCopy(database, { kind: 'current', site: address }, null));
+  },
+});
+
+async function requestOwnTicket(
+  { ring, ticket, context }: LocalDatabase,
+  change: 'grant' | 'revoke',
+): Promise<void> {
+  const wait = { isImmediate: false, isWaiting: true, isWaitingForCommit: false };
+  const asked = { change, ticket, site: null, wait, requestTimeoutMs: context.requestTimeoutMs };
+  const { exit, comment } = must(
+    await changeTicket(asked, ring, (_, leftMs) => context.waitFor(`the ${change}`, leftMs)),
+  );
+  if (exit !== exitCode.success) throw new PostgresFailure(comment);
+}
+
+function grantStep(database: LocalDatabase): HostStep {
+  const { ticket, copies } = database;
+  const isGranted = async (): Promise<boolean> => must(await readCopies(database)).isGranted;
+  return {
+    what: `grant ticket "${ticket}" to this site`,
+    run: async (signal) => {
+      if (copies.holder === null) await requestOwnTicket(database, 'grant');
+      if (!(await waitFor(isGranted, WAIT_MS, 200, signal)))
+        throw new PostgresFailure(`the grant is still pending; see "geo status ${ticket}"`);
+    },
+  };
+}
+
+const promoteStep = (database: LocalDatabase, server: FoundServer): HostStep => ({
+  what: 'start the server as the primary',
+  run: async (signal) => {
+    await startResource(database, signal);
+    const isPrimary = (): boolean =>
+      postmasterOf(server)?.isReady === true && !hasFile(server, STANDBY_SIGNAL);
+    if (!(await waitFor(isPrimary, PROMOTED_MS, 100, signal)))
+      throw new PostgresFailure(`it is not promoted; see "geo status ${database.ticket}"`);
+  },
+});
+
+/** Throws unless the server can become the first primary. */
+export async function checkPrimary(server: FoundServer, isSynchronous: boolean): Promise<void> {
+  await checkServer(server, isSynchronous);
+  await checkListening(server);
+}
+
+async function checkServer(server: FoundServer, isSynchronous: boolean): Promise<void> {
+  if (postmasterOf(server) === null)
+    throw new PostgresFailure(`the server in ${server.pgdata} is not running; start it first`);
+  const names = [
+    'wal_level',
+    'max_wal_senders',
+    'fsync',
+    'full_page_writes',
+    'synchronous_commit',
+    'synchronous_standby_names',
+  ];
+  const text = await sql(
+    server,
+    `select pg_is_in_recovery(), ${names.map((name) => `current_setting('${name}')`).join(', ')}`,
+  ).catch((thrown: unknown) => {
+    throw new PostgresFailure(
+      `the owner of ${server.pgdata} must be able to log in as a superuser over the local socket, without a password: ${thrown instanceof Error ? thrown.message : ''}`,
+    );
+  });
+  const [isStandby, level, senders, fsync, fullPages, commit = '', standbys] = text.split('|');
+  if (isStandby === 't')
+    throw new PostgresFailure(
+      `the server in ${server.pgdata} is a standby; run this command at the site that has the primary`,
+    );
+  const wanted = [
+    ...(level === 'minimal' ? ['wal_level = replica'] : []),
+    ...(Number(senders) < SENDERS_MIN ? ['max_wal_senders = 10'] : []),
+    ...(fsync === 'on' ? [] : ['fsync = on']),
+    ...(fullPages === 'on' ? [] : ['full_page_writes = on']),
+    ...(isSynchronous && !['on', 'remote_apply'].includes(commit)
+      ? ['synchronous_commit = on']
+      : []),
+    ...(standbys === '' ? [] : ["synchronous_standby_names = '' (geobooth manages it)"]),
+  ];
+  if (wanted.length > 0)
+    throw new PostgresFailure(
+      `replication needs other settings; set these in ${server.config}, and restart the server: ${wanted.join(', ')}`,
+      'postgres-settings',
+    );
+}
+
+/** Files in the data directory are copied to the other sites, which do not have the addresses of this one. */
+async function checkListening(server: FoundServer): Promise<void> {
+  const query = "select setting, sourcefile from pg_settings where name = 'listen_addresses'";
+  const [setting = '', file = ''] = (await sql(server, query)).split('|');
+  const isPortable = setting
+    .split(',')
+    .every((one) => /^\s*(?:localhost|127\.[\d.]+|::1?|\*|0\.0\.0\.0|)\s*$/.test(one));
+  if (!isPortable && file.startsWith(`${server.pgdata}/`))
+    throw new PostgresFailure(
+      `listen_addresses in ${file} names addresses of this host, but that file is copied to the other sites; set it to '*', and restart the server`,
+      'postgres-settings',
+    );
+}
+
+const KEEP_WAL_MB = { min: 64, max: 2048 } as const;
+
+/** WAL may take a quarter of the free space, unless the server keeps more already. */
+async function offerOf(
+  server: FoundServer,
+  password: string,
+  maxLag: string | undefined,
+): Promise<PostgresOffer> {
+  const { bavail, bsize } = statfsSync(`${server.pgdata}/pg_wal`);
+  const affordable = Math.min(KEEP_WAL_MB.max, Math.floor((bavail * bsize) / 2 ** 22));
+  const keepMb = Math.max(
+    KEEP_WAL_MB.min,
+    affordable,
+    Number(await configured(server, 'wal_keep_size')),
+  );
+  return {
+    version: server.version,
+    port: Number(postmasterOf(server)?.port),
+    password,
+    isConfigInData: dirname(server.config) === server.pgdata,
+    keepWal: keepMb < 1e6 ? `${String(keepMb)}MB` : `${String(Math.ceil(keepMb / 1024))}GB`,
+    ...(maxLag === undefined ? {} : { maxLag }),
+  };
+}

@@ -1,0 +1,83 @@
+/** Hands the server of this host back to whatever ran it before. */
+import { existsSync } from 'node:fs';
+import { readCopies } from '../../../../core/client/ask-copies.ts';
+import { removeAsOwner } from '../server/owner.ts';
+import { writeRecord } from '../server/record.ts';
+import { passwordFile, rewindMark } from '../server/replication-settings.ts';
+import { configured, postmasterOf, poolersFile } from '../server/server.ts';
+import { PostgresFailure } from '../server/failure.ts';
+import { keepersOf } from './keepers.ts';
+import { setAccess } from './access.ts';
+import { findServer } from './find-server.ts';
+import { discardFloor, leaveReplication, markOtherSites } from './leave-replication.ts';
+import { refuseWithOwnPoolers } from './poolers.ts';
+import { deleteResource, resourceId } from './resource.ts';
+import {
+  faultOfOwnData,
+  hostOperation,
+  type HostOperation,
+  type HostStep,
+  type HostWork,
+  type LocalDatabase,
+} from './host-steps.ts';
+import type { OperationContext } from '../../../../core/operations/context.ts';
+import { must } from './database.ts';
+import { handBack } from './starter.ts';
+
+/** No step is rolled back. Each can be repeated, so the same command finishes a release that has failed. */
+export const releaseServer = (context: OperationContext, ticket: string): HostOperation =>
+  hostOperation(context, { name: 'release', ticket }, releaseWork);
+
+async function releaseWork(database: LocalDatabase): Promise<HostWork> {
+  const { context, ticket, self, copies, record } = database;
+  if (record === null)
+    return { steps: [], results: [`this host has no PostgreSQL server for ticket "${ticket}"`] };
+  const server = await findServer(record.pgdata, null);
+  const isPrimary = copies.holder === self;
+  await refuseWithOwnPoolers(await keepersOf(context, ticket)());
+  if (existsSync(rewindMark(server)))
+    throw new PostgresFailure(
+      `a rewind was interrupted, so the data is unusable; first copy it again: geo postgres standby ${ticket} --replace-data`,
+    );
+  const fault = isPrimary ? await faultOfOwnData(database) : null;
+  if (fault !== null)
+    throw new PostgresFailure(
+      `this site holds the ticket, but its server must not become writable: ${fault}`,
+      'postgres-wrong-site',
+    );
+  if ((await configured(server, 'listen_addresses')) === 'localhost')
+    database.warn(
+      `without geobooth, the server listens only on localhost; for clients on other hosts, set listen_addresses in ${server.config}`,
+    );
+  const keepOthersDown: HostStep = {
+    what: 'record that the other sites are behind, so that none of them takes over',
+    run: async () => {
+      if (!must(await readCopies(database)).isGranted)
+        throw new PostgresFailure('this site has lost the ticket; run the command again');
+      await markOtherSites(database);
+      await discardFloor(database, server);
+    },
+  };
+  const steps: readonly HostStep[] = [
+    {
+      what: `stop the server, and delete the resource ${resourceId(database)}`,
+      run: (signal) => deleteResource(database, signal),
+    },
+    ...(isPrimary ? [keepOthersDown] : []),
+    {
+      what: `start the server in ${server.pgdata} without geobooth, ${isPrimary ? 'writable' : 'read-only'}`,
+      run: async () => {
+        if (postmasterOf(server) === null) leaveReplication(server, isPrimary);
+        await setAccess(server, false);
+        for (const secrets of [passwordFile(server), poolersFile(server)])
+          removeAsOwner(server.owner, secrets);
+        await handBack(server, record.starter, true);
+        await writeRecord(context.here().stateDir, ticket, null);
+      },
+    },
+  ];
+  const state = isPrimary
+    ? 'it is writable, and has no standby'
+    : 'it is read-only, and no longer receives changes';
+  return { steps, results: [`geobooth no longer runs the server in ${server.pgdata}: ${state}`] };
+}

@@ -1,0 +1,105 @@
+/** Keeps systemd and Debian's scripts from starting the server, which would make it a second primary, and undoes that. */
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { readAsOwner, writeAsOwner } from '../server/owner.ts';
+import type { Starter } from '../server/record.ts';
+import { mustRun, ownFolder, postmasterOf } from '../server/server.ts';
+import { PostgresFailure } from '../server/failure.ts';
+import { shutDown } from '../server/shut-down.ts';
+import { askTool } from '../../../../core/host/system-tool.ts';
+import type { FoundServer } from './find-server.ts';
+
+/** The checkpoint of a shutdown, or a crash recovery, takes long on a large server. */
+const SERVER_MS = 3_600_000;
+
+const hasSystemd = (): boolean => existsSync('/run/systemd/system');
+
+const systemctl = (...args: readonly string[]): ReturnType<typeof askTool> =>
+  askTool('systemctl', args, { timeoutMs: SERVER_MS });
+
+function mustSystemctl(...args: readonly string[]): void {
+  const { code, said } = systemctl(...args);
+  if (code !== 0) throw new PostgresFailure(`systemctl ${args.join(' ')} failed: ${said}`);
+}
+
+export function starterOf(server: FoundServer): Starter {
+  const path = join(dirname(server.config), 'start.conf');
+  const startConf =
+    server.debian === null
+      ? null
+      : { path, text: readAsOwner(statSync(dirname(path)), path) ?? 'auto\n' };
+  const unit = !hasSystemd()
+    ? null
+    : server.debian === null
+      ? unitOf(server)
+      : `postgresql@${server.debian}.service`;
+  return {
+    startConf,
+    unit,
+    wasEnabled: unit !== null && systemctl('is-enabled', unit).stdout.trim() === 'enabled',
+  };
+}
+
+/** The unit whose main process is the server, or a usual one that names its data directory. */
+function unitOf(server: FoundServer): string | null {
+  const pid = String(postmasterOf(server)?.pid ?? 'self');
+  const running = /([^/\n]+\.service)$/m.exec(readFileSync(`/proc/${pid}/cgroup`, 'utf8'))?.[1];
+  const isOfServer = (unit: string): boolean => {
+    const words = systemctl('show', '--property=MainPID,Environment', unit).stdout.split(
+      /\s|Environment=/,
+    );
+    return words.includes(`MainPID=${pid}`) || words.includes(`PGDATA=${server.pgdata}`);
+  };
+  const usual = [`postgresql-${String(server.version)}.service`, 'postgresql.service'];
+  return [...(running === undefined ? [] : [running]), ...usual].find(isOfServer) ?? null;
+}
+
+const writeStartConf = (path: string, text: string): void =>
+  writeAsOwner(statSync(dirname(path)), path, text, 0o644);
+
+/** Stops the server, and keeps it from being started at boot or by hand. */
+export async function takeOver(server: FoundServer, { startConf, unit }: Starter): Promise<void> {
+  if (unit !== null) {
+    mustSystemctl('stop', unit);
+    mustSystemctl('disable', unit);
+    // A unit that is defined in /etc cannot be masked. It stays disabled.
+    systemctl('mask', unit);
+  }
+  if (startConf !== null)
+    writeStartConf(
+      startConf.path,
+      '# geobooth runs this cluster. To undo that: geo postgres release TICKET\ndisabled\n',
+    );
+  await shutDown(server, SERVER_MS);
+}
+
+export async function handBack(
+  server: FoundServer,
+  { startConf, unit, wasEnabled }: Starter,
+  isStarted: boolean,
+): Promise<void> {
+  if (startConf !== null) writeStartConf(startConf.path, startConf.text);
+  if (unit !== null) mustSystemctl('unmask', unit);
+  if (unit !== null && wasEnabled) mustSystemctl('enable', unit);
+  if (!isStarted || postmasterOf(server) !== null) return;
+  if (unit !== null) return mustSystemctl('start', unit);
+  const config = `--config_file='${server.config.replaceAll("'", "'\\''")}'`;
+  const args = [
+    'start',
+    '-t',
+    String(SERVER_MS / 1000),
+    '-D',
+    server.pgdata,
+    '-l',
+    logOf(server),
+    '-o',
+    config,
+  ];
+  await mustRun(server, 'pg_ctl', args);
+}
+
+/** Debian's own log file is rotated already. */
+export function logOf(server: FoundServer): string {
+  const debian = `/var/log/postgresql/postgresql-${server.debian ?? ''}.log`;
+  return existsSync(debian) ? debian : join(ownFolder(server), 'server.log');
+}

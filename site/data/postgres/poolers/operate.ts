@@ -1,0 +1,182 @@
+/** Pauses, redirects and resumes one PgBouncer. Each function throws the reason of a failure. */
+import { lookup } from 'node:dns/promises';
+import type { Pooler } from '../documents/poolers.ts';
+import { isLoopbackHost } from '../documents/poolers.ts';
+import { withPort } from '../../../../core/base/address.ts';
+import { PostgresFailure, reasonOf } from '../server/failure.ts';
+import { DRAIN_MS } from '../decide/poolers.ts';
+import { connectToSite } from '../keeper/connection.ts';
+import type { Resource } from '../agent/resource.ts';
+import { NoAnswer, type AdminConsole, type ConsoleRow } from './admin-console.ts';
+import { pointFile } from './included-file.ts';
+
+export interface PoolerAccess {
+  readonly pooler: Pooler;
+  readonly admin: AdminConsole;
+  readonly resource: Resource;
+  /** The addresses of all sites and of their servers, this site first. */
+  readonly sites: readonly string[];
+}
+
+const quoted = ({ name }: ConsoleRow): string => `"${String(name).replaceAll('"', '""')}"`;
+
+/** The rows of SHOW DATABASES that belong to the ticket. A database for the wildcard is listed while it is in use. */
+async function ownDatabases({
+  admin,
+  pooler,
+  sites,
+  resource,
+}: PoolerAccess): Promise<readonly ConsoleRow[]> {
+  const rows = (await admin.run('SHOW DATABASES')).filter(({ name }) => name !== 'pgbouncer');
+  const names = pooler.databases.length > 0 ? pooler.databases : (pooler.listed ?? []);
+  const isForWildcard = ({ host, port }: ConsoleRow): boolean =>
+    names.includes('*') && sites.includes(String(host)) && Number(port) === resource.port;
+  return rows.filter(
+    (row) => names.length === 0 || names.includes(String(row['name'])) || isForWildcard(row),
+  );
+}
+
+/** The same access with the databases that the included file has now. */
+export function withFile(access: PoolerAccess, host: string | null): PoolerAccess {
+  const { pooler, resource } = access;
+  if (pooler.include === undefined || pooler.site !== access.sites[0]) return access;
+  return {
+    ...access,
+    pooler: {
+      ...pooler,
+      databases: [...pointFile(resource.owner, pooler.include, host, pooler.databases)],
+    },
+  };
+}
+
+/** In session mode, a pause would last until every client has disconnected. */
+async function sessionDatabases(
+  { admin }: PoolerAccess,
+  rows: readonly ConsoleRow[],
+): Promise<readonly ConsoleRow[]> {
+  const usual = (await admin.run('SHOW CONFIG')).find(({ key }) => key === 'pool_mode')?.['value'];
+  return rows.filter((row) => (row['pool_mode'] ?? usual) === 'session');
+}
+
+/** False: a transaction has not ended in time. */
+export async function pausePooler(access: PoolerAccess): Promise<boolean> {
+  const rows = await ownDatabases(withFile(access, null));
+  const skipped = await sessionDatabases(access, rows);
+  const endMs = performance.now() + DRAIN_MS;
+  try {
+    for (const row of rows.filter((one) => !skipped.includes(one)))
+      await access.admin.run(`PAUSE ${quoted(row)}`, endMs - performance.now());
+    return true;
+  } catch (thrown) {
+    if (thrown instanceof NoAnswer) return false;
+    throw thrown;
+  }
+}
+
+const loadedHosts = new WeakMap<AdminConsole, string | null>();
+
+/** Makes the included file name that host. Returns the databases as PgBouncer has them then. */
+export async function directPooler(
+  given: PoolerAccess,
+  host: string | null,
+): Promise<readonly ConsoleRow[]> {
+  const access = withFile(given, host);
+  const { databases, include = '' } = access.pooler;
+  const isRight = (rows: readonly ConsoleRow[]): boolean =>
+    host === null ||
+    databases.every(
+      (one) => one === '*' || rows.some((row) => row['name'] === one && row['host'] === host),
+    );
+  const before = await ownDatabases(access);
+  // SHOW DATABASES does not list the wildcard itself.
+  const isStale =
+    host !== null && databases.includes('*') && loadedHosts.get(access.admin) !== host;
+  if (isRight(before) && !isStale) return before;
+  await access.admin.run('RELOAD');
+  loadedHosts.set(access.admin, host);
+  const rows = await ownDatabases(access);
+  if (isRight(rows)) return rows;
+  throw new PostgresFailure(
+    `it does not use the host in ${include} after a reload; check its log, and that the section [databases] of pgbouncer.ini ends with: %include ${include}`,
+  );
+}
+
+export async function resumeDatabases(
+  { admin }: PoolerAccess,
+  rows: readonly ConsoleRow[],
+): Promise<void> {
+  for (const row of rows.filter(({ paused }) => Number(paused) === 1))
+    await admin.run(`RESUME ${quoted(row)}`);
+}
+
+/** A file that cannot be changed must not keep the clients waiting. */
+export const releasePooler = async (access: PoolerAccess, host: string | null): Promise<void> =>
+  resumeDatabases(access, await directPooler(access, host).catch(() => ownDatabases(access)));
+
+/** Connects to where the pooler does. A balancer takes its servers in turn, and may not have dropped the former primary yet. */
+export async function proveRoutes(
+  { pooler, resource, sites }: PoolerAccess,
+  rows: readonly ConsoleRow[],
+): Promise<void> {
+  if (pooler.include !== undefined) return;
+  const routes = new Map(
+    rows.map(({ host, port }) => {
+      const route = {
+        host:
+          typeof host !== 'string' || host.startsWith('/') || isLoopbackHost(host)
+            ? pooler.host
+            : host,
+        port: Number(port),
+      };
+      return [withPort(route.host, route.port), route];
+    }),
+  );
+  for (const [name, { host, port }] of routes) {
+    const resolved = await lookup(host, { all: true });
+    if (
+      port === resource.port &&
+      resolved.some(({ address }) => sites.includes(address) || isLoopbackHost(address))
+    )
+      throw new PostgresFailure(
+        `it connects directly to ${name}, so it cannot follow the primary; use --include or HAProxy`,
+      );
+    await Promise.all(
+      sites.map(async () => {
+        const { run, close } = await connectToSite({ ...resource, port }, host);
+        if ((await run('select pg_is_in_recovery()').finally(close)) !== false)
+          throw new PostgresFailure('a standby answers');
+      }),
+    ).catch((thrown: unknown) => {
+      throw new PostgresFailure(
+        `it connects to ${name}, where this site does not find the primary (${reasonOf(thrown)}); check that balancer, or name only the databases of this ticket`,
+      );
+    });
+  }
+}
+
+/** Tries all that a move will need. `host` null changes nothing. Returns what the operator should know. */
+export async function examinePooler(
+  given: PoolerAccess,
+  host: string | null,
+): Promise<string | undefined> {
+  const access = withFile(given, null);
+  const { admin, pooler } = access;
+  const admins = (await admin.run('SHOW CONFIG')).find(({ key }) => key === 'admin_users')?.[
+    'value'
+  ];
+  if (
+    !String(admins)
+      .split(/[\s,]+/)
+      .includes(pooler.user)
+  )
+    throw new PostgresFailure(`${pooler.user} is not among its admin_users`);
+  const rows = await directPooler(access, pooler.include === undefined ? null : host);
+  const missing = pooler.databases.find((one) => !rows.some(({ name }) => name === one));
+  if (pooler.include === undefined && missing !== undefined)
+    throw new PostgresFailure(`it has no database "${missing}"`);
+  await proveRoutes(access, rows);
+  const unheld = (await sessionDatabases(access, rows)).map(quoted);
+  return unheld.length === 0
+    ? undefined
+    : `a move cannot hold the clients of ${unheld.join(', ')} in session mode; set pool_mode = transaction`;
+}

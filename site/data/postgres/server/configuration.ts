@@ -1,0 +1,124 @@
+/** Says which settings belong to whom, and checks a configuration before a server depends on it. */
+import { copyFileSync, existsSync, mkdtempSync, readdirSync } from 'node:fs';
+import { tmpdir, totalmem } from 'node:os';
+import { dirname, join } from 'node:path';
+import {
+  asOwner,
+  lastLines,
+  makeAsOwner,
+  readAsOwner,
+  removeAsOwner,
+  writeAsOwner,
+} from './owner.ts';
+import { AUTO_CONF, changedAutoConf, type SettingChanges } from './replication-settings.ts';
+import { ownFolder, runTool, type Server } from './server.ts';
+import { PostgresFailure } from './failure.ts';
+
+export const isManagedSetting = (name: string): boolean =>
+  /^(?:synchronous_standby_names|synchronized_standby_slots|sync_replication_slots|primary_(?:conninfo|slot_name)|recovery_target\w*|recovery_min_apply_delay|promote_trigger_file|wal_(?:log_hints|keep_size|receiver_timeout|retrieve_retry_interval)|hot_standby|fsync|full_page_writes|port)$/.test(
+    name,
+  );
+
+/** For a standby, a new copy, and a keeper that finds no other free connection. */
+export const SENDERS_MIN = 4;
+
+export const recoveryTargets: readonly string[] = ['', '_lsn', '_name', '_time', '_xid'].map(
+  (kind) => `recovery_target${kind}`,
+);
+
+/** They name the files or the addresses of one host. */
+export const hostSettings: readonly string[] = [
+  'data_directory',
+  'hba_file',
+  'ident_file',
+  'external_pid_file',
+  'cluster_name',
+  'listen_addresses',
+  'ssl_cert_file',
+  'ssl_key_file',
+  'stats_temp_directory',
+];
+
+/** What a site may have of its own in the data directory. pg_rewind would replace it, and fails on links and read-only keys. */
+export const siteFilesIn = ({ owner }: Server, folder: string): readonly string[] =>
+  asOwner(owner, () => readdirSync(folder, { withFileTypes: true }))
+    .filter(
+      (one) =>
+        /\.(?:conf|key|crt|crl|pem|keytab)$|^(?:conf\.d|log|ssl|tls|certs)$/.test(one.name) ||
+        (one.isSymbolicLink() && !/^(?:pg_|base$|global$)/.test(one.name)),
+    )
+    .map(({ name }) => name);
+
+/** They are here during a rewind. */
+export const savedSiteFilesFolder = (server: Server): string =>
+  join(ownFolder(server), 'site-files');
+
+export const majorVersion = ({ owner, pgdata }: Server): number =>
+  Number(readAsOwner(owner, join(pgdata, 'PG_VERSION')));
+
+/** The messages of a server that has refused to start. */
+export function complaintIn(output: string, levels = 'FATAL|PANIC|DETAIL'): string {
+  const messages = [...output.matchAll(new RegExp(`\\b(?:${levels}): +(.*)`, 'g'))].map(
+    ([, message]) => message,
+  );
+  return lastLines(messages.length > 0 ? messages.join('\n') : output);
+}
+
+/**
+ * Why the server would not start after these changes; null: nothing is known against it. To compute the size of its memory, a server
+ * from version 15 on also loads its libraries and compares its settings. It locks the data directory for that, so it gets another one.
+ */
+export async function errorInConfiguration(
+  server: Server,
+  changes: SettingChanges = {},
+): Promise<string | null> {
+  const { owner, pgdata, config } = server;
+  const folder = asOwner(owner, () =>
+    mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'geobooth-check-')),
+  );
+  try {
+    makeAsOwner(owner, join(folder, 'global'));
+    for (const name of ['PG_VERSION', 'global/pg_control'])
+      asOwner(owner, () => copyFileSync(join(pgdata, name), join(folder, name)));
+    writeAsOwner(owner, join(folder, AUTO_CONF), changedAutoConf(server, changes));
+    const args = [
+      '-C',
+      majorVersion(server) < 15 ? 'port' : 'shared_memory_size',
+      '-D',
+      folder,
+      '-c',
+      `config_file=${config}`,
+      '-c',
+      `data_directory=${folder}`,
+      '-c',
+      'log_destination=stderr',
+    ];
+    const { code, stdout, stderr } = await runTool(server, 'postgres', args, { timeoutMs: 60_000 });
+    if (code === null)
+      throw new PostgresFailure(`cannot check the configuration: ${lastLines(stderr)}`);
+    if (majorVersion(server) >= 15 && Number(stdout) * 2 ** 20 > totalmem())
+      return `it needs ${stdout.trim()} MB of shared memory, which is more than the host has`;
+    return code === 0
+      ? null
+      : complaintIn(
+          stderr.replaceAll(/^.*(?:skipping missing|contains errors$|is shut down).*\n/gm, ''),
+          'LOG|FATAL|DETAIL|HINT',
+        ).replaceAll(folder, pgdata);
+  } finally {
+    removeAsOwner(owner, folder);
+  }
+}
+
+/** Those of Debian's own scripts describe one host. */
+export const isSharedFile = (name: string): boolean =>
+  /^(?:\w[\w.-]*\/)?\w[\w.-]*\.conf$/.test(name) && !['start.conf', 'pg_ctl.conf'].includes(name);
+
+/** By their path from the folder of postgresql.conf, which must not be the data directory. */
+export function configurationFiles({ owner, config }: Server): Record<string, string> {
+  const names = asOwner(owner, () =>
+    readdirSync(dirname(config), { recursive: true, encoding: 'utf8' }),
+  ).filter(isSharedFile);
+  return Object.fromEntries(
+    names.map((name) => [name, readAsOwner(owner, join(dirname(config), name)) ?? '']),
+  );
+}

@@ -1,0 +1,78 @@
+/** Reads the beginning of pg_control, which is the same in all supported versions. pg_controldata shows the rest. */
+import { readFileSync } from 'node:fs';
+import { endianness } from 'node:os';
+import { join } from 'node:path';
+import { viewOf } from '../../../../core/ring/wire/byte-layout.ts';
+import { asOwner } from './owner.ts';
+import { mustRun, type Server } from './server.ts';
+import { PostgresFailure } from './failure.ts';
+
+/** `DBState` of pg_control.h. */
+const STATES = [
+  'starting',
+  'shut down',
+  'shut down in recovery',
+  'shutting down',
+  'in crash recovery',
+  'in archive recovery',
+  'in production',
+] as const;
+const FIELD = { system: 0, state: 16, redoLsn: 40, timeline: 48 } as const;
+
+/** PostgreSQL writes numbers in the byte order of its host. */
+export const IS_LITTLE_ENDIAN = endianness() === 'LE';
+
+export interface ControlFile {
+  readonly system: string;
+  readonly state: (typeof STATES)[number] | undefined;
+  /** Of the last checkpoint. */
+  readonly redoLsn: number;
+  readonly timeline: number;
+}
+
+/** Throws if the file cannot be read. */
+export function readControl({ owner, pgdata }: Server): ControlFile {
+  const view = viewOf(asOwner(owner, () => readFileSync(join(pgdata, 'global/pg_control'))));
+  return {
+    system: String(view.getBigUint64(FIELD.system, IS_LITTLE_ENDIAN)),
+    state: STATES[view.getUint32(FIELD.state, IS_LITTLE_ENDIAN)],
+    redoLsn: Number(view.getBigUint64(FIELD.redoLsn, IS_LITTLE_ENDIAN)),
+    timeline: view.getUint32(FIELD.timeline, IS_LITTLE_ENDIAN),
+  };
+}
+
+/** A standby needs these limits at least as high as the primary that wrote its WAL. Each has its label in pg_controldata. */
+const LIMITS = {
+  max_connections: 'max_connections',
+  max_worker_processes: 'max_worker_processes',
+  max_wal_senders: 'max_wal_senders',
+  max_prepared_transactions: 'max_prepared_xacts',
+  max_locks_per_transaction: 'max_locks_per_xact',
+} as const;
+
+export const limitNames: readonly string[] = Object.keys(LIMITS);
+
+export interface ControlDetails {
+  readonly segmentBytes: number;
+  readonly pageBytes: number;
+  /** The server does not start without the history of this timeline. */
+  readonly neededTimeline: number;
+  readonly limits: Readonly<Record<string, number>>;
+}
+
+export async function controlDetails(server: Server): Promise<ControlDetails> {
+  const text = await mustRun(server, 'pg_controldata', [server.pgdata], { timeoutMs: 60_000 });
+  const valueOf = (label: string): number => {
+    const [, digits] = new RegExp(`${label}: +(\\d+)$`, 'm').exec(text) ?? [];
+    if (digits === undefined) throw new PostgresFailure(`pg_controldata does not show "${label}"`);
+    return Number(digits);
+  };
+  return {
+    segmentBytes: valueOf('Bytes per WAL segment'),
+    pageBytes: valueOf('WAL block size'),
+    neededTimeline: Math.max(valueOf("checkpoint's TimeLineID"), valueOf("ending loc's timeline")),
+    limits: Object.fromEntries(
+      Object.entries(LIMITS).map(([name, label]) => [name, valueOf(`${label} setting`)]),
+    ),
+  };
+}

@@ -1,0 +1,200 @@
+/** A PostgreSQL server of this host: its files, its processes, and how to send it SQL. */
+import { existsSync, readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { FileOwner } from '../../../../core/host/atomic-file.ts';
+import { PostgresFailure } from './failure.ts';
+import { type Ended, type Run, asOwner, lastLines, readAsOwner, runAsOwner } from './owner.ts';
+
+export interface Server {
+  readonly pgdata: string;
+  readonly bindir: string;
+  /** postgresql.conf, which Debian keeps outside of the data directory. */
+  readonly config: string;
+  readonly owner: FileOwner;
+}
+
+/** Beside the data directory, because pg_rewind and pg_basebackup replace everything in it. */
+export const ownFolder = ({ pgdata }: Pick<Server, 'pgdata'>): string => `${pgdata}.geobooth`;
+
+export const keeperLog = (server: Pick<Server, 'pgdata'>): string =>
+  join(ownFolder(server), 'keeper.log');
+
+export const hasFile = ({ owner, pgdata }: Server, name: string): boolean =>
+  asOwner(owner, () => existsSync(join(pgdata, name)));
+
+/** A promotion removes this file. */
+export const STANDBY_SIGNAL = 'standby.signal';
+/** A restore leaves this one. */
+export const RECOVERY_SIGNAL = 'recovery.signal';
+
+export const walFolder = ({ pgdata }: Pick<Server, 'pgdata'>): string => join(pgdata, 'pg_wal');
+
+/** Has the last timeline on which this copy was the primary. */
+export const timelineFile = (server: Server): string => join(ownFolder(server), 'timeline');
+
+export const runTool = (
+  server: Server,
+  tool: string,
+  args: readonly string[],
+  run?: Run,
+): Promise<Ended> => runAsOwner(server.owner, [join(server.bindir, tool), ...args], run);
+
+/** Returns the output; throws with the end of the error output. */
+export async function mustRun(
+  server: Server,
+  tool: string,
+  args: readonly string[],
+  run?: Run,
+): Promise<string> {
+  const { code, stdout, stderr } = await runTool(server, tool, args, run);
+  if (code !== 0) throw new PostgresFailure(`${tool} failed: ${lastLines(stderr)}`);
+  return stdout.trim();
+}
+
+export const placeOptions = ({ pgdata, config }: Server): readonly string[] => [
+  '-D',
+  pgdata,
+  '-c',
+  `config_file=${config}`,
+];
+
+/** The value that the configuration files give a setting. */
+export const configured = (server: Server, name: string): Promise<string> =>
+  mustRun(server, 'postgres', ['-C', name, ...placeOptions(server)], { timeoutMs: 10_000 });
+
+export interface Postmaster {
+  readonly pid: number;
+  readonly port: string;
+  readonly socketFolder: string;
+  /** It accepts connections. */
+  readonly isReady: boolean;
+}
+
+/** null: it does not run. The file outlives a crash, after which another process may have the pid. */
+export function postmasterOf(server: Server): Postmaster | null {
+  const lines = readAsOwner(server.owner, join(server.pgdata, 'postmaster.pid'))?.split('\n') ?? [];
+  const [pid = '', , , port = '', socketFolder = '', , , status = ''] = lines;
+  if (
+    !/^[1-9]\d*$/.test(pid) ||
+    !isOfServer(pid, realpathSync.native(server.pgdata)) ||
+    isKilled(Number(pid))
+  )
+    return null;
+  return { pid: Number(pid), port, socketFolder, isReady: status.trim() === 'ready' };
+}
+
+/** Empty: the process has ended. */
+export function processFile(pid: number, name: string): string {
+  try {
+    return readFileSync(`/proc/${String(pid)}/${name}`, 'utf8');
+  } catch {
+    return '';
+  }
+}
+
+/** A process that waits for a stalled disk outlives SIGKILL, but runs no more of its code. That signal is bit 8 of the mask. */
+export const isKilled = (pid: number): boolean =>
+  /^(?:Sig|Shd)Pnd:\s*\w*[13579bdf]\w\w$/m.test(processFile(pid, 'status'));
+
+/** The processes of the server whose titles match. */
+export function processesTitled(server: Server, title: RegExp): readonly number[] {
+  const pid = postmasterOf(server)?.pid;
+  if (pid === undefined) return [];
+  const children = processFile(pid, `task/${String(pid)}/children`)
+    .match(/\d+/g)
+    ?.map(Number);
+  return (children ?? processesOf(server)).filter((one) => title.test(processFile(one, 'cmdline')));
+}
+
+/** Every process of a server works in its data directory. */
+function isOfServer(pid: string, pgdata: string): boolean {
+  try {
+    if (readlinkSync(`/proc/${pid}/cwd`) !== pgdata) return false;
+    return /\/(?:postgres|postmaster)(?: \(deleted\))?$/.test(readlinkSync(`/proc/${pid}/exe`));
+  } catch {
+    return false;
+  }
+}
+
+/** Also finds the backends that a killed postmaster has left, which can still commit. */
+export function processesOf({ pgdata }: Server): readonly number[] {
+  if (!existsSync(pgdata)) return [];
+  const real = realpathSync(pgdata);
+  return readdirSync('/proc')
+    .filter((name) => /^\d+$/.test(name) && isOfServer(name, real))
+    .map(Number);
+}
+
+export function signal(pid: number, name: NodeJS.Signals): void {
+  try {
+    process.kill(pid, name);
+  } catch {
+    // It has ended already.
+  }
+}
+
+/** False: the time has run out. */
+export async function waitFor(
+  isDone: () => boolean | Promise<boolean>,
+  limitMs: number,
+  everyMs = 20,
+  stop?: AbortSignal,
+): Promise<boolean> {
+  const endMs = performance.now() + limitMs;
+  while (!(await isDone())) {
+    if (performance.now() >= endMs) return false;
+    await pause(everyMs, undefined, { signal: stop });
+  }
+  return true;
+}
+
+const QUERY_MS = 10_000;
+
+export const quoted = (value: string): string => `'${value.replaceAll(/['\\]/g, '\\$&')}'`;
+
+/** A connection string for the local superuser, who has the name of the owner. */
+export function localConnection(server: Server): string {
+  const { port, socketFolder } = postmasterOf(server) ?? {};
+  if (port === undefined || socketFolder === undefined)
+    throw new PostgresFailure(`the server in ${server.pgdata} is not running`);
+  return `host=${quoted(socketFolder)} port=${quoted(port)} dbname=postgres application_name=geobooth`;
+}
+
+/** The defaults of the server could cancel a query, redirect it, or be refused by a standby. */
+export const SESSION_OPTIONS = [
+  'statement_timeout=0',
+  'lock_timeout=0',
+  'idle_session_timeout=0',
+  'search_path=pg_catalog',
+  'default_transaction_isolation=read\\ committed',
+]
+  .map((one) => `-c ${one}`)
+  .join(' ');
+
+export interface Query {
+  /** Absent: the local server. */
+  readonly connection?: string;
+  /** null: no limit. */
+  readonly timeoutMs?: number | null;
+}
+
+/** The SQL goes through standard input, so that it appears in no list of processes. */
+export function sql(
+  server: Server,
+  text: string,
+  { connection, timeoutMs = QUERY_MS }: Query = {},
+): Promise<string> {
+  const args = ['-XAtqw', '-v', 'ON_ERROR_STOP=1', '-d', connection ?? localConnection(server)];
+  const env = { PGOPTIONS: SESSION_OPTIONS };
+  return mustRun(server, 'psql', args, {
+    input: text,
+    env,
+    ...(timeoutMs === null ? {} : { timeoutMs }),
+  });
+}
+
+export const sqlText = (value: string): string => `E'${value.replaceAll(/['\\]/g, '$&$&')}'`;
+
+export const poolersFile = (server: Pick<Server, 'pgdata'>): string =>
+  join(ownFolder(server), 'poolers.json');

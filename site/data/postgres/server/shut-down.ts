@@ -1,0 +1,53 @@
+/** Stops a server without SQL and without the keeper. */
+import { readControl } from './control-file.ts';
+import { ROLE } from './replication-settings.ts';
+import {
+  isKilled,
+  postmasterOf,
+  processesOf,
+  processesTitled,
+  signal,
+  waitFor,
+  type Server,
+} from './server.ts';
+import { PostgresFailure } from './failure.ts';
+
+/** A shutdown waits for every client of replication to confirm all WAL, but only the other sites need it now. */
+const OTHER_CLIENTS_MS = 2000;
+/** After its last checkpoint and its senders, the server waits only for the archiver. The next primary archives what is left. */
+const ARCHIVER_MS = 3000;
+const IMMEDIATE_MS = 500;
+const KILL_MS = 1000;
+const CHECK_MS = 5;
+
+/** A fast shutdown sends all WAL to the standbys. If it takes longer than `patienceMs`, the server is ended without that. */
+export async function shutDown(server: Server, patienceMs: number): Promise<void> {
+  const { pid } = postmasterOf(server) ?? {};
+  const hasEnded = (): boolean => postmasterOf(server)?.pid !== pid;
+  if (pid !== undefined && patienceMs > 0) {
+    const endMs = performance.now() + patienceMs;
+    const within = (limitMs: number): number => Math.min(limitMs, endMs - performance.now());
+    signal(pid, 'SIGINT');
+    await waitFor(hasEnded, within(OTHER_CLIENTS_MS), CHECK_MS);
+    for (const other of processesTitled(server, new RegExp(`: walsender (?!${ROLE} )`)))
+      signal(other, 'SIGTERM');
+    await waitFor(
+      () =>
+        hasEnded() ||
+        (readControl(server).state === 'shut down' &&
+          processesTitled(server, /: (?:walsender|checkpointer)/).length === 0),
+      within(Infinity),
+    );
+    if (!(await waitFor(hasEnded, within(ARCHIVER_MS)))) signal(pid, 'SIGQUIT');
+    await waitFor(hasEnded, IMMEDIATE_MS);
+  }
+  const isGone = (): boolean => {
+    const left = processesOf(server);
+    for (const one of left) signal(one, 'SIGKILL');
+    return left.length === 0;
+  };
+  if (!(await waitFor(isGone, KILL_MS, CHECK_MS)) && !processesOf(server).every(isKilled))
+    throw new PostgresFailure(
+      `processes of the server in ${server.pgdata} do not end, even after SIGKILL`,
+    );
+}
