@@ -19,7 +19,7 @@ import { sourceCommit } from './core/packaging/source-commit.mjs';
 
 /** Program name → source file. Guard, demo, bench, simulator, explorer and fuzzer are built beside, but are no bin entries. */
 const programs = {
-  geo: 'core/cli/geo/geo.ts',
+  geo: 'site/geo.ts',
   boothd: 'core/cli/booth/boothd.ts',
   booth: 'core/cli/booth/booth.ts',
   geostore: 'core/cli/booth/geostore.ts',
@@ -72,7 +72,7 @@ const joinedTypebox = {
  * is needed together: all of it stays in memory.
  */
 const laterFiles = {
-  'geo-commands.cjs': /^core\/cli\/geo\//,
+  'geo-commands.cjs': /^(?:core\/cli\/geo|site\/data\/\w+\/(?:commands|apply))\//,
   'daemon-http.cjs': /^core\/daemon\/http\/app\.ts$/,
   'http-client.cjs':
     /^(?:undici|core\/daemon\/alert\/post-webhook\.ts|core\/client\/witness\/http-store\.ts)$/,
@@ -202,7 +202,7 @@ for (const file of ['page.html', 'page.css', 'icon.svg'])
 const writer = join(outDir, 'manual-writer.js');
 await build({
   ...settings,
-  entryPoints: ['core/cli/geo/manual/write-manual-pages.ts'],
+  entryPoints: ['site/write-manual-pages.ts'],
   outfile: writer,
   sourcemap: false,
 });

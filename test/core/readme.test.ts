@@ -9,7 +9,7 @@ import { describe, expect, test } from 'vitest';
 import { standings, troubles } from '../../core/ring/report/named-state.ts';
 import { routes } from '../../core/api/routes.ts';
 import { boothCommands } from '../../core/cli/geo/commands/booth-commands.ts';
-import { geo as geoTable } from '../../core/cli/geo/geo-program.ts';
+import { geo as geoTable } from '../../site/geo-with-kinds.ts';
 import { exitCodeTable, meaningWithCommands } from '../../core/client/exit-code.ts';
 import { keywordMarkdown } from '../../core/ring/config/keyword-help.ts';
 import { localKeys } from '../../core/ring/config/local-config.ts';

@@ -7,7 +7,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { geoProgram } from '../../core/cli/geo/geo-program.ts';
+import { geoProgram } from '../../site/geo-with-kinds.ts';
 import { startPcs, type PcsProcess } from '../core/cli/geo/pcs/pcs-process.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { runOrThrow } from '../support/run-command.ts';

@@ -5,7 +5,7 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { geoProgram } from '../../core/cli/geo/geo-program.ts';
+import { geoProgram } from '../../site/geo-with-kinds.ts';
 import { openPacemaker, writePacemaker } from '../../core/client/cluster/pacemaker-cib.ts';
 import { withTickets } from '../../core/cluster/cib/patch-ticket.ts';
 import { describeWith } from '../support/requirements.ts';

@@ -7,7 +7,6 @@ import { applyCommands, taskCommand } from './commands/apply-commands.ts';
 import { boothCommands } from './commands/booth-commands.ts';
 import { constraintCommands } from './commands/constraint-commands.ts';
 import { hostCommands } from './commands/host-commands.ts';
-import { postgresCommands } from '../../../site/data/postgres/commands/command-table.ts';
 import { resourceCommands } from './commands/resource-commands.ts';
 import { resourceShowCommands } from './commands/resource-show-commands.ts';
 import {
@@ -19,14 +18,15 @@ import {
 } from './commands/settings-commands.ts';
 import { statusCommands } from './commands/status-commands.ts';
 import { stonithCommands } from './commands/stonith-commands.ts';
+import type { DataKind } from './data-kind.ts';
 import { respelled } from './other-tools/pcs-spellings.ts';
 
 /** All of them, in the order of the help. */
-const commands: readonly Command[] = [
+const commandsWith = (kinds: readonly DataKind[]): readonly Command[] => [
   ...statusCommands,
   ...applyCommands,
   ...boothCommands,
-  ...postgresCommands,
+  ...kinds.flatMap(({ commands }) => commands),
   ...resourceCommands,
   ...constraintCommands,
   ...propertyCommands,
@@ -47,16 +47,17 @@ const commands: readonly Command[] = [
   },
 ];
 
-export const geo: Program = {
+export const geoWith = (kinds: readonly DataKind[]): Program => ({
   name: 'geo',
   does: 'Manages the tickets of a ring of sites, and the resources that follow them. To create a ring, begin with "geo apply" or "geo booth setup". If something is wrong, begin with "geo status".',
-  commands,
+  commands: commandsWith(kinds),
+  options: Object.fromEntries(kinds.flatMap(({ options }) => Object.entries(options))),
   replaced: async () => (await import('./other-tools/unsupported-commands.ts')).unsupportedCommands,
   respell: respelled,
   run: runWithNames,
   nouns: {
     booth: 'the ring: its configuration, tickets and daemons',
-    postgres: 'let a PostgreSQL server follow a ticket',
+    ...Object.fromEntries(kinds.map(({ name, does }) => [name, does])),
     resource: 'create, change and show resources',
     constraint: 'tie resources to tickets, nodes and each other',
     property: 'options of the cluster',
@@ -71,7 +72,7 @@ export const geo: Program = {
   },
   examples: ['geo status', 'geo move ticket-a lyon', 'geo history --since 1d', 'geo help resource'],
   manner: 'pcs',
-};
+});
 
 /** Most commands have nothing to do with members, and load nothing for their names. */
 async function runWithNames(call: Call, terminal: Terminal): Promise<number> {
@@ -88,9 +89,13 @@ async function runWithNames(call: Call, terminal: Terminal): Promise<number> {
 const COMPLETE = '__complete';
 
 /** Runs a line of geo. */
-export async function geoProgram(argv: readonly string[], terminal: Terminal): Promise<number> {
+export async function runGeo(
+  geo: Program,
+  argv: readonly string[],
+  terminal: Terminal,
+): Promise<number> {
   if (argv[0] === TASK_COMMAND)
-    return runLine({ ...geo, commands: [...commands, taskCommand] }, argv, terminal);
+    return runLine({ ...geo, commands: [...geo.commands, taskCommand] }, argv, terminal);
   if (argv[0] !== COMPLETE) return runLine(geo, argv, terminal);
   const { completeWords } = await import('./completion/complete-words.ts');
   return completeWords(geo, argv.slice(1), terminal);

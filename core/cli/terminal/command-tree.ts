@@ -2,7 +2,7 @@
 import { Command as Node, type HelpConfiguration } from 'commander';
 import { exitCodeLines } from '../../client/exit-code.ts';
 import { type Call, type Command, type Program, takesText } from './command.ts';
-import { type FlagName, flagFacts, optionOf } from './options.ts';
+import { type NamedOption, optionOf, optionsNamed } from './options.ts';
 import { folded } from './wrap-lines.ts';
 
 /** A command, the name by which it was typed, and the arguments after that name. */
@@ -65,7 +65,7 @@ interface HelpPage {
   /** The first line, without `Usage:`. */
   readonly usage: string;
   readonly description: string;
-  readonly flags: readonly FlagName[];
+  readonly flags: readonly NamedOption[];
   readonly commands: readonly (readonly [name: string, description: string])[];
   readonly examples: readonly string[];
   /** The last paragraph. */
@@ -74,7 +74,7 @@ interface HelpPage {
 
 function helpText({ usage, description, flags, commands, examples, end }: HelpPage): string {
   const optional = new Set<string | undefined>(
-    flags.filter((name) => flagFacts(name).isValueOptional),
+    flags.filter((one) => one.isValueOptional).map(({ name }) => name),
   );
   const layout: HelpConfiguration = {
     helpWidth: 80,
@@ -85,7 +85,7 @@ function helpText({ usage, description, flags, commands, examples, end }: HelpPa
       optional.has(option.long) ? option.flags.replace(/ (<.*>)$/, '[=$1]') : option.flags,
   };
   const node = new Node().description(description).helpOption(false).helpCommand(false);
-  for (const name of flags) node.addOption(optionOf(name));
+  for (const one of flags) node.addOption(optionOf(one));
   for (const [name, text] of commands) node.addCommand(new Node(name).description(text));
   const lines = examples.map((example) => `  ${example}\n`).join('');
   return `${node.configureHelp(layout).helpInformation()}\nExamples:\n${lines}\n${end}`;
@@ -101,7 +101,7 @@ export function commandHelp(program: Program, command: Command): string {
   return helpText({
     usage: takesText(program, command).replace('Usage: ', ''),
     description: also === '' ? command.does : `${command.does}\n\n${folded(`Also: ${also}`, 6)}`,
-    flags: [...command.flags, '--help'],
+    flags: optionsNamed([...command.flags, '--help'], program.options),
     commands: [],
     examples: [`${program.name} ${command.example}`],
     end: exitCodesText(exitCodeLines(program.name, name)),
@@ -132,7 +132,7 @@ export function programHelp(program: Program): string {
   return helpText({
     usage: `${name} <command> [options]`,
     description: does,
-    flags: [...new Set(flags), '--version', '--help'],
+    flags: optionsNamed([...new Set(flags), '--version', '--help'], program.options),
     commands: [
       ...single.map(([one, command]) => [one, command.does] as const),
       ...Object.entries(nouns),

@@ -5,7 +5,7 @@
 import { type ExitCode, type ProgramName, exitCode } from '../../client/exit-code.ts';
 import type { Here } from '../../client/here/here.ts';
 import { folded } from './wrap-lines.ts';
-import type { FlagName, Flags, Line } from './options.ts';
+import type { ExtraOptions, FlagName, Flags, Line } from './options.ts';
 import { type Terminal, type Manner, tellErrorsAs } from './terminal.ts';
 import { problem, type Problem } from '../../base/problem.ts';
 
@@ -62,6 +62,7 @@ export interface Program {
   /** One sentence. */
   readonly does: string;
   readonly commands: readonly Command[];
+  readonly options?: ExtraOptions;
   /** One row for all commands that are not offered; it names what to use instead, and takes any option. */
   readonly replaced?: () => Promise<Command>;
   /** Rewrites a line before it is read. */

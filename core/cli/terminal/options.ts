@@ -2,7 +2,7 @@
 import { Option } from 'commander';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 
-interface OptionFacts {
+export interface OptionFacts {
   /** Name of the value in the help; null: the option has no value. */
   readonly value: string | null;
   readonly help: string;
@@ -99,30 +99,10 @@ const optionTable = {
     help: 'region of the bucket; default: from the URL, else us-east-1',
   },
   '--replace': { value: 'MEMBER', help: 'arbitrator or witness that the new witness replaces' },
-  '--pgdata': { value: 'FOLDER', help: 'data directory; default: that of the only cluster here' },
   '--replace-data': { value: null, help: 'replace existing data, and keep it under another name' },
-  '--waldir': {
-    value: 'FOLDER',
-    help: 'folder for the WAL of the copy; default: where this host has it now',
-  },
-  '--restored': { value: null, help: 'continue from restored data, and discard all later commits' },
-  '--async': { value: null, help: 'commits do not wait for a standby; needs --max-lag' },
   '--failover': {
     value: 'TIME',
     help: 'the longest time until another site takes over, such as 5s',
-  },
-  '--admin-user': {
-    value: 'USER',
-    help: 'one of the admin_users of PgBouncer; default: pgbouncer',
-  },
-  '--password-file': { value: 'FILE', help: 'the file with the password of that user' },
-  '--include': {
-    value: 'FILE',
-    help: 'the file on this host that pgbouncer.ini includes, whose hosts follow the primary',
-  },
-  '--max-lag': {
-    value: 'SIZE',
-    help: 'a standby that lags by more, such as 64MB, does not take over',
   },
   '--term': { value: 'NUMBER', help: 'refuse unless this is the present fencing token' },
   '--known-hosts': { value: 'FILE', help: 'file of trusted hosts' },
@@ -236,26 +216,44 @@ const optionTable = {
   '--version': { value: null, help: 'print the version', also: '-V' },
 } as const satisfies Readonly<Record<string, OptionFacts>>;
 
-export type FlagName = keyof typeof optionTable;
+/** A kind of data declares the names of its own options here, so that the compiler checks them too. */
+export interface OptionsOfKinds {}
 
-export const flagFacts = (name: FlagName): OptionFacts => optionTable[name];
+export type FlagName = keyof typeof optionTable | keyof OptionsOfKinds;
 
-export const flagNames = Object.keys(optionTable).filter((name): name is FlagName =>
-  Object.hasOwn(optionTable, name),
-);
+/** The options that a program has in addition to those above. */
+export type ExtraOptions = Readonly<Partial<Record<FlagName, OptionFacts>>>;
+
+export interface NamedOption extends OptionFacts {
+  readonly name: FlagName;
+}
+
+export function allOptions(extra: ExtraOptions = {}): readonly NamedOption[] {
+  const table: ExtraOptions = { ...optionTable, ...extra };
+  const isName = (name: string): name is FlagName => Object.hasOwn(table, name);
+  return optionsNamed(Object.keys(table).filter(isName), extra);
+}
+
+export function optionsNamed(
+  names: readonly FlagName[],
+  extra: ExtraOptions = {},
+): readonly NamedOption[] {
+  const table: ExtraOptions = { ...optionTable, ...extra };
+  return names.map((name) => {
+    const facts = table[name];
+    if (facts === undefined) throw new Error(`the option ${name} is not defined`);
+    return { name, ...facts };
+  });
+}
 
 /** All spellings of an option, shortest first. */
-export const flagSpellings = (name: FlagName): readonly string[] => {
-  const { also } = flagFacts(name);
-  const spellings = also === undefined ? [name] : [name, also];
-  return spellings.sort((a, b) => a.length - b.length);
-};
+export const flagSpellings = ({ name, also }: NamedOption): readonly string[] =>
+  (also === undefined ? [name] : [name, also]).sort((a, b) => a.length - b.length);
 
 /** The option as commander parses it and shows it in the help. */
-export function optionOf(name: FlagName): Option {
-  const { value, help } = flagFacts(name);
-  const placeholder = value === null ? '' : ` <${value.toLowerCase()}>`;
-  return new Option(`${flagSpellings(name).join(', ')}${placeholder}`, help);
+export function optionOf(option: NamedOption): Option {
+  const placeholder = option.value === null ? '' : ` <${option.value.toLowerCase()}>`;
+  return new Option(`${flagSpellings(option).join(', ')}${placeholder}`, option.help);
 }
 
 /** The options given, with their values; the last value counts, and an option without value has ''. */

@@ -4,39 +4,44 @@ import { problem, type Problem, err, ok, type Result } from '../../base/problem.
 import { nearest } from '../../base/spelling.ts';
 import { storableText } from '../../cluster/xml/characters.ts';
 import {
+  type ExtraOptions,
   type FlagName,
   type Line,
-  flagFacts,
-  flagNames,
+  type NamedOption,
+  allOptions,
   flagSpellings,
   optionOf,
 } from './options.ts';
 
-const nameOfSpelling: ReadonlyMap<string, FlagName> = new Map(
-  flagNames.flatMap((name) => flagSpellings(name).map((spelling) => [spelling, name])),
-);
+type BySpelling = ReadonlyMap<string, NamedOption>;
 
 const asJson = { name: '--output-format', value: 'json' } as const;
 
 const usage = (message: string): Result<never, Problem> => err(problem('usage', message));
 
 /** Parses a command line. Fails at the first option that is unknown or lacks its value. */
-export function readLine(argv: readonly string[]): Result<Line, Problem> {
+export function readLine(argv: readonly string[], extra?: ExtraOptions): Result<Line, Problem> {
   const unwritable = argv.find((word) => storableText(word).includes('\uFFFD'));
   if (unwritable !== undefined)
     return usage(`${JSON.stringify(unwritable)} has control characters or is not UTF-8`);
   const given: { readonly name: FlagName; readonly value: string }[] = [];
   const parser = new Parser().exitOverride().configureOutput({ outputError: () => undefined });
-  for (const name of flagNames) {
-    const option = optionOf(name);
+  const options = allOptions(extra);
+  const known: BySpelling = new Map(
+    options.flatMap((one) => flagSpellings(one).map((spelling) => [spelling, one])),
+  );
+  for (const one of options) {
+    const [{ name }, option] = [one, optionOf(one)];
     parser.addOption(option).on(`option:${option.name()}`, (value: string | undefined) => {
       given.push(name === '--json' ? asJson : { name, value: unmasked(value ?? '') });
     });
   }
   const end = endOfOptions(argv);
   try {
-    const { operands, unknown } = parser.parseOptions(argv.slice(0, end).map(masked));
-    if (unknown[0] !== undefined) return usage(describeUnknown(unknown[0]));
+    const { operands, unknown } = parser.parseOptions(
+      argv.slice(0, end).map((word) => masked(word, known)),
+    );
+    if (unknown[0] !== undefined) return usage(describeUnknown(unknown[0], known));
     const words = operands.map(unmasked);
     const last = given.at(-1)?.name;
     if (last === '--self-fence')
@@ -45,7 +50,7 @@ export function readLine(argv: readonly string[]): Result<Line, Problem> {
     return ok({ words, flags: new Map(given.map(({ name, value }) => [name, value])), given });
   } catch (thrown) {
     if (!(thrown instanceof CommanderError)) throw thrown;
-    return usage(describeMissingValue(argv.at(-1) ?? ''));
+    return usage(describeMissingValue(argv.at(-1) ?? '', known));
   }
 }
 
@@ -59,30 +64,27 @@ function endOfOptions(argv: readonly string[]): number {
  * commander would take the score `-INFINITY` for an option, and the resource in `--wait web` for the value of `--wait`.
  * A NUL hides both from it, because no argument of a process can contain that character.
  */
-function masked(word: string): string {
+function masked(word: string, known: BySpelling): string {
   if (/^-(?:inf|infinity|[0-9]+)$/i.test(word)) return `\0${word}`;
-  const name = nameOfSpelling.get(word);
-  return name !== undefined && flagFacts(name).isValueOptional === true ? `${word}=\0` : word;
+  return known.get(word)?.isValueOptional === true ? `${word}=\0` : word;
 }
 
 const unmasked = (word: string): string => word.replace(/=?\0/, '');
 
-function describeUnknown(word: string): string {
+function describeUnknown(word: string, known: BySpelling): string {
   const [spelling = '', ...value] = word.split('=');
   if (spelling === '--clone') return 'write clone instead of --clone';
-  if (nameOfSpelling.has(spelling))
-    return `option '${spelling}' takes no value, got "${value.join('=')}"`;
+  if (known.has(spelling)) return `option '${spelling}' takes no value, got "${value.join('=')}"`;
   // Every single letter is similar to every other, so only long options are suggested.
   const meant = nearest(
     spelling,
-    [...nameOfSpelling.keys()].filter((one) => one.startsWith('--')),
+    [...known.keys()].filter((one) => one.startsWith('--')),
   );
   return `unknown option '${spelling}'${meant === null ? '' : `: did you mean ${meant}?`}`;
 }
 
 /** Only the last word of a line can lack its value. In a group such as `-wc` that is the last letter. */
-function describeMissingValue(word: string): string {
+function describeMissingValue(word: string, known: BySpelling): string {
   const spelling = word.startsWith('--') ? word : `-${word.slice(-1)}`;
-  const name = nameOfSpelling.get(spelling);
-  return `option '${spelling}' needs a value: ${(name && flagFacts(name).value) ?? 'VALUE'}`;
+  return `option '${spelling}' needs a value: ${known.get(spelling)?.value ?? 'VALUE'}`;
 }

@@ -36,7 +36,7 @@ async function runWords(
   argv: readonly string[],
   terminal: Terminal,
 ): Promise<number> {
-  const line = readLine(argv);
+  const line = readLine(argv, program.options);
   const instead = await findInstead(program, argv, line.ok ? line.value.words : plainWords(argv));
   if (instead !== null) return run({ ...instead, ...emptyLine }, { program, argv }, terminal);
   if (!line.ok) return refuseLine(program, { argv, fault: line.error }, terminal);

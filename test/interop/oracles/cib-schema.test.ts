@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { emptyCib } from '../../../core/cluster/cib/empty.ts';
-import { geoProgram } from '../../../core/cli/geo/geo-program.ts';
+import { geoProgram } from '../../../site/geo-with-kinds.ts';
 import {
   type XmlElement,
   childNamed,

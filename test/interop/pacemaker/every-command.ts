@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { changesCib } from '../../../core/cli/terminal/command.ts';
-import { geo as geoTable } from '../../../core/cli/geo/geo-program.ts';
+import { geo as geoTable } from '../../../site/geo-with-kinds.ts';
 import { unsupportedCommands } from '../../../core/cli/geo/other-tools/unsupported-commands.ts';
 import { accountLines } from '../../core/cli/geo/command/account-lines.ts';
 import type { LabHost } from '../../lab/ring-lab.ts';
@@ -18,7 +18,7 @@ export interface Said {
 
 const program = `
 import { readFileSync } from 'node:fs';
-import { geoProgram } from '../../../core/cli/geo/geo-program.ts';
+import { geoProgram } from '../../../site/geo-with-kinds.ts';
 void (async () => {
   for (const line of JSON.parse(readFileSync(0, 'utf8'))) {
     const said = { line, code: 0, out: '', err: '' };

@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { readClusterState } from '../../../core/cli/geo/ring-queries/cluster-state.ts';
-import { geoProgram } from '../../../core/cli/geo/geo-program.ts';
+import { geoProgram } from '../../../site/geo-with-kinds.ts';
 import { ok } from '../../../core/base/problem.ts';
 import { localSocketIn } from '../../../core/client/here/member-and-key.ts';
 import { listenPrivately } from '../../../core/host/private-socket.ts';

@@ -1,6 +1,6 @@
 /** Lists the commands of geo with their options, for completion and the manual pages. */
 import type { Command, Program } from '../../terminal/command.ts';
-import { flagFacts, flagSpellings } from '../../terminal/options.ts';
+import { type ExtraOptions, flagSpellings, optionsNamed } from '../../terminal/options.ts';
 
 export interface CommandFacts {
   /** The words after `geo`; the first name is shown, the others are aliases. */
@@ -21,19 +21,20 @@ export interface OptionFacts {
   readonly help: string;
 }
 
-export const allCommands = ({ commands }: Program): readonly CommandFacts[] =>
-  commands.map(factsOfRow);
+export const allCommands = ({ commands, options }: Program): readonly CommandFacts[] =>
+  commands.map((command) => factsOfRow(command, options));
 
-function factsOfRow(command: Command): CommandFacts {
+function factsOfRow(command: Command, extra?: ExtraOptions): CommandFacts {
   const [first = '', ...others] = command.name.split('|');
   return {
     names: [first, ...others],
     takes: command.takes,
     does: command.does,
-    options: command.flags.map((name) => {
-      const { value, help } = flagFacts(name);
-      return { spellings: flagSpellings(name), value: value?.toLowerCase() ?? null, help };
-    }),
+    options: optionsNamed(command.flags, extra).map((option) => ({
+      spellings: flagSpellings(option),
+      value: option.value?.toLowerCase() ?? null,
+      help: option.help,
+    })),
     examples: [`geo ${command.example}`],
   };
 }

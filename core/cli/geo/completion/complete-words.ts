@@ -16,7 +16,7 @@ export async function completeWords(
   terminal: Terminal,
 ): Promise<ExitCode> {
   const [before, current] = [line.slice(0, -1), line.at(-1) ?? ''];
-  const read = readLine(before);
+  const read = readLine(before, program.options);
   const flags: Flags = read.ok ? read.value.flags : new Map();
   const namesOf = await knownNames({ program, flags, ...hereOf(flags) });
   const found = completeLine(allCommands(program), before, current, namesOf);

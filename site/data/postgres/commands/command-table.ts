@@ -1,6 +1,34 @@
 /** Defines the commands `geo postgres …`, which let a PostgreSQL server follow a ticket. */
 import { ringFlags, type Command } from '../../../../core/cli/terminal/command.ts';
-import type { FlagName } from '../../../../core/cli/terminal/options.ts';
+import type { FlagName, OptionFacts } from '../../../../core/cli/terminal/options.ts';
+
+/** The options that only these commands have. */
+export const postgresOptions = {
+  '--pgdata': { value: 'FOLDER', help: 'data directory; default: that of the only cluster here' },
+  '--waldir': {
+    value: 'FOLDER',
+    help: 'folder for the WAL of the copy; default: where this host has it now',
+  },
+  '--restored': { value: null, help: 'continue from restored data, and discard all later commits' },
+  '--async': { value: null, help: 'commits do not wait for a standby; needs --max-lag' },
+  '--admin-user': {
+    value: 'USER',
+    help: 'one of the admin_users of PgBouncer; default: pgbouncer',
+  },
+  '--password-file': { value: 'FILE', help: 'the file with the password of that user' },
+  '--include': {
+    value: 'FILE',
+    help: 'the file on this host that pgbouncer.ini includes, whose hosts follow the primary',
+  },
+  '--max-lag': {
+    value: 'SIZE',
+    help: 'a standby that lags by more, such as 64MB, does not take over',
+  },
+} as const satisfies Readonly<Record<string, OptionFacts>>;
+
+declare module '../../../../core/cli/terminal/options.ts' {
+  interface OptionsOfKinds extends Record<keyof typeof postgresOptions, true> {}
+}
 
 const flags: readonly FlagName[] = [...ringFlags, '--state-dir', '--dry-run', '--output-format'];
 

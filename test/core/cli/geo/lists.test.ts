@@ -3,7 +3,7 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { geoProgram } from '../../../../core/cli/geo/geo-program.ts';
+import { geoProgram } from '../../../../site/geo-with-kinds.ts';
 import { childNamed, formatXml, withoutFormatting } from '../../../../core/cluster/xml/element.ts';
 import { readXml } from '../../../../core/cluster/xml/read.ts';
 

@@ -1,5 +1,5 @@
 /** Runs geo in this process, and keeps all that it prints as one text. */
-import { geoProgram } from '../../../../core/cli/geo/geo-program.ts';
+import { geoProgram } from '../../../../site/geo-with-kinds.ts';
 
 export async function geo(words: readonly string[]) {
   let text = '';

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { geoProgram } from '../../../../core/cli/geo/geo-program.ts';
+import { geoProgram } from '../../../../site/geo-with-kinds.ts';
 import { describeWith } from '../../../support/requirements.ts';
 
 const text = readFileSync(join(import.meta.dirname, 'tutorials.txt'), 'utf8');

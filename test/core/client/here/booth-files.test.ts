@@ -11,7 +11,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { geo as geoTable, geoProgram } from '../../../../core/cli/geo/geo-program.ts';
+import { geo as geoTable, geoProgram } from '../../../../site/geo-with-kinds.ts';
 import { readLocalFile } from '../../../../core/client/here/config-file.ts';
 import { lockFolder } from '../../../../core/host/lock-file.ts';
 import {

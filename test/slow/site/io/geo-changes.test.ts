@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { geoProgram } from '../../../../core/cli/geo/geo-program.ts';
+import { geoProgram } from '../../../../site/geo-with-kinds.ts';
 import { askCib } from '../../../../core/client/here/cib-requests.ts';
 import { lockFolder } from '../../../../core/host/lock-file.ts';
 import type { LogEvent } from '../../../../core/ring/member/ports.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { changesCib } from '../../../../../core/cli/terminal/command.ts';
-import { geo as geoTable, geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
+import { geo as geoTable, geoProgram } from '../../../../../site/geo-with-kinds.ts';
 import { accountLines } from './account-lines.ts';
 import { testWith } from '../../../../support/requirements.ts';
 

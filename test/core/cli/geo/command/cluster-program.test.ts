@@ -7,7 +7,7 @@ import { readPairs } from '../../../../../core/cli/terminal/options.ts';
 import { readLine } from '../../../../../core/cli/terminal/read-line.ts';
 import { hereOf } from '../../../../../core/cli/terminal/run-program.ts';
 import { moveAmongNodes } from '../../../../../core/cli/geo/resource/node-move.ts';
-import { geo as geoTable, geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
+import { geo as geoTable, geoProgram } from '../../../../../site/geo-with-kinds.ts';
 import { readRule } from '../../../../../core/cli/geo/rule/rule-words.ts';
 import { readXml } from '../../../../../core/cluster/xml/read.ts';
 import { withoutFormatting } from '../../../../../core/cluster/xml/element.ts';
@@ -47,7 +47,7 @@ describe('the table of commands', () => {
         name.split('|').some((one) => `${example} `.startsWith(`${one} `)),
         example,
       ).toBe(true);
-      expect(readLine(example.split(' ')).ok, example).toBe(true);
+      expect(readLine(example.split(' '), geoTable.options).ok, example).toBe(true);
     }
   });
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { geo } from '../../../../../core/cli/geo/geo-program.ts';
+import { geo } from '../../../../../site/geo-with-kinds.ts';
 import { readLine } from '../../../../../core/cli/terminal/read-line.ts';
 import { hereOf } from '../../../../../core/cli/terminal/run-program.ts';
 import { knownNames } from '../../../../../core/cli/geo/completion/known-names.ts';

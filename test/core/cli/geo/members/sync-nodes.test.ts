@@ -7,7 +7,7 @@ import { credentialText } from '../../../../../core/api/token.ts';
 import { assert } from '../../../../../core/base/assert.ts';
 import { err, ok, problem } from '../../../../../core/base/problem.ts';
 import { serveHttp, type OwnWorld } from '../../../../../core/daemon/http/serve-http.ts';
-import { geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
+import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
 import { configFiles } from '../../../../../core/daemon/http/config-files.ts';
 import type { ApiWorld, HostWorld } from '../../../../../core/daemon/http/world.ts';
 import { freePort } from '../../../../support/free-port.ts';

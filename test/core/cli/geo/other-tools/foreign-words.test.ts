@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
+import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
 
 async function said(line: string): Promise<string> {
   let text = '';

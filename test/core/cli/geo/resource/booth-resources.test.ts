@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
+import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
 import { findBooth } from '../../../../../core/cluster/cib/edit/booth-resources.ts';
 import { element } from '../../../../../core/cluster/xml/element.ts';
 import { describeWith } from '../../../../support/requirements.ts';

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
+import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
 import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
 
 const base = readFileSync(join(import.meta.dirname, '../pcs/base.xml'), 'utf8');

@@ -3,7 +3,7 @@ import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { expiryDelay } from '../../../../../core/cluster/scheduler/ticket-loss/expiry-delay.ts';
-import { geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
+import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
 import { lateFor } from '../../../../../core/cli/geo/status/late-stops.ts';
 import { formatXml } from '../../../../../core/cluster/xml/element.ts';
 import {

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
+import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
 import { frameOf } from '../../../../../core/cli/geo/status/watch-status.ts';
 import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
 import { waitUntil } from '../../../../support/wait-until.ts';

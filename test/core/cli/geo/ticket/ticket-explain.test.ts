@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
+import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
 import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
 
 test('names a missing booth.conf, else the daemon that does not run', async () => {

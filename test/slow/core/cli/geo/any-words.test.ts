@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { geo as geoTable, geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
+import { geo as geoTable, geoProgram } from '../../../../../site/geo-with-kinds.ts';
 import { hasErrors } from '../../../../../core/base/problem.ts';
 import { readCib } from '../../../../../core/cluster/cib/read/read.ts';
 import {

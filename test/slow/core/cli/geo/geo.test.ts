@@ -2,7 +2,7 @@
 import { copyFileSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { geoProgram } from '../../../../../core/cli/geo/geo-program.ts';
+import { geoProgram } from '../../../../../site/geo-with-kinds.ts';
 import { describeWith, distDirectory } from '../../../../support/requirements.ts';
 import { runCommand } from '../../../../support/run-command.ts';
 import {

@@ -4,7 +4,7 @@ import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { allCommands } from '../../../../../../core/cli/geo/completion/command-facts.ts';
-import { geo } from '../../../../../../core/cli/geo/geo-program.ts';
+import { geo } from '../../../../../../site/geo-with-kinds.ts';
 import { manualPages } from '../../../../../../core/cli/geo/manual/manual-pages.ts';
 import { describeWith, distDirectory } from '../../../../../support/requirements.ts';
 import { makeTemporaryDirectory } from '../../../../../support/temporary-directory.ts';

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { geo as geoTable } from '../../../../../../core/cli/geo/geo-program.ts';
+import { geo as geoTable } from '../../../../../../site/geo-with-kinds.ts';
 import { unsupportedCommands } from '../../../../../../core/cli/geo/other-tools/unsupported-commands.ts';
 import { describeWith } from '../../../../../support/requirements.ts';
 import { readScripts } from '../../../../../core/cli/geo/pcs/equal-lines.ts';
