@@ -1,6 +1,6 @@
 /**
  * Runs one program with a list of arguments, in its own process group, with limits for time and output. Services
- * that the program has started keep running when it ends by itself, and when this process ends.
+ * that the program has started keep running when it ends by itself, and by default when this process ends.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import type { Readable } from 'node:stream';
@@ -15,7 +15,9 @@ export interface BoundedProgram {
   readonly environment: Readonly<NodeJS.ProcessEnv>;
   /** Written to standard input, which is then closed; absent: standard input is empty. */
   readonly input?: string;
-  /** More than 0. */
+  /** Default: the root folder. */
+  readonly cwd?: string;
+  /** More than 0; Infinity: no limit. */
   readonly timeoutMs: number;
   /** The time begins again whenever the program writes to standard output. */
   readonly reportsProgress?: boolean;
@@ -28,6 +30,12 @@ export interface BoundedProgram {
    * cannot be started ends with 126 or 127.
    */
   readonly isFrequent?: boolean;
+  /**
+   * Its process group is killed when this process ends, even by SIGKILL. A shell watches for that, so a program that
+   * cannot be started ends with 126 or 127, and one that a signal ends with 128 and the number of the signal.
+   */
+  readonly endsWithCaller?: boolean;
+  readonly onStderr?: (text: string) => void;
 }
 
 export interface RunningProgram {
@@ -58,6 +66,12 @@ export type ProgramEnd =
 const OUTPUT_CHARACTERS_MAX = 4096;
 /** How long to wait for output after the exit: a service left running may keep the pipe open. */
 const OUTPUT_GRACE_MS = 50;
+
+const TIMER_MS_MAX = 2 ** 31 - 1;
+/** Only this process has the other end of descriptor 3, so `read` returns when it has ended. */
+const WATCH_CALLER = `{ read -r _ <&3; kill -s KILL 0; } >/dev/null 2>&1 &
+"$@" 3<&-; code=$?
+kill -s KILL $!; wait $! 2>/dev/null; exit $code`;
 
 /** Starts the program; `done` is always called once, after this function has returned. */
 export function runBounded(
@@ -110,7 +124,8 @@ function follow(
   const expire = (): void => {
     expiry = setImmediate(() => (expiry = setImmediate(() => stop('timeout'))));
   };
-  timer = setTimeout(expire, program.timeoutMs);
+  timer = setTimeout(expire, Math.min(program.timeoutMs, TIMER_MS_MAX));
+  if (program.onStderr !== undefined) child.stderr?.on('data', program.onStderr);
   if (program.reportsProgress === true)
     child.stdout?.on('data', () => {
       clearImmediate(expiry);
@@ -150,15 +165,19 @@ function start({
   environment,
   input,
   isFrequent,
+  cwd = '/',
+  endsWithCaller = false,
 }: BoundedProgram): ChildProcess | Error {
   const umask = process.umask(0o022);
   try {
     if (isFrequent === true) return runInShell([file, ...args], environment, input ?? '');
-    const child = spawn(file, args, {
-      cwd: '/',
+    const stdio = [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'] as const;
+    const [first, ...rest] = endsWithCaller ? ['/bin/sh', '-c', WATCH_CALLER, 'sh', file] : [file];
+    const child = spawn(first, [...rest, ...args], {
+      cwd,
       detached: true,
       env: environment,
-      stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
+      stdio: endsWithCaller ? [...stdio, 'pipe'] : [...stdio],
     }).on('error', () => undefined);
     child.stdin?.on('error', () => undefined).end(input);
     return child;

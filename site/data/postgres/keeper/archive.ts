@@ -15,7 +15,7 @@ import {
 import { type Server, configured, hasFile, ownFolder, walFolder } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import type { ArchiveFacts } from '../decide/facts.ts';
-import { accountOf } from './connection.ts';
+import { accountOf } from '../server/connection.ts';
 import {
   historyFile,
   isHistory,

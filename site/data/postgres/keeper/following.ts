@@ -22,7 +22,7 @@ import {
 } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import { type Following } from '../decide/actions.ts';
-import { accountOf } from './connection.ts';
+import { accountOf } from '../server/connection.ts';
 
 /** The synchronisation of slots needs the database in the setting itself. */
 export const CONNINFO = 'primary_conninfo=service=geobooth dbname=postgres';

@@ -21,7 +21,7 @@ import {
   configuredCommands,
   type ArchiveCommands,
 } from './archive.ts';
-import { rowOf, type SqlConnection } from './connection.ts';
+import { rowOf, type SqlConnection } from '../server/connection.ts';
 import { isStartedByOldRelease } from './following.ts';
 
 const [text, flag, texts] = [Type.String(), Type.Boolean(), Type.Array(Type.String())];

@@ -17,7 +17,7 @@ import { SEALED_MAX } from '../../../../core/ring/member/keeper-report.ts';
 import type { KeeperView } from '../../../../core/ring/member/keeper-requests.ts';
 import type { KeeperFacts } from '../decide/facts.ts';
 import { ringRecordOf } from '../decide/ring-record.ts';
-import { passwordIn } from './connection.ts';
+import { passwordIn } from '../server/connection.ts';
 import type { RingLink } from './ring-link.ts';
 
 export interface Mail {

@@ -32,7 +32,7 @@ import {
   setAside,
   type Archive,
 } from './archive.ts';
-import { connectLocally, type SqlConnection } from './connection.ts';
+import { connectLocally, type SqlConnection } from '../server/connection.ts';
 import { changeFollowing } from './following.ts';
 import { inspectNow, type Watched } from './observe.ts';
 import { promoteServer } from './promote.ts';

@@ -6,7 +6,7 @@ import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import type { Postmaster } from '../server/server.ts';
 import type { RunningServer } from '../decide/facts.ts';
-import { connectLocally, rowOf, sqlStateOf, type SqlConnection } from './connection.ts';
+import { connectLocally, rowOf, sqlStateOf, type SqlConnection } from '../server/connection.ts';
 
 const Activity = Type.Object({
   isStandby: Type.Boolean(),

@@ -33,7 +33,7 @@ import type { Data } from '../decide/facts.ts';
 import { NO_STANDBY } from '../decide/names.ts';
 import { latestTimeline } from '../decide/wal.ts';
 import { type Resource, HINTS, runtimeFile, writeRuntimeFile } from '../agent/resource.ts';
-import { accountOf } from './connection.ts';
+import { accountOf } from '../server/connection.ts';
 import { CONNINFO, serviceFile, writeService } from './following.ts';
 import { removeStaleLocks } from './stale-locks.ts';
 import { isHistory, timelineOf, walFiles } from './wal-files.ts';

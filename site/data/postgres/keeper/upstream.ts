@@ -5,7 +5,7 @@ import { PostgresFailure, reasonOf } from '../server/failure.ts';
 import { sqlText } from '../server/server.ts';
 import type { ActionResult, KeeperAction } from '../decide/actions.ts';
 import { parseTimelineHistory } from '../decide/wal.ts';
-import { connectToSite, rowOf, sqlStateOf, type SqlConnection } from './connection.ts';
+import { connectToSite, rowOf, sqlStateOf, type SqlConnection } from '../server/connection.ts';
 import { segmentLsn, timelineOf } from './wal-files.ts';
 
 const Answer = Type.Object({

@@ -2,7 +2,8 @@
 import { createHash, createHmac, pbkdf2Sync, randomBytes } from 'node:crypto';
 import { writeAsOwner } from '../server/owner.ts';
 import { passwordFile, ROLE, setOwnLines } from '../server/replication-settings.ts';
-import { type Server, configured, ownFolder, sql } from '../server/server.ts';
+import { type Server, configured, ownFolder } from '../server/server.ts';
+import { sql } from '../server/connection.ts';
 import { makeFolderFor } from './folders.ts';
 
 export const newPassword = (): string => randomBytes(32).toString('base64url');
@@ -29,12 +30,12 @@ const FILE_FUNCTIONS = [
 export async function createRole(server: Server, password: string): Promise<void> {
   await sql(
     server,
-    `begin;
-select 'create role ${ROLE}' where not exists (select from pg_roles where rolname = '${ROLE}') \\gexec
+    `do $body$ begin
+if not exists (select from pg_roles where rolname = '${ROLE}') then create role ${ROLE}; end if;
 alter role ${ROLE} login replication password '${scramVerifier(password)}';
 grant connect on database postgres to ${ROLE};
 grant execute on function ${FILE_FUNCTIONS}, pg_control_system(), pg_control_checkpoint() to ${ROLE};
-commit;`,
+end $body$`,
   );
 }
 

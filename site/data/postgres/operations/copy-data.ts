@@ -27,7 +27,8 @@ import {
   writeAsOwner,
 } from '../server/owner.ts';
 import { AUTO_CONF, rewindMark } from '../server/replication-settings.ts';
-import { mustRun, sql, STANDBY_SIGNAL, walFolder, type Server } from '../server/server.ts';
+import { mustRun, STANDBY_SIGNAL, walFolder, type Server } from '../server/server.ts';
+import { type SqlConnection, using } from '../server/connection.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import type { FoundServer } from './find-server.ts';
 import { adoptLostAndFound, LOST_AND_FOUND, makeFolderFor } from './folders.ts';
@@ -36,6 +37,7 @@ import type { HostStep } from './host-steps.ts';
 export interface CopyPlan {
   readonly server: FoundServer;
   readonly connection: string;
+  readonly connect: () => Promise<SqlConnection>;
   /** null: within the data directory. */
   readonly waldir: string | null;
   /** The name that the present data gets after its own. */
@@ -81,11 +83,7 @@ export function copySteps(
   return {
     copy: {
       run: async (signal) => {
-        tablespaces = (
-          await sql(server, TABLESPACES, { connection: `${connection} dbname=postgres` })
-        )
-          .split('\n')
-          .filter(Boolean);
+        tablespaces = (await using(plan.connect(), ({ rows }) => rows(TABLESPACES))).flat();
         for (const place of places()) {
           makeFolderFor(server, place);
           adoptLostAndFound(server, place);

@@ -8,14 +8,8 @@ import { changeTicket } from '../../../../core/client/change-ticket.ts';
 import { exitCode } from '../../../../core/client/exit-code.ts';
 import { SENDERS_MIN } from '../server/configuration.ts';
 import { type PostgresRecord, writeRecord } from '../server/record.ts';
-import {
-  STANDBY_SIGNAL,
-  configured,
-  hasFile,
-  postmasterOf,
-  sql,
-  waitFor,
-} from '../server/server.ts';
+import { STANDBY_SIGNAL, configured, hasFile, postmasterOf, waitFor } from '../server/server.ts';
+import { sql } from '../server/connection.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import { createRole, newPassword, setAccess, writePassword } from './access.ts';
 import { type FoundServer, findServer } from './find-server.ts';
@@ -228,7 +222,7 @@ async function checkServer(server: FoundServer, isSynchronous: boolean): Promise
     'synchronous_commit',
     'synchronous_standby_names',
   ];
-  const text = await sql(
+  const [row = []] = await sql(
     server,
     `select pg_is_in_recovery(), ${names.map((name) => `current_setting('${name}')`).join(', ')}`,
   ).catch((thrown: unknown) => {
@@ -236,7 +230,7 @@ async function checkServer(server: FoundServer, isSynchronous: boolean): Promise
       `the owner of ${server.pgdata} must be able to log in as a superuser over the local socket, without a password: ${thrown instanceof Error ? thrown.message : ''}`,
     );
   });
-  const [isStandby, level, senders, fsync, fullPages, commit = '', standbys] = text.split('|');
+  const [isStandby, level, senders, fsync, fullPages, commit = '', standbys] = row;
   if (isStandby === 't')
     throw new PostgresFailure(
       `the server in ${server.pgdata} is a standby; run this command at the site that has the primary`,
@@ -261,7 +255,7 @@ async function checkServer(server: FoundServer, isSynchronous: boolean): Promise
 /** Files in the data directory are copied to the other sites, which do not have the addresses of this one. */
 async function checkListening(server: FoundServer): Promise<void> {
   const query = "select setting, sourcefile from pg_settings where name = 'listen_addresses'";
-  const [setting = '', file = ''] = (await sql(server, query)).split('|');
+  const [[setting = '', file = ''] = []] = await sql(server, query);
   const isPortable = setting
     .split(',')
     .every((one) => /^\s*(?:localhost|127\.[\d.]+|::1?|\*|0\.0\.0\.0|)\s*$/.test(one));

@@ -5,7 +5,7 @@ import type { KeeperNote } from '../documents/notes.ts';
 import type { PostgresOffer } from '../../../../core/api/postgres-offer.ts';
 import { routes } from '../../../../core/api/routes.ts';
 import { changeCopy, readCopies } from '../../../../core/client/ask-copies.ts';
-import { REQUEST_MS } from '../../../../core/client/dial.ts';
+import { connectToSite, type SqlConnection, using } from '../server/connection.ts';
 import { readControl } from '../server/control-file.ts';
 import { readAsOwner, removeAsOwner, writeAsOwner } from '../server/owner.ts';
 import { PostgresFailure, reasonOf } from '../server/failure.ts';
@@ -19,7 +19,6 @@ import {
 import {
   configured,
   hasFile,
-  mustRun,
   postmasterOf,
   RECOVERY_SIGNAL,
   runTool,
@@ -170,7 +169,10 @@ async function setUpSteps(database: LocalDatabase, standby: Standby): Promise<re
   // A keeper of a release before 0.4.0 writes no note.
   const note =
     must(await readCopies(primary)).servesKeepers === true ? await noteAt(primary) : null;
-  const connection = connectionTo(server, await reachableHost(standby, note?.host), offer.port);
+  const host = await reachableHost(standby, note?.host);
+  const connection = connectionTo(server, host, offer.port);
+  // A dry run must not write the password file.
+  const login = { ...server, port: offer.port, password: offer.password };
   const suffix = `.before-${new Date().toISOString().replaceAll(/[-:]|\..*/g, '')}`;
   const configuration =
     isSetUp || offer.isConfigInData || !canCopyConfiguration(database, server, note)
@@ -178,7 +180,9 @@ async function setUpSteps(database: LocalDatabase, standby: Standby): Promise<re
       : [configurationStep(server, primary, suffix)];
   const hasData = contentOf(server, pgdata).some((name) => name !== 'pg_wal');
   if (hasData && !standby.replacesData) {
-    const isBackup = await checkAdoption(standby, connection);
+    const isBackup = await checkAdoption(standby, () =>
+      connectToSite({ ...login, isReplication: true }, host),
+    );
     return [
       ...stopSteps(database, standby),
       ...(isBackup ? configuration : []),
@@ -190,6 +194,7 @@ async function setUpSteps(database: LocalDatabase, standby: Standby): Promise<re
   const { copy, swap } = copySteps({
     server,
     connection,
+    connect: () => connectToSite(login, host),
     suffix,
     isSetUp,
     onProgress,
@@ -250,7 +255,10 @@ async function reachableHost(
 }
 
 /** Throws unless the data is a standby or a backup of the primary. Data that has been writable may have commits of its own. True: a backup. */
-async function checkAdoption({ server, record }: Standby, connection: string): Promise<boolean> {
+async function checkAdoption(
+  { server }: Standby,
+  connect: () => Promise<SqlConnection>,
+): Promise<boolean> {
   const refuse = (why: string): never => {
     throw new PostgresFailure(
       `${server.pgdata} ${why}; add --replace-data to copy the primary's data here, and to keep the present data under another name`,
@@ -262,15 +270,7 @@ async function checkAdoption({ server, record }: Standby, connection: string): P
     refuse('has data that is neither a standby nor a restored backup');
   if (existsSync(rewindMark(server)) && !hasFile(server, RECOVERY_SIGNAL))
     refuse('has data whose rewind or copy was interrupted');
-  // A dry run must not write the password file.
-  const run = {
-    input: 'IDENTIFY_SYSTEM',
-    env: { PGPASSWORD: record.offer.password },
-    timeoutMs: REQUEST_MS,
-  };
-  const [system] = (
-    await mustRun(server, 'psql', ['-XAtqw', '-d', `${connection} replication=true`], run)
-  ).split('|');
+  const system = await using(connect(), ({ run }) => run('IDENTIFY_SYSTEM'));
   if (system !== readControl(server).system) refuse('has the data of another database');
   return isBackup;
 }

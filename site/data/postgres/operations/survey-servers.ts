@@ -18,12 +18,12 @@ import {
 } from '../server/replication-settings.ts';
 import {
   hasFile,
-  sql,
   postmasterOf,
   STANDBY_SIGNAL,
   RECOVERY_SIGNAL,
   type Server,
 } from '../server/server.ts';
+import { sql } from '../server/connection.ts';
 import type { Here } from '../../../../core/client/here/here.ts';
 import { changesIn } from './settings.ts';
 import { contentOf } from './copy-data.ts';
@@ -137,7 +137,7 @@ async function dataOf(server: Server): Promise<ServerSurvey['data']> {
       [STANDBY_SIGNAL, RECOVERY_SIGNAL, 'backup_label'].some((name) => hasFile(server, name)) &&
       !existsSync(rewindMark(server)),
     hasClients:
-      postmasterOf(server) !== null && (await sql(server, CLIENTS).catch(() => 'unknown')) !== '0',
+      postmasterOf(server) !== null && (await sql(server, CLIENTS).catch(() => []))[0]?.[0] !== '0',
   };
 }
 
@@ -152,11 +152,8 @@ async function restartsFor(
     `select lower(name), not pg_is_in_recovery() and (pending_restart or name in (select name from pg_file_settings where error is not null)), current_setting(name)
     from pg_settings where context = 'postmaster'`,
   );
-  return rows.split('\n').flatMap((row) => {
-    const [name = '', isPending, ...running] = row.split('|');
-    return (
-      name in changes ? changes[name] !== running.join('|') : name in values && isPending === 't'
-    )
+  return rows.flatMap(([name = '', isPending, running]) => {
+    return (name in changes ? changes[name] !== running : name in values && isPending === 't')
       ? name
       : [];
   });

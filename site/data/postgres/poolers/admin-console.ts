@@ -2,7 +2,7 @@
 import { Client, DatabaseError } from 'pg';
 import type { Pooler } from '../documents/poolers.ts';
 import { PostgresFailure } from '../server/failure.ts';
-import { preferringTls } from '../keeper/connection.ts';
+import { preferringTls } from '../server/connection.ts';
 import { orNullAfter } from '../keeper/session.ts';
 
 export type ConsoleRow = Readonly<Record<string, unknown>>;

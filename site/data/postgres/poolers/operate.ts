@@ -5,7 +5,7 @@ import { isLoopbackHost } from '../documents/poolers.ts';
 import { withPort } from '../../../../core/base/address.ts';
 import { PostgresFailure, reasonOf } from '../server/failure.ts';
 import { DRAIN_MS } from '../decide/poolers.ts';
-import { connectToSite } from '../keeper/connection.ts';
+import { connectToSite } from '../server/connection.ts';
 import type { Resource } from '../agent/resource.ts';
 import { NoAnswer, type AdminConsole, type ConsoleRow } from './admin-console.ts';
 import { pointFile } from './included-file.ts';

@@ -17,6 +17,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { FileOwner } from '../../../../core/host/atomic-file.ts';
+import { runBounded } from '../../../../core/host/bounded-program.ts';
 import { errnoCode } from '../../../../core/host/errno.ts';
 import { PostgresFailure } from './failure.ts';
 
@@ -82,25 +83,32 @@ export interface Launch {
 }
 
 /** Node's own `uid` option would drop the user's other groups, which Debian's server needs to read its TLS key. */
+const lineAs = ({ uid, gid }: FileOwner, line: readonly string[]): readonly string[] =>
+  process.getuid?.() === 0
+    ? [
+        'setpriv',
+        `--reuid=${String(uid)}`,
+        `--regid=${String(gid)}`,
+        '--init-groups',
+        '--',
+        ...line,
+      ]
+    : line;
+
+const ENVIRONMENT = { PATH: '/usr/local/bin:/usr/bin:/bin', LC_MESSAGES: 'C' };
+
+/** For a process that stays, such as the server. A program whose result is awaited runs through `runAsOwner`. */
 export function spawnAsOwner(
-  { uid, gid }: FileOwner,
+  owner: FileOwner,
   line: readonly string[],
   { env, ...options }: Launch = {},
 ): ChildProcess {
-  const change = [
-    'setpriv',
-    `--reuid=${String(uid)}`,
-    `--regid=${String(gid)}`,
-    '--init-groups',
-    '--',
-  ];
-  const [program = '', ...args] = process.getuid?.() === 0 ? [...change, ...line] : line;
-  const environment = { PATH: '/usr/local/bin:/usr/bin:/bin', LC_MESSAGES: 'C', ...env };
-  return spawn(program, args, { cwd: '/', ...options, env: environment });
+  const [program = '', ...args] = lineAs(owner, line);
+  return spawn(program, args, { cwd: '/', ...options, env: { ...ENVIRONMENT, ...env } });
 }
 
 export interface Ended {
-  /** null: it was killed, or could not be started. */
+  /** null: it was stopped from here, or could not be started. */
   readonly code: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -111,53 +119,35 @@ export interface Run extends Pick<Launch, 'env' | 'cwd'> {
   /** Absent: no limit. */
   readonly timeoutMs?: number;
   readonly onStderr?: (text: string) => void;
-  /** Kills the program and its children. */
   readonly signal?: AbortSignal;
 }
 
 const OUTPUT_MAX = 1 << 20;
 
+/** A timeout, the signal and the end of this process each kill the program with all its children. */
 export function runAsOwner(
   owner: FileOwner,
   line: readonly string[],
-  run: Run = {},
+  { env, signal, timeoutMs = Infinity, ...run }: Run = {},
 ): Promise<Ended> {
-  const child = spawnAsOwner(owner, line, {
-    env: run.env ?? {},
-    cwd: run.cwd ?? '/',
-    detached: run.signal !== undefined,
-  });
-  let [stdout, stderr] = ['', ''];
-  child.stdout?.setEncoding('utf8').on('data', (text: string) => {
-    stdout = (stdout + text).slice(-OUTPUT_MAX);
-  });
-  child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-    stderr = (stderr + text).slice(-OUTPUT_MAX);
-    run.onStderr?.(text);
-  });
-  child.stdin?.on('error', () => undefined).end(run.input ?? '');
-  const giveUp = (): void => {
-    stderr += '\nno answer in time';
-    child.kill('SIGKILL');
-    // Its children may keep the pipes open.
-    child.stdout?.destroy();
-    child.stderr?.destroy();
-  };
-  const timer = run.timeoutMs === undefined ? undefined : setTimeout(giveUp, run.timeoutMs);
-  const cancel = (): void => {
-    if (child.pid !== undefined && child.exitCode === null && child.signalCode === null)
-      process.kill(-child.pid, 'SIGKILL');
-  };
-  if (run.signal?.aborted === true) cancel();
-  run.signal?.addEventListener('abort', cancel);
+  const [file = '', ...args] = lineAs(owner, line);
+  const environment = { ...ENVIRONMENT, ...env };
+  const limits = { timeoutMs, graceMs: 0, outputCharactersMax: OUTPUT_MAX, endsWithCaller: true };
   return new Promise((resolve) => {
-    child.on('error', (thrown) => {
-      stderr += thrown.message;
+    const running = runBounded({ ...run, ...limits, file, args, environment }, (end) => {
+      signal?.removeEventListener('abort', cancel);
+      if (end.kind === 'not-started')
+        return resolve({
+          code: null,
+          stdout: '',
+          stderr: `cannot run ${line[0] ?? ''}: ${end.errno}`,
+        });
+      const stderr = end.cause === 'timeout' ? `${end.stderr}\nno answer in time` : end.stderr;
+      return resolve({ code: end.code, stdout: end.stdout, stderr });
     });
-    child.on('close', (code) => {
-      clearTimeout(timer);
-      resolve({ code, stdout, stderr });
-    });
+    const cancel = (): void => running.cancel();
+    if (signal?.aborted === true) cancel();
+    signal?.addEventListener('abort', cancel);
   });
 }
 

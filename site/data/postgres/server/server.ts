@@ -1,4 +1,4 @@
-/** A PostgreSQL server of this host: its files, its processes, and how to send it SQL. */
+/** A PostgreSQL server of this host: its files, its programs and its processes. */
 import { existsSync, readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -149,50 +149,7 @@ export async function waitFor(
   return true;
 }
 
-const QUERY_MS = 10_000;
-
 export const quoted = (value: string): string => `'${value.replaceAll(/['\\]/g, '\\$&')}'`;
-
-/** A connection string for the local superuser, who has the name of the owner. */
-export function localConnection(server: Server): string {
-  const { port, socketFolder } = postmasterOf(server) ?? {};
-  if (port === undefined || socketFolder === undefined)
-    throw new PostgresFailure(`the server in ${server.pgdata} is not running`);
-  return `host=${quoted(socketFolder)} port=${quoted(port)} dbname=postgres application_name=geobooth`;
-}
-
-/** The defaults of the server could cancel a query, redirect it, or be refused by a standby. */
-export const SESSION_OPTIONS = [
-  'statement_timeout=0',
-  'lock_timeout=0',
-  'idle_session_timeout=0',
-  'search_path=pg_catalog',
-  'default_transaction_isolation=read\\ committed',
-]
-  .map((one) => `-c ${one}`)
-  .join(' ');
-
-export interface Query {
-  /** Absent: the local server. */
-  readonly connection?: string;
-  /** null: no limit. */
-  readonly timeoutMs?: number | null;
-}
-
-/** The SQL goes through standard input, so that it appears in no list of processes. */
-export function sql(
-  server: Server,
-  text: string,
-  { connection, timeoutMs = QUERY_MS }: Query = {},
-): Promise<string> {
-  const args = ['-XAtqw', '-v', 'ON_ERROR_STOP=1', '-d', connection ?? localConnection(server)];
-  const env = { PGOPTIONS: SESSION_OPTIONS };
-  return mustRun(server, 'psql', args, {
-    input: text,
-    env,
-    ...(timeoutMs === null ? {} : { timeoutMs }),
-  });
-}
 
 export const sqlText = (value: string): string => `E'${value.replaceAll(/['\\]/g, '$&$&')}'`;
 

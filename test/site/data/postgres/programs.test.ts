@@ -1,0 +1,44 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { userInfo } from 'node:os';
+import { expect, onTestFinished, test } from 'vitest';
+import { runAsOwner } from '../../../../site/data/postgres/server/owner.ts';
+import { processFile } from '../../../../site/data/postgres/server/server.ts';
+
+const owner = userInfo();
+const WITH_CHILD = ['sh', '-c', 'sleep 60 & echo $! >&2; wait'];
+const commandOf = (pid: string) => () => processFile(Number.parseInt(pid, 10), 'cmdline');
+
+test('a program gets its input and its folder, and its exit code is reported', async () => {
+  const run = { input: 'in ', cwd: '/usr' };
+  expect(await runAsOwner(owner, ['sh', '-c', 'cat; pwd; exit 3'], run)).toEqual({
+    code: 3,
+    stdout: 'in /usr\n',
+    stderr: '',
+  });
+});
+
+test('a timeout also kills the children of a program', async () => {
+  const { code, stderr } = await runAsOwner(owner, WITH_CHILD, { timeoutMs: 1500 });
+  expect([code, stderr]).toEqual([null, expect.stringMatching(/^\d+\n/)]);
+  await expect.poll(commandOf(stderr)).toBe('');
+});
+
+test('a program and its children end when the caller is killed', async () => {
+  const { buildSync } = await import('esbuild');
+  const contents = `require('./site/data/postgres/server/owner.ts').runAsOwner(${JSON.stringify(owner)},
+    ${JSON.stringify(WITH_CHILD)}, { onStderr: (text) => process.stdout.write(text) })`;
+  const built = buildSync({
+    stdin: { contents, resolveDir: '.' },
+    bundle: true,
+    platform: 'node',
+    write: false,
+  });
+  const caller = spawn(process.execPath, ['-']);
+  onTestFinished(() => void caller.kill('SIGKILL'));
+  caller.stdin.end(built.outputFiles[0]?.text);
+  const [pid] = await once(caller.stdout.setEncoding('utf8'), 'data');
+  await expect.poll(commandOf(pid)).toContain('sleep');
+  caller.kill('SIGKILL');
+  await expect.poll(commandOf(pid)).toBe('');
+});
