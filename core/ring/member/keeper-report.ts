@@ -50,6 +50,9 @@ export const KeeperSummary = Type.Object({
       { description: 'what it does before that move may stop the service' },
     ),
   ),
+  pendingClients: Type.Optional(
+    Type.String({ description: 'why some clients may not reach the service at this site' }),
+  ),
   note: Type.Optional(sealedText),
 });
 export type KeeperSummary = Static<typeof KeeperSummary>;
@@ -79,6 +82,7 @@ export const stableSummaryParts = ({
   database: { role, version, timeline, archiver, slots, pendingRestart },
   declines,
   preparation,
+  pendingClients,
   note,
 }: KeeperSummary): readonly unknown[] => [
   role,
@@ -89,6 +93,7 @@ export const stableSummaryParts = ({
   pendingRestart,
   declines,
   preparation,
+  pendingClients,
   note,
 ];
 

@@ -49,7 +49,8 @@ export type Stage =
 
 /**
  * `stayed`: the ticket never left. `returned`: it is home again. `elsewhere`: a third site got it, not through this
- * move, or the target keeps it because home is behind. `nowhere`: no site holds it. `unclear`: the holder is unknown.
+ * move, or the target keeps it because home is behind or some clients have not followed.
+ * `nowhere`: no site holds it. `unclear`: the holder is unknown.
  */
 export type MoveOutcome = 'succeeded' | 'stayed' | 'returned' | 'elsewhere' | 'nowhere' | 'unclear';
 

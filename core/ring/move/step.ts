@@ -47,6 +47,7 @@ import {
   grantOnReturn,
   returnSide,
 } from './return-home.ts';
+import { awaitClients } from './await-clients.ts';
 import { hasFailedOver, isRevokedByOperator } from './after-hand-over.ts';
 
 /** After this many refusals, the move gives up. */
@@ -289,8 +290,7 @@ function start(before: MoveState, facts: MoveFacts): Decision {
   const idle = resources.filter(
     (one) => !isUp(one) && (expected.length === 0 || expected.includes(one.id)),
   );
-  if (isHeldHere && idle.length === 0)
-    return end(setStepMessage(state, ''), facts, 'succeeded', '');
+  if (isHeldHere && idle.length === 0) return awaitClients(state, to.ticket, facts);
   const failed = idle.filter(({ state: is }) => is === 'failed');
   const final = idle.filter(({ isFinal }) => isFinal === true);
   const resourceText = (some: typeof idle): string =>

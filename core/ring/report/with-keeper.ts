@@ -34,14 +34,24 @@ export function withKeeper(
     id === undefined ? mayHaveKeeper(one, cluster) : one.id === id,
   );
   // A cluster that does not answer lists no resource, but the keepers still depend on each other's notes.
-  if (own === undefined ? resources.length > 0 : own.isSwitchedOff === true) return cluster;
-  const isActive = own?.state === 'started' || own?.state === 'promoted';
+  if (own === undefined && resources.length > 0) return cluster;
+  const isActive = ['started', 'promoted'].includes(own?.state ?? '');
   const report = recentKeeperReport(slot, now);
+  if (own?.isSwitchedOff === true) return withPoolers(cluster, report);
   if (report === undefined)
     return isActive && now - (member.servesSince ?? now) >= SILENT_MS
       ? { ...cluster, obstacles: [...obstacles, silent] }
       : cluster;
   return overlaid(cluster, report, isActive);
+}
+
+/** The keeper of a resource that is switched off still looks after the poolers of its site. */
+function withPoolers(cluster: ClusterTicketReport, report?: KeeperReport): ClusterTicketReport {
+  if (report === undefined) return cluster;
+  const keeper = { ...report.summary, declines: false };
+  delete keeper.pendingClients;
+  const warnings = report.warnings.filter(({ code }) => code === 'pooler-failing');
+  return { ...cluster, keeper, warnings: [...warnings, ...(cluster.warnings ?? [])] };
 }
 
 function overlaid(

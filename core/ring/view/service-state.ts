@@ -90,7 +90,7 @@ const unmanagedText = ({ obstacles }: SiteTicketReport, resources: readonly Reso
 function upAt(
   address: string,
   found: SiteTicketReport,
-  { ticket, takenEpochMs }: ServiceFacts,
+  { ticket, ring, takenEpochMs }: ServiceFacts,
 ): Verdict {
   const { resources } = found;
   const starts = resources.flatMap(({ sinceEpochMs }) => sinceEpochMs ?? []);
@@ -99,7 +99,18 @@ function upAt(
   const unmanaged = resources.filter(({ isUnmanaged }) => isUnmanaged);
   // The text of a pause follows. It names the cause, and needs the room on the first line.
   if (ticket.pause !== undefined) return verdict('up', 'good', `up at ${address}`);
-  if (unmanaged.length === 0) return verdict('up', 'good', `up at ${address}${span}`);
-  const text = `up at ${address}${span}, but ${unmanagedText(found, unmanaged)}`;
-  return verdict('up', 'warning', text);
+  const flaw =
+    unmanaged.length > 0
+      ? unmanagedText(found, unmanaged)
+      : (found.keeper?.pendingClients ?? failingPooler(ring.present, ticket.ticket));
+  return flaw === undefined
+    ? verdict('up', 'good', `up at ${address}${span}`)
+    : verdict('up', 'warning', `up at ${address}${span}, but ${flaw}`);
 }
+
+/** The finding has the cause. */
+const failingPooler = (sites: readonly SeenMember[], ticket: string): string | undefined =>
+  sites
+    .flatMap(({ report }) => ticketIn(report, ticket)?.warnings ?? [])
+    .find(({ code }) => code === 'pooler-failing')
+    ?.message.split(': ')[0];

@@ -2,9 +2,10 @@
  * Decides when PgBouncer instances hold their clients, and where they lead.
  *
  * A pause never expires in PgBouncer. So the primary records it first, and no pooler is paused before every keeper that
- * reports has stored that record. Whichever keeper survives can then resume the poolers.
+ * reports has stored that record. Whichever keeper survives can then resume the poolers. A keeper needs neither its server nor its
+ * daemon for that: if the ring names no primary, it asks the servers.
  */
-import type { PoolerPause, Pooler, PoolerRecord } from '../documents/poolers.ts';
+import type { PoolerPause, Pooler, PoolerRecord, SiteServer } from '../documents/poolers.ts';
 import { poolerName, isLoopbackHost } from '../documents/poolers.ts';
 import { secondsText } from '../../../../core/base/span.ts';
 import type { RingRecord } from './ring-record.ts';
@@ -22,6 +23,8 @@ export interface StoredPoolers extends PoolerRecord {
   readonly pauseEpochMs: number;
   /** Those that this site has paused and not resumed itself. The resume of another site may have come before its pause. */
   readonly paused: readonly Pooler[];
+  /** As the daemon has last named them, this site first. */
+  readonly sites?: readonly SiteServer[];
 }
 
 export const noPoolers: StoredPoolers = { version: 0, poolers: [], pauseEpochMs: 0, paused: [] };
@@ -36,6 +39,8 @@ export interface PoolerFacts {
   readonly host: string | null;
   /** The move or the restart that is ready to stop the primary here. */
   readonly holdFor: string | null;
+  /** The server that has just answered as the primary, if `needsSearch` has asked for that. */
+  readonly found?: SiteServer | null;
 }
 
 const union = (one: readonly string[], other: readonly string[]): string[] =>
@@ -166,12 +171,9 @@ export function poolerTask(
   const { pause, poolers, paused } = record;
   const isHere = pooler.site === self;
   const isOwn = pooler.site === undefined ? facts.isOpenPrimary : isHere;
-  const host = isHere && pooler.include !== undefined ? primaryHost(facts, self) : null;
-  const isPending =
-    pause !== undefined &&
-    hasPooler(poolers, pooler) &&
-    !pause.resumed.includes(poolerName(pooler));
-  if (!isPending)
+  const host =
+    isHere && pooler.include !== undefined ? (primaryOf(facts, self)?.host ?? null) : null;
+  if (pause === undefined || !hasPooler(poolers, pooler) || !isHeld(pooler, pause))
     return hasPooler(paused, pooler)
       ? { kind: 'release', host }
       : isOwn
@@ -181,15 +183,20 @@ export function poolerTask(
   return isOwn ? taskInPause(pooler, pause, facts, host) : null;
 }
 
+const isHeld = (pooler: Pooler, pause: PoolerPause | undefined): boolean =>
+  pause?.resumed.includes(poolerName(pooler)) === false;
+
 export const canReach = ({ site, host }: Pooler, self: string): boolean =>
   site === self || !isLoopbackHost(host);
 
 function taskInPause(
   pooler: Pooler,
   pause: PoolerPause,
-  { ring }: PoolerFacts,
+  { ring, found }: PoolerFacts,
   host: string | null,
 ): PoolerTask | null {
+  // This site would not hear of the end of the pause.
+  if (found) return { kind: 'resume', host };
   if (pause.isOver)
     return host === null && pooler.include !== undefined ? null : { kind: 'resume', host };
   const isRecorded =
@@ -201,11 +208,75 @@ function taskInPause(
     : null;
 }
 
-export function primaryHost(
-  { ring, isOpenPrimary, host }: PoolerFacts,
+export function primaryOf(
+  { ring, isOpenPrimary, host, found = null }: PoolerFacts,
   self: string,
-): string | null {
-  if (isOpenPrimary) return host ?? self;
+): SiteServer | null {
+  if (isOpenPrimary) return { address: self, host: host ?? self };
   const holder = ring?.holder;
-  return holder?.note?.role === 'primary' ? (holder.note.host ?? holder.address) : null;
+  return holder?.note?.role === 'primary'
+    ? { address: holder.address, host: holder.note.host ?? holder.address }
+    : found;
+}
+
+/** A pooler of this site has to follow a primary of which the ring says nothing. */
+export const needsSearch = (
+  { poolers }: StoredPoolers,
+  facts: PoolerFacts,
+  self: string,
+): boolean =>
+  poolers.some(({ site }) => site === self) && primaryOf({ ...facts, found: null }, self) === null;
+
+/** The host of a silent site is remembered, because its server may be the primary. */
+export function knownSites(
+  { sites = [] }: StoredPoolers,
+  { ring, host: ownHost }: PoolerFacts,
+): readonly SiteServer[] {
+  if (ring === null) return sites;
+  const others = ring.others.map(({ address, note }) => ({
+    address,
+    host: (note ?? sites.find((one) => one.address === address))?.host ?? address,
+  }));
+  return [{ address: ring.self.address, host: ownHost ?? ring.self.address }, ...others];
+}
+
+/** `primary`: the site to which a check has found the pooler to lead; null: that is not known any more. */
+export function withRoute(
+  record: StoredPoolers,
+  pooler: Pooler,
+  primary: string | null,
+): StoredPoolers {
+  const name = poolerName(pooler);
+  const others = Object.entries(record.leadsTo ?? {}).filter(([one]) => one !== name);
+  return {
+    ...record,
+    leadsTo: { ...Object.fromEntries(others), ...(primary !== null && { [name]: primary }) },
+  };
+}
+
+/** For the report of a primary: the poolers that nobody has seen lead to it. A move waits for them. */
+export function pendingClients({
+  ring,
+  server,
+  poolers: own = noPoolers,
+}: Pick<KeeperRound, 'ring' | 'server' | 'poolers'>): { readonly pendingClients?: string } {
+  if (ring === null || (ring.token === null && server?.role !== 'primary')) return {};
+  const self = ring.self.address;
+  const texts = own.poolers.flatMap((pooler) => {
+    const { site = self } = pooler;
+    const name = poolerName(pooler);
+    const record =
+      site === self ? own : ring.others.find(({ address }) => address === site)?.note?.poolers;
+    if (record === undefined)
+      return `PgBouncer ${name} may not lead to the primary, because the keeper of its site does not report`;
+    if (isHeld(pooler, own.pause)) return `PgBouncer ${name} has not been resumed`;
+    return record.leadsTo === undefined || record.leadsTo[name] === self
+      ? []
+      : `PgBouncer ${name} is not known to lead to the primary`;
+  });
+  const [first] = texts;
+  if (first === undefined) return {};
+  return {
+    pendingClients: texts.length === 1 ? first : `${first} (and ${String(texts.length - 1)} more)`,
+  };
 }

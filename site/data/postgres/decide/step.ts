@@ -19,6 +19,7 @@ import { objectionToData } from './judge-data.ts';
 import { unmarked, type KeeperMemory } from './memory.ts';
 import { obeyOrders } from './orders.ts';
 import { forgetOldFailures, noteOutcome } from './outcomes.ts';
+import { pendingClients } from './poolers.ts';
 import { prepareMove } from './preparation.ts';
 import { keepPrimary } from './primary.ts';
 import { becomePrimary } from './promotion.ts';
@@ -213,6 +214,7 @@ function reportOf(round: KeeperRound, refusal: string | null, stall: string | nu
     summary: {
       database: databaseFactsOf(round),
       takeoverMs: takeoverMsOf(round),
+      ...pendingClients(round),
       ...(refusal === null ? {} : { declines: true }),
       ...(preparation === undefined
         ? {}

@@ -41,8 +41,17 @@ export const PoolerRecord = Type.Object({
   version: Type.Number(),
   poolers: Type.Array(Pooler, { maxItems: POOLERS_MAX }),
   pause: Type.Optional(PoolerPause),
+  /**
+   * For each pooler that this keeper looks after and has found in order: the site of the primary at that check.
+   * It is never stored. Releases before 0.8.0 do not report it.
+   */
+  leadsTo: Type.Optional(Type.Record(Type.String(), Type.String())),
 });
 export type PoolerRecord = Static<typeof PoolerRecord>;
+
+/** A site, and where other hosts reach its server. */
+export const SiteServer = Type.Object({ address: Type.String(), host: Type.String() });
+export type SiteServer = Static<typeof SiteServer>;
 
 export const isLoopbackHost = (host: string): boolean =>
   /^(?:localhost|127\.[\d.]+|::1)$/.test(host);

@@ -1,13 +1,23 @@
 /** Pauses, redirects and resumes one PgBouncer. Each function throws the reason of a failure. */
 import { lookup } from 'node:dns/promises';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Pooler } from '../documents/poolers.ts';
 import { isLoopbackHost } from '../documents/poolers.ts';
 import { withPort } from '../../../../core/base/address.ts';
+import { secondsText } from '../../../../core/base/span.ts';
 import { PostgresFailure, reasonOf } from '../server/failure.ts';
 import { DRAIN_MS } from '../decide/poolers.ts';
 import { connectToSite } from '../server/connection.ts';
 import type { Resource } from '../agent/resource.ts';
 import { NoAnswer, type AdminConsole, type ConsoleRow } from './admin-console.ts';
+import {
+  blockingUsers,
+  outageOf,
+  sessionModeRemark,
+  settingIn,
+  sharedPortOf,
+  serversOf,
+} from './console-rows.ts';
 import { pointFile } from './included-file.ts';
 
 export interface PoolerAccess {
@@ -49,28 +59,48 @@ export function withFile(access: PoolerAccess, host: string | null): PoolerAcces
   };
 }
 
-/** In session mode, a pause would last until every client has disconnected. */
-async function sessionDatabases(
-  { admin }: PoolerAccess,
-  rows: readonly ConsoleRow[],
-): Promise<readonly ConsoleRow[]> {
-  const usual = (await admin.run('SHOW CONFIG')).find(({ key }) => key === 'pool_mode')?.['value'];
-  return rows.filter((row) => (row['pool_mode'] ?? usual) === 'session');
+/** PAUSE takes effect at once, but answers only when the last server connection has closed, which a session may never do. */
+const PAUSE_ANSWER_MS = 100;
+const DRAIN_CHECK_MS = 20;
+
+/** Returns why the primary must not stop; null: no transaction runs any more, and new ones wait. */
+export async function pausePooler(given: PoolerAccess): Promise<string | null> {
+  const access = withFile(given, null);
+  const { admin } = access;
+  const shared = sharedPortOf(await admin.run('SHOW CONFIG'));
+  if (shared !== null) return shared;
+  const endMs = performance.now() + DRAIN_MS;
+  const rows = await ownDatabases(access);
+  for (const row of rows)
+    await admin.run(`PAUSE ${quoted(row)}`, PAUSE_ANSWER_MS).catch((thrown: unknown) => {
+      if (!(thrown instanceof NoAnswer)) throw thrown;
+    });
+  for (;;) {
+    const users = blockingUsers(
+      rows,
+      await admin.run('SHOW POOLS'),
+      await admin.run('SHOW SERVERS'),
+    );
+    if (users.length === 0) return null;
+    if (performance.now() >= endMs)
+      return `a transaction of ${users.join(', ')} has not ended within ${secondsText(DRAIN_MS)}; end it, or try again later`;
+    await pause(DRAIN_CHECK_MS);
+  }
 }
 
-/** False: a transaction has not ended in time. */
-export async function pausePooler(access: PoolerAccess): Promise<boolean> {
-  const rows = await ownDatabases(withFile(access, null));
-  const skipped = await sessionDatabases(access, rows);
-  const endMs = performance.now() + DRAIN_MS;
-  try {
-    for (const row of rows.filter((one) => !skipped.includes(one)))
-      await access.admin.run(`PAUSE ${quoted(row)}`, endMs - performance.now());
-    return true;
-  } catch (thrown) {
-    if (thrown instanceof NoAnswer) return false;
-    throw thrown;
-  }
+/** Redirects the pooler, and throws unless its clients reach the primary. `hasPrimary` false: the route is not tried. */
+export async function checkPooler(
+  access: PoolerAccess,
+  host: string | null,
+  hasPrimary: boolean,
+): Promise<void> {
+  const { admin } = access;
+  const rows = await directPooler(access, host);
+  const why =
+    sharedPortOf(await admin.run('SHOW CONFIG')) ??
+    (hasPrimary ? outageOf(rows, await admin.run('SHOW POOLS')) : null);
+  if (why !== null) throw new PostgresFailure(why);
+  if (hasPrimary) await proveRoutes(access, rows);
 }
 
 const loadedHosts = new WeakMap<AdminConsole, string | null>();
@@ -101,7 +131,7 @@ export async function directPooler(
   );
 }
 
-export async function resumeDatabases(
+async function resumeDatabases(
   { admin }: PoolerAccess,
   rows: readonly ConsoleRow[],
 ): Promise<void> {
@@ -109,27 +139,26 @@ export async function resumeDatabases(
     await admin.run(`RESUME ${quoted(row)}`);
 }
 
+export async function resumePooler(access: PoolerAccess, host: string | null): Promise<void> {
+  const rows = await directPooler(access, host);
+  await proveRoutes(access, rows);
+  await resumeDatabases(access, rows);
+}
+
 /** A file that cannot be changed must not keep the clients waiting. */
 export const releasePooler = async (access: PoolerAccess, host: string | null): Promise<void> =>
   resumeDatabases(access, await directPooler(access, host).catch(() => ownDatabases(access)));
 
 /** Connects to where the pooler does. A balancer takes its servers in turn, and may not have dropped the former primary yet. */
-export async function proveRoutes(
+async function proveRoutes(
   { pooler, resource, sites }: PoolerAccess,
   rows: readonly ConsoleRow[],
 ): Promise<void> {
   if (pooler.include !== undefined) return;
   const routes = new Map(
-    rows.map(({ host, port }) => {
-      const route = {
-        host:
-          typeof host !== 'string' || host.startsWith('/') || isLoopbackHost(host)
-            ? pooler.host
-            : host,
-        port: Number(port),
-      };
-      return [withPort(route.host, route.port), route];
-    }),
+    rows
+      .flatMap((row) => serversOf(row, pooler.host))
+      .map((route) => [withPort(route.host, route.port), route]),
   );
   for (const [name, { host, port }] of routes) {
     const resolved = await lookup(host, { all: true });
@@ -161,9 +190,10 @@ export async function examinePooler(
 ): Promise<string | undefined> {
   const access = withFile(given, null);
   const { admin, pooler } = access;
-  const admins = (await admin.run('SHOW CONFIG')).find(({ key }) => key === 'admin_users')?.[
-    'value'
-  ];
+  const config = await admin.run('SHOW CONFIG');
+  const shared = sharedPortOf(config);
+  if (shared !== null) throw new PostgresFailure(shared);
+  const admins = settingIn(config, 'admin_users');
   if (
     !String(admins)
       .split(/[\s,]+/)
@@ -175,8 +205,5 @@ export async function examinePooler(
   if (pooler.include === undefined && missing !== undefined)
     throw new PostgresFailure(`it has no database "${missing}"`);
   await proveRoutes(access, rows);
-  const unheld = (await sessionDatabases(access, rows)).map(quoted);
-  return unheld.length === 0
-    ? undefined
-    : `a move cannot hold the clients of ${unheld.join(', ')} in session mode; set pool_mode = transaction`;
+  return sessionModeRemark(rows, config, await admin.run('SHOW USERS'));
 }

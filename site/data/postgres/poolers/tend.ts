@@ -3,19 +3,20 @@ import { isDeepStrictEqual } from 'node:util';
 import { outdatedBecause, type KeeperTask } from '../documents/notes.ts';
 import type { PoolerPause, Pooler } from '../documents/poolers.ts';
 import { POOLERS_MAX, poolerName } from '../documents/poolers.ts';
-import { secondsText } from '../../../../core/base/span.ts';
 import { errnoText } from '../../../../core/host/errno.ts';
 import { PostgresFailure, reasonOf } from '../server/failure.ts';
 import type { ActionResult } from '../decide/actions.ts';
 import {
   type StoredPoolers,
   type PoolerTask,
-  primaryHost,
+  primaryOf,
+  knownSites,
+  needsSearch,
+  withRoute,
   isOrphan,
   nextPoolerRecord,
   type PoolerFacts,
   mergedPause,
-  DRAIN_MS,
   poolerTask,
   canReach,
   hasPooler,
@@ -23,17 +24,18 @@ import {
 import type { KeeperFinding } from '../decide/round.ts';
 import type { Resource } from '../agent/resource.ts';
 import { type AdminConsole, adminConsole } from './admin-console.ts';
+import { primarySearch, type PrimarySearch } from './find-primary.ts';
 import {
+  checkPooler,
   directPooler,
   releasePooler,
-  resumeDatabases,
+  resumePooler,
   examinePooler,
-  proveRoutes,
   pausePooler,
   type PoolerAccess,
   withFile,
 } from './operate.ts';
-import { readPoolers, writePoolers } from './record-file.ts';
+import { readPoolers, storedText, writePoolers } from './record-file.ts';
 
 export interface PoolerControl {
   readonly resource: Resource;
@@ -42,9 +44,9 @@ export interface PoolerControl {
   /** By all settings of the pooler. */
   readonly lines: Map<string, PoolerLine>;
   record: StoredPoolers;
-  /** Of the last step, and of the last one in which the daemon has answered. */
+  readonly search: PrimarySearch;
+  /** Of the last step. */
   facts: PoolerFacts | null;
-  sites: readonly string[];
 }
 
 interface PoolerLine {
@@ -57,6 +59,7 @@ interface PoolerLine {
 }
 
 const AGAIN_MS = { check: 5000, pause: 0, resume: 50, release: 2000 } as const;
+const RECHECK_MS = 200;
 /** A balancer needs a moment to follow a move. */
 const TROUBLE_MS = 3000;
 
@@ -71,26 +74,36 @@ export const newPoolerControl = (
   lines: new Map(),
   record: readPoolers(resource),
   facts: null,
-  sites: [],
+  search: primarySearch(resource, wake),
+});
+
+const selfOf = ({ record }: PoolerControl): string => record.sites?.[0]?.address ?? '';
+
+const accessTo = (
+  { resource, record: { sites = [] } }: PoolerControl,
+  pooler: Pooler,
+  admin: AdminConsole,
+): PoolerAccess => ({
+  resource,
+  pooler,
+  admin,
+  sites: [...new Set(sites.flatMap(({ address, host }) => [address, host]))],
 });
 
 /** Call it after each step of the keeper. Returns the warnings for its report. */
 export function controlPoolers(
   tending: PoolerControl,
-  facts: PoolerFacts,
+  given: PoolerFacts,
 ): readonly KeeperFinding[] {
-  const { ring } = facts;
-  tending.facts = facts;
-  if (ring !== null)
-    tending.sites = [ring.self, ...ring.others].flatMap(({ address, note }) => [
-      ...new Set([address, (address === ring.self.address ? facts.host : note?.host) ?? address]),
-    ]);
-  keepRecord(tending, nextPoolerRecord(tending.record, facts));
-  const {
-    record,
-    lines,
-    sites: [self = ''],
-  } = tending;
+  const sites = knownSites(tending.record, given);
+  tending.facts = given;
+  keepRecord(tending, { ...nextPoolerRecord(tending.record, given), sites });
+  const [{ record, lines }, self] = [tending, selfOf(tending)];
+  const facts = {
+    ...given,
+    found: tending.search(needsSearch(record, given, self) ? sites : null),
+  };
+  const primary = primaryOf(facts, self)?.address ?? null;
   const all = [
     ...record.poolers,
     ...record.paused.filter((one) => !hasPooler(record.poolers, one)),
@@ -100,13 +113,13 @@ export function controlPoolers(
   return all.flatMap((pooler): readonly KeeperFinding[] => {
     const task = poolerTask(pooler, record, facts, self);
     const line = lineTo(tending, pooler);
-    if (task === null) line.trouble = null;
-    else beginTask(tending, pooler, task);
+    if (task?.kind !== 'check') keepRecord(tending, withRoute(tending.record, pooler, null));
+    if (task === null) [line.trouble, line.task] = [null, ''];
+    else beginTask(tending, pooler, task, primary);
     const isLasting =
-      line.trouble !== null &&
-      (task?.kind === 'check' || performance.now() - line.trouble.sinceMs >= TROUBLE_MS);
+      line.trouble !== null && performance.now() - line.trouble.sinceMs >= TROUBLE_MS;
     const why =
-      facts.isOpenPrimary && isOrphan(pooler, ring)
+      facts.isOpenPrimary && isOrphan(pooler, facts.ring)
         ? 'the keeper of its site does not report'
         : isLasting
           ? line.trouble?.why
@@ -116,7 +129,7 @@ export function controlPoolers(
       : [
           {
             code: 'pooler-failing',
-            message: `PgBouncer ${poolerName(pooler)} cannot be controlled: ${why}`,
+            message: `PgBouncer ${poolerName(pooler)} is failing: ${why}`,
           },
         ];
   });
@@ -128,7 +141,7 @@ function keepRecord(tending: PoolerControl, next: StoredPoolers): void {
   if (isDeepStrictEqual(next, record)) return;
   tending.record = next;
   try {
-    writePoolers(resource, next);
+    if (next.version > 0 && storedText(next) !== storedText(record)) writePoolers(resource, next);
   } catch (thrown) {
     const failure = `cannot record the pause of PgBouncer: ${errnoText(thrown)}`;
     if (
@@ -154,14 +167,24 @@ function lineTo({ lines }: PoolerControl, pooler: Pooler): PoolerLine {
   return line;
 }
 
-function beginTask(tending: PoolerControl, pooler: Pooler, task: PoolerTask): void {
+function beginTask(
+  tending: PoolerControl,
+  pooler: Pooler,
+  task: PoolerTask,
+  primary: string | null,
+): void {
   const line = lineTo(tending, pooler);
-  const text = JSON.stringify([task, tending.record.pause?.serial]);
+  const text = JSON.stringify([task, primary, tending.record.pause?.serial]);
   if (line.isBusy || (line.task === text && performance.now() < line.dueAtMs)) return;
   if (line.task !== text && task.kind !== 'check')
     tending.say(`${task.kind} PgBouncer ${poolerName(pooler)}`);
   [line.isBusy, line.task] = [true, text];
-  void performTask(tending, { ...tending, pooler, admin: line.admin }, task)
+  const access = accessTo(tending, pooler, line.admin);
+  void (
+    task.kind === 'check'
+      ? checkRoute(tending, access, task, primary)
+      : performTask(tending, access, task)
+  )
     .then(
       () => null,
       (thrown: unknown) => ({
@@ -173,7 +196,7 @@ function beginTask(tending: PoolerControl, pooler: Pooler, task: PoolerTask): vo
       const nowMs = performance.now();
       // The longer it fails, the less a quick retry is worth.
       const againMs = Math.max(
-        AGAIN_MS[task.kind],
+        task.kind === 'check' && trouble !== null ? RECHECK_MS : AGAIN_MS[task.kind],
         Math.min(AGAIN_MS.check, (nowMs - (trouble?.sinceMs ?? nowMs)) / 10),
       );
       [line.isBusy, line.trouble, line.dueAtMs] = [false, trouble, nowMs + againMs];
@@ -182,13 +205,32 @@ function beginTask(tending: PoolerControl, pooler: Pooler, task: PoolerTask): vo
     });
 }
 
+/** A pooler that does not run has no clients to wait for, and reads the changed file when it starts. */
+const isNotRunning = (thrown: unknown): boolean =>
+  thrown instanceof Error && 'code' in thrown && thrown.code === 'ECONNREFUSED';
+
+async function checkRoute(
+  tending: PoolerControl,
+  access: PoolerAccess,
+  { host }: PoolerTask,
+  primary: string | null,
+): Promise<void> {
+  const note = (site: string | null): void =>
+    keepRecord(tending, withRoute(tending.record, access.pooler, site));
+  await checkPooler(access, host, primary !== null).catch((thrown: unknown) => {
+    note(isNotRunning(thrown) ? primary : null);
+    throw thrown;
+  });
+  note(primary);
+}
+
 async function performTask(
   tending: PoolerControl,
   access: PoolerAccess,
   { kind, host }: PoolerTask,
 ): Promise<void> {
   const [name, { pause }] = [poolerName(access.pooler), tending.record];
-  if (kind === 'check' || pause === undefined) return void (await directPooler(access, host));
+  if (pause === undefined) return void (await directPooler(access, host));
   const note = (part: Partial<PoolerPause>): void =>
     keepRecord(tending, {
       ...tending.record,
@@ -203,28 +245,31 @@ async function performTask(
   if (!hasPooler(tending.record.poolers, access.pooler))
     return releasePooler(access, null).finally(() => notePaused());
   if (kind === 'pause') {
-    notePaused(access.pooler);
     // A pooler that is down must not prevent the move.
-    const isDrained = await pausePooler(access).catch((thrown: unknown) => {
-      note({ settled: [name] });
-      throw thrown;
-    });
+    const obstacle = await access.admin
+      .run('SHOW VERSION')
+      .then(() => {
+        notePaused(access.pooler);
+        return pausePooler(access);
+      })
+      .catch((thrown: unknown) => {
+        const isUntouched =
+          isNotRunning(thrown) && !hasPooler(tending.record.paused, access.pooler);
+        note({ settled: [name], resumed: isUntouched ? [name] : [] });
+        throw thrown;
+      });
     note(
-      isDrained
+      obstacle === null
         ? { settled: [name] }
-        : {
-            failure: `cannot pause PgBouncer ${name}, because a transaction has not ended within ${secondsText(DRAIN_MS)}; end it, or try again later`,
-          },
+        : { failure: `cannot pause PgBouncer ${name}, because ${obstacle}` },
     );
-
     return;
   }
-  if (kind === 'release') await releasePooler(access, host);
-  else {
-    const rows = await directPooler(access, host);
-    await proveRoutes(access, rows);
-    await resumeDatabases(access, rows);
-  }
+  const resumed = kind === 'release' ? releasePooler(access, host) : resumePooler(access, host);
+  // PgBouncer forgets a pause when it ends. From another host, a refusal may come from a firewall.
+  await resumed.catch((thrown: unknown) => {
+    if (!isNotRunning(thrown) || access.pooler.site !== selfOf(tending)) throw thrown;
+  });
   note({ resumed: [name] });
   notePaused();
 }
@@ -237,11 +282,8 @@ export async function obeyPoolerOrder(
   const { kind, pooler } = task;
   const failure = outdatedBecause(task, tending.record);
   if (failure !== null) return { failure };
-  const access = { ...tending, pooler, admin: adminConsole(pooler) };
-  const {
-    facts,
-    sites: [self = ''],
-  } = tending;
+  const access = accessTo(tending, pooler, adminConsole(pooler));
+  const [{ facts }, self] = [tending, selfOf(tending)];
   const name = poolerName(pooler);
   try {
     if (kind === 'remove-pooler') {
@@ -260,7 +302,7 @@ export async function obeyPoolerOrder(
     }
     const remark = await examinePooler(
       access,
-      kind === 'add-pooler' && facts !== null ? primaryHost(facts, self) : null,
+      kind === 'add-pooler' && facts !== null ? (primaryOf(facts, self)?.host ?? null) : null,
     );
     if (kind === 'add-pooler')
       replacePooler(tending, name, [

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { KeeperSummary } from '../../../../core/ring/member/keeper-report.ts';
 import type { MoveOrder } from '../../../../core/ring/move/model.ts';
+import { CLIENTS_MS } from '../../../../core/ring/move/await-clients.ts';
 import { order, PlayedRing } from './played-ring.ts';
 import { newMove, stepMove } from '../../../../core/ring/move/step.ts';
 
@@ -43,3 +44,43 @@ test.each<[Preparation, Partial<MoveOrder>]>([
 ])('a move succeeds with the preparation %j and the order %j', (preparation, part) => {
   expect(ringWith(preparation, part).state.stage).toMatchObject({ outcome: 'succeeded' });
 });
+
+/** The keeper at the target reports pending clients for so long after the start. */
+function endWithPendingClients(spanMs: number, part: Partial<MoveOrder> = {}) {
+  const ring = new PlayedRing();
+  ring.state = newMove({ ...order, ...part }, ring.nowMs);
+  for (let steps = 0; steps < 2000 && ring.state.stage.kind !== 'ended'; steps += 1)
+    ring.step((state, { to, ...facts }) => {
+      const keeper = {
+        database: { role: 'primary' },
+        takeoverMs: 0,
+        pendingClients: 'a pooler is late',
+      } as const;
+      const isPending = state.stage.kind === 'start' && facts.nowMs < state.stageSinceMs + spanMs;
+      return stepMove(state, {
+        ...facts,
+        to: to.kind === 'report' && isPending ? { ...to, ticket: { ...to.ticket, keeper } } : to,
+      });
+    });
+  return { ...ring.state.stage, waitedMs: ring.nowMs - ring.state.stageSinceMs };
+}
+
+test('a move ends only when the clients reach the target', () => {
+  const { waitedMs, ...stage } = endWithPendingClients(CLIENTS_MS / 2);
+  expect(stage).toMatchObject({ outcome: 'succeeded' });
+  expect(waitedMs).toBeGreaterThanOrEqual(CLIENTS_MS / 2);
+});
+
+test.each([
+  ['move', 'elsewhere'],
+  ['drill', 'returned'],
+  ['move-on-failure', 'succeeded'],
+] as const)(
+  'if clients never follow a %s, it names them, and has the outcome "%s"',
+  (purpose, outcome) => {
+    expect(endWithPendingClients(Infinity, { purpose })).toMatchObject({
+      outcome,
+      message: expect.stringContaining('a pooler is late'),
+    });
+  },
+);

@@ -2,12 +2,22 @@ import { expect, test } from 'vitest';
 import { placeOfPooler } from '../../../../site/data/postgres/operations/poolers.ts';
 import {
   PAUSE_DEADLINE_MS,
+  knownSites,
+  needsSearch,
   nextPoolerRecord,
   noPoolers,
   poolerTask,
   type PoolerFacts,
   type StoredPoolers,
 } from '../../../../site/data/postgres/decide/poolers.ts';
+import {
+  blockingUsers,
+  outageOf,
+  serversOf,
+  sessionModeRemark,
+  sharedPortOf,
+} from '../../../../site/data/postgres/poolers/console-rows.ts';
+import { keeperWith } from './keeper-bench.ts';
 import { databasesIn, withHost } from '../../../../site/data/postgres/poolers/included-file.ts';
 
 const remote = { host: 'pool', port: 6432, user: 'pgbouncer', password: 'secret', databases: [] };
@@ -92,6 +102,120 @@ test('a site resumes what it has paused itself, even after another resume or a r
   expect(poolerTask(atB, { ...own, poolers: [] }, { ring: null } as PoolerFacts, 'b')?.kind).toBe(
     'release',
   );
+});
+
+const alone = {
+  epochMs: 1000,
+  run: 'b',
+  ring: null,
+  isOpenPrimary: false,
+  host: null,
+  holdFor: null,
+};
+const found = { address: 'c', host: 'node-of-c' };
+
+test('a site without a daemon asks the servers, and its pooler follows the one that answers', () => {
+  expect(needsSearch(idle, alone, 'b')).toBe(true);
+  expect(needsSearch(idle, alone, 'a')).toBe(false);
+  expect(needsSearch(idle, { ...alone, isOpenPrimary: true }, 'b')).toBe(false);
+  expect(poolerTask(atB, idle, { ...alone, found }, 'b')).toEqual({
+    kind: 'check',
+    host: found.host,
+  });
+});
+
+test('a keeper that restarts in a pause resumes its pooler without the daemon', () => {
+  const stored = { ...begun, paused: [atB], sites: [{ address: 'b', host: 'b' }, found] };
+  expect(knownSites(stored, alone)).toEqual(stored.sites);
+  expect(poolerTask(atB, stored, alone, 'b')).toBeNull();
+  expect(poolerTask(atB, stored, { ...alone, found }, 'b')).toEqual({
+    kind: 'resume',
+    host: found.host,
+  });
+});
+
+test('the node of a site that has fallen silent is remembered', () => {
+  const ring = { self: { address: 'b' }, others: [{ address: 'c', note: null }] } as never;
+  expect(knownSites({ ...idle, sites: [found] }, { ...alone, ring })).toContainEqual(found);
+});
+
+const [AT_B, REMOTE] = ['127.0.0.1:6432 at B', 'pool:6432'];
+const listed = { ...idle, poolers: [remote, { ...atB, site: 'B' }] };
+
+test.each([
+  ['both lead to it', { leadsTo: { [REMOTE]: 'A' } }, { leadsTo: { [AT_B]: 'A' } }, null],
+  ['the other keeper is too old to say', { leadsTo: { [REMOTE]: 'A' } }, {}, null],
+  [
+    'one names the former primary',
+    { leadsTo: { [REMOTE]: 'A' } },
+    { leadsTo: { [AT_B]: 'B' } },
+    AT_B,
+  ],
+  ['one has failed its check', { leadsTo: {} }, { leadsTo: { [AT_B]: 'A' } }, REMOTE],
+  ['the other keeper is gone', { leadsTo: { [REMOTE]: 'A' } }, null, AT_B],
+  ['one is still paused', { pause: { ...begun.pause, resumed: [REMOTE] } }, {}, AT_B],
+])('the primary reports pending clients, or none, if %s', (_, own, theirs, name) => {
+  const { report } = keeperWith('primary')({
+    facts: { poolers: { ...listed, ...own } as StoredPoolers },
+    note: theirs === null ? {} : { poolers: { ...listed, ...theirs } },
+  });
+  expect(report.summary.pendingClients).toEqual(
+    name === null ? undefined : expect.stringContaining(name),
+  );
+});
+
+const databases = [{ name: 'app', pool_mode: null, paused: 0, disabled: 0 }];
+
+test('a shared port is refused', () => {
+  expect(sharedPortOf([{ key: 'so_reuseport', value: '1' }])).toContain('so_reuseport');
+  expect(sharedPortOf([{ key: 'so_reuseport', value: '0' }])).toBeNull();
+});
+
+test('a pause waits for transactions, but not for sessions or replication', () => {
+  const pools = [
+    { database: 'app', user: 'listener', pool_mode: 'session' },
+    { database: 'app', user: 'web', pool_mode: 'transaction' },
+  ];
+  const active = { database: 'app', user: 'web', state: 'active' };
+  const harmless = [
+    { user: 'listener' },
+    { replication: 'logical' },
+    { state: 'idle' },
+    { database: 'other' },
+  ];
+  expect(
+    blockingUsers(
+      databases,
+      pools,
+      harmless.map((part) => ({ ...active, ...part })),
+    ),
+  ).toEqual([]);
+  expect(blockingUsers(databases, pools, [active])).toEqual(['user "web"']);
+  const config = [{ key: 'pool_mode', value: 'transaction' }];
+  expect(
+    sessionModeRemark(databases, config, [{ name: 'listener', pool_mode: 'session' }]),
+  ).toContain('"listener"');
+  expect(sessionModeRemark(databases, config, [{ name: 'web', pool_mode: null }])).toBeUndefined();
+});
+
+test.each([
+  [{}, { maxwait: 30, sv_active: 20 }, false],
+  [{}, { maxwait: 30, sv_active: 0 }, true],
+  [{ paused: 1 }, {}, true],
+  [{ disabled: 1 }, {}, true],
+])('the database %j with the pool %j is out of service: %s', (database, pool, isOut) => {
+  expect(
+    outageOf([{ ...databases[0], ...database }], [{ database: 'app', ...pool }]) !== null,
+  ).toBe(isOut);
+});
+
+test.each([
+  ['one, two', ['one', 'two']],
+  ['127.0.0.1,two', ['pool', 'two']],
+  ['@socket', ['pool']],
+  [null, ['pool']],
+])('a database with the host %j', (host, hosts) => {
+  expect(serversOf({ host, port: 5432 }, 'pool').map((one) => one.host)).toEqual(hosts);
 });
 
 test.each([
