@@ -4,6 +4,8 @@ import { problem } from '../base/problem.ts';
 import { showAsDaemon } from '../host/process-line.ts';
 import { systemdService } from '../host/systemd-notify.ts';
 import { installShutdown, processSignals, runSteps, type ShutdownStep } from '../host/shutdown.ts';
+import { keepRotating, rotateLog } from '../host/rotate-log.ts';
+import { backgroundLogPath } from './process/background.ts';
 import { daemonEvents } from './daemon-events.ts';
 import { logStart, logTickets } from './daemon-log.ts';
 import { limitHeapGrowth } from './process/heap.ts';
@@ -47,6 +49,7 @@ export async function serve(
   }
   const { running, cluster, reloads } = started.value;
   const { member } = running;
+  keepRotating(() => rotateLog(backgroundLogPath(settings.stateDir)));
   steps.push({ name: 'leases', boundMs: STEP_MS, run: () => promisify(running.prepareExit)() });
   steps.push(leaveStep({ cluster, member, service }), {
     name: 'systemd',

@@ -28,12 +28,14 @@ import {
 } from './step.ts';
 import { type SupervisedDaemon, START_DAEMON, superviseDaemon } from './supervised-daemon.ts';
 import { log, logEnded } from './log.ts';
+import { keepRotating, rotateLog } from '../../core/host/rotate-log.ts';
 import { guardSocketPath } from '../../core/host/guard-paths.ts';
 import {
   type FromGuard,
   type ToGuard,
   GUARD_PROTOCOL,
   type GuardReport,
+  guardLogPath,
   guardTitle,
   operationsPath,
   reportText,
@@ -80,6 +82,7 @@ export function runGuard(args: readonly string[]): Promise<number> {
     return logEnded().then(() => 2);
   }
   process.title = guardTitle(stateDir);
+  keepRotating(() => rotateLog(guardLogPath(stateDir)));
   return new Promise((resolve) => {
     const end = (code: number): void => void logEnded().then(() => resolve(code));
     const guard = newGuard(stateDir, end);

@@ -1,5 +1,5 @@
 /** Runs the daemon in the background, with its log in the state directory. */
-import { openSync, renameSync, statSync } from 'node:fs';
+import { openSync } from 'node:fs';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { startInBackground } from './daemonize.ts';
 import { errnoText } from '../../host/errno.ts';
@@ -7,9 +7,6 @@ import { makeFolder } from '../../host/atomic-file.ts';
 import type { StartDaemon } from './daemon-process.ts';
 import { lineOf, type DaemonSettings } from '../settings.ts';
 import { statePath } from '../../host/state-files.ts';
-
-/** A log file longer than this is renamed to `daemon.log.1` at the next start. */
-const LOG_BYTES_MAX = 16 << 20;
 
 /** Resolves when the daemon is ready, or with the reason why it is not. `start` null: as a child. */
 export async function runInBackground(
@@ -35,8 +32,6 @@ async function openLog(stateDir: string): Promise<Result<number, Problem>> {
   const path = backgroundLogPath(stateDir);
   try {
     await makeFolder(stateDir, 0o700);
-    const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
-    if (size > LOG_BYTES_MAX) renameSync(path, statePath(stateDir, 'daemon.log.1'));
     return ok(openSync(path, 'a', 0o600));
   } catch (thrown) {
     const reason = `cannot write the log ${path}: ${errnoText(thrown)}`;

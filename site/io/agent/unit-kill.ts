@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { launcherIn } from '../../../core/base/kill-target.ts';
 
 export const KILL_PROPERTIES =
-  'Id,Type,RemainAfterExit,Restart,RestartForceExitStatus,TriggeredBy,UpheldBy,ExecStart,ExecStopPost,PAMName';
+  'Id,Type,RemainAfterExit,Restart,RestartForceExitStatus,TriggeredBy,UpheldBy,OnFailure,ExecStart,ExecStopPost,PAMName';
 
 /** `values`: as `systemctl show` prints them. null: the unit can be killed. */
 export function killObstacle(values: ReadonlyMap<string, string>): string | null {
@@ -17,6 +17,8 @@ export function killObstacle(values: ReadonlyMap<string, string>): string | null
     return 'systemd would restart the unit';
   const starter = valueOf('TriggeredBy') || valueOf('UpheldBy');
   if (starter !== '') return `${starter} would start the unit again`;
+  if (valueOf('OnFailure') !== '')
+    return `a kill would start ${valueOf('OnFailure')}, which could start the service again`;
   if (valueOf('ExecStopPost') !== '')
     return 'the unit has ExecStopPost, so an address or a mount may outlast its processes';
   if (valueOf('PAMName') !== '')

@@ -17,6 +17,8 @@ export interface Trait {
 }
 
 export const KEEPER_NAME = 'geobooth-keeper';
+/** The name of a process has at most 15 characters. */
+export const SUPERVISOR_NAME = 'geobooth-superv';
 
 export function traitOf(target: Exclude<KillTarget, { kind: 'unit' }>, runtime: string): Trait {
   if (target.kind === 'postgres')
@@ -24,8 +26,8 @@ export function traitOf(target: Exclude<KillTarget, { kind: 'unit' }>, runtime: 
       link: 'cwd',
       path: target.pgdata,
       pidFile: join(target.pgdata, 'postmaster.pid'),
-      // The keeper could start the server again, through setpriv.
-      names: ['postgres', 'postmaster', 'setpriv', KEEPER_NAME],
+      // The keeper could start the server again, through setpriv, and the supervisor could start the keeper.
+      names: ['postgres', 'postmaster', 'setpriv', KEEPER_NAME, SUPERVISOR_NAME],
     };
   const state = join(runtime, `geobooth-command-${target.instance}`);
   return { link: 'ns/uts', path: `${state}.uts`, pidFile: `${state}.pid` };

@@ -21,6 +21,7 @@ test.each([
   { Restart: 'always' },
   { TriggeredBy: 'web.socket' },
   { UpheldBy: 'all.target' },
+  { OnFailure: 'revive@web.service' },
   { ExecStopPost: '/bin/umount' },
   { PAMName: 'login' },
   { ExecStart: 'bash -c "podman run web"' },

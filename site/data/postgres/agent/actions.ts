@@ -3,9 +3,8 @@
  * keeper what the cluster wants. Only demote and stop act themselves, because they must work whatever has happened to the keeper.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { OCF } from '../../../../core/cluster/transition/operation.ts';
-import { rewindMark } from '../server/replication-settings.ts';
+import { SUPERVISE_EVERY_MS } from '../decide/supervision.ts';
 import {
   hasFile,
   isKilled,
@@ -23,10 +22,11 @@ import { killAll } from '../../../io/kill/kill-all.ts';
 import { shutDown } from '../server/shut-down.ts';
 import {
   endKeeper,
-  ensureKeeper,
+  ensureSupervisor,
   keeperOf,
   readKeeperState,
   scoreText,
+  startKeeper,
   wakeKeeper,
   type KeeperState,
 } from './keeper-process.ts';
@@ -39,9 +39,13 @@ import {
   type Phase,
   type Resource,
 } from './resource.ts';
+import { keeperChecker } from './supervisor.ts';
 
 /** `limitMs`: the timeout of the action. */
-export type Action = (resource: Resource, limitMs: number) => Promise<number>;
+export type Action = (
+  resource: Resource,
+  limitMs: number,
+) => Promise<number | { readonly code: number; readonly reason: string }>;
 
 /** A longer recovery continues after the start has returned. */
 const START_MS = 10_000;
@@ -49,6 +53,9 @@ const START_MS = 10_000;
 const RESERVE_MS = 1500;
 const SCORE_MS = 5000;
 const CHECK_MS = 10;
+/** The keeper bounds its own work by progress. An action fails if the keeper itself makes none for this long, or ends this often. */
+const SILENT_MS = 50_000;
+const KEEPERS_MAX = 3;
 
 const patience = (limitMs: number): number => Math.max(limitMs / 2, limitMs - RESERVE_MS);
 
@@ -69,17 +76,31 @@ const runningServer = (resource: Resource): Postmaster | null =>
 const isPrimary = (resource: Resource): boolean =>
   runningServer(resource) !== null && !hasFile(resource, STANDBY_SIGNAL);
 
-/** A keeper of an earlier release is replaced, and so is one that hangs without waiting for a disk. Neither is interrupted in a rewind. */
+/** A keeper of a release before 0.4.0 is replaced, unless it restarts the standby. A new keeper starts its own supervisor. */
 async function renewKeeper(resource: Resource): Promise<void> {
   const pid = keeperOf(resource);
-  const isOld = pid !== null && !processFile(pid, 'cmdline').includes(KEEPER_NAME);
-  const isHung =
-    readKeeperState(resource)?.isOverdue === true &&
-    !/\) D /.test(processFile(pid ?? 0, 'stat')) &&
-    !existsSync(rewindMark(resource));
-  if (isOld ? readRuntimeFile(resource, 'phase') !== 'restarting' : isHung)
-    await endKeeper(resource);
-  ensureKeeper(resource);
+  if (pid !== null && processFile(pid, 'cmdline').includes(KEEPER_NAME)) {
+    if (readKeeperState(resource)?.isOverdue !== false) ensureSupervisor(resource);
+    return;
+  }
+  if (pid !== null && readRuntimeFile(resource, 'phase') === 'restarting') return;
+  await endKeeper(resource);
+  startKeeper(resource);
+}
+
+/** Returns a function that throws if the keeper makes no progress, although it is supervised. */
+function keeperWatch(resource: Resource): () => void {
+  const [check, keepers] = [keeperChecker(resource), new Set<string | null>()];
+  let dueMs = performance.now() + SUPERVISE_EVERY_MS;
+  return () => {
+    if (performance.now() < dueMs) return;
+    dueMs = performance.now() + SUPERVISE_EVERY_MS;
+    ensureSupervisor(resource);
+    if (keepers.add(readRuntimeFile(resource, 'keeper')).size > KEEPERS_MAX)
+      throw new PostgresFailure(`the keeper ends or hangs repeatedly; see ${keeperLog(resource)}`);
+    if (check().memory.silentMs >= SILENT_MS)
+      throw new PostgresFailure('the keeper makes no progress; its disk may be stalled');
+  };
 }
 
 /** False: the time has run out. */
@@ -92,13 +113,12 @@ async function ask(
   setPhase(resource, phase);
   await renewKeeper(resource);
   wakeKeeper(resource);
-  const pid = Number(readRuntimeFile(resource, 'keeper'));
+  const watchKeeper = keeperWatch(resource);
   return waitFor(
     () => {
       const state = readKeeperState(resource);
       if (state?.condition === 'failed') throw new PostgresFailure(state.reason);
-      if (!/^State:\s+[^ZX]/m.test(processFile(pid, 'status')))
-        throw new PostgresFailure(`the keeper has ended; see ${keeperLog(resource)}`);
+      watchKeeper();
       return state?.condition === wanted;
     },
     limitMs,
@@ -141,21 +161,22 @@ async function endServer(resource: Resource, limitMs: number): Promise<void> {
 export const demote: Action = async (resource, limitMs) => {
   await endServer(resource, limitMs);
   setPhase(resource, 'standby');
-  ensureKeeper(resource);
+  startKeeper(resource);
   return OCF.success;
 };
 
 export const stop: Action = async (resource, limitMs) => {
   await endServer(resource, limitMs);
   for (const note of ['phase', 'score', 'conf'] as const) writeRuntimeFile(resource, note, null);
+  // The poolers of this site must still follow the primary.
+  if (readRuntimeFile(resource, 'poolers') !== null) startKeeper(resource);
   return OCF.success;
 };
 
-export class FailedPrimary extends PostgresFailure {}
-
 /** The script of the agent answers most monitors itself. This one runs for a probe, and if the keeper has news or is gone. */
 export const monitor: Action = async (resource) => {
-  const [phase, state] = [readRuntimeFile(resource, 'phase'), readKeeperState(resource)];
+  const phase = readRuntimeFile(resource, 'phase');
+  const state = phase === null ? null : readKeeperState(resource);
   const why =
     state === null
       ? failureWithoutKeeper(resource, phase)
@@ -163,7 +184,10 @@ export const monitor: Action = async (resource) => {
         ? state.reason
         : null;
   if (why !== null)
-    throw new (phase === 'promoted' || isPrimary(resource) ? FailedPrimary : PostgresFailure)(why);
+    return {
+      code: phase === 'promoted' || isPrimary(resource) ? OCF.failedPromoted : OCF.generic,
+      reason: why,
+    };
   if (phase === null) return OCF.notRunning;
   await renewKeeper(resource);
   setScore(resource);

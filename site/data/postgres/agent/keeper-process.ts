@@ -1,60 +1,134 @@
-/** Starts and ends the keeper, and passes its state to the actions of the agent. */
+/** Starts and ends the keeper and its supervisor, and passes the keeper's state to the actions of the agent. */
 import { spawn } from 'node:child_process';
-import { realpathSync, writeFileSync } from 'node:fs';
+import { realpathSync, statSync, writeFileSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { dirname, join } from 'node:path';
 import { isKilled, processFile, signal, waitFor } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import { KEEPER_NAME } from '../../../io/kill/find-processes.ts';
-import {
-  runtimeFile,
-  readRuntimeFile,
-  writeRuntimeFile,
-  type Place,
-  type Resource,
-} from './resource.ts';
+import { runtimeFile, readRuntimeFile, writeRuntimeFile, type Place } from './resource.ts';
 
-export const KEEP = 'keep';
+export const AGENT_NAME = 'geobooth-postgres';
+const KEEP = 'keep';
+export const SUPERVISE = 'supervise';
+export const ROTATE_LOGS = 'rotate-logs';
 const END_MS = 1000;
 /** Each change of the user wakes every thread, so the keeper has few. */
 const NODE_OPTIONS = ['--max-semi-space-size=1', '--v8-pool-size=1'];
+/** A supervisor that has not renewed its heartbeat for this long is replaced. */
+const SUPERVISOR_VALID_S = 20;
 
-/** null: it does not run. */
-export function keeperOf(place: Place): number | null {
-  const pid = Number(readRuntimeFile(place, 'keeper'));
-  return processFile(pid, 'cmdline').endsWith(`\0${KEEP}\0${place.id}\0`) && !isKilled(pid)
+function processOf(place: Place, note: 'keeper' | 'supervisor', verb: string): number | null {
+  const pid = Number.parseInt(readRuntimeFile(place, note) ?? '', 10);
+  return processFile(pid, 'cmdline').endsWith(`\0${verb}\0${place.id}\0`) && !isKilled(pid)
     ? pid
     : null;
 }
 
-/** A keeper that was killed on a stalled disk has the lock until its last write has ended. The new one waits for that. */
-export function ensureKeeper(resource: Resource): void {
-  if (keeperOf(resource) !== null) return;
-  writeRuntimeFile(resource, 'state', null);
-  const program = join(dirname(realpathSync(process.argv[1] ?? '')), KEEPER_NAME);
-  const lock = runtimeFile(resource, 'lock');
+/** null: it does not run. */
+export const keeperOf = (place: Place): number | null => processOf(place, 'keeper', KEEP);
+const supervisorOf = (place: Place): number | null => processOf(place, 'supervisor', SUPERVISE);
+
+export const programBeside = (name: string): string =>
+  join(dirname(realpathSync(process.argv[1] ?? '')), name);
+
+/** undefined: the program cannot be started. */
+function launch(
+  [program = '', ...args]: readonly string[],
+  env: Readonly<Record<string, string>>,
+): number | undefined {
+  const child = spawn(program, args, {
+    cwd: '/',
+    detached: true,
+    stdio: 'ignore',
+    env: { ...process.env, UV_THREADPOOL_SIZE: '1', ...env },
+  });
+  child.on('error', () => undefined).unref();
+  return child.pid;
+}
+
+/** Only the keeper and the supervisor name themselves as the starter, because an action ends before its child has begun. */
+let starter = '';
+
+/**
+ * A kill at the deadline finds a process by its name and its working directory. It misses one that is still starting, so that one must
+ * end by itself if its starter has been killed. False: it must end.
+ */
+export function becomeFindable(place: Place, name: string): boolean {
+  writeFileSync('/proc/self/comm', name);
+  // The data of a stopped resource may have to be unmounted.
+  if (readRuntimeFile(place, 'phase') !== null && identityOfFile(place.pgdata) !== '')
+    process.chdir(place.pgdata);
+  starter = String(process.pid);
+  const parent = Number(process.env['GEOBOOTH_STARTER'] ?? '');
+  return parent === 0 || (process.ppid === parent && !isKilled(parent));
+}
+
+/** Empty: it does not exist. */
+export function identityOfFile(path: string): string {
+  const found = statSync(path, { throwIfNoEntry: false });
+  return found === undefined ? '' : [found.dev, found.ino, found.uid].join();
+}
+
+/**
+ * A keeper that was killed on a stalled disk has the lock until its last write has ended. The new one waits for that. `predecessor`
+ * is what has happened to the last keeper, for the log.
+ */
+export function startKeeper(place: Place, predecessor: 'ended' | 'hung' | '' = ''): void {
+  writeRuntimeFile(place, 'state', null);
+  const lock = runtimeFile(place, 'lock');
   // Any user that can open the file could take the lock.
   writeFileSync(lock, '', { mode: 0o600 });
-  const child = spawn(
-    'flock',
-    ['--no-fork', lock, process.execPath, ...NODE_OPTIONS, program, KEEP, resource.id],
-    { cwd: '/', detached: true, stdio: 'ignore', env: { ...process.env, UV_THREADPOOL_SIZE: '1' } },
-  );
-  child.on('error', () => undefined).unref();
-  if (child.pid === undefined)
+  const keeper = [process.execPath, ...NODE_OPTIONS, programBeside(KEEPER_NAME), KEEP, place.id];
+  const pid = launch(['flock', '--no-fork', lock, ...keeper], {
+    GEOBOOTH_STARTER: starter,
+    GEOBOOTH_PREDECESSOR: predecessor,
+  });
+  if (pid === undefined)
     throw new PostgresFailure(
       'cannot start the keeper; install flock, which is part of util-linux',
     );
-  writeRuntimeFile(resource, 'keeper', String(child.pid));
+  writeRuntimeFile(place, 'keeper', String(pid));
 }
 
-/** Also ends the programs that it runs. The server is in a process group of its own. */
+export const renewHeartbeat = (place: Place): void =>
+  writeRuntimeFile(place, 'heartbeat', String(Math.ceil(uptime()) + SUPERVISOR_VALID_S));
+
+/**
+ * Replaces a supervisor that has ended or hangs. The keeper passes `version`, which names its program and its data directory, so that
+ * the supervisor is replaced with those.
+ */
+export function ensureSupervisor(place: Place, version?: string): void {
+  const pid = supervisorOf(place);
+  if (pid !== null) {
+    const isOutdated =
+      version !== undefined && readRuntimeFile(place, 'supervisor') !== `${String(pid)} ${version}`;
+    const isHung =
+      uptime() > Number(readRuntimeFile(place, 'heartbeat')) &&
+      !/\) D /.test(processFile(pid, 'stat'));
+    if (!isOutdated && !isHung) return;
+    signal(pid, 'SIGKILL');
+  }
+  renewHeartbeat(place);
+  const started = launch(
+    [process.execPath, ...NODE_OPTIONS, programBeside(AGENT_NAME), SUPERVISE, place.id],
+    { GEOBOOTH_STARTER: starter },
+  );
+  if (started !== undefined)
+    writeRuntimeFile(place, 'supervisor', `${String(started)} ${version ?? ''}`);
+}
+
+/** Also ends the supervisor, and the programs that the keeper runs. The server is in a process group of its own. */
 export async function endKeeper(place: Place): Promise<void> {
-  const pid = keeperOf(place);
-  if (pid !== null) signal(-pid, 'SIGKILL');
-  await waitFor(() => keeperOf(place) === null, END_MS, 5);
-  writeRuntimeFile(place, 'keeper', null);
-  writeRuntimeFile(place, 'state', null);
+  // Either of the two may just have started the other one.
+  const areGone = (): boolean => {
+    const left = [supervisorOf(place), keeperOf(place)].filter((pid) => pid !== null);
+    for (const pid of left) signal(-pid, 'SIGKILL');
+    return left.length === 0;
+  };
+  await waitFor(areGone, END_MS, 1);
+  for (const note of ['supervisor', 'heartbeat', 'keeper', 'state'] as const)
+    writeRuntimeFile(place, note, null);
 }
 
 const CONDITIONS = ['standby', 'primary', 'changing', 'stalled', 'failed'] as const;
@@ -65,7 +139,7 @@ export interface KeeperState {
   readonly reason: string;
 }
 
-/** A keeper that has not renewed its state for this long is replaced. */
+/** After this long without a new state, the monitor checks whether the supervisor works. */
 const VALID_S = 40;
 
 export const scoreText = (canPromote: boolean): string => (canPromote ? '1000' : '-INFINITY');

@@ -1,9 +1,9 @@
 /** The parameters of one resource of the agent, and the small files in which its processes keep their state. */
 import { mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { isAbsolute, join, resolve } from 'node:path';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { bytesOfSize } from '../../../../core/base/byte-size.ts';
 import { usualFolders } from '../../../../core/host/agent-folders.ts';
-import { type Server, ownFolder } from '../server/server.ts';
+import { type Server, keeperLog, ownFolder } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
 
 export interface Resource extends Server {
@@ -36,14 +36,18 @@ export const placeOf = (env: Environment): Place => ({
   pgdata: env['OCF_RESKEY_pgdata'] ?? '',
 });
 
-export class InvalidParameter extends PostgresFailure {}
+export const INVALID_PARAMETER = 'cib-bad-value';
 
 const NOBODY = { uid: 65_534, gid: 65_534 } as const;
 
+/** Throws if a parameter is invalid. */
 export function resourceOf(env: Environment): Resource {
   const given = (name: string): string | null => env[`OCF_RESKEY_${name}`] || null;
   const invalid = (name: string, form: string): never => {
-    throw new InvalidParameter(`${name} must be ${form}, found "${given(name) ?? ''}"`);
+    throw new PostgresFailure(
+      `${name} must be ${form}, found "${given(name) ?? ''}"`,
+      INVALID_PARAMETER,
+    );
   };
   const path = (name: string, byDefault = ''): string => {
     const value = given(name) ?? byDefault;
@@ -73,13 +77,27 @@ export function resourceOf(env: Environment): Resource {
   return { ...fields, isPresent, owner: isPresent ? { uid: folder.uid, gid: folder.gid } : NOBODY };
 }
 
+/** The logs that geobooth rotates. A server log in another folder is left to logrotate. */
+export const ownLogs = (resource: Resource): readonly string[] =>
+  [keeperLog(resource), resource.log].filter((path) => dirname(path) === ownFolder(resource));
+
 export const absenceText = ({ pgdata }: Place): string =>
   `the data directory ${pgdata} does not exist, or belongs to root`;
 
 /** A promotion names the process of its action, and lasts only as long as that. Releases before 0.4.0 also write `restarting`. */
 export type Phase = 'standby' | `promote ${number}` | 'promoted';
 
-type Note = 'phase' | 'keeper' | 'lock' | 'server' | 'state' | 'score' | 'conf';
+type Note =
+  | 'phase'
+  | 'keeper'
+  | 'supervisor'
+  | 'heartbeat'
+  | 'poolers'
+  | 'lock'
+  | 'server'
+  | 'state'
+  | 'score'
+  | 'conf';
 
 export const runtimeFile = ({ runtime, id }: Place, note: Note): string =>
   join(runtime, `geobooth-postgres-${id}.${note}`);

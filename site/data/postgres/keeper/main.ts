@@ -1,32 +1,39 @@
 /** The program geobooth-keeper. It observes, lets `stepKeeper` decide, and carries that out, until the agent ends it. */
 import { randomUUID } from 'node:crypto';
-import { existsSync, statSync, writeFileSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
-import { lastLines, spawnAsOwner } from '../server/owner.ts';
+import { existsSync } from 'node:fs';
+import { lastLines } from '../server/owner.ts';
 import { reasonOf } from '../server/failure.ts';
-import { keeperLog, processFile } from '../server/server.ts';
+import { processFile } from '../server/server.ts';
 import { KEEPER_NAME } from '../../../io/kill/find-processes.ts';
 import { actionTable, type KeeperAction, type Outcome } from '../decide/actions.ts';
 import type { KeeperFacts } from '../decide/facts.ts';
 import { newKeeperMemory } from '../decide/memory.ts';
 import type { KeeperFinding } from '../decide/round.ts';
 import { needsExactWal, stepKeeper, type KeeperStep, bounded } from '../decide/step.ts';
+import { HEARTBEAT_MS } from '../decide/supervision.ts';
 import { latestTimeline } from '../decide/wal.ts';
-import { writeKeeperState, type KeeperState } from '../agent/keeper-process.ts';
+import {
+  becomeFindable,
+  ensureSupervisor,
+  identityOfFile,
+  writeKeeperState,
+  type KeeperState,
+} from '../agent/keeper-process.ts';
 import { controlPoolers, newPoolerControl } from '../poolers/tend.ts';
-import { type Resource, resourceOf, readRuntimeFile } from '../agent/resource.ts';
+import { type Resource, resourceOf, readRuntimeFile, writeRuntimeFile } from '../agent/resource.ts';
+import { keepLogsSmall, openLog } from './log.ts';
 import { keeperMail } from './mail.ts';
 import { observeServer, watchServer, type Observed, type Watched } from './observe.ts';
+import { protectFromOomKiller } from './oom-policy.ts';
 import { performAction, type KeeperParts } from './perform.ts';
+import { poolerFlag, poolerStepper } from './poolers-only.ts';
 import { linkToRing } from './ring-link.ts';
 import { orNullAfter } from './session.ts';
 import { noteOwnTimeline } from './start-server.ts';
 import { upstreamAsker } from './upstream.ts';
 
-const STATE_EVERY_MS = 15_000;
 const RETRY_MS = 500;
-/** The value of Debian's unit for PostgreSQL. */
-const OOM_SCORE = '-900';
+const POOLERS_ONLY_MS = 2000;
 
 function intentOf(resource: Resource): KeeperFacts['intent'] {
   const phase = readRuntimeFile(resource, 'phase') ?? '';
@@ -36,25 +43,6 @@ function intentOf(resource: Resource): KeeperFacts['intent'] {
   if (processFile(Number(pid), 'cmdline').endsWith('\0promote\0')) return 'promote';
   // The action may have succeeded between the two reads.
   return readRuntimeFile(resource, 'phase') === phase ? 'standby' : intentOf(resource);
-}
-
-/** Another process writes, because the log is on the disk of the database, which may stall. */
-function openLog(resource: Resource): (text: string) => void {
-  const { stdin } = spawnAsOwner(resource.owner, ['tee', '-a', keeperLog(resource)], {
-    stdio: ['pipe', 'ignore', 'ignore'],
-  }).on('error', () => undefined);
-  stdin?.on('error', () => undefined);
-  let recent: readonly string[] = [];
-  return (text) => {
-    if (recent.includes(text) || stdin?.writableNeedDrain !== false) return;
-    recent = [...recent.slice(-1), text];
-    stdin.write(`${new Date().toISOString()} ${text}\n`);
-  };
-}
-
-function identityOfFile(path: string): string {
-  const { dev, ino, uid } = statSync(path, { throwIfNoEntry: false }) ?? {};
-  return [dev, ino, uid].join();
 }
 
 /** A wake-up during a step is not lost, but ends the next pause. */
@@ -189,7 +177,7 @@ function stepper(place: KeeperParts): () => Promise<KeeperStep> {
     for (const { code, message } of findings) if (!codes.includes(code)) say(message);
     codes = findings.map(({ code }) => code).join();
     const state = stateOf(watched, step, observed);
-    if (JSON.stringify(state) !== written.text || nowMs - written.atMs >= STATE_EVERY_MS) {
+    if (JSON.stringify(state) !== written.text || nowMs - written.atMs >= HEARTBEAT_MS) {
       writeKeeperState(resource, state);
       if (state.reason !== '') say(state.reason);
       written = { text: JSON.stringify(state), atMs: nowMs };
@@ -203,47 +191,75 @@ function stepper(place: KeeperParts): () => Promise<KeeperStep> {
   };
 }
 
-/** Ends if the data directory or this program is replaced. The next monitor starts a new keeper. */
+/** Starts the supervisor, and again whenever that ends or hangs. */
+function keepSupervisor(resource: Resource, version: string, say: KeeperParts['say']): void {
+  const ensure = (): void => {
+    try {
+      if (isWanted(resource)) ensureSupervisor(resource, version);
+    } catch (thrown) {
+      say(`cannot start the supervisor: ${reasonOf(thrown)}`);
+    }
+  };
+  ensure();
+  setInterval(ensure, HEARTBEAT_MS);
+}
+
+/** A keeper that was started twice gets the lock only after the agent has ended the other one. */
+const isWanted = (resource: Resource): boolean =>
+  readRuntimeFile(resource, 'keeper') === String(process.pid);
+
+const isIdle = ({ role, memory }: KeeperStep): boolean =>
+  role !== null &&
+  memory.order === null &&
+  memory.promotion === null &&
+  !Object.values(memory.running).some(Boolean);
+
+/** Ends if the data directory or this program is replaced. The supervisor then starts a new keeper. */
 async function keep(resource: Resource): Promise<void> {
   const { wake, sleep } = alarmClock();
   process.on('SIGUSR2', wake);
-  // A kill at the deadline finds the keeper by its name and its working directory.
-  writeFileSync('/proc/self/comm', KEEPER_NAME);
-  if (resource.isPresent) process.chdir(resource.pgdata);
+  const isStopped = readRuntimeFile(resource, 'phase') === null;
+  if (!becomeFindable(resource, KEEPER_NAME)) return;
   const say = openLog(resource);
   process.on('uncaughtExceptionMonitor', (thrown) => say(String(thrown.stack)));
-  await writeFile('/proc/self/oom_score_adj', OOM_SCORE).catch(() =>
-    say('this host allows no protection from the OOM killer'),
-  );
+  const predecessor = process.env['GEOBOOTH_PREDECESSOR'];
+  if (predecessor)
+    say(
+      `the last keeper ${predecessor === 'hung' ? 'hung' : 'has ended'}, so the supervisor has started this one`,
+    );
+  void protectFromOomKiller(say);
   const [data, program] = [resource.pgdata, process.argv[1] ?? ''].map(identityOfFile);
+  const isReplaced = (): boolean => ![program, ''].includes(identityOfFile(process.argv[1] ?? ''));
+  keepSupervisor(resource, [data, program].join(), say);
+  keepLogsSmall(resource);
   const link = linkToRing(resource, wake, say);
   await link.refresh();
+  const poolers = newPoolerControl(resource, wake, say);
+  if (isStopped) {
+    const step = poolerStepper(resource, poolers, keeperMail(resource, link));
+    while (isWanted(resource) && !isReplaced()) {
+      // Without these files, the supervisor ends too.
+      if (!step())
+        for (const note of ['poolers', 'state', 'keeper'] as const)
+          writeRuntimeFile(resource, note, null);
+      else await sleep(POOLERS_ONLY_MS);
+    }
+    return;
+  }
+  const notePoolers = poolerFlag(resource, poolers);
   const step = stepper({
     watched: watchServer(resource, wake),
     link,
     say,
-    poolers: newPoolerControl(resource, wake, say),
+    poolers,
     askPrimary: upstreamAsker(resource),
   });
-  // A keeper that was started twice gets the lock only after the agent has ended the other one.
-  while (
-    identityOfFile(resource.pgdata) === data &&
-    readRuntimeFile(resource, 'keeper') === String(process.pid)
-  ) {
+  while (identityOfFile(resource.pgdata) === data && isWanted(resource)) {
+    notePoolers();
     const last = await step().catch(
       (thrown: unknown) => void say(`cannot observe the server: ${reasonOf(thrown)}`),
     );
-    const isIdle =
-      last !== undefined &&
-      last.role !== null &&
-      last.memory.order === null &&
-      last.memory.promotion === null &&
-      !Object.values(last.memory.running).some(Boolean);
-    if (
-      isIdle &&
-      identityOfFile(process.argv[1] ?? '') !== program &&
-      intentOf(resource) !== 'promote'
-    )
+    if (last !== undefined && isIdle(last) && isReplaced() && intentOf(resource) !== 'promote')
       return;
     await sleep(last?.pauseMs ?? RETRY_MS);
   }
