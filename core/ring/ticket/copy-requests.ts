@@ -3,7 +3,7 @@ import type { MemberId } from '../../base/address.ts';
 import { isBehind, isNewer } from '../wire/copies.ts';
 import type { ResultCode } from '../wire/message.ts';
 import { storeCopies } from './copies.ts';
-import { storeFloor } from './floor.ts';
+import { announceFloor, storeFloor } from './floor.ts';
 import type { CopyInput, PeerMessage } from './input.ts';
 import { sendHeartbeat, standAbove } from './leader-renewal.ts';
 import type { CopyChange, CopyRequest } from './requests.ts';
@@ -22,6 +22,7 @@ export function onCopyRequest(turn: Turn, input: CopyInput): void {
   }
   if (wanted.kind === 'next-floor') {
     store(turn, wanted);
+    announceFloor(turn);
     return answer(turn, request, 'success', true);
   }
   const isSameSubject = (open: CopyRequest): boolean =>

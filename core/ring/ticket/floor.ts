@@ -6,13 +6,28 @@
 import type { MemberId } from '../../base/address.ts';
 import { isNewer } from '../wire/copies.ts';
 import type { PeerMessage } from './input.ts';
-import { change, MAX_TERM_JUMP, type Turn } from './turn.ts';
+import { change, compose, MAX_TERM_JUMP, peersOf, persist, send, type Turn } from './turn.ts';
 
-/** It reaches the disk with the next promise, which every heartbeat renews. */
-export function hearFloor(turn: Turn, { handover: { floor: heard } }: PeerMessage): void {
-  const { floor, term } = turn.state;
-  if (heard && isNewer(heard, floor) && heard.term - term <= MAX_TERM_JUMP)
-    change(turn, { floor: heard });
+/** A floor from any other message reaches the disk with the next promise, which every heartbeat renews. */
+export function hearFloor(turn: Turn, { command, request, handover }: PeerMessage): void {
+  const [{ floor, term }, heard] = [turn.state, handover.floor];
+  if (!heard || !isNewer(heard, floor) || heard.term - term > MAX_TERM_JUMP) return;
+  change(turn, { floor: heard });
+  if (command === 'ack' && request === null && turn.context.isJournalUsable) persist(turn);
+}
+
+/**
+ * Sends the floor in an ack that answers no request, which members of every release otherwise ignore. A heartbeat would renew the
+ * promises and so delay a failover, and would rewrite the lease in the cluster each time.
+ */
+export function announceFloor(turn: Turn): void {
+  const peers = peersOf(turn.context).map(({ id }) => id);
+  send(
+    turn,
+    peers.filter((id) => turn.context.markedPeers.has(id)),
+    compose(turn, { command: 'ack' }),
+  );
+  persist(turn);
 }
 
 export function storeFloor(turn: Turn, value: string, waivedFor: MemberId | null = null): void {

@@ -12,7 +12,7 @@ export type WantedCopy =
   | { readonly kind: 'generation'; readonly value: number }
   | FloorChange;
 
-/** `floor` succeeds when a quorum has stored it. `next-floor` succeeds at once, and travels with the next heartbeat. */
+/** `floor` succeeds when a quorum has stored it. `next-floor` succeeds at once, and is sent to the members without waiting for them. */
 export interface FloorChange {
   readonly kind: 'floor' | 'next-floor';
   readonly value: string;

@@ -134,7 +134,7 @@ describe('R23: the floor', () => {
   const value = '01'.repeat(FLOOR_VALUE_BYTES);
   const floorOfTerm = (term: number) => ({ term, serial: 0, waivedFor: null, value });
 
-  test('is confirmed only when a quorum has it, unless it may wait for the next heartbeat', () => {
+  test('is confirmed only when a quorum has it, unless the keeper does not wait for that', () => {
     const on = granted();
     const { round } = on.state();
     expect(ask(on, 'behind', { wanted: { kind: 'next-floor', value } })).toEqual(['success']);
@@ -142,6 +142,24 @@ describe('R23: the floor', () => {
     expect(ask(on, 'behind', { wanted: { kind: 'floor', value: NO_FLOOR } })).toEqual([]);
     expect(ack(on)).toEqual(['success']);
     expect(on.state().floor).toMatchObject({ serial: 1, value: NO_FLOOR });
+  });
+
+  test('is sent and stored at once, without renewing a promise', () => {
+    const holder = granted();
+    const wanted = { kind: 'next-floor', value } as const;
+    const effects = holder.give({
+      kind: 'copy',
+      request: 1,
+      wanted,
+      token: null,
+      isUnderstood: true,
+    });
+    expect(sent(effects)).toMatchObject([{ command: 'ack', request: null }]);
+    const on = following();
+    const { promise } = on.state();
+    const floor = floorOfTerm(2);
+    const heard = on.hear(C, { command: 'ack', request: null, handover: { ...noHandover, floor } });
+    expect(heard).toMatchObject([{ kind: 'persist', record: { floor, promise } }]);
   });
 
   test.each([{}, { floor: null }, { floor: floorOfTerm(1) }])(
