@@ -14,7 +14,7 @@ import {
 import type { TicketSlot, Member } from '../../ring/member/model.ts';
 import type { OwnReport } from '../../ring/member/ports.ts';
 import { siteAt } from '../../ring/member/serve-extended.ts';
-import { ticketIn } from '../../ring/report/member-report.ts';
+import { isUnseen, ticketIn, type SiteTicketReport } from '../../ring/report/member-report.ts';
 import { recentKeeperReport } from '../../ring/report/with-keeper.ts';
 import { NO_FLOOR } from '../../ring/wire/floor.ts';
 import { isReplicaState } from '../../ring/wire/replica-states.ts';
@@ -105,6 +105,17 @@ const LATE_MS = 500;
 const isOverdue = (member: Member, latest: LatestReport | undefined): boolean =>
   (latest?.agoMs ?? 0) > 2 * heartbeatMs(member) + LATE_MS;
 
+/** A keeper that reports without a note cannot read its data. */
+function isNoteExpected(report: SiteTicketReport, resource: string | undefined): boolean {
+  const { keeper, resources, obstacles } = report;
+  if (keeper !== undefined) return keeper.note !== undefined;
+  if (isUnseen(report)) return true;
+  return (
+    resources.some(({ id, isSwitchedOff }) => id === resource && isSwitchedOff !== true) &&
+    !obstacles.some(({ code }) => code === 'resource-held-back' || code === 'cluster-no-quorum')
+  );
+}
+
 function viewOf(
   { member, clock }: DeskWorld,
   peers: Pick<PeerReports, 'latest'>,
@@ -120,14 +131,14 @@ function viewOf(
   const sites = copies.sites.map(({ address, isAnswering }) => {
     const peer = all.find((one) => one.member.address.text === address);
     const latest = peer && peers.latest(peer, moment.epochMs);
-    const summary =
-      latest === undefined
-        ? recentKeeperReport(slot, moment.now)?.summary
-        : ticketIn(latest.problem === null ? latest.report : null, slot.config.name)?.keeper;
+    const report = ticketIn(latest?.problem === null ? latest.report : null, slot.config.name);
+    const own = recentKeeperReport(slot, moment.now);
+    const summary = latest === undefined ? own?.summary : report?.keeper;
     return {
       isRemoved: !config.members.some((one) => one.address.text === address),
       isTooOld: peer?.ignoresFloors === true,
       isOverdue: copies.token !== null && !isAnswering && isOverdue(member, latest),
+      isNoteExpected: report !== undefined && isNoteExpected(report, own?.resource),
       ...(summary?.note === undefined ? {} : { note: summary.note }),
     };
   });

@@ -39,6 +39,8 @@ export const KeeperView = Type.Object({
       isTooOld: Type.Boolean(),
       /** Its note is no sign of life any more. */
       isOverdue: Type.Optional(Type.Boolean()),
+      /** Its daemon answers, and knows of nothing that would keep its keeper from writing a note. */
+      isNoteExpected: Type.Optional(Type.Boolean()),
       note: Type.Optional(sealedText),
     }),
   ),

@@ -1,5 +1,5 @@
 /** What a keeper can decide to do. */
-import type { KeeperTask, Wal } from '../documents/notes.ts';
+import type { KeeperTask, Wal, WalChunk, WalRequest } from '../documents/notes.ts';
 import type { WantedCopy } from '../../../../core/ring/wire/extended-requests.ts';
 
 /** `synchronous_standby_names` and `synchronized_standby_slots`. */
@@ -51,6 +51,9 @@ export type KeeperAction =
   /** Finds the last of the timelines after this one that the archive has. */
   | { readonly kind: 'find-timeline'; readonly after: number }
   | { readonly kind: 'fetch-wal' | 'keep-unarchived'; readonly range: WalRange }
+  /** These two pass WAL from one site to another without a primary. `branches` is the history of the site that sends. */
+  | { readonly kind: 'read-wal'; readonly request: WalRequest }
+  | { readonly kind: 'append-wal'; readonly branches: Wal['branches']; readonly chunk: WalChunk }
   /** Asks the first of these addresses that answers, and creates the slot there. */
   | {
       readonly kind: 'ask-primary';
@@ -72,6 +75,7 @@ export interface ActionResult {
   readonly upstream?: Upstream;
   /** The WAL for it is neither here nor in the archive. */
   readonly lacksWal?: boolean;
+  readonly chunk?: WalChunk;
   readonly files?: Record<string, string>;
   /** For the operator who has given the order. */ readonly remark?: string;
   readonly written?: Readonly<Record<string, string | null>>;
@@ -97,6 +101,8 @@ export const actionTable = {
   'find-timeline': ['main', 'read the archive', 0],
   'fetch-wal': ['main', 'fetch WAL from the archive', 10_000],
   'keep-unarchived': ['main', 'keep the WAL that is not archived', 5000],
+  'read-wal': ['wal', 'read WAL for another site', 2000],
+  'append-wal': ['main', 'store the WAL of another site', 2000],
   'ask-primary': ['primary', 'reach the primary', 250],
   checkpoint: ['checkpoint', 'write a checkpoint', 2000],
   'hurry-replay': ['sql', 'let the replay continue', 1000],

@@ -7,6 +7,7 @@ import { isAboutToStop } from './orders.ts';
 import { replicasOf } from './replication.ts';
 import { NEAR_BYTES, replayLagOf, type KeeperRound } from './round.ts';
 import { failoverSlotsOf } from './slots.ts';
+import { transferIn } from './wal-transfer.ts';
 import { latestTimeline } from './wal.ts';
 
 /** A note is sent with every report, so it has only the end of a long history. */
@@ -23,6 +24,7 @@ export function noteOf(round: KeeperRound): KeeperNote {
     role: server?.role ?? 'stopped',
     ...replicationIn(round),
     ...walIn(round),
+    ...transferIn(round),
     ...(promotion !== null && mustAskOthers(round) ? { question: promotion.question } : {}),
     failoverSlots: failoverSlotsOf(round),
     hasStoppedCleanly: memory.hasStoppedCleanly,
@@ -49,13 +51,15 @@ function replicationIn(
   };
 }
 
-function walIn({ ring, server, data }: KeeperRound): Pick<KeeperNote, 'wal' | 'answers'> {
+function walIn(round: KeeperRound): Pick<KeeperNote, 'wal' | 'answers'> {
+  const { ring, server, data } = round;
   const question = ring?.holder?.note?.question;
   const isShown =
     'wal' in data &&
     server?.role !== 'primary' &&
-    ring?.self.isBehind === false &&
-    (question !== undefined || server?.isStreaming !== true);
+    (ring?.self.isBehind === false
+      ? question !== undefined || server?.isStreaming !== true
+      : ring?.holder?.note?.wal !== undefined && replayLagOf(round) === 0);
   return {
     ...(isShown ? { wal: { ...data.wal, branches: data.wal.branches.slice(-TIMELINES_MAX) } } : {}),
     ...(question === undefined ? {} : { answers: question }),

@@ -1,10 +1,10 @@
 /** Decides whether the data of this site may become the primary. */
 import type { Wal } from '../documents/notes.ts';
-import { meetsFloor, type DataFloor } from './data-floor.ts';
+import { meetsFloor } from './data-floor.ts';
 import type { DataFault, KeeperFacts } from './facts.ts';
-import type { Site } from './ring-record.ts';
+import type { RingRecord, Site } from './ring-record.ts';
 import type { KeeperFinding, KeeperRound } from './round.ts';
-import { isLater, latestTimeline, lsnText } from './wal.ts';
+import { includes, isLater, latestTimeline, lsnText } from './wal.ts';
 
 export const newCopyCommand = ({ setup }: KeeperFacts): string =>
   `geo postgres standby ${setup.ticket} --replace-data`;
@@ -30,8 +30,8 @@ export function objectionToData(round: KeeperRound): KeeperFinding | null {
       code: 'data-outdated',
       message: `the data here lacks acknowledged commits; it ends at ${lsnText(wal.end)} on timeline ${String(latestTimeline(wal).timeline)}, without ${lsnText(floor.lsn)} on timeline ${String(floor.timeline)}${choice}`,
     };
-  const later = ring.others.find(
-    (site) => (memory.isUnproven || isOwedAll(round, site)) && hasLaterWal(site, wal, floor),
+  const later = sitesWithLaterWal(ring, wal).find(
+    (site) => memory.isUnproven || isOwedAll(round, site),
   );
   return later === undefined
     ? null
@@ -41,12 +41,20 @@ export function objectionToData(round: KeeperRound): KeeperFinding | null {
       };
 }
 
-/** A snapshot that is younger than the last heartbeat meets the floor, so only another copy can reveal it. */
-const hasLaterWal = ({ isBehind, note }: Site, own: Wal, floor: DataFloor | null): boolean =>
-  !isBehind &&
-  note?.wal?.system === own.system &&
-  meetsFloor(note.wal, floor) &&
-  isLater(note.wal, own);
+/**
+ * A snapshot that is younger than the floor meets it, so only another copy can reveal it. A later timeline from which the data here has
+ * diverged reveals nothing. This site could have confirmed a commit on it only after a rewind, and would then have become current again
+ * only with a floor on that timeline (`primary.ts`).
+ */
+export const sitesWithLaterWal = ({ others, floor }: RingRecord, own: Wal): readonly Site[] =>
+  others.filter(
+    ({ isBehind, note }) =>
+      !isBehind &&
+      note?.wal?.system === own.system &&
+      meetsFloor(note.wal, floor) &&
+      isLater(note.wal, own) &&
+      (floor === null || includes(note.wal, own)),
+  );
 
 function faultFinding(round: KeeperRound, { fault, detail }: DataFault): KeeperFinding {
   const {

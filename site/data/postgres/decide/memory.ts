@@ -1,5 +1,5 @@
 /** What a keeper remembers from one step to the next. A new keeper starts without any of it, and is safe nevertheless. */
-import type { KeeperNote, KeeperOrder } from '../documents/notes.ts';
+import type { KeeperNote, KeeperOrder, WalChunk } from '../documents/notes.ts';
 import type { KeeperAction, Lane } from './actions.ts';
 import { type Waiting } from './actions.ts';
 
@@ -9,6 +9,8 @@ export interface StandbyMemory {
   readonly isMarked: boolean;
   /** Commits may have succeeded without it, so it must be marked. */
   readonly isTainted: boolean;
+  /** This keeper has asked for the mark, and commits have waited for the site all the time, before and since. */
+  readonly isMarkUnused: boolean;
   /** Commits wait for it again, so that its mark can be cleared. */
   readonly isJoining: boolean;
   /** Since when every step has seen that they do; and the position after which all of them have. */
@@ -21,6 +23,7 @@ export interface StandbyMemory {
 export const unmarked: StandbyMemory = {
   isMarked: false,
   isTainted: false,
+  isMarkUnused: false,
   isJoining: false,
   enforcedSinceMs: null,
   joinLsn: null,
@@ -55,6 +58,10 @@ export type Condition =
   | 'unarchived'
   | 'doubled'
   | 'opening'
+  | 'stuck'
+  | 'outdated'
+  | 'stranded'
+  | 'unanswered'
   | 'quiet'
   | 'full';
 
@@ -88,6 +95,12 @@ export interface KeeperMemory {
   gapUntil: number | null;
   /** The end of the WAL in the last step. */
   lastLsn: number;
+  /** How far a start or a promotion had come in the last step. */
+  progress: string;
+  /** What this site asks another one for, the last part that it has stored, and the last one that it has read for another site. */
+  walRequest: WalChunk['request'] | null;
+  appended: { readonly chunk: WalChunk; readonly atMs: number } | null;
+  served: WalChunk | null;
   /** Its WAL ends with the clean shutdown of a primary. */
   hasStoppedCleanly: boolean;
   /** The site whose primary the standby has compared its WAL with, and where that primary was then. */
@@ -129,6 +142,10 @@ export const newKeeperMemory: Readonly<KeeperMemory> = {
   raiseAtMs: 0,
   gapUntil: null,
   lastLsn: 0,
+  progress: '',
+  walRequest: null,
+  appended: null,
+  served: null,
   hasStoppedCleanly: false,
   leader: null,
   followProblem: null,

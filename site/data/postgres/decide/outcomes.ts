@@ -40,7 +40,10 @@ export function noteOutcome(round: KeeperRound, outcome: Outcome): void {
   else noteFailure(round, action, failure);
 }
 
-function noteSuccess({ memory }: KeeperRound, { action, lacksWal = false }: Outcome): void {
+function noteSuccess({ memory, nowMs }: KeeperRound, outcome: Outcome): void {
+  const { action, lacksWal = false, chunk = null } = outcome;
+  if (action.kind === 'read-wal') memory.served = chunk;
+  if (action.kind === 'append-wal') memory.appended = { chunk: action.chunk, atMs: nowMs };
   if (action.kind === 'start') memory.expectsServer = true;
   if (action.kind === 'stop' || action.kind === 'rewind') memory.expectsServer = false;
   if (action.kind === 'checkpoint')
@@ -69,12 +72,10 @@ function noteFailure({ memory }: KeeperRound, { kind }: KeeperAction, why: strin
 function noteChange(round: KeeperRound, wanted: WantedCopy, isStored: boolean): void {
   if (wanted.kind === 'current') noteStandby(round, wanted.site, { isJoining: false });
   if (!isStored) return;
-  if (wanted.kind === 'behind')
-    noteStandby(round, wanted.site, {
-      ...unmarked,
-      isMarked: true,
-      lsn: standbyAt(round, wanted.site).lsn,
-    });
+  if (wanted.kind === 'behind') {
+    const { lsn, isMarkUnused } = standbyAt(round, wanted.site);
+    noteStandby(round, wanted.site, { ...unmarked, isMarked: true, isMarkUnused, lsn });
+  }
   if (wanted.kind === 'generation' && wanted.value === round.memory.promotion?.timeline)
     notePromotion(round, { isReserved: true });
   if (wanted.kind === 'floor') notePromotion(round, { isFloorStored: true });

@@ -32,25 +32,38 @@ export function keepPrimary(round: KeeperRound, data: Data, mayDecide: boolean):
   memory.waiting = waitingOf(round, ring, latestTimeline(data.wal).timeline);
   applyWaiting(round, data, before?.names !== memory.waiting.names);
   const mark = changes.find(({ kind }) => kind === 'behind');
-  if (mark !== undefined) changeRecord(round, ring, mark);
+  if (mark?.kind === 'behind') markSite(round, ring, mark.site);
   const [clear] = mark === undefined ? changes : [];
   watchArchive(round, ring, data);
   raiseFloor(round, ring, data);
   // The request may take effect even if it fails.
   if (clear?.kind === 'current' && changeRecord(round, ring, clear))
-    noteStandby(round, clear.site, { isMarked: false });
+    noteStandby(round, clear.site, { isMarked: false, isMarkUnused: false });
   keepSlotsOfPrimary(round);
   allowRewinds(round, ring, data);
+}
+
+function markSite(round: KeeperRound, ring: RingRecord, site: string): void {
+  const isMarkUnused =
+    round.setup.maxLagBytes === null &&
+    !standbyAt(round, site).isTainted &&
+    ring.others.some(({ address, isBehind }) => address === site && !isBehind);
+  if (changeRecord(round, ring, { kind: 'behind', site }))
+    noteStandby(round, site, { isMarkUnused });
 }
 
 /** The file counts as well as the running value, because any reload applies it. */
 function applyWaiting(round: KeeperRound, { written }: Data, isNew: boolean): void {
   const {
-    memory: { waiting },
+    memory: { waiting, failures },
     server,
   } = round;
   if (waiting === null) return;
-  const isWritten = written.names === waiting.names && written.slots === waiting.slots;
+  // After a failure, only another attempt shows when the file can be written again.
+  const isWritten =
+    written.names === waiting.names &&
+    written.slots === waiting.slots &&
+    failures['wait-for'] === undefined;
   if (isWritten && (server?.session?.names ?? waiting.names) === waiting.names) return;
   const forMs = isNew ? 0 : lastedMs(round, 'unapplied');
   round.isEager ||= forMs < RELOAD_AGAIN_MS;

@@ -3,12 +3,11 @@
  *
  * 1. The standby replays its WAL. A restarted server also waits until the current sites have said what they have.
  * 2. A quorum reserves a timeline. Its answers also bring the newest floor.
- * 3. A quorum confirms the mark of each site for which commits will not wait.
+ * 3. A quorum confirms the marks that exist. New ones follow only when the server is open, because a promotion may fail.
  * 4. The standby is promoted. A primary that was stopped cleanly starts directly, because every recovery empties the unlogged tables.
  */
 import { floorText, floorToContinue, meetsFloor } from './data-floor.ts';
 import type { Data } from './facts.ts';
-import { mustAskOthers } from './judge-data.ts';
 import type { Promotion } from './memory.ts';
 import { notePromotion } from './outcomes.ts';
 import { waitingOf } from './replication.ts';
@@ -16,6 +15,7 @@ import type { RingRecord, Site } from './ring-record.ts';
 import {
   begin,
   changeRecord,
+  lastedMs,
   replayLagOf,
   standbyAt,
   startStandby,
@@ -23,7 +23,10 @@ import {
 } from './round.ts';
 import { latestTimeline } from './wal.ts';
 
-/** A site whose daemon runs is about to have a keeper, unless its resource is stopped. A silent one gets time for one more packet. */
+/**
+ * A site whose keeper is expected to answer is waited for without a limit. Any other site that is alive may still get a keeper, and a
+ * silent one gets time for one more packet.
+ */
 const ANSWER_MS = { alive: 10_000, silent: 1000 } as const;
 /** Without a quorum, the next numbers are left to the other sites, which may promote their copies without knowing of this one. */
 const PROVISIONAL_STEP = 32;
@@ -40,7 +43,7 @@ export function becomePrimary(round: KeeperRound, ring: RingRecord, data: Data):
   if (ring.isWaived) memory.isUnproven = false;
   const isDirect = server === null && mayResume(ring, data, promotion);
   if (!isDirect && !(isStandbyAlone(round, data) && hasReplayedAll(round))) return;
-  if (isWaitingForAnswers(round, ring, promotion)) return;
+  if (isWaitingForAnswers(round)) return;
   const timeline = reservedTimeline(round, ring, data, isDirect);
   if (
     timeline === null ||
@@ -94,26 +97,34 @@ function hasReplayedAll(round: KeeperRound): boolean {
   return server?.login?.kind === 'refused' || nowMs - recoveredMs >= OPEN_MS;
 }
 
-const isWaitingForAnswers = (
-  round: KeeperRound,
-  { others }: RingRecord,
-  promotion: Promotion,
-): boolean =>
-  mustAskOthers(round) &&
-  others.some(
+export function unansweredSites({ ring, memory, setup, nowMs }: KeeperRound): readonly Site[] {
+  const { promotion, isUnproven } = memory;
+  if (ring === null || promotion === null) return [];
+  const limitMs = ({ isAlive, isNoteExpected }: Site): number =>
+    isAlive && isNoteExpected && isUnproven && ring.floor !== null
+      ? Infinity
+      : ANSWER_MS[isAlive ? 'alive' : 'silent'];
+  return ring.others.filter(
     (site) =>
-      (round.memory.isUnproven || site.isAlive) && isAnswerDue(site, promotion, round.nowMs),
+      (isUnproven || (setup.maxLagBytes !== null && site.isAlive)) &&
+      !site.isBehind &&
+      !site.isTooOld &&
+      site.note?.answers !== promotion.question &&
+      nowMs - promotion.sinceMs < limitMs(site),
   );
+}
 
-const isAnswerDue = (
-  { isBehind, isTooOld, isAlive, note }: Site,
-  { question, sinceMs }: Promotion,
-  nowMs: number,
-): boolean =>
-  !isBehind &&
-  !isTooOld &&
-  note?.answers !== question &&
-  nowMs - sinceMs < ANSWER_MS[isAlive ? 'alive' : 'silent'];
+function isWaitingForAnswers(round: KeeperRound): boolean {
+  const addresses = unansweredSites(round).map(({ address }) => address);
+  if (addresses.length === 0) return false;
+  if (lastedMs(round, 'unanswered') < ANSWER_MS.alive) return true;
+  round.isEager = false;
+  round.obstacles.push({
+    code: 'database-stalled',
+    message: `the promotion waits for the keeper at ${addresses.join(', ')}, which may have later commits; see its log, or continue without it: geo postgres primary ${round.setup.ticket} --restored`,
+  });
+  return true;
+}
 
 /** null: not yet. */
 function reservedTimeline(
@@ -161,19 +172,10 @@ function isFloorReady(
   return false;
 }
 
-/**
- * After a promotion, a busy checkpointer can take long to release the commits that wait for a lost site. That site keeps its chance
- * to take over, however, unless the promotion is about to succeed.
- */
+/** Commits will not wait for the sites that are behind already. An earlier request to clear such a mark may still be on its way. */
 function areMarksReady(round: KeeperRound, ring: RingRecord): boolean {
-  const isImminent =
-    round.inspection?.ignoresReloads === false &&
-    round.diskSilentMs === 0 &&
-    !round.isDiskFull &&
-    replayLagOf(round) === 0;
   const site = ring.others.find(
-    ({ address, isBehind, isAlive }) =>
-      !standbyAt(round, address).isMarked && (isBehind || (isImminent && !isAlive)),
+    ({ address, isBehind }) => isBehind && !standbyAt(round, address).isMarked,
   );
   if (site !== undefined) changeRecord(round, ring, { kind: 'behind', site: site.address });
   return site === undefined;

@@ -68,11 +68,32 @@ export function watchStandbys(
     const { address } = site;
     if (!standbyAt(round, address).isMarked)
       return needsMark(round, site, data) ? [{ kind: 'behind', site: address }] : [];
-    return !ring.isProvisional && hasJoined(round, site, data)
+    if (isMarkInVain(round, site, data)) return [{ kind: 'current', site: address }];
+    return !ring.isProvisional && hasJoined(round, site, data) && isFloorOnTimeline(ring, data)
       ? [{ kind: 'current', site: address }]
       : [];
   });
 }
+
+/** A snapshot of a site from before its rewind must not meet the floor once that site is current (`judge-data.ts`). */
+const isFloorOnTimeline = ({ floor, takesFloor }: RingRecord, { wal }: Data): boolean =>
+  !takesFloor || floor?.timeline === latestTimeline(wal).timeline;
+
+/** The setting that would release the commits could not be written, so the site still has all that were acknowledged. */
+function isMarkInVain(round: KeeperRound, site: Site, data: Data): boolean {
+  const name = standbyName(site, latestTimeline(data.wal).timeline);
+  if (mayHaveMissedCommits(round, site, data) || !isAwaitedIn(data.written.names, name))
+    noteStandby(round, site.address, { isMarkUnused: false });
+  return (
+    standbyAt(round, site.address).isMarkUnused && round.memory.failures['wait-for'] !== undefined
+  );
+}
+
+/** A mark would only prevent a failover if the commits could not be released afterwards. */
+const canReleaseCommits = ({ inspection, diskSilentMs, memory }: KeeperRound): boolean =>
+  inspection?.ignoresReloads !== true &&
+  diskSilentMs === 0 &&
+  memory.failures['wait-for'] === undefined;
 
 /** undefined: the site has no standby that the primary can rely on. */
 function reliableSender(round: KeeperRound, site: Site, { wal }: Data): WalSender | undefined {
@@ -126,9 +147,8 @@ function mayHaveMissedCommits(
 }
 
 function isWorthWaitingFor(round: KeeperRound, { isAlive, isRemoved, note }: Site): boolean {
-  const { server, inspection, setup } = round;
-  // The commits could not be released, and the mark would only prevent a failover.
-  if (setup.maxLagBytes === null && inspection?.ignoresReloads === true) return true;
+  const { server, setup } = round;
+  if (setup.maxLagBytes === null && !canReleaseCommits(round)) return true;
   if (isRemoved || note?.isLeaving === true) return false;
   if (server?.session === null)
     return !isLockedOut(round) || (setup.maxLagBytes === null && note?.isStreaming === true);

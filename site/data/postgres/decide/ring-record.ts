@@ -12,6 +12,8 @@ export interface Site {
   readonly isBehind: boolean;
   /** Its daemon has acknowledged the running lease, or its keeper reports. */
   readonly isAlive: boolean;
+  /** Its daemon answers, and its keeper writes notes or is about to. */
+  readonly isNoteExpected: boolean;
   readonly isRemoved: boolean;
   /** Its keeper writes no notes. */
   readonly isTooOld: boolean;
@@ -46,6 +48,7 @@ export function ringRecordOf(
       slot: slotName(address),
       isBehind,
       isAlive: isAnswering || (note !== undefined && !isOverdue),
+      isNoteExpected: view.sites[index]?.isNoteExpected === true,
       isRemoved,
       isTooOld,
       note: note === undefined || isSelf ? null : open(note),

@@ -9,7 +9,14 @@ import { standbyName } from './names.ts';
 import type { RingRecord, Site } from './ring-record.ts';
 import { begin, lastedMs, replayLagOf, startStandby, type KeeperRound } from './round.ts';
 import { keepSlotsOfStandby } from './slots.ts';
-import { divergence, isSameTimeline, latestTimeline, lsnText, type Position } from './wal.ts';
+import {
+  divergence,
+  hasMoreOf,
+  isSameTimeline,
+  latestTimeline,
+  lsnText,
+  type Position,
+} from './wal.ts';
 
 /** Commits at a new primary wait for this standby, so it asks without a pause for this long. */
 const EAGER_MS = 10_000;
@@ -115,7 +122,8 @@ function refusalToJoin(
     floor !== null &&
     floor.doubtedLsn > 0 &&
     fork.lsn >= floor.doubtedLsn &&
-    ownTimeline < fork.timeline;
+    ownTimeline < fork.timeline &&
+    !hasMoreOf(fork, primary, wal);
   if (isDoubted || !meetsFloor(primary, floor))
     return {
       kind: 'ahead',

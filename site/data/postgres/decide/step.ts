@@ -22,10 +22,19 @@ import { forgetOldFailures, noteOutcome } from './outcomes.ts';
 import { pendingClients } from './poolers.ts';
 import { prepareMove } from './preparation.ts';
 import { keepPrimary } from './primary.ts';
+import { failureOfProgress } from './progress.ts';
 import { becomePrimary } from './promotion.ts';
 import type { RingRecord } from './ring-record.ts';
 import { lastedMs, noteStandby, standbyAt, type KeeperFinding, type KeeperRound } from './round.ts';
 import { keepStandby } from './standby.ts';
+import {
+  clearMarksOfEqualCopies,
+  fetchLaterWal,
+  isCatchingUp,
+  serveWal,
+  walSourceFor,
+  type WalSource,
+} from './wal-transfer.ts';
 
 export interface KeeperStep {
   readonly memory: KeeperMemory;
@@ -46,7 +55,7 @@ const UNGRANTED_MS = { denied: 3000, silent: 20_000 } as const;
 
 export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): KeeperStep {
   const round: KeeperRound = {
-    memory: { ...before, sinceMs: {} },
+    memory: { ...before, sinceMs: {}, walRequest: null },
     sinceBeforeMs: before.sinceMs,
     actions: [],
     obstacles: [],
@@ -55,18 +64,23 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
     holdFor: null,
     ...facts,
   };
-  const { memory, ring, server } = round;
+  const { memory, ring, server, data } = round;
   remember(round);
   const objection = memory.running.main?.kind === 'rewind' ? null : objectionToData(round);
   if (objection !== null) round.obstacles.push(objection);
   obeyOrders(round);
-  const stall = keepServer(round, objection);
+  if (ring !== null && 'wal' in data) {
+    serveWal(round, ring, data);
+    if (objection?.code !== 'data-outdated' && objection?.code !== 'data-foreign')
+      clearMarksOfEqualCopies(round, ring, data);
+  }
+  const source = walSourceFor(round, objection);
+  const isHolder = (ring?.token ?? null) !== null;
+  const isFinal = objection !== null && !(isHolder && isCatchingUp(round, source));
+  const stall = keepServer(round, { objection, isFinal, source });
   findTroubles(round);
-  const refusal =
-    objection !== null && (ring?.token ?? null) !== null && server?.role !== 'primary'
-      ? objection.message
-      : null;
-  const report = reportOf(round, refusal, stall);
+  const refusal = isHolder && server?.role !== 'primary' ? (objection?.message ?? null) : null;
+  const report = reportOf(round, isFinal ? refusal : null, stall);
   return {
     memory,
     actions: round.actions,
@@ -130,14 +144,24 @@ function noteServer({ memory }: KeeperRound, { role, isStreaming }: RunningServe
   memory.failures = { ...memory.failures, 'ask-primary': undefined };
 }
 
+interface Verdict {
+  /** Why the data here must not be promoted. */
+  readonly objection: KeeperFinding | null;
+  /** There is an objection, and it is not about to end. */
+  readonly isFinal: boolean;
+  readonly source: WalSource | undefined;
+}
+
 /** Returns why the server could not commit, which matters only if the cluster takes it for the primary. */
-function keepServer(round: KeeperRound, objection: KeeperFinding | null): string | null {
+function keepServer(round: KeeperRound, verdict: Verdict): string | null {
+  const { objection, isFinal, source } = verdict;
   const { memory, intent, data, server } = round;
   const isPromoting =
     intent === 'promote' || (intent === 'primary' && memory.order?.hasStopped === true);
   memory.failure ??=
     failureOfServer(round, isPromoting) ??
-    (isPromoting ? failureOfPromotion(round, objection) : null);
+    (isPromoting ? failureOfPromotion(round, isFinal ? objection : null) : null) ??
+    failureOfProgress(round, isPromoting);
   if (memory.failure !== null) return memory.failure;
   if ('fault' in data) return data.detail;
   archiveKeptFiles(round);
@@ -147,6 +171,7 @@ function keepServer(round: KeeperRound, objection: KeeperFinding | null): string
     findTroublesOfPrimary(round);
     return outageOfPrimary(round, server, data);
   }
+  if (source !== undefined) fetchLaterWal(round, data, source);
   keepOtherServer(round, data, isPromoting, objection);
   return 'the server is restarting';
 }
@@ -164,9 +189,10 @@ function keepOtherServer(
     memory.failure = `the server does not start: ${configError}`;
     return;
   }
-  if (isPromoting)
+  if (isPromoting && objection === null)
     return ring !== null && ring.token !== null ? becomePrimary(round, ring, data) : undefined;
-  memory.promotion = null;
+  // The other sites show their WAL only as long as the question stands.
+  if (!isPromoting) memory.promotion = null;
   if (objection?.code === 'data-foreign') return;
   keepStandby(round, data);
   findTroublesOfStandby(round, data);

@@ -35,6 +35,14 @@ export const contains = (wal: Wal, position: Position): boolean =>
 export const isLater = (one: Wal, other: Wal): boolean =>
   (latestTimeline(one).timeline - latestTimeline(other).timeline || one.end - other.end) > 0;
 
+/** Whether `wal` has all of `part`. */
+export const includes = (wal: Wal, part: Wal): boolean =>
+  wal.system === part.system && contains(wal, { ...latestTimeline(part), lsn: part.end });
+
+/** Whether `one` has more of that timeline than `other`. */
+export const hasMoreOf = (timeline: TimelineEntry, one: Wal, other: Wal): boolean =>
+  (endOn(one, timeline) ?? 0) > (endOn(other, timeline) ?? 0);
+
 /** The last position that both have; null: `primary` has all WAL of `own`. */
 export function divergence(own: Wal, primary: Wal): Position | null {
   if (contains(primary, { ...latestTimeline(own), lsn: own.end })) return null;

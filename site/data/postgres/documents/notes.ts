@@ -19,6 +19,27 @@ export const Wal = Type.Object({
 /** The history of one copy of the data. */
 export type Wal = Static<typeof Wal>;
 
+/** A site asks another one for the WAL from that position on. `timeline` is the last one that it has itself. */
+export const WalRequest = Type.Object({
+  site: Type.String(),
+  timeline: Type.Integer(),
+  from: Type.Number(),
+});
+export type WalRequest = Static<typeof WalRequest>;
+
+/** A part of one WAL segment, as the answer to a request. */
+export const WalChunk = Type.Object({
+  request: WalRequest,
+  /** The last timeline of the copy from which it was read. */
+  timeline: Type.Integer(),
+  until: Type.Number(),
+  /** Compressed with deflate, in Base64. */
+  bytes: Type.String(),
+  /** The history files that the asking site lacks, by name. */
+  histories: texts,
+});
+export type WalChunk = Static<typeof WalChunk>;
+
 export const Configuration = Type.Object({
   /** What the files set, unless it belongs to one host or is managed by geobooth. */
   settings: texts,
@@ -32,12 +53,14 @@ export const KeeperNote = Type.Object({
   role: Type.Enum(['primary', 'standby', 'stopped']),
   /** The address of its node, where that may differ from the address of the site. */
   host: Type.Optional(Type.String()),
-  /** Present while it does not grow, and with an answer. */
+  /** Present while it does not grow, and with an answer. A site that is behind shows it only once it has replayed all of it. */
   wal: Type.Optional(Wal),
   /** It asks the other sites for their WAL. */
   question: Type.Optional(Type.String()),
   /** `wal` was read after this question had arrived. */
   answers: Type.Optional(Type.String()),
+  walRequest: Type.Optional(WalRequest),
+  walChunk: Type.Optional(WalChunk),
   isStreaming: Type.Boolean(),
   hasStoppedCleanly: Type.Optional(Type.Boolean()),
   /** Its standby cannot follow, or is about to stop, so commits should not wait for it. */

@@ -103,6 +103,8 @@ function startAction(
   const isQuiet =
     kind === 'ask-primary' ||
     kind === 'obey' ||
+    kind === 'read-wal' ||
+    kind === 'append-wal' ||
     (action.kind === 'change-record' && action.wanted.kind === 'next-floor');
   if (!isQuiet)
     place.say(

@@ -18,6 +18,7 @@ import { diskProbe, hasFullDisk } from './disk-probe.ts';
 import { followingOf, isStartedByOldRelease } from './following.ts';
 import { inspector, type Inspected, type InspectionTarget } from './inspect.ts';
 import { dataReader, faultOfData, type DataQuestion } from './read-data.ts';
+import { recoveryProgress } from './recovery-progress.ts';
 import { localSession, type Activity, type LocalSession } from './session.ts';
 import { isAbove, isStartedWithSlot, type StartedServer } from './start-server.ts';
 import { pageHeaderBytes, roundedDown } from './wal-scan.ts';
@@ -35,6 +36,7 @@ export interface Watched {
   readonly readData: ReturnType<typeof dataReader>;
   readonly inspect: ReturnType<typeof inspector>;
   readonly probe: ReturnType<typeof diskProbe>;
+  readonly progress: ReturnType<typeof recoveryProgress>;
   /** Names the process and the role, or the stopped data, that `target` and `inspected` describe. */
   subject: string;
   target: InspectionTarget | null;
@@ -56,6 +58,7 @@ export const watchServer = (resource: Resource, wake: () => void): Watched => ({
   readData: dataReader(resource),
   inspect: inspector(resource),
   probe: diskProbe(resource),
+  progress: recoveryProgress(resource),
   subject: '',
   target: null,
   inspected: null,
@@ -122,11 +125,14 @@ async function observeData(
     connection: activity && watched.session.connection(),
   };
   await inspectIfDue(watched, watched.target, wish);
+  const isOpen = postmaster?.isReady === true && (isStandby || control.state === 'in production');
+  const isChanging = !isOpen || (isStandby && wish.isExact);
   const server =
     postmaster &&
     serverFacts(watched, watched.target, activity, {
-      isOpen: postmaster.isReady && (isStandby || control.state === 'in production'),
+      isOpen,
       isInCrashRecovery: control.state === 'in crash recovery',
+      ...(isChanging ? { progress: watched.progress(postmaster.pid) } : {}),
     });
   return {
     data,
@@ -227,7 +233,7 @@ function serverFacts(
   { resource, session }: Watched,
   { pid: known, isStandby, details }: InspectionTarget,
   activity: Activity | null,
-  progress: Pick<RunningServer, 'isOpen' | 'isInCrashRecovery'>,
+  progress: Pick<RunningServer, 'isOpen' | 'isInCrashRecovery' | 'progress'>,
 ): RunningServer {
   const pid = known ?? 0;
   const isOld = isStartedByOldRelease(pid);

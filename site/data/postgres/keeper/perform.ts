@@ -42,6 +42,7 @@ import { IS_CONFLICT } from './session.ts';
 import { startServer, waitingSettings } from './start-server.ts';
 import type { upstreamAsker } from './upstream.ts';
 import { createSlot } from './upstream.ts';
+import { appendChunk, readChunk } from './wal-chunks.ts';
 import { segmentsIn } from './wal-files.ts';
 
 export interface KeeperParts {
@@ -66,6 +67,8 @@ export async function performAction(
     return place.link.change(action.wanted, action.token).then(() => ({}));
   if (action.kind === 'ask-primary') return place.askPrimary(action);
   if ('fault' in data) throw new PostgresFailure(data.detail);
+  if (action.kind === 'read-wal' || action.kind === 'append-wal')
+    return passWal(watched, action, data);
   const result =
     (await changeRole(place, action, data)) ??
     (await useArchive(watched, action, data)) ??
@@ -79,6 +82,17 @@ export async function performAction(
 const archiveOf = ({ resource, commands }: Watched): Archive => ({ server: resource, commands });
 const detailsOf = async ({ target, resource }: Watched): Promise<ControlDetails> =>
   target?.details ?? controlDetails(resource);
+
+async function passWal(
+  watched: Watched,
+  action: Extract<KeeperAction, { kind: 'read-wal' | 'append-wal' }>,
+  { wal }: Data,
+): Promise<ActionResult> {
+  const place = { server: watched.resource, wal, ...(await detailsOf(watched)) };
+  if (action.kind === 'read-wal') return { chunk: readChunk(place, action.request) };
+  appendChunk(place, action.branches, action.chunk);
+  return {};
+}
 
 /** null: the action is of another kind. */
 async function changeRole(

@@ -96,6 +96,7 @@ function factsOf(
     slot: slotName(address),
     isBehind: false,
     isAlive: true,
+    isNoteExpected: true,
     isRemoved: false,
     isTooOld: false,
     note: null,

@@ -43,7 +43,7 @@ test.each<[string, KeeperScene, string]>([
     'data-restored',
   ],
 ])('data that %s is not promoted', (_, scene, code) => {
-  expect(promoted(scene)).toMatchObject({
+  expect(promoted(scene, 6)).toMatchObject({
     done: [],
     obstacles: [code],
     report: { summary: { declines: true } },
@@ -70,19 +70,66 @@ test.each<[string, KeeperScene, number]>([
   expect(promoted(scene, 8).actions.at(-1)).toMatchObject({ kind: 'promote', timeline });
 });
 
-test('a restarted server waits for the answer of a site that is alive, but not for ever', () => {
+test('a restarted server waits for a keeper that is expected to answer, and status says so', () => {
   const see = keeperWith('promote');
-  expect(see({ other: { note: null } }, 9).done).toEqual([]);
-  expect(see({ other: { note: null } }).done).toContain('promote');
+  expect(see({ other: { note: null } }, 300)).toMatchObject({
+    done: [],
+    obstacles: ['database-stalled'],
+    memory: { failure: null },
+  });
+  expect(see({}).done).toContain('promote');
 });
 
-test('a lost site is marked before the promotion, so that no commit waits for it or for a checkpoint', () => {
+test.each<KeeperScene>([
+  { other: { note: null, isNoteExpected: false } },
+  { other: { note: null }, ring: { floor: null } },
+])('a restarted server waits only 10 s with %j', (scene) => {
+  const see = keeperWith('promote');
+  expect(see(scene, 9).done).toEqual([]);
+  expect(see(scene).done).toContain('promote');
+});
+
+test('a lost site is not marked before the promotion, which may fail', () => {
   const { done, actions } = promoted({
     other: { note: null, isAlive: false },
     floor: { archivedLsn: 0x300_0000 },
   });
-  expect(done).toEqual(['find-timeline', 'generation', 'behind', 'promote']);
-  expect(actions.at(-1)).toMatchObject({ waiting: { names: '' }, archivedLsn: 0x300_0000 });
+  expect(done).toEqual(['find-timeline', 'generation', 'promote']);
+  expect(actions.at(-1)).toMatchObject({ archivedLsn: 0x300_0000 });
+  expect(actions.at(-1)).not.toMatchObject({ waiting: { names: '' } });
+});
+
+test('the timeline of a failed promotion at another site is no objection to data that has diverged from it', () => {
+  const diverged = { data: { wal: walUntil(END + 8) }, session: { recordLsn: END + 8 } };
+  const scene = {
+    ...diverged,
+    note: { wal: walUntil(END + 64, [3, END]) },
+    ring: { generation: 3 },
+  };
+  expect(promoted(scene).actions.at(-1)).toMatchObject({ kind: 'promote', timeline: 4 });
+});
+
+test.each<[string, KeeperScene]>([
+  ['a replay', { session: { recordLsn: END - 8 } }],
+  ['a crash recovery', { server: { isOpen: false, isInCrashRecovery: true, session: null } }],
+  ['the end of the recovery', { server: { role: 'primary', isOpen: false, session: null } }],
+])('%s may take long while it advances, and fails within a minute otherwise', (_, scene) => {
+  const see = keeperWith('promote');
+  const at = (progress: number) => ({
+    ...scene,
+    server: { ...scene.server, progress: String(progress) },
+  });
+  for (let round = 0; round < 8; round += 1) expect(see(at(round), 40).memory.failure).toBeNull();
+  expect(see(at(7), 10).memory.failure).not.toBeNull();
+});
+
+test.each<[KeeperScene, boolean]>([
+  [{}, true],
+  [{ ring: { holder: null } }, false],
+  [{ results: { 'ask-primary': { failure: 'no route' } } }, false],
+])('a standby that does not open fails only if it can reach a primary: %j', (scene, hasFailed) => {
+  const server = { isOpen: false, isStreaming: false, session: null };
+  expect(keeperWith('standby')({ ...scene, server }, 55).memory.failure !== null).toBe(hasFailed);
 });
 
 test.each<KeeperScene>([

@@ -1,0 +1,42 @@
+/** Bounds a start and a promotion by their progress. One that advances may take hours. */
+import { unansweredSites } from './promotion.ts';
+import { lastedMs, type KeeperRound } from './round.ts';
+
+/** This leaves the cluster time to notice the failure within a minute. */
+const STUCK_MS = 45_000;
+
+/** Why the cluster has to restart the resource; null: nothing is stuck. */
+export function failureOfProgress(round: KeeperRound, isPromoting: boolean): string | null {
+  const { memory, server, data } = round;
+  const before = memory.progress;
+  memory.progress = [
+    server?.progress,
+    server?.session?.recordLsn,
+    'wal' in data && data.wal.end,
+  ].join();
+  const isStuck =
+    memory.progress === before &&
+    (isPromoting ? isPromotionDue(round) : isOpeningDue(round)) &&
+    lastedMs(round, 'stuck') >= STUCK_MS;
+  return isStuck
+    ? `the ${isPromoting ? 'promotion' : 'start'} of the server has made no progress for ${String(STUCK_MS / 1000)} s`
+    : null;
+}
+
+/** A restart would not make another site answer. */
+const isPromotionDue = (round: KeeperRound): boolean =>
+  round.server?.role === 'primary' ? !round.server.isOpen : unansweredSites(round).length === 0;
+
+/** A standby may need WAL from a primary before it can open, so it counts as stuck only while it can reach one. */
+function isOpeningDue({ server, memory, ring }: KeeperRound): boolean {
+  const action = memory.running.main?.kind;
+  if (action === 'start') return true;
+  if (server === null || server.isOpen || (action ?? 'follow') !== 'follow') return false;
+  return (
+    server.role === 'primary' ||
+    (!server.isStreaming &&
+      ring?.holder?.note?.role === 'primary' &&
+      memory.followProblem === null &&
+      memory.failures['ask-primary'] === undefined)
+  );
+}

@@ -1,0 +1,134 @@
+/**
+ * Passes WAL between sites while there is no primary, so that no site has to wait for another one that cannot serve. The WAL travels
+ * in the notes of the keepers. Any site that can show later WAL can therefore also deliver it, even if its server does not start.
+ */
+import type { KeeperNote, Wal, WalRequest } from '../documents/notes.ts';
+import type { Data } from './facts.ts';
+import { sitesWithLaterWal } from './judge-data.ts';
+import { unmarked } from './memory.ts';
+import type { RingRecord, Site } from './ring-record.ts';
+import {
+  begin,
+  changeRecord,
+  lastedMs,
+  NEAR_BYTES,
+  noteStandby,
+  startStandby,
+  type KeeperFinding,
+  type KeeperRound,
+} from './round.ts';
+import { includes, isLater, latestTimeline } from './wal.ts';
+
+/** A promotion that succeeds needs less time, and its standbys then stream, which is much faster. */
+const STRANDED_MS = 10_000;
+/** A holder that lacks only a little WAL gets this time to fetch it, before it offers the ticket to the other sites. */
+const CATCH_UP_MS = 5000;
+/** If the stored parts have not added up to a whole record by then, the transfer begins again after the last one. */
+const APPENDED_KEPT_MS = 10_000;
+
+export interface WalSource {
+  readonly site: Site;
+  readonly wal: Wal;
+}
+
+/** The site whose WAL this one needs in order to take over; undefined: there is none. */
+export function walSourceFor(
+  round: KeeperRound,
+  objection: KeeperFinding | null,
+): WalSource | undefined {
+  const { ring, data, server } = round;
+  if (ring === null || 'fault' in data || server?.role === 'primary') return undefined;
+  const { self, holder } = ring;
+  // WAL that the holder lacks would make this site diverge from the next primary.
+  const allowed = holder === null || holder === self ? ring.others : [holder];
+  const wanted = self.isBehind
+    ? [holder]
+    : objection?.code === 'data-outdated'
+      ? sitesWithLaterWal(ring, data.wal)
+      : [];
+  const [source] = allowed
+    .flatMap((site) =>
+      wanted.includes(site) && site.note?.wal ? { site, wal: site.note.wal } : [],
+    )
+    .filter(({ wal }) => isLater(wal, data.wal) && includes(wal, data.wal));
+  return source && (!self.isBehind || lastedMs(round, 'stranded') >= STRANDED_MS)
+    ? source
+    : undefined;
+}
+
+/** Call it while the holder lacks WAL. True: that is likely to end sooner than a move of the ticket would. */
+export const isCatchingUp = (round: KeeperRound, source: WalSource | undefined): boolean =>
+  source !== undefined &&
+  'wal' in round.data &&
+  source.wal.end - round.data.wal.end <= 2 * NEAR_BYTES &&
+  lastedMs(round, 'outdated') < CATCH_UP_MS;
+
+const isSameRequest = (one: WalRequest, other: WalRequest): boolean =>
+  one.site === other.site && one.timeline === other.timeline && one.from === other.from;
+
+/** A running standby replays what is stored, and so verifies it. Its WAL receiver must not write to the same files. */
+export function fetchLaterWal(round: KeeperRound, { wal }: Data, source: WalSource): void {
+  const { server, memory } = round;
+  if (server === null) return startStandby(round);
+  if (server.isStreaming) return;
+  if (server.following !== null) return void begin(round, { kind: 'follow', following: null });
+  const from = Math.max(wal.end, appendedLsn(round, source));
+  if (from >= source.wal.end) return;
+  const request = { site: source.site.address, timeline: latestTimeline(wal).timeline, from };
+  const chunk = source.site.note?.walChunk;
+  // The copy is only as trustworthy as its source, which may itself have returned from a snapshot.
+  [memory.walRequest, memory.isUnproven] = [request, true];
+  if (chunk !== undefined && isSameRequest(chunk.request, request))
+    begin(round, { kind: 'append-wal', branches: source.wal.branches, chunk });
+}
+
+/** A record can be longer than a chunk, so the stored bytes may reach beyond the end of the WAL. */
+const appendedLsn = ({ memory: { appended }, nowMs }: KeeperRound, source: WalSource): number =>
+  appended?.chunk.request.site === source.site.address &&
+  appended.chunk.timeline === latestTimeline(source.wal).timeline &&
+  nowMs - appended.atMs < APPENDED_KEPT_MS
+    ? appended.chunk.until
+    : 0;
+
+/** Answers one request at a time, and that of the holder first. */
+export function serveWal(round: KeeperRound, ring: RingRecord, { wal }: Data): void {
+  const { memory, server } = round;
+  const request = [ring.holder, ...ring.others]
+    .map((site) => site?.note?.walRequest)
+    .find((one) => one?.site === ring.self.address && one.from < wal.end);
+  const { served } = memory;
+  const isWanted = request !== undefined && server?.role !== 'primary';
+  if (
+    isWanted &&
+    served?.timeline === latestTimeline(wal).timeline &&
+    isSameRequest(served.request, request)
+  )
+    return;
+  memory.served = null;
+  if (isWanted) begin(round, { kind: 'read-wal', request });
+}
+
+export const transferIn = ({
+  memory: { walRequest, served },
+}: KeeperRound): Pick<KeeperNote, 'walRequest' | 'walChunk'> => ({
+  ...(walRequest && { walRequest }),
+  ...(served && { walChunk: served }),
+});
+
+/**
+ * A holder without a primary clears the mark of a site that has exactly the same WAL, because that site lacks no commit. It can
+ * then take over if this one cannot serve. After a waiver, the operator has chosen this site.
+ */
+export function clearMarksOfEqualCopies(round: KeeperRound, ring: RingRecord, { wal }: Data): void {
+  const { server, memory, intent } = round;
+  // A server whose lock file has disappeared may still commit.
+  const mayCommit = server === null ? memory.expectsServer : server.role === 'primary';
+  if (mayCommit || intent === 'primary' || ring.isProvisional || ring.isWaived) return;
+  const site = ring.others.find(
+    ({ isBehind, isRemoved, note }) =>
+      isBehind && !isRemoved && note?.wal && includes(note.wal, wal) && includes(wal, note.wal),
+  );
+  // The request may take effect even if it fails.
+  if (site !== undefined && changeRecord(round, ring, { kind: 'current', site: site.address }))
+    noteStandby(round, site.address, unmarked);
+}

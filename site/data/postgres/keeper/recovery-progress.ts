@@ -1,0 +1,33 @@
+/** Observes whether a start or a promotion advances. The server answers no query meanwhile, so its processes have to show that. */
+import { processesTitled, processFile, type Server } from '../server/server.ts';
+
+const EVERY_MS = 1000;
+/** A recovery that only waits still logs, and polls for files. It needs many minutes to use this much. */
+const STEP = { bytes: 1 << 20, ticks: 100 } as const;
+
+const numberIn = (text: string, pattern: RegExp): number => Number(pattern.exec(text)?.[1] ?? 0);
+
+/** The segment that it replays, what it has read and written, its time in the kernel, and the waits for a disk that it has finished. */
+function workOf(pid: number): string {
+  const [io, status] = [processFile(pid, 'io'), processFile(pid, 'status')];
+  const bytes = numberIn(io, /^read_bytes: (\d+)/m) + numberIn(io, /^write_bytes: (\d+)/m);
+  const systemTicks = numberIn(processFile(pid, 'stat'), /\) (?:\S+ ){12}(\d+)/);
+  return [
+    /\b[0-9A-F]{24}\b/.exec(processFile(pid, 'cmdline'))?.[0],
+    Math.floor(bytes / STEP.bytes),
+    Math.floor(systemTicks / STEP.ticks),
+    /^State:\s+D/m.test(status) && numberIn(status, /^voluntary_ctxt_switches:\s+(\d+)/m),
+  ].join();
+}
+
+/** Returns a function whose result changes with any progress. Until the recovery has begun, the postmaster does the work. */
+export function recoveryProgress(server: Server): (postmaster: number) => string {
+  let last = { text: '', atMs: -Infinity };
+  return (postmaster) => {
+    if (performance.now() - last.atMs < EVERY_MS) return last.text;
+    const workers = processesTitled(server, /: (?:startup|checkpointer)/);
+    const text = (workers.length > 0 ? workers : [postmaster]).map(workOf).join(' ');
+    last = { text, atMs: performance.now() };
+    return text;
+  };
+}
