@@ -72,8 +72,8 @@ const joinedTypebox = {
  * is needed together: all of it stays in memory.
  */
 const laterFiles = {
-  'geo-commands.cjs': /^(?:core\/cli\/geo|site\/data\/\w+\/(?:commands|apply))\//,
-  'daemon-http.cjs': /^core\/daemon\/http\/app\.ts$/,
+  'geo-commands.cjs': /^(?:core\/cli\/geo|site\/data\/\w+\/commands)\//,
+  'daemon-http.cjs': /^(?:core\/daemon\/http\/app|site\/data\/postgres\/server\/offer)\.ts$/,
   'http-client.cjs':
     /^(?:undici|core\/daemon\/alert\/post-webhook\.ts|core\/client\/witness\/http-store\.ts)$/,
 };

@@ -23,7 +23,10 @@ const AGENT_GRACE_MS = 2000;
 
 /** Runs the site with the arguments of `boothd daemon`; resolves with the exit code. */
 export const main = (argv: readonly string[], known?: DaemonSettings): Promise<number> =>
-  runDaemon(argv, { role: 'site', openCluster, findStarter }, known);
+  runDaemon(argv, { role: 'site', openCluster, findStarter, loadOffers }, known);
+
+const loadOffers: NonNullable<DaemonRole['loadOffers']> = async () =>
+  (await import('./data/postgres/server/offer.ts')).findOffer;
 
 /** Has the daemon started by a new guard, unless the guard of an earlier daemon still runs: that one is used again. */
 const findStarter: NonNullable<DaemonRole['findStarter']> = async ({ stateDir, local }) => {

@@ -75,6 +75,30 @@ describe('imports', () => {
     expect(wrong).toEqual([]);
   });
 
+  test('core names PostgreSQL only where it keeps released codes, routes and fields', () => {
+    const released = [
+      'core/api/postgres-offer.ts',
+      'core/api/routes.ts',
+      'core/base/codes.ts',
+      'core/base/data-kind-name.ts',
+      'core/base/kill-target.ts',
+      'core/daemon/http/routes/services.ts',
+      'core/host/state-files.ts',
+      'core/ring/member/keeper-report.ts',
+      'core/ring/metrics/database-metrics.ts',
+      'core/ring/metrics/families.ts',
+      'core/ring/move/preparation.ts',
+      'core/ring/report/database-troubles.ts',
+    ];
+    const words = /[Pp]ostgre|pg_|pgdata|[Pp]g[Bb]ouncer|[Pp]ooler|[Aa]rchiver|\bWAL\b|[Tt]imeline/;
+    // The type of an offer is imported by its file name.
+    const textOf = (path: string): string => read(path).replaceAll(/^import type .*$/gm, '');
+    const naming = sources.filter((path) => isIn(path, 'core') && words.test(textOf(path)));
+    // The timeline of these is the history of a ticket on the web page.
+    const unrelated = ['core/api/page-routes.ts', 'core/page/time-line.tsx'];
+    expect(naming.sort()).toEqual([...released, ...unrelated].sort());
+  });
+
   test('nothing outside the simulator imports it', () => {
     const isSimulator = (path: string): boolean => isIn(path, 'site/simulation');
     const users = sources.filter((path) => graph.get(path)?.some(isSimulator));

@@ -54,7 +54,7 @@ export const rightNamed = (word: string): Right | null =>
 
 /**
  * The ring's key gives these anyway. The right `key` is left out too, because it also gives the password with which
- * PostgreSQL can be told to run programs.
+ * a database server can be told to run programs.
  */
 export const voterRights: readonly Right[] = ['read', 'operate'];
 

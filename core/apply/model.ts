@@ -1,6 +1,7 @@
 /** What the file wants of a site, what a site has, and how the two differ. All of it travels between hosts. */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
+import { kindOf } from '../base/data-kind-name.ts';
 import { orNull } from '../ring/report/or-null.ts';
 
 const [text, flag] = [Type.String(), Type.Boolean()];
@@ -59,17 +60,27 @@ const TiedResource = Type.Object({
 });
 export type TiedResource = Static<typeof TiedResource>;
 
-export const WantedDatabase = Type.Object({
-  ticket: text,
-  pgdata: orNull(text),
-  waldir: orNull(text),
-  node: orNull(text),
-  /** The parameters of the database resource. */
+/** The fields that say whose data a record is about. A kind adds fields of its own to each record. */
+export const dataFields = { kind: Type.Optional(text), ticket: text };
+
+export const WantedData = Type.Object({
+  ...dataFields,
+  /** The parameters of its resource. */
   parameters: Texts,
   settings: Values,
   line: Type.Integer(),
 });
-export type WantedDatabase = Static<typeof WantedDatabase>;
+export type WantedData = Static<typeof WantedData>;
+
+const FoundData = Type.Object({
+  ...dataFields,
+  parameters: Texts,
+  /** The settings whose values are from files. */
+  secrets: words,
+  /** Such as `disabled`. */
+  fault: orNull(text),
+});
+export type FoundData = Static<typeof FoundData>;
 
 /** How the file wants a site to differ from the others; see `cluster/cib/edit/apply-notes.ts`. */
 const Overrides = Type.Record(
@@ -83,7 +94,7 @@ export const WantedSite = Type.Object({
   /** The previous name of each renamed ticket, by its new name. Absent if there is none. */
   renamedTickets: Type.Optional(Texts),
   resources: Type.Array(WantedResource),
-  databases: Type.Array(WantedDatabase),
+  databases: Type.Array(WantedData),
   properties: Texts,
   /** A key with several lines has them in one value. */
   settings: Values,
@@ -126,16 +137,7 @@ export type Part = Static<typeof Part>;
 export const FoundCluster = Type.Object({
   isPacemaker: flag,
   resources: Type.Array(TiedResource),
-  databases: Type.Array(
-    Type.Object({
-      ticket: text,
-      parameters: Texts,
-      /** The settings whose values are from files. */
-      secrets: words,
-      /** Such as `disabled`. */
-      fault: orNull(text),
-    }),
-  ),
+  databases: Type.Array(FoundData),
   /** The file does not set these, but sites of one kind should agree on them. */
   traits: Type.Array(Part),
   /** The primitives of each ticket, including those that a file cannot express. */
@@ -161,4 +163,31 @@ export const Difference = Type.Object({
 });
 export type Difference = Static<typeof Difference>;
 
-export const databaseId = (ticket: string): string => `postgres-${ticket.replaceAll('/', '-')}`;
+/** The resource that replicates the data of a ticket. */
+export const dataResourceId = (data: Pick<WantedData, 'kind' | 'ticket'>): string =>
+  `${kindOf(data)}-${data.ticket.replaceAll('/', '-')}`;
+
+/** How a kind of data appears in a cluster and in comparisons. `data-kind.ts` has the rest. */
+export interface DataResource {
+  /** Its key in the ring file, and its agent of the provider `geobooth`. */
+  readonly name: string;
+  /** The name of the product. */
+  readonly title: string;
+  /** What the differences call it, such as `database`. */
+  readonly noun: string;
+  /** The parameters on which all sites should agree, by their keys in the ring file. */
+  readonly comparedFacts: (parameters: Texts) => Texts;
+  /** The promotable resource that its setup is going to create, as far as orders and stop times depend on it. */
+  readonly plannedResource: (
+    wanted: WantedData,
+    isPacemaker: boolean,
+  ) => { readonly parameters: Texts; readonly meta: Texts; readonly clone: Texts };
+}
+
+export const dataAgent = ({ name }: Pick<DataResource, 'name'>): string => `ocf:geobooth:${name}`;
+
+/** undefined: only a newer release has that kind. */
+export const kindFor = <Kind extends Pick<DataResource, 'name'>>(
+  kinds: readonly Kind[],
+  data: { readonly kind?: string | undefined },
+): Kind | undefined => kinds.find(({ name }) => name === kindOf(data));

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { problem, type Problem } from '../base/problem.ts';
 import type { Part, Difference, Texts, FoundCluster, Values } from './model.ts';
-import { type TiedResource } from './model.ts';
+import { type DataResource, kindFor, type TiedResource } from './model.ts';
 
 export const partOf = (
   kind: string,
@@ -73,24 +73,31 @@ export const resourcePart = (resource: TiedResource): Part => ({
   secrets: resource.secrets.map((name) => `parameter ${name}`),
 });
 
-/** What a file can express. The paths of a database belong to its host. */
-export const clusterParts = ({
-  resources,
-  databases,
-  properties,
-}: FoundCluster): readonly Part[] => [
-  ...databases.map(({ ticket, secrets, parameters: { max_lag: lag = '', keep_wal: wal = '' } }) =>
-    partOf(
-      'database',
-      ticket,
-      withoutEmpty({
-        'max-lag': lag,
-        'keep-wal': wal,
-        'settings from files': secrets.toSorted().join(', '),
-      }),
-      ticket,
-    ),
-  ),
+export const dataSettingParts = (
+  { title }: Pick<DataResource, 'title'>,
+  ticket: string,
+  settings: Texts,
+  secrets: readonly string[] = [],
+): readonly Part[] =>
+  valueParts(`${title} setting of ${ticket}:`, settings, secrets).map((part) => ({
+    ...part,
+    ticket,
+  }));
+
+/** What a file can express. */
+export const clusterParts = (
+  { resources, databases, properties }: FoundCluster,
+  kinds: readonly DataResource[],
+): readonly Part[] => [
+  ...databases.flatMap((data) => {
+    const kind = kindFor(kinds, data);
+    if (kind === undefined) return [];
+    const facts = {
+      ...kind.comparedFacts(data.parameters),
+      'settings from files': data.secrets.toSorted().join(', '),
+    };
+    return partOf(kind.noun, data.ticket, withoutEmpty(facts), data.ticket);
+  }),
   ...resources.map(resourcePart),
   ...valueParts('property', properties),
 ];

@@ -3,8 +3,7 @@ import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import type { Problem } from '../base/problem.ts';
 import { orNull } from '../ring/report/or-null.ts';
-import { DatabaseTask } from './database-task.ts';
-import { FoundCluster, Difference, Lists, WantedSite, Texts } from './model.ts';
+import { dataFields, FoundCluster, Difference, Lists, WantedSite, Texts } from './model.ts';
 
 const [text, flag] = [Type.String(), Type.Boolean()];
 const words = Type.Array(text);
@@ -26,6 +25,15 @@ const ChangeTask = Type.Object({
 });
 export type ChangeTask = Static<typeof ChangeTask>;
 
+/** Only the kind of data knows its jobs, and their fields. */
+const DataTask = Type.Object({
+  kind: Type.Literal('database'),
+  dataKind: dataFields.kind,
+  ticket: text,
+  job: text,
+});
+export type DataTask = Static<typeof DataTask>;
+
 const Task = Type.Union([
   /** Changes nothing. */
   Type.Object({
@@ -38,7 +46,7 @@ const Task = Type.Union([
   /** Asks for the tokens that the host has for other members. */
   Type.Object({ kind: Type.Literal('trust') }),
   ChangeTask,
-  DatabaseTask,
+  DataTask,
   /** Deletes the state of tickets that booth.conf no longer has. */
   Type.Object({ kind: Type.Literal('forget-tickets') }),
   /** Release 0.6.0 sends and understands these in place of `change`. */
@@ -67,24 +75,14 @@ export const AddressedTask = Type.Object({
 });
 export type AddressedTask = Static<typeof AddressedTask>;
 
-const ServerSurvey = Type.Object({
-  ticket: text,
-  /** `geo postgres` has a record of it. */
+const DataSurvey = Type.Object({
+  ...dataFields,
+  /** The data is set up on this host. */
   isKnown: flag,
-  /** null: it has no data yet. */
-  version: orNull(Type.Integer()),
-  /** Why this host can have no server, and why it could not be the first primary. */
-  fault: orNull(text),
-  primaryFault: orNull(text),
-  /** null: its folder is empty. `isCopy`: it is a standby or a backup. */
-  data: orNull(Type.Object({ folder: text, system: text, isCopy: flag, hasClients: flag })),
-  /** From postgresql.auto.conf. */
+  /** What the sites should agree on. */
   settings: Texts,
-  changes: Type.Record(text, orNull(text)),
-  /** Settings of the file that need a restart, now or after the changes. */
-  restarts: words,
 });
-export type ServerSurvey = Static<typeof ServerSurvey>;
+export type DataSurvey = Static<typeof DataSurvey>;
 
 const ClusterSurvey = Type.Object({
   found: FoundCluster,
@@ -121,7 +119,7 @@ const HostSurvey = Type.Object({
   /** What the daemon needs in order to use the settings. */
   activation: Type.Enum(['none', 'reload', 'restart']),
   witness: orNull(Texts),
-  servers: Type.Array(ServerSurvey),
+  servers: Type.Array(DataSurvey),
   /** Only the host of a site's daemon surveys the cluster. */
   cluster: orNull(ClusterSurvey),
 });

@@ -1,4 +1,4 @@
-/** Reads and prints amounts of data in the units of PostgreSQL, where 1 kB is 1024 bytes. */
+/** Reads and prints amounts of data, where 1 kB is 1024 bytes. */
 
 const UNITS = ['bytes', 'kB', 'MB', 'GB', 'TB'] as const;
 

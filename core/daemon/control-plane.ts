@@ -53,6 +53,7 @@ export interface ControlPlaneOptions extends Omit<
   /** Queue for requests of other members for this member's report. */
   readonly reportRequests: ReportQueue;
   readonly onFinding: (found: Problem) => void;
+  readonly loadOffers: ApiWorld['loadOffers'];
 }
 
 /** Never rejects because something cannot be opened. */
@@ -111,6 +112,7 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
       place: place === null ? null : { ...place, address: apiListen?.address ?? server },
       pageFolder: join(programFolder(), 'page'),
       cluster: options.cluster?.answer,
+      loadOffers: options.loadOffers,
       geoOptions: geoOptionsOf(settings),
     };
   });

@@ -11,6 +11,7 @@ import {
   type Result,
   renderProblem,
 } from '../base/problem.ts';
+import type { FindOffer } from '../api/postgres-offer.ts';
 import type { MemberRole } from '../base/role.ts';
 import { mergeLocalConfig, readLocalFlags } from '../ring/config/local-config.ts';
 import type { LocalConfig, RingConfig, RingMember } from '../ring/config/model.ts';
@@ -216,6 +217,8 @@ export interface DaemonRole {
   ) => Promise<Result<OpenedCluster | null, Problem>>;
   /** Finds the process that must become the daemon's parent; null: any process may start it. */
   readonly findStarter?: (settings: DaemonSettings) => Promise<StartDaemon | null>;
+  /** Loads what answers a new standby of a database; absent: the member has no data. */
+  readonly loadOffers?: () => Promise<FindOffer>;
 }
 
 export interface OpenedCluster {

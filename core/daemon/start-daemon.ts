@@ -108,6 +108,7 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
     witnesses: witnesses.view(running.witnesses),
     webhookTrouble: events.webhookTrouble,
     reloading: reloads,
+    loadOffers: role.loadOffers,
     onFinding: (found) => logWarning(log, found),
   });
   closeLater('api', plane.close);

@@ -147,7 +147,7 @@ async function nextPlan<Survey, Action, Planned extends Plan<Action>>(
   return hasErrors(plan.problems) ? null : plan;
 }
 
-/** A new member, a witness, a renamed ticket and a restart of PostgreSQL each need a round of their own. */
+/** A new member, a witness, a renamed ticket and a restart of a database each need a round of their own. */
 const ROUNDS_MAX = 12;
 
 async function performRounds<Survey, Action, Planned extends Plan<Action>>(

@@ -1,5 +1,5 @@
 /** The database of a ticket at each site. */
-import { DATABASE_HEADS, databaseCells } from '../ring/view/database-table.ts';
+import { databaseTable } from '../ring/view/database-table.ts';
 import type { SiteDatabase } from '../ring/view/databases.ts';
 import { useNamed } from './ring-map.tsx';
 
@@ -11,12 +11,13 @@ export function Databases({
   readonly rows: readonly SiteDatabase[];
 }) {
   const named = useNamed();
+  const table = databaseTable(rows.map((row) => ({ ...row, site: named(row.site) })));
   return (
     <div class="databases" role="group" tabIndex={0} aria-label={`Database of ${ticket}`}>
       <table>
         <thead>
           <tr>
-            {DATABASE_HEADS.map((head) => (
+            {table.heads.map((head) => (
               <th key={head} scope="col">
                 {head}
               </th>
@@ -24,10 +25,10 @@ export function Databases({
           </tr>
         </thead>
         <tbody>
-          {rows.map((row) => (
-            <tr key={row.site}>
-              {databaseCells({ ...row, site: named(row.site) }).map((cell, index) => (
-                <td key={DATABASE_HEADS[index]}>{cell}</td>
+          {table.rows.map((cells) => (
+            <tr key={cells[0]}>
+              {cells.map((cell, index) => (
+                <td key={table.heads[index]}>{cell}</td>
               ))}
             </tr>
           ))}

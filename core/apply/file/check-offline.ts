@@ -12,7 +12,7 @@ import type { WantedRing } from './wanted-ring.ts';
 /** In place of every secret. It is a URL, because `webhook` needs one. */
 export const UNREAD_SECRET = 'https://secret.invalid/';
 
-export interface OfflineFacts extends Pick<PlanInput, 'factsFor'> {
+export interface OfflineFacts extends Pick<PlanInput, 'factsFor' | 'kinds'> {
   /** `isMissing`: the sites may have the agent, although this host does not. */
   readonly agentNamed: (text: string) => AgentFacts & { readonly isMissing: boolean };
   readonly nowEpochS: number;
@@ -33,7 +33,7 @@ export function checkOffline(file: WantedRing, facts: OfflineFacts): readonly Pr
     ...planSite(
       emptyCib({ id: '1', name: label }, 0),
       withoutKept(site),
-      { tickets, isPacemaker: false, agentNamed },
+      { tickets, isPacemaker: false, agentNamed, kinds: facts.kinds },
       { nowEpochS: facts.nowEpochS },
     ),
   }));

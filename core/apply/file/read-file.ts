@@ -8,7 +8,7 @@ import { nearest } from '../../base/spelling.ts';
 import { listed } from '../../cluster/cib/edit/document.ts';
 import { excerpt } from '../../ring/config/excerpt.ts';
 import { type Tree, readYaml } from './read-yaml.ts';
-import { RingFile } from './schema.ts';
+import { type KeyOfKind, RingFile, ringFileSchema } from './schema.ts';
 
 export interface ReadFile {
   readonly path: string;
@@ -38,6 +38,7 @@ const PROBLEMS_MAX = 50;
 export function readRingDescription(
   bytes: Uint8Array,
   path: string,
+  kinds: readonly KeyOfKind[],
 ): Result<ReadFile, readonly Problem[]> {
   const tree = readYaml(bytes, path);
   if (!tree.ok) return err(tree.error.slice(0, PROBLEMS_MAX));
@@ -46,7 +47,7 @@ export function readRingDescription(
     problems.push(problem(code, message, { file: path, line }));
     return null;
   };
-  const content = valueOf(tree.value, RingFile, { name: 'the file', refuse });
+  const content = valueOf(tree.value, ringFileSchema(kinds), { name: 'the file', refuse });
   if (problems.length > 0) return err(problems.slice(0, PROBLEMS_MAX));
   assert(Check(RingFile, content), 'a file without problems matches its schema');
   return ok({ path, content, tree: tree.value });

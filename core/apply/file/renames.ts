@@ -1,8 +1,7 @@
 /** Checks the key `was`, so that each previous name leads to exactly one ticket or resource. */
 import { excerpt } from '../../ring/config/excerpt.ts';
-import { databaseId } from '../model.ts';
 import type { Path } from './read-yaml.ts';
-import { type FileScene, listOf } from './wanted-site.ts';
+import { dataResourcesIn, type FileScene, listOf } from './wanted-site.ts';
 
 interface Named {
   readonly name: string;
@@ -19,9 +18,9 @@ export function checkRenames(scene: FileScene): void {
   );
   checkKind(
     'resource',
-    tickets.flatMap(([ticket, { resources = [], postgres }]) => [
-      ...(postgres === undefined ? [] : [{ name: databaseId(ticket), path: [] }]),
-      ...resources.map(({ name, was }, index) => ({
+    tickets.flatMap(([ticket, fields]) => [
+      ...dataResourcesIn(ticket, fields, scene).map((name) => ({ name, path: [] })),
+      ...(fields.resources ?? []).map(({ name, was }, index) => ({
         name,
         was,
         path: ['tickets', ticket, 'resources', index],

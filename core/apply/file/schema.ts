@@ -14,13 +14,16 @@ import type {
 import { keywords, type TicketKey } from '../../ring/config/keywords-and-defaults.ts';
 import { type LocalKey, localKeys } from '../../ring/config/local-config.ts';
 
-const closed = <P extends TProperties>(properties: P, description: string): TObject<P> =>
+export const closed = <P extends TProperties>(properties: P, description: string): TObject<P> =>
   Type.Object(properties, { additionalProperties: false, description });
 
-const text = (description: string): TOptional<TString> =>
+export const text = (description: string): TOptional<TString> =>
   Type.Optional(Type.String({ description }));
 
-const mapOf = <S extends TSchema>(value: S, description: string): TOptional<TRecord<'^.*$', S>> =>
+export const mapOf = <S extends TSchema>(
+  value: S,
+  description: string,
+): TOptional<TRecord<'^.*$', S>> =>
   Type.Optional(Type.Record(Type.String(), value, { description }));
 
 const oneOrMore = <S extends TSchema>(item: S, description: string): TUnion<[S, TArray<S>]> =>
@@ -37,7 +40,7 @@ const Secret = closed(
   'a value that is not written in this file',
 );
 
-const Value = Type.Union([Type.String(), Secret]);
+export const Value = Type.Union([Type.String(), Secret]);
 export type Value = Static<typeof Value>;
 
 const Operation = closed(
@@ -76,7 +79,9 @@ const resourceFields = {
   after: names('the resources that it needs; default: the one above it'),
 };
 
-const overrides = <P extends TProperties>(fields: P): TOptional<TRecord<'^.*$', TObject<P>>> =>
+export const overrides = <P extends TProperties>(
+  fields: P,
+): TOptional<TRecord<'^.*$', TObject<P>>> =>
   mapOf(closed(fields, 'what differs at this site'), 'by the name of a site');
 
 const FileResource = closed(
@@ -92,50 +97,29 @@ const FileResource = closed(
 );
 export type FileResource = Static<typeof FileResource>;
 
-const serverFields = {
-  pgdata: text('the data directory; default: that of the only cluster of the host'),
-  waldir: text('the folder for the WAL of a new standby'),
-  node: text(
-    'the node of a Pacemaker site that runs the server; default: the only one that has PostgreSQL',
-  ),
-  'max-lag': text(
-    'makes replication asynchronous; a standby that lags by more, such as 64MB, does not take over',
-  ),
-  'keep-wal': text('how much WAL is kept for a standby, such as 20GB'),
-};
-
-const FileDatabase = closed(
-  {
-    ...serverFields,
-    settings: mapOf(Value, 'settings of the servers at all sites; DEFAULT removes one'),
-    at: overrides(serverFields),
-  },
-  'a PostgreSQL server at each site, whose primary follows the ticket',
-);
-export type FileDatabase = Static<typeof FileDatabase>;
-
 const option = (key: TicketKey): TOptional<TString> => text(keywords[key].help);
 
-const FileTicket = closed(
-  {
-    was: text('its previous name, to rename it'),
-    failover: text('the longest time until another site takes over, such as 30s'),
-    'start-at': text('the site that gets the ticket if it was never granted'),
-    expire: option('expire'),
-    'short-lease': text('replaces expire while a failover is possible'),
-    'renewal-freq': option('renewal-freq'),
-    timeout: option('timeout'),
-    retries: option('retries'),
-    'acquire-after': option('acquire-after'),
-    'before-acquire-handler': option('before-acquire-handler'),
-    'attr-prereq': names(keywords['attr-prereq'].help),
-    mode: option('mode'),
-    weights: names(keywords.weights.help),
-    postgres: Type.Optional(FileDatabase),
-    resources: Type.Optional(Type.Array(FileResource, { description: 'they start in this order' })),
-  },
-  'the right to run a service',
+const ticketFields = {
+  was: text('its previous name, to rename it'),
+  failover: text('the longest time until another site takes over, such as 30s'),
+  'start-at': text('the site that gets the ticket if it was never granted'),
+  expire: option('expire'),
+  'short-lease': text('replaces expire while a failover is possible'),
+  'renewal-freq': option('renewal-freq'),
+  timeout: option('timeout'),
+  retries: option('retries'),
+  'acquire-after': option('acquire-after'),
+  'before-acquire-handler': option('before-acquire-handler'),
+  'attr-prereq': names(keywords['attr-prereq'].help),
+  mode: option('mode'),
+  weights: names(keywords.weights.help),
+};
+const resources = Type.Optional(
+  Type.Array(FileResource, { description: 'they start in this order' }),
 );
+
+/** Without the keys of the kinds of data. */
+const FileTicket = Type.Object({ ...ticketFields, resources });
 export type FileTicket = Static<typeof FileTicket>;
 
 const helpOf = (key: LocalKey): string => localKeys[key].replace(/^only in the file[^:]*: /, '');
@@ -165,34 +149,45 @@ const siteFields = {
   properties: mapOf(Type.String(), 'properties of the cluster, as in "geo property set"'),
 };
 
-export const RingFile = Type.Object(
-  {
-    $schema: text('for editors'),
-    sites: Type.Record(Type.String(), Type.String(), {
-      description: 'the address of each site, by its name',
-    }),
-    arbitrators: mapOf(Type.String(), 'the address of each arbitrator, by its name'),
-    witness: Type.Optional(
-      closed(
-        {
-          url: Type.String({ description: 'https://HOST/BUCKET/KEY' }),
-          credentials: text(
-            'a file on the host that runs geo apply, which only its owner can read',
-          ),
-          region: text('default: from the URL, else us-east-1'),
-        },
-        'an object in S3 or Azure as the third vote',
-      ),
+/** The type of a file. Files are read with `ringFileSchema`. */
+export const RingFile = Type.Object({
+  $schema: text('for editors'),
+  sites: Type.Record(Type.String(), Type.String(), {
+    description: 'the address of each site, by its name',
+  }),
+  arbitrators: mapOf(Type.String(), 'the address of each arbitrator, by its name'),
+  witness: Type.Optional(
+    closed(
+      {
+        url: Type.String({ description: 'https://HOST/BUCKET/KEY' }),
+        credentials: text('a file on the host that runs geo apply, which only its owner can read'),
+        region: text('default: from the URL, else us-east-1'),
+      },
+      'an object in S3 or Azure as the third vote',
     ),
-    tickets: mapOf(FileTicket, 'by name'),
-    ...siteFields,
-    at: overrides(siteFields),
-    ignore: names('what you manage by hand, so that geo diff does not report it'),
-  },
-  {
-    additionalProperties: false,
-    patternProperties: { '^x-': {} },
-    title: 'A ring of geobooth, for geo apply',
-  },
-);
+  ),
+  tickets: mapOf(FileTicket, 'by name'),
+  ...siteFields,
+  at: overrides(siteFields),
+  ignore: names('what you manage by hand, so that geo diff does not report it'),
+});
 export type RingFile = Static<typeof RingFile>;
+
+export interface KeyOfKind {
+  readonly name: string;
+  /** What may follow its key in a ticket. */
+  readonly schema: TSchema;
+}
+
+export function ringFileSchema(kinds: readonly KeyOfKind[]): TObject {
+  const data = Object.fromEntries(kinds.map(({ name, schema }) => [name, Type.Optional(schema)]));
+  const ticket = closed({ ...ticketFields, ...data, resources }, 'the right to run a service');
+  return Type.Object(
+    { ...RingFile.properties, tickets: mapOf(ticket, 'by name') },
+    {
+      additionalProperties: false,
+      patternProperties: { '^x-': {} },
+      title: 'A ring of geobooth, for geo apply',
+    },
+  );
+}

@@ -24,7 +24,7 @@ import { fileLimits, type Path, lineOf } from './read-yaml.ts';
 import { checkRenames } from './renames.ts';
 import type { RingFile } from './schema.ts';
 import { type FileTicket } from './schema.ts';
-import { wantedSite, type FileScene, listOf, siteNamed } from './wanted-site.ts';
+import { wantedSite, type FileScene, kindsIn, listOf, siteNamed } from './wanted-site.ts';
 
 export interface WantedMember {
   /** Its key in the file, which is its address if it is to get no name. */
@@ -55,7 +55,7 @@ export interface WantedRing {
   readonly ignored: readonly string[];
 }
 
-export interface Surroundings {
+export interface Surroundings extends Pick<FileScene, 'kinds'> {
   /** null: it is neither an address nor a host name that resolves. */
   readonly addressOf: (written: string) => string | null;
   readonly readSecret: (path: string) => Result<string, string>;
@@ -77,6 +77,7 @@ export function wantedRing(
     members.flatMap(({ label, address, role }) => (role === 'site' ? [[label, address]] : [])),
   );
   const scene: FileScene = {
+    kinds: around.kinds,
     content,
     sites,
     refuse,
@@ -182,9 +183,12 @@ function ticketIn(name: string, ticket: FileTicket, scene: FileScene): WantedTic
     scene.refuse([...path, key], found.message, found.code);
   const start = ticket['start-at'];
   const isManual = ticket.mode?.toLowerCase() === 'manual';
-  for (const key of ['failover', 'postgres'] as const)
-    if (isManual && ticket[key] !== undefined)
-      scene.refuse([...path, key], `${key} needs an automatic ticket`);
+  const kinds = kindsIn(ticket, scene).map((kind) => kind.name);
+  for (const key of [...(ticket.failover === undefined ? [] : ['failover']), ...kinds])
+    if (isManual) scene.refuse([...path, key], `${key} needs an automatic ticket`);
+  // The ring has one record of copies for each ticket.
+  for (const key of kinds.slice(1))
+    scene.refuse([...path, key], `a ticket can have only one of ${kinds.join(' and ')}`);
   return {
     name,
     was: ticket.was || null,

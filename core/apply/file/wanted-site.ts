@@ -1,21 +1,30 @@
 /** Finds what a file wants of one site: it applies `at`, reads secrets, and puts addresses in place of names. */
 import { isSameAddressText } from '../../base/address.ts';
-import { bytesOfSize } from '../../base/byte-size.ts';
 import type { Problem, Result } from '../../base/problem.ts';
 import { nearest } from '../../base/spelling.ts';
 import { listed } from '../../cluster/cib/edit/document.ts';
 import { parseBoolean } from '../../cluster/cib/value.ts';
 import { excerpt } from '../../ring/config/excerpt.ts';
-import type { Values, WantedSite, WantedDatabase } from '../model.ts';
-import { type WantedResource, databaseId } from '../model.ts';
+import type { Values, WantedSite, WantedData } from '../model.ts';
+import { type WantedResource, dataResourceId } from '../model.ts';
 import { withoutEmpty, mapValues } from '../parts.ts';
 import { faultsOfSetting } from '../site/local-settings.ts';
 import { overridesOf } from './site-overrides.ts';
 import type { Path } from './read-yaml.ts';
 import type { RingFile } from './schema.ts';
-import { type FileResource, type FileTicket, type Value, type FileDatabase } from './schema.ts';
+import { type FileResource, type FileTicket, type KeyOfKind, type Value } from './schema.ts';
+
+export interface ReadableKind extends KeyOfKind {
+  /** `written` matches the schema, and is found at `path`. */
+  readonly read: (
+    written: unknown,
+    place: { readonly ticket: string; readonly path: Path },
+    scene: SiteScene,
+  ) => WantedData;
+}
 
 export interface FileScene {
+  readonly kinds: readonly ReadableKind[];
   readonly content: RingFile;
   /** Addresses by name. */
   readonly sites: ReadonlyMap<string, string>;
@@ -47,8 +56,23 @@ export function siteNamed(name: string, path: Path, { sites, refuse }: FileScene
   return address ?? '';
 }
 
-interface SiteScene extends FileScene {
+export interface SiteScene extends FileScene {
   readonly site: string;
+}
+
+/** The kinds whose keys the ticket has. */
+export const kindsIn = (ticket: FileTicket, { kinds }: FileScene): readonly ReadableKind[] =>
+  kinds.filter(({ name }) => Object.hasOwn(ticket, name));
+
+export const dataResourcesIn = (name: string, ticket: FileTicket, scene: FileScene): string[] =>
+  kindsIn(ticket, scene).map((kind) => dataResourceId({ kind: kind.name, ticket: name }));
+
+function dataOf(name: string, ticket: FileTicket, scene: SiteScene): readonly WantedData[] {
+  const written: Readonly<Record<string, unknown>> = ticket;
+  return kindsIn(ticket, scene).map((kind) => ({
+    ...kind.read(written[kind.name], { ticket: name, path: ['tickets', name, kind.name] }, scene),
+    kind: kind.name,
+  }));
 }
 
 export function wantedSite(site: string, file: FileScene): WantedSite {
@@ -56,18 +80,14 @@ export function wantedSite(site: string, file: FileScene): WantedSite {
   const { content } = file;
   const tickets = Object.entries(content.tickets ?? {});
   const own = overrideIn(content, [], scene);
-  const taken = new Set(
-    tickets.flatMap(([name, { postgres }]) => (postgres === undefined ? [] : databaseId(name))),
-  );
+  const taken = new Set(tickets.flatMap(([name, ticket]) => dataResourcesIn(name, ticket, scene)));
   const renamed = tickets.flatMap(([name, { was }]) => (was ? [[name, was] as const] : []));
   const resources = tickets.flatMap(([name, ticket]) => resourcesOf(name, ticket, taken, scene));
   return {
     tickets: tickets.map(([name]) => name),
     ...(renamed.length > 0 && { renamedTickets: Object.fromEntries(renamed) }),
     resources,
-    databases: tickets.flatMap(([name, { postgres }]) =>
-      postgres === undefined ? [] : databaseOf(name, postgres, scene),
-    ),
+    databases: tickets.flatMap(([name, ticket]) => dataOf(name, ticket, scene)),
     properties: { ...content.properties, ...own?.properties },
     settings: settingsIn(content.settings ?? {}, own?.settings ?? {}, scene),
     handlers: tickets.flatMap(([, ticket]) =>
@@ -79,7 +99,7 @@ export function wantedSite(site: string, file: FileScene): WantedSite {
   };
 }
 
-function overrideIn<T>(
+export function overrideIn<T>(
   { at = {} }: { readonly at?: Readonly<Record<string, T>> },
   path: Path,
   { site, sites, refuse }: SiteScene,
@@ -93,7 +113,7 @@ function overrideIn<T>(
   return Object.hasOwn(at, site) ? at[site] : undefined;
 }
 
-function valuesIn(
+export function valuesIn(
   written: Readonly<Record<string, Value>>,
   pathOf: (name: string) => Path,
   { readSecret, refuse }: FileScene,
@@ -116,12 +136,12 @@ function valuesIn(
 
 function resourcesOf(
   ticket: string,
-  { resources = [], postgres }: FileTicket,
+  fields: FileTicket,
   taken: Set<string>,
   scene: SiteScene,
 ): readonly WantedResource[] {
-  const earlier = postgres === undefined ? [] : [databaseId(ticket)];
-  return resources.flatMap((written, index) => {
+  const earlier = dataResourcesIn(ticket, fields, scene);
+  return (fields.resources ?? []).flatMap((written, index) => {
     const path = ['tickets', ticket, 'resources', index];
     if (taken.has(written.name))
       scene.refuse(
@@ -137,8 +157,9 @@ function resourcesOf(
     const resource = resourceOf({ after: earlier.slice(-1), ...written }, path, scene);
     const { name, after, meta } = resource;
 
-    if (/(?:^|:geobooth:)postgres$/.test(resource.agent))
-      scene.refuse([...path, 'agent'], 'use the key postgres of the ticket instead of this agent');
+    const type = resource.agent.replace(/^.*:geobooth:/, '');
+    if (scene.kinds.some((kind) => kind.name === type))
+      scene.refuse([...path, 'agent'], `use the key ${type} of the ticket instead of this agent`);
     for (const key of Object.keys(meta).filter((one) => one.startsWith('geobooth-')))
       scene.refuse([...path, 'meta', key], `geo apply sets ${key} itself`);
     for (const first of after.filter((one) => !earlier.includes(one)))
@@ -184,33 +205,6 @@ function resourceOf(
     after: [...new Set(listOf(after))],
     line: scene.lineOf(path),
     parameterLines: mapValues(parameters, (_, key) => scene.lineOf(pathOf(key))),
-  };
-}
-
-function databaseOf(ticket: string, written: FileDatabase, scene: SiteScene): WantedDatabase {
-  const path = ['tickets', ticket, 'postgres'];
-  const server = { ...written, ...overrideIn(written, path, scene) };
-  const {
-    pgdata = null,
-    waldir = null,
-    node = null,
-    'max-lag': lag = '',
-    'keep-wal': wal = '',
-  } = server;
-  for (const key of ['max-lag', 'keep-wal'] as const)
-    if (server[key] && !bytesOfSize(server[key]))
-      scene.refuse([...path, key], `${key} must be a size such as 64MB`);
-  for (const key of ['pgdata', 'waldir'] as const)
-    if (server[key]?.startsWith('/') === false)
-      scene.refuse([...path, key], `${key} must be an absolute path`);
-  return {
-    ticket,
-    pgdata,
-    waldir,
-    node,
-    parameters: { max_lag: lag, ...withoutEmpty({ keep_wal: wal }) },
-    settings: valuesIn(written.settings ?? {}, (name) => [...path, 'settings', name], scene),
-    line: scene.lineOf(path),
   };
 }
 

@@ -2,7 +2,7 @@
 import { problem, type Problem } from '../../base/problem.ts';
 import { agentType, mayBeRenamed, namesByAgent } from '../site/check-result.ts';
 import {
-  databaseAt,
+  dataAt,
   isOlderSite,
   labelOf,
   referenceConfigLines,
@@ -64,8 +64,8 @@ const renamesAtOlderSites = (input: PlanInput): readonly Problem[] =>
 
 function obstacleToRename(input: PlanInput, name: string, was: string): string | null {
   const sites = sitesOf(input);
-  if (sites.some((site) => databaseAt(site, was) !== undefined))
-    return 'its database is set up under the old name; keep that name';
+  if (sites.some((site) => dataAt(site, was) !== undefined))
+    return 'its data is set up under the old name; keep that name';
   const stanza = stanzasIn(referenceConfigLines(input)).stanzas.get(was);
   if (stanza !== undefined && withInherited(stanza).some(([key]) => key === 'attr-prereq'))
     return 'the attributes for its attr-prereq belong to the old name; remove attr-prereq first';

@@ -1,10 +1,11 @@
 /** Compares the sites with each other. */
 import { isDefaultValue } from '../../cluster/cib/cluster-property.ts';
 import { parseBoolean } from '../../cluster/cib/value.ts';
-import type { Texts, Part } from '../model.ts';
+import { type Texts, type Part, kindFor } from '../model.ts';
 import {
   keyOfPart,
   clusterParts,
+  dataSettingParts,
   valueParts,
   withoutEmpty,
   mapValues,
@@ -12,9 +13,8 @@ import {
   filterValues,
 } from '../parts.ts';
 import { withoutOverrides } from '../site-overrides.ts';
-import type { HostSurvey, ServerSurvey } from '../tasks.ts';
+import type { HostSurvey, DataSurvey } from '../tasks.ts';
 import { configParts } from './plan-config.ts';
-import { serverSettingParts } from './plan-databases.ts';
 import { witnessParts } from './plan-members.ts';
 import {
   type SurveyedMember,
@@ -24,7 +24,7 @@ import {
   sitesOf,
   configLines,
   located,
-  databaseAt,
+  dataAt,
 } from './plan.ts';
 
 export const settingParts = (settings: Texts): readonly Part[] =>
@@ -34,16 +34,16 @@ export const settingParts = (settings: Texts): readonly Part[] =>
     ['webhook'],
   );
 
-function allClusterParts(site: SurveyedMember): readonly Part[] {
+function allClusterParts({ kinds }: RingSurvey, site: SurveyedMember): readonly Part[] {
   const cluster = surveyedCluster(site)?.found;
-  return cluster === undefined ? [] : [...clusterParts(cluster), ...cluster.others];
+  return cluster === undefined ? [] : [...clusterParts(cluster, kinds), ...cluster.others];
 }
 
 const HALTING: readonly string[] = ['maintenance-mode', 'stop-all-resources'];
 
 /** The tickets, what is tied to them, and the settings of the ring. */
-export const serviceParts = (site: SurveyedMember): readonly Part[] => [
-  ...[...configParts(configLines(site.hosts[0])), ...allClusterParts(site)].filter(
+export const serviceParts = (survey: RingSurvey, site: SurveyedMember): readonly Part[] => [
+  ...[...configParts(configLines(site.hosts[0])), ...allClusterParts(survey, site)].filter(
     ({ ticket }) => ticket !== null,
   ),
   ...settingParts(site.hosts[0]?.settings ?? {}),
@@ -59,31 +59,34 @@ export const serviceParts = (site: SurveyedMember): readonly Part[] => [
 const traitsOf = (site: SurveyedMember): readonly Part[] =>
   surveyedCluster(site)?.found.traits ?? [];
 
-export const knownServers = ({ hosts }: SurveyedMember): readonly ServerSurvey[] =>
+export const knownData = ({ hosts }: SurveyedMember): readonly DataSurvey[] =>
   hosts.flatMap(({ servers }) => servers.filter(({ isKnown }) => isKnown));
 
-/** Properties, defaults, settings of PostgreSQL, and resources without a ticket. Fence devices and the like always belong to one site. */
-const surroundingParts = (site: SurveyedMember): readonly Part[] => [
-  ...allClusterParts(site).filter(
+/** Properties, defaults, settings of the data, and resources without a ticket. Fence devices and the like always belong to one site. */
+const surroundingParts = (survey: RingSurvey, site: SurveyedMember): readonly Part[] => [
+  ...allClusterParts(survey, site).filter(
     ({ ticket, kind, name, facts: { value = '' } }) =>
       ticket === null &&
       (kind === 'property'
         ? !isDefaultValue(name, value)
         : ['defaults', 'resource'].includes(kind)),
   ),
-  ...knownServers(site).flatMap(({ ticket, settings }) =>
-    serverSettingParts(ticket, settings, databaseAt(site, ticket)?.secrets),
-  ),
+  ...knownData(site).flatMap(({ ticket, settings, ...data }) => {
+    const kind = kindFor(survey.kinds, data);
+    return kind === undefined
+      ? []
+      : dataSettingParts(kind, ticket, settings, dataAt(site, ticket)?.secrets);
+  }),
   ...traitsOf(site),
 ];
 
-/** An embedded cluster needs other properties than Pacemaker, and a site without a server has no settings for it. */
+/** An embedded cluster needs other properties than Pacemaker, and a site without the data has no settings for it. */
 function isComparable(
   part: Part,
   [site, other]: readonly [SurveyedMember, SurveyedMember],
 ): boolean {
   const { kind, name, ticket } = part;
-  if (ticket !== null) return knownServers(other).some((server) => server.ticket === ticket);
+  if (ticket !== null) return knownData(other).some((data) => data.ticket === ticket);
   if (traitsOf(site).includes(part) && !traitsOf(other).some((one) => one.name === name))
     return false;
   return (
@@ -94,11 +97,11 @@ function isComparable(
 
 /** The surrounding parts of a site that are missing or different at another site. */
 export function unequalParts(survey: RingSurvey, site: SurveyedMember): readonly Part[] {
-  const own = surroundingParts(site);
+  const own = surroundingParts(survey, site);
   const keys = new Set(
     sitesOf(survey).flatMap((other) =>
       differencesOf(
-        surroundingParts(other),
+        surroundingParts(survey, other),
         own.filter((part) => isComparable(part, [site, other])),
       )
         .filter(({ state }) => state !== 'removed')
@@ -120,8 +123,8 @@ export function compareSites(survey: RingSurvey): readonly PlannedDifference[] {
   if (first === undefined) return [];
   const partsOf = (site: SurveyedMember, other: SurveyedMember): readonly Part[] => [
     ...hostParts(site.hosts[0]),
-    ...allClusterParts(site).filter(({ ticket }) => ticket !== null),
-    ...surroundingParts(site).filter((part) => isComparable(part, [site, other])),
+    ...allClusterParts(survey, site).filter(({ ticket }) => ticket !== null),
+    ...surroundingParts(survey, site).filter((part) => isComparable(part, [site, other])),
   ];
   return survey.members.flatMap((member) =>
     member.hosts.flatMap((host, index) => {

@@ -13,7 +13,7 @@ import { surveyedCluster, sitesOf } from './plan.ts';
 /** By the name of the site. */
 type Copies = ReadonlyMap<string, TiedResource>;
 
-/** `above`: the database of the ticket, if the file has it. */
+/** `above`: the resource of the ticket's data, if the file has it. */
 export function exportResources(
   ticket: string,
   above: readonly string[],

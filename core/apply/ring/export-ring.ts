@@ -1,9 +1,10 @@
 /** Describes a running ring as a file, and lists what the file cannot express. */
 import { parseAddress } from '../../base/address.ts';
 import type { MemberRole } from '../../base/role.ts';
-import { databaseId } from '../model.ts';
+import type { WithKinds } from '../data-kind.ts';
+import { dataResourceId, kindFor } from '../model.ts';
 import { filterValues, mapValues, keyOfPart } from '../parts.ts';
-import { knownServers, unequalParts } from './compare-sites.ts';
+import { unequalParts } from './compare-sites.ts';
 import {
   withoutBlanks,
   leaveOut,
@@ -22,7 +23,7 @@ import {
   surveyedCluster,
   sitesOf,
   skippedSitesOf,
-  databaseAt,
+  dataAt,
 } from './plan.ts';
 import { globalsIn, stanzasIn, withInherited, type Stanza } from './ticket-stanzas.ts';
 
@@ -31,7 +32,10 @@ export interface ExportedRing {
   readonly omissions: readonly string[];
 }
 
-export function exportRing(survey: RingSurvey, isSecret: Exporting['isSecret']): ExportedRing {
+export function exportRing(
+  survey: WithKinds & RingSurvey,
+  isSecret: Exporting['isSecret'],
+): ExportedRing {
   const scene: Exporting = { survey, isSecret, ignored: new Set(), omissions: new Set() };
   const lines = referenceConfigLines(survey);
   const { stanzas } = stanzasIn(lines);
@@ -53,7 +57,7 @@ export function exportRing(survey: RingSurvey, isSecret: Exporting['isSecret']):
     arbitrators: membersOf('arbitrator'),
     witness: witnessOf(scene),
     tickets: Object.fromEntries(
-      [...stanzas].map(([name, stanza]) => [name, ticketOf(stanza, scene)]),
+      [...stanzas].map(([name, stanza]) => [name, ticketOf(stanza, scene, survey)]),
     ),
     ...withOverrides(sitesOf(survey).map((site) => [site.label, siteFields(site, stanzas, scene)])),
     ignore: [...scene.ignored],
@@ -84,58 +88,36 @@ function witnessOf({ survey, omissions }: Exporting): Fields {
 const oneOrList = (values: readonly string[]): string | readonly string[] | undefined =>
   values.length > 1 ? values : values[0];
 
-function ticketOf(stanza: Stanza, scene: Exporting): Fields {
+function ticketOf(stanza: Stanza, scene: Exporting, known: WithKinds): Fields {
   const options = withInherited(stanza);
   const holder = scene.survey.holders.get(stanza.name);
-  const postgres = databaseOf(stanza.name, scene);
+  const data = dataOf(stanza.name, scene, known);
   return withoutBlanks({
     ...Object.fromEntries(options),
     'attr-prereq': oneOrList(
       options.flatMap(([key, value]) => (key === 'attr-prereq' ? value : [])),
     ),
     'start-at': holder === undefined ? undefined : labelOf(scene.survey, holder),
-    postgres,
+    ...data,
     resources: exportResources(
       stanza.name,
-      postgres === undefined ? [] : [databaseId(stanza.name)],
+      Object.keys(data).map((kind) => dataResourceId({ kind, ticket: stanza.name })),
       scene,
     ),
   });
 }
 
-function databaseOf(ticket: string, scene: Exporting): Fields | undefined {
-  const sites = sitesOf(scene.survey);
-  const servers = sites.flatMap((site) =>
-    (surveyedCluster(site)?.found.databases ?? [])
-      .filter((one) => one.ticket === ticket)
-      .map(({ parameters }) => {
-        const host = site.hosts.find((one) =>
-          one.servers.some((server) => server.ticket === ticket && server.isKnown),
-        );
-        return [
-          site.label,
-          {
-            pgdata: parameters['pgdata'],
-            node: host?.node ?? undefined,
-            'max-lag': parameters['max_lag'],
-            'keep-wal': parameters['keep_wal'],
-          },
-        ] as const;
-      }),
-  );
-  if (servers.length === 0) return undefined;
-  if (servers.length < sites.length)
-    return void leaveOut(databaseId(ticket), 'not all sites have it', scene);
-  scene.omissions.add(`the files postgresql.conf and pg_hba.conf of ${ticket}, and any poolers`);
-  const settings = sites.flatMap(knownServers).find((one) => one.ticket === ticket)?.settings ?? {};
-  return withoutBlanks({
-    ...withOverrides(servers),
-    settings: hideSecrets(
-      filterValues(settings, (_, name) => !scene.ignored.has(name)),
-      { owner: ticket, secrets: sites.flatMap((site) => databaseAt(site, ticket)?.secrets ?? []) },
-      scene,
-    ),
-  });
+/** By the name of the kind. */
+function dataOf(ticket: string, scene: Exporting, { kinds }: WithKinds): Fields {
+  const found = sitesOf(scene.survey).map((site) => dataAt(site, ticket));
+  const data = found.find((one) => one !== undefined);
+  if (data === undefined) return {};
+  const kind = kindFor(kinds, data);
+  if (kind !== undefined && found.every((one) => one && kindFor(kinds, one) === kind))
+    return { [kind.name]: kind.export(ticket, scene) };
+  const why = kind === undefined ? 'it needs a newer release' : 'not all sites have it';
+  leaveOut(dataResourceId(data), why, scene);
+  return {};
 }
 
 function siteFields(

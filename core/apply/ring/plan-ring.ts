@@ -1,12 +1,12 @@
 /** Plans everything that makes a ring match its file, in the order in which it has to happen. */
 import { warning } from '../../base/problem.ts';
+import type { WithKinds } from '../data-kind.ts';
 import { differenceAbout, partOf, differencesOf } from '../parts.ts';
 import type { HostSurvey } from '../tasks.ts';
 import { checkTransfers } from './check-transfers.ts';
 import { settingParts } from './compare-sites.ts';
 import { planClusters } from './plan-clusters.ts';
 import { planConfig } from './plan-config.ts';
-import { planDatabases } from './plan-databases.ts';
 import { planMembers } from './plan-members.ts';
 import { planFirstGrant, planRemovedTickets, planSuccessors } from './plan-tickets.ts';
 import {
@@ -26,7 +26,7 @@ import { stanzasIn } from './ticket-stanzas.ts';
 import { findTransfers } from './transfers.ts';
 import { addUnlisted } from './unlisted.ts';
 
-export function planRing(input: PlanInput): RingPlan {
+export function planRing(input: WithKinds & PlanInput): RingPlan {
   const plan = emptyPlan();
   planMembers(input, plan);
   const text = planConfig(input, plan);
@@ -34,12 +34,12 @@ export function planRing(input: PlanInput): RingPlan {
     (a, b) => Number(holds(input, a, null)) - Number(holds(input, b, null)),
   );
   for (const member of standbysFirst) planSettings(input, member, plan);
-  const databases = planDatabases(input, plan);
+  const granted = input.kinds.flatMap((kind) => kind.plan(input, plan));
   checkSkippedSites(input, plan);
   const configured = new Set(stanzasIn(referenceConfigLines(input)).stanzas.keys());
   const transfers = findTransfers(input, configured);
   plan.problems.push(...checkTransfers(input, transfers));
-  const placed = new Set([...databases, ...planSuccessors(input, transfers, plan)]);
+  const placed = new Set([...granted, ...planSuccessors(input, transfers, plan)]);
   const needsAnotherRound = planClusters(input, transfers, plan);
   // Once booth.conf has a ticket again that it had before, the members remember its last revoke. So grants belong to this round.
   for (const ticket of input.file.tickets.filter(({ name }) => !placed.has(name)))

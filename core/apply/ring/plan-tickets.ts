@@ -191,6 +191,10 @@ function checkLeftovers(
   { abandoned }: Transfers,
   plan: RingPlan,
 ): void {
+  const commands = [
+    '"geo resource delete"',
+    ...input.kinds.map(({ name }) => `"geo ${name} release"`),
+  ];
   for (const site of sitesOf(input)) {
     const leaving = new Set([
       ...abandoned.flatMap((one) => (one.site === site ? one.name : [])),
@@ -202,7 +206,7 @@ function checkLeftovers(
         plan.problems.push(
           problem(
             'apply-conflict',
-            `cannot remove ticket ${ticket}, because ${site.label} still has ${left.join(', ')}; first use "geo resource delete" or "geo postgres release" there`,
+            `cannot remove ticket ${ticket}, because ${site.label} still has ${left.join(', ')}; first use ${commands.join(' or ')} there`,
           ),
         );
     }

@@ -5,9 +5,8 @@ import type { MemberRole } from '../../base/role.ts';
 import { readLines, type FileLine } from '../../ring/config/edit/text.ts';
 import type { TicketConfig } from '../../ring/config/model.ts';
 import type { TuningFacts } from '../../ring/readiness/tuning.ts';
-import { wordsOf } from '../database-task.ts';
 import type { WantedRing } from '../file/wanted-ring.ts';
-import type { FoundCluster } from '../model.ts';
+import type { DataResource, FoundData } from '../model.ts';
 import { type WantedSite, type Difference, type Texts } from '../model.ts';
 import type { AddressedTask } from '../tasks.ts';
 import { type HostSurvey, type Task, type ClusterSurvey } from '../tasks.ts';
@@ -33,6 +32,8 @@ export interface SurveyedMember {
 }
 
 export interface RingSurvey {
+  /** The kinds of data that this program knows. */
+  readonly kinds: readonly DataResource[];
   /** The member whose booth.conf a plan edits. It is that of this host, unless this site has missed a change. */
   readonly reference: string;
   /** Without the witness. */
@@ -144,16 +145,15 @@ export const taskStep = (
     kind: 'task',
     member: member.address,
     node: nodeOf(member, host),
-    task: isOlder(member, host) ? olderTask(task) : task,
+    task: isOlderHost(member, host) ? olderTask(task) : task,
   },
 });
 
-/** A task for another node passes through the node of the daemon. */
-const isOlder = ({ hosts: [first] }: SurveyedMember, host = first): boolean =>
+/** It runs release 0.6.0. A task for another node passes through the node of the daemon. */
+export const isOlderHost = ({ hosts: [first] }: SurveyedMember, host = first): boolean =>
   first?.hasTypedTasks !== true || host?.hasTypedTasks !== true;
 
 function olderTask(task: Task): Task {
-  if (task.kind === 'database') return { kind: 'command', words: wordsOf(task) };
   return task.kind === 'forget-tickets'
     ? { kind: 'command', words: ['booth', 'ticket', 'cleanup'] }
     : task;
@@ -173,10 +173,7 @@ export const isOlderSite = (site: SurveyedMember): boolean =>
 export const surveyedCluster = ({ hosts: [first] }: SurveyedMember): ClusterSurvey | null =>
   first?.cluster ?? null;
 
-export const databaseAt = (
-  site: SurveyedMember,
-  ticket: string,
-): FoundCluster['databases'][number] | undefined =>
+export const dataAt = (site: SurveyedMember, ticket: string): FoundData | undefined =>
   surveyedCluster(site)?.found.databases.find((one) => one.ticket === ticket);
 
 export const labelOf = ({ members }: RingSurvey, address: string): string =>

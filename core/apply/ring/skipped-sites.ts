@@ -14,7 +14,7 @@ import { formerTicketsAt, resourcesAt, tiedAt, type Transfers } from './transfer
 const notedAt = (site: SurveyedMember): ReadonlyMap<string, readonly string[]> =>
   new Map(Object.entries(surveyedCluster(site)?.notes?.skippedSites ?? {}));
 
-/** Members, the witness and databases are changed at all sites or at none. */
+/** Members, the witness and data are changed at all sites or at none. */
 export function checkSkippedSites(input: PlanInput, plan: RingPlan): void {
   const [skipped] = skippedSitesOf(input);
   const step = plan.steps.find(({ action }) =>

@@ -1,5 +1,5 @@
 /** Finds the services that the file takes from one ticket to another, which is where one could run twice or start on old data. */
-import { databaseId, type TiedResource, type WantedResource } from '../model.ts';
+import { dataResourceId, type TiedResource, type WantedResource } from '../model.ts';
 import { agentType } from '../site/check-result.ts';
 import { sitesOf, surveyedCluster, type PlanInput, type SurveyedMember } from './plan.ts';
 
@@ -70,7 +70,10 @@ export function findTransfers(input: PlanInput, configured: ReadonlySet<string>)
     return tied.flatMap(({ name, ticket: from }): readonly Transfer[] => {
       const { name: resource = name, ticket: to = successors.get(from) ?? from } =
         wanted.get(name) ?? {};
-      return to === from || name === databaseId(from) ? [] : [{ resource, from, to, site }];
+      const isData = input.kinds.some(
+        (kind) => name === dataResourceId({ kind: kind.name, ticket: from }),
+      );
+      return to === from || isData ? [] : [{ resource, from, to, site }];
     });
   });
   const abandoned = sites.flatMap(abandonedAt);

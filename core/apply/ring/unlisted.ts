@@ -1,10 +1,9 @@
 /** Finds what a ring has beyond its file. `geo apply` leaves it alone, and `geo diff` shows it. */
 import { warning } from '../../base/problem.ts';
 import type { Part, WantedSite, Values } from '../model.ts';
-import { databaseId } from '../model.ts';
-import { keyOfPart, partOf, differenceAbout } from '../parts.ts';
+import { dataResourceId, kindFor } from '../model.ts';
+import { dataSettingParts, keyOfPart, partOf, differenceAbout } from '../parts.ts';
 import { unequalParts, serviceParts } from './compare-sites.ts';
-import { serverSettingParts } from './plan-databases.ts';
 import {
   addDifferences,
   surveyedCluster,
@@ -25,16 +24,16 @@ export function addUnlisted(input: PlanInput, plan: RingPlan): void {
   );
   const planned = new Set(plan.differences.map((one) => `${one.member} ${keyOfPart(one)}`));
   for (const site of sitesOf(input)) {
-    const wanted = wantedKeys(site.wanted);
+    const wanted = wantedKeys(input, site.wanted);
     const isUnlisted = (part: Part): boolean =>
       !wanted.has(keyOfPart(part)) &&
       !planned.has(`${site.address} ${keyOfPart(part)}`) &&
-      !ignored.includes(part.kind === 'database' ? databaseId(part.name) : part.name) &&
+      !ignored.includes(ignoredName(input, part)) &&
       (part.ticket === null || described.has(part.ticket) || !ignored.includes(part.ticket));
     const unequal = unequalParts(input, site).filter(isUnlisted);
     const own = ownKeys(site);
     const isLocal = ({ kind, name }: Part): boolean => kind === 'resource' && !anywhere.has(name);
-    const listed = [...serviceParts(site).filter(isUnlisted), ...surplusOrders(site)];
+    const listed = [...serviceParts(input, site).filter(isUnlisted), ...surplusOrders(site)];
     const found = [
       ...listed,
       ...unequal.filter(
@@ -61,6 +60,12 @@ export function addUnlisted(input: PlanInput, plan: RingPlan): void {
   }
 }
 
+/** Under `ignore`, data has the name of its resource. */
+function ignoredName({ kinds }: PlanInput, part: Part): string {
+  const kind = kinds.find(({ noun }) => noun === part.kind)?.name;
+  return kind === undefined ? part.name : dataResourceId({ kind, ticket: part.name });
+}
+
 const remarkOn = ({ facts }: Part, isUnequal: boolean): string =>
   facts['why'] ??
   (isUnequal
@@ -69,24 +74,20 @@ const remarkOn = ({ facts }: Part, isUnequal: boolean): string =>
 
 const namesIn = ({ values, kept }: Values): readonly string[] => [...Object.keys(values), ...kept];
 
-const wantedKeys = ({
-  tickets,
-  resources,
-  databases,
-  properties,
-  settings,
-  renamedTickets = {},
-}: WantedSite): ReadonlySet<string> =>
+const wantedKeys = (
+  { kinds }: PlanInput,
+  { tickets, resources, databases, properties, settings, renamedTickets = {} }: WantedSite,
+): ReadonlySet<string> =>
   new Set([
     ...[...tickets, ...Object.values(renamedTickets)].map((name) => `ticket ${name}`),
     ...resources.flatMap(({ name, was = name }) => [`resource ${name}`, `resource ${was}`]),
-    ...databases.flatMap(({ ticket, settings: own }) => [
-      `database ${ticket}`,
-      ...serverSettingParts(
-        ticket,
-        Object.fromEntries(namesIn(own).map((name) => [name.toLowerCase(), ''])),
-      ).map(keyOfPart),
-    ]),
+    ...databases.flatMap(({ ticket, settings: own, ...data }) => {
+      const kind = kindFor(kinds, data);
+      const names = Object.fromEntries(namesIn(own).map((name) => [name.toLowerCase(), '']));
+      return kind === undefined
+        ? []
+        : [`${kind.noun} ${ticket}`, ...dataSettingParts(kind, ticket, names).map(keyOfPart)];
+    }),
     ...Object.keys(properties).map((name) => `property ${name}`),
     ...namesIn(settings).map((name) => `setting ${name}`),
   ]);

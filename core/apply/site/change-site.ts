@@ -24,7 +24,7 @@ import type { PlanContext } from '../../cluster/scheduler/plan-cluster.ts';
 import { plannedActions, type ResourceChange } from '../../cluster/scheduler/result/simulation.ts';
 import { isRunning, resourcesOf } from '../../cluster/scheduler/shown-resources.ts';
 import type { XmlElement } from '../../cluster/xml/element.ts';
-import { databaseId, type FoundCluster, type WantedSite } from '../model.ts';
+import { dataResourceId, type FoundCluster, type WantedSite } from '../model.ts';
 import { operationsText } from '../parts.ts';
 import type { Scope } from './match-cluster.ts';
 import type { NewDefinition } from './new-definition.ts';
@@ -184,7 +184,7 @@ function withStops(
 ): XmlElement {
   const tickets = new Map([
     ...before.resources.map(({ name, ticket }) => [name, ticket] as const),
-    ...before.databases.map(({ ticket }) => [databaseId(ticket), ticket] as const),
+    ...before.databases.map((data) => [dataResourceId(data), data.ticket] as const),
   ]);
   const waiting = withFollowers(wanted.resources, [
     ...mustStop,

@@ -26,9 +26,9 @@ import { updateResource } from '../../cluster/cib/edit/update-resource.ts';
 import { readCib } from '../../cluster/cib/read/read.ts';
 import { missingStopMonitors } from '../../cluster/scheduler/ticket-loss/stop-monitors.ts';
 import { childrenNamed, writeXml, type XmlElement } from '../../cluster/xml/element.ts';
-import type { WantedDatabase } from '../model.ts';
+import type { WantedData } from '../model.ts';
 import { type WantedSite, type Texts, type FoundCluster } from '../model.ts';
-import { type TiedResource, type WantedResource, databaseId } from '../model.ts';
+import { type TiedResource, type WantedResource, dataResourceId } from '../model.ts';
 import { excerptFor, matchResource, afterEdit } from './match-resource.ts';
 import { type ClusterContext, ticketTies, agentIn, SECRETS_META } from './read-cluster.ts';
 import { isOwnConstraint, withOrders, resourceIndex } from './start-order.ts';
@@ -127,11 +127,11 @@ export function matchCluster(
     if (edit.isChanged) changed.add(resource.name);
   }
   next = batch.result();
-  for (const database of wanted.databases.filter((one) => isInScope(one.ticket)))
-    next = afterEdit(next, matchDatabase(next, database), findings);
+  for (const data of wanted.databases.filter((one) => isInScope(one.ticket)))
+    next = afterEdit(next, matchData(next, data), findings);
   const listed = new Set([
     ...wanted.resources.map(({ name }) => name),
-    ...wanted.databases.map(({ ticket }) => databaseId(ticket)),
+    ...wanted.databases.map(dataResourceId),
   ]);
   next = withOrders(next, resources, listed, findings);
   if (context.isPacemaker) next = withStopMonitors(next, wanted.tickets, changed, findings);
@@ -168,8 +168,9 @@ function withoutOldValues(root: XmlElement, resources: readonly WantedResource[]
   );
 }
 
-function matchDatabase(root: XmlElement, { ticket, parameters, settings }: WantedDatabase): Edit {
-  const id = databaseId(ticket);
+function matchData(root: XmlElement, data: WantedData): Edit {
+  const { parameters, settings } = data;
+  const id = dataResourceId(data);
   const primitive = findResource(root, id)?.element;
   const lower = (names: readonly string[]): readonly string[] =>
     names.map((name) => name.toLowerCase());

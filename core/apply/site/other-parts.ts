@@ -10,7 +10,7 @@ import {
   descendantsNamed,
 } from '../../cluster/xml/element.ts';
 import type { Part } from '../model.ts';
-import { databaseId } from '../model.ts';
+import { dataResourceId, type FoundData } from '../model.ts';
 import { partOf } from '../parts.ts';
 import {
   isOwnConstraint,
@@ -37,7 +37,10 @@ export function otherConstraints(
   root: XmlElement,
   index: ResourceIndex,
   orders: readonly Order[],
-  tickets: ReadonlyMap<string, string>,
+  {
+    tickets,
+    data,
+  }: { readonly tickets: ReadonlyMap<string, string>; readonly data: readonly FoundData[] },
 ): readonly Part[] {
   const pairs = new Set(orders.map(pairOf));
   const expressed = new Set(
@@ -45,10 +48,8 @@ export function otherConstraints(
       ({ constraint }) => constraint,
     ),
   );
-  // `geo postgres` keeps each server on its node.
-  const pinned = new Set(
-    [...tickets.values()].map((ticket) => `location-${databaseId(ticket)}-clone`),
-  );
+  // The setup of data keeps its resource on the node that has the data.
+  const pinned = new Set(data.map((one) => `location-${dataResourceId(one)}-clone`));
   return constraintsOf(root)
     .filter(
       (one) =>

@@ -1,5 +1,5 @@
 /** Predicts what the file would change in the cluster of a site, and what that would do to running services. */
-import { KILL_META, killAttribute } from '../../base/kill-target.ts';
+import { killAttribute } from '../../base/kill-target.ts';
 import { type Problem, hasErrors } from '../../base/problem.ts';
 import { withNeededSchema, newFindings } from '../../cluster/cib/check.ts';
 import { skippedSitesIn } from '../../cluster/cib/edit/apply-notes.ts';
@@ -12,8 +12,8 @@ import { membersOf } from '../../cluster/scheduler/host-primitives.ts';
 import type { PlanContext } from '../../cluster/scheduler/plan-cluster.ts';
 import { longestStops } from '../../cluster/scheduler/ticket-loss/longest-stop.ts';
 import { attribute, type XmlElement } from '../../cluster/xml/element.ts';
-import type { WantedSite, Part, WantedDatabase, Difference, FoundCluster } from '../model.ts';
-import { noValues, type WantedResource, databaseId } from '../model.ts';
+import type { WantedSite, Part, WantedData, Difference, FoundCluster } from '../model.ts';
+import { noValues, type WantedResource, dataAgent, dataResourceId, kindFor } from '../model.ts';
 import { differenceAbout, differencesOf, clusterParts, keyOfPart, resourcePart } from '../parts.ts';
 import type { ClusterSurvey } from '../tasks.ts';
 import { modelOf, transitionOf } from './change-site.ts';
@@ -21,7 +21,7 @@ import { faultsOfResult } from './check-result.ts';
 import { formerTiesIn } from './former-ties.ts';
 import { matchResource } from './match-resource.ts';
 import { newDefinition } from './new-definition.ts';
-import { readCluster, type ClusterContext, DATABASE_AGENT, ticketTies } from './read-cluster.ts';
+import { readCluster, type ClusterContext, ticketTies } from './read-cluster.ts';
 import { isOwnConstraint, resourceIndex, colocationsIn } from './start-order.ts';
 
 export interface SitePlan {
@@ -41,7 +41,7 @@ export function planSite(
   moment: PlanContext,
 ): SitePlan {
   const base = withGrantsFollowing(
-    wanted.databases.reduce((next, database) => withDatabase(next, database, context), root),
+    wanted.databases.reduce((next, data) => withData(next, data, context), root),
     wanted,
   );
   const isInScope = (): boolean => true;
@@ -53,7 +53,7 @@ export function planSite(
   if (!hasErrors(problems))
     problems.push(...faultsOfResult({ before: old, after }, wanted, context));
   const differences = withRenames(
-    differencesOf(partsOf(renamed, old), partsOf(next, after)),
+    differencesOf(partsOf(renamed, old, context), partsOf(next, after, context)),
     renames,
     after,
   );
@@ -153,14 +153,18 @@ function withKillableUnits(cib: Cib): Cib {
 }
 
 /** The colocations that accompany orders are not in the file, but one that was deleted by hand must come back. */
-function partsOf(root: XmlElement, cluster: FoundCluster): readonly Part[] {
+function partsOf(
+  root: XmlElement,
+  cluster: FoundCluster,
+  { kinds }: ClusterContext,
+): readonly Part[] {
   const own = colocationsIn(root, resourceIndex(root)).filter(
     ({ constraint }) => constraint !== null && isOwnConstraint(constraint),
   );
   const partners = new Map<string, readonly string[]>();
   for (const { first, then } of own)
     partners.set(then, [...(partners.get(then) ?? []), first].toSorted());
-  return clusterParts(cluster).map((part) => {
+  return clusterParts(cluster, kinds).map((part) => {
     const names = part.kind === 'resource' ? partners.get(part.name) : undefined;
     return names === undefined
       ? part
@@ -207,23 +211,19 @@ function withoutRoutine(
   });
 }
 
-/** Adds the resource that `geo postgres` is going to create, so that orders and stop times can be planned. */
-function withDatabase(
-  root: XmlElement,
-  { ticket, parameters }: WantedDatabase,
-  context: ClusterContext,
-): XmlElement {
-  const name = databaseId(ticket);
-  if (findResource(root, name) !== null) return root;
-  const values = { ...parameters, ticket, pgdata: `/${name}`, bindir: '/', config: `/${name}` };
+/** Adds the resource that the setup of the data is going to create, so that orders and stop times can be planned. */
+function withData(root: XmlElement, data: WantedData, context: ClusterContext): XmlElement {
+  const [name, kind] = [dataResourceId(data), kindFor(context.kinds, data)];
+  if (kind === undefined || findResource(root, name) !== null) return root;
+  const { parameters, meta, clone } = kind.plannedResource(data, context.isPacemaker);
   const resource: WantedResource = {
     name,
-    ticket,
-    agent: DATABASE_AGENT,
-    parameters: { ...noValues, values },
+    ticket: data.ticket,
+    agent: dataAgent(kind),
+    parameters: { ...noValues, values: parameters },
     operations: {},
-    meta: context.isPacemaker ? {} : { [KILL_META]: 'true' },
-    clone: { promotable: 'true', 'clone-max': '1' },
+    meta,
+    clone,
     lossPolicy: null,
     after: [],
     line: 1,

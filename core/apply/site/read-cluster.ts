@@ -19,7 +19,7 @@ import {
   attribute,
 } from '../../cluster/xml/element.ts';
 import type { FoundCluster, Texts } from '../model.ts';
-import { type TiedResource, databaseId } from '../model.ts';
+import { type DataResource, type TiedResource, dataAgent, dataResourceId } from '../model.ts';
 import { resourcePart, withoutEmpty, filterValues, partOf } from '../parts.ts';
 import { usualOperations, operationsIn, unusualOperations } from './operations.ts';
 import { otherSections, otherConstraints } from './other-parts.ts';
@@ -38,13 +38,12 @@ export interface ClusterContext {
   readonly tickets: ReadonlySet<string>;
   readonly isPacemaker: boolean;
   readonly agentNamed: (name: string) => AgentFacts;
+  readonly kinds: readonly DataResource[];
 }
 
 /** Meta attributes: `--prune` may remove the resource, and the values of these parameters are never shown. */
 export const OWN_META = 'geobooth-applied';
 export const SECRETS_META = 'geobooth-from-files';
-
-export const DATABASE_AGENT = 'ocf:geobooth:postgres';
 
 export const textsIn = (owner: XmlElement, kind: BlockKind): Texts =>
   withoutEmpty(Object.fromEntries(pairsIn(owner, kind)));
@@ -207,7 +206,7 @@ export function readCluster(root: XmlElement, context: ClusterContext): FoundClu
     if (ties.has(id)) addPrimitive(cluster, { root, found, ties: ties.get(id) ?? [] }, context);
   const tickets = new Map([
     ...cluster.resources.map(({ name, ticket }) => [name, ticket] as const),
-    ...cluster.databases.map(({ ticket }) => [databaseId(ticket), ticket] as const),
+    ...cluster.databases.map((data) => [dataResourceId(data), data.ticket] as const),
   ]);
   const byName = new Map(cluster.resources.map((one) => [one.name, one]));
   const orders = ordersIn(root, index).filter(
@@ -229,7 +228,7 @@ export function readCluster(root: XmlElement, context: ClusterContext): FoundClu
     ...cluster,
     others: [
       ...cluster.others,
-      ...otherConstraints(root, index, orders, tickets),
+      ...otherConstraints(root, index, orders, { tickets, data: cluster.databases }),
       ...otherSections(root),
     ],
   };
@@ -266,9 +265,14 @@ function addPrimitive(
       name,
     ];
   const { ticket: served = '' } = parameters;
-  if (agent === DATABASE_AGENT && name === databaseId(served) && context.tickets.has(served)) {
-    const fault = faultOfDatabase(resource, tie);
-    cluster.databases.push({ ticket: served, parameters, secrets: resource.secrets, fault });
+  const kind = context.kinds.find((one) => dataAgent(one) === agent)?.name;
+  if (
+    kind !== undefined &&
+    name === dataResourceId({ kind, ticket: served }) &&
+    context.tickets.has(served)
+  ) {
+    const fault = faultOfData(resource, tie);
+    cluster.databases.push({ kind, ticket: served, parameters, secrets: resource.secrets, fault });
     cluster.traits.push(
       partOf(
         'definition of',
@@ -280,14 +284,13 @@ function addPrimitive(
   } else if (tie === undefined) {
     if (!isInBoothGroup(found)) addOther('it is tied to no ticket of this ring', null);
   } else {
-    const why =
-      agent === DATABASE_AGENT ? '"geo postgres" has not created it' : whyNotInFile(found, ties);
+    const why = kind === undefined ? whyNotInFile(found, ties) : `"geo ${kind}" has not created it`;
     if (why === null) cluster.resources.push(resource);
     else addOther(why, tie.ticket);
   }
 }
 
-const faultOfDatabase = (resource: TiedResource, tie: TicketTie | undefined): string | null =>
+const faultOfData = (resource: TiedResource, tie: TicketTie | undefined): string | null =>
   tie?.isOnlyPromoted === true && tie.lossPolicy === 'demote'
     ? haltIn(resource)
     : 'not tied to its ticket with role Promoted and loss-policy demote';

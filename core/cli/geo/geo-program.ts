@@ -52,6 +52,7 @@ export const geoWith = (kinds: readonly DataKind[]): Program => ({
   does: 'Manages the tickets of a ring of sites, and the resources that follow them. To create a ring, begin with "geo apply" or "geo booth setup". If something is wrong, begin with "geo status".',
   commands: commandsWith(kinds),
   options: Object.fromEntries(kinds.flatMap(({ options }) => Object.entries(options))),
+  loadKinds: () => Promise.all(kinds.map((kind) => kind.load())),
   replaced: async () => (await import('./other-tools/unsupported-commands.ts')).unsupportedCommands,
   respell: respelled,
   run: runWithNames,

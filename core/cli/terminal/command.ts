@@ -4,6 +4,7 @@
  */
 import { type ExitCode, type ProgramName, exitCode } from '../../client/exit-code.ts';
 import type { Here } from '../../client/here/here.ts';
+import type { DataOperations } from '../../operations/data-kind.ts';
 import { folded } from './wrap-lines.ts';
 import type { ExtraOptions, FlagName, Flags, Line } from './options.ts';
 import { type Terminal, type Manner, tellErrorsAs } from './terminal.ts';
@@ -63,6 +64,7 @@ export interface Program {
   readonly does: string;
   readonly commands: readonly Command[];
   readonly options?: ExtraOptions;
+  readonly loadKinds?: () => Promise<readonly DataOperations[]>;
   /** One row for all commands that are not offered; it names what to use instead, and takes any option. */
   readonly replaced?: () => Promise<Command>;
   /** Rewrites a line before it is read. */
@@ -78,6 +80,9 @@ export interface Program {
    */
   readonly manner: Manner;
 }
+
+export const kindsOf = async ({ program }: Call): Promise<readonly DataOperations[]> =>
+  (await program.loadKinds?.()) ?? [];
 
 /** Options that select a ring. */
 export const ringFlags: readonly FlagName[] = ['--name', '--config'];

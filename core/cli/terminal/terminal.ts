@@ -32,7 +32,7 @@ export interface Account {
   readonly findings: Problem[];
   /** With `--dry-run`: what would change. */
   diff?: string;
-  /** Of `geo postgres`: what it does, or would do. */
+  /** Of the commands of a kind of data: what it does, or would do. */
   steps?: readonly string[];
 }
 

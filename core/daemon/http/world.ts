@@ -24,7 +24,7 @@ import type { UpCheck } from './client-checks.ts';
 import type { ConfigFiles } from './config-files.ts';
 import type { EventFeed } from './event-feed.ts';
 import type { HistoryReader } from '../history/read-history.ts';
-import type { OpenedCluster } from '../settings.ts';
+import type { DaemonRole, OpenedCluster } from '../settings.ts';
 import type { Identity } from './load-certificate.ts';
 import type { TokenStore } from './token-store.ts';
 
@@ -50,6 +50,7 @@ export interface ApiWorld extends HostWorld {
   readonly pageFolder: string;
   /** Reads and changes the cluster of an embedded site; undefined: the daemon runs none. */
   readonly cluster: OpenedCluster['answer'];
+  readonly loadOffers: DaemonRole['loadOffers'];
 }
 
 /** The part that also exists on a host without a daemon. */

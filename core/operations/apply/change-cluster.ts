@@ -18,6 +18,7 @@ import { momentHere } from '../../host/named-time.ts';
 import { configNameOf } from '../../ring/config/config-name.ts';
 import { interrupted } from '../runner.ts';
 import { clusterContext } from './cluster-context.ts';
+import type { ApplyContext } from './request.ts';
 
 /** The temporary stops are renewed, and new failures are noticed, this often. */
 const CHECK_MS = 3000;
@@ -26,14 +27,20 @@ const AGAIN_MS = 100;
 const RESERVE_MS = 60_000;
 
 export async function changeCluster(
-  here: Here,
+  context: ApplyContext,
   given: ChangeTask | OlderClusterTask,
   signal: AbortSignal,
 ): Promise<readonly Problem[]> {
+  const here = context.here();
   const open = (): ReturnType<typeof openCluster> => openCluster(here);
   const source = await open();
   if (!source.ok) return source.error;
-  const cluster = await clusterContext(here, source.value, given.wanted, given.scope);
+  const cluster = await clusterContext(
+    { ...context, here },
+    source.value,
+    given.wanted,
+    given.scope,
+  );
   let task = given.kind === 'change' ? given : taskOfOlderCaller(given, source.value.root, cluster);
   let write: Omit<SiteWrite, 'root'> = { stopped: [], active: [] };
   const edit: Change = (root) => {

@@ -8,7 +8,7 @@ import type { AgentFacts } from '../../cluster/cib/edit/create-resource.ts';
 
 /** `scope`: more tickets of this ring, which booth.conf may no longer have. */
 export async function clusterContext(
-  here: Here,
+  { here, kinds }: { readonly here: Here } & Pick<ClusterContext, 'kinds'>,
   { isPacemaker = false }: CibSource,
   { tickets }: WantedSite,
   scope: readonly (string | null)[] = [],
@@ -18,6 +18,7 @@ export async function clusterContext(
   const agents = new Map<string, AgentFacts>();
   return {
     isPacemaker,
+    kinds,
     tickets: new Set([...tickets, ...configured, ...scope.flatMap((one) => one ?? [])]),
     agentNamed: (text) => {
       const facts = agents.get(text) ?? factsOf(text);

@@ -1,6 +1,7 @@
 /** Reads a ring file, the secrets that it names, and the addresses of its host names. */
 import { createHash } from 'node:crypto';
 import { resolve, dirname } from 'node:path';
+import type { WithKinds } from '../../apply/data-kind.ts';
 import { UNREAD_SECRET } from '../../apply/file/check-offline.ts';
 import { readRingDescription } from '../../apply/file/read-file.ts';
 import { fileLimits } from '../../apply/file/read-yaml.ts';
@@ -25,6 +26,7 @@ export interface LoadedFile extends WantedRing {
 /** `isOffline`: host names and secrets get placeholders, so the result is only good for checks. */
 export async function loadFile(
   path: string,
+  kinds: WithKinds['kinds'],
   {
     prunes = false,
     isOffline = false,
@@ -41,7 +43,7 @@ export async function loadFile(
         bytes.error.message,
       ),
     ]);
-  const read = readRingDescription(bytes.value, path);
+  const read = readRingDescription(bytes.value, path, kinds);
   if (!read.ok) return read;
   const { sites, arbitrators = {} } = read.value.content;
   const written = [...Object.values(sites), ...Object.values(arbitrators)].slice(0, MEMBERS_MAX);
@@ -54,6 +56,7 @@ export async function loadFile(
     addressOf: (one) => addresses.get(one) ?? null,
     readSecret: (name) => (isOffline ? ok(UNREAD_SECRET) : secretIn(beside(name))),
     prunes,
+    kinds,
   });
   if (!wanted.ok) return wanted;
   const file = { ...wanted.value, digest: createHash('sha256').update(bytes.value).digest('hex') };

@@ -1,4 +1,5 @@
 /** Surveys the first host of a ring that does not exist yet. */
+import type { WithKinds } from '../../apply/data-kind.ts';
 import type { WantedMember, WantedRing } from '../../apply/file/wanted-ring.ts';
 import { needsCredentials } from '../../apply/ring/plan-members.ts';
 import type { PlanInput, SurveyedMember } from '../../apply/ring/plan.ts';
@@ -53,7 +54,8 @@ export async function surveyNewRing(
     hosts: [survey],
     missedNodes: [],
   };
-  const input: PlanInput = {
+  const input: WithKinds & PlanInput = {
+    kinds: context.kinds,
     ...consents,
     file,
     reference: listed.address,

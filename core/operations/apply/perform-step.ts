@@ -5,12 +5,11 @@ import type { StepAction } from '../../apply/ring/plan.ts';
 import { hasErrors, problem, type Problem } from '../../base/problem.ts';
 import { spanText } from '../../base/span.ts';
 import { configFingerprint } from '../../client/here/replace-config.ts';
-import { waitFor } from '../../../site/data/postgres/server/server.ts';
 import { distributeConfig } from '../config/config-operation.ts';
 import type { ConfigState } from '../config/plan-versions.ts';
 import { setUpRing, type WantedSetup } from '../config/setup-ring.ts';
 import { surveyConfig } from '../config/survey-config.ts';
-import { memberAt, type OperationContext } from '../context.ts';
+import { memberAt, pollUntil } from '../context.ts';
 import { changeMembers } from '../members/member-operation.ts';
 import { nestedPorts, runOperation } from '../runner.ts';
 import { addWitness } from '../witness/add-witness.ts';
@@ -21,6 +20,7 @@ import { taskAt, type Reach } from './reach-members.ts';
 import { foundAt } from './survey-ring.ts';
 import { grantOrRevoke, markCopy } from './ticket-steps.ts';
 import { correctMembers, type Correction } from './unjoined-ring.ts';
+import type { ApplyContext } from './request.ts';
 
 export type ApplyAction =
   | StepAction
@@ -30,7 +30,7 @@ export type ApplyAction =
 
 /** What the survey of the current round has found. */
 export interface Round {
-  readonly context: OperationContext;
+  readonly context: ApplyContext;
   readonly file: WantedRing;
   /** null: the ring does not run yet. */
   readonly reach: Reach | null;
@@ -89,7 +89,7 @@ async function problemsOf(
 }
 
 const addMember = (
-  context: OperationContext,
+  context: ApplyContext,
   { role, written: address }: Extract<StepAction, { kind: 'add-member' }>,
   signal: AbortSignal,
 ): Promise<readonly Problem[]> =>
@@ -126,10 +126,10 @@ const withOutlook = (found: Problem): Problem =>
       }
     : found;
 
-const [RESTART_MS, AGAIN_MS] = [120_000, 250];
+const RESTART_MS = 120_000;
 
 async function runTask(
-  context: OperationContext,
+  context: ApplyContext,
   action: Extract<StepAction, { kind: 'task' }>,
   signal: AbortSignal,
 ): Promise<readonly Problem[]> {
@@ -144,7 +144,7 @@ async function runTask(
     return ready.ok && ready.value.isReady;
   };
   const message = `its daemon does not vote ${spanText(RESTART_MS)} after the restart; see "geo status"`;
-  return (await waitFor(votes, RESTART_MS, AGAIN_MS, signal))
+  return (await pollUntil(context, { limitMs: RESTART_MS, signal }, votes))
     ? []
     : [problem('host-offline', message)];
 }

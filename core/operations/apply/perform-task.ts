@@ -1,4 +1,5 @@
 /** Carries out a task of `geo apply` on this host, or passes it on to another node of this site. */
+import { kindFor } from '../../apply/model.ts';
 import type { AddressedTask, Task, TaskOutcome } from '../../apply/tasks.ts';
 import { fileBytes, fileText } from '../../base/file-text.ts';
 import { hasErrors, problem, warning, type Problem, type Result } from '../../base/problem.ts';
@@ -7,21 +8,20 @@ import { replaceConfig } from '../../client/here/replace-config.ts';
 import { handleFor } from '../../client/member-handle.ts';
 import { installWitness } from '../../client/witness/install.ts';
 import { distributeConfig } from '../config/config-operation.ts';
-import type { OperationContext } from '../context.ts';
-import { performDatabaseTask } from '../../../site/data/postgres/operations/perform-task.ts';
 import { completeTrust } from '../trust/complete-trust.ts';
 import { rightsAtMembers } from '../trust/member-rights.ts';
 import { changeCluster, forgetRemovedTickets } from './change-cluster.ts';
 import { changeSettings } from './host-settings.ts';
 import { nodePeer } from './node-peer.ts';
-import { sendTask } from './send-task.ts';
+import { otherRelease, sendTask } from './send-task.ts';
 import { surveyHost } from './survey-host.ts';
+import type { ApplyContext } from './request.ts';
 
 export const isForThisHost = ({ node }: AddressedTask): boolean =>
   node === null || node === ownNodeName();
 
 export async function performTask(
-  context: OperationContext,
+  context: ApplyContext,
   addressed: AddressedTask,
   signal: AbortSignal,
 ): Promise<TaskOutcome> {
@@ -44,7 +44,7 @@ const problemsOf = (result: Result<unknown, Problem>): readonly Problem[] =>
   result.ok ? [] : [result.error];
 
 async function change(
-  context: OperationContext,
+  context: ApplyContext,
   task: Exclude<Task, { kind: 'survey' | 'trust' }>,
   hasDaemon: boolean,
   signal: AbortSignal,
@@ -54,7 +54,7 @@ async function change(
     case 'change':
     case 'prune':
     case 'configure':
-      return changeCluster(here, task, signal);
+      return changeCluster(context, task, signal);
     case 'forget-tickets':
       return forgetRemovedTickets(here);
     case 'settings':
@@ -68,16 +68,18 @@ async function change(
     case 'witness':
       return problemsOf(await installWitness(here.configPath, task.address, task.settings));
     case 'database':
-      // A new standby fetches the password from the holder, which this node may never have met.
-      if (task.job === 'standby') await completeTrust(context, signal);
-      return performDatabaseTask(context, task, signal);
+      return (
+        kindFor(context.kinds, { kind: task.dataKind })?.perform(context, task, signal) ?? [
+          otherRelease,
+        ]
+      );
     case 'command':
       return [problem('apply-failed', 'only the command line of geo can run a command')];
   }
 }
 
 async function syncNodes(
-  context: OperationContext,
+  context: ApplyContext,
   nodes: readonly string[],
   signal: AbortSignal,
 ): Promise<readonly Problem[]> {

@@ -1,4 +1,5 @@
 /** Plans one round of `geo apply`, from the creation of a ring to the last difference. */
+import type { WithKinds } from '../../apply/data-kind.ts';
 import type { WantedRing } from '../../apply/file/wanted-ring.ts';
 import { differenceAbout, partOf } from '../../apply/parts.ts';
 import { planConfig } from '../../apply/ring/plan-config.ts';
@@ -24,7 +25,7 @@ export type ApplySurvey =
   /** This host has no ring. The survey has only its own site. */
   | {
       readonly stage: 'new';
-      readonly input: PlanInput;
+      readonly input: WithKinds & PlanInput;
       readonly name: string;
       readonly problems: readonly Problem[];
     }
@@ -42,7 +43,11 @@ export type ApplySurvey =
       readonly members: readonly ListedMember[];
     }
   | { readonly stage: 'unjoined'; readonly unjoined: readonly ListedMember[] }
-  | { readonly stage: 'running'; readonly input: PlanInput; readonly problems: readonly Problem[] };
+  | {
+      readonly stage: 'running';
+      readonly input: WithKinds & PlanInput;
+      readonly problems: readonly Problem[];
+    };
 
 export type ApplyPlan = Plan<ApplyAction> & Pick<RingPlan, 'differences' | 'interruptions'>;
 

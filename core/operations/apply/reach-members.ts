@@ -14,11 +14,11 @@ import { readinessOf } from '../../client/ring-knowledge.ts';
 import type { RingMember } from '../../ring/config/model.ts';
 import { isWitnessAddress } from '../../ring/config/witness-address.ts';
 import { namesIn } from '../../ring/view/remembered-members.ts';
-import { memberAt, type OperationContext } from '../context.ts';
+import { memberAt } from '../context.ts';
 import { clusterLine } from '../trust/invite.ts';
 import { isRunByCluster } from '../trust/start-here.ts';
 import { performTask } from './perform-task.ts';
-import type { ApplyRequest } from './request.ts';
+import type { ApplyContext, ApplyRequest } from './request.ts';
 import { sendTask } from './send-task.ts';
 
 export interface ReachedMember extends ListedMember, Pick<SurveyedMember, 'access' | 'isNew'> {
@@ -173,7 +173,7 @@ export const notJoined = ({ label, address, role }: ListedMember): Problem =>
 
 /** A passive node needs no `geo host serve` for its own tasks. */
 export async function taskAt(
-  context: OperationContext,
+  context: ApplyContext,
   { member, node, task }: AddressedTask & { readonly member: string },
   signal: AbortSignal,
 ): Promise<TaskOutcome> {

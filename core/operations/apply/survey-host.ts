@@ -1,6 +1,12 @@
 /** Reads what this host has, and checks what the file wants of it. It changes nothing. */
-import type { WantedSite } from '../../apply/model.ts';
-import type { ClusterSurvey, HostSurvey, Task, TaskOutcome } from '../../apply/tasks.ts';
+import { kindFor, type WantedSite } from '../../apply/model.ts';
+import type {
+  ClusterSurvey,
+  DataSurvey,
+  HostSurvey,
+  Task,
+  TaskOutcome,
+} from '../../apply/tasks.ts';
 import { fileText } from '../../base/file-text.ts';
 import { hasErrors, type Problem, ok } from '../../base/problem.ts';
 import { clusterOf } from '../../client/here/member-and-key.ts';
@@ -10,23 +16,23 @@ import { isWitness } from '../../ring/config/witness-address.ts';
 import { otherNodes } from '../../client/cluster/cluster-nodes.ts';
 import { ownNodeName } from '../../client/cluster/own-node.ts';
 import { surveyHarm } from './survey-harm.ts';
-import { surveyServers } from '../../../site/data/postgres/operations/survey-servers.ts';
 import { unusableProgram, surveySettings } from './host-settings.ts';
 import { clusterSurvey, planSite } from '../../apply/site/plan-site.ts';
 import { openCluster } from '../../client/cluster/cib-source.ts';
 import type { Here } from '../../client/here/here.ts';
 import { momentHere } from '../../host/named-time.ts';
-import type { OperationContext } from '../context.ts';
 import { surveyTrust } from '../trust/complete-trust.ts';
 import { planTrust } from '../trust/plan-trust.ts';
 import { ownSettings } from '../witness/send-settings.ts';
 import { clusterContext } from './cluster-context.ts';
 import { enabledUnits, runningOutside } from './outside-services.ts';
+import { otherRelease } from './send-task.ts';
 import { validateResources } from './validate-resources.ts';
+import type { ApplyContext } from './request.ts';
 
 /** `hasDaemon`: false on the other nodes of a Pacemaker site. */
 export async function surveyHost(
-  context: OperationContext,
+  context: ApplyContext,
   { wanted, checksTrust }: Omit<Extract<Task, { kind: 'survey' }>, 'kind'>,
   hasDaemon: boolean,
 ): Promise<TaskOutcome> {
@@ -51,7 +57,7 @@ export async function surveyHost(
   return { survey: { ...survey, missingTrust: trust }, problems };
 }
 
-async function missingTrust(context: OperationContext, problems: Problem[]): Promise<string[]> {
+async function missingTrust(context: ApplyContext, problems: Problem[]): Promise<string[]> {
   const trust = await surveyTrust(context);
   if (!trust.ok) problems.push(...trust.error);
   return trust.ok ? planTrust(trust.value).steps.map(({ action }) => action.member) : [];
@@ -82,7 +88,7 @@ interface Asked {
 }
 
 async function surveySite(
-  context: OperationContext,
+  context: ApplyContext,
   { wanted, tickets, hasDaemon }: Asked,
   problems: Problem[],
 ): Promise<SiteSurvey> {
@@ -101,23 +107,38 @@ async function surveySite(
     node: clusterOf(here.local, here.stateDir) === 'pacemaker' ? ownNodeName() : null,
     otherNodes: nodes.ok ? [...nodes.value] : [],
     ...(await surveySettings(context, wanted, hasDaemon, problems)),
-    servers: await surveyServers(here, wanted, tickets, problems),
-    cluster: hasDaemon && needsCluster ? await surveyCluster(here, wanted, problems) : null,
+    servers: await surveyData(context, { wanted, tickets }, problems),
+    cluster: hasDaemon && needsCluster ? await surveyCluster(context, wanted, problems) : null,
   };
 }
 
+async function surveyData(
+  { here, kinds }: ApplyContext,
+  { wanted, tickets }: Omit<Asked, 'hasDaemon'>,
+  problems: Problem[],
+): Promise<DataSurvey[]> {
+  if (wanted.databases.some((data) => kindFor(kinds, data) === undefined))
+    problems.push(otherRelease);
+  const found: DataSurvey[] = [];
+  for (const kind of kinds)
+    for (const one of await kind.survey(here(), wanted, tickets, problems))
+      found.push({ ...one, kind: kind.name });
+  return found;
+}
+
 async function surveyCluster(
-  here: Here,
+  context: ApplyContext,
   wanted: WantedSite,
   problems: Problem[],
 ): Promise<ClusterSurvey | null> {
+  const here = context.here();
   const source = await openCluster(here, true);
   if (!source.ok) {
     problems.push(...source.error);
     return null;
   }
   const { root, doubts = [] } = source.value;
-  const cluster = await clusterContext(here, source.value, wanted);
+  const cluster = await clusterContext({ ...context, here }, source.value, wanted);
   const plan = planSite(root, wanted, cluster, momentHere());
   problems.push(
     // The daemon has not answered, and its file may be out of date.

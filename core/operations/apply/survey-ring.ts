@@ -1,5 +1,6 @@
 /** Asks all hosts what they have, and what the file would change there. */
 import { routes } from '../../api/routes.ts';
+import type { WithKinds } from '../../apply/data-kind.ts';
 import type { WantedRing } from '../../apply/file/wanted-ring.ts';
 import { nothingWanted, type WantedSite } from '../../apply/model.ts';
 import type { RingSurvey, SurveyedMember } from '../../apply/ring/plan.ts';
@@ -10,7 +11,7 @@ import type { TicketDocument } from '../../ring/report/ring-documents.ts';
 import { distinctNames } from '../../ring/view/member-names.ts';
 import { newestConfig, type ConfigState } from '../config/plan-versions.ts';
 import { surveyConfig } from '../config/survey-config.ts';
-import { memberAt, type OperationContext } from '../context.ts';
+import { memberAt } from '../context.ts';
 import {
   notJoined,
   ownSite,
@@ -19,10 +20,10 @@ import {
   type Reach,
   type ReachedMember,
 } from './reach-members.ts';
-import type { ApplyRequest } from './request.ts';
+import type { ApplyContext, ApplyRequest } from './request.ts';
 
 export interface Surveyed {
-  readonly survey: RingSurvey;
+  readonly survey: WithKinds & RingSurvey;
   readonly problems: readonly Problem[];
 }
 
@@ -41,7 +42,7 @@ interface MemberAnswers {
 }
 
 export async function surveyRing(
-  context: OperationContext,
+  context: ApplyContext,
   reach: Reach,
   options: SurveyOptions,
 ): Promise<Result<Surveyed, readonly Problem[]>> {
@@ -63,7 +64,8 @@ export async function surveyRing(
   const self = reach.self.address.text;
   const isOutdated = members.some((one) => one.address === self && one.hasOlderConfig);
   const reference = isOutdated ? newest : answers.find(({ member }) => member.address === self);
-  const survey: RingSurvey = {
+  const survey: Surveyed['survey'] = {
+    kinds: context.kinds,
     reference: reference?.member.address ?? self,
     members: file === null ? withOwnNames(members) : members,
     witness: reach.ring.config.members.find(isWitness)?.address.text ?? null,
@@ -130,7 +132,7 @@ const unchecked = (place: string, [first]: readonly Problem[], hint = ''): reado
 ];
 
 async function surveyMember(
-  context: OperationContext,
+  context: ApplyContext,
   { failure: _, ...listed }: ReachedMember,
   wanted: WantedSite,
   { checksTrust, signal }: SurveyOptions,

@@ -1,4 +1,4 @@
-/** What the keeper of a database tells the daemon of its site. The ring displays it and acts on it, and knows nothing of the database. */
+/** What the keeper of a ticket's data reports to the daemon of its site. The ring displays it and acts on it. */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
 
@@ -12,6 +12,9 @@ export const sealedText = Type.String({
   description: 'encrypted for the other keepers',
 });
 
+export const DETAIL_LENGTH_MAX = 200;
+
+/** Only PostgreSQL sets the fields from `timeline` to `pendingRestart`. They are released, and other kinds use `details`. */
 export const DatabaseFacts = Type.Object({
   role: Type.Enum(['primary', 'standby', 'stopped']),
   version: Type.Optional(name),
@@ -33,6 +36,15 @@ export const DatabaseFacts = Type.Object({
   ),
   pendingRestart: Type.Optional(
     Type.Array(name, { maxItems: 100, description: 'what takes effect only after a restart' }),
+  ),
+  kind: Type.Optional(
+    Type.String({ maxLength: 64, description: 'the kind of data; absent: postgres' }),
+  ),
+  details: Type.Optional(
+    Type.Array(Type.Object({ label: name, text: Type.String({ maxLength: DETAIL_LENGTH_MAX }) }), {
+      maxItems: 12,
+      description: 'further columns for the table of the sites; for people, so they may change',
+    }),
   ),
 });
 export type DatabaseFacts = Static<typeof DatabaseFacts>;

@@ -1,7 +1,9 @@
 /** Shows what a failover would lose, and which copies of the data need attention. */
 import { sizeText } from '../../base/byte-size.ts';
+import { kindOf } from '../../base/data-kind-name.ts';
 import { behindText, copyOf, otherCopies, type CopyFacts } from '../readiness/copies.ts';
 import type { SeenMember } from '../readiness/reachability.ts';
+import { databasesOf } from './databases.ts';
 import { finding, type Finding } from './explanation.ts';
 
 /** What a failover to one of these sites would lose; empty: no agent has said it. */
@@ -17,7 +19,8 @@ export function copyFindings(facts: CopyFacts): readonly Finding[] {
   return otherCopies(facts).flatMap((copy) => {
     if (copy.state === 'unusable') {
       const message = 'the copy of the data at this site can no longer follow the holder';
-      const next = `geo postgres standby ${ticket} --replace-data`;
+      const data = databasesOf(facts).databases?.find(({ kind }) => kind !== undefined);
+      const next = `geo ${kindOf(data)} standby ${ticket} --replace-data`;
       return [finding('copy-unusable', copy.site, message, next)];
     }
     if (!copy.isBehind) return [];

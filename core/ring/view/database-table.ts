@@ -1,41 +1,34 @@
-/** The table of a ticket's database, as the terminal and the page show it. */
+/** The table of a ticket's data at each site. It needs no knowledge of the kind of data, so an arbitrator can show it too. */
 import { sizeText } from '../../base/byte-size.ts';
 import type { SiteDatabase } from './databases.ts';
 
-export const DATABASE_HEADS = [
-  'Site',
-  'Role',
-  'Version',
-  'Timeline',
-  'Receive lag',
-  'Replay lag',
-  'Archiver',
-  'Slots',
-  'Pending restart',
-] as const;
+export interface DatabaseTable {
+  readonly heads: readonly string[];
+  readonly rows: readonly (readonly string[])[];
+}
 
 const lagText = (bytes: number | undefined): string =>
   bytes === undefined ? '-' : sizeText(bytes);
-const listText = (names: readonly string[] | undefined): string =>
-  names === undefined ? '-' : names.join(', ') || 'none';
 
-/** A dash stands for a value that is unknown or does not apply. */
-export const databaseCells = ({
-  site,
-  role,
-  replication,
-  archiver,
-  ...one
-}: SiteDatabase): readonly string[] => [
-  site,
-  replication === undefined ? role : `${role} (${replication})`,
-  one.version ?? '-',
-  String(one.timeline ?? '-'),
-  lagText(one.receiveLagBytes),
-  lagText(one.replayLagBytes),
-  archiver === undefined
-    ? '-'
-    : `${archiver.state}${archiver.waitingFiles === 0 ? '' : `, ${String(archiver.waitingFiles)} waiting`}`,
-  listText(one.slots?.map(({ name }) => name)),
-  listText(one.pendingRestart),
-];
+/** A dash stands for a value that is unknown or does not apply. `leading`: so many details come before the lags. */
+export function databaseTable(sites: readonly SiteDatabase[], leading = 0): DatabaseTable {
+  const labels = [
+    ...new Set(sites.flatMap(({ details = [] }) => details.map(({ label }) => label))),
+  ];
+  return {
+    heads: [
+      'Site',
+      'Role',
+      'Version',
+      ...labels.toSpliced(leading, 0, 'Receive lag', 'Replay lag'),
+    ],
+    rows: sites.map(({ site, role, replication, details = [], ...one }) => [
+      site,
+      replication === undefined ? role : `${role} (${replication})`,
+      one.version ?? '-',
+      ...labels
+        .map((label) => details.find((detail) => detail.label === label)?.text ?? '-')
+        .toSpliced(leading, 0, lagText(one.receiveLagBytes), lagText(one.replayLagBytes)),
+    ]),
+  };
+}

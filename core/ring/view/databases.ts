@@ -1,4 +1,4 @@
-/** The state of a ticket's database at each site, for `geo postgres status`, the metrics and the page. */
+/** The state of a ticket's database at each site, for the status of its kind, the metrics and the page. */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { DatabaseFacts } from '../member/keeper-report.ts';

@@ -8,7 +8,7 @@ export interface Copies {
   readonly term: number;
   readonly serial: number;
   readonly behind: readonly MemberId[];
-  /** A number that only grows. An agent reserves one to name a branch of its data, such as a timeline of PostgreSQL. */
+  /** A number that only grows. An agent reserves one to name a branch of its data. */
   readonly generation: number;
 }
 

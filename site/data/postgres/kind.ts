@@ -7,4 +7,5 @@ export const postgres: DataKind = {
   does: 'let a PostgreSQL server follow a ticket',
   commands: postgresCommands,
   options: postgresOptions,
+  load: async () => (await import('./commands/data-operations.ts')).postgresOperations,
 };

@@ -94,8 +94,13 @@ const agent = {
 };
 
 function read(text: string): WantedRing {
-  const file = readRingDescription(Buffer.from(text), 'ring.yaml');
-  const around = { addressOf: (one: string) => one, readSecret: () => ok(''), prunes: false };
+  const file = readRingDescription(Buffer.from(text), 'ring.yaml', []);
+  const around = {
+    addressOf: (one: string) => one,
+    readSecret: () => ok(''),
+    prunes: false,
+    kinds: [],
+  };
   const wanted = file.ok ? wantedRing(file.value, around) : file;
   if (!wanted.ok) throw new Error(wanted.error[0]?.message);
   return wanted.value;
@@ -104,7 +109,7 @@ function read(text: string): WantedRing {
 function plan(text: string, hosts: readonly { cib: string; config: string }[]) {
   const file = read(text);
   const tickets = new Set(file.tickets.map(({ name }) => name));
-  const scene = { tickets, isPacemaker: false, agentNamed: () => agent };
+  const scene = { tickets, isPacemaker: false, agentNamed: () => agent, kinds: [] };
   const sites = hosts.map(({ cib }, index) => {
     const root = readXml(cib).value;
     const planned = planSite(root, file.members[index].site, scene, { nowEpochS: 0 });
@@ -114,6 +119,7 @@ function plan(text: string, hosts: readonly { cib: string; config: string }[]) {
   const held = config === MEMBERS ? [] : [...tickets];
   const { steps, problems } = planRing({
     file,
+    kinds: [],
     reference: '10.0.0.1',
     behind: new Map(),
     witness: null,

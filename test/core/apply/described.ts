@@ -11,6 +11,9 @@ import { parseAgentName, readAgentMetadata } from '../../../core/cluster/cib/age
 import { emptyCib } from '../../../core/cluster/cib/empty.ts';
 import { writeXml } from '../../../core/cluster/xml/element.ts';
 import { readXml } from '../../../core/cluster/xml/read.ts';
+import { postgresInRingFile } from '../../../site/data/postgres/apply/ring-file.ts';
+
+export const kinds = [postgresInRingFile];
 
 export const [PARIS, LYON] = ['10.0.0.1', '10.0.0.2'];
 
@@ -18,13 +21,14 @@ export const [PARIS, LYON] = ['10.0.0.1', '10.0.0.2'];
 export const MEMBERS = `sites: { paris: ${PARIS}, lyon: ${LYON} }\narbitrators: { cloud: 10.0.0.3 }\n`;
 
 export function read(text: string | Uint8Array, prunes = false) {
-  const file = readRingDescription(Buffer.from(text), 'ring.yaml');
+  const file = readRingDescription(Buffer.from(text), 'ring.yaml', kinds);
   const readSecret = (path) => (path === 'secret' ? ok('planted') : err('missing'));
   return file.ok
     ? wantedRing(file.value, {
         addressOf: (one) => parseAddress(one)?.text ?? null,
         readSecret,
         prunes,
+        kinds,
       })
     : file;
 }
@@ -49,7 +53,7 @@ function agentNamed(text: string) {
   return agents.get(text);
 }
 
-export const scene = { tickets: new Set(['web', 'db']), isPacemaker: false, agentNamed };
+export const scene = { tickets: new Set(['web', 'db']), isPacemaker: false, agentNamed, kinds };
 
 export const cibWith = (resources = '', constraints = '') =>
   readXml(
@@ -100,6 +104,7 @@ export function surveyed(file, hosts = [], holders = {}) {
     };
   });
   return {
+    kinds,
     reference: PARIS,
     behind: new Map(),
     members,

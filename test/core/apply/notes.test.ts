@@ -47,7 +47,10 @@ test('each site notes what the file sets for it alone, and what it omits', () =>
 test('a comparison of sites skips exactly what the file asks for', () => {
   const compared = (...roots) => {
     const [one, other] = roots.map((root) => readCluster(root, scene));
-    return withoutOverrides(differencesOf(clusterParts(one), clusterParts(other)), [one, other]);
+    return withoutOverrides(differencesOf(clusterParts(one, []), clusterParts(other, [])), [
+      one,
+      other,
+    ]);
   };
   expect(compared(applied(0), applied(1))).toEqual([]);
   expect(compared(applied(1), applied(0))).toEqual([]);

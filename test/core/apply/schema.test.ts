@@ -4,8 +4,9 @@ import { Check } from 'typebox/schema';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readRingDescription } from '../../../core/apply/file/read-file.ts';
-import { RingFile } from '../../../core/apply/file/schema.ts';
+import { ringFileSchema } from '../../../core/apply/file/schema.ts';
 import { yamlOf } from '../../interop/chapter/typed-pages.ts';
+import { kinds } from './described.ts';
 
 /** An editor takes `10` for a number and an empty value for null, where the reader sees text. */
 function forEditors(key, value) {
@@ -15,7 +16,7 @@ function forEditors(key, value) {
 }
 
 const path = 'docs/ring.schema.json';
-const text = `${JSON.stringify({ $schema: 'http://json-schema.org/draft-07/schema#', ...RingFile }, forEditors, 1)}\n`;
+const text = `${JSON.stringify({ $schema: 'http://json-schema.org/draft-07/schema#', ...ringFileSchema(kinds) }, forEditors, 1)}\n`;
 
 test('the shipped schema is current', () => {
   if (process.env['UPDATE']) writeFileSync(path, text);
@@ -35,7 +36,7 @@ test.each([
     : readFileSync(`docs/${name}`, 'utf8');
   const verdicts = (file) => [
     Check(JSON.parse(text), parse(file)),
-    readRingDescription(Buffer.from(file), name).ok,
+    readRingDescription(Buffer.from(file), name, kinds).ok,
   ];
   expect(verdicts(right)).toEqual([true, true]);
   expect(verdicts(right.replace('start-at', 'start'))).toEqual([false, false]);

@@ -69,8 +69,10 @@ export function wantedFrom(tickets: readonly Ticket[], sites: readonly string[],
       ]),
     ),
   };
-  const read = readRingDescription(Buffer.from(JSON.stringify(content)), 'ring.json');
-  const file = read.ok ? wantedRing(read.value, { addressOf: (one) => one, prunes }) : read;
+  const read = readRingDescription(Buffer.from(JSON.stringify(content)), 'ring.json', []);
+  const file = read.ok
+    ? wantedRing(read.value, { addressOf: (one) => one, prunes, kinds: [] })
+    : read;
   if (!file.ok) throw new Error(JSON.stringify(file.error));
   return file.value;
 }

@@ -108,7 +108,7 @@ export class SimulatedRing {
   clusterOf(site, wanted, more = []) {
     const configured = [...site.config.matchAll(/^ticket = "?([^"\n]+)/gm)].map(([, name]) => name);
     const tickets = new Set([...wanted.tickets, ...configured, ...more]);
-    return { tickets, isPacemaker: site.cluster.isPacemaker, agentNamed };
+    return { tickets, isPacemaker: site.cluster.isPacemaker, agentNamed, kinds: [] };
   }
 
   surveyMember({ site: wanted, ...member }, problems) {
@@ -148,6 +148,7 @@ export class SimulatedRing {
       ...options,
       file,
       members,
+      kinds: [],
       reference: members.find((one) => one.access === 'trusted' && !one.hasOlderConfig).address,
       witness: null,
       holders: new Map(

@@ -9,7 +9,7 @@ import { isForThisHost, performTask } from '../../../operations/apply/perform-ta
 import { otherRelease } from '../../../operations/apply/send-task.ts';
 import { completeTrust } from '../../../operations/trust/complete-trust.ts';
 import { follow } from '../../terminal/command-tree.ts';
-import type { Call } from '../../terminal/command.ts';
+import { kindsOf, type Call } from '../../terminal/command.ts';
 import { contextOf, untilInterrupted } from '../../terminal/run-change.ts';
 import { runLine } from '../../terminal/run-program.ts';
 import type { Account, Terminal } from '../../terminal/terminal.ts';
@@ -19,7 +19,7 @@ const SIGN_OF_LIFE_MS = 5000;
 
 export async function answerTask(call: Call, terminal: Terminal): Promise<ExitCode> {
   const addressed = parseJson(await readAll(process.stdin));
-  const context = contextOf(call, terminal);
+  const context = { ...contextOf(call, terminal), kinds: await kindsOf(call) };
   setInterval(() => terminal.out(' '), SIGN_OF_LIFE_MS).unref();
   const outcome = await untilInterrupted(async (signal): Promise<TaskOutcome> => {
     if (!Check(AddressedTask, addressed)) return { problems: [otherRelease] };

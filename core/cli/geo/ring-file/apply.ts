@@ -10,7 +10,7 @@ import type { ServiceState } from '../../../operations/apply/observe-services.ts
 import type { ApplyAction } from '../../../operations/apply/perform-step.ts';
 import type { ApplyPlan } from '../../../operations/apply/plan-apply.ts';
 import type { Outcome } from '../../../operations/runner.ts';
-import { misusedBecause, type Call } from '../../terminal/command.ts';
+import { kindsOf, misusedBecause, type Call } from '../../terminal/command.ts';
 import { contextOf, runChange } from '../../terminal/run-change.ts';
 import { printJson, ringWords, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { planText, shownProblems, withoutSecretValues } from './plan-text.ts';
@@ -28,7 +28,7 @@ export async function applyFile(call: Call, terminal: Terminal): Promise<ExitCod
   const [path, surplus] = call.words;
   if (path === undefined || surplus !== undefined)
     return misusedBecause(call, terminal, 'name one file');
-  const file = await loadFile(path, { prunes: call.flags.has('--prune') });
+  const file = await loadFile(path, await kindsOf(call), { prunes: call.flags.has('--prune') });
   if (!file.ok) return tellErrors(terminal, file.error);
   // A later round plans again what an earlier one has not reached.
   const changes = new Map<string, PlannedDifference>();
@@ -42,7 +42,7 @@ export async function applyFile(call: Call, terminal: Terminal): Promise<ExitCod
   };
   let context = contextOf(call, terminal);
   const operation = applyOperation(
-    requestOf(call, { ...context, waitFor: (...wait) => context.waitFor(...wait) }),
+    await requestOf(call, { ...context, waitFor: (...wait) => context.waitFor(...wait) }),
     file.value,
   );
   const outcome = await runChange(call, terminal, (running) => ((context = running), operation), {

@@ -16,20 +16,20 @@ import { contextOf } from '../../terminal/run-change.ts';
 import { requestOf } from './request-of.ts';
 
 /** `geo apply` refuses these, but to `geo diff` they are differences. */
-const REFUSALS: ReadonlySet<string> = new Set(['apply-conflict', 'postgres-data-in-the-way']);
+const isRefusal = ({ code }: Problem): boolean =>
+  code === 'apply-conflict' || code.endsWith('-data-in-the-way');
 
 export async function diffRing(call: Call, terminal: Terminal): Promise<ExitCode> {
   const [path, surplus] = call.words;
   if (surplus !== undefined) return misusedBecause(call, terminal, 'name at most one file');
   // Interruptions are shown, and need no consent.
-  const request = { ...requestOf(call, contextOf(call, terminal)), isForced: true };
+  const request = { ...(await requestOf(call, contextOf(call, terminal))), isForced: true };
   const plan = await (
     path === undefined ? betweenSites(request) : againstFile(path, request)
   ).catch((thrown: unknown) => failedPlan([problem('apply-failed', errnoText(thrown))]));
-  const isDifferent =
-    plan.differences.length > 0 || plan.problems.some(({ code }) => REFUSALS.has(code));
+  const isDifferent = plan.differences.length > 0 || plan.problems.some(isRefusal);
   const findings = plan.problems.map((one): Problem =>
-    REFUSALS.has(one.code) ? { ...one, severity: 'warning' } : one,
+    isRefusal(one) ? { ...one, severity: 'warning' } : one,
   );
   if (call.format === 'json')
     printJson(terminal, {
@@ -58,7 +58,7 @@ async function betweenSites(request: ApplyRequest): Promise<Comparison> {
 }
 
 async function againstFile(path: string, request: ApplyRequest): Promise<Comparison> {
-  const file = await loadFile(path, request);
+  const file = await loadFile(path, request.context.kinds, request);
   if (!file.ok) return failedPlan(file.error);
   const { signal } = new AbortController();
   const surveyed = await surveyForFile(request, file.value, { checksTrust: true, signal });

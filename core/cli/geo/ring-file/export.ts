@@ -20,7 +20,7 @@ export async function exportFile(call: Call, terminal: Terminal): Promise<ExitCo
     return tellErrors(terminal, [
       unlessForced(problem('file-already-exists', `${path} already exists`), false),
     ]);
-  const found = await surveyWithoutFile(requestOf(call, contextOf(call, terminal)));
+  const found = await surveyWithoutFile(await requestOf(call, contextOf(call, terminal)));
   tellErrors(terminal, shownProblems(found.ok ? found.value.problems : found.error, null));
   if (!found.ok) return exitCode.failure;
   const { content, omissions } = exportRing(found.value.survey, looksSecret);

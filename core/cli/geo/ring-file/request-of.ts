@@ -1,13 +1,13 @@
 /** Reads the options that `geo apply`, `geo diff` and `geo export` share. */
 import type { ApplyRequest } from '../../../operations/apply/request.ts';
 import type { OperationContext } from '../../../operations/context.ts';
-import type { Call } from '../../terminal/command.ts';
+import { kindsOf, type Call } from '../../terminal/command.ts';
 
-export const requestOf = ({ flags }: Call, context: OperationContext): ApplyRequest => ({
-  context,
-  isForced: flags.has('--force'),
-  prunes: flags.has('--prune'),
-  replacesData: flags.has('--replace-data'),
-  skipsOffline: flags.has('--skip-offline'),
+export const requestOf = async (call: Call, context: OperationContext): Promise<ApplyRequest> => ({
+  context: { ...context, kinds: await kindsOf(call) },
+  isForced: call.flags.has('--force'),
+  prunes: call.flags.has('--prune'),
+  replacesData: call.flags.has('--replace-data'),
+  skipsOffline: call.flags.has('--skip-offline'),
   epochMs: Date.now(),
 });

@@ -5,7 +5,7 @@ import { PACEMAKER_CIB } from '../../../client/here/pacemaker-node.ts';
 import type { XmlElement } from '../../../cluster/xml/element.ts';
 import { readXml } from '../../../cluster/xml/read.ts';
 import { askTool } from '../../../host/system-tool.ts';
-import { notCollected, partOf, type BundlePart } from './bundle-part.ts';
+import { notCollected, partOf, type BundlePart } from '../../../host/bundle-part.ts';
 import { openFolder, readWhole } from './owned-folder.ts';
 
 const NAME = 'cib.xml';

@@ -4,7 +4,7 @@ import { gunzipSync } from 'node:zlib';
 import { err, ok, type Result } from '../../../base/problem.ts';
 import { errnoText } from '../../../host/errno.ts';
 import { askTool } from '../../../host/system-tool.ts';
-import { collected, notCollected, type BundlePart } from './bundle-part.ts';
+import { collected, notCollected, type BundlePart } from '../../../host/bundle-part.ts';
 import {
   readEnd,
   readWhole,

@@ -4,7 +4,12 @@ import { readJournal } from '../../../daemon/journal/journal-format.ts';
 import { nodeFiles } from '../../../host/node-files.ts';
 import { stateFileOf, stateFiles, stateName } from '../../../host/state-files.ts';
 import { historyLines } from '../history/history-text.ts';
-import { collected, collectedJson, notCollected, type BundlePart } from './bundle-part.ts';
+import {
+  collected,
+  collectedJson,
+  notCollected,
+  type BundlePart,
+} from '../../../host/bundle-part.ts';
 import { collectLog, collectText } from './collect-logs.ts';
 import { readWhole, statusOf, type OwnedFolder } from './owned-folder.ts';
 

@@ -17,7 +17,7 @@ import { dirname, join, resolve } from 'node:path';
 import { err, ok, type Result } from '../../../base/problem.ts';
 import type { FileOwner } from '../../../host/atomic-file.ts';
 import { errnoCode, errnoText } from '../../../host/errno.ts';
-import { asOwner } from '../../../../site/data/postgres/server/owner.ts';
+import { asOwner } from '../../../host/as-owner.ts';
 
 export interface OwnedFolder {
   readonly path: string;

@@ -9,13 +9,13 @@ import { printJson, tell, type Terminal, tellErrors } from '../../terminal/termi
 import { bundleOf } from './support-bundle.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { examine } from '../doctor/doctor.ts';
-import { type Call, misusedBecause } from '../../terminal/command.ts';
+import { kindsOf, type Call, misusedBecause } from '../../terminal/command.ts';
 
 /** Writes the archive and prints its path; the default name has host and time. */
 export async function supportReport(call: Call, terminal: Terminal): Promise<ExitCode> {
   const [file = null, surplus] = call.words;
   if (surplus !== undefined) return misusedBecause(call, terminal, 'name at most one file');
-  const { files, omitted } = await bundleOf(call.here, await examine(call));
+  const { files, omitted } = await bundleOf(call.here, await examine(call), await kindsOf(call));
   const now = new Date();
   const path =
     file ?? `geobooth-report-${hostname()}-${now.toISOString().replace(/[:.]/g, '')}.tar.gz`;

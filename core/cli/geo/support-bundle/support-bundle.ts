@@ -13,11 +13,16 @@ import { formatXml } from '../../../cluster/xml/element.ts';
 import { statePath } from '../../../host/state-files.ts';
 import type { TarFile } from '../../../host/tar.ts';
 import { type Diagnosis, reportedCheck } from '../../../base/diagnosis.ts';
-import { collected, collectedJson, notCollected, type BundlePart } from './bundle-part.ts';
+import {
+  collected,
+  collectedJson,
+  notCollected,
+  type BundlePart,
+} from '../../../host/bundle-part.ts';
+import type { DataOperations } from '../../../operations/data-kind.ts';
 import { cibWithoutSecrets, secretsOfCib } from './cib-secrets.ts';
 import { collectCibFile, collectPacemakerCib } from './collect-cib.ts';
 import { collectSystemdLog } from './collect-logs.ts';
-import { collectPostgres } from './collect-postgres.ts';
 import { collectState } from './collect-state.ts';
 import { openFolder } from './owned-folder.ts';
 import { secretsOfConfiguration, secretsOfState } from './stored-secrets.ts';
@@ -29,7 +34,11 @@ export interface Bundle {
   readonly omitted: readonly { readonly name: string; readonly reason: string }[];
 }
 
-export async function bundleOf(here: Here, checks: readonly Diagnosis[]): Promise<Bundle> {
+export async function bundleOf(
+  here: Here,
+  checks: readonly Diagnosis[],
+  kinds: readonly DataOperations[],
+): Promise<Bundle> {
   const { configPath, stateDir, local } = here;
   const { config } = await here.usableFile();
   const cluster = clusterOf(local, stateDir);
@@ -38,7 +47,7 @@ export async function bundleOf(here: Here, checks: readonly Diagnosis[]): Promis
     cluster === 'pacemaker'
       ? collectPacemakerCib()
       : collectCibFile(statePath(stateDir, 'cib.xml'));
-  const postgres = collectPostgres(stateDir, cib.content);
+  const data = kinds.map((kind) => kind.collect(stateDir, cib.content));
   const parts = [
     collectedJson('versions.json', {
       geobooth: version,
@@ -58,14 +67,14 @@ export async function bundleOf(here: Here, checks: readonly Diagnosis[]): Promis
       ['ring', 'reports', 'readiness'].map((route) => collectAnswer(stateDir, route)),
     )),
     collectSystemdLog([here.ringName, parse(configPath).name]),
-    ...postgres.parts,
+    ...data.flatMap((one) => one.parts),
   ];
   const keyFiles = [config?.authFile, local.webhookSecret].flatMap((path) => path ?? []);
   const secrets = [
     ...secretsOfConfiguration(configPath, keyFiles),
     ...(state.ok ? secretsOfState(state.value) : []),
     ...(cib.content === null ? [] : secretsOfCib(cib.content)),
-    ...postgres.secrets,
+    ...data.flatMap((one) => one.secrets),
   ];
   return withoutSecrets(parts, secretRemover(secrets));
 }

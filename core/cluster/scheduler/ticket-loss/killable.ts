@@ -3,7 +3,9 @@ import { err, ok, type Result } from '../../../base/problem.ts';
 import type { Cib } from '../../cib/model.ts';
 import { isTrueWord } from '../../cib/value.ts';
 import {
+  dataKillTarget,
   KILL_META,
+  KILLABLE,
   KILL_REFUSED,
   killAttribute,
   launcherIn,
@@ -34,12 +36,10 @@ export function killVerdict(cib: Cib, member: Member): Result<KillTarget, string
       : ok({ kind: 'unit', unit: found });
   }
   const parameters = parametersOfMember(member);
-  const [own, pgdata] = [provider === 'geobooth' ? type : null, parameters.get('pgdata')];
-  if (own === 'postgres' && pgdata !== undefined) return ok({ kind: 'postgres', pgdata });
-  if (own !== 'command')
-    return err(
-      'only ocf:geobooth:command, ocf:geobooth:postgres and systemd services can be killed',
-    );
+  const own = provider === 'geobooth' ? type : '';
+  const data = dataKillTarget(own, parameters);
+  if (data !== null) return ok(data);
+  if (own !== 'command') return err(`only ${KILLABLE} can be killed`);
   const launcher = launcherIn(parameters.get('command') ?? '');
   return launcher === undefined
     ? ok({ kind: 'command', instance: id })

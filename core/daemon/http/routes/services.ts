@@ -1,7 +1,5 @@
 /** HTTP requests about the service of a ticket: whether it is up here, and how another site can replicate its database. */
 import { routes } from '../../../api/routes.ts';
-import { readRecord } from '../../../../site/data/postgres/server/record.ts';
-import { openOffer } from '../../../../site/data/postgres/server/sealed-notes.ts';
 import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
 import { recentKeeperReport } from '../../../ring/report/with-keeper.ts';
 import { sendProblem } from '../refusal.ts';
@@ -20,17 +18,16 @@ export function addServiceRoutes(app: RoutedApp, world: ApiWorld): void {
   });
   app.route({
     ...optionsOf(routes.postgresOffer),
-    handler: ({ params: { ticket }, caller }, reply) => {
+    handler: async ({ params: { ticket }, caller }, reply) => {
       // An invitation has the right `key` only to fetch the key of the ring.
       if (caller.kind === 'token' && caller.purpose === 'invitation') {
         sendProblem(reply, 403, 'api-denied', 'an invitation gives no access to a database');
         return reply;
       }
       const slot = world.member.tickets.get(ticket);
-      const offer =
-        slot &&
-        (openOffer(recentKeeperReport(slot, world.moment().now)?.offer, world.member.setup.key) ??
-          readRecord(world.stateDir, ticket)?.offer);
+      const sealed = slot && recentKeeperReport(slot, world.moment().now)?.offer;
+      const site = { ticket, sealed, stateDir: world.stateDir, key: world.member.setup.key };
+      const offer = slot && (await world.loadOffers?.())?.(site);
       if (offer) return reply.send(offer);
       const message = `${world.server} has no PostgreSQL server for this ticket; at the site that has the data, run: geo postgres primary TICKET`;
       sendProblem(reply, 404, 'postgres-failed', message);

@@ -3,7 +3,7 @@ import { problem } from '../../../../core/base/problem.ts';
 import { exitCode, type ExitCode } from '../../../../core/client/exit-code.ts';
 import { unknownTicket } from '../../../../core/ring/config/unknown-ticket.ts';
 import { databaseTroubles } from '../../../../core/ring/report/database-troubles.ts';
-import { DATABASE_HEADS, databaseCells } from '../../../../core/ring/view/database-table.ts';
+import { databaseTable } from '../../../../core/ring/view/database-table.ts';
 import { misusedBecause, type Call } from '../../../../core/cli/terminal/command.ts';
 import {
   printable,
@@ -13,6 +13,7 @@ import {
 } from '../../../../core/cli/terminal/terminal.ts';
 import { ringReadiness } from '../../../../core/cli/geo/ring-queries/ring-from-http.ts';
 import { tableOf } from '../../../../core/cli/geo/status/status-table.ts';
+import { detailsOf } from '../documents/details.ts';
 
 export async function postgresStatus(call: Call, terminal: Terminal): Promise<ExitCode> {
   const [ticket, surplus] = call.words;
@@ -46,13 +47,18 @@ export async function postgresStatus(call: Call, terminal: Terminal): Promise<Ex
     ({ member, message, next }) =>
       `${member ?? ticket}: ${message.replace(`${ticket}: `, '')}${next === null ? '' : `; run: ${next}`}\n`,
   );
+  // The keepers of older releases send no details.
+  const { heads, rows } = databaseTable(
+    sites.map((one) => ({ ...one, details: detailsOf(one) })),
+    1,
+  );
   if (call.format === 'json') printJson(terminal, { ticket, level, holder, sites, findings });
   else
     terminal.out(
       printable(
         [
           level === 'protected' ? '' : `${ticket}: ${verdict?.text ?? summary}\n`,
-          tableOf(DATABASE_HEADS, sites.map(databaseCells)),
+          tableOf(heads, rows),
           lines.join(''),
         ]
           .filter(Boolean)

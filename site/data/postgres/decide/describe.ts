@@ -1,4 +1,5 @@
 /** Describes the server for the daemon and for the other keepers. */
+import { withDetails } from '../documents/details.ts';
 import type { KeeperNote } from '../documents/notes.ts';
 import type { DatabaseFacts, KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
 import type { ArchiveFacts } from './facts.ts';
@@ -72,7 +73,10 @@ function replyIn({ memory: { reply }, nowMs }: KeeperRound): Pick<KeeperNote, 'r
   return { reply: files !== undefined && nowMs - atMs < FILES_KEPT_MS ? { ...rest, files } : rest };
 }
 
-export function databaseFactsOf(round: KeeperRound): DatabaseFacts {
+export const databaseFactsOf = (round: KeeperRound): DatabaseFacts =>
+  withDetails(serverFactsOf(round));
+
+function serverFactsOf(round: KeeperRound): DatabaseFacts {
   const { server, data, inspection } = round;
   const replayLagBytes = replayLagOf(round);
   const known = {

@@ -1,19 +1,24 @@
 /** Runs an operation on a database as a step of `geo apply`, which holds the lock and writes the record. */
-import type { DatabaseTask } from '../../../../core/apply/database-task.ts';
+import { Check } from 'typebox/schema';
+import type { DataTask } from '../../../../core/apply/tasks.ts';
 import type { Problem } from '../../../../core/base/problem.ts';
 import type { OperationContext } from '../../../../core/operations/context.ts';
 import { nestedPorts, runOperation, type Operation } from '../../../../core/operations/runner.ts';
+import { otherRelease } from '../../../../core/operations/apply/send-task.ts';
+import { completeTrust } from '../../../../core/operations/trust/complete-trust.ts';
+import { DatabaseTask } from '../documents/apply.ts';
 import { explainOutcome } from './database.ts';
 import { keepersOf } from './keepers.ts';
 import { setUpPrimary } from './primary.ts';
 import { changeSettings, restartServers } from './settings.ts';
 import { setUpStandby } from './standby.ts';
 
-export function performDatabaseTask(
+export async function performDatabaseTask(
   context: OperationContext,
-  task: DatabaseTask,
+  task: DataTask,
   signal: AbortSignal,
 ): Promise<readonly Problem[]> {
+  if (!Check(DatabaseTask, task)) return [otherRelease];
   const run = async <Survey, Action>(
     operation: Operation<Survey, Action>,
   ): Promise<readonly Problem[]> =>
@@ -22,6 +27,8 @@ export function performDatabaseTask(
     case 'primary':
       return run(setUpPrimary(context, task));
     case 'standby':
+      // A new standby fetches the password from the holder, which this node may never have met.
+      await completeTrust(context, signal);
       return run(setUpStandby(context, task));
     case 'config':
       return run(changeSettings(keepersOf(context, task.ticket), task.changes));

@@ -1,6 +1,6 @@
 /** The resource with which the cluster of this site runs the server. */
 import type { PostgresOffer } from '../../../../core/api/postgres-offer.ts';
-import { databaseId } from '../../../../core/apply/model.ts';
+import { databaseId } from '../apply/databases.ts';
 import { KILL_META } from '../../../../core/base/kill-target.ts';
 import { err } from '../../../../core/base/problem.ts';
 import { agentFacts } from '../../../../core/client/cluster/agent-catalog.ts';

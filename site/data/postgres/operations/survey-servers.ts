@@ -1,11 +1,12 @@
 /** Surveys the PostgreSQL servers of this host, with the checks of `geo postgres`. */
 import { existsSync } from 'node:fs';
 import { resolve, join } from 'node:path';
-import type { WantedDatabase, Texts, WantedSite } from '../../../../core/apply/model.ts';
+import type { Texts, WantedSite } from '../../../../core/apply/model.ts';
 import { mapValues, filterValues, nothingToKeep, withKept } from '../../../../core/apply/parts.ts';
-import type { ServerSurvey } from '../../../../core/apply/tasks.ts';
 import { type Problem, problem } from '../../../../core/base/problem.ts';
 import { findAccount } from '../../../../core/host/account.ts';
+import { wantedDatabases } from '../apply/databases.ts';
+import type { ServerSurvey, WantedDatabase } from '../documents/apply.ts';
 import { isManagedSetting, hostSettings, errorInConfiguration } from '../server/configuration.ts';
 import { readControl } from '../server/control-file.ts';
 import { reasonOf } from '../server/failure.ts';
@@ -32,10 +33,11 @@ import { checkPrimary } from './primary.ts';
 
 export async function surveyServers(
   here: Here,
-  { databases }: WantedSite,
+  site: WantedSite,
   tickets: readonly string[],
   problems: Problem[],
 ): Promise<ServerSurvey[]> {
+  const databases = wantedDatabases(site);
   const found: ServerSurvey[] = [];
   for (const ticket of tickets) {
     const [record, wanted] = [

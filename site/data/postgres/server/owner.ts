@@ -16,23 +16,13 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { asOwner } from '../../../../core/host/as-owner.ts';
 import type { FileOwner } from '../../../../core/host/atomic-file.ts';
 import { runBounded } from '../../../../core/host/bounded-program.ts';
 import { errnoCode } from '../../../../core/host/errno.ts';
 import { PostgresFailure } from './failure.ts';
 
-/** `work` must be synchronous, because the user changes for the whole process. */
-export function asOwner<T>({ uid, gid }: FileOwner, work: () => T): T {
-  if (process.geteuid?.() !== 0) return work();
-  process.setegid?.(gid);
-  process.seteuid?.(uid);
-  try {
-    return work();
-  } finally {
-    process.seteuid?.(0);
-    process.setegid?.(0);
-  }
-}
+export { asOwner };
 
 /** null: the file does not exist. Bytes are kept as they are, whatever the encoding of the file is. */
 export function readAsOwner(owner: FileOwner, path: string): string | null {

@@ -9,6 +9,7 @@ import { bundleOf } from '../../../../../core/cli/geo/support-bundle/support-bun
 import { resolveHere } from '../../../../../core/client/here/here.ts';
 import { readXml } from '../../../../../core/cluster/xml/read.ts';
 import { stateFiles } from '../../../../../core/host/state-files.ts';
+import { postgresOperations } from '../../../../../site/data/postgres/commands/data-operations.ts';
 import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
 
 const KEEPER_LOG = 'postgres-1-data/keeper.log';
@@ -41,7 +42,7 @@ async function makeHost() {
       self: null,
       stateDir: path('state'),
     });
-    const { files, omitted } = await bundleOf(here, []);
+    const { files, omitted } = await bundleOf(here, [], [postgresOperations]);
     const texts = Object.fromEntries(
       files.map(({ name, bytes }) => [
         name.replace('geobooth-report/', ''),

@@ -15,7 +15,7 @@ const resolveDir = resolve(import.meta.dirname, '../../../../../core/cli');
 const asNode = `mount -t tmpfs tmpfs /var/lib && mkdir -p /var/lib/pacemaker/cib &&
   echo '<cib/>' >/var/lib/pacemaker/cib/cib.xml && chmod 750 /var/lib/pacemaker/cib && exec "$0" "$@"`;
 const look = `
-import { geoProgram } from './geo/geo-program.ts';
+import { geoProgram } from '../../site/geo-with-kinds.ts';
 import { resolveHere } from '../client/here/here.ts';
 import { readSettings } from './booth/daemon-arguments.ts';
 void (async () => {

@@ -1,17 +1,16 @@
 /** Plans the setup and the settings of PostgreSQL. Data is only ever copied from the holder, and only to a site that has no server yet. */
-import { problem } from '../../base/problem.ts';
-import type { WantedTicket } from '../file/wanted-ring.ts';
-import { type Part, type WantedDatabase, type Texts, databaseId } from '../model.ts';
+import { problem } from '../../../../core/base/problem.ts';
+import type { WantedTicket } from '../../../../core/apply/file/wanted-ring.ts';
 import {
   filterValues,
   differencesOf,
   mapValues,
   differenceAbout,
-  valueParts,
+  dataSettingParts,
   withoutEmpty,
   partOf,
-} from '../parts.ts';
-import type { HostSurvey, ServerSurvey } from '../tasks.ts';
+} from '../../../../core/apply/parts.ts';
+import type { HostSurvey } from '../../../../core/apply/tasks.ts';
 import {
   labelOf,
   addDifferences,
@@ -22,8 +21,22 @@ import {
   sitesOf,
   located,
   holds,
+  isOlderHost,
+  type PlanStep,
+} from '../../../../core/apply/ring/plan.ts';
+import {
+  wordsOf,
+  type DatabaseTask,
+  type ServerSurvey,
+  type WantedDatabase,
+} from '../documents/apply.ts';
+import {
   databaseAt,
-} from './plan.ts';
+  databaseId,
+  databaseResource,
+  serversOf,
+  wantedDatabases,
+} from './databases.ts';
 
 interface Server {
   readonly site: SurveyedMember;
@@ -38,7 +51,7 @@ interface Server {
 export const planDatabases = (input: PlanInput, plan: RingPlan): readonly string[] =>
   input.file.tickets.flatMap((ticket) => {
     const servers = sitesOf(input).flatMap((site) =>
-      site.wanted.databases
+      wantedDatabases(site.wanted)
         .filter((one) => one.ticket === ticket.name)
         .map((wanted) => serverAt(site, wanted, plan)),
     );
@@ -68,7 +81,9 @@ function serverAt(site: SurveyedMember, wanted: WantedDatabase, plan: RingPlan):
   const { ticket, node, line } = wanted;
   const isSetUp = databaseAt(site, ticket) !== undefined;
   const all = site.hosts.flatMap((host) =>
-    host.servers.filter((one) => one.ticket === ticket).map((found) => ({ host, found })),
+    serversOf(host)
+      .filter((one) => one.ticket === ticket)
+      .map((found) => ({ host, found })),
   );
   const server = { site, wanted, isSetUp };
   if (isSetUp) return { ...server, ...all.find(({ found }) => found.isKnown) };
@@ -113,6 +128,19 @@ function sourceAmong(
   );
 }
 
+const databaseStep = (
+  what: string,
+  site: SurveyedMember,
+  task: DatabaseTask,
+  host: HostSurvey | undefined,
+): PlanStep =>
+  taskStep(
+    what,
+    site,
+    isOlderHost(site, host) ? { kind: 'command', words: wordsOf(task) } : task,
+    host,
+  );
+
 type Setup =
   | { readonly job: 'primary'; readonly maxLag?: string }
   | { readonly job: 'standby'; readonly replacesData: boolean; readonly waldir?: string };
@@ -130,7 +158,7 @@ function addSetup(
     },
   ]);
   plan.steps.push(
-    taskStep(
+    databaseStep(
       `set up the ${setup.job} of ${ticket}`,
       site,
       { kind: 'database', ticket, ...setup, ...(pgdata ? { pgdata } : {}) },
@@ -232,16 +260,6 @@ function planStandby(
   );
 }
 
-export const serverSettingParts = (
-  ticket: string,
-  settings: Texts,
-  secrets: readonly string[] = [],
-): readonly Part[] =>
-  valueParts(`PostgreSQL setting of ${ticket}:`, settings, secrets).map((part) => ({
-    ...part,
-    ticket,
-  }));
-
 function planServerSettings(servers: readonly Server[], input: PlanInput, plan: RingPlan): void {
   const known = servers.flatMap(({ found, ...server }) =>
     found === undefined ? [] : { ...server, ...found },
@@ -254,7 +272,8 @@ function planServerSettings(servers: readonly Server[], input: PlanInput, plan: 
       mapValues({ ...settings, ...changes }, (value) => (value === '' ? "''" : (value ?? ''))),
     );
     const [before = [], after = []] = [settings, next].map((all) =>
-      serverSettingParts(
+      dataSettingParts(
+        databaseResource,
         ticket,
         filterValues(all, (_, name) => name in changes),
         [
@@ -269,7 +288,7 @@ function planServerSettings(servers: readonly Server[], input: PlanInput, plan: 
   const restarts = [...new Set(known.flatMap((one) => one.restarts))].join(', ');
   if (changes.length > 0)
     plan.steps.push(
-      taskStep(
+      databaseStep(
         `change the PostgreSQL settings of ${ticket}`,
         site,
         { kind: 'database', job: 'config', ticket, changes: Object.fromEntries(changes) },
@@ -287,7 +306,7 @@ function planServerSettings(servers: readonly Server[], input: PlanInput, plan: 
   // After a change, the next survey shows whether the servers really wait for a restart.
   if (changes.length === 0)
     plan.steps.push({
-      ...taskStep('', site, { kind: 'database', job: 'restart', ticket }, host),
+      ...databaseStep('', site, { kind: 'database', job: 'restart', ticket }, host),
       what: `restart the servers of ${ticket}`,
     });
 }

@@ -1,6 +1,6 @@
 /** One file of a support bundle, before its secrets are removed. */
-import type { Result } from '../../../base/problem.ts';
-import type { XmlElement } from '../../../cluster/xml/element.ts';
+import type { Result } from '../base/problem.ts';
+import type { XmlElement } from '../cluster/xml/element.ts';
 
 export interface BundlePart<Content = string | XmlElement> {
   readonly name: string;

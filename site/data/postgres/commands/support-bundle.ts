@@ -1,13 +1,21 @@
 /** Collects the log of the keeper of each PostgreSQL server, and the passwords that must be removed from the bundle. */
 import { basename, dirname, resolve } from 'node:path';
-import { isRecord, parseJsonObject } from '../../../base/json.ts';
-import { attribute, descendantsNamed, type XmlElement } from '../../../cluster/xml/element.ts';
-import { passwordFile } from '../../../../site/data/postgres/server/replication-settings.ts';
-import { keeperLog, ownFolder } from '../../../../site/data/postgres/server/server.ts';
-import { statePath } from '../../../host/state-files.ts';
-import { notCollected, type BundlePart } from './bundle-part.ts';
-import { collectLog } from './collect-logs.ts';
-import { openFolder, readEnd, readWhole } from './owned-folder.ts';
+import { isRecord, parseJsonObject } from '../../../../core/base/json.ts';
+import {
+  attribute,
+  descendantsNamed,
+  type XmlElement,
+} from '../../../../core/cluster/xml/element.ts';
+import { passwordFile } from '../server/replication-settings.ts';
+import { keeperLog, ownFolder } from '../server/server.ts';
+import { statePath } from '../../../../core/host/state-files.ts';
+import { notCollected, type BundlePart } from '../../../../core/host/bundle-part.ts';
+import { collectLog } from '../../../../core/cli/geo/support-bundle/collect-logs.ts';
+import {
+  openFolder,
+  readEnd,
+  readWhole,
+} from '../../../../core/cli/geo/support-bundle/owned-folder.ts';
 
 interface PostgresParts {
   readonly parts: readonly BundlePart[];

@@ -1,0 +1,108 @@
+/** The key `postgres` of a ticket in the ring file. */
+import { Check } from 'typebox/schema';
+import type { RingFileKind } from '../../../../core/apply/data-kind.ts';
+import type { Path } from '../../../../core/apply/file/read-yaml.ts';
+import { closed, mapOf, overrides, text, Value } from '../../../../core/apply/file/schema.ts';
+import { overrideIn, valuesIn, type SiteScene } from '../../../../core/apply/file/wanted-site.ts';
+import { filterValues, withoutEmpty } from '../../../../core/apply/parts.ts';
+import { knownData } from '../../../../core/apply/ring/compare-sites.ts';
+import {
+  hideSecrets,
+  withOverrides,
+  withoutBlanks,
+  type Exporting,
+  type Fields,
+} from '../../../../core/apply/ring/export-fields.ts';
+import { sitesOf } from '../../../../core/apply/ring/plan.ts';
+import { assert } from '../../../../core/base/assert.ts';
+import { bytesOfSize } from '../../../../core/base/byte-size.ts';
+import type { WantedDatabase } from '../documents/apply.ts';
+import { databaseAt, databaseResource } from './databases.ts';
+import { planDatabases } from './plan-databases.ts';
+
+const serverFields = {
+  pgdata: text('the data directory; default: that of the only cluster of the host'),
+  waldir: text('the folder for the WAL of a new standby'),
+  node: text(
+    'the node of a Pacemaker site that runs the server; default: the only one that has PostgreSQL',
+  ),
+  'max-lag': text(
+    'makes replication asynchronous; a standby that lags by more, such as 64MB, does not take over',
+  ),
+  'keep-wal': text('how much WAL is kept for a standby, such as 20GB'),
+};
+
+const FileDatabase = closed(
+  {
+    ...serverFields,
+    settings: mapOf(Value, 'settings of the servers at all sites; DEFAULT removes one'),
+    at: overrides(serverFields),
+  },
+  'a PostgreSQL server at each site, whose primary follows the ticket',
+);
+
+export const postgresInRingFile: RingFileKind = {
+  ...databaseResource,
+  schema: FileDatabase,
+  read: readDatabase,
+  plan: planDatabases,
+  export: exportDatabase,
+};
+
+function readDatabase(
+  written: unknown,
+  { ticket, path }: { readonly ticket: string; readonly path: Path },
+  scene: SiteScene,
+): WantedDatabase {
+  assert(Check(FileDatabase, written), 'the reader has checked the schema');
+  const server = { ...written, ...overrideIn(written, path, scene) };
+  const {
+    pgdata = null,
+    waldir = null,
+    node = null,
+    'max-lag': lag = '',
+    'keep-wal': wal = '',
+  } = server;
+  for (const key of ['max-lag', 'keep-wal'] as const)
+    if (server[key] && !bytesOfSize(server[key]))
+      scene.refuse([...path, key], `${key} must be a size such as 64MB`);
+  for (const key of ['pgdata', 'waldir'] as const)
+    if (server[key]?.startsWith('/') === false)
+      scene.refuse([...path, key], `${key} must be an absolute path`);
+  return {
+    ticket,
+    pgdata,
+    waldir,
+    node,
+    parameters: { max_lag: lag, ...withoutEmpty({ keep_wal: wal }) },
+    settings: valuesIn(written.settings ?? {}, (name) => [...path, 'settings', name], scene),
+    line: scene.lineOf(path),
+  };
+}
+
+function exportDatabase(ticket: string, scene: Exporting): Fields {
+  const sites = sitesOf(scene.survey);
+  const servers = sites.map((site) => {
+    const { parameters = {} } = databaseAt(site, ticket) ?? {};
+    const host = site.hosts.find((one) =>
+      one.servers.some((server) => server.ticket === ticket && server.isKnown),
+    );
+    const fields = {
+      pgdata: parameters['pgdata'],
+      node: host?.node ?? undefined,
+      'max-lag': parameters['max_lag'],
+      'keep-wal': parameters['keep_wal'],
+    };
+    return [site.label, fields] as const;
+  });
+  scene.omissions.add(`the files postgresql.conf and pg_hba.conf of ${ticket}, and any poolers`);
+  const settings = sites.flatMap(knownData).find((one) => one.ticket === ticket)?.settings ?? {};
+  return withoutBlanks({
+    ...withOverrides(servers),
+    settings: hideSecrets(
+      filterValues(settings, (_, name) => !scene.ignored.has(name)),
+      { owner: ticket, secrets: sites.flatMap((site) => databaseAt(site, ticket)?.secrets ?? []) },
+      scene,
+    ),
+  });
+}
