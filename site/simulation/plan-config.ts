@@ -5,11 +5,21 @@ import { printConfig } from '../../core/ring/config/print.ts';
 import type { Plan, TicketPlan, TicketValues } from './plan.ts';
 import { configOfRoles, readConfig } from './ring-config.ts';
 
-export const configOfPlan = ({ hosts, tickets }: Pick<Plan, 'hosts' | 'tickets'>): RingConfig =>
-  configOfRoles(
+export function configOfPlan({
+  hosts,
+  tickets,
+  failoverSites,
+}: Pick<Plan, 'hosts' | 'tickets' | 'failoverSites'>): RingConfig {
+  const config = configOfRoles(
     hosts.map(({ role, isWitness }) => (isWitness === true ? 'witness' : role)),
     tickets.flatMap(ticketLines),
   );
+  if (failoverSites === undefined) return config;
+  const ids = failoverSites.flatMap(
+    (site) => config.members[hosts.findIndex(({ name }) => name === site)]?.id ?? [],
+  );
+  return { ...config, tickets: config.tickets.map((one) => ({ ...one, failoverSites: ids })) };
+}
 
 /** The same booth.conf with other values of a ticket, read as a daemon reads it. */
 export function withValues(config: RingConfig, ticket: string, values: TicketValues): RingConfig {

@@ -27,6 +27,10 @@ export interface Plan {
   readonly isRoutine?: boolean;
   /** Its ticket runs a database, whose checker replaces the others. */
   readonly hasDatabase?: boolean;
+  /** The sites that have a connection pooler for that database. */
+  readonly poolers?: readonly string[];
+  /** The value of `failover-sites` at all members. A change of booth.conf drops it. */
+  readonly failoverSites?: readonly string[];
   readonly items: readonly PlanItem[];
 }
 
@@ -204,6 +208,8 @@ export type Fault = { readonly forMs: number } & (
   | { readonly kind: 'failing-stops'; readonly host: string }
   /** The services of an embedded site crash, and every start fails until an operator cleans up. */
   | { readonly kind: 'broken-service'; readonly host: string }
+  /** A fault of the database at that site. The model of the database carries it out, and knows the troubles. */
+  | { readonly kind: 'data'; readonly host: string; readonly trouble: string }
   /** The site's cluster is in maintenance mode: it starts and stops nothing. */
   | { readonly kind: 'maintenance'; readonly host: string }
   /** From then on the site's stops take that long, and its configuration allows them `stopTimeoutMs`. */

@@ -30,6 +30,8 @@ export function strike(ring: Ring, fault: Fault): () => void {
       return blow(ring, fault);
     case 'cut':
       return cutOff(ring, fault);
+    case 'data':
+      return () => undefined;
     default: {
       const host = hostOf(ring, fault.host);
       if (host.store !== null) return strikeWitness(ring, host, host.store, fault);
@@ -39,7 +41,10 @@ export function strike(ring: Ring, fault: Fault): () => void {
   }
 }
 
-type HostFault = Exclude<Extract<Fault, { readonly host: string }>, { readonly kind: 'store' }>;
+type HostFault = Exclude<
+  Extract<Fault, { readonly host: string }>,
+  { readonly kind: 'store' | 'data' }
+>;
 
 function strikeHost(ring: Ring, host: Host, fault: HostFault): () => void {
   switch (fault.kind) {

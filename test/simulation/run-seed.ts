@@ -80,6 +80,7 @@ export async function runPlan(plan: Plan, options: SeedOptions = {}): Promise<Se
     },
   });
   const { onLine } = options;
+  let isSettled = (): boolean => false;
   if (onLine !== undefined)
     observers.push((seen) => {
       const line = traceLine(ring, seen);
@@ -101,17 +102,18 @@ export async function runPlan(plan: Plan, options: SeedOptions = {}): Promise<Se
     const measure = (what: string, amount: number): void => {
       counts[what] = (counts[what] ?? 0) + Math.round(amount);
     };
-    const { observe } = kind.create(checkScene(ring, plan, { report, measure, excuse }));
+    const checker = kind.create(checkScene(ring, plan, { report, measure, excuse }));
+    isSettled = checker.isSettled ?? isSettled;
     observers.push((seen) => {
       // Copies of a host keep no promise that the host has given.
-      if (!('host' in seen) || ring.hosts.has(seen.host)) observe(seen);
+      if (!('host' in seen) || ring.hosts.has(seen.host)) checker.observe(seen);
     });
   }
   observers.push((seen) => {
     count(counts, seen);
   });
   const isOver = (): boolean => violations.length > 0 && options.goesOn !== true;
-  await live(ring, plan, isOver);
+  await live(ring, plan, isOver, isSettled);
   const simulatedMs = ring.time.nowMs();
   return {
     seed: plan.seed,
@@ -127,7 +129,12 @@ export async function runPlan(plan: Plan, options: SeedOptions = {}): Promise<Se
 /** Time for the members' answers to a last question. */
 const LIST_MS = 1000;
 
-async function live(ring: Ring, plan: Plan, isOver: () => boolean): Promise<void> {
+async function live(
+  ring: Ring,
+  plan: Plan,
+  isOver: () => boolean,
+  isSettled: () => boolean,
+): Promise<void> {
   const operators = createOperators(ring);
   const planes =
     plan.hasDatabase === true || plan.items.some(isMoveAct) ? runControlPlanes(ring) : null;
@@ -141,16 +148,18 @@ async function live(ring: Ring, plan: Plan, isOver: () => boolean): Promise<void
   const heal = schedule(ring, plan, (act) =>
     isMoveAct(act) ? planes?.act(act) : operators.act(act),
   );
-  await runUntil(ring, plan.faultsUntilMs, isOver);
+  const mayContinue = (): boolean => isOver() || isSettled();
+  await runUntil(ring, plan.faultsUntilMs, mayContinue);
   if (isOver()) return;
   heal();
-  planes?.endAutomation();
+  // A database needs `move-on-failure` for its recovery.
+  if (plan.hasDatabase !== true) planes?.endAutomation();
   ring.observe({ kind: 'healed' });
-  await runUntil(ring, plan.endsAtMs - LIST_MS, isOver);
+  await runUntil(ring, plan.endsAtMs - LIST_MS, mayContinue);
   if (isOver()) return;
   ring.observe({ kind: 'ended' });
   operators.listAll();
-  await runUntil(ring, plan.endsAtMs, isOver);
+  await runUntil(ring, ring.time.nowMs() + LIST_MS, isOver);
 }
 
 /** Plans every item; returns what ends all faults that are in force. */
@@ -194,7 +203,7 @@ function count(counts: Record<string, number>, seen: Observation): void {
 function countedAs(seen: Observation): string | null {
   switch (seen.kind) {
     case 'fault':
-      return seen.isOver ? null : seen.item.kind;
+      return seen.isOver ? null : seen.item.kind === 'data' ? seen.item.trouble : seen.item.kind;
     case 'answered':
       return seen.isFinal ? `${seen.verb} ${seen.result ?? 'nothing'}` : null;
     case 'hung-up':

@@ -1,5 +1,6 @@
 /** What a seed stands for: a plan drawn freely, or around a directed plan. */
 import { DATABASE_THEME, drawDatabasePlan } from './database/draw-database.ts';
+import { RECOVERY_THEME, drawRecoveryPlan } from './database/draw-recovery.ts';
 import { drawPlan } from './draw-plan.ts';
 import { SHORT_LEASE_THEME, drawShortLeasePlan } from './draw-short-leases.ts';
 import { WITNESS_THEME, drawWitnessPlan } from './draw-witness.ts';
@@ -8,7 +9,7 @@ import { allScenarios, scenarioNamed } from './scenarios/all.ts';
 import { drawThemed } from './themes/draw-theme.ts';
 
 /** The themes that are not drawn around a directed plan. */
-export const FREE_THEMES = [WITNESS_THEME, DATABASE_THEME, SHORT_LEASE_THEME];
+export const FREE_THEMES = [WITNESS_THEME, DATABASE_THEME, RECOVERY_THEME, SHORT_LEASE_THEME];
 
 export interface ThemedSeed {
   readonly seed: number;
@@ -19,9 +20,15 @@ export interface ThemedSeed {
 /** The same for the same seed, on every machine. */
 export function planOfSeed({ seed, theme }: ThemedSeed): Plan {
   if (theme === DATABASE_THEME) return drawDatabasePlan(seed);
+  if (theme === RECOVERY_THEME) return drawRecoveryPlan(seed);
   if (theme === SHORT_LEASE_THEME) return drawShortLeasePlan(seed);
   if (theme === WITNESS_THEME) return drawWitnessPlan(seed);
-  return theme === null ? drawPlan(seed) : drawThemed(scenarioNamed(theme), seed);
+  if (theme === null) return drawPlan(seed);
+  const scenario = scenarioNamed(theme);
+  // The model of a database draws its delays from the seed.
+  return scenario.plan.hasDatabase === true
+    ? { ...scenario.plan, seed }
+    : drawThemed(scenario, seed);
 }
 
 /** For people: `seed 17`, `seed 17 of late-acks`. */

@@ -26,6 +26,24 @@ export interface ServiceSettings {
   /** How long a daemon that starts needs for its first check of the resources of a Pacemaker cluster. */
   readonly firstLookMs: number;
   readonly mayBeKilled: boolean;
+  /** The model of the promotable resource of an embedded site; absent: every start and promotion succeeds at once. */
+  model?: ServiceModel;
+}
+
+/** A service whose actions take time and can fail. The cluster monitors it. */
+export interface ServiceModel {
+  /** Returns the function that kills the action. */
+  readonly raise: (
+    action: 'start' | 'promote',
+    done: (hasSucceeded: boolean) => void,
+  ) => () => void;
+  /** Returns the function to call when the action ends. */
+  readonly lower: (action: 'demote' | 'stop') => () => void;
+  readonly kill: () => void;
+  readonly hasFailed: () => boolean;
+  readonly score: () => string;
+  /** An operator has disabled the resource. */
+  readonly isDisabled: () => boolean;
 }
 
 export interface Resources {

@@ -135,10 +135,10 @@ function worldOf(ring, { world: { ledger }, all }, report) {
     cutPower: (host) => {
       const end = strike(ring, { kind: 'power-loss', host, draw: 0, forMs: Infinity });
       const one = sites[host];
-      if (one.keeper !== null) one.keeper.isAlive = false;
-      [one.keeper, one.site.process, one.site.untilMs.off] = [null, null, Infinity];
+      one.site.isDown = true;
+      one.kill();
       return () => {
-        one.site.untilMs.off = 0;
+        one.site.isDown = false;
         end();
       };
     },

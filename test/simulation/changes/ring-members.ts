@@ -16,7 +16,7 @@ import { daemonScene, hand, startDaemon } from '../../../site/simulation/engine/
 import { createRing, runUntil } from '../../../site/simulation/engine/ring.ts';
 import { readConfig } from '../../../site/simulation/ring-config.ts';
 import { takeDown } from '../../../site/simulation/take-down.ts';
-import { runControlPlanes } from '../control/control-plane.ts';
+import { reportsOf, runControlPlanes } from '../control/control-plane.ts';
 import { createOperators } from '../operators.ts';
 import { grant, host as hostPlan } from '../scenarios/plan-of.ts';
 
@@ -60,7 +60,7 @@ export async function startRing(first: string, oldRelease = '') {
     },
   });
   ring.deliver = (to, bytes) => hand(ring, to, (running) => running.receiveDatagram(bytes));
-  const planes = runControlPlanes(ring);
+  runControlPlanes(ring);
   const operators = createOperators(ring);
   const daemons = new Map();
   const restarts = new Map();
@@ -148,7 +148,7 @@ export async function startRing(first: string, oldRelease = '') {
     if (route === routes.reloadConfig) return answerOf(await daemon.reload(body));
     if (route === routes.confirmConfig) return answerOf(await daemon.confirm(body));
     if (route === routes.revertConfig) return answerOf(await daemon.revert(body));
-    if (route === routes.reports) return ok(await during(planes.reportsOf(host.running)));
+    if (route === routes.reports) return ok(await during(reportsOf(host.running)));
     if (route !== routes.ring) throw new Error(`no route ${route.url}`);
     const clock = clockOf(daemonScene(ring, host));
     return ok(ringDocument(host.running.member, { now: clock.now(), epochMs: clock.epochMs() }));

@@ -33,6 +33,8 @@ export const violationLine = ({ atMs, checker, text }: Violation): string =>
 export interface Checker {
   /** Told of everything, in the order in which it happens. */
   readonly observe: (seen: Observation) => void;
+  /** True: waiting longer would show nothing new, so the faults end now, or the run if they have ended. */
+  readonly isSettled?: () => boolean;
 }
 
 /** A checker before its run; `name` goes into its violations. */

@@ -24,20 +24,23 @@ import { reportMaker, witnessView } from './own-report.ts';
 
 export interface ControlPlanes {
   readonly act: (act: MoveAct) => void;
-  readonly reportsOf: (running: RunningMember) => ReturnType<ReportExchange['all']> | undefined;
   /** No further automatic moves begin. */
   readonly endAutomation: () => void;
 }
+
+const planes = new WeakMap<
+  RunningMember,
+  { reports: ReportExchange; started: StartedMoves | null; defer: Defer }
+>();
+
+/** What that daemon answers to a request for the reports of all members. */
+export const reportsOf = (running: RunningMember) => planes.get(running)?.reports.all();
 
 type Automate = Extract<MoveAct, { kind: 'automate' }>;
 
 /** Reports cost time, so they are requested regularly only from the first act `automate` on. */
 export function runControlPlanes(ring: Ring): ControlPlanes {
   const dialOf = createConnections(ring);
-  const planes = new WeakMap<
-    RunningMember,
-    { reports: ReportExchange; started: StartedMoves | null; defer: Defer }
-  >();
   const addressOf = (name: string): string => hostOf(ring, name).member.address.text;
   let [automated, isWatching]: [readonly Automate[], boolean] = [[], false];
   const local: MoveOptions['local'] = () => ({
@@ -122,7 +125,6 @@ export function runControlPlanes(ring: Ring): ControlPlanes {
   }
 
   return {
-    reportsOf: (running) => planes.get(running)?.reports.all(),
     endAutomation: () => void (automated = []),
     act: (act) => {
       if (act.kind !== 'automate')

@@ -50,6 +50,8 @@ function watch(
   const lacking = new Map<string, Lack>();
   /** By candidate: who has voted for it since it last asked in a new term. */
   const voters = new Map<string, { term: number; names: Set<string> }>();
+  /** By candidate: the sites that any member has named as behind in a message to it since then. */
+  const heardMarks = new Map<string, Set<number>>();
   const tokens = new Map<string, number>();
   const broken = new Set<string>();
   /** By request: the grants that are under way. */
@@ -122,11 +124,14 @@ function watch(
   /** The cases in which the manual says that the record is lost, or overridden. */
   function excuseFor(
     host: string,
+    site: string,
     { forgetful, restored }: Lack,
     { handover }: RingMessage,
   ): string | null {
     const asked = [...grants.values()].filter((one) => one.host === host);
     if (asked.some(({ isForced }) => isForced)) return 'forced-grant';
+    // The record is lost only if the members that know it are silent.
+    if (heardMarks.get(host)?.has(hostOf(ring, site).member.id) === true) return null;
     const electors = [host, ...(voters.get(host)?.names ?? [])];
     const isLost =
       electors.some((name) => restored.has(name)) ||
@@ -137,8 +142,10 @@ function watch(
 
   function onSent({ host, to, message }: Extract<Observation, { kind: 'sent' }>): void {
     const { command, term, leader, handover } = message;
-    if (command === 'req-vote' && voters.get(host)?.term !== term)
+    if (command === 'req-vote' && voters.get(host)?.term !== term) {
       voters.set(host, { term, names: new Set() });
+      heardMarks.set(host, new Set());
+    }
     if (command === 'vote-for' && leader === ring.hosts.get(to)?.member.id)
       voters.get(to)?.names.add(host);
     for (const [site, { forgetful, restored }] of lacking)
@@ -147,10 +154,15 @@ function watch(
     if (command === 'heartbeat') onHeartbeat(host, message);
   }
 
+  function onArrived({ host, message }: Extract<Observation, { kind: 'arrived' }>): void {
+    if (message.ticket !== ticket) return;
+    for (const id of message.handover?.copies?.behind ?? []) heardMarks.get(host)?.add(id);
+  }
+
   function onHeartbeat(host: string, message: RingMessage): void {
     // A winner that has no record replaces that of every site.
     for (const [site, lack] of lacking) {
-      const excuse = excuseFor(host, lack, message);
+      const excuse = excuseFor(host, site, lack, message);
       if (site === host || excuse === 'lost-journal') lack.excuse ??= excuse;
     }
   }
@@ -173,6 +185,7 @@ function watch(
       grants.delete(seen.request);
     if (seen.kind === 'granting') tokens.set(seen.host, seen.term);
     if (seen.kind === 'sent' && seen.message.ticket === ticket) onSent(seen);
+    if (seen.kind === 'arrived') onArrived(seen);
     noteLosses(seen);
   };
 }

@@ -1,14 +1,15 @@
 /** Draws the plan of a ring that runs a database. */
-import { chance, stream } from '../../../site/simulation/engine/streams.ts';
+import { between, chance, pick, stream } from '../../../site/simulation/engine/streams.ts';
 import { isFault, type Plan, type PlanItem } from '../../../site/simulation/plan.ts';
 import { drawPlan, healingMs, type RingShape } from '../draw-plan.ts';
 import { drawWitnessPlan } from '../draw-witness.ts';
+import { RECOVERY_MS } from './check-recovery.ts';
+import { drawDataFault, drawTroubles } from './faults.ts';
 
 export const DATABASE_THEME = 'postgres';
 
 /** Keepers decide several times a second, so these plans are short. */
 const FAULTS_MS = 200_000;
-const CALM_MS = 70_000;
 
 const shape: RingShape = {
   sizes: [
@@ -27,6 +28,15 @@ const LEFT_OUT: ReadonlySet<PlanItem['kind']> = new Set([
   'suspend',
   'by-hand',
 ] as const);
+
+/** Turns on `move-on-failure`, and the exchange of the reports that carry the notes of the keepers. */
+export const watchReports = (ticket: string): PlanItem => ({
+  atMs: 100,
+  kind: 'automate',
+  host: 'A',
+  ticket,
+  stableMs: 86_400_000,
+});
 
 export function drawDatabasePlan(seed: number): Plan {
   const random = stream(seed, 'database plan');
@@ -52,20 +62,18 @@ export function drawDatabasePlan(seed: number): Plan {
     const items = plan.items
       .filter(isKept)
       .map((item) => ('isForced' in item && !mayForce ? { ...item, isForced: false } : item));
-    const watch: PlanItem = {
-      atMs: 100,
-      kind: 'automate',
-      host: 'A',
-      ticket: ticket.name,
-      stableMs: 86_400_000,
-    };
+    const troubles = drawTroubles(random);
+    const everyMs = pick(random, [50_000, 20_000, 8000]);
+    const faults = Array.from({ length: Math.ceil(faultsUntilMs / everyMs) }, () =>
+      drawDataFault(random, plan.hosts, troubles, between(random, 0, faultsUntilMs)),
+    );
     return {
       ...plan,
       seed,
       hasDatabase: true,
-      items: [watch, ...items],
+      items: [watchReports(ticket.name), ...items, ...faults],
       faultsUntilMs,
-      endsAtMs: faultsUntilMs + healingMs(ticket) + CALM_MS,
+      endsAtMs: faultsUntilMs + healingMs(ticket) + RECOVERY_MS,
     };
   }
 }

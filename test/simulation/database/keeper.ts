@@ -1,8 +1,5 @@
 /** Runs the shipped `stepKeeper` against the model of a server, and against the simulated daemon of its site. */
-import type { KeeperNote, KeeperOrder } from '../../../site/data/postgres/documents/notes.ts';
-import type { KeeperView } from '../../../core/ring/member/keeper-requests.ts';
-import type { RequestContent } from '../../../core/ring/wire/extended-requests.ts';
-import type { ClientAnswer } from '../../../core/ring/wire/message.ts';
+import type { KeeperOrder } from '../../../site/data/postgres/documents/notes.ts';
 import type {
   ActionResult,
   KeeperAction,
@@ -10,180 +7,152 @@ import type {
 } from '../../../site/data/postgres/decide/actions.ts';
 import type { KeeperFacts } from '../../../site/data/postgres/decide/facts.ts';
 import { newKeeperMemory } from '../../../site/data/postgres/decide/memory.ts';
-import { ringRecordOf, type RingRecord } from '../../../site/data/postgres/decide/ring-record.ts';
 import { stepKeeper, type KeeperStep } from '../../../site/data/postgres/decide/step.ts';
 import { resourceOf } from '../../../site/simulation/engine/embedded/site-document.ts';
 import { skewed } from '../../../site/simulation/engine/streams.ts';
 import { hostOf } from '../../../site/simulation/strike.ts';
-import { createClients } from '../clients.ts';
+import type { Due } from '../../../site/simulation/engine/events.ts';
+import { isWorking, linkToRing, once, type AskDaemon, type SimulatedLink } from './link.ts';
 import { timelineAt } from './records.ts';
 import {
   applyToModel,
   carry,
   observeModel,
+  suffers,
   walOf,
   type DatabaseSite,
   type DatabaseWorld,
 } from './server.ts';
 
-export type AskDaemon = (
-  site: DatabaseSite,
-  request: RequestContent | { command: 'keeper'; text: string },
-  done: (answer: ClientAnswer | null) => void,
-) => void;
-
-const ANSWER_MS = 5000;
-
-function once<T>(
-  world: DatabaseWorld,
-  done: (value: T) => void,
-  late: NoInfer<T>,
-): (value: T) => void {
-  let isDone = false;
-  const finish = (value: T): void => {
-    if (isDone) return;
-    isDone = true;
-    done(value);
-  };
-  world.ring.time.after(ANSWER_MS, () => finish(late));
-  return finish;
-}
-
-export function daemonAsker(world: DatabaseWorld): AskDaemon {
-  const { ring, ticket } = world;
-  const open = new Map<number, (answer: ClientAnswer | null) => void>();
-  const clients = createClients(ring, ({ connection, answer }) => {
-    const finish = open.get(connection);
-    open.delete(connection);
-    ring.time.after(0, () => finish?.(answer));
-  });
-  return ({ name }, request, done) => {
-    const host = hostOf(ring, name);
-    const sender = { ticket, from: host.member.id };
-    const client = clients.send(name, { ...request, ...sender }, host);
-    if (client === null) ring.time.after(1, () => done(null));
-    else open.set(client.connection, once(world, done, null));
-  };
-}
-
 export interface SimulatedKeeper {
+  readonly pid: number;
   isAlive: boolean;
-  intent: KeeperFacts['intent'];
+  isHung: boolean;
+  /** Its program was replaced, so it ends as soon as it is idle. */
+  isOutdated: boolean;
+  steps: number;
   order: KeeperOrder | null;
   last: KeeperStep | null;
+  readonly wake: () => void;
 }
+
+export interface KeeperHost {
+  readonly intent: () => KeeperFacts['intent'];
+  readonly onStep: () => void;
+}
+
+/** The shipped keeper steps every 40 ms while it is eager, which would cost too much time here. */
+const PAUSE_MS_MIN = 150;
 
 export function startKeeper(
   world: DatabaseWorld,
   site: DatabaseSite,
   ask: AskDaemon,
-  intent: KeeperFacts['intent'],
+  { intent, onStep }: KeeperHost,
 ): SimulatedKeeper {
-  const {
-    ring: { time },
-    random,
-    ticket,
-  } = world;
-  const keeper: SimulatedKeeper = { isAlive: true, intent, order: null, last: null };
+  const { ring, random, ticket } = world;
+  const { time } = ring;
+  let due: Due | null = null;
+  const sleep = (spanMs: number): void => {
+    if (due !== null && due.atMs <= time.nowMs() + spanMs) return;
+    if (due !== null) time.cancel(due);
+    due = time.after(spanMs, decide);
+  };
+  const keeper: SimulatedKeeper = {
+    pid: random.nextU32(),
+    isAlive: true,
+    isHung: false,
+    isOutdated: false,
+    steps: 0,
+    order: null,
+    last: null,
+    wake: () => sleep(keeper.last === null ? Infinity : skewed(random, 5, PAUSE_MS_MIN)),
+  };
   const setup = {
-    run: String(random.nextU32()),
-    resource: hostOf(world.ring, site.name).pacemaker === null ? resourceOf(ticket) : ticket,
+    run: String(keeper.pid),
+    resource: hostOf(ring, site.name).pacemaker === null ? resourceOf(ticket) : ticket,
     ticket,
     maxLagBytes: null,
     keepWalBytes: 1 << 30,
   };
+  const link = linkToRing(world, site, ask, keeper);
   const finished: Outcome[] = [];
-  let [ring, version, steps]: [RingRecord | null, string, number] = [null, '', 0];
-  const decide = (outcomes: Outcome[]): void => {
-    if (!keeper.isAlive) return;
-    const facts = {
+  const decide = (): void => {
+    due = null;
+    if (!isWorking(keeper)) return;
+    const step = (keeper.last = stepKeeper(keeper.last?.memory ?? newKeeperMemory, {
       nowMs: time.nowMs(),
       setup,
-      intent: keeper.intent,
+      intent: intent(),
       order: keeper.order,
-      ring,
-      outcomes,
+      ring: link.record(),
+      outcomes: finished.splice(0),
       needsHigherLimits: false,
       diskSilentMs: 0,
-      isDiskFull: false,
       ...observeModel(world, site),
-    };
-    const step = (keeper.last = stepKeeper(keeper.last?.memory ?? newKeeperMemory, facts));
+    }));
+    keeper.steps += 1;
     for (const action of step.actions)
-      perform({ world, site, ask, keeper }, action, (result) =>
-        finished.push({ action, ...result }),
-      );
-    time.after(
-      step.actions.length > 0 ? Math.min(step.pauseMs, 150) : Math.max(step.pauseMs, 100),
-      observe,
-    );
+      perform({ world, site, link, keeper }, action, (result) => {
+        finished.push({ action, ...result });
+        if (!isRoutine(action) || result.upstream !== undefined) keeper.wake();
+      });
+    link.publish(step.report, step.note);
+    if (keeper.isOutdated && intent() !== 'promote' && isIdle(step)) keeper.isAlive = false;
+    onStep();
+    sleep(Math.max(step.pauseMs, PAUSE_MS_MIN));
   };
-  const observe = (): void => {
-    const outcomes = finished.splice(0);
-    steps += 1;
-    // News of the ring may arrive late, except for the effect of the keeper's own change.
-    if (
-      !keeper.isAlive ||
-      (steps % 3 !== 1 && !outcomes.some(({ action }) => action.kind === 'change-record'))
-    )
-      return decide(outcomes);
-    const report = keeper.last && {
-      ...keeper.last.report,
-      summary: { ...keeper.last.report.summary, note: JSON.stringify(keeper.last.note) },
-    };
-    ask(
-      site,
-      { command: 'keeper', text: JSON.stringify({ ticket, report: report ?? undefined }) },
-      (answer) => {
-        const view = answer?.form === 'text' ? (JSON.parse(answer.text) as KeeperView) : null;
-        if (view?.version !== version)
-          [version, ring] = [
-            view?.version ?? '',
-            view && ringRecordOf(view, (text) => JSON.parse(text) as KeeperNote),
-          ];
-        decide(outcomes);
-      },
-    );
-  };
-  time.after(skewed(random, 50, 500), observe);
+  time.after(skewed(random, 50, 500), () => link.refresh(() => sleep(0)));
   return keeper;
 }
+
+const isIdle = ({ role, memory }: KeeperStep): boolean =>
+  role !== null &&
+  memory.order === null &&
+  memory.promotion === null &&
+  !Object.values(memory.running).some(Boolean);
+
+const isRoutine = (action: KeeperAction): boolean =>
+  action.kind === 'ask-primary' ||
+  (action.kind === 'change-record' && action.wanted.kind === 'next-floor');
 
 interface Performer {
   readonly world: DatabaseWorld;
   readonly site: DatabaseSite;
-  readonly ask: AskDaemon;
+  readonly link: SimulatedLink;
   readonly keeper: SimulatedKeeper;
 }
 
 function perform(
-  { world, site, ask, keeper }: Performer,
+  { world, site, link, keeper }: Performer,
   action: KeeperAction,
   done: (result: ActionResult) => void,
 ): void {
   if (action.kind === 'ask-primary')
     return askPrimary(world, site, action.site, once(world, done, { failure: 'no answer' }));
-  if (action.kind !== 'change-record' || action.wanted.kind !== 'next-floor')
-    world.ledger.trace(site, JSON.stringify(action).slice(0, 160));
-  if (action.kind === 'change-record')
-    return ask(
-      site,
-      { command: 'change-copy', wanted: action.wanted, token: action.token },
-      (answer) =>
-        done(
-          answer?.form === 'ticket' && answer.result === 'success' ? {} : { failure: 'not stored' },
-        ),
+  if (!isRoutine(action)) world.ledger.trace(site, JSON.stringify(action).slice(0, 160));
+  if (action.kind === 'change-record') {
+    if (action.wanted.kind === 'behind') world.ledger.mark(site, action.wanted.site);
+    return link.change(action.wanted, action.token, (isStored) =>
+      done(isStored ? {} : { failure: 'not stored' }),
     );
-  const busyMs =
-    action.kind === 'checkpoint'
-      ? Math.max(0, site.untilMs.checkpointing - world.ring.time.nowMs())
-      : 0;
-  world.ring.time.after(busyMs + skewed(world.random, 5, 800), () => {
-    if (!keeper.isAlive) return;
-    applyToModel(world, site, action);
+  }
+  const { process } = site;
+  const finish = (): void => {
+    if (!isWorking(keeper)) return;
+    if (site.process === process && isHeldUp(world, site, action))
+      return void world.ring.time.after(500, finish);
+    if (action.kind !== 'promote' || site.process === process) applyToModel(world, site, action);
     done((action.kind === 'obey' ? site.obey?.(action.task) : undefined) ?? {});
-  });
+  };
+  world.ring.time.after(skewed(world.random, 5, 800), finish);
 }
+
+const isHeldUp = (world: DatabaseWorld, site: DatabaseSite, { kind }: KeeperAction): boolean =>
+  kind === 'checkpoint'
+    ? suffers(world, site, 'checkpointing')
+    : kind === 'promote' &&
+      (suffers(world, site, 'promotionHangs') || site.process?.isRecovering === true);
 
 function askPrimary(
   world: DatabaseWorld,

@@ -1,15 +1,19 @@
 /**
  * Checks that no primary lacks an acknowledged commit. It accepts only the three losses that docs/postgresql.md lists and that can
- * occur here, and counts them: a forced grant, and before the ring has had time to store the floor, a snapshot that no other current
- * site could reveal or a member that has lost its journal.
+ * occur here, and counts them: a forced grant that has taken effect, and before the ring has had time to store the floor, a snapshot or a
+ * lost journal while those that could reveal it do not answer.
  */
 import type { Ring } from '../../../site/simulation/engine/ring.ts';
+import type { Observation } from '../../../site/simulation/observation.ts';
 import { hostOf } from '../../../site/simulation/strike.ts';
 import type { CheckScene } from '../checkers/checker.ts';
+import type { Reach } from './reach.ts';
 import { hasRecord, recordAt, timelineAt, type WalRecord } from './records.ts';
 import type { DatabaseSite, DataDisk } from './server.ts';
 
 export type CommitLedger = ReturnType<typeof commitLedger>;
+
+export const SNAPSHOT_LOSSES = 'seeds that lose a commit under the exception for snapshots';
 
 /** Reports that a fault has delayed arrive within this time after its end. */
 const AFTERMATH_MS = 15_000;
@@ -21,6 +25,7 @@ export function commitLedger(
   scene: CheckScene,
   sites: readonly DatabaseSite[],
   first: DataDisk,
+  reach: Reach,
 ) {
   const [ticket] = scene.plan.tickets;
   const book = {
@@ -31,16 +36,21 @@ export function commitLedger(
     settling: { record: first.last, sinceMs: 0 },
     /** A commit that its own primary has lost, and that a standby must therefore keep. */
     orphan: null as WalRecord | null,
-    hasLost: false,
-    ringFaults: 0,
-    /** The ends of the last faults of the ring, and of any kind. */
-    ringCalmMs: 0,
+    lostMs: -Infinity,
+    /** The last time at which something may have kept the floor from rising. */
     calmMs: 0,
-    forgotMs: -Infinity,
+    /** By member: when it last lost its journal. */
+    forgotMs: new Map<string, number>(),
+    /** By site: the site that has last asked to mark it as behind. */
+    markers: new Map<string, DatabaseSite>(),
     settledMs: 0,
     forced: new Set<string>(),
     reverted: new Set<DatabaseSite>(),
   };
+  const grantedMs = new Map<string, number>();
+  /** By request: the site of each forced grant that has no final answer yet. */
+  const forcing = new Map<number, string>();
+  let hasCountedSnapshot = false;
   const isCurrentFor = (site: DatabaseSite, other: DatabaseSite): boolean =>
     hostOf(ring, site.name)
       .running?.member.tickets.get(ticket?.name ?? '')
@@ -51,16 +61,26 @@ export function commitLedger(
       (other) => hasRecord(other.disk.last, book.acknowledged) && isCurrentFor(site, other),
     );
     if (others.length === 0) return 'of the only current copy';
-    if (
-      others.every(
-        ({ name, untilMs }) =>
-          hostOf(ring, name).running === null || scene.nowMs() < untilMs.off + FIRST_REPORT_MS,
-      )
-    )
+    if (others.every(({ untilMs }) => scene.nowMs() < untilMs.off + FIRST_REPORT_MS))
       return 'while the others are stopped';
-    return book.ringFaults > 0 || scene.nowMs() < book.ringCalmMs + AFTERMATH_MS
-      ? 'during a fault of the ring'
+    return others.every(
+      ({ name, untilMs }) =>
+        scene.nowMs() < untilMs.off + FIRST_REPORT_MS ||
+        reach.wasSilent(name, site.name, AFTERMATH_MS),
+    )
+      ? 'while the others are silent'
       : null;
+  };
+  const hasForgotten = (name: string): boolean =>
+    (book.forgotMs.get(name) ?? -Infinity) >= book.settledMs;
+  /** A quorum has stored the record. It is lost only if each member of some quorum has forgotten it or was silent. */
+  const mayHaveLostRecord = (site: DatabaseSite): boolean => {
+    const members = reach.membersAt(site.name);
+    const electedMs = scene.nowMs() - (grantedMs.get(site.name) ?? 0) + AFTERMATH_MS;
+    const missing = members.filter(
+      (name) => hasForgotten(name) || reach.wasSilent(name, site.name, electedMs),
+    );
+    return members.some(hasForgotten) && 2 * missing.length > members.length;
   };
   const excuseFor = (site: DatabaseSite, { last, system }: DataDisk): string | null => {
     if (system !== first.system) return null;
@@ -68,7 +88,7 @@ export function commitLedger(
     if (!hasRecord(last, book.settled)) return null;
     const why = book.reverted.has(site) ? whyUnrevealed(site) : null;
     if (why !== null) return `a young snapshot ${why}`;
-    return book.forgotMs >= book.settledMs ? 'a lost journal' : null;
+    return mayHaveLostRecord(site) ? 'a lost journal' : null;
   };
   const judge = (site: DatabaseSite, disk: DataDisk): void => {
     if (hasRecord(disk.last, book.acknowledged)) return;
@@ -78,9 +98,12 @@ export function commitLedger(
         `${site.name} is the primary at ${disk.last.lsn} without the acknowledged commit ${book.acknowledged.lsn} of timeline ${timelineAt(book.acknowledged)}`,
       );
     scene.measure(`losses after ${excuse ?? 'nothing'}`, 1);
+    const isSnapshot = excuse?.includes('snapshot') === true;
+    if (isSnapshot && !hasCountedSnapshot) scene.measure(SNAPSHOT_LOSSES, 1);
+    hasCountedSnapshot ||= isSnapshot;
     const isOwn =
-      excuse?.includes('snapshot') === true &&
-      book.forgotMs < book.settledMs &&
+      isSnapshot &&
+      ![...book.forgotMs.keys()].some(hasForgotten) &&
       disk.ownTimeline === timelineAt(book.acknowledged);
     let common = disk.last;
     while (common.previous !== null && !hasRecord(book.acknowledged, common))
@@ -89,11 +112,32 @@ export function commitLedger(
       orphan: isOwn ? book.acknowledged : null,
       acknowledged: common,
       settled: recordAt(common, book.settled.lsn),
-      hasLost: true,
+      lostMs: scene.nowMs(),
     });
+  };
+  const force = (host: string): void => {
+    book.forced.add(host);
+    [book.orphan, book.calmMs] = [null, Math.max(book.calmMs, scene.nowMs())];
+  };
+  const observeGrants = (seen: Observation): void => {
+    if (seen.kind === 'asked' && seen.verb === 'grant' && seen.isForced && !('movedBy' in seen))
+      forcing.set(seen.request, seen.host);
+    if (seen.kind === 'granting') {
+      grantedMs.set(seen.host, scene.nowMs());
+      if ([...forcing.values()].includes(seen.host)) force(seen.host);
+    }
+    if (seen.kind !== 'answered' || !seen.isFinal || seen.result === 'pending') return;
+    if (forcing.delete(seen.request) && seen.result === 'success') force(seen.host);
   };
   return {
     book,
+    observe: (seen: Observation): void => {
+      observeGrants(seen);
+      if (seen.kind !== 'forgot') return;
+      book.forgotMs.set(seen.host, scene.nowMs());
+      book.orphan = null;
+    },
+    mark: (by: DatabaseSite, address: string): void => void book.markers.set(address, by),
     trace: ({ name }: DatabaseSite, message: string): void =>
       ring.observe({
         kind: 'logged',
@@ -113,7 +157,7 @@ export function commitLedger(
         [book.acknowledged, book.acknowledgedMs] = [record, nowMs];
       for (const one of book.reverted)
         if (hasRecord(one.disk.last, record)) book.reverted.delete(one);
-      const isCalm = book.ringFaults === 0 && book.settling.sinceMs > book.calmMs;
+      const isCalm = book.settling.sinceMs > Math.max(book.calmMs, reach.disturbedUntilMs());
       if (isCalm && nowMs - book.settling.sinceMs < (ticket?.renewalMs ?? 0) + 5000) return;
       if (isCalm) [book.settled, book.settledMs] = [book.settling.record, book.settling.sinceMs];
       if (isCalm) book.forced.clear();

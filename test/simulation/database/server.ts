@@ -8,6 +8,7 @@ import { NO_STANDBY } from '../../../site/data/postgres/decide/names.ts';
 import type { Ring } from '../../../site/simulation/engine/ring.ts';
 import { chance, skewed } from '../../../site/simulation/engine/streams.ts';
 import type { CommitLedger } from './ledger.ts';
+import type { Reach } from './reach.ts';
 import { hasRecord, nextRecord, recordAt, timelineAt, type WalRecord } from './records.ts';
 
 /** Never changed in place, so any earlier value is a snapshot. */
@@ -29,6 +30,10 @@ export interface ServerProcess {
   readonly senders: Map<Following, { readonly lsn: number; readonly heardMs: number }>;
   checkpointTimeline: number;
   acknowledgedLsn: number;
+  /** It has not finished the recovery with which it starts. */
+  isRecovering: boolean;
+  /** Rises while that recovery advances. */
+  recoveredBytes: number;
 }
 
 export interface DatabaseSite {
@@ -39,8 +44,26 @@ export interface DatabaseSite {
   /** Carries out the orders that do not concern the WAL. */
   obey?: (task: KeeperTask) => ActionResult;
   /** Until when each of these faults lasts. */
-  readonly untilMs: Record<'off' | 'broken' | 'typo' | 'checkpointing' | 'lockedOut', number>;
+  readonly untilMs: Record<Condition, number>;
+  /** Its host is switched off. */
+  isDown: boolean;
 }
+
+export const CONDITIONS = [
+  'off',
+  'broken',
+  'typo',
+  'checkpointing',
+  'lockedOut',
+  'full',
+  'startFails',
+  'startHangs',
+  'startIsSlow',
+  'promotionFails',
+  'promotionHangs',
+] as const;
+
+export type Condition = (typeof CONDITIONS)[number];
 
 export interface DatabaseWorld {
   readonly ring: Ring;
@@ -48,15 +71,13 @@ export interface DatabaseWorld {
   readonly ticket: string;
   readonly sites: readonly DatabaseSite[];
   readonly ledger: CommitLedger;
+  readonly reach: Reach;
 }
 
 const SENDER_TIMEOUT_MS = 3000;
 
-export const suffers = (
-  { ring }: DatabaseWorld,
-  site: DatabaseSite,
-  fault: keyof DatabaseSite['untilMs'],
-): boolean => ring.time.nowMs() < site.untilMs[fault];
+export const suffers = ({ ring }: DatabaseWorld, site: DatabaseSite, fault: Condition): boolean =>
+  ring.time.nowMs() < site.untilMs[fault];
 
 export const startedProcess = (
   role: ServerProcess['role'],
@@ -70,6 +91,8 @@ export const startedProcess = (
   senders: new Map(),
   checkpointTimeline: timelineAt(last),
   acknowledgedLsn: last.lsn,
+  isRecovering: false,
+  recoveredBytes: 0,
 });
 
 export function reloadLater(world: DatabaseWorld, site: DatabaseSite): void {
@@ -79,15 +102,23 @@ export function reloadLater(world: DatabaseWorld, site: DatabaseSite): void {
   });
 }
 
+function recover(world: DatabaseWorld, site: DatabaseSite, process: ServerProcess): void {
+  if (suffers(world, site, 'startHangs')) return;
+  process.recoveredBytes += 1 << 20;
+  process.isRecovering = suffers(world, site, 'startIsSlow');
+}
+
 /** A primary writes, sends and acknowledges. */
 export function runServer(world: DatabaseWorld, site: DatabaseSite): void {
   const { process } = site;
   if (process === null) return;
   if (!suffers(world, site, 'checkpointing')) process.isWaiting = process.names !== '';
+  if (process.isRecovering) return recover(world, site, process);
   if (process.role !== 'primary') return;
   for (const [key, { heardMs }] of process.senders)
     if (world.ring.time.nowMs() - heardMs > SENDER_TIMEOUT_MS) process.senders.delete(key);
-  if (chance(world.random, 0.7)) site.disk = { ...site.disk, last: nextRecord(site.disk.last) };
+  if (chance(world.random, 0.7) && !suffers(world, site, 'full'))
+    site.disk = { ...site.disk, last: nextRecord(site.disk.last) };
   if (chance(world.random, 0.75)) sendWal(world, site, process);
   const confirmedBy = (name: string): number =>
     Math.max(0, ...[...process.senders].map(([key, { lsn }]) => (key.name === name ? lsn : 0)));
@@ -114,7 +145,8 @@ function sendWal(world: DatabaseWorld, from: DatabaseSite, sender: ServerProcess
   const [{ last, system }, { nowMs }] = [from.disk, world.ring.time];
   for (const to of world.sites) {
     const following = to.process?.following;
-    if (following?.host !== from.address) continue;
+    if (following?.host !== from.address || to.process?.isRecovering === true) continue;
+    if (suffers(world, to, 'full')) continue;
     carry(world, from, to, () => {
       const own = to.disk.last;
       if (
@@ -137,7 +169,7 @@ function sendWal(world: DatabaseWorld, from: DatabaseSite, sender: ServerProcess
 }
 
 export function stopCleanly(world: DatabaseWorld, site: DatabaseSite): void {
-  if (site.process?.role === 'primary') {
+  if (site.process?.role === 'primary' && !site.process.isRecovering) {
     site.disk = { ...site.disk, last: nextRecord(site.disk.last), isCleanPrimary: true };
     sendWal(world, site, site.process);
   }
@@ -153,10 +185,11 @@ export const walOf = ({ system, last }: DataDisk): Wal => ({
 export function observeModel(
   world: DatabaseWorld,
   site: DatabaseSite,
-): Pick<KeeperFacts, 'data' | 'server' | 'inspection'> {
+): Pick<KeeperFacts, 'data' | 'server' | 'inspection' | 'isDiskFull'> {
   const { disk, process } = site;
   const [hasTypo, isLockedOut] = [suffers(world, site, 'typo'), suffers(world, site, 'lockedOut')];
   return {
+    isDiskFull: suffers(world, site, 'full'),
     data: {
       wal: walOf(disk),
       targetTimelines: [],
@@ -173,30 +206,31 @@ export function observeModel(
     },
     server: process && {
       role: process.role,
-      isOpen: true,
-      isInCrashRecovery: false,
+      isOpen: !process.isRecovering,
+      isInCrashRecovery: process.isRecovering,
       usesSlot: false,
       following: process.following,
       isStreaming: world.ring.time.nowMs() - process.streamedMs < SENDER_TIMEOUT_MS,
       login: isLockedOut ? { kind: 'refused', forMs: 5000, why: 'a password' } : null,
-      session: isLockedOut
-        ? null
-        : {
-            names: process.names,
-            isCommitSafe: true,
-            isEnforced: process.isWaiting === (process.names !== ''),
-            hasWaiters: process.role === 'primary' && process.acknowledgedLsn < disk.last.lsn,
-            recordLsn: disk.last.lsn,
-            isReplayHeld: false,
-            senders: [...process.senders].map(([{ name }, { lsn }]) => ({
-              name,
-              isStreaming: true,
-              isAwaited: process.names.split(/\W/).includes(name),
-              hasSlot: false,
-              flushLsn: lsn,
-              replayLsn: lsn,
-            })),
-          },
+      session:
+        isLockedOut || process.isRecovering
+          ? null
+          : {
+              names: process.names,
+              isCommitSafe: true,
+              isEnforced: process.isWaiting === (process.names !== ''),
+              hasWaiters: process.role === 'primary' && process.acknowledgedLsn < disk.last.lsn,
+              recordLsn: disk.last.lsn,
+              isReplayHeld: false,
+              senders: [...process.senders].map(([{ name }, { lsn }]) => ({
+                name,
+                isStreaming: true,
+                isAwaited: process.names.split(/\W/).includes(name),
+                hasSlot: false,
+                flushLsn: lsn,
+                replayLsn: lsn,
+              })),
+            },
     },
   };
 }
@@ -227,7 +261,12 @@ export function applyToModel(world: DatabaseWorld, site: DatabaseSite, action: K
       ownTimeline: waiting === null ? disk.ownTimeline : timelineAt(disk.last),
     };
     site.process = startedProcess(waiting === null ? 'standby' : 'primary', site.disk);
+    // Only a standby has WAL to replay.
+    site.process.isRecovering =
+      waiting === null &&
+      (suffers(world, site, 'startHangs') || suffers(world, site, 'startIsSlow'));
     if (waiting !== null) world.ledger.promote(site, disk);
+    if (suffers(world, site, 'startFails')) site.process = null;
   } else if (action.kind === 'rewind') {
     const last = recordAt(disk.last, action.from);
     world.ledger.rewind(site, last);
@@ -253,6 +292,8 @@ function applyToProcess(
       ownTimeline: action.timeline,
     };
     [process.role, process.acknowledgedLsn] = ['primary', site.disk.last.lsn];
+    // PostgreSQL runs `recovery_end_command` after it has begun the new timeline.
+    if (suffers(world, site, 'promotionFails')) site.process = null;
   }
   if (action.kind !== 'promote' && action.kind !== 'wait-for') return;
   site.disk = { ...site.disk, names: action.waiting.names };

@@ -38,11 +38,12 @@ export async function runMany(options: ManyOptions): Promise<number> {
   const startedAtMs = performance.now();
   const summary = emptySummary(from);
   const progress = createProgress(process.stderr, count);
-  summary.directed = await playDirected(stop.isAsked, ({ story, violations: [first] }) => {
-    if (first !== undefined) progress.say(`${story.name}: ${violationLine(first).trim()}`);
-  });
-  const directedMs = processorMs();
   const theme = mode === 'seeds' ? (options.theme ?? null) : null;
+  if (theme === null)
+    summary.directed = await playDirected(stop.isAsked, ({ story, violations: [first] }) => {
+      if (first !== undefined) progress.say(`${story.name}: ${violationLine(first).trim()}`);
+    });
+  const directedMs = processorMs();
   const seeds = theme === null ? seedsFrom(from) : seedsOfTheme(theme, from);
   let left = count ?? Infinity;
   const next = (): ThemedSeed | null => {

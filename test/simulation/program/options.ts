@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { crc32 } from '../../../core/base/address.ts';
 import { outputFormatOf, type OutputFormat } from '../../support/output-format.ts';
-import { allScenarios } from '../scenarios/all.ts';
+import { allScenarios, namedScenarios } from '../scenarios/all.ts';
 import { allScenes } from '../scenarios/scenes.ts';
 import { type ThemedSeed, FREE_THEMES } from '../themed-seed.ts';
 
@@ -84,8 +84,10 @@ Options:
                    test/simulation/seeds.txt and the plans there
   --seed SEED      one seed, its plan printed first
   --theme NAME     with --seed: that seed of the theme; with --seeds: only seeds
-                   of the theme. Themes and directed plans have the same names.
-                   The theme "witness" has freely drawn rings with a witness
+                   of the theme, and no directed plans. Themes and directed plans
+                   have the same names.
+                   The theme "witness" has freely drawn rings with a witness;
+                   "postgres" and "postgres-recovery" run a database
   --plan NAME      one directed plan; with FILE.json, one that was kept
   --trace          with every event: true time, member, ticket, state and term,
                    what happened and why
@@ -209,7 +211,7 @@ function planNamed(option: string, name = ''): string {
   }
   const named =
     option === 'plan'
-      ? [...allScenarios, ...allScenes]
+      ? [...namedScenarios, ...allScenes]
       : [...allScenarios, ...FREE_THEMES.map((name) => ({ name }))];
   const names = named.map((scenario) => scenario.name);
   if (names.includes(name)) return name;

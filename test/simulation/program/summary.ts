@@ -1,5 +1,6 @@
 /** What many seeds came to, for people and as JSON. */
 import type { SeedReport } from './crew.ts';
+import { SNAPSHOT_LOSSES } from '../database/ledger.ts';
 import { seedText } from '../themed-seed.ts';
 import {
   addExcused,
@@ -76,6 +77,7 @@ export const inOrder = (broken: readonly SeedReport[]): SeedReport[] =>
 export function summaryText(summary: Summary): string {
   const { from, directed, seeds, themed, wallMs, processorMs, counts } = summary;
   const range = `seeds ${String(from)} to ${String(from + seeds - 1)}: ${String(seeds)} seeds, `;
+  const lost = counts[SNAPSHOT_LOSSES] ?? 0;
   const sorted = Object.entries(counts).sort(([a], [b]) => (a < b ? -1 : 1));
   return [
     `directed plans: ${String(directed.played)}`,
@@ -85,6 +87,7 @@ export function summaryText(summary: Summary): string {
     `speed: ${hoursPerMinute(summary).toFixed(0)} simulated hours per minute and processor`,
     `processor time: ${(processorMs / 60_000).toFixed(1)} minutes, directed plans included`,
     `seen: ${sorted.map(([what, count]) => `${what} ${String(count)}`).join(', ')}`,
+    ...('commits' in counts ? [`${SNAPSHOT_LOSSES}: ${String(lost)}`] : []),
     ...exceptionLines(summary.exceptions),
     ...violationsText(summary),
     '',

@@ -2,6 +2,7 @@
 import { assert } from '../../../core/base/assert.ts';
 import { backupScenarios } from './backups.ts';
 import { copyScenarios } from './copies.ts';
+import { databaseScenarios } from './database.ts';
 import { flipScenarios } from './flips.ts';
 import { freezeScenarios } from './freezes.ts';
 import { hazardScenarios } from './hazards.ts';
@@ -45,8 +46,11 @@ export const allScenarios: readonly Scenario[] = [
   ...handOverScenarios,
 ];
 
+/** The plans with a database take longer, so they are neither played before the seeds nor varied between them. */
+export const namedScenarios: readonly Scenario[] = [...allScenarios, ...databaseScenarios];
+
 export function scenarioNamed(name: string): Scenario {
-  const found = allScenarios.find((scenario) => scenario.name === name);
+  const found = namedScenarios.find((scenario) => scenario.name === name);
   assert(found !== undefined, `there is a scenario ${name}`);
   return found;
 }

@@ -59,6 +59,7 @@ interface Agent {
   readonly end: (code: number) => void;
   /** It has timed out or was cancelled while it waited for a stop, so it starts nothing afterwards. */
   readonly isKilled: () => boolean;
+  readonly onKill: (call: () => void) => void;
 }
 
 const MONITOR_CODES = { stopped: OCF.notRunning, started: OCF.success, promoted: OCF.promoted };
@@ -80,12 +81,15 @@ export function createAgents(scene: AgentsScene): Agents {
       const service = serviceOf(ticketOf(resource));
       let isOver = false;
       const { kills } = service;
+      let abort = (): void => undefined;
       const end = (status: OperationOutcome['status'], returnCode: number): void => {
         if (isOver) return;
         isOver = true;
+        abort();
         if (status === 'timeout' && (service.state === 'stopping' || action === 'stop'))
           service.hasFailed = true;
-        const score = { name: `master-${resourceOf(service.ticket)}`, value: '100' };
+        const value = settings().model?.score() ?? '100';
+        const score = { name: `master-${resourceOf(service.ticket)}`, value };
         const attributes = settings().lossPolicy === null ? [] : [score];
         const outcome = { status, returnCode, exitReason: '', output: '', execMs: 0, attributes };
         time.after(0, () => {
@@ -97,8 +101,9 @@ export function createAgents(scene: AgentsScene): Agents {
         act(scene, service, action, {
           end: (code) => end('done', code),
           isKilled: () => isOver || service.kills > kills,
+          onKill: (call) => (abort = call),
         });
-      if (service.waiting !== null)
+      if (!isOver)
         time.after(timeoutMs, () => {
           end('timeout', OCF.generic);
         });
@@ -143,6 +148,7 @@ function killService(scene: AgentsScene, service: Service): void {
 }
 
 function endAtOnce(scene: AgentsScene, service: Service, why: string): void {
+  scene.settings().model?.kill();
   service.role = 'stopped';
   service.waiting = null;
   service.hasFailed = false;
@@ -174,10 +180,12 @@ function lower(scene: AgentsScene, service: Service, done: (hasSucceeded: boolea
   const to = service.role === 'promoted' ? 'started' : 'stopped';
   if (needsTicket(scene, service.role))
     become(scene, service, 'stopping', to === 'started' ? 'demote' : 'stop');
+  const finish = settings().model?.lower(to === 'started' ? 'demote' : 'stop');
   time.after(Math.floor(settings().stopMs / stepsOf(settings())), () => {
     if (service.waiting !== waiting) return;
     service.waiting = null;
     service.isProbed = false;
+    finish?.();
     const hasSucceeded = settings().stopFaults === 0;
     const isTooLate = service.hasFailed;
     if (hasSucceeded) service.role = to;
@@ -188,6 +196,25 @@ function lower(scene: AgentsScene, service: Service, done: (hasSucceeded: boolea
   });
 }
 
+function monitor({ settings }: AgentsScene, service: Service): number {
+  service.isProbed = true;
+  if (service.state === 'stopped') service.hasFailed = false;
+  if (settings().model?.hasFailed() !== true) return MONITOR_CODES[service.role];
+  return service.role === 'promoted' ? OCF.failedPromoted : OCF.generic;
+}
+
+function runRaise(
+  scene: AgentsScene,
+  service: Service,
+  action: 'start' | 'promote',
+  { end, onKill }: Agent,
+): void {
+  const { model } = scene.settings();
+  raise(scene, service, action === 'start' ? 'started' : 'promoted');
+  if (model === undefined) return end(OCF.success);
+  onKill(model.raise(action, (hasSucceeded) => end(hasSucceeded ? OCF.success : OCF.generic)));
+}
+
 function act(scene: AgentsScene, service: Service, action: string, agent: Agent): void {
   const { end, isKilled } = agent;
   const goOn = (hasSucceeded: boolean): void => {
@@ -196,12 +223,10 @@ function act(scene: AgentsScene, service: Service, action: string, agent: Agent)
     else if (action === 'demote' && service.role !== 'promoted') end(OCF.success);
     else act(scene, service, action, agent);
   };
-  service.isProbed ||= action === 'monitor';
-  if (action === 'monitor' && service.state === 'stopped') service.hasFailed = false;
-  if (action === 'monitor') return end(MONITOR_CODES[service.role]);
+  if (action === 'monitor') return end(monitor(scene, service));
   if (service.waiting !== null) return void service.waiting.push(goOn);
   if ((action === 'start' || action === 'promote') && !isKilled())
-    raise(scene, service, action === 'start' ? 'started' : 'promoted');
+    return runRaise(scene, service, action, agent);
   const isAbove = action === 'stop' ? service.role !== 'stopped' : service.role === 'promoted';
   if ((action === 'stop' || action === 'demote') && isAbove) lower(scene, service, goOn);
   else end(OCF.success);

@@ -1,4 +1,4 @@
-/** The CIB of a simulated embedded site: one resource for each ticket, without recurring monitors, which would cost time. */
+/** The CIB of a simulated embedded site: one resource for each ticket. Recurring monitors cost time, so only a resource with a model has them. */
 import { assert } from '../../../../core/base/assert.ts';
 import { KILL_META } from '../../../../core/base/kill-target.ts';
 import { type XmlElement, withoutFormatting } from '../../../../core/cluster/xml/element.ts';
@@ -19,6 +19,13 @@ export const ticketOf = (resource: string): string =>
 /** A promotable resource spends half of its time on the demote, and half on the stop. */
 export const stepsOf = ({ lossPolicy }: ServiceSettings): number => (lossPolicy === null ? 1 : 2);
 
+const modelOperations = (id: string): readonly string[] => [
+  `<op id="${id}-start" name="start" interval="0" timeout="30s"/>`,
+  `<op id="${id}-promote" name="promote" interval="0" timeout="3600s"/>`,
+  `<op id="${id}-promoted" name="monitor" interval="5s" role="Promoted"/>`,
+  `<op id="${id}-unpromoted" name="monitor" interval="3s" role="Unpromoted"/>`,
+];
+
 function resourceText(ticket: string, settings: ServiceSettings): string {
   const id = resourceOf(ticket);
   // A timeout of 0 would mean the default of 20 s.
@@ -27,10 +34,15 @@ function resourceText(ticket: string, settings: ServiceSettings): string {
     (name) =>
       `<op id="${id}-${name}" name="${name}" interval="0" timeout="${String(timeoutMs)}ms"/>`,
   );
+  if (settings.model !== undefined) operations.push(...modelOperations(id));
+  const role =
+    settings.model?.isDisabled() === true
+      ? `<nvpair id="${id}-role" name="target-role" value="Stopped"/>`
+      : '';
   const kill = `<meta_attributes id="${id}-own"><nvpair id="${id}-kill" name="${KILL_META}" value="true"/></meta_attributes>`;
   const primitive = `<primitive id="${id}" class="ocf" provider="geobooth" type="command">${settings.mayBeKilled ? kill : ''}<operations>${operations.join('')}</operations></primitive>`;
   if (settings.lossPolicy === null) return primitive;
-  return `<clone id="${id}-clone"><meta_attributes id="${id}-meta"><nvpair id="${id}-promotable" name="promotable" value="true"/></meta_attributes>${primitive}</clone>`;
+  return `<clone id="${id}-clone"><meta_attributes id="${id}-meta"><nvpair id="${id}-promotable" name="promotable" value="true"/>${role}</meta_attributes>${primitive}</clone>`;
 }
 
 function constraintText(ticket: string, { lossPolicy }: ServiceSettings): string {

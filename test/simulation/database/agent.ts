@@ -1,0 +1,132 @@
+/** A model of the agent `ocf:geobooth:postgres`. It tells the keeper what the cluster wants, and runs the shipped `stepSupervisor`. */
+import type { KeeperFacts } from '../../../site/data/postgres/decide/facts.ts';
+import {
+  newSupervisorMemory,
+  stepSupervisor,
+  SUPERVISE_EVERY_MS,
+} from '../../../site/data/postgres/decide/supervision.ts';
+import type { ServiceModel } from '../../../site/simulation/engine/resources.ts';
+import { chance } from '../../../site/simulation/engine/streams.ts';
+import { hostOf } from '../../../site/simulation/strike.ts';
+import { startKeeper, type SimulatedKeeper } from './keeper.ts';
+import type { AskDaemon } from './link.ts';
+import {
+  stopCleanly,
+  suffers,
+  type DatabaseSite,
+  type DatabaseWorld,
+  type DataDisk,
+} from './server.ts';
+
+export interface SiteAgent extends ServiceModel {
+  readonly site: DatabaseSite;
+  keeper: SimulatedKeeper | null;
+  /** null: the resource is stopped. */
+  phase: KeeperFacts['intent'] | null;
+  snapshots: DataDisk[];
+}
+
+/** A longer recovery continues after the start has returned. */
+const START_MS = 10_000;
+
+export function createAgent(world: DatabaseWorld, site: DatabaseSite, ask: AskDaemon): SiteAgent {
+  const { time } = world.ring;
+  let supervisor = newSupervisorMemory;
+  let action: { readonly role: string; readonly end: (isDone: boolean) => void } | null = null;
+  const onStep = (): void => {
+    if (agent.hasFailed()) action?.end(false);
+    else if (agent.keeper?.last?.role === action?.role) action?.end(true);
+  };
+  const renewKeeper = (): void => {
+    endKeeper(agent);
+    agent.keeper = startKeeper(world, site, ask, {
+      intent: () => agent.phase ?? 'standby',
+      onStep,
+    });
+  };
+  const beginStandby = (): void => {
+    [agent.phase, supervisor] = ['standby', newSupervisorMemory];
+    renewKeeper();
+  };
+  const supervise = (): void => {
+    time.after(SUPERVISE_EVERY_MS, supervise);
+    if (agent.phase === null) return;
+    const step = stepSupervisor(supervisor, supervised(agent.keeper), time.nowMs());
+    supervisor = step.memory;
+    if (step.restart === null) return;
+    world.ledger.trace(site, `the keeper is replaced: ${step.restart}`);
+    renewKeeper();
+  };
+  const agent: SiteAgent = {
+    site,
+    keeper: null,
+    phase: null,
+    snapshots: [site.disk],
+    raise: (kind, done) => {
+      const end = (isDone: boolean): void => {
+        if (action?.end !== end) return;
+        action = null;
+        if (agent.phase === 'promote') agent.phase = isDone ? 'primary' : 'standby';
+        world.ledger.trace(site, `agent: ${kind} ${isDone ? 'has succeeded' : 'has failed'}`);
+        done(isDone);
+      };
+      action = { role: kind === 'start' ? 'standby' : 'primary', end };
+      if (kind === 'start') {
+        beginStandby();
+        time.after(START_MS, () => end(true));
+      } else agent.phase = 'promote';
+      agent.keeper?.wake();
+      return () => end(false);
+    },
+    lower: (kind) => {
+      world.ledger.trace(site, `agent: ${kind}`);
+      if (chance(world.random, 0.6)) stopCleanly(world, site);
+      if (chance(world.random, 0.5)) takeSnapshot(agent);
+      agent.kill();
+      return kind === 'demote' ? beginStandby : () => undefined;
+    },
+    kill: () => {
+      action?.end(false);
+      endKeeper(agent);
+      [agent.keeper, agent.phase, site.process] = [null, null, null];
+    },
+    hasFailed: () => agent.keeper?.isAlive === true && Boolean(agent.keeper.last?.memory.failure),
+    score: () => (agent.keeper?.last?.refusal ? '-INFINITY' : '1000'),
+    isDisabled: () => suffers(world, site, 'off'),
+  };
+  supervise();
+  return agent;
+}
+
+const supervised = (keeper: SimulatedKeeper | null) =>
+  keeper?.isAlive === true
+    ? {
+        pid: keeper.pid,
+        heartbeat: keeper.steps === 0 ? null : String(keeper.steps),
+        movedBytes: null,
+        waitsForDisk: false,
+      }
+    : null;
+
+export function endKeeper({ keeper }: SiteAgent): void {
+  if (keeper !== null) keeper.isAlive = false;
+}
+
+export function takeSnapshot(agent: SiteAgent): void {
+  const { site, snapshots } = agent;
+  if (site.disk.system === snapshots[0]?.system)
+    agent.snapshots = [...snapshots.slice(-5), site.disk];
+}
+
+/** Manages the database at a site whose simulated cluster has only a plain resource, which then stands for the promoted role. */
+export function followResource(world: DatabaseWorld, agent: SiteAgent): void {
+  const { site, phase, keeper } = agent;
+  const isWanted =
+    hostOf(world.ring, site.name).cluster?.resources.state(world.ticket) === 'running';
+  const mayRun = !site.isDown && !agent.isDisabled();
+  if (phase !== null && (!mayRun || agent.hasFailed() || (!isWanted && phase !== 'standby')))
+    agent.lower('stop')();
+  if (mayRun && agent.phase === null) agent.raise('start', () => undefined);
+  else if (isWanted && agent.phase === 'standby' && keeper?.last?.refusal === null)
+    agent.raise('promote', () => undefined);
+}

@@ -1,0 +1,56 @@
+/** Checks that no member shows a good status for 30 s while commits fail. It asks the shipped code, as `geo status` does. */
+import { ringDocument } from '../../../core/ring/report/ring-snapshot.ts';
+import { readiness } from '../../../core/ring/view/explain.ts';
+import type { Readiness } from '../../../core/ring/view/explanation.ts';
+import type { Host } from '../../../site/simulation/engine/host.ts';
+import type { CheckScene } from '../checkers/checker.ts';
+import { reportsOf } from '../control/control-plane.ts';
+import { momentAt } from '../control/own-report.ts';
+import type { DatabaseWorld } from './server.ts';
+
+const UNTRUE_MS = 30_000;
+const ASK_EVERY_MS = 5000;
+
+type Status = Readiness['tickets'][number];
+
+/** With `geo status --check`, this exits with 0. */
+const isGreen = ({ level, verdict }: Status): boolean =>
+  level === 'protected' && verdict?.weight !== 'warning' && verdict?.weight !== 'error';
+
+/** A service that is only unprotected is said to work as well. */
+const saysUp = ({ level, verdict }: Status): boolean =>
+  level !== 'unknown' && verdict?.state === 'up' && verdict.text.startsWith('up at');
+
+/** Returns the function to call regularly. `servedMs`: when the last of the ways to the database has carried a commit. */
+export function checkStatus({ ring, ledger }: DatabaseWorld, scene: CheckScene) {
+  /** By member: since when all of its answers have been untrue. */
+  const untrueSinceMs = new Map<Host, number>();
+  let [askedMs, outageMs] = [0, 0];
+  const ask = async (host: Host, servedMs: number): Promise<void> => {
+    const { running } = host;
+    const before = untrueSinceMs.get(host);
+    untrueSinceMs.delete(host);
+    const reports = running !== null && host.paused === null ? await reportsOf(running) : undefined;
+    if (running === null || reports === undefined || outageMs !== servedMs) return;
+    const { member } = running;
+    const document = ringDocument(member, momentAt(ring, host));
+    const [status] = readiness({ config: member.setup.config, ring: document, reports }).tickets;
+    // The first answer stands for the time since the last commit.
+    const sinceMs = before ?? (askedMs - servedMs < 2 * ASK_EVERY_MS ? servedMs : scene.nowMs());
+    const isDown = ledger.book.acknowledgedMs <= sinceMs;
+    if (status === undefined || !(isDown ? saysUp(status) : isGreen(status))) return;
+    untrueSinceMs.set(host, sinceMs);
+    if (scene.nowMs() - sinceMs >= UNTRUE_MS)
+      scene.report(
+        `commits${isDown ? '' : ' through a pooler'} have failed for 30 s, but ${host.name} says: ${status.verdict?.text ?? ''}`,
+      );
+  };
+  return (servedMs: number): void => {
+    if (servedMs !== outageMs) untrueSinceMs.clear();
+    outageMs = servedMs;
+    if (scene.nowMs() - Math.max(askedMs, servedMs) < ASK_EVERY_MS) return;
+    askedMs = scene.nowMs();
+    ring.isSettling = true;
+    for (const host of ring.hosts.values()) void ask(host, servedMs);
+  };
+}

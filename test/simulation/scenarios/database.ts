@@ -1,0 +1,122 @@
+/** Directed plans in which a database stayed down although a majority and a complete copy were there. */
+import type { HostPlan, Plan, PlanItem } from '../../../site/simulation/plan.ts';
+import { RECOVERY_MS } from '../database/check-recovery.ts';
+import { watchReports } from '../database/draw-database.ts';
+import type { Trouble } from '../database/faults.ts';
+import { grant, host, planOf, type PlanParts } from './plan-of.ts';
+import type { Scenario } from './scenario.ts';
+
+/** By then the first primary commits, and its standbys follow. */
+export const FIRST_FAULT_MS = 6000;
+/** A fault of this length ends only when the ring has recovered without its victim, or cannot do that. */
+export const LASTING_MS = 1_000_000;
+
+/** An embedded site, as `geo postgres` sets it up. */
+export const databaseSite = (name: string): HostPlan => ({
+  ...host(name, 'site'),
+  stopMs: 600,
+  stopTimeoutMs: 480_000,
+  lossPolicy: 'demote',
+  mayBeKilled: true,
+});
+
+/** A is the first primary. The ticket has the timing of docs/postgresql.md. */
+export function databasePlan({ items, hosts, ticket }: PlanParts): Plan {
+  const faultsUntilMs = Math.max(0, ...items.map(({ atMs }) => atMs)) + RECOVERY_MS + 60_000;
+  return {
+    ...planOf({
+      hosts: hosts ?? [databaseSite('A'), databaseSite('B'), host('C', 'arbitrator')],
+      ticket: { expireMs: 20_000, renewalMs: 4500, timeoutMs: 1000, ...ticket },
+      items: [watchReports('db'), grant('A', 500), ...items],
+      faultsUntilMs,
+    }),
+    hasDatabase: true,
+  };
+}
+
+const trouble = (name: Trouble, at: string, atMs: number): PlanItem => ({
+  atMs,
+  kind: 'data',
+  trouble: name,
+  host: at,
+  forMs: LASTING_MS,
+});
+
+const powerCut = (at: string, atMs: number, forMs = LASTING_MS): PlanItem => ({
+  atMs,
+  kind: 'power-loss',
+  host: at,
+  draw: 0,
+  forMs,
+});
+
+export const databaseScenarios: readonly Scenario[] = [
+  {
+    name: 'keeper-hangs-before-a-failover',
+    story:
+      "The keeper of the standby hangs, and the primary's site then loses its power. The standby must take over.",
+    plan: databasePlan({ items: [trouble('hung keeper', 'B', 10_000), powerCut('A', 10_100)] }),
+  },
+  {
+    name: 'keeper-is-upgraded-in-maintenance',
+    story:
+      "The keeper of the primary ends for an upgrade in maintenance mode, and the standby's host then goes down. Commits must continue.",
+    plan: databasePlan({
+      items: [
+        { atMs: 8000, kind: 'maintenance', host: 'A', forMs: LASTING_MS },
+        trouble('upgraded keeper', 'A', 10_000),
+        powerCut('B', 15_000),
+      ],
+    }),
+  },
+  {
+    name: 'volume-of-the-primary-fills',
+    story: 'A volume of the primary is full. Status must say so, and the standby must take over.',
+    plan: databasePlan({ items: [trouble('full volume', 'A', 10_000)] }),
+  },
+  {
+    name: 'pooler-beside-a-server-that-cannot-start',
+    story:
+      'The primary crashes and cannot start again, so the ticket moves. The pooler on its host must lead to the new primary.',
+    plan: {
+      ...databasePlan({
+        items: [trouble('ignored reloads', 'A', 10_000), trouble('killed server', 'A', 10_000)],
+      }),
+      poolers: ['A'],
+    },
+  },
+  {
+    name: 'promotion-fails-while-the-primary-reboots',
+    story:
+      "The standby cannot finish a promotion, and the primary's site reboots. That site still has every commit, and must serve again.",
+    plan: databasePlan({
+      items: [trouble('failing promotion', 'B', 8000), powerCut('A', 10_000, 45_000)],
+    }),
+  },
+  {
+    name: 'promotion-hangs-while-the-primary-reboots',
+    story:
+      "The promotion of the standby never ends. The primary's site must serve again after its reboot.",
+    plan: databasePlan({
+      items: [trouble('hanging promotion', 'B', 8000), powerCut('A', 10_000, 30_000)],
+    }),
+  },
+  {
+    name: 'start-of-the-primary-hangs',
+    story: 'The primary crashes, and its recovery makes no progress. The standby must take over.',
+    plan: databasePlan({ items: [trouble('hanging start', 'A', 10_000)] }),
+  },
+  {
+    name: 'excluded-site-has-later-wal',
+    story:
+      'The standby and then the primary lose their power, so a third site that may not take over gets WAL of which no client was told. ' +
+      'The standby boots again with every acknowledged commit, and must take over.',
+    plan: {
+      ...databasePlan({
+        hosts: ['A', 'B', 'C'].map(databaseSite),
+        items: [powerCut('B', 10_000, 3000), powerCut('A', 12_000)],
+      }),
+      failoverSites: ['A', 'B'],
+    },
+  },
+];
