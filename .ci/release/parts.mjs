@@ -43,6 +43,7 @@ const suite = (name) => ({
 const production = Object.entries({
   15: 'PostgreSQL 15',
   18: 'PostgreSQL 18',
+  poolers: 'three sites',
   load: 'disk load',
 }).map(([suffix, title]) => ({
   ...suite(`production-${suffix}`),

@@ -5,6 +5,7 @@ import {
   PATIENCE,
   TABLES,
   addresses,
+  flushDisks,
   otherThan,
   sites,
   type DatabaseHosts,
@@ -74,6 +75,7 @@ export async function patroni(hosts: DatabaseHosts): Promise<Manager> {
     hosts.say(site, `cd /; runuser -u postgres -- patroni ${CONFIG} ${detached}`);
   for (const site of sites) {
     await hosts.say(site, `cat >${CONFIG}`, JSON.stringify(patroniConfig(site, bin)));
+    await flushDisks(hosts, [site]);
     await start(site);
     if (site === sites[0])
       await waitUntil(

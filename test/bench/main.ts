@@ -51,7 +51,7 @@ async function main(argv: readonly string[]): Promise<number> {
     if (options.only !== null && !options.only.includes(part.name)) continue;
     if (stop.isAsked()) return EXIT_INTERRUPTED;
     if (process.stderr.isTTY) process.stderr.write(`measuring: ${part.name}\n`);
-    results.push(await runPart(part, options.isQuick, stop.asked));
+    results.push(await runPart(part, options, stop.asked));
   }
   if (stop.isAsked()) return EXIT_INTERRUPTED;
   const render = options.outputFormat === 'json' ? jsonReport : textReport;

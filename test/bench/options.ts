@@ -7,12 +7,14 @@ export interface BenchOptions {
   readonly only: readonly string[] | null;
   /** Fewer and shorter measurements. */
   readonly isQuick: boolean;
+  /** The only outage that the part `postgres` measures; null: it measures everything. */
+  readonly outage: string | null;
   readonly outputFormat: OutputFormat;
 }
 
 export const usage = (partNames: readonly string[]): string => `\
 Usage:
-  npm run bench -- [--only NAME,...] [--quick] [--output-format text|json]
+  npm run bench -- [--only NAME,...] [--quick] [--outage NAME] [--output-format text|json]
 
 Measures this build of geobooth and, where there is one, Debian's booth beside
 it in the same run. Judges nothing: a slow machine gives slow numbers.
@@ -20,6 +22,7 @@ it in the same run. Judges nothing: a slow machine gives slow numbers.
 Options:
   --only NAME,...  only these parts: ${partNames.join(', ')}
   --quick          fewer and shorter measurements, about 15 min instead of 100
+  --outage NAME    of the part postgres, only this row, such as "power cut"
   --output-format text|json
                    json: one JSON object on standard output
   -h, --help       this help
@@ -43,6 +46,7 @@ export function readOptions(
       args: [...argv],
       options: {
         only: { type: 'string' },
+        outage: { type: 'string' },
         quick: { type: 'boolean', default: false },
         'output-format': { type: 'string', default: 'text' },
         help: { type: 'boolean', short: 'h', default: false },
@@ -55,7 +59,7 @@ export function readOptions(
     if (unknown !== undefined) {
       return { wrong: `no part "${unknown}"; there are ${partNames.join(', ')}` };
     }
-    return { only, isQuick: values.quick, outputFormat };
+    return { only, isQuick: values.quick, outage: values.outage ?? null, outputFormat };
   } catch (thrown) {
     return { wrong: thrown instanceof Error ? thrown.message : String(thrown) };
   }

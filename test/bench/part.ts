@@ -3,10 +3,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { unmetRequirements, type Requirement } from '../support/machine.ts';
 import type { Measure } from './measure.ts';
+import type { BenchOptions } from './options.ts';
+
+type PartOptions = Pick<BenchOptions, 'isQuick' | 'outage'>;
 
 /** What a part is given. */
-export interface PartContext {
-  readonly isQuick: boolean;
+export interface PartContext extends PartOptions {
   /** Takes results as they come, so that a part that is cut short has not measured for nothing. */
   report(...measures: readonly Measure[]): void;
   /** Called in reverse order when the part has ended, however it did. */
@@ -37,7 +39,7 @@ const interruption = 'interrupted';
 /** Runs a part within its time; `interrupted` resolving ends it early. Never rejects. */
 export async function runPart(
   part: Part,
-  isQuick: boolean,
+  { isQuick, outage }: PartOptions,
   interrupted: Promise<unknown>,
 ): Promise<PartResult> {
   const { name, title } = part;
@@ -52,6 +54,7 @@ export async function runPart(
   const running = part
     .run({
       isQuick,
+      outage,
       report: (...found) => void measures.push(...found),
       onEnd: (release) => void releases.push(release),
     })

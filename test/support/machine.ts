@@ -97,6 +97,10 @@ const checkControlGroups = (): string | null => {
   return trial.status === 0 ? null : 'this machine has no control groups of version 2';
 };
 
+const checkLoopDevices = (): string | null =>
+  needPrograms(['mkfs.ext4', 'losetup', 'perl'], 'install e2fsprogs, mount and perl') ??
+  (existsSync('/dev/loop-control') ? null : 'this machine has no loop devices');
+
 const checkTap = (): string | null => {
   const programs = needPrograms(['perl'], 'install perl');
   if (programs !== null) return programs;
@@ -162,6 +166,7 @@ const checks = {
   'ocf-agents': checkAgents,
   'geobooth-build': checkBuild,
   tap: checkTap,
+  'loop-devices': checkLoopDevices,
   pacemaker: () =>
     needPrograms(
       ['corosync', 'pacemakerd', 'crm_ticket', 'crm_mon'],
@@ -180,8 +185,7 @@ const checks = {
     existsSync('/lib/systemd/systemd') ? null : 'no /lib/systemd/systemd, install systemd',
   'control-groups': checkControlGroups,
   postgresql: () => needPrograms(['pg_createcluster', 'psql'], 'install postgresql'),
-  pgbackrest: () =>
-    needPrograms(['pgbackrest', 'mkfs.ext4', 'fsfreeze'], 'install pgbackrest and e2fsprogs'),
+  pgbackrest: () => needPrograms(['pgbackrest'], 'install pgbackrest'),
   'other-postgresql': () =>
     existsSync(join(otherPostgres, 'postgres'))
       ? null

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { hostNames } from '../../interop/chapter/hosts.ts';
 import {
   addresses,
-  makeDatabaseHosts,
+  makeDatabaseHostsWithDisks,
   otherThan,
   sites,
   type DatabaseHosts,
@@ -89,7 +89,7 @@ async function contender(
   name: string,
   make: (hosts: DatabaseHosts) => Promise<Manager>,
 ): Promise<Contender> {
-  const hosts = await makeDatabaseHosts();
+  const hosts = await makeDatabaseHostsWithDisks();
   context.onEnd(() => hosts.dispose());
   const line = await delayBetween(hosts, hostNames, ROUND_TRIP_MS);
   context.onEnd(() => Promise.resolve(line.kill()));
@@ -144,24 +144,41 @@ function rowsOf(
 export const postgresPart: Part = {
   name: 'postgres',
   title: `Time without a commit, at 200 a second and ${String(ROUND_TRIP_MS)} ms between the sites (chart: ${CHART})`,
-  needs: ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql', 'patroni', 'pgbouncer'],
+  needs: [
+    'linux',
+    'root',
+    'namespaces',
+    'loop-devices',
+    'geobooth-build',
+    'postgresql',
+    'patroni',
+    'pgbouncer',
+  ],
   limitSecs: { full: 6000, quick: 900 },
   run: async (context) => {
     const [runs, pooledMoves, minutes] = context.isQuick ? [1, 3, 0.5] : [10, 50, 30];
+    const chosen = outages.find(({ what }) => what === context.outage);
+    if (context.outage !== null && chosen === undefined)
+      throw new Error(
+        `no outage "${context.outage}"; there are: ${outages.map(({ what }) => what).join(', ')}`,
+      );
     const [ours, theirs] = await Promise.all([
       contender(context, 'geobooth', geobooth),
       contender(context, 'Patroni', patroni),
     ]);
+    // Both mostly wait, so they can run side by side.
+    const compare = async (event: Event) =>
+      rowsOf(
+        event.what,
+        ...(await Promise.all([play(ours, event, runs), play(theirs, event, runs)])),
+      );
+    if (chosen !== undefined) return context.report(...(await compare(chosen)));
     const compared = [
       rowsOf(move.what, await play(ours, move, runs), await play(theirs, move, runs)),
     ];
     context.report(...compared.flat());
     for (const event of outages) {
-      // Both mostly wait, so they can run side by side.
-      const rows = rowsOf(
-        event.what,
-        ...(await Promise.all([play(ours, event, runs), play(theirs, event, runs)])),
-      );
+      const rows = await compare(event);
       compared.push(rows);
       context.report(...rows);
     }

@@ -14,14 +14,26 @@ for directory in /etc /var /usr; do
   mkdir -p "$private/files" "$private/work"
   mount -t overlay overlay -o "lowerdir=$directory,upperdir=$private/files,workdir=$private/work" "$directory"
 done
-# The disk of the host.
-for directory in /etc/booth /etc/systemd/system /var/lib/geobooth /etc/pgbackrest /etc/postgresql /var/lib/postgresql /var/log/postgresql; do
-  kept=$folder/$(tr / - <<<"${directory#/}")
-  mkdir -p "$kept" "$directory"
-  mount --bind "$kept" "$directory"
+# What outlives a power cut. It is on the images of test/lab/host-disks.ts if the host has them.
+keep() {
+  mkdir -p "$1" "$2"
+  mount --bind "$1" "$2"
+}
+system=$folder database=$folder
+if [ -e "$folder/system.img" ]; then
+  system=/run/disks/system database=/run/disks/database
+  for disk in system database; do
+    mkdir -p "/run/disks/$disk"
+    mount -o loop,noinit_itable "$folder/$disk.img" "/run/disks/$disk"
+  done
+fi
+for directory in /etc/booth /var/lib/geobooth /etc/pgbackrest /etc/pgbouncer /etc/postgresql /var/log/postgresql; do
+  keep "$system/$(tr / - <<<"${directory#/}")" "$directory"
 done
+keep "$database/var-lib-postgresql" /var/lib/postgresql
+# The test reads the enabled units from outside.
+keep "$folder/etc-systemd-system" /etc/systemd/system
 if id postgres >/dev/null 2>&1; then
-  [ ! -e "$folder/postgresql.img" ] || mount -o loop "$folder/postgresql.img" /var/lib/postgresql
   # All hosts share the repository of backups.
   install -d -o postgres "$folder/../backups" /var/lib/pgbackrest
   mount --bind "$folder/../backups" /var/lib/pgbackrest

@@ -11,6 +11,13 @@ import {
 } from 'node:fs';
 import { spawn } from 'node:child_process';
 import { join, resolve } from 'node:path';
+import {
+  cutLinkAndDisks,
+  freezeDisk,
+  makeDisks,
+  untilReleased,
+  type Disk,
+} from '../../lab/host-disks.ts';
 import { runIp } from '../../lab/lab-host.ts';
 import { holdNamespaces, type NamespaceHolder } from '../../lab/namespace-holder.ts';
 import { apacheConfig } from '../../support/apache-config.ts';
@@ -30,7 +37,7 @@ export const hostNames = Object.keys(chapterAddresses) as HostName[];
 export interface Hosts<Name extends string> {
   /** Runs a line in a shell of that host, as root. */
   run(host: Name, line: string, input?: string): Promise<CommandOutcome>;
-  /** What is on the host's disk, as seen from outside; `etc-booth` in it is its /etc/booth. */
+  /** What is on the host's disk, as seen from outside; `etc-booth` in it is its /etc/booth, unless the host has disk images. */
   folderOf(host: Name): string;
   /** The arguments of `nsenter` that come before a line for the host's shell. */
   inside(host: Name): string[];
@@ -38,7 +45,9 @@ export interface Hosts<Name extends string> {
   write(host: Name, path: string, text: string): void;
   /** Starts what is enabled; the power must be on. */
   startUnits(host: Name): void;
-  /** Everything that runs there ends at once. */
+  /** Flushes one disk image of the host, and blocks its writes. Returns the function that thaws it. */
+  freeze(host: Name, disk: Disk): Promise<() => Promise<void>>;
+  /** Everything that runs there ends at once. A host with disk images loses what it has not flushed. */
   cutPower(host: Name): Promise<void>;
   /** The host comes back with what it had on disk, and starts what is enabled. */
   restorePower(host: Name): Promise<void>;
@@ -61,10 +70,11 @@ export type ChapterHosts = Hosts<HostName>;
 export const makeChapterHosts = (wanted: readonly HostName[] = hostNames): Promise<ChapterHosts> =>
   makeHosts(chapterAddresses, wanted);
 
-/** Those wanted, powered on, with a router between their networks; each knows all names. */
+/** Those wanted, powered on, with a router between their networks; each knows all names. `withDisks` get disk images. */
 export async function makeHosts<Name extends string>(
   addresses: Readonly<Record<Name, string>>,
   wanted: readonly Name[],
+  withDisks: readonly Name[] = [],
 ): Promise<Hosts<Name>> {
   const directory = await makeTemporaryDirectory('chapter');
   const folderOf = (host: Name): string => join(directory.path, host);
@@ -93,12 +103,15 @@ export async function makeHosts<Name extends string>(
       `route add default via ${gateway}`,
     ]);
   };
-  const inside = (host: Name): readonly string[] => {
+  const holderOf = (host: Name): NamespaceHolder => {
     const holder = powered.get(host);
     if (holder === undefined) throw new Error(`the power of ${host} is cut`);
+    return holder;
+  };
+  const inside = (host: Name): readonly string[] => {
     return [
       '--target',
-      String(holder.pid),
+      String(holderOf(host).pid),
       ...enter,
       '--',
       'env',
@@ -108,9 +121,14 @@ export async function makeHosts<Name extends string>(
       ...['bash', '--norc', '-c'],
     ];
   };
+  const thaws: (() => Promise<void>)[] = [];
   const cutPower = async (host: Name): Promise<void> => {
-    await powered.get(host)?.dispose();
+    const holder = powered.get(host);
+    if (holder === undefined) return;
     powered.delete(host);
+    if (!withDisks.includes(host)) return holder.dispose();
+    await cutLinkAndDisks(holder).finally(() => holder.dispose());
+    await untilReleased(folderOf(host));
   };
   const startUnits = (host: Name): void => {
     for (const command of enabledCommands(folderOf(host))) {
@@ -120,7 +138,9 @@ export async function makeHosts<Name extends string>(
     }
   };
   const dispose = async (): Promise<void> => {
-    for (const host of wanted) await cutPower(host);
+    for (const thaw of thaws) await thaw();
+    for (const holder of powered.values()) await holder.dispose();
+    powered.clear();
     await router.dispose();
     await directory.remove();
   };
@@ -134,6 +154,7 @@ export async function makeHosts<Name extends string>(
           .map(([name, address]) => `${address} ${name}\n`)
           .join(''),
       );
+      if (withDisks.includes(host)) await makeDisks(folderOf(host));
       await powerOn(host);
     }
   } catch (thrown) {
@@ -150,6 +171,11 @@ export async function makeHosts<Name extends string>(
       writeFileSync(join(folderOf(host), path), text);
     },
     startUnits,
+    freeze: async (host, disk) => {
+      const thaw = await freezeDisk(holderOf(host), disk);
+      thaws.push(thaw);
+      return thaw;
+    },
     cutPower,
     restorePower: async (host) => {
       await powerOn(host);

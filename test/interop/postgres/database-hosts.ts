@@ -7,6 +7,7 @@ import { chapterAddresses, hostNames, makeHosts, type Hosts } from '../chapter/h
 export const addresses = {
   ...chapterAddresses,
   client: '192.168.33.100',
+  'cluster3-node1': '192.168.44.100',
   'cluster2-node2': '192.168.22.102',
 } as const;
 export type Name = keyof typeof addresses;
@@ -30,11 +31,12 @@ export interface Write {
 export interface DatabaseHosts extends Hosts<Name> {
   /** Returns all that the line prints; throws unless it succeeds. */
   say(host: Name, line: string, input?: string): Promise<string>;
-  sql(site: Site, text: string): Promise<string>;
-  startWriter(): Promise<void>;
+  sql(site: Name, text: string): Promise<string>;
+  /** `servers`: the default is the two sites. */
+  startWriter(servers?: readonly Name[]): Promise<void>;
   writes(): readonly Write[];
   /** Waits for a commit that begins after this call. */
-  nextCommit(site: Site): Promise<Write>;
+  nextCommit(site: Name): Promise<Write>;
 }
 
 export const PATIENCE = { timeoutMs: 120_000, everyMs: 250 };
@@ -50,11 +52,24 @@ export const writesIn = (ledger: string): Write[] =>
       return { kind, address, id, timeline: Number.parseInt(timeline, 16), ...times };
     });
 
-export async function makeDatabaseHosts(...further: readonly Name[]): Promise<DatabaseHosts> {
-  const hosts = await makeHosts(addresses, [...hostNames, 'client', ...further]);
+export const makeDatabaseHosts = async (...further: readonly Name[]): Promise<DatabaseHosts> =>
+  withDatabaseTools(await makeHosts(addresses, [...hostNames, 'client', ...further]), hostNames);
+
+/** For tests that cut the power: the members lose what they have not flushed. It needs `loop-devices`. */
+export const makeDatabaseHostsWithDisks = async (
+  members: readonly Name[] = hostNames,
+): Promise<DatabaseHosts> =>
+  withDatabaseTools(await makeHosts(addresses, [...members, 'client'], members), members);
+
+/** Makes durable what a test has prepared. Call it before geobooth writes, so that it hides no missing flush. */
+export async function flushDisks(hosts: DatabaseHosts, names: readonly Name[]): Promise<void> {
+  for (const host of names) await hosts.say(host, '[ ! -d /run/disks ] || sync -f /run/disks/*');
+}
+
+function withDatabaseTools(hosts: Hosts<Name>, members: readonly Name[]): DatabaseHosts {
   for (const unit of ['booth@.service', 'geobooth-host.service']) {
     const text = readFileSync(`core/packaging/units/${unit}`, 'utf8');
-    for (const host of hostNames) hosts.write(host, `etc-systemd-system/${unit}`, text);
+    for (const host of members) hosts.write(host, `etc-systemd-system/${unit}`, text);
   }
   const say = async (host: Name, line: string, input = ''): Promise<string> => {
     const { code, stdout, stderr } = await hosts.run(host, line, input);
@@ -73,9 +88,9 @@ export async function makeDatabaseHosts(...further: readonly Name[]): Promise<Da
         'cd /; runuser -u postgres -- psql -XAtq -v ON_ERROR_STOP=1 -h /run/postgresql -p 5432',
         text,
       ),
-    startWriter: async () => {
+    startWriter: async (servers = sites) => {
       const writer = resolve('test/interop/postgres/writer.mjs');
-      const targets = sites.map((site) => addresses[site]).join(' ');
+      const targets = servers.map((site) => addresses[site]).join(' ');
       await say(
         'client',
         `${process.execPath} ${writer} ${targets} >>${ledger} 2>/dev/null </dev/null &`,
@@ -98,6 +113,7 @@ pg_createcluster $version main -- --no-sync && echo '${CLIENT_LINE}' >>/etc/post
 pg_ctlcluster $version main start`;
   await Promise.all(sites.map((site) => hosts.say(site, create)));
   await hosts.sql(sites[0], TABLES);
+  await flushDisks(hosts, sites);
 }
 
 /** The lines of Getting started, with the ticket `db`. */
@@ -143,7 +159,7 @@ export function twoPrimariesMs(writes: readonly Write[]): number {
 }
 
 /** The acknowledged commits that the server of this site does not have. */
-export async function lostCommits(hosts: DatabaseHosts, site: Site): Promise<readonly Write[]> {
+export async function lostCommits(hosts: DatabaseHosts, site: Name): Promise<readonly Write[]> {
   const acknowledged = hosts.writes().filter(({ kind }) => kind === 'commit');
   const stored = new Set((await hosts.sql(site, 'select id from commits')).split('\n'));
   return acknowledged.filter(({ id }) => !stored.has(id));

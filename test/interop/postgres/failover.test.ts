@@ -7,7 +7,7 @@ import {
   PATIENCE,
   installDebianClusters,
   lostCommits,
-  makeDatabaseHosts,
+  makeDatabaseHostsWithDisks,
   otherThan,
   type DatabaseHosts,
   type Site,
@@ -16,7 +16,15 @@ import { faults, furtherFaults, type Fault } from './faults.ts';
 import { ordealOf } from './ordeal.ts';
 import { typePostgresPage } from './manual-setup.ts';
 
-const needs = ['linux', 'root', 'namespaces', 'nft', 'geobooth-build', 'postgresql'] as const;
+const needs = [
+  'linux',
+  'root',
+  'namespaces',
+  'loop-devices',
+  'nft',
+  'geobooth-build',
+  'postgresql',
+] as const;
 const RANDOM_FAULTS = Number(process.env['GEOBOOTH_POSTGRES_FAULTS'] ?? 2);
 const SEED = Number(process.env['GEOBOOTH_POSTGRES_SEED'] ?? 1);
 const STORY = { timeout: 400_000 };
@@ -31,7 +39,7 @@ describeWith(needs, 'PostgreSQL under a ticket', () => {
   const suffer = (name: string, fault: Fault) => ordeal.suffer(name, fault);
 
   beforeAll(async () => {
-    hosts = await makeDatabaseHosts();
+    hosts = await makeDatabaseHostsWithDisks();
     ordeal = ordealOf(hosts);
     await installDebianClusters(hosts);
   }, STORY.timeout);

@@ -19,7 +19,7 @@ const ARBITRATOR = 'arbitrator-node';
 
 /** In a ring with a witness, the third host runs the store and no daemon. */
 const observerOr = (hosts: DatabaseHosts, site: Site) =>
-  existsSync(join(hosts.folderOf(ARBITRATOR), 'etc-booth/booth.conf')) ? ARBITRATOR : site;
+  existsSync(join(hosts.folderOf(ARBITRATOR), 'store')) ? site : ARBITRATOR;
 
 const drop = (hosts: DatabaseHosts, site: Site, match: string) =>
   hosts.say(

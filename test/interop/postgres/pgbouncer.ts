@@ -8,6 +8,9 @@ export const POOLER_PASSWORD = 'pässword of the pooler';
 export const INCLUDED = '/etc/pgbouncer/db.ini';
 export const PASSWORD_FILE = '/etc/booth/pgbouncer.password';
 
+export const START_PGBOUNCER =
+  '(cd /; runuser -u postgres -- pgbouncer -dq /etc/pgbouncer/pgbouncer.ini >/dev/null 2>&1 </dev/null)';
+
 /** `database`: replaces the line of the manual. */
 export async function startPgBouncer(
   hosts: DatabaseHosts,
@@ -33,13 +36,18 @@ export async function startPgBouncer(
     users: `"app" ""\n"pgbouncer" "${POOLER_PASSWORD}"`,
   };
   for (const [name, text] of Object.entries(files))
-    await hosts.say(host, `cd /etc/pgbouncer; cat >${name}; chown postgres ${name}`, `${text}\n`);
-  for (const site of sites)
-    await hosts.say(site, `umask 077; cat >${PASSWORD_FILE}`, `${POOLER_PASSWORD}\n`);
-  await hosts.say(
-    host,
-    'cd /; runuser -u postgres -- pgbouncer -dq /etc/pgbouncer/pgbouncer.ini >/dev/null 2>&1',
-  );
+    await hosts.say(
+      host,
+      `cd /etc/pgbouncer; cat >${name}; chown postgres ${name}; sync ${name} .`,
+      `${text}\n`,
+    );
+  for (const site of new Set([...sites, host]))
+    await hosts.say(
+      site,
+      `umask 077; cat >${PASSWORD_FILE}; sync ${PASSWORD_FILE} /etc/booth`,
+      `${POOLER_PASSWORD}\n`,
+    );
+  await hosts.say(host, START_PGBOUNCER);
   await waitUntil('PgBouncer', () => atConsole(hosts, host, 'show version'), PATIENCE);
 }
 

@@ -7,7 +7,8 @@ import {
   TABLES,
   addresses,
   lostCommits,
-  makeDatabaseHosts,
+  flushDisks,
+  makeDatabaseHostsWithDisks,
   setUpRing,
   sites,
   twoPrimariesMs,
@@ -20,6 +21,7 @@ const needs = [
   'linux',
   'root',
   'namespaces',
+  'loop-devices',
   'geobooth-build',
   'postgresql',
   'other-postgresql',
@@ -40,13 +42,14 @@ describeWith(needs, 'geo postgres with another major version', () => {
     hosts.say(host, `ls /var/lib/postgresql; cat '${DATA}/pg_hba.conf'; geo resource config`);
 
   beforeAll(async () => {
-    hosts = await makeDatabaseHosts();
+    hosts = await makeDatabaseHostsWithDisks();
     const create = `cd /; runuser -u postgres -- sh -e -c "${otherPostgres}/initdb -N -D '${DATA}'
 echo '${CLIENT_LINE}' >>'${DATA}/pg_hba.conf'; echo \\"unix_socket_directories = '/run/postgresql'\\" >>'${DATA}/postgresql.conf'
 ${otherPostgres}/pg_ctl start -D '${DATA}' -l /var/log/postgresql/own.log"`;
     await Promise.all(sites.map((site) => hosts.say(site, create)));
     await hosts.sql(one, TABLES);
     await hosts.sql(two, "create table precious as select 'kept' as word");
+    await flushDisks(hosts, sites);
     await setUpRing(hosts, 'expire=15 renewal-freq=5 timeout=1 retries=3');
   }, STORY.timeout);
   afterAll(() => hosts.dispose(), STORY.timeout);

@@ -2,9 +2,16 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { distDirectory } from '../../support/machine.ts';
 import { describeWith } from '../../support/requirements.ts';
-import { makeChapterHosts, type ChapterHosts } from '../chapter/hosts.ts';
+import { chapterAddresses, makeHosts, type ChapterHosts } from '../chapter/hosts.ts';
 
-const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql'] as const;
+const needs = [
+  'linux',
+  'root',
+  'namespaces',
+  'loop-devices',
+  'geobooth-build',
+  'postgresql',
+] as const;
 const HOST = 'cluster1-node1';
 
 /** The second socket is on the disk, as the one in /tmp is on RHEL. */
@@ -30,10 +37,10 @@ describeWith(needs, 'lock files of PostgreSQL', () => {
   };
 
   beforeEach(async () => {
-    hosts = await makeChapterHosts([HOST]);
+    hosts = await makeHosts(chapterAddresses, [HOST], [HOST]);
     await must(`$owner initdb -N data; $owner mkdir 'the sockets'; $owner touch data/standby.signal
 echo "unix_socket_directories = '/run/postgresql, \\"$PWD/the sockets\\"'" >>data/postgresql.conf
-$agent start`);
+sync -f .; $agent start`);
   });
   afterEach(() => hosts.dispose());
 

@@ -8,7 +8,7 @@ import { hostNames } from '../chapter/hosts.ts';
 import {
   installDebianClusters,
   lostCommits,
-  makeDatabaseHosts,
+  makeDatabaseHostsWithDisks,
   PATIENCE,
   setUpRing,
   sites,
@@ -17,7 +17,14 @@ import {
   type Name,
 } from './database-hosts.ts';
 
-const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql'] as const;
+const needs = [
+  'linux',
+  'root',
+  'namespaces',
+  'loop-devices',
+  'geobooth-build',
+  'postgresql',
+] as const;
 const [one, two] = sites;
 const HOME = '/usr/lib/geobooth-under-test';
 
@@ -26,7 +33,7 @@ describeWith(needs, 'a database of release 8a2e4991', () => {
     'is upgraded without a restart, a copy or a mark, and moves between releases',
     { timeout: 600_000 },
     async () => {
-      const [old, hosts] = [await buildRelease('8a2e4991'), await makeDatabaseHosts()];
+      const [old, hosts] = [await buildRelease('8a2e4991'), await makeDatabaseHostsWithDisks()];
       onTestFinished(() => hosts.dispose());
       const install = (host: Name, programs: string) =>
         hosts.say(

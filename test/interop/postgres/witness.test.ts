@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, test } from 'vitest';
 import { describeWith } from '../../support/requirements.ts';
 import { STORE_HOST, type HostedStore } from '../chapter/store-host.ts';
-import { makeDatabaseHosts, type DatabaseHosts } from './database-hosts.ts';
+import { makeDatabaseHostsWithDisks, type DatabaseHosts } from './database-hosts.ts';
 import { faults, furtherFaults, type Fault } from './faults.ts';
 import { ordealOf } from './ordeal.ts';
 import { setUpWithWitness } from './witness-setup.ts';
@@ -11,6 +11,7 @@ const needs = [
   'linux',
   'root',
   'namespaces',
+  'loop-devices',
   'nft',
   'geobooth-build',
   'postgresql',
@@ -39,7 +40,7 @@ describeWith(needs, 'PostgreSQL with a witness', () => {
   });
 
   beforeAll(async () => {
-    hosts = await makeDatabaseHosts();
+    hosts = await makeDatabaseHostsWithDisks();
     ordeal = ordealOf(hosts);
     store = await setUpWithWitness(hosts);
     await hosts.startWriter();

@@ -32,5 +32,6 @@ async function write(kind, host) {
   }
 }
 
-for (const host of process.argv.slice(2))
-  for (const kind of ['commit', 'probe']) void write(kind, host);
+// PGPORT names the port of a pooler, which refuses the options of a probe.
+const kinds = process.env.PGPORT === undefined ? ['commit', 'probe'] : ['commit'];
+for (const host of process.argv.slice(2)) for (const kind of kinds) void write(kind, host);

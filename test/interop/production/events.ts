@@ -1,12 +1,20 @@
 // What happens to a database in production. Each event ends with the repair of the hardware, and never helps geobooth.
-import { renameSync, rmSync } from 'node:fs';
+import { renameSync } from 'node:fs';
 import { expect } from 'vitest';
+import { disks, imageIn, type Disk } from '../../lab/host-disks.ts';
+import { runOrThrow } from '../../support/run-command.ts';
 import { waitUntil } from '../../support/wait-until.ts';
-import { otherThan, PATIENCE, sites, untilStatus, type Site } from '../postgres/database-hosts.ts';
+import {
+  otherThan,
+  PATIENCE,
+  untilStatus,
+  type Name,
+  type Site,
+} from '../postgres/database-hosts.ts';
 import { faults, furtherFaults } from '../postgres/faults.ts';
-import { DISK, imageOf, untilProtected, type LargeDatabase } from './large-database.ts';
+import { DISK, untilProtected, type LargeDatabase } from './large-database.ts';
 
-type DatabaseEvent = (database: LargeDatabase, primary: Site) => Promise<unknown>;
+export type DatabaseEvent = (database: LargeDatabase, primary: Name) => Promise<unknown>;
 
 const known = (name: string): Record<string, DatabaseEvent> => ({
   [name]: async ({ hosts }, primary) =>
@@ -19,11 +27,16 @@ const RENEWALS_MS = 10_000;
 /** Includes the state of geobooth. Returns the function that puts it back while the power is off. */
 async function takeSnapshot(database: LargeDatabase, site: Site): Promise<() => void> {
   const { hosts } = database;
-  const paths = [imageOf(hosts, site), `${hosts.folderOf(site)}/var-lib-geobooth`];
-  await hosts.say(
-    site,
-    `fsfreeze -f ${DISK}; for path in ${paths.join(' ')}; do cp -a --sparse=always $path $path.snapshot; done; fsfreeze -u ${DISK}; sync -f ${hosts.folderOf(site)}`,
-  );
+  const imageOf = (disk: Disk) => imageIn(hosts.folderOf(site), disk);
+  const copy = (disk: Disk) =>
+    runOrThrow('cp', ['--sparse=always', imageOf(disk), `${imageOf(disk)}.snapshot`], {
+      timeoutMs: PATIENCE.timeoutMs,
+    });
+  const thawDatabase = await hosts.freeze(site, 'database');
+  await copy('database');
+  const thawSystem = await hosts.freeze(site, 'system');
+  await copy('system').finally(thawSystem).finally(thawDatabase);
+  await hosts.say(site, `sync ${disks.map((disk) => `${imageOf(disk)}.snapshot`).join(' ')}`);
   const { endMs } = await hosts.nextCommit(await untilProtected(database));
   await waitUntil(
     'later commits',
@@ -31,29 +44,19 @@ async function takeSnapshot(database: LargeDatabase, site: Site): Promise<() => 
     PATIENCE,
   );
   return () => {
-    for (const path of paths) {
-      rmSync(path, { recursive: true });
-      renameSync(`${path}.snapshot`, path);
-    }
+    for (const disk of disks) renameSync(`${imageOf(disk)}.snapshot`, imageOf(disk));
   };
 }
 
 async function stallDisk({ hosts }: LargeDatabase, site: Site): Promise<void> {
-  await hosts.say(site, `fsfreeze -f ${DISK}`);
-  await hosts.nextCommit(otherThan(site)).finally(() => hosts.say(site, `fsfreeze -u ${DISK}`));
+  const thaw = await hosts.freeze(site, 'database');
+  await hosts.nextCommit(otherThan(site)).finally(thaw);
 }
 
-export const databaseEvents: Readonly<Record<string, DatabaseEvent>> = {
-  ...known('a planned move'),
-  ...known('a power cut'),
-  ...known('the holder is cut off while clients still reach it'),
-  ...known('the standby is lost, and returns'),
-  ...known('the link between the sites is cut'),
-  ...known('the keeper is killed, and then the standby server'),
-  'a move that the arbitrator runs': ({ hosts }) => hosts.say('arbitrator-node', 'geo move db'),
+export const eventsForAnySites: Readonly<Record<string, DatabaseEvent>> = {
   'the server is killed': ({ hosts }, primary) =>
     hosts.say(primary, `kill -9 $(head -qn 1 ${DISK}/*/main/postmaster.pid)`),
-  'a restart for another max_connections': async ({ hosts }, primary) => {
+  'a restart for another max_connections': async ({ hosts, sites }, primary) => {
     const limit = (await hosts.sql(primary, 'show max_connections')) === '100' ? '80' : '100';
     await hosts.say(
       primary,
@@ -64,6 +67,17 @@ export const databaseEvents: Readonly<Record<string, DatabaseEvent>> = {
   'a restart of the resource': ({ hosts }, primary) =>
     hosts.say(primary, 'geo resource restart postgres-db-clone'),
   'a restart of the daemon': ({ hosts }, primary) => hosts.say(primary, 'geo booth restart'),
+};
+
+export const databaseEvents: Readonly<Record<string, DatabaseEvent>> = {
+  ...known('a planned move'),
+  ...known('a power cut'),
+  ...known('the holder is cut off while clients still reach it'),
+  ...known('the standby is lost, and returns'),
+  ...known('the link between the sites is cut'),
+  ...known('the keeper is killed, and then the standby server'),
+  'a move that the arbitrator runs': ({ hosts }) => hosts.say('arbitrator-node', 'geo move db'),
+  ...eventsForAnySites,
   'the disk of the primary stalls': stallDisk,
   'the disk of the standby stalls': (database, primary) => stallDisk(database, otherThan(primary)),
   'both sites lose their power, and the primary returns first, from a snapshot': async (

@@ -2,16 +2,17 @@
 import type { SiteDatabase } from '../../../core/ring/view/databases.ts';
 import { otherPostgres } from '../../support/machine.ts';
 import { waitUntil } from '../../support/wait-until.ts';
+import { hostNames } from '../chapter/hosts.ts';
 import {
   addresses,
-  makeDatabaseHosts,
+  flushDisks,
+  makeDatabaseHostsWithDisks,
   PATIENCE,
   setUpRing,
-  sites,
+  sites as twoSites,
   TABLES,
   type DatabaseHosts,
   type Name,
-  type Site,
 } from '../postgres/database-hosts.ts';
 import { delayBetween } from '../postgres/links.ts';
 
@@ -23,6 +24,10 @@ export const SUBSCRIBER = '-h /run/postgresql -p 5433';
 export interface LargeDatabase {
   readonly hosts: DatabaseHosts;
   readonly version: number;
+  readonly sites: readonly Name[];
+  /** The sites, after an arbitrator if there is one. */
+  readonly members: readonly Name[];
+  readonly hasPoolers: boolean;
   /** Runs a script as the user postgres, with the programs of that version. */
   readonly asPostgres: (host: Name, script: string) => Promise<string>;
   readonly dispose: () => Promise<void>;
@@ -47,16 +52,25 @@ pg1-path=${DISK}/${version}/main
 ${version === 15 ? '' : 'pg-version-force=15'}
 `;
 
-export const toPrimary = `host=${sites.map((site) => addresses[site]).join()} user=postgres dbname=postgres target_session_attrs=read-write sslmode=disable connect_timeout=2 tcp_user_timeout=5000 keepalives_idle=2 keepalives_interval=1`;
+const toPrimary = ({ sites, hasPoolers }: LargeDatabase): string =>
+  `host=${sites.map((site) => addresses[site]).join()} ${hasPoolers ? 'port=6432 user=app' : 'user=postgres'} dbname=postgres target_session_attrs=read-write sslmode=disable connect_timeout=2 tcp_user_timeout=5000 keepalives_idle=2 keepalives_interval=1`;
 
-/** Version 15 has Debian's layout, and 18 has its configuration in the data directory. */
-export async function makeLargeDatabase(version: number): Promise<LargeDatabase> {
-  const hosts = await makeDatabaseHosts();
+/** Version 15 has Debian's layout, and 18 has its configuration in the data directory. With poolers, a third site replaces the arbitrator. */
+export async function makeLargeDatabase(
+  version: number,
+  hasPoolers = false,
+): Promise<LargeDatabase> {
+  const sites: readonly Name[] = hasPoolers ? [...twoSites, 'cluster3-node1'] : twoSites;
+  const members = hasPoolers ? sites : hostNames.toReversed();
+  const hosts = await makeDatabaseHostsWithDisks(members);
   const bin = version === 15 ? '/usr/lib/postgresql/15/bin' : otherPostgres;
   const line = await delayBetween(hosts, sites, DISTANCE_MS);
   return {
     hosts,
     version,
+    sites,
+    members,
+    hasPoolers,
     asPostgres: (host, script) =>
       hosts.say(
         host,
@@ -64,22 +78,29 @@ export async function makeLargeDatabase(version: number): Promise<LargeDatabase>
         script,
       ),
     dispose: async () => {
-      for (const site of sites) await hosts.say(site, `fsfreeze -u ${DISK}`).catch(() => undefined);
       line.stdin.end();
       await hosts.dispose();
     },
   };
 }
 
-export const imageOf = (hosts: DatabaseHosts, site: Site): string =>
-  `${hosts.folderOf(site)}/postgresql.img`;
+const TIMING = 'expire=20 renewal-freq=5 timeout=1 retries=3';
 
-export async function setUpLargeDatabase({
-  hosts,
-  version,
-  asPostgres,
-}: LargeDatabase): Promise<void> {
-  const [one, two] = sites;
+async function setUpRingOfSites({ hosts, sites }: LargeDatabase): Promise<void> {
+  const [first, ...others] = sites;
+  await hosts.say(
+    first,
+    `geo booth setup sites ${sites.map((site) => addresses[site]).join(' ')} tickets db ${TIMING}`,
+  );
+  for (const site of others) {
+    const invitation = await hosts.say(first, `geo booth invite ${addresses[site]} 2>/dev/null`);
+    await hosts.say(site, 'geo booth join', invitation.split(' ').at(-1));
+  }
+}
+
+export async function setUpLargeDatabase(database: LargeDatabase): Promise<void> {
+  const { hosts, version, sites, hasPoolers, asPostgres } = database;
+  const [one, ...standbys] = sites;
   const data = `${DISK}/${version}/main`;
   const config = version === 15 ? '/etc/postgresql/15/main' : data;
   const start = `pg_ctl start -D ${config} -l /var/log/postgresql/first.log`;
@@ -88,11 +109,6 @@ export async function setUpLargeDatabase({
   for (const host of [...sites, 'client'] as const)
     await hosts.say(host, 'cat >/etc/pgbackrest/pgbackrest.conf', repositoryFor(version));
   for (const site of sites) {
-    const image = imageOf(hosts, site);
-    await hosts.say(
-      site,
-      `truncate -s 7G ${image} && mkfs.ext4 -q -m 0 ${image} && mount -o loop ${image} ${DISK} && chown postgres: ${DISK}`,
-    );
     await (version === 15
       ? hosts.say(site, 'pg_createcluster 15 main -- --no-sync')
       : asPostgres(
@@ -104,43 +120,46 @@ export async function setUpLargeDatabase({
     one,
     `echo "${SETTINGS}\nwal_level = ${version === 15 ? 'replica' : 'logical'}" >>${config}/postgresql.conf
     echo 'host all all ${addresses.client}/32 trust' >>${config}/pg_hba.conf
+    ${hasPoolers ? `echo 'host postgres app 192.168.0.0/16 trust' >>${config}/pg_hba.conf` : ''}
     ${start} -o '-c wal_level=minimal -c max_wal_senders=0 -c archive_mode=off -F'
-    pgbench -i -q -s 100; psql -c '${TABLES}'; ${stop}
+    pgbench -i -q -s 100; psql -c '${TABLES} grant all on all tables in schema public to app'; ${stop}
     pgbackrest --stanza=db --no-online stanza-create
     ${version === 15 ? '' : coldBackup}
     ${start}`,
   );
-  await setUpRing(hosts, 'expire=20 renewal-freq=5 timeout=1 retries=3');
+  await flushDisks(hosts, sites);
+  await (hasPoolers ? setUpRingOfSites(database) : setUpRing(hosts, TIMING));
   await hosts.say(one, `geo postgres primary db --pgdata ${data}`);
   if (version === 15) await asPostgres(one, 'pgbackrest --stanza=db backup --type=full');
-  await hosts.say(two, `geo postgres standby db --replace-data --pgdata ${data}`);
+  for (const site of standbys)
+    await hosts.say(site, `geo postgres standby db --replace-data --pgdata ${data}`);
   if (version >= 17) {
     await hosts.sql(one, 'create publication changes for table commits, pgbench_history');
     await asPostgres(
       'client',
       `initdb -N -D ${DISK}/subscriber
       pg_ctl start -D ${DISK}/subscriber -l ${DISK}/subscriber.log -o '-p 5433 -k /run/postgresql -F -c wal_retrieve_retry_interval=1s -c wal_receiver_status_interval=1s'
-      pg_dump -d '${toPrimary}' --schema-only --no-privileges -t commits -t pgbench_history | psql ${SUBSCRIBER}
-      psql ${SUBSCRIBER} -c "create subscription changes connection '${toPrimary}' publication changes with (failover = true)"`,
+      pg_dump -d '${toPrimary(database)}' --schema-only --no-privileges -t commits -t pgbench_history | psql ${SUBSCRIBER}
+      psql ${SUBSCRIBER} -c "create subscription changes connection '${toPrimary(database)}' publication changes with (failover = true)"`,
     );
   }
-  await hosts.startWriter();
+  await hosts.startWriter(sites);
   await hosts.nextCommit(one);
 }
 
 /** It connects again after each failure, until the client loses its power. */
-export const startPgbench = ({ asPostgres }: LargeDatabase, options: string): Promise<string> =>
-  asPostgres(
+export const startPgbench = (database: LargeDatabase, options: string): Promise<string> =>
+  database.asPostgres(
     'client',
-    `for i in $(seq 3000); do pgbench -n -M prepared -T 3600 ${options} '${toPrimary}' || sleep 1; done >/dev/null 2>&1 </dev/null &`,
+    `for i in $(seq 3000); do pgbench -n -M ${database.hasPoolers ? 'simple' : 'prepared'} -T 3600 ${options} '${toPrimary(database)}' || sleep 1; done >/dev/null 2>&1 </dev/null &`,
   );
 
 /** Waits until a failover would lose neither a commit nor a slot, and returns the site of the primary. */
-export const untilProtected = ({ hosts }: LargeDatabase): Promise<Site> =>
+export const untilProtected = ({ hosts, sites, members }: LargeDatabase): Promise<Name> =>
   waitUntil(
     'the database to be protected',
     async () => {
-      const text = await hosts.say('arbitrator-node', 'geo postgres status db --json');
+      const text = await hosts.say(members[0], 'geo postgres status db --json');
       const status = JSON.parse(text) as {
         level: string;
         holder: string;

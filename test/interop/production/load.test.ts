@@ -15,6 +15,7 @@ const needs = [
   'linux',
   'root',
   'namespaces',
+  'loop-devices',
   'geobooth-build',
   'postgresql',
   'pgbackrest',

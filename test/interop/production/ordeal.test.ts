@@ -1,16 +1,17 @@
-/** A realistic database goes through 30 moves, restarts and faults in a random order, without an operator. */
+/** A realistic database goes through about 30 moves, restarts and faults in a random order, without an operator. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { seededRandom } from '../../../core/base/random.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import {
+  addresses,
   longestGapMs,
   lostCommits,
   PATIENCE,
-  sites,
   twoPrimariesMs,
-  type Site,
+  type Name,
+  type Write,
 } from '../postgres/database-hosts.ts';
 import { databaseEvents } from './events.ts';
 import {
@@ -22,52 +23,96 @@ import {
   untilProtected,
   type LargeDatabase,
 } from './large-database.ts';
+import { addPoolers, pooledEvents, pooledWrites, untilPoolersCommit } from './pooled-sites.ts';
 
 const needs = [
   'linux',
   'root',
   'namespaces',
+  'loop-devices',
   'nft',
   'geobooth-build',
   'postgresql',
   'other-postgresql',
   'pgbackrest',
+  'pgbouncer',
 ] as const;
 const SEED = Number(process.env['GEOBOOTH_POSTGRES_SEED'] ?? 1);
+const EVENTS = Number(process.env['GEOBOOTH_POSTGRES_EVENTS'] ?? Infinity);
 const LONG = { timeout: 900_000 };
 const GREEN_MS_MAX = 30_000;
 const CONTENT = `select (select count(*) || ' ' || md5(string_agg(id, '' order by id collate "C")) from commits), count(*), sum(delta) from pgbench_history`;
 const ACCOUNTS = 'select count(*), sum(abalance::numeric * aid) from pgbench_accounts';
 
-for (const version of [15, 18])
-  describeWith(needs, `PostgreSQL ${version} in production`, () => {
+/** The longest total of these spans between two commits. */
+function longestGreenMs(commits: readonly Write[], spans: readonly [number, number][]): number {
+  const greenMsBetween = (fromMs: number, untilMs: number) =>
+    spans.reduce(
+      (sum, [from, until]) => sum + Math.max(0, Math.min(until, untilMs) - Math.max(from, fromMs)),
+      0,
+    );
+  return commits.reduce(
+    (longestMs, { endMs }, index) =>
+      Math.max(longestMs, greenMsBetween(endMs, commits[index + 1]?.endMs ?? Infinity)),
+    0,
+  );
+}
+
+const variants = [
+  { title: 'PostgreSQL 15 in production', version: 15, hasPoolers: false },
+  { title: 'PostgreSQL 18 in production', version: 18, hasPoolers: false },
+  { title: 'three sites with PgBouncer in production', version: 15, hasPoolers: true },
+];
+
+for (const { title, version, hasPoolers } of variants)
+  describeWith(needs, title, () => {
     const random = seededRandom(SEED * 100 + version);
-    const all = Object.entries(databaseEvents);
+    const all = Object.entries(hasPoolers ? pooledEvents : databaseEvents);
     const drawn = [...all, ...all]
       .map((one) => [random.next(), one] as const)
       .toSorted(([a], [b]) => a - b)
-      .map(([, one]) => one);
+      .map(([, one]) => one)
+      .slice(0, EVENTS);
     /** From each request that status has answered with "up", until the next request. */
     const greenSpans: [number, number][] = [];
+    /** Those of them in which it has named no pooler. */
+    const pooledSpans: [number, number][] = [];
     const watch = new AbortController();
     let database: LargeDatabase;
-    let primary: Site = sites[0];
+    let primary: Name;
     let hasFailed = false;
+
+    /** From the first member that has power. */
+    async function statusText(): Promise<string> {
+      for (const member of database.members) {
+        const stdout = await Promise.resolve()
+          .then(() => database.hosts.run(member, 'geo status db'))
+          .then(
+            (outcome) => outcome.stdout,
+            () => null,
+          );
+        if (stdout !== null) return stdout;
+      }
+      return '';
+    }
 
     async function watchStatus(): Promise<void> {
       while (!watch.signal.aborted) {
         const atMs = Date.now();
-        const { stdout } = await database.hosts.run('arbitrator-node', 'geo status db');
+        const stdout = await statusText();
         await pause(3000);
-        if (/^db +up at/.test(stdout)) greenSpans.push([atMs, Date.now()]);
+        if (!/^db +up at/.test(stdout)) continue;
+        greenSpans.push([atMs, Date.now()]);
+        if (!stdout.includes('PgBouncer')) pooledSpans.push([atMs, Date.now()]);
       }
     }
 
     beforeAll(async () => {
-      database = await makeLargeDatabase(version);
+      database = await makeLargeDatabase(version, hasPoolers);
       await setUpLargeDatabase(database);
+      if (hasPoolers) await addPoolers(database);
       await startPgbench(database, '-c 8 -R 100 --latency-limit 1000');
-      await untilProtected(database);
+      primary = await untilProtected(database);
       void watchStatus();
     }, LONG.timeout);
     afterAll(async () => {
@@ -75,8 +120,19 @@ for (const version of [15, 18])
       await database.dispose();
     }, LONG.timeout);
 
+    test('healthy sites on equal hosts show no warning', LONG, async () => {
+      for (const member of database.members) {
+        const run = async (line: string) => (await database.hosts.run(member, line)).stdout;
+        expect(JSON.parse(await run('geo postgres status db --json'))).toMatchObject({
+          level: 'protected',
+          findings: [],
+        });
+        console.log(member, await run('geo status; geo doctor; geo doctor --json | head -c 1500'));
+      }
+    });
+
     test.for(drawn)('event %#: %s', LONG, async ([name, event], { skip, onTestFailed }) => {
-      const { hosts } = database;
+      const { hosts, sites } = database;
       skip(hasFailed, 'an earlier event has failed');
       onTestFailed(async () => {
         hasFailed = true;
@@ -96,6 +152,11 @@ for (const version of [15, 18])
       await hosts.nextCommit(primary);
       expect(await lostCommits(hosts, primary)).toEqual([]);
       expect(twoPrimariesMs(hosts.writes())).toBe(0);
+      if (hasPoolers) {
+        await untilPoolersCommit(database, sites);
+        const withPooled = { ...hosts, writes: () => pooledWrites(database) };
+        expect(await lostCommits(withPooled, primary)).toEqual([]);
+      }
       console.log(
         `${version}, ${name}: no commit for ${longestGapMs(hosts.writes(), sinceMs)} ms, protected after ${Date.now() - sinceMs} ms`,
       );
@@ -104,16 +165,12 @@ for (const version of [15, 18])
     test('status was never green for long while commits failed', () => {
       watch.abort();
       const commits = database.hosts.writes().filter(({ kind }) => kind === 'commit');
-      const greenMsBetween = (fromMs: number, untilMs: number) =>
-        greenSpans.reduce(
-          (sum, [from, until]) =>
-            sum + Math.max(0, Math.min(until, untilMs) - Math.max(from, fromMs)),
-          0,
-        );
+      const throughPoolers = database.sites.map((site) =>
+        pooledWrites(database).filter(({ address }) => address === addresses[site]),
+      );
       const longestMs = Math.max(
-        ...commits.map(({ endMs }, index) =>
-          greenMsBetween(endMs, commits[index + 1]?.endMs ?? Infinity),
-        ),
+        longestGreenMs(commits, greenSpans),
+        ...throughPoolers.map((writes) => longestGreenMs(writes, pooledSpans)),
       );
       console.log(
         `${version}: ${commits.length} commits; status said "up" for at most ${longestMs} ms between two of them`,
@@ -126,7 +183,7 @@ for (const version of [15, 18])
       'the first backup with the archive, and any subscriber, have every row',
       LONG,
       async () => {
-        const { hosts, asPostgres } = database;
+        const { hosts, sites, asPostgres } = database;
         await hosts.sql(
           primary,
           'alter table commits add check (false) not valid; alter table pgbench_history add check (false) not valid',

@@ -8,7 +8,7 @@ import { clientsPage, fastFailoverPage } from '../chapter/typed-pages.ts';
 import {
   PATIENCE,
   addresses,
-  makeDatabaseHosts,
+  makeDatabaseHostsWithDisks,
   otherThan,
   sites,
   untilStatus,
@@ -30,6 +30,7 @@ const needs = [
   'linux',
   'root',
   'namespaces',
+  'loop-devices',
   'geobooth-build',
   'postgresql',
   'clients',
@@ -80,7 +81,7 @@ const SLEEPERS = "from pg_stat_activity where wait_event = 'PgSleep'";
 
 describeWith(needs, 'fast failovers and moves', () => {
   beforeAll(async () => {
-    hosts = await makeDatabaseHosts();
+    hosts = await makeDatabaseHostsWithDisks();
     await setUpDatabase(hosts);
     await type(clientsPage[0] ?? []);
     await untilProtected(hosts, one);

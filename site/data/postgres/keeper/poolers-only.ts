@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { writeKeeperState } from '../agent/keeper-process.ts';
 import { writeRuntimeFile, type Resource } from '../agent/resource.ts';
+import { stoppedNote, stoppedReport } from '../decide/stopped-keeper.ts';
 import { controlPoolers, type PoolerControl } from '../poolers/tend.ts';
 import { poolersFile } from '../server/server.ts';
 import type { Mail } from './mail.ts';
@@ -30,14 +31,17 @@ export function poolerStepper(
   let known: readonly string[] = [];
   return () => {
     if (!hasPoolers(poolers) || !existsSync(poolersFile(resource))) return false;
-    const findings = controlPoolers(poolers, {
+    const { ring } = mail.read();
+    const warnings = controlPoolers(poolers, {
       epochMs: Date.now(),
       run,
-      ring: mail.read().ring,
+      ring,
       isOpenPrimary: false,
       host: mail.host(),
       holdFor: null,
-    }).map(({ message }) => message);
+    });
+    mail.send(stoppedReport(resource.id, ring, warnings), stoppedNote(run, poolers.record));
+    const findings = warnings.map(({ message }) => message);
     for (const message of findings) if (!known.includes(message)) poolers.say(message);
     known = findings;
     writeKeeperState(resource, { condition: 'changing', canPromote: false, reason: '' });
