@@ -30,6 +30,10 @@ export const databaseTroubles = {
     severity: 'notice',
     means: 'the server of a site does not accept connections yet',
   },
+  'database-copying': {
+    severity: 'warning',
+    means: 'a standby cannot follow with its data, and its keeper replaces that by a new copy',
+  },
   'database-stalled': {
     severity: 'error',
     means:

@@ -37,6 +37,8 @@ export type KeeperAction =
   | { readonly kind: 'stop' }
   | { readonly kind: 'follow'; readonly following: Following | null }
   | { readonly kind: 'rewind'; readonly upstream: Upstream; readonly from: number }
+  /** Replaces the data, which is known to be dispensable, and leaves the server stopped. */
+  | { readonly kind: 'copy'; readonly upstream: Upstream }
   /** The archive has the history files up to `archivedTimeline`, and the WAL before `archivedLsn`. */
   | {
       readonly kind: 'promote';
@@ -44,6 +46,7 @@ export type KeeperAction =
       readonly waiting: Waiting;
       readonly archivedTimeline: number;
       readonly archivedLsn: number;
+      readonly isLossless?: boolean;
     }
   | { readonly kind: 'wait-for'; readonly waiting: Waiting }
   | { readonly kind: 'sync-slots'; readonly isOn: boolean }
@@ -75,6 +78,8 @@ export interface ActionResult {
   readonly upstream?: Upstream;
   /** The WAL for it is neither here nor in the archive. */
   readonly lacksWal?: boolean;
+  /** Why else a rewind is impossible. The data is intact. */
+  readonly needsCopy?: string;
   readonly chunk?: WalChunk;
   readonly files?: Record<string, string>;
   /** For the operator who has given the order. */ readonly remark?: string;
@@ -93,7 +98,8 @@ export const actionTable = {
   start: ['main', 'start the server', 0],
   stop: ['main', 'stop the server', 1000],
   follow: ['main', 'change the primary of the standby', 1000],
-  rewind: ['main', 'rewind the data', 30_000],
+  rewind: ['main', 'rewind the data', 0],
+  copy: ['main', 'make a new copy of the data', 0],
   promote: ['main', 'promote the server', 0],
   'wait-for': ['main', 'change synchronous_standby_names', 1000],
   'sync-slots': ['main', 'synchronise the logical slots', 5000],

@@ -25,6 +25,7 @@ export function noteOf(round: KeeperRound): KeeperNote {
     role: server?.role ?? 'stopped',
     ...replicationIn(round),
     ...walIn(round),
+    ...recordsIn(round),
     ...transferIn(round),
     ...(promotion !== null && mustAskOthers(round) ? { question: promotion.question } : {}),
     failoverSlots: failoverSlotsOf(round),
@@ -66,6 +67,9 @@ function walIn(round: KeeperRound): Pick<KeeperNote, 'wal' | 'answers'> {
     ...(question === undefined ? {} : { answers: question }),
   };
 }
+
+const recordsIn = ({ data }: KeeperRound): Pick<KeeperNote, 'losslessTimelines'> =>
+  'fault' in data ? {} : { losslessTimelines: [...(data.losslessTimelines ?? [])] };
 
 function replyIn({ memory: { reply }, nowMs }: KeeperRound): Pick<KeeperNote, 'reply'> {
   if (reply === null) return {};

@@ -23,6 +23,8 @@ export interface KeeperFacts {
   /** For how long a test write to the server's disks has not succeeded. */
   readonly diskSilentMs: number;
   readonly isDiskFull: boolean;
+  /** Of a new copy that is being made. */
+  readonly copiedPercent?: number | null;
   /** null: there has been none since the server started or changed its role. */
   readonly inspection: Inspection | null;
 }
@@ -39,6 +41,8 @@ export interface KeeperSetup {
 export interface DataFault {
   readonly fault: 'missing' | 'restored' | 'half-rewound';
   readonly detail: string;
+  /** That of half-rewound data, if it can still be read. */
+  readonly system?: string;
 }
 
 export interface Data {
@@ -50,6 +54,8 @@ export interface Data {
   readonly newestTimeline: number;
   /** The last timeline on which this copy was the primary; 0: none. */
   readonly ownTimeline: number;
+  /** The last timelines that this site has begun with every acknowledged commit. */
+  readonly losslessTimelines?: readonly number[];
   /** It was shut down cleanly as a primary, and has not been a standby since. */
   readonly isCleanPrimary: boolean;
   /** In postgresql.auto.conf. */

@@ -3,7 +3,7 @@ import { differingSettings, haveSameRules } from '../documents/notes.ts';
 import { namesIn } from '../../../../core/ring/report/named-state.ts';
 import { actionTable } from './actions.ts';
 import type { Data, RunningServer, SessionFacts } from './facts.ts';
-import { newCopyCommand } from './judge-data.ts';
+import { findRepair, newCopyCommand } from './repair.ts';
 import { commonLsn } from './primary.ts';
 import { lastedMs, type KeeperRound } from './round.ts';
 import { isResting } from './standby.ts';
@@ -175,6 +175,7 @@ export function findTroublesOfStandby(round: KeeperRound, data: Data): void {
       message: followProblem.why,
       next: newCopyCommand(round),
     });
+  findRepair(round);
   findDiskTroubles(round);
   // A standby that streams can be promoted, although it may not open until a large transaction has ended.
   if (server === null ? !isResting(round, data) : !server.isOpen && !server.isStreaming)

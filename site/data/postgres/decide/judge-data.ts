@@ -1,13 +1,11 @@
 /** Decides whether the data of this site may become the primary. */
 import type { Wal } from '../documents/notes.ts';
 import { meetsFloor } from './data-floor.ts';
-import type { DataFault, KeeperFacts } from './facts.ts';
+import type { DataFault } from './facts.ts';
+import { repairFinding } from './repair.ts';
 import type { RingRecord, Site } from './ring-record.ts';
 import type { KeeperFinding, KeeperRound } from './round.ts';
 import { includes, isLater, latestTimeline, lsnText } from './wal.ts';
-
-export const newCopyCommand = ({ setup }: KeeperFacts): string =>
-  `geo postgres standby ${setup.ticket} --replace-data`;
 
 /** null: nothing is known against it. */
 export function objectionToData(round: KeeperRound): KeeperFinding | null {
@@ -63,8 +61,7 @@ function faultFinding(round: KeeperRound, { fault, detail }: DataFault): KeeperF
   } = round;
   if (fault === 'missing')
     return { code: 'data-missing', message: `${detail}; check that its volume is mounted` };
-  if (fault === 'half-rewound')
-    return { code: 'copy-unusable', message: detail, next: newCopyCommand(round) };
+  if (fault === 'half-rewound') return repairFinding(round, detail);
   const isElsewhere = ring !== null && ring.holder !== null && ring.holder !== ring.self;
   return isElsewhere
     ? { code: 'data-restored', message: detail, next: `geo postgres standby ${ticket}` }

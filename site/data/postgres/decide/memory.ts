@@ -2,6 +2,7 @@
 import type { KeeperNote, KeeperOrder, WalChunk } from '../documents/notes.ts';
 import type { KeeperAction, Lane } from './actions.ts';
 import { type Waiting } from './actions.ts';
+import type { Repair } from './repair.ts';
 
 /** What the primary knows about one other site. */
 export interface StandbyMemory {
@@ -107,6 +108,8 @@ export interface KeeperMemory {
   leader: { readonly site: string; readonly timeline: number; readonly lsn: number } | null;
   /** Why the standby does not follow the holder. */
   followProblem: { readonly kind: 'diverged' | 'unusable' | 'ahead'; readonly why: string } | null;
+  /** A standby that cannot follow as it is. */
+  repair: Repair | null;
   /** The WAL that this site archives for the primary. */
   unarchivedWal: {
     readonly from: number;
@@ -149,6 +152,7 @@ export const newKeeperMemory: Readonly<KeeperMemory> = {
   hasStoppedCleanly: false,
   leader: null,
   followProblem: null,
+  repair: null,
   unarchivedWal: null,
   replay: { lsn: 0, atMs: 0, bytesPerMs: REPLAYED_BYTES_PER_MS },
   checkpoints: [],

@@ -45,7 +45,7 @@ function noteSuccess({ memory, nowMs }: KeeperRound, outcome: Outcome): void {
   if (action.kind === 'read-wal') memory.served = chunk;
   if (action.kind === 'append-wal') memory.appended = { chunk: action.chunk, atMs: nowMs };
   if (action.kind === 'start') memory.expectsServer = true;
-  if (action.kind === 'stop' || action.kind === 'rewind') memory.expectsServer = false;
+  if (action.kind === 'stop') memory.expectsServer = false;
   if (action.kind === 'checkpoint')
     memory.checkpoints = [...memory.checkpoints.slice(-3), action.purpose];
   if (action.kind === 'keep-unarchived')
@@ -54,19 +54,10 @@ function noteSuccess({ memory, nowMs }: KeeperRound, outcome: Outcome): void {
       until: action.range.until,
       isWhole: !lacksWal,
     };
-  if (action.kind === 'rewind' || action.kind === 'fetch-wal')
-    memory.followProblem = lacksWal
-      ? {
-          kind: 'unusable',
-          why: 'neither the primary nor an archive has the WAL that this standby needs',
-        }
-      : null;
 }
 
 function noteFailure({ memory }: KeeperRound, { kind }: KeeperAction, why: string): void {
   if (kind === 'start' || kind === 'promote' || kind === 'stop') memory.failure ??= why;
-  if (kind === 'rewind')
-    [memory.expectsServer, memory.followProblem] = [false, { kind: 'unusable', why }];
 }
 
 function noteChange(round: KeeperRound, wanted: WantedCopy, isStored: boolean): void {

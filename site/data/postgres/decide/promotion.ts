@@ -10,6 +10,7 @@ import { floorText, floorToContinue, meetsFloor } from './data-floor.ts';
 import type { Data } from './facts.ts';
 import type { Promotion } from './memory.ts';
 import { notePromotion } from './outcomes.ts';
+import { isLosslessPromotion } from './repair.ts';
 import { waitingOf } from './replication.ts';
 import type { RingRecord, Site } from './ring-record.ts';
 import {
@@ -60,6 +61,7 @@ export function becomePrimary(round: KeeperRound, ring: RingRecord, data: Data):
       waiting,
       archivedTimeline: promotion.archivedTimeline ?? 0,
       archivedLsn: ring.floor?.archivedLsn ?? 0,
+      isLossless: isLosslessPromotion(round, ring),
     });
 }
 

@@ -1,22 +1,13 @@
-/** The work of the keeper at a standby: it follows the holder of the ticket, after a rewind if their WAL has diverged. */
-import type { Wal } from '../documents/notes.ts';
+/** The work of the keeper at a standby: it follows the holder of the ticket, after a rewind or a new copy if it needs one. */
 import { hasKeptUnarchivedWal } from './archive.ts';
-import { meetsFloor } from './data-floor.ts';
-import type { Data, KeeperFacts, RunningServer } from './facts.ts';
+import type { Data, DataFault, KeeperFacts, RunningServer } from './facts.ts';
 import { type Upstream } from './actions.ts';
-import type { KeeperMemory } from './memory.ts';
 import { standbyName } from './names.ts';
+import { copyIfNeeded, refusalToJoin } from './repair.ts';
 import type { RingRecord, Site } from './ring-record.ts';
 import { begin, lastedMs, replayLagOf, startStandby, type KeeperRound } from './round.ts';
 import { keepSlotsOfStandby } from './slots.ts';
-import {
-  divergence,
-  hasMoreOf,
-  isSameTimeline,
-  latestTimeline,
-  lsnText,
-  type Position,
-} from './wal.ts';
+import { divergence, isSameTimeline, latestTimeline } from './wal.ts';
 
 /** Commits at a new primary wait for this standby, so it asks without a pause for this long. */
 const EAGER_MS = 10_000;
@@ -30,11 +21,23 @@ export function keepStandby(round: KeeperRound, data: Data): void {
   if (server === null) return isResting(round, data) ? undefined : startStandby(round);
   if (round.needsHigherLimits) return void begin(round, { kind: 'stop' });
   if (ring === null || ring.holder === null || ring.holder === ring.self) return;
-  if (!isFollowing(round, ring, server)) return seekPrimary(round, ring, ring.holder, data);
-  memory.followProblem = null;
+  if (!isFollowing(round, ring, server)) {
+    const upstream = seekPrimary(round, ring, ring.holder);
+    return upstream === null ? undefined : join(round, ring, data, upstream);
+  }
+  [memory.followProblem, memory.repair] = [null, null];
   memory.failures = { ...memory.failures, 'ask-primary': undefined };
   if (data.wal.end >= (memory.leader?.lsn ?? Infinity)) memory.isUnproven = false;
   keepSlotsOfStandby(round, ring.holder);
+}
+
+/** After an interrupted rewind or copy, only a new copy helps. */
+export function replaceUnusableData(round: KeeperRound, { fault }: DataFault): void {
+  const { ring, memory, intent } = round;
+  if (fault !== 'half-rewound' || intent !== 'standby' || memory.running.main !== undefined) return;
+  if (ring === null || ring.holder === null || ring.holder === ring.self) return;
+  const upstream = seekPrimary(round, ring, ring.holder);
+  if (upstream !== null) copyIfNeeded(round, ring, upstream);
 }
 
 /** A start as a standby empties the unlogged tables, so a former primary stays stopped while it may get the ticket back. */
@@ -61,18 +64,18 @@ function isFollowing(
   );
 }
 
+/** Asks the primary at the holder again and again. Returns its answer in the step in which that arrives. */
 function seekPrimary(
   round: KeeperRound,
   ring: RingRecord,
   { address, note }: Site,
-  data: Data,
-): void {
+): Upstream | null {
   const { outcomes, server } = round;
   const { upstream } =
     outcomes.find(({ action }) => action.kind === 'ask-primary' && action.site === address) ?? {};
   const isEager = lastedMs(round, 'adrift') < EAGER_MS && !ring.self.isBehind;
   round.isEager ||= isEager;
-  if (upstream !== undefined) return join(round, ring, data, upstream);
+  if (upstream !== undefined) return upstream;
   const hosts = [...new Set([note?.host ?? address, address])];
   begin(
     round,
@@ -84,6 +87,7 @@ function seekPrimary(
     },
     ASK_EVERY_MS[isEager ? 'eager' : 'calm'],
   );
+  return null;
 }
 
 function join(round: KeeperRound, ring: RingRecord, data: Data, upstream: Upstream): void {
@@ -93,48 +97,17 @@ function join(round: KeeperRound, ring: RingRecord, data: Data, upstream: Upstre
   const fork = divergence(data.wal, growing);
   const refusal = refusalToJoin(ring, data, growing, fork);
   if (refusal !== null) {
-    memory.followProblem = refusal;
+    [memory.followProblem, memory.repair] = [refusal, null];
     return;
   }
-  if (memory.followProblem?.kind !== 'unusable')
-    memory.followProblem = fork && { kind: 'diverged', why: '' };
+  if (fork === null && data.wal.end >= upstream.oldestLsn) memory.repair = null;
+  memory.followProblem = fork !== null || memory.repair ? { kind: 'diverged', why: '' } : null;
   if (!hasKeptUnarchivedWal(round, ring, upstream, fork?.lsn ?? data.wal.end)) return;
+  if (copyIfNeeded(round, ring, upstream)) return;
   if (fork === null) follow(round, ring, data, upstream);
   // Until the site is marked, its data may be needed: the holder has acknowledged nothing without it.
   else if (ring.self.isBehind && upstream.isCheckpointed)
     begin(round, { kind: 'rewind', upstream, from: fork.lsn });
-}
-
-function refusalToJoin(
-  { floor }: RingRecord,
-  { wal, ownTimeline }: Data,
-  primary: Wal,
-  fork: Position | null,
-): KeeperMemory['followProblem'] {
-  if (wal.system !== primary.system)
-    return {
-      kind: 'unusable',
-      why: 'the data here is from another database system than that of the primary',
-    };
-  if (fork === null) return null;
-  // Only the site that has written a timeline may have more of it than the site that has continued it after a crash.
-  const isDoubted =
-    floor !== null &&
-    floor.doubtedLsn > 0 &&
-    fork.lsn >= floor.doubtedLsn &&
-    ownTimeline < fork.timeline &&
-    !hasMoreOf(fork, primary, wal);
-  if (isDoubted || !meetsFloor(primary, floor))
-    return {
-      kind: 'ahead',
-      why: `this site has commits after ${lsnText(fork.lsn)} that the primary has lost, so it is not rewound`,
-    };
-  return latestTimeline(wal).timeline === latestTimeline(primary).timeline
-    ? {
-        kind: 'unusable',
-        why: 'one of the servers was promoted without geobooth, so both have the same timeline',
-      }
-    : null;
 }
 
 function follow(

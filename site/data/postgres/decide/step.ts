@@ -26,7 +26,8 @@ import { failureOfProgress } from './progress.ts';
 import { becomePrimary } from './promotion.ts';
 import type { RingRecord } from './ring-record.ts';
 import { lastedMs, noteStandby, standbyAt, type KeeperFinding, type KeeperRound } from './round.ts';
-import { keepStandby } from './standby.ts';
+import { noteRepair } from './repair.ts';
+import { keepStandby, replaceUnusableData } from './standby.ts';
 import {
   clearMarksOfEqualCopies,
   fetchLaterWal,
@@ -120,7 +121,10 @@ function isIdle(round: KeeperRound, before: Readonly<KeeperMemory>): boolean {
 
 function remember(round: KeeperRound): void {
   const { outcomes, ring, server, data, memory } = round;
-  for (const outcome of outcomes) noteOutcome(round, outcome);
+  for (const outcome of outcomes) {
+    noteOutcome(round, outcome);
+    noteRepair(round, outcome);
+  }
   forgetOldFailures(round);
   if (ring !== null) followRing(round, ring);
   if (server !== null) noteServer(round, server);
@@ -141,6 +145,7 @@ function noteServer({ memory }: KeeperRound, { role, isStreaming }: RunningServe
   if (memory.running.main === undefined) memory.expectsServer = true;
   if (role !== 'primary') return;
   [memory.isUnproven, memory.promotion, memory.followProblem] = [false, null, null];
+  memory.repair = null;
   memory.failures = { ...memory.failures, 'ask-primary': undefined };
 }
 
@@ -163,7 +168,10 @@ function keepServer(round: KeeperRound, verdict: Verdict): string | null {
     (isPromoting ? failureOfPromotion(round, isFinal ? objection : null) : null) ??
     failureOfProgress(round, isPromoting);
   if (memory.failure !== null) return memory.failure;
-  if ('fault' in data) return data.detail;
+  if ('fault' in data) {
+    replaceUnusableData(round, data);
+    return data.detail;
+  }
   archiveKeptFiles(round);
   if (server?.role === 'primary') {
     if (server.isOpen) keepPrimary(round, data, objection === null);

@@ -55,6 +55,8 @@ export const KeeperNote = Type.Object({
   host: Type.Optional(Type.String()),
   /** Present while it does not grow, and with an answer. A site that is behind shows it only once it has replayed all of it. */
   wal: Type.Optional(Wal),
+  /** The last timelines that its site has begun with every acknowledged commit. */
+  losslessTimelines: Type.Optional(Type.Array(Type.Integer())),
   /** It asks the other sites for their WAL. */
   question: Type.Optional(Type.String()),
   /** `wal` was read after this question had arrived. */

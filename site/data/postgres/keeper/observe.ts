@@ -25,7 +25,13 @@ import { pageHeaderBytes, roundedDown } from './wal-scan.ts';
 
 export type Observed = Pick<
   KeeperFacts,
-  'data' | 'server' | 'needsHigherLimits' | 'diskSilentMs' | 'isDiskFull' | 'inspection'
+  | 'data'
+  | 'server'
+  | 'needsHigherLimits'
+  | 'diskSilentMs'
+  | 'isDiskFull'
+  | 'inspection'
+  | 'copiedPercent'
 >;
 
 /** What the observations and the actions of a keeper share. */
@@ -47,6 +53,7 @@ export interface Watched {
   inspectionFailure: string | null;
   commands: ArchiveCommands | null;
   started: StartedServer | null;
+  copiedPercent: number | null;
   /** Since when a standby without a primary has found nothing more to replay. */
   idle: { readonly lsn: number; readonly sinceMs: number } | null;
 }
@@ -67,6 +74,7 @@ export const watchServer = (resource: Resource, wake: () => void): Watched => ({
   inspectionFailure: null,
   commands: null,
   started: null,
+  copiedPercent: null,
   idle: null,
 });
 
@@ -86,6 +94,7 @@ export async function observeServer(watched: Watched, wish: ObserveWish): Promis
     diskSilentMs: 0,
     isDiskFull: false,
     inspection: null,
+    copiedPercent: watched.copiedPercent,
   };
   if (!resource.isPresent)
     return { ...nothing, data: { fault: 'missing', detail: absenceText(resource) } };
@@ -141,6 +150,7 @@ async function observeData(
     diskSilentMs: watched.probe(postmaster !== null),
     isDiskFull: hasFullDisk(resource),
     inspection: watched.inspected,
+    copiedPercent: watched.copiedPercent,
   };
 }
 

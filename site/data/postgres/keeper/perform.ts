@@ -34,6 +34,7 @@ import {
 } from './archive.ts';
 import { connectLocally, type SqlConnection } from '../server/connection.ts';
 import { changeFollowing } from './following.ts';
+import { copyAgain } from './new-copy.ts';
 import { inspectNow, type Watched } from './observe.ts';
 import { promoteServer } from './promote.ts';
 import { rewindData } from './rewind.ts';
@@ -66,6 +67,7 @@ export async function performAction(
   if (action.kind === 'change-record')
     return place.link.change(action.wanted, action.token).then(() => ({}));
   if (action.kind === 'ask-primary') return place.askPrimary(action);
+  if (action.kind === 'copy') return copyAgain(watched, action.upstream);
   if ('fault' in data) throw new PostgresFailure(data.detail);
   if (action.kind === 'read-wal' || action.kind === 'append-wal')
     return passWal(watched, action, data);

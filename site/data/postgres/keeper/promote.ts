@@ -18,6 +18,7 @@ import type { KeeperAction } from '../decide/actions.ts';
 import type { Data } from '../decide/facts.ts';
 import { latestTimeline, positionAt } from '../decide/wal.ts';
 import { setArchiveStatus, type Archive } from './archive.ts';
+import { noteLosslessTimeline } from './lossless-timelines.ts';
 import { isStartedWithSlot, noteOwnTimeline, waitingSettings } from './start-server.ts';
 import { historyFile, isHistory, segmentsIn, timelineOf, walFiles } from './wal-files.ts';
 
@@ -78,4 +79,5 @@ export async function promoteServer(
   // The next step decides about a server that has ended, which may only need higher limits.
   if (isRunning() && !hasFile(server, `pg_wal/${historyFile(timeline)}`))
     throw new PostgresFailure(`the server was not promoted to timeline ${String(timeline)}`);
+  if (isRunning() && action.isLossless === true) noteLosslessTimeline(server, timeline);
 }

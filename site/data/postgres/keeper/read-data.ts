@@ -1,7 +1,7 @@
 /** Reads from the files of a server what its data is. */
 import { existsSync, statSync } from 'node:fs';
 import type { Wal } from '../documents/notes.ts';
-import type { ControlDetails, ControlFile } from '../server/control-file.ts';
+import { readControl, type ControlDetails, type ControlFile } from '../server/control-file.ts';
 import { asOwner, readAsOwner } from '../server/owner.ts';
 import { rewindMark, writtenSettings } from '../server/replication-settings.ts';
 import {
@@ -15,6 +15,7 @@ import {
 import type { Data, DataFault } from '../decide/facts.ts';
 import { NO_STANDBY } from '../decide/names.ts';
 import { isSameTimeline, latestTimeline } from '../decide/wal.ts';
+import { losslessTimelinesOf } from './lossless-timelines.ts';
 import { backupStart, scanWal, timelinesOf, type Timelines } from './wal-files.ts';
 
 export interface DataQuestion {
@@ -32,17 +33,19 @@ export const isRewinding = (server: Server): boolean =>
   asOwner(server.owner, () => existsSync(rewindMark(server)));
 
 export function faultOfData(server: Server): DataFault | null {
-  if (isRewinding(server))
+  // An operator may have restored a backup over data that was unusable.
+  if (hasFile(server, RECOVERY_SIGNAL))
     return {
-      fault: 'half-rewound',
-      detail: 'a rewind or a copy was interrupted, so the data is unusable',
+      fault: 'restored',
+      detail: `the data was restored from a backup, and has a ${RECOVERY_SIGNAL}`,
     };
-  return hasFile(server, RECOVERY_SIGNAL)
-    ? {
-        fault: 'restored',
-        detail: `the data was restored from a backup, and has a ${RECOVERY_SIGNAL}`,
-      }
-    : null;
+  if (!isRewinding(server)) return null;
+  const detail = 'a rewind or a copy was interrupted, so the data is unusable';
+  try {
+    return { fault: 'half-rewound', detail, system: readControl(server).system };
+  } catch {
+    return { fault: 'half-rewound', detail };
+  }
 }
 
 /** Returns a function that remembers how far it has read the WAL of a running server. */
@@ -93,6 +96,7 @@ export function dataReader(server: Server): (question: DataQuestion) => Data {
       ),
       newestTimeline: timelines.newest,
       ownTimeline: Number(readAsOwner(server.owner, timelineFile(server))),
+      losslessTimelines: losslessTimelinesOf(server),
       isCleanPrimary:
         control.state === 'shut down' && backup === null && !hasFile(server, STANDBY_SIGNAL),
       written: {

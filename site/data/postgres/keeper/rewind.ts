@@ -4,25 +4,19 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import type { Wal } from '../documents/notes.ts';
-import { siteFilesIn, savedSiteFilesFolder } from '../server/configuration.ts';
+import { checkRewind } from '../copy/check-rewind.ts';
+import { runTransfer } from '../copy/progress.ts';
+import { restoreSiteFiles, setSiteFilesAside } from '../copy/site-files.ts';
 import {
   asOwner,
   flushPath,
   lastLines,
   makeAsOwner,
-  moveAsOwner,
   removeAsOwner,
   writeAsOwner,
 } from '../server/owner.ts';
 import { connectionTo, rewindMark } from '../server/replication-settings.ts';
-import {
-  runTool,
-  mustRun,
-  ownFolder,
-  placeOptions,
-  STANDBY_SIGNAL,
-  walFolder,
-} from '../server/server.ts';
+import { mustRun, ownFolder, placeOptions, STANDBY_SIGNAL, walFolder } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import { shutDown } from '../server/shut-down.ts';
 import type { ActionResult } from '../decide/actions.ts';
@@ -56,7 +50,7 @@ const FETCHED_AT_ONCE = 8;
 /** The largest value, in MB. */
 const KEEP_ALL = 'wal_keep_size=2147483647';
 
-/** Leaves the server stopped, unless the WAL for it is missing. */
+/** Leaves the server stopped, unless a check has failed. */
 export async function rewindData(rewind: Rewind): Promise<ActionResult> {
   const { server, upstream, from, segmentBytes, say } = rewind;
   const { owner, pgdata } = server;
@@ -66,6 +60,8 @@ export async function rewindData(rewind: Rewind): Promise<ActionResult> {
     !(await isArchived(rewind, segmentFile(upstream.wal.branches, from, segmentBytes)))
   )
     return { lacksWal: true };
+  const lack = await checkRewind(server, upstream.host);
+  if (lack !== null) return { needsCopy: `there is no room for a rewind: ${lack}` };
   const common = holdCommonWal(rewind);
   try {
     // The restartpoint of a clean shutdown would recycle WAL.
@@ -80,7 +76,8 @@ export async function rewindData(rewind: Rewind): Promise<ActionResult> {
       ...asOptions([HINTS, KEEP_ALL, 'synchronous_standby_names=']),
       'template1',
     ]);
-    await runWithoutSiteFiles(rewind);
+    const needsCopy = await runWithoutSiteFiles(rewind);
+    if (needsCopy !== null) return { needsCopy };
     await restoreCommonWal(rewind, common);
     asOwner(owner, () => flushPath(walFolder(server)));
     removeAsOwner(owner, rewindMark(server));
@@ -91,18 +88,19 @@ export async function rewindData(rewind: Rewind): Promise<ActionResult> {
   }
 }
 
-async function runWithoutSiteFiles(rewind: Rewind): Promise<void> {
+/** Another attempt may succeed after these. */
+const IS_TRANSIENT = /connect|not advanced|Permission denied|terminating/;
+
+/** Returns why pg_rewind is impossible; null: it has succeeded. */
+async function runWithoutSiteFiles(rewind: Rewind): Promise<string | null> {
   const { server } = rewind;
-  const { owner, pgdata } = server;
-  const [savedFolder, names] = [savedSiteFilesFolder(server), siteFilesIn(server, pgdata)];
-  writeAsOwner(owner, rewindMark(server), '');
-  makeAsOwner(owner, savedFolder);
-  await moveAsOwner(owner, pgdata, names, savedFolder);
+  const { owner } = server;
+  await setSiteFilesAside(server, () => writeAsOwner(owner, rewindMark(server), ''));
   const { failure, isUsable } = await runRewind(rewind);
-  for (const name of names) removeAsOwner(owner, join(pgdata, name));
-  await moveAsOwner(owner, savedFolder, names, pgdata);
-  if (failure === null) return;
+  await restoreSiteFiles(server);
+  if (failure === null) return null;
   if (isUsable) removeAsOwner(owner, rewindMark(server));
+  if (isUsable && !IS_TRANSIENT.test(failure)) return `pg_rewind failed: ${failure}`;
   throw new PostgresFailure(`pg_rewind failed: ${failure}`);
 }
 
@@ -111,7 +109,6 @@ async function runRewind(
 ): Promise<{ readonly failure: string | null; readonly isUsable: boolean }> {
   const { server, upstream, wal, segmentBytes } = rewind;
   const args = [
-    '--progress',
     '--no-ensure-shutdown',
     '-D',
     server.pgdata,
@@ -120,12 +117,12 @@ async function runRewind(
   ];
   // The output that is returned has only the end of a long run.
   let beginning = '';
-  const onStderr = (text: string): void =>
+  const onOutput = (text: string): void =>
     void (beginning = (beginning + text).slice(0, BEGINNING_MAX));
-  const { code, stderr } = await runTool(server, 'pg_rewind', args, { onStderr });
+  const { code, stderr } = await runTransfer(server, 'pg_rewind', args, { onOutput });
   if (code === 0) return { failure: null, isUsable: true };
   // It says how much it will copy before it changes a file.
-  const isUsable = code !== null && !beginning.includes('need to copy');
+  const isUsable = code === 1 && !beginning.includes('need to copy');
   const [, missing] = /could not open file ".*\/([0-9A-F]{24})": No such file/.exec(stderr) ?? [];
   if (isUsable && missing !== undefined) {
     const until = segmentLsn(missing, segmentBytes);
@@ -136,7 +133,7 @@ async function runRewind(
     if ((await fetchSegments(rewind, [missing, ...earlier.toReversed()]).catch(() => 0)) > 0)
       return runRewind(rewind);
   }
-  return { failure: lastLines(stderr), isUsable };
+  return { failure: lastLines(stderr.replace(/^.*connected to server$/m, '')), isUsable };
 }
 
 /** pg_rewind deletes segments that the primary no longer has, although the recovery from the last common checkpoint needs them. */

@@ -2,6 +2,7 @@
 import { chmodSync, closeSync, fstatSync, openSync, readSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Waiting } from '../decide/actions.ts';
+import { removeStages } from '../copy/make-copy.ts';
 import { errnoCode } from '../../../../core/host/errno.ts';
 import { complaintIn, majorVersion, recoveryTargets } from '../server/configuration.ts';
 import { controlDetails, type ControlDetails } from '../server/control-file.ts';
@@ -93,6 +94,7 @@ export async function startServer(
   );
   await waitFor(() => processesOf(resource).length === 0, LEFTOVERS_MS);
   await removeStaleLocks(resource);
+  await removeStages(resource);
   const log = asOwner(owner, () => openSync(resource.log, 'a', 0o640));
   const logStart = fstatSync(log).size;
   const options = asOptions([

@@ -1,11 +1,16 @@
 /** Asks the primary at the holder for its history. This uses only what every release has granted to the role `geobooth`. */
 import * as Type from 'typebox';
-import { type Resource } from '../agent/resource.ts';
 import { PostgresFailure, reasonOf } from '../server/failure.ts';
-import { sqlText } from '../server/server.ts';
+import { sqlText, type Server } from '../server/server.ts';
 import type { ActionResult, KeeperAction } from '../decide/actions.ts';
 import { parseTimelineHistory } from '../decide/wal.ts';
-import { connectToSite, rowOf, sqlStateOf, type SqlConnection } from '../server/connection.ts';
+import {
+  connectToSite,
+  rowOf,
+  sqlStateOf,
+  type SiteLogin,
+  type SqlConnection,
+} from '../server/connection.ts';
 import { segmentLsn, timelineOf } from './wal-files.ts';
 
 const Answer = Type.Object({
@@ -41,7 +46,9 @@ const KEPT_MS = 3000;
 
 type Question = Extract<KeeperAction, { kind: 'ask-primary' }>;
 
-export function upstreamAsker(resource: Resource): (question: Question) => Promise<ActionResult> {
+export function upstreamAsker(
+  resource: Server & SiteLogin,
+): (question: Question) => Promise<ActionResult> {
   let kept: {
     readonly hosts: string;
     readonly host: string;

@@ -1,240 +1,90 @@
-/**
- * Copies the data of the primary. Each part is first staged within the folder for which it is meant, so that mount points, links, a
- * volume for the WAL and tablespaces all stay where they are, and nothing has changed if the copy fails.
- */
-import {
-  chmodSync,
-  cpSync,
-  existsSync,
-  lstatSync,
-  readlinkSync,
-  statfsSync,
-  statSync,
-  symlinkSync,
-  unlinkSync,
-} from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
-import { sizeText } from '../../../../core/base/byte-size.ts';
-import { siteFilesIn, savedSiteFilesFolder } from '../server/configuration.ts';
-import {
-  asOwner,
-  flushPath,
-  listAsOwner,
-  makeAsOwner,
-  moveAsOwner,
-  removeAsOwner,
-  runAsOwner,
-  writeAsOwner,
-} from '../server/owner.ts';
-import { AUTO_CONF, rewindMark } from '../server/replication-settings.ts';
-import { mustRun, STANDBY_SIGNAL, walFolder, type Server } from '../server/server.ts';
-import { type SqlConnection, using } from '../server/connection.ts';
-import { PostgresFailure } from '../server/failure.ts';
-import type { FoundServer } from './find-server.ts';
-import { adoptLostAndFound, LOST_AND_FOUND, makeFolderFor } from './folders.ts';
-import type { HostStep } from './host-steps.ts';
+/** Makes the steps with which `geo postgres standby` copies the data of the primary. */
+import { askKeeperDesk } from '../../../../core/client/ask-copies.ts';
+import { installCopy, removeStages, stageCopy, type Undo } from '../copy/make-copy.ts';
+import { foldersOf, type CopyPlan, type CopyWish } from '../copy/plan-copy.ts';
+import type { Data, DataFault } from '../decide/facts.ts';
+import { doubtAboutData } from '../decide/repair.ts';
+import { ringRecordOf } from '../decide/ring-record.ts';
+import { dataReader, faultOfData } from '../keeper/read-data.ts';
+import { upstreamAsker } from '../keeper/upstream.ts';
+import { controlDetails, readControl } from '../server/control-file.ts';
+import { reasonOf } from '../server/failure.ts';
+import { asOwner } from '../server/owner.ts';
+import { openNote } from '../server/sealed-notes.ts';
+import type { Server } from '../server/server.ts';
+import { writePassword } from './access.ts';
+import { must } from './database.ts';
+import type { HostStep, LocalDatabase } from './host-steps.ts';
+import type { KeeperAt } from './keepers.ts';
 
-export interface CopyPlan {
-  readonly server: FoundServer;
-  readonly connection: string;
-  readonly connect: () => Promise<SqlConnection>;
-  /** null: within the data directory. */
-  readonly waldir: string | null;
-  /** The name that the present data gets after its own. */
-  readonly suffix: string;
-  /** The site has had its own configuration and keys. */
-  readonly isSetUp: boolean;
-  /** Gets what pg_basebackup prints. */
-  readonly onProgress: (text: string) => void;
+async function dataAt(server: Server): Promise<Data | DataFault> {
+  const fault = faultOfData(server);
+  if (fault !== null) return fault;
+  const question = { control: readControl(server), details: await controlDetails(server) };
+  return asOwner(server.owner, () =>
+    dataReader(server)({ ...question, pid: null, end: null, replayLsn: 0 }),
+  );
 }
 
-const STAGE = '.geobooth-copy';
-const stageIn = (folder: string): string => join(folder, STAGE);
-
-export const contentOf = ({ owner }: Server, folder: string): readonly string[] =>
-  listAsOwner(owner, folder).filter((name) => name !== STAGE && name !== LOST_AND_FOUND);
-
-/** Where this host has its WAL, if that is a link or a mount point. */
-export function separateWalOf(server: Server): string | null {
-  const [path, entry] = [
-    walFolder(server),
-    lstatSync(walFolder(server), { throwIfNoEntry: false }),
-  ];
-  if (entry?.isSymbolicLink() === true) return resolve(server.pgdata, readlinkSync(path));
-  return entry !== undefined && entry.dev !== statSync(server.pgdata).dev ? path : null;
+/** Judges the data by the rule of the keeper. The command marks the site as behind before it changes anything. */
+export async function doubtAt(
+  database: LocalDatabase,
+  { at, password }: KeeperAt,
+  { server, host, isSetUp }: Pick<CopyWish, 'server' | 'host' | 'isSetUp'>,
+): Promise<string | null> {
+  if (!isSetUp) return 'geobooth has not managed this data';
+  try {
+    const data = await dataAt(server);
+    const ring = ringRecordOf(must(await askKeeperDesk(database, {})), (note) =>
+      openNote(note, password),
+    );
+    const { upstream } = await upstreamAsker(server)({
+      kind: 'ask-primary',
+      site: at,
+      hosts: [host],
+      slot: null,
+    });
+    return ring === null || upstream === undefined
+      ? 'no primary runs'
+      : doubtAboutData(ring, data, upstream.wal);
+  } catch (thrown) {
+    return `it cannot be compared with the primary: ${reasonOf(thrown)}`;
+  }
 }
-
-const TABLESPACES =
-  "select pg_tablespace_location(oid) from pg_tablespace where pg_tablespace_location(oid) like '/%'";
 
 export function copySteps(
   plan: CopyPlan,
-): Readonly<Record<'copy' | 'swap', Omit<HostStep, 'what'>>> {
-  const { server, connection, waldir } = plan;
-  const { owner, pgdata } = server;
-  let tablespaces: readonly string[] = [];
-  const places = (): readonly string[] => [
-    pgdata,
-    ...(waldir === null ? [] : [waldir]),
-    ...tablespaces,
-  ];
-  const removeStages = (): void => places().forEach((one) => removeAsOwner(owner, stageIn(one)));
+  { at, password }: KeeperAt,
+  { hasData, onOutput }: { readonly hasData: boolean; readonly onOutput: (text: string) => void },
+): readonly [stage: HostStep, install: HostStep] {
+  const { server, suffix, deletesFirst } = plan;
+  const { pgdata } = server;
   const undos: Undo[] = [];
-  return {
-    copy: {
-      run: async (signal) => {
-        tablespaces = (await using(plan.connect(), ({ rows }) => rows(TABLESPACES))).flat();
-        for (const place of places()) {
-          makeFolderFor(server, place);
-          adoptLostAndFound(server, place);
-        }
-        removeStages();
-        for (const place of places())
-          await checkRoom(server, place, dirname(place === waldir ? pgdata : place));
-        const mapped = tablespaces.flatMap((one) => [
-          '-T',
-          [one, stageIn(one)].map((path) => path.replaceAll('=', '\\=')).join('='),
-        ]);
-        const args = [
-          '-D',
-          stageIn(pgdata),
-          '-d',
-          connection,
-          '--checkpoint=fast',
-          '--progress',
-          '-w',
-          ...mapped,
-          ...(waldir === null ? [] : ['--waldir', stageIn(waldir)]),
-        ];
-        await mustRun(server, 'pg_basebackup', args, { onStderr: plan.onProgress, signal });
-        writeAsOwner(owner, join(stageIn(pgdata), STANDBY_SIGNAL), '');
-        relinkTablespaces(server, stageIn(pgdata), dirname);
+  const first = deletesFirst
+    ? 'delete the present data, which the primary has too and whose space is needed, and '
+    : '';
+  const before =
+    suffix === null
+      ? 'delete the present data, which there is no room to keep'
+      : `keep the present data as ${pgdata}${suffix}`;
+  return [
+    {
+      what: `${first}copy the data from ${at}`,
+      run: (signal) => {
+        writePassword(server, password);
+        return stageCopy(plan, { signal, onOutput });
       },
-      undo: removeStages,
+      undo: () => removeStages(server, foldersOf(plan)),
     },
-    swap: {
-      run: async () => {
-        await swap(plan, tablespaces, undos);
-        removeStages();
-      },
+    {
+      what:
+        hasData && !deletesFirst
+          ? `${before}, and put the copy in its place`
+          : `put the copy in ${pgdata}`,
+      run: () => installCopy(plan, undos),
       undo: async () => {
         for (const undo of undos.toReversed()) await undo();
       },
     },
-  };
-}
-
-/** The present content of a mount point is kept on the file system above it, which is often small. */
-async function checkRoom({ owner }: Server, place: string, parent: string): Promise<void> {
-  if (statSync(place).dev === statSync(parent).dev) return;
-  const bytes = Number.parseInt((await runAsOwner(owner, ['du', '-sxB1', `${place}/`])).stdout, 10);
-  const { bavail, bsize } = statfsSync(parent);
-  if (bytes > (bavail * bsize) / 2)
-    throw new PostgresFailure(
-      `${place} has ${sizeText(bytes)}, which would be kept in ${parent} and take more than half of its free space; stop the server, move or delete that data, and run the command again`,
-      'postgres-data-in-the-way',
-    );
-}
-
-type Undo = () => Promise<void> | void;
-
-async function swap(plan: CopyPlan, tablespaces: readonly string[], undos: Undo[]): Promise<void> {
-  const { server, waldir, suffix } = plan;
-  const { owner, pgdata } = server;
-  const kept = pgdata + suffix;
-  const move = async (from: string, names: readonly string[], to: string): Promise<void> => {
-    if (names.length === 0) return;
-    makeFolderFor(server, to);
-    const before = contentOf(server, to);
-    // A server that has started meanwhile has added and renamed files. After a failed move, the source is the complete one.
-    undos.push(() => {
-      makeAsOwner(owner, from);
-      const staying = new Set([...before, ...contentOf(server, from)]);
-      return moveAsOwner(
-        owner,
-        to,
-        contentOf(server, to).filter((name) => !staying.has(name)),
-        from,
-      );
-    });
-    await moveAsOwner(owner, from, names, to);
-  };
-  // The keeper starts no data that is only half replaced.
-  const wasUnusable = existsSync(rewindMark(server));
-  undos.push(() =>
-    wasUnusable
-      ? writeAsOwner(owner, rewindMark(server), '')
-      : removeAsOwner(owner, rewindMark(server)),
-  );
-  writeAsOwner(owner, rewindMark(server), '');
-  const staysInPlace = waldir !== null && waldir === separateWalOf(server);
-  await move(
-    pgdata,
-    contentOf(server, pgdata).filter((name) => name !== 'pg_wal' || !staysInPlace),
-    kept,
-  );
-  if (waldir !== null) {
-    await move(
-      waldir,
-      contentOf(server, waldir),
-      staysInPlace ? join(kept, 'pg_wal') : waldir + suffix,
-    );
-    await move(stageIn(waldir), contentOf(server, stageIn(waldir)), waldir);
-    removeAsOwner(owner, join(stageIn(pgdata), 'pg_wal'));
-    if (!staysInPlace) asOwner(owner, () => symlinkSync(waldir, join(stageIn(pgdata), 'pg_wal')));
-  }
-  for (const place of tablespaces) {
-    // Clusters of other versions may have their folders beside this one.
-    const names = contentOf(server, stageIn(place));
-    await move(
-      place,
-      contentOf(server, place).filter((name) => names.includes(name)),
-      place + suffix,
-    );
-    await move(stageIn(place), names, place);
-  }
-  undos.push(() => relinkTablespaces(server, kept, (target) => target.replace(suffix, '')));
-  relinkTablespaces(server, kept, (target) =>
-    tablespaces.includes(target) ? target + suffix : target,
-  );
-  keepSiteFiles(plan, kept);
-  await move(stageIn(pgdata), contentOf(server, stageIn(pgdata)), pgdata);
-  asOwner(owner, () => chmodSync(pgdata, statSync(stageIn(pgdata)).mode));
-  undos.push(() => writeAsOwner(owner, rewindMark(server), ''));
-  removeAsOwner(owner, rewindMark(server));
-}
-
-/** pg_basebackup skips links, for example to certificates. A site that is copied again also keeps its own configuration. */
-function keepSiteFiles({ server, isSetUp }: CopyPlan, kept: string): void {
-  const { owner, pgdata } = server;
-  const copied = contentOf(server, stageIn(pgdata));
-  for (const folder of [kept, savedSiteFilesFolder(server)].filter((one) => existsSync(one)))
-    for (const name of siteFilesIn(server, folder).filter(
-      (one) => !copied.includes(one) || (isSetUp && one !== AUTO_CONF && one !== 'log'),
-    )) {
-      const target = join(stageIn(pgdata), name);
-      removeAsOwner(owner, target);
-      asOwner(owner, () =>
-        cpSync(join(folder, name), target, { recursive: true, verbatimSymlinks: true }),
-      );
-    }
-  removeAsOwner(owner, savedSiteFilesFolder(server));
-}
-
-function relinkTablespaces(
-  { owner }: Server,
-  pgdata: string,
-  change: (target: string) => string,
-): void {
-  const folder = join(pgdata, 'pg_tblspc');
-  asOwner(owner, () => {
-    for (const link of listAsOwner(owner, folder)
-      .map((name) => join(folder, name))
-      .filter((one) => lstatSync(one).isSymbolicLink())) {
-      const target = change(readlinkSync(link));
-      unlinkSync(link);
-      symlinkSync(target, link);
-      flushPath(folder);
-    }
-  });
+  ];
 }

@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { errnoCode, errnoText } from '../../../../core/host/errno.ts';
+import { LOST_AND_FOUND } from '../server/layout.ts';
 import { makeAsOwner } from '../server/owner.ts';
 import { type Server } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
@@ -28,8 +29,6 @@ export function makeFolderFor({ owner }: Server, folder: string): void {
     lchownSync(folder, owner.uid, owner.gid);
   }
 }
-
-export const LOST_AND_FOUND = 'lost+found';
 
 /** pg_basebackup and pg_rewind fail on a folder that they cannot read. */
 export function adoptLostAndFound({ owner }: Server, folder: string): void {

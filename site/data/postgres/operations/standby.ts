@@ -10,12 +10,7 @@ import { readControl } from '../server/control-file.ts';
 import { readAsOwner, removeAsOwner, writeAsOwner } from '../server/owner.ts';
 import { PostgresFailure, reasonOf } from '../server/failure.ts';
 import { type PostgresRecord, writeRecord } from '../server/record.ts';
-import {
-  AUTO_CONF,
-  connectionTo,
-  rewindMark,
-  setOwnLines,
-} from '../server/replication-settings.ts';
+import { AUTO_CONF, rewindMark, setOwnLines } from '../server/replication-settings.ts';
 import {
   configured,
   hasFile,
@@ -28,7 +23,9 @@ import {
 } from '../server/server.ts';
 import { setAccess, writePassword } from './access.ts';
 import { configurationStep } from './copy-configuration.ts';
-import { contentOf, copySteps, separateWalOf } from './copy-data.ts';
+import { copySteps, doubtAt } from './copy-data.ts';
+import { planCopy } from '../copy/plan-copy.ts';
+import { contentOf, separateWalOf } from '../server/layout.ts';
 import { type FoundServer, findServer } from './find-server.ts';
 import { adoptLostAndFound } from './folders.ts';
 import { isCurrentAt, noteAt, orderTask, type KeeperAt } from './keepers.ts';
@@ -59,7 +56,7 @@ const CATCH_UP_MS = 600_000;
 const RECONNECT_MS = 15_000;
 
 export interface StandbyOptions extends ServerChoice {
-  /** Data that is in the way is kept under another name. */
+  /** Data that is in the way is kept under another name, or deleted if it is dispensable and there is no room. */
   readonly replacesData: boolean;
   readonly waldir?: string | undefined;
   /** Gets what pg_basebackup prints. */
@@ -170,7 +167,6 @@ async function setUpSteps(database: LocalDatabase, standby: Standby): Promise<re
   const note =
     must(await readCopies(primary)).servesKeepers === true ? await noteAt(primary) : null;
   const host = await reachableHost(standby, note?.host);
-  const connection = connectionTo(server, host, offer.port);
   // A dry run must not write the password file.
   const login = { ...server, port: offer.port, password: offer.password };
   const suffix = `.before-${new Date().toISOString().replaceAll(/[-:]|\..*/g, '')}`;
@@ -191,28 +187,19 @@ async function setUpSteps(database: LocalDatabase, standby: Standby): Promise<re
     ];
   }
   const { waldir: given, onProgress = (): void => undefined } = standby;
-  const { copy, swap } = copySteps({
-    server,
-    connection,
-    connect: () => connectToSite(login, host),
+  const source = { server: login, host, isSetUp };
+  const plan = await planCopy({
+    ...source,
     suffix,
-    isSetUp,
-    onProgress,
     waldir: given === undefined ? separateWalOf(server) : resolve(given),
+    doubt: await doubtAt(database, primary, source),
   });
-  const run: HostStep['run'] = (signal) => {
-    writePassword(server, offer.password);
-    return copy.run(signal);
-  };
+  const [stage, install] = copySteps(plan, primary, { hasData, onOutput: onProgress });
+  const stops = stopSteps(database, standby);
   return [
-    { ...copy, run, what: `copy the data from ${primary.at}` },
-    ...stopSteps(database, standby),
-    {
-      ...swap,
-      what: hasData
-        ? `keep the present data as ${pgdata}${suffix}, and put the copy in its place`
-        : `put the copy in ${pgdata}`,
-    },
+    // A keeper could begin a copy of its own. A server that geobooth does not run yet can serve during the copy.
+    ...(isSetUp ? [...stops, stage] : [stage, ...stops]),
+    install,
     ...configuration,
     startStep(database, standby),
   ];
@@ -324,6 +311,8 @@ function stopSteps(
   const { context, ticket, self } = database;
   const { starter } = record;
   const wasRunning = postmasterOf(server) !== null;
+  // The keeper makes a new copy of data that is unusable.
+  const isToRun = (): boolean => wasRunning || existsSync(rewindMark(server));
   return [
     {
       what: `stop the server in ${server.pgdata}, and keep ${starter.unit ?? 'the system'} from starting it`,
@@ -335,7 +324,7 @@ function stopSteps(
         await takeOver(server, starter);
       },
       undo: async (signal) => {
-        if (isSetUp) return wasRunning ? startResource(database, signal) : undefined;
+        if (isSetUp) return isToRun() ? startResource(database, signal) : undefined;
         await handBack(server, starter, wasRunning);
         await writeRecord(context.here().stateDir, ticket, null);
       },

@@ -27,7 +27,7 @@ import {
 import { sql } from '../server/connection.ts';
 import type { Here } from '../../../../core/client/here/here.ts';
 import { changesIn } from './settings.ts';
-import { contentOf } from './copy-data.ts';
+import { contentOf } from '../server/layout.ts';
 import { findServer, placeOfServer, type FoundServer } from './find-server.ts';
 import { checkPrimary } from './primary.ts';
 

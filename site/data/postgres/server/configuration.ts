@@ -11,7 +11,7 @@ import {
   writeAsOwner,
 } from './owner.ts';
 import { AUTO_CONF, changedAutoConf, type SettingChanges } from './replication-settings.ts';
-import { ownFolder, runTool, type Server } from './server.ts';
+import { runTool, type Server } from './server.ts';
 import { PostgresFailure } from './failure.ts';
 
 export const isManagedSetting = (name: string): boolean =>
@@ -38,20 +38,6 @@ export const hostSettings: readonly string[] = [
   'ssl_key_file',
   'stats_temp_directory',
 ];
-
-/** What a site may have of its own in the data directory. pg_rewind would replace it, and fails on links and read-only keys. */
-export const siteFilesIn = ({ owner }: Server, folder: string): readonly string[] =>
-  asOwner(owner, () => readdirSync(folder, { withFileTypes: true }))
-    .filter(
-      (one) =>
-        /\.(?:conf|key|crt|crl|pem|keytab)$|^(?:conf\.d|log|ssl|tls|certs)$/.test(one.name) ||
-        (one.isSymbolicLink() && !/^(?:pg_|base$|global$)/.test(one.name)),
-    )
-    .map(({ name }) => name);
-
-/** They are here during a rewind. */
-export const savedSiteFilesFolder = (server: Server): string =>
-  join(ownFolder(server), 'site-files');
 
 export const majorVersion = ({ owner, pgdata }: Server): number =>
   Number(readAsOwner(owner, join(pgdata, 'PG_VERSION')));

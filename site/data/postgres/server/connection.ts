@@ -186,6 +186,8 @@ export interface SiteLogin {
   readonly version?: number;
   /** Default: the one in the password file. */
   readonly password?: string;
+  /** For each statement. */
+  readonly queryMs?: number;
   /** It takes the commands of the replication protocol instead of SQL. */
   readonly isReplication?: boolean;
 }
@@ -207,7 +209,7 @@ export async function connectToSite(
     password,
     options: sessionOptions(server.version ?? majorVersion(server)),
     connectionTimeoutMillis: REMOTE_MS,
-    query_timeout: REMOTE_MS,
+    query_timeout: server.queryMs ?? REMOTE_MS,
     ...(server.isReplication === true ? { replication: 'true' } : {}),
   };
   return preferringTls((ssl) => open({ ...login, ssl }, server.owner));

@@ -151,7 +151,7 @@ export const lastLines = (text: string, count = 3): string =>
     .join('; ')
     .slice(-600);
 
-/** Also between file systems. Ctrl-C does not reach it, because a folder would then be incomplete in either place. */
+/** Also between file systems, in the order of the names. */
 export async function moveAsOwner(
   owner: FileOwner,
   from: string,
@@ -160,13 +160,9 @@ export async function moveAsOwner(
 ): Promise<void> {
   if (names.length === 0) return;
   const input = names.map((name) => join(from, name)).join('\0');
-  const { code, stderr } = await runAsOwner(
-    owner,
-    ['setsid', '-w', 'xargs', '-0', 'mv', '-f', '-t', to, '--'],
-    {
-      input,
-    },
-  );
+  const { code, stderr } = await runAsOwner(owner, ['xargs', '-0', 'mv', '-f', '-t', to, '--'], {
+    input,
+  });
   if (code !== 0)
     throw new PostgresFailure(`cannot move files from ${from} to ${to}: ${lastLines(stderr)}`);
   asOwner(owner, () => [from, to].forEach(flushPath));

@@ -218,7 +218,7 @@ export function keeperWith(intent: KeeperFacts['intent']) {
       actions.push(...last.actions);
     } while (
       nowMs < endMs &&
-      !actions.some(({ kind }) => ['start', 'stop', 'promote', 'rewind'].includes(kind))
+      !actions.some(({ kind }) => ['start', 'stop', 'promote', 'rewind', 'copy'].includes(kind))
     );
     const wanted = actions.flatMap((one) => ('wanted' in one ? one.wanted : []));
     return {

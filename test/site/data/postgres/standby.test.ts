@@ -73,7 +73,7 @@ test.each<[string, KeeperScene, string[], string[]]>([
     'finds that WAL nowhere',
     { ...farBehind, results: { ...farBehind.results, 'fetch-wal': { lacksWal: true } } },
     ['fetch-wal'],
-    ['copy-unusable'],
+    ['database-copying'],
   ],
   ['has foreign data', { floor: { system: '8' }, facts: { server: null } }, [], ['data-foreign']],
   ['needs higher limits', { facts: { needsHigherLimits: true } }, ['stop'], []],

@@ -1,0 +1,21 @@
+/** Remembers which promotions of this site have kept every acknowledged commit. A missing entry only means that this is unknown. */
+import { join } from 'node:path';
+import { readAsOwner, writeAsOwner } from '../server/owner.ts';
+import { ownFolder, type Server } from '../server/server.ts';
+
+const KEPT = 32;
+
+const fileOf = (server: Server): string => join(ownFolder(server), 'lossless-timelines');
+
+export const losslessTimelinesOf = (server: Server): readonly number[] =>
+  readAsOwner(server.owner, fileOf(server))?.match(/\d+/g)?.map(Number) ?? [];
+
+/** Never throws, because the promotion has succeeded. */
+export function noteLosslessTimeline(server: Server, timeline: number): void {
+  try {
+    const all = [...losslessTimelinesOf(server), timeline].slice(-KEPT);
+    writeAsOwner(server.owner, fileOf(server), `${all.join('\n')}\n`);
+  } catch {
+    // A standby that cannot be rewound then waits for an operator.
+  }
+}
