@@ -1,8 +1,12 @@
 /** Adds up how often each resource has failed at this site, from the fail counts of all nodes. */
 import type { Cib } from '../../core/cluster/cib/model.ts';
 import { SCORE_INFINITY } from '../../core/cluster/cib/value.ts';
-import { withoutNumber } from '../../core/cluster/scheduler/cluster/model.ts';
-import { countsOf } from '../../core/cluster/scheduler/history/fail-counts.ts';
+import {
+  allPrimitives,
+  type Run,
+  withoutNumber,
+} from '../../core/cluster/scheduler/cluster/model.ts';
+import { countsOf, failureTimeoutS } from '../../core/cluster/scheduler/history/fail-counts.ts';
 
 export interface Failures {
   readonly count: number;
@@ -30,4 +34,20 @@ export function failuresIn(cib: Cib): ReadonlyMap<string, Failures> {
   }
   known.set(cib, failures);
   return failures;
+}
+
+export interface NextAttempt {
+  readonly epochMs: number;
+  /** 0: the fail counts have the number. */
+  readonly failures: number;
+}
+
+/** When `failure-timeout` lets the resource start again; undefined: it has no such wait. */
+export function retryByTimeout(run: Run, id: string): NextAttempt | undefined {
+  const failures = failuresIn(run.cib).get(withoutNumber(id));
+  if (failures === undefined) return undefined;
+  const rsc = allPrimitives(run).find((one) => withoutNumber(one.id) === withoutNumber(id));
+  const timeoutMs = rsc === undefined ? 0 : failureTimeoutS(run, rsc) * 1000;
+  const epochMs = failures.lastEpochMs + timeoutMs;
+  return timeoutMs > 0 && epochMs > run.nowEpochS * 1000 ? { epochMs, failures: 0 } : undefined;
 }

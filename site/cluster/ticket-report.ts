@@ -19,7 +19,7 @@ import type { Cib, HistoryEntry } from '../../core/cluster/cib/model.ts';
 import { clusterFlag, primitivesOf } from '../../core/cluster/cib/query.ts';
 import { isTrueWord } from '../../core/cluster/cib/value.ts';
 import { isForMove } from '../../core/ring/member/geo-attributes.ts';
-import { failuresIn, type Failures } from './failures.ts';
+import { failuresIn, type Failures, type NextAttempt } from './failures.ts';
 import type { Drain } from './port.ts';
 
 /** The state of a cluster, embedded or Pacemaker, at one moment. */
@@ -45,6 +45,8 @@ export interface ResourceSnapshot extends ResourceState {
   /** Why it is in this state, or what failed last; may be empty. */
   readonly reason: string;
   readonly instances: readonly Instance[];
+  /** The end of the pause after its last failure. */
+  readonly retry?: NextAttempt | undefined;
 }
 
 /** The resources tied to each ticket, in the order of the configuration. */
@@ -107,7 +109,7 @@ export function ticketReport(
       ))
       ? { isSwitchedOff: true }
       : {}),
-    ...failuresOf(snapshot.cib, resource.id, failures.get(resource.id)),
+    ...failuresOf(snapshot.cib, resource, failures.get(resource.id)),
   }));
   return {
     resources,
@@ -140,13 +142,20 @@ export function ticketReport(
 
 function failuresOf(
   cib: Cib,
-  id: string,
-  failures: Failures | undefined,
+  { id, retry }: ResourceSnapshot,
+  counted: Failures | undefined,
 ): Pick<ClusterTicketReport['resources'][number], 'failures'> {
-  if (failures === undefined) return {};
+  if (counted === undefined) return {};
+  const failures = { ...counted, count: Math.max(counted.count, retry?.failures ?? 0) };
   const last = lastFailed(operationsOf(cib, id));
   return { failures: last === null ? failures : { ...failures, last: effectAt(cib, id, last) } };
 }
+
+/** A blocked resource is not started again. The time is absolute, so that the report does not change every second. */
+const nextAttemptText = ({ retry, isBlocked }: ResourceSnapshot): string =>
+  retry === undefined || isBlocked
+    ? ''
+    : `; next attempt not before ${new Date(retry.epochMs).toISOString().slice(11, 19)} UTC`;
 
 function effectAt(cib: Cib, id: string, failed: HistoryEntry): string {
   const found = primitivesOf(cib).find(({ primitive }) => primitive.id === withoutNumber(id));
@@ -171,12 +180,14 @@ function underTicket(
 /** Why the resource would not run even with the ticket. */
 function troubleOf(
   cib: Cib,
-  { id, isFailed, isBlocked }: ResourceSnapshot,
+  resource: ResourceSnapshot,
   heldBack: HeldBack | undefined,
 ): { readonly wrong?: string } {
-  const isBroken = isFailed || isBlocked || heldBack?.hasFailed === true;
+  const { id, isFailed, isBlocked, retry } = resource;
+  const isPaused = (retry?.failures ?? 0) > 0;
+  const isBroken = isFailed || isBlocked || isPaused || heldBack?.hasFailed === true;
   const failed = isBroken ? lastFailed(operationsOf(cib, id)) : null;
-  if (failed !== null) return { wrong: effectAt(cib, id, failed) };
+  if (failed !== null) return { wrong: effectAt(cib, id, failed) + nextAttemptText(resource) };
   if (heldBack === undefined) return {};
   const effect = heldBack.isUnpromoted === true ? 'is not promoted' : 'does not run';
   return { wrong: cut(`${effect}: ${heldBack.why}`) };
@@ -286,9 +297,10 @@ function maintenanceIn(cib: Cib): { readonly who: string; readonly next: string 
 
 function obstacleOf(
   cib: Cib,
-  { id, isBlocked, isFailed }: ResourceSnapshot,
+  resource: ResourceSnapshot,
   heldBack: HeldBack | undefined,
 ): readonly Obstacle[] {
+  const { id, isBlocked, isFailed } = resource;
   if (heldBack === undefined) return [];
   if (heldBack.isUnpromoted === true) {
     const message = `${id} is not promoted: ${heldBack.why}; its agent sets the score: run its monitor by hand to see why it does not`;
@@ -311,5 +323,11 @@ function obstacleOf(
     return [{ code: 'resource-held-back', message, ...(next === undefined ? {} : { next }) }];
   }
   const code = isBlocked ? 'resource-blocked' : 'resource-failed';
-  return [{ code, message, next: resourceCommand(cib, 'cleanup', [id]) }];
+  return [
+    {
+      code,
+      message: message + nextAttemptText(resource),
+      next: resourceCommand(cib, 'cleanup', [id]),
+    },
+  ];
 }

@@ -25,6 +25,7 @@ import type { ClusterChange } from '../cluster/port.ts';
 import { OCF } from '../../core/cluster/transition/operation.ts';
 import { cleanUp } from './configuration.ts';
 import { rereadResource } from './record-operations.ts';
+import { withoutPausedPromotions } from './retries.ts';
 import { operationOf } from './operations.ts';
 import { type EmbeddedState, type Underway, scheduleContextOf } from './state.ts';
 import { type Turn, changeStatus, emit, log } from './turn.ts';
@@ -66,7 +67,7 @@ export function advance(turn: Turn): void {
   if (turn.state.shutdown !== null && !turn.state.shutdown.stopResources) return;
   const { state } = turn;
   const { run, cancel, interrupt } = nextSteps(
-    withoutStarts(state),
+    withoutPausedPromotions(state, withoutStarts(state)),
     [...state.underWay.values()],
     parallelLimit(state, PARALLEL_MAX),
   );

@@ -10,6 +10,7 @@ import {
   ticketsOf,
 } from '../../core/cluster/scheduler/host-state.ts';
 import type { ClusterSnapshot, ResourceSnapshot } from '../cluster/ticket-report.ts';
+import { retryByTimeout } from '../cluster/failures.ts';
 import { drainOf } from './drain.ts';
 import { fencingReport } from './fencing.ts';
 import { type EmbeddedState, scheduleContextOf } from './state.ts';
@@ -41,7 +42,17 @@ function resourcesIn(state: EmbeddedState, scene: Scene): readonly ResourceSnaps
     tickets: ticketsOf(state.cib, member),
     reason: reasons.get(id) ?? '',
     instances: instances.get(withoutNumber(id)) ?? [],
+    retry: retryOf(state, scene, id),
   }));
+}
+
+function retryOf(
+  { retries }: EmbeddedState,
+  { run }: Scene,
+  id: string,
+): ResourceSnapshot['retry'] {
+  const { due = null, total = 0 } = retries.get(id) ?? {};
+  return due === null ? retryByTimeout(run, id) : { epochMs: due.epochMs, failures: total };
 }
 
 const unguarded = ({ guard }: EmbeddedState): readonly Obstacle[] =>

@@ -59,6 +59,8 @@ export interface EmbeddedState {
   readonly underWay: ReadonlyMap<number, Underway>;
   readonly lastCallId: number;
   readonly recurring: Recurring;
+  /** The resources whose last start or promotion has failed, and is tried again. */
+  readonly retries: ReadonlyMap<string, Retry>;
   /** The configuration of each active resource when it was started or found running. */
   readonly startedAs: ReadonlyMap<string, Member>;
   /** Grants and revokes since the start of this daemon, by ticket. */
@@ -83,6 +85,17 @@ export interface EmbeddedState {
   readonly leaving: Leaving | null;
   /** Set by `stop`. */
   readonly shutdown: Shutdown | null;
+}
+
+export interface Retry {
+  readonly operation: 'start' | 'promote';
+  /** In a row. */
+  readonly failures: number;
+  /** The failures of all operations, and of starts, since the last cleanup. The CIB has only INFINITY during the pause. */
+  readonly total: number;
+  readonly starts: number;
+  /** The end of the pause; null: it has ended. */
+  readonly due: { readonly at: Instant; readonly epochMs: number } | null;
 }
 
 export interface Leaving {

@@ -58,6 +58,7 @@ import {
   nextStopWithoutGuardAt,
 } from './shutdown.ts';
 import { noteOutcome } from './outcome.ts';
+import { retryTimes, updateRetries } from './retries.ts';
 import { tellStops, watchTickets } from './reported-stops.ts';
 import { type EmbeddedState, indexOf } from './state.ts';
 import { forgetTicket, setStandby } from './ticket-commands.ts';
@@ -105,6 +106,7 @@ export function startEmbedded(start: EmbeddedStart, moment: Moment): StepResult 
       underWay: new Map(),
       lastCallId: 0,
       recurring: noMonitors,
+      retries: new Map(),
       startedAs: new Map(),
       grants: new Map(),
       unreliableGrants: new Map(),
@@ -177,6 +179,7 @@ export function nextWakeAt(state: EmbeddedState, moment: Moment): Instant | null
     nextFencingAt(state),
     nextLeavingAt(state, moment),
     state.disk.lazyAt,
+    ...retryTimes(state),
     ...[state.walk.transition.recheckAtEpochS, state.cib.optionsChangeAtEpochS].map((epochS) =>
       epochS === null ? null : after(moment.now, Math.max(0, epochS * 1000 - moment.epochMs)),
     ),
@@ -248,8 +251,11 @@ function warnOfOtherNode(turn: Turn): void {
 function settle(turn: Turn): StepResult {
   updateUnreliableGrants(turn);
   stopAllWithoutGuard(turn);
+  updateRetries(turn);
   updatePlan(turn);
   if (applyWaitingChange(turn)) updatePlan(turn);
+  // The new plan may have cleared failures.
+  updateRetries(turn);
   updateStartUp(turn);
   tellStops(turn);
   updatePendingStops(turn);

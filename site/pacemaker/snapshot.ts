@@ -16,6 +16,7 @@ import { readRun } from '../../core/cluster/scheduler/plan-cluster.ts';
 import { isActive, statesIn } from '../../core/cluster/scheduler/resource-state.ts';
 import { type Scene, stateOf, ticketsOf } from '../../core/cluster/scheduler/host-state.ts';
 import { whyStopped } from '../../core/cluster/scheduler/explain/why-stopped.ts';
+import { retryByTimeout } from '../cluster/failures.ts';
 import type { Drain } from '../cluster/port.ts';
 import type { ClusterSnapshot, ResourceSnapshot } from '../cluster/ticket-report.ts';
 import { placesIn } from './places.ts';
@@ -35,6 +36,7 @@ export function snapshotOfCib(cib: Cib, basis: string, nowEpochS: number): Clust
       tickets: ticketsOf(cib, member),
       reason: reasons.get(id) ?? '',
       instances: instances.get(withoutNumber(id)) ?? [],
+      retry: retryByTimeout(run, id),
     };
   });
   // Dependents are costly to find. They are needed only while a tied resource runs, or a follower outlives its base.

@@ -18,7 +18,7 @@ import {
 } from './failback.ts';
 import type { KnownHolder, MoveOutcome, MovePurpose } from './model.ts';
 import { moveReadiness } from './plan.ts';
-import { serviceFailure, watchService, type ServiceWatch } from './service-watch.ts';
+import { serviceFailure, watchService, withAttempt, type ServiceWatch } from './service-watch.ts';
 
 type AutomaticPurpose = Extract<MovePurpose, 'failback' | 'move-on-failure'>;
 
@@ -236,7 +236,7 @@ function noteEnd(
   if (outcome === 'stayed')
     return update(turn, ticket, { notBeforeMs: turn.context.nowMs + RETRY_MS });
   if (open.purpose === 'move-on-failure' && service !== undefined)
-    return update(turn, ticket, { service: { ...service, hasTried: true } });
+    return update(turn, ticket, { service: withAttempt(service, turn.context.nowMs) });
   if (outcome === 'succeeded') return;
   update(turn, ticket, { failback: leaveIt(failback) });
   warn(

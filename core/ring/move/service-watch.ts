@@ -9,20 +9,25 @@ export interface ServiceWatch {
   /** The sum of the fail counts in the last report. */
   readonly failCount: number;
   readonly observedAtMs: number;
-  /** The last report showed the service down, without a start or promotion under way. */
+  /** The last report showed the service down, without a start or promotion that may still succeed. */
   readonly isDown: boolean;
   /** How long it has been down in that way since it was last up. */
   readonly downMs: number;
+  /** How long the present start or promotion has lasted; null: none is under way. */
+  readonly startingMs: number | null;
+  /** A start or promotion has failed since the service was last up, so further ones count as down. */
+  readonly hasFailedToStart: boolean;
   /** When its latest failures were noticed. */
   readonly failedAtMs: readonly number[];
   /** null: it is not up here. */
   readonly upSinceMs: number | null;
-  /** This site has tried to move the ticket, and has not run the service for `STABLE_MS` since. */
-  readonly hasTried: boolean;
+  /** The moves that this site has tried since it last ran the service for `STABLE_MS`; null: none. */
+  readonly tried: { readonly times: number; readonly lastMs: number } | null;
 }
 
-/** A site tries once. It must then prove that it can run the service, or two broken sites would pass the ticket back and forth. */
 const STABLE_MS = 600_000;
+/** The pause doubles with each move, or two broken sites would pass the ticket back and forth all the time. */
+const PAUSE_MS = { first: 60_000, max: 3_600_000 } as const;
 const DOWN_MS_MAX = 30_000;
 /** A service keeps crashing if it fails this often within `STABLE_MS`. */
 const FAILURES_MAX = 3;
@@ -55,9 +60,11 @@ export function watchService(
     observedAtMs: nowMs,
     isDown: false,
     downMs: 0,
+    startingMs: null,
+    hasFailedToStart: false,
     failedAtMs: [],
     upSinceMs: null,
-    hasTried: before?.hasTried ?? false,
+    tried: before?.tried ?? null,
   };
   if (before === undefined || !report.isHeldHere || isLeftToOperator(report)) return calm;
   const hasFailed = failCount > before.failCount;
@@ -70,16 +77,47 @@ export function watchService(
       ...calm,
       failedAtMs,
       upSinceMs,
-      hasTried: before.hasTried && nowMs - upSinceMs < STABLE_MS,
+      tried: nowMs - upSinceMs < STABLE_MS ? before.tried : null,
     };
   }
-  const isBusy = report.resources.some(({ state }) => state === 'starting' || state === 'stopping');
   return {
     ...calm,
     failedAtMs,
-    isDown: !isBusy,
-    downMs: before.downMs + (before.isDown ? nowMs - before.observedAtMs : 0),
+    ...downtime(before, report, hasFailed, nowMs - before.observedAtMs),
   };
+}
+
+/** Only its agent knows whether a start makes progress. If it fails or times out, it has made none, and all of its time counts. */
+function downtime(
+  before: ServiceWatch,
+  { resources }: SiteTicketReport,
+  hasFailed: boolean,
+  passedMs: number,
+): Pick<ServiceWatch, 'isDown' | 'downMs' | 'startingMs' | 'hasFailedToStart'> {
+  const isAny = (wanted: Resource['state']): boolean =>
+    resources.some(({ state }) => state === wanted);
+  const startingMs = before.startingMs === null ? 0 : before.startingMs + passedMs;
+  const isInVain = hasFailed && before.startingMs !== null;
+  const hasFailedToStart = before.hasFailedToStart || isInVain;
+  return {
+    isDown: hasFailedToStart || !(isAny('starting') || isAny('stopping')),
+    downMs: before.downMs + (before.isDown ? passedMs : isInVain ? startingMs : 0),
+    startingMs: isAny('starting') ? startingMs : null,
+    hasFailedToStart,
+  };
+}
+
+export const withAttempt = (watch: ServiceWatch, nowMs: number): ServiceWatch => ({
+  ...watch,
+  tried: { times: (watch.tried?.times ?? 0) + 1, lastMs: nowMs },
+});
+
+function mayTry({ tried, observedAtMs }: ServiceWatch, report: SiteTicketReport): boolean {
+  // Keepers observe whether a database could commit, also at the target, so such a move is no blind attempt.
+  if (tried === null || report.obstacles.some(({ code }) => code === 'database-stalled'))
+    return true;
+  const pauseMs = Math.min(PAUSE_MS.first * 2 ** (tried.times - 1), PAUSE_MS.max);
+  return missing(report).length > 0 && observedAtMs - tried.lastMs >= pauseMs;
 }
 
 export interface ServiceFailure {
@@ -95,18 +133,21 @@ export function serviceFailure(
   if (!report.isHeldHere || isLeftToOperator(report)) return null;
   if (report.keeper?.declines === true)
     return { resource: 'the database', why: 'must not run with the data here' };
-  // Keepers observe whether a database could commit, also at the target, so such a move is no blind attempt.
-  if (watch.hasTried && !report.obstacles.some(({ code }) => code === 'database-stalled'))
-    return null;
+  if (!mayTry(watch, report)) return null;
   const down = missing(report);
   const dead = down.find(({ isFinal }) => isFinal === true);
   if (dead !== undefined) return { resource: dead.id, why: 'cannot be restarted here' };
   const [newest] = report.resources.toSorted(
     (a, b) => (b.failures?.lastEpochMs ?? 0) - (a.failures?.lastEpochMs ?? 0),
   );
-  // If no site was ready at the time of the crash, a service that has recovered stays where it is.
+  // If no site was ready at the time of the crash, a service that has recovered stays where it is. Crashes move it only once.
   const isRecent = watch.observedAtMs - (watch.failedAtMs.at(-1) ?? -Infinity) < DOWN_MS_MAX;
-  if (newest !== undefined && isRecent && watch.failedAtMs.length >= FAILURES_MAX)
+  if (
+    newest !== undefined &&
+    isRecent &&
+    watch.tried === null &&
+    watch.failedAtMs.length >= FAILURES_MAX
+  )
     return { resource: newest.id, why: 'keeps failing here' };
   const [first] = down;
   return first !== undefined && watch.isDown && watch.downMs >= DOWN_MS_MAX

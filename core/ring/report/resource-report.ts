@@ -14,7 +14,7 @@ export const UnderTicket = Type.Object({
   }),
   isFinal: Type.Optional(
     Type.Boolean({
-      description: 'true: a start or stop has failed, and the cluster does not try again',
+      description: 'true: a start or stop has failed, and the cluster does not try again at once',
     }),
   ),
   wrong: Type.Optional(

@@ -26,6 +26,7 @@ import type { HostStep, LocalDatabase } from './host-steps.ts';
 import { logOf } from './starter.ts';
 
 const AGENT = { standard: 'ocf', provider: 'geobooth', type: 'postgres' } as const;
+const RETRY_META = 'failure-timeout';
 const SETTLE_MS = 300_000;
 
 export const resourceId = ({ ticket }: LocalDatabase): string => databaseId(ticket);
@@ -79,7 +80,8 @@ export async function createResource(
   await edit(database, (root, isPacemaker) => {
     const created = create(root, isPacemaker);
     const adapt = isPacemaker ? onlyOnThisNode : allowSlowStops;
-    return created.ok ? adapt(database)(created.value.root, isPacemaker) : created;
+    const adapted = created.ok ? adapt(database)(created.value.root, isPacemaker) : created;
+    return adapted.ok && isPacemaker ? retryFailures(database)(adapted.value.root, true) : adapted;
   });
 }
 
@@ -120,23 +122,37 @@ const allowSlowStops =
       false,
     );
 
-/** For a resource that a release before 0.4.0 has created. An operator's own choice stays. */
+/** Without this, Pacemaker never repeats a failed start. An embedded site does so by itself, with growing pauses. */
+const retryFailures =
+  (database: LocalDatabase): Change =>
+  (root) =>
+    updateResource(
+      root,
+      {
+        id: resourceId(database),
+        agent: agentFacts(AGENT),
+        parameters: new Map(),
+        operations: [],
+        meta: new Map([[RETRY_META, '60s']]),
+      },
+      false,
+    );
+
+/** For a resource that an earlier release has created. An operator's own choice stays. */
 export async function upgradeSteps(database: LocalDatabase): Promise<readonly HostStep[]> {
   const { root, isPacemaker = false } = await readCluster(database);
   const own = descendantsNamed(root, 'clone').filter(
     (one) => attribute(one, 'id') === cloneId(database),
   );
+  const [name, change, what] = isPacemaker
+    ? [RETRY_META, retryFailures, 'let Pacemaker repeat a failed start after a minute']
+    : [KILL_META, allowSlowStops, 'allow slow planned stops, and a kill at the deadline'];
   const hasChosen = own
     .flatMap((one) => descendantsNamed(one, 'nvpair'))
-    .some((pair) => attribute(pair, 'name') === KILL_META);
-  return hasChosen || isPacemaker
+    .some((pair) => attribute(pair, 'name') === name);
+  return hasChosen
     ? []
-    : [
-        {
-          what: 'allow slow planned stops, and a kill at the deadline',
-          run: async () => void (await edit(database, allowSlowStops(database))),
-        },
-      ];
+    : [{ what, run: async () => void (await edit(database, change(database))) }];
 }
 
 async function switchResource(

@@ -63,10 +63,27 @@ const dead = web('failed', { isFinal: true });
 
 test.each<[string, (atS: number) => KnowledgePlan, number[]]>([
   ['runs', () => held(web('started')), []],
-  ['cannot be restarted', () => held(dead), [0]],
-  ['stays down for an unknown reason', () => held(web('stopped')), [40]],
-  ['is never promoted', () => held(web('started', { isUnpromoted: true })), [40]],
+  ['cannot be restarted', () => held(dead), [0, 60, 180, 420, 900]],
+  ['stays down for an unknown reason', () => held(web('stopped')), [40, 100, 220, 460, 940]],
+  [
+    'is never promoted',
+    () => held(web('started', { isUnpromoted: true })),
+    [40, 100, 220, 460, 940],
+  ],
   ['starts slowly', () => held(web('starting')), []],
+  [
+    'hangs in each promotion for a minute',
+    (atS) => held(web('starting', { failures: { count: Math.floor(atS / 60), lastEpochMs: atS } })),
+    [60, 120, 240, 480, 960],
+  ],
+  [
+    'recovers slowly from one crash',
+    (atS) =>
+      held(
+        atS < 50 ? web('started') : web('starting', { failures: { count: 1, lastEpochMs: 50 } }),
+      ),
+    [],
+  ],
   ['was disabled', () => held(web('stopped', { isSwitchedOff: true })), []],
   [
     'is unmanaged',
@@ -75,8 +92,16 @@ test.each<[string, (atS: number) => KnowledgePlan, number[]]>([
   ],
   ['crashes every minute', crashingEvery(60), [180]],
   ['crashes every six minutes', crashingEvery(360), []],
-  ['is dead before another site is ready', (atS) => held(dead, atS < 100 ? standby : {}), [100]],
-  ['dies again after five minutes', (atS) => held(atS % 300 === 0 ? dead : web('started')), [0]],
+  [
+    'is dead before another site is ready',
+    (atS) => held(dead, atS < 100 ? standby : {}),
+    [100, 160, 280, 520, 1000],
+  ],
+  [
+    'dies again after five minutes',
+    (atS) => held(atS % 300 === 0 ? dead : web('started')),
+    [0, 300, 600, 900],
+  ],
   [
     'dies again after eleven minutes',
     (atS) => held(atS % 660 === 0 ? dead : web('started')),
@@ -86,7 +111,7 @@ test.each<[string, (atS: number) => KnowledgePlan, number[]]>([
   expect(movesOf(planAt)).toEqual(expected);
 });
 
-test('a move that was refused does not count as the one attempt', () => {
+test('a move that was refused does not count as an attempt', () => {
   expect(movesOf(() => held(dead), {}, 'stayed').slice(0, 2)).toEqual([0, 10]);
 });
 
@@ -99,7 +124,7 @@ test.each([
     ...held(dead).members,
     1: { ticket: dead, report: { ringSettings: { serial: 1, movesOnFailure } } },
   };
-  expect(movesOf(() => ({ members }), { movesOnFailure: own })).toEqual(expected);
+  expect(movesOf(() => ({ members }), { movesOnFailure: own }).slice(0, 1)).toEqual(expected);
 });
 
 const away = (here: Partial<SiteTicketReport> = {}, holder = {}): KnowledgePlan => ({
