@@ -40,7 +40,7 @@ export function createAgent(world: DatabaseWorld, site: DatabaseSite, ask: AskDa
   const renewKeeper = (): void => {
     endKeeper(agent);
     agent.keeper = startKeeper(world, site, ask, {
-      intent: () => agent.phase ?? 'standby',
+      intent: () => agent.phase,
       onStep,
     });
   };
@@ -50,7 +50,7 @@ export function createAgent(world: DatabaseWorld, site: DatabaseSite, ask: AskDa
   };
   const supervise = (): void => {
     time.after(SUPERVISE_EVERY_MS, supervise);
-    if (agent.phase === null) return;
+    if (agent.keeper === null) return;
     const step = stepSupervisor(supervisor, supervised(agent.keeper), time.nowMs());
     supervisor = step.memory;
     if (step.restart === null) return;
@@ -83,7 +83,10 @@ export function createAgent(world: DatabaseWorld, site: DatabaseSite, ask: AskDa
       if (chance(world.random, 0.6)) stopCleanly(world, site);
       if (chance(world.random, 0.5)) takeSnapshot(agent);
       agent.kill();
-      return kind === 'demote' ? beginStandby : () => undefined;
+      return () => {
+        if (kind === 'demote') beginStandby();
+        else if (site.poolers.poolers.length > 0 && !site.isDown) renewKeeper();
+      };
     },
     kill: () => {
       action?.end(false);

@@ -113,7 +113,7 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
       nowMs() - Math.max(healedMs, (agent && promotedSinceMs.get(agent)) ?? nowMs());
     if (forMs > limitMs || Math.min(forMs, promotedMs) > PROMOTED_MS)
       report(
-        `no commit for ${String(Math.round(forMs / 1000))} s, although ${site.name} has every acknowledged commit and a majority`,
+        `no commit${book.acknowledgedMs > nowMs() - forMs ? ' through a pooler' : ''} for ${String(Math.round(forMs / 1000))} s, although ${site.name} has every acknowledged commit and a majority`,
       );
   };
   const notePromotions = (): void => {

@@ -11,6 +11,7 @@ import { checkStatus } from './check-status.ts';
 import { dataFaults, revert, type Trouble } from './faults.ts';
 import { commitLedger } from './ledger.ts';
 import { daemonAsker, isWorking } from './link.ts';
+import { poolerRecordOf, serveClients } from './poolers.ts';
 import { watchReach } from './reach.ts';
 import { firstRecord } from './records.ts';
 import {
@@ -46,12 +47,16 @@ export const keptDatabase = (
     const tick = (): void => {
       for (const one of plain) followResource(world, one);
       for (const one of all) {
-        runServer(world, one.site);
+        runServer(world, one.site, () => serveClients(world, one.site));
         if (chance(world.random, 0.05)) takeSnapshot(one);
         if (holdsFloor(world, one)) book.calmMs = scene.nowMs();
       }
-      recovery?.tick(book.acknowledgedMs);
-      status?.(book.acknowledgedMs);
+      const servedMs = Math.min(
+        book.acknowledgedMs,
+        ...world.sites.map(({ pooler }) => pooler?.servedMs ?? Infinity),
+      );
+      recovery?.tick(servedMs);
+      status?.(servedMs);
       scene.after(TICK_MS, tick);
     };
     scene.after(TICK_MS, tick);
@@ -77,6 +82,8 @@ function createWorld(ring: Ring, scene: CheckScene): DatabaseWorld {
     isCleanPrimary: false,
     names: '',
   };
+  const pooled = scene.hosts.filter(({ name }) => scene.plan.poolers?.includes(name));
+  const poolers = poolerRecordOf(pooled.map(({ address }) => address));
   const sites = scene.hosts
     .filter(({ name }) => hostOf(ring, name).member.role === 'site')
     .map(({ name, address }): DatabaseSite => ({
@@ -85,6 +92,10 @@ function createWorld(ring: Ring, scene: CheckScene): DatabaseWorld {
       disk: first,
       process: null,
       isDown: false,
+      poolers,
+      pooler: pooled.some((one) => one.name === name)
+        ? { host: scene.hosts[0]?.address ?? '', isPaused: false, servedMs: 0 }
+        : null,
       untilMs: Object.fromEntries(
         CONDITIONS.map((one) => [one, -Infinity]),
       ) as DatabaseSite['untilMs'],
@@ -94,6 +105,7 @@ function createWorld(ring: Ring, scene: CheckScene): DatabaseWorld {
     ring,
     sites,
     reach,
+    chunks: [],
     random: stream(scene.plan.seed, 'database'),
     ticket: scene.plan.tickets[0]?.name ?? '',
     ledger: commitLedger(ring, scene, sites, first, reach),
@@ -120,6 +132,7 @@ function faultStriker(world: DatabaseWorld, all: readonly SiteAgent[]) {
       return undefined;
     }
     count(1);
+    if (agent.site.pooler !== null) agent.site.pooler.isPaused = false;
     agent.kill();
     return () => count(-1);
   };

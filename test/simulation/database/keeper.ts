@@ -13,7 +13,9 @@ import { skewed } from '../../../site/simulation/engine/streams.ts';
 import { hostOf } from '../../../site/simulation/strike.ts';
 import type { Due } from '../../../site/simulation/engine/events.ts';
 import { isWorking, linkToRing, once, type AskDaemon, type SimulatedLink } from './link.ts';
-import { timelineAt } from './records.ts';
+import { wallMs } from '../../../site/simulation/engine/host-clock.ts';
+import { poolerControl } from './poolers.ts';
+import { hasRecord, recordAt, timelineAt } from './records.ts';
 import {
   applyToModel,
   carry,
@@ -37,12 +39,15 @@ export interface SimulatedKeeper {
 }
 
 export interface KeeperHost {
-  readonly intent: () => KeeperFacts['intent'];
+  /** null: the resource is stopped, and the keeper only looks after the pooler. */
+  readonly intent: () => KeeperFacts['intent'] | null;
   readonly onStep: () => void;
 }
 
 /** The shipped keeper steps every 40 ms while it is eager, which would cost too much time here. */
 const PAUSE_MS_MIN = 150;
+const POOLERS_ONLY_MS = 2000;
+const CHUNK_BYTES = 4096;
 
 export function startKeeper(
   world: DatabaseWorld,
@@ -66,7 +71,7 @@ export function startKeeper(
     steps: 0,
     order: null,
     last: null,
-    wake: () => sleep(keeper.last === null ? Infinity : skewed(random, 5, PAUSE_MS_MIN)),
+    wake: () => sleep(keeper.steps === 0 ? Infinity : skewed(random, 5, PAUSE_MS_MIN)),
   };
   const setup = {
     run: String(keeper.pid),
@@ -77,28 +82,46 @@ export function startKeeper(
   };
   const link = linkToRing(world, site, ask, keeper);
   const finished: Outcome[] = [];
+  const controlPoolers = poolerControl(world, site, keeper);
+  const tend = (step: KeeperStep | null): void =>
+    controlPoolers({
+      epochMs: wallMs(hostOf(ring, site.name), time.nowMs()),
+      run: setup.run,
+      ring: link.record(),
+      isOpenPrimary: step?.role === 'primary',
+      host: null,
+      holdFor: step?.holdFor ?? null,
+    });
   const decide = (): void => {
     due = null;
     if (!isWorking(keeper)) return;
+    const wanted = intent();
+    keeper.steps += 1;
+    if (wanted !== null) return keep(wanted);
+    tend(null);
+    sleep(POOLERS_ONLY_MS);
+  };
+  const keep = (wanted: KeeperFacts['intent']): void => {
     const step = (keeper.last = stepKeeper(keeper.last?.memory ?? newKeeperMemory, {
       nowMs: time.nowMs(),
       setup,
-      intent: intent(),
+      intent: wanted,
       order: keeper.order,
       ring: link.record(),
       outcomes: finished.splice(0),
+      poolers: site.poolers,
       needsHigherLimits: false,
       diskSilentMs: 0,
       ...observeModel(world, site),
     }));
-    keeper.steps += 1;
     for (const action of step.actions)
       perform({ world, site, link, keeper }, action, (result) => {
         finished.push({ action, ...result });
         if (!isRoutine(action) || result.upstream !== undefined) keeper.wake();
       });
-    link.publish(step.report, step.note);
-    if (keeper.isOutdated && intent() !== 'promote' && isIdle(step)) keeper.isAlive = false;
+    tend(step);
+    link.publish(step.report, { ...step.note, poolers: site.poolers });
+    if (keeper.isOutdated && wanted !== 'promote' && isIdle(step)) keeper.isAlive = false;
     onStep();
     sleep(Math.max(step.pauseMs, PAUSE_MS_MIN));
   };
@@ -142,6 +165,8 @@ function perform(
     if (!isWorking(keeper)) return;
     if (site.process === process && isHeldUp(world, site, action))
       return void world.ring.time.after(500, finish);
+    if (action.kind === 'read-wal' || action.kind === 'append-wal')
+      return done(transferWal(world, site, action));
     if (action.kind !== 'promote' || site.process === process) applyToModel(world, site, action);
     done((action.kind === 'obey' ? site.obey?.(action.task) : undefined) ?? {});
   };
@@ -153,6 +178,31 @@ const isHeldUp = (world: DatabaseWorld, site: DatabaseSite, { kind }: KeeperActi
     ? suffers(world, site, 'checkpointing')
     : kind === 'promote' &&
       (suffers(world, site, 'promotionHangs') || site.process?.isRecovering === true);
+
+/** A chunk names the record with which it ends. It has only a few, so that a transfer takes several turns. */
+function transferWal(
+  world: DatabaseWorld,
+  site: DatabaseSite,
+  action: Extract<KeeperAction, { kind: 'read-wal' | 'append-wal' }>,
+): ActionResult {
+  const { last } = site.disk;
+  if (action.kind === 'read-wal') {
+    const { request } = action;
+    const record = recordAt(last, request.from + CHUNK_BYTES);
+    const bytes = String(world.chunks.push({ record, from: site }) - 1);
+    return {
+      chunk: { request, timeline: timelineAt(last), until: record.lsn, bytes, histories: {} },
+    };
+  }
+  const chunk = world.chunks[Number(action.chunk.bytes)];
+  if (suffers(world, site, 'full')) return { failure: 'the disk is full' };
+  if (chunk === undefined || action.chunk.request.from < last.lsn)
+    return { failure: 'it does not continue the WAL here' };
+  if (!hasRecord(chunk.record, last)) world.ledger.confuse(site);
+  site.disk = { ...site.disk, last: chunk.record };
+  world.ledger.transfer(chunk.from, site);
+  return {};
+}
 
 function askPrimary(
   world: DatabaseWorld,

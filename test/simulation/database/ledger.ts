@@ -19,6 +19,8 @@ export const SNAPSHOT_LOSSES = 'seeds that lose a commit under the exception for
 const AFTERMATH_MS = 15_000;
 /** From the start of a keeper until the others have its note, and a promotion that was decided just before has ended. */
 const FIRST_REPORT_MS = 6000;
+/** Within this time, a healthy ring has stored a floor above a commit. */
+const FLOOR_MS = 5000;
 
 export function commitLedger(
   ring: Ring,
@@ -31,7 +33,7 @@ export function commitLedger(
   const book = {
     acknowledged: first.last,
     acknowledgedMs: 0,
-    /** After it was acknowledged, its primary has run undisturbed for a renewal and 5 s. */
+    /** After it was acknowledged, its primary has run undisturbed for `FLOOR_MS`. */
     settled: first.last,
     settling: { record: first.last, sinceMs: 0 },
     /** A commit that its own primary has lost, and that a standby must therefore keep. */
@@ -137,6 +139,11 @@ export function commitLedger(
       book.forgotMs.set(seen.host, scene.nowMs());
       book.orphan = null;
     },
+    transfer: (from: DatabaseSite, to: DatabaseSite): void => {
+      scene.measure('WAL transfers', 1);
+      if (book.reverted.has(from) && !hasRecord(to.disk.last, book.acknowledged))
+        book.reverted.add(to);
+    },
     mark: (by: DatabaseSite, address: string): void => void book.markers.set(address, by),
     trace: ({ name }: DatabaseSite, message: string): void =>
       ring.observe({
@@ -158,7 +165,7 @@ export function commitLedger(
       for (const one of book.reverted)
         if (hasRecord(one.disk.last, record)) book.reverted.delete(one);
       const isCalm = book.settling.sinceMs > Math.max(book.calmMs, reach.disturbedUntilMs());
-      if (isCalm && nowMs - book.settling.sinceMs < (ticket?.renewalMs ?? 0) + 5000) return;
+      if (isCalm && nowMs - book.settling.sinceMs < FLOOR_MS) return;
       if (isCalm) [book.settled, book.settledMs] = [book.settling.record, book.settling.sinceMs];
       if (isCalm) book.forced.clear();
       book.settling = { record, sinceMs: nowMs };

@@ -8,6 +8,8 @@ import { NO_STANDBY } from '../../../site/data/postgres/decide/names.ts';
 import type { Ring } from '../../../site/simulation/engine/ring.ts';
 import { chance, skewed } from '../../../site/simulation/engine/streams.ts';
 import type { CommitLedger } from './ledger.ts';
+import type { StoredPoolers } from '../../../site/data/postgres/decide/poolers.ts';
+import type { PoolerProcess } from './poolers.ts';
 import type { Reach } from './reach.ts';
 import { hasRecord, nextRecord, recordAt, timelineAt, type WalRecord } from './records.ts';
 
@@ -47,6 +49,9 @@ export interface DatabaseSite {
   readonly untilMs: Record<Condition, number>;
   /** Its host is switched off. */
   isDown: boolean;
+  pooler: PoolerProcess | null;
+  /** The file of its keeper. */
+  poolers: StoredPoolers;
 }
 
 export const CONDITIONS = [
@@ -72,6 +77,8 @@ export interface DatabaseWorld {
   readonly sites: readonly DatabaseSite[];
   readonly ledger: CommitLedger;
   readonly reach: Reach;
+  /** All that keepers have read for each other. */
+  readonly chunks: { readonly record: WalRecord; readonly from: DatabaseSite }[];
 }
 
 const SENDER_TIMEOUT_MS = 3000;
@@ -109,7 +116,7 @@ function recover(world: DatabaseWorld, site: DatabaseSite, process: ServerProces
 }
 
 /** A primary writes, sends and acknowledges. */
-export function runServer(world: DatabaseWorld, site: DatabaseSite): void {
+export function runServer(world: DatabaseWorld, site: DatabaseSite, onCommit: () => void): void {
   const { process } = site;
   if (process === null) return;
   if (!suffers(world, site, 'checkpointing')) process.isWaiting = process.names !== '';
@@ -128,6 +135,7 @@ export function runServer(world: DatabaseWorld, site: DatabaseSite): void {
   if (lsn <= process.acknowledgedLsn) return;
   process.acknowledgedLsn = lsn;
   world.ledger.acknowledge(site, recordAt(site.disk.last, lsn));
+  onCommit();
 }
 
 export function carry(
@@ -208,6 +216,7 @@ export function observeModel(
       role: process.role,
       isOpen: !process.isRecovering,
       isInCrashRecovery: process.isRecovering,
+      ...(process.isRecovering && { progress: String(process.recoveredBytes) }),
       usesSlot: false,
       following: process.following,
       isStreaming: world.ring.time.nowMs() - process.streamedMs < SENDER_TIMEOUT_MS,

@@ -228,6 +228,7 @@ function act(scene: AgentsScene, service: Service, action: string, agent: Agent)
   if ((action === 'start' || action === 'promote') && !isKilled())
     return runRaise(scene, service, action, agent);
   const isAbove = action === 'stop' ? service.role !== 'stopped' : service.role === 'promoted';
-  if ((action === 'stop' || action === 'demote') && isAbove) lower(scene, service, goOn);
-  else end(OCF.success);
+  if ((action === 'stop' || action === 'demote') && isAbove) return lower(scene, service, goOn);
+  if (action === 'stop') scene.settings().model?.lower(action)();
+  end(OCF.success);
 }
