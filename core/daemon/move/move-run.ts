@@ -54,6 +54,10 @@ export function runMove(first: MoveState, ports: MovePorts): MoveRun {
           asked.add(site);
           void tellKeeper(site, { ticket, move: { id, from, to } }, ports);
         }
+      if (state.order.isForced && hasOtherHost(facts.to)) {
+        asked.add(to);
+        void tellKeeper(to, { ticket, forcedMove: id }, ports);
+      }
       return facts;
     },
     save: ports.keep,
@@ -72,6 +76,10 @@ export function runMove(first: MoveState, ports: MovePorts): MoveRun {
   );
   return run;
 }
+
+/** Its keeper may decline to run the service unless it knows that the move is forced. */
+const hasOtherHost = (site: MoveFacts['to']): boolean =>
+  site.kind === 'report' && site.ticket.obstacles.some(({ code }) => code === 'database-differs');
 
 const PREPARE_MS = 2000;
 

@@ -36,6 +36,7 @@ type DeskWorld = Pick<PeerReportsOptions, 'member' | 'clock' | 'defer' | 'change
 /** What is kept for the keeper of one ticket. */
 interface Tray {
   move?: { readonly value: ComingMove; readonly untilMs: number };
+  forcedMove?: { readonly value: string; readonly untilMs: number };
   order?: { readonly value: string; readonly untilMs: number };
   waiting: { readonly known: string; readonly done: (text: string | null) => void } | null;
 }
@@ -61,14 +62,13 @@ export function keeperDesk(world: DeskWorld, peers: Pick<PeerReports, 'latest'>)
   const serve: KeeperDesk['serve'] = (text, done) => {
     const request = parseJson(text);
     if (!Check(KeeperRequest, request)) return done(null);
-    const { ticket, report, known, move, order } = request;
+    const { ticket, report, known, order } = request;
     const slot = member.tickets.get(ticket);
     if (slot === undefined || member.setup.self.role !== 'site') return done(null);
     const tray = trays.get(ticket) ?? { waiting: null };
     trays.set(ticket, tray);
     const untilMs = clock.now() + KEPT_MS;
-    if (request.endedMove === tray.move?.value.id) delete tray.move;
-    if (move !== undefined) tray.move = { value: move, untilMs };
+    noteMoves(tray, request, untilMs);
     if (order !== undefined) tray.order = { value: order, untilMs };
     release(ticket, tray, known !== undefined);
     if (report !== undefined) keepReport(world, slot, report);
@@ -82,6 +82,25 @@ export function keeperDesk(world: DeskWorld, peers: Pick<PeerReports, 'latest'>)
   };
   return { serve, check };
 }
+
+function noteMoves(
+  tray: Tray,
+  { move, forcedMove, endedMove }: KeeperRequest,
+  untilMs: number,
+): void {
+  if (endedMove === tray.move?.value.id) delete tray.move;
+  if (endedMove === tray.forcedMove?.value) delete tray.forcedMove;
+  if (move !== undefined) tray.move = { value: move, untilMs };
+  if (forcedMove !== undefined) tray.forcedMove = { value: forcedMove, untilMs };
+}
+
+const isForced = (
+  { forcedLease, state }: TicketSlot,
+  { forcedMove }: Tray,
+  nowMs: number,
+): boolean =>
+  nowMs < (forcedMove?.untilMs ?? -Infinity) ||
+  (forcedLease !== undefined && forcedLease === state.lease?.since);
 
 function keepReport(
   { member, clock, changes }: DeskWorld,
@@ -120,8 +139,9 @@ function viewOf(
   { member, clock }: DeskWorld,
   peers: Pick<PeerReports, 'latest'>,
   slot: TicketSlot,
-  { move, order }: Tray,
+  tray: Tray,
 ): KeeperView {
+  const { move, order } = tray;
   const moment = { now: clock.now(), epochMs: clock.epochMs() };
   const { floor, sole } = slot.state;
   const { config, self } = member.setup;
@@ -147,6 +167,7 @@ function viewOf(
     sites,
     ...(floor === undefined || floor.value === NO_FLOOR ? {} : { floor: floor.value }),
     isFloorWaived: sole !== undefined || floor?.waivedFor === self.id,
+    ...(isForced(slot, tray, moment.now) ? { isForced: true } : {}),
     takesFloor:
       sole === undefined &&
       (floor !== undefined || !all.some(({ ignoresFloors }) => ignoresFloors)),

@@ -171,9 +171,25 @@ function noteAsking({ member, moment }: ClientCall, from: MemberId): void {
   peer.lastAskedEpochMs = moment.epochMs;
 }
 
+/** A site whose host differs can be elected, and then declines to run the service. A forced grant overrules that. */
+function overrulesKeeper(slot: TicketSlot | undefined, request: GrantOrRevoke): boolean {
+  const { isImmediate, isWithoutQuorum = false } = request.options;
+  if (slot === undefined || request.command !== 'grant' || !isImmediate || isWithoutQuorum)
+    return false;
+  const { summary, obstacles = [] } = slot.keeper?.report ?? {};
+  const { lease } = slot.state;
+  // The reason for declining is the first obstacle.
+  if (lease === null || summary?.declines !== true || obstacles[0]?.code !== 'database-differs')
+    return false;
+  slot.forcedLease = lease.since;
+  return true;
+}
+
 function decideTicket(call: ClientCall, request: GrantOrRevoke): readonly MemberEffect[] {
   const { member, moment } = call;
   if (!member.tickets.has(request.ticket)) return [finalAnswer(call, unknownTicketAnswer)];
+  if (overrulesKeeper(member.tickets.get(request.ticket), request))
+    return [finalAnswer(call, headerAnswer('success'))];
   const id = openRequest(call, request.ticket);
   if (id === null) return [finalAnswer(call, headerAnswer('failed'))];
   // A move checks the capacity beforehand, and must be able to return the ticket.

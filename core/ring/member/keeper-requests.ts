@@ -17,6 +17,8 @@ export const KeeperRequest = Type.Object({
   known: Type.Optional(text),
   /** From the member that is about to move the ticket. It must be repeated. */
   move: Type.Optional(ComingMove),
+  /** The id of a move that an operator has forced to this site, although its host differs. It must be repeated. */
+  forcedMove: Type.Optional(text),
   /** The id of a move that has ended, so that no keeper goes on to hold clients for it. */
   endedMove: Type.Optional(text),
   /** From a command, for the keeper. */
@@ -30,6 +32,8 @@ export const KeeperView = Type.Object({
   /** Absent: the ring has none, or an operator has discarded it. */
   floor: Type.Optional(text),
   isFloorWaived: Type.Boolean(),
+  /** An operator has forced the ticket to this site, although its host differs. Unlike a waiver, this accepts no loss of data. */
+  isForced: Type.Optional(Type.Boolean()),
   /** False: a member is too old for a first floor, or the ticket is held without a quorum. */
   takesFloor: Type.Boolean(),
   /** In the order of `copies.sites`. */

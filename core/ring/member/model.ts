@@ -85,6 +85,8 @@ export interface TicketSlot {
   readonly replicas: Map<MemberId, Replica>;
   /** The last report of the keeper at this site; absent: there has been none. */
   keeper?: { readonly report: KeeperReport; readonly at: Instant };
+  /** The lease, by its `since`, for which an operator has overruled the keeper's objection to this host. */
+  forcedLease?: number;
 }
 
 /** A grant or revoke without outcome yet. It stays when the client closes its connection (R17). */

@@ -47,7 +47,7 @@ export const databaseTroubles = {
   'database-differs': {
     severity: 'warning',
     means:
-      'a standby has other client rules than the primary, or other settings that matter after a failover',
+      'the host of a site lacks something that the database needs, or a standby has other client rules or important settings than the primary',
   },
   'commits-unsynced': {
     severity: 'notice',

@@ -10,6 +10,7 @@ export const postgresOptions = {
     help: 'folder for the WAL of the copy; default: where this host has it now',
   },
   '--restored': { value: null, help: 'continue from restored data, and discard all later commits' },
+  '--undo': { value: null, help: 'stop accepting these differences' },
   '--async': { value: null, help: 'commits do not wait for a standby; needs --max-lag' },
   '--admin-user': {
     value: 'USER',
@@ -37,7 +38,7 @@ export const postgresCommands: readonly Command[] = [
     name: 'postgres primary',
     takes: '<ticket>',
     does: 'make the running PostgreSQL server of this host the primary, tie it to the ticket, and grant the ticket here; the server restarts once',
-    flags: [...flags, '--pgdata', '--async', '--max-lag', '--restored'],
+    flags: [...flags, '--pgdata', '--async', '--max-lag', '--restored', '--force'],
     example: 'postgres primary db',
     run: async (...call) => (await import('./server.ts')).postgresPrimary(...call),
   },
@@ -72,6 +73,14 @@ export const postgresCommands: readonly Command[] = [
     flags,
     example: 'postgres restart db',
     run: async (...call) => (await import('./config.ts')).postgresRestart(...call),
+  },
+  {
+    name: 'postgres accept',
+    takes: '<ticket> [<id>]...',
+    does: 'list how this host differs from that of the primary, or accept differences, so that they no longer keep this site from being ready',
+    flags: [...flags, '--undo'],
+    example: 'postgres accept db 5f3a9c1e',
+    run: async (...call) => (await import('./server.ts')).postgresAccept(...call),
   },
   {
     name: 'postgres pooler add',

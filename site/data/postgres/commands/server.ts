@@ -5,6 +5,7 @@ import { releaseServer } from '../operations/release.ts';
 import { setUpStandby } from '../operations/standby.ts';
 import type { Terminal } from '../../../../core/cli/terminal/terminal.ts';
 import { postgresCommand, runAndReport } from './postgres-command.ts';
+import { acceptDifferences } from '../operations/accept.ts';
 
 export const postgresPrimary = postgresCommand(async (command) => {
   const { flags } = command.call;
@@ -18,6 +19,7 @@ export const postgresPrimary = postgresCommand(async (command) => {
       pgdata: flags.get('--pgdata'),
       maxLag: flags.get('--max-lag'),
       isRestored: flags.has('--restored'),
+      isForced: flags.has('--force'),
     }),
   );
 });
@@ -38,6 +40,19 @@ export const postgresStandby = postgresCommand(async (command) => {
 export const postgresRelease = postgresCommand(async (command) => {
   await runAndReport(command, (context) => releaseServer(context, command.ticket));
 });
+
+export const postgresAccept = postgresCommand(
+  async (command) => {
+    const { ticket, call } = command;
+    const [ids, isUndo] = [call.words.slice(1), call.flags.has('--undo')];
+    if (isUndo && ids.length === 0)
+      throw new PostgresFailure(
+        `--undo needs the id of a difference; to list them: geo postgres accept ${ticket}`,
+      );
+    await runAndReport(command, (context) => acceptDifferences(context, { ticket, ids, isUndo }));
+  },
+  { takesMore: true },
+);
 
 const BAR_WIDTH = 40;
 

@@ -10,6 +10,7 @@ import { NEAR_BYTES, replayLagOf, type KeeperRound } from './round.ts';
 import { failoverSlotsOf } from './slots.ts';
 import { transferIn } from './wal-transfer.ts';
 import { latestTimeline } from './wal.ts';
+import { profileIn } from './host.ts';
 
 /** A note is sent with every report, so it has only the end of a long history. */
 const TIMELINES_MAX = 32;
@@ -36,6 +37,7 @@ export function noteOf(round: KeeperRound): KeeperNote {
       : {}),
     ...(configuration === null ? {} : { configuration }),
     pendingRestart: [...pendingRestart],
+    ...profileIn(round),
     ...replyIn(round),
   };
 }

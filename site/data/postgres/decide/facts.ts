@@ -4,6 +4,7 @@ import type { PoolerRecord } from '../documents/poolers.ts';
 import type { Following, Outcome, Waiting } from './actions.ts';
 import type { RingRecord } from './ring-record.ts';
 import type { TimelineEntry } from './wal.ts';
+import type { HostFacts } from './host-differences.ts';
 
 export interface KeeperFacts {
   readonly nowMs: number;
@@ -27,6 +28,8 @@ export interface KeeperFacts {
   readonly copiedPercent?: number | null;
   /** null: there has been none since the server started or changed its role. */
   readonly inspection: Inspection | null;
+  /** Absent: there is no data directory. */
+  readonly host?: HostFacts | undefined;
 }
 
 export interface KeeperSetup {

@@ -4,6 +4,7 @@ import type { KeeperMemory } from './memory.ts';
 import { endOrder } from './outcomes.ts';
 import { holdClients } from './poolers.ts';
 import { begin, hasCheckpoint, lastedMs, type KeeperRound } from './round.ts';
+import { refusalOfRestart } from './host.ts';
 
 /** A standby stops after this time even if the primary has not said that it continues alone. */
 const LEAVE_MS = 10_000;
@@ -26,7 +27,9 @@ function restartServer(round: KeeperRound, order: NonNullable<KeeperMemory['orde
   if (isStillHolding(round, id, hasStopped)) round.holdFor = id;
   if (memory.running.main !== undefined) return;
   if (hasStopped) return isOpenAgain(round) ? endOrder(round, {}) : undefined;
-  const failure = outdatedBecause(order.task, { isPrimary: round.intent === 'primary' });
+  const failure =
+    outdatedBecause(order.task, { isPrimary: round.intent === 'primary' }) ??
+    refusalOfRestart(round);
   if (failure !== null) return endOrder(round, { failure });
   if (hasCheckpoint(round, id) && mayStop(round, id) && begin(round, { kind: 'stop' }))
     memory.order = { ...order, hasStopped: true };

@@ -9,6 +9,7 @@ import { hurryReplay } from './promotion.ts';
 import type { Site } from './ring-record.ts';
 import { hasCheckpoint, NEAR_BYTES, replayLagOf, type KeeperRound } from './round.ts';
 import { unsyncedSlots } from './slots.ts';
+import { hostBeforeMove } from './host.ts';
 
 type Progress = Omit<NonNullable<KeeperSummary['preparation']>, 'move'>;
 
@@ -71,5 +72,6 @@ function prepareTarget(round: KeeperRound, { id }: ComingMove, { note }: Site): 
     return busy('replays its WAL');
   if (note !== null && note.checkpointFor !== id)
     return busy('waits for the checkpoint of the primary');
-  return hasCheckpoint(round, id) ? done : busy('writes a checkpoint');
+  if (!hasCheckpoint(round, id)) return busy('writes a checkpoint');
+  return hostBeforeMove(round, id) ?? done;
 }

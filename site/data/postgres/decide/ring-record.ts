@@ -31,6 +31,8 @@ export interface RingRecord {
   readonly isProvisional: boolean;
   readonly floor: DataFloor | null;
   readonly isWaived: boolean;
+  /** An operator has forced the ticket to this site, although its host differs. */
+  readonly isForced?: boolean;
   readonly takesFloor: boolean;
   readonly move: ComingMove | null;
 }
@@ -65,6 +67,7 @@ export function ringRecordOf(
     isProvisional: copies.isProvisional === true,
     floor: floor === undefined ? null : floorOf(floor),
     isWaived: view.isFloorWaived,
+    isForced: view.isForced === true,
     takesFloor: view.takesFloor,
     move: view.move ?? null,
   };

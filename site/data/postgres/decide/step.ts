@@ -15,6 +15,7 @@ import {
   findTroublesOfStandby,
   outageOfPrimary,
 } from './health.ts';
+import { findHostTroubles, objectionToHost } from './host.ts';
 import { objectionToData } from './judge-data.ts';
 import { unmarked, type KeeperMemory } from './memory.ts';
 import { obeyOrders } from './orders.ts';
@@ -67,7 +68,10 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
   };
   const { memory, ring, server, data } = round;
   remember(round);
-  const objection = memory.running.main?.kind === 'rewind' ? null : objectionToData(round);
+  const objection =
+    memory.running.main?.kind === 'rewind'
+      ? null
+      : (objectionToData(round) ?? objectionToHost(round));
   if (objection !== null) round.obstacles.push(objection);
   obeyOrders(round);
   if (ring !== null && 'wal' in data) {
@@ -80,6 +84,7 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
   const isFinal = objection !== null && !(isHolder && isCatchingUp(round, source));
   const stall = keepServer(round, { objection, isFinal, source });
   findTroubles(round);
+  findHostTroubles(round);
   const refusal = isHolder && server?.role !== 'primary' ? (objection?.message ?? null) : null;
   const report = reportOf(round, isFinal ? refusal : null, stall);
   return {

@@ -5,6 +5,7 @@
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { Pooler, PoolerRecord } from './poolers.ts';
+import { HostProfile } from './host.ts';
 
 const texts = Type.Record(Type.String(), Type.String());
 /** Settings in postgresql.auto.conf; null: absent. */
@@ -76,6 +77,8 @@ export const KeeperNote = Type.Object({
   /** WAL that the primary no longer has, and that this site has archived. */
   archived: Type.Optional(Type.Object({ from: Type.Number(), until: Type.Number() })),
   configuration: Type.Optional(Configuration),
+  /** The host of a primary. */
+  profile: Type.Optional(HostProfile),
   pendingRestart: Type.Array(Type.String()),
   /** As it is on its disk; absent: its release knows no poolers. */
   poolers: Type.Optional(PoolerRecord),

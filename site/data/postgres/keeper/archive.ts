@@ -25,6 +25,7 @@ import {
   walFiles,
 } from './wal-files.ts';
 import { roundedDown } from './wal-scan.ts';
+import { inheritedBy } from '../server/environment.ts';
 
 export interface ArchiveCommands {
   readonly store: string;
@@ -130,16 +131,14 @@ function runCommand(
   const line = command.replaceAll(/%([fpr%])/g, (_, letter) =>
     letter === '%' ? '%' : letter === 'p' ? names.p : names.f,
   );
-  // In its asynchronous mode, pgBackRest serves only the files that the server itself asks for.
-  const env = {
-    PGBACKREST_ARCHIVE_ASYNC: 'n',
-    PGDATA: server.pgdata,
-    HOME: accountOf(server).homedir,
-  };
+  const { variables, limits } = inheritedBy(server);
+  const env = { PGDATA: server.pgdata, HOME: accountOf(server).homedir };
   return runAsOwner(server.owner, ['sh'], {
     input: `{ ${line}\n} </dev/null`,
     cwd: server.pgdata,
     env,
+    // In its asynchronous mode, pgBackRest serves only the files that the server itself asks for.
+    inherited: { variables: { ...variables, PGBACKREST_ARCHIVE_ASYNC: 'n' }, limits },
     timeoutMs,
   });
 }

@@ -9,7 +9,6 @@ import type { PostgresOffer } from '../../../../core/api/postgres-offer.ts';
 import { sizeText } from '../../../../core/base/byte-size.ts';
 import { type Resource } from '../agent/resource.ts';
 import { majorVersion } from '../server/configuration.ts';
-import { ROLE, passwordFile } from '../server/replication-settings.ts';
 import { notesKey, offerKey, openNote } from '../server/sealed-notes.ts';
 import { openJson, sealJson } from '../../../../core/host/sealed-json.ts';
 import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
@@ -17,7 +16,7 @@ import { SEALED_MAX } from '../../../../core/ring/member/keeper-report.ts';
 import type { KeeperView } from '../../../../core/ring/member/keeper-requests.ts';
 import type { KeeperFacts } from '../decide/facts.ts';
 import { ringRecordOf } from '../decide/ring-record.ts';
-import { passwordIn } from '../server/connection.ts';
+import { storedPassword } from '../server/own-access.ts';
 import type { RingLink } from './ring-link.ts';
 
 export interface Mail {
@@ -34,7 +33,7 @@ function rememberedFor<T>(): (key: unknown, make: () => T) => T {
 }
 
 export function keeperMail(resource: Resource, link: RingLink): Mail {
-  const password = resource.isPresent ? passwordIn(resource, passwordFile(resource), ROLE) : null;
+  let password: string | null = null;
   const [opened, sealed] = [rememberedFor<ReturnType<Mail['read']>>(), rememberedFor<string>()];
   const isPacemaker = process.env['GEOBOOTH_CONFIG'] === undefined;
   const offered = rememberedFor<string>();
@@ -55,16 +54,19 @@ export function keeperMail(resource: Resource, link: RingLink): Mail {
   return {
     host: () => host,
     read: () => {
+      // An operator may restore a missing file.
+      if (resource.isPresent) password ??= storedPassword(resource);
       const view = link.view();
       return view === null ? { ring: null, order: null } : opened(view.version, () => open(view));
     },
     send: (report, own) => {
       if (password === null) return link.publish(report);
+      const secret = password;
       const [whole, key] = [host === null ? own : { ...own, host }, link.key()];
-      const note = sealed(JSON.stringify(whole), () => sealNote(whole, notesKey(password)));
+      const note = sealed(JSON.stringify(whole), () => sealNote(whole, notesKey(secret)));
       const offer =
         key !== null && own.role === 'primary'
-          ? { offer: offered(key, () => sealJson(offerOf(resource, password), offerKey(key))) }
+          ? { offer: offered(key, () => sealJson(offerOf(resource, secret), offerKey(key))) }
           : {};
       link.publish({ ...report, ...offer, summary: { ...report.summary, note } });
     },

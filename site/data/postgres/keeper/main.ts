@@ -31,6 +31,7 @@ import { linkToRing } from './ring-link.ts';
 import { orNullAfter } from './session.ts';
 import { noteOwnTimeline } from './start-server.ts';
 import { upstreamAsker } from './upstream.ts';
+import { watchHost, type ObserveHost } from './host-watch.ts';
 
 const RETRY_MS = 500;
 const POOLERS_ONLY_MS = 2000;
@@ -133,7 +134,7 @@ const blindness = ({ inspectionFailure: why }: Watched): readonly KeeperFinding[
 const POOLER_WARNINGS_MAX = 8;
 
 /** Returns the function that makes one step. */
-function stepper(place: KeeperParts): () => Promise<KeeperStep> {
+function stepper(place: KeeperParts, observeHost: ObserveHost): () => Promise<KeeperStep> {
   const { watched, link, say, poolers } = place;
   const { resource } = watched;
   const mail = keeperMail(resource, link);
@@ -150,6 +151,7 @@ function stepper(place: KeeperParts): () => Promise<KeeperStep> {
     const step = stepKeeper(memory, {
       ...given,
       ...observed,
+      host: observeHost(watched.target, given),
       setup,
       nowMs,
       poolers: poolers.record,
@@ -249,13 +251,16 @@ async function keep(resource: Resource): Promise<void> {
     return;
   }
   const notePoolers = poolerFlag(resource, poolers);
-  const step = stepper({
-    watched: watchServer(resource, wake),
-    link,
-    say,
-    poolers,
-    askPrimary: upstreamAsker(resource),
-  });
+  const step = stepper(
+    {
+      watched: watchServer(resource, wake),
+      link,
+      say,
+      poolers,
+      askPrimary: upstreamAsker(resource),
+    },
+    await watchHost(resource, wake, say),
+  );
   while (identityOfFile(resource.pgdata) === data && isWanted(resource)) {
     notePoolers();
     const last = await step().catch(

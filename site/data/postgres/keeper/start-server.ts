@@ -38,6 +38,7 @@ import { accountOf } from '../server/connection.ts';
 import { CONNINFO, serviceFile, writeService } from './following.ts';
 import { removeStaleLocks } from './stale-locks.ts';
 import { isHistory, timelineOf, walFiles } from './wal-files.ts';
+import { inheritedBy } from '../server/environment.ts';
 
 export const asOptions = (settings: readonly string[]): readonly string[] =>
   settings.flatMap((one) => ['-c', one]);
@@ -112,7 +113,13 @@ export async function startServer(
   const child = spawnAsOwner(
     owner,
     [join(resource.bindir, 'postgres'), ...placeOptions(resource), ...options],
-    { stdio: ['ignore', log, log], detached: true, cwd: pgdata, env },
+    {
+      stdio: ['ignore', log, log],
+      detached: true,
+      cwd: pgdata,
+      env,
+      inherited: inheritedBy(resource),
+    },
   );
   closeSync(log);
   child

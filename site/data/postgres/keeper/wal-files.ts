@@ -14,7 +14,7 @@ import {
   positionAt,
   type TimelineEntry,
 } from '../decide/wal.ts';
-import { endOfWal, roundedDown } from './wal-scan.ts';
+import { checkWalFormat, endOfWal, roundedDown } from './wal-scan.ts';
 
 const hex = (value: number): string => value.toString(16).toUpperCase().padStart(8, '0');
 const HIGH = 2 ** 32;
@@ -118,5 +118,8 @@ export function scanWal(
       closeSync(descriptor);
     }
   };
-  return asOwner(server.owner, () => endOfWal({ ...sizes, pageAt }, known));
+  return asOwner(server.owner, () => {
+    checkWalFormat({ ...sizes, pageAt }, sizes.walMagic, known);
+    return endOfWal({ ...sizes, pageAt }, known);
+  });
 }

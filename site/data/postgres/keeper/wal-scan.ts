@@ -5,13 +5,14 @@
  */
 import { IS_LITTLE_ENDIAN, type ControlDetails } from '../server/control-file.ts';
 import { viewOf } from '../../../../core/ring/wire/byte-layout.ts';
+import { PostgresFailure } from '../server/failure.ts';
 
 export interface WalSource extends Pick<ControlDetails, 'segmentBytes' | 'pageBytes'> {
   /** The bytes of the page that begins there; null: there is no such file. */
   readonly pageAt: (lsn: number) => Uint8Array | null;
 }
 
-const PAGE = { info: 2, address: 8, continued: 16 } as const;
+const PAGE = { magic: 0, info: 2, address: 8, continued: 16 } as const;
 const PAGE_HEADER_BYTES = { short: 24, long: 40 } as const;
 const [CONTINUES_RECORD, REPLACES_RECORD] = [0x1, 0x8];
 const RECORD = { previous: 8, info: 16, manager: 17, crc: 20 } as const;
@@ -65,6 +66,16 @@ function pagesOf({ pageAt, segmentBytes }: WalSource): Pages {
     if (last[0] !== start) last = [start, read(start)];
     return last[1];
   };
+}
+
+/** Throws if the segment with this position has another version of the format, in which a scan could miss records. */
+export function checkWalFormat(source: WalSource, magic: number | null, lsn: number): void {
+  const first = pagesOf(source)(roundedDown(lsn, source.segmentBytes));
+  const found = first?.view.getUint16(PAGE.magic, IS_LITTLE_ENDIAN) ?? magic;
+  if (magic !== null && found !== null && found !== magic)
+    throw new PostgresFailure(
+      `the WAL has the format ${found.toString(16)} instead of ${magic.toString(16)}, so geobooth cannot read it`,
+    );
 }
 
 interface WalRecord {

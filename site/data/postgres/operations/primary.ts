@@ -11,7 +11,14 @@ import { type PostgresRecord, writeRecord } from '../server/record.ts';
 import { STANDBY_SIGNAL, configured, hasFile, postmasterOf, waitFor } from '../server/server.ts';
 import { sql } from '../server/connection.ts';
 import { PostgresFailure } from '../server/failure.ts';
-import { createRole, newPassword, setAccess, writePassword } from './access.ts';
+import {
+  createRole,
+  newPassword,
+  passwordSteps,
+  roleSteps,
+  setAccess,
+  writePassword,
+} from './access.ts';
 import { type FoundServer, findServer } from './find-server.ts';
 import { adoptLostAndFound } from './folders.ts';
 import { discardFloor, leaveReplication, markOtherSites } from './leave-replication.ts';
@@ -35,6 +42,8 @@ import {
 import type { OperationContext } from '../../../../core/operations/context.ts';
 import { must } from './database.ts';
 import { handBack, starterOf, takeOver } from './starter.ts';
+import { formatsOf, unknownVersionText } from '../server/versions.ts';
+import { refuseLostSettings, warnOfLostVariables } from './former-setup.ts';
 
 const WAIT_MS = 300_000;
 /** The start of the resource has waited for the cluster already. */
@@ -45,6 +54,8 @@ export interface PrimaryOptions extends ServerChoice {
   readonly maxLag?: string | undefined;
   /** The operator declares that the data of this site counts, although the ring knows later commits. */
   readonly isRestored?: boolean;
+  /** Accept a major version that geobooth does not know. */
+  readonly isForced?: boolean;
 }
 
 export const setUpPrimary = (context: OperationContext, options: PrimaryOptions): HostOperation =>
@@ -54,7 +65,7 @@ export const setUpPrimary = (context: OperationContext, options: PrimaryOptions)
 
 async function primaryWork(
   database: LocalDatabase,
-  { maxLag, isRestored = false }: PrimaryOptions,
+  { maxLag, isRestored = false, isForced }: PrimaryOptions,
 ): Promise<HostWork> {
   const { context, ticket, self, copies, record } = database;
   if (maxLag !== undefined && !bytesOfSize(maxLag))
@@ -75,12 +86,14 @@ async function primaryWork(
   const server = await findServer(database.pgdata, null);
   const steps = isSetUp
     ? [
+        ...passwordSteps(server, record.offer.password),
+        ...(await roleSteps(server, record.offer.password)),
         grantStep(database),
         ...(await upgradeSteps(database)),
         ...(isRestored ? restoreSteps(database, server) : []),
         promoteStep(database, server),
       ]
-    : await setUpSteps(database, server, maxLag);
+    : await setUpSteps(database, server, maxLag, isForced);
   const results = [
     `PostgreSQL ${String(server.version)} in ${server.pgdata} is the primary of ticket "${ticket}"`,
   ];
@@ -99,6 +112,7 @@ async function setUpSteps(
   database: LocalDatabase,
   server: FoundServer,
   maxLag: string | undefined,
+  isForced = false,
 ): Promise<readonly HostStep[]> {
   const { context, ticket, record: left } = database;
   const { stateDir } = context.here();
@@ -109,7 +123,8 @@ async function setUpSteps(
   }));
   if (left !== null && postmasterOf(server) === null)
     return resumption.map((step) => ({ ...step, endsRound: true }));
-  await checkPrimary(server, maxLag === undefined);
+  await checkPrimary(server, maxLag === undefined, isForced);
+  warnOfLostVariables(database, server);
   const offer = await offerOf(server, left?.offer.password ?? newPassword(), maxLag);
   const record: PostgresRecord = {
     offer,
@@ -206,8 +221,17 @@ const promoteStep = (database: LocalDatabase, server: FoundServer): HostStep => 
 });
 
 /** Throws unless the server can become the first primary. */
-export async function checkPrimary(server: FoundServer, isSynchronous: boolean): Promise<void> {
+export async function checkPrimary(
+  server: FoundServer,
+  isSynchronous: boolean,
+  isForced = false,
+): Promise<void> {
+  if (formatsOf(server.version) === null && !isForced)
+    throw new PostgresFailure(
+      `${unknownVersionText(server.version)}; upgrade geobooth, or take that risk: geo postgres primary TICKET --force`,
+    );
   await checkServer(server, isSynchronous);
+  await refuseLostSettings(server);
   await checkListening(server);
 }
 

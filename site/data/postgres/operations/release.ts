@@ -23,6 +23,8 @@ import {
 import type { OperationContext } from '../../../../core/operations/context.ts';
 import { must } from './database.ts';
 import { handBack } from './starter.ts';
+import { acceptedFile, hostFile } from '../server/host-files.ts';
+import { checkRelease } from './former-setup.ts';
 
 /** No step is rolled back. Each can be repeated, so the same command finishes a release that has failed. */
 export const releaseServer = (context: OperationContext, ticket: string): HostOperation =>
@@ -45,6 +47,7 @@ async function releaseWork(database: LocalDatabase): Promise<HostWork> {
       `this site holds the ticket, but its server must not become writable: ${fault}`,
       'postgres-wrong-site',
     );
+  await checkRelease(database, server, isPrimary);
   if ((await configured(server, 'listen_addresses')) === 'localhost')
     database.warn(
       `without geobooth, the server listens only on localhost; for clients on other hosts, set listen_addresses in ${server.config}`,
@@ -69,8 +72,8 @@ async function releaseWork(database: LocalDatabase): Promise<HostWork> {
       run: async () => {
         if (postmasterOf(server) === null) leaveReplication(server, isPrimary);
         await setAccess(server, false);
-        for (const secrets of [passwordFile(server), poolersFile(server)])
-          removeAsOwner(server.owner, secrets);
+        for (const file of [passwordFile, poolersFile, hostFile, acceptedFile])
+          removeAsOwner(server.owner, file(server));
         await handBack(server, record.starter, true);
         await writeRecord(context.here().stateDir, ticket, null);
       },

@@ -21,7 +21,7 @@ import {
   timelineFile,
   waitFor,
 } from '../server/server.ts';
-import { setAccess, writePassword } from './access.ts';
+import { passwordSteps, setAccess, writePassword } from './access.ts';
 import { configurationStep } from './copy-configuration.ts';
 import { copySteps, doubtAt } from './copy-data.ts';
 import { planCopy } from '../copy/plan-copy.ts';
@@ -50,6 +50,7 @@ import {
 import { memberAt, type OperationContext } from '../../../../core/operations/context.ts';
 import { must } from './database.ts';
 import { handBack, starterOf, takeOver } from './starter.ts';
+import { comparisonStep } from './accept.ts';
 
 const CATCH_UP_MS = 600_000;
 /** A standby that only waits for its next connection is current within this time, and needs no new copy. */
@@ -93,7 +94,9 @@ async function standbyWork(database: LocalDatabase, options: StandbyOptions): Pr
   const primary = { ...database, at: holder, password: offer.password };
   const wanted = { offer, pgdata: server.pgdata, starter: record?.starter ?? starterOf(server) };
   const standby = { ...options, server, primary, record: wanted, isSetUp };
-  const steps = isSetUp ? [...(await upgradeSteps(database))] : [];
+  const steps = isSetUp
+    ? [...passwordSteps(server, offer.password), ...(await upgradeSteps(database))]
+    : [];
   if (!isFollowing)
     steps.push(
       ...(await setUpSteps(database, standby)),
@@ -104,12 +107,13 @@ async function standbyWork(database: LocalDatabase, options: StandbyOptions): Pr
         commits: true,
       },
       ...(await slotSteps(database, standby)),
+      comparisonStep(database, server),
     );
   else if (options.replacesData)
     database.warn(
       `nothing is copied, because the standby is current; to copy it nevertheless, first run: geo resource disable ${resourceId(database)}-clone --wait`,
     );
-  const result = `PostgreSQL ${String(server.version)} in ${server.pgdata} follows ${holder}, and can take over ticket "${ticket}"`;
+  const result = `PostgreSQL ${String(server.version)} in ${server.pgdata} follows ${holder} as a standby of ticket "${ticket}"`;
   return { steps, results: [result] };
 }
 

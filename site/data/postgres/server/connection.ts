@@ -128,12 +128,14 @@ export interface LocalLogin {
   readonly database?: string;
   /** For the login and for each statement; absent: no limit. */
   readonly timeoutMs?: number;
+  /** Further settings of the session, as `name=value`. */
+  readonly settings?: readonly string[];
 }
 
 /** As the superuser that has the name of the owner. */
 export async function connectLocally(
   server: Server,
-  { database = 'postgres', timeoutMs = 0 }: LocalLogin = {},
+  { database = 'postgres', timeoutMs = 0, settings = [] }: LocalLogin = {},
 ): Promise<SqlConnection> {
   const postmaster = postmasterOf(server);
   if (postmaster === null)
@@ -151,7 +153,7 @@ export async function connectLocally(
       user,
       password,
       database,
-      options: `${sessionOptions(majorVersion(server))} ${QUIET}`,
+      options: `${sessionOptions(majorVersion(server))} ${QUIET}${settings.map((one) => ` -c ${one}`).join('')}`,
       connectionTimeoutMillis: timeoutMs,
       query_timeout: timeoutMs,
     },

@@ -65,7 +65,15 @@ export function writeAsOwner(owner: FileOwner, path: string, text: string, mode 
   });
 }
 
+/** What the server would get from its unit or its start script. */
+export interface Inherited {
+  readonly variables: Readonly<Record<string, string>>;
+  /** Options of prlimit. */
+  readonly limits: readonly string[];
+}
+
 export interface Launch {
+  readonly inherited?: Inherited;
   readonly env?: Readonly<Record<string, string>>;
   readonly stdio?: StdioOptions;
   readonly detached?: boolean;
@@ -85,16 +93,51 @@ const lineAs = ({ uid, gid }: FileOwner, line: readonly string[]): readonly stri
       ]
     : line;
 
-const ENVIRONMENT = { PATH: '/usr/local/bin:/usr/bin:/bin', LC_MESSAGES: 'C' };
+export const DEFAULT_PATH = '/usr/local/bin:/usr/bin:/bin';
+
+/**
+ * The owner can choose the inherited variables, so one like LD_PRELOAD must not reach a program that still runs as root. They travel
+ * under other names, and `env` renames them after the change of the user. No value appears in a command line.
+ */
+function launchOf(
+  owner: FileOwner,
+  line: readonly string[],
+  {
+    env,
+    inherited: { variables, limits } = { variables: {}, limits: [] },
+  }: Pick<Launch, 'env' | 'inherited'>,
+): readonly [line: readonly string[], environment: Record<string, string>] {
+  const carried = Object.entries(variables).map(([name, value]) => ({
+    name,
+    value,
+    alias: `GEOBOOTH_FOR_${name}`,
+  }));
+  const renaming = [
+    ...carried.map(({ alias }) => `-u ${alias}`),
+    ...carried.map(({ name, alias }) => `${name}=\${${alias}}`),
+  ];
+  return [
+    [
+      ...(limits.length === 0 ? [] : ['prlimit', ...limits, '--']),
+      ...lineAs(owner, carried.length === 0 ? line : ['env', '-S', renaming.join(' '), ...line]),
+    ],
+    {
+      PATH: DEFAULT_PATH,
+      LC_MESSAGES: 'C',
+      ...env,
+      ...Object.fromEntries(carried.map(({ alias, value }) => [alias, value])),
+    },
+  ];
+}
 
 /** For a process that stays, such as the server. A program whose result is awaited runs through `runAsOwner`. */
 export function spawnAsOwner(
   owner: FileOwner,
   line: readonly string[],
-  { env, ...options }: Launch = {},
+  options: Launch = {},
 ): ChildProcess {
-  const [program = '', ...args] = lineAs(owner, line);
-  return spawn(program, args, { cwd: '/', ...options, env: { ...ENVIRONMENT, ...env } });
+  const [[program = '', ...args], env] = launchOf(owner, line, options);
+  return spawn(program, args, { cwd: '/', ...options, env });
 }
 
 export interface Ended {
@@ -104,7 +147,7 @@ export interface Ended {
   readonly stderr: string;
 }
 
-export interface Run extends Pick<Launch, 'env' | 'cwd'> {
+export interface Run extends Pick<Launch, 'env' | 'cwd' | 'inherited'> {
   readonly input?: string;
   /** Absent: no limit. */
   readonly timeoutMs?: number;
@@ -118,10 +161,9 @@ const OUTPUT_MAX = 1 << 20;
 export function runAsOwner(
   owner: FileOwner,
   line: readonly string[],
-  { env, signal, timeoutMs = Infinity, ...run }: Run = {},
+  { signal, timeoutMs = Infinity, ...run }: Run = {},
 ): Promise<Ended> {
-  const [file = '', ...args] = lineAs(owner, line);
-  const environment = { ...ENVIRONMENT, ...env };
+  const [[file = '', ...args], environment] = launchOf(owner, line, run);
   const limits = { timeoutMs, graceMs: 0, outputCharactersMax: OUTPUT_MAX, endsWithCaller: true };
   return new Promise((resolve) => {
     const running = runBounded({ ...run, ...limits, file, args, environment }, (end) => {

@@ -5,6 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { FileOwner } from '../../../../core/host/atomic-file.ts';
 import { PostgresFailure } from './failure.ts';
 import { type Ended, type Run, asOwner, lastLines, readAsOwner, runAsOwner } from './owner.ts';
+import { inheritedBy } from './environment.ts';
 
 export interface Server {
   readonly pgdata: string;
@@ -38,7 +39,11 @@ export const runTool = (
   tool: string,
   args: readonly string[],
   run?: Run,
-): Promise<Ended> => runAsOwner(server.owner, [join(server.bindir, tool), ...args], run);
+): Promise<Ended> =>
+  runAsOwner(server.owner, [join(server.bindir, tool), ...args], {
+    ...(/^(?:postgres|pg_ctl)$/.test(tool) ? { inherited: inheritedBy(server) } : {}),
+    ...run,
+  });
 
 /** Returns the output; throws with the end of the error output. */
 export async function mustRun(
