@@ -127,7 +127,7 @@ const isOverdue = (member: Member, latest: LatestReport | undefined): boolean =>
 /** A keeper that reports without a note cannot read its data. */
 function isNoteExpected(report: SiteTicketReport, resource: string | undefined): boolean {
   const { keeper, resources, obstacles } = report;
-  if (keeper !== undefined) return keeper.note !== undefined;
+  if (keeper !== undefined && keeper.isResourceStopped !== true) return keeper.note !== undefined;
   if (isUnseen(report)) return true;
   return (
     resources.some(({ id, isSwitchedOff }) => id === resource && isSwitchedOff !== true) &&

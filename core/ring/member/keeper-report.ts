@@ -62,6 +62,11 @@ export const KeeperSummary = Type.Object({
       { description: 'what it does before that move may stop the service' },
     ),
   ),
+  isResourceStopped: Type.Optional(
+    Type.Boolean({
+      description: 'true: the keeper only looks after clients, and does not read the data',
+    }),
+  ),
   pendingClients: Type.Optional(
     Type.String({ description: 'why some clients may not reach the service at this site' }),
   ),
@@ -94,6 +99,7 @@ export const stableSummaryParts = ({
   database: { role, version, timeline, archiver, slots, pendingRestart },
   declines,
   preparation,
+  isResourceStopped,
   pendingClients,
   note,
 }: KeeperSummary): readonly unknown[] => [
@@ -105,6 +111,7 @@ export const stableSummaryParts = ({
   pendingRestart,
   declines,
   preparation,
+  isResourceStopped,
   pendingClients,
   note,
 ];

@@ -68,11 +68,12 @@ for (const { title, version, hasPoolers } of variants)
   describeWith(needs, title, () => {
     const random = seededRandom(SEED * 100 + version);
     const all = Object.entries(hasPoolers ? pooledEvents : databaseEvents);
-    const drawn = [...all, ...all]
-      .map((one) => [random.next(), one] as const)
-      .toSorted(([a], [b]) => a - b)
-      .map(([, one]) => one)
-      .slice(0, EVENTS);
+    const shuffled = () =>
+      all
+        .map((one) => [random.next(), one] as const)
+        .toSorted(([a], [b]) => a - b)
+        .map(([, one]) => one);
+    const drawn = [...shuffled(), ...shuffled()].slice(0, EVENTS);
     /** From each request that status has answered with "up", until the next request. */
     const greenSpans: [number, number][] = [];
     /** Those of them in which it has named no pooler. */

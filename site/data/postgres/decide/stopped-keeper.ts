@@ -15,6 +15,7 @@ export const stoppedReport = (
   summary: {
     database: { role: 'stopped' },
     takeoverMs: 0,
+    isResourceStopped: true,
     ...(ring?.move && { preparation: { move: ring.move.id, state: 'done', text: '' } }),
   },
   obstacles: [],
