@@ -27,6 +27,7 @@ export const stoppedReport = (
 export const stoppedNote = (run: string, poolers: PoolerRecord): KeeperNote => ({
   run,
   role: 'stopped',
+  isResourceStopped: true,
   isStreaming: false,
   isLeaving: true,
   awaits: [],

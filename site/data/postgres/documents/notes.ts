@@ -52,6 +52,8 @@ export const KeeperNote = Type.Object({
   /** Differs for each keeper process. */
   run: Type.String(),
   role: Type.Enum(['primary', 'standby', 'stopped']),
+  /** Its keeper only looks after poolers, and takes no orders. */
+  isResourceStopped: Type.Optional(Type.Boolean()),
   /** The address of its node, where that may differ from the address of the site. */
   host: Type.Optional(Type.String()),
   /** Present while it does not grow, and with an answer. A site that is behind shows it only once it has replayed all of it. */

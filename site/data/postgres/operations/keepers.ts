@@ -18,7 +18,7 @@ export interface KeeperAt extends CopyAsker {
   readonly password: string;
 }
 
-/** null: the daemon has no recent note of its keeper. */
+/** null: the daemon has no recent note of a keeper that takes orders. */
 async function exchange(
   keeper: KeeperAt,
   content: Pick<KeeperRequest, 'order'>,
@@ -27,7 +27,8 @@ async function exchange(
   if (!view.ok) return view;
   const { note } =
     view.value.sites[view.value.copies.sites.findIndex(({ isSelf }) => isSelf)] ?? {};
-  return ok(note === undefined ? null : openNote(note, keeper.password));
+  const opened = note === undefined ? null : openNote(note, keeper.password);
+  return ok(opened?.isResourceStopped === true ? null : opened);
 }
 
 export async function noteAt(keeper: KeeperAt): Promise<KeeperNote> {
