@@ -3,7 +3,12 @@
  * them too. So they are probed before all others, and nothing is started until they have stopped or cannot be stopped.
  */
 import type { Action, Transition } from '../../core/cluster/scheduler/host-plan.ts';
-import { type Walk, nextSteps } from '../../core/cluster/transition/walk-plan.ts';
+import {
+  type Walk,
+  actionsLeft,
+  isDown,
+  nextSteps,
+} from '../../core/cluster/transition/walk-plan.ts';
 import { undrained } from './drain-reason.ts';
 import { type EmbeddedState, isHeldNow } from './state.ts';
 import type { Turn } from './turn.ts';
@@ -32,15 +37,28 @@ export function withoutStarts({ isStartingUp, walk }: EmbeddedState): Walk {
   return { ...walk, transition: { ...walk.transition, actions } };
 }
 
-/** Ends the start-up once all resources of lost tickets have stopped, or nothing can stop them. */
+/**
+ * Ends the start-up once all resources of lost tickets have stopped, or nothing can stop them. If the site holds another ticket,
+ * it is enough that the stops have begun, because a slow one must not keep the service of that ticket down.
+ */
 export function updateStartUp(turn: Turn): void {
   const { state } = turn;
   if (!state.isStartingUp) return;
-  const isOver = [...state.drains.values()].every(({ waitingFor }) =>
-    undrained(state, waitingFor).every(({ isBlocked }) => isBlocked),
+  const mayOverlap =
+    [...state.cib.tickets.keys()].some((ticket) => isHeldNow(state, ticket)) &&
+    !actionsLeft(state.walk).some((action) => isUrgentProbe(state, action));
+  const isOver = [...state.drains.values()].every(
+    ({ waitingFor }) =>
+      (mayOverlap && waitingFor.some((resource) => isStopping(state, resource))) ||
+      undrained(state, waitingFor).every(({ isBlocked }) => isBlocked),
   );
   if (isOver || isIdle(state)) turn.state = { ...state, isStartingUp: false };
 }
+
+const isStopping = ({ underWay }: EmbeddedState, resource: string): boolean =>
+  [...underWay.values()].some(
+    (one) => one.resource === resource && one.action !== null && isDown(one.action),
+  );
 
 /** No operation runs, and none can be started: resources that still run will not stop. */
 const isIdle = (state: EmbeddedState): boolean =>

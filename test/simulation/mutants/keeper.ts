@@ -1,6 +1,6 @@
-/** Mutants of the floor (R23) and of the keeper. A seed with a database must find a lost commit for each. */
+/** Mutants of the floor (R23) and of the keeper. A seed with a database must find a lost commit, or a directed plan an outage, for each. */
 import { DATABASE_THEME } from '../database/draw-database.ts';
-import { MOST_SEEDS, type Mutant } from './mutant.ts';
+import { MOST_SEEDS, type Edit, type Mutant } from './mutant.ts';
 
 const DECIDE = 'site/data/postgres/decide';
 
@@ -28,13 +28,81 @@ const rows = [
   ],
 ] as const;
 
-export const keeperMutants: readonly Mutant[] = rows.map(
-  ([name, recreates, file, find, replace]) => ({
-    name,
-    rule: 'R23',
-    recreates,
-    edits: [{ file, find, replace }],
-    theme: DATABASE_THEME,
-    seeds: MOST_SEEDS,
-  }),
-);
+const losses = rows.map(([name, recreates, file, find, replace]): Mutant => ({
+  name,
+  rule: 'R23',
+  recreates,
+  edits: [{ file, find, replace }],
+  theme: DATABASE_THEME,
+  seeds: MOST_SEEDS,
+}));
+
+const edit = (file: string, find: string, replace: string): Edit => ({
+  file: `${DECIDE}/${file}`,
+  find,
+  replace,
+});
+
+const outage = (name: string, recreates: string, theme: string, ...edits: Edit[]): Mutant => ({
+  name,
+  rule: 'R23',
+  recreates,
+  edits,
+  theme,
+  seeds: 1,
+});
+
+export const keeperMutants: readonly Mutant[] = [
+  ...losses,
+  outage(
+    'keeper-hangs-unnoticed',
+    'a keeper that hangs is not replaced',
+    'keeper-hangs-before-a-failover',
+    edit('supervision.ts', ': hungMs >= HUNG_MS', ': -hungMs >= HUNG_MS'),
+  ),
+  outage(
+    'keeper-stays-away',
+    'a keeper that has ended is not started again',
+    'keeper-is-upgraded-in-maintenance',
+    edit('supervision.ts', '? silentMs >= pauseMs', '? false'),
+  ),
+  outage(
+    'keeper-misses-a-full-volume',
+    'a primary whose volume is full counts as up',
+    'volume-of-the-primary-fills',
+    edit('health.ts', "lastedMs(round, 'full') >= STALLED_MS", 'false'),
+  ),
+  outage(
+    'keeper-leaves-its-pooler',
+    'the pooler of a site without a primary keeps naming the dead server',
+    'pooler-beside-a-server-that-cannot-start',
+    edit(
+      'poolers.ts',
+      'facts.isOpenPrimary : isHere;',
+      'facts.isOpenPrimary : isHere && facts.isOpenPrimary;',
+    ),
+  ),
+  outage(
+    'keeper-marks-before-promoting',
+    'a site whose promotion fails has marked the only good copy, and never clears that mark',
+    'promotion-fails-while-the-primary-reboots',
+    edit(
+      'promotion.ts',
+      '({ address, isBehind }) => isBehind &&',
+      '({ address, isBehind, isAlive }) => (isBehind || !isAlive) &&',
+    ),
+    edit('wal-transfer.ts', 'if (mayCommit ||', 'if (true ||'),
+  ),
+  outage(
+    'keeper-waits-without-progress',
+    'a promotion that makes no progress may last for an hour',
+    'promotion-hangs-while-the-primary-reboots',
+    edit('progress.ts', 'const STUCK_MS = 45_000;', 'const STUCK_MS = 3_600_000;'),
+  ),
+  outage(
+    'keeper-fetches-no-wal',
+    'a standby yields to a site with later WAL that may not take over',
+    'excluded-site-has-later-wal',
+    edit('step.ts', 'fetchLaterWal(round, data, source);', ';'),
+  ),
+];
