@@ -1,4 +1,4 @@
-/** Two sites that release 8a2e4991 has set up are upgraded in place, one member at a time. */
+/** Two sites that an earlier release has set up are upgraded in place, one member at a time. */
 import { expect, onTestFinished, test } from 'vitest';
 import { buildRelease } from '../../released/build-release.ts';
 import { distDirectory } from '../../support/machine.ts';
@@ -28,12 +28,15 @@ const needs = [
 const [one, two] = sites;
 const HOME = '/usr/lib/geobooth-under-test';
 
-describeWith(needs, 'a database of release 8a2e4991', () => {
-  test(
-    'is upgraded without a restart, a copy or a mark, and moves between releases',
+/** 1620335d is 0.6.0. */
+const releases = ['8a2e4991', '1620335d'] as const;
+
+describeWith(needs, 'a database of an earlier release', () => {
+  test.each(releases)(
+    '%s is upgraded without a restart, a copy or a mark, and moves between releases',
     { timeout: 600_000 },
-    async () => {
-      const [old, hosts] = [await buildRelease('8a2e4991'), await makeDatabaseHostsWithDisks()];
+    async (release) => {
+      const [old, hosts] = [await buildRelease(release), await makeDatabaseHostsWithDisks()];
       onTestFinished(() => hosts.dispose());
       const install = (host: Name, programs: string) =>
         hosts.say(
@@ -43,8 +46,11 @@ describeWith(needs, 'a database of release 8a2e4991', () => {
       const inSync = () => untilStatus(hosts, one, /\(ready, in sync\)/);
       const replication = () =>
         hosts.sql(one, 'select pid, sync_state, pg_conf_load_time() from pg_stat_replication');
+      const starts = () =>
+        Promise.all(sites.map((site) => hosts.sql(site, 'select pg_postmaster_start_time()')));
+      const hasFloors = release !== '8a2e4991';
       const upgrade = async (host: Name) => {
-        const before = await replication();
+        const before = [await replication(), await starts()];
         await install(host, distDirectory);
         if (host !== 'arbitrator-node')
           await waitUntil(
@@ -52,13 +58,13 @@ describeWith(needs, 'a database of release 8a2e4991', () => {
             () =>
               hosts.say(
                 host,
-                'grep -E "primary|standby" /run/resource-agents/geobooth-postgres-*.state',
+                'cd /run/resource-agents && [ -s geobooth-postgres-*.supervisor ] && grep -E "primary|standby" geobooth-postgres-*.state',
               ),
             PATIENCE,
           );
         await hosts.say(host, 'geo booth restart');
         await inSync();
-        expect(await replication()).toBe(before);
+        expect([await replication(), await starts()]).toEqual(before);
       };
       for (const host of hostNames) await install(host, old);
       await installDebianClusters(hosts);
@@ -73,14 +79,15 @@ describeWith(needs, 'a database of release 8a2e4991', () => {
         await inSync();
       }
       await upgrade(one);
-      await untilStatus(hosts, one, /until all members run/);
+      if (!hasFloors) await untilStatus(hosts, one, /until all members run/);
       await upgrade('arbitrator-node');
       await waitUntil(
         'the first floor',
         () => hosts.say('arbitrator-node', 'grep -c \'"floor"\' /var/lib/geobooth/booth/journal'),
         PATIENCE,
       );
-      await untilStatus(hosts, one, /geo postgres restart db/);
+      if (hasFloors) expect(await inSync()).not.toContain('restart');
+      else await untilStatus(hosts, one, /geo postgres restart db/);
       const before = await replication();
       await hosts.say(one, 'geo postgres primary db');
       await hosts.say(two, 'geo postgres standby db');

@@ -168,8 +168,8 @@ export const demote: Action = async (resource, limitMs) => {
 export const stop: Action = async (resource, limitMs) => {
   await endServer(resource, limitMs);
   for (const note of ['phase', 'score', 'conf'] as const) writeRuntimeFile(resource, note, null);
-  // The poolers of this site must still follow the primary.
-  if (readRuntimeFile(resource, 'poolers') !== null) startKeeper(resource);
+  // Poolers must still follow the primary, and other sites may need the WAL of this one.
+  if (resource.isPresent) startKeeper(resource);
   return OCF.success;
 };
 
@@ -188,8 +188,8 @@ export const monitor: Action = async (resource) => {
       code: phase === 'promoted' || isPrimary(resource) ? OCF.failedPromoted : OCF.generic,
       reason: why,
     };
+  if (phase !== null || resource.isPresent) await renewKeeper(resource);
   if (phase === null) return OCF.notRunning;
-  await renewKeeper(resource);
   setScore(resource);
   return phase === 'promoted' ? OCF.promoted : OCF.success;
 };

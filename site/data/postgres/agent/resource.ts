@@ -88,16 +88,7 @@ export const absenceText = ({ pgdata }: Place): string =>
 export type Phase = 'standby' | `promote ${number}` | 'promoted';
 
 type Note =
-  | 'phase'
-  | 'keeper'
-  | 'supervisor'
-  | 'heartbeat'
-  | 'poolers'
-  | 'lock'
-  | 'server'
-  | 'state'
-  | 'score'
-  | 'conf';
+  'phase' | 'keeper' | 'supervisor' | 'heartbeat' | 'lock' | 'server' | 'state' | 'score' | 'conf';
 
 export const runtimeFile = ({ runtime, id }: Place, note: Note): string =>
   join(runtime, `geobooth-postgres-${id}.${note}`);

@@ -9,8 +9,8 @@ import type { HostFacts } from './host-differences.ts';
 export interface KeeperFacts {
   readonly nowMs: number;
   readonly setup: KeeperSetup;
-  /** What the cluster wants. `promote` lasts as long as that action of the agent. */
-  readonly intent: 'standby' | 'promote' | 'primary';
+  /** What the cluster wants. `promote` lasts as long as that action of the agent. With `stopped`, the keeper leaves the server alone. */
+  readonly intent: 'stopped' | 'standby' | 'promote' | 'primary';
   /** null: the daemon does not answer. */
   readonly ring: RingRecord | null;
   readonly outcomes: readonly Outcome[];

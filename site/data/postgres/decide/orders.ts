@@ -23,6 +23,7 @@ export function obeyOrders(round: KeeperRound): void {
 function restartServer(round: KeeperRound, order: NonNullable<KeeperMemory['order']>): void {
   const { memory } = round;
   const { id, hasStopped = false } = order;
+  if (round.intent === 'stopped') return endOrder(round, { failure: 'its resource is stopped' });
   if (memory.failure !== null) return endOrder(round, { failure: memory.failure });
   if (isStillHolding(round, id, hasStopped)) round.holdFor = id;
   if (memory.running.main !== undefined) return;

@@ -28,6 +28,7 @@ import { becomePrimary } from './promotion.ts';
 import type { RingRecord } from './ring-record.ts';
 import { lastedMs, noteStandby, standbyAt, type KeeperFinding, type KeeperRound } from './round.ts';
 import { noteRepair } from './repair.ts';
+import { stoppedNote, stoppedReport } from './stopped-keeper.ts';
 import { keepStandby, replaceUnusableData } from './standby.ts';
 import {
   clearMarksOfEqualCopies,
@@ -79,6 +80,7 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
     if (objection?.code !== 'data-outdated' && objection?.code !== 'data-foreign')
       clearMarksOfEqualCopies(round, ring, data);
   }
+  if (round.intent === 'stopped') return stoppedStep(round);
   const source = walSourceFor(round, objection);
   const isHolder = (ring?.token ?? null) !== null;
   const isFinal = objection !== null && !(isHolder && isCatchingUp(round, source));
@@ -98,6 +100,17 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
     pauseMs: PAUSE_MS[round.isEager ? 'eager' : isIdle(round, before) ? 'idle' : 'busy'],
   };
 }
+
+const stoppedStep = (round: KeeperRound): KeeperStep => ({
+  memory: round.memory,
+  actions: round.actions,
+  report: stoppedReport(round),
+  note: stoppedNote(round),
+  role: 'standby',
+  holdFor: null,
+  refusal: null,
+  pauseMs: PAUSE_MS.idle,
+});
 
 /** The end of the WAL of a standby that streams must be that of a whole record if a decision depends on it. */
 export const needsExactWal = ({

@@ -1,17 +1,14 @@
-/** What a keeper reports while its resource is stopped, so that a move still pauses the poolers of its site, and waits for them. */
-import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
+/**
+ * What a keeper reports while its resource is stopped. It then never starts or stops the server. It still answers the other
+ * sites, which may need its WAL, and a move still pauses the poolers of its site.
+ */
 import type { KeeperNote } from '../documents/notes.ts';
-import type { PoolerRecord } from '../documents/poolers.ts';
-import type { RingRecord } from './ring-record.ts';
-import type { KeeperFinding } from './round.ts';
-import { bounded } from './step.ts';
+import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
+import { noteOf } from './describe.ts';
+import type { KeeperRound } from './round.ts';
 
-export const stoppedReport = (
-  resource: string,
-  ring: RingRecord | null,
-  warnings: readonly KeeperFinding[],
-): KeeperReport => ({
-  resource,
+export const stoppedReport = ({ setup, ring }: KeeperRound): KeeperReport => ({
+  resource: setup.resource,
   summary: {
     database: { role: 'stopped' },
     takeoverMs: 0,
@@ -19,13 +16,14 @@ export const stoppedReport = (
     ...(ring?.move && { preparation: { move: ring.move.id, state: 'done', text: '' } }),
   },
   obstacles: [],
-  warnings: bounded(warnings),
+  warnings: [],
   replicas: [],
 });
 
-/** It says nothing about the data, which this keeper never reads. */
-export const stoppedNote = (run: string, poolers: PoolerRecord): KeeperNote => ({
-  run,
+/** A server that runs is someone else's, as during a restore, so the other sites must not rely on it. */
+export const stoppedNote = (round: KeeperRound): KeeperNote => ({
+  ...(round.server === null && noteOf(round)),
+  run: round.setup.run,
   role: 'stopped',
   isResourceStopped: true,
   isStreaming: false,
@@ -33,5 +31,4 @@ export const stoppedNote = (run: string, poolers: PoolerRecord): KeeperNote => (
   awaits: [],
   failoverSlots: [],
   pendingRestart: [],
-  poolers,
 });

@@ -20,13 +20,13 @@ import {
   type KeeperState,
 } from '../agent/keeper-process.ts';
 import { controlPoolers, newPoolerControl } from '../poolers/tend.ts';
-import { type Resource, resourceOf, readRuntimeFile, writeRuntimeFile } from '../agent/resource.ts';
+import { type Resource, resourceOf, readRuntimeFile } from '../agent/resource.ts';
 import { keepLogsSmall, openLog } from './log.ts';
 import { keeperMail } from './mail.ts';
 import { observeServer, watchServer, type Observed, type Watched } from './observe.ts';
 import { protectFromOomKiller } from './oom-policy.ts';
 import { performAction, type KeeperParts } from './perform.ts';
-import { poolerFlag, poolerStepper } from './poolers-only.ts';
+import { retire, retirementCheck } from './retirement.ts';
 import { linkToRing } from './ring-link.ts';
 import { orNullAfter } from './session.ts';
 import { noteOwnTimeline } from './start-server.ts';
@@ -34,10 +34,10 @@ import { upstreamAsker } from './upstream.ts';
 import { watchHost, type ObserveHost } from './host-watch.ts';
 
 const RETRY_MS = 500;
-const POOLERS_ONLY_MS = 2000;
 
 function intentOf(resource: Resource): KeeperFacts['intent'] {
-  const phase = readRuntimeFile(resource, 'phase') ?? '';
+  const phase = readRuntimeFile(resource, 'phase');
+  if (phase === null) return 'stopped';
   if (phase === 'promoted') return 'primary';
   const [, pid] = /^promote (\d+)$/.exec(phase) ?? [];
   if (pid === undefined) return 'standby';
@@ -146,6 +146,7 @@ function stepper(place: KeeperParts, observeHost: ObserveHost): () => Promise<Ke
     const observed = await observeServer(watched, {
       isExact: needsExactWal(given),
       isUrgent: Boolean(given.ring?.move),
+      isPassive: given.intent === 'stopped',
     });
     const nowMs = performance.now();
     const step = stepKeeper(memory, {
@@ -222,8 +223,9 @@ const isIdle = ({ role, memory }: KeeperStep): boolean =>
 async function keep(resource: Resource): Promise<void> {
   const { wake, sleep } = alarmClock();
   process.on('SIGUSR2', wake);
-  const isStopped = readRuntimeFile(resource, 'phase') === null;
   if (!becomeFindable(resource, KEEPER_NAME)) return;
+  const hasNoWork = intentOf(resource) === 'stopped' ? retirementCheck(resource) : () => false;
+  if (hasNoWork()) return isWanted(resource) ? retire(resource) : undefined;
   const say = openLog(resource);
   process.on('uncaughtExceptionMonitor', (thrown) => say(String(thrown.stack)));
   const predecessor = process.env['GEOBOOTH_PREDECESSOR'];
@@ -238,31 +240,18 @@ async function keep(resource: Resource): Promise<void> {
   keepLogsSmall(resource);
   const link = linkToRing(resource, wake, say);
   await link.refresh();
-  const poolers = newPoolerControl(resource, wake, say);
-  if (isStopped) {
-    const step = poolerStepper(resource, poolers, keeperMail(resource, link));
-    while (isWanted(resource) && !isReplaced()) {
-      // Without these files, the supervisor ends too.
-      if (!step())
-        for (const note of ['poolers', 'state', 'keeper'] as const)
-          writeRuntimeFile(resource, note, null);
-      else await sleep(POOLERS_ONLY_MS);
-    }
-    return;
-  }
-  const notePoolers = poolerFlag(resource, poolers);
   const step = stepper(
     {
       watched: watchServer(resource, wake),
       link,
       say,
-      poolers,
+      poolers: newPoolerControl(resource, wake, say),
       askPrimary: upstreamAsker(resource),
     },
     await watchHost(resource, wake, say),
   );
   while (identityOfFile(resource.pgdata) === data && isWanted(resource)) {
-    notePoolers();
+    if (hasNoWork()) return retire(resource);
     const last = await step().catch(
       (thrown: unknown) => void say(`cannot observe the server: ${reasonOf(thrown)}`),
     );

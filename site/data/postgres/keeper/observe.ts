@@ -84,6 +84,8 @@ export interface ObserveWish {
   readonly isExact: boolean;
   /** A move waits for the archiver or the slots. */
   readonly isUrgent: boolean;
+  /** An inspection runs `postgres` in the data directory, which others would take for a running server. */
+  readonly isPassive: boolean;
 }
 
 export async function observeServer(watched: Watched, wish: ObserveWish): Promise<Observed> {
@@ -133,7 +135,7 @@ async function observeData(
     lsn: data.wal.end,
     connection: activity && watched.session.connection(),
   };
-  await inspectIfDue(watched, watched.target, wish);
+  if (!wish.isPassive) await inspectIfDue(watched, watched.target, wish);
   const isOpen = postmaster?.isReady === true && (isStandby || control.state === 'in production');
   const isChanging = !isOpen || (isStandby && wish.isExact);
   const server =
