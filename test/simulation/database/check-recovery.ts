@@ -43,7 +43,9 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
     reach.membersAt(name).filter((other) => !reach.wasSilent(other, name, 0));
   const isAble = (site: DatabaseSite): boolean =>
     !reach.isAiling(site.name) &&
-    !CONDITIONS.some((one) => one !== 'broken' && suffers(world, site, one)) &&
+    !CONDITIONS.some(
+      (one) => one !== 'broken' && one !== 'lacksWal' && suffers(world, site, one),
+    ) &&
     peersOf(site).includes(site.name) &&
     2 * peersOf(site).length > reach.membersAt(site.name).length;
   /** Nobody else can prove that no commit was acknowledged under the mark. */

@@ -61,6 +61,7 @@ export const dataFaults = {
   'refused login': lasting('lockedOut'),
   'stopped resource': lasting('off'),
   'full volume': lasting('full'),
+  'recycled WAL': atNextStart('lacksWal'),
   'failing promotion': lasting('promotionFails'),
   'hanging promotion': lasting('promotionHangs'),
   'failing start': atNextStart('startFails'),

@@ -4,6 +4,7 @@ import type {
   ActionResult,
   KeeperAction,
   Outcome,
+  Upstream,
 } from '../../../site/data/postgres/decide/actions.ts';
 import type { KeeperFacts } from '../../../site/data/postgres/decide/facts.ts';
 import { newKeeperMemory } from '../../../site/data/postgres/decide/memory.ts';
@@ -15,11 +16,12 @@ import type { Due } from '../../../site/simulation/engine/events.ts';
 import { isWorking, linkToRing, once, type AskDaemon, type SimulatedLink } from './link.ts';
 import { wallMs } from '../../../site/simulation/engine/host-clock.ts';
 import { poolerControl } from './poolers.ts';
-import { hasRecord, recordAt, timelineAt } from './records.ts';
+import { firstRecord, hasRecord, recordAt, timelineAt } from './records.ts';
 import {
   applyToModel,
   carry,
   observeModel,
+  oldestLsnFor,
   suffers,
   walOf,
   type DatabaseSite,
@@ -165,6 +167,13 @@ function perform(
     if (!isWorking(keeper)) return;
     if (site.process === process && isHeldUp(world, site, action))
       return void world.ring.time.after(500, finish);
+    if (action.kind === 'copy')
+      return copyData({ world, site, link, keeper }, action.upstream, done);
+    if (
+      (action.kind === 'rewind' || action.kind === 'fetch-wal') &&
+      suffers(world, site, 'lacksWal')
+    )
+      return done({ lacksWal: true });
     if (action.kind === 'read-wal' || action.kind === 'append-wal')
       return done(transferWal(world, site, action));
     if (action.kind !== 'promote' || site.process === process) applyToModel(world, site, action);
@@ -178,6 +187,30 @@ const isHeldUp = (world: DatabaseWorld, site: DatabaseSite, { kind }: KeeperActi
     ? suffers(world, site, 'checkpointing')
     : kind === 'promote' &&
       (suffers(world, site, 'promotionHangs') || site.process?.isRecovering === true);
+
+/** The old data is gone at once, and the new data is usable only at the end. */
+function copyData(
+  { world, site, keeper }: Performer,
+  { host }: Upstream,
+  done: (result: ActionResult) => void,
+): void {
+  const source = world.sites.find(({ address }) => address === host);
+  const sender = source?.process;
+  if (source === undefined || sender?.role !== 'primary') return done({ failure: 'no primary' });
+  world.ledger.replace(site, source);
+  site.process = null;
+  site.disk = { ...site.disk, last: firstRecord(), isCleanPrimary: false, isHalfCopied: true };
+  world.ring.time.after(skewed(world.random, 500, 10_000), () => {
+    const finish = once(world, done, { failure: 'the connection has broken' });
+    carry(world, source, site, () => {
+      if (!isWorking(keeper) || keeper.last?.memory.running.main?.kind !== 'copy') return;
+      if (source.process !== sender) return;
+      const { system, last } = source.disk;
+      site.disk = { ...site.disk, system, last, ownTimeline: 0, isHalfCopied: false };
+      finish({});
+    });
+  });
+}
 
 /** A chunk names the record with which it ends. It has only a few, so that a transfer takes several turns. */
 function transferWal(
@@ -216,7 +249,7 @@ function askPrimary(
       const upstream = {
         host,
         wal: walOf(disk),
-        oldestLsn: 0,
+        oldestLsn: oldestLsnFor(world, site, there),
         isCheckpointed: process?.checkpointTimeline === timelineAt(disk.last),
       };
       const result = process?.role === 'primary' ? { upstream } : {};

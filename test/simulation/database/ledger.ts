@@ -180,6 +180,13 @@ export function commitLedger(
       )
         scene.report(`the rewind of ${site.name} discards an acknowledged commit`);
     },
+    replace: (site: DatabaseSite, { disk: { last } }: DatabaseSite): void => {
+      scene.measure('new copies', 1);
+      const discards = (record: WalRecord | null): boolean =>
+        record !== null && hasRecord(site.disk.last, record) && !hasRecord(last, record);
+      if (discards(book.acknowledged) || discards(book.orphan))
+        scene.report(`the new copy at ${site.name} discards an acknowledged commit`);
+    },
     confuse: (site: DatabaseSite): void =>
       scene.report(`${site.name} and its primary have different WAL on the same timeline`),
   };

@@ -20,6 +20,9 @@ export interface DataDisk {
   readonly ownTimeline: number;
   readonly isCleanPrimary: boolean;
   readonly names: string;
+  readonly losslessTimelines?: readonly number[];
+  /** A new copy has begun, and has not ended. */
+  readonly isHalfCopied?: boolean;
 }
 
 export interface ServerProcess {
@@ -61,6 +64,7 @@ export const CONDITIONS = [
   'checkpointing',
   'lockedOut',
   'full',
+  'lacksWal',
   'startFails',
   'startHangs',
   'startIsSlow',
@@ -82,6 +86,7 @@ export interface DatabaseWorld {
 }
 
 const SENDER_TIMEOUT_MS = 3000;
+const KEPT_BYTES = 1024;
 
 export const suffers = ({ ring }: DatabaseWorld, site: DatabaseSite, fault: Condition): boolean =>
   ring.time.nowMs() < site.untilMs[fault];
@@ -138,6 +143,13 @@ export function runServer(world: DatabaseWorld, site: DatabaseSite, onCommit: ()
   onCommit();
 }
 
+/** Where the WAL begins that the primary has kept, as far as that matters to the standby. */
+export const oldestLsnFor = (
+  world: DatabaseWorld,
+  standby: DatabaseSite,
+  primary: DatabaseSite,
+): number => (suffers(world, standby, 'lacksWal') ? primary.disk.last.lsn - KEPT_BYTES : 0);
+
 export function carry(
   world: DatabaseWorld,
   from: DatabaseSite,
@@ -154,7 +166,7 @@ function sendWal(world: DatabaseWorld, from: DatabaseSite, sender: ServerProcess
   for (const to of world.sites) {
     const following = to.process?.following;
     if (following?.host !== from.address || to.process?.isRecovering === true) continue;
-    if (suffers(world, to, 'full')) continue;
+    if (suffers(world, to, 'full') || to.disk.last.lsn < oldestLsnFor(world, to, from)) continue;
     carry(world, from, to, () => {
       const own = to.disk.last;
       if (
@@ -190,6 +202,19 @@ export const walOf = ({ system, last }: DataDisk): Wal => ({
   end: last.lsn,
 });
 
+const dataOf = (disk: DataDisk): KeeperFacts['data'] =>
+  disk.isHalfCopied === true
+    ? { fault: 'half-rewound', detail: 'a new copy has not ended' }
+    : {
+        wal: walOf(disk),
+        targetTimelines: [],
+        newestTimeline: timelineAt(disk.last),
+        ownTimeline: disk.ownTimeline,
+        losslessTimelines: disk.losslessTimelines ?? [],
+        isCleanPrimary: disk.isCleanPrimary,
+        written: { names: disk.names, slots: '' },
+      };
+
 export function observeModel(
   world: DatabaseWorld,
   site: DatabaseSite,
@@ -198,14 +223,7 @@ export function observeModel(
   const [hasTypo, isLockedOut] = [suffers(world, site, 'typo'), suffers(world, site, 'lockedOut')];
   return {
     isDiskFull: suffers(world, site, 'full'),
-    data: {
-      wal: walOf(disk),
-      targetTimelines: [],
-      newestTimeline: timelineAt(disk.last),
-      ownTimeline: disk.ownTimeline,
-      isCleanPrimary: disk.isCleanPrimary,
-      written: { names: disk.names, slots: '' },
-    },
+    data: dataOf(disk),
     inspection: {
       ...quietInspection,
       ignoresReloads: hasTypo && !isLockedOut,
@@ -299,6 +317,12 @@ function applyToProcess(
       ...site.disk,
       last: nextRecord(site.disk.last, action.timeline),
       ownTimeline: action.timeline,
+      losslessTimelines: [
+        ...(site.disk.losslessTimelines ?? []),
+        ...(action.isLossless === true && !suffers(world, site, 'promotionFails')
+          ? [action.timeline]
+          : []),
+      ],
     };
     [process.role, process.acknowledgedLsn] = ['primary', site.disk.last.lsn];
     // PostgreSQL runs `recovery_end_command` after it has begun the new timeline.

@@ -107,6 +107,18 @@ export const databaseScenarios: readonly Scenario[] = [
     plan: databasePlan({ items: [trouble('hanging start', 'A', 10_000)] }),
   },
   {
+    name: 'standby-needs-a-new-copy',
+    story:
+      'The primary loses its power, and the WAL for its rewind is gone when it returns. It must get a new copy, and take over in turn.',
+    plan: databasePlan({
+      items: [
+        powerCut('A', 8000, 25_000),
+        trouble('recycled WAL', 'A', 9000),
+        powerCut('B', 65_000),
+      ],
+    }),
+  },
+  {
     name: 'excluded-site-has-later-wal',
     story:
       'The standby and then the primary lose their power, so a third site that may not take over gets WAL of which no client was told. ' +
