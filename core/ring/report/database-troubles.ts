@@ -39,6 +39,11 @@ export const databaseTroubles = {
     means:
       'the server of a site runs, but could not commit: its disk is stalled or full, it does not answer, or it waits for an absent standby',
   },
+  'volume-failing': {
+    severity: 'warning',
+    means:
+      'a volume that a server writes to is full, read-only, missing or stalled, but is not known to prevent commits',
+  },
   'database-misconfigured': {
     severity: 'error',
     means:

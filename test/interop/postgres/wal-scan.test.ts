@@ -3,7 +3,7 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { controlDetails, readControl } from '../../../site/data/postgres/server/control-file.ts';
-import { mustRun, sql } from '../../../site/data/postgres/server/server.ts';
+import { mustRun, postmasterOf } from '../../../site/data/postgres/server/server.ts';
 import { shutDown } from '../../../site/data/postgres/server/shut-down.ts';
 import { lsnOf } from '../../../site/data/postgres/decide/wal.ts';
 import { dataReader } from '../../../site/data/postgres/keeper/read-data.ts';
@@ -64,7 +64,10 @@ describeWith(needs, 'the end of the WAL', () => {
         MESSAGE(8100).repeat(300),
         MESSAGE(9) + MESSAGE(2_000_000),
       ]) {
-        lines = (await sql(server, `${script}\nselect pg_current_wal_flush_lsn()`)).split('\n');
+        const { socketFolder = '', port = '' } = postmasterOf(server) ?? {};
+        const args = ['-XAtq', '-v', 'ON_ERROR_STOP=1', '-h', socketFolder, '-p', port, 'postgres'];
+        const input = `${script}\nselect pg_current_wal_flush_lsn()`;
+        lines = (await mustRun(server, 'psql', args, { input })).split('\n');
         expect(scanned(), script.slice(0, 70)).toBe(lsnOf(lines.at(-1) ?? ''));
       }
       await shutDown(server, 0);

@@ -3,8 +3,8 @@ import { differingSettings, haveSameRules } from '../documents/notes.ts';
 import { warning } from '../../../../core/base/problem.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import { keepersOf, type Keepers } from '../operations/keepers.ts';
-import { changeSettings, changesIn, restartServers } from '../operations/settings.ts';
-import { printable, printJson, tell, tellErrors } from '../../../../core/cli/terminal/terminal.ts';
+import { changeSettings, changesIn, noteIfAny, restartServers } from '../operations/settings.ts';
+import { printable, printJson, tellErrors } from '../../../../core/cli/terminal/terminal.ts';
 import { tableOf } from '../../../../core/cli/geo/status/status-table.ts';
 import { postgresCommand, runAndReport, type PostgresCall } from './postgres-command.ts';
 
@@ -14,10 +14,9 @@ export const postgresConfig = postgresCommand(
     const [changes, open] = [changesIn(call.words.slice(1)), keepersOf(context, ticket)];
     if (Object.keys(changes).length === 0) return showDifferences(command, await open());
     if (!(await runAndReport(command, () => changeSettings(open, changes)))) return;
-    tell(terminal, 'info', 'all sites have the new values');
-    const { sites, note } = await open();
-    const notes = await Promise.all(sites.map(({ site }) => note(site)));
-    const pending = [...new Set(notes.flatMap(({ pendingRestart }) => pendingRestart))].join(', ');
+    const keepers = await open();
+    const notes = await Promise.all(keepers.sites.map(({ site }) => noteIfAny(keepers, site)));
+    const pending = [...new Set(notes.flatMap((note) => note?.pendingRestart ?? []))].join(', ');
     const message = `a restart is needed for ${pending}: sudo geo postgres restart ${ticket}${context.ringOptions}`;
     if (pending !== '') tellErrors(terminal, [warning('restart-pending', message)]);
   },
@@ -25,9 +24,7 @@ export const postgresConfig = postgresCommand(
 );
 
 export const postgresRestart = postgresCommand(async (command) => {
-  const { terminal, context, ticket } = command;
-  if (await runAndReport(command, () => restartServers(keepersOf(context, ticket))))
-    tell(terminal, 'info', `all servers of ticket "${ticket}" have restarted`);
+  await runAndReport(command, () => restartServers(keepersOf(command.context, command.ticket)));
 });
 
 async function showDifferences(

@@ -1,5 +1,5 @@
 /** What a keeper can decide to do. */
-import type { KeeperTask, Wal, WalChunk, WalRequest } from '../documents/notes.ts';
+import type { KeeperTask, SharedSettings, Wal, WalChunk, WalRequest } from '../documents/notes.ts';
 import type { WantedCopy } from '../../../../core/ring/wire/extended-requests.ts';
 
 /** `synchronous_standby_names` and `synchronized_standby_slots`. */
@@ -49,6 +49,7 @@ export type KeeperAction =
       readonly isLossless?: boolean;
     }
   | { readonly kind: 'wait-for'; readonly waiting: Waiting }
+  | { readonly kind: 'take-settings'; readonly settings: SharedSettings }
   | { readonly kind: 'sync-slots'; readonly isOn: boolean }
   | { readonly kind: 'change-record'; readonly wanted: WantedCopy; readonly token: number }
   /** Finds the last of the timelines after this one that the archive has. */
@@ -102,6 +103,7 @@ export const actionTable = {
   copy: ['main', 'make a new copy of the data', 0],
   promote: ['main', 'promote the server', 0],
   'wait-for': ['main', 'change synchronous_standby_names', 1000],
+  'take-settings': ['main', 'apply the settings that were changed at the other sites', 15_000],
   'sync-slots': ['main', 'synchronise the logical slots', 5000],
   'change-record': ['main', 'change the record of the ring', 250],
   'find-timeline': ['main', 'read the archive', 0],

@@ -9,6 +9,7 @@ import { replicasOf } from './replication.ts';
 import { NEAR_BYTES, replayLagOf, type KeeperRound } from './round.ts';
 import { failoverSlotsOf } from './slots.ts';
 import { transferIn } from './wal-transfer.ts';
+import { hasFullVolume } from './volumes.ts';
 import { latestTimeline } from './wal.ts';
 import { profileIn } from './host.ts';
 
@@ -27,6 +28,7 @@ export function noteOf(round: KeeperRound): KeeperNote {
     ...replicationIn(round),
     ...walIn(round),
     ...recordsIn(round),
+    hasFullVolume: hasFullVolume(round),
     ...transferIn(round),
     ...(promotion !== null && mustAskOthers(round) ? { question: promotion.question } : {}),
     failoverSlots: failoverSlotsOf(round),
@@ -70,8 +72,13 @@ function walIn(round: KeeperRound): Pick<KeeperNote, 'wal' | 'answers'> {
   };
 }
 
-const recordsIn = ({ data }: KeeperRound): Pick<KeeperNote, 'losslessTimelines'> =>
-  'fault' in data ? {} : { losslessTimelines: [...(data.losslessTimelines ?? [])] };
+const recordsIn = ({ data }: KeeperRound): Pick<KeeperNote, 'losslessTimelines' | 'settings'> =>
+  'fault' in data
+    ? {}
+    : {
+        losslessTimelines: [...(data.losslessTimelines ?? [])],
+        settings: data.settings?.offered ?? {},
+      };
 
 function replyIn({ memory: { reply }, nowMs }: KeeperRound): Pick<KeeperNote, 'reply'> {
   if (reply === null) return {};

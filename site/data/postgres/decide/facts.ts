@@ -1,8 +1,9 @@
 /** Everything that a keeper observes before it decides. The ring's record and the outcomes are older than all the rest. */
-import type { Configuration, KeeperOrder, Wal } from '../documents/notes.ts';
+import type { Configuration, KeeperOrder, SharedSettings, Wal } from '../documents/notes.ts';
 import type { PoolerRecord } from '../documents/poolers.ts';
 import type { Following, Outcome, Waiting } from './actions.ts';
 import type { RingRecord } from './ring-record.ts';
+import type { VolumeFault } from './volumes.ts';
 import type { TimelineEntry } from './wal.ts';
 import type { HostFacts } from './host-differences.ts';
 
@@ -24,6 +25,9 @@ export interface KeeperFacts {
   /** For how long a test write to the server's disks has not succeeded. */
   readonly diskSilentMs: number;
   readonly isDiskFull: boolean;
+  readonly volumeFaults?: readonly VolumeFault[];
+  /** How the last transactions that wrote have ended, while a volume has a fault; null: there were none. */
+  readonly writes?: { readonly committed: number; readonly aborted: number } | null;
   /** Of a new copy that is being made. */
   readonly copiedPercent?: number | null;
   /** null: there has been none since the server started or changed its role. */
@@ -63,6 +67,8 @@ export interface Data {
   readonly isCleanPrimary: boolean;
   /** In postgresql.auto.conf. */
   readonly written: Waiting;
+  /** The changes that this site has applied, and those of them that are still in force. */
+  readonly settings?: Readonly<Record<'known' | 'offered', SharedSettings>>;
 }
 
 export interface RunningServer {

@@ -7,6 +7,7 @@ import { findRepair, newCopyCommand } from './repair.ts';
 import { commonLsn } from './primary.ts';
 import { lastedMs, type KeeperRound } from './round.ts';
 import { isResting } from './standby.ts';
+import { findVolumeFaultsOfStandby, outageOfVolumes } from './volumes.ts';
 
 /** A saturated server is slow, but confirms something within this time. */
 const STALLED_MS = 10_000;
@@ -23,7 +24,8 @@ export function outageOfPrimary(
 ): string | null {
   const { memory, diskSilentMs } = round;
   if (!server.isOpen) return 'it is recovering or shutting down';
-  if (round.isDiskFull && lastedMs(round, 'full') >= STALLED_MS) return 'its disk is full';
+  const fault = outageOfVolumes(round);
+  if (fault !== null) return fault;
   const confirmed = confirmedLsnOf(round, server, data);
   const hasAdvanced = confirmed !== memory.confirmedLsn;
   memory.confirmedLsn = confirmed;
@@ -176,7 +178,7 @@ export function findTroublesOfStandby(round: KeeperRound, data: Data): void {
       next: newCopyCommand(round),
     });
   findRepair(round);
-  findDiskTroubles(round);
+  findVolumeFaultsOfStandby(round);
   // A standby that streams can be promoted, although it may not open until a large transaction has ended.
   if (server === null ? !isResting(round, data) : !server.isOpen && !server.isStreaming)
     obstacles.push({ code: 'database-starting', message: 'the server is starting' });
@@ -188,14 +190,6 @@ export function findTroublesOfStandby(round: KeeperRound, data: Data): void {
   )
     obstacles.push({ code: 'database-stalled', message: 'the server does not answer' });
   findDifferences(round);
-}
-
-function findDiskTroubles({ isDiskFull, diskSilentMs, obstacles }: KeeperRound): void {
-  if (isDiskFull || diskSilentMs >= STALLED_MS)
-    obstacles.push({
-      code: 'database-stalled',
-      message: `the disk of the database ${isDiskFull ? 'is full' : 'takes no writes'}`,
-    });
 }
 
 /** Memory, costs, logging and the pace of background work may well differ with the hardware. */

@@ -121,6 +121,8 @@ export interface KeeperMemory {
   checkpoints: readonly string[];
   /** What the archiver has to reach before that move. */
   archiveGoal: { readonly move: string; readonly lsn: number } | null;
+  /** The settings that the running server has got late, from another site. */
+  takenSettings: readonly string[];
   order: (KeeperOrder & { readonly hasStopped?: boolean }) | null;
   reply: (NonNullable<KeeperNote['reply']> & { readonly atMs: number }) | null;
 }
@@ -157,6 +159,7 @@ export const newKeeperMemory: Readonly<KeeperMemory> = {
   replay: { lsn: 0, atMs: 0, bytesPerMs: REPLAYED_BYTES_PER_MS },
   checkpoints: [],
   archiveGoal: null,
+  takenSettings: [],
   order: null,
   reply: null,
 };

@@ -5,12 +5,14 @@ import { endOrder } from './outcomes.ts';
 import { holdClients } from './poolers.ts';
 import { begin, hasCheckpoint, lastedMs, type KeeperRound } from './round.ts';
 import { refusalOfRestart } from './host.ts';
+import { takeSharedSettings } from './shared-settings.ts';
 
 /** A standby stops after this time even if the primary has not said that it continues alone. */
 const LEAVE_MS = 10_000;
 
 export function obeyOrders(round: KeeperRound): void {
   const { memory, order, setup } = round;
+  takeSharedSettings(round);
   if (memory.order === null && order?.after === (memory.reply?.id ?? setup.run))
     memory.order = order;
   if (memory.order === null) return;

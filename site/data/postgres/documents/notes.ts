@@ -48,6 +48,13 @@ export const Configuration = Type.Object({
 });
 export type Configuration = Static<typeof Configuration>;
 
+/** The last change of each setting by `geo postgres config`. The highest version counts. */
+export const SharedSettings = Type.Record(
+  Type.String(),
+  Type.Object({ value: Type.Union([Type.String(), Type.Null()]), version: Type.Number() }),
+);
+export type SharedSettings = Static<typeof SharedSettings>;
+
 export const KeeperNote = Type.Object({
   /** Differs for each keeper process. */
   run: Type.String(),
@@ -82,6 +89,9 @@ export const KeeperNote = Type.Object({
   /** The host of a primary. */
   profile: Type.Optional(HostProfile),
   pendingRestart: Type.Array(Type.String()),
+  /** Absent: its data is unusable, or its release is older than 0.8.0. */
+  settings: Type.Optional(SharedSettings),
+  hasFullVolume: Type.Optional(Type.Boolean()),
   /** As it is on its disk; absent: its release knows no poolers. */
   poolers: Type.Optional(PoolerRecord),
   /** The last order that it has finished. */
@@ -104,6 +114,8 @@ export const KeeperTask = Type.Union([
     kind: Type.Enum(['check', 'set']),
     changes: values,
     expected: Type.Optional(values),
+    /** With it, the keeper passes the change on to the other sites. */
+    version: Type.Optional(Type.Number()),
   }),
   Type.Object({ kind: Type.Literal('restart'), expectsPrimary: Type.Optional(Type.Boolean()) }),
   Type.Object({

@@ -1,58 +1,205 @@
 /**
- * Tests whether the disks of the data and of the WAL take writes. Another process writes, because a thread that waits for a stalled
- * disk would block the next change of the keeper's user.
+ * Tests whether each volume that the server writes to takes writes. Another process writes, because a thread that waits for a stalled
+ * disk would block the next change of the keeper's user. The keeper itself touches a volume only after that write has ended.
  */
-import { spawn } from 'node:child_process';
-import { existsSync, statfsSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { accessSync, constants, lstatSync, statfsSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { errnoCode } from '../../../../core/host/errno.ts';
+import type { Resource } from '../agent/resource.ts';
+import type { KeeperFacts } from '../decide/facts.ts';
+import type { VolumeFault } from '../decide/volumes.ts';
+import { majorVersion } from '../server/configuration.ts';
+import type { SqlConnection } from '../server/connection.ts';
+import { collectedLogOf, isTablespaceEntry, tablespacesOf } from '../server/layout.ts';
+import { listAsOwner, runAsOwner } from '../server/owner.ts';
 import { type Server, walFolder } from '../server/server.ts';
 
 const EVERY_MS = 5000;
 const SLOW_MS = 1000;
+/** Until their volumes are known, all folders are tested, but not at once. */
+const AT_ONCE_MAX = 4;
 /** Backups and pg_rewind skip files with this prefix. */
 const NAME = 'pgsql_tmp.geobooth';
 
-/** Returns a function that starts a test if one is due, and says for how long none has succeeded; 0: the disks work. */
-export function diskProbe(server: Server): (isRunning: boolean) => number {
-  let [dueMs, failingSinceMs] = [0, Infinity];
-  const write = (folder: string): Promise<boolean> =>
-    new Promise((resolve) => {
-      const args = ['if=/dev/zero', `of=${join(folder, NAME)}`, 'count=1', 'conv=fdatasync'];
-      spawn('dd', args, {
-        ...server.owner,
-        cwd: '/',
-        stdio: 'ignore',
-        env: { PATH: '/usr/bin:/bin' },
-      })
-        .on('error', () => resolve(false))
-        .on('exit', (code) => resolve(code === 0));
-    });
-  const probe = async (): Promise<void> => {
-    [dueMs, failingSinceMs] = [Infinity, Math.min(failingSinceMs, performance.now())];
-    const folders = new Map(
-      [walFolder(server), server.pgdata].map((folder) => [
-        existsSync(folder) && statSync(folder).dev,
-        folder,
-      ]),
-    );
-    if ((await Promise.all([...folders.values()].map(write))).every(Boolean))
-      failingSinceMs = Infinity;
-    dueMs = performance.now() + EVERY_MS;
-  };
-  return (isRunning) => {
-    const silentMs = performance.now() - failingSinceMs;
-    if ((isRunning || silentMs > 0) && performance.now() >= dueMs) void probe();
-    return silentMs < SLOW_MS ? 0 : silentMs;
-  };
+interface Folder {
+  readonly path: string;
+  readonly holds: VolumeFault['holds'] | 'data';
+  /** Folders on the same volume share a test; null: unknown. */
+  device: number | null;
+  dueMs: number;
+  /** When the running test began, and the first of those that have failed since. */
+  testedSinceMs: number;
+  failingSinceMs: number;
+  fault: VolumeFault['kind'] | null;
+}
+
+function foldersOf(resource: Resource): ReadonlyMap<string, Folder['holds']> {
+  const temporary = join(resource.pgdata, 'base/pgsql_tmp');
+  const logs = [resource.log, collectedLogOf(resource) ?? resource.log];
+  return new Map<string, Folder['holds']>([
+    ...logs.map((path) => [dirname(path), 'log'] as const),
+    ...(lstatSync(temporary, { throwIfNoEntry: false }) === undefined
+      ? []
+      : [[temporary, 'temporary'] as const]),
+    ...[...tablespacesOf(resource).values()].map((path) => [path, 'tablespace'] as const),
+    [walFolder(resource), 'data'],
+    [resource.pgdata, 'data'],
+  ]);
 }
 
 /** The test write reuses its own block, so it succeeds on a disk on which no table can grow. */
 const FULL_BYTES = 1 << 20;
 
-export const hasFullDisk = (server: Server): boolean =>
-  [walFolder(server), server.pgdata]
-    .map((folder) => statfsSync(folder))
-    .some(
-      ({ blocks, bavail, bsize, files, ffree }) =>
-        (blocks > 0 && bavail * bsize < FULL_BYTES) || (files > 0 && ffree === 0),
+function isFull(folder: string): boolean {
+  const { blocks, bavail, bsize, files, ffree } = statfsSync(folder);
+  return (blocks > 0 && bavail * bsize < FULL_BYTES) || (files > 0 && ffree === 0);
+}
+
+/** `error`: what the test write on its volume has said; empty: it has succeeded. */
+function examine(server: Server, folder: Folder, error: string): void {
+  const { path, holds } = folder;
+  const faultOf = (): Folder['fault'] => {
+    // An empty mount point lacks the folder of this version.
+    const isThere =
+      holds !== 'tablespace' ||
+      listAsOwner(server.owner, path).some((name) => isTablespaceEntry(name, majorVersion(server)));
+    if (!isThere) return 'missing';
+    folder.device = statSync(path).dev;
+    // Another mount of the same volume may be read-only.
+    accessSync(path, constants.W_OK);
+    if (/No space left|quota exceeded/.test(error) || isFull(path)) return 'full';
+    // The server may be allowed to write its log file, but not to create one beside it.
+    return error === '' || (holds === 'log' && error.includes('Permission denied'))
+      ? null
+      : 'unwritable';
+  };
+  try {
+    folder.fault = faultOf();
+  } catch (thrown) {
+    folder.fault = errnoCode(thrown) === 'ENOENT' ? 'missing' : 'unwritable';
+  }
+  // The fault may be that of the folder alone, so it gets a test of its own.
+  if (folder.fault !== null) folder.device = null;
+}
+
+async function test(server: Server, first: Folder, group: readonly Folder[]): Promise<void> {
+  for (const one of group) [one.dueMs, one.testedSinceMs] = [Infinity, performance.now()];
+  const line = ['dd', 'if=/dev/zero', `of=${join(first.path, NAME)}`, 'count=1', 'conv=fdatasync'];
+  const { code, stderr } = await runAsOwner(server.owner, line, { isFrequent: true });
+  const dueMs = performance.now() + EVERY_MS;
+  for (const one of group) {
+    if (code === 0 || one === first)
+      examine(server, one, code === 0 ? '' : stderr || 'it has failed');
+    else one.device = null;
+    const isFailing = one.fault !== null && one.fault !== 'full';
+    one.failingSinceMs = isFailing ? Math.min(one.failingSinceMs, one.testedSinceMs) : Infinity;
+    [one.dueMs, one.testedSinceMs] = [code === 0 || one === first ? dueMs : 0, Infinity];
+  }
+}
+
+function startDueTests(server: Server, folders: readonly Folder[]): void {
+  const isDue = ({ dueMs }: Folder): boolean => performance.now() >= dueMs;
+  let started = 0;
+  for (const first of folders) {
+    if (!isDue(first) || started >= AT_ONCE_MAX) continue;
+    started += 1;
+    const sharing = ({ device, testedSinceMs }: Folder): boolean =>
+      device !== null && device === first.device && testedSinceMs === Infinity;
+    void test(
+      server,
+      first,
+      folders.filter((one) => one === first || sharing(one)),
     );
+  }
+}
+
+export type DiskFacts = Pick<
+  KeeperFacts,
+  'diskSilentMs' | 'isDiskFull' | 'volumeFaults' | 'writes'
+>;
+
+/** Returns a function that starts the tests that are due, and says what is known. `primary`: a connection to an open primary. */
+export function diskProbe(
+  resource: Resource,
+): (isRunning: boolean, primary: SqlConnection | null) => DiskFacts {
+  let [folders, listedMs]: [readonly Folder[], number] = [[], -Infinity];
+  const countWrites = writeCounter();
+  return (isRunning, primary) => {
+    const nowMs = performance.now();
+    if (isRunning && nowMs - listedMs >= EVERY_MS) {
+      listedMs = nowMs;
+      const fresh = {
+        device: null,
+        dueMs: 0,
+        testedSinceMs: Infinity,
+        failingSinceMs: Infinity,
+        fault: null,
+      };
+      folders = [...foldersOf(resource)]
+        .toReversed()
+        .map(
+          ([path, holds]) => folders.find((one) => one.path === path) ?? { path, holds, ...fresh },
+        );
+    }
+    startDueTests(
+      resource,
+      folders.filter(({ fault }) => isRunning || fault !== null),
+    );
+    const silentMsOf = ({ testedSinceMs, failingSinceMs }: Folder): number => {
+      const forMs = nowMs - Math.min(testedSinceMs, failingSinceMs);
+      return forMs < SLOW_MS ? 0 : forMs;
+    };
+    const data = folders.filter(({ holds }) => holds === 'data');
+    const volumeFaults = folders.flatMap((one): readonly VolumeFault[] => {
+      const kind = nowMs - one.testedSinceMs >= SLOW_MS ? 'stalled' : one.fault;
+      // The faults of the volume of the data have their own rules.
+      const isWithData = data.some(({ device }) => device !== null && device === one.device);
+      return kind === null || one.holds === 'data' || isWithData
+        ? []
+        : [{ path: one.path, holds: one.holds, kind, forMs: silentMsOf(one) }];
+    });
+    const isDiskFull =
+      data.some(({ fault }) => fault === 'full') ||
+      [walFolder(resource), resource.pgdata].some(isFull);
+    return {
+      diskSilentMs: Math.max(0, ...data.map(silentMsOf)),
+      isDiskFull,
+      volumeFaults,
+      writes: countWrites(isDiskFull || volumeFaults.length > 0 ? primary : null),
+    };
+  };
+}
+
+const COUNT_EVERY_MS = 2000;
+/** Clients that write seldom must not make the verdict change all the time. */
+const COUNT_VALID_MS = 30_000;
+
+/** Only a transaction that writes gets an ID, so the outcomes of the newest IDs show whether clients can commit. */
+const writesSince = (
+  id: string | null,
+): string => `select max(next), count(*) filter (where status = 'committed'), count(*) filter (where status = 'aborted')
+from (select pg_snapshot_xmax(pg_current_snapshot())::text::bigint) now (next)
+left join lateral (select pg_xact_status(id::text::xid8) from generate_series(greatest(${id ?? 'next'}, next - 100), next - 1) id) ended (status) on true`;
+
+/** It counts only while it is given a connection. */
+function writeCounter(): (
+  connection: SqlConnection | null,
+) => NonNullable<KeeperFacts['writes']> | null {
+  let [nextId, dueMs]: [string | null, number] = [null, 0];
+  let last = { committed: 0, aborted: 0, atMs: -Infinity };
+  const count = async ({ rows }: SqlConnection): Promise<void> => {
+    dueMs = Infinity;
+    const [[next = '', committed = 0, aborted = 0] = []] = await rows(writesSince(nextId)).catch(
+      () => [],
+    );
+    [nextId, dueMs] = [/^\d+$/.test(next) ? next : null, performance.now() + COUNT_EVERY_MS];
+    if (Number(committed) + Number(aborted) > 0)
+      last = { committed: Number(committed), aborted: Number(aborted), atMs: performance.now() };
+  };
+  return (connection) => {
+    if (connection === null) nextId = null;
+    else if (performance.now() >= dueMs) void count(connection);
+    const { atMs, ...counts } = last;
+    return performance.now() - atMs < COUNT_VALID_MS ? counts : null;
+  };
+}

@@ -83,7 +83,7 @@ function sealNote(note: KeeperNote, key: Buffer): string {
           id: note.reply.id,
           failure: 'the configuration files have more than 25 kB after compression',
         };
-  return sealJson({ ...note, configuration: undefined, reply }, key);
+  return sealJson({ ...note, configuration: undefined, settings: undefined, reply }, key);
 }
 
 function offerOf(resource: Resource, password: string): PostgresOffer {

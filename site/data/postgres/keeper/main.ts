@@ -72,13 +72,15 @@ function alarmClock(): {
 function stateOf(
   { resource, started }: Watched,
   { memory: { failure }, role, refusal, report }: KeeperStep,
-  { diskSilentMs, server }: Observed,
+  { diskSilentMs, volumeFaults = [], server }: Observed,
 ): KeeperState {
   const canPromote = refusal === null;
   if (failure === null) {
     const isStalled =
       report.obstacles.some(({ code }) => code === 'database-stalled') &&
-      (diskSilentMs > 0 || server?.login?.kind === 'silent');
+      (diskSilentMs > 0 ||
+        volumeFaults.some(({ kind }) => kind === 'stalled') ||
+        server?.login?.kind === 'silent');
     return { condition: isStalled ? 'stalled' : (role ?? 'changing'), canPromote, reason: '' };
   }
   const complaint =
@@ -104,6 +106,7 @@ function startAction(
   const isQuiet =
     kind === 'ask-primary' ||
     kind === 'obey' ||
+    kind === 'take-settings' ||
     kind === 'read-wal' ||
     kind === 'append-wal' ||
     (action.kind === 'change-record' && action.wanted.kind === 'next-floor');

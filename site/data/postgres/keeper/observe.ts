@@ -14,7 +14,7 @@ import type { KeeperFacts, RunningServer } from '../decide/facts.ts';
 import { lostProcesses } from '../agent/lost-server.ts';
 import { type Resource, absenceText } from '../agent/resource.ts';
 import type { ArchiveCommands } from './archive.ts';
-import { diskProbe, hasFullDisk } from './disk-probe.ts';
+import { diskProbe } from './disk-probe.ts';
 import { followingOf, isStartedByOldRelease } from './following.ts';
 import { inspector, type Inspected, type InspectionTarget } from './inspect.ts';
 import { dataReader, faultOfData, type DataQuestion } from './read-data.ts';
@@ -30,6 +30,8 @@ export type Observed = Pick<
   | 'needsHigherLimits'
   | 'diskSilentMs'
   | 'isDiskFull'
+  | 'volumeFaults'
+  | 'writes'
   | 'inspection'
   | 'copiedPercent'
 >;
@@ -149,8 +151,7 @@ async function observeData(
     data,
     server,
     needsHigherLimits: isStandby && (await lacksLimits(watched, pid, activity)),
-    diskSilentMs: watched.probe(postmaster !== null),
-    isDiskFull: hasFullDisk(resource),
+    ...watched.probe(postmaster !== null, isStandby ? null : watched.target.connection),
     inspection: watched.inspected,
     copiedPercent: watched.copiedPercent,
   };

@@ -1,24 +1,11 @@
 /** Carries out the actions of a step. Each throws the reason of a failure. */
-import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
-import { outdatedBecause, type KeeperTask } from '../documents/notes.ts';
+import type { KeeperTask } from '../documents/notes.ts';
 import type { Pooler } from '../documents/poolers.ts';
-import { configurationFiles, errorInConfiguration } from '../server/configuration.ts';
+import { obeySettingsTask, takeSettings, type ServerUse } from '../server/change-settings.ts';
+import { configurationFiles } from '../server/configuration.ts';
 import { controlDetails, type ControlDetails } from '../server/control-file.ts';
-import { asOwner } from '../server/owner.ts';
-import {
-  presentValues,
-  writeSettings,
-  type SettingChanges,
-} from '../server/replication-settings.ts';
-import {
-  postmasterOf,
-  processesTitled,
-  signal,
-  sqlText,
-  waitFor,
-  type Server,
-} from '../server/server.ts';
+import { writeSettings } from '../server/replication-settings.ts';
+import { processesTitled, signal, sqlText, type Server } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import { shutDown } from '../server/shut-down.ts';
 import { actionTable, type ActionResult, type KeeperAction } from '../decide/actions.ts';
@@ -167,6 +154,10 @@ async function maintain(
     return 'pooler' in action.task
       ? obeyPoolerOrder(poolers, action.task)
       : obey(watched, action.task);
+  if (action.kind === 'take-settings')
+    return takeSettings(resource, action.settings, useOf(watched)).finally(() =>
+      inspectNow(watched),
+    );
   if (action.kind === 'sync-slots')
     writeSettings(resource, {
       sync_replication_slots: action.isOn ? 'on' : null,
@@ -200,29 +191,10 @@ const dropSlot = (server: Server, name: string, isForced: boolean): Promise<void
     await run(`select pg_drop_replication_slot(slot_name) from ${slot}`);
   });
 
-/** What a check of the files does not find. A restart changes nothing, and must not stop a server whose pg_hba.conf is broken. */
-async function refusalOfChanges(watched: Watched, changes: SettingChanges): Promise<string | null> {
-  await inspectNow(watched);
-  const { resource, inspected } = watched;
-  const { wal_level: level, synchronous_commit: commit } = changes;
-  if (Object.keys(changes).length === 0) return inspected?.configError ?? null;
-  if (
-    level !== undefined &&
-    level?.toLowerCase() !== 'logical' &&
-    inspected?.slots.some(({ kind }) => kind === 'logical') === true
-  )
-    return 'its logical slots need wal_level = logical';
-  if (resource.maxLagBytes === null && !/^(?:on|true|yes|1|remote_apply)$/i.test(commit ?? 'on'))
-    return 'no standby could take over unless synchronous_commit is on or remote_apply';
-  const [missing] = Object.entries(changes).flatMap(([name, path]) =>
-    /^ssl_\w+_(?:file|dir)$/.test(name) &&
-    path &&
-    !asOwner(resource.owner, () => existsSync(resolve(resource.pgdata, path)))
-      ? path
-      : [],
-  );
-  return missing === undefined ? null : `${missing} does not exist`;
-}
+const useOf = ({ resource, inspected }: Watched): ServerUse => ({
+  isSynchronous: resource.maxLagBytes === null,
+  hasLogicalSlots: inspected?.slots.some(({ kind }) => kind === 'logical') === true,
+});
 
 async function obey(
   watched: Watched,
@@ -231,31 +203,8 @@ async function obey(
   const server = watched.resource;
   if (task.kind === 'read-files') return { files: configurationFiles(server) };
   if (task.kind === 'drop-slot') return dropSlot(server, task.name, false).then(() => ({}));
-  const written = presentValues(server, Object.keys(task.changes));
-  const failure =
-    outdatedBecause(task, { written }) ??
-    (await errorInConfiguration(server, task.changes)) ??
-    (await refusalOfChanges(watched, task.changes));
-  if (failure !== null) return { failure };
-  if (task.kind === 'check') return { written };
-  if (postmasterOf(server)?.isReady !== true) {
-    writeSettings(server, task.changes);
-    return {};
-  }
-  const connection = await connectLocally(server);
-  try {
-    const loaded = (): Promise<unknown> => connection.run('select pg_conf_load_time()::text');
-    const before = await loaded();
-    writeSettings(server, task.changes);
-    if (await waitFor(async () => (await loaded()) !== before, RELOAD_MS)) return {};
-    throw new PostgresFailure('the server has not reloaded its configuration');
-  } catch (thrown) {
-    // The command relies on a failed order having changed nothing.
-    writeSettings(server, written);
-    throw thrown;
-  } finally {
-    connection.close();
-  }
+  await inspectNow(watched);
+  // A restart changes nothing, and must not stop a server whose pg_hba.conf is broken.
+  const failure = Object.keys(task.changes).length === 0 ? watched.inspected?.configError : null;
+  return failure ? { failure } : obeySettingsTask(server, task, useOf(watched));
 }
-
-const RELOAD_MS = 10_000;

@@ -12,6 +12,7 @@ import {
   timelineFile,
   walFolder,
 } from '../server/server.ts';
+import { readSharedSettings } from '../server/shared-settings.ts';
 import type { Data, DataFault } from '../decide/facts.ts';
 import { NO_STANDBY } from '../decide/names.ts';
 import { isSameTimeline, latestTimeline } from '../decide/wal.ts';
@@ -97,6 +98,7 @@ export function dataReader(server: Server): (question: DataQuestion) => Data {
       newestTimeline: timelines.newest,
       ownTimeline: Number(readAsOwner(server.owner, timelineFile(server))),
       losslessTimelines: losslessTimelinesOf(server),
+      settings: readSharedSettings(server),
       isCleanPrimary:
         control.state === 'shut down' && backup === null && !hasFile(server, STANDBY_SIGNAL),
       written: {

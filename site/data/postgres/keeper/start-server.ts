@@ -1,11 +1,20 @@
 /** Starts the server. */
-import { chmodSync, closeSync, fstatSync, openSync, readSync, renameSync } from 'node:fs';
+import {
+  chmodSync,
+  closeSync,
+  existsSync,
+  fstatSync,
+  openSync,
+  readSync,
+  renameSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { type Waiting } from '../decide/actions.ts';
 import { removeStages } from '../copy/make-copy.ts';
 import { errnoCode } from '../../../../core/host/errno.ts';
 import { complaintIn, majorVersion, recoveryTargets } from '../server/configuration.ts';
 import { controlDetails, type ControlDetails } from '../server/control-file.ts';
+import { collectedLogOf } from '../server/layout.ts';
 import { asOwner, makeAsOwner, spawnAsOwner, writeAsOwner } from '../server/owner.ts';
 import {
   setOwnLines,
@@ -136,7 +145,14 @@ export async function startServer(
     Infinity,
     10,
   );
-  const complaint = (): string => complaintIn(logSince(resource, logStart));
+  const complaint = (): string => {
+    const output = logSince(resource, resource.log, logStart);
+    // From its start on, a logging collector gets all messages.
+    const collected = /FATAL|PANIC/.test(output) ? null : collectedLogOf(resource);
+    return collected === null || !existsSync(collected)
+      ? complaintIn(output)
+      : `${complaintIn(logSince(resource, collected, 0))} (in ${collected})`;
+  };
   if (hasEnded() && !isAbove(await controlDetails(resource), details.limits))
     throw new PostgresFailure(`the server does not start: ${complaint()}`);
   return { limits: details.limits, complaint };
@@ -221,7 +237,7 @@ async function fixedSettings(resource: Resource): Promise<readonly string[]> {
 const LOG_BYTES_MAX = 16_384;
 
 /** Without the complaints of clients and of the WAL receiver, which do not end a server. */
-function logSince({ owner, log }: Resource, start: number): string {
+function logSince({ owner }: Server, log: string, start: number): string {
   const bytes = Buffer.alloc(LOG_BYTES_MAX);
   const descriptor = asOwner(owner, () => openSync(log, 'r'));
   const text = bytes.toString(

@@ -12,6 +12,7 @@ import { SEALED_MAX } from '../../../../core/ring/member/keeper-report.ts';
 import type { KeeperRequest } from '../../../../core/ring/member/keeper-requests.ts';
 import type { OperationContext } from '../../../../core/operations/context.ts';
 import { openDatabase } from './database.ts';
+import { stoppedServer, type StoppedServer } from './stopped-server.ts';
 
 export interface KeeperAt extends CopyAsker {
   readonly at: string;
@@ -50,6 +51,8 @@ export interface Keepers {
   readonly note: (site: string) => Promise<KeeperNote>;
   /** `signal` ends only the wait. The keeper finishes an order that it has taken. */
   readonly order: (site: string, task: KeeperTask, signal?: AbortSignal) => Promise<Reply>;
+  /** The server of this host if it is down. */
+  readonly stoppedServer?: () => Promise<StoppedServer | null>;
   /** Whether the holder considers that site current. */
   readonly isCurrent: (holder: string, site: string) => Promise<boolean>;
   /** False after `limitMs`. */
@@ -66,7 +69,8 @@ export type OpenKeepers = () => Promise<Keepers>;
 export const keepersOf =
   (context: OperationContext, ticket: string): OpenKeepers =>
   async () => {
-    const { record, copies, ring, self } = await openDatabase(context, ticket);
+    const database = await openDatabase(context, ticket);
+    const { record, copies, ring, self } = database;
     if (record === null)
       throw new PostgresFailure(
         `this host has no PostgreSQL server for ticket "${ticket}"; run the command on a host that has one`,
@@ -88,6 +92,7 @@ export const keepersOf =
         .toSorted((a, b) => Number(a.site === holder) - Number(b.site === holder)),
       note: (site) => noteAt(keeper(site)),
       order: (site, task, signal) => orderTask(keeper(site), task, signal),
+      stoppedServer: () => stoppedServer(database, record),
       isCurrent: (at, site) => isCurrentAt(keeper(at), site),
       until: (isDone, limitMs, signal) => waitFor(isDone, limitMs, ASK_EVERY_MS, signal),
     };
@@ -103,7 +108,11 @@ const SILENT_MS = 30_000;
 
 type Reply = NonNullable<KeeperNote['reply']>;
 
-function accepted({ at }: KeeperAt, { kind }: KeeperTask, reply: Reply): Reply {
+export function accepted<Answer extends Pick<Reply, 'failure'>>(
+  at: string,
+  { kind }: KeeperTask,
+  reply: Answer,
+): Answer {
   if (reply.failure === undefined) return reply;
   throw kind === 'check'
     ? new PostgresFailure(
@@ -137,7 +146,7 @@ export async function orderTask(
     if (!note.ok || note.value === null) continue;
     const { reply } = note.value;
     heardMs = performance.now();
-    if (reply?.id === id) return accepted(keeper, task, reply);
+    if (reply?.id === id) return accepted(keeper.at, task, reply);
     if (note.value.run !== run) break;
     if (reply?.id !== last?.id)
       throw new PostgresFailure(

@@ -1,13 +1,15 @@
 /** Plans the changes that keepers carry out: settings, restarts and the list of poolers. */
 import type { KeeperNote, KeeperTask } from '../documents/notes.ts';
 import { poolerName, type Pooler } from '../documents/poolers.ts';
-import { problem } from '../../../../core/base/problem.ts';
+import { problem, warning } from '../../../../core/base/problem.ts';
 import { refusedPlan, type Plan, type Step } from '../../../../core/operations/plan.ts';
 
 export interface Order<Kind extends KeeperTask['kind']> {
   readonly site: string;
   readonly task: KeeperTask & { readonly kind: Kind };
 }
+
+type WithResults<Action> = Plan<Action> & { readonly results?: readonly string[] };
 
 /** null: the setting is not in postgresql.auto.conf. */
 type Values = Readonly<Record<string, string | null>>;
@@ -16,33 +18,68 @@ export interface SettingsSurvey {
   readonly ticket: string;
   /** The standbys first. `written` is undefined if the keeper is from a release before 0.7.0. */
   readonly sites: readonly { readonly site: string; readonly written: Values | undefined }[];
+  /** The sites that cannot take the change now, and whether the last of `sites` can pass it on to them. */
+  readonly absent: readonly string[];
+  readonly canPassOn: boolean;
+  /** Higher than that of any earlier change. */
+  readonly version: number;
 }
 
 export interface SettingsOrder extends Order<'set'> {
   readonly isUndo?: true;
 }
 
-/** If one site cannot be rolled back, none is, so that a second run has less to do. */
+/**
+ * The last step makes the change known to all keepers, so one that is rolled back before it reaches no absent site. If one site
+ * cannot be rolled back, none is, so that a second run has less to do.
+ */
 export function planSettings(
-  { ticket, sites }: SettingsSurvey,
+  { ticket, sites, absent, canPassOn, version }: SettingsSurvey,
   changes: Values,
-): Plan<SettingsOrder> {
+): WithResults<SettingsOrder> {
+  if (absent.length > 0 && !canPassOn)
+    return refusedPlan([
+      problem(
+        'keeper-silent',
+        `no keeper answers at ${absent.join(', ')}, and no other one can pass the change on; run the command on a host that has the data and geobooth 0.8.0 or later`,
+      ),
+    ]);
   const canUndo = sites.every(({ written }) => written !== undefined);
-  const steps = sites.map(({ site, written }): Step<SettingsOrder> => ({
-    what: `set ${Object.keys(changes).join(', ')} at ${site}`,
-    member: site,
-    action: { site, task: { kind: 'set', changes, ...(written && { expected: written }) } },
-    ...(canUndo &&
-      written && {
-        undo: { site, task: { kind: 'set', changes: written, expected: changes }, isUndo: true },
-      }),
-  }));
-  return { steps, problems: [], tickets: [ticket] };
+  const steps = sites.map(({ site, written }, index): Step<SettingsOrder> => {
+    const passedOn = (later: number): { version?: number } =>
+      index === sites.length - 1 ? { version: version + later } : {};
+    return {
+      what: `set ${Object.keys(changes).join(', ')} at ${site}`,
+      member: site,
+      action: {
+        site,
+        task: { kind: 'set', changes, ...(written && { expected: written }), ...passedOn(0) },
+      },
+      ...(canUndo &&
+        written && {
+          undo: {
+            site,
+            task: { kind: 'set', changes: written, expected: changes, ...passedOn(1) },
+            isUndo: true,
+          },
+        }),
+    };
+  });
+  const problems = absent.map((site) =>
+    warning(
+      'postgres-caution',
+      `the server at ${site} is down or unreachable; its keeper checks and applies the change when it runs again`,
+    ),
+  );
+  const results = [`all sites ${absent.length > 0 ? 'that answer ' : ''}have the new values`];
+  return { steps, problems, results, tickets: [ticket] };
 }
 
 export interface RestartSurvey {
   readonly ticket: string;
   readonly holder: string | null;
+  /** The sites that are behind, and whose keepers do not answer. */
+  readonly absent: readonly string[];
   readonly sites: readonly {
     readonly site: string;
     readonly role: KeeperNote['role'];
@@ -62,7 +99,12 @@ export interface RestartOrder extends Order<'restart'> {
  * Standbys come first, because they need new programs and higher limits before their primary has them. They can take a lower limit
  * only after the primary, and are then restarted again.
  */
-export function planRestart({ ticket, holder, sites }: RestartSurvey): Plan<RestartOrder> {
+export function planRestart({
+  ticket,
+  holder,
+  sites,
+  absent,
+}: RestartSurvey): WithResults<RestartOrder> {
   const primary = sites.find(({ site, role }) => site === holder && role === 'primary');
   if (primary === undefined)
     return refusedPlan([
@@ -91,7 +133,16 @@ export function planRestart({ ticket, holder, sites }: RestartSurvey): Plan<Rest
       restart(site, `restart the standby at ${site} again, for the new limits of the primary`),
     ),
   ];
-  return { steps, problems: [], tickets: [ticket] };
+  const problems = absent.map((site) =>
+    warning(
+      'postgres-caution',
+      `the server at ${site} is down or unreachable, and is not restarted`,
+    ),
+  );
+  const results = [
+    `all ${absent.length > 0 ? 'other ' : ''}servers of ticket "${ticket}" have restarted`,
+  ];
+  return { steps, problems, results, tickets: [ticket] };
 }
 
 export interface PoolerSurvey {

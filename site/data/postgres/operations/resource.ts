@@ -169,9 +169,14 @@ async function switchResource(
   must(unsettled.length > 0 ? err(unsettled) : await troublesAfter({ source, words, isStart }));
 }
 
-export async function startResource(database: LocalDatabase, signal: AbortSignal): Promise<void> {
+/** The cluster forgets its failures, and starts it again unless it is disabled. */
+export async function cleanUpResource(database: LocalDatabase): Promise<void> {
   const names = [resourceId(database)];
   must(await cleanUp(await readCluster(database), { names, resources: names }));
+}
+
+export async function startResource(database: LocalDatabase, signal: AbortSignal): Promise<void> {
+  await cleanUpResource(database);
   await switchResource(database, true, signal);
 }
 

@@ -1,11 +1,14 @@
 /** Changes settings of PostgreSQL at all sites, and restarts the servers for them. */
+import type { ActionResult } from '../decide/actions.ts';
+import type { KeeperNote, SharedSettings } from '../documents/notes.ts';
+import type { SettingsTask } from '../server/change-settings.ts';
 import { hostSettings, isManagedSetting, SENDERS_MIN } from '../server/configuration.ts';
 import { limitNames } from '../server/control-file.ts';
 import type { SettingChanges } from '../server/replication-settings.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import type { Operation } from '../../../../core/operations/runner.ts';
-import { databaseOperation } from './database.ts';
-import { UnknownOutcome, type Keepers, type OpenKeepers } from './keepers.ts';
+import { databaseOperation, type DatabasePlan } from './database.ts';
+import { accepted, UnknownOutcome, type Keepers, type OpenKeepers } from './keepers.ts';
 import {
   planRestart,
   planSettings,
@@ -17,30 +20,83 @@ import {
 
 type WithKeepers<Survey> = Survey & Omit<Keepers, 'sites'>;
 
+/** null: its keeper does not answer. */
+export const noteIfAny = (
+  { note }: Pick<Keepers, 'note'>,
+  site: string,
+): Promise<KeeperNote | null> => note(site).catch(() => null);
+
+interface Reached {
+  readonly site: string;
+  readonly written: SettingChanges | undefined;
+  readonly settings: SharedSettings | undefined;
+  readonly order: (task: SettingsTask) => Promise<unknown>;
+}
+
+/** Throws if the change would not work there; null: the site cannot take it now. */
+async function checkAt(
+  keepers: Keepers,
+  site: string,
+  changes: SettingChanges,
+): Promise<Reached | null> {
+  const check = { kind: 'check', changes } as const;
+  const stopped = site === keepers.self ? await keepers.stoppedServer?.() : null;
+  if (stopped) {
+    const order = async (task: SettingsTask): Promise<ActionResult> =>
+      accepted(site, task, await stopped.obey(task));
+    return { site, order, settings: stopped.settings, written: (await order(check)).written };
+  }
+  const note = await noteIfAny(keepers, site);
+  // A keeper whose data is missing or unusable refuses all orders.
+  if (note === null || (note.role === 'stopped' && note.isLeaving && note.settings === undefined))
+    return null;
+  try {
+    const { written } = await keepers.order(site, check);
+    return { site, written, settings: note.settings, order: (task) => keepers.order(site, task) };
+  } catch (thrown) {
+    if (thrown instanceof UnknownOutcome) return null;
+    throw thrown;
+  }
+}
+
 export function changeSettings(
   open: OpenKeepers,
   changes: SettingChanges,
-): Operation<WithKeepers<SettingsSurvey>, SettingsOrder> {
+): Operation<SettingsSurvey, SettingsOrder, DatabasePlan<SettingsOrder>> {
   // A silent keeper that never got its order must not stop the rollback at the other sites.
   const untouched = new Set<string>();
+  let reached: readonly Reached[] = [];
   return databaseOperation({
     name: 'config',
-    survey: async (): Promise<WithKeepers<SettingsSurvey>> => {
+    survey: async (): Promise<SettingsSurvey> => {
       const keepers = await open();
-      const sites = keepers.sites.map(async (one) => ({
-        ...one,
-        written: (await keepers.order(one.site, { kind: 'check', changes })).written,
-      }));
-      return { ...keepers, sites: await Promise.all(sites) };
+      const all = keepers.sites.map(({ site }) => site);
+      reached = (await Promise.all(all.map((site) => checkAt(keepers, site, changes)))).filter(
+        (one) => one !== null,
+      );
+      const versions = reached.flatMap(({ settings = {} }) =>
+        Object.values(settings).map(({ version }) => version + 1),
+      );
+      return {
+        ticket: keepers.ticket,
+        sites: reached,
+        absent: all.filter((site) => !reached.some((one) => one.site === site)),
+        canPassOn: reached.at(-1)?.settings !== undefined,
+        // Only the clock can order two changes whose sites have not heard of each other.
+        version: Math.max(Date.now(), ...versions),
+      };
     },
     plan: (survey) => planSettings(survey, changes),
-    perform: async ({ site, task, isUndo }, { order }) => {
+    perform: async ({ site, task, isUndo }) => {
       if (isUndo && untouched.has(site)) return [];
       // Ctrl-C waits for the reply, because the undo must come after this order.
-      await order(site, task).catch((thrown: unknown) => {
-        if (!(thrown instanceof UnknownOutcome)) untouched.add(site);
-        throw thrown;
-      });
+      await reached
+        .find((one) => one.site === site)
+        ?.order(task)
+        .catch((thrown: unknown) => {
+          if (!(thrown instanceof UnknownOutcome)) untouched.add(site);
+          throw thrown;
+        });
       return [];
     },
   });
@@ -50,13 +106,15 @@ const CATCH_UP_MS = 600_000;
 
 export const restartServers = (
   open: OpenKeepers,
-): Operation<WithKeepers<RestartSurvey>, RestartOrder> =>
+): Operation<WithKeepers<RestartSurvey>, RestartOrder, DatabasePlan<RestartOrder>> =>
   databaseOperation({
     name: 'restart',
     survey: async (): Promise<WithKeepers<RestartSurvey>> => {
       const keepers = await open();
-      const sites = keepers.sites.map(async (one) => {
-        const { role, pendingRestart } = await keepers.note(one.site);
+      const found = keepers.sites.map(async (one) => {
+        const note = await (one.isBehind ? noteIfAny(keepers, one.site) : keepers.note(one.site));
+        if (note === null) return null;
+        const { role, pendingRestart } = note;
         await keepers.order(one.site, { kind: 'check', changes: {} });
         return {
           ...one,
@@ -64,7 +122,11 @@ export const restartServers = (
           pendingLimits: pendingRestart.filter((name) => limitNames.includes(name)),
         };
       });
-      return { ...keepers, sites: await Promise.all(sites) };
+      const sites = (await Promise.all(found)).filter((one) => one !== null);
+      const absent = keepers.sites
+        .map(({ site }) => site)
+        .filter((site) => !sites.some((one) => one.site === site));
+      return { ...keepers, sites, absent };
     },
     plan: planRestart,
     perform: async (

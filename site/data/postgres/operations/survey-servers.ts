@@ -7,7 +7,8 @@ import { type Problem, problem } from '../../../../core/base/problem.ts';
 import { findAccount } from '../../../../core/host/account.ts';
 import { wantedDatabases } from '../apply/databases.ts';
 import type { ServerSurvey, WantedDatabase } from '../documents/apply.ts';
-import { isManagedSetting, hostSettings, errorInConfiguration } from '../server/configuration.ts';
+import { isManagedSetting, hostSettings } from '../server/configuration.ts';
+import { obstacleToStart } from '../server/start-check.ts';
 import { readControl } from '../server/control-file.ts';
 import { reasonOf } from '../server/failure.ts';
 import { readRecord } from '../server/record.ts';
@@ -120,7 +121,7 @@ async function compare(
   survey.changes = filterValues(values, (value, name) => value !== (present[name] ?? null));
   const fault =
     Object.keys(survey.changes).length > 0 && hasFile(server, 'PG_VERSION')
-      ? await errorInConfiguration(server, survey.changes)
+      ? await obstacleToStart(server, survey.changes)
       : null;
   if (fault !== null) throw new Error(`the settings would not work: ${fault}`);
   if (Object.keys(values).length > 0 && postmasterOf(server)?.isReady === true)

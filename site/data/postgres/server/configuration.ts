@@ -9,6 +9,7 @@ import {
   readAsOwner,
   removeAsOwner,
   writeAsOwner,
+  type Ended,
 } from './owner.ts';
 import { AUTO_CONF, changedAutoConf, type SettingChanges } from './replication-settings.ts';
 import { runTool, type Server } from './server.ts';
@@ -51,48 +52,57 @@ export function complaintIn(output: string, levels = 'FATAL|PANIC|DETAIL'): stri
 }
 
 /**
- * Why the server would not start after these changes; null: nothing is known against it. To compute the size of its memory, a server
- * from version 15 on also loads its libraries and compares its settings. It locks the data directory for that, so it gets another one.
+ * Lets `use` ask for the values that settings would have after these changes. To compute some of them, the server locks the data
+ * directory, so it gets another one.
  */
-export async function errorInConfiguration(
+export async function withChanges<T>(
   server: Server,
-  changes: SettingChanges = {},
-): Promise<string | null> {
+  changes: SettingChanges,
+  use: (show: (name: string) => Promise<Ended>) => Promise<T>,
+): Promise<T> {
   const { owner, pgdata, config } = server;
   const folder = asOwner(owner, () =>
     mkdtempSync(join(existsSync('/dev/shm') ? '/dev/shm' : tmpdir(), 'geobooth-check-')),
   );
+  const settings = [`config_file=${config}`, `data_directory=${folder}`, 'log_destination=stderr'];
+  const show = async (name: string): Promise<Ended> => {
+    const args = ['-C', name, '-D', folder, ...settings.flatMap((one) => ['-c', one])];
+    const ended = await runTool(server, 'postgres', args, { timeoutMs: 60_000 });
+    if (ended.code === null)
+      throw new PostgresFailure(`cannot check the configuration: ${lastLines(ended.stderr)}`);
+    return { ...ended, stderr: ended.stderr.replaceAll(folder, pgdata) };
+  };
   try {
     makeAsOwner(owner, join(folder, 'global'));
     for (const name of ['PG_VERSION', 'global/pg_control'])
       asOwner(owner, () => copyFileSync(join(pgdata, name), join(folder, name)));
     writeAsOwner(owner, join(folder, AUTO_CONF), changedAutoConf(server, changes));
-    const args = [
-      '-C',
-      majorVersion(server) < 15 ? 'port' : 'shared_memory_size',
-      '-D',
-      folder,
-      '-c',
-      `config_file=${config}`,
-      '-c',
-      `data_directory=${folder}`,
-      '-c',
-      'log_destination=stderr',
-    ];
-    const { code, stdout, stderr } = await runTool(server, 'postgres', args, { timeoutMs: 60_000 });
-    if (code === null)
-      throw new PostgresFailure(`cannot check the configuration: ${lastLines(stderr)}`);
-    if (majorVersion(server) >= 15 && Number(stdout) * 2 ** 20 > totalmem())
-      return `it needs ${stdout.trim()} MB of shared memory, which is more than the host has`;
-    return code === 0
-      ? null
-      : complaintIn(
-          stderr.replaceAll(/^.*(?:skipping missing|contains errors$|is shut down).*\n/gm, ''),
-          'LOG|FATAL|DETAIL|HINT',
-        ).replaceAll(folder, pgdata);
+    return await use(show);
   } finally {
     removeAsOwner(owner, folder);
   }
+}
+
+/**
+ * Why the configuration would not load after these changes; null: it would. To compute the size of its memory, a server from version
+ * 15 on also loads its libraries and compares its settings.
+ */
+export async function errorInConfiguration(
+  server: Server,
+  changes: SettingChanges = {},
+): Promise<string | null> {
+  const knowsSize = majorVersion(server) >= 15;
+  const { code, stdout, stderr } = await withChanges(server, changes, (show) =>
+    show(knowsSize ? 'shared_memory_size' : 'port'),
+  );
+  if (knowsSize && Number(stdout) * 2 ** 20 > totalmem())
+    return `it needs ${stdout.trim()} MB of shared memory, which is more than the host has`;
+  return code === 0
+    ? null
+    : complaintIn(
+        stderr.replaceAll(/^.*(?:skipping missing|contains errors$|is shut down).*\n/gm, ''),
+        'LOG|FATAL|DETAIL|HINT',
+      );
 }
 
 /** Those of Debian's own scripts describe one host. */

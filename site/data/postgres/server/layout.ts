@@ -1,7 +1,7 @@
 /** Says what in a data directory is PostgreSQL's, and where its WAL and its tablespaces are. Everything else belongs to the site. */
 import { lstatSync, readlinkSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { asOwner, listAsOwner } from './owner.ts';
+import { asOwner, listAsOwner, readAsOwner } from './owner.ts';
 import { walFolder, type Server } from './server.ts';
 
 /** The section "Database File Layout" of PostgreSQL's manual, and the files of a backup and a recovery. */
@@ -64,4 +64,11 @@ export function siteEntriesOf(server: Server): readonly string[] {
       !isServerEntry(name) &&
       !folders.some((one) => `${one}/`.startsWith(`${join(server.pgdata, name)}/`)),
   );
+}
+
+/** The file into which the logging collector writes, or has last written; null: the server has none. */
+export function collectedLogOf({ owner, pgdata }: Server): string | null {
+  const [, path] =
+    /^\w+ (.+)$/m.exec(readAsOwner(owner, join(pgdata, 'current_logfiles')) ?? '') ?? [];
+  return path === undefined ? null : resolve(pgdata, Buffer.from(path, 'latin1').toString());
 }

@@ -153,6 +153,8 @@ export interface Run extends Pick<Launch, 'env' | 'cwd' | 'inherited'> {
   readonly timeoutMs?: number;
   readonly onStderr?: (text: string) => void;
   readonly signal?: AbortSignal;
+  /** A shell that stays starts it, which costs less. It may outlive this process, so it must be short and harmless. */
+  readonly isFrequent?: boolean;
 }
 
 const OUTPUT_MAX = 1 << 20;

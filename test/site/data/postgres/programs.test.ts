@@ -1,9 +1,13 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
+import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { runTransfer } from '../../../../site/data/postgres/copy/progress.ts';
 import { runAsOwner } from '../../../../site/data/postgres/server/owner.ts';
 import { processFile } from '../../../../site/data/postgres/server/server.ts';
+import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const owner = userInfo();
 const WITH_CHILD = ['sh', '-c', 'sleep 60 & echo $! >&2; wait'];
@@ -41,4 +45,28 @@ test('a program and its children end when the caller is killed', async () => {
   await expect.poll(commandOf(pid)).toContain('sleep');
   caller.kill('SIGKILL');
   await expect.poll(commandOf(pid)).toBe('');
+});
+
+test('a copy runs while it advances, and is ended when it only repeats its progress', async () => {
+  const directory = await makeTemporaryDirectory('copy');
+  onTestFinished(() => directory.remove());
+  const script = `for n in 1 2 3 4 5 6 $(yes 6 | head -n 200); do echo "$n/10 kB (\${n}0%), 0/1 tablespace" >&2; sleep 0.3; done`;
+  writeFileSync(join(directory.path, 'pg_basebackup'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+  const [server, seen] = [
+    { owner, bindir: directory.path, pgdata: '', config: '' },
+    new Set<number>(),
+  ];
+  const limits = { before: 20_000, during: 1500, after: 20_000 };
+  const ended = await runTransfer(
+    server,
+    'pg_basebackup',
+    [],
+    { onPercent: (one) => void seen.add(one) },
+    limits,
+  );
+  expect([ended.code, Math.max(...seen), ended.stderr]).toEqual([
+    null,
+    60,
+    expect.stringContaining('not advanced'),
+  ]);
 });

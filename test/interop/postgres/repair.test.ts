@@ -1,0 +1,219 @@
+/** Repairs without an operator, on a server whose tablespace leaves no room for a second copy, and that has no archive. */
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { describeWith } from '../../support/requirements.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import {
+  addresses,
+  CLIENT_LINE,
+  lostCommits,
+  makeDatabaseHosts,
+  PATIENCE,
+  setUpRing,
+  sites,
+  TABLES,
+  untilStatus,
+  type DatabaseHosts,
+  type Site,
+} from './database-hosts.ts';
+
+const needs = ['linux', 'root', 'namespaces', 'nft', 'geobooth-build', 'postgresql'] as const;
+const STORY = { timeout: 400_000 };
+const [one, two] = sites;
+const [DATA, WAL, SPACE] = ['/var/volumes/data', '/var/volumes/wal', '/var/volumes/space'];
+const [DISABLE, ENABLE] = [
+  'geo resource disable postgres-db-clone --wait',
+  'geo resource enable postgres-db-clone',
+];
+const RECONNECT = 'nft delete table ip lab';
+
+describeWith(needs, 'routine repairs', () => {
+  let hosts: DatabaseHosts;
+  const asPostgres = (site: Site, script: string) =>
+    hosts.say(
+      site,
+      'cd /; runuser -u postgres -- env PATH=/usr/lib/postgresql/15/bin:/usr/bin bash -e',
+      script,
+    );
+  const inSync = (site: Site) =>
+    untilStatus(hosts, site, new RegExp(`^db up at ${site}[^;]*; next: \\S+ \\(ready, in sync\\)`));
+  const ownFiles = (site: Site) =>
+    asPostgres(site, `cd ${DATA}; cat notes.txt scripts/own ${WAL}/files/readme; readlink pg_wal`);
+  const expectedFiles = (site: Site) => [site, site, site, `${WAL}/files`].join('\n');
+  const copiesAt = async (site: Site) =>
+    (await hosts.say(site, `cat ${DATA}.geobooth/keeper.log`)).match(/Z make a new copy/g)
+      ?.length ?? 0;
+  const untilShown = (site: Site, name: string, value: string) =>
+    waitUntil(
+      `${name} at ${site}`,
+      async () => (await hosts.sql(site, `show ${name}`)) === value,
+      PATIENCE,
+    );
+
+  beforeAll(async () => {
+    hosts = await makeDatabaseHosts();
+    for (const site of sites) {
+      for (const [path, size] of [
+        [DATA, '200M'],
+        [WAL, '400M'],
+        [SPACE, '60M'],
+      ])
+        await hosts.say(
+          site,
+          `mkdir -p ${path}; mount -t tmpfs -o uid=postgres,gid=postgres,mode=700,size=${size} tmpfs ${path}`,
+        );
+      await asPostgres(
+        site,
+        `initdb -N -D ${DATA} -X ${WAL}/files; cd ${DATA}; echo '${CLIENT_LINE}' >>pg_hba.conf
+        printf '%s\\n' "min_wal_size = 32MB" "logging_collector = on" >>postgresql.conf`,
+      );
+    }
+    await asPostgres(one, `pg_ctl start -D ${DATA} -l /var/log/postgresql/own.log`);
+    await hosts.sql(
+      one,
+      `create tablespace space location '${SPACE}';\n${TABLES}
+      create table large tablespace space as select repeat('x', 1900) from generate_series(1, 18000);`,
+    );
+    await setUpRing(hosts, 'expire=20 renewal-freq=5 timeout=1 retries=3');
+    const keepLittle = 'geo resource update postgres-db keep_wal=64MB --wait';
+    await hosts.say(one, `geo postgres primary db --pgdata ${DATA} && ${keepLittle}`);
+    await hosts.say(
+      two,
+      `geo postgres standby db --replace-data --pgdata ${DATA} && ${keepLittle}`,
+    );
+    for (const site of sites)
+      await asPostgres(
+        site,
+        `cd ${DATA}; mkdir scripts; hostname | tee notes.txt scripts/own ${WAL}/files/readme`,
+      );
+    await hosts.startWriter();
+    await inSync(one);
+  }, STORY.timeout);
+  afterEach(async ({ task }) => {
+    if (task.result?.state === 'fail')
+      for (const site of sites)
+        console.log(await hosts.say(site, `tail -n 25 ${DATA}.geobooth/*.log`));
+  });
+  afterAll(() => hosts.dispose(), STORY.timeout);
+
+  test(
+    'a standby whose WAL is gone is copied in its place, even if its keeper dies halfway',
+    STORY,
+    async () => {
+      await hosts.say(two, DISABLE);
+      await hosts.sql(
+        one,
+        "insert into probes values (''); select pg_switch_wal(); checkpoint;\n".repeat(8),
+      );
+      await hosts.say(
+        two,
+        `${ENABLE}; timeout 120 sh -c 'until [ -e ${SPACE}/.geobooth-copy ]; do sleep 0.01; done'
+      kill -KILL $(cat $(find /run -name geobooth-postgres-postgres-db.keeper))`,
+      );
+      await inSync(one);
+      expect([await copiesAt(two), await ownFiles(two)]).toEqual([2, expectedFiles(two)]);
+      expect(await hosts.sql(two, 'select count(*) from large')).toBe('18000');
+    },
+  );
+
+  test('without room, the command deletes only data that is dispensable', STORY, async () => {
+    await hosts.say(two, DISABLE);
+    await asPostgres(two, `touch ${DATA}/recovery.signal`);
+    const refused = await hosts.run(two, 'geo postgres standby db --replace-data');
+    expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('make room')]);
+    await asPostgres(two, `rm ${DATA}/recovery.signal; test -e ${DATA}/global/pg_control`);
+    expect(await hosts.say(two, 'geo postgres standby db --replace-data')).toContain(
+      'delete the present data',
+    );
+    await inSync(one);
+    expect(await ownFiles(two)).toBe(expectedFiles(two));
+  });
+
+  test('a site that was down gets the newest settings', STORY, async () => {
+    await hosts.say(one, 'geo postgres config db temp_buffers=9MB');
+    await hosts.say(two, DISABLE);
+    await hosts.say(
+      one,
+      'geo postgres config db work_mem=5MB temp_buffers=DEFAULT shared_buffers=100MB',
+    );
+    await hosts.say(one, 'geo postgres config db work_mem=6MB && geo postgres restart db');
+    await hosts.say(two, ENABLE);
+    await untilShown(two, 'shared_buffers', '100MB');
+    expect(await hosts.sql(two, 'show work_mem; show temp_buffers')).toBe('6MB\n8MB');
+    await inSync(one);
+  });
+
+  test(
+    'a value that the host cannot start with is refused, and can be taken back',
+    STORY,
+    async () => {
+      for (const value of [
+        'huge_pages=on huge_page_size=64kB',
+        'ssl=on',
+        'log_directory=/nowhere/log',
+      ])
+        expect((await hosts.run(one, `geo postgres config db ${value}`)).stderr).toContain(
+          'would not work',
+        );
+      await hosts.say(two, DISABLE);
+      await asPostgres(two, `echo 'ssl = on' >>${DATA}/postgresql.auto.conf`);
+      await hosts.say(two, ENABLE);
+      await untilStatus(hosts, two, /server certificate/);
+      await hosts.say(two, 'geo postgres config db ssl=DEFAULT');
+      await inSync(one);
+    },
+  );
+
+  test('a standby whose tablespace is read-only or missing is not ready', STORY, async () => {
+    for (const [fault, text] of [
+      [`mount -o bind,ro ${SPACE} ${SPACE}`, /tablespace in \S+ is read-only/],
+      [`mount -t tmpfs tmpfs ${SPACE}`, /tablespace in \S+ is missing/],
+    ] as const) {
+      await hosts.say(two, fault);
+      expect(await untilStatus(hosts, one, text)).not.toContain('(ready');
+      await hosts.say(two, `umount -l ${SPACE}`);
+      await inSync(one);
+    }
+  });
+
+  /** The primary writes what its standby never gets, and loses the ticket. */
+  async function failOver(from: Site, to: Site) {
+    await hosts.say(
+      from,
+      'nft -f -',
+      `add table ip lab
+      add chain ip lab input { type filter hook input priority 0 ; }
+      add rule ip lab input ip saddr { ${addresses[to]}, ${addresses['arbitrator-node']} } drop\n`,
+    );
+    await hosts.sql(from, "set synchronous_commit = local; insert into probes values ('diverged')");
+    await hosts.nextCommit(to);
+  }
+
+  test(
+    'a rewind waits for a file that is in its way, and keeps the files of its site',
+    STORY,
+    async () => {
+      await failOver(one, two);
+      await hosts.say(one, `touch ${DATA}/base/1/stray`);
+      await hosts.say(one, RECONNECT);
+      await untilStatus(hosts, two, /base\/1\/stray/);
+      await hosts.say(one, `rm ${DATA}/base/1/stray`);
+      await inSync(two);
+      expect([
+        await copiesAt(one),
+        await asPostgres(one, `cat ${DATA}/notes.txt ${DATA}/scripts/own`),
+      ]).toEqual([0, `${one}\n${one}`]);
+    },
+  );
+
+  test('a former primary without room for a rewind gets a new copy', STORY, async () => {
+    await failOver(two, one);
+    await hosts.sql(
+      one,
+      "drop table large; checkpoint;\ncreate table large tablespace space as select repeat('y', 1900) from generate_series(1, 18000)",
+    );
+    await hosts.say(two, RECONNECT);
+    await inSync(one);
+    expect([await copiesAt(two), await ownFiles(two)]).toEqual([3, expectedFiles(two)]);
+    expect(await lostCommits(hosts, two)).toEqual([]);
+  });
+});
