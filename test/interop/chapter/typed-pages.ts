@@ -61,6 +61,9 @@ export const postgresPage = ['Set it up', 'Rehearse a failover'].flatMap((title)
 export const operationsSection = (title: string) =>
   linesOf(sectionOf('docs/postgresql-operations.md', title), [...hostNames, 'client' as const]);
 
+export const hostsSection = (title: string) =>
+  linesOf(sectionOf('docs/postgresql-hosts.md', title), hostNames);
+
 export const fastFailoverPage = ['Choose the failover time', 'Hold clients with PgBouncer'].map(
   (title) => linesOf(sectionOf('docs/fast-failover.md', title), hostNames),
 );

@@ -72,6 +72,8 @@ function prepareTarget(round: KeeperRound, { id }: ComingMove, { note }: Site): 
     return busy('replays its WAL');
   if (note !== null && note.checkpointFor !== id)
     return busy('waits for the checkpoint of the primary');
-  if (!hasCheckpoint(round, id)) return busy('writes a checkpoint');
-  return hostBeforeMove(round, id) ?? done;
+  // The primary pauses its clients after this checkpoint, so the check comes first.
+  return (
+    hostBeforeMove(round, id) ?? (hasCheckpoint(round, id) ? done : busy('writes a checkpoint'))
+  );
 }

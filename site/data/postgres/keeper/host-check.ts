@@ -1,6 +1,6 @@
 /** Checks once whether this host has what the server and its databases need. */
 import { resolve } from 'node:path';
-import type { HostCheck, Lack, SortOrder } from '../documents/host.ts';
+import type { HostCheck, HostProfile, Lack, SortOrder } from '../documents/host.ts';
 import { idOf, someOf } from '../decide/host-differences.ts';
 import {
   dictionaryFiles,
@@ -36,8 +36,7 @@ export interface CheckInput {
   readonly needs: ServerNeeds;
   readonly databases: readonly VisitedDatabase[];
   readonly inherited: Inherited;
-  /** The output plugins of the primary. */
-  readonly plugins: readonly string[];
+  readonly primary: HostProfile | null;
   /** Earlier results for the libraries, which take long to examine. */
   readonly libraryFaults: Map<string, string | null>;
 }
@@ -58,10 +57,10 @@ function grouped<T>(items: readonly T[], keyOf: (item: T) => string): readonly [
 const usersOf = (needs: readonly { readonly neededBy: string }[]): string =>
   someOf([...new Set(needs.map(({ neededBy }) => neededBy))]);
 
-function libraryNeeds({ needs, databases, plugins }: CheckInput): readonly LibraryNeed[] {
+function libraryNeeds({ needs, databases, primary }: CheckInput): readonly LibraryNeed[] {
   const all = [
     ...librariesIn(needs.settings),
-    ...[...needs.plugins, ...plugins].map((name) => ({
+    ...[...needs.plugins, ...(primary?.plugins ?? [])].map((name) => ({
       name,
       neededBy: 'a logical slot',
       functions: [],
@@ -187,11 +186,14 @@ export async function checkHost(input: CheckInput): Promise<Omit<HostCheck, 'icu
       test: 'readable' as const,
     })),
   ]);
+  // Any other word of a command may be a secret, and is not stored.
+  const isNeeded = (need: FileNeed): boolean =>
+    !need.isGuess || input.primary?.has.includes(idOfFile(need)) === true;
   const { orders, uses, lacks } = collationsIn(input);
   for (const [index, need] of libraries.entries())
     lacks.push(...(await lackOfLibrary(input, need, found[files.length + index] ?? null)));
   lacks.push(
-    ...files.filter((_, index) => found[index] === null).map(lackOfFile),
+    ...files.filter((need, index) => found[index] === null && isNeeded(need)).map(lackOfFile),
     ...grouped(
       databases.flatMap(({ lack }) => lack ?? []),
       ({ id }) => id,

@@ -63,6 +63,7 @@ interface HostWatch {
   run: ServerRun;
   seen: Seen;
   isBusy: boolean;
+  accepted: readonly string[];
   checkedFor: string | null;
   failure: string | null;
   storeFailure: string | null;
@@ -89,6 +90,7 @@ export async function watchHost(
     run: runOf(null),
     seen: { ring: null, intent: 'standby' },
     isBusy: false,
+    accepted: [],
     checkedFor: null,
     failure: null,
     storeFailure: null,
@@ -121,10 +123,19 @@ function observeHost(watch: HostWatch, target: InspectionTarget | null, seen: Se
     installed: watch.installed,
     isChecking: connection !== null && !run.isChecked,
     failure: watch.failure ?? watch.storeFailure,
-    accepted: [...readAccepted(watch.resource).keys()],
+    accepted: acceptedIds(watch),
     checkedFor: watch.checkedFor,
     pendingVariables: run.pendingVariables,
   };
+}
+
+function acceptedIds(watch: HostWatch): readonly string[] {
+  try {
+    watch.accepted = [...readAccepted(watch.resource).keys()];
+  } catch {
+    // The step must go on with a failing disk, which it reports itself.
+  }
+  return watch.accepted;
 }
 
 const profileOfPrimary = ({ ring }: Seen): HostProfile | undefined => ring?.holder?.note?.profile;
@@ -203,7 +214,7 @@ async function check(
     needs,
     inherited,
     databases: [...run.visits.values()],
-    plugins: watch.record.primary?.plugins ?? [],
+    primary: watch.record.primary,
     libraryFaults: run.libraryFaults,
   });
   if (watch.run !== run) return false;

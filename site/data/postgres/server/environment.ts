@@ -6,7 +6,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { FileOwner } from '../../../../core/host/atomic-file.ts';
 import { askTool } from '../../../../core/host/system-tool.ts';
-import { readAsOwner, type Inherited } from './owner.ts';
+import { asOwner, type Inherited } from './owner.ts';
 
 interface Server {
   readonly pgdata: string;
@@ -154,7 +154,7 @@ export function inheritedBy(server: Server): Inherited {
     );
   const name = units.get(pgdata) ?? null;
   const unit = name === null ? '' : unitText(name);
-  const own = Buffer.from(readAsOwner(owner, environmentFile(server)) ?? '', 'latin1').toString();
+  const own = asOwner(owner, () => textOf(environmentFile(server)));
   // pg_ctlcluster discards the variables of its unit.
   const pairs = [
     ...(version === undefined ? unitVariables(unit, textOf) : []),
