@@ -19,6 +19,8 @@ import { delayBetween } from '../postgres/links.ts';
 export const DISK = '/var/lib/postgresql';
 /** The round trip. */
 const DISTANCE_MS = 20;
+/** Of pgbench. Each unit has 15 MB. */
+const SCALE = Number(process.env['GEOBOOTH_POSTGRES_SCALE'] ?? 100);
 export const SUBSCRIBER = '-h /run/postgresql -p 5433';
 
 export interface LargeDatabase {
@@ -122,7 +124,7 @@ export async function setUpLargeDatabase(database: LargeDatabase): Promise<void>
     echo 'host all all ${addresses.client}/32 trust' >>${config}/pg_hba.conf
     ${hasPoolers ? `echo 'host postgres app 192.168.0.0/16 trust' >>${config}/pg_hba.conf` : ''}
     ${start} -o '-c wal_level=minimal -c max_wal_senders=0 -c archive_mode=off -F'
-    pgbench -i -q -s 100; psql -c '${TABLES} grant all on all tables in schema public to app'; ${stop}
+    pgbench -i -q -s ${SCALE}; psql -c '${TABLES} grant all on all tables in schema public to app'; ${stop}
     pgbackrest --stanza=db --no-online stanza-create
     ${version === 15 ? '' : coldBackup}
     ${start}`,

@@ -128,7 +128,9 @@ for (const { title, version, hasPoolers } of variants)
           level: 'protected',
           findings: [],
         });
-        console.log(member, await run('geo status; geo doctor; geo doctor --json | head -c 1500'));
+        const { checks } = JSON.parse(await run('geo doctor --json'));
+        expect(checks.filter(({ weight }) => !['good', 'notice'].includes(weight))).toEqual([]);
+        expect(checks).toContainEqual(expect.objectContaining({ check: 'ticket', weight: 'good' }));
       }
     });
 
