@@ -22,6 +22,7 @@ import {
   makeAsOwner,
   moveAsOwner,
   removeAsOwner,
+  removeDurably,
   writeAsOwner,
   type Ended,
 } from '../server/owner.ts';
@@ -123,7 +124,7 @@ export async function installCopy(plan: CopyPlan, undos: Undo[] = []): Promise<v
     )
     .toSorted((a, b) => Number(a === 'global') - Number(b === 'global'));
   // Old data that has lost a part to make room must not come back to life.
-  if (suffix !== null && !existsSync(mark)) undos.push(() => removeAsOwner(owner, mark));
+  if (suffix !== null && !existsSync(mark)) undos.push(() => removeDurably(owner, mark));
   if (suffix === null) await deleteOldData(plan);
   writeAsOwner(owner, mark, '');
   if (suffix !== null) await keepOldData(plan, suffix, incoming, { move, undos });
@@ -147,7 +148,7 @@ export async function installCopy(plan: CopyPlan, undos: Undo[] = []): Promise<v
   await removeStages(server, foldersOf(plan));
   removeAsOwner(owner, timelineFile(server));
   undos.push(() => writeAsOwner(owner, mark, ''));
-  removeAsOwner(owner, mark);
+  removeDurably(owner, mark);
 }
 
 /** The kept data also gets the configuration that stays in use, so that a server can start on it. */

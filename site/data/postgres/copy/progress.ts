@@ -8,6 +8,7 @@ export interface Transfer {
   readonly onOutput?: (text: string) => void;
   readonly onPercent?: (percent: number) => void;
   readonly signal?: AbortSignal;
+  readonly silenceMs?: Readonly<Record<keyof typeof SILENCE_MS, number>>;
 }
 
 /** Both print nothing before the transfer, while they wait for a checkpoint or read WAL, and after it, while they flush. */
@@ -17,8 +18,7 @@ export async function runTransfer(
   server: Server,
   tool: 'pg_basebackup' | 'pg_rewind',
   args: readonly string[],
-  { onOutput, onPercent, signal }: Transfer,
-  silenceMs: Readonly<Record<keyof typeof SILENCE_MS, number>> = SILENCE_MS,
+  { onOutput, onPercent, signal, silenceMs = SILENCE_MS }: Transfer,
 ): Promise<Ended> {
   const stop = new AbortController();
   const cancel = (): void => stop.abort();

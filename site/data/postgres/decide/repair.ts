@@ -122,7 +122,7 @@ export function copyIfNeeded(round: KeeperRound, ring: RingRecord, upstream: Ups
   );
 }
 
-const PAUSE_MS = { first: 5000, rewind: 60_000, copy: 300_000 } as const;
+const PAUSE_MS = { first: 5000, rewind: 30_000, copy: 300_000 } as const;
 
 const pauseAfter = (kind: 'rewind' | 'copy', attempts: number): number =>
   Math.min(PAUSE_MS[kind], PAUSE_MS.first * 2 ** attempts);
@@ -191,7 +191,7 @@ export function repairFinding(round: KeeperRound, why: string): KeeperFinding {
 /** For data that is intact. */
 export function findRepair(round: KeeperRound): void {
   const { repair } = round.memory;
-  if (repair && round.memory.running.main?.kind !== 'rewind')
+  if (repair !== null)
     round.obstacles.push(
       repairFinding(round, repair.need?.why ?? 'the data cannot follow the primary'),
     );

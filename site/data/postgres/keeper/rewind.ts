@@ -13,6 +13,7 @@ import {
   lastLines,
   makeAsOwner,
   removeAsOwner,
+  removeDurably,
   writeAsOwner,
 } from '../server/owner.ts';
 import { connectionTo, rewindMark } from '../server/replication-settings.ts';
@@ -80,7 +81,7 @@ export async function rewindData(rewind: Rewind): Promise<ActionResult> {
     if (needsCopy !== null) return { needsCopy };
     await restoreCommonWal(rewind, common);
     asOwner(owner, () => flushPath(walFolder(server)));
-    removeAsOwner(owner, rewindMark(server));
+    removeDurably(owner, rewindMark(server));
     return {};
   } finally {
     for (const descriptor of common.values()) closeSync(descriptor);
@@ -99,7 +100,7 @@ async function runWithoutSiteFiles(rewind: Rewind): Promise<string | null> {
   const { failure, isUsable } = await runRewind(rewind);
   await restoreSiteFiles(server);
   if (failure === null) return null;
-  if (isUsable) removeAsOwner(owner, rewindMark(server));
+  if (isUsable) removeDurably(owner, rewindMark(server));
   if (isUsable && !IS_TRANSIENT.test(failure)) return `pg_rewind failed: ${failure}`;
   throw new PostgresFailure(`pg_rewind failed: ${failure}`);
 }

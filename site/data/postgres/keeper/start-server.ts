@@ -1,4 +1,5 @@
 /** Starts the server. */
+import type { ChildProcess } from 'node:child_process';
 import {
   chmodSync,
   closeSync,
@@ -104,7 +105,8 @@ export async function startServer(
   );
   await waitFor(() => processesOf(resource).length === 0, LEFTOVERS_MS);
   await removeStaleLocks(resource);
-  await removeStages(resource);
+  // What an interrupted copy has left only takes space, so it must not prevent a start.
+  await removeStages(resource).catch(() => undefined);
   const log = asOwner(owner, () => openSync(resource.log, 'a', 0o640));
   const logStart = fstatSync(log).size;
   const options = asOptions([
@@ -112,24 +114,7 @@ export async function startServer(
     ...limits,
     `${SLOT_OPTION}${usesSlot ? (slot ?? '') : ''}`,
   ]);
-  // The postmaster inherits the keeper's protection from the OOM killer, and its children give that up.
-  const env = {
-    PGSERVICEFILE: serviceFile(resource),
-    HOME: accountOf(resource).homedir,
-    PG_OOM_ADJUST_FILE: '/proc/self/oom_score_adj',
-    PG_OOM_ADJUST_VALUE: '0',
-  };
-  const child = spawnAsOwner(
-    owner,
-    [join(resource.bindir, 'postgres'), ...placeOptions(resource), ...options],
-    {
-      stdio: ['ignore', log, log],
-      detached: true,
-      cwd: pgdata,
-      env,
-      inherited: inheritedBy(resource),
-    },
-  );
+  const child = spawnServer(resource, options, log);
   closeSync(log);
   child
     .on('error', () => undefined)
@@ -145,17 +130,32 @@ export async function startServer(
     Infinity,
     10,
   );
-  const complaint = (): string => {
-    const output = logSince(resource, resource.log, logStart);
-    // From its start on, a logging collector gets all messages.
-    const collected = /FATAL|PANIC/.test(output) ? null : collectedLogOf(resource);
-    return collected === null || !existsSync(collected)
-      ? complaintIn(output)
-      : `${complaintIn(logSince(resource, collected, 0))} (in ${collected})`;
-  };
+  const complaint = (): string => complaintSince(resource, logStart);
   if (hasEnded() && !isAbove(await controlDetails(resource), details.limits))
     throw new PostgresFailure(`the server does not start: ${complaint()}`);
   return { limits: details.limits, complaint };
+}
+
+function spawnServer(resource: Resource, options: readonly string[], log: number): ChildProcess {
+  const { owner, pgdata } = resource;
+  // The postmaster inherits the keeper's protection from the OOM killer, and its children give that up.
+  const env = {
+    PGSERVICEFILE: serviceFile(resource),
+    HOME: accountOf(resource).homedir,
+    PG_OOM_ADJUST_FILE: '/proc/self/oom_score_adj',
+    PG_OOM_ADJUST_VALUE: '0',
+  };
+  return spawnAsOwner(
+    owner,
+    [join(resource.bindir, 'postgres'), ...placeOptions(resource), ...options],
+    {
+      stdio: ['ignore', log, log],
+      detached: true,
+      cwd: pgdata,
+      env,
+      inherited: inheritedBy(resource),
+    },
+  );
 }
 
 export const isAbove = ({ limits }: ControlDetails, known: ControlDetails['limits']): boolean =>
@@ -232,6 +232,15 @@ async function fixedSettings(resource: Resource): Promise<readonly string[]> {
     // Debian names a folder in /run that only its own scripts create.
     ...(majorVersion(resource) === 14 ? ['stats_temp_directory=pg_stat_tmp'] : []),
   ];
+}
+
+/** From its start on, a logging collector gets all messages. */
+function complaintSince(resource: Resource, logStart: number): string {
+  const output = logSince(resource, resource.log, logStart);
+  const collected = /FATAL|PANIC/.test(output) ? null : collectedLogOf(resource);
+  return collected === null || !existsSync(collected)
+    ? complaintIn(output)
+    : `${complaintIn(logSince(resource, collected, 0))} (in ${collected})`;
 }
 
 const LOG_BYTES_MAX = 16_384;

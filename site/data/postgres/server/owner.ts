@@ -53,6 +53,12 @@ export function flushPath(path: string): void {
   }
 }
 
+/** The file does not come back after a power cut. */
+export function removeDurably(owner: FileOwner, path: string): void {
+  removeAsOwner(owner, path);
+  asOwner(owner, () => flushPath(dirname(path)));
+}
+
 /** Replaces the file atomically and durably. */
 export function writeAsOwner(owner: FileOwner, path: string, text: string, mode = 0o600): void {
   asOwner(owner, () => {

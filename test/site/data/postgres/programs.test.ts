@@ -56,14 +56,11 @@ test('a copy runs while it advances, and is ended when it only repeats its progr
     { owner, bindir: directory.path, pgdata: '', config: '' },
     new Set<number>(),
   ];
-  const limits = { before: 20_000, during: 1500, after: 20_000 };
-  const ended = await runTransfer(
-    server,
-    'pg_basebackup',
-    [],
-    { onPercent: (one) => void seen.add(one) },
-    limits,
-  );
+  const silenceMs = { before: 20_000, during: 1500, after: 20_000 };
+  const ended = await runTransfer(server, 'pg_basebackup', [], {
+    onPercent: (one) => void seen.add(one),
+    silenceMs,
+  });
   expect([ended.code, Math.max(...seen), ended.stderr]).toEqual([
     null,
     60,
