@@ -40,7 +40,8 @@ export interface ServiceModel {
   /** Returns the function to call when the action ends. */
   readonly lower: (action: 'demote' | 'stop') => () => void;
   readonly kill: () => void;
-  readonly hasFailed: () => boolean;
+  /** False: the service has failed. */
+  readonly monitor: () => boolean;
   readonly score: () => string;
   /** An operator has disabled the resource. */
   readonly isDisabled: () => boolean;

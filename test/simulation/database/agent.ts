@@ -21,8 +21,7 @@ import {
 export interface SiteAgent extends ServiceModel {
   readonly site: DatabaseSite;
   keeper: SimulatedKeeper | null;
-  /** null: the resource is stopped. */
-  phase: KeeperFacts['intent'] | null;
+  phase: KeeperFacts['intent'];
   snapshots: DataDisk[];
 }
 
@@ -33,8 +32,10 @@ export function createAgent(world: DatabaseWorld, site: DatabaseSite, ask: AskDa
   const { time } = world.ring;
   let supervisor = newSupervisorMemory;
   let action: { readonly role: string; readonly end: (isDone: boolean) => void } | null = null;
+  const hasFailed = (): boolean =>
+    agent.keeper?.isAlive === true && Boolean(agent.keeper.last?.memory.failure);
   const onStep = (): void => {
-    if (agent.hasFailed()) action?.end(false);
+    if (hasFailed()) action?.end(false);
     else if (agent.keeper?.last?.role === action?.role) action?.end(true);
   };
   const renewKeeper = (): void => {
@@ -60,7 +61,7 @@ export function createAgent(world: DatabaseWorld, site: DatabaseSite, ask: AskDa
   const agent: SiteAgent = {
     site,
     keeper: null,
-    phase: null,
+    phase: 'stopped',
     snapshots: [site.disk],
     raise: (kind, done) => {
       const end = (isDone: boolean): void => {
@@ -85,15 +86,18 @@ export function createAgent(world: DatabaseWorld, site: DatabaseSite, ask: AskDa
       agent.kill();
       return () => {
         if (kind === 'demote') beginStandby();
-        else if (site.poolers.poolers.length > 0 && !site.isDown) renewKeeper();
+        else if (!site.isDown) renewKeeper();
       };
     },
     kill: () => {
       action?.end(false);
       endKeeper(agent);
-      [agent.keeper, agent.phase, site.process] = [null, null, null];
+      [agent.keeper, agent.phase, site.process] = [null, 'stopped', null];
     },
-    hasFailed: () => agent.keeper?.isAlive === true && Boolean(agent.keeper.last?.memory.failure),
+    monitor: () => {
+      if (agent.keeper === null && !site.isDown) renewKeeper();
+      return !hasFailed();
+    },
     score: () => (agent.keeper?.last?.refusal ? '-INFINITY' : '1000'),
     isDisabled: () => suffers(world, site, 'off'),
   };
@@ -127,9 +131,10 @@ export function followResource(world: DatabaseWorld, agent: SiteAgent): void {
   const isWanted =
     hostOf(world.ring, site.name).cluster?.resources.state(world.ticket) === 'running';
   const mayRun = !site.isDown && !agent.isDisabled();
-  if (phase !== null && (!mayRun || agent.hasFailed() || (!isWanted && phase !== 'standby')))
+  const isHealthy = agent.monitor();
+  if (phase !== 'stopped' && (!mayRun || !isHealthy || (!isWanted && phase !== 'standby')))
     agent.lower('stop')();
-  if (mayRun && agent.phase === null) agent.raise('start', () => undefined);
+  if (mayRun && agent.phase === 'stopped') agent.raise('start', () => undefined);
   else if (isWanted && agent.phase === 'standby' && keeper?.last?.refusal === null)
     agent.raise('promote', () => undefined);
 }

@@ -52,11 +52,7 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
   const isBarredBySilentSite = (site: DatabaseSite): boolean => {
     const [marker, { member, running }] = [book.markers.get(site.address), hostOf(ring, site.name)];
     const isMarked = running?.member.tickets.get(ticket)?.state.copies?.behind.includes(member.id);
-    return (
-      isMarked === true &&
-      marker !== undefined &&
-      (!peersOf(site).includes(marker.name) || suffers(world, marker, 'off'))
-    );
+    return isMarked === true && marker !== undefined && !peersOf(site).includes(marker.name);
   };
   const mayTakeOver = (site: DatabaseSite): boolean => {
     const healthy = scene.hosts.filter(({ name }) => peersOf(site).includes(name));
@@ -104,7 +100,7 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
   const report = (text: string): void => {
     const states = all.map(
       ({ site, phase, keeper }) =>
-        `${site.name} ${phase ?? 'stopped'} ${keeper?.last?.report.obstacles.map(({ code }) => code).join('+') ?? ''}`,
+        `${site.name} ${phase} ${keeper?.last?.report.obstacles.map(({ code }) => code).join('+') ?? ''}`,
     );
     scene.report(`${text} (${states.join(', ')})`);
     busyMs = nowMs();

@@ -41,14 +41,12 @@ export interface SimulatedKeeper {
 }
 
 export interface KeeperHost {
-  /** null: the resource is stopped, and the keeper only looks after the pooler. */
-  readonly intent: () => KeeperFacts['intent'] | null;
+  readonly intent: () => KeeperFacts['intent'];
   readonly onStep: () => void;
 }
 
 /** The shipped keeper steps every 40 ms while it is eager, which would cost too much time here. */
 const PAUSE_MS_MIN = 150;
-const POOLERS_ONLY_MS = 2000;
 const CHUNK_BYTES = 4096;
 
 export function startKeeper(
@@ -85,25 +83,11 @@ export function startKeeper(
   const link = linkToRing(world, site, ask, keeper);
   const finished: Outcome[] = [];
   const controlPoolers = poolerControl(world, site, keeper);
-  const tend = (step: KeeperStep | null): void =>
-    controlPoolers({
-      epochMs: wallMs(hostOf(ring, site.name), time.nowMs()),
-      run: setup.run,
-      ring: link.record(),
-      isOpenPrimary: step?.role === 'primary',
-      host: null,
-      holdFor: step?.holdFor ?? null,
-    });
   const decide = (): void => {
     due = null;
     if (!isWorking(keeper)) return;
     const wanted = intent();
     keeper.steps += 1;
-    if (wanted !== null) return keep(wanted);
-    tend(null);
-    sleep(POOLERS_ONLY_MS);
-  };
-  const keep = (wanted: KeeperFacts['intent']): void => {
     const step = (keeper.last = stepKeeper(keeper.last?.memory ?? newKeeperMemory, {
       nowMs: time.nowMs(),
       setup,
@@ -121,7 +105,14 @@ export function startKeeper(
         finished.push({ action, ...result });
         if (!isRoutine(action) || result.upstream !== undefined) keeper.wake();
       });
-    tend(step);
+    controlPoolers({
+      epochMs: wallMs(hostOf(ring, site.name), time.nowMs()),
+      run: setup.run,
+      ring: link.record(),
+      isOpenPrimary: step.role === 'primary',
+      host: null,
+      holdFor: step.holdFor,
+    });
     link.publish(step.report, { ...step.note, poolers: site.poolers });
     if (keeper.isOutdated && wanted !== 'promote' && isIdle(step)) keeper.isAlive = false;
     onStep();

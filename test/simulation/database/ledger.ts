@@ -17,8 +17,6 @@ export const SNAPSHOT_LOSSES = 'seeds that lose a commit under the exception for
 
 /** Reports that a fault has delayed arrive within this time after its end. */
 const AFTERMATH_MS = 15_000;
-/** From the start of a keeper until the others have its note, and a promotion that was decided just before has ended. */
-const FIRST_REPORT_MS = 6000;
 /** Within this time, a healthy ring has stored a floor above a commit. */
 const FLOOR_MS = 5000;
 
@@ -63,13 +61,7 @@ export function commitLedger(
       (other) => hasRecord(other.disk.last, book.acknowledged) && isCurrentFor(site, other),
     );
     if (others.length === 0) return 'of the only current copy';
-    if (others.every(({ untilMs }) => scene.nowMs() < untilMs.off + FIRST_REPORT_MS))
-      return 'while the others are stopped';
-    return others.every(
-      ({ name, untilMs }) =>
-        scene.nowMs() < untilMs.off + FIRST_REPORT_MS ||
-        reach.wasSilent(name, site.name, AFTERMATH_MS),
-    )
+    return others.every(({ name }) => reach.wasSilent(name, site.name, AFTERMATH_MS))
       ? 'while the others are silent'
       : null;
   };

@@ -199,7 +199,7 @@ function lower(scene: AgentsScene, service: Service, done: (hasSucceeded: boolea
 function monitor({ settings }: AgentsScene, service: Service): number {
   service.isProbed = true;
   if (service.state === 'stopped') service.hasFailed = false;
-  if (settings().model?.hasFailed() !== true) return MONITOR_CODES[service.role];
+  if (settings().model?.monitor() !== false) return MONITOR_CODES[service.role];
   return service.role === 'promoted' ? OCF.failedPromoted : OCF.generic;
 }
 
