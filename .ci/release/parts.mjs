@@ -61,6 +61,11 @@ export const parts = [
       npmRun('explore', '--faults', '3', '--short-lease'),
     ],
   },
+  {
+    name: 'all-releases',
+    installs: ['ci'],
+    commands: () => [['env', 'GEOBOOTH_ALL_RELEASES=1', ...vitest('--project', 'released')]],
+  },
   ...Object.keys(tiers.release).flatMap((name) =>
     name === 'production' ? production : suite(name),
   ),

@@ -35,7 +35,9 @@ describeWith(['geobooth-build'], 'command lines of releases', () => {
     async (release) => {
       const entries = entriesOf(release, 'lines');
       const lines = entries.map(({ line }) => line);
-      expect(lossesIn(entries, await answersTo(lines, readOf(release, 'cib.xml')))).toEqual([]);
+      expect(
+        lossesIn(release, entries, await answersTo(lines, readOf(release, 'cib.xml'))),
+      ).toEqual([]);
     },
   );
 });

@@ -12,6 +12,21 @@ export const releases: readonly string[] = readdirSync(import.meta.dirname).filt
 /** The name of its folder, and its commit or tag. */
 export const LAST_RELEASE = '1620335d';
 
+/** The first release that stored each folder. */
+const FIRST_WITH = { state: '213be57', database: '8a2e4991' };
+
+/**
+ * The releases on whose stored folder a test starts a whole ring, which takes half a minute or more. CI takes the newest and the oldest
+ * format, and of the slow ring files only the newest. The part `all-releases` of `test:release` takes all.
+ */
+export function releasesToStart(folder: 'state' | 'database' | 'applied'): readonly string[] {
+  if (process.env['GEOBOOTH_ALL_RELEASES']) return releasesWith(folder);
+  return folder === 'applied' ? [LAST_RELEASE] : [FIRST_WITH[folder], LAST_RELEASE];
+}
+
+export const releasesWith = (folder: string): readonly string[] =>
+  releases.filter((release) => existsSync(fileOf(release, folder)));
+
 export const fileOf = (release: string, name: string): string =>
   join(import.meta.dirname, release, name);
 
@@ -38,6 +53,7 @@ const NULL_AT_TIMES: Readonly<Record<string, readonly string[]>> = {
 
 /** What a script would trip over; one text for each line that has changed. */
 export function lossesIn(
+  release: string,
   released: readonly Entry[],
   today: readonly (Facts | undefined)[],
 ): readonly string[] {
@@ -45,6 +61,7 @@ export function lossesIn(
   return released.flatMap((entry, index) => {
     const now = today[index];
     const more = NULL_AT_TIMES[entry.line.slice(0, 2).join(' ')] ?? [];
+    if (now !== undefined && isMended(release, entry, now)) return [];
     const found =
       now === undefined ? ['not asked'] : lossesOf(entry, now, new Set([...nullable, ...more]));
     return found.length === 0 ? [] : [`${entry.line.join(' ')}: ${found.join('; ')}`];
@@ -55,18 +72,19 @@ export function lossesIn(
  * Exit codes that were wrong, by the first words of the line: `booth sync` failed before any member was trusted, unlike
  * that of pcs (docs/http.md), and `booth health` called a running daemon stopped.
  */
-const mended: Readonly<Record<string, { readonly was: number; readonly now: number }>> = {
-  'geo booth sync': { was: 1, now: 0 },
-  'geo booth health': { was: 7, now: 0 },
+const mended: Readonly<
+  Record<string, { readonly release: string; readonly was: number; readonly now: number }>
+> = {
+  'geo booth sync': { release: '0eebd09a', was: 1, now: 0 },
+  'geo booth health': { release: '213be57', was: 7, now: 0 },
 };
 
-function isMended({ line, exit }: Entry, today: Facts): boolean {
-  const { was, now } = mended[line.slice(0, 3).join(' ')] ?? {};
-  return exit === was && today.exit === now;
+function isMended(release: string, { line, exit }: Entry, today: Facts): boolean {
+  const fault = mended[line.slice(0, 3).join(' ')];
+  return fault?.release === release && exit === fault.was && today.exit === fault.now;
 }
 
 function lossesOf(released: Entry, today: Facts, nullable: ReadonlySet<string>): readonly string[] {
-  if (isMended(released, today)) return [];
   const codes = released.exit === today.exit ? [] : [`${today.exit}, was ${released.exit}`];
   const told = released.told.filter((fact) => !today.told.includes(fact));
   const fields =

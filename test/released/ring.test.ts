@@ -18,7 +18,15 @@ import {
   startAll,
   type OpenedRing,
 } from './opened-ring.ts';
-import { LAST_RELEASE, entriesOf, fileOf, lossesIn, readOf, releases } from './releases.ts';
+import {
+  LAST_RELEASE,
+  entriesOf,
+  fileOf,
+  lossesIn,
+  readOf,
+  releases,
+  releasesToStart,
+} from './releases.ts';
 import { addressOf, members } from './ring.ts';
 import { runLines } from './run-lines.ts';
 import { lossesIn as routesLost, readRoutes } from './schema.ts';
@@ -69,7 +77,7 @@ const isSameEvent = (one: HistoryRecord, other: HistoryRecord): boolean =>
 const stored = (release: string): string => fileOf(release, 'state');
 
 describeWith(['linux', 'geobooth-build'], 'state of releases', () => {
-  describe.each(releases)('%s, killed just now', (release) => {
+  describe.each(releasesToStart('state'))('%s, killed just now', (release) => {
     const wroteNotes = release !== '213be57';
     let ring: OpenedRing;
     let observed: Observed;
@@ -122,6 +130,10 @@ describeWith(['linux', 'geobooth-build'], 'state of releases', () => {
     });
 
     if (release === LAST_RELEASE) {
+      test.each(releases)('every route of %s has the same rights and fields', (earlier) => {
+        expect(routesLost(readRoutes(readOf(earlier, 'routes.txt')), observed.routes)).toEqual([]);
+      });
+
       test('members report the commit that geo --version gives', async () => {
         const sandbox = { folder: ring.folder, files: null, place: '1' };
         const lines = ['geo --version', 'geo status -c ./ring.conf --json'].map((line) =>
@@ -135,11 +147,7 @@ describeWith(['linux', 'geobooth-build'], 'state of releases', () => {
     }
 
     test('commands and requests give the recorded answers', () => {
-      expect(lossesIn(entriesOf(release, 'ring'), observed.entries)).toEqual([]);
-    });
-
-    test('every route has the same rights and fields', () => {
-      expect(routesLost(readRoutes(readOf(release, 'routes.txt')), observed.routes)).toEqual([]);
+      expect(lossesIn(release, entriesOf(release, 'ring'), observed.entries)).toEqual([]);
     });
 
     test('the history is whole, with all that was in it', async () => {
