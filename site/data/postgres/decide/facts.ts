@@ -3,7 +3,6 @@ import type { Configuration, KeeperOrder, SharedSettings, Wal } from '../documen
 import type { PoolerRecord } from '../documents/poolers.ts';
 import type { Following, Outcome, Waiting } from './actions.ts';
 import type { RingRecord } from './ring-record.ts';
-import type { VolumeFault } from './volumes.ts';
 import type { TimelineEntry } from './wal.ts';
 import type { HostFacts } from './host-differences.ts';
 
@@ -34,6 +33,15 @@ export interface KeeperFacts {
   readonly inspection: Inspection | null;
   /** Absent: there is no data directory. */
   readonly host?: HostFacts | undefined;
+}
+
+/** Of a volume other than those of the data directory and the WAL. */
+export interface VolumeFault {
+  readonly path: string;
+  readonly holds: 'tablespace' | 'temporary' | 'log';
+  readonly kind: 'full' | 'unwritable' | 'missing' | 'stalled';
+  /** For how long no test write has succeeded. */
+  readonly forMs: number;
 }
 
 export interface KeeperSetup {

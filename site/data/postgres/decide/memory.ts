@@ -2,7 +2,6 @@
 import type { KeeperNote, KeeperOrder, WalChunk } from '../documents/notes.ts';
 import type { KeeperAction, Lane } from './actions.ts';
 import { type Waiting } from './actions.ts';
-import type { Repair } from './repair.ts';
 
 /** What the primary knows about one other site. */
 export interface StandbyMemory {
@@ -44,6 +43,16 @@ export interface Promotion {
   /** This attempt has asked to continue the timeline at this position. */
   readonly resumedLsn?: number;
   readonly isFloorStored?: boolean;
+}
+
+export interface Repair {
+  /** Why only a new copy helps, and how often in a row that was found. */
+  readonly need: { readonly why: string; readonly count: number } | null;
+  /** Why the keeper does not make that copy. */
+  readonly doubt: string | null;
+  /** Of the last rewind or copy, and how many have failed in a row. */
+  readonly failure: string | null;
+  readonly failures: number;
 }
 
 /** Conditions whose duration matters. */

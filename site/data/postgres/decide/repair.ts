@@ -3,7 +3,7 @@ import type { Wal } from '../documents/notes.ts';
 import type { Outcome, Upstream } from './actions.ts';
 import { meetsFloor } from './data-floor.ts';
 import type { Data, DataFault, KeeperFacts } from './facts.ts';
-import type { KeeperMemory } from './memory.ts';
+import type { KeeperMemory, Repair } from './memory.ts';
 import type { RingRecord } from './ring-record.ts';
 import { begin, type KeeperFinding, type KeeperRound } from './round.ts';
 import {
@@ -14,16 +14,6 @@ import {
   lsnText,
   type Position,
 } from './wal.ts';
-
-export interface Repair {
-  /** Why only a new copy helps, and how often in a row that was found. */
-  readonly need: { readonly why: string; readonly count: number } | null;
-  /** Why the keeper does not make that copy. */
-  readonly doubt: string | null;
-  /** Of the last rewind or copy, and how many have failed in a row. */
-  readonly failure: string | null;
-  readonly failures: number;
-}
 
 const NO_REPAIR: Repair = { need: null, doubt: null, failure: null, failures: 0 };
 

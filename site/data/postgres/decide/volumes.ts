@@ -1,15 +1,6 @@
 /** Decides what a volume that is full, unwritable, missing or stalled means for the primary and for a standby. */
-import type { KeeperFacts } from './facts.ts';
+import type { KeeperFacts, VolumeFault } from './facts.ts';
 import { lastedMs, type KeeperRound } from './round.ts';
-
-/** Of a volume other than those of the data directory and the WAL. */
-export interface VolumeFault {
-  readonly path: string;
-  readonly holds: 'tablespace' | 'temporary' | 'log';
-  readonly kind: 'full' | 'unwritable' | 'missing' | 'stalled';
-  /** For how long no test write has succeeded. */
-  readonly forMs: number;
-}
 
 /** A saturated volume is slow, but finishes a write within this time. */
 const LASTING_MS = 10_000;

@@ -6,8 +6,7 @@ import { accessSync, constants, lstatSync, statfsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path';
 import { errnoCode } from '../../../../core/host/errno.ts';
 import type { Resource } from '../agent/resource.ts';
-import type { KeeperFacts } from '../decide/facts.ts';
-import type { VolumeFault } from '../decide/volumes.ts';
+import type { KeeperFacts, VolumeFault } from '../decide/facts.ts';
 import { majorVersion } from '../server/configuration.ts';
 import type { SqlConnection } from '../server/connection.ts';
 import { collectedLogOf, isTablespaceEntry, tablespacesOf } from '../server/layout.ts';

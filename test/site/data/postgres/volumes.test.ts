@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { VolumeFault } from '../../../../site/data/postgres/decide/volumes.ts';
+import type { VolumeFault } from '../../../../site/data/postgres/decide/facts.ts';
 import { type KeeperScene, keeperWith } from './keeper-bench.ts';
 
 const [COMMITS, ABORTS] = [
