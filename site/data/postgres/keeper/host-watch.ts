@@ -1,4 +1,5 @@
 /** Checks the host regularly, beside the steps of the keeper, and keeps the result on disk. A step only reads the last result. */
+import { existsSync } from 'node:fs';
 import type { HostCheck, HostProfile, HostRecord, Lack, SortOrder } from '../documents/host.ts';
 import type { KeeperFacts } from '../decide/facts.ts';
 import {
@@ -13,7 +14,12 @@ import type { Resource } from '../agent/resource.ts';
 import { sqlStateOf, type SqlConnection } from '../server/connection.ts';
 import { inheritedBy, variablesOfProcess } from '../server/environment.ts';
 import { reasonOf } from '../server/failure.ts';
-import { readAccepted, readHostRecord, writeHostRecord } from '../server/host-files.ts';
+import {
+  acceptedFile,
+  readAccepted,
+  readHostRecord,
+  writeHostRecord,
+} from '../server/host-files.ts';
 import { processFile } from '../server/server.ts';
 import { isPassing, readDatabaseNeeds, readServerNeeds } from './host-catalog.ts';
 import type { ServerNeeds } from './host-catalog.ts';
@@ -23,6 +29,8 @@ import type { InspectionTarget } from './inspect.ts';
 import type { Inherited } from '../server/owner.ts';
 
 const CHECK_EVERY_MS = 10_000;
+/** While a primary writes nothing and lacks nothing. */
+const IDLE_CHECK_EVERY_MS = 30_000;
 /** The libraries take longest to examine, and those of the primary matter least. */
 const LIBRARIES_EVERY_MS = { standby: 30_000, primary: 300_000 } as const;
 
@@ -131,7 +139,10 @@ function observeHost(watch: HostWatch, target: InspectionTarget | null, seen: Se
 
 function acceptedIds(watch: HostWatch): readonly string[] {
   try {
-    watch.accepted = [...readAccepted(watch.resource).keys()];
+    // Most sites have no such file, and a change of the user is expensive.
+    watch.accepted = existsSync(acceptedFile(watch.resource))
+      ? [...readAccepted(watch.resource).keys()]
+      : [];
   } catch {
     // The step must go on with a failing disk, which it reports itself.
   }
@@ -156,12 +167,24 @@ function storeIfChanged(watch: HostWatch): void {
   );
 }
 
+function pauseMsOf(
+  { run, record, failure }: HostWatch,
+  { isStandby, lsn }: InspectionTarget,
+): number {
+  const isIdle =
+    !isStandby &&
+    failure === null &&
+    record.own?.lacks.length === 0 &&
+    [...run.visits.values()].every((one) => one.lsn === lsn);
+  return isIdle ? IDLE_CHECK_EVERY_MS : CHECK_EVERY_MS;
+}
+
 function checkIfDue(watch: HostWatch, target: InspectionTarget, connection: SqlConnection): void {
   const { run, seen } = watch;
   const move =
     seen.ring?.move?.to === seen.ring?.self.address ? (seen.ring?.move?.id ?? null) : null;
   const isForMove = move !== null && move !== watch.checkedFor;
-  const isDue = isForMove || performance.now() - run.checkedMs >= CHECK_EVERY_MS;
+  const isDue = isForMove || performance.now() - run.checkedMs >= pauseMsOf(watch, target);
   if (watch.isBusy || seen.intent === 'promote' || !isDue) return;
   watch.isBusy = true;
   void check(watch, target, connection, isForMove)
