@@ -13,22 +13,23 @@ const CHUNK_BYTES = 1 << 18;
 export async function rotateLog(path: string, bytesMax = LOG_BYTES_MAX): Promise<void> {
   const log = await open(path, constants.O_RDWR | constants.O_NOFOLLOW).catch(() => null);
   if (log === null) return;
+  let older: FileHandle | null = null;
   try {
     const { size, mode } = await log.stat();
     if (size <= bytesMax) return;
     await rm(`${path}.1`, { force: true });
-    const older = await open(`${path}.1`, 'wx', mode).catch(() => null);
+    older = await open(`${path}.1`, 'wx', mode).catch(() => null);
     // On a full disk the copy fails, and the room is worth more than the old lines.
     if (older !== null)
       await copyEnd(log, older, Math.max(0, size - 2 * bytesMax), size + bytesMax).catch(
         () => undefined,
       );
     await log.truncate();
-    await older?.sync().finally(() => older.close());
+    await older?.sync();
   } catch {
     // The next check tries again.
   } finally {
-    await log.close().catch(() => undefined);
+    await Promise.allSettled([log.close(), older?.close()]);
   }
 }
 

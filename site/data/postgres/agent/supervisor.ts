@@ -29,12 +29,7 @@ export async function supervise(place: Place): Promise<void> {
     if (pid === 0 || own !== process.pid) return;
     try {
       const { restart } = check();
-      if (restart !== null) {
-        // The programs of a keeper that has ended may still run. Its number may also belong to another process by now.
-        if (restart === 'hung' || !/\) [^Z] /.test(processFile(pid, 'stat')))
-          signal(-pid, 'SIGKILL');
-        startKeeper(place, restart);
-      }
+      if (restart !== null) replaceKeeper(place, pid, restart);
       if (uptime() - renewedS < HEARTBEAT_MS / 1000) continue;
       renewedS = uptime();
       renewHeartbeat(place);
@@ -42,6 +37,12 @@ export async function supervise(place: Place): Promise<void> {
       // /run may be full, or an upgrade may be replacing the program. Meanwhile, status reports that the keeper is silent.
     }
   }
+}
+
+function replaceKeeper(place: Place, pid: number, why: 'ended' | 'hung'): void {
+  // The programs of a keeper that has ended may still run. Its number may also belong to another process by now.
+  if (why === 'hung' || !/\) [^Z] /.test(processFile(pid, 'stat'))) signal(-pid, 'SIGKILL');
+  startKeeper(place, why);
 }
 
 /** Returns a function that observes the keeper, and makes one step. */

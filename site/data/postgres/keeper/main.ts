@@ -199,6 +199,13 @@ function stepper(place: KeeperParts, observeHost: ObserveHost): () => Promise<Ke
   };
 }
 
+function logPredecessor(say: KeeperParts['say']): void {
+  const predecessor = process.env['GEOBOOTH_PREDECESSOR'];
+  if (!predecessor) return;
+  const fate = predecessor === 'hung' ? 'hung' : 'has ended';
+  say(`the last keeper ${fate}, so the supervisor has started this one`);
+}
+
 /** Starts the supervisor, and again whenever that ends or hangs. */
 function keepSupervisor(resource: Resource, version: string, say: KeeperParts['say']): void {
   const ensure = (): void => {
@@ -231,11 +238,7 @@ async function keep(resource: Resource): Promise<void> {
   if (hasNoWork()) return isWanted(resource) ? retire(resource) : undefined;
   const say = openLog(resource);
   process.on('uncaughtExceptionMonitor', (thrown) => say(String(thrown.stack)));
-  const predecessor = process.env['GEOBOOTH_PREDECESSOR'];
-  if (predecessor)
-    say(
-      `the last keeper ${predecessor === 'hung' ? 'hung' : 'has ended'}, so the supervisor has started this one`,
-    );
+  logPredecessor(say);
   void protectFromOomKiller(say);
   const [data, program] = [resource.pgdata, process.argv[1] ?? ''].map(identityOfFile);
   const isReplaced = (): boolean => ![program, ''].includes(identityOfFile(process.argv[1] ?? ''));

@@ -1,0 +1,83 @@
+/** The database recovers without an operator if its keeper hangs or dies while no monitor runs, or if no site can start it for a while. */
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { describeWith } from '../../support/requirements.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import {
+  installDebianClusters,
+  lostCommits,
+  makeDatabaseHosts,
+  PATIENCE,
+  setUpRing,
+  sites,
+  twoPrimariesMs,
+  untilStatus,
+  type DatabaseHosts,
+  type Site,
+} from './database-hosts.ts';
+
+const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql'] as const;
+const [one, two] = sites;
+const NOTES = '/run/resource-agents/geobooth-postgres-postgres-db';
+const LIMIT = { timeout: 300_000 };
+
+describeWith(needs, 'a supervised database', () => {
+  let hosts: DatabaseHosts;
+  const pidOf = async (site: Site, name: string) =>
+    Number.parseInt(await hosts.say(site, `cat ${NOTES}.${name}`), 10);
+  const replace = async (site: Site, name: string, signal: string) => {
+    const pid = await pidOf(site, name);
+    await hosts.say(site, `kill -${signal} ${String(pid)}`);
+    await waitUntil(`a new ${name}`, async () => (await pidOf(site, name)) !== pid, PATIENCE);
+  };
+  // Past failures stay in the status until a cleanup, in the place of "ready".
+  const inSync = () => untilStatus(hosts, one, /, in sync\)/);
+
+  beforeAll(async () => {
+    hosts = await makeDatabaseHosts();
+    await installDebianClusters(hosts);
+    await setUpRing(hosts, 'expire=20 renewal-freq=5 timeout=1 retries=3');
+    await hosts.say(one, 'geo postgres primary db');
+    await hosts.say(two, 'geo postgres standby db --replace-data');
+    await hosts.startWriter();
+  }, LIMIT.timeout);
+  afterAll(() => hosts.dispose());
+
+  test('in maintenance mode, a hung supervisor and a hung keeper are replaced', LIMIT, async () => {
+    const started = await hosts.sql(one, 'select pg_postmaster_start_time()');
+    await hosts.say(one, 'geo property set maintenance-mode=true');
+    await replace(one, 'supervisor', 'STOP');
+    await replace(one, 'keeper', 'STOP');
+    await hosts.say(one, 'geo property set maintenance-mode=false');
+    await inSync();
+    expect(await hosts.sql(one, 'select pg_postmaster_start_time()')).toBe(started);
+  });
+
+  test('a promotion continues with the next keeper', LIMIT, async () => {
+    const kill = `timeout 60 sh -c 'until grep -q "^promote " ${NOTES}.phase; do sleep 0.01; done' && kill -KILL $(cat ${NOTES}.keeper)`;
+    await Promise.all([hosts.say(two, kill), hosts.say(one, `geo move db ${two}`)]);
+    await hosts.nextCommit(two);
+    expect(await inSync()).not.toContain('cannot be promoted');
+  });
+
+  test('the ticket finds the site that is repaired after both have failed', LIMIT, async () => {
+    const typo = '$(echo /etc/postgresql/*/main/conf.d)/typo.conf';
+    for (const site of sites) await hosts.say(site, `echo 'work_mme = 8MB' >${typo}`);
+    for (const site of [two, one])
+      await hosts.say(site, 'kill -KILL $(head -qn 1 /var/lib/postgresql/*/main/postmaster.pid)');
+    await untilStatus(hosts, one, /next attempt not before \d\d:/);
+    await hosts.say(one, `rm ${typo}`);
+    await hosts.nextCommit(one);
+    await hosts.say(two, `rm ${typo}`);
+    await inSync();
+    expect(await lostCommits(hosts, one)).toEqual([]);
+    expect(twoPrimariesMs(hosts.writes())).toBe(0);
+  });
+
+  test('the keeper of a disabled resource stays until the resource is deleted', LIMIT, async () => {
+    await hosts.say(two, 'geo resource disable postgres-db-clone --wait');
+    await waitUntil('a keeper', () => hosts.say(two, `cat ${NOTES}.state`), PATIENCE);
+    await hosts.say(two, 'geo resource delete postgres-db-clone');
+    const isGone = async () => (await hosts.run(two, 'pgrep "^geobooth-[ks][eu]"')).code === 1;
+    expect(await waitUntil('its end', isGone, PATIENCE)).toBe(true);
+  });
+});
