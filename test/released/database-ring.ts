@@ -5,7 +5,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { floorOf, type DataFloor } from '../../site/data/postgres/decide/data-floor.ts';
-import { segmentFile } from '../../site/data/postgres/keeper/wal-files.ts';
+import { segmentFile } from '../../site/data/postgres/server/wal-files.ts';
 import { hostStore, type HostedStore } from '../interop/chapter/store-host.ts';
 import {
   makeDatabaseHosts,

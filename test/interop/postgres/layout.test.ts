@@ -1,6 +1,6 @@
 /** A data directory that is a mount point, with a WAL volume, a tablespace, files of its own, and an archive made by cp. */
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { timelineOf } from '../../../site/data/postgres/keeper/wal-files.ts';
+import { timelineOf } from '../../../site/data/postgres/server/wal-files.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { waitUntil } from '../../support/wait-until.ts';
 import {

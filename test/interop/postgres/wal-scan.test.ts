@@ -6,8 +6,8 @@ import { controlDetails, readControl } from '../../../site/data/postgres/server/
 import { mustRun, postmasterOf } from '../../../site/data/postgres/server/server.ts';
 import { shutDown } from '../../../site/data/postgres/server/shut-down.ts';
 import { lsnOf } from '../../../site/data/postgres/decide/wal.ts';
-import { dataReader } from '../../../site/data/postgres/keeper/read-data.ts';
-import { segmentFile } from '../../../site/data/postgres/keeper/wal-files.ts';
+import { dataReader } from '../../../site/data/postgres/server/read-data.ts';
+import { segmentFile } from '../../../site/data/postgres/server/wal-files.ts';
 import { otherPostgres } from '../../support/machine.ts';
 import { describeWith } from '../../support/requirements.ts';
 import { runCommand } from '../../support/run-command.ts';

@@ -3,7 +3,7 @@ import { appendFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { latestTimeline } from '../../../site/data/postgres/decide/wal.ts';
-import { dataReader } from '../../../site/data/postgres/keeper/read-data.ts';
+import { dataReader } from '../../../site/data/postgres/server/read-data.ts';
 import { appendChunk, readChunk } from '../../../site/data/postgres/keeper/wal-chunks.ts';
 import { sql } from '../../../site/data/postgres/server/connection.ts';
 import { controlDetails, readControl } from '../../../site/data/postgres/server/control-file.ts';

@@ -1,7 +1,7 @@
 /** Finds what would make pg_rewind fail halfway, which would leave the data unusable. */
 import { lstatSync } from 'node:fs';
 import { join } from 'node:path';
-import { adoptLostAndFound } from '../operations/folders.ts';
+import { adoptLostAndFound } from '../server/folders.ts';
 import type { SiteLogin } from '../server/connection.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import { contentOf, dataFoldersOf, siteEntriesOf } from '../server/layout.ts';

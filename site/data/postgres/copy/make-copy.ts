@@ -5,7 +5,7 @@
  */
 import { chmodSync, existsSync, lstatSync, statSync, symlinkSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { adoptLostAndFound, makeFolderFor } from '../operations/folders.ts';
+import { adoptLostAndFound, makeFolderFor } from '../server/folders.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import {
   contentOf,

@@ -23,8 +23,8 @@ import {
   segmentLsn,
   timelineOf,
   walFiles,
-} from './wal-files.ts';
-import { roundedDown } from './wal-scan.ts';
+} from '../server/wal-files.ts';
+import { roundedDown } from '../server/wal-scan.ts';
 import { inheritedBy } from '../server/environment.ts';
 
 export interface ArchiveCommands {

@@ -30,7 +30,7 @@ import { retire, retirementCheck } from './retirement.ts';
 import { linkToRing } from './ring-link.ts';
 import { orNullAfter } from './session.ts';
 import { noteOwnTimeline } from './start-server.ts';
-import { upstreamAsker } from './upstream.ts';
+import { upstreamAsker } from '../server/upstream.ts';
 import { watchHost, type ObserveHost } from './host-watch.ts';
 
 const RETRY_MS = 500;

@@ -17,11 +17,11 @@ import type { ArchiveCommands } from './archive.ts';
 import { diskProbe } from './disk-probe.ts';
 import { followingOf, isStartedByOldRelease } from './following.ts';
 import { inspector, type Inspected, type InspectionTarget } from './inspect.ts';
-import { dataReader, faultOfData, type DataQuestion } from './read-data.ts';
+import { dataReader, faultOfData, type DataQuestion } from '../server/read-data.ts';
 import { recoveryProgress } from './recovery-progress.ts';
 import { localSession, type Activity, type LocalSession } from './session.ts';
 import { isAbove, isStartedWithSlot, type StartedServer } from './start-server.ts';
-import { pageHeaderBytes, roundedDown } from './wal-scan.ts';
+import { pageHeaderBytes, roundedDown } from '../server/wal-scan.ts';
 
 export type Observed = Pick<
   KeeperFacts,

@@ -28,10 +28,10 @@ import { rewindData } from './rewind.ts';
 import type { RingLink } from './ring-link.ts';
 import { IS_CONFLICT } from './session.ts';
 import { startServer, waitingSettings } from './start-server.ts';
-import type { upstreamAsker } from './upstream.ts';
-import { createSlot } from './upstream.ts';
+import type { upstreamAsker } from '../server/upstream.ts';
+import { createSlot } from '../server/upstream.ts';
 import { appendChunk, readChunk } from './wal-chunks.ts';
-import { segmentsIn } from './wal-files.ts';
+import { segmentsIn } from '../server/wal-files.ts';
 
 export interface KeeperParts {
   readonly watched: Watched;

@@ -18,9 +18,9 @@ import type { KeeperAction } from '../decide/actions.ts';
 import type { Data } from '../decide/facts.ts';
 import { latestTimeline, positionAt } from '../decide/wal.ts';
 import { setArchiveStatus, type Archive } from './archive.ts';
-import { noteLosslessTimeline } from './lossless-timelines.ts';
+import { noteLosslessTimeline } from '../server/lossless-timelines.ts';
 import { isStartedWithSlot, noteOwnTimeline, waitingSettings } from './start-server.ts';
-import { historyFile, isHistory, segmentsIn, timelineOf, walFiles } from './wal-files.ts';
+import { historyFile, isHistory, segmentsIn, timelineOf, walFiles } from '../server/wal-files.ts';
 
 const SIGNAL_EVERY_MS = 15;
 

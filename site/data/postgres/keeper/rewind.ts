@@ -33,7 +33,7 @@ import {
   segmentLsn,
   segmentsIn,
   walFiles,
-} from './wal-files.ts';
+} from '../server/wal-files.ts';
 
 export interface Rewind extends Archive {
   readonly server: Resource;

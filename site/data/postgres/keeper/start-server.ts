@@ -47,7 +47,7 @@ import { type Resource, HINTS, runtimeFile, writeRuntimeFile } from '../agent/re
 import { accountOf } from '../server/connection.ts';
 import { CONNINFO, serviceFile, writeService } from './following.ts';
 import { removeStaleLocks } from './stale-locks.ts';
-import { isHistory, timelineOf, walFiles } from './wal-files.ts';
+import { isHistory, timelineOf, walFiles } from '../server/wal-files.ts';
 import { inheritedBy } from '../server/environment.ts';
 
 export const asOptions = (settings: readonly string[]): readonly string[] =>

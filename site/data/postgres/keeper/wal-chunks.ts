@@ -18,7 +18,7 @@ import type { Wal, WalChunk, WalRequest } from '../documents/notes.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import { asOwner, flushPath, readAsOwner, writeAsOwner } from '../server/owner.ts';
 import { walFolder, type Server } from '../server/server.ts';
-import { isHistory, segmentFile, timelineOf, walFiles } from './wal-files.ts';
+import { isHistory, segmentFile, timelineOf, walFiles } from '../server/wal-files.ts';
 
 /** A note has room for this much beside its other content. */
 const COMPRESSED_MAX = 18_000;

@@ -4,7 +4,7 @@ import { writeAsOwner } from '../server/owner.ts';
 import { passwordFile, ROLE, setOwnLines } from '../server/replication-settings.ts';
 import { type Server, configured, ownFolder } from '../server/server.ts';
 import { connectLocally, sql, using } from '../server/connection.ts';
-import { makeFolderFor } from './folders.ts';
+import { makeFolderFor } from '../server/folders.ts';
 import {
   faultOfRole,
   FILE_FUNCTIONS,

@@ -20,7 +20,7 @@ import {
   writePassword,
 } from './access.ts';
 import { type FoundServer, findServer } from './find-server.ts';
-import { adoptLostAndFound } from './folders.ts';
+import { adoptLostAndFound } from '../server/folders.ts';
 import { discardFloor, leaveReplication, markOtherSites } from './leave-replication.ts';
 import {
   createResource,

@@ -27,7 +27,7 @@ import { copySteps, doubtAt } from './copy-data.ts';
 import { planCopy } from '../copy/plan-copy.ts';
 import { contentOf, separateWalOf } from '../server/layout.ts';
 import { type FoundServer, findServer } from './find-server.ts';
-import { adoptLostAndFound } from './folders.ts';
+import { adoptLostAndFound } from '../server/folders.ts';
 import { isCurrentAt, noteAt, orderTask, type KeeperAt } from './keepers.ts';
 import {
   createResource,

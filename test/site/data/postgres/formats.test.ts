@@ -4,7 +4,7 @@ import { isFloorValue } from '../../../../core/ring/wire/floor.ts';
 import { floorOf, floorText } from '../../../../site/data/postgres/decide/data-floor.ts';
 import { parseTimelineHistory, lsnOf } from '../../../../site/data/postgres/decide/wal.ts';
 import { archiveCommands } from '../../../../site/data/postgres/keeper/archive.ts';
-import { segmentsIn } from '../../../../site/data/postgres/keeper/wal-files.ts';
+import { segmentsIn } from '../../../../site/data/postgres/server/wal-files.ts';
 
 test('a stored floor keeps its format', () => {
   const floor = {

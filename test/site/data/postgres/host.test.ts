@@ -22,7 +22,7 @@ import type {
   HostRecord,
   Lack,
 } from '../../../../site/data/postgres/documents/host.ts';
-import { checkWalFormat } from '../../../../site/data/postgres/keeper/wal-scan.ts';
+import { checkWalFormat } from '../../../../site/data/postgres/server/wal-scan.ts';
 import {
   debianVariables,
   unitLimits,

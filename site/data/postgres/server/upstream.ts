@@ -1,7 +1,7 @@
 /** Asks the primary at the holder for its history. This uses only what every release has granted to the role `geobooth`. */
 import * as Type from 'typebox';
-import { PostgresFailure, reasonOf } from '../server/failure.ts';
-import { sqlText, type Server } from '../server/server.ts';
+import { PostgresFailure, reasonOf } from './failure.ts';
+import { sqlText, type Server } from './server.ts';
 import type { ActionResult, KeeperAction } from '../decide/actions.ts';
 import { parseTimelineHistory } from '../decide/wal.ts';
 import {
@@ -10,7 +10,7 @@ import {
   sqlStateOf,
   type SiteLogin,
   type SqlConnection,
-} from '../server/connection.ts';
+} from './connection.ts';
 import { segmentLsn, timelineOf } from './wal-files.ts';
 
 const Answer = Type.Object({

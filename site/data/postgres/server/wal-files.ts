@@ -2,9 +2,9 @@
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Wal } from '../documents/notes.ts';
-import type { ControlDetails, ControlFile } from '../server/control-file.ts';
-import { asOwner, listAsOwner, readAsOwner } from '../server/owner.ts';
-import { type Server, walFolder } from '../server/server.ts';
+import type { ControlDetails, ControlFile } from './control-file.ts';
+import { asOwner, listAsOwner, readAsOwner } from './owner.ts';
+import { type Server, walFolder } from './server.ts';
 import type { WalRange } from '../decide/actions.ts';
 import {
   parseTimelineHistory,

@@ -11,10 +11,10 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { errnoCode, errnoText } from '../../../../core/host/errno.ts';
-import { LOST_AND_FOUND } from '../server/layout.ts';
-import { makeAsOwner } from '../server/owner.ts';
-import { type Server } from '../server/server.ts';
-import { PostgresFailure } from '../server/failure.ts';
+import { LOST_AND_FOUND } from './layout.ts';
+import { makeAsOwner } from './owner.ts';
+import { type Server } from './server.ts';
+import { PostgresFailure } from './failure.ts';
 
 /** Root creates the folder only where the owner cannot, and thus cannot have put a link either. */
 export function makeFolderFor({ owner }: Server, folder: string): void {

@@ -1,9 +1,9 @@
 /** Reads from the files of a server what its data is. */
 import { existsSync, statSync } from 'node:fs';
 import type { Wal } from '../documents/notes.ts';
-import { readControl, type ControlDetails, type ControlFile } from '../server/control-file.ts';
-import { asOwner, readAsOwner } from '../server/owner.ts';
-import { rewindMark, writtenSettings } from '../server/replication-settings.ts';
+import { readControl, type ControlDetails, type ControlFile } from './control-file.ts';
+import { asOwner, readAsOwner } from './owner.ts';
+import { rewindMark, writtenSettings } from './replication-settings.ts';
 import {
   type Server,
   hasFile,
@@ -11,8 +11,8 @@ import {
   STANDBY_SIGNAL,
   timelineFile,
   walFolder,
-} from '../server/server.ts';
-import { readSharedSettings } from '../server/shared-settings.ts';
+} from './server.ts';
+import { readSharedSettings } from './shared-settings.ts';
 import type { Data, DataFault } from '../decide/facts.ts';
 import { NO_STANDBY } from '../decide/names.ts';
 import { isSameTimeline, latestTimeline } from '../decide/wal.ts';

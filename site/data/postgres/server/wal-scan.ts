@@ -3,9 +3,9 @@
  * everything cannot tell that, and pg_waldump reports it only in the text of an error. The layout is that of xlog_internal.h and
  * xlogrecord.h, and is the same in all supported versions.
  */
-import { IS_LITTLE_ENDIAN, type ControlDetails } from '../server/control-file.ts';
+import { IS_LITTLE_ENDIAN, type ControlDetails } from './control-file.ts';
 import { viewOf } from '../../../../core/ring/wire/byte-layout.ts';
-import { PostgresFailure } from '../server/failure.ts';
+import { PostgresFailure } from './failure.ts';
 
 export interface WalSource extends Pick<ControlDetails, 'segmentBytes' | 'pageBytes'> {
   /** The bytes of the page that begins there; null: there is no such file. */

@@ -1,7 +1,7 @@
 /** Remembers which promotions of this site have kept every acknowledged commit. A missing entry only means that this is unknown. */
 import { join } from 'node:path';
-import { readAsOwner, writeAsOwner } from '../server/owner.ts';
-import { ownFolder, type Server } from '../server/server.ts';
+import { readAsOwner, writeAsOwner } from './owner.ts';
+import { ownFolder, type Server } from './server.ts';
 
 const KEPT = 32;
 
