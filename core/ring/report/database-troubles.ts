@@ -116,4 +116,8 @@ export const databaseTroubles = {
   },
 } as const;
 
+/** Some clients may not reach the service, at whichever site it runs. */
+export const concernsClients = ({ code }: { readonly code: string }): boolean =>
+  code === 'pooler-failing';
+
 export type DatabaseTrouble = keyof typeof databaseTroubles;

@@ -3,6 +3,7 @@ import type { Instant } from '../../base/instant.ts';
 import type { KeeperReport } from '../member/keeper-report.ts';
 import type { Member, Moment, TicketSlot } from '../member/model.ts';
 import { NO_FLOOR } from '../wire/floor.ts';
+import { concernsClients } from './database-troubles.ts';
 import type { ClusterTicketReport, Obstacle } from './member-report.ts';
 
 /** A keeper reports at least every `KEEPER_WAIT_MS`. */
@@ -37,7 +38,7 @@ export function withKeeper(
   if (own === undefined && resources.length > 0) return cluster;
   const isActive = ['started', 'promoted'].includes(own?.state ?? '');
   const report = recentKeeperReport(slot, now);
-  if (own?.isSwitchedOff === true) return withPoolers(cluster, report);
+  if (own?.isSwitchedOff === true) return withClientWarnings(cluster, report);
   if (report === undefined)
     return isActive && now - (member.servesSince ?? now) >= SILENT_MS
       ? { ...cluster, obstacles: [...obstacles, silent] }
@@ -45,12 +46,15 @@ export function withKeeper(
   return overlaid(cluster, report, isActive);
 }
 
-/** The keeper of a resource that is switched off still looks after the poolers of its site. */
-function withPoolers(cluster: ClusterTicketReport, report?: KeeperReport): ClusterTicketReport {
+/** The keeper of a resource that is switched off still leads the clients of its site to the service. */
+function withClientWarnings(
+  cluster: ClusterTicketReport,
+  report?: KeeperReport,
+): ClusterTicketReport {
   if (report === undefined) return cluster;
   const keeper = { ...report.summary, declines: false };
   delete keeper.pendingClients;
-  const warnings = report.warnings.filter(({ code }) => code === 'pooler-failing');
+  const warnings = report.warnings.filter(concernsClients);
   return { ...cluster, keeper, warnings: [...warnings, ...(cluster.warnings ?? [])] };
 }
 

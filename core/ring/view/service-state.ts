@@ -1,6 +1,7 @@
 /** Says from the report of a holder whether its service runs, and why not. */
 import type { Severity } from '../../base/problem.ts';
 import { spanText } from '../../base/span.ts';
+import { concernsClients } from '../report/database-troubles.ts';
 import { isUp } from '../report/resource-report.ts';
 import type { Verdict, VerdictState } from './explanation.ts';
 import { isUnseen, ticketIn, type SiteTicketReport } from '../report/member-report.ts';
@@ -102,15 +103,15 @@ function upAt(
   const flaw =
     unmanaged.length > 0
       ? unmanagedText(found, unmanaged)
-      : (found.keeper?.pendingClients ?? failingPooler(ring.present, ticket.ticket));
+      : (found.keeper?.pendingClients ?? clientTrouble(ring.present, ticket.ticket));
   return flaw === undefined
     ? verdict('up', 'good', `up at ${address}${span}`)
     : verdict('up', 'warning', `up at ${address}${span}, but ${flaw}`);
 }
 
 /** The finding has the cause. */
-const failingPooler = (sites: readonly SeenMember[], ticket: string): string | undefined =>
+const clientTrouble = (sites: readonly SeenMember[], ticket: string): string | undefined =>
   sites
     .flatMap(({ report }) => ticketIn(report, ticket)?.warnings ?? [])
-    .find(({ code }) => code === 'pooler-failing')
+    .find(concernsClients)
     ?.message.split(': ')[0];
