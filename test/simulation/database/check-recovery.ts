@@ -41,13 +41,13 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
     hostOf(ring, name).service.maintenances > 0;
   const peersOf = ({ name }: DatabaseSite): string[] =>
     reach.membersAt(name).filter((other) => !reach.wasSilent(other, name, 0));
-  const isAble = (site: DatabaseSite): boolean =>
+  const hasMajority = (site: DatabaseSite): boolean =>
     !reach.isAiling(site.name) &&
-    !CONDITIONS.some(
-      (one) => one !== 'broken' && one !== 'lacksWal' && suffers(world, site, one),
-    ) &&
     peersOf(site).includes(site.name) &&
     2 * peersOf(site).length > reach.membersAt(site.name).length;
+  const isAble = (site: DatabaseSite): boolean =>
+    hasMajority(site) &&
+    !CONDITIONS.some((one) => one !== 'broken' && one !== 'lacksWal' && suffers(world, site, one));
   /** Nobody else can prove that no commit was acknowledged under the mark. */
   const isBarredBySilentSite = (site: DatabaseSite): boolean => {
     const [marker, { member, running }] = [book.markers.get(site.address), hostOf(ring, site.name)];
@@ -85,6 +85,11 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
             isAble(one.site) &&
             mayServe(one),
         )?.site;
+  /** A holder that is cut off, or whose daemon is gone, still commits until its lease ends. */
+  const leaseAtRiskMs = (): number =>
+    world.sites.some((site) => site.process?.role === 'primary' && !hasMajority(site))
+      ? (plan.tickets[0]?.expireMs ?? 0)
+      : 0;
   const stragglers = (): SiteAgent[] => {
     const primary = all.find(({ site }) => site.process?.role === 'primary' && isGranted(site));
     return all.filter(
@@ -140,7 +145,7 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
           ? site === undefined && Math.min(waitedMs, nowMs() - servedMs) > HOPELESS_MS
           : isHealed
             ? waitedMs > COMMIT_GAP_MS + 1000 && stragglers().length === 0
-            : Math.min(waitedMs, nowMs() - failedMs) > STEADY_MS;
+            : Math.min(waitedMs, nowMs() - failedMs) > STEADY_MS + leaseAtRiskMs();
     },
     observe: (seen: Observation): void => {
       for (const one of [operators, pauses, forgetful]) one.observe(seen);

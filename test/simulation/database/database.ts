@@ -108,7 +108,7 @@ function createWorld(ring: Ring, scene: CheckScene): DatabaseWorld {
     chunks: [],
     random: stream(scene.plan.seed, 'database'),
     ticket: scene.plan.tickets[0]?.name ?? '',
-    ledger: commitLedger(ring, scene, sites, first, reach),
+    ledger: commitLedger({ ring, sites, reach }, scene, first),
   };
 }
 

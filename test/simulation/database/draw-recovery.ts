@@ -65,7 +65,7 @@ export function drawRecoveryPlan(seed: number): Plan {
   let atMs = FIRST_FAULT_MS + between(random, 0, 5000);
   for (let left = pick(random, [2, 3, 3, 4, 5, 6, 8]); left > 0; left -= 1) {
     const item = drawItem(random, scope, troubles, Math.round(atMs));
-    const lasts = isFault(item) && MAY_LAST.has(item.kind) && chance(random, 0.3);
+    const lasts = isFault(item) && MAY_LAST.has(item.kind) && chance(random, 0.45);
     items.push(lasts ? { ...item, forMs: LASTING_MS } : item);
     atMs += skewed(random, 200, 25_000);
   }

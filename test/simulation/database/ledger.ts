@@ -21,11 +21,9 @@ const AFTERMATH_MS = 15_000;
 const FLOOR_MS = 5000;
 
 export function commitLedger(
-  ring: Ring,
+  { ring, sites, reach }: { ring: Ring; sites: readonly DatabaseSite[]; reach: Reach },
   scene: CheckScene,
-  sites: readonly DatabaseSite[],
   first: DataDisk,
-  reach: Reach,
 ) {
   const [ticket] = scene.plan.tickets;
   const book = {

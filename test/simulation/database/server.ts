@@ -218,11 +218,12 @@ const dataOf = (disk: DataDisk): KeeperFacts['data'] =>
 export function observeModel(
   world: DatabaseWorld,
   site: DatabaseSite,
-): Pick<KeeperFacts, 'data' | 'server' | 'inspection' | 'isDiskFull'> {
+): Pick<KeeperFacts, 'data' | 'server' | 'inspection' | 'isDiskFull' | 'writes'> {
   const { disk, process } = site;
   const [hasTypo, isLockedOut] = [suffers(world, site, 'typo'), suffers(world, site, 'lockedOut')];
   return {
     isDiskFull: suffers(world, site, 'full'),
+    ...(suffers(world, site, 'full') && { writes: { committed: 0, aborted: 1 } }),
     data: dataOf(disk),
     inspection: {
       ...quietInspection,

@@ -70,7 +70,7 @@ export const keeperMutants: readonly Mutant[] = [
     'keeper-misses-a-full-volume',
     'a primary whose volume is full counts as up',
     'volume-of-the-primary-fills',
-    edit('health.ts', "lastedMs(round, 'full') >= STALLED_MS", 'false'),
+    edit('volumes.ts', "lastedMs(round, 'full') >= LASTING_MS", 'false'),
   ),
   outage(
     'keeper-leaves-its-pooler',

@@ -88,13 +88,8 @@ export function createAgents(scene: AgentsScene): Agents {
         abort();
         if (status === 'timeout' && (service.state === 'stopping' || action === 'stop'))
           service.hasFailed = true;
-        const value = settings().model?.score() ?? '100';
-        const score = { name: `master-${resourceOf(service.ticket)}`, value };
-        const attributes = settings().lossPolicy === null ? [] : [score];
-        const outcome = { status, returnCode, exitReason: '', output: '', execMs: 0, attributes };
-        time.after(0, () => {
-          done(outcome);
-        });
+        const outcome = outcomeOf(settings(), service, status, returnCode);
+        time.after(0, () => done(outcome));
       };
       if (action === 'start' && breaks > 0) end('done', OCF.generic);
       else
@@ -103,7 +98,7 @@ export function createAgents(scene: AgentsScene): Agents {
           isKilled: () => isOver || service.kills > kills,
           onKill: (call) => (abort = call),
         });
-      if (!isOver)
+      if (service.waiting !== null || settings().model !== undefined)
         time.after(timeoutMs, () => {
           end('timeout', OCF.generic);
         });
@@ -136,6 +131,17 @@ export function createAgents(scene: AgentsScene): Agents {
       };
     },
   };
+}
+
+function outcomeOf(
+  { model, lossPolicy }: ServiceSettings,
+  { ticket }: Service,
+  status: OperationOutcome['status'],
+  returnCode: number,
+): OperationOutcome {
+  const score = { name: `master-${resourceOf(ticket)}`, value: model?.score() ?? '100' };
+  const attributes = lossPolicy === null ? [] : [score];
+  return { status, returnCode, exitReason: '', output: '', execMs: 0, attributes };
 }
 
 function killService(scene: AgentsScene, service: Service): void {
