@@ -91,6 +91,8 @@ export interface MoveState {
   readonly retryAtMs: number;
   /** Since when the target has been silent or a resource has failed there; null: no problem. */
   readonly troubleSinceMs: number | null;
+  /** The fail counts at the target when the start there was first observed, by resource. */
+  readonly failCounts?: Readonly<Record<string, number>>;
   /** The term in which home held the ticket when the move began. */
   readonly heldTerm: number;
   /** The term in which the target was first seen to hold the ticket; null: not yet. */

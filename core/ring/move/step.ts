@@ -278,7 +278,7 @@ function grantToTarget(state: MoveState, facts: MoveFacts): Decision {
 
 /** Waits until all resources run at the target. */
 function start(before: MoveState, facts: MoveFacts): Decision {
-  const state = withPlacedTerm(before, facts.holder);
+  const state = withFailCounts(withPlacedTerm(before, facts.holder), facts);
   const { to } = facts;
   const lost = lostAtTarget(state, facts);
   if (lost !== null) return lost;
@@ -291,7 +291,11 @@ function start(before: MoveState, facts: MoveFacts): Decision {
     (one) => !isUp(one) && (expected.length === 0 || expected.includes(one.id)),
   );
   if (isHeldHere && idle.length === 0) return awaitClients(state, to.ticket, facts);
-  const failed = idle.filter(({ state: is }) => is === 'failed');
+  // A cluster that tries again at once shows a start that has failed only in the fail count.
+  const failed = idle.filter(
+    ({ id, state: is, failures }) =>
+      is === 'failed' || (failures?.count ?? 0) > (state.failCounts?.[id] ?? 0),
+  );
   const final = idle.filter(({ isFinal }) => isFinal === true);
   const resourceText = (some: typeof idle): string =>
     some.map(({ id, state: is, reason }) => named(id, is === 'starting' ? '' : reason)).join(', ');
@@ -314,6 +318,12 @@ function start(before: MoveState, facts: MoveFacts): Decision {
 /** The cluster has nothing more to do for it: it is stopped, or none of its instances is promoted. */
 const isLeftIdle = ({ state, isUnpromoted }: SiteTicketReport['resources'][number]): boolean =>
   state === 'stopped' || isUnpromoted === true;
+
+function withFailCounts(state: MoveState, { to }: MoveFacts): MoveState {
+  if (state.failCounts !== undefined || !('ticket' in to)) return state;
+  const counts = to.ticket.resources.map(({ id, failures }) => [id, failures?.count ?? 0] as const);
+  return { ...state, failCounts: Object.fromEntries(counts) };
+}
 
 function withPlacedTerm(state: MoveState, holder: KnownHolder): MoveState {
   const isThere = holder.kind === 'site' && holder.address === state.order.to;

@@ -21,6 +21,8 @@ const PROMOTED_MS = 60_000;
 const STEADY_MS = 6000;
 /** If no recovery is possible, the faults last this long, so that a wrong takeover or a wrong status has time to show. */
 const HOPELESS_MS = 45_000;
+/** A start that advances ends after this time, which is well beyond the limit for one that does not. */
+const SLOW_START_MS = 75_000;
 /** A healthy primary of the model can miss a few turns. */
 export const COMMIT_GAP_MS = 3000;
 
@@ -87,9 +89,7 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
         )?.site;
   /** A holder that is cut off, or whose daemon is gone, still commits until its lease ends. */
   const leaseAtRiskMs = (): number =>
-    world.sites.some((site) => site.process?.role === 'primary' && !hasMajority(site))
-      ? (plan.tickets[0]?.expireMs ?? 0)
-      : 0;
+    book.primary !== null && !hasMajority(book.primary) ? (plan.tickets[0]?.expireMs ?? 0) : 0;
   const stragglers = (): SiteAgent[] => {
     const primary = all.find(({ site }) => site.process?.role === 'primary' && isGranted(site));
     return all.filter(
@@ -119,6 +119,8 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
         `no commit${book.acknowledgedMs > nowMs() - forMs ? ' through a pooler' : ''} for ${String(Math.round(forMs / 1000))} s, although ${site.name} has every acknowledged commit and a majority`,
       );
   };
+  const patienceMs = (site: DatabaseSite | undefined): number =>
+    site === undefined ? HOPELESS_MS : busyMs === nowMs() ? SLOW_START_MS : Infinity;
   const notePromotions = (): void => {
     for (const one of all) {
       const { site, phase } = one;
@@ -142,7 +144,7 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
       const waitedMs = nowMs() - (isHealed ? healedMs : lastItemMs);
       isSettled =
         failedMs === nowMs()
-          ? site === undefined && Math.min(waitedMs, nowMs() - servedMs) > HOPELESS_MS
+          ? Math.min(waitedMs, nowMs() - servedMs) > patienceMs(site)
           : isHealed
             ? waitedMs > COMMIT_GAP_MS + 1000 && stragglers().length === 0
             : Math.min(waitedMs, nowMs() - failedMs) > STEADY_MS + leaseAtRiskMs();

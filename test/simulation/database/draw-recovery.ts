@@ -45,6 +45,10 @@ const MAY_LAST: ReadonlySet<PlanItem['kind']> = new Set([
   'maintenance',
 ] as const);
 
+/** A checkpoint that is slow still ends. One that never does is not simulated. */
+const mayLast = (item: PlanItem): boolean =>
+  MAY_LAST.has(item.kind) && !(item.kind === 'data' && item.trouble === 'slow checkpoint');
+
 export function drawRecoveryPlan(seed: number): Plan {
   const random = stream(seed, 'recovery plan');
   const hosts = drawHosts(random);
@@ -65,7 +69,7 @@ export function drawRecoveryPlan(seed: number): Plan {
   let atMs = FIRST_FAULT_MS + between(random, 0, 5000);
   for (let left = pick(random, [2, 3, 3, 4, 5, 6, 8]); left > 0; left -= 1) {
     const item = drawItem(random, scope, troubles, Math.round(atMs));
-    const lasts = isFault(item) && MAY_LAST.has(item.kind) && chance(random, 0.45);
+    const lasts = isFault(item) && mayLast(item) && chance(random, 0.45);
     items.push(lasts ? { ...item, forMs: LASTING_MS } : item);
     atMs += skewed(random, 200, 25_000);
   }

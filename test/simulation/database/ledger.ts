@@ -29,6 +29,8 @@ export function commitLedger(
   const book = {
     acknowledged: first.last,
     acknowledgedMs: 0,
+    /** The site that has last acknowledged a commit. */
+    primary: null as DatabaseSite | null,
     /** After it was acknowledged, its primary has run undisturbed for `FLOOR_MS`. */
     settled: first.last,
     settling: { record: first.last, sinceMs: 0 },
@@ -149,6 +151,7 @@ export function commitLedger(
     acknowledge: (site: DatabaseSite, record: WalRecord): void => {
       const nowMs = scene.nowMs();
       scene.measure('commits', 1);
+      book.primary = site;
       judge(site, site.disk);
       if (record.lsn > book.acknowledged.lsn)
         [book.acknowledged, book.acknowledgedMs] = [record, nowMs];

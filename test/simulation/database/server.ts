@@ -248,6 +248,7 @@ export function observeModel(
               isCommitSafe: true,
               isEnforced: process.isWaiting === (process.names !== ''),
               hasWaiters: process.role === 'primary' && process.acknowledgedLsn < disk.last.lsn,
+              waitsForStandby: process.isWaiting && process.acknowledgedLsn < disk.last.lsn,
               recordLsn: disk.last.lsn,
               isReplayHeld: false,
               senders: [...process.senders].map(([{ name }, { lsn }]) => ({

@@ -34,12 +34,12 @@ export function databasePlan({ items, hosts, ticket }: PlanParts): Plan {
   };
 }
 
-const trouble = (name: Trouble, at: string, atMs: number): PlanItem => ({
+const trouble = (name: Trouble, at: string, atMs: number, forMs = LASTING_MS): PlanItem => ({
   atMs,
   kind: 'data',
   trouble: name,
   host: at,
-  forMs: LASTING_MS,
+  forMs,
 });
 
 const powerCut = (at: string, atMs: number, forMs = LASTING_MS): PlanItem => ({
@@ -105,6 +105,36 @@ export const databaseScenarios: readonly Scenario[] = [
     name: 'start-of-the-primary-hangs',
     story: 'The primary crashes, and its recovery makes no progress. The standby must take over.',
     plan: databasePlan({ items: [trouble('hanging start', 'A', 10_000)] }),
+  },
+  {
+    name: 'move-to-a-promotion-that-hangs',
+    story:
+      'A move stops the primary, and the promotion at its target never ends. The ticket must return.',
+    plan: databasePlan({
+      items: [
+        trouble('hanging promotion', 'B', 7000),
+        { atMs: 8000, kind: 'move', host: 'A', ticket: 'db', to: 'B' },
+      ],
+    }),
+  },
+  {
+    name: 'full-primary-loses-its-standby',
+    story:
+      'A volume of the primary is full, and replication then breaks. The standby must not be marked, because only it can commit.',
+    plan: databasePlan({
+      items: [trouble('full volume', 'A', 7000), trouble('broken replication', 'B', 9000)],
+    }),
+  },
+  {
+    name: 'checkpointer-holds-commits-back',
+    story:
+      'Replication breaks while the checkpointer is busy for 40 s, so commits are not released. Status must not say that the database is up.',
+    plan: databasePlan({
+      items: [
+        trouble('slow checkpoint', 'A', 7000, 40_000),
+        trouble('broken replication', 'B', 8000),
+      ],
+    }),
   },
   {
     name: 'standby-needs-a-new-copy',

@@ -109,6 +109,7 @@ export interface SessionFacts {
   readonly isEnforced: boolean;
   /** A session waits for a standby, or for the disk of the WAL. */
   readonly hasWaiters: boolean;
+  readonly waitsForStandby?: boolean;
   /** The end of the last record that was begun, or that a standby has replayed. */
   readonly recordLsn: number;
   /** The replay is paused, or waits for a query. */

@@ -36,7 +36,9 @@ export function outageOfPrimary(
   if (server.login?.kind === 'silent' && server.login.forMs >= STALLED_MS && !hasAdvanced)
     return 'the server does not answer';
   // With a setting that names nobody, the standbys advance although no commit succeeds.
-  const isBlocked = cause !== null && (!hasAdvanced || isStandbyMissing(server.session));
+  const isBlocked =
+    cause !== null &&
+    (!hasAdvanced || isStandbyMissing(server.session) || isReleasePending(server.session));
   return isBlocked && lastedMs(round, 'blocked') >= STALLED_MS ? cause : null;
 }
 
@@ -49,6 +51,10 @@ const isStandbyMissing = (session: SessionFacts | null): boolean =>
   session?.names
     .match(/geobooth_\w+/g)
     ?.some((name) => !session.senders.some((one) => one.name === name && one.isStreaming)) === true;
+
+/** Commits keep waiting until the checkpointer has read the empty setting, and new ones make the WAL grow meanwhile. */
+const isReleasePending = (session: SessionFacts | null): boolean =>
+  session?.names === '' && session.waitsForStandby === true;
 
 function causeOfWait(
   { diskSilentMs }: KeeperRound,

@@ -10,6 +10,7 @@ import { type Waiting } from './actions.ts';
 import { isAwaitedIn, standbyName, waitingForAll } from './names.ts';
 import type { RingRecord, Site } from './ring-record.ts';
 import { lastedMs, NEAR_BYTES, noteStandby, standbyAt, type KeeperRound } from './round.ts';
+import { areWritesFailing } from './volumes.ts';
 import { latestTimeline } from './wal.ts';
 
 /** Commits at a new primary wait this long for the standby of a site that is alive. Then a failed move can still return. */
@@ -150,6 +151,8 @@ function isWorthWaitingFor(round: KeeperRound, { isAlive, isRemoved, note }: Sit
   const { server, setup } = round;
   if (setup.maxLagBytes === null && !canReleaseCommits(round)) return true;
   if (isRemoved || note?.isLeaving === true) return false;
+  // The mark would bar a site that can commit, and has every acknowledged commit.
+  if (isAlive && note?.hasFullVolume !== true && areWritesFailing(round)) return true;
   if (server?.session === null)
     return !isLockedOut(round) || (setup.maxLagBytes === null && note?.isStreaming === true);
   const isExpected = isAlive && lastedMs(round, 'primary') < CONNECT_MS;

@@ -47,6 +47,10 @@ function blockingFault(facts: KeeperFacts): string | null {
   return fault === undefined ? null : textOf(fault);
 }
 
+/** Transactions fail because of a volume, so they would not succeed without a standby either. */
+export const areWritesFailing = (facts: KeeperFacts): boolean =>
+  (facts.writes?.aborted ?? 0) > 0 && blockingFault(facts) !== null;
+
 /** Why clients cannot commit at the primary; null: they can, and any fault is a warning. */
 export function outageOfVolumes(round: KeeperRound): string | null {
   const why = blockingFault(round);
