@@ -1,6 +1,6 @@
 /**
- * Limits the size of a log while a process appends to it. The file is copied and then emptied, because PostgreSQL and the standard
- * error of a process cannot open another one.
+ * Limits the size of a log while a process appends to it. The file is copied and then emptied, because a process that logs to its
+ * standard error cannot open another one.
  */
 import { constants } from 'node:fs';
 import { open, rm, type FileHandle } from 'node:fs/promises';
