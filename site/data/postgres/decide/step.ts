@@ -31,10 +31,9 @@ import { noteRepair } from './repair.ts';
 import { stoppedNote, stoppedReport } from './stopped-keeper.ts';
 import { keepStandby, replaceUnusableData } from './standby.ts';
 import {
-  clearMarksOfEqualCopies,
   fetchLaterWal,
+  helpOtherSites,
   isCatchingUp,
-  serveWal,
   walSourceFor,
   type WalSource,
 } from './wal-transfer.ts';
@@ -67,7 +66,7 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
     holdFor: null,
     ...facts,
   };
-  const { memory, ring, server, data } = round;
+  const { memory } = round;
   remember(round);
   const objection =
     memory.running.main?.kind === 'rewind'
@@ -75,19 +74,13 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
       : (objectionToData(round) ?? objectionToHost(round));
   if (objection !== null) round.obstacles.push(objection);
   obeyOrders(round);
-  if (ring !== null && 'wal' in data) {
-    serveWal(round, ring, data);
-    if (objection?.code !== 'data-outdated' && objection?.code !== 'data-foreign')
-      clearMarksOfEqualCopies(round, ring, data);
-  }
+  helpOtherSites(round, objection);
   if (round.intent === 'stopped') return stoppedStep(round);
-  const source = walSourceFor(round, objection);
-  const isHolder = (ring?.token ?? null) !== null;
-  const isFinal = objection !== null && !(isHolder && isCatchingUp(round, source));
-  const stall = keepServer(round, { objection, isFinal, source });
+  const verdict = verdictOn(round, objection);
+  const stall = keepServer(round, verdict);
   findTroubles(round);
   findHostTroubles(round);
-  const refusal = isHolder && server?.role !== 'primary' ? (objection?.message ?? null) : null;
+  const { refusal, isFinal } = verdict;
   const report = reportOf(round, isFinal ? refusal : null, stall);
   return {
     memory,
@@ -172,7 +165,21 @@ interface Verdict {
   readonly objection: KeeperFinding | null;
   /** There is an objection, and it is not about to end. */
   readonly isFinal: boolean;
+  /** The objection, if this site holds the ticket and has no primary. */
+  readonly refusal: string | null;
   readonly source: WalSource | undefined;
+}
+
+function verdictOn(round: KeeperRound, objection: KeeperFinding | null): Verdict {
+  const { ring, server } = round;
+  const source = walSourceFor(round, objection);
+  const isHolder = (ring?.token ?? null) !== null;
+  return {
+    objection,
+    isFinal: objection !== null && !(isHolder && isCatchingUp(round, source)),
+    refusal: isHolder && server?.role !== 'primary' ? (objection?.message ?? null) : null,
+    source,
+  };
 }
 
 /** Returns why the server could not commit, which matters only if the cluster takes it for the primary. */

@@ -90,8 +90,17 @@ const appendedLsn = ({ memory: { appended }, nowMs }: KeeperRound, source: WalSo
     ? appended.chunk.until
     : 0;
 
+/** This needs no server, so it continues after a failure and while the resource is stopped. */
+export function helpOtherSites(round: KeeperRound, objection: KeeperFinding | null): void {
+  const { ring, data } = round;
+  if (ring === null || 'fault' in data) return;
+  serveWal(round, ring, data);
+  if (objection?.code !== 'data-outdated' && objection?.code !== 'data-foreign')
+    clearMarksOfEqualCopies(round, ring, data);
+}
+
 /** Answers one request at a time, and that of the holder first. */
-export function serveWal(round: KeeperRound, ring: RingRecord, { wal }: Data): void {
+function serveWal(round: KeeperRound, ring: RingRecord, { wal }: Data): void {
   const { memory, server } = round;
   const request = [ring.holder, ...ring.others]
     .map((site) => site?.note?.walRequest)
@@ -119,7 +128,7 @@ export const transferIn = ({
  * A holder without a primary clears the mark of a site that has exactly the same WAL, because that site lacks no commit. It can
  * then take over if this one cannot serve. After a waiver, the operator has chosen this site.
  */
-export function clearMarksOfEqualCopies(round: KeeperRound, ring: RingRecord, { wal }: Data): void {
+function clearMarksOfEqualCopies(round: KeeperRound, ring: RingRecord, { wal }: Data): void {
   const { server, memory, intent } = round;
   // A server whose lock file has disappeared may still commit.
   const mayCommit = server === null ? memory.expectsServer : server.role === 'primary';
