@@ -1,5 +1,4 @@
-/** Mutants of the floor (R23) and of the keeper. A seed with a database must find a lost commit, or a directed plan an outage, for each. */
-import { DATABASE_THEME } from '../database/draw-database.ts';
+/** Mutants of the floor (R23) and of the keeper. A directed plan with a database must find a lost commit or an outage for each. */
 import { MOST_SEEDS, type Edit, type Mutant } from './mutant.ts';
 
 const DECIDE = 'site/data/postgres/decide';
@@ -11,6 +10,7 @@ const rows = [
     `${DECIDE}/data-floor.ts`,
     '(floor.system === wal.system && contains(wal, floor))',
     'true',
+    'primary-returns-from-an-old-snapshot',
   ],
   [
     'keeper-asks-nobody',
@@ -18,6 +18,7 @@ const rows = [
     `${DECIDE}/judge-data.ts`,
     'isLater(note.wal, own)',
     'false',
+    'primary-returns-from-a-young-snapshot',
   ],
   [
     'keeper-releases-unmarked',
@@ -25,15 +26,16 @@ const rows = [
     `${DECIDE}/replication.ts`,
     'return !isMarked || isJoining;',
     'return false;',
+    'primary-is-cut-off',
   ],
 ] as const;
 
-const losses = rows.map(([name, recreates, file, find, replace]): Mutant => ({
+const losses = rows.map(([name, recreates, file, find, replace, theme]): Mutant => ({
   name,
   rule: 'R23',
   recreates,
   edits: [{ file, find, replace }],
-  theme: DATABASE_THEME,
+  theme,
   seeds: MOST_SEEDS,
 }));
 

@@ -1,9 +1,9 @@
-/** Directed plans in which a database stayed down although a majority and a complete copy were there. */
+/** Directed plans with a database. Most are schedules in which it once stayed down, although a majority and a complete copy were there. */
 import type { HostPlan, Plan, PlanItem } from '../../../site/simulation/plan.ts';
 import { RECOVERY_MS } from '../database/check-recovery.ts';
 import { watchReports } from '../database/draw-database.ts';
 import type { Trouble } from '../database/faults.ts';
-import { grant, host, planOf, type PlanParts } from './plan-of.ts';
+import { cut, grant, host, planOf, type PlanParts } from './plan-of.ts';
 import type { Scenario } from './scenario.ts';
 
 /** By then the first primary commits, and its standbys follow. */
@@ -135,6 +135,29 @@ export const databaseScenarios: readonly Scenario[] = [
         trouble('broken replication', 'B', 8000),
       ],
     }),
+  },
+  {
+    name: 'primary-returns-from-an-old-snapshot',
+    story:
+      'The primary returns from an old snapshot while the standby is down. Only the floor can keep it from serving.',
+    plan: databasePlan({
+      items: [
+        powerCut('B', 15_000, 20_000),
+        trouble('old snapshot while the others are stopped', 'A', 15_010, 20_000),
+      ],
+    }),
+  },
+  {
+    name: 'primary-returns-from-a-young-snapshot',
+    story:
+      'The primary returns from a snapshot that may meet the floor. The standby must reveal that.',
+    plan: databasePlan({ items: [trouble('young snapshot', 'A', 8000)] }),
+  },
+  {
+    name: 'primary-is-cut-off',
+    story:
+      'The primary can reach neither its standby nor a quorum, so it must not acknowledge any further commit.',
+    plan: databasePlan({ items: [cut('A', 'BC', 8000, LASTING_MS)] }),
   },
   {
     name: 'standby-needs-a-new-copy',
