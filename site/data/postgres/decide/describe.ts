@@ -57,15 +57,20 @@ function replicationIn(
   };
 }
 
+/** The holder needs the WAL of a site that is behind only while it has no primary, in order to clear the mark. */
+function isWalWanted(round: KeeperRound): boolean {
+  const { ring, server } = round;
+  if (ring === null) return false;
+  const { wal, question } = ring.holder?.note ?? {};
+  return ring.self.isBehind
+    ? wal !== undefined && replayLagOf(round) === 0
+    : question !== undefined || server?.isStreaming !== true;
+}
+
 function walIn(round: KeeperRound): Pick<KeeperNote, 'wal' | 'answers'> {
   const { ring, server, data } = round;
   const question = ring?.holder?.note?.question;
-  const isShown =
-    'wal' in data &&
-    server?.role !== 'primary' &&
-    (ring?.self.isBehind === false
-      ? question !== undefined || server?.isStreaming !== true
-      : ring?.holder?.note?.wal !== undefined && replayLagOf(round) === 0);
+  const isShown = 'wal' in data && server?.role !== 'primary' && isWalWanted(round);
   return {
     ...(isShown ? { wal: { ...data.wal, branches: data.wal.branches.slice(-TIMELINES_MAX) } } : {}),
     ...(question === undefined ? {} : { answers: question }),

@@ -147,18 +147,21 @@ function mayHaveMissedCommits(
   );
 }
 
-function isWorthWaitingFor(round: KeeperRound, { isAlive, isRemoved, note }: Site): boolean {
-  const { server, setup } = round;
+function isWorthWaitingFor(round: KeeperRound, site: Site): boolean {
+  const [{ server, setup }, { isAlive, isRemoved, note }] = [round, site];
   if (setup.maxLagBytes === null && !canReleaseCommits(round)) return true;
   if (isRemoved || note?.isLeaving === true) return false;
-  // The mark would bar a site that can commit, and has every acknowledged commit.
-  if (isAlive && note?.hasFullVolume !== true && areWritesFailing(round)) return true;
+  if (isBetterOff(round, site)) return true;
   if (server?.session === null)
     return !isLockedOut(round) || (setup.maxLagBytes === null && note?.isStreaming === true);
   const isExpected = isAlive && lastedMs(round, 'primary') < CONNECT_MS;
   round.isEager ||= isExpected;
   return isExpected;
 }
+
+/** The mark would bar a site that can commit, and has every acknowledged commit. */
+const isBetterOff = (round: KeeperRound, { isAlive, note }: Site): boolean =>
+  isAlive && note?.hasFullVolume !== true && areWritesFailing(round);
 
 /** A server that does not answer at all commits nothing, and its standby is then needed most. */
 const isLockedOut = ({ server }: KeeperRound): boolean =>

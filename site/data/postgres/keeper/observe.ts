@@ -1,5 +1,10 @@
 /** Observes the server, its files and its disks for the next step. */
-import { controlDetails, readControl, type ControlDetails } from '../server/control-file.ts';
+import {
+  controlDetails,
+  readControl,
+  type ControlDetails,
+  type ControlFile,
+} from '../server/control-file.ts';
 import { asOwner } from '../server/owner.ts';
 import { reasonOf } from '../server/failure.ts';
 import {
@@ -138,7 +143,7 @@ async function observeData(
     connection: activity && watched.session.connection(),
   };
   if (!wish.isPassive) await inspectIfDue(watched, watched.target, wish);
-  const isOpen = postmaster?.isReady === true && (isStandby || control.state === 'in production');
+  const isOpen = isOpenIn(postmaster, control, isStandby);
   const isChanging = !isOpen || (isStandby && wish.isExact);
   const server =
     postmaster &&
@@ -156,6 +161,12 @@ async function observeData(
     copiedPercent: watched.copiedPercent,
   };
 }
+
+const isOpenIn = (
+  postmaster: Postmaster | null,
+  { state }: ControlFile,
+  isStandby: boolean,
+): boolean => postmaster?.isReady === true && (isStandby || state === 'in production');
 
 /** A standby with too low a limit ends, or pauses its replay if it has opened already. */
 async function lacksLimits(
