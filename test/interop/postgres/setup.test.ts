@@ -101,8 +101,11 @@ ${otherPostgres}/pg_ctl start -D '${DATA}' -l /var/log/postgresql/own.log"`;
   });
 
   test('the primary can be set up twice, and the standby keeps its old data', STORY, async () => {
+    const fromEarlierRing = `'${DATA}.geobooth/lossless-timelines'`;
+    await hosts.say(one, `echo 2 >${fromEarlierRing}`);
     for (let run = 0; run < 2; run += 1)
       await hosts.say(one, `geo postgres primary db ${PLACE} --async --max-lag 16MB`);
+    await hosts.say(one, `test ! -e ${fromEarlierRing}`);
     expect(await refusal(two, `geo postgres primary db ${PLACE}`)).toContain('holds ticket "db"');
     expect(await refusal(two, `geo postgres standby db ${PLACE}`)).toContain('add --replace-data');
     expect(await hosts.sql(two, 'table precious')).toBe('kept');

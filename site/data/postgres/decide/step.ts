@@ -35,6 +35,7 @@ import {
   helpOtherSites,
   isCatchingUp,
   walSourceFor,
+  withTransfer,
   type WalSource,
 } from './wal-transfer.ts';
 
@@ -68,19 +69,15 @@ export function stepKeeper(before: Readonly<KeeperMemory>, facts: KeeperFacts): 
   };
   const { memory } = round;
   remember(round);
-  const objection =
-    memory.running.main?.kind === 'rewind'
-      ? null
-      : (objectionToData(round) ?? objectionToHost(round));
+  const verdict = verdictOn(round);
+  const { objection, refusal, isFinal } = verdict;
   if (objection !== null) round.obstacles.push(objection);
   obeyOrders(round);
   helpOtherSites(round, objection);
   if (round.intent === 'stopped') return stoppedStep(round);
-  const verdict = verdictOn(round, objection);
   const stall = keepServer(round, verdict);
   findTroubles(round);
   findHostTroubles(round);
-  const { refusal, isFinal } = verdict;
   const report = reportOf(round, isFinal ? refusal : null, stall);
   return {
     memory,
@@ -170,9 +167,14 @@ interface Verdict {
   readonly source: WalSource | undefined;
 }
 
-function verdictOn(round: KeeperRound, objection: KeeperFinding | null): Verdict {
-  const { ring, server } = round;
-  const source = walSourceFor(round, objection);
+function verdictOn(round: KeeperRound): Verdict {
+  const { ring, server, memory } = round;
+  const found =
+    memory.running.main?.kind === 'rewind'
+      ? null
+      : (objectionToData(round) ?? objectionToHost(round));
+  const source = walSourceFor(round, found);
+  const objection = withTransfer(round, found, source);
   const isHolder = (ring?.token ?? null) !== null;
   return {
     objection,

@@ -2,6 +2,7 @@
  * Passes WAL between sites while there is no primary, so that no site has to wait for another one that cannot serve. The WAL travels
  * in the notes of the keepers. Any site that can show later WAL can therefore also deliver it, even if its server does not start.
  */
+import { sizeText } from '../../../../core/base/byte-size.ts';
 import type { KeeperNote, Wal, WalRequest } from '../documents/notes.ts';
 import type { Data } from './facts.ts';
 import { sitesWithLaterWal } from './judge-data.ts';
@@ -54,6 +55,25 @@ export function walSourceFor(
   return source && (!self.isBehind || lastedMs(round, 'stranded') >= STRANDED_MS)
     ? source
     : undefined;
+}
+
+/** An operator who does not know of the transfer might give up commits that are about to arrive. */
+export function withTransfer(
+  { data, ring, setup }: KeeperRound,
+  objection: KeeperFinding | null,
+  source: WalSource | undefined,
+): KeeperFinding | null {
+  if (objection?.code !== 'data-outdated' || source === undefined || 'fault' in data)
+    return objection;
+  const left = sizeText(source.wal.end - data.wal.end);
+  const choice =
+    (ring?.token ?? null) === null
+      ? ''
+      : `; only if that does not advance, accept their loss here: geo postgres primary ${setup.ticket} --restored`;
+  return {
+    ...objection,
+    message: `the keeper is fetching later commits from ${source.site.address}, and still lacks ${left} of WAL${choice}`,
+  };
 }
 
 /** Call it while the holder lacks WAL. True: that is likely to end sooner than a move of the ticket would. */

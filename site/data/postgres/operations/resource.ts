@@ -1,6 +1,7 @@
 /** The resource with which the cluster of this site runs the server. */
 import type { PostgresOffer } from '../../../../core/api/postgres-offer.ts';
 import { databaseId } from '../apply/databases.ts';
+import { forgetLosslessTimelines } from '../server/lossless-timelines.ts';
 import { KILL_META } from '../../../../core/base/kill-target.ts';
 import { err } from '../../../../core/base/problem.ts';
 import { agentFacts } from '../../../../core/client/cluster/agent-catalog.ts';
@@ -51,6 +52,7 @@ export async function createResource(
 ): Promise<void> {
   const { ticket, context } = database;
   const { pgdata, bindir, config } = server;
+  forgetLosslessTimelines(server);
   const values = {
     ticket,
     ring: context.here().configPath,

@@ -1,6 +1,6 @@
 /** Remembers which promotions of this site have kept every acknowledged commit. A missing entry only means that this is unknown. */
 import { join } from 'node:path';
-import { readAsOwner, writeAsOwner } from './owner.ts';
+import { readAsOwner, removeDurably, writeAsOwner } from './owner.ts';
 import { ownFolder, type Server } from './server.ts';
 
 const KEPT = 32;
@@ -19,3 +19,7 @@ export function noteLosslessTimeline(server: Server, timeline: number): void {
     // A standby that cannot be rewound then waits for an operator.
   }
 }
+
+/** Only one ring keeps the numbers of timelines unique, so those of an earlier setup prove nothing. */
+export const forgetLosslessTimelines = (server: Server): void =>
+  removeDurably(server.owner, fileOf(server));

@@ -31,6 +31,20 @@ test('a holder that lacks much WAL offers the ticket at once, and fetches meanwh
   );
 });
 
+test('status says how much WAL is still to be fetched', () => {
+  const see = keeperWith('promote');
+  const note = { wal: walUntil(END + 2 ** 30) };
+  const { obstacles, outage } = see({ note }, 0.2).report;
+  expect(outage).toContain('1024 MB');
+  expect(obstacles).toContainEqual({
+    code: 'data-outdated',
+    message: expect.stringMatching(/fetching .* from B, .* 1024 MB/),
+  });
+  expect(see({ note, data: { wal: walUntil(END + 2 ** 29) } }, 1).report.outage).toContain(
+    '512 MB',
+  );
+});
+
 test('the WAL receiver is stopped before WAL is stored', () => {
   const scene = { note: { ...laterAtB, walChunk: chunk }, server: { isStreaming: false } };
   expect(
