@@ -71,6 +71,7 @@ export type Condition =
   | 'stuck'
   | 'outdated'
   | 'stranded'
+  | 'fetching'
   | 'unanswered'
   | 'quiet'
   | 'full';

@@ -27,6 +27,10 @@ const CATCH_UP_MS = 5000;
 /** If the stored parts have not added up to a whole record by then, the transfer begins again after the last one. */
 const APPENDED_KEPT_MS = 10_000;
 
+const STREAMED_BYTES_MIN = 256 << 10;
+const CONNECT_MS = 10_000;
+const FETCHING_NAME = 'geobooth_fetching';
+
 export interface WalSource {
   readonly site: Site;
   readonly wal: Wal;
@@ -90,16 +94,29 @@ const isSameRequest = (one: WalRequest, other: WalRequest): boolean =>
 export function fetchLaterWal(round: KeeperRound, { wal }: Data, source: WalSource): void {
   const { server, memory } = round;
   if (server === null) return startStandby(round);
-  if (server.isStreaming) return;
+  // The copy is only as trustworthy as its source, which may itself have returned from a snapshot.
+  memory.isUnproven = true;
+  if (isTryingToStream(round, wal, source) || server.isStreaming) return;
   if (server.following !== null) return void begin(round, { kind: 'follow', following: null });
   const from = Math.max(wal.end, appendedLsn(round, source));
   if (from >= source.wal.end) return;
   const request = { site: source.site.address, timeline: latestTimeline(wal).timeline, from };
   const chunk = source.site.note?.walChunk;
-  // The copy is only as trustworthy as its source, which may itself have returned from a snapshot.
-  [memory.walRequest, memory.isUnproven] = [request, true];
+  memory.walRequest = request;
   if (chunk !== undefined && isSameRequest(chunk.request, request))
     begin(round, { kind: 'append-wal', branches: source.wal.branches, chunk });
+}
+
+/** The notes are slow, so a larger amount is streamed if the server of the other site allows that. No commit waits for that name. */
+function isTryingToStream(round: KeeperRound, own: Wal, { site, wal }: WalSource): boolean {
+  const { note, address } = site;
+  const following = { host: note?.host ?? address, name: FETCHING_NAME };
+  const isWorthTrying = note?.role === 'standby' && wal.end - own.end > STREAMED_BYTES_MIN;
+  if (!isWorthTrying || lastedMs(round, 'fetching') >= CONNECT_MS) return false;
+  const { host, name } = round.server?.following ?? {};
+  if (round.server?.isStreaming === false && (host !== following.host || name !== following.name))
+    begin(round, { kind: 'follow', following });
+  return true;
 }
 
 /** A record can be longer than a chunk, so the stored bytes may reach beyond the end of the WAL. */

@@ -25,7 +25,7 @@ test('a holder that lacks much WAL offers the ticket at once, and fetches meanwh
   ).toMatchObject({
     summary: { declines: true },
   });
-  const scene = { note: { ...laterAtB, wal: walUntil(END + 2 ** 30) }, server: alone };
+  const scene = { note: { wal: walUntil(END + 2 ** 30), role: 'stopped' as const }, server: alone };
   expect(keeperWith('standby')({ ...scene, ring: { holder: null } }).note.walRequest).toEqual(
     request,
   );
@@ -43,6 +43,19 @@ test('status says how much WAL is still to be fetched', () => {
   expect(see({ note, data: { wal: walUntil(END + 2 ** 29) } }, 1).report.outage).toContain(
     '512 MB',
   );
+});
+
+test('much WAL is streamed from a standby, and fetched through the notes if that does not work', () => {
+  const see = keeperWith('standby');
+  const scene = {
+    note: { ...laterAtB, wal: walUntil(END + 2 ** 20) },
+    server: alone,
+    ring: { holder: null },
+  };
+  const { actions, note } = see(scene, 9);
+  expect([actions[0], note.walRequest]).toMatchObject([{ following: { host: 'B' } }, undefined]);
+  expect(see({ ...scene, server: { isStreaming: true } }, 60).actions).toEqual([]);
+  expect(see(scene).note.walRequest).toEqual(request);
 });
 
 test('the WAL receiver is stopped before WAL is stored', () => {
