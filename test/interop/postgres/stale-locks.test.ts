@@ -48,6 +48,11 @@ sync -f .; $agent start`);
     ['another process has the pid in postmaster.pid', 'reuse_pid $data_lock'],
     ['another process has the pid in the lock of a socket', 'reuse_pid "$socket_lock"'],
     ['postmaster.pid is empty', ': >$data_lock; rm "$socket_lock"'],
+    [
+      'the lock of a socket is empty, and postmaster.pid is gone',
+      ': >"$socket_lock"; rm $data_lock',
+    ],
+    ['everybody may write to the data directory', 'chmod 2777 data'],
   ])('the server starts after a reboot if %s', async (_, damage) => {
     await reboot();
     await must(`${damage}; $agent start`);

@@ -7,7 +7,7 @@ import { PostgresFailure } from '../server/failure.ts';
 import { contentOf, dataFoldersOf, siteEntriesOf } from '../server/layout.ts';
 import { asOwner, runAsOwner } from '../server/owner.ts';
 import { walFolder, type Server } from '../server/server.ts';
-import { listPrimaryFiles } from './primary-files.ts';
+import { isSocket, listPrimaryFiles } from './primary-files.ts';
 import { lackOfRoom, volumeOf, type Need } from './room.ts';
 import { canRenameSiteFiles, pathsIn } from './site-files.ts';
 
@@ -15,7 +15,7 @@ import { canRenameSiteFiles, pathsIn } from './site-files.ts';
 const SPARE_BYTES = 16 << 20;
 const SEARCH_MS = 300_000;
 
-/** Throws if a file is in the way or the primary is out of reach. Returns the lack of room; null: there is enough. */
+/** Throws if a file is in the way or the primary is out of reach. Returns why only a new copy helps; null: a rewind can succeed. */
 export async function checkRewind(
   server: Server & SiteLogin,
   host: string,
@@ -29,18 +29,22 @@ export async function checkRewind(
       ? 0
       : (lstatSync(join(pgdata, path), { throwIfNoEntry: false })?.size ?? 0);
   const files = await listPrimaryFiles(server, host, 'rewind');
+  const socket = files.find(isSocket);
+  if (socket !== undefined)
+    return `pg_rewind cannot read the socket ${socket.path} in the data directory of the primary`;
   // pg_rewind deletes files only after it has copied all others.
   const growth = new Map([['pg_wal', SPARE_BYTES]]);
   asOwner(owner, () => {
     for (const { path, place, bytes } of files.filter((one) => one.path !== one.place))
       growth.set(place, (growth.get(place) ?? 0) + Math.max(0, bytes - sizeHere(path)));
   });
-  return lackOfRoom(
+  const lack = lackOfRoom(
     [...growth].map(([place, bytes]): Need => [
       place === 'pg_wal' ? walFolder(server) : join(pgdata, place),
       bytes,
     ]),
   );
+  return lack === null ? null : `there is no room for a rewind: ${lack}`;
 }
 
 async function checkOwnFiles(server: Server, own: readonly string[]): Promise<void> {

@@ -4,7 +4,7 @@ import { PostgresFailure, reasonOf } from '../server/failure.ts';
 import type { Server } from '../server/server.ts';
 
 export interface PrimaryFile {
-  /** From the data directory. The small files of each place are summed up under its name. */
+  /** From the data directory. The small files of each place, except sockets, are summed up under its name. */
   readonly path: string;
   /** `pg_wal`, `pg_tblspc/OID`, or empty for the rest. */
   readonly place: string;
@@ -14,6 +14,10 @@ export interface PrimaryFile {
 const LIST_MS = 300_000;
 
 const OTHER_VERSIONS = `path ~ '^pg_tblspc/\\d+/[^/]+$' and path !~ ('/PG_' || current_setting('server_version_num')::int / 10000 || '_')`;
+
+const SOCKET = String.raw`(^|/)\.s\.PGSQL\.\d+$`;
+
+export const isSocket = ({ path }: PrimaryFile): boolean => new RegExp(SOCKET).test(path);
 
 /** What each program leaves out. pg_basebackup also skips links, which SQL cannot recognise, so `data` has only PostgreSQL's folders. */
 const SKIPPED = {
@@ -33,7 +37,8 @@ const queryFor = (
   select path, size, coalesce(substring(path, '^(pg_wal|pg_tblspc/\\d+)/'), '') place,
     bool_or(path ~ '/\\d+_init$') over (partition by regexp_replace(path, '(/\\d+)[._][^/]*$', '\\1')) unlogged
   from files where not isdir and path !~ '(^|/)pgsql_tmp'
-) select case when size < 1048576 then place else path end, place, sum(size), count(pg_read_binary_file(path, 0, 0, true))
+) select case when size < 1048576 and path !~ '${SOCKET}' then place else path end, place, sum(size),
+  count(case when path !~ '${SOCKET}' then pg_read_binary_file(path, 0, 0, true) end)
 from listed ${scope === 'rewind' ? '' : 'where not unlogged'} group by 1, 2`;
 
 export async function listPrimaryFiles(

@@ -19,6 +19,7 @@ import {
 import { connectionTo, rewindMark } from '../server/replication-settings.ts';
 import { mustRun, ownFolder, placeOptions, STANDBY_SIGNAL, walFolder } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
+import { restrictDataDirectory } from '../server/folders.ts';
 import { shutDown } from '../server/shut-down.ts';
 import type { ActionResult } from '../decide/actions.ts';
 import { type Upstream } from '../decide/actions.ts';
@@ -61,13 +62,14 @@ export async function rewindData(rewind: Rewind): Promise<ActionResult> {
     !(await isArchived(rewind, segmentFile(upstream.wal.branches, from, segmentBytes)))
   )
     return { lacksWal: true };
-  const lack = await checkRewind(server, upstream.host);
-  if (lack !== null) return { needsCopy: `there is no room for a rewind: ${lack}` };
+  const obstacle = await checkRewind(server, upstream.host);
+  if (obstacle !== null) return { needsCopy: obstacle };
   const common = holdCommonWal(rewind);
   try {
     // The restartpoint of a clean shutdown would recycle WAL.
     await shutDown(server, 0);
     await removeStaleLocks(server);
+    restrictDataDirectory(server);
     say(`the WAL that the primary does not have is kept in ${await keepDivergedWal(rewind)}`);
     // pg_rewind takes the timeline of its target from the last checkpoint, which a standby cannot write.
     removeAsOwner(owner, join(pgdata, STANDBY_SIGNAL));

@@ -4,19 +4,27 @@
  */
 import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { asOwner, readAsOwner } from '../server/owner.ts';
 import { type Server, configured, processesOf } from '../server/server.ts';
 
-export async function removeStaleLocks(server: Server): Promise<void> {
-  const { owner, pgdata } = server;
+/** A server that starts fills its new lock file at once. */
+const FILLED_WITHIN_MS = 1000;
+
+export async function removeStaleLocks(server: Server & { readonly port: number }): Promise<void> {
+  const { owner, pgdata, port } = server;
   const dataLock = join(pgdata, 'postmaster.pid');
-  const lines = readAsOwner(owner, dataLock)?.split('\n');
-  if (lines === undefined) return;
-  const [, dataDirectory = pgdata, , port = ''] = lines;
+  const paths = (await socketFolders(server)).map((folder) =>
+    resolve(pgdata, folder, `.s.PGSQL.${String(port)}.lock`),
+  );
+  if (paths.some((path) => readAsOwner(owner, path) === '')) await pause(FILLED_WITHIN_MS);
   // A socket in /tmp survives a reboot. Its lock file names the data directory, which may by now be that of another server.
-  const socketLocks = (await socketFolders(server))
-    .map((folder) => resolve(pgdata, folder, `.s.PGSQL.${port}.lock`))
-    .filter((path) => readAsOwner(owner, path)?.split('\n')[1] === dataDirectory);
+  const ownNames = [pgdata, readAsOwner(owner, dataLock)?.split('\n')[1]];
+  const socketLocks = paths.filter((path) => {
+    const text = readAsOwner(owner, path);
+    const named = text?.split('\n')[1];
+    return text === '' || (named !== undefined && ownNames.includes(named));
+  });
   // The backends of a killed postmaster can still write, so the locks must keep a new server out until they have ended.
   if (processesOf(server).length > 0) return;
   for (const path of [...socketLocks, dataLock])

@@ -15,6 +15,7 @@ import { removeStages } from '../copy/make-copy.ts';
 import { errnoCode } from '../../../../core/host/errno.ts';
 import { complaintIn, majorVersion, recoveryTargets } from '../server/configuration.ts';
 import { controlDetails, type ControlDetails } from '../server/control-file.ts';
+import { restrictDataDirectory } from '../server/folders.ts';
 import { collectedLogOf } from '../server/layout.ts';
 import { asOwner, makeAsOwner, spawnAsOwner, writeAsOwner } from '../server/owner.ts';
 import {
@@ -105,6 +106,7 @@ export async function startServer(
   );
   await waitFor(() => processesOf(resource).length === 0, LEFTOVERS_MS);
   await removeStaleLocks(resource);
+  restrictDataDirectory(resource);
   // What an interrupted copy has left only takes space, so it must not prevent a start.
   await removeStages(resource).catch(() => undefined);
   const log = asOwner(owner, () => openSync(resource.log, 'a', 0o640));

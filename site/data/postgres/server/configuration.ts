@@ -1,7 +1,8 @@
 /** Says which settings belong to whom, and checks a configuration before a server depends on it. */
-import { copyFileSync, existsSync, mkdtempSync, readdirSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdtempSync, readdirSync, symlinkSync } from 'node:fs';
 import { tmpdir, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
+import { siteEntriesOf } from './layout.ts';
 import {
   asOwner,
   lastLines,
@@ -76,6 +77,9 @@ export async function withChanges<T>(
     makeAsOwner(owner, join(folder, 'global'));
     for (const name of ['PG_VERSION', 'global/pg_control'])
       asOwner(owner, () => copyFileSync(join(pgdata, name), join(folder, name)));
+    // The server loads its certificate and key, whose paths start at the data directory by default.
+    for (const name of siteEntriesOf(server).filter((one) => !one.startsWith(AUTO_CONF)))
+      asOwner(owner, () => symlinkSync(join(pgdata, name), join(folder, name)));
     writeAsOwner(owner, join(folder, AUTO_CONF), changedAutoConf(server, changes));
     return await use(show);
   } finally {

@@ -1,5 +1,6 @@
 /** Prepares folders for the owner of a server, also beside and within mount points. */
 import {
+  chmodSync,
   fchownSync,
   lchownSync,
   closeSync,
@@ -12,7 +13,7 @@ import {
 import { dirname, join } from 'node:path';
 import { errnoCode, errnoText } from '../../../../core/host/errno.ts';
 import { LOST_AND_FOUND } from './layout.ts';
-import { makeAsOwner } from './owner.ts';
+import { asOwner, makeAsOwner } from './owner.ts';
 import { type Server } from './server.ts';
 import { PostgresFailure } from './failure.ts';
 
@@ -38,4 +39,15 @@ export function adoptLostAndFound({ owner }: Server, folder: string): void {
     fchownSync(descriptor, owner.uid, owner.gid);
     closeSync(descriptor);
   }
+}
+
+/** PostgreSQL does not start if the group may write to the data directory, or others have any right. This only takes rights away. */
+export function restrictDataDirectory({ owner, pgdata }: Server): void {
+  asOwner(owner, () => {
+    const { mode } = statSync(pgdata);
+    if ((mode & 0o027) === 0) return;
+    // The server takes the mode of its new files from the directory, so the group keeps its access only if it reads the present ones.
+    const isForGroup = (statSync(join(pgdata, 'PG_VERSION')).mode & 0o040) !== 0;
+    chmodSync(pgdata, mode & (isForGroup ? 0o7750 : 0o7700));
+  });
 }
