@@ -30,10 +30,18 @@ export interface WalPlace {
   readonly segmentBytes: number;
 }
 
+/**
+ * WAL is passed on one timeline after the other, as a WAL sender does. A standby ends with an error if it has read the segment of a
+ * later timeline, and that ends before the fork.
+ */
+const historyAt = (branches: Wal['branches'], lsn: number): Wal['branches'] =>
+  branches.filter(({ begin }) => begin <= lsn);
+
 export function readChunk({ server, wal, segmentBytes }: WalPlace, request: WalRequest): WalChunk {
   const { from } = request;
   const offset = from % segmentBytes;
-  const plain = Buffer.alloc(Math.min(PLAIN_MAX, segmentBytes - offset, wal.end - from));
+  const end = wal.branches.find(({ begin }) => begin > from)?.begin ?? wal.end;
+  const plain = Buffer.alloc(Math.min(PLAIN_MAX, segmentBytes - offset, end - from));
   const path = join(walFolder(server), segmentFile(wal.branches, from, segmentBytes));
   const descriptor = asOwner(server.owner, () => openSync(path, 'r'));
   try {
@@ -47,7 +55,7 @@ export function readChunk({ server, wal, segmentBytes }: WalPlace, request: WalR
     length = Math.floor((0.9 * length * COMPRESSED_MAX) / bytes.length);
     bytes = deflateRawSync(plain.subarray(0, length), { level: 1 });
   }
-  const { timeline } = latestTimeline(wal);
+  const { timeline } = latestTimeline({ branches: historyAt(wal.branches, from) });
   const histories = walFiles(server)
     .filter(
       (name) =>
@@ -56,7 +64,7 @@ export function readChunk({ server, wal, segmentBytes }: WalPlace, request: WalR
     .map((name) => [name, readAsOwner(server.owner, join(walFolder(server), name)) ?? ''] as const);
   return {
     request,
-    timeline,
+    timeline: latestTimeline(wal).timeline,
     until: from + length,
     bytes: bytes.toString('base64'),
     histories: Object.fromEntries(histories),
@@ -73,11 +81,11 @@ export function appendChunk(
   const plain = inflateRawSync(Buffer.from(bytes, 'base64'), { maxOutputLength: PLAIN_MAX });
   if (from < wal.end || plain.length !== until - from || offset + plain.length > segmentBytes)
     throw new PostgresFailure('the WAL from the other site does not continue the WAL here');
-  const pathIn = (history: Wal['branches']): string =>
-    join(walFolder(server), segmentFile(history, from, segmentBytes));
-  const path = pathIn(branches);
+  const pathAt = (lsn: number): string =>
+    join(walFolder(server), segmentFile(historyAt(branches, lsn), from, segmentBytes));
+  const path = pathAt(from);
   asOwner(server.owner, () => {
-    if (!existsSync(path)) createSegment(path, pathIn(wal.branches), offset, segmentBytes);
+    if (!existsSync(path)) createSegment(path, pathAt(from - 1), offset, segmentBytes);
     const descriptor = openSync(path, 'r+');
     try {
       if (writeSync(descriptor, plain, 0, plain.length, offset) < plain.length)
@@ -87,8 +95,9 @@ export function appendChunk(
       closeSync(descriptor);
     }
   });
-  for (const [name, text] of Object.entries(histories).filter(([one]) => isHistory(one)))
-    writeAsOwner(server.owner, join(walFolder(server), name), text);
+  // A standby heads for the last of consecutive numbers, so it must not see an abandoned timeline before the one that follows it.
+  for (const name of Object.keys(histories).filter(isHistory).toSorted().toReversed())
+    writeAsOwner(server.owner, join(walFolder(server), name), histories[name] ?? '');
 }
 
 /** The first segment of a timeline begins with the WAL of the timeline before it, which is in `earlier`. */
