@@ -96,6 +96,8 @@ export interface PlanStep {
   readonly action: StepAction;
   /** This step invalidates the later steps, so the ring is surveyed again. */
   readonly endsRound?: true;
+  /** Its task decides by itself whether it can work without a site that is down. */
+  readonly handlesAbsentSites?: true;
 }
 
 /** The planners add to it in the order in which the steps run. */

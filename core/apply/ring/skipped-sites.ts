@@ -17,9 +17,9 @@ const notedAt = (site: SurveyedMember): ReadonlyMap<string, readonly string[]> =
 /** Members, the witness and data are changed at all sites or at none. */
 export function checkSkippedSites(input: PlanInput, plan: RingPlan): void {
   const [skipped] = skippedSitesOf(input);
-  const step = plan.steps.find(({ action }) =>
+  const step = plan.steps.find(({ action, handlesAbsentSites }) =>
     action.kind === 'task'
-      ? action.task.kind === 'database' || action.task.kind === 'command'
+      ? !handlesAbsentSites && (action.task.kind === 'database' || action.task.kind === 'command')
       : action.kind !== 'activate',
   );
   if (skipped !== undefined && step !== undefined)

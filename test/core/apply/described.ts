@@ -71,7 +71,7 @@ export const CONFIG = `site = ${PARIS}\nsite = ${LYON}\narbitrator = 10.0.0.3\nt
 /** `hosts`: what differs from a blank host, for each member. */
 export function surveyed(file, hosts = [], holders = {}) {
   const members = file.members.map(({ site, ...member }, index) => {
-    const { root = cibWith(), runningOutside = [], ...own } = { ...hosts[index] };
+    const { root = cibWith(), runningOutside = [], isSilent = false, ...own } = { ...hosts[index] };
     const cluster =
       member.role === 'site'
         ? {
@@ -97,9 +97,9 @@ export function surveyed(file, hosts = [], holders = {}) {
     return {
       ...member,
       wanted: site,
-      access: 'trusted',
+      access: isSilent ? 'silent' : 'trusted',
       usesItsFile: true,
-      hosts: [host],
+      hosts: isSilent ? [] : [host],
       missedNodes: [],
     };
   });

@@ -127,6 +127,17 @@ describe('PostgreSQL', () => {
     expect([plan.codes, plan.interruptions.length]).toEqual([codes, interruptions]);
   });
 
+  test.each([
+    ['a setting', [{ ...server, isKnown: true, changes: { jit: 'off' } }], setUp.root, []],
+    ['the setup', [server], cibWith(), ['apply-conflict']],
+  ])('%s while a site is down', (_, servers, root, codes) => {
+    const plan = ringPlan(text, [{ root, servers }, { isSilent: true }], {
+      holders: { web: PARIS },
+    });
+    expect(plan.steps.some(({ action }) => action.task?.kind === 'database')).toBe(true);
+    expect(plan.codes).toEqual(codes);
+  });
+
   test('a change by hand to its resource shows', () => {
     const { root } = setMeta(
       setUp.root,

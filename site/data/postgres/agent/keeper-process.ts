@@ -70,6 +70,12 @@ export function identityOfFile(path: string): string {
   return found === undefined ? '' : [found.dev, found.ino, found.uid].join();
 }
 
+/** Empty: it does not exist. A new program may be written into the old file, or get its inode. */
+export function identityOfProgram(path: string): string {
+  const found = statSync(path, { throwIfNoEntry: false });
+  return found === undefined ? '' : [found.dev, found.ino, found.size, found.mtimeMs].join();
+}
+
 /**
  * A keeper that was killed on a stalled disk has the lock until its last write has ended. The new one waits for that. `predecessor`
  * is what has happened to the last keeper, for the log.

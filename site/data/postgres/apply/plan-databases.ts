@@ -134,12 +134,12 @@ const databaseStep = (
   task: DatabaseTask,
   host: HostSurvey | undefined,
 ): PlanStep =>
-  taskStep(
-    what,
-    site,
-    isOlderHost(site, host) ? { kind: 'command', words: wordsOf(task) } : task,
-    host,
-  );
+  isOlderHost(site, host)
+    ? taskStep(what, site, { kind: 'command', words: wordsOf(task) }, host)
+    : {
+        ...taskStep(what, site, task, host),
+        ...((task.job === 'config' || task.job === 'restart') && { handlesAbsentSites: true }),
+      };
 
 type Setup =
   | { readonly job: 'primary'; readonly maxLag?: string }

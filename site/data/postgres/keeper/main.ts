@@ -16,6 +16,7 @@ import {
   becomeFindable,
   ensureSupervisor,
   identityOfFile,
+  identityOfProgram,
   writeKeeperState,
   type KeeperState,
 } from '../agent/keeper-process.ts';
@@ -240,8 +241,9 @@ async function keep(resource: Resource): Promise<void> {
   process.on('uncaughtExceptionMonitor', (thrown) => say(String(thrown.stack)));
   logPredecessor(say);
   void protectFromOomKiller(say);
-  const [data, program] = [resource.pgdata, process.argv[1] ?? ''].map(identityOfFile);
-  const isReplaced = (): boolean => ![program, ''].includes(identityOfFile(process.argv[1] ?? ''));
+  const installed = (): string => identityOfProgram(process.argv[1] ?? '');
+  const [data, program] = [identityOfFile(resource.pgdata), installed()];
+  const isReplaced = (): boolean => ![program, ''].includes(installed());
   keepSupervisor(resource, [data, program].join(), say);
   keepLogsSmall(resource);
   const link = linkToRing(resource, wake, say);

@@ -41,7 +41,7 @@ export function planSettings(
     return refusedPlan([
       problem(
         'keeper-silent',
-        `no keeper answers at ${absent.join(', ')}, and no other one can pass the change on; run the command on a host that has the data and geobooth 0.8.0 or later`,
+        `no keeper answers at ${absent.join(', ')}, and no other one can pass the change on; run the command on a host whose keeper has the data and runs geobooth 0.8.0 or later`,
       ),
     ]);
   const canUndo = sites.every(({ written }) => written !== undefined);
@@ -140,7 +140,7 @@ export function planRestart({
     ),
   );
   const results = [
-    `all ${absent.length > 0 ? 'other ' : ''}servers of ticket "${ticket}" have restarted`,
+    `all servers of ticket "${ticket}" ${absent.length > 0 ? 'that answer ' : ''}have restarted`,
   ];
   return { steps, problems, results, tickets: [ticket] };
 }

@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { identityOfProgram } from '../../../../site/data/postgres/agent/keeper-process.ts';
 import { runTransfer } from '../../../../site/data/postgres/copy/progress.ts';
 import { runAsOwner } from '../../../../site/data/postgres/server/owner.ts';
 import { processFile } from '../../../../site/data/postgres/server/server.ts';
@@ -66,4 +67,15 @@ test('a copy runs while it advances, and is ended when it only repeats its progr
     60,
     expect.stringContaining('not advanced'),
   ]);
+});
+
+test('an upgrade is noticed even if the new program has the inode of the old one', async () => {
+  const directory = await makeTemporaryDirectory('program');
+  onTestFinished(() => directory.remove());
+  const program = join(directory.path, 'keeper');
+  writeFileSync(program, 'old');
+  const before = identityOfProgram(program);
+  expect(identityOfProgram(program)).toBe(before);
+  writeFileSync(program, 'newer');
+  expect(identityOfProgram(program)).not.toBe(before);
 });
