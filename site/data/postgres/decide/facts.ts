@@ -84,7 +84,7 @@ export interface RunningServer {
   /** It accepts connections in that role. */
   readonly isOpen: boolean;
   readonly isInCrashRecovery: boolean;
-  /** It changes whenever a start or a promotion advances; absent: neither is under way. */
+  /** It changes whenever the recovery or the checkpointer advances; absent: nothing waits for them. */
   readonly progress?: string;
   /** It was started with a replication slot, through which logical slots can follow. */
   readonly usesSlot: boolean;

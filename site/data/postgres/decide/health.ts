@@ -53,7 +53,7 @@ const isStandbyMissing = (session: SessionFacts | null): boolean =>
     ?.some((name) => !session.senders.some((one) => one.name === name && one.isStreaming)) === true;
 
 /** Commits keep waiting until the checkpointer has read the empty setting, and new ones make the WAL grow meanwhile. */
-const isReleasePending = (session: SessionFacts | null): boolean =>
+export const isReleasePending = (session: SessionFacts | null): boolean =>
   session?.names === '' && session.waitsForStandby === true;
 
 function causeOfWait(

@@ -1,4 +1,5 @@
-/** Bounds a start and a promotion by their progress. One that advances may take hours. */
+/** Bounds a start, a promotion and the release of commits by their progress. One that advances may take hours. */
+import { isReleasePending } from './health.ts';
 import { unansweredSites } from './promotion.ts';
 import { lastedMs, type KeeperRound } from './round.ts';
 
@@ -9,18 +10,23 @@ const STUCK_MS = 45_000;
 export function failureOfProgress(round: KeeperRound, isPromoting: boolean): string | null {
   const { memory, server, data } = round;
   const before = memory.progress;
-  memory.progress = [
-    server?.progress,
-    server?.session?.recordLsn,
-    'wal' in data && data.wal.end,
-  ].join();
-  const isStuck =
-    memory.progress === before &&
-    (isPromoting ? isPromotionDue(round) : isOpeningDue(round)) &&
-    lastedMs(round, 'stuck') >= STUCK_MS;
-  return isStuck
-    ? `the ${isPromoting ? 'promotion' : 'start'} of the server has made no progress for ${String(STUCK_MS / 1000)} s`
+  const wait = waitOf(round, isPromoting);
+  // Commits that wait make the WAL grow, although none of them succeeds.
+  const positions = isReleasePending(server?.session ?? null)
+    ? []
+    : [server?.session?.recordLsn, 'wal' in data && data.wal.end];
+  memory.progress = [server?.progress, ...positions].join();
+  return wait !== null && memory.progress === before && lastedMs(round, 'stuck') >= STUCK_MS
+    ? `${wait} has made no progress for ${String(STUCK_MS / 1000)} s`
     : null;
+}
+
+/** What the clients or the cluster wait for; null: nothing. */
+function waitOf(round: KeeperRound, isPromoting: boolean): string | null {
+  if (isReleasePending(round.server?.session ?? null))
+    return 'the checkpointer, which has to release the commits,';
+  if (isPromoting) return isPromotionDue(round) ? 'the promotion of the server' : null;
+  return isOpeningDue(round) ? 'the start of the server' : null;
 }
 
 /** A restart would not make another site answer. */

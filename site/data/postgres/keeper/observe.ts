@@ -144,7 +144,7 @@ async function observeData(
   };
   if (!wish.isPassive) await inspectIfDue(watched, watched.target, wish);
   const isOpen = isOpenIn(postmaster, control, isStandby);
-  const isChanging = !isOpen || (isStandby && wish.isExact);
+  const isChanging = !isOpen || (isStandby ? wish.isExact : waitsForCheckpointer(activity));
   const server =
     postmaster &&
     serverFacts(watched, watched.target, activity, {
@@ -161,6 +161,9 @@ async function observeData(
     copiedPercent: watched.copiedPercent,
   };
 }
+
+const waitsForCheckpointer = (activity: Activity | null): boolean =>
+  activity?.names === '' && activity.waitsForStandby;
 
 const isOpenIn = (
   postmaster: Postmaster | null,

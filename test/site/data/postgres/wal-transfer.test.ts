@@ -159,6 +159,17 @@ test('a mark stays if commits may have been released', () => {
   ).not.toContain('current');
 });
 
+test('a primary whose checkpointer does not release the commits is restarted, unless that advances', () => {
+  const see = keeperWith('primary');
+  const at = (progress: string) => ({
+    other: { ...lostStandby.other, isBehind: true },
+    server: { progress },
+    session: { senders: [], names: '', waitsForStandby: true },
+  });
+  for (const progress of ['a', 'b']) expect(see(at(progress), 40).memory.failure).toBeNull();
+  expect(see(at('b'), 10).memory.failure).not.toBeNull();
+});
+
 test('no site is marked while the disk of the primary stalls', () => {
   expect(
     keeperWith('primary')({ ...lostStandby, facts: { diskSilentMs: 2000 } }).done,
