@@ -14,12 +14,13 @@ const needs = [
 ] as const;
 const HOST = 'cluster1-node1';
 
-/** The second socket is on the disk, as the one in /tmp is on RHEL. */
+/** The second socket is on the disk, as the one in /tmp is on RHEL. On a slow host, the agent returns before the server is open. */
 const PRELUDE = `set -e; cd /var/lib/postgresql
 export OCF_RESKEY_ticket=db OCF_RESKEY_pgdata=$PWD/data OCF_RESKEY_bindir=$(ls -dv /usr/lib/postgresql/*/bin | tail -n 1)
 PATH=$OCF_RESKEY_bindir:$PATH agent=${distDirectory}/geobooth-postgres
 owner='setpriv --reuid=postgres --regid=postgres --init-groups'
 data_lock=data/postmaster.pid socket_lock='the sockets/.s.PGSQL.5432.lock'
+start() { $agent start; timeout 60 sh -c 'until pg_isready -q; do sleep 0.2; done'; }
 reuse_pid() { sed -i "1s/.*/$($owner sh -c 'sleep 300 >/dev/null 2>&1 & echo $!')/" "$@"; }
 `;
 
@@ -40,7 +41,7 @@ describeWith(needs, 'lock files of PostgreSQL', () => {
     hosts = await makeHosts(chapterAddresses, [HOST], [HOST]);
     await must(`$owner initdb -N data; $owner mkdir 'the sockets'; $owner touch data/standby.signal
 echo "unix_socket_directories = '/run/postgresql, \\"$PWD/the sockets\\"'" >>data/postgresql.conf
-sync -f .; $agent start`);
+sync -f .; start`);
   });
   afterEach(() => hosts.dispose());
 
@@ -55,7 +56,7 @@ sync -f .; $agent start`);
     ['everybody may write to the data directory', 'chmod 2777 data'],
   ])('the server starts after a reboot if %s', async (_, damage) => {
     await reboot();
-    await must(`${damage}; $agent start`);
+    await must(`${damage}; start`);
     expect(await must("$owner psql -XAtc 'select pg_is_in_recovery()'")).toBe('t');
   });
 
