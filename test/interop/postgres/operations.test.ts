@@ -181,7 +181,12 @@ describeWith(needs, 'the page on running PostgreSQL', () => {
       `geo postgres pooler add db 127.0.0.1 --include ${INCLUDED} --password-file ${PASSWORD_FILE}`,
     );
     expect(await poolers()).toMatchObject([{ site: addresses[two] }]);
+    await hosts.say(two, 'geo resource disable postgres-db-clone --wait');
+    await expect
+      .poll(() => hosts.run(two, 'geo postgres release db --dry-run'), { timeout: 30_000 })
+      .toMatchObject({ code: 1, stderr: expect.stringContaining('[postgres-pooler]') });
     await hosts.say(one, `geo postgres pooler remove db 127.0.0.1 ${addresses[two]}`);
+    await hosts.say(two, 'geo postgres standby db');
     expect(await poolers()).toEqual([]);
   });
 

@@ -196,5 +196,8 @@ ${otherPostgres}/pg_ctl start -D '${DATA}' -l /var/log/postgresql/own.log"`;
     await hosts.sql(one, "insert into commits values ('released')");
     expect(await hosts.sql(two, 'select pg_is_in_recovery()')).toBe('t');
     expect(await files(one)).not.toMatch(/# geobooth|postgres-db/);
+    expect(await hosts.say(one, `ls '${DATA}' '${DATA}/pg_wal/' '${DATA}.geobooth'`)).not.toMatch(
+      /pgsql_tmp|service\.conf|settings\.json/,
+    );
   });
 });

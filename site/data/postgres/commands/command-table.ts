@@ -93,7 +93,8 @@ export const postgresCommands: readonly Command[] = [
   {
     name: 'postgres pooler remove|postgres pooler delete',
     takes: '<ticket> <host>[:<port>] [<site>]',
-    does: 'stop controlling a PgBouncer; a loopback address means this site, unless the address of another one follows',
+    does: 'stop controlling a PgBouncer; a loopback address means this site, unless another one follows',
+    memberAt: 2,
     flags,
     example: 'postgres pooler remove db 192.0.2.9',
     run: async (...call) => (await import('./pooler.ts')).poolerRemove(...call),

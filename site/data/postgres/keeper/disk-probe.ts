@@ -2,23 +2,22 @@
  * Tests whether each volume that the server writes to takes writes. Another process writes, because a thread that waits for a stalled
  * disk would block the next change of the keeper's user. The keeper itself touches a volume only after that write has ended.
  */
-import { accessSync, constants, lstatSync, statfsSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { accessSync, constants, statfsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import { errnoCode } from '../../../../core/host/errno.ts';
 import type { Resource } from '../agent/resource.ts';
 import type { KeeperFacts, VolumeFault } from '../decide/facts.ts';
 import { majorVersion } from '../server/configuration.ts';
 import type { SqlConnection } from '../server/connection.ts';
-import { collectedLogOf, isTablespaceEntry, tablespacesOf } from '../server/layout.ts';
+import { isTablespaceEntry } from '../server/layout.ts';
 import { listAsOwner, runAsOwner } from '../server/owner.ts';
+import { PROBE_FILE, probedFolders } from '../server/probed-folders.ts';
 import { type Server, walFolder } from '../server/server.ts';
 
 const EVERY_MS = 5000;
 const SLOW_MS = 1000;
 /** Until their volumes are known, all folders are tested, but not at once. */
 const AT_ONCE_MAX = 4;
-/** Backups and pg_rewind skip files with this prefix. */
-const NAME = 'pgsql_tmp.geobooth';
 
 interface Folder {
   readonly path: string;
@@ -30,20 +29,6 @@ interface Folder {
   testedSinceMs: number;
   failingSinceMs: number;
   fault: VolumeFault['kind'] | null;
-}
-
-function foldersOf(resource: Resource): ReadonlyMap<string, Folder['holds']> {
-  const temporary = join(resource.pgdata, 'base/pgsql_tmp');
-  const logs = [resource.log, collectedLogOf(resource) ?? resource.log];
-  return new Map<string, Folder['holds']>([
-    ...logs.map((path) => [dirname(path), 'log'] as const),
-    ...(lstatSync(temporary, { throwIfNoEntry: false }) === undefined
-      ? []
-      : [[temporary, 'temporary'] as const]),
-    ...[...tablespacesOf(resource).values()].map((path) => [path, 'tablespace'] as const),
-    [walFolder(resource), 'data'],
-    [resource.pgdata, 'data'],
-  ]);
 }
 
 /** The test write reuses its own block, so it succeeds on a disk on which no table can grow. */
@@ -83,7 +68,13 @@ function examine(server: Server, folder: Folder, error: string): void {
 
 async function test(server: Server, first: Folder, group: readonly Folder[]): Promise<void> {
   for (const one of group) [one.dueMs, one.testedSinceMs] = [Infinity, performance.now()];
-  const line = ['dd', 'if=/dev/zero', `of=${join(first.path, NAME)}`, 'count=1', 'conv=fdatasync'];
+  const line = [
+    'dd',
+    'if=/dev/zero',
+    `of=${join(first.path, PROBE_FILE)}`,
+    'count=1',
+    'conv=fdatasync',
+  ];
   const { code, stderr } = await runAsOwner(server.owner, line, { isFrequent: true });
   const dueMs = performance.now() + EVERY_MS;
   for (const one of group) {
@@ -134,7 +125,7 @@ export function diskProbe(
         failingSinceMs: Infinity,
         fault: null,
       };
-      folders = [...foldersOf(resource)]
+      folders = [...probedFolders(resource)]
         .toReversed()
         .map(
           ([path, holds]) => folders.find((one) => one.path === path) ?? { path, holds, ...fresh },

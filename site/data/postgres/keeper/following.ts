@@ -13,10 +13,10 @@ import {
 } from '../server/replication-settings.ts';
 import {
   type Server,
-  ownFolder,
   postmasterOf,
   processesTitled,
   processFile,
+  serviceFile,
   signal,
   waitFor,
 } from '../server/server.ts';
@@ -26,8 +26,6 @@ import { accountOf } from '../server/connection.ts';
 
 /** The synchronisation of slots needs the database in the setting itself. */
 export const CONNINFO = 'primary_conninfo=service=geobooth dbname=postgres';
-
-export const serviceFile = (server: Server): string => join(ownFolder(server), 'service.conf');
 
 /** Such a server still reads `primary_conninfo` from postgresql.auto.conf. */
 export const isStartedByOldRelease = (pid: number): boolean =>

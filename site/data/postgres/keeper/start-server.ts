@@ -34,6 +34,7 @@ import {
   processesOf,
   processesTitled,
   processFile,
+  serviceFile,
   STANDBY_SIGNAL,
   timelineFile,
   waitFor,
@@ -46,7 +47,7 @@ import { NO_STANDBY } from '../decide/names.ts';
 import { latestTimeline } from '../decide/wal.ts';
 import { type Resource, HINTS, runtimeFile, writeRuntimeFile } from '../agent/resource.ts';
 import { accountOf } from '../server/connection.ts';
-import { CONNINFO, serviceFile, writeService } from './following.ts';
+import { CONNINFO, writeService } from './following.ts';
 import { removeStaleLocks } from './stale-locks.ts';
 import { isHistory, timelineOf, walFiles } from '../server/wal-files.ts';
 import { inheritedBy } from '../server/environment.ts';

@@ -19,7 +19,7 @@ export interface KeeperAt extends CopyAsker {
   readonly password: string;
 }
 
-/** null: the daemon has no recent note of a keeper that takes orders. */
+/** null: the daemon has no recent note of the keeper. */
 async function exchange(
   keeper: KeeperAt,
   content: Pick<KeeperRequest, 'order'>,
@@ -28,13 +28,19 @@ async function exchange(
   if (!view.ok) return view;
   const { note } =
     view.value.sites[view.value.copies.sites.findIndex(({ isSelf }) => isSelf)] ?? {};
-  const opened = note === undefined ? null : openNote(note, keeper.password);
-  return ok(opened?.isResourceStopped === true ? null : opened);
+  return ok(note === undefined ? null : openNote(note, keeper.password));
 }
 
-export async function noteAt(keeper: KeeperAt): Promise<KeeperNote> {
+/** The keeper of a stopped resource takes no orders, but still keeps the list of poolers. */
+export async function noteAt(keeper: KeeperAt, mayBeStopped = false): Promise<KeeperNote> {
   const note = await exchange(keeper, {});
-  if (note.ok && note.value !== null) return note.value;
+  if (note.ok && note.value !== null) {
+    if (mayBeStopped || note.value.isResourceStopped !== true) return note.value;
+    throw new PostgresFailure(
+      `the resource of the database is stopped at ${keeper.at}, so its keeper takes no orders; start it first, see "geo status ${keeper.ticket}"`,
+      'keeper-silent',
+    );
+  }
   throw new PostgresFailure(
     `the keeper at ${keeper.at} does not answer${note.ok ? '' : ` (${note.error.message})`}; see "geo status ${keeper.ticket}"`,
     'keeper-silent',
@@ -48,7 +54,7 @@ export interface Keepers {
   readonly holder: string | null;
   /** The standbys first. */
   readonly sites: readonly { readonly site: string; readonly isBehind: boolean }[];
-  readonly note: (site: string) => Promise<KeeperNote>;
+  readonly note: (site: string, mayBeStopped?: boolean) => Promise<KeeperNote>;
   /** `signal` ends only the wait. The keeper finishes an order that it has taken. */
   readonly order: (site: string, task: KeeperTask, signal?: AbortSignal) => Promise<Reply>;
   /** The server of this host if it is down. */
@@ -90,7 +96,7 @@ export const keepersOf =
       sites: copies.sites
         .map(({ address, isBehind }) => ({ site: address, isBehind }))
         .toSorted((a, b) => Number(a.site === holder) - Number(b.site === holder)),
-      note: (site) => noteAt(keeper(site)),
+      note: (site, mayBeStopped) => noteAt(keeper(site), mayBeStopped),
       order: (site, task, signal) => orderTask(keeper(site), task, signal),
       stoppedServer: () => stoppedServer(database, record),
       isCurrent: (at, site) => isCurrentAt(keeper(at), site),
@@ -143,7 +149,7 @@ export async function orderTask(
     await pause(ASK_EVERY_MS, undefined, { signal })
   ) {
     const note = await exchange(keeper, { order });
-    if (!note.ok || note.value === null) continue;
+    if (!note.ok || note.value === null || note.value.isResourceStopped === true) continue;
     const { reply } = note.value;
     heardMs = performance.now();
     if (reply?.id === id) return accepted(keeper.at, task, reply);

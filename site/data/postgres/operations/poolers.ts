@@ -34,7 +34,7 @@ export function placeOfPooler(word = ''): Pick<Pooler, 'host' | 'port'> {
 }
 
 export async function poolersAt({ note }: Keepers, site: string): Promise<PoolerRecord> {
-  const { poolers } = await note(site);
+  const { poolers } = await note(site, true);
   if (poolers === undefined)
     throw poolerFailure(
       `the keeper at ${site} is from a release before 0.5.0; upgrade that site first`,
@@ -122,6 +122,6 @@ export async function refuseWithOwnPoolers(keepers: Keepers): Promise<void> {
   const own = record?.poolers.find(({ site }) => site === keepers.self);
   if (own !== undefined)
     throw poolerFailure(
-      `PgBouncer ${poolerName(own)} depends on this site; first run: geo postgres pooler remove ${keepers.ticket} ${withPort(own.host, own.port)}`,
+      `PgBouncer ${poolerName(own)} depends on this site; first run at a site whose server runs: geo postgres pooler remove ${keepers.ticket} ${withPort(own.host, own.port)} ${keepers.self}`,
     );
 }

@@ -1,14 +1,17 @@
 /** Hands the server of this host back to whatever ran it before. */
 import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { readCopies } from '../../../../core/client/ask-copies.ts';
 import { removeAsOwner } from '../server/owner.ts';
 import { writeRecord } from '../server/record.ts';
 import { passwordFile, rewindMark } from '../server/replication-settings.ts';
-import { configured, postmasterOf, poolersFile } from '../server/server.ts';
-import { PostgresFailure } from '../server/failure.ts';
+import { configured, postmasterOf, poolersFile, serviceFile } from '../server/server.ts';
+import { PostgresFailure, reasonOf } from '../server/failure.ts';
+import { PROBE_FILE, probedFolders } from '../server/probed-folders.ts';
+import { sharedSettingsFile } from '../server/shared-settings.ts';
 import { keepersOf } from './keepers.ts';
 import { setAccess } from './access.ts';
-import { findServer } from './find-server.ts';
+import { findServer, type FoundServer } from './find-server.ts';
 import { discardFloor, leaveReplication, markOtherSites } from './leave-replication.ts';
 import { refuseWithOwnPoolers } from './poolers.ts';
 import { deleteResource, resourceId } from './resource.ts';
@@ -22,9 +25,18 @@ import {
 } from './host-steps.ts';
 import type { OperationContext } from '../../../../core/operations/context.ts';
 import { must } from './database.ts';
-import { handBack } from './starter.ts';
+import { handBack, logOf } from './starter.ts';
 import { acceptedFile, hostFile } from '../server/host-files.ts';
 import { checkRelease } from './former-setup.ts';
+
+const OWN_FILES = [
+  passwordFile,
+  serviceFile,
+  sharedSettingsFile,
+  poolersFile,
+  hostFile,
+  acceptedFile,
+];
 
 /** No step is rolled back. Each can be repeated, so the same command finishes a release that has failed. */
 export const releaseServer = (context: OperationContext, ticket: string): HostOperation =>
@@ -72,9 +84,9 @@ async function releaseWork(database: LocalDatabase): Promise<HostWork> {
       run: async () => {
         if (postmasterOf(server) === null) leaveReplication(server, isPrimary);
         await setAccess(server, false);
-        for (const file of [passwordFile, poolersFile, hostFile, acceptedFile])
-          removeAsOwner(server.owner, file(server));
+        for (const file of OWN_FILES) removeAsOwner(server.owner, file(server));
         await handBack(server, record.starter, true);
+        removeProbeFiles(database, server);
         await writeRecord(context.here().stateDir, ticket, null);
       },
     },
@@ -83,4 +95,16 @@ async function releaseWork(database: LocalDatabase): Promise<HostWork> {
     ? 'it is writable, and has no standby'
     : 'it is read-only, and no longer receives changes';
   return { steps, results: [`geobooth no longer runs the server in ${server.pgdata}: ${state}`] };
+}
+
+/** A volume that has become read-only must not prevent the release. */
+function removeProbeFiles({ warn }: LocalDatabase, server: FoundServer): void {
+  for (const folder of probedFolders({ ...server, log: logOf(server) }).keys()) {
+    const path = join(folder, PROBE_FILE);
+    try {
+      if (existsSync(path)) removeAsOwner(server.owner, path);
+    } catch (thrown) {
+      warn(`cannot remove ${path}: ${reasonOf(thrown)}`);
+    }
+  }
 }

@@ -21,6 +21,8 @@ export const ownFolder = ({ pgdata }: Pick<Server, 'pgdata'>): string => `${pgda
 export const keeperLog = (server: Pick<Server, 'pgdata'>): string =>
   join(ownFolder(server), 'keeper.log');
 
+export const serviceFile = (server: Server): string => join(ownFolder(server), 'service.conf');
+
 export const hasFile = ({ owner, pgdata }: Server, name: string): boolean =>
   asOwner(owner, () => existsSync(join(pgdata, name)));
 

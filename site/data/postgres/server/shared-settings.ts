@@ -8,12 +8,13 @@ import { readAsOwner, writeAsOwner } from './owner.ts';
 import { presentValues, type SettingChanges } from './replication-settings.ts';
 import { ownFolder, type Server } from './server.ts';
 
-const fileOf = (server: Server): string => join(ownFolder(server), 'settings.json');
+export const sharedSettingsFile = (server: Server): string =>
+  join(ownFolder(server), 'settings.json');
 
 /** If the file is missing or damaged, the other sites have the changes. */
 export function knownSettings(server: Server): SharedSettings {
   const stored = parseJson(
-    Buffer.from(readAsOwner(server.owner, fileOf(server)) ?? '{}', 'latin1').toString(),
+    Buffer.from(readAsOwner(server.owner, sharedSettingsFile(server)) ?? '{}', 'latin1').toString(),
   );
   return Check(SharedSettings, stored) ? stored : {};
 }
@@ -35,7 +36,7 @@ export function readSharedSettings(server: Server): NonNullable<Data['settings']
 export const storeSharedSettings = (server: Server, settings: SharedSettings): void =>
   writeAsOwner(
     server.owner,
-    fileOf(server),
+    sharedSettingsFile(server),
     Buffer.from(`${JSON.stringify({ ...knownSettings(server), ...settings })}\n`).toString(
       'latin1',
     ),
