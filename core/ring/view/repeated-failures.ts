@@ -49,3 +49,9 @@ export const doubtfulFailureAt = (
 /** Such as `web has failed 3 times`. */
 export const failedText = ({ id, count }: RecentFailure): string =>
   `${id} has failed${count > 1 ? ` ${String(count)} times` : ''}`;
+
+/** Such as `: it did not start (…)`. Sites report a failure in the present tense, but a later attempt may have succeeded. */
+export const lastFailureText = ({ last }: RecentFailure): string =>
+  last === undefined
+    ? ''
+    : `: it ${last.replace(/^does not /, 'did not ').replace(/^cannot /, 'could not ')}`;

@@ -7,7 +7,7 @@ import type { Verdict, VerdictState } from './explanation.ts';
 import { isUnseen, ticketIn, type SiteTicketReport } from '../report/member-report.ts';
 import type { SeenMember } from '../readiness/reachability.ts';
 import { hasCurrentReport, runsNothing, type SiteFacts } from '../readiness/ready-sites.ts';
-import { failedText, recentFailures } from './repeated-failures.ts';
+import { failedText, lastFailureText, recentFailures } from './repeated-failures.ts';
 
 interface ServiceFacts extends Pick<SiteFacts, 'ticket' | 'ring'> {
   readonly takenEpochMs: number;
@@ -76,8 +76,7 @@ export function serviceAt(holder: SeenMember, facts: ServiceFacts): Verdict {
 function withFailures(service: Verdict, report: SiteTicketReport, nowEpochMs: number): Verdict {
   const worst = recentFailures(report, nowEpochMs).find(({ count }) => count > 1);
   if (worst === undefined) return service;
-  const why = worst.last === undefined ? '' : `: it ${worst.last}`;
-  const text = `${service.text}, but ${failedText(worst)}${why}`;
+  const text = `${service.text}, but ${failedText(worst)}${lastFailureText(worst)}`;
   return { ...verdict(service.state, 'warning', text), isFailing: true };
 }
 

@@ -10,7 +10,12 @@ import { ticketIn } from '../report/member-report.ts';
 import { isTrouble } from '../report/named-state.ts';
 import { untriedHandler } from '../report/untried-handler.ts';
 import { finding, type Finding } from './explanation.ts';
-import { doubtfulFailureAt, failedText, type FailureFacts } from './repeated-failures.ts';
+import {
+  doubtfulFailureAt,
+  failedText,
+  lastFailureText,
+  type FailureFacts,
+} from './repeated-failures.ts';
 
 /** What keeps a site from taking or running the ticket, as the site itself reports it. */
 export function findingsAt(site: SeenMember, ticket: string): readonly Finding[] {
@@ -109,8 +114,7 @@ export const failingStandbys = (facts: SiteFacts & FailureFacts): readonly Findi
   sitesThatCanRun(facts).flatMap((site) => {
     const failure = doubtfulFailureAt(site, facts);
     if (failure === undefined) return [];
-    const why = failure.last === undefined ? '' : `: it ${failure.last}`;
-    const message = `${failedText(failure)} at ${site.address}${why}; once the cause is fixed, run there: geo resource cleanup ${failure.id}`;
+    const message = `${failedText(failure)} at ${site.address}${lastFailureText(failure)}; once the cause is fixed, run there: geo resource cleanup ${failure.id}`;
     return { ...finding('resource-failed', site.address, message), severity: 'warning' };
   });
 

@@ -114,7 +114,11 @@ export async function observeServer(watched: Watched, wish: ObserveWish): Promis
   if (fault !== null) return { ...nothing, data: fault };
   return observeData(watched, wish, null, null).catch((thrown: unknown) => ({
     ...nothing,
-    data: { fault: 'missing', detail: `the data directory cannot be read: ${reasonOf(thrown)}` },
+    // A new copy may have begun to delete the data meanwhile.
+    data: faultOfData(resource) ?? {
+      fault: 'missing',
+      detail: `the data directory cannot be read: ${reasonOf(thrown)}`,
+    },
   }));
 }
 

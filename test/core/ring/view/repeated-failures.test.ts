@@ -26,6 +26,13 @@ describe('status', () => {
     });
   });
 
+  test.each([
+    ['does not start (typo)', 'did not start (typo)'],
+    ['cannot be promoted (typo)', 'could not be promoted (typo)'],
+  ])('does not claim that a service which is up %s', (present, past) => {
+    expect(ticketWith(site(failed(2, { last: present })), site())?.verdict?.text).toContain(past);
+  });
+
   test('warns while the service is up, if it has kept failing at the next site', () => {
     expect(ticketWith(site(), site(failed(3)))?.verdict).toMatchObject({
       weight: 'warning',
