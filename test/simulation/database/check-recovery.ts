@@ -50,11 +50,12 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
   const isAble = (site: DatabaseSite): boolean =>
     hasMajority(site) &&
     !CONDITIONS.some((one) => one !== 'broken' && one !== 'lacksWal' && suffers(world, site, one));
-  /** Nobody else can prove that no commit was acknowledged under the mark. */
-  const isBarredBySilentSite = (site: DatabaseSite): boolean => {
+  /** postgresql.md: a site that is behind does not take over. Only the data of the marker could prove that it lacks no commit. */
+  const isBarredByUnprovenMark = (site: DatabaseSite): boolean => {
     const [marker, { member, running }] = [book.markers.get(site.address), hostOf(ring, site.name)];
     const isMarked = running?.member.tickets.get(ticket)?.state.copies?.behind.includes(member.id);
-    return isMarked === true && marker !== undefined && !peersOf(site).includes(marker.name);
+    if (isMarked !== true || marker === undefined) return false;
+    return !peersOf(site).includes(marker.name) || book.reverted.has(marker);
   };
   const mayTakeOver = (site: DatabaseSite): boolean => {
     const healthy = scene.hosts.filter(({ name }) => peersOf(site).includes(name));
@@ -69,7 +70,7 @@ export function checkRecovery(world: DatabaseWorld, scene: CheckScene, all: read
         healthy.length < reach.membersAt(site.name).length && pauses.mayBePaused(ticket, healthy)
       ) &&
       !forgetful.blocks(ticket) &&
-      !isBarredBySilentSite(site)
+      !isBarredByUnprovenMark(site)
     );
   };
   const mayServe = ({ site, phase }: SiteAgent): boolean =>

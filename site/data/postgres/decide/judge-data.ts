@@ -19,10 +19,7 @@ export function objectionToData(round: KeeperRound): KeeperFinding | null {
       message: `the data here is that of another database; its system identifier is ${wal.system} instead of ${floor.system}, so check that the right volume is mounted`,
     };
   if (ring.isWaived || ring.self.isBehind) return null;
-  const choice =
-    ring.token === null
-      ? ''
-      : `; bring back a site that has them, or accept their loss here: geo postgres primary ${setup.ticket} --restored`;
+  const choice = ring.token === null ? '' : choiceAtHolder(setup.ticket, ring, wal);
   if (floor !== null && !meetsFloor(wal, floor))
     return {
       code: 'data-outdated',
@@ -37,6 +34,19 @@ export function objectionToData(round: KeeperRound): KeeperFinding | null {
         code: 'data-outdated',
         message: `${later.address} has later commits than the server here${choice}`,
       };
+}
+
+/** A site that is behind may still have more of the commits than the holder. */
+function choiceAtHolder(ticket: string, { others }: RingRecord, own: Wal): string {
+  const better = others.find(
+    ({ isBehind, note }) =>
+      isBehind && note?.wal && isLater(note.wal, own) && includes(note.wal, own),
+  );
+  const loss =
+    better === undefined
+      ? `accept their loss here: geo postgres primary ${ticket} --restored`
+      : `accept the loss of the newest ones at ${better.address}, which has more than this site: geo booth ticket revoke ${ticket} && geo booth ticket grant ${ticket} ${better.address} --force`;
+  return `; bring back a site that has them, or ${loss}`;
 }
 
 /**

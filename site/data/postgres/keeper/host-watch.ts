@@ -144,7 +144,7 @@ function acceptedIds(watch: HostWatch): readonly string[] {
       ? [...readAccepted(watch.resource).keys()]
       : [];
   } catch {
-    // The step must go on with a failing disk, which it reports itself.
+    // The step must continue with a failing disk, which it reports itself.
   }
   return watch.accepted;
 }

@@ -70,6 +70,21 @@ test.each<[string, KeeperScene, number]>([
   expect(promoted(scene, 8).actions.at(-1)).toMatchObject({ kind: 'promote', timeline });
 });
 
+test.each([
+  [END, 'grant db B --force'],
+  [END - 16, 'primary db --restored'],
+])(
+  'a holder with old data names the copy that loses least, if the other one ends at %i',
+  (end, command) => {
+    const scene = {
+      data: { wal: walUntil(END - 8) },
+      note: { wal: walUntil(end) },
+      other: { isBehind: true },
+    };
+    expect(promoted(scene).report.obstacles[0]?.message).toContain(command);
+  },
+);
+
 test('a restarted server waits for a keeper that is expected to answer, and status says so', () => {
   const see = keeperWith('promote');
   expect(see({ other: { note: null } }, 300)).toMatchObject({
