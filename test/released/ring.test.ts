@@ -51,6 +51,8 @@ function termsBack(release: string, { folder }: OpenedRing): readonly string[] {
 }
 
 interface HistoryRecord {
+  /** An event that the first release does not know is stored as a `gap`, with its name here. */
+  readonly about?: string;
   readonly timeEpochMs: number;
   readonly event: string;
   readonly ticket: string;
@@ -67,7 +69,8 @@ const historyIn = (text: string): readonly HistoryRecord[] =>
     .split('\n')
     .slice(1)
     .flatMap((line) => JSON.parse(line.slice(line.indexOf(' '))) as readonly HistoryRecord[])
-    .filter(({ told }) => told === undefined);
+    .filter(({ told }) => told === undefined)
+    .map((record) => ({ ...record, event: record.about ?? record.event }));
 
 const isSameEvent = (one: HistoryRecord, other: HistoryRecord): boolean =>
   (['timeEpochMs', 'event', 'ticket', 'site', 'term'] as const).every(
