@@ -75,7 +75,10 @@ export function createAgent(world: DatabaseWorld, site: DatabaseSite, ask: AskDa
       if (kind === 'start') {
         beginStandby();
         time.after(START_MS, () => end(true));
-      } else agent.phase = 'promote';
+      } else {
+        agent.phase = 'promote';
+        if (agent.keeper === null) renewKeeper();
+      }
       agent.keeper?.wake();
       return () => end(false);
     },
