@@ -56,9 +56,9 @@ let starter = '';
  */
 export function becomeFindable(place: Place, name: string): boolean {
   writeFileSync('/proc/self/comm', name);
-  // The data of a stopped resource may have to be unmounted.
-  if (readRuntimeFile(place, 'phase') !== null && identityOfFile(place.pgdata) !== '')
-    process.chdir(place.pgdata);
+  // The data of a stopped resource may have to be unmounted, and so may a wrong volume, which belongs to root.
+  const { uid = 0 } = statSync(place.pgdata, { throwIfNoEntry: false }) ?? {};
+  if (readRuntimeFile(place, 'phase') !== null && uid !== 0) process.chdir(place.pgdata);
   starter = String(process.pid);
   const parent = Number(process.env['GEOBOOTH_STARTER'] ?? '');
   return parent === 0 || (process.ppid === parent && !isKilled(parent));

@@ -96,7 +96,7 @@ export async function watchHost(
     installed: { libc: '', icu: '' },
     installedMs: 0,
     run: runOf(null),
-    seen: { ring: null, intent: 'standby' },
+    seen: { ring: null, intent: 'stopped' },
     isBusy: false,
     accepted: [],
     checkedFor: null,
@@ -185,7 +185,8 @@ function checkIfDue(watch: HostWatch, target: InspectionTarget, connection: SqlC
     seen.ring?.move?.to === seen.ring?.self.address ? (seen.ring?.move?.id ?? null) : null;
   const isForMove = move !== null && move !== watch.checkedFor;
   const isDue = isForMove || performance.now() - run.checkedMs >= pauseMsOf(watch, target);
-  if (watch.isBusy || seen.intent === 'promote' || !isDue) return;
+  // A check repairs pg_hba.conf, and the server of a stopped resource may have been handed back to its owner.
+  if (watch.isBusy || !['standby', 'primary'].includes(seen.intent) || !isDue) return;
   watch.isBusy = true;
   void check(watch, target, connection, isForMove)
     .then(
