@@ -16,8 +16,8 @@ const rows = [
     'keeper-asks-nobody',
     'a restarted server ignores a site with later WAL',
     `${DECIDE}/judge-data.ts`,
-    'isLater(note.wal, own)',
-    'false',
+    'meetsFloor(note.wal, floor) &&',
+    'false &&',
     'primary-returns-from-a-young-snapshot',
   ],
   [
