@@ -61,7 +61,7 @@ export function lossesIn(
   return released.flatMap((entry, index) => {
     const now = today[index];
     const more = NULL_AT_TIMES[entry.line.slice(0, 2).join(' ')] ?? [];
-    if (now !== undefined && isMended(release, entry, now)) return [];
+    if (now !== undefined && isCorrected(release, entry, now)) return [];
     const found =
       now === undefined ? ['not asked'] : lossesOf(entry, now, new Set([...nullable, ...more]));
     return found.length === 0 ? [] : [`${entry.line.join(' ')}: ${found.join('; ')}`];
@@ -72,15 +72,15 @@ export function lossesIn(
  * Exit codes that were wrong, by the first words of the line: `booth sync` failed before any member was trusted, unlike
  * that of pcs (docs/http.md), and `booth health` called a running daemon stopped.
  */
-const mended: Readonly<
+const correctedExitCodes: Readonly<
   Record<string, { readonly release: string; readonly was: number; readonly now: number }>
 > = {
   'geo booth sync': { release: '0eebd09a', was: 1, now: 0 },
   'geo booth health': { release: '213be57', was: 7, now: 0 },
 };
 
-function isMended(release: string, { line, exit }: Entry, today: Facts): boolean {
-  const fault = mended[line.slice(0, 3).join(' ')];
+function isCorrected(release: string, { line, exit }: Entry, today: Facts): boolean {
+  const fault = correctedExitCodes[line.slice(0, 3).join(' ')];
   return fault?.release === release && exit === fault.was && today.exit === fault.now;
 }
 
