@@ -7,7 +7,11 @@ import { makeTemporaryDirectory } from '../../../../support/temporary-directory.
 import { geo } from '../run-geo.ts';
 
 // The shipped agents are in a folder beside the program.
+const [, program = ''] = process.argv;
 process.argv[1] = join(process.cwd(), 'site/geo');
+afterAll(() => {
+  process.argv[1] = program;
+});
 
 let folder;
 beforeAll(async () => void (folder = await makeTemporaryDirectory('check-file')));
