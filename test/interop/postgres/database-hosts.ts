@@ -107,13 +107,16 @@ function withDatabaseTools(hosts: Hosts<Name>, members: readonly Name[]): Databa
 }
 
 /** As after `apt install postgresql`, with the tables of the client at site 1. */
-export async function installDebianClusters(hosts: DatabaseHosts): Promise<void> {
+export async function installDebianClusters(
+  hosts: DatabaseHosts,
+  where: readonly Name[] = sites,
+): Promise<void> {
   const create = `version=$(ls /usr/lib/postgresql | sort -n | tail -n 1)
 pg_createcluster $version main -- --no-sync && echo '${CLIENT_LINE}' >>/etc/postgresql/$version/main/pg_hba.conf
 pg_ctlcluster $version main start`;
-  await Promise.all(sites.map((site) => hosts.say(site, create)));
+  await Promise.all(where.map((site) => hosts.say(site, create)));
   await hosts.sql(sites[0], TABLES);
-  await flushDisks(hosts, sites);
+  await flushDisks(hosts, where);
 }
 
 /** The lines of Getting started, with the ticket `db`. */
@@ -131,6 +134,23 @@ export async function setUpRing(
       `geo booth invite ${host === sites[1] ? secondSite : addresses[host]} 2>/dev/null`,
     );
     await hosts.say(host, 'geo booth join', invitation.split(' ').at(-1));
+  }
+}
+
+/** A ring without an arbitrator. */
+export async function setUpRingOfSites(
+  hosts: DatabaseHosts,
+  members: readonly Name[],
+  options: string,
+): Promise<void> {
+  const [first, ...others] = members;
+  await hosts.say(
+    first,
+    `geo booth setup sites ${members.map((site) => addresses[site]).join(' ')} tickets db ${options}`,
+  );
+  for (const site of others) {
+    const invitation = await hosts.say(first, `geo booth invite ${addresses[site]} 2>/dev/null`);
+    await hosts.say(site, 'geo booth join', invitation.split(' ').at(-1));
   }
 }
 

@@ -195,6 +195,18 @@ describeWith(needs, "hosts with Debian's PostgreSQL", () => {
     await untilStatus(hosts, one, /^db up at cluster1/);
     expect(await hosts.sql(one, 'select pg_is_in_recovery()')).toBe('f');
   });
+
+  test('the recovery of a backup has the environment of the server', LONG, async () => {
+    const asPostgres = (script: string) =>
+      hosts.say(one, 'cd /var/lib/postgresql/[0-9]*; runuser -u postgres -- bash -e', script);
+    await asPostgres('pg_basebackup -D backup -c fast -X none -N');
+    await hosts.sql(one, 'create table later as select 7');
+    await hosts.say(one, 'geo resource disable postgres-db-clone --wait');
+    await asPostgres(`rm -r main; mv backup main; touch main/recovery.signal
+      echo "restore_command = 'cp \\$ARCHIVE/%f %p'" >>main/postgresql.auto.conf`);
+    await hosts.say(one, 'geo postgres primary db --restored');
+    expect(await hosts.sql(one, 'table later')).toBe('7');
+  });
 });
 
 describeWith([...needs, 'other-postgresql'], 'hosts with another version and a unit', () => {

@@ -149,6 +149,7 @@ describeWith(needs, 'routine repairs', () => {
       for (const value of [
         'huge_pages=on huge_page_size=64kB',
         'ssl=on',
+        'unix_socket_group=nogroup',
         'log_directory=/nowhere/log',
       ])
         expect((await hosts.run(one, `geo postgres config db ${value}`)).stderr).toContain(

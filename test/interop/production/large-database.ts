@@ -9,6 +9,7 @@ import {
   makeDatabaseHostsWithDisks,
   PATIENCE,
   setUpRing,
+  setUpRingOfSites,
   sites as twoSites,
   TABLES,
   type DatabaseHosts,
@@ -88,18 +89,6 @@ export async function makeLargeDatabase(
 
 const TIMING = 'expire=20 renewal-freq=5 timeout=1 retries=3';
 
-async function setUpRingOfSites({ hosts, sites }: LargeDatabase): Promise<void> {
-  const [first, ...others] = sites;
-  await hosts.say(
-    first,
-    `geo booth setup sites ${sites.map((site) => addresses[site]).join(' ')} tickets db ${TIMING}`,
-  );
-  for (const site of others) {
-    const invitation = await hosts.say(first, `geo booth invite ${addresses[site]} 2>/dev/null`);
-    await hosts.say(site, 'geo booth join', invitation.split(' ').at(-1));
-  }
-}
-
 export async function setUpLargeDatabase(database: LargeDatabase): Promise<void> {
   const { hosts, version, sites, hasPoolers, asPostgres } = database;
   const [one, ...standbys] = sites;
@@ -130,7 +119,7 @@ export async function setUpLargeDatabase(database: LargeDatabase): Promise<void>
     ${start}`,
   );
   await flushDisks(hosts, sites);
-  await (hasPoolers ? setUpRingOfSites(database) : setUpRing(hosts, TIMING));
+  await (hasPoolers ? setUpRingOfSites(hosts, sites, TIMING) : setUpRing(hosts, TIMING));
   await hosts.say(one, `geo postgres primary db --pgdata ${data}`);
   if (version === 15) await asPostgres(one, 'pgbackrest --stanza=db backup --type=full');
   for (const site of standbys)

@@ -95,6 +95,7 @@ function isHung(round: KeeperRound, { login }: RunningServer): boolean {
 export function findTroubles(round: KeeperRound): void {
   const { server, inspection, obstacles, warnings, setup } = round;
   const { configError = null, pendingRestart = [] } = inspection ?? {};
+  findFailedStandby(round);
   if (configError !== null)
     obstacles.push({
       code: 'database-misconfigured',
@@ -124,6 +125,12 @@ export function findTroubles(round: KeeperRound): void {
       next: `geo postgres restart ${setup.ticket}`,
     });
   findFailingActions(round);
+}
+
+/** The cluster learns of the failure only with its next monitor. */
+function findFailedStandby({ memory: { failure }, intent, obstacles }: KeeperRound): void {
+  if (failure !== null && intent === 'standby')
+    obstacles.push({ code: 'keeper-failing', message: `the standby has failed: ${failure}` });
 }
 
 function findFailingActions({ memory, warnings }: KeeperRound): void {

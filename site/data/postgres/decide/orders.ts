@@ -26,7 +26,8 @@ function restartServer(round: KeeperRound, order: NonNullable<KeeperMemory['orde
   const { memory } = round;
   const { id, hasStopped = false } = order;
   if (round.intent === 'stopped') return endOrder(round, { failure: 'its resource is stopped' });
-  if (memory.failure !== null) return endOrder(round, { failure: memory.failure });
+  if (memory.failure !== null)
+    return endOrder(round, { failure: memory.failure + (hasStopped ? remedyOf(round) : '') });
   if (isStillHolding(round, id, hasStopped)) round.holdFor = id;
   if (memory.running.main !== undefined) return;
   if (hasStopped) return isOpenAgain(round) ? endOrder(round, {}) : undefined;
@@ -39,6 +40,9 @@ function restartServer(round: KeeperRound, order: NonNullable<KeeperMemory['orde
   else if (memory.failures.checkpoint?.lastMs === round.nowMs)
     endOrder(round, { failure: memory.failures.checkpoint.why });
 }
+
+const remedyOf = ({ setup }: KeeperRound): string =>
+  `; if a new setting is the cause, take it back on that host: geo postgres config ${setup.ticket} NAME=VALUE`;
 
 /** The standby has written its checkpoint, and asks the primary to stop waiting for it. */
 export const isAboutToStop = ({ memory: { order, checkpoints } }: KeeperRound): boolean =>

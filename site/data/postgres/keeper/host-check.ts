@@ -15,6 +15,7 @@ import type { Visit } from '../decide/host-schedule.ts';
 import { accessOf } from '../decide/own-access.ts';
 import type { Resource } from '../agent/resource.ts';
 import type { SqlConnection } from '../server/connection.ts';
+import { ownVariables } from '../server/environment.ts';
 import { reasonOf } from '../server/failure.ts';
 import { faultOfRole, HBA_LINES, storedPassword } from '../server/own-access.ts';
 import { DEFAULT_PATH, type Inherited } from '../server/owner.ts';
@@ -199,6 +200,7 @@ export async function checkHost(input: CheckInput): Promise<Omit<HostCheck, 'icu
       ({ id }) => id,
     ).map(([first]) => first),
     ...unknownVersion(needs),
+    ...ownVariables(resource).faults.slice(0, 1).map(lackOfVariable),
   );
   const certificate = /^(?:on|true|yes|1)$/i.test(settingIn(needs, 'ssl'))
     ? await readCertificate(resource, resolve(resource.pgdata, settingIn(needs, 'ssl_cert_file')))
@@ -213,6 +215,13 @@ export async function checkHost(input: CheckInput): Promise<Omit<HostCheck, 'icu
   };
   return { profile, lacks, uses };
 }
+
+const lackOfVariable = (fault: string): Lack => ({
+  id: idOf('environment', fault),
+  kind: 'unknown',
+  problem: `the server may lack a variable, because ${fault}`,
+  remedy: 'correct that file',
+});
 
 const unknownVersion = ({ major }: ServerNeeds): readonly Lack[] =>
   formatsOf(major) === null
@@ -252,14 +261,21 @@ function checkRules(resource: Resource, needs: ServerNeeds, say: (text: string) 
   }
 }
 
+interface AccessCheck {
+  readonly isPrimary: boolean;
+  /** The standby may not have replayed the last change of the role yet. */
+  readonly isBehind: boolean;
+  readonly say: (text: string) => void;
+}
+
 export async function checkAccess(
   { resource, needs }: Pick<CheckInput, 'resource' | 'needs'>,
   connection: SqlConnection,
-  { isPrimary, say }: { readonly isPrimary: boolean; readonly say: (text: string) => void },
+  { isPrimary, isBehind, say }: AccessCheck,
 ): Promise<readonly Lack[]> {
   const { ticket } = resource;
   const password = storedPassword(resource);
-  const fault = await faultOfRole(connection, password);
+  const fault = isBehind ? null : await faultOfRole(connection, password);
   const rewrite = `run there: geo postgres ${isPrimary ? 'primary' : 'standby'} ${ticket}`;
   const repair = `run at the primary: geo postgres primary ${ticket}`;
   return [

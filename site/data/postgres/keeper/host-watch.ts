@@ -216,7 +216,8 @@ async function check(
   const { resource, run, say } = watch;
   const [atMs, isPrimary] = [performance.now(), !isStandby];
   const needs = await readServerNeeds(connection);
-  const access = await checkAccess({ resource, needs }, connection, { isPrimary, say });
+  const isBehind = isStandby && watch.seen.ring?.self.isBehind === true;
+  const access = await checkAccess({ resource, needs }, connection, { isPrimary, isBehind, say });
   const keys = new Set(needs.databases.map(({ key }) => key));
   for (const key of run.visits.keys()) if (!keys.has(key)) run.visits.delete(key);
   const due = new Set(

@@ -1,5 +1,5 @@
 /** Observes whether a start or a promotion advances. The server answers no query meanwhile, so its processes have to show that. */
-import { processesTitled, processFile, type Server } from '../server/server.ts';
+import { childrenOf, processesTitled, processFile, type Server } from '../server/server.ts';
 
 const EVERY_MS = 1000;
 /** A recovery that only waits still logs, and polls for files. It needs many minutes to use this much. */
@@ -20,13 +20,23 @@ function workOf(pid: number): string {
   ].join();
 }
 
+/**
+ * It includes the programs that the process runs, such as `recovery_end_command`. Those that have done no work are left out, so a loop
+ * that only sleeps and tries again shows no progress.
+ */
+export const workWithPrograms = (pid: number): string =>
+  [
+    workOf(pid),
+    ...(childrenOf(pid) ?? []).map(workWithPrograms).filter((one) => /[1-9]/.test(one)),
+  ].join(' ');
+
 /** Returns a function whose result changes with any progress. Until the recovery has begun, the postmaster does the work. */
 export function recoveryProgress(server: Server): (postmaster: number) => string {
   let last = { text: '', atMs: -Infinity };
   return (postmaster) => {
     if (performance.now() - last.atMs < EVERY_MS) return last.text;
     const workers = processesTitled(server, /: (?:startup|checkpointer)/);
-    const text = (workers.length > 0 ? workers : [postmaster]).map(workOf).join(' ');
+    const text = (workers.length > 0 ? workers : [postmaster]).map(workWithPrograms).join(' ');
     last = { text, atMs: performance.now() };
     return text;
   };

@@ -42,8 +42,26 @@ export async function poolersAt({ note }: Keepers, site: string): Promise<Pooler
   return poolers;
 }
 
+/** Throws if one of the `needed` sites does not answer. */
+async function listsOfAnsweringSites(
+  keepers: Keepers,
+  needed: readonly (string | null)[],
+): Promise<readonly { readonly site: string; readonly version: number }[]> {
+  const lists = keepers.sites.map(({ site }) =>
+    poolersAt(keepers, site).then(
+      ({ version }) => ({ site, version }),
+      (thrown: unknown) => {
+        if (needed.includes(site)) throw thrown;
+        return null;
+      },
+    ),
+  );
+  return (await Promise.all(lists)).filter((one) => one !== null);
+}
+
 type PoolerOperation = Operation<Keepers & PoolerSurvey, PoolerOrder>;
 
+/** Other sites may be down, except the holder, which has every earlier change of the list. */
 export const addPooler = (open: OpenKeepers, given: Omit<Pooler, 'site'>): PoolerOperation =>
   databaseOperation({
     name: 'pooler add',
@@ -51,9 +69,9 @@ export const addPooler = (open: OpenKeepers, given: Omit<Pooler, 'site'>): Poole
       const keepers = await open();
       const isLocal = given.include !== undefined || isLoopbackHost(given.host);
       const pooler = { ...given, ...(isLocal && { site: keepers.self }) };
-      const lists = await Promise.all(keepers.sites.map(({ site }) => poolersAt(keepers, site)));
+      const lists = await listsOfAnsweringSites(keepers, [keepers.self, keepers.holder]);
       // Any site may have to look after a pooler on another host.
-      for (const { site } of keepers.sites)
+      for (const { site } of lists)
         if ((pooler.site ?? site) === site)
           await keepers.order(site, { kind: 'check-pooler', pooler });
       return { ...keepers, pooler, versions: lists.map(({ version }) => version) };
@@ -71,7 +89,7 @@ export const removePooler = (
     name: 'pooler remove',
     survey: async (): Promise<Keepers & PoolerSurvey> => {
       const keepers = await open();
-      const { ticket, self, sites } = keepers;
+      const { ticket, self } = keepers;
       const name = poolerName({ site: self, ...place });
       const own = await poolersAt(keepers, self);
       const pooler = own.poolers.find((one) => poolerName(one) === name);
@@ -79,9 +97,7 @@ export const removePooler = (
         throw poolerFailure(
           `ticket "${ticket}" has no PgBouncer ${name}; see "geo postgres pooler list ${ticket}"`,
         );
-      const lists = await Promise.all(
-        sites.map(({ site }) => poolersAt(keepers, site).catch(() => own)),
-      );
+      const lists = await listsOfAnsweringSites(keepers, [self]);
       return { ...keepers, pooler, versions: lists.map(({ version }) => version) };
     },
     plan: (survey) => planPoolers(survey, 'remove'),

@@ -19,6 +19,8 @@ import {
   STANDBY_SIGNAL,
   waitFor,
 } from '../server/server.ts';
+import { accountOf } from '../server/connection.ts';
+import { inheritedBy } from '../server/environment.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import { shutDown } from '../server/shut-down.ts';
 import { createRole, setAccess, writePassword } from './access.ts';
@@ -113,7 +115,12 @@ async function recover(server: FoundServer, password: string, signal: AbortSigna
       ...placeOptions(server),
       ...settings.flatMap((one) => ['-c', one]),
     ],
-    { stdio: ['ignore', output, output] },
+    // `restore_command` may need the credentials that the server has in its environment.
+    {
+      stdio: ['ignore', output, output],
+      env: { HOME: accountOf(server).homedir },
+      inherited: inheritedBy(server),
+    },
   );
   closeSync(output);
   child.on('error', () => undefined);

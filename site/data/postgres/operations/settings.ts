@@ -5,7 +5,7 @@ import type { SettingsTask } from '../server/change-settings.ts';
 import { hostSettings, isManagedSetting, SENDERS_MIN } from '../server/configuration.ts';
 import { limitNames } from '../server/control-file.ts';
 import type { SettingChanges } from '../server/replication-settings.ts';
-import { PostgresFailure } from '../server/failure.ts';
+import { PostgresFailure, problemsIn } from '../server/failure.ts';
 import type { Operation } from '../../../../core/operations/runner.ts';
 import { databaseOperation, type DatabasePlan } from './database.ts';
 import { accepted, UnknownOutcome, type Keepers, type OpenKeepers } from './keepers.ts';
@@ -50,13 +50,15 @@ async function checkAt(
   // A keeper whose data is missing or unusable refuses all orders.
   if (note === null || (note.role === 'stopped' && note.isLeaving && note.settings === undefined))
     return null;
-  try {
-    const { written } = await keepers.order(site, check);
-    return { site, written, settings: note.settings, order: (task) => keepers.order(site, task) };
-  } catch (thrown) {
-    if (thrown instanceof UnknownOutcome) return null;
-    throw thrown;
-  }
+  const reply = await keepers.order(site, check).catch(nullIfUnanswered);
+  const order = (task: SettingsTask): Promise<unknown> => keepers.order(site, task);
+  return reply && { site, order, settings: note.settings, written: reply.written };
+}
+
+function nullIfUnanswered(thrown: unknown): null {
+  const isSilent = problemsIn(thrown).some(({ code }) => code === 'keeper-silent');
+  if (isSilent || thrown instanceof UnknownOutcome) return null;
+  throw thrown;
 }
 
 export function changeSettings(
@@ -115,7 +117,11 @@ export const restartServers = (
         const note = await (one.isBehind ? noteIfAny(keepers, one.site) : keepers.note(one.site));
         if (note === null) return null;
         const { role, pendingRestart } = note;
-        await keepers.order(one.site, { kind: 'check', changes: {} });
+        // Each retry of a failed start replaces the keeper, which then forgets the order.
+        const reply = await keepers
+          .order(one.site, { kind: 'check', changes: {} })
+          .catch(one.isBehind ? nullIfUnanswered : undefined);
+        if (reply === null) return null;
         return {
           ...one,
           role,

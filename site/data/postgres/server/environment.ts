@@ -6,6 +6,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { FileOwner } from '../../../../core/host/atomic-file.ts';
 import { askTool } from '../../../../core/host/system-tool.ts';
+import { readEnvironmentFile, type EnvironmentFile, type Pairs } from './environment-file.ts';
 import { asOwner, type Inherited } from './owner.ts';
 
 interface Server {
@@ -15,18 +16,7 @@ interface Server {
   readonly owner: FileOwner;
 }
 
-type Pairs = readonly (readonly [name: string, value: string])[];
-
 const isName = (name: string): boolean => /^[A-Za-z_]\w*$/.test(name);
-
-/** The file has the syntax of postgresql.conf. */
-export const debianVariables = (text: string): Pairs =>
-  [...text.matchAll(/^[ \t]*(\w+)[ \t]*[= \t][ \t]*(?:'((?:[^'\\\n]|''|\\.)*)'|([^\s#']+))/gm)].map(
-    ([, name = '', quoted = '', plain]) => [
-      name,
-      plain ?? quoted.replaceAll(/''|\\(.)/g, (_, escaped: string | undefined = "'") => escaped),
-    ],
-  );
 
 const withoutQuotes = (word: string): string =>
   word.replaceAll(
@@ -85,8 +75,14 @@ const UNIT_FOLDERS = [
   '/lib/systemd/system',
 ];
 
-const namesIn = (folder: string): readonly string[] =>
-  existsSync(folder) ? readdirSync(folder) : [];
+/** Empty: it is no folder, or cannot be read. */
+function namesIn(folder: string): readonly string[] {
+  try {
+    return existsSync(folder) ? readdirSync(folder) : [];
+  } catch {
+    return [];
+  }
+}
 
 /** Empty: it is no file, as the link of a masked unit, or cannot be read. */
 function textOf(path: string): string {
@@ -144,8 +140,11 @@ function isAllowed(limit: string): boolean {
 
 export const environmentFile = ({ config }: Server): string => join(dirname(config), 'environment');
 
+export const ownVariables = (server: Server): EnvironmentFile =>
+  asOwner(server.owner, () => readEnvironmentFile(environmentFile(server), { textOf, namesIn }));
+
 export function inheritedBy(server: Server): Inherited {
-  const { config, pgdata, owner } = server;
+  const { config, pgdata } = server;
   const [, version, cluster = ''] = /^\/etc\/postgresql\/(\d+)\/([^/]+)\//.exec(config) ?? [];
   if (!units.has(pgdata))
     units.set(
@@ -154,11 +153,10 @@ export function inheritedBy(server: Server): Inherited {
     );
   const name = units.get(pgdata) ?? null;
   const unit = name === null ? '' : unitText(name);
-  const own = asOwner(owner, () => textOf(environmentFile(server)));
   // pg_ctlcluster discards the variables of its unit.
   const pairs = [
     ...(version === undefined ? unitVariables(unit, textOf) : []),
-    ...debianVariables(own),
+    ...ownVariables(server).pairs,
   ];
   return {
     // geobooth sets the others itself.

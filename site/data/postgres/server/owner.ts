@@ -99,7 +99,8 @@ const lineAs = ({ uid, gid }: FileOwner, line: readonly string[]): readonly stri
       ]
     : line;
 
-export const DEFAULT_PATH = '/usr/local/bin:/usr/bin:/bin';
+/** What systemd gives to a service, and what the shell uses without the variable. */
+export const DEFAULT_PATH = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
 
 /**
  * The owner can choose the inherited variables, so one like LD_PRELOAD must not reach a program that still runs as root. They travel

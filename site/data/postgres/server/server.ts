@@ -104,14 +104,19 @@ export function processFile(pid: number, name: string): string {
 export const isKilled = (pid: number): boolean =>
   /^(?:Sig|Shd)Pnd:\s*\w*[13579bdf]\w\w$/m.test(processFile(pid, 'status'));
 
+/** undefined: it has none, or the kernel does not list them. */
+export const childrenOf = (pid: number): readonly number[] | undefined =>
+  processFile(pid, `task/${String(pid)}/children`)
+    .match(/\d+/g)
+    ?.map(Number);
+
 /** The processes of the server whose titles match. */
 export function processesTitled(server: Server, title: RegExp): readonly number[] {
   const pid = postmasterOf(server)?.pid;
   if (pid === undefined) return [];
-  const children = processFile(pid, `task/${String(pid)}/children`)
-    .match(/\d+/g)
-    ?.map(Number);
-  return (children ?? processesOf(server)).filter((one) => title.test(processFile(one, 'cmdline')));
+  return (childrenOf(pid) ?? processesOf(server)).filter((one) =>
+    title.test(processFile(one, 'cmdline')),
+  );
 }
 
 /** Every process of a server works in its data directory. */

@@ -18,7 +18,8 @@ export async function obstacleToStart(
       const valueOf = async (name: string): Promise<string> => (await show(name)).stdout.trim();
       return (
         lackOfMemory(await memoryNeed(server, valueOf), hostMemory(server)) ??
-        lackOfFiles(server, valueOf)
+        (await lackOfFiles(server, valueOf)) ??
+        lackOfGroup(server, await valueOf('unix_socket_group'))
       );
     })
   );
@@ -105,6 +106,16 @@ function hostMemory(server: Server): HostMemory {
       ? memoryInfo('CommitLimit') - memoryInfo('Committed_AS') + held(() => true)
       : Infinity,
   };
+}
+
+/** The server can give its socket only to one of its owner's groups. */
+async function lackOfGroup({ owner }: Server, group: string): Promise<string | null> {
+  if (group === '') return null;
+  const line = ['id', /^\d+$/.test(group) ? '-G' : '-Gn'];
+  const { stdout } = await runAsOwner(owner, line, { timeoutMs: 10_000 });
+  return ` ${stdout.trim()} `.includes(` ${group} `)
+    ? null
+    : `unix_socket_group names "${group}", but the owner of the server is in no such group`;
 }
 
 async function lackOfFiles({ owner, pgdata }: Server, valueOf: ValueOf): Promise<string | null> {

@@ -23,11 +23,7 @@ import type {
   Lack,
 } from '../../../../site/data/postgres/documents/host.ts';
 import { checkWalFormat } from '../../../../site/data/postgres/server/wal-scan.ts';
-import {
-  debianVariables,
-  unitLimits,
-  unitVariables,
-} from '../../../../site/data/postgres/server/environment.ts';
+import { unitLimits, unitVariables } from '../../../../site/data/postgres/server/environment.ts';
 import { keeperWith } from './keeper-bench.ts';
 
 const EN = 'libc en_US.UTF-8 (UTF8)';
@@ -312,12 +308,7 @@ test.each([
   expect([due[0], due.length]).toEqual(['new', count]);
 });
 
-test("the variables of Debian's file, and the variables and limits of a unit", () => {
-  expect(debianVariables("# A = 1\nB = x.y # c\n C 'it''s \\' #'\nD=''\n")).toEqual([
-    ['B', 'x.y'],
-    ['C', "it's ' #"],
-    ['D', ''],
-  ]);
+test('the variables and limits of a unit', () => {
   const unit = `Environment=GONE=1\nEnvironment=\nEnvironment=A=1 "B=x y" \\\n C=5%%\n#Environment=D=1
 EnvironmentFile=-/e\nLimitNOFILE=1\nLimitNOFILE=10:20\nLimitMEMLOCK=2M\nLimitCORE=infinity\nLimitCPU=1h`;
   const read = (path: string) => (path === '/e' ? "# x\nA='from file'\n" : '');

@@ -6,8 +6,9 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { identityOfProgram } from '../../../../site/data/postgres/agent/keeper-process.ts';
 import { runTransfer } from '../../../../site/data/postgres/copy/progress.ts';
+import { workWithPrograms } from '../../../../site/data/postgres/keeper/recovery-progress.ts';
 import { runAsOwner } from '../../../../site/data/postgres/server/owner.ts';
-import { processFile } from '../../../../site/data/postgres/server/server.ts';
+import { childrenOf, processFile } from '../../../../site/data/postgres/server/server.ts';
 import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
 const owner = userInfo();
@@ -67,6 +68,17 @@ test('a copy runs while it advances, and is ended when it only repeats its progr
     60,
     expect.stringContaining('not advanced'),
   ]);
+});
+
+test('a recovery advances while a program of it works, but not while that only sleeps', async () => {
+  const script = 'sleep 60 & read line; (cat /dev/urandom >/dev/null; true); true';
+  const recovery = spawn('sh', ['-c', script], { detached: true });
+  const pid = Number(recovery.pid);
+  onTestFinished(() => void process.kill(-pid, 'SIGKILL'));
+  await expect.poll(() => childrenOf(pid)).toHaveLength(1);
+  await expect.poll(() => workWithPrograms(pid)).not.toMatch(/[1-9 ]/);
+  recovery.stdin.write('\n');
+  await expect.poll(() => workWithPrograms(pid)).toMatch(/[1-9]/);
 });
 
 test('an upgrade is noticed even if the new program has the inode of the old one', async () => {

@@ -171,6 +171,21 @@ test('a standby restarts only when commits no longer wait for it', () => {
   expect(see({ facts }).done).toEqual(['stop']);
 });
 
+test('a restart that ends in a failed start says how to take a setting back', () => {
+  const see = keeperWith('standby');
+  const order = { id: 'one', after: 'a', task: { kind: 'restart' } } as const;
+  expect(see({ facts: { order } }).done).toEqual(['checkpoint', 'stop']);
+  const scene = { facts: { order, server: null }, results: { start: { failure: 'no socket' } } };
+  expect(see(scene).done).toEqual(['start']);
+  expect(see(scene).note.reply?.failure).toMatch(/^no socket.*geo postgres config db /);
+});
+
+test('a standby whose server has ended says so before the cluster notices', () => {
+  const see = keeperWith('standby');
+  expect(see({}).obstacles).toEqual([]);
+  expect(see({ facts: { server: null } }).obstacles).toEqual(['keeper-failing']);
+});
+
 test('the address of the node comes before that of its site', () => {
   expect(standby({ note: { host: 'node' } }).actions[0]).toMatchObject({ hosts: ['node', 'B'] });
 });
