@@ -10,8 +10,11 @@ export interface DatabaseTable {
 const lagText = (bytes: number | undefined): string =>
   bytes === undefined ? '-' : sizeText(bytes);
 
-/** A dash stands for a value that is unknown or does not apply. `leading`: so many details come before the lags. */
-export function databaseTable(sites: readonly SiteDatabase[], leading = 0): DatabaseTable {
+/** The first detail identifies the data, so it stands beside the version. */
+const DETAILS_BEFORE_LAGS = 1;
+
+/** A dash stands for a value that is unknown or does not apply. */
+export function databaseTable(sites: readonly SiteDatabase[]): DatabaseTable {
   const labels = [
     ...new Set(sites.flatMap(({ details = [] }) => details.map(({ label }) => label))),
   ];
@@ -20,7 +23,7 @@ export function databaseTable(sites: readonly SiteDatabase[], leading = 0): Data
       'Site',
       'Role',
       'Version',
-      ...labels.toSpliced(leading, 0, 'Receive lag', 'Replay lag'),
+      ...labels.toSpliced(DETAILS_BEFORE_LAGS, 0, 'Receive lag', 'Replay lag'),
     ],
     rows: sites.map(({ site, role, replication, details = [], ...one }) => [
       site,
@@ -28,7 +31,12 @@ export function databaseTable(sites: readonly SiteDatabase[], leading = 0): Data
       one.version ?? '-',
       ...labels
         .map((label) => details.find((detail) => detail.label === label)?.text ?? '-')
-        .toSpliced(leading, 0, lagText(one.receiveLagBytes), lagText(one.replayLagBytes)),
+        .toSpliced(
+          DETAILS_BEFORE_LAGS,
+          0,
+          lagText(one.receiveLagBytes),
+          lagText(one.replayLagBytes),
+        ),
     ]),
   };
 }

@@ -48,10 +48,7 @@ export async function postgresStatus(call: Call, terminal: Terminal): Promise<Ex
       `${member ?? ticket}: ${message.replace(`${ticket}: `, '')}${next === null ? '' : `; run: ${next}`}\n`,
   );
   // The keepers of older releases send no details.
-  const { heads, rows } = databaseTable(
-    sites.map((one) => ({ ...one, details: detailsOf(one) })),
-    1,
-  );
+  const { heads, rows } = databaseTable(sites.map((one) => ({ ...one, details: detailsOf(one) })));
   if (call.format === 'json') printJson(terminal, { ticket, level, holder, sites, findings });
   else
     terminal.out(

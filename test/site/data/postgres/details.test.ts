@@ -11,7 +11,7 @@ test('the table shows the details of a keeper, and dashes for a site without the
     { site: 'a', ...facts },
     { site: 'b', role: 'unknown' },
   ];
-  const { heads, rows } = databaseTable(sites, 1);
+  const { heads, rows } = databaseTable(sites);
   expect([heads, ...rows].map((cells) => cells.join('|'))).toEqual([
     'Site|Role|Version|Timeline|Receive lag|Replay lag|Archiver|Slots|Pending restart',
     'a|primary|15.1|3|-|-|failing, 2 waiting|none|-',
