@@ -106,8 +106,8 @@ const onlyOnThisNode =
       false,
     );
 
-/** At an embedded site, the kill at the deadline bounds a failover, so a planned stop can take the time that a large server needs. */
-const allowSlowStops =
+const withOptions =
+  (meta: Readonly<Record<string, string>>, timeouts: Readonly<Record<string, string>> = {}) =>
   (database: LocalDatabase): Change =>
   (root) =>
     updateResource(
@@ -116,29 +116,23 @@ const allowSlowStops =
         id: resourceId(database),
         agent: agentFacts(AGENT),
         parameters: new Map(),
-        operations: Object.entries({ demote: '240s', stop: '240s', promote: '3600s' }).map(
-          ([name, timeout]) => ({ name, options: new Map([['timeout', timeout]]) }),
-        ),
-        meta: new Map([[KILL_META, 'true']]),
+        operations: Object.entries(timeouts).map(([name, timeout]) => ({
+          name,
+          options: new Map([['timeout', timeout]]),
+        })),
+        meta: new Map(Object.entries(meta)),
       },
       false,
     );
 
+/** At an embedded site, the kill at the deadline bounds a failover, so a planned stop can take the time that a large server needs. */
+const allowSlowStops = withOptions(
+  { [KILL_META]: 'true' },
+  { demote: '240s', stop: '240s', promote: '3600s' },
+);
+
 /** Without this, Pacemaker never repeats a failed start. An embedded site does so by itself, with growing pauses. */
-const retryFailures =
-  (database: LocalDatabase): Change =>
-  (root) =>
-    updateResource(
-      root,
-      {
-        id: resourceId(database),
-        agent: agentFacts(AGENT),
-        parameters: new Map(),
-        operations: [],
-        meta: new Map([[RETRY_META, '60s']]),
-      },
-      false,
-    );
+const retryFailures = withOptions({ [RETRY_META]: '60s' });
 
 /** For a resource that an earlier release has created. An operator's own choice stays. */
 export async function upgradeSteps(database: LocalDatabase): Promise<readonly HostStep[]> {
