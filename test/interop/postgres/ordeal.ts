@@ -31,7 +31,7 @@ export function ordealOf(hosts: DatabaseHosts) {
     await untilStatus(
       hosts,
       primary,
-      new RegExp(`^db up at ${primary}[^;]*; next: ${standby} \\(ready, in sync\\)`),
+      new RegExp(`^db up at ${primary} .*; next: ${standby} \\(ready, in sync\\)`),
     );
     expect(await lostCommits(hosts, primary)).toEqual([]);
     expect(twoPrimariesMs(hosts.writes())).toBe(0);
