@@ -64,7 +64,9 @@ describeWith(needs, 'a database of an earlier release', () => {
           );
         await hosts.say(host, 'geo booth restart');
         await inSync();
-        expect([await replication(), await starts()]).toEqual(before);
+        const logs = 'geo history | tail -n 30; tail -n 20 /var/lib/postgresql/*/*/keeper.log';
+        const after = [await replication(), await starts()];
+        expect(after, (await hosts.run(one, logs)).stdout).toEqual(before);
       };
       for (const host of hostNames) await install(host, old);
       await installDebianClusters(hosts);

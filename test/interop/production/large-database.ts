@@ -146,7 +146,7 @@ export const startPgbench = (database: LargeDatabase, options: string): Promise<
   );
 
 /** Waits until a failover would lose neither a commit nor a slot, and returns the site of the primary. */
-export const untilProtected = ({ hosts, sites, members }: LargeDatabase): Promise<Name> =>
+export const untilProtected = ({ hosts, sites, members, version }: LargeDatabase): Promise<Name> =>
   waitUntil(
     'the database to be protected',
     async () => {
@@ -159,7 +159,10 @@ export const untilProtected = ({ hosts, sites, members }: LargeDatabase): Promis
       };
       const isInSync =
         status.sites.some(({ replication }) => replication === 'sync') &&
-        status.sites.every(({ version }) => version !== undefined);
+        status.sites.every((one) => one.version !== undefined) &&
+        // A keeper sees a new slot only with its next inspection.
+        (version < 17 ||
+          status.sites.every(({ slots }) => slots?.some(({ name }) => name === 'changes')));
       if (status.level !== 'protected' || !isInSync || status.findings.length > 0)
         throw new Error(JSON.stringify(status));
       return sites.find((site) => addresses[site] === status.holder);
