@@ -13,7 +13,7 @@ import {
   untilStatus,
   type DatabaseHosts,
 } from './database-hosts.ts';
-import { INCLUDED, PASSWORD_FILE, startPgBouncer } from './pgbouncer.ts';
+import { INCLUDED, PASSWORD_FILE, START_PGBOUNCER, startPgBouncer } from './pgbouncer.ts';
 
 const needs = [
   'linux',
@@ -49,6 +49,7 @@ describeWith(needs, 'a database with a remote copy', () => {
     await hosts.say(one, 'geo postgres primary db');
     for (const site of [two, remote] as const)
       await hosts.say(site, 'geo postgres standby db --replace-data');
+    await startPgBouncer(hosts, two);
     await hosts.startWriter();
     await hosts.nextCommit(one);
   }, STORY.timeout);
@@ -76,7 +77,7 @@ describeWith(needs, 'a database with a remote copy', () => {
   });
 
   test('a pooler can be added while a site is down', STORY, async () => {
-    await startPgBouncer(hosts, two);
+    await hosts.say(two, START_PGBOUNCER);
     const added = await hosts.say(
       two,
       `geo postgres pooler add db 127.0.0.1 --include ${INCLUDED} --password-file ${PASSWORD_FILE}`,
