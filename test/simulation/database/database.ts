@@ -51,12 +51,13 @@ export const keptDatabase = (
         if (chance(world.random, 0.05)) takeSnapshot(one);
         if (holdsFloor(world, one)) book.calmMs = scene.nowMs();
       }
-      const servedMs = Math.min(
-        book.acknowledgedMs,
-        ...world.sites.map(({ pooler }) => pooler?.servedMs ?? Infinity),
-      );
-      recovery?.tick(servedMs);
-      status?.(servedMs);
+      for (const site of world.sites)
+        site.awaitsDaemon &&= site.isDown || hostOf(ring, site.name).running === null;
+      const servedMs = (sites: readonly DatabaseSite[]): number =>
+        Math.min(book.acknowledgedMs, ...sites.map(({ pooler }) => pooler?.servedMs ?? Infinity));
+      // On a host where nothing of geobooth has started, nobody can redirect the pooler. Status must still be true.
+      recovery?.tick(servedMs(world.sites.filter(({ awaitsDaemon }) => !awaitsDaemon)));
+      status?.(servedMs(world.sites));
       scene.after(TICK_MS, tick);
     };
     scene.after(TICK_MS, tick);
@@ -92,6 +93,7 @@ function createWorld(ring: Ring, scene: CheckScene): DatabaseWorld {
       disk: first,
       process: null,
       isDown: false,
+      awaitsDaemon: false,
       poolers,
       pooler: pooled.some((one) => one.name === name)
         ? { host: scene.hosts[0]?.address ?? '', isPaused: false, servedMs: 0 }
@@ -132,6 +134,7 @@ function faultStriker(world: DatabaseWorld, all: readonly SiteAgent[]) {
       return undefined;
     }
     count(1);
+    agent.site.awaitsDaemon = true;
     if (agent.site.pooler !== null) agent.site.pooler.isPaused = false;
     agent.kill();
     return () => count(-1);

@@ -52,6 +52,8 @@ export interface DatabaseSite {
   readonly untilMs: Record<Condition, number>;
   /** Its host is switched off. */
   isDown: boolean;
+  /** Its daemon has not run since the host was last switched off. */
+  awaitsDaemon: boolean;
   pooler: PoolerProcess | null;
   /** The file of its keeper. */
   poolers: StoredPoolers;

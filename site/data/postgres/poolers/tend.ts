@@ -55,7 +55,7 @@ interface PoolerLine {
   /** The same task is not repeated before `dueAtMs`. */
   task: string;
   dueAtMs: number;
-  trouble: { readonly why: string; readonly sinceMs: number } | null;
+  trouble: { readonly why: string; readonly sinceMs: number; readonly isDown: boolean } | null;
 }
 
 const AGAIN_MS = { check: 5000, pause: 0, resume: 50, release: 2000 } as const;
@@ -113,7 +113,9 @@ export function controlPoolers(
   return all.flatMap((pooler): readonly KeeperFinding[] => {
     const task = poolerTask(pooler, record, facts, self);
     const line = lineTo(tending, pooler);
-    if (task?.kind !== 'check') keepRecord(tending, withRoute(tending.record, pooler, null));
+    // A site that still has to release a pooler cannot check it. One that does not run leads no client astray.
+    const route = task?.kind === 'release' && line.trouble?.isDown === true ? primary : null;
+    if (task?.kind !== 'check') keepRecord(tending, withRoute(tending.record, pooler, route));
     if (task === null) [line.trouble, line.task] = [null, ''];
     else beginTask(tending, pooler, task, primary);
     const isLasting =
@@ -190,6 +192,7 @@ function beginTask(
       (thrown: unknown) => ({
         why: reasonOf(thrown),
         sinceMs: line.trouble?.sinceMs ?? performance.now(),
+        isDown: isNotRunning(thrown),
       }),
     )
     .then((trouble) => {
