@@ -113,7 +113,7 @@ export function controlPoolers(
   return all.flatMap((pooler): readonly KeeperFinding[] => {
     const task = poolerTask(pooler, record, facts, self);
     const line = lineTo(tending, pooler);
-    // A site that still has to release a pooler cannot check it. One that does not run leads no client astray.
+    // A site that still has to release a pooler cannot check it. One that does not run has no clients to wait for.
     const route = task?.kind === 'release' && line.trouble?.isDown === true ? primary : null;
     if (task?.kind !== 'check') keepRecord(tending, withRoute(tending.record, pooler, route));
     if (task === null) [line.trouble, line.task] = [null, ''];
