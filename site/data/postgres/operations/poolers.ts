@@ -45,7 +45,7 @@ export async function poolersAt({ note }: Keepers, site: string): Promise<Pooler
 /** Throws if one of the `needed` sites does not answer. */
 async function listsOfAnsweringSites(
   keepers: Keepers,
-  needed: readonly (string | null)[],
+  needed: readonly string[],
 ): Promise<readonly { readonly site: string; readonly version: number }[]> {
   const lists = keepers.sites.map(({ site }) =>
     poolersAt(keepers, site).then(
@@ -61,7 +61,7 @@ async function listsOfAnsweringSites(
 
 type PoolerOperation = Operation<Keepers & PoolerSurvey, PoolerOrder>;
 
-/** Other sites may be down, except the holder, which has every earlier change of the list. */
+/** Other sites may be down if the holder answers. Without a holder, any of them may be the only one that has the newest list. */
 export const addPooler = (open: OpenKeepers, given: Omit<Pooler, 'site'>): PoolerOperation =>
   databaseOperation({
     name: 'pooler add',
@@ -69,7 +69,9 @@ export const addPooler = (open: OpenKeepers, given: Omit<Pooler, 'site'>): Poole
       const keepers = await open();
       const isLocal = given.include !== undefined || isLoopbackHost(given.host);
       const pooler = { ...given, ...(isLocal && { site: keepers.self }) };
-      const lists = await listsOfAnsweringSites(keepers, [keepers.self, keepers.holder]);
+      const { self, holder, sites } = keepers;
+      const needed = holder === null ? sites.map(({ site }) => site) : [self, holder];
+      const lists = await listsOfAnsweringSites(keepers, needed);
       // Any site may have to look after a pooler on another host.
       for (const { site } of lists)
         if ((pooler.site ?? site) === site)

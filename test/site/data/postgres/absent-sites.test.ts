@@ -6,13 +6,13 @@ import { restartServers } from '../../../../site/data/postgres/operations/settin
 import { PostgresFailure } from '../../../../site/data/postgres/server/failure.ts';
 
 /** The command runs at B, and A holds the ticket. `replaced`: that keeper ends after it has written a note. */
-async function runWith(operation, { silent = '', replaced = '', behind = '' }) {
+async function runWith(operation, { silent = '', replaced = '', behind = '', holder = 'A' }) {
   const orders: string[] = [];
   let poolers = [];
   const keepers = {
     ticket: 'db',
     self: 'B',
-    holder: 'A',
+    holder,
     sites: ['B', 'C', 'A'].map((site) => ({ site, isBehind: site === behind })),
     note: async (site) => {
       if (site === silent) throw new PostgresFailure('silent', 'keeper-silent');
@@ -48,6 +48,11 @@ test('a pooler is added while a standby is down, with a warning', async () => {
 
 test.each(['A', 'B'])('no pooler is added without the keeper at %s', async (silent) => {
   expect(await runWith(addition, { silent })).toMatchObject({ state: 'refused', orders: [] });
+});
+
+test('without a holder, a pooler is added only if all sites answer', async () => {
+  const outcome = await runWith(addition, { silent: 'C', holder: null });
+  expect(outcome).toMatchObject({ state: 'refused', orders: [] });
 });
 
 test('a restart skips a site that is behind, and whose start is being retried', async () => {
