@@ -12,6 +12,10 @@ export const sealedText = Type.String({
   description: 'encrypted for the other keepers',
 });
 
+const findings = Type.Array(Type.Object({ code: name, message: text, next: Type.Optional(text) }), {
+  maxItems: 20,
+});
+
 export const DETAIL_LENGTH_MAX = 200;
 
 /** Only PostgreSQL sets the fields from `timeline` to `pendingRestart`. They are released, and other kinds use `details`. */
@@ -70,13 +74,13 @@ export const KeeperSummary = Type.Object({
   pendingClients: Type.Optional(
     Type.String({ description: 'why some clients may not reach the service at this site' }),
   ),
+  weaknesses: Type.Optional({
+    ...findings,
+    description: 'what leaves the data or its secrets open to others; only geo doctor shows it',
+  }),
   note: Type.Optional(sealedText),
 });
 export type KeeperSummary = Static<typeof KeeperSummary>;
-
-const findings = Type.Array(Type.Object({ code: name, message: text, next: Type.Optional(text) }), {
-  maxItems: 20,
-});
 
 export const KeeperReport = Type.Object({
   resource: text,
@@ -101,6 +105,7 @@ export const stableSummaryParts = ({
   preparation,
   isResourceStopped,
   pendingClients,
+  weaknesses,
   note,
 }: KeeperSummary): readonly unknown[] => [
   role,
@@ -113,6 +118,7 @@ export const stableSummaryParts = ({
   preparation,
   isResourceStopped,
   pendingClients,
+  weaknesses?.map(({ code }) => code),
   note,
 ];
 
