@@ -4,7 +4,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { err, ok, type Result } from '../base/problem.ts';
-import { readBounded, type ReadFailure } from './bounded-file.ts';
+import { readBounded, type ReadFailure } from './owned-files.ts';
 import { errnoCode, errnoText } from './errno.ts';
 
 export interface SavedXml {

@@ -1,7 +1,7 @@
 /** Finds the HTTPS port of a ring on this host. If another ring has the default port, this one takes a free port and keeps it. */
 import { createServer } from 'node:net';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
-import { readBounded } from '../../host/bounded-file.ts';
+import { readBounded } from '../../host/owned-files.ts';
 import { errnoCode } from '../../host/errno.ts';
 import { localAddresses } from '../../host/local-address.ts';
 import { API_PORT } from '../../ring/config/local-config.ts';

@@ -6,7 +6,7 @@ import { addressesNear, findBooth } from '../../cluster/cib/edit/booth-resources
 import type { FoundResource } from '../../cluster/cib/edit/document.ts';
 import type { XmlElement } from '../../cluster/xml/element.ts';
 import { readXml, XML_MAX_CHARACTERS } from '../../cluster/xml/read.ts';
-import { readBounded } from '../../host/bounded-file.ts';
+import { readBounded } from '../../host/owned-files.ts';
 import { cibadmin } from '../../host/cibadmin.ts';
 import { configNameOf } from '../../ring/config/config-name.ts';
 import { PACEMAKER_CIB } from './pacemaker-node.ts';

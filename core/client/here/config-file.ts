@@ -10,7 +10,7 @@ import type { RingConfig } from '../../ring/config/model.ts';
 import { FILE_BYTES_MAX } from '../../ring/config/line-syntax.ts';
 import { parseConfig, type ParsedConfig } from '../../ring/config/parse.ts';
 import { withLocalConfig } from '../../ring/config/with-local-config.ts';
-import { readBounded, type ReadFailure } from '../../host/bounded-file.ts';
+import { readBounded, type ReadFailure } from '../../host/owned-files.ts';
 import { type LookUp, lookUpNames, lookUpOrRemember, type AddressMemory } from './host-names.ts';
 import { stateDirOf } from './state-dir.ts';
 import { ringNameIn } from '../../ring/config/config-name.ts';

@@ -4,7 +4,7 @@ import { networkInterfaces } from 'node:os';
 import { parseAddress, type IpAddress } from '../../base/address.ts';
 import { parseJsonObject } from '../../base/json.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
-import { readBounded } from '../../host/bounded-file.ts';
+import { readBounded } from '../../host/owned-files.ts';
 import type { NamedAddress, ResolveHostName } from '../../ring/config/members.ts';
 import { hostNamesOf } from '../../ring/config/parse.ts';
 import { isPacemakerNode } from './pacemaker-node.ts';

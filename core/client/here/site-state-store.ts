@@ -6,7 +6,7 @@ import { SiteState } from '../../api/site-state.ts';
 import { parseJson } from '../../base/json.ts';
 import { type Problem, ok, type Result } from '../../base/problem.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
-import { readBounded } from '../../host/bounded-file.ts';
+import { readBounded } from '../../host/owned-files.ts';
 import type { AuthKey } from '../../ring/wire/authentication.ts';
 import { openSiteState, sealSiteState } from './sealed-state.ts';
 import { readProperty, writeProperties } from './ring-properties.ts';

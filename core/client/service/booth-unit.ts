@@ -3,7 +3,7 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { excerpt } from '../../ring/config/excerpt.ts';
 import { askTool, type ToolAnswer } from '../../host/system-tool.ts';
-import { readBounded } from '../../host/bounded-file.ts';
+import { readBounded } from '../../host/owned-files.ts';
 
 /** Longer than systemd's own limit for stopping a unit, 90 s by default. */
 const JOB_MS = 120_000;

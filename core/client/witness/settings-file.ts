@@ -6,7 +6,7 @@ import { join, parse } from 'node:path';
 import { unicodeText } from '../../base/file-text.ts';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
-import { readBounded } from '../../host/bounded-file.ts';
+import { readBounded } from '../../host/owned-files.ts';
 import { errnoText } from '../../host/errno.ts';
 import type { WitnessTrouble } from '../../ring/witness/store.ts';
 import { removeBoothFile } from '../here/booth-files.ts';

@@ -2,7 +2,7 @@
 import type { MemberId } from '../../base/address.ts';
 import { isRecord, parseJsonObject } from '../../base/json.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
-import { readBounded } from '../../host/bounded-file.ts';
+import { readBounded } from '../../host/owned-files.ts';
 import { verdictIn } from '../../ring/witness/store.ts';
 import type { WitnessTrust } from './run-witness.ts';
 import { statePath } from '../../host/state-files.ts';

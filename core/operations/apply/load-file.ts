@@ -13,7 +13,7 @@ import { ok, type Problem, err, type Result, problem } from '../../base/problem.
 import { type LookUp, resolveHostName } from '../../client/here/host-names.ts';
 import { objectUrl } from '../../client/witness/settings.ts';
 import { storableText } from '../../cluster/xml/characters.ts';
-import { readBounded } from '../../host/bounded-file.ts';
+import { readBounded } from '../../host/owned-files.ts';
 import { MEMBERS_MAX } from '../../ring/config/keywords-and-defaults.ts';
 import type { Here } from '../../client/here/here.ts';
 import { givenSettings } from '../witness/given-settings.ts';

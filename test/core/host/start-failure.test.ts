@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { readBounded } from '../../../core/host/bounded-file.ts';
+import { readBounded } from '../../../core/host/owned-files.ts';
 import { errnoCode } from '../../../core/host/errno.ts';
 import { startFailure } from '../../../core/host/start-failure.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { checkRewind } from '../../../site/data/postgres/copy/check-rewind.ts';
 import { listPrimaryFiles } from '../../../site/data/postgres/copy/primary-files.ts';
 import { sql } from '../../../site/data/postgres/server/connection.ts';
-import { runAsOwner } from '../../../site/data/postgres/server/owner.ts';
+import { runAsOwner } from '../../../site/data/postgres/server/programs.ts';
 import { mustRun, type Server } from '../../../site/data/postgres/server/server.ts';
 import { shutDown } from '../../../site/data/postgres/server/shut-down.ts';
 import { obstacleToStart } from '../../../site/data/postgres/server/start-check.ts';

@@ -5,14 +5,8 @@ import { err, ok, type Result } from '../../../base/problem.ts';
 import { errnoText } from '../../../host/errno.ts';
 import { askTool } from '../../../host/system-tool.ts';
 import { collected, notCollected, type BundlePart } from '../../../host/bundle-part.ts';
-import {
-  readEnd,
-  readWhole,
-  statusOf,
-  WHOLE_BYTES_MAX,
-  type FileEnd,
-  type OwnedFolder,
-} from './owned-folder.ts';
+import { readEnd, readWhole, statusOf, WHOLE_BYTES_MAX, type OwnedFolder } from './owned-folder.ts';
+import { type FileEnd } from '../../../host/owned-files.ts';
 
 export const TEXT_BYTES_MAX = 4 << 20;
 const ROTATED_MAX = 3;

@@ -2,22 +2,13 @@
  * Reads files from a folder that may belong to another user, such as the database user or an unprivileged arbitrator. That
  * user could plant links to files that only root can read, so the files are opened with that user's rights.
  */
-import {
-  closeSync,
-  constants,
-  fstatSync,
-  lstatSync,
-  openSync,
-  readdirSync,
-  readSync,
-  statSync,
-  type Stats,
-} from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { lstatSync, readdirSync, statSync, type Stats } from 'node:fs';
+import { join } from 'node:path';
 import { err, ok, type Result } from '../../../base/problem.ts';
 import type { FileOwner } from '../../../host/atomic-file.ts';
-import { errnoCode, errnoText } from '../../../host/errno.ts';
-import { asOwner } from '../../../host/as-owner.ts';
+import { errnoText } from '../../../host/errno.ts';
+import { asOwner, readEndAsOwner, type FileEnd } from '../../../host/owned-files.ts';
+import { withTrusted } from '../../../host/pinned-path.ts';
 
 export interface OwnedFolder {
   readonly path: string;
@@ -30,23 +21,12 @@ const NAMES_MAX = 10_000;
 /** The error says why the folder cannot be used. */
 export function openFolder(path: string): Result<OwnedFolder, string> {
   try {
-    const { uid, gid } = statSync(path);
-    for (let part = resolve(path); part !== '/'; part = dirname(part)) {
-      const stats = lstatSync(part);
-      if (stats.isSymbolicLink() && stats.uid !== 0 && stats.uid !== uid)
-        return err(`${part} is a link to the files of another user, and is not followed`);
-    }
+    const { uid, gid } = withTrusted(path, (found) => statSync(found));
     const names = asOwner({ uid, gid }, () => readdirSync(path));
     return ok({ path, owner: { uid, gid }, names: names.slice(0, NAMES_MAX) });
   } catch (thrown) {
     return err(`${path}: ${errnoText(thrown)}`);
   }
-}
-
-export interface FileEnd {
-  readonly bytes: Buffer;
-  /** The file has more bytes before these. */
-  readonly isCut: boolean;
 }
 
 /** Reads at most the last `bytesMax` bytes of a regular file. */
@@ -56,27 +36,11 @@ export function readEnd(
   bytesMax: number,
 ): Result<FileEnd, string> {
   const path = join(folder, name);
-  let file: number | null = null;
   try {
-    // Without O_NONBLOCK, opening a named pipe would wait for a writer.
-    const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
-    file = asOwner(owner, () => openSync(path, flags));
-    const stats = fstatSync(file);
-    if (!stats.isFile()) return err(`${path} is not a regular file`);
-    // The process keeps the supplementary groups of root, which a hard link could exploit.
-    if (owner.uid !== 0 && stats.uid !== owner.uid)
-      return err(`${path} does not belong to the owner of its folder`);
-    const bytes = Buffer.alloc(Math.min(stats.size, bytesMax));
-    const length = readSync(file, bytes, 0, bytes.length, stats.size - bytes.length);
-    return ok({ bytes: bytes.subarray(0, length), isCut: stats.size > bytesMax });
+    return ok(readEndAsOwner(owner, path, bytesMax));
   } catch (thrown) {
-    return err(
-      errnoCode(thrown) === 'ELOOP'
-        ? `${path} is a link, and is not followed`
-        : `${path}: ${errnoText(thrown)}`,
-    );
-  } finally {
-    if (file !== null) closeSync(file);
+    const text = errnoText(thrown);
+    return err(text.startsWith(path) ? text : `${path}: ${text}`);
   }
 }
 

@@ -1,7 +1,7 @@
 /** Runs `geo postgres pooler add|remove|list`, which manage the PgBouncer instances that hold the clients during a move. */
 import { resolve } from 'node:path';
 import { poolerName } from '../documents/poolers.ts';
-import { readBounded } from '../../../../core/host/bounded-file.ts';
+import { readBounded } from '../../../../core/host/owned-files.ts';
 import { keepersOf } from '../operations/keepers.ts';
 import {
   addPooler,

@@ -17,15 +17,13 @@ import {
 } from '../server/layout.ts';
 import {
   asOwner,
-  flushPath,
-  lastLines,
+  flushAsOwner,
   makeAsOwner,
-  moveAsOwner,
   removeAsOwner,
   removeDurably,
   writeAsOwner,
-  type Ended,
-} from '../server/owner.ts';
+} from '../../../../core/host/owned-files.ts';
+import { lastLines, moveAsOwner, type Ended } from '../server/programs.ts';
 import { connectionTo, rewindMark } from '../server/replication-settings.ts';
 import { STANDBY_SIGNAL, timelineFile, type Server } from '../server/server.ts';
 import { shutDown } from '../server/shut-down.ts';
@@ -208,7 +206,7 @@ function linkTablespaces(
       if (lstatSync(join(links, oid), { throwIfNoEntry: false }) === undefined) continue;
       unlinkSync(join(links, oid));
       symlinkSync(folder, join(links, oid));
-      flushPath(links);
+      flushAsOwner(owner, links);
     }
   });
 }

@@ -1,6 +1,6 @@
 /** Runs pg_basebackup or pg_rewind for as long as it advances. */
 import { secondsText } from '../../../../core/base/span.ts';
-import type { Ended } from '../server/owner.ts';
+import type { Ended } from '../server/programs.ts';
 import { runTool, type Server } from '../server/server.ts';
 
 export interface Transfer {

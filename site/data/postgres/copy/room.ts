@@ -2,7 +2,7 @@
 import { existsSync, statfsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { sizeText } from '../../../../core/base/byte-size.ts';
-import { runAsOwner } from '../server/owner.ts';
+import { runAsOwner } from '../server/programs.ts';
 import type { Server } from '../server/server.ts';
 
 /** A negative number is space that will be freed first. */

@@ -8,13 +8,11 @@ import { PostgresFailure } from '../server/failure.ts';
 import { siteEntriesOf } from '../server/layout.ts';
 import {
   asOwner,
-  flushPath,
-  lastLines,
+  flushAsOwner,
   listAsOwner,
   makeAsOwner,
-  moveAsOwner,
-  runAsOwner,
-} from '../server/owner.ts';
+} from '../../../../core/host/owned-files.ts';
+import { lastLines, moveAsOwner, runAsOwner } from '../server/programs.ts';
 import { ownFolder, type Server } from '../server/server.ts';
 
 const savedFolder = (server: Server): string => join(ownFolder(server), 'site-files');
@@ -50,7 +48,7 @@ async function copyDurably(server: Server, paths: readonly string[], to: string)
 const rename = ({ owner }: Server, from: string, to: string): void =>
   asOwner(owner, () => {
     renameSync(from, to);
-    flushPath(dirname(to));
+    flushAsOwner(owner, dirname(to));
   });
 
 /** `beforeChange` is called just before the data directory changes. */

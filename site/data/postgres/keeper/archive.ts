@@ -1,17 +1,17 @@
 /** Reads the user's archive, and gives it the WAL that a change of the primary would leave out. */
-import { readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { closeSync, readSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { readControl, type ControlDetails } from '../server/control-file.ts';
 import {
   asOwner,
-  flushPath,
-  lastLines,
+  closing,
+  flushAsOwner,
   listAsOwner,
   makeAsOwner,
+  openAsOwner,
   removeAsOwner,
-  runAsOwner,
-  type Ended,
-} from '../server/owner.ts';
+} from '../../../../core/host/owned-files.ts';
+import { lastLines, runAsOwner, type Ended } from '../server/programs.ts';
 import { type Server, configured, hasFile, ownFolder, walFolder } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import type { ArchiveFacts } from '../decide/facts.ts';
@@ -108,12 +108,12 @@ export function setArchiveStatus(
   if (names.length === 0) return;
   asOwner(server.owner, () => {
     for (const name of names) {
-      writeFileSync(join(statusFolder(server), `${name}.${status}`), '', { mode: 0o600 });
+      closeSync(openAsOwner(server.owner, join(statusFolder(server), `${name}.${status}`), 'w'));
       rmSync(join(statusFolder(server), `${name}.${status === 'done' ? 'ready' : 'done'}`), {
         force: true,
       });
     }
-    flushPath(statusFolder(server));
+    flushAsOwner(server.owner, statusFolder(server));
   });
 }
 
@@ -185,9 +185,9 @@ export const isArchived = (
 export async function fetchSegments(archive: Archive, names: readonly string[]): Promise<number> {
   for (const [index, name] of names.entries()) {
     const isFetched = await withFetched(archive, name, (path) => {
-      flushPath(path);
+      flushAsOwner(archive.server.owner, path);
       renameSync(path, join(dirname(path), name));
-      flushPath(dirname(path));
+      flushAsOwner(archive.server.owner, dirname(path));
       return true;
     });
     if (!isFetched) return index;
@@ -227,7 +227,7 @@ export async function setAside(server: Server, name: string, mayMove = false): P
   if (code !== 0 && !mayMove) throw new PostgresFailure(lastLines(stderr));
   asOwner(server.owner, () => {
     renameSync(code === 0 ? `${kept}.new` : join(walFolder(server), name), kept);
-    flushPath(keptFolder(server));
+    flushAsOwner(server.owner, keptFolder(server));
   });
   setArchiveStatus(server, [name], 'done');
 }
@@ -259,6 +259,28 @@ export async function keepUnarchived(
   return isWhole;
 }
 
+const COMPARED_BYTES = 1 << 20;
+/** The largest segment that PostgreSQL allows. */
+const SEGMENT_BYTES_MAX = 1 << 30;
+
+function areEqual({ owner }: Server, fetched: string, kept: string): boolean {
+  const partOf = (file: number): Buffer => {
+    const part = Buffer.allocUnsafe(COMPARED_BYTES);
+    return part.subarray(0, readSync(file, part));
+  };
+  // A `restore_command` may make a link instead of a copy.
+  return closing(openAsOwner(owner, fetched, 'r', { mayBeLink: true }), (one) =>
+    closing(openAsOwner(owner, kept, 'r'), (other) => {
+      for (let bytes = 0; bytes <= SEGMENT_BYTES_MAX; bytes += COMPARED_BYTES) {
+        const part = partOf(one);
+        if (!part.equals(partOf(other))) return false;
+        if (part.length === 0) return true;
+      }
+      return false;
+    }),
+  );
+}
+
 /** A file is deleted only when the archive is known to have it, because one that it refuses may be incomplete there. */
 export async function archiveKept(archive: Archive): Promise<void> {
   const failures: string[] = [];
@@ -270,7 +292,7 @@ export async function archiveKept(archive: Archive): Promise<void> {
     const isSame = await withFetched(
       archive,
       name,
-      (copy) => isHistory(name) || readFileSync(copy).equals(readFileSync(path)),
+      (copy) => isHistory(name) || areEqual(server, copy, path),
     );
     if (!isSame) {
       if (!commands?.store)

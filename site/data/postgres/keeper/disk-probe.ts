@@ -10,7 +10,8 @@ import type { KeeperFacts, VolumeFault } from '../decide/facts.ts';
 import { majorVersion } from '../server/configuration.ts';
 import type { SqlConnection } from '../server/connection.ts';
 import { isTablespaceEntry } from '../server/layout.ts';
-import { listAsOwner, runAsOwner } from '../server/owner.ts';
+import { listAsOwner } from '../../../../core/host/owned-files.ts';
+import { runAsOwner } from '../server/programs.ts';
 import { PROBE_FILE, probedFolders } from '../server/probed-folders.ts';
 import { type Server, walFolder } from '../server/server.ts';
 

@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import { type Resource } from '../agent/resource.ts';
-import { readAsOwner, writeAsOwner } from '../server/owner.ts';
+import { readAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
 import {
   connectionFields,
   connectionText,
@@ -54,7 +54,9 @@ export function writeService(resource: Resource, following: Following | null): v
       .join(''),
   ).toString('latin1');
   const ofOwner =
-    readAsOwner(resource.owner, join(accountOf(resource).homedir, '.pg_service.conf')) ?? '';
+    readAsOwner(resource.owner, join(accountOf(resource).homedir, '.pg_service.conf'), {
+      mayBeLink: true,
+    }) ?? '';
   writeAsOwner(resource.owner, serviceFile(resource), `[geobooth]\n${lines}\n${ofOwner}`);
 }
 

@@ -18,7 +18,7 @@ import type { SqlConnection } from '../server/connection.ts';
 import { ownVariables } from '../server/environment.ts';
 import { reasonOf } from '../server/failure.ts';
 import { faultOfRole, HBA_LINES, storedPassword } from '../server/own-access.ts';
-import { DEFAULT_PATH, type Inherited } from '../server/owner.ts';
+import { DEFAULT_PATH, type Inherited } from '../server/programs.ts';
 import { passwordFile, reloadServer, ROLE, setOwnLines } from '../server/replication-settings.ts';
 import { formatsOf, unknownVersionText } from '../server/versions.ts';
 import type { DatabaseNeeds, ServerNeeds } from './host-catalog.ts';

@@ -26,7 +26,7 @@ import type { ServerNeeds } from './host-catalog.ts';
 import { checkAccess, checkHost, type VisitedDatabase } from './host-check.ts';
 import { findInstalled, icuVersionIn } from '../server/host-probe.ts';
 import type { InspectionTarget } from './inspect.ts';
-import type { Inherited } from '../server/owner.ts';
+import type { Inherited } from '../server/programs.ts';
 
 const CHECK_EVERY_MS = 10_000;
 /** While a primary writes nothing and lacks nothing. */

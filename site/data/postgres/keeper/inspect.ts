@@ -12,7 +12,7 @@ import {
   readControl,
   type ControlDetails,
 } from '../server/control-file.ts';
-import { runAsOwner } from '../server/owner.ts';
+import { runAsOwner } from '../server/programs.ts';
 import { type Server, sqlText } from '../server/server.ts';
 import type { Inspection } from '../decide/facts.ts';
 import {

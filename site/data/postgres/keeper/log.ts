@@ -4,7 +4,7 @@ import { statSync } from 'node:fs';
 import { keepRotating, LOG_BYTES_MAX } from '../../../../core/host/rotate-log.ts';
 import { AGENT_NAME, programBeside, ROTATE_LOGS } from '../agent/keeper-process.ts';
 import { ownLogs, type Resource } from '../agent/resource.ts';
-import { spawnAsOwner } from '../server/owner.ts';
+import { spawnAsOwner } from '../server/programs.ts';
 import { keeperLog } from '../server/server.ts';
 
 /** Of the lines that wait for the disk, the oldest are dropped beyond this number. */
@@ -55,7 +55,7 @@ function append(
   const { stdin } = spawnAsOwner(
     resource.owner,
     ['dd', `of=${keeperLog(resource)}`, 'bs=64k', 'oflag=append', 'conv=notrunc,fsync'],
-    { stdio: ['pipe', 'ignore', 'ignore'], detached: true },
+    { stdio: ['pipe', 'ignore', 'ignore'] },
   )
     .on('error', () => undefined)
     .on('close', (code) => done(code === 0));

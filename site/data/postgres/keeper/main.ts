@@ -1,7 +1,7 @@
 /** The program geobooth-keeper. It observes, lets `stepKeeper` decide, and carries that out, until the agent ends it. */
 import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { lastLines } from '../server/owner.ts';
+import { lastLines } from '../server/programs.ts';
 import { reasonOf } from '../server/failure.ts';
 import { processFile } from '../server/server.ts';
 import { KEEPER_NAME } from '../../../io/kill/find-processes.ts';

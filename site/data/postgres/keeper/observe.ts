@@ -5,7 +5,7 @@ import {
   type ControlDetails,
   type ControlFile,
 } from '../server/control-file.ts';
-import { asOwner } from '../server/owner.ts';
+import { asOwner } from '../../../../core/host/owned-files.ts';
 import { reasonOf } from '../server/failure.ts';
 import {
   hasFile,

@@ -1,8 +1,8 @@
 /** Promotes the standby through files and signals, which works even if it accepts no connection. */
-import { writeFileSync } from 'node:fs';
+import { closeSync } from 'node:fs';
 import { join } from 'node:path';
 import { readControl, type ControlDetails } from '../server/control-file.ts';
-import { asOwner, writeAsOwner } from '../server/owner.ts';
+import { openAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
 import { writeSettings } from '../server/replication-settings.ts';
 import {
   hasFile,
@@ -65,7 +65,7 @@ export async function promoteServer(
   }
   noteOwnTimeline(server, data, timeline);
   writeSettings(server, waitingSettings(waiting, isStartedWithSlot(pid)));
-  asOwner(owner, () => writeFileSync(join(pgdata, 'promote'), ''));
+  closeSync(openAsOwner(owner, join(pgdata, 'promote'), 'w'));
   const isRunning = (): boolean => postmasterOf(server)?.pid === pid;
   const isOver = (): boolean =>
     !isRunning() ||

@@ -1,5 +1,5 @@
 /** Takes a diverged standby back to the WAL of the primary. The WAL that this discards is kept for the operator. */
-import { closeSync, createReadStream, createWriteStream, openSync } from 'node:fs';
+import { closeSync, createReadStream, createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
@@ -8,14 +8,14 @@ import { checkRewind } from '../copy/check-rewind.ts';
 import { runTransfer } from '../copy/progress.ts';
 import { restoreSiteFiles, setSiteFilesAside } from '../copy/site-files.ts';
 import {
-  asOwner,
-  flushPath,
-  lastLines,
+  flushAsOwner,
   makeAsOwner,
+  openAsOwner,
   removeAsOwner,
   removeDurably,
   writeAsOwner,
-} from '../server/owner.ts';
+} from '../../../../core/host/owned-files.ts';
+import { lastLines } from '../server/programs.ts';
 import { connectionTo, rewindMark } from '../server/replication-settings.ts';
 import { mustRun, ownFolder, placeOptions, STANDBY_SIGNAL, walFolder } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
@@ -30,6 +30,7 @@ import { asOptions } from './start-server.ts';
 import {
   backupStart,
   isSegment,
+  openSegment,
   segmentFile,
   segmentLsn,
   segmentsIn,
@@ -82,7 +83,7 @@ export async function rewindData(rewind: Rewind): Promise<ActionResult> {
     const needsCopy = await runWithoutSiteFiles(rewind);
     if (needsCopy !== null) return { needsCopy };
     await restoreCommonWal(rewind, common);
-    asOwner(owner, () => flushPath(walFolder(server)));
+    flushAsOwner(owner, walFolder(server));
     removeDurably(owner, rewindMark(server));
     return {};
   } finally {
@@ -144,11 +145,7 @@ function holdCommonWal({ server, from, segmentBytes }: Rewind): ReadonlyMap<stri
   const names = walFiles(server).filter(
     (name) => isSegment(name) && segmentLsn(name, segmentBytes) + segmentBytes <= from,
   );
-  return new Map(
-    asOwner(server.owner, () =>
-      names.map((name) => [name, openSync(join(walFolder(server), name), 'r')]),
-    ),
-  );
+  return new Map(names.map((name) => [name, openSegment(server, name)]));
 }
 
 async function restoreCommonWal(
@@ -158,7 +155,7 @@ async function restoreCommonWal(
   const [present, firstLsn] = [new Set(walFiles(server)), backupStart(server)?.redoLsn ?? Infinity];
   for (const [name, descriptor] of held) {
     if (present.has(name) || segmentLsn(name, segmentBytes) + segmentBytes <= firstLsn) continue;
-    const to = asOwner(server.owner, () => openSync(join(walFolder(server), name), 'w', 0o600));
+    const to = openAsOwner(server.owner, join(walFolder(server), name), 'w');
     await pipeline(
       createReadStream('', { fd: descriptor, autoClose: false }),
       createWriteStream('', { fd: to, flush: true }),
@@ -182,8 +179,8 @@ async function keepDivergedWal({ server, wal, from, segmentBytes }: Rewind): Pro
   );
   makeAsOwner(owner, folder);
   for (const name of names) {
-    const source = asOwner(owner, () => openSync(join(walFolder(server), name), 'r'));
-    const to = asOwner(owner, () => openSync(join(folder, `${name}.gz`), 'w', 0o600));
+    const source = openSegment(server, name);
+    const to = openAsOwner(owner, join(folder, `${name}.gz`), 'w');
     await pipeline(
       createReadStream('', { fd: source }),
       createGzip({ level: 1 }),

@@ -5,7 +5,7 @@
 import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { asOwner, readAsOwner } from '../server/owner.ts';
+import { asOwner, readAsOwner } from '../../../../core/host/owned-files.ts';
 import { type Server, configured, processesOf } from '../server/server.ts';
 
 /** A server that starts fills its new lock file at once. */

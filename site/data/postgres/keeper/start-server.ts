@@ -1,14 +1,6 @@
 /** Starts the server. */
 import type { ChildProcess } from 'node:child_process';
-import {
-  chmodSync,
-  closeSync,
-  existsSync,
-  fstatSync,
-  openSync,
-  readSync,
-  renameSync,
-} from 'node:fs';
+import { chmodSync, closeSync, existsSync, fstatSync, readSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Waiting } from '../decide/actions.ts';
 import { removeStages } from '../copy/make-copy.ts';
@@ -17,7 +9,13 @@ import { complaintIn, majorVersion, recoveryTargets } from '../server/configurat
 import { controlDetails, type ControlDetails } from '../server/control-file.ts';
 import { restrictDataDirectory } from '../server/folders.ts';
 import { collectedLogOf } from '../server/layout.ts';
-import { asOwner, makeAsOwner, spawnAsOwner, writeAsOwner } from '../server/owner.ts';
+import {
+  asOwner,
+  makeAsOwner,
+  openAsOwner,
+  writeAsOwner,
+} from '../../../../core/host/owned-files.ts';
+import { spawnAsOwner } from '../server/programs.ts';
 import {
   setOwnLines,
   settingLine,
@@ -110,7 +108,7 @@ export async function startServer(
   restrictDataDirectory(resource);
   // What an interrupted copy has left only takes space, so it must not prevent a start.
   await removeStages(resource).catch(() => undefined);
-  const log = asOwner(owner, () => openSync(resource.log, 'a', 0o640));
+  const log = openAsOwner(owner, resource.log, 'a', { mayBeLink: true, mode: 0o640 });
   const logStart = fstatSync(log).size;
   const options = asOptions([
     ...settings,
@@ -153,7 +151,6 @@ function spawnServer(resource: Resource, options: readonly string[], log: number
     [join(resource.bindir, 'postgres'), ...placeOptions(resource), ...options],
     {
       stdio: ['ignore', log, log],
-      detached: true,
       cwd: pgdata,
       env,
       inherited: inheritedBy(resource),
@@ -251,7 +248,7 @@ const LOG_BYTES_MAX = 16_384;
 /** Without the complaints of clients and of the WAL receiver, which do not end a server. */
 function logSince({ owner }: Server, log: string, start: number): string {
   const bytes = Buffer.alloc(LOG_BYTES_MAX);
-  const descriptor = asOwner(owner, () => openSync(log, 'r'));
+  const descriptor = openAsOwner(owner, log, 'r', { mayBeLink: true });
   const text = bytes.toString(
     'utf8',
     0,

@@ -1,24 +1,20 @@
 /** Reads parts of the WAL for another site, and stores those that another site has sent (`decide/wal-transfer.ts`). */
-import {
-  closeSync,
-  copyFileSync,
-  existsSync,
-  fsyncSync,
-  openSync,
-  readSync,
-  renameSync,
-  truncateSync,
-  writeFileSync,
-  writeSync,
-} from 'node:fs';
+import { existsSync, fsyncSync, ftruncateSync, readSync, renameSync, writeSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { latestTimeline } from '../decide/wal.ts';
 import type { Wal, WalChunk, WalRequest } from '../documents/notes.ts';
 import { PostgresFailure } from '../server/failure.ts';
-import { asOwner, flushPath, readAsOwner, writeAsOwner } from '../server/owner.ts';
+import {
+  asOwner,
+  closing,
+  flushAsOwner,
+  openAsOwner,
+  readAsOwner,
+  writeAsOwner,
+} from '../../../../core/host/owned-files.ts';
 import { walFolder, type Server } from '../server/server.ts';
-import { isHistory, segmentFile, timelineOf, walFiles } from '../server/wal-files.ts';
+import { isHistory, openSegment, segmentFile, timelineOf, walFiles } from '../server/wal-files.ts';
 
 /** A note has room for this much beside its other content. */
 const COMPRESSED_MAX = 18_000;
@@ -42,14 +38,13 @@ export function readChunk({ server, wal, segmentBytes }: WalPlace, request: WalR
   const offset = from % segmentBytes;
   const end = wal.branches.find(({ begin }) => begin > from)?.begin ?? wal.end;
   const plain = Buffer.alloc(Math.min(PLAIN_MAX, segmentBytes - offset, end - from));
-  const path = join(walFolder(server), segmentFile(wal.branches, from, segmentBytes));
-  const descriptor = asOwner(server.owner, () => openSync(path, 'r'));
-  try {
-    if (readSync(descriptor, plain, 0, plain.length, offset) < plain.length)
-      throw new PostgresFailure(`${path} is shorter than a WAL segment`);
-  } finally {
-    closeSync(descriptor);
-  }
+  const segment = segmentFile(wal.branches, from, segmentBytes);
+  if (
+    closing(openSegment(server, segment), (file) =>
+      readSync(file, plain, 0, plain.length, offset),
+    ) < plain.length
+  )
+    throw new PostgresFailure(`${join(walFolder(server), segment)} is shorter than a WAL segment`);
   let [length, bytes] = [plain.length, deflateRawSync(plain, { level: 1 })];
   while (bytes.length > COMPRESSED_MAX) {
     length = Math.floor((0.9 * length * COMPRESSED_MAX) / bytes.length);
@@ -61,7 +56,13 @@ export function readChunk({ server, wal, segmentBytes }: WalPlace, request: WalR
       (name) =>
         isHistory(name) && timelineOf(name) > request.timeline && timelineOf(name) <= timeline,
     )
-    .map((name) => [name, readAsOwner(server.owner, join(walFolder(server), name)) ?? ''] as const);
+    .map(
+      (name) =>
+        [
+          name,
+          readAsOwner(server.owner, join(walFolder(server), name), { mayBeLink: true }) ?? '',
+        ] as const,
+    );
   return {
     request,
     timeline: latestTimeline(wal).timeline,
@@ -81,19 +82,13 @@ export function appendChunk(
   const plain = inflateRawSync(Buffer.from(bytes, 'base64'), { maxOutputLength: PLAIN_MAX });
   if (from < wal.end || plain.length !== until - from || offset + plain.length > segmentBytes)
     throw new PostgresFailure('the WAL from the other site does not continue the WAL here');
-  const pathAt = (lsn: number): string =>
-    join(walFolder(server), segmentFile(historyAt(branches, lsn), from, segmentBytes));
-  const path = pathAt(from);
-  asOwner(server.owner, () => {
-    if (!existsSync(path)) createSegment(path, pathAt(from - 1), offset, segmentBytes);
-    const descriptor = openSync(path, 'r+');
-    try {
-      if (writeSync(descriptor, plain, 0, plain.length, offset) < plain.length)
-        throw new PostgresFailure(`cannot write all of ${path}; its disk may be full`);
-      fsyncSync(descriptor);
-    } finally {
-      closeSync(descriptor);
-    }
+  const nameAt = (lsn: number): string => segmentFile(historyAt(branches, lsn), from, segmentBytes);
+  const path = join(walFolder(server), nameAt(from));
+  if (!existsSync(path)) createSegment({ server, segmentBytes }, path, nameAt(from - 1), offset);
+  closing(openAsOwner(server.owner, path, 'r+', { mayBeLink: true }), (file) => {
+    if (writeSync(file, plain, 0, plain.length, offset) < plain.length)
+      throw new PostgresFailure(`cannot write all of ${path}; its disk may be full`);
+    fsyncSync(file);
   });
   // A standby heads for the last of consecutive numbers, so it must not see an abandoned timeline before the one that follows it.
   for (const name of Object.keys(histories).filter(isHistory).toSorted().toReversed())
@@ -101,13 +96,26 @@ export function appendChunk(
 }
 
 /** The first segment of a timeline begins with the WAL of the timeline before it, which is in `earlier`. */
-function createSegment(path: string, earlier: string, offset: number, segmentBytes: number): void {
+function createSegment(
+  { server, segmentBytes }: Omit<WalPlace, 'wal'>,
+  path: string,
+  earlier: string,
+  offset: number,
+): void {
+  const { owner } = server;
   const temporary = join(dirname(path), 'geobooth-segment');
-  if (offset === 0) writeFileSync(temporary, '', { mode: 0o600 });
-  else copyFileSync(earlier, temporary);
-  truncateSync(temporary, offset);
-  truncateSync(temporary, segmentBytes);
-  flushPath(temporary);
-  renameSync(temporary, path);
-  flushPath(dirname(path));
+  closing(openAsOwner(owner, temporary, 'w'), (file) => {
+    for (let start = 0; start < offset; start += PLAIN_MAX) {
+      const part = Buffer.alloc(Math.min(PLAIN_MAX, offset - start));
+      closing(openSegment(server, earlier), (source) =>
+        readSync(source, part, 0, part.length, start),
+      );
+      if (writeSync(file, part) < part.length)
+        throw new PostgresFailure(`cannot write all of ${temporary}; its disk may be full`);
+    }
+    ftruncateSync(file, segmentBytes);
+    fsyncSync(file);
+  });
+  asOwner(owner, () => renameSync(temporary, path));
+  flushAsOwner(owner, dirname(path));
 }

@@ -1,6 +1,6 @@
 /** Lets the other sites connect: the role `geobooth`, its password file, and the lines in pg_hba.conf. */
 import { randomBytes } from 'node:crypto';
-import { writeAsOwner } from '../server/owner.ts';
+import { writeAsOwner } from '../../../../core/host/owned-files.ts';
 import { passwordFile, ROLE, setOwnLines } from '../server/replication-settings.ts';
 import { type Server, configured, ownFolder } from '../server/server.ts';
 import { connectLocally, sql, using } from '../server/connection.ts';

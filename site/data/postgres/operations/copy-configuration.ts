@@ -2,7 +2,12 @@
 import { statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { errorInConfiguration, hostSettings, isSharedFile } from '../server/configuration.ts';
-import { makeAsOwner, readAsOwner, removeAsOwner, writeAsOwner } from '../server/owner.ts';
+import {
+  makeAsOwner,
+  readAsOwner,
+  removeAsOwner,
+  writeAsOwner,
+} from '../../../../core/host/owned-files.ts';
 import { settingLine } from '../server/replication-settings.ts';
 import { configured } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
@@ -28,7 +33,7 @@ export function configurationStep(
     );
   };
   const replace = (path: string, text: string): void => {
-    const before = readAsOwner(owner, path);
+    const before = readAsOwner(owner, path, { mayBeLink: true });
     if (before === text) return;
     if (before !== null && !replaced.has(path)) write(path + suffix, before);
     if (!replaced.has(path)) replaced.set(path, before);
@@ -55,7 +60,7 @@ export function configurationStep(
       if (lines.length > 0)
         replace(
           config,
-          `${readAsOwner(owner, config) ?? ''}\n# The values of this host\n${lines.join('')}`,
+          `${readAsOwner(owner, config, { mayBeLink: true }) ?? ''}\n# The values of this host\n${lines.join('')}`,
         );
       const error = await errorInConfiguration(server);
       if (error !== null)

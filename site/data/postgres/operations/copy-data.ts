@@ -9,7 +9,7 @@ import { dataReader, faultOfData } from '../server/read-data.ts';
 import { upstreamAsker } from '../server/upstream.ts';
 import { controlDetails, readControl } from '../server/control-file.ts';
 import { reasonOf } from '../server/failure.ts';
-import { asOwner } from '../server/owner.ts';
+import { asOwner } from '../../../../core/host/owned-files.ts';
 import { openNote } from '../server/sealed-notes.ts';
 import type { Server } from '../server/server.ts';
 import { writePassword } from './access.ts';

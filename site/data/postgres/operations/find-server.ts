@@ -3,7 +3,8 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { findAccount } from '../../../../core/host/account.ts';
 import type { FileOwner } from '../../../../core/host/atomic-file.ts';
-import { readAsOwner, runAsOwner } from '../server/owner.ts';
+import { readAsOwner } from '../../../../core/host/owned-files.ts';
+import { runAsOwner } from '../server/programs.ts';
 import { type Server } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
 

@@ -2,7 +2,12 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { askKeeperDesk, changeCopy } from '../../../../core/client/ask-copies.ts';
-import { asOwner, listAsOwner, removeAsOwner, writeAsOwner } from '../server/owner.ts';
+import {
+  asOwner,
+  listAsOwner,
+  removeAsOwner,
+  writeAsOwner,
+} from '../../../../core/host/owned-files.ts';
 import { setOwnLines, writeSettings } from '../server/replication-settings.ts';
 import { STANDBY_SIGNAL, timelineFile, type Server } from '../server/server.ts';
 import { NO_FLOOR } from '../../../../core/ring/wire/floor.ts';

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { readCopies } from '../../../../core/client/ask-copies.ts';
-import { removeAsOwner } from '../server/owner.ts';
+import { removeAsOwner } from '../../../../core/host/owned-files.ts';
 import { writeRecord } from '../server/record.ts';
 import { passwordFile, rewindMark } from '../server/replication-settings.ts';
 import { configured, postmasterOf, poolersFile, serviceFile } from '../server/server.ts';

@@ -1,14 +1,15 @@
 /** The steps of `geo postgres primary --restored`, with which an operator declares that the data of this site counts. */
-import { closeSync, existsSync, openSync, renameSync } from 'node:fs';
+import { closeSync, existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { complaintIn, recoveryTargets } from '../server/configuration.ts';
 import {
   asOwner,
-  readAsOwner,
+  openAsOwner,
+  readEndAsOwner,
   removeAsOwner,
-  spawnAsOwner,
   writeAsOwner,
-} from '../server/owner.ts';
+} from '../../../../core/host/owned-files.ts';
+import { spawnAsOwner } from '../server/programs.ts';
 import { rewindMark, writeSettings } from '../server/replication-settings.ts';
 import {
   hasFile,
@@ -88,6 +89,7 @@ export function restoreSteps(database: LocalDatabase, server: FoundServer): read
 }
 
 const SHUTDOWN_MS = 3_600_000;
+const LOG_END_BYTES = 1 << 16;
 
 async function recover(server: FoundServer, password: string, signal: AbortSignal): Promise<void> {
   const { owner, pgdata } = server;
@@ -107,7 +109,7 @@ async function recover(server: FoundServer, password: string, signal: AbortSigna
     'logging_collector=off',
     'log_destination=stderr',
   ];
-  const output = asOwner(owner, () => openSync(log, 'w', 0o600));
+  const output = openAsOwner(owner, log, 'w');
   const child = spawnAsOwner(
     owner,
     [
@@ -130,7 +132,7 @@ async function recover(server: FoundServer, password: string, signal: AbortSigna
   await waitFor(() => hasEnded() || postmasterOf(server)?.isReady === true, Infinity, 100);
   if (hasEnded())
     throw new PostgresFailure(
-      `${complaintIn(readAsOwner(owner, log) ?? '')}; see ${log}; the other sites still have their data`,
+      `${complaintIn(readEndAsOwner(owner, log, LOG_END_BYTES).bytes.toString())}; see ${log}; the other sites still have their data`,
     );
   // The backup may be older than the role.
   await createRole(server, password).finally(() => shutDown(server, SHUTDOWN_MS));

@@ -7,7 +7,7 @@ import { routes } from '../../../../core/api/routes.ts';
 import { changeCopy, readCopies } from '../../../../core/client/ask-copies.ts';
 import { connectToSite, type SqlConnection, using } from '../server/connection.ts';
 import { readControl } from '../server/control-file.ts';
-import { readAsOwner, removeAsOwner, writeAsOwner } from '../server/owner.ts';
+import { readAsOwner, removeAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
 import { PostgresFailure, reasonOf } from '../server/failure.ts';
 import { type PostgresRecord, writeRecord } from '../server/record.ts';
 import { AUTO_CONF, rewindMark, setOwnLines } from '../server/replication-settings.ts';
@@ -270,7 +270,7 @@ function adoptStep({ server, record }: Standby): HostStep {
   const { owner, pgdata } = server;
   const files = [AUTO_CONF, STANDBY_SIGNAL, RECOVERY_SIGNAL]
     .map((name) => join(pgdata, name))
-    .map((path) => [path, readAsOwner(owner, path)] as const);
+    .map((path) => [path, readAsOwner(owner, path, { mayBeLink: true })] as const);
   return {
     what: `adopt the data in ${pgdata}, without a new copy`,
     run: () => {

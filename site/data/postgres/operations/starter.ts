@@ -1,9 +1,9 @@
 /** Keeps systemd and Debian's scripts from starting the server, which would make it a second primary, and undoes that. */
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { readAsOwner, writeAsOwner } from '../server/owner.ts';
+import { editAsOwner, readAsOwner, type Edit } from '../../../../core/host/owned-files.ts';
 import type { Starter } from '../server/record.ts';
-import { mustRun, ownFolder, postmasterOf } from '../server/server.ts';
+import { mustRun, ownFolder, postmasterOf, processFile } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import { shutDown } from '../server/shut-down.ts';
 import { askTool } from '../../../../core/host/system-tool.ts';
@@ -27,7 +27,7 @@ export function starterOf(server: FoundServer): Starter {
   const startConf =
     server.debian === null
       ? null
-      : { path, text: readAsOwner(statSync(dirname(path)), path) ?? 'auto\n' };
+      : { path, text: readAsOwner(server.owner, path, { mayBeLink: true }) ?? 'auto\n' };
   const unit = !hasSystemd()
     ? null
     : server.debian === null
@@ -42,20 +42,20 @@ export function starterOf(server: FoundServer): Starter {
 
 /** The unit whose main process is the server, or a usual one that names its data directory. */
 function unitOf(server: FoundServer): string | null {
-  const pid = String(postmasterOf(server)?.pid ?? 'self');
-  const running = /([^/\n]+\.service)$/m.exec(readFileSync(`/proc/${pid}/cgroup`, 'utf8'))?.[1];
+  const pid = postmasterOf(server)?.pid ?? process.pid;
+  const running = /([^/\n]+\.service)$/m.exec(processFile(pid, 'cgroup'))?.[1];
   const isOfServer = (unit: string): boolean => {
     const words = systemctl('show', '--property=MainPID,Environment', unit).stdout.split(
       /\s|Environment=/,
     );
-    return words.includes(`MainPID=${pid}`) || words.includes(`PGDATA=${server.pgdata}`);
+    return words.includes(`MainPID=${String(pid)}`) || words.includes(`PGDATA=${server.pgdata}`);
   };
   const usual = [`postgresql-${String(server.version)}.service`, 'postgresql.service'];
   return [...(running === undefined ? [] : [running]), ...usual].find(isOfServer) ?? null;
 }
 
-const writeStartConf = (path: string, text: string): void =>
-  writeAsOwner(statSync(dirname(path)), path, text, 0o644);
+const editStartConf = ({ owner }: FoundServer, path: string, edit: Edit): void =>
+  editAsOwner(owner, path, edit, (name) => name === 'start.conf');
 
 /** Stops the server, and keeps it from being started at boot or by hand. */
 export async function takeOver(server: FoundServer, { startConf, unit }: Starter): Promise<void> {
@@ -66,9 +66,10 @@ export async function takeOver(server: FoundServer, { startConf, unit }: Starter
     systemctl('mask', unit);
   }
   if (startConf !== null)
-    writeStartConf(
+    editStartConf(
+      server,
       startConf.path,
-      '# geobooth runs this cluster. To undo that: geo postgres release TICKET\ndisabled\n',
+      () => '# geobooth runs this cluster. To undo that: geo postgres release TICKET\ndisabled\n',
     );
   await shutDown(server, SERVER_MS);
 }
@@ -78,7 +79,9 @@ export async function handBack(
   { startConf, unit, wasEnabled }: Starter,
   isStarted: boolean,
 ): Promise<void> {
-  if (startConf !== null) writeStartConf(startConf.path, startConf.text);
+  // The owner may have written that text, so it never becomes a new file.
+  if (startConf !== null)
+    editStartConf(server, startConf.path, (text) => (text === null ? null : startConf.text));
   if (unit !== null) mustSystemctl('unmask', unit);
   if (unit !== null && wasEnabled) mustSystemctl('enable', unit);
   if (!isStarted || postmasterOf(server) !== null) return;

@@ -1,16 +1,8 @@
 /** Reads and changes the databases in a file that pgbouncer.ini includes. Only the values of `host` ever change. */
-import {
-  fstatSync,
-  writeSync,
-  ftruncateSync,
-  fsyncSync,
-  closeSync,
-  openSync,
-  readFileSync,
-} from 'node:fs';
+import { fstatSync, writeSync, ftruncateSync, fsyncSync, closeSync } from 'node:fs';
 import type { FileOwner } from '../../../../core/host/atomic-file.ts';
 import { errnoText } from '../../../../core/host/errno.ts';
-import { asOwner } from '../server/owner.ts';
+import { openAsOwner, readAll } from '../../../../core/host/owned-files.ts';
 import { PostgresFailure } from '../server/failure.ts';
 
 const DATABASE_LINE = /^(\s*(?:"((?:[^"]|"")+)"|([\w.*-]+))\s*=)(.*)$/s;
@@ -62,12 +54,12 @@ export function pointFile(
   host: string | null,
   only: readonly string[],
 ): readonly string[] {
-  const descriptor = openAsOwner(owner, path);
+  const descriptor = openIncluded(owner, path);
   try {
     const stats = fstatSync(descriptor);
     if (!stats.isFile() || stats.size > FILE_BYTES_MAX)
       throw new PostgresFailure(`${path} must be a file of at most 1 MiB`);
-    const before = readFileSync(descriptor, 'latin1');
+    const before = readAll(descriptor, path, FILE_BYTES_MAX).toString('latin1');
     const text = host === null ? before : withHost(before, host, only);
     if (text !== before) {
       // The padding keeps the file valid until it has its new length.
@@ -87,9 +79,9 @@ export function pointFile(
   }
 }
 
-function openAsOwner(owner: FileOwner, path: string): number {
+function openIncluded(owner: FileOwner, path: string): number {
   try {
-    return asOwner(owner, () => openSync(path, 'r+'));
+    return openAsOwner(owner, path, 'r+', { mayBeLink: true });
   } catch (thrown) {
     throw new PostgresFailure(
       `cannot open ${path}: ${errnoText(thrown)}; it must exist, and the user of the PostgreSQL server must be allowed to write it`,

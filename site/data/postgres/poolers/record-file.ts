@@ -3,7 +3,7 @@ import * as Type from 'typebox';
 import { Check } from 'typebox/schema';
 import { PoolerRecord, Pooler, SiteServer } from '../documents/poolers.ts';
 import { parseJson } from '../../../../core/base/json.ts';
-import { readAsOwner, writeAsOwner } from '../server/owner.ts';
+import { readAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
 import { poolersFile } from '../server/server.ts';
 import { noPoolers, type StoredPoolers } from '../decide/poolers.ts';
 import type { Resource } from '../agent/resource.ts';

@@ -6,7 +6,7 @@ import { newerSettings } from '../decide/shared-settings.ts';
 import { outdatedBecause, type KeeperTask, type SharedSettings } from '../documents/notes.ts';
 import { connectLocally, using } from './connection.ts';
 import { PostgresFailure } from './failure.ts';
-import { asOwner } from './owner.ts';
+import { asOwner } from '../../../../core/host/owned-files.ts';
 import { presentValues, writeSettings, type SettingChanges } from './replication-settings.ts';
 import { postmasterOf, waitFor, type Server } from './server.ts';
 import { knownSettings, storeSharedSettings, withVersion } from './shared-settings.ts';

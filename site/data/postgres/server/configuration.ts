@@ -1,17 +1,16 @@
 /** Says which settings belong to whom, and checks a configuration before a server depends on it. */
-import { copyFileSync, existsSync, mkdtempSync, readdirSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, symlinkSync } from 'node:fs';
 import { tmpdir, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
 import { siteEntriesOf } from './layout.ts';
 import {
   asOwner,
-  lastLines,
   makeAsOwner,
   readAsOwner,
   removeAsOwner,
   writeAsOwner,
-  type Ended,
-} from './owner.ts';
+} from '../../../../core/host/owned-files.ts';
+import { lastLines, type Ended } from './programs.ts';
 import { AUTO_CONF, changedAutoConf, type SettingChanges } from './replication-settings.ts';
 import { runTool, type Server } from './server.ts';
 import { PostgresFailure } from './failure.ts';
@@ -76,7 +75,7 @@ export async function withChanges<T>(
   try {
     makeAsOwner(owner, join(folder, 'global'));
     for (const name of ['PG_VERSION', 'global/pg_control'])
-      asOwner(owner, () => copyFileSync(join(pgdata, name), join(folder, name)));
+      writeAsOwner(owner, join(folder, name), readAsOwner(owner, join(pgdata, name)) ?? '');
     // The server loads its certificate and key, whose paths start at the data directory by default.
     for (const name of siteEntriesOf(server).filter((one) => !one.startsWith(AUTO_CONF)))
       asOwner(owner, () => symlinkSync(join(pgdata, name), join(folder, name)));
@@ -119,6 +118,9 @@ export function configurationFiles({ owner, config }: Server): Record<string, st
     readdirSync(dirname(config), { recursive: true, encoding: 'utf8' }),
   ).filter(isSharedFile);
   return Object.fromEntries(
-    names.map((name) => [name, readAsOwner(owner, join(dirname(config), name)) ?? '']),
+    names.map((name) => [
+      name,
+      readAsOwner(owner, join(dirname(config), name), { mayBeLink: true }) ?? '',
+    ]),
   );
 }

@@ -6,7 +6,7 @@ import type { Static, TSchema } from 'typebox';
 import { Check } from 'typebox/schema';
 import type { FileOwner } from '../../../../core/host/atomic-file.ts';
 import { majorVersion } from './configuration.ts';
-import { asOwner, readAsOwner } from './owner.ts';
+import { asOwner, readAsOwner } from '../../../../core/host/owned-files.ts';
 import { PostgresFailure, reasonOf } from './failure.ts';
 import { ROLE, passwordFile } from './replication-settings.ts';
 import { type Server, postmasterOf } from './server.ts';
@@ -112,7 +112,7 @@ export function passwordIn(
 ): string | null {
   const matches = (field: string | undefined, wanted: string): boolean =>
     field === wanted || field === '*';
-  const line = (readAsOwner(owner, path) ?? '')
+  const line = (readAsOwner(owner, path, { mayBeLink: true }) ?? '')
     .split(/\r?\n/)
     .map((one) => /^(?:\*|localhost|\/[^:]*):[^:]*:([^:]*):([^:]*):(.*)/.exec(one))
     .find((fields) => matches(fields?.[1], database) && matches(fields?.[2], user));

@@ -1,9 +1,8 @@
 /** Reads the beginning of pg_control, which is the same in all supported versions. pg_controldata shows the rest. */
-import { readFileSync } from 'node:fs';
 import { endianness } from 'node:os';
 import { join } from 'node:path';
 import { viewOf } from '../../../../core/ring/wire/byte-layout.ts';
-import { asOwner, readAsOwner } from './owner.ts';
+import { closing, openAsOwner, readAll, readAsOwner } from '../../../../core/host/owned-files.ts';
 import { mustRun, type Server } from './server.ts';
 import { PostgresFailure } from './failure.ts';
 import { formatsOf, type FileFormats } from './versions.ts';
@@ -34,7 +33,8 @@ export interface ControlFile {
 
 /** Throws if the file cannot be read. */
 export function readControl({ owner, pgdata }: Server): ControlFile {
-  const view = viewOf(asOwner(owner, () => readFileSync(join(pgdata, 'global/pg_control'))));
+  const path = join(pgdata, 'global/pg_control');
+  const view = viewOf(closing(openAsOwner(owner, path, 'r'), (file) => readAll(file, path)));
   return {
     system: String(view.getBigUint64(FIELD.system, IS_LITTLE_ENDIAN)),
     version: view.getUint32(FIELD.version, IS_LITTLE_ENDIAN),

@@ -2,12 +2,13 @@
  * Reads the variables and limits that the server would get without geobooth: from Debian's file `environment`, and from its systemd
  * unit. The files are read each time, so an operator keeps editing them. systemd itself shows nothing of a masked unit.
  */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { FileOwner } from '../../../../core/host/atomic-file.ts';
 import { askTool } from '../../../../core/host/system-tool.ts';
 import { readEnvironmentFile, type EnvironmentFile, type Pairs } from './environment-file.ts';
-import { asOwner, type Inherited } from './owner.ts';
+import { asOwner, readText } from '../../../../core/host/owned-files.ts';
+import { type Inherited } from './programs.ts';
 
 interface Server {
   readonly pgdata: string;
@@ -87,7 +88,7 @@ function namesIn(folder: string): readonly string[] {
 /** Empty: it is no file, as the link of a masked unit, or cannot be read. */
 function textOf(path: string): string {
   try {
-    return statSync(path).isFile() ? readFileSync(path, 'utf8') : '';
+    return readText(path);
   } catch {
     return '';
   }

@@ -13,7 +13,7 @@ import {
 import { dirname, join } from 'node:path';
 import { errnoCode, errnoText } from '../../../../core/host/errno.ts';
 import { LOST_AND_FOUND } from './layout.ts';
-import { asOwner, makeAsOwner } from './owner.ts';
+import { asOwner, makeAsOwner } from '../../../../core/host/owned-files.ts';
 import { type Server } from './server.ts';
 import { PostgresFailure } from './failure.ts';
 

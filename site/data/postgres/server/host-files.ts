@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { Check } from 'typebox/schema';
 import { emptyHostRecord, HostRecord } from '../documents/host.ts';
 import { PostgresFailure } from './failure.ts';
-import { lastLines, readAsOwner, runAsOwner, writeAsOwner } from './owner.ts';
+import { readAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
+import { lastLines, runAsOwner } from './programs.ts';
 import { ownFolder, type Server } from './server.ts';
 
 export const hostFile = (server: Server): string => join(ownFolder(server), 'host.json');

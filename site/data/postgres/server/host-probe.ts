@@ -5,7 +5,7 @@ import type { Certificate } from '../documents/host.ts';
 import { someOf, type Installed } from '../decide/host-differences.ts';
 import type { FileNeed } from '../decide/host-needs.ts';
 import { PostgresFailure } from './failure.ts';
-import { lastLines, runAsOwner, type Ended, type Run } from './owner.ts';
+import { lastLines, runAsOwner, type Ended, type Run } from './programs.ts';
 import type { Server } from './server.ts';
 
 const PROBE_MS = 10_000;

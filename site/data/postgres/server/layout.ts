@@ -1,7 +1,7 @@
 /** Says what in a data directory is PostgreSQL's, and where its WAL and its tablespaces are. Everything else belongs to the site. */
 import { lstatSync, readlinkSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { asOwner, listAsOwner, readAsOwner } from './owner.ts';
+import { asOwner, listAsOwner, readAsOwner } from '../../../../core/host/owned-files.ts';
 import { walFolder, type Server } from './server.ts';
 
 /** The section "Database File Layout" of PostgreSQL's manual, and the files of a backup and a recovery. */

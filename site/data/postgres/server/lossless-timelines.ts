@@ -1,6 +1,6 @@
 /** Remembers which promotions of this site have kept every acknowledged commit. A missing entry only means that this is unknown. */
 import { join } from 'node:path';
-import { readAsOwner, removeDurably, writeAsOwner } from './owner.ts';
+import { readAsOwner, removeDurably, writeAsOwner } from '../../../../core/host/owned-files.ts';
 import { ownFolder, type Server } from './server.ts';
 
 const KEPT = 32;

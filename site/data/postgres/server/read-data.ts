@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import type { Wal } from '../documents/notes.ts';
 import { readControl, type ControlDetails, type ControlFile } from './control-file.ts';
-import { asOwner, readAsOwner } from './owner.ts';
+import { asOwner, readAsOwner } from '../../../../core/host/owned-files.ts';
 import { rewindMark, writtenSettings } from './replication-settings.ts';
 import {
   type Server,

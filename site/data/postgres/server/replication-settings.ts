@@ -1,8 +1,8 @@
 /** The settings that geobooth changes in postgresql.auto.conf, and the account with which the sites replicate. */
-import { realpathSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { readAsOwner, writeAsOwner } from './owner.ts';
+import { join } from 'node:path';
+import { editAsOwner, readAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
 import { ownFolder, postmasterOf, quoted, signal, type Server } from './server.ts';
+import { PostgresFailure } from './failure.ts';
 
 export const ROLE = 'geobooth';
 
@@ -42,7 +42,9 @@ export type SettingChanges = Readonly<Record<string, string | null>>;
 export const AUTO_CONF = 'postgresql.auto.conf';
 
 const autoLines = ({ owner, pgdata }: Server): readonly string[] =>
-  (readAsOwner(owner, join(pgdata, AUTO_CONF)) ?? '').split('\n').filter((line) => line !== '');
+  (readAsOwner(owner, join(pgdata, AUTO_CONF), { mayBeLink: true }) ?? '')
+    .split('\n')
+    .filter((line) => line !== '');
 
 const nameIn = (line: string): string => /^\s*([\w.]+)/.exec(line)?.[1]?.toLowerCase() ?? '';
 
@@ -96,32 +98,29 @@ export function presentValues(server: Server, names: readonly string[]): Setting
 
 const MARK = '# geobooth';
 
-/** Replaces the lines that geobooth has added to a configuration file. */
+/**
+ * Replaces the lines that geobooth has added to a configuration file. The owner of the server can name any file as `hba_file`, so a
+ * file of root is changed only if its name shows what it is.
+ */
 export function setOwnLines(
-  { owner }: Server,
-  link: string,
+  { owner, config }: Server,
+  path: string,
   { first = [], last = [] }: Partial<Record<'first' | 'last', readonly string[]>>,
 ): void {
-  const path = realpathSync(link);
-  const file = statSync(path);
-  const text = readAsOwner(owner, path) ?? '';
-  const others = text
-    .split(/(?<=\n)/)
-    .filter((line) => !line.trimEnd().endsWith(MARK))
-    .join('');
   const marked = (lines: readonly string[]): string =>
     lines.map((line) => `${line} ${MARK}\n`).join('');
-  const wanted =
-    marked(first) +
-    others +
-    (last.length === 0 || others.endsWith('\n') ? '' : '\n') +
-    marked(last);
-  // The owner of the server can point the link at any file of root.
-  if (wanted !== text)
-    writeAsOwner(
-      path === link && statSync(dirname(path)).uid === file.uid ? file : owner,
-      path,
-      wanted,
-      file.mode & 0o777,
+  const edit = (text: string | null): string => {
+    if (text === null) throw new PostgresFailure(`${path} does not exist`);
+    const others = text
+      .split(/(?<=\n)/)
+      .filter((line) => !line.trimEnd().endsWith(MARK))
+      .join('');
+    return (
+      marked(first) +
+      others +
+      (last.length === 0 || others.endsWith('\n') ? '' : '\n') +
+      marked(last)
     );
+  };
+  editAsOwner(owner, path, edit, (name) => path === config || /hba.*\.conf$/.test(name));
 }

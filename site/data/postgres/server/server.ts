@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { FileOwner } from '../../../../core/host/atomic-file.ts';
 import { PostgresFailure } from './failure.ts';
-import { type Ended, type Run, asOwner, lastLines, readAsOwner, runAsOwner } from './owner.ts';
+import { asOwner, readAsOwner } from '../../../../core/host/owned-files.ts';
+import { type Ended, type Run, lastLines, runAsOwner } from './programs.ts';
 import { inheritedBy } from './environment.ts';
 
 export interface Server {

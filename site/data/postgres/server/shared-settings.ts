@@ -4,7 +4,7 @@ import { Check } from 'typebox/schema';
 import { parseJson } from '../../../../core/base/json.ts';
 import type { Data } from '../decide/facts.ts';
 import { SharedSettings } from '../documents/notes.ts';
-import { readAsOwner, writeAsOwner } from './owner.ts';
+import { readAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
 import { presentValues, type SettingChanges } from './replication-settings.ts';
 import { ownFolder, type Server } from './server.ts';
 

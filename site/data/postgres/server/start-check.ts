@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { sizeText } from '../../../../core/base/byte-size.ts';
 import { errorInConfiguration, majorVersion, withChanges } from './configuration.ts';
-import { runAsOwner } from './owner.ts';
+import { runAsOwner } from './programs.ts';
 import type { SettingChanges } from './replication-settings.ts';
 import { postmasterOf, processFile, type Server } from './server.ts';
 

@@ -1,9 +1,15 @@
 /** The names of the files in pg_wal, and the history that they make up. */
-import { closeSync, existsSync, openSync, readSync } from 'node:fs';
+import { existsSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Wal } from '../documents/notes.ts';
 import type { ControlDetails, ControlFile } from './control-file.ts';
-import { asOwner, listAsOwner, readAsOwner } from './owner.ts';
+import {
+  asOwner,
+  closing,
+  listAsOwner,
+  openAsOwner,
+  readAsOwner,
+} from '../../../../core/host/owned-files.ts';
 import { type Server, walFolder } from './server.ts';
 import type { WalRange } from '../decide/actions.ts';
 import {
@@ -51,6 +57,10 @@ export function segmentsIn(
 export const walFiles = (server: Server): readonly string[] =>
   listAsOwner(server.owner, walFolder(server));
 
+/** For reading. A `restore_command` may have made a link instead of a copy. */
+export const openSegment = (server: Server, name: string): number =>
+  openAsOwner(server.owner, join(walFolder(server), name), 'r', { mayBeLink: true });
+
 /** Where a recovery begins; null: at the checkpoint in the control file. */
 export function backupStart({
   owner,
@@ -79,7 +89,8 @@ export function timelinesOf(
   const historyOf = (one: number): Wal['branches'] =>
     parseTimelineHistory(
       one,
-      readAsOwner(server.owner, join(walFolder(server), historyFile(one))) ?? '',
+      readAsOwner(server.owner, join(walFolder(server), historyFile(one)), { mayBeLink: true }) ??
+        '',
     );
   const [withWal, withHistory] = [
     new Set(files.filter(isSegment).map(timelineOf)),
@@ -108,15 +119,13 @@ export function scanWal(
 ): number {
   const { segmentBytes, pageBytes } = sizes;
   const pageAt = (lsn: number): Uint8Array | null => {
-    const path = join(walFolder(server), segmentFile(branches, lsn, segmentBytes));
-    if (!existsSync(path)) return null;
-    const [descriptor, bytes] = [openSync(path, 'r'), new Uint8Array(pageBytes)];
-    try {
-      readSync(descriptor, bytes, 0, pageBytes, lsn % segmentBytes);
-      return bytes;
-    } finally {
-      closeSync(descriptor);
-    }
+    const name = segmentFile(branches, lsn, segmentBytes);
+    if (!existsSync(join(walFolder(server), name))) return null;
+    const bytes = new Uint8Array(pageBytes);
+    closing(openSegment(server, name), (file) =>
+      readSync(file, bytes, 0, pageBytes, lsn % segmentBytes),
+    );
+    return bytes;
   };
   return asOwner(server.owner, () => {
     checkWalFormat({ ...sizes, pageAt }, sizes.walMagic, known);

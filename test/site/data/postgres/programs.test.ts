@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { identityOfProgram } from '../../../../site/data/postgres/agent/keeper-process.ts';
 import { runTransfer } from '../../../../site/data/postgres/copy/progress.ts';
 import { workWithPrograms } from '../../../../site/data/postgres/keeper/recovery-progress.ts';
-import { runAsOwner } from '../../../../site/data/postgres/server/owner.ts';
+import { runAsOwner } from '../../../../site/data/postgres/server/programs.ts';
 import { childrenOf, processFile } from '../../../../site/data/postgres/server/server.ts';
 import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
 
@@ -32,7 +32,7 @@ test('a timeout also kills the children of a program', async () => {
 
 test('a program and its children end when the caller is killed', async () => {
   const { buildSync } = await import('esbuild');
-  const contents = `require('./site/data/postgres/server/owner.ts').runAsOwner(${JSON.stringify(owner)},
+  const contents = `require('./site/data/postgres/server/programs.ts').runAsOwner(${JSON.stringify(owner)},
     ${JSON.stringify(WITH_CHILD)}, { onStderr: (text) => process.stdout.write(text) })`;
   const built = buildSync({
     stdin: { contents, resolveDir: '.' },

@@ -1,75 +1,10 @@
-/**
- * Acts as the user that owns a PostgreSQL data directory. That user can replace any file in it by a link, and can choose the
- * programs, so root must neither open the files nor run the programs itself.
- */
+/** Runs programs as the owner of a PostgreSQL server. That user can choose the programs and their input, so root never runs them itself. */
 import { type ChildProcess, spawn, type StdioOptions } from 'node:child_process';
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { dirname, join } from 'node:path';
-import { asOwner } from '../../../../core/host/as-owner.ts';
+import { join } from 'node:path';
 import type { FileOwner } from '../../../../core/host/atomic-file.ts';
 import { runBounded } from '../../../../core/host/bounded-program.ts';
-import { errnoCode } from '../../../../core/host/errno.ts';
+import { flushAsOwner } from '../../../../core/host/owned-files.ts';
 import { PostgresFailure } from './failure.ts';
-
-export { asOwner };
-
-/** null: the file does not exist. Bytes are kept as they are, whatever the encoding of the file is. */
-export function readAsOwner(owner: FileOwner, path: string): string | null {
-  try {
-    return asOwner(owner, () => readFileSync(path, 'latin1'));
-  } catch (thrown) {
-    if (errnoCode(thrown) === 'ENOENT') return null;
-    throw thrown;
-  }
-}
-
-/** Empty: the folder does not exist. */
-export const listAsOwner = (owner: FileOwner, folder: string): readonly string[] =>
-  asOwner(owner, () => (existsSync(folder) ? readdirSync(folder).toSorted() : []));
-
-export const removeAsOwner = (owner: FileOwner, path: string): void =>
-  asOwner(owner, () => rmSync(path, { recursive: true, force: true }));
-
-export const makeAsOwner = (owner: FileOwner, folder: string): void =>
-  void asOwner(owner, () => mkdirSync(folder, { recursive: true, mode: 0o700 }));
-
-export function flushPath(path: string): void {
-  const descriptor = openSync(path, 'r');
-  try {
-    fsyncSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
-}
-
-/** The file does not come back after a power cut. */
-export function removeDurably(owner: FileOwner, path: string): void {
-  removeAsOwner(owner, path);
-  asOwner(owner, () => flushPath(dirname(path)));
-}
-
-/** Replaces the file atomically and durably. */
-export function writeAsOwner(owner: FileOwner, path: string, text: string, mode = 0o600): void {
-  asOwner(owner, () => {
-    // ALTER SYSTEM uses the suffix .tmp.
-    const temporary = `${path}.geobooth-new`;
-    writeFileSync(temporary, text, { encoding: 'latin1', mode });
-    flushPath(temporary);
-    renameSync(temporary, path);
-    flushPath(dirname(path));
-  });
-}
 
 /** What the server would get from its unit or its start script. */
 export interface Inherited {
@@ -82,7 +17,6 @@ export interface Launch {
   readonly inherited?: Inherited;
   readonly env?: Readonly<Record<string, string>>;
   readonly stdio?: StdioOptions;
-  readonly detached?: boolean;
   readonly cwd?: string;
 }
 
@@ -137,14 +71,17 @@ function launchOf(
   ];
 }
 
-/** For a process that stays, such as the server. A program whose result is awaited runs through `runAsOwner`. */
+/**
+ * For a process that stays, such as the server. A program whose result is awaited runs through `runAsOwner`. Both get a session of
+ * their own, so that they cannot type into the terminal of root.
+ */
 export function spawnAsOwner(
   owner: FileOwner,
   line: readonly string[],
   options: Launch = {},
 ): ChildProcess {
   const [[program = '', ...args], env] = launchOf(owner, line, options);
-  return spawn(program, args, { cwd: '/', ...options, env });
+  return spawn(program, args, { cwd: '/', ...options, env, detached: true });
 }
 
 export interface Ended {
@@ -216,5 +153,5 @@ export async function moveAsOwner(
   });
   if (code !== 0)
     throw new PostgresFailure(`cannot move files from ${from} to ${to}: ${lastLines(stderr)}`);
-  asOwner(owner, () => [from, to].forEach(flushPath));
+  for (const folder of [from, to]) flushAsOwner(owner, folder);
 }
