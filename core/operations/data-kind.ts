@@ -1,4 +1,4 @@
-/** What `geo apply`, `geo diff`, `geo export` and `geo support-bundle` need of a kind of data. */
+/** What `geo apply`, `geo diff`, `geo export`, `geo support-bundle` and the removal of a member need of a kind of data. */
 import type { RingFileKind } from '../apply/data-kind.ts';
 import type { WantedSite } from '../apply/model.ts';
 import type { DataSurvey, DataTask } from '../apply/tasks.ts';
@@ -20,6 +20,15 @@ export interface DataOperations extends RingFileKind {
   readonly perform: (
     context: OperationContext,
     task: DataTask,
+    signal: AbortSignal,
+  ) => Promise<readonly Problem[]>;
+  /**
+   * Replaces the secrets that the sites share for the data of that ticket. Call it on one host that has the data, while the ring is
+   * locked. It returns warnings for the sites that will catch up later, and errors for what it could not do.
+   */
+  readonly renewSecrets: (
+    context: OperationContext,
+    ticket: string,
     signal: AbortSignal,
   ) => Promise<readonly Problem[]>;
   /** Its files for a support bundle, and the secrets that must be removed from all files of the bundle. */

@@ -2,6 +2,7 @@
 import type { DataOperations } from '../../../../core/operations/data-kind.ts';
 import { postgresInRingFile } from '../apply/ring-file.ts';
 import { performDatabaseTask } from '../operations/perform-task.ts';
+import { renewSecrets } from '../operations/rotate-password.ts';
 import { surveyServers } from '../operations/survey-servers.ts';
 import { collectPostgres } from './support-bundle.ts';
 
@@ -9,5 +10,6 @@ export const postgresOperations: DataOperations = {
   ...postgresInRingFile,
   survey: surveyServers,
   perform: performDatabaseTask,
+  renewSecrets,
   collect: collectPostgres,
 };
