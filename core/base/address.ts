@@ -15,6 +15,9 @@ export function parseAddress(text: string): IpAddress | null {
   return { family: bytes.length === 4 ? 4 : 6, bytes, text };
 }
 
+export const isLoopback = ({ family, bytes }: IpAddress): boolean =>
+  family === 4 ? bytes[0] === 127 : bytes.every((byte, index) => byte === (index === 15 ? 1 : 0));
+
 /** Whether both texts mean the same address. */
 export const isSameAddress = (a: IpAddress, b: IpAddress): boolean =>
   a.bytes.length === b.bytes.length && a.bytes.every((byte, index) => byte === b.bytes[index]);

@@ -8,7 +8,11 @@ import { secondsText } from '../../base/span.ts';
 import { errnoText, errnoCode } from '../../host/errno.ts';
 import { isUntrustedCertificate, trustedAuthorities } from '../../host/trusted-authorities.ts';
 import { OBJECT_BYTES_MAX } from '../../ring/witness/memory.ts';
-import { credentialProgram, type CredentialProgram } from './credential-program.ts';
+import {
+  credentialProgram,
+  type CredentialProgram,
+  type OnSasToken,
+} from './credential-program.ts';
 import {
   PATIENT_MS,
   type ObjectStore,
@@ -16,7 +20,7 @@ import {
   type StoreRequest,
 } from './object-store.ts';
 import { failureOf, type Refusal, isFailedCondition } from './refusals.ts';
-import { type Access, type WitnessSettings, namesOnlyBucket } from './settings.ts';
+import { type Credentials, type WitnessSettings, namesOnlyBucket } from './settings.ts';
 
 /** Longer than the time between two regular reads, so that they share one connection. */
 const IDLE_MS = 15_000;
@@ -24,8 +28,7 @@ const AZURE_HEADERS = { 'x-ms-version': '2020-10-02', 'x-ms-blob-type': 'BlockBl
 
 interface Connection {
   readonly settings: WitnessSettings;
-  readonly credentials:
-    Exclude<Access, { kind: 'program' }> | ({ kind: 'program' } & CredentialProgram);
+  readonly source: CredentialProgram;
   /** null: not opened yet. */
   dispatcher: Dispatcher | null;
 }
@@ -42,11 +45,16 @@ type Outcome<T> = Result<T, StoreFailure>;
 const unreachable = (message: string): Outcome<never> =>
   err({ code: 'witness-unreachable', message });
 
-export function httpStore(settings: WitnessSettings): ObjectStore {
+const fixed = (credentials: Credentials): CredentialProgram => ({
+  credentials: () => Promise.resolve(ok(credentials)),
+  doubt: () => undefined,
+});
+
+export function httpStore(settings: WitnessSettings, onSasToken?: OnSasToken): ObjectStore {
   const { access, quotesVersions } = settings;
-  const credentials =
-    access.kind === 'program' ? { kind: access.kind, ...credentialProgram(access.argv) } : access;
-  const connection: Connection = { settings, credentials, dispatcher: null };
+  const source =
+    access.kind === 'program' ? credentialProgram(access.argv, onSasToken) : fixed(access);
+  const connection: Connection = { settings, source, dispatcher: null };
   const spelled = (version: string): string =>
     quotesVersions ? version : version.replaceAll('"', '');
   return {
@@ -79,11 +87,11 @@ const tooLarge = (url: string): StoreFailure => ({
   message: `the object ${url} exceeds the limit of ${String(OBJECT_BYTES_MAX >> 20)} MiB`,
 });
 
-function versionIn({ settings, credentials }: Connection, answer: Answer): Outcome<string> {
+function versionIn({ settings, source }: Connection, answer: Answer): Outcome<string> {
   if (answer.status !== 200 && answer.status !== 201) {
     const failure = failureOf(answer, settings);
     const isRefused = failure.code === 'witness-denied' || failure.code === 'witness-expired';
-    if (isRefused && credentials.kind === 'program') credentials.doubt();
+    if (isRefused) source.doubt();
     return err(failure);
   }
   if (/^(?:<\?xml[^>]*>)?\s*<ListBucketResult\b/.test(answer.body))
@@ -165,17 +173,18 @@ async function send(
 }
 
 async function sign(
-  { settings: { region }, credentials }: Connection,
+  { settings: { region }, source }: Connection,
   { host, pathname: path }: URL,
   { method, headers, body }: Request,
 ): Promise<Outcome<{ readonly path: string; readonly headers: Request['headers'] }>> {
+  const found = await source.credentials();
+  if (!found.ok) return found;
+  const credentials = found.value;
   if (credentials.kind === 'sas')
     return ok({ path: `${path}?${credentials.query}`, headers: { ...headers, ...AZURE_HEADERS } });
-  const keys = credentials.kind === 'keys' ? ok(credentials.keys) : await credentials.keys();
-  if (!keys.ok) return keys;
   const signed = aws4.sign(
     { service: 's3', region, host, path, method, headers, ...(body === undefined ? {} : { body }) },
-    keys.value,
+    credentials.keys,
   );
   const entries = Object.entries(signed.headers ?? {}).map(
     ([name, value]) => [name, String(value)] as const,

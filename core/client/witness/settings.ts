@@ -1,6 +1,7 @@
 /** The settings with which a site reaches the object of a witness. No message repeats a value that may be a secret. */
 import { err, ok, type Result } from '../../base/problem.ts';
 import type { Profile } from './profiles.ts';
+import { sasTokenOf, type SasToken } from './sas-token.ts';
 
 /** Keys of the file that `--credentials` names. Those that the AWS tools know have the same meaning there. */
 export const credentialKeys = [
@@ -21,11 +22,9 @@ export interface AccessKeys {
   readonly sessionToken?: string;
 }
 
-export type Access =
-  | { readonly kind: 'keys'; readonly keys: AccessKeys }
-  | { readonly kind: 'program'; readonly argv: readonly string[] }
-  /** Azure. `expiresEpochMs` null: the token does not say. */
-  | { readonly kind: 'sas'; readonly query: string; readonly expiresEpochMs: number | null };
+export type Credentials = { readonly kind: 'keys'; readonly keys: AccessKeys } | SasToken;
+
+export type Access = Credentials | { readonly kind: 'program'; readonly argv: readonly string[] };
 
 export interface WitnessSettings {
   readonly url: string;
@@ -60,8 +59,17 @@ export function settingsOf(written: Profile): Result<WitnessSettings, string> {
   });
 }
 
-const BUCKET_IN_PATH =
-  /^s3(?:\.dualstack)?(?:\.[a-z]{2}(?:-[a-z]+)+-\d+)?\.amazonaws\.com$|\.blob\.core\.windows\.net$/;
+/** The domains of the partitions of AWS: the usual one, China, the European Sovereign Cloud, and the isolated ones. */
+const AWS = String.raw`(?:amazonaws\.(?:com|com\.cn|eu)|(?:c2s|csp\.hci)\.ic\.gov|sc2s\.sgov\.gov|cloud\.adc-e\.uk)`;
+const AZURE = String.raw`blob\.core\.(?:windows\.net|usgovcloudapi\.net|chinacloudapi\.cn)`;
+const REGION = String.raw`(?:[a-z]{2}|eusc)(?:-[a-z]+)+-\d+`;
+
+const BUCKET_IN_PATH = new RegExp(
+  String.raw`^s3(?:\.dualstack)?(?:\.${REGION})?\.${AWS}$|\.${AZURE}$`,
+);
+const REGION_IN_HOST = new RegExp(
+  String.raw`(?:\.|\bs3-(?:fips-)?)(${REGION})(?:\.vpce)?\.${AWS}$`,
+);
 
 export const namesOnlyBucket = (url: string): string =>
   `${url} names only a bucket; add a name for the object, as in ${url}/ring`;
@@ -83,11 +91,8 @@ export function objectUrl(text: string): Result<string, string> {
 }
 
 /** Other stores ignore the region, or accept this default. */
-function regionIn(url: string): string {
-  const pattern =
-    /(?:\.|\bs3-(?:fips-)?)([a-z]{2}(?:-[a-z]+)+-\d+)(?:\.vpce)?\.amazonaws\.com(?:\.cn)?$/;
-  return pattern.exec(new URL(url).hostname)?.[1] ?? 'us-east-1';
-}
+const regionIn = (url: string): string =>
+  REGION_IN_HOST.exec(new URL(url).hostname)?.[1] ?? 'us-east-1';
 
 function accessIn(profile: Profile): Result<Access, string> {
   const { aws_access_key_id: id, credential_process: program, sas_token: token } = profile;
@@ -117,14 +122,8 @@ export function accessKeys(id: unknown, secret: unknown, session: unknown): Acce
 }
 
 function sasAccess(token: string): Result<Access, string> {
-  const query = token.replace(/^\?/, '');
-  const fields = new URLSearchParams(query);
-  if (!isToken(query) || !fields.has('sig') || query.includes('://'))
-    return err('sas_token must be the part of a SAS URL after the question mark');
-  const expiresEpochMs = Date.parse(fields.get('se') ?? '');
-  return ok({
-    kind: 'sas',
-    query,
-    expiresEpochMs: Number.isNaN(expiresEpochMs) ? null : expiresEpochMs,
-  });
+  const sas = sasTokenOf(token);
+  return sas === null
+    ? err('sas_token must be the part of a SAS URL after the question mark')
+    : ok(sas);
 }

@@ -7,6 +7,7 @@ import { EnvHttpProxyAgent, request } from 'undici';
 import { ok, type Result } from '../../base/problem.ts';
 import type { WebhookMessage } from '../../ring/alert/webhook.ts';
 import { errnoText } from '../../host/errno.ts';
+import { httpsProxyIn } from '../../host/https-proxy.ts';
 import { isUntrustedCertificate, trustedAuthorities } from '../../host/trusted-authorities.ts';
 
 /** Time from the connection to the end of the answer. */
@@ -29,7 +30,7 @@ export async function postWebhook(
   const isSecure = new URL(url).protocol === 'https:';
   const context = isSecure ? contextFor(route) : ok(null);
   if (!context.ok) return `webhook-ca: ${context.error}`;
-  const httpsProxy = isSecure ? proxyIn(route.environment) : '';
+  const httpsProxy = isSecure ? httpsProxyIn(route.environment) : '';
   // The address of a proxy may hold a password, so no message repeats it.
   if (httpsProxy !== '' && !URL.canParse(httpsProxy)) return 'HTTPS_PROXY is not a valid address';
   const tls = {
@@ -72,12 +73,6 @@ async function send(
   return statusCode >= 200 && statusCode < 300
     ? null
     : `it answered with status ${String(statusCode)}`;
-}
-
-/** As curl does, takes `proxy:3128` for an HTTP proxy. Empty: none. */
-function proxyIn({ https_proxy: lower, HTTPS_PROXY: upper }: NodeJS.ProcessEnv): string {
-  const proxy = lower ?? upper ?? '';
-  return proxy === '' || proxy.includes('://') ? proxy : `http://${proxy}`;
 }
 
 let last: { readonly text: string; readonly context: SecureContext } | null = null;

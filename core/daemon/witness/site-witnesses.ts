@@ -70,7 +70,7 @@ function reportOf(address: string, keeper: StoreKeeper, state: WitnessState): Wi
     readEpochMs,
     writtenEpochMs,
     probedEpochMs,
-    expiresEpochMs: keeper.expiresEpochMs(),
+    ...keeper.expiry(),
     ...urlField(keeper.url()),
     trouble:
       found === null ? null : { code: found.code, message: found.message.slice(0, MESSAGE_MAX) },

@@ -6,11 +6,13 @@ import { type Result, err, ok, warning } from '../../base/problem.ts';
 import type { ObjectStore } from '../../client/witness/object-store.ts';
 import { openStore } from '../../client/witness/open-store.ts';
 import { probeStore } from '../../client/witness/probe.ts';
+import { warningTimeOf, type SasToken } from '../../client/witness/sas-token.ts';
 import { readWitnessSettings } from '../../client/witness/settings-file.ts';
 import type { WitnessSettings } from '../../client/witness/settings.ts';
 import { errnoText } from '../../host/errno.ts';
 import type { RingMember } from '../../ring/config/model.ts';
 import type { Log } from '../../ring/member/ports.ts';
+import type { WitnessReport } from '../../ring/report/witness-report.ts';
 import type { WitnessStore, WitnessTrouble } from '../../ring/witness/store.ts';
 import { logWarning } from '../daemon-log.ts';
 import { openTrustFile, type TrustFile } from './trust-file.ts';
@@ -25,13 +27,14 @@ export interface KeeperOptions {
   readonly log: Log;
 }
 
+type Expiry = Pick<WitnessReport, 'expiresEpochMs' | 'warnEpochMs' | 'isRenewalOverdue'>;
+
 export interface StoreKeeper extends Pick<TrustFile, 'trust' | 'save'> {
   readonly id: RingMember['id'];
   readonly store: WitnessStore;
   /** null: the settings have not been read. */
   readonly url: () => string | null;
-  /** When the credentials expire; null: unknown. */
-  readonly expiresEpochMs: () => number | null;
+  readonly expiry: () => Expiry;
   /** The last probe was not allowed to write, which a site that only reads would otherwise learn in a failover. */
   readonly denial: () => WitnessTrouble | null;
   readonly close: () => Promise<void>;
@@ -44,6 +47,8 @@ interface Keeper extends KeeperOptions {
     readonly text: string;
     readonly settings: WitnessSettings;
     readonly store: Promise<ObjectStore>;
+    /** The last token that `credential_process` has printed. */
+    readonly printed: { token: SasToken | null };
   } | null;
   /** On the clock of `performance.now()`; Infinity while a probe runs. */
   probeAtMs: number;
@@ -84,15 +89,25 @@ export function keepStore(options: KeeperOptions, { id, address }: RingMember): 
         }),
     },
     url: () => keeper.opened?.settings.url ?? null,
-    expiresEpochMs: () => {
-      const access = keeper.opened?.settings.access;
-      return access?.kind === 'sas' ? access.expiresEpochMs : null;
-    },
+    expiry: () => expiryOf(keeper),
     denial: () => keeper.denial,
     close: async () => {
       await Promise.all([closeStore(keeper), file.saved()]);
     },
   };
+}
+
+function expiryOf({ opened }: Keeper): Expiry {
+  const access = opened?.settings.access;
+  const token = access?.kind === 'sas' ? access : (opened?.printed.token ?? null);
+  const warnEpochMs = token === null ? null : warningTimeOf(token);
+  if (token === null || warnEpochMs === null) return { expiresEpochMs: null };
+  const expiry = { expiresEpochMs: token.expiresEpochMs, warnEpochMs };
+  if (access?.kind === 'sas') return expiry;
+  // Releases before 0.9.0 warn of any end within 14 days, so the end of a token that is being renewed is not reported.
+  return Date.now() < warnEpochMs
+    ? { expiresEpochMs: null }
+    : { ...expiry, isRenewalOverdue: true };
 }
 
 function use<T>(
@@ -123,8 +138,10 @@ function currentStore(keeper: Keeper): Result<Promise<ObjectStore>, WitnessTroub
   // Other credentials may have other rights.
   if (opened !== null) [keeper.probeAtMs, keeper.denial] = [0, null];
   void closeStore(keeper);
-  keeper.opened = { text, settings: settings.value, store: openStore(settings.value) };
-  return ok(keeper.opened.store);
+  const printed: { token: SasToken | null } = { token: null };
+  const store = openStore(settings.value, (token) => (printed.token = token));
+  keeper.opened = { text, settings: settings.value, store, printed };
+  return ok(store);
 }
 
 const closeStore = async ({ opened }: Keeper): Promise<void> =>

@@ -1,5 +1,6 @@
 /** Collects the members from the `site` and `arbitrator` lines. */
 import {
+  isLoopback,
   isSameAddress,
   parseAddress,
   type IpAddress,
@@ -76,9 +77,6 @@ export function newMemberCollector(report: Report, resolve: ResolveHostName): Me
     },
   };
 }
-
-const isLoopback = ({ family, bytes }: IpAddress): boolean =>
-  family === 4 ? bytes[0] === 127 : bytes.every((byte, index) => byte === (index === 15 ? 1 : 0));
 
 /** With `localhost` or a numeric address, the loopback address is intended. */
 const isOrdinaryName = (text: string): boolean =>

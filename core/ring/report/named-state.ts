@@ -110,7 +110,7 @@ export const troubles = {
   },
   'witness-expiring': {
     severity: 'warning',
-    means: 'the SAS token of the witness expires within 14 days',
+    means: 'the SAS token of the witness expires soon',
   },
   'one-way': {
     severity: 'error',

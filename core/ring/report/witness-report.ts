@@ -15,6 +15,12 @@ export const WitnessReport = Type.Object({
   writtenEpochMs: timeOf('the last successful write of this daemon'),
   probedEpochMs: timeOf('when the store last passed the probe of this site'),
   expiresEpochMs: timeOf('when the credentials of this site expire, if that is known'),
+  warnEpochMs: Type.Optional(
+    Type.Number({ description: 'when to begin warning of that; absent: 14 days before' }),
+  ),
+  isRenewalOverdue: Type.Optional(
+    Type.Boolean({ description: 'credential_process should have replaced these credentials' }),
+  ),
   trouble: orNull(
     Type.Object(
       { code: Type.String({ maxLength: 64 }), message: Type.String({ maxLength: 1000 }) },

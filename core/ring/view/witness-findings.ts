@@ -24,6 +24,7 @@ export const witnessRemedies: Readonly<Record<WitnessCode, string | null>> = {
   'witness-outdated': REPLACE,
 };
 
+/** For sites of releases before 0.9.0, which do not report when to warn. */
 const WARNED_BEFORE_MS = 14 * 86_400_000;
 
 /** What each site that answers has reported about the witnesses of the ring. */
@@ -68,10 +69,21 @@ function troubleFindings(troubles: readonly SiteTrouble[], uses: readonly Witnes
   });
 }
 
+/** One finding for the token that expires first, and one for each site whose program has not renewed its token. */
 function expiryFindings(uses: readonly WitnessUse[], epochMs: number): Finding[] {
-  const leftMs =
-    Math.min(...uses.map(({ expiresEpochMs }) => expiresEpochMs ?? Infinity)) - epochMs;
-  if (leftMs <= 0 || leftMs > WARNED_BEFORE_MS) return [];
-  const message = `the SAS token of the witness expires in ${spanText(leftMs)}`;
-  return [finding('witness-expiring', null, message, NEW_CREDENTIALS)];
+  const due = uses.flatMap(({ site, expiresEpochMs, warnEpochMs, isRenewalOverdue = false }) => {
+    if (expiresEpochMs === null || expiresEpochMs <= epochMs) return [];
+    if (epochMs < (warnEpochMs ?? expiresEpochMs - WARNED_BEFORE_MS)) return [];
+    return [{ site, leftMs: expiresEpochMs - epochMs, isRenewalOverdue }];
+  });
+  const overdue = due
+    .filter(({ isRenewalOverdue }) => isRenewalOverdue)
+    .map(({ site, leftMs }) => {
+      const message = `the SAS token of the witness expires in ${spanText(leftMs)} at ${site}, because its credential_process fails or prints no newer token; run that program there to see why`;
+      return finding('witness-expiring', site, message);
+    });
+  const fixed = due.filter(({ isRenewalOverdue }) => !isRenewalOverdue).map(({ leftMs }) => leftMs);
+  if (fixed.length === 0) return overdue;
+  const message = `the SAS token of the witness expires in ${spanText(Math.min(...fixed))}`;
+  return [finding('witness-expiring', null, message, NEW_CREDENTIALS), ...overdue];
 }

@@ -194,6 +194,11 @@ describeWith(['linux', 'object-stores'], 'real object stores', () => {
     });
   });
 
+  test('credential_process supplies a SAS token', async () => {
+    const profile = { url: `${container}/printed`, credential_process: `echo ${azure.sas_token}` };
+    expect(await use(profile, (store) => probeStore(store, 1))).toBeNull();
+  });
+
   test('requests go through the proxy', async () => {
     const tunnels: (string | undefined)[] = [];
     const proxy = createServer().on('connect', ({ url }, client) => {

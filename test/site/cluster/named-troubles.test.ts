@@ -578,6 +578,17 @@ test('a revoke that cannot be stored is no trouble once nothing runs under the t
   expect(found(true)).not.toContain('revoke-not-stored');
 });
 
+test('a site decides when the end of its SAS token is a finding', () => {
+  const now = knowledgeOf().ring.takenEpochMs;
+  const found = (use: Partial<WitnessReport>) =>
+    explain(witnessUse({ expiresEpochMs: now + 86_400_000, ...use }))
+      ?.filter(({ state }) => state === 'witness-expiring')
+      .map(({ member }) => member);
+  expect(found({ warnEpochMs: now + 1 })).toEqual([]);
+  expect(found({ warnEpochMs: now })).toEqual([null]);
+  expect(found({ warnEpochMs: now, isRenewalOverdue: true })).toEqual([at2]);
+});
+
 test('where nothing is wrong nothing is told', async () => {
   expect(explain({})).toEqual([]);
   expect(explain(await site({}))).toEqual([]);

@@ -22,6 +22,7 @@ import { knownNames } from '../ring-queries/named-call.ts';
 import { startStep } from '../ring-queries/start-step.ts';
 import { withNames, type MemberNames } from '../../../ring/view/member-names.ts';
 import type { Call } from '../../terminal/command.ts';
+import { outgoingChecks } from './outgoing-checks.ts';
 import { pacemakerChecks } from './pacemaker-checks.ts';
 
 /** Exit code 0: no problems; 5: warnings; 1: errors. */
@@ -105,6 +106,7 @@ export async function examine(call: Pick<Call, 'flags' | 'here'>): Promise<reado
     ...(await leaseEndChecks(call.here)),
     await historyCheck(stateDir),
     ...eventChecks(local),
+    ...(await outgoingChecks(call.here, config)),
     ...ring,
     ...(await exposureChecks(call.here)),
     ...(await rightsChecks(call)),

@@ -74,6 +74,8 @@ test.each([
   [`${url}?sig=a`, 'no token or password'],
   ['https://me:a@store.example/bucket/ring', 'no token or password'],
   ['https://store.example/bucket/', 'name of an object'],
+  ['https://s3.eusc-de-east-1.amazonaws.eu/bucket', 'names only a bucket'],
+  ['https://account.blob.core.usgovcloudapi.net/container', 'names only a bucket'],
   ['http://169.254.0.1/bucket/ring', 'link-local'],
 ])('the URL %s is refused', (text, why) => {
   expect(objectUrl(text)).toEqual({ ok: false, error: expect.stringContaining(why) as string });
@@ -82,6 +84,14 @@ test.each([
 test.each([
   ['https://s3.eu-central-1.amazonaws.com/bucket/ring', 'eu-central-1'],
   ['https://my.bucket.s3.dualstack.us-gov-west-1.amazonaws.com/ring', 'us-gov-west-1'],
+  ['https://bucket.s3.cn-north-1.amazonaws.com.cn/ring', 'cn-north-1'],
+  ['https://s3.eusc-de-east-1.amazonaws.eu/bucket/ring', 'eusc-de-east-1'],
+  ['https://bucket.s3.dualstack.eusc-de-east-1.amazonaws.eu/ring', 'eusc-de-east-1'],
+  ['https://s3.us-iso-east-1.c2s.ic.gov/bucket/ring', 'us-iso-east-1'],
+  ['https://s3-fips.us-isob-east-1.sc2s.sgov.gov/bucket/ring', 'us-isob-east-1'],
+  ['https://s3.eu-isoe-west-1.cloud.adc-e.uk/bucket/ring', 'eu-isoe-west-1'],
+  ['https://s3.us-isof-south-1.csp.hci.ic.gov/bucket/ring', 'us-isof-south-1'],
+  ['https://s3.eu-west-1.store.example/bucket/ring', 'us-east-1'],
   [url, 'us-east-1'],
 ])('%s is in %s', (text, region) => {
   expect(settingsOf({ url: text, ...keys })).toMatchObject({ value: { region } });
