@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config';
+import { LongFilesFirst } from './test/support/long-files-first.ts';
 import { tiers } from './test/tiers.mjs';
 
 // Reading these takes a third of Node's start time, and the tests start Node thousands of times.
@@ -13,12 +14,13 @@ export default defineConfig({
   define: { GEOBOOTH_VERSION: '"0.0.0-test"' },
   test: {
     reporters: ['default', './test/support/skip-reporter.ts'],
+    sequence: { sequencer: LongFilesFirst },
     coverage: {
       provider: 'v8',
       include: ['core/**/*.ts', 'site/**/*.ts', 'arbitrator/**/*.ts'],
       reporter: ['text-summary', 'html'],
     },
-    projects: suites.map(([name, { folder, workers, ...options }], groupOrder) => ({
+    projects: suites.map(([name, { folder, workers, first: _first, ...options }], groupOrder) => ({
       test: {
         name,
         include: [`${folder}/**/*.test.ts`],

@@ -1,6 +1,8 @@
 // Assigns test files to suites by their folder. A file belongs to the deepest folder that is listed here.
 // `workers` limits how many files run at once, because daemons lose their leases on an overloaded machine.
 
+// `first` names the longest files of a suite, longest first, so that no worker is left alone with one at the end.
+
 export const tiers = {
   /** `npm test`. Its files share their modules, so a file that mocks one must call `vi.resetModules` first. */
   quick: {
@@ -8,9 +10,33 @@ export const tiers = {
   },
   /** `.ci/run` */
   ci: {
-    slow: { folder: 'test/slow', workers: 2, isolate: false },
-    released: { folder: 'test/released', workers: 2 },
-    smoke: { folder: 'test/smoke', workers: 3 },
+    slow: {
+      folder: 'test/slow',
+      workers: 2,
+      isolate: false,
+      first: [
+        'kept-plans',
+        'directed-plans',
+        'hand-overs',
+        'apply-steps',
+        'database-changes',
+        'last-resorts',
+        'apply-pairs',
+        'guard',
+        'run-pacemaker',
+        'worst-day',
+      ],
+    },
+    released: {
+      folder: 'test/released',
+      workers: 3,
+      first: ['ring-file', 'database', 'ring', 'commands'],
+    },
+    smoke: {
+      folder: 'test/smoke',
+      workers: 3,
+      first: ['witness', 'upgrade', 'getting-started', 'postgres'],
+    },
   },
   /** `npm run test:release`, in which each suite is a part. */
   release: {

@@ -26,12 +26,8 @@ function newSeeds() {
   ];
 }
 
-const onNode = (name) => ({
-  name,
-  installs: ['ci', name],
-  env: { PATH: `/opt/${name}/bin:${process.env.PATH}` },
-  commands: () => [['node', '--version'], ['npm', 'test'], npmRun('demo', '--once')],
-});
+const pathWith = (folder) => ({ PATH: `${folder}:${process.env.PATH}` });
+const quickTests = () => [['node', '--version'], ['npm', 'test'], npmRun('demo', '--once')];
 
 const installsOfSuite = { seeds: [], fuzz: [], hosts: ['ci', 'hosts'] };
 const suite = (name) => ({
@@ -51,7 +47,7 @@ const production = Object.entries({
   commands: () => [vitest('--project', 'production', '-t', title)],
 }));
 
-export const parts = [
+const ownParts = [
   { name: 'new-seeds', installs: [], commands: newSeeds },
   { name: 'mutants', installs: [], commands: () => [npmRun('sim:mutants')] },
   {
@@ -70,6 +66,22 @@ export const parts = [
   ...Object.keys(tiers.release).flatMap((name) =>
     name === 'production' ? production : suite(name),
   ),
-  onNode('node-22'),
-  onNode('node-24'),
+  { name: 'node-24', installs: ['ci'], commands: quickTests },
+];
+
+/** `hosts` installs packages, which bring that Node, and copies the machine's own to a host for an earlier release. */
+const onShippedNode = ({ installs, ...part }) => ({
+  ...part,
+  installs: ['node', ...installs],
+  env: part.name === 'hosts' ? {} : pathWith('/opt/geobooth-node'),
+});
+
+export const parts = [
+  ...ownParts.map(onShippedNode),
+  {
+    name: 'node-22',
+    installs: ['ci', 'node-22'],
+    env: pathWith('/opt/node-22/bin'),
+    commands: quickTests,
+  },
 ];

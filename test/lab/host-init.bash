@@ -1,10 +1,10 @@
 #!/bin/bash
 # First process of a lab host, run in new mount, network, pid, uts and ipc namespaces.
-# Arguments: the host's name, the folder that holds its private directories.
+# Arguments: the host's name, the folder that holds its private directories, and the Node that runs the tests.
 # Prints "ready" and then lives until its standard input closes. That happens when the test ends, however it
 # ends, and the kernel then kills everything in the pid namespace and drops the network with it.
 set -eu
-name=$1 folder=$2
+name=$1 folder=$2 node=$3
 
 hostname "$name"
 mount -t tmpfs -o mode=0755 tmpfs /run
@@ -20,6 +20,13 @@ for directory in /etc/booth /var/lib/booth /var/lib/geobooth; do
   mkdir -p "$private"
   mount --bind "$private" "$directory"
 done
+# Units and agents have a fixed PATH, on which they must find the Node under test.
+installed=$(PATH=/usr/local/bin:/usr/bin command -v node || true)
+if [[ -n $installed && ! $installed -ef $node ]]; then
+  printf '#!/bin/sh\nexec "%s" "$@"\n' "$node" >/run/node
+  chmod 755 /run/node
+  mount --bind /run/node "$installed"
+fi
 # Debian's booth 1.0-283 never finishes reading the kernel's list of IPv6 addresses on Linux 6.9 or newer.
 for interface in all default lo; do
   file=/proc/sys/net/ipv6/conf/$interface/disable_ipv6

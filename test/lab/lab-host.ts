@@ -81,7 +81,11 @@ export const holdHost = async (
   const folder = join(parentFolder, plan.name);
   await mkdir(folder);
   const script = join(import.meta.dirname, 'host-init.bash');
-  return { plan, folder, holder: await hold(hostFlags, [script, plan.name, folder]) };
+  return {
+    plan,
+    folder,
+    holder: await hold(hostFlags, [script, plan.name, folder, process.execPath]),
+  };
 };
 
 /** Runs ip(8) with these lines in the network namespace of a holder. */

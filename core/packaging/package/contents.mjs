@@ -9,24 +9,26 @@ export const HOME = '/usr/libexec/geobooth';
 const tools = ['demo', 'bench', 'sim', 'explore', 'fuzz'];
 const modulesText = 'licenses-of-modules.txt';
 
-const filesIn = (folder) =>
+export const filesIn = (folder) =>
   readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name).slice(folder.length + 1))
     .sort();
 
 /**
- * `dist`: a build; `node`: the Node to pack, or null for that of the distribution; `run`: runs a program of the build, and
+ * `dist`: a build; `runtime`: the folder of the Node to pack, or null for that of the distribution; `run`: runs a program of the build, and
  * gives its output; `texts`: what a format has of its own.
  */
-export function contents({ dist, node, licence, run, format, texts }) {
+export function contents({ dist, runtime, run, format, texts }) {
   const isDeb = format === 'deb';
   const places = new Map(Object.entries(texts).map(([place, text]) => [place, { text }]));
   const file = (place, from) => places.set(place, { from });
   const link = (place, to) => places.set(place, { link: to });
 
-  if (node === null) link(`${HOME}/node`, '../../bin/node');
-  else file(`${HOME}/node`, node);
+  if (runtime === null) link(`${HOME}/node`, '../../bin/node');
+  else
+    for (const name of filesIn(runtime).filter((one) => one !== 'LICENSE'))
+      file(`${HOME}/${name}`, join(runtime, name));
   file(`${HOME}/package-event`, 'core/packaging/package/package-event.sh');
   for (const name of filesIn(dist)) {
     const [folder] = name.split('/');
@@ -69,7 +71,10 @@ export function contents({ dist, node, licence, run, format, texts }) {
   for (const [shell, place] of Object.entries(completions))
     places.set(place, { text: run('geo', ['completion', shell]) });
   places.set('/usr/share/doc/geobooth/copyright', { text: copyright });
-  const licences = [join(dist, modulesText), ...(licence === null ? [] : [licence])];
+  const licences = [
+    join(dist, modulesText),
+    ...(runtime === null ? [] : [join(runtime, 'LICENSE')]),
+  ];
   places.set('/usr/share/doc/geobooth/others.gz', {
     text: gzipSync(Buffer.concat(licences.map((path) => readFileSync(path))), {
       level: 9,
@@ -114,4 +119,7 @@ License: Apache License, Version 2.0; on Debian in /usr/share/common-licenses/Ap
 elsewhere at https://www.apache.org/licenses/LICENSE-2.0.
 
 The programs contain modules of others, and Node.js may come with them: others.gz has their licenses.
+lib/libstdc++.so.6, if present, is part of GCC (https://gcc.gnu.org). Its license is the GNU General Public
+License, version 3, with the GCC Runtime Library Exception; on Debian in /usr/share/common-licenses/GPL-3,
+elsewhere at https://www.gnu.org/licenses/gpl-3.0.html.
 `;

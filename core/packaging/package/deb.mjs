@@ -6,6 +6,7 @@ import { DESCRIPTION, MAINTAINER, SUMMARY } from './about.mjs';
 
 /** Node stays as it was released, so that its checksum can be compared, and no other program runs with it. */
 const accepted = ['embedded-library', 'unstripped-binary-or-object']
+  .concat('custom-library-search-path')
   .concat('wrong-path-for-interpreter', 'missing-dep-for-interpreter')
   .map((tag) => `geobooth: ${tag} *\n`)
   .join('');

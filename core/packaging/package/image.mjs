@@ -1,6 +1,5 @@
 // The container image of the arbitrator, as an archive for "docker load" and "podman load". It needs no container engine.
-// It has Debian's Node, and is started as the Containerfile says.
-import { createHash } from 'node:crypto';
+// It has the same Node as the packages, and is started as the Containerfile says.
 import {
   cpSync,
   existsSync,
@@ -9,21 +8,23 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { HOME } from './contents.mjs';
+import { sha256Of } from './tools.mjs';
 
 const FOLDER = 'core/packaging/container';
 const RELEASE = 'trixie';
 /** `flock` locks the journal, and `install` copies a key out of a secret of Kubernetes. */
-const PACKAGES = 'base-files,nodejs,util-linux,coreutils';
+const PACKAGES = 'base-files,libgcc-s1,libstdc++6,util-linux,coreutils';
 const UNUSED = ['dev', 'var/cache', 'var/lib/apt', 'var/log', 'usr/share/man', 'usr/share/info'];
 const SECOND_NS = 1e9;
 
 /** Debian's files, which are downloaded once. Delete the folder to get their updates. */
 function baseFor(arch, run) {
-  const place = resolve('node_modules/.cache/geobooth-image', `${RELEASE}-${arch}`);
+  const place = resolve('node_modules/.cache/geobooth-image', `${RELEASE}-base-${arch}`);
   if (existsSync(place)) return place;
   const making = `${place}.new`;
   rmSync(making, { recursive: true, force: true });
@@ -77,23 +78,31 @@ function plantProgram(tree, dist) {
   cpSync(join(FOLDER, 'health.cjs'), join(tree, HOME, 'health.cjs'));
 }
 
-const sha256Of = (path) => createHash('sha256').update(readFileSync(path)).digest('hex');
+function plantNode(tree, runtime) {
+  cpSync(runtime, join(tree, HOME), { recursive: true });
+  mkdirSync(join(tree, 'usr/bin'));
+  symlinkSync(`${HOME}/node`, join(tree, 'usr/bin/node'));
+}
 
 /** Returns the path of the archive. */
-export function packImage({ arch, tree, out, epoch, version, isQuick }, { dist, run }) {
+export function packImage({ arch, runtime, tree, out, epoch, version, isQuick }, { dist, run }) {
   const config = settings();
   const [user, group] = config.User.split(':');
-  const [program, own, parts] = ['program', 'own', 'parts'].map((name) => join(tree, name));
+  const [node, program, own, parts] = ['node', 'program', 'own', 'parts'].map((name) =>
+    join(tree, name),
+  );
   const writable = ['etc/booth', 'var/lib/geobooth'];
   rmSync(tree, { recursive: true, force: true });
   for (const folder of [parts, ...writable.map((name) => join(own, name))])
     mkdirSync(folder, { recursive: true });
+  plantNode(node, runtime);
   plantProgram(program, dist);
   const tar = (file, ...args) =>
     run('tar', ['-cf', file, '--sort=name', `--mtime=@${epoch}`, '--numeric-owner', ...args]);
   const ofRoot = ['--owner=0', '--group=0', '--mode=ug-s,a+rX'];
   const layers = {
     'base.tar': [...ofRoot, '-C', baseFor(arch, run), '.'],
+    'node.tar': [...ofRoot, '-C', node, '.'],
     'program.tar': [...ofRoot, '-C', program, '.'],
     'folders.tar': [`--owner=${user}`, `--group=${group}`, '--mode=700', '-C', own, ...writable],
   };

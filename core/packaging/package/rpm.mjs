@@ -1,5 +1,5 @@
 // The .rpm, built by rpmbuild, also on Debian. There booth is several packages.
-import { renameSync, writeFileSync } from 'node:fs';
+import { existsSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { DESCRIPTION, MAINTAINER, SUMMARY } from './about.mjs';
 
@@ -11,6 +11,11 @@ const SYSTEM_NODE = 'nodejs(engine) >= 20, /usr/bin/node';
 const LIBRARIES =
   'libc.so.6(GLIBC_2.28)(64bit) libstdc++.so.6(GLIBCXX_3.4.21)(64bit) libgcc_s.so.1()(64bit)';
 
+/** conda-forge's Node comes with the C++ library of GCC. */
+const licencesOf = (runtime) =>
+  runtime === null
+    ? ''
+    : ` AND Unicode-3.0 AND Zlib AND blessing${existsSync(join(runtime, 'lib')) ? ' AND GPL-3.0-only WITH GCC-exception-3.1' : ''}`;
 /** Nothing in the tree is changed, and nothing of this machine or hour goes into the package. */
 const macros = {
   _build_id_links: 'none',
@@ -21,7 +26,7 @@ const macros = {
   clamp_mtime_to_source_date_epoch: '1',
 };
 
-const spec = ({ version, arch, tree, epoch }, places, payload) => `${Object.entries({
+const spec = ({ version, arch, runtime, tree, epoch }, places, payload) => `${Object.entries({
   ...macros,
   _binary_payload: payload,
 })
@@ -31,7 +36,7 @@ Name: geobooth
 Version: ${version}
 Release: 1
 Summary: ${SUMMARY[0].toUpperCase()}${SUMMARY.slice(1)}
-License: Apache-2.0 AND MIT AND BSD-3-Clause AND ISC
+License: Apache-2.0 AND MIT AND BSD-3-Clause AND ISC${licencesOf(runtime)}
 Group: System Environment/Daemons
 Packager: ${MAINTAINER}
 AutoReqProv: no

@@ -6,9 +6,16 @@ import { runCommand } from '../../support/run-command.ts';
 import { makeTemporaryDirectory } from '../../support/temporary-directory.ts';
 
 test.each([
-  [[], ['dpkg-deb', 'rpmbuild', 'npm', 'tar', 'gzip']],
+  [[], ['dpkg-deb', 'rpmbuild', 'micromamba', 'curl', 'tar', 'gzip']],
+  [
+    ['deb', 'amd64', '--official-node'],
+    ['dpkg-deb', 'curl', 'tar', 'gzip'],
+  ],
   [['rpm', 'all'], ['rpmbuild']],
-  [['image'], ['mmdebstrap', 'tar', 'gzip']],
+  [
+    ['image', 'amd64'],
+    ['mmdebstrap', 'tar', 'gzip', 'micromamba'],
+  ],
   [
     ['deb', '--node-archive=node-v22.1.0-linux-x64.tar.xz'],
     ['dpkg-deb', 'tar', 'xz'],
