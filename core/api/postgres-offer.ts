@@ -5,14 +5,26 @@ import type { AuthKey } from '../ring/wire/authentication.ts';
 
 const size = Type.String({ pattern: '^[0-9]{1,6} ?[A-Za-z]{1,3}$' });
 
+const secret = (description: string): Type.TString =>
+  Type.String({ pattern: '^[A-Za-z0-9_-]{32,64}$', description });
+
+export const SharedSecret = Type.Object({
+  serial: Type.Integer({
+    minimum: 0,
+    description: 'a later password has a higher one; 0: the first one, without a key',
+  }),
+  password: secret('of the role geobooth'),
+  key: Type.Optional(secret('seals what the keepers exchange; absent: the password does')),
+});
+export type SharedSecret = Static<typeof SharedSecret>;
+
 export const PostgresOffer = Type.Object(
   {
     version: Type.Integer({ minimum: 14, description: 'major version of PostgreSQL' }),
     port: Type.Integer({ minimum: 1, maximum: 65_535 }),
-    password: Type.String({
-      pattern: '^[A-Za-z0-9_-]{32,64}$',
-      description: 'of the role geobooth',
-    }),
+    ...SharedSecret.properties,
+    serial: Type.Optional(SharedSecret.properties.serial),
+    next: Type.Optional({ ...SharedSecret, description: 'what is about to replace these secrets' }),
     isConfigInData: Type.Boolean({ description: 'postgresql.conf is in the data directory' }),
     keepWal: size,
     maxLag: Type.Optional(size),

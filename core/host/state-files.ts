@@ -44,7 +44,7 @@ export const stateFiles = {
   'cib.xml.corrupt-*': file('secret', 'a damaged `cib.xml`', 'no effect'),
   'cib.xml.refused-*': file('secret', 'an edited `cib.xml` that had errors', 'no effect'),
   'attributes/': file('secret', 'embedded cluster: permanent attributes that agents have set', 'the agents find them unset'),
-  'postgres/*.json': file('secret', 'for each ticket with a PostgreSQL server: its data directory, the replication password, and what started the server before', 'the server keeps running, but `geo postgres` no longer knows it: restore the file'),
+  'postgres/*.json': file('secret', 'for each ticket with a PostgreSQL server: its data directory, the replication password, the key of the keepers, and what started the server before', 'the server keeps running, but `geo postgres` no longer knows it: restore the file'),
   'invitations.json': file('secret', 'the open invitations of `geo apply`, so that a second run prints the same ones', 'the next run prints new ones, which replace the old ones'),
   'ring-id': file('text', 'the label `ring` of the [metrics](monitoring.md#what-the-metrics-say)', 'the other members supply it'),
   'known-members.json': file('text', 'the [names](configuration.md#names) of the members, and which tickets have resources at each site', 'a member that does not answer is shown by its address'),

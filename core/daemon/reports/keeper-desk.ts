@@ -135,6 +135,13 @@ function isNoteExpected(report: SiteTicketReport, resource: string | undefined):
   );
 }
 
+const lacksResource = (report?: SiteTicketReport, own?: KeeperReport): boolean =>
+  report !== undefined &&
+  own !== undefined &&
+  report.keeper === undefined &&
+  !isUnseen(report) &&
+  !report.resources.some(({ id }) => id === own.resource);
+
 function viewOf(
   { member, clock }: DeskWorld,
   peers: Pick<PeerReports, 'latest'>,
@@ -159,6 +166,7 @@ function viewOf(
       isTooOld: peer?.ignoresFloors === true,
       isOverdue: copies.token !== null && !isAnswering && isOverdue(member, latest),
       isNoteExpected: report !== undefined && isNoteExpected(report, own?.resource),
+      hasNoServer: lacksResource(report, own),
       ...(summary?.note === undefined ? {} : { note: summary.note }),
     };
   });

@@ -17,6 +17,8 @@ export const CopiesDocument = Type.Object({
   generation: Type.Integer(),
   /** Absent: the daemon runs a release before 0.4.0, so this document is all that a keeper can get. */
   servesKeepers: Type.Optional(Type.Boolean()),
+  /** Absent: the daemon runs a release before 0.9.0, whose site cannot change the secrets of its data. */
+  passesSecrets: Type.Optional(Type.Boolean()),
   /** The ticket is held here without a quorum, so another site may take the next generations too. */
   isProvisional: Type.Optional(Type.Boolean()),
   sites: Type.Array(
@@ -51,6 +53,7 @@ export function copiesDocument(
     isGranted: token !== null && state.commit.wanted === 'granted',
     generation: copies?.generation ?? 0,
     servesKeepers: true,
+    passesSecrets: true,
     ...(state.sole === undefined ? {} : { isProvisional: true }),
     sites: sites.map(({ id, address }) => ({
       address: address.text,

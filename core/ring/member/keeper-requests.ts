@@ -45,6 +45,8 @@ export const KeeperView = Type.Object({
       isOverdue: Type.Optional(Type.Boolean()),
       /** Its daemon answers, and knows of nothing that would keep its keeper from writing a note. */
       isNoteExpected: Type.Optional(Type.Boolean()),
+      /** Its cluster answers, and does not have the resource of the keeper. */
+      hasNoServer: Type.Optional(Type.Boolean()),
       note: Type.Optional(sealedText),
     }),
   ),

@@ -190,6 +190,13 @@ describeWith(needs, 'the page on running PostgreSQL', () => {
     expect(await poolers()).toEqual([]);
   });
 
+  test('Change the replication password', STORY, async ({ task }) => {
+    const password = () => hosts.say(one, 'cat /var/lib/postgresql/15/main.geobooth/pgpass');
+    const before = await password();
+    await type(task.name);
+    expect(await password()).not.toBe(before);
+  });
+
   test('Back up', STORY, async ({ task }) => {
     for (const site of sites)
       await hosts.say(

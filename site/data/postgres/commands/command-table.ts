@@ -75,6 +75,14 @@ export const postgresCommands: readonly Command[] = [
     run: async (...call) => (await import('./config.ts')).postgresRestart(...call),
   },
   {
+    name: 'postgres rotate-password',
+    takes: '<ticket>',
+    does: 'give all sites a new replication password and a new key for their keepers, without a restart',
+    flags,
+    example: 'postgres rotate-password db',
+    run: async (...call) => (await import('./server.ts')).postgresRotatePassword(...call),
+  },
+  {
     name: 'postgres accept',
     takes: '<ticket> [<id>]...',
     does: 'list how this host differs from that of the primary, or accept differences, so that they no longer keep this site from being ready',

@@ -2,6 +2,7 @@
 import { PostgresFailure } from '../server/failure.ts';
 import { setUpPrimary } from '../operations/primary.ts';
 import { releaseServer } from '../operations/release.ts';
+import { rotatePassword } from '../operations/rotate-password.ts';
 import { setUpStandby } from '../operations/standby.ts';
 import type { Terminal } from '../../../../core/cli/terminal/terminal.ts';
 import { postgresCommand, runAndReport } from './postgres-command.ts';
@@ -39,6 +40,10 @@ export const postgresStandby = postgresCommand(async (command) => {
 
 export const postgresRelease = postgresCommand(async (command) => {
   await runAndReport(command, (context) => releaseServer(context, command.ticket));
+});
+
+export const postgresRotatePassword = postgresCommand(async (command) => {
+  await runAndReport(command, (context) => rotatePassword(context, command.ticket));
 });
 
 export const postgresAccept = postgresCommand(

@@ -38,14 +38,18 @@ export function collectPostgres(stateDir: string, cib: XmlElement | null): Postg
     (one) => typeof one === 'string',
   );
   const servers = [...new Set(folders.map((one) => resolve(one)))].map(collectServer);
-  const passwords = records.map(({ offer }) => (isRecord(offer) ? offer['password'] : null));
   return {
     parts: servers.flatMap(({ parts }) => parts),
-    secrets: [
-      ...passwords.filter((one) => typeof one === 'string'),
-      ...servers.flatMap(({ secrets }) => secrets),
-    ],
+    secrets: [...secretsIn(records), ...servers.flatMap(({ secrets }) => secrets)],
   };
+}
+
+/** All passwords and keys, also those that are no longer or not yet in force. */
+function secretsIn(value: unknown): readonly string[] {
+  if (Array.isArray(value)) return value.flatMap(secretsIn);
+  return Object.entries(isRecord(value) ? value : {}).flatMap(([name, one]) =>
+    typeof one === 'string' && (name === 'password' || name === 'key') ? [one] : secretsIn(one),
+  );
 }
 
 /** Unlike `readRecord`, this also uses what is left of an invalid record. */

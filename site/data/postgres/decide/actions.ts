@@ -83,6 +83,8 @@ export interface ActionResult {
   readonly needsCopy?: string;
   readonly chunk?: WalChunk;
   readonly files?: Record<string, string>;
+  /** Of a new secret. */
+  readonly serial?: number;
   /** For the operator who has given the order. */ readonly remark?: string;
   readonly written?: Readonly<Record<string, string | null>>;
 }

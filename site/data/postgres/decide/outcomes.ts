@@ -78,7 +78,7 @@ export function notePromotion({ memory }: KeeperRound, part: Partial<Promotion>)
 
 export function endOrder(
   { memory, nowMs }: KeeperRound,
-  { failure, files, remark, written }: ActionResult,
+  { failure, files, remark, written, serial }: ActionResult,
 ): void {
   if (memory.order === null) return;
   memory.reply = {
@@ -87,6 +87,7 @@ export function endOrder(
     ...(failure === undefined ? {} : { failure }),
     ...(remark === undefined ? {} : { remark }),
     ...(files === undefined ? {} : { files }),
+    ...(serial === undefined ? {} : { serial }),
     ...(written === undefined ? {} : { written }),
   };
   memory.order = null;

@@ -1,5 +1,6 @@
 /** What a keeper knows of the ring and of the other keepers. */
 import type { KeeperNote } from '../documents/notes.ts';
+import { serialOfSealed } from '../documents/secrets.ts';
 import type { KeeperView } from '../../../../core/ring/member/keeper-requests.ts';
 import { type ComingMove } from '../../../../core/ring/member/keeper-requests.ts';
 import { floorOf, type DataFloor } from './data-floor.ts';
@@ -17,6 +18,10 @@ export interface Site {
   readonly isRemoved: boolean;
   /** Its keeper writes no notes. */
   readonly isTooOld: boolean;
+  /** Its server was released, or has never been set up. */
+  readonly hasNoServer?: boolean;
+  /** The serial of the secret that its note claims to be sealed with, also if this site cannot open it. */
+  readonly sealedWith?: number;
   readonly note: KeeperNote | null;
 }
 
@@ -53,6 +58,8 @@ export function ringRecordOf(
       isNoteExpected: view.sites[index]?.isNoteExpected === true,
       isRemoved,
       isTooOld,
+      hasNoServer: view.sites[index]?.hasNoServer === true,
+      sealedWith: serialOfSealed(note ?? ''),
       note: note === undefined || isSelf ? null : open(note),
     };
   });

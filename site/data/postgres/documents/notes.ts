@@ -1,11 +1,12 @@
 /**
  * What the keepers of a database tell each other and `geo postgres`, and what that command asks of them. Both travel through the
- * daemons, encrypted with the password for replication, which an arbitrator does not have.
+ * daemons, encrypted with a secret that only the sites have (`secrets.ts`).
  */
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { Pooler, PoolerRecord } from './poolers.ts';
 import { HostProfile } from './host.ts';
+import { SecretsNote } from './secrets.ts';
 
 const texts = Type.Record(Type.String(), Type.String());
 /** Settings in postgresql.auto.conf; null: absent. */
@@ -94,6 +95,8 @@ export const KeeperNote = Type.Object({
   hasFullVolume: Type.Optional(Type.Boolean()),
   /** As it is on its disk; absent: its release knows no poolers. */
   poolers: Type.Optional(PoolerRecord),
+  /** Absent: its release is older than 0.9.0, or its host has lost the record of the server. */
+  secrets: Type.Optional(SecretsNote),
   /** The last order that it has finished. */
   reply: Type.Optional(
     Type.Object({
@@ -101,6 +104,8 @@ export const KeeperNote = Type.Object({
       failure: Type.Optional(Type.String()),
       remark: Type.Optional(Type.String()),
       files: Type.Optional(texts),
+      /** Of the secret that it has made. */
+      serial: Type.Optional(Type.Integer()),
       /** After a check: the present values of the checked settings. */
       written: Type.Optional(values),
     }),
@@ -124,6 +129,7 @@ export const KeeperTask = Type.Union([
     expectedVersion: Type.Optional(Type.Number()),
   }),
   Type.Object({ kind: Type.Literal('read-files') }),
+  Type.Object({ kind: Type.Literal('rotate-password') }),
   Type.Object({ kind: Type.Literal('drop-slot'), name: Type.String() }),
 ]);
 export type KeeperTask = Static<typeof KeeperTask>;

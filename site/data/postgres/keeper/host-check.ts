@@ -21,6 +21,7 @@ import { faultOfRole, HBA_LINES, storedPassword } from '../server/own-access.ts'
 import { DEFAULT_PATH, type Inherited } from '../server/programs.ts';
 import { passwordFile, reloadServer, ROLE, setOwnLines } from '../server/replication-settings.ts';
 import { formatsOf, unknownVersionText } from '../server/versions.ts';
+import { ownSecrets } from './own-secrets.ts';
 import type { DatabaseNeeds, ServerNeeds } from './host-catalog.ts';
 import { faultOfLibrary, findFiles, readCertificate } from '../server/host-probe.ts';
 
@@ -275,7 +276,8 @@ export async function checkAccess(
 ): Promise<readonly Lack[]> {
   const { ticket } = resource;
   const password = storedPassword(resource);
-  const fault = isBehind ? null : await faultOfRole(connection, password);
+  const serial = ownSecrets(resource).keyring?.current.serial ?? 0;
+  const fault = isBehind ? null : await faultOfRole(connection, password, serial);
   const rewrite = `run there: geo postgres ${isPrimary ? 'primary' : 'standby'} ${ticket}`;
   const repair = `run at the primary: geo postgres primary ${ticket}`;
   return [

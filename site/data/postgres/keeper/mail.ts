@@ -2,21 +2,19 @@
 import { createSocket } from 'node:dgram';
 import { isIPv6 } from 'node:net';
 import { dirname } from 'node:path';
-import { Check } from 'typebox/schema';
 import type { KeeperNote } from '../documents/notes.ts';
-import { KeeperOrder } from '../documents/notes.ts';
-import type { PostgresOffer } from '../../../../core/api/postgres-offer.ts';
+import { newestIn, withSecrets, type Keyring } from '../documents/secrets.ts';
+import type { PostgresOffer, SharedSecret } from '../../../../core/api/postgres-offer.ts';
 import { sizeText } from '../../../../core/base/byte-size.ts';
-import { type Resource } from '../agent/resource.ts';
 import { majorVersion } from '../server/configuration.ts';
-import { notesKey, offerKey, openNote } from '../server/sealed-notes.ts';
-import { openJson, sealJson } from '../../../../core/host/sealed-json.ts';
+import { offerKey, openNote, openOrder, sealForKeepers } from '../server/sealed-notes.ts';
+import { sealJson } from '../../../../core/host/sealed-json.ts';
 import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
 import { SEALED_MAX } from '../../../../core/ring/member/keeper-report.ts';
 import type { KeeperView } from '../../../../core/ring/member/keeper-requests.ts';
 import type { KeeperFacts } from '../decide/facts.ts';
 import { ringRecordOf } from '../decide/ring-record.ts';
-import { storedPassword } from '../server/own-access.ts';
+import { withLatestRecord, type OwnSecrets } from './own-secrets.ts';
 import type { RingLink } from './ring-link.ts';
 
 export interface Mail {
@@ -26,55 +24,56 @@ export interface Mail {
   readonly host: () => string | null;
 }
 
-/** Calls `make` only if the key differs from the last one. Sealing gives another text each time, which would count as news. */
-function rememberedFor<T>(): (key: unknown, make: () => T) => T {
-  let last: readonly [unknown, T] | null = null;
-  return (key, make) => (last = last !== null && last[0] === key ? last : [key, make()])[1];
+/** Calls `make` only if a key differs from the last one. Sealing gives another text each time, which would count as news. */
+function rememberedFor<T>(): (keys: readonly unknown[], make: () => T) => T {
+  let last: readonly [readonly unknown[], T] | null = null;
+  return (keys, make) =>
+    (last = last?.[0].every((key, index) => key === keys[index]) ? last : [keys, make()])[1];
 }
 
-export function keeperMail(resource: Resource, link: RingLink): Mail {
-  let password: string | null = null;
+export function keeperMail(secrets: OwnSecrets, link: RingLink): Mail {
   const [opened, sealed] = [rememberedFor<ReturnType<Mail['read']>>(), rememberedFor<string>()];
   const isPacemaker = process.env['GEOBOOTH_CONFIG'] === undefined;
   const offered = rememberedFor<string>();
-  let host = resource.address;
-  const open = (view: KeeperView): ReturnType<Mail['read']> => {
-    const ring = ringRecordOf(view, (text) =>
-      password === null ? null : openNote(text, password),
-    );
-    const order =
-      view.order === undefined || password === null
-        ? null
-        : openJson(view.order, notesKey(password));
+  let host = secrets.resource.address;
+  const open = (view: KeeperView, keyring: Keyring | null): ReturnType<Mail['read']> => {
+    const ring = ringRecordOf(view, (text) => keyring && openNote(text, keyring));
+    const order = view.order === undefined ? null : keyring && openOrder(view.order, keyring);
     const [other] = ring?.others ?? [];
     if (isPacemaker && host === null && other !== undefined)
       findSourceAddress(other.address, (address) => (host = address));
-    return { ring, order: Check(KeeperOrder, order) ? order : null };
+    return { ring, order };
+  };
+  const offerFor = (keyring: Keyring, { role }: KeeperNote): Pick<KeeperReport, 'offer'> => {
+    const key = link.key();
+    // The ring's key alone must not protect a secret that a former member does not know.
+    const isSafe = link.view()?.copies.passesSecrets === true || newestIn(keyring).serial === 0;
+    if (key === null || !isSafe || (secrets.record === null && role !== 'primary')) return {};
+    const seal = (): string => sealJson(offerOf(secrets, keyring), offerKey(key));
+    return { offer: offered([key, keyring], seal) };
   };
   return {
     host: () => host,
     read: () => {
-      // An operator may restore a missing file.
-      if (resource.isPresent) password ??= storedPassword(resource);
-      const view = link.view();
-      return view === null ? { ring: null, order: null } : opened(view.version, () => open(view));
+      const [{ keyring }, view] = [withLatestRecord(secrets), link.view()];
+      return view === null
+        ? { ring: null, order: null }
+        : opened([view.version, keyring], () => open(view, keyring));
     },
     send: (report, own) => {
-      if (password === null) return link.publish(report);
-      const secret = password;
-      const [whole, key] = [host === null ? own : { ...own, host }, link.key()];
-      const note = sealed(JSON.stringify(whole), () => sealNote(whole, notesKey(secret)));
-      const offer =
-        key !== null && own.role === 'primary'
-          ? { offer: offered(key, () => sealJson(offerOf(resource, secret), offerKey(key))) }
-          : {};
-      link.publish({ ...report, ...offer, summary: { ...report.summary, note } });
+      const { keyring, resource } = secrets;
+      if (keyring === null || !resource.isPresent) return link.publish(report);
+      const whole = host === null ? own : { ...own, host };
+      const note = sealed([JSON.stringify(whole), keyring.current.password], () =>
+        sealNote(whole, keyring.current),
+      );
+      link.publish({ ...report, ...offerFor(keyring, own), summary: { ...report.summary, note } });
     },
   };
 }
 
-function sealNote(note: KeeperNote, key: Buffer): string {
-  const text = sealJson(note, key);
+function sealNote(note: KeeperNote, secret: SharedSecret): string {
+  const text = sealForKeepers(note, secret);
   if (text.length <= SEALED_MAX) return text;
   const reply =
     note.reply?.files === undefined
@@ -83,20 +82,21 @@ function sealNote(note: KeeperNote, key: Buffer): string {
           id: note.reply.id,
           failure: 'the configuration files have more than 25 kB after compression',
         };
-  return sealJson({ ...note, configuration: undefined, settings: undefined, reply }, key);
+  return sealForKeepers({ ...note, configuration: undefined, settings: undefined, reply }, secret);
 }
 
-function offerOf(resource: Resource, password: string): PostgresOffer {
+function offerOf({ resource, record }: OwnSecrets, keyring: Keyring): PostgresOffer {
   const { port, config, pgdata, keepWalBytes, maxLagBytes } = resource;
   const size = (bytes: number): string => sizeText(Math.max(bytes, 10 << 10)).replace(' ', '');
-  return {
-    version: majorVersion(resource),
+  const offer = {
+    version: record?.offer.version ?? majorVersion(resource),
     port,
-    password,
+    password: keyring.current.password,
     isConfigInData: dirname(config) === pgdata,
     keepWal: size(keepWalBytes),
     ...(maxLagBytes === null ? {} : { maxLag: size(maxLagBytes) }),
   };
+  return withSecrets(offer, keyring);
 }
 
 /** The kernel chooses the first address of the node, and not the one that moves with the booth group. No packet is sent. */

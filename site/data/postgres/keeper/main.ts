@@ -31,6 +31,7 @@ import { retire, retirementCheck } from './retirement.ts';
 import { linkToRing } from './ring-link.ts';
 import { orNullAfter } from './session.ts';
 import { noteOwnTimeline } from './start-server.ts';
+import { controlSecrets, newSecretControl, secretsSeen } from './tend-secrets.ts';
 import { upstreamAsker } from '../server/upstream.ts';
 import { watchHost, type ObserveHost } from './host-watch.ts';
 
@@ -139,9 +140,9 @@ const POOLER_WARNINGS_MAX = 8;
 
 /** Returns the function that makes one step. */
 function stepper(place: KeeperParts, observeHost: ObserveHost): () => Promise<KeeperStep> {
-  const { watched, link, say, poolers } = place;
+  const { watched, link, say, poolers, secrets } = place;
   const { resource } = watched;
-  const mail = keeperMail(resource, link);
+  const mail = keeperMail(secrets.own, link);
   const setup = { ...resource, resource: resource.id, run: randomUUID() };
   const finished: Outcome[] = [];
   let [memory, written, codes] = [newKeeperMemory, { text: '', atMs: 0 }, ''];
@@ -177,11 +178,19 @@ function stepper(place: KeeperParts, observeHost: ObserveHost): () => Promise<Ke
       holdFor: step.holdFor,
     };
     const obstacles = [...step.report.obstacles, ...blindness(watched)];
+    const kept = controlSecrets(secrets, secretsSeen(watched, given, observed, step));
     const warnings = [
       ...step.report.warnings,
-      ...bounded(controlPoolers(poolers, facts)).slice(0, POOLER_WARNINGS_MAX),
+      ...bounded([...kept.warnings, ...controlPoolers(poolers, facts)]).slice(
+        0,
+        POOLER_WARNINGS_MAX,
+      ),
     ];
-    mail.send({ ...step.report, obstacles, warnings }, { ...step.note, poolers: poolers.record });
+    const weaknesses = [...(step.report.summary.weaknesses ?? []), ...kept.weaknesses];
+    mail.send(
+      { ...step.report, obstacles, warnings, summary: { ...step.report.summary, weaknesses } },
+      { ...step.note, ...kept.note, poolers: poolers.record },
+    );
     const findings = [...obstacles, ...warnings];
     for (const { code, message } of findings) if (!codes.includes(code)) say(message);
     codes = findings.map(({ code }) => code).join();
@@ -254,6 +263,7 @@ async function keep(resource: Resource): Promise<void> {
       link,
       say,
       poolers: newPoolerControl(resource, wake, say),
+      secrets: newSecretControl(resource, wake, say),
       askPrimary: upstreamAsker(resource),
     },
     await watchHost(resource, wake, say),

@@ -28,6 +28,7 @@ import { rewindData } from './rewind.ts';
 import type { RingLink } from './ring-link.ts';
 import { IS_CONFLICT } from './session.ts';
 import { startServer, waitingSettings } from './start-server.ts';
+import { beginRotation, type SecretControl } from './tend-secrets.ts';
 import type { upstreamAsker } from '../server/upstream.ts';
 import { createSlot } from '../server/upstream.ts';
 import { appendChunk, readChunk } from './wal-chunks.ts';
@@ -37,6 +38,7 @@ export interface KeeperParts {
   readonly watched: Watched;
   readonly link: RingLink;
   readonly poolers: PoolerControl;
+  readonly secrets: SecretControl;
   readonly askPrimary: ReturnType<typeof upstreamAsker>;
   readonly say: (text: string) => void;
 }
@@ -146,14 +148,14 @@ const HURRY = `select case when pg_is_wal_replay_paused() then pg_wal_replay_res
     and exists (select from pg_stat_activity where ${IS_CONFLICT})) where pg_is_in_recovery()`;
 
 async function maintain(
-  { watched, poolers }: KeeperParts,
+  { watched, poolers, secrets }: KeeperParts,
   action: KeeperAction,
 ): Promise<ActionResult> {
   const { resource, session } = watched;
   if (action.kind === 'obey')
     return 'pooler' in action.task
       ? obeyPoolerOrder(poolers, action.task)
-      : obey(watched, action.task);
+      : obey(watched, secrets, action.task);
   if (action.kind === 'take-settings')
     return takeSettings(resource, action.settings, useOf(watched)).finally(() =>
       inspectNow(watched),
@@ -198,9 +200,11 @@ const useOf = ({ resource, inspected }: Watched): ServerUse => ({
 
 async function obey(
   watched: Watched,
+  secrets: SecretControl,
   task: Exclude<KeeperTask, { kind: 'restart' } | { pooler: Pooler }>,
 ): Promise<ActionResult> {
   const server = watched.resource;
+  if (task.kind === 'rotate-password') return beginRotation(secrets);
   if (task.kind === 'read-files') return { files: configurationFiles(server) };
   if (task.kind === 'drop-slot') return dropSlot(server, task.name, false).then(() => ({}));
   await inspectNow(watched);

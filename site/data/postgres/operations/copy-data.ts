@@ -29,14 +29,14 @@ async function dataAt(server: Server): Promise<Data | DataFault> {
 /** Judges the data by the rule of the keeper. The command marks the site as behind before it changes anything. */
 export async function doubtAt(
   database: LocalDatabase,
-  { at, password }: KeeperAt,
+  { at, secrets }: KeeperAt,
   { server, host, isSetUp }: Pick<CopyWish, 'server' | 'host' | 'isSetUp'>,
 ): Promise<string | null> {
   if (!isSetUp) return 'geobooth has not managed this data';
   try {
     const data = await dataAt(server);
     const ring = ringRecordOf(must(await askKeeperDesk(database, {})), (note) =>
-      openNote(note, password),
+      openNote(note, secrets.keyring),
     );
     const { upstream } = await upstreamAsker(server)({
       kind: 'ask-primary',
@@ -54,7 +54,7 @@ export async function doubtAt(
 
 export function copySteps(
   plan: CopyPlan,
-  { at, password }: KeeperAt,
+  { at, secrets }: KeeperAt,
   { hasData, onOutput }: { readonly hasData: boolean; readonly onOutput: (text: string) => void },
 ): readonly [stage: HostStep, install: HostStep] {
   const { server, suffix, deletesFirst } = plan;
@@ -71,7 +71,7 @@ export function copySteps(
     {
       what: `${first}copy the data from ${at}`,
       run: (signal) => {
-        writePassword(server, password);
+        writePassword(server, secrets.keyring.current.password);
         return stageCopy(plan, { signal, onOutput });
       },
       undo: () => removeStages(server, foldersOf(plan)),

@@ -1,13 +1,14 @@
 /** Reads the notes of the keepers at all sites, and gives them orders. */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { KeeperNote, KeeperTask } from '../documents/notes.ts';
-import { ok, type Problem, type Result } from '../../../../core/base/problem.ts';
+import type { KeeperNote, KeeperOrder, KeeperTask } from '../documents/notes.ts';
+import { err, ok, problem, type Problem, type Result } from '../../../../core/base/problem.ts';
 import { askKeeperDesk, readCopies, type CopyAsker } from '../../../../core/client/ask-copies.ts';
-import { notesKey, openNote } from '../server/sealed-notes.ts';
+import { secretWith, serialOfSealed, type Keyring } from '../documents/secrets.ts';
+import { keyringOf, readRecord } from '../server/record.ts';
+import { openNote, sealForKeepers } from '../server/sealed-notes.ts';
 import { waitFor } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
-import { sealJson } from '../../../../core/host/sealed-json.ts';
 import { SEALED_MAX } from '../../../../core/ring/member/keeper-report.ts';
 import type { KeeperRequest } from '../../../../core/ring/member/keeper-requests.ts';
 import type { OperationContext } from '../../../../core/operations/context.ts';
@@ -16,7 +17,8 @@ import { stoppedServer, type StoppedServer } from './stopped-server.ts';
 
 export interface KeeperAt extends CopyAsker {
   readonly at: string;
-  readonly password: string;
+  /** They may change while a command runs. */
+  readonly secrets: { keyring: Keyring; readonly fetchAgain: () => Promise<Keyring> };
 }
 
 /** null: the daemon has no recent note of the keeper. */
@@ -28,7 +30,14 @@ async function exchange(
   if (!view.ok) return view;
   const { note } =
     view.value.sites[view.value.copies.sites.findIndex(({ isSelf }) => isSelf)] ?? {};
-  return ok(note === undefined ? null : openNote(note, keeper.password));
+  if (note === undefined) return ok(null);
+  const [{ secrets }, serial] = [keeper, serialOfSealed(note)];
+  const isUnknown = (): boolean => secretWith(secrets.keyring, serial) === undefined;
+  if (isUnknown() && serial > secrets.keyring.current.serial)
+    secrets.keyring = await secrets.fetchAgain();
+  return isUnknown()
+    ? err(problem('keeper-silent', 'that site and this one do not have the same password yet'))
+    : ok(openNote(note, secrets.keyring));
 }
 
 /** The keeper of a stopped resource takes no orders, but still keeps the list of poolers. */
@@ -83,12 +92,10 @@ export const keepersOf =
         'postgres-wrong-site',
       );
     const { holder } = copies;
-    const keeper = (at: string): KeeperAt => ({
-      ring,
-      ticket,
-      at,
-      password: record.offer.password,
-    });
+    const fetchAgain = async (): Promise<Keyring> =>
+      Promise.resolve(keyringOf(readRecord(context.here().stateDir, ticket) ?? record));
+    const secrets = { keyring: keyringOf(record), fetchAgain };
+    const keeper = (at: string): KeeperAt => ({ ring, ticket, at, secrets });
     return {
       ticket,
       self,
@@ -128,15 +135,29 @@ export function accepted<Answer extends Pick<Reply, 'failure'>>(
     : new PostgresFailure(`${at}: ${reply.failure}`, 'postgres-order-failed');
 }
 
+/** Seals with the secret that the keeper has in force, and only once with each, because another text would wake the keeper. */
+function orderSealer({ secrets }: KeeperAt, order: KeeperOrder): (note: KeeperNote) => string {
+  const texts = new Map<number, string>();
+  return (note) => {
+    const { current } = secrets.keyring;
+    const secret = secretWith(secrets.keyring, note.secrets?.current ?? current.serial) ?? current;
+    const text = texts.get(secret.serial) ?? sealForKeepers(order, secret);
+    texts.set(secret.serial, text);
+    return text;
+  };
+}
+
 /** Throws if the keeper refuses the task, or if its outcome is unknown. */
 export async function orderTask(
   keeper: KeeperAt,
   task: KeeperTask,
   signal?: AbortSignal,
 ): Promise<Reply> {
-  const { run, reply: last } = await noteAt(keeper);
+  const first = await noteAt(keeper);
+  const { run, reply: last } = first;
   const id = randomUUID();
-  const order = sealJson({ id, after: last?.id ?? run, task }, notesKey(keeper.password));
+  const sealFor = orderSealer(keeper, { id, after: last?.id ?? run, task });
+  let order = sealFor(first);
   if (order.length > SEALED_MAX)
     throw new PostgresFailure(
       'the settings have more than 25 kB after compression; change fewer at once',
@@ -154,6 +175,7 @@ export async function orderTask(
     heardMs = performance.now();
     if (reply?.id === id) return accepted(keeper.at, task, reply);
     if (note.value.run !== run) break;
+    order = sealFor(note.value);
     if (reply?.id !== last?.id)
       throw new PostgresFailure(
         `${keeper.at}: another command has come first; run this one again`,

@@ -1,7 +1,7 @@
 /** Makes the running server of this host the primary of the ring. */
 import { statfsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { PostgresOffer } from '../../../../core/api/postgres-offer.ts';
+import type { PostgresOffer, SharedSecret } from '../../../../core/api/postgres-offer.ts';
 import { bytesOfSize } from '../../../../core/base/byte-size.ts';
 import { changeCopy, readCopies } from '../../../../core/client/ask-copies.ts';
 import { changeTicket } from '../../../../core/client/change-ticket.ts';
@@ -11,14 +11,7 @@ import { type PostgresRecord, writeRecord } from '../server/record.ts';
 import { STANDBY_SIGNAL, configured, hasFile, postmasterOf, waitFor } from '../server/server.ts';
 import { sql } from '../server/connection.ts';
 import { PostgresFailure } from '../server/failure.ts';
-import {
-  createRole,
-  newPassword,
-  passwordSteps,
-  roleSteps,
-  setAccess,
-  writePassword,
-} from './access.ts';
+import { createRole, passwordSteps, roleSteps, setAccess, writePassword } from './access.ts';
 import { type FoundServer, findServer } from './find-server.ts';
 import { adoptLostAndFound } from '../server/folders.ts';
 import { discardFloor, leaveReplication, markOtherSites } from './leave-replication.ts';
@@ -41,6 +34,9 @@ import {
 } from './host-steps.ts';
 import type { OperationContext } from '../../../../core/operations/context.ts';
 import { must } from './database.ts';
+import { passesSecrets } from './rotate-password.ts';
+import { secretIn } from '../documents/secrets.ts';
+import { newSecret } from '../server/sealed-notes.ts';
 import { handBack, starterOf, takeOver } from './starter.ts';
 import { formatsOf, unknownVersionText } from '../server/versions.ts';
 import { refuseLostSettings, warnOfLostVariables } from './former-setup.ts';
@@ -87,7 +83,7 @@ async function primaryWork(
   const steps = isSetUp
     ? [
         ...passwordSteps(server, record.offer.password),
-        ...(await roleSteps(server, record.offer.password)),
+        ...(await roleSteps(server, secretIn(record.offer))),
         grantStep(database),
         ...(await upgradeSteps(database)),
         ...(isRestored ? restoreSteps(database, server) : []),
@@ -125,7 +121,8 @@ async function setUpSteps(
     return resumption.map((step) => ({ ...step, endsRound: true }));
   await checkPrimary(server, maxLag === undefined, isForced);
   warnOfLostVariables(database, server);
-  const offer = await offerOf(server, left?.offer.password ?? newPassword(), maxLag);
+  const secret = left === null ? await firstSecret(database) : secretIn(left.offer);
+  const offer = await offerOf(server, secret, maxLag);
   const record: PostgresRecord = {
     offer,
     pgdata: server.pgdata,
@@ -142,7 +139,7 @@ async function setUpSteps(
         await writeRecord(stateDir, ticket, record);
         writePassword(server, offer.password);
         adoptLostAndFound(server, server.pgdata);
-        await createRole(server, offer.password);
+        await createRole(server, secret, true);
         await setAccess(server, true);
       },
       undo: async () => {
@@ -166,6 +163,12 @@ async function setUpSteps(
     },
     promoteStep(database, server),
   ];
+}
+
+/** A site that does not answer may run a release that knows no separate key. */
+async function firstSecret(database: LocalDatabase): Promise<SharedSecret> {
+  const answers = database.copies.sites.map(({ address }) => passesSecrets(database, address));
+  return newSecret((await Promise.all(answers)).every(Boolean) ? Date.now() : 0);
 }
 
 const markStep = (database: LocalDatabase, server: FoundServer): HostStep => ({
@@ -295,7 +298,7 @@ const KEEP_WAL_MB = { min: 64, max: 2048 } as const;
 /** WAL may take a quarter of the free space, unless the server keeps more already. */
 async function offerOf(
   server: FoundServer,
-  password: string,
+  secret: SharedSecret,
   maxLag: string | undefined,
 ): Promise<PostgresOffer> {
   const { bavail, bsize } = statfsSync(`${server.pgdata}/pg_wal`);
@@ -308,7 +311,7 @@ async function offerOf(
   return {
     version: server.version,
     port: Number(postmasterOf(server)?.port),
-    password,
+    ...secret,
     isConfigInData: dirname(server.config) === server.pgdata,
     keepWal: keepMb < 1e6 ? `${String(keepMb)}MB` : `${String(Math.ceil(keepMb / 1024))}GB`,
     ...(maxLag === undefined ? {} : { maxLag }),

@@ -24,6 +24,8 @@ import { accountOf } from '../server/connection.ts';
 import { inheritedBy } from '../server/environment.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import { shutDown } from '../server/shut-down.ts';
+import type { SharedSecret } from '../../../../core/api/postgres-offer.ts';
+import { secretIn } from '../documents/secrets.ts';
 import { createRole, setAccess, writePassword } from './access.ts';
 import type { FoundServer } from './find-server.ts';
 import { discardFloor, markOtherSites } from './leave-replication.ts';
@@ -52,6 +54,7 @@ export function restoreSteps(database: LocalDatabase, server: FoundServer): read
     throw new PostgresFailure(
       'the server runs as the primary, so its data has not been restored; stop the resource, restore it, and run the command again',
     );
+  const { record } = database;
   const isBackup = [RECOVERY_SIGNAL, 'backup_label'].some((name) => hasFile(server, name));
   if (!hasFile(server, 'global/pg_control') || (!isBackup && existsSync(rewindMark(server))))
     throw new PostgresFailure(
@@ -67,12 +70,11 @@ export function restoreSteps(database: LocalDatabase, server: FoundServer): read
       what: `stop the resource ${resourceId(database)}`,
       run: (signal) => stopResource(database, signal),
     },
-    ...(isBackup
+    ...(isBackup && record !== null
       ? [
           {
             what: 'recover the backup up to its target, without clients',
-            run: (signal: AbortSignal) =>
-              recover(server, database.record?.offer.password ?? '', signal),
+            run: (signal: AbortSignal) => recover(server, secretIn(record.offer), signal),
           },
         ]
       : []),
@@ -91,10 +93,14 @@ export function restoreSteps(database: LocalDatabase, server: FoundServer): read
 const SHUTDOWN_MS = 3_600_000;
 const LOG_END_BYTES = 1 << 16;
 
-async function recover(server: FoundServer, password: string, signal: AbortSignal): Promise<void> {
+async function recover(
+  server: FoundServer,
+  secret: SharedSecret,
+  signal: AbortSignal,
+): Promise<void> {
   const { owner, pgdata } = server;
   const log = join(ownFolder(server), 'restore.log');
-  writePassword(server, password);
+  writePassword(server, secret.password);
   if (hasFile(server, STANDBY_SIGNAL))
     asOwner(owner, () => renameSync(join(pgdata, STANDBY_SIGNAL), join(pgdata, RECOVERY_SIGNAL)));
   // Nobody else can enter the folder of the socket.
@@ -134,8 +140,8 @@ async function recover(server: FoundServer, password: string, signal: AbortSigna
     throw new PostgresFailure(
       `${complaintIn(readEndAsOwner(owner, log, LOG_END_BYTES).bytes.toString())}; see ${log}; the other sites still have their data`,
     );
-  // The backup may be older than the role.
-  await createRole(server, password).finally(() => shutDown(server, SHUTDOWN_MS));
+  // The backup may be older than the role, or than its password.
+  await createRole(server, secret).finally(() => shutDown(server, SHUTDOWN_MS));
   await setAccess(server, true);
   writeSettings(
     server,

@@ -2,6 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { KeeperNote } from '../documents/notes.ts';
+import { keyringIn, type Keyring } from '../documents/secrets.ts';
 import type { PostgresOffer } from '../../../../core/api/postgres-offer.ts';
 import { routes } from '../../../../core/api/routes.ts';
 import { changeCopy, readCopies } from '../../../../core/client/ask-copies.ts';
@@ -91,7 +92,8 @@ async function standbyWork(database: LocalDatabase, options: StandbyOptions): Pr
     postmasterOf(server) !== null &&
     !existsSync(rewindMark(server)) &&
     (await waitFor(isCurrent, RECONNECT_MS, 250));
-  const primary = { ...database, at: holder, password: offer.password };
+  const fetchAgain = async (): Promise<Keyring> => keyringIn(await fetchOffer(database, holder));
+  const primary = { ...database, at: holder, secrets: { keyring: keyringIn(offer), fetchAgain } };
   const wanted = { offer, pgdata: server.pgdata, starter: record?.starter ?? starterOf(server) };
   const standby = { ...options, server, primary, record: wanted, isSetUp };
   const steps = isSetUp

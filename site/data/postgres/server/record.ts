@@ -8,7 +8,9 @@ import { Check } from 'typebox/schema';
 import { PostgresOffer } from '../../../../core/api/postgres-offer.ts';
 import { makeFolder, writeFileAtomic } from '../../../../core/host/atomic-file.ts';
 import { errnoCode } from '../../../../core/host/errno.ts';
+import { writeAsOwner } from '../../../../core/host/owned-files.ts';
 import { statePath } from '../../../../core/host/state-files.ts';
+import { Keyring, keyringIn, withSecrets } from '../documents/secrets.ts';
 
 /** What started the server before geobooth did. */
 const Starter = Type.Object({
@@ -23,10 +25,17 @@ const PostgresRecord = Type.Object({
   offer: PostgresOffer,
   pgdata: Type.String(),
   starter: Starter,
+  /** The keeper adds it. The offer has the secret in force and the next one. */
+  keyring: Type.Optional(Type.Omit(Keyring, ['current'])),
 });
 export type PostgresRecord = Static<typeof PostgresRecord>;
 
-const recordPath = (stateDir: string, ticket: string): string =>
+export const keyringOf = ({ offer, keyring }: PostgresRecord): Keyring => ({
+  ...keyringIn(offer),
+  ...keyring,
+});
+
+export const recordPath = (stateDir: string, ticket: string): string =>
   statePath(stateDir, 'postgres/*.json', encodeURIComponent(ticket));
 
 /** null: there is none. Throws if the file is damaged. */
@@ -44,6 +53,21 @@ export function readRecord(stateDir: string, ticket: string): PostgresRecord | n
   throw new Error(`${path} is damaged; restore it from a backup, or delete it`);
 }
 
+const textOf = (record: PostgresRecord): string => `${JSON.stringify(record, null, 2)}\n`;
+
+/** For the keeper, which cannot write in other threads, because it changes its user all the time. It never creates a record. */
+export function storeKeyring(stateDir: string, ticket: string, whole: Keyring): void {
+  const [record, { others, knownTo, clearedSerial }] = [readRecord(stateDir, ticket), whole];
+  const keyring = { others, knownTo, clearedSerial };
+  if (record === null) return;
+  const text = textOf({ ...record, offer: withSecrets(record.offer, whole), keyring });
+  writeAsOwner(
+    { uid: 0, gid: 0 },
+    recordPath(stateDir, ticket),
+    Buffer.from(text).toString('latin1'),
+  );
+}
+
 /** null removes the file. */
 export async function writeRecord(
   stateDir: string,
@@ -53,5 +77,5 @@ export async function writeRecord(
   const path = recordPath(stateDir, ticket);
   if (record === null) return rm(path, { force: true });
   await makeFolder(dirname(path), 0o700);
-  await writeFileAtomic(path, `${JSON.stringify(record, null, 2)}\n`, 0o600);
+  await writeFileAtomic(path, textOf(record), 0o600);
 }

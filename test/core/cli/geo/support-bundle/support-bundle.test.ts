@@ -32,7 +32,11 @@ async function makeHost() {
   );
   write(
     'state/postgres/db.json',
-    JSON.stringify({ pgdata: path('data'), offer: { password: 'PLANTED-record' } }),
+    JSON.stringify({
+      pgdata: path('data'),
+      offer: { password: 'PLANTED-record', key: 'PLANTED-notes' },
+      keyring: { others: [{ password: 'PLANTED-spare' }] },
+    }),
   );
   write('data.geobooth/pgpass', '*:*:*:geobooth:PLANTED-replication\n');
   const report = async () => {
@@ -89,7 +93,9 @@ test('stored secrets are removed from the CIB and from every log', async () => {
     ...(Object.values(stored)
       .join()
       .match(/PLANTED-\w+/g) ?? []),
-    ...['hook', 'record', 'replication', 'used', 'former'].map((name) => `PLANTED-${name}`),
+    ...['hook', 'record', 'notes', 'spare', 'replication', 'used', 'former'].map(
+      (name) => `PLANTED-${name}`,
+    ),
     base64('PLANTED-ring'),
   ];
   const log = secrets.map((secret) => `saw ${secret} here\n`).join('');

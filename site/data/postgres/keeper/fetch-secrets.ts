@@ -1,0 +1,34 @@
+/** Fetches the secrets of the database from another site, over HTTPS and with the token of this member. That site logs the transfer. */
+import { execFile } from 'node:child_process';
+import { routes } from '../../../../core/api/routes.ts';
+import { TASK_COMMAND } from '../../../../core/api/task-routes.ts';
+import type { AddressedTask } from '../../../../core/apply/tasks.ts';
+import type { Here } from '../../../../core/client/here/here.ts';
+import { memberHandle } from '../../../../core/client/member-handle.ts';
+import { programBeside } from '../agent/keeper-process.ts';
+import { keyringIn, type Keyring } from '../documents/secrets.ts';
+import { PostgresFailure } from '../server/failure.ts';
+
+const FETCH_MS = 5000;
+const INTRODUCE_MS = 30_000;
+
+/** Like `geo postgres standby`, this may need a token that only another node of this site has. */
+const completeTrust = ({ configPath }: Here): Promise<void> =>
+  new Promise((resolve) => {
+    const task: AddressedTask = { node: null, task: { kind: 'complete-trust' } };
+    const args = [programBeside('geo'), TASK_COMMAND, '--config', configPath];
+    execFile(process.execPath, args, { timeout: INTRODUCE_MS }, () => resolve())
+      .stdin?.on('error', () => undefined)
+      .end(JSON.stringify(task));
+  });
+
+export async function fetchSecrets(here: Here, ticket: string, site: string): Promise<Keyring> {
+  const member = memberHandle(here, site);
+  if (!(await member.peer()).ok) await completeTrust(here);
+  const offer = await member.request(routes.postgresOffer, {
+    params: { ticket },
+    timeoutMs: FETCH_MS,
+  });
+  if (!offer.ok) throw new PostgresFailure(offer.error.problems);
+  return keyringIn(offer.value);
+}
