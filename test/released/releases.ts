@@ -10,7 +10,7 @@ export const releases: readonly string[] = readdirSync(import.meta.dirname).filt
 );
 
 /** The name of its folder, and its commit or tag. */
-export const LAST_RELEASE = '076ba75b';
+export const LAST_RELEASE = '6a9159b0';
 
 /** The first release that stored each folder. */
 const FIRST_WITH = { state: '213be57', database: '8a2e4991' };
