@@ -1,11 +1,11 @@
 /** Decides whether the packaged unit can run an arbitrator without privileges, and writes the unit's settings for that. */
-import { existsSync, lstatSync, statSync, readdirSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, lstatSync, statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { stateDirOf } from '../core/client/here/state-dir.ts';
 import type { DaemonSettings } from '../core/daemon/settings.ts';
 import { PACKAGE_USER } from '../core/host/account.ts';
-import { localConfigPath, readConfigBytes } from '../core/client/here/config-file.ts';
-import { authFileIn } from '../core/ring/config/edit/authfile.ts';
+import { localConfigPath } from '../core/client/here/config-file.ts';
+import { isKeyOfOtherRing } from '../core/client/here/untrusted-files.ts';
 
 export const CONFIG_FOLDER = '/etc/booth';
 const FIRST_FREE_PORT = 1024;
@@ -24,24 +24,12 @@ function isPublic(path: string): boolean {
   return (mode & 0o004) !== 0 && !/^\/(?:root|home)\//.test(path);
 }
 
-/** Whether the file belongs to another ring of this host, which the user of this one must not get. */
-function isOfOtherRing(path: string, own: string): boolean {
-  const others = readdirSync(CONFIG_FOLDER)
-    .map((name) => join(CONFIG_FOLDER, name))
-    .filter((file) => file.endsWith('.conf') && file !== own && lstatSync(file).uid === 0);
-  const keyOf = (file: string): string | null => {
-    const bytes = readConfigBytes(file);
-    return bytes.ok ? authFileIn(bytes.value, file) : null;
-  };
-  return path.endsWith('.conf') || others.some((file) => keyOf(file) === path);
-}
-
 /** Why booth.conf keeps the arbitrator from running unprivileged; null: it does not. `ring`: the name of the unit. */
 export function whyRingNeedsRoot({ config, self }: DaemonSettings, ring: string): string | null {
   const { path, authFile, name } = config;
   const outside = [path, authFile].find((file) => file !== null && !isInFolder(file)) ?? null;
   if (outside !== null) return `${outside} is not a regular file in ${CONFIG_FOLDER}`;
-  if (authFile !== null && isOfOtherRing(authFile, path))
+  if (authFile !== null && (authFile.endsWith('.conf') || isKeyOfOtherRing(authFile, path)))
     return `another ring uses ${authFile} too`;
   if (name !== ring || !/^[\w.-]+$/.test(name)) return `its ring has the name "${name}"`;
   return self.port < FIRST_FREE_PORT ? `it uses port ${String(self.port)}` : null;

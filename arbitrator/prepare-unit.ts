@@ -7,6 +7,7 @@ import {
   chmodSync,
   chownSync,
   existsSync,
+  lstatSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -19,7 +20,7 @@ import { problem, type Problem, renderProblem } from '../core/base/problem.ts';
 import { readSettings } from '../core/cli/booth/daemon-arguments.ts';
 import { askTool } from '../core/host/system-tool.ts';
 import { openUpTo } from '../core/client/here/state-dir.ts';
-import { untrustedFiles } from '../core/client/here/untrusted-files.ts';
+import { isUntrustedUser, untrustedConfig } from '../core/client/here/untrusted-files.ts';
 import { isProgram } from '../core/daemon/process/program.ts';
 import type { DaemonSettings } from '../core/daemon/settings.ts';
 import { findAccount, handOver, PACKAGE_USER } from '../core/host/account.ts';
@@ -45,10 +46,11 @@ async function prepare(unit: string, ring: string): Promise<readonly Problem[]> 
   const read = await readSettings(['-S', '-c', path], null);
   if (!read.ok) return read.error;
   const settings = read.value;
-  if (settings.self.role === 'site') return setDropIn(unit, null);
   // The arbitrator must not be able to win its privileges back by changing its own booth.conf.
+  const untrusted = untrustedConfig(path);
+  if (settings.self.role === 'site')
+    return untrusted.length > 0 ? untrusted : runAsRoot(unit, settings);
   const ownReason = whyRingNeedsRoot(settings, ring);
-  const untrusted = ownReason === null ? [] : untrustedFiles([path]);
   const account = findAccount(PACKAGE_USER);
   const reason = ownReason ?? whyHostNeedsRoot(settings);
   if (account !== null && reason === null) {
@@ -58,7 +60,14 @@ async function prepare(unit: string, ring: string): Promise<readonly Problem[]> 
   process.stderr.write(
     `this arbitrator needs root, because ${reason ?? `there is no user ${PACKAGE_USER}`}\n`,
   );
-  return untrusted.length > 0 ? untrusted : setDropIn(unit, null);
+  return ownReason !== null && untrusted.length > 0 ? untrusted : runAsRoot(unit, settings);
+}
+
+/** A daemon that runs as root must not keep its state where the user of an earlier arbitrator can still change it. */
+function runAsRoot(unit: string, { stateDir }: DaemonSettings): readonly Problem[] {
+  const { uid = 0 } = lstatSync(stateDir, { throwIfNoEntry: false }) ?? {};
+  const refusal = isUntrustedUser(uid) ? handOver([stateDir], { uid: 0, gid: 0 }) : null;
+  return refusal === null ? setDropIn(unit, null) : [problem('user-not-changed', refusal)];
 }
 
 /** With other options or another user, the daemon may use other files than this program would prepare. */

@@ -99,6 +99,48 @@ describe('imports', () => {
     expect(naming.sort()).toEqual([...released, ...unrelated].sort());
   });
 
+  test('the code for PostgreSQL opens files and runs programs only as the owner of the server', () => {
+    // These use only paths and programs that no other user than root can change.
+    const ofRoot = [
+      'agent/actions.ts',
+      'agent/keeper-process.ts',
+      'agent/resource.ts',
+      'keeper/log.ts',
+      'keeper/oom-policy.ts',
+      'keeper/retirement.ts',
+      'server/programs.ts',
+      'server/record.ts',
+    ];
+    const harmless =
+      /^(?:type \w+|constants|create(?:Read|Write)Stream|(?:access|close|exists|f[a-z]+|l?stat|statfs|read|readdir|readlink|realpath|write)Sync)$/;
+    const needsOwner = /^(?:chmod|mkdtemp|rename|rm|symlink|unlink)Sync$/;
+    const reviewed = [
+      'server/folders.ts chownSync',
+      'server/folders.ts mkdirSync',
+      // Both read only in /proc and /sys.
+      'server/server.ts readFileSync',
+      'server/start-check.ts readFileSync',
+    ];
+    const folder = 'site/data/postgres';
+    const wrong = sources
+      .filter((path) => isIn(path, folder))
+      .map((path) => [path.slice(folder.length + 1), read(path)] as const)
+      .filter(([path]) => !ofRoot.includes(path))
+      .flatMap(([path, text]) =>
+        [
+          ...text.matchAll(
+            /^import (?!type)([^;]*) from 'node:(?:fs|fs\/promises|child_process)';/gm,
+          ),
+        ]
+          .flatMap(([, names = '']) => names.match(/\w[\w ]*\w/g) ?? [])
+          .filter(
+            (name) => !harmless.test(name) && !(needsOwner.test(name) && /\basOwner\(/.test(text)),
+          )
+          .map((name) => `${path} ${name}`),
+      );
+    expect(wrong.filter((one) => !reviewed.includes(one))).toEqual([]);
+  });
+
   test('nothing outside the simulator imports it', () => {
     const isSimulator = (path: string): boolean => isIn(path, 'site/simulation');
     const users = sources.filter((path) => graph.get(path)?.some(isSimulator));

@@ -96,7 +96,7 @@ export const codes = {
     'daemon-failed': 'The daemon exited with an error during startup.',
     'stopped-early': 'The daemon was stopped before it was ready.',
     'log-file': 'The log cannot be written. Choose a writable folder with `--state-dir`.',
-    'config-untrusted': 'A configuration file belongs to the user `geobooth`, so an arbitrator may have written it. Root does not take orders from it.',
+    'config-untrusted': 'A configuration file belongs to the user `geobooth`, so an arbitrator may have written it. Root takes no program from it, and no key that is not the arbitrator\'s own.',
     'user-not-changed': 'The arbitrator cannot run as the user that booth.conf or the package names, or cannot be given its files.',
     'bind-failed': 'The port is in use, or the address does not exist on this host.',
     'receive-failed': 'The UDP socket of the ring reported an error.',

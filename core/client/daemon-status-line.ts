@@ -5,11 +5,19 @@
  */
 import { shellQuoted } from '../host/lock-file.ts';
 
-/** The line without a newline: pid and path of the lock, then the content of the lock file. */
+/** The words that a daemon writes, with values that a shell does not expand. */
+const PLAIN_WORDS =
+  /^booth_pid=\d+(?: booth_(?:state|type|cfg_name|id|addr_string|port)=(?:[\w.:-]|'[^'\n]*'|\\')*)*$/;
+
+/**
+ * The line without a newline: pid and path of the lock, then the content of the lock file. An unprivileged daemon can write that file,
+ * so any other content is left out.
+ */
 export const renderStatusLine = (
   lock: { readonly pid: number; readonly path: string },
   content: string,
-): string => `booth_lockpid=${lock.pid} booth_lockfile=${shellQuoted(lock.path)} ${content}`;
+): string =>
+  `booth_lockpid=${lock.pid} booth_lockfile=${shellQuoted(lock.path)} ${PLAIN_WORDS.test(content) ? content : ''}`;
 
 /** Far more words than the line has. */
 const MAX_WORDS = 32;

@@ -2,8 +2,9 @@
  * Stores the hosts that this user trusts, each with its certificate's fingerprint and a token, in one file
  * that only its owner can read. Concurrent `geo` commands change it one after the other.
  */
-import { readFile, stat, rm } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { unlinkSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { Check } from 'typebox/schema';
@@ -14,6 +15,8 @@ import { errnoCode, errnoText } from '../host/errno.ts';
 import { lockFolder } from '../host/lock-file.ts';
 import { PCSD_PORT } from './ask-pcsd.ts';
 import { arbitratorsHosts, ROOTS_HOSTS } from './known-hosts-path.ts';
+import { withTrusted } from '../host/pinned-path.ts';
+import { readText } from '../host/owned-files.ts';
 
 const KnownHost = Type.Object({
   address: Type.String(),
@@ -47,18 +50,28 @@ export async function readKnownHosts(path: string): Promise<Result<KnownHosts, P
   // An unprivileged arbitrator can add hosts, but neither replace those of root nor make its list unusable.
   const added = await Promise.all((await addedTo(path)).map(readList));
   const entries = added.flatMap((list) => (list.ok ? Object.entries(list.value) : []));
-  return ok({ ...Object.fromEntries(entries), ...own.value });
+  // A search by address takes the first entry, and a name that is a number would come before all others.
+  const others = entries.filter(([name]) => !Object.hasOwn(own.value, name) && !/^\d+$/.test(name));
+  return ok({ ...own.value, ...Object.fromEntries(others) });
 }
 
 const addedTo = async (path: string): Promise<readonly string[]> =>
   path === ROOTS_HOSTS ? arbitratorsHosts() : [];
+
+function removeAdded(list: string): void {
+  try {
+    withTrusted(dirname(list), (folder) => unlinkSync(join(folder, basename(list))));
+  } catch (thrown) {
+    if (!['ENOENT', 'ELOOP', 'EISDIR'].includes(errnoCode(thrown))) throw thrown;
+  }
+}
 
 async function readList(path: string): Promise<Result<KnownHosts, Problem>> {
   try {
     const { mode } = await stat(path);
     if ((mode & 0o077) !== 0)
       return err(unusable(path, `other users can read the file; run: chmod 600 ${path}`));
-    const parsed: unknown = JSON.parse(await readFile(path, 'utf8'));
+    const parsed: unknown = JSON.parse(readText(path));
     if (Check(KnownHostsFile, parsed)) return ok(parsed.hosts);
     return err(unusable(path, 'it is damaged, or was written by a newer release'));
   } catch (thrown) {
@@ -85,7 +98,7 @@ export async function changeKnownHosts(
       await removeUnfinished(path);
       await writeFileAtomic(path, `${JSON.stringify({ version: 1, hosts }, null, 1)}\n`, 0o600);
       // Their entries are in this file now, and would bring back a host that it has lost.
-      for (const list of added) await rm(list, { force: true });
+      for (const list of added) removeAdded(list);
       return ok(hosts);
     } finally {
       await lock.value.release();

@@ -2,12 +2,12 @@
  * An arbitrator in a container has none of the ring's addresses. At its first start it takes itself for the only arbitrator,
  * and it remembers that. Otherwise a replaced arbitrator would start again as its successor, which would then vote twice.
  */
-import { readFileSync } from 'node:fs';
 import { problem, type Problem, err, ok, type Result } from '../base/problem.ts';
 import { writeFileAtomic } from '../host/atomic-file.ts';
 import { errnoCode, errnoText } from '../host/errno.ts';
 import type { RingConfig, RingMember } from '../ring/config/model.ts';
 import { statePath } from '../host/state-files.ts';
+import { readText } from '../host/owned-files.ts';
 
 const pathIn = (stateDir: string): string => statePath(stateDir, 'implied-self');
 
@@ -20,7 +20,7 @@ export function impliedSelf(
 ): Result<RingMember, Problem> {
   const arbitrators = members.filter(({ role }) => role === 'arbitrator');
   try {
-    const before = readFileSync(pathIn(stateDir), 'utf8').trim();
+    const before = readText(pathIn(stateDir)).trim();
     const same = arbitrators.find(({ address }) => address.text === before);
     if (same !== undefined) return ok(same);
     return unknown(`this host was the arbitrator ${before}, which the ring no longer has`);

@@ -32,7 +32,7 @@ import { impliedSelf } from './implied-self.ts';
 import type { SharedMemory } from './site-memory.ts';
 import { stateDirOf } from '../client/here/state-dir.ts';
 import { anyAddress, canListenAt } from '../host/local-address.ts';
-import { untrustedFiles } from '../client/here/untrusted-files.ts';
+import { untrustedConfig } from '../client/here/untrusted-files.ts';
 
 /** Command line of a daemon; null or false: not given. */
 export interface DaemonArguments {
@@ -137,11 +137,11 @@ function selfIn(
 const refusalsOf = (
   self: RingMember,
   runnable: MemberRole | null,
-  { path, localPath }: ConfigFile,
+  { path }: ConfigFile,
 ): readonly Problem[] => [
   ...(runnable === null || self.role === runnable ? [] : [wrongRole(self, runnable)]),
   // An arbitrator takes the names of programs only from NAME.local.conf.
-  ...untrustedFiles(self.role === 'site' ? [localPath, path] : [localPath]),
+  ...(self.role === 'site' ? untrustedConfig(path) : []),
 ];
 
 const isStartedByPacemaker = (): boolean => (process.env['OCF_RESOURCE_INSTANCE'] ?? '') !== '';

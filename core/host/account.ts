@@ -1,7 +1,10 @@
 /** Looks up users and groups, and gives them files. */
+import { join } from 'node:path';
+import { chownSync, readdirSync } from 'node:fs';
 import { spawnSync } from 'node:child_process';
 import { errnoText } from './errno.ts';
 import type { FileOwner } from './atomic-file.ts';
+import { withEntry } from './pinned-path.ts';
 
 /** The packages create this user, and their unit runs an arbitrator as it. */
 export const PACKAGE_USER = 'geobooth';
@@ -21,10 +24,24 @@ export function findAccount(user: string, group: string | null = null): FileOwne
   return uid === undefined || gid === undefined ? null : { uid: Number(uid), gid: Number(gid) };
 }
 
-/** Changes the owner of files, and of everything in folders, without following links. Returns why it failed, or null. */
-export function handOver(paths: readonly string[], { uid, gid }: FileOwner): string | null {
-  const args = ['-h', '-R', `${String(uid)}:${String(gid)}`, '--', ...paths];
-  const done = spawnSync('chown', args, { encoding: 'utf8', timeout: TOOL_MS });
-  if (done.error !== undefined) return `cannot run chown: ${errnoText(done.error)}`;
-  return done.status === 0 ? null : done.stderr.trim().replaceAll('\n', '; ');
+/** Changes the owner of files, and of everything in folders, except links. Returns why it failed, or null. */
+export function handOver(paths: readonly string[], owner: FileOwner): string | null {
+  try {
+    for (const path of paths) giveTo(owner, path, path);
+    return null;
+  } catch (thrown) {
+    return `cannot change the owner of ${paths.join(', ')}: ${errnoText(thrown)}`;
+  }
+}
+
+function giveTo(owner: FileOwner, path: string, shown: string): void {
+  withEntry(path, ({ path: pinned, stats }) => {
+    if (stats.isSymbolicLink()) return;
+    if (stats.isDirectory())
+      for (const name of readdirSync(pinned)) giveTo(owner, join(pinned, name), join(shown, name));
+    // The new owner may have made that link to a file of somebody else.
+    else if (stats.nlink > 1 && stats.uid !== owner.uid && owner.uid !== 0)
+      throw new Error(`${shown} has a hard link; replace it by a copy`);
+    chownSync(pinned, owner.uid, owner.gid);
+  });
 }

@@ -2,19 +2,22 @@
  * Replaces files atomically: readers see the complete old or the complete new content, also after a power
  * failure. Steps: temporary file, fsync, rename, fsync of the folder.
  */
+import { constants, readlinkSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
 import {
+  lstat,
+  mkdir,
   open,
   readdir,
   realpath,
   rename,
   rm,
-  type FileHandle,
-  mkdir,
   stat,
+  type FileHandle,
 } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { errnoCode } from './errno.ts';
+import { fileError, withPinned } from './pinned-path.ts';
 
 export interface FileOwner {
   readonly uid: number;
@@ -24,7 +27,7 @@ export interface FileOwner {
 /**
  * Resolves when the content is on disk under that name. Rejects with the system's error; then the old
  * file is unchanged, or, if only the last fsync failed, replaced. For a symbolic link, replaces the file
- * that it points to. Without `owner` the file belongs to the user of this process.
+ * that it points to, but root follows another user's link only into a folder of that user. Without `owner` the file belongs to the user of this process.
  */
 export async function writeFileAtomic(
   path: string,
@@ -32,7 +35,29 @@ export async function writeFileAtomic(
   mode: number,
   owner?: FileOwner,
 ): Promise<void> {
-  const target = await linkTarget(path);
+  const { target, linkOwners } = await linkTarget(path);
+  if (linkOwners.length === 0) return replace(target, content, mode, owner);
+  // The folder stays open, so that the owner of the link cannot exchange it after the check.
+  const folder = await open(dirname(target), constants.O_RDONLY | constants.O_DIRECTORY);
+  try {
+    const { uid } = await folder.stat();
+    if (linkOwners.some((one) => one !== uid))
+      throw fileError(
+        'ELOOP',
+        `${path} is a link into the folder of another user, and is not followed`,
+      );
+    await replace(`/proc/self/fd/${String(folder.fd)}/${basename(target)}`, content, mode, owner);
+  } finally {
+    await folder.close();
+  }
+}
+
+async function replace(
+  target: string,
+  content: string | Uint8Array,
+  mode: number,
+  owner: FileOwner | undefined,
+): Promise<void> {
   const folder = dirname(target);
   const temporary = join(folder, `.${basename(target)}.${randomBytes(6).toString('hex')}.tmp`);
   try {
@@ -74,7 +99,7 @@ async function fill(
 
 /** Makes renamed, new and removed files of a folder durable. */
 export async function syncDirectory(path: string): Promise<void> {
-  const folder = await open(path, 'r');
+  const folder = await open(path, constants.O_RDONLY | constants.O_DIRECTORY);
   try {
     await folder.sync();
   } finally {
@@ -82,11 +107,19 @@ export async function syncDirectory(path: string): Promise<void> {
   }
 }
 
-async function linkTarget(path: string): Promise<string> {
+async function linkTarget(
+  path: string,
+): Promise<{ readonly target: string; readonly linkOwners: readonly number[] }> {
   try {
-    return await realpath(path);
+    if (!(await lstat(path)).isSymbolicLink()) return { target: path, linkOwners: [] };
+    return process.geteuid?.() === 0
+      ? withPinned(path, (found) => ({
+          target: readlinkSync(found.path),
+          linkOwners: found.linkOwners,
+        }))
+      : { target: await realpath(path), linkOwners: [] };
   } catch (thrown) {
-    if (errnoCode(thrown) === 'ENOENT') return path;
+    if (errnoCode(thrown) === 'ENOENT') return { target: path, linkOwners: [] };
     throw thrown;
   }
 }

@@ -1,8 +1,8 @@
 /** Keeps a small JSON value in a file, for state that the other members can supply if a write fails. */
-import { readFileSync } from 'node:fs';
 import type { Static, TSchema } from 'typebox';
 import { Check } from 'typebox/schema';
 import { writeFileAtomic } from './atomic-file.ts';
+import { readText } from './owned-files.ts';
 
 export interface KeptValue<T> {
   readonly get: () => T;
@@ -34,7 +34,7 @@ export function keptValue<Schema extends TSchema>(
 
 function readValue(path: string): unknown {
   try {
-    return JSON.parse(readFileSync(path, 'utf8'));
+    return JSON.parse(readText(path));
   } catch {
     return null;
   }

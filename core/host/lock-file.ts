@@ -8,7 +8,17 @@
  * daemon uses the same lock file, the second daemon fails because the port is in use.
  */
 import { spawn } from 'node:child_process';
-import { constants, ftruncateSync, writeSync } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  ftruncateSync,
+  readdirSync,
+  readSync,
+  statSync,
+  writeSync,
+  type Stats,
+} from 'node:fs';
 import { open, rm, stat, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -16,6 +26,8 @@ import { problem, type Problem, err, ok, type Result } from '../base/problem.ts'
 import { errnoCode, errnoText } from './errno.ts';
 import { makeFolder } from './atomic-file.ts';
 import type { Code } from '../base/codes.ts';
+import { openTrusted } from './owned-files.ts';
+import { userOfProcess } from './process-line.ts';
 
 /** Content of the lock file: the `booth_…` words of `booth status`. */
 export interface LockContent {
@@ -76,20 +88,20 @@ export async function takeLock(path: string): Promise<Result<HeldLock, Problem>>
 
 /** Tells who holds the lock now. Takes a shared lock for some milliseconds. */
 export async function inspectLock(path: string): Promise<Result<LockState, Problem>> {
-  let file: FileHandle;
+  let file: number;
   try {
-    file = await open(path, constants.O_RDONLY);
+    file = openTrusted(path);
   } catch (thrown) {
     return errnoCode(thrown) === 'ENOENT' ? ok({ state: 'free' }) : err(unusable(path, thrown));
   }
   try {
-    const outcome = await flock(file.fd, 'shared');
+    const outcome = await flock(file, 'shared');
     if (outcome === 'locked') return ok({ state: 'free' });
-    return outcome === 'busy' ? ok(readHeld(await readLine(file))) : err(outcome);
+    return outcome === 'busy' ? ok({ state: 'held', ...holderIn(file) }) : err(outcome);
   } catch (thrown) {
     return err(unusable(path, thrown));
   } finally {
-    await file.close();
+    closeSync(file);
   }
 }
 
@@ -231,14 +243,31 @@ export const lockLine = (pid: number, content: LockContent): string =>
 /** Quotes any text as one word for a shell. */
 export const shellQuoted = (text: string): string => `'${text.replaceAll("'", String.raw`'\''`)}'`;
 
-async function readLine(file: FileHandle): Promise<string> {
-  const { buffer, bytesRead } = await file.read(Buffer.alloc(MAX_LINE_BYTES), 0, MAX_LINE_BYTES, 0);
-  return buffer.toString('utf8', 0, bytesRead).split('\n')[0] ?? '';
+/** What an open lock file says. Root signals that process, so a user's file must name a process of that user, or one that has it open. */
+export function holderIn(file: number): { readonly pid: number | null; readonly line: string } {
+  const bytes = Buffer.alloc(MAX_LINE_BYTES);
+  const [line = ''] = bytes
+    .toString('utf8', 0, readSync(file, bytes, 0, bytes.length, 0))
+    .split('\n');
+  const [, pid] = /^booth_pid=([1-9][0-9]{0,9})\b/.exec(line) ?? [];
+  const lock = fstatSync(file);
+  const isBelieved =
+    lock.uid === 0 || process.geteuid?.() !== 0 || (pid !== undefined && mayHold(pid, lock));
+  return isBelieved
+    ? { pid: pid === undefined ? null : Number(pid), line }
+    : { pid: null, line: '' };
 }
 
-function readHeld(line: string): LockState {
-  const pid = Number(/^booth_pid=([1-9][0-9]{0,9})\b/.exec(line)?.[1] ?? 0);
-  return { state: 'held', pid: pid === 0 ? null : pid, line };
+function mayHold(pid: string, { uid, dev, ino }: Stats): boolean {
+  const isLock = (fd: string): boolean => {
+    const open = statSync(`/proc/${pid}/fd/${fd}`, { throwIfNoEntry: false });
+    return open?.dev === dev && open.ino === ino;
+  };
+  try {
+    return userOfProcess(Number(pid)) === uid || readdirSync(`/proc/${pid}/fd`).some(isLock);
+  } catch {
+    return false;
+  }
 }
 
 async function heldProblem(path: string): Promise<Problem> {

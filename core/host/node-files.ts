@@ -4,19 +4,14 @@ import { dirname } from 'node:path';
 import { syncDirectory, makeFolder } from './atomic-file.ts';
 import { errnoCode } from './errno.ts';
 import type { Files, WritableFile } from './files.ts';
+import { loadBytes } from './owned-files.ts';
 
 export const nodeFiles: Files = {
-  read: async (path, maxBytes) => {
-    const file = await openToRead(path);
-    if (file === null) return null;
-    try {
-      const { size } = await file.stat();
-      if (size > maxBytes) throw tooLarge(path, size);
-      return await file.readFile();
-    } finally {
-      await file.close();
-    }
-  },
+  read: (path, maxBytes) =>
+    loadBytes(path, maxBytes).catch((thrown: unknown) => {
+      if (errnoCode(thrown) === 'ENOENT') return null;
+      throw thrown;
+    }),
   exists: (path) =>
     access(path).then(
       () => true,
@@ -35,18 +30,6 @@ export const nodeFiles: Files = {
   remove: (path) => rm(path, { force: true }),
   syncDirectory,
 };
-
-async function openToRead(path: string): Promise<FileHandle | null> {
-  try {
-    return await open(path, 'r');
-  } catch (thrown) {
-    if (errnoCode(thrown) === 'ENOENT') return null;
-    throw thrown;
-  }
-}
-
-const tooLarge = (path: string, sizeBytes: number): Error =>
-  Object.assign(new Error(`${path} has ${sizeBytes} bytes`), { code: 'EFBIG' });
 
 function writable(file: FileHandle): WritableFile {
   return {

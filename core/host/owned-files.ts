@@ -7,34 +7,28 @@
  * They throw the errors of the system, and errors with the codes ELOOP (a link), EFTYPE (no regular file) and EFBIG (too large).
  */
 import {
-  chownSync,
   closeSync,
   constants,
   existsSync,
-  fchmodSync,
-  fchownSync,
   fstatSync,
   fsyncSync,
   lstatSync,
   mkdirSync,
   openSync,
   readdirSync,
-  readlinkSync,
   readSync,
-  realpathSync,
   renameSync,
   rmSync,
   statSync,
   writeFileSync,
-  type Stats,
 } from 'node:fs';
 import { open } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { invisibleHint } from '../base/invisible.ts';
 import { err, ok, type Result } from '../base/problem.ts';
 import type { FileOwner } from './atomic-file.ts';
 import { errnoCode, errnoText } from './errno.ts';
-import { fileError, withEntry, withPinned, withTrusted } from './pinned-path.ts';
+import { fileError, withTrusted } from './pinned-path.ts';
 
 declare global {
   namespace NodeJS {
@@ -45,25 +39,14 @@ declare global {
   }
 }
 
-const {
-  O_APPEND,
-  O_CREAT,
-  O_EXCL,
-  O_NOCTTY,
-  O_NOFOLLOW,
-  O_NONBLOCK,
-  O_RDONLY,
-  O_RDWR,
-  O_TRUNC,
-  O_WRONLY,
-} = constants;
-const WITHOUT_WAITING = O_NONBLOCK | O_NOCTTY;
+const { O_CREAT, O_NOFOLLOW, O_RDONLY, O_WRONLY } = constants;
+const WITHOUT_WAITING = constants.O_NONBLOCK | constants.O_NOCTTY;
 const FLAGS = {
   r: O_RDONLY,
-  'r+': O_RDWR,
-  w: O_WRONLY | O_CREAT | O_TRUNC,
-  wx: O_WRONLY | O_CREAT | O_EXCL,
-  a: O_WRONLY | O_CREAT | O_APPEND,
+  'r+': constants.O_RDWR,
+  w: O_WRONLY | O_CREAT | constants.O_TRUNC,
+  wx: O_WRONLY | O_CREAT | constants.O_EXCL,
+  a: O_WRONLY | O_CREAT | constants.O_APPEND,
 } as const;
 
 /** Far more than any configuration or state that is read as a whole. */
@@ -214,7 +197,13 @@ export function removeDurably(owner: FileOwner, path: string): void {
   flushAsOwner(owner, dirname(path));
 }
 
-function replace(path: string, text: string, mode: number, adjust?: (file: number) => void): void {
+/** With the rights of this process. `adjust` gets the new file before it has its name. */
+export function replaceFile(
+  path: string,
+  text: string,
+  mode: number,
+  adjust?: (file: number) => void,
+): void {
   // Other programs use the suffix .tmp for the same files.
   const temporary = `${path}.geobooth-new`;
   rmSync(temporary, { force: true });
@@ -229,48 +218,7 @@ function replace(path: string, text: string, mode: number, adjust?: (file: numbe
 
 /** Replaces the file atomically and durably. Each character of `text` stands for one byte. */
 export const writeAsOwner = (owner: FileOwner, path: string, text: string, mode = 0o600): void =>
-  asOwner(owner, () => replace(path, text, mode));
-
-/** Gets the text of a file, or null if it does not exist. Returns the same to leave the file alone. */
-export type Edit = (text: string | null) => string | null;
-
-/**
- * Changes a configuration file that the owner can read, and keeps its mode. Root writes only if `mayBeRoots` accepts the name of the
- * file, the file and its folder belong to root, and no link of another user leads there.
- */
-export function editAsOwner(
-  owner: FileOwner,
-  path: string,
-  edit: Edit,
-  mayBeRoots: (name: string) => boolean,
-): void {
-  const before = readAsOwner(owner, path, { mayBeLink: true });
-  const text = edit(before);
-  if (text === null || text === before) return;
-  const real = asOwner(owner, () => (before === null ? path : realpathSync(path)));
-  if (editRootsFile(path, edit, mayBeRoots)) return;
-  asOwner(owner, () => replace(real, text, before === null ? 0o644 : statSync(real).mode & 0o777));
-}
-
-/** False: it is not root's. The file is read again, so that no text of another user gets into it. */
-function editRootsFile(path: string, edit: Edit, mayBeRoots: (name: string) => boolean): boolean {
-  const real = existsSync(path)
-    ? withPinned(path, (file) => (file.linkOwners.length === 0 ? readlinkSync(file.path) : null))
-    : path;
-  if (real === null || !mayBeRoots(basename(real))) return false;
-  return withPinned(dirname(real), (folder) => {
-    const file = join(folder.path, basename(real));
-    const { uid = 0, gid = 0, mode = 0o644 } = lstatSync(file, { throwIfNoEntry: false }) ?? {};
-    if (folder.linkOwners.length > 0 || folder.stats.uid !== 0 || uid !== 0) return false;
-    const text = edit(readAsOwner({ uid, gid }, file));
-    if (text !== null)
-      replace(file, text, 0o600, (written) => {
-        fchownSync(written, uid, gid);
-        fchmodSync(written, mode & 0o777);
-      });
-    return true;
-  });
-}
+  asOwner(owner, () => replaceFile(path, text, mode));
 
 export interface ReadFailure {
   readonly reason: 'missing' | 'unreadable' | 'not-regular' | 'exposed' | 'too-large';
@@ -288,19 +236,24 @@ interface ReadBounds {
   readonly mayBePipe?: boolean;
 }
 
+interface OwnedBytes {
+  readonly bytes: Uint8Array;
+  readonly uid: number;
+}
+
 /** Opens a regular file for reading, with the rights of this process. */
 export const openTrusted = (path: string): number =>
   withTrusted(path, (found) => {
-    if (!statSync(found).isFile()) throw fileError('EFTYPE', `${path} is not a regular file`);
+    if (!statSync(found).isFile()) throw fileError('EFTYPE', 'it is not a regular file');
     return openSync(found, O_RDONLY | WITHOUT_WAITING);
   });
 
 /** The text of a small file in UTF-8, for a caller that treats all failures alike or knows their codes. */
-export const readText = (path: string): string =>
-  closing(openTrusted(path), (file) => readAll(file, path)).toString();
+export const readText = (path: string, bytesMax = BYTES_MAX): string =>
+  closing(openTrusted(path), (file) => readAll(file, path, bytesMax)).toString();
 
 /** Synchronous, because for small files that is faster than Node's thread pool. */
-export function readBounded(path: string, bounds: ReadBounds): Result<Uint8Array, ReadFailure> {
+export function readWithOwner(path: string, bounds: ReadBounds): Result<OwnedBytes, ReadFailure> {
   const failed = (
     reason: ReadFailure['reason'],
     what: string,
@@ -314,7 +267,10 @@ export function readBounded(path: string, bounds: ReadBounds): Result<Uint8Array
         const stats = fstatSync(file);
         if (!stats.isFile() && !stats.isFIFO()) return notRegular;
         if (bounds.isSecret !== true || (stats.mode & 0o044) === 0)
-          return ok(new Uint8Array(readAll(file, path, bounds.bytesMax)));
+          return ok({
+            bytes: new Uint8Array(readAll(file, path, bounds.bytesMax)),
+            uid: stats.uid,
+          });
         const mode = (stats.mode & 0o7777).toString(8).padStart(4, '0');
         return failed(
           'exposed',
@@ -333,52 +289,45 @@ export function readBounded(path: string, bounds: ReadBounds): Result<Uint8Array
   }
 }
 
-const PID_BYTES = 16;
+export function readBounded(path: string, bounds: ReadBounds): Result<Uint8Array, ReadFailure> {
+  const read = readWithOwner(path, bounds);
+  return read.ok ? ok(read.value.bytes) : read;
+}
+
+/** Opens a log for appending, with the rights of this process. */
+export const appendTrusted = (path: string): number =>
+  lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true
+    ? withTrusted(path, (found) => openRegular(found, 'a', { mayBeLink: true }))
+    : openRegular(path, 'a');
 
 /**
- * The number at the beginning of a file; NaN: there is none. It only suggests a process, which the caller must check. Another thread
- * reads, because the disk may be stalled, so this cannot change the user.
+ * Reads in another thread, for a process that must not wait for a stalled disk. Such a read cannot change the user, and checks only
+ * the last part of the path. `mayBeLink` allows a link that root can trust.
  */
-export async function readPidFile(path: string): Promise<number> {
-  const file = await open(path, O_RDONLY | O_NOFOLLOW | WITHOUT_WAITING).catch(() => null);
-  try {
-    if (file === null || !(await file.stat()).isFile()) return Number.NaN;
-    const { buffer, bytesRead } = await file.read(Buffer.alloc(PID_BYTES), 0, PID_BYTES, 0);
-    return Number.parseInt(buffer.toString('latin1', 0, bytesRead), 10);
-  } catch {
-    return Number.NaN;
-  } finally {
-    await file?.close().catch(() => undefined);
-  }
-}
-
-/** The status of what a path leads to; null: it does not exist. Throws if a user's link leads to the files of another user. */
-export function trustedStatus(path: string): Stats | null {
-  try {
-    return withTrusted(path, (found) => statSync(found));
-  } catch (thrown) {
-    if (errnoCode(thrown) === 'ENOENT') return null;
-    throw thrown;
-  }
-}
-
-/** Gives a file or a folder to a user. Links are left alone. Throws for a file with a second name, which that user may have made. */
-export function giveTo(
-  owner: FileOwner,
+export async function loadBytes(
   path: string,
-  { isRecursive = false } = {},
-  shown = path,
-): void {
-  withEntry(path, ({ path: pinned, stats }) => {
-    if (stats.isSymbolicLink()) return;
-    if (stats.isDirectory() && isRecursive)
-      for (const name of readdirSync(pinned))
-        giveTo(owner, join(pinned, name), { isRecursive }, join(shown, name));
-    if (!stats.isDirectory() && stats.nlink > 1 && stats.uid !== owner.uid)
-      throw fileError(
-        'EMLINK',
-        `${shown} has a hard link, so its owner is not changed; replace it by a copy`,
-      );
-    if (stats.uid !== owner.uid || stats.gid !== owner.gid) chownSync(pinned, owner.uid, owner.gid);
-  });
+  bytesMax = BYTES_MAX,
+  { mayBeLink = true }: Opening = {},
+): Promise<Buffer> {
+  const file = await open(path, O_RDONLY | O_NOFOLLOW | WITHOUT_WAITING).catch(
+    (thrown: unknown) => {
+      if (mayBeLink && errnoCode(thrown) === 'ELOOP') return null;
+      throw thrown;
+    },
+  );
+  if (file === null) return closing(openTrusted(path), (linked) => readAll(linked, path, bytesMax));
+  try {
+    const stats = await file.stat();
+    if (!stats.isFile()) throw fileError('EFTYPE', 'it is not a regular file');
+    if (stats.size > bytesMax) throw fileError('EFBIG', `${path} has ${String(stats.size)} bytes`);
+    const bytes = Buffer.alloc(stats.size);
+    let length = 0;
+    for (let last = 1; last > 0 && length < bytes.length; length += last)
+      last = (await file.read(bytes, length, bytes.length - length, length)).bytesRead;
+    return bytes.subarray(0, length);
+  } finally {
+    await file.close();
+  }
 }
+
+export const loadText = async (path: string): Promise<string> => (await loadBytes(path)).toString();

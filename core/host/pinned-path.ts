@@ -9,9 +9,11 @@ import {
   lstatSync,
   openSync,
   readlinkSync,
+  statSync,
   type Stats,
 } from 'node:fs';
 import { isAbsolute } from 'node:path';
+import { errnoCode } from './errno.ts';
 
 /** Of open(2); Node has no name for it. Such a descriptor only names a file, so opening it starts no device and waits for no pipe. */
 const O_PATH = 0o10_000_000;
@@ -99,4 +101,14 @@ export function withTrusted<T>(path: string, use: (found: string) => T): T {
       `a link of the user ${String(other)} leads from ${path} to the files of another user, and is not followed`,
     );
   });
+}
+
+/** The status of what a path leads to; null: it does not exist. Throws if a user's link leads to the files of another user. */
+export function trustedStatus(path: string): Stats | null {
+  try {
+    return withTrusted(path, (found) => statSync(found));
+  } catch (thrown) {
+    if (errnoCode(thrown) === 'ENOENT') return null;
+    throw thrown;
+  }
 }

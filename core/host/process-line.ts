@@ -51,3 +51,12 @@ export function isBoothItself(pid: number): boolean {
     return false;
   }
 }
+
+/** The real user of a process; null: it has ended. */
+export function userOfProcess(pid: number): number | null {
+  try {
+    return Number(/^Uid:\s+(\d+)/m.exec(readFileSync(`/proc/${String(pid)}/status`, 'utf8'))?.[1]);
+  } catch {
+    return null;
+  }
+}

@@ -1,8 +1,9 @@
 /** Reads the secret that signs messages to the webhook. */
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { withoutByteOrderMark } from '../base/file-text.ts';
 import { problem, type Problem, err, ok, type Result } from '../base/problem.ts';
 import { errnoText } from './errno.ts';
+import { closing, openTrusted, readAll } from './owned-files.ts';
 
 const SECRET_BYTES_MIN = 16;
 const SECRET_BYTES_MAX = 4096;
@@ -19,7 +20,10 @@ export function readWebhookSecret(path: string): Result<Uint8Array, Problem> {
   try {
     const { mode, size } = statSync(path);
     if ((mode & 0o077) !== 0) return refuse(`can be read by others: chmod 600 ${path}`);
-    const bytes = size > SECRET_BYTES_MAX ? Buffer.alloc(0) : readFileSync(path);
+    const bytes =
+      size > SECRET_BYTES_MAX
+        ? Buffer.alloc(0)
+        : closing(openTrusted(path), (file) => readAll(file, path, SECRET_BYTES_MAX));
     const secret = Buffer.from(withoutByteOrderMark(bytes))
       .toString('latin1')
       .replace(/\r?\n$/, '');

@@ -3,7 +3,7 @@
  * daemon, or starts a new one. A guard that ends or hangs is replaced.
  */
 import { rmSync } from 'node:fs';
-import { readFile, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { type Socket, connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Problem, problem, type Result, err, ok } from '../../core/base/problem.ts';
@@ -18,6 +18,7 @@ import { type StartedGuard, endGuard, guardsServing, startGuard } from './proces
 import { startHeartbeat, type GuardHeartbeat } from './heartbeat.ts';
 import { readJsonLines, writeJsonLine } from '../../core/host/json-lines.ts';
 import type { AgentFolders } from '../../core/host/agent-folders.ts';
+import { loadText } from '../../core/host/owned-files.ts';
 
 export interface GuardLinkOptions {
   readonly stateDir: string;
@@ -95,7 +96,7 @@ export async function linkGuard(options: GuardLinkOptions): Promise<Result<Guard
 /** Reads and deletes the reports of what the guard did while no daemon was connected. */
 export async function takeGuardReports(stateDir: string): Promise<readonly GuardReport[]> {
   try {
-    const reports: unknown = JSON.parse(await readFile(guardReportPath(stateDir), 'utf8'));
+    const reports: unknown = JSON.parse(await loadText(guardReportPath(stateDir)));
     await rm(guardReportPath(stateDir), { force: true });
     return Array.isArray(reports) ? (reports as readonly GuardReport[]) : [];
   } catch {

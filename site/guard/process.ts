@@ -1,10 +1,11 @@
 /** Starts, finds and kills guard processes. */
 import { spawn, type ChildProcess, type StdioOptions } from 'node:child_process';
-import { closeSync, openSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { closeSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { errnoText } from '../../core/host/errno.ts';
 import { guardSocketPath } from '../../core/host/guard-paths.ts';
 import { GUARD_TITLE, guardLogPath, guardTitle } from './protocol.ts';
 import type { AgentFolders } from '../../core/host/agent-folders.ts';
+import { appendTrusted } from '../../core/host/owned-files.ts';
 
 /** A started guard that may not serve yet. */
 export interface StartedGuard {
@@ -65,7 +66,7 @@ export function spawnGuard(
 /** Null: the log cannot be opened. A guard without a log is better than none. */
 function openLog(path: string): number | null {
   try {
-    return openSync(path, 'a', 0o600);
+    return appendTrusted(path);
   } catch {
     return null;
   }

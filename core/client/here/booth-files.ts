@@ -2,7 +2,8 @@
  * Writes and deletes booth.conf and key files. A file is replaced in one step, and the old file is kept beside
  * it as `NAME.old-N`, where the highest N is the newest.
  */
-import { lstat, readFile, rm, stat } from 'node:fs/promises';
+import { fstatSync } from 'node:fs';
+import { lstat, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { FILE_BYTES_MAX } from '../../ring/config/line-syntax.ts';
@@ -11,6 +12,7 @@ import { errnoCode, errnoText } from '../../host/errno.ts';
 import { readConfigBytes } from './config-file.ts';
 import { dropOldest, numberedFiles } from '../../host/numbered-files.ts';
 import { findAccount } from '../../host/account.ts';
+import { closing, openTrusted, readAll } from '../../host/owned-files.ts';
 
 /** Number of old copies to keep per file. */
 export const OLD_FILES_MAX = 10;
@@ -62,7 +64,7 @@ interface Standing {
 }
 
 async function replaceFile({ path, bytes, mode, owner }: BoothFile): Promise<Undo> {
-  const before = await standing(path);
+  const before = standing(path);
   if (before === null) {
     await writeFileAtomic(path, bytes, mode, owner ?? undefined);
     return () => rm(path, { force: true });
@@ -75,15 +77,16 @@ async function replaceFile({ path, bytes, mode, owner }: BoothFile): Promise<Und
   return () => writeFileAtomic(path, before.bytes, before.mode, before.owner);
 }
 
-async function standing(path: string): Promise<Standing | null> {
+function standing(path: string): Standing | null {
   try {
-    const found = await stat(path);
-    const { mode, uid, gid, size } = found;
-    if (!found.isFile()) throw new Error('it is not a regular file');
-    if (size > FILE_BYTES_MAX)
-      throw new Error(`it has ${size} bytes, the limit is ${FILE_BYTES_MAX}`);
-    const bytes = await readFile(path);
-    return { bytes, mode: mode & 0o7777, owner: { uid, gid } };
+    return closing(openTrusted(path), (file) => {
+      const { mode, uid, gid } = fstatSync(file);
+      return {
+        bytes: readAll(file, path, FILE_BYTES_MAX),
+        mode: mode & 0o777,
+        owner: { uid, gid },
+      };
+    });
   } catch (thrown) {
     if (errnoCode(thrown) === 'ENOENT') return null;
     throw thrown;

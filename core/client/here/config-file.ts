@@ -10,10 +10,11 @@ import type { RingConfig } from '../../ring/config/model.ts';
 import { FILE_BYTES_MAX } from '../../ring/config/line-syntax.ts';
 import { parseConfig, type ParsedConfig } from '../../ring/config/parse.ts';
 import { withLocalConfig } from '../../ring/config/with-local-config.ts';
-import { readBounded, type ReadFailure } from '../../host/owned-files.ts';
+import { readBounded, readWithOwner, type ReadFailure } from '../../host/owned-files.ts';
 import { type LookUp, lookUpNames, lookUpOrRemember, type AddressMemory } from './host-names.ts';
 import { stateDirOf } from './state-dir.ts';
 import { ringNameIn } from '../../ring/config/config-name.ts';
+import { isUntrustedUser, untrusted, untrustedKey } from './untrusted-files.ts';
 
 /** The parsed contents of booth.conf and NAME.local.conf. */
 export interface ConfigFile {
@@ -102,8 +103,11 @@ export async function parseConfigFile(
 
 /** The contents of booth.conf, not parsed. */
 export function readConfigBytes(path: string): Result<Uint8Array, Problem> {
-  const read = readBounded(path, { bytesMax: FILE_BYTES_MAX });
-  return read.ok ? read : err(refused(read.error));
+  const read = readWithOwner(path, { bytesMax: FILE_BYTES_MAX });
+  if (!read.ok) return err(refused(read.error));
+  const { bytes, uid } = read.value;
+  const refusal = isUntrustedUser(uid) ? untrustedKey(path, bytes) : null;
+  return refusal === null ? ok(bytes) : err(refusal);
 }
 
 /** A key has at most 64 bytes, so a much larger file is not a key. */
@@ -150,9 +154,12 @@ export function readRingFile(path: string): Result<Uint8Array, Problem> {
 
 /** Reads NAME.local.conf, on top of NAME.defaults. Either file may be missing. */
 export function readLocalFile(configPath: string): ParsedLocalSettings {
-  const { settings, problems } = readSettingsFile(localConfigPath(configPath));
+  const { settings, problems } = readSettingsFile(localConfigPath(configPath), isUntrustedUser);
   // Nothing else is taken from there, so that the file needs no check of who may write it.
-  const { movesOnFailure, memberName } = readSettingsFile(defaultsPath(configPath)).settings;
+  const { movesOnFailure, memberName } = readSettingsFile(
+    defaultsPath(configPath),
+    () => false,
+  ).settings;
   const defaults = {
     ...(movesOnFailure === undefined ? {} : { movesOnFailure }),
     ...(memberName === undefined ? {} : { memberName }),
@@ -160,9 +167,12 @@ export function readLocalFile(configPath: string): ParsedLocalSettings {
   return { settings: { ...defaults, ...settings }, problems };
 }
 
-function readSettingsFile(path: string): ParsedLocalSettings {
-  const read = readBounded(path, { bytesMax: FILE_BYTES_MAX });
-  if (read.ok) return parseLocalConfig(read.value, path);
+function readSettingsFile(path: string, isRefused: (uid: number) => boolean): ParsedLocalSettings {
+  const read = readWithOwner(path, { bytesMax: FILE_BYTES_MAX });
+  if (read.ok)
+    return isRefused(read.value.uid)
+      ? { settings: {}, problems: [untrusted(path)] }
+      : parseLocalConfig(read.value.bytes, path);
   const isAbsent = read.error.reason === 'missing';
   return { settings: {}, problems: isAbsent ? [] : [refused(read.error)] };
 }

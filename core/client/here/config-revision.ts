@@ -1,15 +1,15 @@
 /** Keeps the history of booth.conf and of the key in the state directory of the daemon. */
-import { readFileSync } from 'node:fs';
 import type { ConfigHistory } from '../../ring/config/revision.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { statePath } from '../../host/state-files.ts';
+import { readText } from '../../host/owned-files.ts';
 
 const pathIn = (stateDir: string): string => statePath(stateDir, 'config-revisions');
 
 /** Empty: no daemon has written it, or the file is damaged. */
 export function readConfigHistory(stateDir: string): ConfigHistory {
   try {
-    const text = readFileSync(pathIn(stateDir), 'utf8');
+    const text = readText(pathIn(stateDir));
     return {
       versions: [...text.matchAll(/^([1-9]\d{0,8}) (\S+)$/gm)].map(
         ([, number, fingerprint = '']) => ({ revision: Number(number), fingerprint }),

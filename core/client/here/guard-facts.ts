@@ -2,11 +2,11 @@
  * What the guard of an embedded cluster has stopped, and what it is going to stop. `geo status` needs that when the
  * daemon is dead or hangs: its own files are older than the acts of the guard.
  */
-import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { guardReportPath, guardSocketPath } from '../../host/guard-paths.ts';
 import { readJsonLines } from '../../host/json-lines.ts';
 import { isRecord } from '../../base/json.ts';
+import { readText } from '../../host/owned-files.ts';
 
 export interface GuardAct {
   readonly ticket: string;
@@ -57,7 +57,7 @@ const askStops = (path: string): Promise<GuardFacts['stopsAt']> =>
 
 function readActs(path: string): readonly GuardAct[] {
   try {
-    const acts: unknown = JSON.parse(readFileSync(path, 'utf8'));
+    const acts: unknown = JSON.parse(readText(path));
     return Array.isArray(acts) ? acts.filter(isAct) : [];
   } catch {
     return [];

@@ -2,6 +2,7 @@
 import { isDaemon } from '../../host/process-line.ts';
 import { readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
+import { readText } from '../../host/owned-files.ts';
 
 export interface DeletedLock {
   readonly pid: number;
@@ -36,7 +37,7 @@ export function findDeletedLock(path: string): DeletedLock | null {
     const lock = (attempt(() => readdirSync(`/proc/${String(pid)}/fd`)) ?? [])
       .map((fd) => `/proc/${String(pid)}/fd/${fd}`)
       .find((link) => attempt(() => readlinkSync(link)) === deleted);
-    const content = lock === undefined ? null : attempt(() => readFileSync(lock, 'utf8'));
+    const content = lock === undefined ? null : attempt(() => readText(lock));
     if (content !== null) return { pid, content };
   }
   return null;

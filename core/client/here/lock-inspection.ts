@@ -4,8 +4,9 @@
  */
 import { readFileSync, statSync, type Stats } from 'node:fs';
 import { errnoCode, errnoText } from '../../host/errno.ts';
-import { inspectLock } from '../../host/lock-file.ts';
+import { holderIn, inspectLock } from '../../host/lock-file.ts';
 import { findDeletedLock } from './hidden-daemon.ts';
+import { closing, openTrusted } from '../../host/owned-files.ts';
 
 export type LockInspection =
   | { readonly kind: 'missing' }
@@ -15,7 +16,7 @@ export type LockInspection =
       readonly kind: 'held';
       /** Process id in the namespace of this process; 0: the daemon has not written it yet. */
       readonly pid: number;
-      /** Contents of the file. */
+      /** The line in the file. */
       readonly content: string;
     };
 
@@ -47,11 +48,9 @@ export function inspectLockTable(path: string, table = '/proc/locks'): LockInspe
     }
     const holder = findHolder(stats, readFileSync(table, 'utf8'));
     if (holder === null) return { kind: 'free' };
-    const content = readFileSync(path, 'utf8');
+    const { pid, line } = closing(openTrusted(path), holderIn);
     // A child process that has ended took the flock for the daemon, so the pid in the file counts.
-    const written = /^booth_pid=([1-9][0-9]{0,9}) /.exec(content)?.[1];
-    const pid = holder.type === 'POSIX' ? holder.pid : Number(written ?? 0);
-    return { kind: 'held', pid, content };
+    return { kind: 'held', pid: holder.type === 'POSIX' ? holder.pid : (pid ?? 0), content: line };
   } catch (thrown) {
     if (errnoCode(thrown) === 'ENOENT') return { kind: 'missing' };
     return { kind: 'unreadable', reason: errnoText(thrown) };

@@ -1,12 +1,12 @@
 /** Replaces booth.conf in one step and keeps the old file beside it. */
 import { createHash } from 'node:crypto';
-import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { writeFileAtomic, type FileOwner, makeFolder } from '../../host/atomic-file.ts';
 import { keepOld } from './booth-files.ts';
 import { readConfigBytes } from './config-file.ts';
-import { errnoCode, errnoText } from '../../host/errno.ts';
+import { errnoText } from '../../host/errno.ts';
+import { trustedStatus } from '../../host/pinned-path.ts';
 
 export interface ReplacedConfig {
   readonly isChanged: boolean;
@@ -30,7 +30,7 @@ export async function replaceConfig(
   bytes: Uint8Array,
 ): Promise<Result<ReplacedConfig, Problem>> {
   try {
-    const before = await existing(path);
+    const before = existing(path);
     if (before === null) {
       await makeFolder(dirname(path), 0o755);
       await writeFileAtomic(path, bytes, MODE);
@@ -54,13 +54,10 @@ interface Existing {
   readonly owner: FileOwner | undefined;
 }
 
-async function existing(path: string): Promise<Existing | null> {
-  try {
-    const { mode, uid, gid } = await stat(path);
-    const isOurs = uid === process.geteuid?.() && gid === process.getegid?.();
-    return { mode: mode & 0o777, owner: isOurs ? undefined : { uid, gid } };
-  } catch (thrown) {
-    if (errnoCode(thrown) === 'ENOENT') return null;
-    throw thrown;
-  }
+function existing(path: string): Existing | null {
+  const found = trustedStatus(path);
+  if (found === null) return null;
+  const { mode, uid, gid } = found;
+  const isOurs = uid === process.geteuid?.() && gid === process.getegid?.();
+  return { mode: mode & 0o777, owner: isOurs ? undefined : { uid, gid } };
 }

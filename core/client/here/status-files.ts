@@ -2,7 +2,6 @@
  * What the daemon leaves in the state directory for `geo status`, which reads it also when the daemon is down: the
  * report of its cluster, and why the guard does not work. Write errors are ignored, because the log has the same.
  */
-import { readFileSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import {
   type ClusterReport,
@@ -14,6 +13,7 @@ import {
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { isRecord } from '../../base/json.ts';
 import { statePath } from '../../host/state-files.ts';
+import { readText } from '../../host/owned-files.ts';
 
 const pathIn = (stateDir: string): string => statePath(stateDir, 'cluster-report.json');
 
@@ -51,7 +51,7 @@ export function reportKeeper(stateDir: string): ReportKeeper {
 /** The last stored report; an empty report if there is none or it is unreadable. */
 export function readClusterReport(stateDir: string): ClusterReport {
   try {
-    return reportIn(JSON.parse(readFileSync(pathIn(stateDir), 'utf8')));
+    return reportIn(JSON.parse(readText(pathIn(stateDir))));
   } catch {
     return emptyReport;
   }
@@ -100,7 +100,7 @@ export async function keepGuardTrouble(stateDir: string, trouble: string | null)
 /** The stored reason; null: none is known. */
 export function readGuardTrouble(stateDir: string): string | null {
   try {
-    return readFileSync(guardPathIn(stateDir), 'utf8').trim();
+    return readText(guardPathIn(stateDir)).trim();
   } catch {
     return null;
   }

@@ -6,14 +6,14 @@ import { join, parse } from 'node:path';
 import { unicodeText } from '../../base/file-text.ts';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
-import { readBounded } from '../../host/owned-files.ts';
+import { readBounded, readWithOwner } from '../../host/owned-files.ts';
 import { errnoText } from '../../host/errno.ts';
 import type { WitnessTrouble } from '../../ring/witness/store.ts';
 import { removeBoothFile } from '../here/booth-files.ts';
-import { untrustedFiles } from '../here/untrusted-files.ts';
 import { exportedKeys } from './exported-keys.ts';
 import { profilesText, readProfiles, type Profile, type Profiles } from './profiles.ts';
 import { credentialKeys, settingsOf, type WitnessSettings } from './settings.ts';
+import { isUntrustedUser, untrusted } from '../here/untrusted-files.ts';
 
 const FILE_BYTES_MAX = 64 << 10;
 
@@ -24,12 +24,12 @@ export function witnessFilePath(configPath: string): string {
 
 /** A missing file has no profiles. The error begins with the path. */
 export function readWitnessFile(path: string): Result<Profiles, string> {
+  const read = readWithOwner(path, { bytesMax: FILE_BYTES_MAX, isSecret: true });
+  if (!read.ok) return read.error.reason === 'missing' ? ok(new Map()) : err(read.error.message);
   // `credential_process` names a program.
-  const [untrusted] = untrustedFiles([path]);
-  if (untrusted !== undefined) return err(`${path}: ${untrusted.message}`);
-  const bytes = readBounded(path, { bytesMax: FILE_BYTES_MAX, isSecret: true });
-  if (bytes.ok) return profilesIn(bytes.value, path);
-  return bytes.error.reason === 'missing' ? ok(new Map()) : err(bytes.error.message);
+  return isUntrustedUser(read.value.uid)
+    ? err(`${path}: ${untrusted(path).message}`)
+    : profilesIn(read.value.bytes, path);
 }
 
 /** Adds what `[default]` in the file sets for this host alone, such as its proxy. No command changes that profile. */

@@ -1,5 +1,4 @@
 /** Opens the HTTP interface of this host, for a daemon or for `geo host serve`: unix socket and HTTPS. */
-import { readFile } from 'node:fs/promises';
 import type { RequestListener } from 'node:http';
 import type { Socket } from 'node:net';
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
@@ -27,6 +26,7 @@ import type { ApiWorld, HostWorld } from './world.ts';
 import type { Log } from '../../ring/member/ports.ts';
 import { certificateName } from '../../api/token.ts';
 import { withOwnCredentials, type OwnCredentials } from './own-credentials.ts';
+import { loadText } from '../../host/owned-files.ts';
 
 export interface HttpOptions {
   readonly stateDir: string;
@@ -145,7 +145,7 @@ async function shownCertificates(
     return newest;
   };
   return {
-    pem: await readFile(nodeIdentityPath(stateDir), 'utf8').catch(() => first.pem),
+    pem: await loadText(nodeIdentityPath(stateDir)).catch(() => first.pem),
     pemFor: (name) => (name === certificateName(ofSite().fingerprint) ? ofSite().pem : null),
     ofSite,
   };

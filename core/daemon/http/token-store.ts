@@ -1,6 +1,5 @@
 /** Stores the tokens of this member in one file of the state directory that only its owner can read. */
 import { randomBytes } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import * as Type from 'typebox';
 import { Check } from 'typebox/schema';
 import { voterRights } from '../../api/caller-rights.ts';
@@ -20,6 +19,7 @@ import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { errnoCode, errnoText } from '../../host/errno.ts';
 import { StoredTokens, TOKENS_MAX } from '../../api/stored-tokens.ts';
 import { statePath } from '../../host/state-files.ts';
+import { loadText } from '../../host/owned-files.ts';
 
 export interface TokenStore {
   /** The presented token if it is valid now, else null. */
@@ -66,7 +66,7 @@ export async function openTokens(
 
 async function readTokens(path: string): Promise<Result<readonly TokenRecord[], Problem>> {
   try {
-    const parsed: unknown = JSON.parse(await readFile(path, 'utf8'));
+    const parsed: unknown = JSON.parse(await loadText(path));
     if (Check(TokenFile, parsed)) return ok(parsed.tokens);
     return err(damaged(path, 'it is damaged, or was written by a newer release'));
   } catch (thrown) {

@@ -2,7 +2,7 @@
  * An operator's word that this daemon may start with the members of booth.conf although its journal forbids that (R18).
  * It counts for one start, and for these members only.
  */
-import { readFile, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { errnoText } from '../../host/errno.ts';
@@ -16,6 +16,7 @@ import {
 } from '../../ring/member/member-list.ts';
 import type { Log } from '../../ring/member/ports.ts';
 import { statePath } from '../../host/state-files.ts';
+import { loadText } from '../../host/owned-files.ts';
 
 const pathIn = (stateDir: string): string => statePath(stateDir, 'accepted-members');
 
@@ -42,7 +43,7 @@ export async function listsAtStart(
 ): Promise<Result<MemberLists | null, Problem>> {
   const found = known === null ? null : listProblem(known, members);
   if (known === null || found === null) return ok(known);
-  const text = await readFile(pathIn(stateDir), 'utf8').catch(() => '');
+  const text = await loadText(pathIn(stateDir)).catch(() => '');
   const [digest, ...reason] = text.trim().split(' ');
   if (digest !== String(listDigest(members))) return err(found);
   await rm(pathIn(stateDir), { force: true });

@@ -1,9 +1,9 @@
 /** Saves what this daemon has under way in a file of the state directory, so that a restarted daemon continues it. */
-import { readFile } from 'node:fs/promises';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { errnoCode, errnoText } from '../../host/errno.ts';
 import { statePath } from '../../host/state-files.ts';
+import { loadText } from '../../host/owned-files.ts';
 
 export interface SavedList<T> {
   /** Replaces the file; resolves when it is on disk. Writes are done in their order. */
@@ -29,7 +29,7 @@ export function listFile(
   return {
     what,
     path,
-    read: () => readFile(path, 'utf8'),
+    read: () => loadText(path),
     write: async (text) => {
       await writeFileAtomic(path, text, 0o600);
       await share();

@@ -1,5 +1,4 @@
 /** Runs the daemon in the background, with its log in the state directory. */
-import { openSync } from 'node:fs';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { startInBackground } from './daemonize.ts';
 import { errnoText } from '../../host/errno.ts';
@@ -7,6 +6,7 @@ import { makeFolder } from '../../host/atomic-file.ts';
 import type { StartDaemon } from './daemon-process.ts';
 import { lineOf, type DaemonSettings } from '../settings.ts';
 import { statePath } from '../../host/state-files.ts';
+import { appendTrusted } from '../../host/owned-files.ts';
 
 /** Resolves when the daemon is ready, or with the reason why it is not. `start` null: as a child. */
 export async function runInBackground(
@@ -32,7 +32,7 @@ async function openLog(stateDir: string): Promise<Result<number, Problem>> {
   const path = backgroundLogPath(stateDir);
   try {
     await makeFolder(stateDir, 0o700);
-    return ok(openSync(path, 'a', 0o600));
+    return ok(appendTrusted(path));
   } catch (thrown) {
     const reason = `cannot write the log ${path}: ${errnoText(thrown)}`;
     return err(problem('log-file', `${reason}; choose a writable folder with --state-dir`));

@@ -1,5 +1,4 @@
 /** Reverts a configuration if nobody confirms in time that all members have it. */
-import { readFile } from 'node:fs/promises';
 import { REVERT_AFTER_MS } from '../../api/config-limits.ts';
 import { type Problem, ok, type Result } from '../../base/problem.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
@@ -12,6 +11,7 @@ import {
   type Undo,
   type Unconfirmed,
 } from './unconfirmed-file.ts';
+import { loadBytes } from '../../host/owned-files.ts';
 
 export interface ConfirmationTimer {
   /** The configuration that waits for its confirmation; null: none. */
@@ -38,7 +38,7 @@ export function confirmationTimer(
   return {
     pending: () => pending,
     save: async (next) => {
-      const before = await readFile(path).catch(() => null);
+      const before = await loadBytes(path).catch(() => null);
       const written = await writeUnconfirmed(stateDir, next);
       if (!written.ok) return written;
       return ok(() =>

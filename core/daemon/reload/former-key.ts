@@ -1,5 +1,5 @@
 /** Stores the previous ring key, so that a restart during a key change locks no member out. */
-import { readFile, rm, stat, utimes } from 'node:fs/promises';
+import { rm, stat, utimes } from 'node:fs/promises';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { after } from '../../base/instant.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
@@ -10,6 +10,7 @@ import { formerKey, FORMER_KEY_MS } from '../../ring/member/key-rotation.ts';
 import { loadKey, type AuthKey } from '../../ring/wire/authentication.ts';
 import { keptKeysIn } from '../../client/here/member-and-key.ts';
 import type { DaemonSettings } from '../settings.ts';
+import { loadText } from '../../host/owned-files.ts';
 
 interface StoredKey {
   readonly untilEpochMs: number;
@@ -52,7 +53,7 @@ async function readKeyInUse(
 ): Promise<{ readonly key: AuthKey; readonly epochMs: number } | null> {
   try {
     const path = inUsePathIn(stateDir);
-    const key = loadKey(Buffer.from(await readFile(path, 'utf8'), 'base64'));
+    const key = loadKey(Buffer.from(await loadText(path), 'base64'));
     return key.ok ? { key: key.value, epochMs: (await stat(path)).mtimeMs } : null;
   } catch {
     return null;
@@ -87,7 +88,7 @@ async function readFormerKey(stateDir: string, clock: Clock): Promise<FormerKey 
 
 async function readStored(stateDir: string): Promise<StoredKey | null> {
   try {
-    const value: unknown = JSON.parse(await readFile(pathIn(stateDir), 'utf8'));
+    const value: unknown = JSON.parse(await loadText(pathIn(stateDir)));
     const { untilEpochMs, key } = value as Partial<StoredKey>;
     return typeof untilEpochMs === 'number' && typeof key === 'string'
       ? { untilEpochMs, key }

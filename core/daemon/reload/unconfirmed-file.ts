@@ -2,7 +2,7 @@
  * Saves an unconfirmed configuration, with what it replaced, in the state directory, so that a restarted
  * daemon still reverts it if nobody confirms it.
  */
-import { readFile, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { configFingerprint } from '../../client/here/replace-config.ts';
 import { fileFingerprint } from '../../client/here/ring-files.ts';
@@ -12,6 +12,7 @@ import { errnoCode, errnoText } from '../../host/errno.ts';
 import { keyFingerprint, loadKey } from '../../ring/wire/authentication.ts';
 import type { ReplacedFiles } from './replaced-files.ts';
 import { settingsFor, type DaemonSettings } from '../settings.ts';
+import { loadText } from '../../host/owned-files.ts';
 
 /** Identifies a configuration together with its key. */
 export interface Fingerprints {
@@ -136,7 +137,7 @@ async function readStored(stateDir: string): Promise<Result<StoredConfig | null,
   const unreadable = (why: string): Result<null, Problem> =>
     err(problem('reload-cannot-revert', `cannot read ${path}: ${why}`));
   try {
-    const value: unknown = JSON.parse(await readFile(path, 'utf8'));
+    const value: unknown = JSON.parse(await loadText(path));
     return isStored(value) ? ok(value) : unreadable('the file is incomplete');
   } catch (thrown) {
     return errnoCode(thrown) === 'ENOENT' ? ok(null) : unreadable(errnoText(thrown));

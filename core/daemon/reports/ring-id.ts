@@ -1,9 +1,9 @@
 /** Keeps the id of the ring in the state directory. */
 import { randomBytes } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { agreedRingId, isRingId, newRingId } from '../../ring/metrics/ring-id.ts';
 import { statePath } from '../../host/state-files.ts';
+import { readText } from '../../host/owned-files.ts';
 
 const pathIn = (stateDir: string): string => statePath(stateDir, 'ring-id');
 
@@ -30,7 +30,7 @@ const newId = (epochMs: number): string => newRingId(epochMs, randomBytes(1).toS
 /** null: this is the first start, or the file is damaged. */
 function readId(path: string): string | null {
   try {
-    const text = readFileSync(path, 'utf8').trim();
+    const text = readText(path).trim();
     return isRingId(text) ? text : null;
   } catch {
     return null;

@@ -1,7 +1,7 @@
 /** Merges the files of this node once with the state that its Pacemaker site keeps in the CIB. */
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { readFile, rm, rename } from 'node:fs/promises';
+import { rm, rename } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { emptySiteState, mergeSiteStates, type SiteState } from '../../api/site-state.ts';
 import { SECRET_BYTES } from '../../api/token.ts';
@@ -19,6 +19,7 @@ import type { AuthKey } from '../../ring/wire/authentication.ts';
 import { identityPath, nodeIdentityPath } from '../http/load-certificate.ts';
 import type { TokenStore } from '../http/token-store.ts';
 import { statePath } from '../../host/state-files.ts';
+import { loadText } from '../../host/owned-files.ts';
 
 export interface FileMerge {
   readonly stateDir: string;
@@ -166,7 +167,7 @@ async function adoptCertificate(stateDir: string, site: string, own: string | nu
 
 async function textOf(path: string): Promise<string | null> {
   try {
-    return await readFile(path, 'utf8');
+    return await loadText(path);
   } catch (thrown) {
     if (errnoCode(thrown) === 'ENOENT') return null;
     throw thrown;

@@ -3,7 +3,7 @@
  * join that was killed is finished, or taken back as a whole, by the next one.
  */
 import { existsSync, statSync } from 'node:fs';
-import { readFile, rm } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { routes } from '../../api/routes.ts';
@@ -25,6 +25,7 @@ import { handleFor, type MemberHandle } from '../../client/member-handle.ts';
 import { discardTokensOf } from './exchange-tokens.ts';
 import type { OperationContext } from '../context.ts';
 import type { RingConfig } from '../../ring/config/model.ts';
+import { loadText } from '../../host/owned-files.ts';
 
 const noteOf = ({ configPath }: Here): string => `${configPath}.joining`;
 
@@ -53,7 +54,7 @@ export async function noteJoin(
   try {
     await makeFolder(dirname(note), 0o755);
     for (const path of [note, ...pathsOf(here, files)]) await removeUnfinished(path);
-    const before = existsSync(note) ? await readFile(note, 'utf8') : null;
+    const before = existsSync(note) ? await loadText(note) : null;
     const text = before ?? (existsSync(here.stateDir) ? UNFINISHED : NEW_STATE);
     await writeFileAtomic(note, text, 0o600);
     return ok(null);
@@ -95,7 +96,7 @@ export async function undoJoin(
     runUnitJob('disable', unit.value);
     if (runUnitJob('stop', unit.value) === null) await stopWithoutSystemd(here);
   }
-  const isStateNew = (await readFile(noteOf(here), 'utf8')) === NEW_STATE;
+  const isStateNew = (await loadText(noteOf(here))) === NEW_STATE;
   const paths =
     isStateNew && (await here.daemonPid()) === null
       ? [here.stateDir]

@@ -33,6 +33,9 @@ export function traitOf(target: Exclude<KillTarget, { kind: 'unit' }>, runtime: 
   return { link: 'ns/uts', path: `${state}.uts`, pidFile: `${state}.pid` };
 }
 
+/** The owner of a server can put anything in the place of its pid file. */
+export const PID_FILE_BYTES_MAX = 8192;
+
 /** A process may end at any moment. */
 function orEmpty<T>(read: () => T, empty: T): T {
   try {

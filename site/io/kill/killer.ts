@@ -1,5 +1,5 @@
 /** Ends all processes of resources with SIGKILL, for the daemon and the guard. */
-import { readFile, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { KillTarget } from '../../../core/base/kill-target.ts';
 import type { GuardStop } from '../../embedded/contract.ts';
@@ -8,6 +8,7 @@ import {
   canFindUnits,
   identityIn,
   identityOf,
+  PID_FILE_BYTES_MAX,
   pidsOfUnit,
   pidsWith,
   startTimeOf,
@@ -15,6 +16,8 @@ import {
   type Trait,
 } from './find-processes.ts';
 import { killAll } from './kill-all.ts';
+import { loadBytes } from '../../../core/host/owned-files.ts';
+import { loadRecordedOwner } from '../../../core/host/recorded-owner.ts';
 
 export interface Killer {
   /** Notes the main process of each resource, through which the others are found if their path is gone at the deadline. */
@@ -43,7 +46,10 @@ export function createKiller(runtime: () => string, records: OperationRecords): 
   const remember = async (trait: Trait): Promise<void> => {
     if (reading.has(trait.path) || rememberedIdentity(trait) !== '') return;
     reading.add(trait.path);
-    const pid = Number.parseInt(await readFile(trait.pidFile, 'utf8').catch(() => ''), 10);
+    const text = await loadBytes(trait.pidFile, PID_FILE_BYTES_MAX, { mayBeLink: false }).catch(
+      () => '',
+    );
+    const pid = Number.parseInt(text.toString(), 10);
     const identity = await identityAt(trait);
     if (identity !== '' && identityOf(pid, trait) === identity)
       mains.set(trait.path, { pid, startTime: startTimeOf(pid) });
@@ -90,5 +96,13 @@ export function createKiller(runtime: () => string, records: OperationRecords): 
   };
 }
 
-const identityAt = ({ path }: Trait): Promise<string> =>
-  stat(path, { bigint: true }).then(identityIn, () => '');
+/** Empty: the path is gone, or the owner of a server has made it lead to the folder of another user. */
+async function identityAt({ path, link }: Trait): Promise<string> {
+  const [found, owner] = await Promise.all([
+    stat(path, { bigint: true }).catch(() => null),
+    link === 'cwd' ? loadRecordedOwner(path) : null,
+  ]);
+  return found === null || (owner !== null && Number(found.uid) !== owner.uid)
+    ? ''
+    : identityIn(found);
+}

@@ -62,6 +62,12 @@ describeWith(needs, 'a database of an earlier release', () => {
               ),
             PATIENCE,
           );
+        if (host !== 'arbitrator-node')
+          await waitUntil(
+            'the record of the owner',
+            () => hosts.say(host, 'grep \'"user":"postgres"\' /var/lib/geobooth/.owners/*.json'),
+            PATIENCE,
+          );
         await hosts.say(host, 'geo booth restart');
         await inSync();
         const logs = 'geo history | tail -n 30; tail -n 20 /var/lib/postgresql/*/*/keeper.log';

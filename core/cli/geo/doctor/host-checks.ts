@@ -1,6 +1,6 @@
 /** Checks this host for `geo doctor`: state directory, disk, journal, history, guard, watchdog, event targets. */
 import { X509Certificate } from 'node:crypto';
-import { accessSync, constants, readFileSync, statfsSync, statSync } from 'node:fs';
+import { accessSync, constants, statfsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { MemberRole } from '../../../base/role.ts';
 import type { LocalConfig, RingConfig } from '../../../ring/config/model.ts';
@@ -14,6 +14,7 @@ import { localTimeText } from '../../../host/local-time.ts';
 import { nodeFiles } from '../../../host/node-files.ts';
 import { bad, good, ofProblem, type Diagnosis } from '../../../base/diagnosis.ts';
 import { statePath } from '../../../host/state-files.ts';
+import { readText, closing, openTrusted, readAll } from '../../../host/owned-files.ts';
 
 /** The checks that need no other member. */
 export function hostChecks(
@@ -78,10 +79,12 @@ function diskCheck(folder: string): Diagnosis {
   );
 }
 
+const JOURNAL_BYTES_MAX = 256 << 20;
+
 function journalCheck(path: string): Diagnosis {
   let bytes: Uint8Array;
   try {
-    bytes = readFileSync(path);
+    bytes = closing(openTrusted(path), (file) => readAll(file, path, JOURNAL_BYTES_MAX));
   } catch (thrown) {
     if (errnoCode(thrown) === 'ENOENT') return bad('journal', 'notice', 'there is no journal yet');
     return bad('journal', 'error', `${path}: ${errnoText(thrown)}`);
@@ -103,7 +106,7 @@ export function certificateCheck(path: string): readonly Diagnosis[] {
   let endEpochMs: number;
   let address: string;
   try {
-    const { validTo, subjectAltName = '' } = new X509Certificate(readFileSync(path));
+    const { validTo, subjectAltName = '' } = new X509Certificate(readText(path));
     endEpochMs = Date.parse(validTo);
     [, address = 'ADDRESS-OF-THIS-HOST'] = /IP Address:([^,\s]+)/.exec(subjectAltName) ?? [];
   } catch {

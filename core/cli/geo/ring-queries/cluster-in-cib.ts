@@ -1,5 +1,5 @@
 /** Reads the state of a cluster from its CIB: Pacemaker's, or an embedded one whose daemon does not answer. */
-import { readFileSync, type Stats } from 'node:fs';
+import { type Stats } from 'node:fs';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import type { HeldBack } from '../../../cluster/cib/cluster-report.ts';
 import { heldBack } from '../../../cluster/scheduler/explain/held-back.ts';
@@ -27,6 +27,7 @@ import { momentHere } from '../../../host/named-time.ts';
 import { withBundles } from '../cib-access/bundle-status.ts';
 import type { ClusterState } from './shown-status.ts';
 import { statePath } from '../../../host/state-files.ts';
+import { readText } from '../../../host/owned-files.ts';
 
 /** `file`: status of `cib.xml`. `doubts`: why the daemon does not answer; undefined: none runs, or one of release 213be57. */
 export async function readEmbeddedCib(
@@ -39,7 +40,7 @@ export async function readEmbeddedCib(
     return err(problem('cluster-unreadable', `${path} is not a regular file, or is too large`));
   }
   const { told } = doubts === undefined ? await readRunningCib(stateDir) : { told: null };
-  const root = readXml(told?.document ?? readFileSync(path, 'utf8'), path);
+  const root = readXml(told?.document ?? readText(path, XML_MAX_CHARACTERS), path);
   if (!root.ok) return root;
   const nowEpochS = Math.floor(Date.now() / 1000);
   const { cib } = readCib(root.value, momentHere(nowEpochS));

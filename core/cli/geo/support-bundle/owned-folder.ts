@@ -9,6 +9,7 @@ import type { FileOwner } from '../../../host/atomic-file.ts';
 import { errnoText } from '../../../host/errno.ts';
 import { asOwner, readEndAsOwner, type FileEnd } from '../../../host/owned-files.ts';
 import { withTrusted } from '../../../host/pinned-path.ts';
+import { withoutRootsGroup } from '../../../host/recorded-owner.ts';
 
 export interface OwnedFolder {
   readonly path: string;
@@ -22,8 +23,9 @@ const NAMES_MAX = 10_000;
 export function openFolder(path: string): Result<OwnedFolder, string> {
   try {
     const { uid, gid } = withTrusted(path, (found) => statSync(found));
-    const names = asOwner({ uid, gid }, () => readdirSync(path));
-    return ok({ path, owner: { uid, gid }, names: names.slice(0, NAMES_MAX) });
+    const owner = uid === 0 ? { uid, gid } : withoutRootsGroup({ uid, gid });
+    const names = asOwner(owner, () => readdirSync(path));
+    return ok({ path, owner, names: names.slice(0, NAMES_MAX) });
   } catch (thrown) {
     return err(`${path}: ${errnoText(thrown)}`);
   }

@@ -10,7 +10,7 @@ import {
   isKilled,
   keeperLog,
   postmasterOf,
-  processesOf,
+  processesIn,
   processFile,
   STANDBY_SIGNAL,
   waitFor,
@@ -198,11 +198,11 @@ function failureWithoutKeeper(resource: Resource, phase: string | null): string 
   // The keeper of an earlier release is restarting the standby.
   if (phase === 'restarting' && keeperOf(resource) !== null) return null;
   if (lostProcesses(resource).some((pid) => !isKilled(pid)))
-    return `the server still runs, but ${resource.pgdata}/postmaster.pid is gone`;
+    return `the server still runs, but ${resource.refusal ?? `${resource.pgdata}/postmaster.pid is gone`}`;
   const postmaster = runningServer(resource);
   if (postmaster === null) {
     const isExpected =
-      phase === null ? !processesOf(resource).every(isKilled) : phase === 'promoted';
+      phase === null ? !processesIn(resource.pgdata).every(isKilled) : phase === 'promoted';
     return isExpected ? `the server has ended; see ${resource.log}` : null;
   }
   const isOurs = phase !== null && processFile(postmaster.pid, 'cmdline').includes(HINTS);

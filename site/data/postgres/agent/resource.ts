@@ -1,10 +1,11 @@
 /** The parameters of one resource of the agent, and the small files in which its processes keep their state. */
-import { mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { bytesOfSize } from '../../../../core/base/byte-size.ts';
 import { usualFolders } from '../../../../core/host/agent-folders.ts';
 import { type Server, keeperLog, ownFolder } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
+import { ownerOfData } from '../../../../core/host/recorded-owner.ts';
 
 export interface Resource extends Server {
   readonly id: string;
@@ -19,8 +20,10 @@ export interface Resource extends Server {
   readonly keepWalBytes: number;
   /** The address at which other sites reach the server; null: that of the site, or of the node at a Pacemaker site. */
   readonly address: string | null;
-  /** False: the data directory does not exist, or is an empty mount point. `owner` then has no rights. */
+  /** False: the data directory does not exist, is an empty mount point, or is not the owner's. `owner` then has no rights. */
   readonly isPresent: boolean;
+  /** Why a data directory that exists is not used, unless it belongs to root. */
+  readonly refusal?: string;
   /** For files that must not survive a reboot. */
   readonly runtime: string;
 }
@@ -72,17 +75,20 @@ export function resourceOf(env: Environment): Resource {
     maxLagBytes: maxLag === null ? null : size('max_lag', maxLag),
     keepWalBytes: size('keep_wal', given('keep_wal') ?? '1GB'),
   };
-  const folder = statSync(pgdata, { throwIfNoEntry: false });
-  const isPresent = folder !== undefined && folder.uid !== 0;
-  return { ...fields, isPresent, owner: isPresent ? { uid: folder.uid, gid: folder.gid } : NOBODY };
+  // A server of a release before 0.9.0 has no record until its keeper has been replaced, and must keep running meanwhile.
+  const owner = ownerOfData(pgdata, 'postgres');
+  if (owner.ok) return { ...fields, isPresent: true, owner: owner.value };
+  const { reason, message } = owner.error;
+  const refusal = reason === 'missing' || reason === 'root' ? {} : { refusal: message };
+  return { ...fields, ...refusal, isPresent: false, owner: NOBODY };
 }
 
 /** The logs that geobooth rotates. A server log in another folder is left to logrotate. */
 export const ownLogs = (resource: Resource): readonly string[] =>
   [keeperLog(resource), resource.log].filter((path) => dirname(path) === ownFolder(resource));
 
-export const absenceText = ({ pgdata }: Place): string =>
-  `the data directory ${pgdata} does not exist, or belongs to root`;
+export const absenceText = ({ pgdata, refusal }: Resource): string =>
+  `the data directory ${refusal ?? `${pgdata} does not exist, or belongs to root`}`;
 
 /** A promotion names the process of its action, and lasts only as long as that. Releases before 0.4.0 also write `restarting`. */
 export type Phase = 'standby' | `promote ${number}` | 'promoted';

@@ -1,5 +1,5 @@
 /** Finds the PostgreSQL server of this host in the layouts of Debian and RHEL, or at `--pgdata`. */
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, type Stats } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { findAccount } from '../../../../core/host/account.ts';
 import type { FileOwner } from '../../../../core/host/atomic-file.ts';
@@ -7,6 +7,12 @@ import { readAsOwner } from '../../../../core/host/owned-files.ts';
 import { runAsOwner } from '../server/programs.ts';
 import { type Server } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
+import { trustedStatus } from '../../../../core/host/pinned-path.ts';
+import {
+  ownerOfData,
+  recordedOwner,
+  withoutRootsGroup,
+} from '../../../../core/host/recorded-owner.ts';
 
 export interface FoundServer extends Server {
   readonly version: number;
@@ -29,36 +35,61 @@ interface Place {
   readonly pgdata: string;
   readonly config: string;
   readonly debian: string | null;
+  /** The user who has written the configuration that names the data directory; 0: root. */
+  readonly author: number;
 }
 
 const inData = (pgdata: string): Place => ({
   pgdata,
   config: join(pgdata, 'postgresql.conf'),
   debian: null,
+  author: 0,
 });
 
-async function debianPlaces(): Promise<readonly Place[]> {
+/** null: it does not exist, or a user's link leads to another user's file. */
+function statusOf(path: string): Stats | null {
+  try {
+    return trustedStatus(path);
+  } catch {
+    return null;
+  }
+}
+
+/** `known`: the owner of the wanted server, whose configuration no other user but root may have written. */
+async function debianPlaces(known: FileOwner | null): Promise<readonly Place[]> {
   const folders = namesIn(DEBIAN)
     .filter((version) => /^\d+$/.test(version))
     .flatMap((version) =>
       namesIn(join(DEBIAN, version)).map((name) => join(DEBIAN, version, name)),
     );
-  const places = folders
-    .filter((folder) => existsSync(join(folder, 'postgresql.conf')))
-    .map(async (folder) => {
-      const [config, version] = [join(folder, 'postgresql.conf'), basename(dirname(folder))];
-      const line = [
-        `/usr/lib/postgresql/${version}/bin/postgres`,
-        '-C',
-        'data_directory',
-        '-c',
-        `config_file=${config}`,
-      ];
-      const { code, stdout } = await runAsOwner(statSync(config), line, { timeoutMs: TOOL_MS });
-      return code === 0
-        ? [{ pgdata: resolve(stdout.trim()), config, debian: `${version}-${basename(folder)}` }]
-        : [];
+  const places = folders.map(async (folder) => {
+    const [config, version] = [join(folder, 'postgresql.conf'), basename(dirname(folder))];
+    const file = statusOf(config);
+    if (file === null) return [];
+    const owned = [file, statusOf(folder)].find((one) => one !== null && one.uid !== 0);
+    const reader = known ?? owned ?? findAccount('postgres');
+    if (reader === null || ![0, reader.uid].includes(file.uid)) return [];
+    const line = [
+      `/usr/lib/postgresql/${version}/bin/postgres`,
+      '-C',
+      'data_directory',
+      '-c',
+      `config_file=${config}`,
+    ];
+    const { code, stdout } = await runAsOwner(withoutRootsGroup(reader), line, {
+      timeoutMs: TOOL_MS,
     });
+    return code === 0
+      ? [
+          {
+            pgdata: resolve(stdout.trim()),
+            config,
+            debian: `${version}-${basename(folder)}`,
+            author: file.uid,
+          },
+        ]
+      : [];
+  });
   return (await Promise.all(places)).flat();
 }
 
@@ -69,7 +100,8 @@ const rhelPlaces = (): readonly Place[] =>
     .map(inData);
 
 export async function placeOfServer(given: string | null): Promise<Place> {
-  const debian = await debianPlaces();
+  const owner = given === null ? null : ownerOfData(given);
+  const debian = await debianPlaces(owner?.ok === true ? owner.value : null);
   if (given !== null)
     return debian.find(({ pgdata }) => pgdata === resolve(given)) ?? inData(resolve(given));
   const [only, ...others] = [...debian, ...rhelPlaces()];
@@ -86,9 +118,13 @@ export async function findServer(
   given: string | null,
   wanted: number | null,
 ): Promise<FoundServer> {
-  const place = await placeOfServer(given);
-  const { pgdata, debian } = place;
+  const { author, ...place } = await placeOfServer(given);
+  const { pgdata, debian, config } = place;
   const owner = ownerOf(pgdata);
+  if (![0, owner.uid].includes(author))
+    throw notFound(
+      `${config} and ${pgdata} belong to different users; give both to the user that runs PostgreSQL`,
+    );
   const own =
     debian === null ? readAsOwner(owner, join(pgdata, 'PG_VERSION')) : debian.split('-')[0];
   const version = debian === null ? (wanted ?? Number(own)) : Number(own);
@@ -106,13 +142,16 @@ export async function findServer(
 }
 
 function ownerOf(pgdata: string): FileOwner {
-  const owner = statSync(pgdata, { throwIfNoEntry: false }) ?? findAccount('postgres');
-  if (owner === null)
+  const found = ownerOfData(pgdata);
+  if (found.ok) return found.value;
+  const { reason, message } = found.error;
+  if (reason !== 'missing')
     throw notFound(
-      `${pgdata} does not exist, and there is no user postgres; install PostgreSQL first`,
+      reason === 'root' ? `${message}; give it to the user that runs PostgreSQL` : message,
     );
-  if (owner.uid === 0)
-    throw notFound(`${pgdata} belongs to root; give it to the user that runs PostgreSQL`);
+  const owner = recordedOwner(pgdata) ?? findAccount('postgres');
+  if (owner === null)
+    throw notFound(`${message}, and there is no user postgres; install PostgreSQL first`);
   return { uid: owner.uid, gid: owner.gid };
 }
 

@@ -1,13 +1,15 @@
 /** Keeps systemd and Debian's scripts from starting the server, which would make it a second primary, and undoes that. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { editAsOwner, readAsOwner, type Edit } from '../../../../core/host/owned-files.ts';
+import { readAsOwner } from '../../../../core/host/owned-files.ts';
 import type { Starter } from '../server/record.ts';
 import { mustRun, ownFolder, postmasterOf, processFile } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
 import { shutDown } from '../server/shut-down.ts';
 import { askTool } from '../../../../core/host/system-tool.ts';
 import type { FoundServer } from './find-server.ts';
+import { editAsOwner, type Edit } from '../server/edit-configuration.ts';
+import { recordOwner, forgetOwner } from '../../../../core/host/recorded-owner.ts';
 
 /** The checkpoint of a shutdown, or a crash recovery, takes long on a large server. */
 const SERVER_MS = 3_600_000;
@@ -59,6 +61,7 @@ const editStartConf = ({ owner }: FoundServer, path: string, edit: Edit): void =
 
 /** Stops the server, and keeps it from being started at boot or by hand. */
 export async function takeOver(server: FoundServer, { startConf, unit }: Starter): Promise<void> {
+  recordOwner(server.pgdata, server.owner);
   if (unit !== null) {
     mustSystemctl('stop', unit);
     mustSystemctl('disable', unit);
@@ -84,7 +87,11 @@ export async function handBack(
     editStartConf(server, startConf.path, (text) => (text === null ? null : startConf.text));
   if (unit !== null) mustSystemctl('unmask', unit);
   if (unit !== null && wasEnabled) mustSystemctl('enable', unit);
-  if (!isStarted || postmasterOf(server) !== null) return;
+  if (isStarted && postmasterOf(server) === null) await startAsBefore(server, unit);
+  forgetOwner(server.pgdata);
+}
+
+async function startAsBefore(server: FoundServer, unit: string | null): Promise<void> {
   if (unit !== null) return mustSystemctl('start', unit);
   const config = `--config_file='${server.config.replaceAll("'", "'\\''")}'`;
   const args = [

@@ -1,44 +1,52 @@
 /** Prepares folders for the owner of a server, also beside and within mount points. */
-import {
-  chmodSync,
-  fchownSync,
-  lchownSync,
-  closeSync,
-  constants,
-  existsSync,
-  mkdirSync,
-  openSync,
-  statSync,
-} from 'node:fs';
-import { dirname, join } from 'node:path';
+import { chmodSync, chownSync, existsSync, mkdirSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { errnoCode, errnoText } from '../../../../core/host/errno.ts';
 import { LOST_AND_FOUND } from './layout.ts';
 import { asOwner, makeAsOwner } from '../../../../core/host/owned-files.ts';
-import { type Server } from './server.ts';
+import { ownFolder, type Server } from './server.ts';
 import { PostgresFailure } from './failure.ts';
+import { withEntry, withPinned } from '../../../../core/host/pinned-path.ts';
 
-/** Root creates the folder only where the owner cannot, and thus cannot have put a link either. */
-export function makeFolderFor({ owner }: Server, folder: string): void {
+/** Root creates the folder only where the owner cannot, and only beside one that the server has already. */
+export function makeFolderFor(server: Server, folder: string): void {
   try {
-    makeAsOwner(owner, folder);
+    makeAsOwner(server.owner, folder);
   } catch (thrown) {
-    if (errnoCode(thrown) !== 'EACCES' || !/\.(?:geobooth|before-\w+)$/.test(folder))
+    if (errnoCode(thrown) !== 'EACCES' || !makeBesideData(server, folder))
       throw new PostgresFailure(
         `cannot create ${folder}: ${errnoText(thrown)}; create it, and give it to the user that runs PostgreSQL`,
       );
-    mkdirSync(folder, { mode: 0o700 });
-    lchownSync(folder, owner.uid, owner.gid);
   }
 }
 
+/** The owner chooses the paths of tablespaces, and the links on the way to the data directory. */
+function makeBesideData(server: Server, folder: string): boolean {
+  const [, beside] = /^(.+)\.(?:geobooth|before-\w+)$/.exec(basename(folder)) ?? [];
+  if (beside === undefined) return false;
+  return withPinned(dirname(folder), ({ path, linkOwners }) => {
+    const isAllowed =
+      (folder === ownFolder(server) && linkOwners.length === 0) ||
+      statSync(join(path, beside), { throwIfNoEntry: false })?.uid === server.owner.uid;
+    if (!isAllowed) return false;
+    mkdirSync(join(path, basename(folder)), { mode: 0o700 });
+    giveFolder(server, join(path, basename(folder)));
+    return true;
+  });
+}
+
+const giveFolder = ({ owner }: Server, folder: string): void =>
+  withEntry(folder, ({ path, stats }) => {
+    if (stats.isDirectory()) chownSync(path, owner.uid, owner.gid);
+  });
+
 /** pg_basebackup and pg_rewind fail on a folder that they cannot read. */
-export function adoptLostAndFound({ owner }: Server, folder: string): void {
-  for (const path of [folder, join(folder, 'pg_wal')].map((one) => join(one, LOST_AND_FOUND))) {
-    if (!existsSync(path) || statSync(dirname(path)).uid !== owner.uid) continue;
-    const descriptor = openSync(path, constants.O_DIRECTORY | constants.O_NOFOLLOW);
-    fchownSync(descriptor, owner.uid, owner.gid);
-    closeSync(descriptor);
-  }
+export function adoptLostAndFound(server: Server, folder: string): void {
+  for (const parent of [folder, join(folder, 'pg_wal')])
+    if (existsSync(join(parent, LOST_AND_FOUND)))
+      withPinned(parent, ({ path, stats }) => {
+        if (stats.uid === server.owner.uid) giveFolder(server, join(path, LOST_AND_FOUND));
+      });
 }
 
 /** PostgreSQL does not start if the group may write to the data directory, or others have any right. This only takes rights away. */

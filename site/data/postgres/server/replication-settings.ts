@@ -1,8 +1,9 @@
 /** The settings that geobooth changes in postgresql.auto.conf, and the account with which the sites replicate. */
 import { join } from 'node:path';
-import { editAsOwner, readAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
+import { readAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
 import { ownFolder, postmasterOf, quoted, signal, type Server } from './server.ts';
 import { PostgresFailure } from './failure.ts';
+import { editAsOwner } from './edit-configuration.ts';
 
 export const ROLE = 'geobooth';
 

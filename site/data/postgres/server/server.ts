@@ -7,6 +7,7 @@ import { PostgresFailure } from './failure.ts';
 import { asOwner, readAsOwner } from '../../../../core/host/owned-files.ts';
 import { type Ended, type Run, lastLines, runAsOwner } from './programs.ts';
 import { inheritedBy } from './environment.ts';
+import { userOfProcess } from '../../../../core/host/process-line.ts';
 
 export interface Server {
   readonly pgdata: string;
@@ -86,6 +87,7 @@ export function postmasterOf(server: Server): Postmaster | null {
   if (
     !/^[1-9]\d*$/.test(pid) ||
     !isOfServer(pid, realpathSync.native(server.pgdata)) ||
+    userOfProcess(Number(pid)) !== server.owner.uid ||
     isKilled(Number(pid))
   )
     return null;
@@ -131,7 +133,11 @@ function isOfServer(pid: string, pgdata: string): boolean {
 }
 
 /** Also finds the backends that a killed postmaster has left, which can still commit. */
-export function processesOf({ pgdata }: Server): readonly number[] {
+export const processesOf = ({ pgdata, owner }: Server): readonly number[] =>
+  processesIn(pgdata).filter((pid) => userOfProcess(pid) === owner.uid);
+
+/** Of any user. They must not be signalled, because the owner can make the path lead to another user's server. */
+export function processesIn(pgdata: string): readonly number[] {
   if (!existsSync(pgdata)) return [];
   const real = realpathSync(pgdata);
   return readdirSync('/proc')

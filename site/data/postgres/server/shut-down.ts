@@ -22,25 +22,8 @@ const CHECK_MS = 5;
 
 /** A fast shutdown sends all WAL to the standbys. If it takes longer than `patienceMs`, the server is ended without that. */
 export async function shutDown(server: Server, patienceMs: number): Promise<void> {
-  const { pid } = postmasterOf(server) ?? {};
-  const hasEnded = (): boolean => postmasterOf(server)?.pid !== pid;
-  if (pid !== undefined && patienceMs > 0) {
-    const endMs = performance.now() + patienceMs;
-    const within = (limitMs: number): number => Math.min(limitMs, endMs - performance.now());
-    signal(pid, 'SIGINT');
-    await waitFor(hasEnded, within(OTHER_CLIENTS_MS), CHECK_MS);
-    for (const other of processesTitled(server, new RegExp(`: walsender (?!${ROLE} )`)))
-      signal(other, 'SIGTERM');
-    await waitFor(
-      () =>
-        hasEnded() ||
-        (readControl(server).state === 'shut down' &&
-          processesTitled(server, /: (?:walsender|checkpointer)/).length === 0),
-      within(Infinity),
-    );
-    if (!(await waitFor(hasEnded, within(ARCHIVER_MS)))) signal(pid, 'SIGQUIT');
-    await waitFor(hasEnded, IMMEDIATE_MS);
-  }
+  // The owner can make the files of the server unreadable, which must not prevent its end.
+  if (patienceMs > 0) await askToEnd(server, patienceMs).catch(() => undefined);
   const isGone = (): boolean => {
     const left = processesOf(server);
     for (const one of left) signal(one, 'SIGKILL');
@@ -50,4 +33,25 @@ export async function shutDown(server: Server, patienceMs: number): Promise<void
     throw new PostgresFailure(
       `processes of the server in ${server.pgdata} do not end, even after SIGKILL`,
     );
+}
+
+async function askToEnd(server: Server, patienceMs: number): Promise<void> {
+  const { pid } = postmasterOf(server) ?? {};
+  const hasEnded = (): boolean => postmasterOf(server)?.pid !== pid;
+  if (pid === undefined) return;
+  const endMs = performance.now() + patienceMs;
+  const within = (limitMs: number): number => Math.min(limitMs, endMs - performance.now());
+  signal(pid, 'SIGINT');
+  await waitFor(hasEnded, within(OTHER_CLIENTS_MS), CHECK_MS);
+  for (const other of processesTitled(server, new RegExp(`: walsender (?!${ROLE} )`)))
+    signal(other, 'SIGTERM');
+  await waitFor(
+    () =>
+      hasEnded() ||
+      (readControl(server).state === 'shut down' &&
+        processesTitled(server, /: (?:walsender|checkpointer)/).length === 0),
+    within(Infinity),
+  );
+  if (!(await waitFor(hasEnded, within(ARCHIVER_MS)))) signal(pid, 'SIGQUIT');
+  await waitFor(hasEnded, IMMEDIATE_MS);
 }

@@ -36,9 +36,17 @@ describe('a lock file', () => {
       table,
       `1: POSIX  ADVISORY  WRITE 12 00:01:${inode}1 0 EOF\n2: POSIX  ADVISORY  READ 13 00:01:${inode} 0 EOF\n3: FLOCK  ADVISORY  WRITE 14 00:01:${inode} 0 EOF\n`,
     );
-    expect(inspectLockTable(path, table)).toEqual({ kind: 'held', pid: 77, content });
+    expect(inspectLockTable(path, table)).toEqual({
+      kind: 'held',
+      pid: 77,
+      content: content.trim(),
+    });
     writeFileSync(table, `4: POSIX  ADVISORY  WRITE 15 00:01:${inode} 0 EOF\n`);
-    expect(inspectLockTable(path, table)).toEqual({ kind: 'held', pid: 15, content });
+    expect(inspectLockTable(path, table)).toEqual({
+      kind: 'held',
+      pid: 15,
+      content: content.trim(),
+    });
     // Who took it for a daemon of ours has ended.
     writeFileSync(path, '');
     writeFileSync(table, `5: FLOCK  ADVISORY  WRITE 16 00:01:${inode} 0 EOF\n`);

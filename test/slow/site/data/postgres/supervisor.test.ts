@@ -35,6 +35,7 @@ async function makeSite() {
   const env = {
     PATH: at('tools'),
     HA_RSCTMP: at('run'),
+    GEOBOOTH_OWNERS: at('owners'),
     OCF_RESOURCE_INSTANCE: 'db',
     OCF_RESKEY_ticket: 'db',
     OCF_RESKEY_ring: at('booth.conf'),
