@@ -3,12 +3,13 @@
  * key are in one file, so that they always match. Clients trust exactly this certificate (pinning).
  */
 import { createHash, createPrivateKey, X509Certificate } from 'node:crypto';
-import { readFile, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { errnoCode, errnoText } from '../../host/errno.ts';
 import { makePem } from './make-certificate.ts';
 import { statePath } from '../../host/state-files.ts';
+import { loadText } from '../../host/owned-files.ts';
 
 export interface Identity {
   /** PEM: private key, then certificate. */
@@ -40,7 +41,7 @@ export async function openIdentity(
       return err(unusable(path, 'the file is not a certificate with its key'));
     if ((found.mode & 0o077) !== 0)
       return err(unusable(path, `other users can read the file: run chmod 600 ${path}`));
-    return readIdentity(path, await readFile(path, 'utf8'));
+    return readIdentity(path, await loadText(path));
   } catch (thrown) {
     if (errnoCode(thrown) !== 'ENOENT') return err(unusable(path, errnoText(thrown)));
   }

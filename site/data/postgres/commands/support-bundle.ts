@@ -16,6 +16,7 @@ import {
   readEnd,
   readWhole,
 } from '../../../../core/cli/geo/support-bundle/owned-folder.ts';
+import { recordedOwner } from '../../../../core/host/recorded-owner.ts';
 
 interface PostgresParts {
   readonly parts: readonly BundlePart[];
@@ -66,10 +67,10 @@ function collectServer(pgdata: string, index: number): PostgresParts {
   const prefix = `postgres-${String(index + 1)}-${basename(pgdata).replace(/\W/g, '_').slice(0, 24)}/`;
   const log = basename(keeperLog({ pgdata }));
   const folder = openFolder(ownFolder({ pgdata }));
-  if (!folder.ok || folder.value.owner.uid === 0) {
-    const reason = folder.ok
-      ? `${folder.value.path} belongs to root instead of the database user`
-      : folder.error;
+  if (!folder.ok) return { parts: [notCollected(prefix + log, folder.error)], secrets: [] };
+  const { path, owner } = folder.value;
+  if (owner.uid === 0 || owner.uid !== (recordedOwner(pgdata) ?? owner).uid) {
+    const reason = `${path} belongs to ${owner.uid === 0 ? 'root' : 'another user'} instead of the database user`;
     return { parts: [notCollected(prefix + log, reason)], secrets: [] };
   }
   const passwords = readEnd(

@@ -34,6 +34,7 @@ import { noteOwnTimeline } from './start-server.ts';
 import { controlSecrets, newSecretControl, secretsSeen } from './tend-secrets.ts';
 import { upstreamAsker } from '../server/upstream.ts';
 import { watchHost, type ObserveHost } from './host-watch.ts';
+import { recordOwner } from '../../../../core/host/recorded-owner.ts';
 
 const RETRY_MS = 500;
 
@@ -216,6 +217,16 @@ function logPredecessor(say: KeeperParts['say']): void {
   say(`the last keeper ${fate}, so the supervisor has started this one`);
 }
 
+/** Releases before 0.9.0, and resources that were created by hand, have no record. A stopped resource may just have been released. */
+function recordOwnerOnce(resource: Resource, say: KeeperParts['say']): void {
+  try {
+    if (resource.isPresent && intentOf(resource) !== 'stopped')
+      recordOwner(resource.pgdata, resource.owner);
+  } catch (thrown) {
+    say(`cannot record the owner of the server: ${reasonOf(thrown)}`);
+  }
+}
+
 /** Starts the supervisor, and again whenever that ends or hangs. */
 function keepSupervisor(resource: Resource, version: string, say: KeeperParts['say']): void {
   const ensure = (): void => {
@@ -250,6 +261,7 @@ async function keep(resource: Resource): Promise<void> {
   process.on('uncaughtExceptionMonitor', (thrown) => say(String(thrown.stack)));
   logPredecessor(say);
   void protectFromOomKiller(say);
+  recordOwnerOnce(resource, say);
   const installed = (): string => identityOfProgram(process.argv[1] ?? '');
   const [data, program] = [identityOfFile(resource.pgdata), installed()];
   const isReplaced = (): boolean => ![program, ''].includes(installed());
