@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import axe from 'axe-core';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
-import { makePem } from '../../core/daemon/http/make-certificate.ts';
+import { makePem } from '../../core/host/make-certificate.ts';
 import { startProcess } from '../support/background-process.ts';
 import { describeWith, distDirectory } from '../support/requirements.ts';
 import { waitUntil } from '../support/wait-until.ts';

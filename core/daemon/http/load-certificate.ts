@@ -7,7 +7,7 @@ import { stat } from 'node:fs/promises';
 import { problem, type Problem, err, ok, type Result } from '../../base/problem.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { errnoCode, errnoText } from '../../host/errno.ts';
-import { makePem } from './make-certificate.ts';
+import { makePem } from '../../host/make-certificate.ts';
 import { statePath } from '../../host/state-files.ts';
 import { loadText } from '../../host/owned-files.ts';
 

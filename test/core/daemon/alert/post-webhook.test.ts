@@ -7,7 +7,7 @@ import { connect, type AddressInfo, type Server } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { postWebhook } from '../../../../core/daemon/alert/post-webhook.ts';
-import { makePem } from '../../../../core/daemon/http/make-certificate.ts';
+import { makePem } from '../../../../core/host/make-certificate.ts';
 import { webhookMessage } from '../../../../core/ring/alert/webhook.ts';
 import { makeTemporaryDirectory } from '../../../support/temporary-directory.ts';
 

@@ -12,7 +12,7 @@ import { connectionGate } from '../../../../../core/daemon/http/connection-limit
 import { apiLimits } from '../../../../../core/daemon/http/limits.ts';
 import { listenLocally, listenRemotely } from '../../../../../core/daemon/http/listen.ts';
 import { identityPath, openIdentity } from '../../../../../core/daemon/http/load-certificate.ts';
-import { makePem } from '../../../../../core/daemon/http/make-certificate.ts';
+import { makePem } from '../../../../../core/host/make-certificate.ts';
 import { freePort } from '../../../../support/free-port.ts';
 import { makeTemporaryDirectory } from '../../../../support/temporary-directory.ts';
 

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { assert, expect, test } from 'vitest';
 import { runsElsewhere } from '../../../../../core/api/site-state.ts';
-import { makePem } from '../../../../../core/daemon/http/make-certificate.ts';
+import { makePem } from '../../../../../core/host/make-certificate.ts';
 import { openTokens } from '../../../../../core/daemon/http/token-store.ts';
 import { mergeFiles, type FileMerge } from '../../../../../core/daemon/site/merge-files.ts';
 import { loadKey, type AuthKey } from '../../../../../core/ring/wire/authentication.ts';

@@ -1,7 +1,7 @@
 /** The certificate that a member makes for itself, read by OpenSSL through Node. */
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { expect, test, vi } from 'vitest';
-import { makePem } from '../../../../core/daemon/http/make-certificate.ts';
+import { makePem } from '../../../core/host/make-certificate.ts';
 
 const YEAR_MS = 365.25 * 24 * 3_600_000;
 

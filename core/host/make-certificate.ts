@@ -1,9 +1,9 @@
 /**
- * Creates a key and a self-signed certificate for HTTPS (RFC 5280). A library that does so would stay in the memory of the
+ * Creates a key and a self-signed certificate for TLS (RFC 5280). A library that does so would stay in the memory of the
  * daemon, a tenth of all it needs, for something that happens once in its life.
  */
 import { generateKeyPairSync, randomBytes, sign } from 'node:crypto';
-import { parseAddress } from '../../base/address.ts';
+import { parseAddress } from '../base/address.ts';
 
 /** Long, because clients compare the certificate itself and ignore its expiry. */
 const VALID_YEARS = 20;
