@@ -64,6 +64,9 @@ export const operationsSection = (title: string) =>
 export const hostsSection = (title: string) =>
   linesOf(sectionOf('docs/postgresql-hosts.md', title), hostNames);
 
+export const tlsSection = (title: string) =>
+  linesOf(sectionOf('docs/postgresql-tls.md', title), hostNames);
+
 export const fastFailoverPage = ['Choose the failover time', 'Hold clients with PgBouncer'].map(
   (title) => linesOf(sectionOf('docs/fast-failover.md', title), hostNames),
 );

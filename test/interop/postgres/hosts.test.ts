@@ -161,7 +161,11 @@ describeWith(needs, "hosts with Debian's PostgreSQL", () => {
     await hosts.say(one, 'geo postgres primary db');
     await untilFindings([]);
     for (const site of sites)
-      expect(await hosts.say(site, `grep -c geobooth ${etc}/pg_hba.conf`)).toBe('2');
+      await waitUntil(
+        'the lines',
+        async () => (await hosts.say(site, `grep -c geobooth ${etc}/pg_hba.conf`)) === '3',
+        PATIENCE,
+      );
   });
 
   test('a release changes nothing if the server would not start', LONG, async () => {

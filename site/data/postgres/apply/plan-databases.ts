@@ -37,6 +37,8 @@ import {
   serversOf,
   wantedDatabases,
 } from './databases.ts';
+import { basicPolicy, withWish } from '../decide/access-policy.ts';
+import type { AccessWish } from '../documents/access.ts';
 
 interface Server {
   readonly site: SurveyedMember;
@@ -64,6 +66,7 @@ export const planDatabases = (input: PlanInput, plan: RingPlan): readonly string
         Number(holds(input, b.site, ticket.name)) - Number(holds(input, a.site, ticket.name)),
     );
     for (const server of holderFirst) planResumption(server, input, plan);
+    if (!isNew) planAccess(servers, input, plan);
     if (source !== undefined) {
       if (isNew) planPrimary(source, plan);
       for (const server of servers.filter((one) => one !== source && !one.isSetUp))
@@ -142,7 +145,7 @@ const databaseStep = (
       };
 
 type Setup =
-  | { readonly job: 'primary'; readonly maxLag?: string }
+  | { readonly job: 'primary'; readonly maxLag?: string; readonly access?: AccessWish }
   | { readonly job: 'standby'; readonly replacesData: boolean; readonly waldir?: string };
 
 function addSetup(
@@ -174,6 +177,7 @@ function planPrimary(server: Server, plan: RingPlan): void {
     found,
     wanted: {
       line,
+      access,
       parameters: { max_lag: lag = '' },
     },
   } = server;
@@ -184,7 +188,7 @@ function planPrimary(server: Server, plan: RingPlan): void {
   plan.interruptions.push({ ...located(site, host), what: 'restart PostgreSQL once' });
   addSetup(
     server,
-    { job: 'primary', ...(lag === '' ? {} : { maxLag: lag }) },
+    { job: 'primary', ...(lag === '' ? {} : { maxLag: lag }), ...(access && { access }) },
     'its server becomes the primary',
     plan,
   );
@@ -257,6 +261,40 @@ function planStandby(
     { job: 'standby', replacesData: ownData !== null, ...(waldir ? { waldir } : {}) },
     `its server becomes a standby of ${source.site.label}`,
     plan,
+  );
+}
+
+/** It comes before new standbys, which may need it to connect. A key that the file lacks stays as it is. */
+function planAccess(servers: readonly Server[], input: PlanInput, plan: RingPlan): void {
+  const known = servers.filter(({ isSetUp, found }) => isSetUp && found !== undefined);
+  const main = known.find(({ site, wanted }) => holds(input, site, wanted.ticket)) ?? known[0];
+  const { site, host, found, wanted } = main ?? {};
+  if (site === undefined || wanted?.access === undefined) return;
+  const { ticket, access, line } = wanted;
+  if (found?.access === undefined)
+    return void plan.problems.push(
+      problem(
+        'postgres-settings',
+        `${site.label} needs geobooth 0.9.0 for the keys tls-* and allow-from`,
+        { line },
+      ),
+    );
+  const present = found.access && withWish(basicPolicy, found.access);
+  const next = present?.ok === true ? withWish(present.value, access) : null;
+  if (next !== null && JSON.stringify(next) === JSON.stringify(present)) return;
+  addDifferences(plan, located(site, host), [
+    {
+      ...differenceAbout(partOf('database', ticket, {}, ticket), 'changed'),
+      remark: 'its certificates or its allowed addresses change',
+    },
+  ]);
+  plan.steps.push(
+    databaseStep(
+      `secure the replication of ${ticket}`,
+      site,
+      { kind: 'database', job: 'secure', ticket, access },
+      host,
+    ),
   );
 }
 

@@ -1,4 +1,5 @@
 /** The key `postgres` of a ticket in the ring file. */
+import type { Static } from 'typebox';
 import { Check } from 'typebox/schema';
 import type { RingFileKind } from '../../../../core/apply/data-kind.ts';
 import type { Path } from '../../../../core/apply/file/read-yaml.ts';
@@ -17,8 +18,10 @@ import { sitesOf } from '../../../../core/apply/ring/plan.ts';
 import { assert } from '../../../../core/base/assert.ts';
 import { bytesOfSize } from '../../../../core/base/byte-size.ts';
 import type { WantedDatabase } from '../documents/apply.ts';
-import { databaseAt, databaseResource } from './databases.ts';
+import { databaseAt, databaseResource, serversOf } from './databases.ts';
 import { planDatabases } from './plan-databases.ts';
+import { basicPolicy, withWish } from '../decide/access-policy.ts';
+import type { AccessWish } from '../documents/access.ts';
 
 const serverFields = {
   pgdata: text('the data directory; default: that of the only cluster of the host'),
@@ -36,10 +39,27 @@ const FileDatabase = closed(
   {
     ...serverFields,
     settings: mapOf(Value, 'settings of the servers at all sites; DEFAULT removes one'),
+    'tls-ca': text(
+      "the file with the authority of the servers' certificates, at each site; none removes it",
+    ),
+    'tls-cert': text(
+      'the file with the client certificate for replication, at each site; none removes it',
+    ),
+    'tls-key': text('the file with the key of that certificate'),
+    'allow-from': text(
+      'further addresses or networks from which sites connect, with commas between them; none removes them',
+    ),
     at: overrides(serverFields),
   },
   'a PostgreSQL server at each site, whose primary follows the ticket',
 );
+
+const accessKeys = [
+  ['tls-ca', 'ca'],
+  ['tls-cert', 'cert'],
+  ['tls-key', 'key'],
+  ['allow-from', 'networks'],
+] as const;
 
 export const postgresInRingFile: RingFileKind = {
   ...databaseResource,
@@ -71,6 +91,7 @@ function readDatabase(
       scene.refuse([...path, key], `${key} must be an absolute path`);
   return {
     ticket,
+    ...readAccess(written, (message) => scene.refuse(path, message)),
     pgdata,
     waldir,
     node,
@@ -78,6 +99,17 @@ function readDatabase(
     settings: valuesIn(written.settings ?? {}, (name) => [...path, 'settings', name], scene),
     line: scene.lineOf(path),
   };
+}
+
+function readAccess(
+  written: Static<typeof FileDatabase>,
+  refuse: (message: string) => void,
+): Pick<WantedDatabase, 'access'> {
+  const access: AccessWish = {};
+  for (const [key, name] of accessKeys) if (written[key] !== undefined) access[name] = written[key];
+  const policy = withWish(basicPolicy, access);
+  if (!policy.ok) refuse(policy.error);
+  return Object.keys(access).length === 0 ? {} : { access };
 }
 
 function exportDatabase(ticket: string, scene: Exporting): Fields {
@@ -97,8 +129,13 @@ function exportDatabase(ticket: string, scene: Exporting): Fields {
   });
   scene.omissions.add(`the files postgresql.conf and pg_hba.conf of ${ticket}, and any poolers`);
   const settings = sites.flatMap(knownData).find((one) => one.ticket === ticket)?.settings ?? {};
+  const { access } =
+    sites
+      .flatMap(({ hosts }) => hosts.flatMap(serversOf))
+      .find((one) => one.ticket === ticket && one.isKnown) ?? {};
   return withoutBlanks({
     ...withOverrides(servers),
+    ...Object.fromEntries(accessKeys.map(([key, name]) => [key, access?.[name]])),
     settings: hideSecrets(
       filterValues(settings, (_, name) => !scene.ignored.has(name)),
       { owner: ticket, secrets: sites.flatMap((site) => databaseAt(site, ticket)?.secrets ?? []) },

@@ -7,6 +7,8 @@ import { changeSettings, changesIn, noteIfAny, restartServers } from '../operati
 import { printable, printJson, tellErrors } from '../../../../core/cli/terminal/terminal.ts';
 import { tableOf } from '../../../../core/cli/geo/status/status-table.ts';
 import { postgresCommand, runAndReport, type PostgresCall } from './postgres-command.ts';
+import { secureDatabase } from '../operations/secure.ts';
+import { accessWishIn } from './access-options.ts';
 
 export const postgresConfig = postgresCommand(
   async (command) => {
@@ -25,6 +27,13 @@ export const postgresConfig = postgresCommand(
 
 export const postgresRestart = postgresCommand(async (command) => {
   await runAndReport(command, () => restartServers(keepersOf(command.context, command.ticket)));
+});
+
+export const postgresSecure = postgresCommand(async (command) => {
+  const { call, context, ticket } = command;
+  await runAndReport(command, () =>
+    secureDatabase(keepersOf(context, ticket), accessWishIn(call.flags)),
+  );
 });
 
 async function showDifferences(

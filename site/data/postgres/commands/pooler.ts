@@ -1,6 +1,8 @@
 /** Runs `geo postgres pooler add|remove|list`, which manage the PgBouncer instances that hold the clients during a move. */
 import { resolve } from 'node:path';
-import { poolerName } from '../documents/poolers.ts';
+import { faultOfTlsFiles } from '../decide/access-policy.ts';
+import { tlsOptionsIn } from './access-options.ts';
+import { poolerName, type Pooler } from '../documents/poolers.ts';
 import { readBounded } from '../../../../core/host/owned-files.ts';
 import { keepersOf } from '../operations/keepers.ts';
 import {
@@ -16,7 +18,9 @@ import { postgresCommand, runAndReport, type PostgresCall } from './postgres-com
 
 const PASSWORD_BYTES_MAX = 1024;
 
-function passwordInFile(path: string | undefined): string {
+/** A console may know its client by a certificate or by the user of the socket. */
+function passwordInFile(path: string | undefined, isOptional: boolean): string {
+  if (path === undefined && isOptional) return '';
   if (path === undefined)
     throw poolerFailure('name the file with the password of the console: --password-file FILE');
   const bytes = readBounded(path, {
@@ -31,6 +35,18 @@ function passwordInFile(path: string | undefined): string {
   return text;
 }
 
+function tlsFilesIn({ flags }: PostgresCall['call'], host: string): Pick<Pooler, 'tls'> {
+  const tls = tlsOptionsIn(flags);
+  if (Object.keys(tls).length === 0) return {};
+  const fault = host.startsWith('/')
+    ? 'a socket needs no TLS'
+    : tls.ca === undefined
+      ? 'name the authority of its certificate too: --tls-ca FILE'
+      : faultOfTlsFiles(tls);
+  if (fault !== null) throw poolerFailure(fault);
+  return { tls };
+}
+
 export const poolerAdd = postgresCommand(
   async (command) => {
     const { call, context, ticket } = command;
@@ -39,10 +55,16 @@ export const poolerAdd = postgresCommand(
     const keepers = keepersOf(context, ticket);
     // A missing ring or database is reported before a mistake in the options.
     await keepers();
+    const place = placeOfPooler(word);
     const operation = addPooler(keepers, {
-      ...placeOfPooler(word),
+      ...place,
+      ...tlsFilesIn(call, place.host),
+      login: call.flags.has('--allow-weak-login') ? 'any' : 'scram',
       user: call.flags.get('--admin-user') ?? 'pgbouncer',
-      password: passwordInFile(call.flags.get('--password-file')),
+      password: passwordInFile(
+        call.flags.get('--password-file'),
+        call.flags.has('--tls-cert') || place.host.startsWith('/'),
+      ),
       databases,
       ...(include === undefined ? {} : { include: resolve(include) }),
     });

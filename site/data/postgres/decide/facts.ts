@@ -119,6 +119,8 @@ export interface SessionFacts {
 
 export interface WalSender {
   readonly name: string;
+  /** It has another role than that of geobooth. The server counts it as the standby nevertheless. */
+  readonly isForeign?: boolean;
   readonly isStreaming: boolean;
   /** Its process has read a setting that names it. */
   readonly isAwaited: boolean;

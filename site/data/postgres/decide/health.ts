@@ -205,9 +205,9 @@ export function findTroublesOfStandby(round: KeeperRound, data: Data): void {
   findDifferences(round);
 }
 
-/** Memory, costs, logging and the pace of background work may well differ with the hardware. */
+/** Memory, costs, logging and the pace of background work may well differ with the hardware. The check of the host compares TLS. */
 const TUNING =
-  /^(?:log(?:ging)?_|syslog_|track_|autovacuum_|vacuum_|bgwriter_|checkpoint_|effective_|jit|io_|huge_|max_parallel_|max_standby_|dynamic_shared_)|_(?:mem|buffers|cost|concurrency|wal_size|flush_after)$|^hot_standby_feedback$/;
+  /^(?:log(?:ging)?_|syslog_|track_|autovacuum_|vacuum_|bgwriter_|checkpoint_|effective_|jit|io_|huge_|max_parallel_|max_standby_|dynamic_shared_)|_(?:mem|buffers|cost|concurrency|wal_size|flush_after)$|^(?:hot_standby_feedback|ssl)$/;
 
 function findDifferences({ ring, inspection, warnings, setup }: KeeperRound): void {
   const [own, theirs] = [inspection?.configuration, ring?.holder?.note?.configuration];

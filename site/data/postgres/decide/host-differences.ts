@@ -136,6 +136,13 @@ const firstLabel = (name: string): string => name.replace(/\..*/, '');
 const covers = ({ names }: Certificate, name: string): boolean =>
   names.includes(name) || names.includes(name.replace(/^[^.]*/, '*'));
 
+const isOfGeobooth = ({ issuer }: Certificate): boolean => issuer === 'CN=geobooth postgres';
+
+const placeholderText = (own: Certificate): string =>
+  isOfGeobooth(own)
+    ? 'has only the certificate that geobooth has made, unlike the primary'
+    : "has Debian's snakeoil certificate, unlike the primary";
+
 /** null: a client that accepts the certificate of the primary accepts this one too, as far as a server can know. */
 function mismatchOf(own: Certificate | null, primary: Certificate): Mismatch | null {
   if (own === null) return ['breaks', 'has no certificate, but the primary uses TLS'];
@@ -143,8 +150,7 @@ function mismatchOf(own: Certificate | null, primary: Certificate): Mismatch | n
   if (own.fingerprint === primary.fingerprint || primary.kind === 'placeholder' || !primary.isValid)
     return null;
   if (!own.isValid) return ['breaks', 'has a certificate that has expired or is not valid yet'];
-  if (own.kind === 'placeholder')
-    return ['breaks', "has Debian's snakeoil certificate, unlike the primary"];
+  if (own.kind === 'placeholder') return ['breaks', placeholderText(own)];
   if (primary.kind === 'self-signed')
     return ['doubt', 'has another certificate than the self-signed one of the primary'];
   if (own.kind !== 'issued' || own.issuer !== primary.issuer)
@@ -162,7 +168,8 @@ function otherCertificate(
   own: Certificate | null,
   primary: Certificate | null,
 ): readonly HostDifference[] {
-  const mismatch = primary && mismatchOf(own, primary);
+  // Every keeper switches TLS on if the sites need it.
+  const mismatch = primary === null || isOfGeobooth(primary) ? null : mismatchOf(own, primary);
   if (mismatch === null) return [];
   const [effect, text] = mismatch;
   return [

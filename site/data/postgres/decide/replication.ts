@@ -33,7 +33,16 @@ export const sendersOf = (
   site: Site,
   timeline: number,
 ): readonly WalSender[] =>
-  server?.session?.senders.filter(({ name }) => name === standbyName(site, timeline)) ?? [];
+  server?.session?.senders.filter(
+    ({ name, isForeign }) => name === standbyName(site, timeline) && isForeign !== true,
+  ) ?? [];
+
+/** Another role replicates under the name of the site, and may confirm commits that the site lacks. */
+const hasImpostor = ({ server }: KeeperFacts, site: Site, { wal }: Data): boolean =>
+  server?.session?.senders.some(
+    ({ name, isForeign }) =>
+      isForeign === true && name === standbyName(site, latestTimeline(wal).timeline),
+  ) === true;
 
 /** A logical subscriber must not get what a site that may take over lacks. It would wait for ever for a standby without a slot. */
 export function waitingOf(round: KeeperRound, ring: RingRecord, timeline: number): Waiting {
@@ -67,6 +76,11 @@ export function watchStandbys(
 ): readonly WantedCopy[] {
   return ring.others.flatMap((site): WantedCopy[] => {
     const { address } = site;
+    if (hasImpostor(round, site, data))
+      round.warnings.push({
+        code: 'standby-name-taken',
+        message: `another role than geobooth replicates under the name of ${address}; find it in pg_stat_replication, and stop it or change its application_name`,
+      });
     if (!standbyAt(round, address).isMarked)
       return needsMark(round, site, data) ? [{ kind: 'behind', site: address }] : [];
     if (isMarkInVain(round, site, data)) return [{ kind: 'current', site: address }];
@@ -97,8 +111,9 @@ const canReleaseCommits = ({ inspection, diskSilentMs, memory }: KeeperRound): b
   memory.failures['wait-for'] === undefined;
 
 /** undefined: the site has no standby that the primary can rely on. */
-function reliableSender(round: KeeperRound, site: Site, { wal }: Data): WalSender | undefined {
-  const { maxLagBytes } = round.setup;
+function reliableSender(round: KeeperRound, site: Site, data: Data): WalSender | undefined {
+  const [{ maxLagBytes }, { wal }] = [round.setup, data];
+  if (hasImpostor(round, site, data)) return undefined;
   const [sender, second] = sendersOf(round, site, latestTimeline(wal).timeline);
   if (second !== undefined && lastedMs(round, 'doubled') >= DOUBLED_MS)
     round.warnings.push({
@@ -133,16 +148,14 @@ function needsMark(round: KeeperRound, site: Site, data: Data): boolean {
   return sender === undefined && !isWorthWaitingFor(round, site);
 }
 
-function mayHaveMissedCommits(
-  { server, setup, memory }: KeeperRound,
-  site: Site,
-  { wal, written }: Data,
-): boolean {
+function mayHaveMissedCommits(round: KeeperRound, site: Site, data: Data): boolean {
+  const [{ server, setup, memory }, { wal, written }] = [round, data];
   const session = server?.session ?? null;
   if (setup.maxLagBytes !== null || (session === null && memory.running.main !== undefined))
     return false;
   return (
     session?.isCommitSafe === false ||
+    hasImpostor(round, site, data) ||
     !isAwaitedIn(session?.names ?? written.names, standbyName(site, latestTimeline(wal).timeline))
   );
 }

@@ -3,6 +3,7 @@ import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { dataFields, Texts, WantedData } from '../../../../core/apply/model.ts';
 import { orNull } from '../../../../core/ring/report/or-null.ts';
+import { AccessWish } from './access.ts';
 
 const [text, flag] = [Type.String(), Type.Boolean()];
 const words = Type.Array(text);
@@ -12,6 +13,7 @@ export const WantedDatabase = Type.Object({
   pgdata: orNull(text),
   waldir: orNull(text),
   node: orNull(text),
+  access: Type.Optional(AccessWish),
 });
 export type WantedDatabase = Static<typeof WantedDatabase>;
 
@@ -31,6 +33,8 @@ export const ServerSurvey = Type.Object({
   changes: Type.Record(text, orNull(text)),
   /** Settings of the file that need a restart, now or after the changes. */
   restarts: words,
+  /** What its policy has; null: it has none. Absent: the release of the host is older than 0.9.0. */
+  access: Type.Optional(orNull(AccessWish)),
 });
 export type ServerSurvey = Static<typeof ServerSurvey>;
 
@@ -38,7 +42,14 @@ const common = { kind: Type.Literal('database'), ticket: text };
 const given = Type.Optional(text);
 
 export const DatabaseTask = Type.Union([
-  Type.Object({ ...common, job: Type.Literal('primary'), pgdata: given, maxLag: given }),
+  Type.Object({
+    ...common,
+    job: Type.Literal('primary'),
+    pgdata: given,
+    maxLag: given,
+    access: Type.Optional(AccessWish),
+  }),
+  Type.Object({ ...common, job: Type.Literal('secure'), access: AccessWish }),
   Type.Object({
     ...common,
     job: Type.Literal('standby'),

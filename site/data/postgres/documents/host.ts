@@ -17,7 +17,7 @@ export const Certificate = Type.Object({
   fingerprint: text,
   /** The organisation, so that two intermediate certificates of one authority count as the same. */
   issuer: text,
-  /** `placeholder`: the one that Debian creates for every host. */
+  /** `placeholder`: one that Debian or geobooth creates for every host. */
   kind: Type.Enum(['issued', 'self-signed', 'placeholder']),
   /** Its DNS names. */
   names: texts,

@@ -2,14 +2,20 @@
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { withPort } from '../../../../core/base/address.ts';
+import { TlsFiles } from './access.ts';
 
 export const POOLERS_MAX = 32;
 
 export const Pooler = Type.Object({
+  /** A path is the folder of its Unix socket. */
   host: Type.String(),
   port: Type.Integer(),
   user: Type.String(),
+  /** Empty: its console asks for none. */
   password: Type.String(),
+  /** `any`: the operator allows MD5 and clear text too. Absent: a release before 0.9.0 has added it, which allowed them. */
+  login: Type.Optional(Type.Enum(['scram', 'any'])),
+  tls: Type.Optional(TlsFiles),
   /** Empty: those of the included file, or else all. */
   databases: Type.Array(Type.String()),
   /** The site on whose host it runs; absent: the keeper of the primary looks after it. */
@@ -53,8 +59,9 @@ export type PoolerRecord = Static<typeof PoolerRecord>;
 export const SiteServer = Type.Object({ address: Type.String(), host: Type.String() });
 export type SiteServer = Static<typeof SiteServer>;
 
+/** Only its own host reaches it. That includes a Unix socket. */
 export const isLoopbackHost = (host: string): boolean =>
-  /^(?:localhost|127\.[\d.]+|::1)$/.test(host);
+  /^(?:localhost|127\.[\d.]+|::1|\/.*)$/.test(host);
 
 /** Each site may have a pooler at the same loopback address. */
 export const poolerName = ({

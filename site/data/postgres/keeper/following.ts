@@ -13,11 +13,13 @@ import {
 } from '../server/replication-settings.ts';
 import {
   type Server,
+  hasFile,
   postmasterOf,
   processesTitled,
   processFile,
   serviceFile,
   signal,
+  STANDBY_SIGNAL,
   waitFor,
 } from '../server/server.ts';
 import { PostgresFailure } from '../server/failure.ts';
@@ -44,20 +46,20 @@ const fieldsFor = (
   options: `-c wal_sender_timeout=${SENDER_TIMEOUT}`,
 });
 
-/** The server reads this file instead of its owner's, whose services therefore follow. */
-export function writeService(resource: Resource, following: Following | null): void {
+function serviceText(resource: Resource, following: Following | null): string {
   const fields =
     following === null ? { host: '/geobooth-knows-no-primary' } : fieldsFor(resource, following);
-  const lines = Buffer.from(
-    Object.entries(fields)
-      .map(([name, value]) => `${name}=${value}\n`)
-      .join(''),
-  ).toString('latin1');
+  const lines = Object.entries(fields).map(([name, value]) => `${name}=${value}\n`);
+  return Buffer.from(`[geobooth]\n${lines.join('')}\n`).toString('latin1');
+}
+
+/** The server reads this file instead of its owner's, whose services therefore follow. */
+export function writeService(resource: Resource, following: Following | null): void {
   const ofOwner =
     readAsOwner(resource.owner, join(accountOf(resource).homedir, '.pg_service.conf'), {
       mayBeLink: true,
     }) ?? '';
-  writeAsOwner(resource.owner, serviceFile(resource), `[geobooth]\n${lines}\n${ofOwner}`);
+  writeAsOwner(resource.owner, serviceFile(resource), serviceText(resource, following) + ofOwner);
 }
 
 export function followingOf(server: Server, isOld: boolean): Following | null {
@@ -66,6 +68,16 @@ export function followingOf(server: Server, isOld: boolean): Following | null {
     : readAsOwner(server.owner, serviceFile(server))?.split('\n\n')[0];
   const [, host, name] = /\bhost=(\S+).*\bapplication_name=(\w+)/s.exec(text ?? '') ?? [];
   return host === undefined || name === undefined ? null : { host, name };
+}
+
+/** Lets a standby connect again to the same primary if the parameters for TLS have changed. */
+export async function renewFollowing(resource: Resource): Promise<void> {
+  const { pid } = postmasterOf(resource) ?? {};
+  if (pid === undefined || isStartedByOldRelease(pid) || !hasFile(resource, STANDBY_SIGNAL)) return;
+  const following = followingOf(resource, false);
+  const present = readAsOwner(resource.owner, serviceFile(resource)) ?? '';
+  if (following !== null && !present.startsWith(serviceText(resource, following)))
+    await changeFollowing(resource, following);
 }
 
 /** Resolves when the former connection has ended. */

@@ -63,6 +63,7 @@ interface HostWatch {
   readonly resource: Resource;
   readonly wake: () => void;
   readonly say: (text: string) => void;
+  readonly checkPolicy: () => Promise<readonly Lack[] | null>;
   record: HostRecord;
   stored: string;
   storeAfterMs: number;
@@ -83,6 +84,7 @@ export async function watchHost(
   resource: Resource,
   wake: () => void,
   say: (text: string) => void,
+  checkPolicy: HostWatch['checkPolicy'],
 ): Promise<ObserveHost> {
   if (!resource.isPresent) return () => undefined;
   const record = readHostRecord(resource);
@@ -90,6 +92,7 @@ export async function watchHost(
     resource,
     wake,
     say,
+    checkPolicy,
     record,
     stored: JSON.stringify(record),
     storeAfterMs: 0,
@@ -217,7 +220,12 @@ async function check(
   const [atMs, isPrimary] = [performance.now(), !isStandby];
   const needs = await readServerNeeds(connection);
   const isBehind = isStandby && watch.seen.ring?.self.isBehind === true;
-  const access = await checkAccess({ resource, needs }, connection, { isPrimary, isBehind, say });
+  const access = await checkAccess({ resource, needs }, connection, {
+    isPrimary,
+    isBehind,
+    say,
+    policyLacks: await watch.checkPolicy(),
+  });
   const keys = new Set(needs.databases.map(({ key }) => key));
   for (const key of run.visits.keys()) if (!keys.has(key)) run.visits.delete(key);
   const due = new Set(

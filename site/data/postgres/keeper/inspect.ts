@@ -23,6 +23,7 @@ import {
 } from './archive.ts';
 import { rowOf, type SqlConnection } from '../server/connection.ts';
 import { isStartedByOldRelease } from './following.ts';
+import { ROLE } from '../server/replication-settings.ts';
 
 const [text, flag, texts] = [Type.String(), Type.Boolean(), Type.Array(Type.String())];
 
@@ -53,7 +54,7 @@ const Catalog = Type.Object({
 });
 type Catalog = Static<typeof Catalog>;
 
-/** Columns that only later versions have are read through JSON. Rules for replication name other hosts at each site. */
+/** Columns that only later versions have are read through JSON. Rules for replication and for the role of geobooth name other hosts at each site. */
 const CATALOG = `with lines as materialized (table pg_file_settings), rules as materialized (table pg_hba_file_rules),
   settings as materialized (select lower(name) "key", * from pg_settings where (select count(*) from lines) >= 0),
   files as (select distinct on (1) lower(name) "key", setting "value", applied from lines where name is not null order by 1, seqno desc)
@@ -63,7 +64,7 @@ select split_part(current_setting('server_version'), ' ', 1) "version",
   (select coalesce(json_object_agg("key", case when applied and source = 'configuration file' and vartype <> 'string' then current_setting(name) else "value" end), '{}')
     from files left join settings using ("key") where "value" is distinct from boot_val) settings,
   array(select concat_ws(' ', type, array_to_string(database, ','), array_to_string(user_name, ','), address, netmask, auth_method)
-    from rules where database <> '{replication}') "clientRules",
+    from rules where database <> '{replication}' and (user_name <> '{${ROLE}}' or auth_method not in ('reject', 'scram-sha-256') or type = 'host' and auth_method <> 'reject')) "clientRules",
   array(select name from settings where pending_restart and source <> 'command line') "pendingRestart",
   (select json_agg(json_build_object('name', name, 'running', setting::int, 'wanted', coalesce(substring("value", '^[0-9]{1,9}$'), boot_val)::int))
     from settings left join files using ("key") where name in (${limitNames.map(sqlText).join()})) limits,

@@ -7,6 +7,7 @@ import type { Static } from 'typebox';
 import type { Postmaster } from '../server/server.ts';
 import type { RunningServer } from '../decide/facts.ts';
 import { connectLocally, rowOf, sqlStateOf, type SqlConnection } from '../server/connection.ts';
+import { ROLE } from '../server/replication-settings.ts';
 
 const Activity = Type.Object({
   isStandby: Type.Boolean(),
@@ -25,6 +26,7 @@ const Activity = Type.Object({
   senders: Type.Array(
     Type.Object({
       name: Type.String(),
+      isForeign: Type.Boolean(),
       isStreaming: Type.Boolean(),
       isAwaited: Type.Boolean(),
       hasSlot: Type.Boolean(),
@@ -42,6 +44,7 @@ const IS_COMMIT_SAFE = `case when current_setting('synchronous_commit') in ('on'
   else (select source in ('user', 'database', 'database user') from pg_settings where name = 'synchronous_commit')
     and not exists (select from pg_file_settings where lower(name) = 'synchronous_commit' and applied and setting !~* '^(on|true|yes|1|remote_apply)$') end`;
 
+/** The server ignores the case when it compares the name of a standby. */
 const ACTIVITY = `select pg_is_in_recovery() "isStandby",
   case when pg_is_in_recovery() then greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) else pg_current_wal_flush_lsn() end - '0/0' "flushLsn",
   case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_insert_lsn() end - '0/0' "recordLsn",
@@ -54,11 +57,11 @@ const ACTIVITY = `select pg_is_in_recovery() "isStandby",
   count(*) filter (where wait_event = 'RecoveryPause') > 0 "isPaused",
   count(*) filter (where ${IS_CONFLICT}) > 0 "hasConflict",
   coalesce(min(pid) filter (where wait_event in ('CheckpointerMain', 'CheckpointWriteDelay')), 0) sleeper,
-  (select coalesce(json_agg(sender), '[]') from (select application_name "name", state = 'streaming' and flush_lsn is not null "isStreaming",
+  (select coalesce(json_agg(sender), '[]') from (select lower(application_name) "name", usename is distinct from '${ROLE}' "isForeign", state = 'streaming' and flush_lsn is not null "isStreaming",
       sync_priority > 0 "isAwaited", exists (select from pg_replication_slots where active_pid = pid) "hasSlot",
       coalesce(case current_setting('synchronous_commit') when 'remote_apply' then replay_lsn else flush_lsn end - '0/0', 0) "flushLsn",
       coalesce(replay_lsn - '0/0', 0) "replayLsn"
-    from pg_stat_replication where application_name ~ '^geobooth_') sender) senders
+    from pg_stat_replication where application_name ~* '^geobooth_') sender) senders
   from pg_stat_get_activity(null)`;
 
 export interface LocalSession {

@@ -5,7 +5,12 @@ import { join } from 'node:path';
 import { type Waiting } from '../decide/actions.ts';
 import { removeStages } from '../copy/make-copy.ts';
 import { errnoCode } from '../../../../core/host/errno.ts';
-import { complaintIn, majorVersion, recoveryTargets } from '../server/configuration.ts';
+import {
+  complaintIn,
+  listensOnlyLocally,
+  majorVersion,
+  recoveryTargets,
+} from '../server/configuration.ts';
 import { controlDetails, type ControlDetails } from '../server/control-file.ts';
 import { restrictDataDirectory } from '../server/folders.ts';
 import { collectedLogOf } from '../server/layout.ts';
@@ -49,6 +54,7 @@ import { CONNINFO, writeService } from './following.ts';
 import { removeStaleLocks } from './stale-locks.ts';
 import { isHistory, timelineOf, walFiles } from '../server/wal-files.ts';
 import { inheritedBy } from '../server/environment.ts';
+import { tlsSettingsFile, usesOwnCertificate } from '../server/own-certificate.ts';
 
 export const asOptions = (settings: readonly string[]): readonly string[] =>
   settings.flatMap((one) => ['-c', one]);
@@ -98,7 +104,7 @@ export async function startServer(
     ...(usesSlot ? {} : { sync_replication_slots: null }),
   });
   writeService(resource, null);
-  addFallback(resource);
+  addIncludes(resource);
   hideLaterHistoryFiles(
     resource,
     Math.max(latestTimeline(data.wal).timeline, details.neededTimeline),
@@ -190,14 +196,17 @@ function hideLaterHistoryFiles(server: Server, timeline: number): void {
 
 /**
  * After ALTER SYSTEM RESET ALL and a reload, commits wait until the keeper has repaired the setting. The included file exists only
- * while geobooth runs the server.
+ * while geobooth runs the server. So does the second one, which switches TLS on.
  */
-function addFallback(resource: Resource): void {
+export function addIncludes(resource: Resource): void {
   const path = runtimeFile(resource, 'conf');
   writeRuntimeFile(resource, 'conf', `${settingLine('synchronous_standby_names', NO_STANDBY)}\n`);
   chmodSync(path, 0o644);
   try {
-    setOwnLines(resource, resource.config, { last: [settingLine('include_if_exists', path)] });
+    const files = [path, ...(usesOwnCertificate(resource) ? [tlsSettingsFile(resource)] : [])];
+    setOwnLines(resource, resource.config, {
+      last: files.map((one) => settingLine('include_if_exists', one)),
+    });
   } catch (thrown) {
     // With a read-only configuration, the keeper still marks the standbys within seconds.
     if (!['EACCES', 'EPERM', 'EROFS'].includes(errnoCode(thrown))) throw thrown;
@@ -206,9 +215,7 @@ function addFallback(resource: Resource): void {
 
 /** These are on the command line, so that no copied or edited file can change them. */
 async function fixedSettings(resource: Resource): Promise<readonly string[]> {
-  const isLocalOnly = (await configured(resource, 'listen_addresses'))
-    .split(',')
-    .every((one) => /^\s*(?:localhost|127\.[\d.]+|::1|)\s*$/.test(one));
+  const isLocalOnly = await listensOnlyLocally(resource);
   return [
     HINTS,
     CONNINFO,

@@ -12,6 +12,7 @@ import { keepersOf } from './keepers.ts';
 import { setUpPrimary } from './primary.ts';
 import { changeSettings, restartServers } from './settings.ts';
 import { setUpStandby } from './standby.ts';
+import { secureDatabase } from './secure.ts';
 
 export async function performDatabaseTask(
   context: OperationContext,
@@ -32,6 +33,8 @@ export async function performDatabaseTask(
       return run(setUpStandby(context, task));
     case 'config':
       return run(changeSettings(keepersOf(context, task.ticket), task.changes));
+    case 'secure':
+      return run(secureDatabase(keepersOf(context, task.ticket), task.access));
     case 'restart':
       return run(restartServers(keepersOf(context, task.ticket)));
   }

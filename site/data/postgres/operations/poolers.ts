@@ -22,15 +22,16 @@ export const poolerFailure = (message: string): PostgresFailure =>
   new PostgresFailure(message, 'postgres-pooler');
 
 export function placeOfPooler(word = ''): Pick<Pooler, 'host' | 'port'> {
-  const [, bracketed, plain, port = USUAL_PORT] =
-    /^(?:\[([\da-f:.]+)\]|([\w.-]+))(?::(\d{1,5}))?$/i.exec(isIPv6(word) ? `[${word}]` : word) ??
-    [];
-  const host = bracketed ?? plain;
+  const [, bracketed, plain, folder, port = USUAL_PORT] =
+    /^(?:\[([\da-f:.]+)\]|([\w.-]+)|(\/[^:]*))(?::(\d{1,5}))?$/i.exec(
+      isIPv6(word) ? `[${word}]` : word,
+    ) ?? [];
+  const host = (bracketed ?? plain)?.toLowerCase() ?? folder;
   if (host === undefined || Number(port) < 1 || Number(port) > 65_535)
     throw poolerFailure(
-      `name the PgBouncer as HOST or HOST:PORT after the ticket, found "${word}"`,
+      `name the PgBouncer as HOST or HOST:PORT after the ticket, or by the folder of its socket, found "${word}"`,
     );
-  return { host: host.toLowerCase(), port: Number(port) };
+  return { host, port: Number(port) };
 }
 
 export async function poolersAt({ note }: Keepers, site: string): Promise<PoolerRecord> {
@@ -72,6 +73,8 @@ export const addPooler = (open: OpenKeepers, given: Omit<Pooler, 'site'>): Poole
       const { self, holder, sites } = keepers;
       const needed = holder === null ? sites.map(({ site }) => site) : [self, holder];
       const lists = await listsOfAnsweringSites(keepers, needed);
+      if (pooler.tls !== undefined || pooler.host.startsWith('/'))
+        await refuseOldSites(keepers, lists);
       // Any site may have to look after a pooler on another host.
       for (const { site } of lists)
         if ((pooler.site ?? site) === site)
@@ -81,6 +84,28 @@ export const addPooler = (open: OpenKeepers, given: Omit<Pooler, 'site'>): Poole
     plan: (survey) => planPoolers(survey, 'add'),
     perform: changeList,
   });
+
+async function refuseOldSites(
+  keepers: Keepers,
+  sites: readonly { readonly site: string }[],
+): Promise<void> {
+  for (const { site } of sites)
+    if ((await keepers.note(site, true)).access === undefined)
+      throw poolerFailure(
+        `the keeper at ${site} is from a release before 0.9.0, which knows neither sockets nor certificates; upgrade that site first`,
+      );
+}
+
+/** For a pooler that an earlier release has added. Throws if its console or its route fails the checks of a new one. */
+export async function requireScram(keepers: Keepers, former: Pooler): Promise<readonly Problem[]> {
+  const kept = { ...former };
+  // The keeper reads the included file again.
+  delete kept.listed;
+  const [pooler, site] = [{ ...kept, login: 'scram' } as const, former.site ?? keepers.self];
+  const lists = await listsOfAnsweringSites(keepers, [site]);
+  const expectedVersion = Math.max(...lists.map(({ version }) => version));
+  return changeList({ site, task: { kind: 'add-pooler', pooler, expectedVersion } }, keepers);
+}
 
 /** `place.site`: for a loopback address; the default is this site. Other sites may be down. */
 export const removePooler = (

@@ -10,7 +10,8 @@ import { PostgresFailure, reasonOf } from '../server/failure.ts';
 import { PROBE_FILE, probedFolders } from '../server/probed-folders.ts';
 import { sharedSettingsFile } from '../server/shared-settings.ts';
 import { keepersOf } from './keepers.ts';
-import { setAccess } from './access.ts';
+import { forgetSites } from './site-access.ts';
+import { usesOwnCertificate } from '../server/own-certificate.ts';
 import { findServer, type FoundServer } from './find-server.ts';
 import { discardFloor, leaveReplication, markOtherSites } from './leave-replication.ts';
 import { refuseWithOwnPoolers } from './poolers.ts';
@@ -64,6 +65,10 @@ async function releaseWork(database: LocalDatabase): Promise<HostWork> {
     database.warn(
       `without geobooth, the server listens only on localhost; for clients on other hosts, set listen_addresses in ${server.config}`,
     );
+  if (usesOwnCertificate(server))
+    database.warn(
+      `without geobooth, the server has no TLS; if clients require it, give it a certificate in ${server.config}`,
+    );
   const keepOthersDown: HostStep = {
     what: 'record that the other sites are behind, so that none of them takes over',
     run: async () => {
@@ -83,7 +88,7 @@ async function releaseWork(database: LocalDatabase): Promise<HostWork> {
       what: `start the server in ${server.pgdata} without geobooth, ${isPrimary ? 'writable' : 'read-only'}`,
       run: async () => {
         if (postmasterOf(server) === null) leaveReplication(server, isPrimary);
-        await setAccess(server, false);
+        await forgetSites(server);
         for (const file of OWN_FILES) removeAsOwner(server.owner, file(server));
         await handBack(server, record.starter, true);
         removeProbeFiles(database, server);

@@ -31,6 +31,8 @@ import { changesIn } from './settings.ts';
 import { contentOf } from '../server/layout.ts';
 import { findServer, placeOfServer, type FoundServer } from './find-server.ts';
 import { checkPrimary } from './primary.ts';
+import { wishOf } from '../decide/access-policy.ts';
+import { readAccess } from '../server/access-file.ts';
 
 export async function surveyServers(
   here: Here,
@@ -56,12 +58,15 @@ export async function surveyServers(
       settings: {},
       changes: {},
       restarts: [],
+      access: null,
     };
     const server = await serverFor(record?.pgdata ?? wanted?.pgdata ?? null, survey);
     found.push(survey);
     if (server === null) continue;
     survey.version = server.version;
     survey.settings = settingsOf(server);
+    const { policy } = readAccess(server);
+    if (record !== null && policy !== undefined) survey.access = wishOf(policy);
     if (wanted === undefined) continue;
     await compare(server, wanted, survey).catch((thrown: unknown) =>
       problems.push(problem('postgres-settings', reasonOf(thrown), { line: wanted.line })),

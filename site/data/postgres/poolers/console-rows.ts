@@ -74,6 +74,7 @@ export const serversOf = (
     .split(',')
     .map((one) => one.trim())
     .map((one) => ({
-      host: /^[/@]/.test(one) || isLoopbackHost(one) ? poolerHost : one,
+      host:
+        /^[/@]/.test(one) || isLoopbackHost(one) ? poolerHost.replace(/^\/.*/, 'localhost') : one,
       port: Number(port),
     }));

@@ -1,13 +1,14 @@
 /** Pauses, redirects and resumes one PgBouncer. Each function throws the reason of a failure. */
 import { lookup } from 'node:dns/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Pooler } from '../documents/poolers.ts';
+import type { Pooler, SiteServer } from '../documents/poolers.ts';
 import { isLoopbackHost } from '../documents/poolers.ts';
 import { withPort } from '../../../../core/base/address.ts';
 import { secondsText } from '../../../../core/base/span.ts';
 import { PostgresFailure, reasonOf } from '../server/failure.ts';
 import { DRAIN_MS } from '../decide/poolers.ts';
-import { connectToSite } from '../server/connection.ts';
+import { readAccess } from '../server/access-file.ts';
+import { connectLocally, connectToSite, using } from '../server/connection.ts';
 import type { Resource } from '../agent/resource.ts';
 import { NoAnswer, type AdminConsole, type ConsoleRow } from './admin-console.ts';
 import {
@@ -19,6 +20,7 @@ import {
   serversOf,
 } from './console-rows.ts';
 import { pointFile } from './included-file.ts';
+import { tryRoute } from './try-route.ts';
 
 export interface PoolerAccess {
   readonly pooler: Pooler;
@@ -26,6 +28,8 @@ export interface PoolerAccess {
   readonly resource: Resource;
   /** The addresses of all sites and of their servers, this site first. */
   readonly sites: readonly string[];
+  /** null: none is known. */
+  readonly primary: SiteServer | null;
 }
 
 const quoted = ({ name }: ConsoleRow): string => `"${String(name).replaceAll('"', '""')}"`;
@@ -139,9 +143,12 @@ async function resumeDatabases(
     await admin.run(`RESUME ${quoted(row)}`);
 }
 
+/** How long a balancer may take. While clients wait, another attempt is better than a long one. */
+const ROUTE_MS = { resume: 50, check: 1500 } as const;
+
 export async function resumePooler(access: PoolerAccess, host: string | null): Promise<void> {
   const rows = await directPooler(access, host);
-  await proveRoutes(access, rows);
+  await proveRoutes(access, rows, ROUTE_MS.resume);
   await resumeDatabases(access, rows);
 }
 
@@ -149,11 +156,39 @@ export async function resumePooler(access: PoolerAccess, host: string | null): P
 export const releasePooler = async (access: PoolerAccess, host: string | null): Promise<void> =>
   resumeDatabases(access, await directPooler(access, host).catch(() => ownDatabases(access)));
 
-/** Connects to where the pooler does. A balancer takes its servers in turn, and may not have dropped the former primary yet. */
+type Route = ReturnType<typeof serversOf>[number];
+
+const LOCAL_MS = 5000;
+
+/** A balancer takes its servers in turn, and may not have dropped the former primary yet, so it is tried once for each site. */
+async function reachPrimary(access: PoolerAccess, route: Route, waitMs: number): Promise<void> {
+  const { pooler, resource, sites, primary } = access;
+  // Earlier releases have logged in, which also works through a proxy that passes on no cancellation.
+  if (pooler.login === undefined && readAccess(resource).policy === undefined) {
+    const isPrimary = (): Promise<unknown> =>
+      using(connectToSite({ ...resource, port: route.port }, route.host), ({ run }) =>
+        run('select not pg_is_in_recovery()'),
+      );
+    if ((await Promise.all(sites.map(isPrimary))).every(Boolean)) return;
+    throw new PostgresFailure('a standby answers');
+  }
+  if (primary === null) throw new PostgresFailure('no primary runs');
+  const opening =
+    primary.address === sites[0]
+      ? connectLocally(resource, { timeoutMs: LOCAL_MS })
+      : connectToSite(resource, primary.host);
+  await using(opening, async (connection) => {
+    for (let left = sites.length; left > 0; left -= 1) await tryRoute(connection, route, waitMs);
+  });
+}
+
+/** Connects to where the pooler does. */
 async function proveRoutes(
-  { pooler, resource, sites }: PoolerAccess,
+  access: PoolerAccess,
   rows: readonly ConsoleRow[],
+  waitMs: number = ROUTE_MS.check,
 ): Promise<void> {
+  const { pooler, resource, sites } = access;
   if (pooler.include !== undefined) return;
   const routes = new Map(
     rows
@@ -169,13 +204,7 @@ async function proveRoutes(
       throw new PostgresFailure(
         `it connects directly to ${name}, so it cannot follow the primary; use --include or HAProxy`,
       );
-    await Promise.all(
-      sites.map(async () => {
-        const { run, close } = await connectToSite({ ...resource, port }, host);
-        if ((await run('select pg_is_in_recovery()').finally(close)) !== false)
-          throw new PostgresFailure('a standby answers');
-      }),
-    ).catch((thrown: unknown) => {
+    await reachPrimary(access, { host, port }, waitMs).catch((thrown: unknown) => {
       throw new PostgresFailure(
         `it connects to ${name}, where this site does not find the primary (${reasonOf(thrown)}); check that balancer, or name only the databases of this ticket`,
       );

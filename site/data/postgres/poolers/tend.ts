@@ -80,7 +80,7 @@ export const newPoolerControl = (
 const selfOf = ({ record }: PoolerControl): string => record.sites?.[0]?.address ?? '';
 
 const accessTo = (
-  { resource, record: { sites = [] } }: PoolerControl,
+  { resource, facts, record: { sites = [] } }: PoolerControl,
   pooler: Pooler,
   admin: AdminConsole,
 ): PoolerAccess => ({
@@ -88,6 +88,7 @@ const accessTo = (
   pooler,
   admin,
   sites: [...new Set(sites.flatMap(({ address, host }) => [address, host]))],
+  primary: facts && primaryOf(facts, sites[0]?.address ?? ''),
 });
 
 /** Call it after each step of the keeper. Returns the warnings for its report. */
@@ -103,6 +104,7 @@ export function controlPoolers(
     ...given,
     found: tending.search(needsSearch(record, given, self) ? sites : null),
   };
+  tending.facts = facts;
   const primary = primaryOf(facts, self)?.address ?? null;
   const all = [
     ...record.poolers,
@@ -156,10 +158,10 @@ function keepRecord(tending: PoolerControl, next: StoredPoolers): void {
   tending.wake();
 }
 
-function lineTo({ lines }: PoolerControl, pooler: Pooler): PoolerLine {
+function lineTo({ lines, resource }: PoolerControl, pooler: Pooler): PoolerLine {
   const key = JSON.stringify(pooler);
   const line = lines.get(key) ?? {
-    admin: adminConsole(pooler),
+    admin: adminConsole(pooler, resource.owner),
     isBusy: false,
     task: '',
     dueAtMs: 0,
@@ -210,7 +212,9 @@ function beginTask(
 
 /** A pooler that does not run has no clients to wait for, and reads the changed file when it starts. */
 const isNotRunning = (thrown: unknown): boolean =>
-  thrown instanceof Error && 'code' in thrown && thrown.code === 'ECONNREFUSED';
+  thrown instanceof Error &&
+  'code' in thrown &&
+  (thrown.code === 'ECONNREFUSED' || thrown.code === 'ENOENT');
 
 async function checkRoute(
   tending: PoolerControl,
@@ -285,7 +289,7 @@ export async function obeyPoolerOrder(
   const { kind, pooler } = task;
   const failure = outdatedBecause(task, tending.record);
   if (failure !== null) return { failure };
-  const access = accessTo(tending, pooler, adminConsole(pooler));
+  const access = accessTo(tending, pooler, adminConsole(pooler, tending.resource.owner));
   const [{ facts }, self] = [tending, selfOf(tending)];
   const name = poolerName(pooler);
   try {

@@ -11,6 +11,8 @@ import { presentValues, writeSettings, type SettingChanges } from './replication
 import { postmasterOf, waitFor, type Server } from './server.ts';
 import { knownSettings, storeSharedSettings, withVersion } from './shared-settings.ts';
 import { obstacleToStart } from './start-check.ts';
+import { readAccess } from './access-file.ts';
+import { isOn } from './access-rules.ts';
 
 export type SettingsTask = Extract<KeeperTask, { changes: unknown }>;
 
@@ -26,6 +28,8 @@ async function refusalOfChanges(
   use: ServerUse,
 ): Promise<string | null> {
   const { wal_level: level, synchronous_commit: commit } = changes;
+  if (!isOn(changes['ssl'] ?? 'on') && readAccess(server).policy !== undefined)
+    return 'the sites replicate over TLS, so ssl must stay on';
   const obstacle = await obstacleToStart(server, changes);
   if (obstacle !== null) return obstacle;
   if (level !== undefined && level?.toLowerCase() !== 'logical' && use.hasLogicalSlots)

@@ -12,7 +12,7 @@ import {
 } from '../../../../core/host/owned-files.ts';
 import { lastLines, type Ended } from './programs.ts';
 import { AUTO_CONF, changedAutoConf, type SettingChanges } from './replication-settings.ts';
-import { runTool, type Server } from './server.ts';
+import { configured, runTool, type Server } from './server.ts';
 import { PostgresFailure } from './failure.ts';
 
 export const isManagedSetting = (name: string): boolean =>
@@ -42,6 +42,12 @@ export const hostSettings: readonly string[] = [
 
 export const majorVersion = ({ owner, pgdata }: Server): number =>
   Number(readAsOwner(owner, join(pgdata, 'PG_VERSION')));
+
+/** geobooth starts such a server on all addresses, because the other sites must reach it. */
+export const listensOnlyLocally = async (server: Server): Promise<boolean> =>
+  (await configured(server, 'listen_addresses'))
+    .split(',')
+    .every((one) => /^\s*(?:localhost|127\.[\d.]+|::1|)\s*$/.test(one));
 
 /** The messages of a server that has refused to start. */
 export function complaintIn(output: string, levels = 'FATAL|PANIC|DETAIL'): string {

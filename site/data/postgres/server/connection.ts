@@ -10,6 +10,8 @@ import { asOwner, readAsOwner } from '../../../../core/host/owned-files.ts';
 import { PostgresFailure, reasonOf } from './failure.ts';
 import { ROLE, passwordFile } from './replication-settings.ts';
 import { type Server, postmasterOf } from './server.ts';
+import { accessFor, type Connecting } from './access-file.ts';
+import { logIn, preferringTls, tlsOptions, type Proof } from './login.ts';
 
 export type TextRows = readonly (readonly string[])[];
 
@@ -18,6 +20,10 @@ export interface SqlConnection {
   readonly run: (text: string) => Promise<unknown>;
   /** Returns the rows of a single statement, with each value as the server prints it; NULL is empty. */
   readonly rows: (text: string) => Promise<TextRows>;
+  /** Replaces the former listener. */
+  readonly onNotice: (listener: (message: string) => void) => void;
+  /** The packet that cancels its running statement, if it reaches this server on a new connection. */
+  readonly cancelRequest: () => Buffer;
   readonly isOpen: () => boolean;
   readonly close: () => void;
 }
@@ -44,11 +50,14 @@ const sessionOptions = (version: number): string =>
     .map((one) => `-c ${one}`)
     .join(' ');
 
-async function open(login: Login, owner: FileOwner): Promise<SqlConnection> {
+const CANCEL_REQUEST = 80_877_102;
+
+async function open(login: Login, owner: FileOwner, proof: Proof): Promise<SqlConnection> {
   const client = new Client({
     database: 'postgres',
     application_name: 'geobooth',
     ssl: false,
+    enableChannelBinding: proof === 'bound',
     ...login,
   });
   let [isOpen, queue]: [boolean, Promise<unknown>] = [true, Promise.resolve()];
@@ -57,14 +66,18 @@ async function open(login: Login, owner: FileOwner): Promise<SqlConnection> {
     isOpen = false;
   };
   client.on('error', close).on('end', close);
+  let cancelKey: readonly number[] = [];
+  client.connection.once('backendKeyData', (key: Record<'processID' | 'secretKey', number>) => {
+    cancelKey = [key.processID, key.secretKey];
+  });
   try {
     // The server identifies its peer by the user that has opened the socket, which happens before this call returns.
-    await asOwner(owner, () => client.connect());
+    await logIn(client, proof, () => asOwner(owner, () => client.connect()));
   } catch (thrown) {
     close();
     // Connections for replication have slots of their own, and can run SQL too.
     if (sqlStateOf(thrown) === TOO_MANY_CONNECTIONS && login.replication === undefined)
-      return open({ ...login, replication: 'database' }, owner);
+      return open({ ...login, replication: 'database' }, owner, proof);
     throw thrown;
   }
   const inTurn = <T>(ask: () => Promise<T>): Promise<T> => {
@@ -83,7 +96,15 @@ async function open(login: Login, owner: FileOwner): Promise<SqlConnection> {
       });
       return answer.rows.map((row) => row.map((value) => value ?? ''));
     });
-  return { run, rows, close, isOpen: () => isOpen };
+  const onNotice: SqlConnection['onNotice'] = (listener) =>
+    void client.removeAllListeners('notice').on('notice', ({ message = '' }) => listener(message));
+  const cancelRequest = (): Buffer => {
+    const packet = Buffer.alloc(16);
+    for (const [index, value] of [packet.length, CANCEL_REQUEST, ...cancelKey].entries())
+      packet.writeInt32BE(value, 4 * index);
+    return packet;
+  };
+  return { run, rows, onNotice, cancelRequest, close, isOpen: () => isOpen };
 }
 
 /** The only row of the query, with the names of its columns as fields; null: it has none. */
@@ -158,6 +179,8 @@ export async function connectLocally(
       query_timeout: timeoutMs,
     },
     server.owner,
+    // The owner of the server has chosen the socket, and knows that password anyway.
+    'nothing',
   );
 }
 
@@ -194,9 +217,9 @@ export interface SiteLogin {
   readonly isReplication?: boolean;
 }
 
-/** Like libpq, it prefers TLS and does not verify the certificate. The login itself proves that the server knows the password. */
+/** Without a policy, it prefers TLS as libpq does, and someone on the path can take the session over after the login. */
 export async function connectToSite(
-  server: Server & SiteLogin,
+  server: Connecting & SiteLogin,
   host: string,
 ): Promise<SqlConnection> {
   const password = server.password ?? passwordIn(server, passwordFile(server), ROLE);
@@ -214,16 +237,22 @@ export async function connectToSite(
     query_timeout: server.queryMs ?? REMOTE_MS,
     ...(server.isReplication === true ? { replication: 'true' } : {}),
   };
-  return preferringTls((ssl) => open({ ...login, ssl }, server.owner));
+  const [{ owner }, { policy, allowsWeakLogin }] = [server, accessFor(server)];
+  if (policy === undefined)
+    return preferringTls((ssl) =>
+      open({ ...login, ssl }, owner, allowsWeakLogin === true ? 'nothing' : 'password'),
+    );
+  return open({ ...login, ssl: tlsOptions(owner, policy.tls) }, owner, 'bound').catch(
+    explainRejection,
+  );
 }
 
-export async function preferringTls<T>(
-  connect: (ssl: false | { readonly rejectUnauthorized: false }) => Promise<T>,
-): Promise<T> {
-  try {
-    return await connect({ rejectUnauthorized: false });
-  } catch (thrown) {
-    if (/SSL|TLS/.test(reasonOf(thrown))) return connect(false);
+const NOT_AUTHORIZED = '28000';
+
+function explainRejection(thrown: unknown): never {
+  if (sqlStateOf(thrown) !== NOT_AUTHORIZED || !reasonOf(thrown).includes('pg_hba.conf'))
     throw thrown;
-  }
+  throw new PostgresFailure(
+    `${reasonOf(thrown)}; if this site connects from a translated address, run at the primary: geo postgres secure TICKET --allow-from ADDRESS`,
+  );
 }

@@ -76,7 +76,9 @@ export async function readCertificate(server: Server, path: string): Promise<Cer
   try {
     const parsed = new X509Certificate(stdout);
     const { fingerprint256, issuer, subject, subjectAltName = '', validFrom, validTo } = parsed;
-    const selfSigned = path.includes('snakeoil') ? 'placeholder' : 'self-signed';
+    const selfSigned = /snakeoil|\.geobooth\/server\.pem$/.test(path)
+      ? 'placeholder'
+      : 'self-signed';
     return {
       fingerprint: fingerprint256.replaceAll(':', ''),
       issuer: /^O=(.*)/m.exec(issuer)?.[1] ?? issuer.replaceAll('\n', ', '),

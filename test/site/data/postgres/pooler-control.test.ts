@@ -13,7 +13,7 @@ test('a move does not wait for a pooler that has ended before this site could re
     password: 'secret',
     databases: [],
   };
-  const control = newPoolerControl({ isPresent: false }, ignore, ignore);
+  const control = newPoolerControl({ isPresent: false, owner: { uid: 0, gid: 0 } }, ignore, ignore);
   const resumed = [poolerName(pooler)];
   const pause = { serial: 1, purpose: 'move', run: 'old', isOver: true, settled: [], resumed };
   control.record = { ...noPoolers, poolers: [pooler], paused: [pooler], pause, leadsTo: {} };

@@ -242,7 +242,7 @@ test.each([
   expect(placeOfPooler(word)).toEqual({ host, port });
 });
 
-test.each(['', 'a:0', 'a:65536', 'a b', '/run/postgresql'])('%j names no pooler', (word) => {
+test.each(['', 'a:0', 'a:65536', 'a b', 'run/postgresql'])('%j names no pooler', (word) => {
   expect(() => placeOfPooler(word)).toThrow(
     expect.objectContaining({ problems: [expect.objectContaining({ code: 'postgres-pooler' })] }),
   );

@@ -44,6 +44,11 @@ describe('the standby', () => {
   test.each<[string, KeeperScene]>([
     ['is lost', lost],
     ['has a twin', { session: { senders: [senderOfB, senderOfB] } }],
+    ['is only imitated by another role', withSender({ isForeign: true })],
+    [
+      'shares its name with another role',
+      { session: { senders: [senderOfB, { ...senderOfB, isForeign: true }] } },
+    ],
     ['confirms less than before', withSender({ flushLsn: END - 8 })],
     ['is about to restart', { note: { isLeaving: true } }],
     ['is being removed from the ring', { other: { isRemoved: true } }],

@@ -1,0 +1,145 @@
+/** A database of 0.8.1 is secured, although one site is behind NAT and a PgBouncer reaches the primary through HAProxy. */
+import { expect, onTestFinished, test } from 'vitest';
+import { buildRelease } from '../../released/build-release.ts';
+import { distDirectory } from '../../support/machine.ts';
+import { describeWith } from '../../support/requirements.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import { hostNames } from '../chapter/hosts.ts';
+import { tlsSection } from '../chapter/typed-pages.ts';
+import {
+  addresses,
+  installDebianClusters,
+  lostCommits,
+  makeDatabaseHosts,
+  PATIENCE,
+  setUpRing,
+  sites,
+  untilStatus,
+  type Name,
+} from './database-hosts.ts';
+import { PASSWORD_FILE, startPgBouncer } from './pgbouncer.ts';
+
+const needs = [
+  'linux',
+  'root',
+  'namespaces',
+  'nft',
+  'geobooth-build',
+  'postgresql',
+  'pgbouncer',
+  'clients',
+] as const;
+const [one, two] = sites;
+const HOME = '/usr/lib/geobooth-under-test';
+const TRANSLATED = '192.168.22.200';
+
+const NAT = `add table ip lab
+add chain ip lab out { type nat hook postrouting priority 100 ; }
+add rule ip lab out ip daddr ${addresses[one]} tcp dport 5432 snat to ${TRANSLATED}\n`;
+
+const HAPROXY = `listen db
+  bind 127.0.0.1:5000,${addresses.client}:5000
+  timeout connect 2s
+  timeout client 1h
+  timeout server 1h
+  option httpchk GET /tickets/db/up-here
+${sites.map((site) => `  server ${site} ${addresses[site]}:5432 check port 19929 check-ssl verify none inter 200ms`).join('\n')}
+listen standby
+  bind ${addresses.client}:5001
+  timeout connect 2s
+  timeout client 1h
+  timeout server 1h
+  server two ${addresses[two]}:5432\n`;
+
+describeWith(needs, 'a database of 0.8.1', () => {
+  test(
+    'is secured without a restart, and not before all sites can',
+    { timeout: 600_000 },
+    async () => {
+      const [old, hosts] = [await buildRelease('6a9159b0'), await makeDatabaseHosts()];
+      onTestFinished(() => hosts.dispose());
+      const install = (host: Name, programs: string) =>
+        hosts.say(
+          host,
+          `cp -a ${programs} ${HOME}.new && { [ ! -e ${HOME} ] || mv ${HOME} ${HOME}.old; } && mv ${HOME}.new ${HOME} && ln -sf ${HOME}/{geo,boothd,booth} /usr/local/sbin`,
+        );
+      const inSync = () => untilStatus(hosts, one, /\(ready, in sync\)/);
+      const upgrade = async (host: Name) => {
+        await install(host, distDirectory);
+        await hosts.say(host, 'geo booth restart');
+        await inSync();
+      };
+      const until = (line: string, expected: RegExp) =>
+        waitUntil(
+          line,
+          async () => (expect(await hosts.say(one, `${line}; true`)).toMatch(expected), true),
+          PATIENCE,
+        );
+      const starts = () =>
+        Promise.all(sites.map((site) => hosts.sql(site, 'select pg_postmaster_start_time()')));
+      const sender = () =>
+        hosts.sql(
+          one,
+          'select client_addr, ssl from pg_stat_replication join pg_stat_ssl using (pid)',
+        );
+      const addPooler = `geo postgres pooler add db ${addresses.client} --password-file ${PASSWORD_FILE}`;
+
+      for (const host of hostNames) await install(host, old);
+      await installDebianClusters(hosts);
+      await hosts.say(one, "sed -i '/^ssl = on/d' /etc/postgresql/*/main/postgresql.conf");
+      await hosts.say(
+        two,
+        `set -- $(ip route show default); ip address add ${TRANSLATED}/24 dev $5; nft -f -`,
+        NAT,
+      );
+      await setUpRing(hosts, 'expire=40 renewal-freq=5 timeout=1 retries=3');
+      await hosts.say(one, 'geo postgres primary db');
+      await hosts.say(two, 'geo postgres standby db --replace-data');
+      await hosts.say(
+        'client',
+        'cat >/run/haproxy.cfg && haproxy -D -f /run/haproxy.cfg >/dev/null 2>&1',
+        HAPROXY,
+      );
+      await startPgBouncer(hosts, 'client', `postgres = host=${addresses.client} port=5000`);
+      await until(addPooler, /its balancer/);
+      await hosts.startWriter();
+      const before = await starts();
+
+      await upgrade(one);
+      await until(
+        'geo postgres secure db --dry-run',
+        new RegExp(`${addresses[two]}\\s+is\\s+still\\s+run`),
+      );
+      await upgrade(two);
+      await until('geo postgres secure db --dry-run', /would require TLS/);
+      expect(await sender()).toBe(`${TRANSLATED}|f`);
+
+      const [{ host, command }] = tlsSection('Secure a database of an earlier release');
+      expect(await hosts.say(host, command.replace('sudo ', ''))).toContain(TRANSLATED);
+      expect(await sender()).toBe(`${TRANSLATED}|t`);
+      expect(await hosts.say(two, 'geo postgres secure db')).not.toMatch(/require|warning/);
+      expect(await hosts.say(one, 'geo postgres pooler list db --json')).toMatch(
+        /"login": ?"scram"/,
+      );
+      expect(await inSync()).not.toMatch(/differs|restart/);
+      expect(await starts()).toEqual(before);
+
+      await hosts.say(
+        'client',
+        'sed -i s/5000/5001/ /etc/pgbouncer/db.ini; kill -HUP $(cat /run/postgresql/pgbouncer.pid)',
+      );
+      await until(addPooler, /does\s+not\s+find\s+the\s+primary/);
+      await hosts.say(
+        'client',
+        'sed -i s/5001/5000/ /etc/pgbouncer/db.ini; kill -HUP $(cat /run/postgresql/pgbouncer.pid)',
+      );
+      await until(addPooler, /its balancer/);
+      for (const site of [two, one]) {
+        await hosts.say(site, `geo move db ${site}`);
+        await hosts.nextCommit(site);
+        await inSync();
+      }
+      expect(await lostCommits(hosts, one)).toEqual([]);
+    },
+  );
+});

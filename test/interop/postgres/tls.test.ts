@@ -1,0 +1,296 @@
+/** TLS between the sites, pg_hba.conf and the console of PgBouncer, with real servers. */
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { otherPostgres } from '../../support/machine.ts';
+import { describeWith } from '../../support/requirements.ts';
+import { waitUntil } from '../../support/wait-until.ts';
+import { tlsSection } from '../chapter/typed-pages.ts';
+import {
+  addresses,
+  CLIENT_LINE,
+  lostCommits,
+  makeDatabaseHosts,
+  PATIENCE,
+  setUpRing,
+  sites,
+  TABLES,
+  untilStatus,
+  type DatabaseHosts,
+  type Name,
+} from './database-hosts.ts';
+import { atConsole, INCLUDED, PASSWORD_FILE, startPgBouncer } from './pgbouncer.ts';
+
+const needs = ['linux', 'root', 'namespaces', 'nft', 'geobooth-build', 'postgresql'] as const;
+const LONG = { timeout: 400_000 };
+const [one, two] = sites;
+const third = 'cluster3-node1';
+const TLS = '/etc/postgresql/tls';
+/** Site 2 connects from this address, as the node of a Pacemaker site does. */
+const SOURCE = '192.168.22.150';
+const TRANSLATED = '192.168.22.200';
+
+const layouts = [
+  {
+    name: "Debian's version",
+    more: ['pgbouncer'],
+    etc: '/etc/postgresql/15/main',
+    data: '/var/lib/postgresql/15/main',
+    create: 'pg_createcluster 15 main -o ssl=off -- --no-sync',
+    start: 'pg_ctlcluster 15 main start',
+  },
+  {
+    name: 'another version, with its configuration in the data directory',
+    more: ['pgbouncer', 'other-postgresql'],
+    etc: '/var/lib/postgresql/own',
+    data: '/var/lib/postgresql/own',
+    create: `cd /; runuser -u postgres -- ${otherPostgres}/initdb -N -D /var/lib/postgresql/own -c unix_socket_directories=/run/postgresql -c wal_level=logical`,
+    start: `cd /; runuser -u postgres -- ${otherPostgres}/pg_ctl start -D /var/lib/postgresql/own -l /var/log/postgresql/own.log`,
+  },
+] as const;
+
+const NEW_KEY = 'openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -days 90';
+const issue = (name: string, subject: string, more = '') =>
+  `${NEW_KEY} -CA ca.crt -CAkey ca.key -subj /CN=${subject} -keyout ${name}.key -out ${name}.crt ${more}`;
+
+for (const { name, more, etc, data, create, start } of layouts)
+  describeWith([...needs, ...more], `TLS with ${name}`, () => {
+    let hosts: DatabaseHosts;
+    const place = `--pgdata ${data}`;
+    const refusal = async (host: Name, line: string): Promise<string> => {
+      const { code, stderr } = await hosts.run(host, line);
+      expect(code, stderr).toBe(1);
+      return stderr.replaceAll(/\s+/g, ' ');
+    };
+    const type = async (title: string) => {
+      expect(tlsSection(title)).not.toEqual([]);
+      for (const { host, command } of tlsSection(title))
+        await hosts.say(host, command.replace('sudo ', ''));
+    };
+    const ready = (site: Name) => untilStatus(hosts, site, /\(ready, in sync\)/);
+    const untilSql = (site: Name, query: string, expected: string) =>
+      waitUntil(
+        `"${expected}" at ${site}`,
+        async () => (expect(await hosts.sql(site, query)).toBe(expected), true),
+        PATIENCE,
+      );
+    const SENDERS = `select distinct host(client_addr), ssl, client_dn from pg_stat_replication join pg_stat_ssl using (pid)
+      where usename = 'geobooth' order by 1`;
+    const admitted = async (site: Name) =>
+      (await hosts.say(site, `grep '^hostssl.*# geobooth' ${etc}/pg_hba.conf`)).match(
+        /[\d.]+\/\d+/g,
+      );
+    const move = async (site: Name) => {
+      await hosts.say(site, `geo move db ${site}`);
+      await hosts.nextCommit(site);
+      await ready(site);
+    };
+
+    beforeAll(async () => {
+      hosts = await makeDatabaseHosts(third);
+      for (const site of [...sites, third] as const)
+        await hosts.say(
+          site,
+          `${create} && echo '${CLIENT_LINE}' >>${etc}/pg_hba.conf && ${start}`,
+        );
+      await hosts.sql(one, TABLES);
+      await setUpRing(hosts, 'expire=30 renewal-freq=5 timeout=1 retries=3');
+      await hosts.say(
+        two,
+        `set -- $(ip route show default); ip address add ${SOURCE}/24 dev $5 && ip route replace default via $3 src ${SOURCE}`,
+      );
+    }, LONG.timeout);
+    afterAll(() => hosts.dispose(), LONG.timeout);
+
+    test('the setup respects the rules of the operator, and says what it opens', LONG, async () => {
+      for (const [rule, reason] of [
+        ['hostnossl all app all trust', 'would change the clients'],
+        ['host replication all all reject', `rejects the role geobooth from ${addresses[two]}`],
+      ]) {
+        await hosts.say(one, `echo '${rule}' >>${etc}/pg_hba.conf`);
+        expect(await refusal(one, `geo postgres primary db ${place}`)).toContain(reason);
+        await hosts.say(one, `sed -i '$d' ${etc}/pg_hba.conf`);
+      }
+      expect(await hosts.say(one, `geo postgres primary db ${place} --dry-run`)).toMatch(
+        /listens\s+on\s+all\s+addresses[^]*offers\s+TLS/,
+      );
+    });
+
+    test('a new database replicates over TLS, only between its sites', LONG, async () => {
+      await hosts.say(one, `geo postgres primary db ${place}`);
+      expect(await hosts.say(two, `geo postgres standby db ${place} --replace-data`)).not.toContain(
+        'warning',
+      );
+      await hosts.startWriter();
+      await ready(one);
+      expect(await hosts.sql(one, SENDERS)).toBe(`${SOURCE}|t|`);
+      const wanted = [addresses[one], addresses[two], SOURCE].map((address) => `${address}/32`);
+      for (const site of sites) expect(await admitted(site)).toEqual(wanted);
+      const keys = sites.map((site) => hosts.say(site, `sha256sum <${data}.geobooth/server.pem`));
+      expect(new Set(await Promise.all(keys)).size).toBe(2);
+      const login = `psql -w 'host=${addresses[one]} user=geobooth dbname=postgres' -c select`;
+      expect((await hosts.run('client', login)).stderr).toContain('pg_hba.conf rejects');
+      expect(await refusal(one, 'geo postgres config db ssl=off')).toContain('must stay on');
+    });
+
+    test("another role with the standby's name does not count as the standby", LONG, async () => {
+      const taken = await hosts.sql(one, 'select upper(application_name) from pg_stat_replication');
+      await hosts.say(
+        one,
+        `echo 'host replication reader ${addresses.client}/32 trust' >>${etc}/pg_hba.conf`,
+      );
+      await hosts.sql(one, 'create role reader login replication; select pg_reload_conf()');
+      const pid = await hosts.say(
+        'client',
+        `sleep 120 | psql 'host=${addresses[one]} user=reader replication=true application_name=${taken}' >/dev/null 2>&1 & echo $!`,
+      );
+      expect(await untilStatus(hosts, one, /UNPROTECTED.*another role/)).not.toContain('(ready');
+      await hosts.say('client', `kill ${pid}`);
+      await hosts.say(one, `sed -i '$d' ${etc}/pg_hba.conf`);
+      await ready(one);
+    });
+
+    test('a site behind NAT is admitted once the operator allows it', LONG, async () => {
+      await hosts.say(
+        two,
+        `set -- $(ip route show default); ip address add ${TRANSLATED}/24 dev $5`,
+      );
+      await type('Who is admitted');
+      await hosts.say(
+        two,
+        'nft -f -',
+        `add table ip lab
+        add chain ip lab out { type nat hook postrouting priority 100 ; }
+        add rule ip lab out ip daddr ${addresses[one]} tcp dport 5432 ct state new tcp flags syn snat to ${TRANSLATED}\n`,
+      );
+      await hosts.sql(one, 'select pg_terminate_backend(pid) from pg_stat_replication');
+      await untilSql(one, SENDERS, `${TRANSLATED}|t|`);
+      await hosts.say(two, 'nft delete table ip lab');
+      await hosts.say(two, 'geo postgres secure db --allow-from none');
+      await untilSql(one, SENDERS, `${SOURCE}|t|`);
+      await ready(one);
+    });
+
+    test(
+      'a site that was down admits a new site, and a removed one is disconnected',
+      LONG,
+      async () => {
+        const invitation = await hosts.say(one, `geo booth invite ${addresses[third]} 2>/dev/null`);
+        await hosts.say(one, `geo booth member add site ${addresses[third]}`);
+        await hosts.say(third, 'geo booth join', invitation.split(' ').at(-1));
+        await hosts.cutPower(two);
+        expect(await refusal(one, 'geo postgres secure db')).toContain(`${addresses[two]} is down`);
+        await hosts.say(third, `geo postgres standby db ${place} --replace-data`);
+        await hosts.restorePower(two);
+        await untilSql(one, SENDERS, `${SOURCE}|t|\n${addresses[third]}|t|`);
+        await untilStatus(hosts, one, /^(?!.*(?:behind|not ready|starting)).*\(ready, in sync\)/);
+        await move(two);
+        await untilSql(two, SENDERS, `${addresses[one]}|t|\n${addresses[third]}|t|`);
+        await hosts.say(two, `geo booth member remove ${addresses[third]}`);
+        await untilSql(two, SENDERS, `${addresses[one]}|t|`);
+        for (const site of sites)
+          expect(await admitted(site)).not.toContain(`${addresses[third]}/32`);
+        await hosts.cutPower(third);
+      },
+    );
+
+    test("the operator's authority is required only once all sites fit it", LONG, async () => {
+      const authority = await hosts.say(
+        one,
+        `${NEW_KEY} -subj /CN=authority -keyout - 2>/dev/null`,
+      );
+      const install = (site: Name, address: string) =>
+        hosts.say(
+          site,
+          `mkdir -p ${TLS} && cd ${TLS} && tee ca.key | openssl x509 >ca.crt && ${issue('client', 'geobooth')} &&
+          ${issue('server', 'db', `-addext subjectAltName=IP:${address}`)} && chown -R postgres .`,
+          `${authority}\n`,
+        );
+      const settings = `ssl = on\nssl_cert_file = '${TLS}/server.crt'\nssl_key_file = '${TLS}/server.key'\nssl_ca_file = '${TLS}/ca.crt'\n`;
+      const secure = `geo postgres secure db --tls-ca ${TLS}/ca.crt`;
+      expect(await refusal(one, secure)).toContain('has no certificate from');
+      for (const site of sites) {
+        await install(site, addresses[one]);
+        await hosts.say(
+          site,
+          `cat - ${etc}/postgresql.conf | grep -v '^ssl = .*off' >/run/new; cat /run/new >${etc}/postgresql.conf; sed -i "/^ssl_.*snakeoil/d" ${etc}/postgresql.conf`,
+          settings,
+        );
+      }
+      for (const site of sites) await untilSql(site, 'show ssl_cert_file', `${TLS}/server.crt`);
+      expect(await refusal(one, secure)).toContain(`does not name ${addresses[two]}`);
+      await install(two, addresses[two]);
+      await hosts.sql(two, 'select pg_reload_conf()');
+      await type('Use your own authority');
+      await untilSql(two, SENDERS, `${addresses[one]}|t|/CN=geobooth`);
+      expect(await hosts.say(one, `cat ${data}.geobooth/service.conf`)).toContain(
+        'sslmode=verify-full',
+      );
+    });
+
+    test('a ring file has the same options', LONG, async () => {
+      await ready(two);
+      const file = await hosts.say(one, 'geo export 2>/dev/null');
+      expect(file).toContain(`tls-ca: ${TLS}/ca.crt`);
+      await hosts.say(
+        one,
+        'cat >/run/ring.yaml',
+        file.replace(/^( *)tls-ca:/m, '$1allow-from: 198.51.100.7\n$&'),
+      );
+      await hosts.say(one, 'geo apply /run/ring.yaml && geo diff /run/ring.yaml');
+      for (const site of sites) expect(await admitted(site)).toContain('198.51.100.7/32');
+    });
+
+    test(
+      'after a failover, the former primary is rewound with the certificates',
+      LONG,
+      async () => {
+        await ready(two);
+        await hosts.cutPower(two);
+        await hosts.nextCommit(one);
+        await hosts.restorePower(two);
+        await untilSql(one, SENDERS, `${SOURCE}|t|/CN=geobooth`);
+        await ready(one);
+        expect(await lostCommits(hosts, one)).toEqual([]);
+      },
+    );
+
+    test(
+      'a console is reached over a socket or with a certificate, but not with MD5',
+      LONG,
+      async () => {
+        await startPgBouncer(hosts, two);
+        const configure = async (lines: string) => {
+          await hosts.say(two, 'cat >/etc/pgbouncer/hba', `${lines}\nlocal all all peer\n`);
+          await hosts.say(two, 'kill -HUP $(cat /run/postgresql/pgbouncer.pid)');
+          await atConsole(hosts, two, 'reload');
+        };
+        const add = (where: string) => `geo postgres pooler add db ${where} --include ${INCLUDED}`;
+        const remove = (where: string) => hosts.say(two, `geo postgres pooler remove db ${where}`);
+        await configure('host all all 0.0.0.0/0 md5');
+        const withPassword = add(`127.0.0.1 --password-file ${PASSWORD_FILE}`);
+        expect(await refusal(two, withPassword)).toContain('--allow-weak-login');
+        await hosts.say(two, `${withPassword} --allow-weak-login`);
+        await remove('127.0.0.1');
+        await hosts.say(two, add('/run/postgresql'));
+        await move(two);
+        await hosts.say(two, `grep -F host=${addresses[two]} ${INCLUDED}`);
+        await remove('/run/postgresql');
+        await hosts.say(
+          two,
+          `cd ${TLS}; ${issue('console', 'pgbouncer')} && chown postgres console.* && cat >>/etc/pgbouncer/pgbouncer.ini`,
+          `client_tls_sslmode = verify-full\nclient_tls_ca_file = ${TLS}/ca.crt\nclient_tls_cert_file = ${TLS}/server.crt\nclient_tls_key_file = ${TLS}/server.key\n`,
+        );
+        await configure('hostssl all all 0.0.0.0/0 cert');
+        const files = `--tls-ca ${TLS}/ca.crt --tls-cert ${TLS}/console.crt --tls-key ${TLS}/console.key`;
+        expect(await refusal(two, add(`127.0.0.1 ${files}`))).toContain('altnames');
+        await hosts.say(two, add(`${addresses[two]} ${files}`));
+      },
+    );
+
+    test('a release removes the lines and the policy', LONG, async () => {
+      await hosts.say(one, 'geo postgres release db');
+      expect(
+        (await hosts.run(one, `grep geobooth ${etc}/pg_hba.conf ${etc}/postgresql.conf`)).stdout,
+      ).toBe('');
+      expect(await hosts.say(one, `ls ${data}.geobooth`)).not.toMatch(/access|tls|pem/);
+    });
+  });
