@@ -31,6 +31,15 @@ export interface DataOperations extends RingFileKind {
     ticket: string,
     signal: AbortSignal,
   ) => Promise<readonly Problem[]>;
+  /**
+   * Makes all sites exchange the data of that ticket only encrypted, and only with each other, without a stop. Call it on one host that
+   * has the data, while the ring is locked. After an error, replication keeps working, and another call completes the change.
+   */
+  readonly secure: (
+    context: OperationContext,
+    ticket: string,
+    signal: AbortSignal,
+  ) => Promise<readonly Problem[]>;
   /** Its files for a support bundle, and the secrets that must be removed from all files of the bundle. */
   readonly collect: (
     stateDir: string,

@@ -21,6 +21,20 @@ export const postgresOptions = {
     value: 'FILE',
     help: 'the file on this host that pgbouncer.ini includes, whose hosts follow the primary',
   },
+  '--tls-ca': {
+    value: 'FILE',
+    help: "the authority that must have issued the server's certificate; each site needs the file",
+  },
+  '--tls-cert': { value: 'FILE', help: 'a client certificate; each site needs the file' },
+  '--tls-key': { value: 'FILE', help: 'the key of the client certificate' },
+  '--allow-from': {
+    value: 'NETWORKS',
+    help: 'further addresses from which sites connect, as behind NAT, with commas between them',
+  },
+  '--allow-weak-login': {
+    value: null,
+    help: 'give the password to a console that asks for it in clear text or with MD5',
+  },
   '--max-lag': {
     value: 'SIZE',
     help: 'a standby that lags by more, such as 64MB, does not take over',
@@ -33,12 +47,23 @@ declare module '../../../../core/cli/terminal/options.ts' {
 
 const flags: readonly FlagName[] = [...ringFlags, '--state-dir', '--dry-run', '--output-format'];
 
+const tlsFlags: readonly FlagName[] = ['--tls-ca', '--tls-cert', '--tls-key'];
+
 export const postgresCommands: readonly Command[] = [
   {
     name: 'postgres primary',
     takes: '<ticket>',
     does: 'make the running PostgreSQL server of this host the primary, tie it to the ticket, and grant the ticket here; the server restarts once',
-    flags: [...flags, '--pgdata', '--async', '--max-lag', '--restored', '--force'],
+    flags: [
+      ...flags,
+      '--pgdata',
+      '--async',
+      '--max-lag',
+      '--restored',
+      '--force',
+      ...tlsFlags,
+      '--allow-from',
+    ],
     example: 'postgres primary db',
     run: async (...call) => (await import('./server.ts')).postgresPrimary(...call),
   },
@@ -83,6 +108,14 @@ export const postgresCommands: readonly Command[] = [
     run: async (...call) => (await import('./server.ts')).postgresRotatePassword(...call),
   },
   {
+    name: 'postgres secure',
+    takes: '<ticket>',
+    does: 'make the sites replicate only over TLS and only with each other, without a restart; an option stays until it gets the value none',
+    flags: [...flags, ...tlsFlags, '--allow-from'],
+    example: 'postgres secure db --tls-ca /etc/ssl/db/ca.crt',
+    run: async (...call) => (await import('./config.ts')).postgresSecure(...call),
+  },
+  {
     name: 'postgres accept',
     takes: '<ticket> [<id>]...',
     does: 'list how this host differs from that of the primary, or accept differences, so that they no longer keep this site from being ready',
@@ -94,7 +127,14 @@ export const postgresCommands: readonly Command[] = [
     name: 'postgres pooler add',
     takes: '<ticket> <host>[:<port>] [<database>]...',
     does: 'let moves and restarts pause a PgBouncer, so that its clients only wait; it follows the primary through --include or a balancer',
-    flags: [...flags, '--admin-user', '--password-file', '--include'],
+    flags: [
+      ...flags,
+      '--admin-user',
+      '--password-file',
+      '--include',
+      ...tlsFlags,
+      '--allow-weak-login',
+    ],
     example: 'postgres pooler add db 192.0.2.9 --password-file /root/secret',
     run: async (...call) => (await import('./pooler.ts')).poolerAdd(...call),
   },

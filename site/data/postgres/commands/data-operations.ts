@@ -3,6 +3,7 @@ import type { DataOperations } from '../../../../core/operations/data-kind.ts';
 import { postgresInRingFile } from '../apply/ring-file.ts';
 import { performDatabaseTask } from '../operations/perform-task.ts';
 import { renewSecrets } from '../operations/rotate-password.ts';
+import { secure } from '../operations/secure.ts';
 import { surveyServers } from '../operations/survey-servers.ts';
 import { collectPostgres } from './support-bundle.ts';
 
@@ -11,5 +12,6 @@ export const postgresOperations: DataOperations = {
   survey: surveyServers,
   perform: performDatabaseTask,
   renewSecrets,
+  secure,
   collect: collectPostgres,
 };

@@ -7,6 +7,7 @@ import { setUpStandby } from '../operations/standby.ts';
 import type { Terminal } from '../../../../core/cli/terminal/terminal.ts';
 import { postgresCommand, runAndReport } from './postgres-command.ts';
 import { acceptDifferences } from '../operations/accept.ts';
+import { accessWishIn } from './access-options.ts';
 
 export const postgresPrimary = postgresCommand(async (command) => {
   const { flags } = command.call;
@@ -21,6 +22,7 @@ export const postgresPrimary = postgresCommand(async (command) => {
       maxLag: flags.get('--max-lag'),
       isRestored: flags.has('--restored'),
       isForced: flags.has('--force'),
+      access: accessWishIn(flags),
     }),
   );
 });

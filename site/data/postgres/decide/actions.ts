@@ -87,6 +87,7 @@ export interface ActionResult {
   readonly serial?: number;
   /** For the operator who has given the order. */ readonly remark?: string;
   readonly written?: Readonly<Record<string, string | null>>;
+  readonly seen?: Readonly<Record<string, string>>;
 }
 
 export interface Outcome extends ActionResult {

@@ -78,7 +78,7 @@ export function notePromotion({ memory }: KeeperRound, part: Partial<Promotion>)
 
 export function endOrder(
   { memory, nowMs }: KeeperRound,
-  { failure, files, remark, written, serial }: ActionResult,
+  { failure, files, remark, written, serial, seen }: ActionResult,
 ): void {
   if (memory.order === null) return;
   memory.reply = {
@@ -89,6 +89,7 @@ export function endOrder(
     ...(files === undefined ? {} : { files }),
     ...(serial === undefined ? {} : { serial }),
     ...(written === undefined ? {} : { written }),
+    ...(seen === undefined ? {} : { seen }),
   };
   memory.order = null;
 }

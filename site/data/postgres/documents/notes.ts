@@ -7,6 +7,7 @@ import type { Static } from 'typebox';
 import { Pooler, PoolerRecord } from './poolers.ts';
 import { HostProfile } from './host.ts';
 import { SecretsNote } from './secrets.ts';
+import { AccessNote, AccessTask } from './access.ts';
 
 const texts = Type.Record(Type.String(), Type.String());
 /** Settings in postgresql.auto.conf; null: absent. */
@@ -97,6 +98,8 @@ export const KeeperNote = Type.Object({
   poolers: Type.Optional(PoolerRecord),
   /** Absent: its release is older than 0.9.0, or its host has lost the record of the server. */
   secrets: Type.Optional(SecretsNote),
+  /** Absent: its release is older than 0.9.0. */
+  access: Type.Optional(AccessNote),
   /** The last order that it has finished. */
   reply: Type.Optional(
     Type.Object({
@@ -108,6 +111,8 @@ export const KeeperNote = Type.Object({
       serial: Type.Optional(Type.Integer()),
       /** After a check: the present values of the checked settings. */
       written: Type.Optional(values),
+      /** After a trial of the logins: the address under which each site has seen this one. */
+      seen: Type.Optional(texts),
     }),
   ),
 });
@@ -128,6 +133,7 @@ export const KeeperTask = Type.Union([
     pooler: Pooler,
     expectedVersion: Type.Optional(Type.Number()),
   }),
+  AccessTask,
   Type.Object({ kind: Type.Literal('read-files') }),
   Type.Object({ kind: Type.Literal('rotate-password') }),
   Type.Object({ kind: Type.Literal('drop-slot'), name: Type.String() }),
@@ -170,5 +176,9 @@ export const differingSettings = (all: readonly Configuration[]): readonly strin
     .filter((name) => new Set(all.map(({ settings }) => settings[name])).size > 1)
     .toSorted();
 
+/** The line of earlier releases is no client rule. It is missing at a site that is secured already. */
+export const OPEN_LINE = 'host postgres geobooth all scram-sha-256';
+
 export const haveSameRules = (all: readonly Configuration[]): boolean =>
-  new Set(all.map(({ clientRules }) => clientRules.join('\n'))).size <= 1;
+  new Set(all.map(({ clientRules }) => clientRules.filter((one) => one !== OPEN_LINE).join('\n')))
+    .size <= 1;

@@ -24,6 +24,7 @@ import { formatsOf, unknownVersionText } from '../server/versions.ts';
 import { ownSecrets } from './own-secrets.ts';
 import type { DatabaseNeeds, ServerNeeds } from './host-catalog.ts';
 import { faultOfLibrary, findFiles, readCertificate } from '../server/host-probe.ts';
+import { accessLack } from './enforce-access.ts';
 
 export interface VisitedDatabase extends Visit {
   readonly name: string;
@@ -236,14 +237,7 @@ const unknownVersion = ({ major }: ServerNeeds): readonly Lack[] =>
       ]
     : [];
 
-const accessLack = (problem: string, remedy: string): Lack => ({
-  id: idOf('access', problem),
-  kind: 'access',
-  problem: `${problem}, so replication will fail after the next move or restart`,
-  remedy,
-});
-
-/** Puts the lines of geobooth back into pg_hba.conf if they are gone. */
+/** For a database without a policy: puts the lines of geobooth back into pg_hba.conf if they are gone. */
 function checkRules(resource: Resource, needs: ServerNeeds, say: (text: string) => void): Lack[] {
   const [file, access] = [settingIn(needs, 'hba_file'), accessOf(needs.rules, ROLE)];
   // A file with errors is reported elsewhere, and may be half written.
@@ -267,12 +261,14 @@ interface AccessCheck {
   /** The standby may not have replayed the last change of the role yet. */
   readonly isBehind: boolean;
   readonly say: (text: string) => void;
+  /** What the host lacks for the policy; null: the database has none. */
+  readonly policyLacks: readonly Lack[] | null;
 }
 
 export async function checkAccess(
   { resource, needs }: Pick<CheckInput, 'resource' | 'needs'>,
   connection: SqlConnection,
-  { isPrimary, isBehind, say }: AccessCheck,
+  { isPrimary, isBehind, say, policyLacks }: AccessCheck,
 ): Promise<readonly Lack[]> {
   const { ticket } = resource;
   const password = storedPassword(resource);
@@ -281,7 +277,7 @@ export async function checkAccess(
   const rewrite = `run there: geo postgres ${isPrimary ? 'primary' : 'standby'} ${ticket}`;
   const repair = `run at the primary: geo postgres primary ${ticket}`;
   return [
-    ...checkRules(resource, needs, say),
+    ...(policyLacks ?? checkRules(resource, needs, say)),
     ...(password === null
       ? [accessLack(`the password file ${passwordFile(resource)} is missing or damaged`, rewrite)]
       : []),

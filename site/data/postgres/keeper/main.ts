@@ -35,6 +35,8 @@ import { controlSecrets, newSecretControl, secretsSeen } from './tend-secrets.ts
 import { upstreamAsker } from '../server/upstream.ts';
 import { watchHost, type ObserveHost } from './host-watch.ts';
 import { recordOwner } from '../../../../core/host/recorded-owner.ts';
+import { accessWeaknesses, outdatedSites } from '../decide/access-policy.ts';
+import { checkPolicy, controlAccess, newAccessControl } from './access-control.ts';
 
 const RETRY_MS = 500;
 
@@ -137,11 +139,11 @@ const blindness = ({ inspectionFailure: why }: Watched): readonly KeeperFinding[
       ];
 
 /** What a report has room for beside the other warnings. */
-const POOLER_WARNINGS_MAX = 8;
+const POOLER_WARNINGS_MAX = 7;
 
 /** Returns the function that makes one step. */
 function stepper(place: KeeperParts, observeHost: ObserveHost): () => Promise<KeeperStep> {
-  const { watched, link, say, poolers, secrets } = place;
+  const { watched, link, say, poolers, secrets, access } = place;
   const { resource } = watched;
   const mail = keeperMail(secrets.own, link);
   const setup = { ...resource, resource: resource.id, run: randomUUID() };
@@ -154,6 +156,7 @@ function stepper(place: KeeperParts, observeHost: ObserveHost): () => Promise<Ke
       isUrgent: Boolean(given.ring?.move),
       isPassive: given.intent === 'stopped',
     });
+    const accessNote = controlAccess(access, { ...given, ...observed, host: mail.host() });
     const nowMs = performance.now();
     const step = stepKeeper(memory, {
       ...given,
@@ -182,15 +185,21 @@ function stepper(place: KeeperParts, observeHost: ObserveHost): () => Promise<Ke
     const kept = controlSecrets(secrets, secretsSeen(watched, given, observed, step));
     const warnings = [
       ...step.report.warnings,
+      ...outdatedSites(access.access, given.ring),
       ...bounded([...kept.warnings, ...controlPoolers(poolers, facts)]).slice(
         0,
         POOLER_WARNINGS_MAX,
       ),
     ];
-    const weaknesses = [...(step.report.summary.weaknesses ?? []), ...kept.weaknesses];
+    const weaknesses = [
+      ...(resource.isPresent
+        ? accessWeaknesses(access.access, access.failure, poolers.record.poolers)
+        : []),
+      ...kept.weaknesses,
+    ];
     mail.send(
       { ...step.report, obstacles, warnings, summary: { ...step.report.summary, weaknesses } },
-      { ...step.note, ...kept.note, poolers: poolers.record },
+      { ...step.note, ...kept.note, poolers: poolers.record, access: accessNote },
     );
     const findings = [...obstacles, ...warnings];
     for (const { code, message } of findings) if (!codes.includes(code)) say(message);
@@ -269,16 +278,19 @@ async function keep(resource: Resource): Promise<void> {
   keepLogsSmall(resource);
   const link = linkToRing(resource, wake, say);
   await link.refresh();
+  const watched = watchServer(resource, wake);
+  const access = newAccessControl(watched, say);
   const step = stepper(
     {
-      watched: watchServer(resource, wake),
+      watched,
+      access,
       link,
       say,
       poolers: newPoolerControl(resource, wake, say),
       secrets: newSecretControl(resource, wake, say),
       askPrimary: upstreamAsker(resource),
     },
-    await watchHost(resource, wake, say),
+    await watchHost(resource, wake, say, () => checkPolicy(access)),
   );
   while (identityOfFile(resource.pgdata) === data && isWanted(resource)) {
     if (hasNoWork()) return retire(resource);

@@ -1,6 +1,5 @@
 /** Carries out the actions of a step. Each throws the reason of a failure. */
 import type { KeeperTask } from '../documents/notes.ts';
-import type { Pooler } from '../documents/poolers.ts';
 import { obeySettingsTask, takeSettings, type ServerUse } from '../server/change-settings.ts';
 import { configurationFiles } from '../server/configuration.ts';
 import { controlDetails, type ControlDetails } from '../server/control-file.ts';
@@ -33,12 +32,15 @@ import type { upstreamAsker } from '../server/upstream.ts';
 import { createSlot } from '../server/upstream.ts';
 import { appendChunk, readChunk } from './wal-chunks.ts';
 import { segmentsIn } from '../server/wal-files.ts';
+import type { AccessControl } from './access-control.ts';
+import { obeyAccessOrder } from './access-orders.ts';
 
 export interface KeeperParts {
   readonly watched: Watched;
   readonly link: RingLink;
   readonly poolers: PoolerControl;
   readonly secrets: SecretControl;
+  readonly access: AccessControl;
   readonly askPrimary: ReturnType<typeof upstreamAsker>;
   readonly say: (text: string) => void;
 }
@@ -147,15 +149,10 @@ const HURRY = `select case when pg_is_wal_replay_paused() then pg_wal_replay_res
   where backend_type = 'client backend' and application_name <> 'geobooth' and xact_start is not null
     and exists (select from pg_stat_activity where ${IS_CONFLICT})) where pg_is_in_recovery()`;
 
-async function maintain(
-  { watched, poolers, secrets }: KeeperParts,
-  action: KeeperAction,
-): Promise<ActionResult> {
+async function maintain(parts: KeeperParts, action: KeeperAction): Promise<ActionResult> {
+  const { watched } = parts;
   const { resource, session } = watched;
-  if (action.kind === 'obey')
-    return 'pooler' in action.task
-      ? obeyPoolerOrder(poolers, action.task)
-      : obey(watched, secrets, action.task);
+  if (action.kind === 'obey') return obey(parts, action.task);
   if (action.kind === 'take-settings')
     return takeSettings(resource, action.settings, useOf(watched)).finally(() =>
       inspectNow(watched),
@@ -199,10 +196,11 @@ const useOf = ({ resource, inspected }: Watched): ServerUse => ({
 });
 
 async function obey(
-  watched: Watched,
-  secrets: SecretControl,
-  task: Exclude<KeeperTask, { kind: 'restart' } | { pooler: Pooler }>,
+  { watched, poolers, access, secrets }: KeeperParts,
+  task: Exclude<KeeperTask, { kind: 'restart' }>,
 ): Promise<ActionResult> {
+  if ('pooler' in task) return obeyPoolerOrder(poolers, task);
+  if (task.kind === 'access' || task.kind === 'admit') return obeyAccessOrder(access, task);
   const server = watched.resource;
   if (task.kind === 'rotate-password') return beginRotation(secrets);
   if (task.kind === 'read-files') return { files: configurationFiles(server) };

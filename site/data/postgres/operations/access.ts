@@ -1,10 +1,10 @@
-/** Lets the other sites connect: the role `geobooth`, its password file, and the lines in pg_hba.conf. */
+/** Lets the other sites connect: the role `geobooth` and its password file. */
 import type { SharedSecret } from '../../../../core/api/postgres-offer.ts';
-import { passwordFile, ROLE, setOwnLines } from '../server/replication-settings.ts';
-import { type Server, configured, ownFolder } from '../server/server.ts';
+import { passwordFile, ROLE } from '../server/replication-settings.ts';
+import { type Server, ownFolder } from '../server/server.ts';
 import { connectLocally, sql, using } from '../server/connection.ts';
 import { makeFolderFor } from '../server/folders.ts';
-import { faultOfRole, FILE_FUNCTIONS, HBA_LINES, storedPassword } from '../server/own-access.ts';
+import { faultOfRole, FILE_FUNCTIONS, storedPassword } from '../server/own-access.ts';
 import { FORGET_SERIAL, setPasswordStatement, writePasswordFile } from '../server/role-password.ts';
 import type { HostStep } from './host-steps.ts';
 
@@ -30,10 +30,6 @@ end $body$`,
 export function writePassword(server: Server, password: string): void {
   makeFolderFor(server, ownFolder(server));
   writePasswordFile(server, password);
-}
-
-export async function setAccess(server: Server, isAllowed: boolean): Promise<void> {
-  setOwnLines(server, await configured(server, 'hba_file'), { first: isAllowed ? HBA_LINES : [] });
 }
 
 /** For a server that is set up already. `password` is the one that geobooth has recorded. */

@@ -66,6 +66,8 @@ export interface Keepers {
   readonly note: (site: string, mayBeStopped?: boolean) => Promise<KeeperNote>;
   /** `signal` ends only the wait. The keeper finishes an order that it has taken. */
   readonly order: (site: string, task: KeeperTask, signal?: AbortSignal) => Promise<Reply>;
+  /** The daemon of that site answers, and knows of no keeper. */
+  readonly hasNoKeeper?: (site: string) => Promise<boolean>;
   /** The server of this host if it is down. */
   readonly stoppedServer?: () => Promise<StoppedServer | null>;
   /** Whether the holder considers that site current. */
@@ -105,6 +107,14 @@ export const keepersOf =
         .toSorted((a, b) => Number(a.site === holder) - Number(b.site === holder)),
       note: (site, mayBeStopped) => noteAt(keeper(site), mayBeStopped),
       order: (site, task, signal) => orderTask(keeper(site), task, signal),
+      hasNoKeeper: async (at) => {
+        const view = await askKeeperDesk(keeper(at), {});
+        return (
+          view.ok &&
+          view.value.sites[view.value.copies.sites.findIndex(({ isSelf }) => isSelf)]?.note ===
+            undefined
+        );
+      },
       stoppedServer: () => stoppedServer(database, record),
       isCurrent: (at, site) => isCurrentAt(keeper(at), site),
       until: (isDone, limitMs, signal) => waitFor(isDone, limitMs, ASK_EVERY_MS, signal),

@@ -11,7 +11,7 @@ import { type PostgresRecord, writeRecord } from '../server/record.ts';
 import { STANDBY_SIGNAL, configured, hasFile, postmasterOf, waitFor } from '../server/server.ts';
 import { sql } from '../server/connection.ts';
 import { PostgresFailure } from '../server/failure.ts';
-import { createRole, passwordSteps, roleSteps, setAccess, writePassword } from './access.ts';
+import { createRole, passwordSteps, roleSteps, writePassword } from './access.ts';
 import { type FoundServer, findServer } from './find-server.ts';
 import { adoptLostAndFound } from '../server/folders.ts';
 import { discardFloor, leaveReplication, markOtherSites } from './leave-replication.ts';
@@ -40,6 +40,14 @@ import { newSecret } from '../server/sealed-notes.ts';
 import { handBack, starterOf, takeOver } from './starter.ts';
 import { formatsOf, unknownVersionText } from '../server/versions.ts';
 import { refuseLostSettings, warnOfLostVariables } from './former-setup.ts';
+import type { AccessWish } from '../documents/access.ts';
+import {
+  allowSites,
+  firstAccess,
+  forgetSites,
+  networkRemark,
+  refuseOtherAccess,
+} from './site-access.ts';
 
 const WAIT_MS = 300_000;
 /** The start of the resource has waited for the cluster already. */
@@ -52,6 +60,7 @@ export interface PrimaryOptions extends ServerChoice {
   readonly isRestored?: boolean;
   /** Accept a major version that geobooth does not know. */
   readonly isForced?: boolean;
+  readonly access?: AccessWish | undefined;
 }
 
 export const setUpPrimary = (context: OperationContext, options: PrimaryOptions): HostOperation =>
@@ -59,13 +68,27 @@ export const setUpPrimary = (context: OperationContext, options: PrimaryOptions)
     primaryWork(database, options),
   );
 
-async function primaryWork(
-  database: LocalDatabase,
-  { maxLag, isRestored = false, isForced }: PrimaryOptions,
-): Promise<HostWork> {
-  const { context, ticket, self, copies, record } = database;
+function checkLag({ maxLag }: PrimaryOptions): void {
   if (maxLag !== undefined && !bytesOfSize(maxLag))
     throw new PostgresFailure(`--max-lag: "${maxLag}" is not a size such as 64MB`);
+}
+
+/** The command can be repeated with the same options. */
+function refuseChanges(
+  database: LocalDatabase,
+  record: PostgresRecord,
+  { maxLag }: PrimaryOptions,
+): void {
+  if (maxLag !== undefined && maxLag !== record.offer.maxLag)
+    throw new PostgresFailure(
+      `the server is set up already; to change the lag, run at each site: geo resource update ${resourceId(database)} max_lag=${maxLag}`,
+    );
+}
+
+async function primaryWork(database: LocalDatabase, options: PrimaryOptions): Promise<HostWork> {
+  const { isRestored = false } = options;
+  const { context, ticket, self, copies, record } = database;
+  checkLag(options);
   const isSetUp = record !== null && (await hasResource(database));
   if (isRestored) checkRestore(database, isSetUp);
   if (copies.holder !== null && copies.holder !== self)
@@ -75,11 +98,9 @@ async function primaryWork(
         : `${copies.holder} holds ticket "${ticket}"; if that site has the data, run here: geo postgres standby ${ticket}; if not, revoke the ticket first`,
       'postgres-wrong-site',
     );
-  if (isSetUp && maxLag !== undefined && maxLag !== record.offer.maxLag)
-    throw new PostgresFailure(
-      `the server is set up already; to change the lag, run at each site: geo resource update ${resourceId(database)} max_lag=${maxLag}`,
-    );
+  if (isSetUp) refuseChanges(database, record, options);
   const server = await findServer(database.pgdata, null);
+  if (isSetUp) refuseOtherAccess(database, server, options.access ?? {});
   const steps = isSetUp
     ? [
         ...passwordSteps(server, record.offer.password),
@@ -89,7 +110,7 @@ async function primaryWork(
         ...(isRestored ? restoreSteps(database, server) : []),
         promoteStep(database, server),
       ]
-    : await setUpSteps(database, server, maxLag, isForced);
+    : await setUpSteps(database, server, options);
   const results = [
     `PostgreSQL ${String(server.version)} in ${server.pgdata} is the primary of ticket "${ticket}"`,
   ];
@@ -107,8 +128,7 @@ async function primaryWork(
 async function setUpSteps(
   database: LocalDatabase,
   server: FoundServer,
-  maxLag: string | undefined,
-  isForced = false,
+  { maxLag, isForced = false, access: wish = {} }: PrimaryOptions,
 ): Promise<readonly HostStep[]> {
   const { context, ticket, record: left } = database;
   const { stateDir } = context.here();
@@ -120,6 +140,7 @@ async function setUpSteps(
   if (left !== null && postmasterOf(server) === null)
     return resumption.map((step) => ({ ...step, endsRound: true }));
   await checkPrimary(server, maxLag === undefined, isForced);
+  const access = await firstAccess(database, server, wish);
   warnOfLostVariables(database, server);
   const secret = left === null ? await firstSecret(database) : secretIn(left.offer);
   const offer = await offerOf(server, secret, maxLag);
@@ -128,22 +149,23 @@ async function setUpSteps(
     pgdata: server.pgdata,
     starter: left?.starter ?? starterOf(server),
   };
+  const start = promoteStep(database, server);
   const revoke = (): Promise<void> => requestOwnTicket(database, 'revoke');
   return [
     ...resumption,
     { ...grantStep(database), ...(database.copies.holder === null ? { undo: revoke } : {}) },
     markStep(database, server),
     {
-      what: 'create the role geobooth, and let it connect in pg_hba.conf',
+      what: 'create the role geobooth, and let it connect from the sites over TLS in pg_hba.conf',
       run: async () => {
         await writeRecord(stateDir, ticket, record);
         writePassword(server, offer.password);
         adoptLostAndFound(server, server.pgdata);
         await createRole(server, secret, true);
-        await setAccess(server, true);
+        await allowSites(server, access);
       },
       undo: async () => {
-        await setAccess(server, false);
+        await forgetSites(server);
         await sql(server, 'select pg_reload_conf()');
         await writeRecord(stateDir, ticket, null);
       },
@@ -161,7 +183,7 @@ async function setUpSteps(
       run: () => createResource(database, server, offer),
       undo: (signal) => deleteResource(database, signal),
     },
-    promoteStep(database, server),
+    { ...start, what: start.what + (await networkRemark(server)) },
   ];
 }
 

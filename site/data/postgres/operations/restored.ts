@@ -26,11 +26,12 @@ import { PostgresFailure } from '../server/failure.ts';
 import { shutDown } from '../server/shut-down.ts';
 import type { SharedSecret } from '../../../../core/api/postgres-offer.ts';
 import { secretIn } from '../documents/secrets.ts';
-import { createRole, setAccess, writePassword } from './access.ts';
+import { createRole, writePassword } from './access.ts';
 import type { FoundServer } from './find-server.ts';
 import { discardFloor, markOtherSites } from './leave-replication.ts';
 import { resourceId, stopResource } from './resource.ts';
 import type { HostStep, LocalDatabase } from './host-steps.ts';
+import { allowSites } from './site-access.ts';
 
 export function checkRestore(
   { ticket, copies: { holder }, self }: LocalDatabase,
@@ -142,7 +143,7 @@ async function recover(
     );
   // The backup may be older than the role, or than its password.
   await createRole(server, secret).finally(() => shutDown(server, SHUTDOWN_MS));
-  await setAccess(server, true);
+  await allowSites(server);
   writeSettings(
     server,
     Object.fromEntries(

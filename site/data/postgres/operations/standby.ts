@@ -22,7 +22,7 @@ import {
   timelineFile,
   waitFor,
 } from '../server/server.ts';
-import { passwordSteps, setAccess, writePassword } from './access.ts';
+import { passwordSteps, writePassword } from './access.ts';
 import { configurationStep } from './copy-configuration.ts';
 import { copySteps, doubtAt } from './copy-data.ts';
 import { planCopy } from '../copy/plan-copy.ts';
@@ -52,6 +52,8 @@ import { memberAt, type OperationContext } from '../../../../core/operations/con
 import { must } from './database.ts';
 import { handBack, starterOf, takeOver } from './starter.ts';
 import { comparisonStep } from './accept.ts';
+import type { StoredAccess } from '../documents/access.ts';
+import { accessOfStandby, allowSites, askForAdmission, forgetSites } from './site-access.ts';
 
 const CATCH_UP_MS = 600_000;
 /** A standby that only waits for its next connection is current within this time, and needs no new copy. */
@@ -173,8 +175,10 @@ async function setUpSteps(database: LocalDatabase, standby: Standby): Promise<re
   const note =
     must(await readCopies(primary)).servesKeepers === true ? await noteAt(primary) : null;
   const host = await reachableHost(standby, note?.host);
+  await askForAdmission(database, primary, note, host);
+  const access = accessOfStandby(server, note, isSetUp);
   // A dry run must not write the password file.
-  const login = { ...server, port: offer.port, password: offer.password };
+  const login = { ...server, port: offer.port, password: offer.password, access };
   const suffix = `.before-${new Date().toISOString().replaceAll(/[-:]|\..*/g, '')}`;
   const configuration =
     isSetUp || offer.isConfigInData || !canCopyConfiguration(database, server, note)
@@ -189,7 +193,7 @@ async function setUpSteps(database: LocalDatabase, standby: Standby): Promise<re
       ...stopSteps(database, standby),
       ...(isBackup ? configuration : []),
       adoptStep(standby),
-      startStep(database, standby),
+      startStep(database, standby, access),
     ];
   }
   const { waldir: given, onProgress = (): void => undefined } = standby;
@@ -207,7 +211,7 @@ async function setUpSteps(database: LocalDatabase, standby: Standby): Promise<re
     ...(isSetUp ? [...stops, stage] : [stage, ...stops]),
     install,
     ...configuration,
-    startStep(database, standby),
+    startStep(database, standby, access),
   ];
 }
 
@@ -342,18 +346,22 @@ function stopSteps(
   ];
 }
 
-const startStep = (database: LocalDatabase, { server, record, isSetUp }: Standby): HostStep => ({
-  what: `start the standby as the resource ${resourceId(database)}`,
+const startStep = (
+  database: LocalDatabase,
+  { server, record, isSetUp }: Standby,
+  access: StoredAccess,
+): HostStep => ({
+  what: `start the standby as the resource ${resourceId(database)}, listening on the network`,
   run: async (signal) => {
     removeAsOwner(server.owner, timelineFile(server));
-    await setAccess(server, true);
+    await allowSites(server, access);
     if (!isSetUp) await createResource(database, server, record.offer);
     await startResource(database, signal);
   },
   undo: async (signal) => {
     if (isSetUp) return stopResource(database, signal);
     await deleteResource(database, signal);
-    await setAccess(server, false);
+    await forgetSites(server);
     setOwnLines(server, server.config, {});
   },
 });

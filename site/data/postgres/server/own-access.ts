@@ -5,7 +5,7 @@ import { passwordFile, ROLE } from './replication-settings.ts';
 import { acceptsPassword, readRolePassword } from './role-password.ts';
 import type { Server } from './server.ts';
 
-/** They come first, because the first matching line decides. Any address may connect, as sites may be behind NAT. */
+/** For a database that an earlier release has set up, until it is secured. They admit any address, also without TLS. */
 export const HBA_LINES: readonly string[] = ['replication', 'postgres'].map(
   (database) => `host ${database} ${ROLE} all scram-sha-256`,
 );

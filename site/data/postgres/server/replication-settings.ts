@@ -4,6 +4,7 @@ import { readAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts'
 import { ownFolder, postmasterOf, quoted, signal, type Server } from './server.ts';
 import { PostgresFailure } from './failure.ts';
 import { editAsOwner } from './edit-configuration.ts';
+import { tlsFields, type Connecting } from './access-file.ts';
 
 export const ROLE = 'geobooth';
 
@@ -15,7 +16,7 @@ export const rewindMark = (server: Server): string => join(ownFolder(server), 'r
 
 /** The timeouts also end a connection to a host that has lost its power. */
 export const connectionFields = (
-  server: Server,
+  server: Connecting,
   host: string,
   port: number,
 ): Readonly<Record<string, string>> => ({
@@ -27,6 +28,7 @@ export const connectionFields = (
   tcp_user_timeout: '10000',
   keepalives_idle: '5',
   keepalives_interval: '2',
+  ...tlsFields(server),
 });
 
 export const connectionText = (fields: Readonly<Record<string, string>>): string =>
@@ -34,7 +36,7 @@ export const connectionText = (fields: Readonly<Record<string, string>>): string
     .map(([name, value]) => `${name}=${/^[\w.:]+$/.test(value) ? value : quoted(value)}`)
     .join(' ');
 
-export const connectionTo = (server: Server, host: string, port: number): string =>
+export const connectionTo = (server: Connecting, host: string, port: number): string =>
   connectionText(connectionFields(server, host, port));
 
 /** null removes a setting. */
@@ -99,6 +101,9 @@ export function presentValues(server: Server, names: readonly string[]): Setting
 
 const MARK = '# geobooth';
 
+export const markedLine = (line: string): string => `${line} ${MARK}`;
+export const isOwnLine = (line: string): boolean => line.trimEnd().endsWith(MARK);
+
 /**
  * Replaces the lines that geobooth has added to a configuration file. The owner of the server can name any file as `hba_file`, so a
  * file of root is changed only if its name shows what it is.
@@ -109,12 +114,12 @@ export function setOwnLines(
   { first = [], last = [] }: Partial<Record<'first' | 'last', readonly string[]>>,
 ): void {
   const marked = (lines: readonly string[]): string =>
-    lines.map((line) => `${line} ${MARK}\n`).join('');
+    lines.map((line) => `${markedLine(line)}\n`).join('');
   const edit = (text: string | null): string => {
     if (text === null) throw new PostgresFailure(`${path} does not exist`);
     const others = text
       .split(/(?<=\n)/)
-      .filter((line) => !line.trimEnd().endsWith(MARK))
+      .filter((line) => !isOwnLine(line))
       .join('');
     return (
       marked(first) +
