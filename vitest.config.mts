@@ -1,5 +1,5 @@
 import { defineConfig } from 'vitest/config';
-import { LongFilesFirst } from './test/support/long-files-first.ts';
+import { LongFilesFirst } from './test/support/long-files-first.mts';
 import { tiers } from './test/tiers.mjs';
 
 // Reading these takes a third of Node's start time, and the tests start Node thousands of times.
