@@ -44,6 +44,8 @@ export function whyHostNeedsRoot({ config, local, stateDir }: DaemonSettings): s
   if (hidden !== null) return `other users cannot read ${hidden}`;
   if (webhookSecret !== null && !isInFolder(webhookSecret))
     return `${webhookSecret} is not a regular file in ${CONFIG_FOLDER}`;
+  if (local.apiCertificate !== null)
+    return 'it reads api-certificate again after each renewal, which may leave the key to root';
   if (stateDir !== stateDirOf(config.name)) return 'state-dir is set';
   if (apiListen !== null && apiListen.port < FIRST_FREE_PORT)
     return `it uses port ${String(apiListen.port)}`;

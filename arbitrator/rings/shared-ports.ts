@@ -43,7 +43,7 @@ function openPort(settings: DaemonSettings, failure: (found: Problem) => void): 
     },
     request: (connection, bytes, client) => {
       const ring = routes.ringOfRequest(bytes, client);
-      if (typeof ring !== 'string') return ring.running.receiveRequest(connection, bytes);
+      if (typeof ring !== 'string') return ring.running.receiveRequest(connection, bytes, client);
       const answer = ring === 'busy' ? new Uint8Array(0) : refusal();
       void sockets.then((open) => open.ok && open.value.clients.answer(connection, answer, true));
     },

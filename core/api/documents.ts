@@ -33,7 +33,7 @@ export const ChangeRequest = Type.Object(
       }),
     ),
     isForced: Type.Optional(
-      Type.Boolean({ description: 'grant without waiting for unreachable sites' }),
+      Type.Boolean({ description: 'grant without waiting for unreachable sites, also to a site whose data is behind: this can lose acknowledged writes, and run the service twice' }),
     ),
     waitMs: Type.Optional(
       Type.Integer({
@@ -78,6 +78,11 @@ export const OperationDocument = Type.Object(
       ]),
     ),
     message: orNull(Type.String()),
+    warnings: Type.Optional(
+      Type.Array(Type.Object({ code: Type.String(), message: Type.String() }), {
+        description: 'only for a forced grant: what it may lose',
+      }),
+    ),
     steps: Type.Optional(Type.Array(MoveStepDocument)),
     isTargetMet: Type.Optional(
       orNull(
@@ -311,6 +316,15 @@ const HistoryRecordDocument = Type.Object({
     Type.String({ description: 'of `revoke`: a move has handed the ticket over to this site' }),
   ),
   change: Type.Optional(RecordedChange),
+  access: Type.Optional(
+    Type.Object(
+      { action: Type.String(), credential: Type.String(), address: Type.String() },
+      { description: 'a secret was transferred, rights were changed, or a protection was overridden' },
+    ),
+  ),
+  address: Type.Optional(
+    Type.String({ description: 'of `grant` and `revoke`: from where the site has got the request' }),
+  ),
   event: Type.Enum(ticketEvents, {
     description:
       'release: the holder gave the ticket up; loss: the lease expired; gap, damage: records of the history are missing or were changed',

@@ -50,6 +50,7 @@ import {
 } from './token-documents.ts';
 import { WitnessSet, WitnessSetting } from './witness-documents.ts';
 import type { Need } from './caller-rights.ts';
+import { securityRoutes } from './security-routes.ts';
 
 export interface Route {
   readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
@@ -106,7 +107,7 @@ export const routes = {
   postgresOffer: {
     method: 'GET',
     url: '/tickets/:ticket/postgres',
-    need: 'key',
+    need: 'data',
     summary:
       'What a standby needs to follow the PostgreSQL server of the ticket, with the password',
     params: TicketName,
@@ -365,6 +366,7 @@ export const routes = {
   ...pageRoutes,
   ...joinRoutes,
   ...taskRoutes,
+  ...securityRoutes,
 } as const satisfies Record<string, Route>;
 
 /** Answers to any request that fails. */

@@ -27,9 +27,11 @@ export const derivedKey = (key: AuthKey | null, purpose: string): Buffer =>
     .update(purpose)
     .digest();
 
+export const RING_KEY_ID = '-by-ring-key';
+
 /** Proves access to the ring's port and key. It gives the rights that these give anyway: to read and to operate. */
 export const keyCredential = (key: AuthKey | null, challenge: string): Credential => ({
-  id: '-by-ring-key',
+  id: RING_KEY_ID,
   secret: derivedKey(key, `geobooth site access ${challenge}`).toString('base64url'),
 });
 

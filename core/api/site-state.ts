@@ -1,6 +1,7 @@
 /**
  * What the nodes of a Pacemaker site share, so that the site stays the same for its clients when the daemon moves.
  */
+import { createHash, X509Certificate } from 'node:crypto';
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import type { RunElsewhere } from './documents.ts';
@@ -14,6 +15,8 @@ export const SiteState = Type.Object({
   certificate: Type.Object({ revision: Type.Integer(), pem: textOrNull }),
   /** A caller that presents it to the daemon is root on a node of the site. */
   secret: textOrNull,
+  /** Signs the requests of keepers. Absent: the site is from a release before 0.9.0, and has not been secured since. */
+  siteKey: Type.Optional(Type.String()),
   tokens: StoredTokens,
   /** Ids of deleted tokens, so that no node brings them back. */
   deleted: Type.Array(Type.String()),
@@ -33,6 +36,10 @@ export const emptySiteState: SiteState = {
   work: {},
   runs: [],
 };
+
+/** The fingerprint of the site's certificate; null: it shares none. */
+export const siteFingerprint = ({ certificate: { pem } }: SiteState): string | null =>
+  pem === null ? null : createHash('sha256').update(new X509Certificate(pem).raw).digest('hex');
 
 const DELETED_MAX = 1000;
 
@@ -54,7 +61,10 @@ export function mergeSiteStates(own: SiteState, stored: SiteState): SiteState {
   return {
     ...stored,
     certificate: isNewer ? own.certificate : stored.certificate,
-    secret: stored.secret ?? own.secret,
+    // A site gets a new secret with its key, because earlier copies of the CIB were sealed with the ring's key.
+    ...(stored.siteKey === undefined && own.siteKey !== undefined
+      ? { secret: own.secret, siteKey: own.siteKey }
+      : { secret: stored.secret ?? own.secret }),
     tokens: [...tokens.values()].filter(({ id }) => !deleted.has(id)).slice(0, TOKENS_MAX),
     deleted: [...deleted].slice(-DELETED_MAX),
   };

@@ -7,10 +7,28 @@ import { purposes, rights } from './caller-rights.ts';
 const closed = { additionalProperties: false };
 const right = Type.Enum(rights);
 
+export const LIMITED_TICKETS_MAX = 50;
+const limits = Type.Optional(
+  Type.Object(
+    {
+      mayForce: Type.Boolean(),
+      tickets: Type.Optional(
+        Type.Array(Type.String({ minLength: 1, maxLength: 63 }), {
+          minItems: 1,
+          maxItems: LIMITED_TICKETS_MAX,
+          description: 'absent: all tickets',
+        }),
+      ),
+    },
+    { ...closed, description: 'of the right operate; absent: it has none' },
+  ),
+);
+
 export const CallerDocument = Type.Object(
   {
     user: Type.String(),
     rights: Type.Array(right),
+    limits,
     server: Type.String(),
     release: Type.Optional(Type.String({ description: 'version of the programs that answer' })),
     epochMs: Type.Optional(Type.Number({ description: 'wall clock of the server' })),
@@ -40,6 +58,7 @@ export const TokenRequest = Type.Object(
   {
     user: Type.String({ pattern: '^[A-Za-z0-9_.:@-]{1,64}$' }),
     rights: Type.Array(right, { minItems: 1, maxItems: rights.length, uniqueItems: true }),
+    limits,
     lifetimeMs: Type.Optional(Type.Integer({ minimum: 1000, maximum: 315_360_000_000 })),
     isVoteOnly: Type.Optional(
       Type.Boolean({
@@ -56,6 +75,7 @@ const tokenFields = {
   id: Type.String(),
   user: Type.String(),
   rights: Type.Array(right),
+  limits,
   createdEpochMs: Type.Number(),
   expiresEpochMs: orNull(Type.Number()),
   purpose: Type.Optional(purpose),

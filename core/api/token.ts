@@ -5,7 +5,7 @@
  */
 import { parseCookie } from 'cookie';
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { type Purpose, type Right, exceedsVoting } from './caller-rights.ts';
+import { type OperateLimits, type Purpose, type Right, exceedsVoting } from './caller-rights.ts';
 
 /** A token as the daemon stores it. */
 export interface TokenRecord {
@@ -25,7 +25,12 @@ export interface TokenRecord {
   readonly isUsed?: boolean;
   /** The member of this invitation gets only `voterRights`. */
   readonly isVoteOnly?: boolean;
+  /** It has the right `operate` within these limits. `rights` lacks that right, because earlier releases would ignore the limits. */
+  readonly limits?: OperateLimits;
 }
+
+export const heldRights = ({ rights, limits }: TokenRecord): readonly Right[] =>
+  limits === undefined ? rights : [...rights, 'operate'];
 
 /** What a client sends: `ID.SECRET` after `Bearer `. */
 export interface Credential {
@@ -135,6 +140,15 @@ const usersOf = (records: readonly TokenRecord[], is: (one: TokenRecord) => bool
 /** What remains of a member's token that an operator has deleted. */
 export const isWithdrawn = ({ purpose, isUsed }: TokenRecord): boolean =>
   purpose === 'member' && isUsed === true;
+
+/** A member's token is remembered as withdrawn, so that only an invitation gives it a new one. */
+export const withoutTokensOf = (
+  records: readonly TokenRecord[],
+  isEnded: (one: TokenRecord) => boolean,
+): readonly TokenRecord[] =>
+  records.flatMap((one) =>
+    !isEnded(one) ? one : one.purpose === 'member' ? { ...one, rights: [], isUsed: true } : [],
+  );
 
 /** The members that have joined. */
 export const membersIn = (records: readonly TokenRecord[]): readonly string[] =>

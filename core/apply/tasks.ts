@@ -34,6 +34,13 @@ const DataTask = Type.Object({
 });
 export type DataTask = Static<typeof DataTask>;
 
+const SecureDataTask = Type.Object({
+  kind: Type.Literal('secure-data'),
+  ticket: text,
+  job: Type.Enum(['secure', 'renewSecrets']),
+});
+export type SecureDataTask = Static<typeof SecureDataTask>;
+
 const Task = Type.Union([
   /** Changes nothing. */
   Type.Object({
@@ -47,6 +54,9 @@ const Task = Type.Union([
   Type.Object({ kind: Type.Literal('trust') }),
   ChangeTask,
   DataTask,
+  SecureDataTask,
+  /** Copies booth.conf and the key to the other nodes of the site. */
+  Type.Object({ kind: Type.Literal('copy-to-nodes') }),
   /** Deletes the state of tickets that booth.conf no longer has. */
   Type.Object({ kind: Type.Literal('forget-tickets') }),
   /** Release 0.6.0 sends and understands these in place of `change`. */

@@ -7,7 +7,8 @@ import type { RingMember } from '../ring/config/model.ts';
 import type { RemotePeer } from './ask-api.ts';
 import { commandDial } from './command-dial.ts';
 import { REQUEST_MS } from './dial.ts';
-import { readNodeCopy, readStateInCib } from './here/site-state-store.ts';
+import { siteFingerprint } from '../api/site-state.ts';
+import { readSiteState } from './here/site-state-store.ts';
 import { requestMemberReport } from './request-member-report.ts';
 import type { OwnRing } from './here/own-ring.ts';
 
@@ -21,13 +22,15 @@ export async function sitePeer(
   ring: OwnRing,
   site: RingMember,
 ): Promise<Result<SitePeer, Problem>> {
-  const [access, secret] = await Promise.all([askAccess(ring, site), siteSecret(stateDir, ring)]);
+  const [access, state] = await Promise.all([askAccess(ring, site), readSiteState(stateDir, ring.config.name, ring.key)]);
   if (!access.ok) {
     const { message, cause } = access.error;
     const text = `the daemon of this site does not run on this node, and cannot be asked on another one: ${message}`;
     return err(causedBy(cause, problem('daemon-offline', text)));
   }
   const { address, port, fingerprint, challenge, node } = access.value;
+  // Any member could have sent that answer, so the secret goes only to the certificate that the cluster knows.
+  const secret = ring.key !== null && fingerprint === siteFingerprint(state) ? state.secret : null;
   const credential = secret === null ? keyCredential(ring.key, challenge) : nodeCredential(secret);
   return ok({
     kind: 'remote',
@@ -54,12 +57,4 @@ export async function askAccess(
   if (Check(SiteAccess, access)) return ok(access);
   const message = `${member.address.text} has no HTTPS, or runs a release before 8a2e4991; run this command on the node that has that address`;
   return err(problem('api-off', message));
-}
-
-/** null: the ring has no key, or the daemon has not stored a secret. */
-async function siteSecret(stateDir: string, { config, key }: OwnRing): Promise<string | null> {
-  if (key === null) return null;
-  const stored = await readStateInCib(config.name, key);
-  if (stored.ok) return typeof stored.value === 'string' ? null : stored.value.secret;
-  return readNodeCopy(stateDir)?.state.secret ?? null;
 }

@@ -30,12 +30,18 @@ import { programFolder } from './process/program.ts';
 import type { Reloading } from './reload/reload.ts';
 import type { ReportQueue } from './reports/report-queue.ts';
 import type { RingReports, RingReportsOptions } from './reports/ring-reports.ts';
-import { serveHttp } from './http/serve-http.ts';
+import { serveHttp, type OwnWorld } from './http/serve-http.ts';
 import type { SiteAccess } from '../api/site-access.ts';
 import type { Sharing } from './site/share-with-nodes.ts';
 import type { DaemonSettings } from './settings.ts';
 import { emptySiteState, runsElsewhere } from '../api/site-state.ts';
 import { apiPortOf, freeApiPort, keepApiPort } from '../client/here/api-port.ts';
+import { certificateFilesOf } from '../ring/config/model.ts';
+import { copiesDocument, type CopiesDocument } from '../ring/member/copies-document.ts';
+import type { ReportsDocument } from '../ring/report/heard-reports.ts';
+import type { ChangeSettings } from './grant/send-to-site.ts';
+import { ringOfDaemon } from './http/missed-removals.ts';
+import { ownSite } from './site/own-site.ts';
 
 export interface ControlPlane {
   readonly close: () => Promise<void>;
@@ -64,7 +70,13 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
   let access: SiteAccess | null = null;
   const moving = () => underWay().map((move) => reportedMove(move, clock.epochMs()));
   let onKnowledge: RingReportsOptions['onKnowledge'] = () => undefined;
-  const observe: typeof onKnowledge = (knowledge) => onKnowledge(knowledge);
+  let heard: ReportsDocument | null = null;
+  let followMembers = (): unknown => undefined;
+  const observe: typeof onKnowledge = (knowledge) => {
+    heard = knowledge.reports;
+    followMembers();
+    onKnowledge(knowledge);
+  };
   const runs = runBook();
   const reports = openReports(options, { moves: moving, onKnowledge: observe, runs }, () => access);
   const live = liveSettings(settings, member, clock);
@@ -87,34 +99,20 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
     challenge: randomUUID(),
   };
   const http = { stateDir, server, place, trustedProxies, epochMs, log, onFinding };
-  const served = await serveHttp({ ...http, sharing, credentials }, (own): ApiWorld => {
+  const ring = ringOfDaemon(member, () => heard, {
+    ask: reports.ask,
+    running: () => reloading.files.fingerprint().running,
+  });
+  const givenCertificate = certificateFilesOf(settings.local);
+  const given = { ...http, sharing, credentials, ring, givenCertificate };
+  const served = await serveHttp(given, (own): ApiWorld => {
+    followMembers = own.removals.follow;
     const { fingerprint = null } = own.certificate() ?? {};
     const known = { address: apiListen?.address ?? null, challenge: credentials.challenge };
     if (place !== null && fingerprint !== null)
       access = { ...known, port: place.port, fingerprint, node: nodeName() };
-    return {
-      ...own,
-      member,
-      moment,
-      stateDir,
-      upHere,
-      changes: ringChanges(live, log, epochMs),
-      reports: reports.all,
-      config: reloading.files,
-      reloading,
-      moves,
-      drills,
-      events,
-      runs,
-      tally: options.tally,
-      history: historyReader(nodeFiles, stateDir),
-      runsElsewhere: () => runsElsewhere(sharing?.state() ?? emptySiteState, hostname()),
-      place: place === null ? null : { ...place, address: apiListen?.address ?? server },
-      pageFolder: join(programFolder(), 'page'),
-      cluster: options.cluster?.answer,
-      loadOffers: options.loadOffers,
-      geoOptions: geoOptionsOf(settings),
-    };
+    const parts = { moment, upHere, reports: reports.all, moves, drills, runs };
+    return { ...own, ...parts, ...ownParts(options, { live, sharing, place }) };
   });
   return {
     close: async () => {
@@ -124,6 +122,41 @@ export async function openControlPlane(options: ControlPlaneOptions): Promise<Co
       await Promise.all([served.close(), sharing?.close(), checks?.close()]);
       claim.release();
     },
+  };
+}
+
+interface OpenedParts {
+  readonly live: ChangeSettings;
+  readonly sharing: Sharing | null;
+  readonly place: ApiWorld['place'];
+}
+
+type OwnParts = Omit<ApiWorld, keyof OwnWorld | 'moment' | 'upHere' | 'reports' | 'moves' | 'drills' | 'runs'>;
+
+function ownParts(options: ControlPlaneOptions, { live, sharing, place }: OpenedParts): OwnParts {
+  const { settings, reloading, member, events, clock, log } = options;
+  const { stateDir, self, local } = settings;
+  const copiesOf = (ticket: string): CopiesDocument | null => {
+    const slot = member.tickets.get(ticket);
+    const moment = { now: clock.now(), epochMs: clock.epochMs() };
+    return slot === undefined ? null : copiesDocument(member, slot, moment);
+  };
+  return {
+    member,
+    stateDir,
+    changes: ringChanges(live, log, () => clock.epochMs(), copiesOf),
+    config: reloading.files,
+    reloading,
+    events,
+    tally: options.tally,
+    history: historyReader(nodeFiles, stateDir),
+    runsElsewhere: () => runsElsewhere(sharing?.state() ?? emptySiteState, hostname()),
+    place: place && { ...place, address: local.apiListen?.address ?? self.address.text },
+    pageFolder: join(programFolder(), 'page'),
+    cluster: options.cluster?.answer,
+    site: ownSite(settings, member, sharing),
+    loadOffers: options.loadOffers,
+    geoOptions: geoOptionsOf(settings),
   };
 }
 

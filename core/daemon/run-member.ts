@@ -69,7 +69,7 @@ export interface RunningMember {
   readonly witnesses: Witnesses['running'];
   readonly changes: ChangeNotices;
   receiveDatagram(bytes: Uint8Array): void;
-  receiveRequest(connection: number, bytes: Uint8Array): void;
+  receiveRequest(connection: number, bytes: Uint8Array, address?: string): void;
   /** Sets the tickets for which this site lets other sites stand for election first. */
   readonly yieldTickets: (tickets: ReadonlySet<string>) => void;
   /** Reasons why this configuration cannot be put in force now; empty: it can. */
@@ -147,8 +147,8 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
     receiveDatagram: (bytes) => {
       react(loop, (moment) => onDatagram(member, moment, bytes));
     },
-    receiveRequest: (connection, bytes) => {
-      react(loop, (moment) => onClientRequest(member, moment, connection, bytes));
+    receiveRequest: (connection, bytes, address) => {
+      react(loop, (moment) => onClientRequest(member, moment, connection, bytes, address));
     },
     yieldTickets: (tickets) => react(loop, (moment) => noteYielded(member, moment, tickets)),
     obstaclesTo: (next) => reloadObstacles(member, ports.clock.now(), next),

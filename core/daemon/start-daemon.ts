@@ -23,6 +23,8 @@ import { rememberAddresses } from '../client/here/host-names.ts';
 import { errnoText } from '../host/errno.ts';
 import { changeUser } from './process/change-user.ts';
 import { siteWitnesses } from './witness/site-witnesses.ts';
+import { createKeyOfNewSite } from './site/own-key.ts';
+import { forgetWaiting, waitingDrafts } from './history/waiting-events.ts';
 
 /** Time limit of one shutdown step. */
 export const STEP_MS = 5000;
@@ -55,6 +57,7 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   const lock = await lockDaemon(settings);
   if (!lock.ok) return lock;
   closeLater('lock file', lock.value.release);
+  for (const found of await createKeyOfNewSite(settings)) logProblem(log, found);
   const memory = await openMemory(settings.stateDir, settings.self.role, tally.onFlush);
   if (!memory.ok) return memory;
   closeLater('journal', memory.value.close);
@@ -112,6 +115,8 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
     onFinding: (found) => logWarning(log, found),
   });
   closeLater('api', plane.close);
+  // `geo host serve` has left by now.
+  history.addEarlier(waitingDrafts(settings.stateDir), () => void forgetWaiting(settings.stateDir));
   await remembered;
   const declared = lock.value.declareStarted();
   return declared.ok ? ok({ running, cluster, reloads }) : declared;

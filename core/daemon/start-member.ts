@@ -19,6 +19,7 @@ import type { Memory } from './journal/restore-state.ts';
 import type { OpenedCluster, DaemonSettings } from './settings.ts';
 import { runMember, type RunningMember, type RunOptions } from './run-member.ts';
 import { keepSiteMemory, type MemoryKeeper, recallSite } from './site-memory.ts';
+import { siteKeyOf } from './site/own-key.ts';
 
 export interface MemberStart {
   readonly settings: DaemonSettings;
@@ -70,6 +71,7 @@ export async function startMember(start: MemberStart): Promise<Result<StartedMem
     config,
     self,
     key,
+    ...(self.role === 'site' ? { siteKey: siteKeyOf(stateDir) } : {}),
     random: newRandom(),
     formatTime: localTimeText,
     servesSince,

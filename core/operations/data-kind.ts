@@ -40,6 +40,8 @@ export interface DataOperations extends RingFileKind {
     ticket: string,
     signal: AbortSignal,
   ) => Promise<readonly Problem[]>;
+  /** This host has the data of that ticket. */
+  readonly isHere: (stateDir: string, ticket: string) => boolean;
   /** Its files for a support bundle, and the secrets that must be removed from all files of the bundle. */
   readonly collect: (
     stateDir: string,

@@ -133,6 +133,8 @@ const settingFields = {
   'move-on-failure': text(helpOf('move-on-failure')),
   'handler-dry-run': text(helpOf('handler-dry-run')),
   'check-listen': text(helpOf('check-listen')),
+  'api-certificate': text(helpOf('api-certificate')),
+  'api-certificate-key': text(helpOf('api-certificate-key')),
   'trusted-proxy': text(helpOf('trusted-proxy')),
   watchdog: text(helpOf('watchdog')),
   'self-fence': text(helpOf('self-fence')),

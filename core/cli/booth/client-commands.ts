@@ -94,6 +94,7 @@ export const changeCommand =
     };
     const site = flags.get('-s') ?? null;
     const asked = { change, ticket: ticket.value, site, wait, requestTimeoutMs };
+    if (change === 'grant' && wait.isImmediate) await warnOfLoss(asked, ring, terminal);
     const report = await withProgress(terminal, change, (comment) =>
       changeTicket(asked, { ...ring, self: siteToAsk(asked, ring) }, comment),
     );
@@ -114,6 +115,14 @@ export const changeCommand =
     if (call.format === 'json') printJson(terminal, changeDocument(change, report.value));
     return exit;
   };
+
+/** booth keeps no record of copies, so a script that was written for it gets no such line. */
+async function warnOfLoss({ ticket, site }: TicketChange, ring: OwnRing, terminal: Terminal): Promise<void> {
+  const { lossesOfForce } = await import('../../client/forced-grant.ts');
+  const name = ticket ?? ring.config.tickets[0]?.name ?? '';
+  for (const { message } of await lossesOfForce({ ...ring, self: ring.likely }, name, site))
+    tell(terminal, 'warning', message);
+}
 
 /** Any site passes the revoke of an automatic ticket on to its holder, so only that may go to a guessed one. */
 function siteToAsk({ change, ticket }: TicketChange, ring: OwnRing): OwnRing['self'] {

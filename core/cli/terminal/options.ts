@@ -38,7 +38,7 @@ const optionTable = {
   },
   '--output': { value: 'FILE', help: 'write to FILE; if that fails, FILE is removed' },
   '--group': { value: 'GROUP', help: 'add the resource to GROUP' },
-  '--ticket': { value: 'TICKET', help: 'tie the resource to TICKET in the same change' },
+  '--ticket': { value: 'TICKET', help: 'tie the resource to TICKET in the same change; for a token: let it operate only TICKET, and may be repeated' },
   '--before': { value: 'RESOURCE', help: 'place it before RESOURCE in the group' },
   '--after': { value: 'RESOURCE', help: 'place it after RESOURCE in the group' },
   '--safe': { value: null, help: 'only if this affects no other resource' },
@@ -163,6 +163,7 @@ const optionTable = {
     value: 'RIGHT',
     help: 'read (default), operate, key or administer; may be repeated',
   },
+  '--no-force': { value: null, help: 'the token may not force a grant or a move' },
   '--lifetime': {
     value: 'SPAN',
     help: 'how long the token is valid: 30d, 12h, 15m; default: forever',

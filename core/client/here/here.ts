@@ -75,6 +75,7 @@ export function resolveHere({ configPath, ...told }: HereOptions): Here {
   const host = {
     configPath,
     told: self,
+    stateDir,
     listen: local.listen ?? null,
     isPacemakerNode: cluster.ok && cluster.value.kind === 'pacemaker',
     hasDaemon: async () => (await daemonPid()) !== null,

@@ -28,6 +28,7 @@ export interface HostFacts {
   /** `listen` in NAME.local.conf. */
   readonly listen: string | null;
   readonly isPacemakerNode: boolean;
+  readonly stateDir: string;
   readonly hasDaemon: () => Promise<boolean>;
 }
 

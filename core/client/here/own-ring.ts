@@ -7,7 +7,7 @@ import { readKey } from './member-and-key.ts';
 import { findOwnPlace, type HostFacts, type OwnPlace } from './own-place.ts';
 
 /** A valid configuration, and what a client needs to send requests to the ring. */
-export interface OwnRing extends OwnPlace {
+export interface OwnRing extends OwnPlace, Pick<HostFacts, 'stateDir' | 'isPacemakerNode'> {
   readonly config: RingConfig;
   /** null: the ring runs without authentication. */
   readonly key: AuthKey | null;
@@ -28,6 +28,8 @@ export async function ringIn(
     config,
     key: key.value,
     ...(await findOwnPlace(config, host)),
+    stateDir: host.stateDir,
+    isPacemakerNode: host.isPacemakerNode,
     listenAddress: local.listen ?? null,
     warnings: problems,
   });

@@ -2,19 +2,20 @@
 import * as Type from 'typebox';
 import type { Static } from 'typebox';
 import { Check } from 'typebox/schema';
-import { SiteState } from '../../api/site-state.ts';
+import { emptySiteState, SiteState } from '../../api/site-state.ts';
 import { parseJson } from '../../base/json.ts';
 import { type Problem, ok, type Result } from '../../base/problem.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { readBounded } from '../../host/owned-files.ts';
 import type { AuthKey } from '../../ring/wire/authentication.ts';
-import { openSiteState, sealSiteState } from './sealed-state.ts';
+import { corosyncKey } from './corosync-key.ts';
+import { openSiteState, sealSiteState, type OpenedState } from './sealed-state.ts';
 import { readProperty, writeProperties } from './ring-properties.ts';
 import { statePath } from '../../host/state-files.ts';
 
 const idOf = (ring: string): string => `geobooth-site-${ring}`;
 
-export type StoredState = SiteState | 'none' | 'other-key';
+export type StoredState = OpenedState | 'none' | 'other-key';
 
 export async function readStateInCib(
   ring: string,
@@ -22,7 +23,8 @@ export async function readStateInCib(
 ): Promise<Result<StoredState, Problem>> {
   const text = await readProperty(idOf(ring));
   if (!text.ok) return text;
-  return ok(text.value === null ? 'none' : (openSiteState(text.value, key) ?? 'other-key'));
+  if (text.value === null) return ok('none');
+  return ok(openSiteState(text.value, { ring: key, corosync: corosyncKey() }) ?? 'other-key');
 }
 
 export const writeStateToCib = (
@@ -30,7 +32,20 @@ export const writeStateToCib = (
   key: AuthKey | null,
   state: SiteState,
 ): Promise<Result<unknown, Problem>> =>
-  writeProperties(ring, { [idOf(ring)]: sealSiteState(state, key) });
+  writeProperties(ring, {
+    [idOf(ring)]: sealSiteState(state, { ring: key, corosync: corosyncKey() }),
+  });
+
+/** For a command. The copy of this node serves while the cluster does not answer, or a key is being changed. */
+export async function readSiteState(
+  stateDir: string,
+  ring: string,
+  key: AuthKey | null,
+): Promise<SiteState> {
+  const stored = await readStateInCib(ring, key);
+  if (stored.ok && typeof stored.value !== 'string') return stored.value.state;
+  return readNodeCopy(stateDir)?.state ?? emptySiteState;
+}
 
 const NodeCopy = Type.Object({
   /** The state after the last merge. */

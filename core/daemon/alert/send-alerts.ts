@@ -60,9 +60,10 @@ const targetOf = ({
   timestampFormat: TIMESTAMP_FORMAT,
 });
 
-/** null: the event is about the history. */
+/** null: the event is about the history, or is only for an audit and should page nobody. */
 function alertOf(draft: HistoryDraft): Alert | null {
   const { ticket, event, outcome, term, by, why, isForced } = draft;
+  if (event === 'access') return null;
   if (isAboutMembers(draft)) return { kind: 'node', task: event, description: why };
   if (ticket === null) return null;
   const forced = isForced ? ', forced' : '';

@@ -13,6 +13,8 @@ import { apiLimits } from '../http/limits.ts';
 import type { Begun, Changes, WantedChange } from '../http/world.ts';
 import type { Log } from '../../ring/member/ports.ts';
 import { requestChangeAt, type ChangeSettings } from './send-to-site.ts';
+import type { CopiesDocument } from '../../ring/member/copies-document.ts';
+import { dataAtRisk, overlapRisk } from '../../ring/member/forced-loss.ts';
 
 interface Operation {
   readonly wanted: WantedChange;
@@ -20,11 +22,11 @@ interface Operation {
 }
 
 /** Changes requested from this daemon; the list is lost when the daemon ends. */
-export function ringChanges(settings: ChangeSettings, log: Log, epochMs: () => number): Changes {
+export function ringChanges(settings: ChangeSettings, log: Log, epochMs: () => number, copiesOf: (ticket: string) => CopiesDocument | null = () => null): Changes {
   const operations = new Map<string, Operation>();
   const start = (wanted: WantedChange, site: RingMember): Begun => {
     const id = randomBytes(9).toString('base64url');
-    let document = newDocument(id, wanted, site, epochMs());
+    let document = { ...newDocument(id, wanted, site, epochMs()), ...risksOf(wanted, site, copiesOf(wanted.ticket)) };
     const ended = requestChangeAt(settings, wanted, site, log).then(({ outcome, comment }) => {
       document = { ...document, state: 'ended', outcome, message: comment };
     });
@@ -43,6 +45,16 @@ export function ringChanges(settings: ChangeSettings, log: Log, epochMs: () => n
     },
     find: (id) => operations.get(id)?.begun.now() ?? null,
   };
+}
+
+function risksOf(
+  { change, isForced }: WantedChange,
+  site: RingMember,
+  copies: CopiesDocument | null,
+): Pick<OperationDocument, 'warnings'> {
+  if (change !== 'grant' || isForced !== true) return {};
+  const risks = [...(copies === null ? [] : dataAtRisk(copies, site.address.text)), overlapRisk];
+  return { warnings: risks.map(({ code, message }) => ({ code, message })) };
 }
 
 /** Finds the change with the same Idempotency-Key; a different request with that key is an error. */

@@ -7,6 +7,7 @@ import { memberDrafts, type HistoryDraft, type HistoryRecord } from '../../ring/
 import type { Log, LogEvent } from '../../ring/member/ports.ts';
 import type { Files } from '../../host/files.ts';
 import { keepHistory, type HistoryKeeper } from './background-writer.ts';
+import { accessDraft } from '../../ring/history/access-record.ts';
 
 export interface EventRecorder {
   /** Wraps a log so that its events are recorded. */
@@ -15,6 +16,8 @@ export interface EventRecorder {
   readonly during: (client: string, call: () => void) => void;
   /** Starts to write; call it after the state directory is locked. */
   readonly open: (place: HistoryPlace) => void;
+  /** Records what has happened before this daemon has started, and calls back when that is on disk. */
+  readonly addEarlier: (drafts: readonly HistoryDraft[], onStored: () => void) => void;
   readonly close: () => Promise<void>;
   /** Names of users who requested changes, exchanged between members. */
   readonly askers: Askers;
@@ -66,9 +69,12 @@ export function recordEvents({ self, epochMs }: RecorderOptions): EventRecorder 
   let keeper: HistoryKeeper | null = null;
   let listener: HistoryListener | null = null;
   let client: string | null = null;
+  let earlier: { readonly last: HistoryDraft | undefined; readonly onStored: () => void } | null = null;
   const book = askerBook(self);
 
   const draftsOf = (heard: Heard): readonly HistoryDraft[] => {
+    const access = accessDraft(heard.event, heard.timeEpochMs);
+    if (access !== null) return [access];
     const ticket = heard.event.fields['ticket'];
     if (typeof ticket !== 'string') return memberDrafts(heard.event, heard.timeEpochMs);
     const { view, drafts } = observe(views.get(ticket) ?? newTicketView, { ...heard, self });
@@ -99,6 +105,11 @@ export function recordEvents({ self, epochMs }: RecorderOptions): EventRecorder 
         else if (early.length < EARLY_MAX) early.push(heard);
       },
     }),
+    addEarlier: (drafts, onStored) => {
+      if (drafts.length === 0) return;
+      earlier = { last: drafts.at(-1), onStored };
+      keeper?.add(drafts);
+    },
     during: (from, call) => {
       client = from;
       try {
@@ -116,6 +127,8 @@ export function recordEvents({ self, epochMs }: RecorderOptions): EventRecorder 
       };
       const onKept = (records: readonly HistoryRecord[]): void => {
         book.add(records);
+        const { timeEpochMs, why } = earlier?.last ?? {};
+        if (records.some((one) => one.timeEpochMs === timeEpochMs && one.why === why)) earlier?.onStored();
         wants.onKept(records.filter(isOwn));
       };
       keeper = keepHistory({ ...place, epochMs, onOpened, onKept });

@@ -9,7 +9,7 @@ import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify';
 import type { Caller, Need } from '../../api/caller-rights.ts';
 import { BODY_BYTES_MAX } from '../../api/routes.ts';
 import { errnoText } from '../../host/errno.ts';
-import { checkCaller } from './check-caller.ts';
+import { checkCaller, checkLimits } from './check-caller.ts';
 import { addConfigRoutes } from './routes/config.ts';
 import { lateSerializers, lateValidators } from './lazy-schemas.ts';
 import { apiLimits } from './limits.ts';
@@ -48,6 +48,7 @@ export async function buildApp(world: ApiWorld | HostWorld, options: AppOptions 
   await options.prepare?.(app);
   app.decorateRequest('caller');
   app.addHook('onRequest', checkCaller(world, options.onTrusted));
+  if ('member' in world) app.addHook('preHandler', checkLimits(world));
   app.addHook('onSend', (_, reply, __, done) => {
     reply.header('cache-control', 'no-store').header('x-content-type-options', 'nosniff');
     done();

@@ -1,41 +1,67 @@
 /** Identifies the caller of each request, and refuses requests that the caller may not send. */
-import type { FastifyReply, FastifyRequest, onRequestHookHandler } from 'fastify';
+import type { FastifyReply, FastifyRequest, onRequestAsyncHookHandler, preHandlerHookHandler } from 'fastify';
 import { TLSSocket } from 'node:tls';
 import { credentialIn, isOfPcs } from '../../api/pcsd.ts';
-import { judge, type Caller, type Need } from '../../api/caller-rights.ts';
-import type { TokenRecord } from '../../api/token.ts';
-import { clientAddress } from './client-address.ts';
+import { beyondLimits, judge, type Caller, type Need } from '../../api/caller-rights.ts';
+import { routes } from '../../api/routes.ts';
+import { countRefusal } from '../../base/count-refusals.ts';
+import { isRecord } from '../../base/json.ts';
+import { heldRights, type TokenRecord } from '../../api/token.ts';
+import { requesterOf } from './record-access.ts';
 import { refusePcs } from './routes/pcsd.ts';
 import { sendProblem } from './refusal.ts';
-import type { HostWorld } from './world.ts';
+import type { ApiWorld, HostWorld } from './world.ts';
 import { NODE_ID } from '../../api/site-access.ts';
 
 /** `onTrusted` is called when a request has a valid token, or comes from this site. */
 export function checkCaller(
   world: HostWorld,
   onTrusted: ((request: FastifyRequest) => void) | undefined,
-): onRequestHookHandler {
-  const countRefusal = refusalCounter(world);
-  return (request, reply, done) => {
-    request.caller = callerOf(world, request);
+): onRequestAsyncHookHandler {
+  const logRefusal = refusalCounter(world);
+  return async (request, reply) => {
+    request.caller = await callerAfterRemovals(world, request);
     if (request.caller.kind !== 'stranger') onTrusted?.(request);
-    if (isForged(request)) {
-      refuseOtherPage(reply);
-      return;
-    }
+    if (isForged(request)) return refuseOtherPage(reply);
     const need = request.routeOptions.config.need ?? 'none';
     const verdict = judge(request.caller, need);
-    if (verdict === 'allowed') {
-      done();
-      return;
-    }
-    countRefusal(request, verdict);
+    if (verdict === 'allowed') return undefined;
+    logRefusal(request, verdict);
     const over = verdict === 'unknown' ? world.tokens.findOver(credentialIn(request)) : null;
     if (isOfPcs(request.url)) refusePcs(reply, verdict);
     else if (over !== null) refuseOver(reply, over, world.server);
     else refuse(reply, verdict, { need, server: world.server });
+    return reply;
   };
 }
+
+/** This member may have been away while the sender was removed. */
+async function callerAfterRemovals(world: HostWorld, request: FastifyRequest): Promise<Caller> {
+  const caller = callerOf(world, request);
+  // The members ask each other with that request, so it must not wait for such an answer.
+  const isQuestion = request.routeOptions.url === routes.security.url && request.method === 'GET';
+  if (caller.kind !== 'token' || caller.purpose !== 'member' || isQuestion) return caller;
+  await world.removals.askSites(caller.user);
+  return callerOf(world, request);
+}
+
+/** Runs when the body has been read. It covers every route that needs the right `operate`. */
+export const checkLimits =
+  (world: ApiWorld): preHandlerHookHandler =>
+  (request, reply, done) => {
+    const { caller, params, body, routeOptions } = request;
+    if (routeOptions.config.need !== 'operate') return done();
+    const { ticket: named, id } = isRecord(params) ? params : {};
+    const find = (one: string) =>
+      world.moves.find(one) ?? world.drills.find(one) ?? world.changes.find(one);
+    const ticket = typeof named === 'string' ? named : find(String(id))?.ticket;
+    const isForced = isRecord(body) && body['isForced'] === true;
+    const why = beyondLimits(caller, { ticket, isForced });
+    if (why === null) return done();
+    const message = `refused a request of ${requesterOf(world, request).credential}: ${why}`;
+    world.log.write({ level: 'warning', event: 'api-refused', message, fields: {} });
+    sendProblem(reply, 403, 'api-denied', `${why}; "geo token create" on ${world.server} makes another one`);
+  };
 
 /** Browsers add the cookie of a session to whatever any page sends here, so a change must come from our own. */
 const isForged = (request: FastifyRequest): boolean =>
@@ -62,8 +88,8 @@ const isLocal = (request: FastifyRequest): boolean => !(request.raw.socket insta
 function callerOf({ tokens }: HostWorld, request: FastifyRequest): Caller {
   if (isLocal(request)) return { kind: 'local' };
   const found = tokens.find(credentialIn(request));
-  if (found?.id === NODE_ID) return { kind: 'local' };
-  return found === null ? { kind: 'stranger' } : { kind: 'token', ...found };
+  if (found?.id === NODE_ID) return { kind: 'local', isOtherNode: true };
+  return found === null ? { kind: 'stranger' } : { kind: 'token', ...found, rights: heldRights(found) };
 }
 
 /** Only who knows the secret gets to know what has become of an invitation. */
@@ -101,20 +127,21 @@ function lacking(need: Need, server: string): string {
   if (need === 'local')
     return `this request is answered only on ${server} itself, over its unix socket`;
   if (need === 'invited') return 'only a host with an invitation may send this request';
+  if (need === 'data')
+    return `only a token with the right "key" that is not an invitation gives access to the data: create one on ${server} with "geo token create --right key"`;
   return `the token lacks the right "${need}": create another one on ${server} with "geo token create --right ${need}"`;
 }
 
-/** Logs only the 1st, 2nd, 4th, 8th … refusal, so that a flood of requests does not flood the log. */
 function refusalCounter({
   log,
   trustedProxies,
 }: HostWorld): (request: FastifyRequest, why: string) => void {
-  let count = 0;
+  const counts = new Map<string, number>();
   return (request, why) => {
-    count += 1;
-    if ((count & (count - 1)) !== 0) return;
-    const reason = why === 'unknown' ? 'no valid token' : 'the token lacks the right';
-    const address = clientAddress(request, trustedProxies);
+    const { address, credential } = requesterOf({ trustedProxies }, request);
+    const count = countRefusal(counts, address);
+    if (count === null) return;
+    const reason = why === 'unknown' ? 'no valid token' : `${credential} lacks the right`;
     log.write({
       level: 'warning',
       event: 'api-refused',

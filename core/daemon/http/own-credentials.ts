@@ -35,7 +35,7 @@ function recordsOf(
 /** `check-caller.ts` gives a node all rights. */
 const recordOf = ({ id, secret }: Credential): TokenRecord => ({
   id,
-  user: 'root',
+  user: 'ring-key',
   rights: ['read', 'operate'],
   digest: digestOf(secret),
   createdEpochMs: 0,

@@ -27,6 +27,10 @@ import type { Log } from '../../ring/member/ports.ts';
 import { certificateName } from '../../api/token.ts';
 import { withOwnCredentials, type OwnCredentials } from './own-credentials.ts';
 import { loadText } from '../../host/owned-files.ts';
+import { watchCertificate } from '../../host/given-certificate.ts';
+import type { CertificateFiles } from '../../ring/config/model.ts';
+import { removalsAt } from './missed-removals.ts';
+import { openRemovals, type RingOfHost } from './removed-members.ts';
 
 export interface HttpOptions {
   readonly stateDir: string;
@@ -35,6 +39,9 @@ export interface HttpOptions {
   /** Where to listen for HTTPS; `address` null: on all addresses; null: no HTTPS. */
   readonly place: { readonly address: string | null; readonly port: number } | null;
   readonly trustedProxies: readonly string[];
+  readonly ring: RingOfHost;
+  /** null: all clients see the certificate that geobooth has created. */
+  readonly givenCertificate: CertificateFiles | null;
   readonly epochMs: () => number;
   readonly log: Log;
   readonly onFinding: (found: Problem) => void;
@@ -58,23 +65,19 @@ export async function serveHttp(
   worldOf: (own: OwnWorld) => ApiWorld | HostWorld,
 ): Promise<Listening> {
   const { stateDir, server, trustedProxies, log, onFinding } = options;
-  const { sharing = null, credentials } = options;
   const identity = options.place === null ? null : await ownIdentity(options);
-  const opened = await openTokens(stateDir, options.epochMs);
-  if (!opened.ok) onFinding(opened.error);
-  const stored = opened.ok
-    ? (sharing?.withTokens(opened.value) ?? opened.value)
-    : withoutTokens(opened.error);
-  if (sharing !== null)
-    await Promise.race([sharing.share(), pause(SHARE_MS, null, { ref: false })]);
-  const tokens = withOwnCredentials(stored, credentials, () => sharing?.state()?.secret ?? null);
-  const shown = identity === null ? null : await shownCertificates(identity, options);
+  const { tokens, removals, isUsable } = await tokensOf(options);
+  const given = options.givenCertificate && watchCertificate(options.givenCertificate, onFinding);
+  const own = identity === null ? null : await shownCertificates(identity, options);
+  const shown = own && { ...own, given: () => given?.() ?? null };
   const nowMs = (): number => performance.now();
   const gate = connectionGate(apiLimits, nowMs, trustedProxies);
   const world = worldOf({
     server,
     tokens,
+    removals,
     certificate: () => shown?.ofSite() ?? null,
+    shownCertificate: () => shown?.given() ?? shown?.ofSite() ?? null,
     trustedProxies,
     log,
     knownHosts: knownHostsPath(undefined),
@@ -98,7 +101,7 @@ export async function serveHttp(
   if (!local.ok) onFinding(local.error);
   const allowance = { limits: apiLimits, tokens, trustedProxies, nowMs };
   const listener = withinAllowance(allowance, app.listener);
-  const place = opened.ok ? options.place : null;
+  const place = isUsable ? options.place : null;
   const https = await openHttps({ ...options, place }, shown, { listener, gate });
   return {
     close: async () => {
@@ -106,6 +109,27 @@ export async function serveHttp(
       await app.close();
     },
   };
+}
+
+async function tokensOf(
+  options: HttpOptions,
+): Promise<Pick<HostWorld, 'tokens' | 'removals'> & { readonly isUsable: boolean }> {
+  const { sharing = null, credentials } = options;
+  const opened = await openTokens(options.stateDir, options.epochMs);
+  if (!opened.ok) options.onFinding(opened.error);
+  const store = opened.ok
+    ? (sharing?.withTokens(opened.value) ?? opened.value)
+    : withoutTokens(opened.error);
+  if (sharing !== null)
+    await Promise.race([sharing.share(), pause(SHARE_MS, null, { ref: false })]);
+  const removals = openRemovals({
+    ...options,
+    store,
+    removalsAt: (site) => removalsAt(site, knownHostsPath(undefined)),
+  });
+  void removals.follow();
+  const secret = (): string | null => sharing?.state()?.secret ?? null;
+  return { tokens: withOwnCredentials(removals.tokens, credentials, secret), removals, isUsable: opened.ok };
 }
 
 async function ownIdentity({
@@ -136,7 +160,7 @@ async function shownCertificates(
   first: Identity,
   { stateDir, sharing, credentials }: HttpOptions,
 ): Promise<Certificates & { readonly ofSite: () => Identity }> {
-  if (credentials !== undefined) return { pem: first.pem, ofSite: () => first };
+  if (credentials !== undefined) return { pem: first.pem, pemFor: (name) => pemNamed(name, first), ofSite: () => first };
   let newest = first;
   const ofSite = (): Identity => {
     const pem = sharing?.state()?.certificate.pem ?? newest.pem;
@@ -144,12 +168,17 @@ async function shownCertificates(
     if (read?.ok === true) newest = read.value;
     return newest;
   };
+  const pem = await loadText(nodeIdentityPath(stateDir)).catch(() => first.pem);
+  const ofNode = readIdentity(nodeIdentityPath(stateDir), pem);
   return {
-    pem: await loadText(nodeIdentityPath(stateDir)).catch(() => first.pem),
-    pemFor: (name) => (name === certificateName(ofSite().fingerprint) ? ofSite().pem : null),
+    pem,
+    pemFor: (name) => pemNamed(name, ofSite(), ofNode.ok ? ofNode.value : first),
     ofSite,
   };
 }
+
+const pemNamed = (name: string, ...own: readonly Identity[]): string | null =>
+  own.find(({ fingerprint }) => name === certificateName(fingerprint))?.pem ?? null;
 
 /** null: HTTPS is off, or there is no certificate. */
 async function openHttps(

@@ -10,6 +10,8 @@ export interface Certificates {
   readonly pem: string;
   /** Another one for a client that asks for it by name; null: `pem` is shown. */
   readonly pemFor?: (serverName: string) => string | null;
+  /** The operator's own, which replaces `pem`. It may change at any time. */
+  readonly given?: () => { readonly pem: string } | null;
 }
 
 /** `certificates` null: plain HTTP. */
@@ -17,11 +19,22 @@ export function serverFor(listener: RequestListener, certificates: Certificates 
   const server = bounded(
     certificates === null
       ? createHttpServer(httpLimits, inTurns(listener))
-      : createHttpsServer({ ...httpLimits, ...tlsOf(certificates) }, inTurns(listener)),
+      : httpsServer(listener, certificates),
   );
   // At this event Node begins to enforce the time limits.
   server.emit('listening');
   return server;
+}
+
+function httpsServer(listener: RequestListener, certificates: Certificates): Server {
+  const server = createHttpsServer({ ...httpLimits, ...tlsOf(certificates) }, inTurns(listener));
+  let shown = certificates.pem;
+  // A client that names an address sends no server name, so `SNICallback` cannot serve it.
+  return server.prependListener('connection', () => {
+    const { pem = shown } = certificates.given?.() ?? {};
+    if (pem !== shown) server.setSecureContext({ ...tlsLimits, key: pem, cert: pem });
+    shown = pem;
+  });
 }
 
 const tlsOf = ({ pem, pemFor }: Certificates): TlsOptions => ({

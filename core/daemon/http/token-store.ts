@@ -11,6 +11,7 @@ import {
   isWithdrawn,
   matchToken,
   SECRET_BYTES,
+  withoutTokensOf,
   type Credential,
   type TokenRecord,
 } from '../../api/token.ts';
@@ -37,13 +38,15 @@ export interface TokenStore {
   readonly useUp: (id: string) => Promise<Result<null, Problem>>;
   /** Like `useUp`, but the token stays invalid even if that cannot be stored. */
   readonly withdraw: (id: string) => Promise<Result<null, Problem>>;
+  /** Like `withdraw` for the tokens of members, and like `remove` for the others. */
+  readonly withdrawAll: (ids: readonly string[]) => Promise<Result<null, Problem>>;
   /** Leaves the member only `voterRights`, and ends an invitation that would give it more. */
   readonly restrict: (member: string) => Promise<Result<null, Problem>>;
   /** Takes over the tokens of the whole site. They are valid at once; resolves when they are on disk. */
   readonly replaceAll: (tokens: readonly TokenRecord[]) => Promise<Result<null, Problem>>;
 }
 
-type WantedToken = Pick<TokenRecord, 'user' | 'rights' | 'purpose' | 'isVoteOnly'> & {
+type WantedToken = Pick<TokenRecord, 'user' | 'rights' | 'purpose' | 'isVoteOnly' | 'limits'> & {
   readonly lifetimeMs: number | null;
 };
 
@@ -89,6 +92,7 @@ export const withoutTokens = (found: Problem): TokenStore => ({
   remove: () => Promise.resolve(err(found)),
   useUp: () => Promise.resolve(err(found)),
   withdraw: () => Promise.resolve(err(found)),
+  withdrawAll: () => Promise.resolve(err(found)),
   restrict: () => Promise.resolve(err(found)),
   replaceAll: () => Promise.resolve(err(found)),
 });
@@ -146,6 +150,10 @@ function tokenStore(
       tokens = tokens.map((one) => (one.id === id ? { ...one, rights: [], isUsed: true } : one));
       return write();
     },
+    withdrawAll: (ids) => {
+      tokens = withoutTokensOf(tokens, ({ id }) => ids.includes(id));
+      return write();
+    },
     restrict: (member) => {
       tokens = tokens.flatMap((one) => (one.user === member ? restricted(one) : one));
       return write();
@@ -185,12 +193,14 @@ export function newCredential(draw: (bytes: number) => Buffer = randomBytes): Cr
 
 const recordOf = (
   { id, secret }: Credential,
-  { user, rights: held, lifetimeMs, purpose, isVoteOnly }: WantedToken,
+  { user, rights: held, lifetimeMs, purpose, isVoteOnly, limits }: WantedToken,
   now: number,
 ): TokenRecord => ({
   id,
   user,
-  rights: held,
+  ...(limits === undefined
+    ? { rights: held }
+    : { rights: held.filter((right) => right !== 'operate'), limits }),
   digest: digestOf(secret),
   createdEpochMs: now,
   expiresEpochMs: lifetimeMs === null ? null : now + lifetimeMs,

@@ -27,6 +27,8 @@ import type { HistoryReader } from '../history/read-history.ts';
 import type { DaemonRole, OpenedCluster } from '../settings.ts';
 import type { Identity } from './load-certificate.ts';
 import type { TokenStore } from './token-store.ts';
+import type { WantedCopy } from '../../ring/wire/extended-requests.ts';
+import type { Removals } from './removed-members.ts';
 
 export interface ApiWorld extends HostWorld {
   readonly member: Member;
@@ -50,6 +52,7 @@ export interface ApiWorld extends HostWorld {
   readonly pageFolder: string;
   /** Reads and changes the cluster of an embedded site; undefined: the daemon runs none. */
   readonly cluster: OpenedCluster['answer'];
+  readonly site: OwnSite;
   readonly loadOffers: DaemonRole['loadOffers'];
 }
 
@@ -58,10 +61,13 @@ export interface HostWorld {
   /** Address of the member, or name of the host. */
   readonly server: string;
   readonly tokens: TokenStore;
+  readonly removals: Omit<Removals, 'tokens'>;
   readonly config: ConfigFiles;
   readonly log: Log;
   /** The certificate that new tokens name; null: this host has no HTTPS. */
   readonly certificate: () => Pick<Identity, 'fingerprint' | 'endsEpochMs'> | null;
+  /** The certificate that browsers see. */
+  readonly shownCertificate: HostWorld['certificate'];
   /** Reverse proxies that tell the address of their client. */
   readonly trustedProxies: readonly string[];
   /** The file of hosts that `geo` trusts here; members that join are added. */
@@ -77,6 +83,14 @@ export interface ConfigReloading {
   readonly revert: (last: ConfigRevert) => Promise<Result<ConfigReloaded, readonly Problem[]>>;
   /** Keeps this configuration for good, if it is still in force. */
   readonly confirm: (last: ConfigRevert) => Promise<Result<null, Problem>>;
+}
+
+export interface OwnSite {
+  readonly isPacemaker: boolean;
+  /** Returns what has failed. */
+  readonly createKey: () => Promise<readonly Problem[]>;
+  /** It is sent to the ring's port like that of a keeper, so that the record changes in one way only. */
+  readonly changeCopy: (ticket: string, wanted: WantedCopy) => Promise<Result<null, Problem>>;
 }
 
 export interface WantedChange extends ChangeRequest {

@@ -34,7 +34,7 @@ export function earlyRequests(onFailure: SocketListener['failure']): EarlyReques
       listener.datagram = running.receiveDatagram;
       listener.request = (connection, bytes, client) => {
         history.during(client, () => {
-          running.receiveRequest(connection, bytes);
+          running.receiveRequest(connection, bytes, client);
         });
       };
       for (const { connection, bytes, client } of early)

@@ -53,17 +53,17 @@ export function answerWithReport(
   speaker: Speaker,
   effect: Extract<MemberEffect, { kind: 'report' | 'keeper' }>,
 ): void {
-  const { connection } = effect;
+  const { connection, client } = effect;
   const { report } = speaker.options.ports;
-  const settle = (text: string | null): void => {
+  const settle = (text: string | null, needsSiteKey = false): void => {
     const answer: ClientAnswer =
       text === null
-        ? { form: 'header', result: 'failed' }
-        : { form: 'text', command: 'report', text };
+        ? { form: 'header', result: needsSiteKey ? 'auth-failed' : 'failed' }
+        : { form: 'text', command: 'report', text, isEncrypted: client.wantsEncrypted };
     answerClient(speaker, { kind: 'answer', ticket: null, connection, answer, isFinal: true });
   };
   if (report === undefined) settle(null);
-  else if (effect.kind === 'keeper') report.serveKeeper(effect.text, settle);
+  else if (effect.kind === 'keeper') report.serveKeeper(effect.text, client, settle);
   else report.ask(settle, effect.historyFrom);
 }
 

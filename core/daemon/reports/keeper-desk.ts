@@ -12,7 +12,11 @@ import {
   type ComingMove,
 } from '../../ring/member/keeper-requests.ts';
 import type { TicketSlot, Member } from '../../ring/member/model.ts';
-import type { OwnReport } from '../../ring/member/ports.ts';
+import { accessEvent } from '../../base/access-event.ts';
+import { countRefusal } from '../../base/count-refusals.ts';
+import type { Client } from '../../ring/member/client.ts';
+import { requesterOf } from '../../ring/member/client-rights.ts';
+import type { Log, OwnReport } from '../../ring/member/ports.ts';
 import { siteAt } from '../../ring/member/serve-extended.ts';
 import { isUnseen, ticketIn, type SiteTicketReport } from '../../ring/report/member-report.ts';
 import { recentKeeperReport } from '../../ring/report/with-keeper.ts';
@@ -31,7 +35,7 @@ export interface KeeperDesk {
   readonly check: () => void;
 }
 
-type DeskWorld = Pick<PeerReportsOptions, 'member' | 'clock' | 'defer' | 'changes'>;
+type DeskWorld = Pick<PeerReportsOptions, 'member' | 'clock' | 'defer' | 'changes'> & { readonly log: Log };
 
 /** What is kept for the keeper of one ticket. */
 interface Tray {
@@ -59,15 +63,20 @@ export function keeperDesk(world: DeskWorld, peers: Pick<PeerReports, 'latest'>)
     for (const [ticket, tray] of trays) release(ticket, tray, false);
   };
   changes.listen(check);
-  const serve: KeeperDesk['serve'] = (text, done) => {
+  const serve: KeeperDesk['serve'] = (text, client, done) => {
     const request = parseJson(text);
     if (!Check(KeeperRequest, request)) return done(null);
     const { ticket, report, known, order } = request;
     const slot = member.tickets.get(ticket);
     if (slot === undefined || member.setup.self.role !== 'site') return done(null);
+    if (!admit(world, slot, request, client)) return done(null, true);
     const tray = trays.get(ticket) ?? { waiting: null };
     trays.set(ticket, tray);
     const untilMs = clock.now() + KEPT_MS;
+    if (request.forcedMove !== undefined && request.forcedMove !== tray.forcedMove?.value)
+      world.log.write(
+        accessEvent('force-asked', 'asked to run the service although this host differs', requesterOf(client), { ticket }),
+      );
     noteMoves(tray, request, untilMs);
     if (order !== undefined) tray.order = { value: order, untilMs };
     release(ticket, tray, known !== undefined);
@@ -81,6 +90,26 @@ export function keeperDesk(world: DeskWorld, peers: Pick<PeerReports, 'latest'>)
     });
   };
   return { serve, check };
+}
+
+/** Only the keeper reports, and only it waits for news: a second waiting request would end its own. */
+function admit(
+  { member, clock, log }: DeskWorld,
+  slot: TicketSlot,
+  { ticket, report, known }: KeeperRequest,
+  client: Client,
+): boolean {
+  if (report === undefined && known === undefined) return true;
+  const { address } = requesterOf(client);
+  if (client.mayActForSite) {
+    if (client.key === 'ring' && !client.wantsEncrypted) slot.earlierKeeper = { address, at: clock.now() };
+    return true;
+  }
+  const count = countRefusal(member.refusedClients, `${address} keeper`);
+  const message = `${ticket}: refused a keeper's request from ${address}, because it lacks the key of this site (${String(count)} refused so far)`;
+  if (count !== null)
+    log.write({ level: 'warning', event: 'request-refused', message, fields: { address, count } });
+  return false;
 }
 
 function noteMoves(

@@ -27,9 +27,9 @@ export function lateReports(
     own: async () => (await loaded()).own(),
     all: async () => (await loaded()).all(),
     ask: async (...question) => (await loaded()).ask(...question),
-    serveKeeper: (request, done) =>
+    serveKeeper: (request, client, done) =>
       void loaded().then(
-        (reports) => reports.serveKeeper(request, done),
+        (reports) => reports.serveKeeper(request, client, done),
         () => done(null),
       ),
     close: () => {

@@ -13,6 +13,7 @@ import {
   writeStateToCib,
   type NodeCopy,
 } from '../../client/here/site-state-store.ts';
+import { newSiteKey, writeSiteKey } from '../../client/here/site-key.ts';
 import { writeFileAtomic } from '../../host/atomic-file.ts';
 import { errnoCode } from '../../host/errno.ts';
 import type { AuthKey } from '../../ring/wire/authentication.ts';
@@ -31,9 +32,9 @@ export interface FileMerge {
   readonly tokens: TokenStore | null;
   /**
    * `restart`, `takeover`: the daemon starts and has not read its unfinished work yet; it last ran on this node, or did
-   * not. `change`: this node has changed something.
+   * not. `change`: this node has changed something. `close`: the site is to get a key of its own.
    */
-  readonly occasion: 'restart' | 'takeover' | 'change' | 'poll';
+  readonly occasion: 'restart' | 'takeover' | 'change' | 'close' | 'poll';
 }
 
 const WORK_FILES = ['moves.json', 'drills.json'] as const;
@@ -47,13 +48,15 @@ export async function mergeFiles(merge: FileMerge): Promise<Result<SiteState, Pr
     for (const name of WORK_FILES) await rm(statePath(merge.stateDir, name), { force: true });
   const found = await readStateInCib(ring, key);
   if (!found.ok) return found;
-  const merged = await mergeWith(typeof found.value === 'string' ? null : found.value, merge);
+  const opened = typeof found.value === 'string' ? null : found.value;
+  const merged = await mergeWith(opened?.state ?? null, merge, found.value === 'none');
   if (!merged.ok) return merged;
   const shared = key === null ? withoutSecrets(merged.value) : merged.value;
   // While the key is being changed, nodes with different keys must not overwrite each other again and again.
   const isWaiting = found.value === 'other-key' && daemonNode === null && occasion === 'poll';
   // Pacemaker limits the time of a start, and the next merge follows at once.
-  if (isStart(merge) || isWaiting || isDeepStrictEqual(shared, found.value)) return merged;
+  if (isStart(merge) || isWaiting) return merged;
+  if (opened?.isOutdated === false && isDeepStrictEqual(shared, opened.state)) return merged;
   const written = await writeStateToCib(ring, key, shared);
   return written.ok ? merged : written;
 }
@@ -62,6 +65,7 @@ export async function mergeFiles(merge: FileMerge): Promise<Result<SiteState, Pr
 async function mergeWith(
   inCib: SiteState | null,
   merge: FileMerge,
+  isCibEmpty: boolean,
 ): Promise<Result<SiteState, Problem>> {
   const { stateDir, daemonNode, tokens } = merge;
   const copy = readNodeCopy(stateDir);
@@ -75,16 +79,14 @@ async function mergeWith(
   const own = {
     ...last.state,
     ...secretsOf(pem, last.state, isFirstRun ? stored : null),
+    ...firstKeyOf(last.state, merge, isCibEmpty && copy === null),
     ...tokensOf(tokens, last),
   };
   const state = { ...mergeSiteStates(own, stored), ...work };
   const isSame = tokens === null || isDeepStrictEqual(state.tokens, tokens.list());
   const replaced = isSame ? ok(null) : await tokens.replaceAll(state.tokens);
   if (!replaced.ok) return replaced;
-  const site = state.certificate.pem;
-  // A file that was deleted is not restored: the operator wants the next start to make a new one.
-  if (site !== null && site !== pem && site !== last.state.certificate.pem)
-    await adoptCertificate(stateDir, site, pem);
+  await storeSecrets(stateDir, state, { own: pem, last: last.state.certificate.pem });
   const next = {
     state,
     tokenIds: tokens === null ? last.tokenIds : state.tokens.map(({ id }) => id),
@@ -93,10 +95,32 @@ async function mergeWith(
   return ok(state);
 }
 
+/** A new site has its key from the start. */
+const firstKeyOf = (
+  { siteKey }: SiteState,
+  { key, occasion }: FileMerge,
+  isNew: boolean,
+): Partial<Pick<SiteState, 'secret' | 'siteKey'>> =>
+  siteKey === undefined && key !== null && (isNew || occasion === 'close')
+    ? { secret: newSecret(), siteKey: newSiteKey() }
+    : {};
+
+const newSecret = (): string => randomBytes(SECRET_BYTES).toString('base64url');
+
+async function storeSecrets(
+  stateDir: string,
+  { certificate: { pem }, siteKey }: SiteState,
+  { own, last }: Readonly<Record<'own' | 'last', string | null>>,
+): Promise<void> {
+  if (siteKey !== undefined) await writeSiteKey(stateDir, siteKey);
+  // A file that was deleted is not restored: the operator wants the next start to make a new one.
+  if (pem !== null && pem !== own && pem !== last) await adoptCertificate(stateDir, pem, own);
+}
+
 const isStart = ({ occasion }: FileMerge): boolean =>
   occasion === 'restart' || occasion === 'takeover';
 
-const withoutSecrets = (state: SiteState): SiteState => ({
+const withoutSecrets = ({ siteKey: _, ...state }: SiteState): SiteState => ({
   ...state,
   certificate: emptySiteState.certificate,
   secret: null,
@@ -123,7 +147,7 @@ function secretsOf(
   const isNew = pem !== null && (pem !== last.pem || outranked !== null);
   return {
     certificate: isNew ? { revision, pem } : last,
-    secret: secret ?? randomBytes(SECRET_BYTES).toString('base64url'),
+    secret: secret ?? newSecret(),
   };
 }
 

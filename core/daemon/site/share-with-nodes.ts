@@ -20,6 +20,8 @@ export interface SharingOptions extends Pick<FileMerge, 'stateDir' | 'ring' | 'd
 export interface Sharing {
   /** Resolves when the cluster has the files of this node, or when the failure is logged. It is retried later. */
   readonly share: () => Promise<void>;
+  /** Gives the site a key of its own, unless it has one. False: the cluster has not stored it yet. */
+  readonly createSiteKey: () => Promise<boolean>;
   /** Includes the tokens from now on. The returned store resolves a change only after it has been shared. */
   readonly withTokens: (tokens: TokenStore) => TokenStore;
   /** The state after the last successful merge; null: there has been none. */
@@ -60,6 +62,10 @@ export async function shareWithNodes(options: SharingOptions): Promise<Sharing> 
   const share = (): Promise<void> => merge('change');
   return {
     share,
+    createSiteKey: async () => {
+      await (last = last.then(() => mergeOnce('close')));
+      return logged === '' && state?.siteKey !== undefined;
+    },
     withTokens: (store) => {
       tokens = store;
       return sharedStore(store, share);
@@ -84,6 +90,7 @@ function sharedStore(store: TokenStore, share: () => Promise<void>): TokenStore 
     remove: (id) => shared(store.remove(id)),
     useUp: (id) => shared(store.useUp(id)),
     withdraw: (id) => shared(store.withdraw(id)),
+    withdrawAll: (ids) => shared(store.withdrawAll(ids)),
     restrict: (member) => shared(store.restrict(member)),
   };
 }

@@ -16,6 +16,7 @@ import { nodePeer } from './node-peer.ts';
 import { otherRelease, sendTask } from './send-task.ts';
 import { surveyHost } from './survey-host.ts';
 import type { ApplyContext } from './request.ts';
+import { copyToNodes, secureDataAtNodes, secureDataHere } from '../security/site-tasks.ts';
 
 export const isForThisHost = ({ node }: AddressedTask): boolean =>
   node === null || node === ownNodeName();
@@ -65,6 +66,10 @@ async function change(
       return completeTrust(context, signal);
     case 'sync-nodes':
       return syncNodes(context, task.nodes, signal);
+    case 'copy-to-nodes':
+      return copyToNodes(context, signal);
+    case 'secure-data':
+      return (await secureDataHere(context, context.kinds, task, signal)) ?? secureDataAtNodes(context, task, hasDaemon, signal);
     case 'witness':
       return problemsOf(await installWitness(here.configPath, task.address, task.settings));
     case 'database':

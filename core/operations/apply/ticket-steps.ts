@@ -2,11 +2,11 @@
 import { routes } from '../../api/routes.ts';
 import type { StepAction } from '../../apply/ring/plan.ts';
 import { problem, type Problem } from '../../base/problem.ts';
-import { changeCopy } from '../../client/ask-copies.ts';
 import { REQUEST_MS } from '../../client/dial.ts';
 import { memberAt, type OperationContext } from '../context.ts';
 import { interrupted } from '../runner.ts';
 import { setTimeout as pause } from 'node:timers/promises';
+import { markCopyAt } from '../mark-copy.ts';
 
 const [ANSWER_MS, AGAIN_MS] = [1000, 200];
 
@@ -64,7 +64,6 @@ export async function markCopy(
 ): Promise<readonly Problem[]> {
   const ring = await context.here().ring();
   if (!ring.ok) return ring.error;
-  const wanted = { kind: isBehind ? 'behind' : 'current', site } as const;
-  const stored = await changeCopy({ ring: ring.value, ticket, at: holder }, wanted, null);
+  const stored = await markCopyAt(context, { ring: ring.value, ticket, at: holder }, { site, isBehind });
   return stored.ok ? [] : [stored.error];
 }

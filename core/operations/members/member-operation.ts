@@ -22,9 +22,11 @@ import {
   type MemberSurvey,
 } from './plan-members.ts';
 import { surveyMembers } from './survey-members.ts';
+import { renewAfterRemoval, type SecureOptions } from '../security/secure-operation.ts';
 
 export interface WantedMembers extends MemberChoices {
   readonly edit: MemberEdit;
+  readonly kinds?: SecureOptions['kinds'];
 }
 
 /** How long an operator may need to start the new member. */
@@ -90,6 +92,10 @@ async function perform(action: MemberAction, change: Change): Promise<readonly P
       if (problems.length === 0) context.inform(`${sent.host} has the new members`);
       return problems.map((one) => leftBehind(one, sent.host, self));
     }
+    case 'renew-secrets': {
+      const { kinds = [] } = change.wanted;
+      return renewAfterRemoval(context, { removed: action.removed, kinds }, signal);
+    }
     case 'await-end': {
       const problems = await awaitEnd(action, change);
       if (problems.length > 0) return problems;
@@ -135,8 +141,10 @@ async function startInstruction(
   const start = 'geo booth enable && geo booth start';
   const key = await readRingKey(context.here().configPath, fileBytes(text));
   const sender = key.ok ? configSender(context, { text, key: key.value }) : null;
-  if (sender !== null && !hasErrors(await sender.perform({ kind: 'copy', host })))
-    return `run there: ${start}`;
+  const isCopied = sender !== null && !hasErrors(await sender.perform({ kind: 'copy', host }));
+  const own = await memberAt(context, self.address.text).request(routes.caller, {});
+  // A host that was removed has lost its tokens, and only an invitation gives it new ones.
+  if (isCopied && !(own.ok && own.value.withdrawn?.includes(host))) return `run there: ${start}`;
   const change = edit.kind === 'add' ? edit.role : edit.address;
   const isAddress = (edit.kind === 'replace' ? edit.by : edit.address) === host;
   const invited =

@@ -7,7 +7,7 @@
  */
 import { hasErrors, problem, unlessForced, warning, type Problem } from '../../base/problem.ts';
 import type { RingConfig, RingMember } from '../../ring/config/model.ts';
-import { hostsAmong, isWitness } from '../../ring/config/witness-address.ts';
+import { hostsAmong, isWitness, isWitnessAddress } from '../../ring/config/witness-address.ts';
 import { heldIn } from '../../ring/readiness/held-tickets.ts';
 import type { RingKnowledge } from '../../ring/readiness/reachability.ts';
 import { ticketsAfter, type TicketAfter } from '../../ring/readiness/votes-after.ts';
@@ -53,7 +53,8 @@ export type MemberAction =
       readonly after: RingConfig;
       readonly others: readonly string[];
       readonly leaseMs: number;
-    };
+    }
+  | { readonly kind: 'renew-secrets'; readonly removed: readonly string[] };
 
 export interface MemberPlan extends Plan<MemberAction> {
   readonly survey: MemberSurvey;
@@ -111,7 +112,7 @@ export function planMembers(survey: MemberSurvey, choices: MemberChoices): Membe
   const steps =
     starting.length > 0 && !hasBegun
       ? starting.map((member) => startStep(member, next))
-      : [...voteSteps, ...changeSteps(survey, added)];
+      : [...voteSteps, ...changeSteps(survey, added), ...renewalSteps(removed)];
   const summary = [
     ...added.map(({ address }) => `add the member ${address.text}`),
     ...removed.map((address) => `remove the member ${address}`),
@@ -135,6 +136,13 @@ const voteStep = (host: string, after: RingConfig): Step<MemberAction> => ({
   member: host,
   action: { kind: 'await-vote', host, leaseMs: longestLeaseMs(after) },
 });
+
+/** A witness knows no secret of the ring. */
+function renewalSteps(all: readonly string[]): readonly Step<MemberAction>[] {
+  const removed = all.filter((one) => !isWitnessAddress(one));
+  const what = `renew the secrets that ${removed.join(', ')} knew`;
+  return removed.length === 0 ? [] : [{ what, member: null, action: { kind: 'renew-secrets', removed } }];
+}
 
 function changeSteps(
   { self, after, members, nodes, next, knowledge }: MemberSurvey,

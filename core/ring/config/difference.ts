@@ -113,6 +113,8 @@ const localFields = {
   'state-dir': 'stateDir',
   listen: 'listen',
   'api-listen': 'apiListen',
+  'api-certificate': 'apiCertificate',
+  'api-certificate-key': 'apiCertificateKey',
   'check-listen': 'checkListen',
   'trusted-proxy': 'trustedProxies',
   watchdog: 'watchdog',

@@ -38,6 +38,10 @@ export const localKeys = {
   listen: "IP address to listen on instead of the member's own, for address translation (NAT)",
   'api-listen':
     'HTTPS for other hosts: port, IP address, or both ([::1]:19929), or off; by default port 19929 on the address that the member listens on',
+  'api-certificate':
+    'only in the file: PEM file with a certificate of your own and its chain, which HTTPS shows to browsers and other programs; a renewed file is used without a restart',
+  'api-certificate-key':
+    'only in the file: PEM file with the private key of that certificate; by default the same file',
   'check-listen':
     'only in the file: PORT or ADDRESS:PORT for plain HTTP that serves only held-here and up-here, for load balancers; by default off',
   'trusted-proxy':
@@ -163,6 +167,8 @@ export const mergeLocalConfig = (flags: LocalSettings, file: LocalSettings): Loc
   checkListen: given(flags.checkListen, file.checkListen, null),
   movesOnFailure: given(flags.movesOnFailure, file.movesOnFailure, null),
   trustedProxies: given(flags.trustedProxies, file.trustedProxies, []),
+  apiCertificate: given(flags.apiCertificate, file.apiCertificate, null),
+  apiCertificateKey: given(flags.apiCertificateKey, file.apiCertificateKey, null),
   watchdog: given(flags.watchdog, file.watchdog, null),
   selfFence: given(flags.selfFence, file.selfFence, null),
   isLeaseEnforced: given(flags.isLeaseEnforced, file.isLeaseEnforced, true),
@@ -216,6 +222,10 @@ function readLocalSetting(key: LocalKey, value: string): Result<LocalSettings, R
       const isWhole = proxies.length > 0 && proxies.every((one) => parseAddress(one) !== null);
       return isWhole ? ok({ trustedProxies: proxies }) : refuse('IP addresses', value);
     }
+    case 'api-certificate':
+      return readPath(value, { apiCertificate: value });
+    case 'api-certificate-key':
+      return readPath(value, { apiCertificateKey: value });
     case 'watchdog':
       return readPath(value, { watchdog: value });
     case 'self-fence': {

@@ -107,6 +107,10 @@ export interface LocalConfig {
   readonly movesOnFailure: boolean | null;
   /** Addresses of reverse proxies that are believed when they tell the address of their client. */
   readonly trustedProxies: readonly string[];
+  /** The file with the certificate that HTTPS shows to all clients but `geo`; null: that of geobooth. */
+  readonly apiCertificate: string | null;
+  /** The file with its private key; null: the same file. */
+  readonly apiCertificateKey: string | null;
   /** Watchdog device that resets the host when the guard stops feeding it; null: none. */
   readonly watchdog: string | null;
   /** Program and arguments that fence this host when resources do not stop; null: none. */
@@ -131,3 +135,14 @@ export interface LocalConfig {
   /** File with certificates of private authorities for the webhook; null: none. */
   readonly webhookCa: string | null;
 }
+
+export interface CertificateFiles {
+  readonly certificate: string;
+  readonly key: string;
+}
+
+export const certificateFilesOf = ({
+  apiCertificate: certificate,
+  apiCertificateKey: key,
+}: LocalConfig): CertificateFiles | null =>
+  certificate === null ? null : { certificate, key: key ?? certificate };

@@ -12,6 +12,8 @@ export interface ChangeRun {
   readonly host: string;
   /** What this member has authenticated. */
   readonly credential: string;
+  /** Where the request came from; absent: a release before 0.9.0 has made the record. */
+  readonly address?: string;
   readonly file?: { readonly name: string; readonly digest: string };
   readonly changes: string[];
   readonly tickets: string[];
@@ -52,7 +54,7 @@ const stateTexts: Readonly<Record<ChangeRun['state'], readonly [string, string]>
 
 /** The history makes its record from this event. */
 export function changeEvent(run: ChangeRun): LogEvent {
-  const { operation, state, user, host, credential, file, tickets } = run;
+  const { operation, state, user, host, credential, address, file, tickets } = run;
   const changes = shortened(run.changes);
   const [verb, lead] = stateTexts[state];
   const input = file === undefined ? {} : { file: { name: file.name, digest: file.digest } };
@@ -60,7 +62,7 @@ export function changeEvent(run: ChangeRun): LogEvent {
     level: state === 'begun' || state === 'done' ? 'info' : 'warning',
     event: 'change',
     message: `${runText(run)} ${verb}${changes.length === 0 ? '' : lead}${changes.join('; ')}`,
-    fields: { operation, state, user, host, credential, ...input, changes, tickets },
+    fields: { operation, state, user, host, credential, ...(address && { address }), ...input, changes, tickets },
   };
 }
 
@@ -70,7 +72,7 @@ const textsIn = (value: unknown): string[] => (Array.isArray(value) ? value.filt
 /** Reads the fields of a log event, or the field `change` of a stored record; null: it is not a run. */
 export function changeRunIn(value: unknown): ChangeRun | null {
   if (!isRecord(value)) return null;
-  const { operation, user, host, credential, file } = value;
+  const { operation, user, host, credential, address, file } = value;
   const state = changeStates.find((one) => one === value['state']);
   if (state === undefined || !isText(operation) || !isText(credential)) return null;
   if (!isText(user) || !isText(host)) return null;
@@ -81,6 +83,7 @@ export function changeRunIn(value: unknown): ChangeRun | null {
     user,
     host,
     credential,
+    ...(isText(address) ? { address } : {}),
     ...(isText(name) && isText(digest) ? { file: { name, digest } } : {}),
     changes: textsIn(value['changes']),
     tickets: textsIn(value['tickets']),

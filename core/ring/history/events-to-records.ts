@@ -126,6 +126,7 @@ function onRequest(before: TicketView, observed: Observed): Observation {
     change: event === 'grant-requested' ? 'grant' : 'revoke',
     site: observed.self,
     by: waiting?.by ?? askerOf(before, observed),
+    ...(observed.client === null ? {} : { address: observed.client }),
     isForced: fields['isForced'] === true,
     isBegun: true,
   };
@@ -294,11 +295,14 @@ function revokeOf(
   successor: string | undefined,
 ): HistoryDraft {
   const draft = draftOf(observed, 'revoke', standing.kind === 'held' ? standing.site : null);
-  const by = ask?.change === 'revoke' ? ask.by : undefined;
+  const asker = ask?.change === 'revoke' ? askerIn(ask) : {};
   return successor === undefined
-    ? { ...draft, by: by ?? 'operator' }
-    : { ...draft, by: by ?? 'move', successor };
+    ? { ...draft, by: 'operator', ...asker }
+    : { ...draft, by: 'move', ...asker, successor };
 }
+
+const askerIn = ({ by, address }: Ask): Pick<HistoryDraft, 'by' | 'address'> =>
+  address === undefined ? { by } : { by, address };
 
 function grantOf(view: TicketView, observed: Observed, site: string): HistoryDraft {
   const draft = draftOf(observed, 'grant', site);
@@ -311,7 +315,7 @@ function grantOf(view: TicketView, observed: Observed, site: string): HistoryDra
       why: `it holds the ticket without a quorum${HEARD_LATE}`,
     };
   return ask?.change === 'grant' && (ask.site ?? site) === site
-    ? { ...draft, by: ask.by, isForced: ask.isForced }
+    ? { ...draft, ...askerIn(ask), isForced: ask.isForced }
     : { ...draft, by: causeOf(view, observed, site) };
 }
 

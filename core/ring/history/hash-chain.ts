@@ -16,6 +16,7 @@ import {
   type HistoryRecord,
 } from './record.ts';
 import { parseJson } from '../../base/json.ts';
+import { accessFactsIn } from './access-record.ts';
 
 /** The end of the chain, which the next line continues. */
 export interface ChainEnd {
@@ -247,12 +248,16 @@ function detailsIn({
   downMs,
   successor,
   change: run,
-}: Readonly<Record<string, unknown>>): Pick<HistoryRecord, 'downMs' | 'successor' | 'change'> {
-  const change = changeRunIn(run);
+  access: facts,
+  address,
+}: Readonly<Record<string, unknown>>): Pick<HistoryRecord, 'downMs' | 'successor' | 'change' | 'access' | 'address'> {
+  const [change, access] = [changeRunIn(run), accessFactsIn(facts)];
   return {
     ...(typeof downMs === 'number' ? { downMs } : {}),
     ...(typeof successor === 'string' ? { successor } : {}),
     ...(change === null ? {} : { change }),
+    ...(access === null ? {} : { access }),
+    ...(typeof address === 'string' ? { address } : {}),
   };
 }
 

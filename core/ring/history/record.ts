@@ -4,8 +4,9 @@
  */
 import type { LogEvent } from '../../base/log-event.ts';
 import { changeRunIn, type ChangeRun } from './change-run.ts';
+import type { Requester } from '../../base/access-event.ts';
 
-/** What happened to members, not to one ticket; see `ring/view/ring-watch.ts` and `change-run.ts`. */
+/** What happened to members, not to one ticket; see `ring/view/ring-watch.ts`, `change-run.ts` and `access-record.ts`. */
 export const memberEvents = [
   'member-lost',
   'member-back',
@@ -13,6 +14,7 @@ export const memberEvents = [
   'quorum-back',
   'reloaded',
   'change',
+  'access',
 ] as const;
 type MemberEvent = (typeof memberEvents)[number];
 
@@ -78,8 +80,17 @@ export interface HistoryDraft {
   readonly successor?: string;
   /** Of `change`: the run of a command that changes the ring. */
   readonly change?: ChangeRun;
+  /** Of `access`: a secret was transferred, rights were changed, or a protection was overridden. */
+  readonly access?: AccessFacts;
+  /** Of a grant or revoke that this site was asked for: where the request came from, whatever it said of its user. */
+  readonly address?: string;
   /** The record comes from another member, which has it under this number. */
   readonly told?: { readonly by: string; readonly number: number } | undefined;
+}
+
+export interface AccessFacts extends Requester {
+  /** The name of the event in the log. */
+  readonly action: string;
 }
 
 export interface HistoryRecord extends HistoryDraft {
@@ -108,7 +119,7 @@ export function memberDrafts(
 /**
  * A record as it is stored and sent. Release 213be57 takes a history with an event that it does not know for damaged, so
  * a later event is written as a `gap`, and `about` has its name. Release 0.6.0 shows a name that it does not know as
- * missing records, so a `change` is written as `reloaded`, and recognised by its field `change`.
+ * missing records, so `change` and `access` are written as `reloaded`, and recognised by their fields.
  */
 export type WrittenRecord<T extends HistoryDraft> = Omit<T, 'event'> & {
   readonly event: TicketEvent;
@@ -116,7 +127,7 @@ export type WrittenRecord<T extends HistoryDraft> = Omit<T, 'event'> & {
 };
 
 export function writtenRecord<T extends HistoryDraft>(record: T): WrittenRecord<T> {
-  const about = record.event === 'change' ? 'reloaded' : laterEventOf(record.event);
+  const about = record.event === 'change' || record.event === 'access' ? 'reloaded' : laterEventOf(record.event);
   const event = ticketEvents.find((one) => one === record.event) ?? 'gap';
   return { ...record, event, ...(about === null ? {} : { about }) };
 }
@@ -124,9 +135,10 @@ export function writtenRecord<T extends HistoryDraft>(record: T): WrittenRecord<
 /** The event of a written record. */
 export function writtenEvent(
   event: TicketEvent,
-  { about, change }: { readonly about?: unknown; readonly change?: unknown },
+  { about, change, access }: Readonly<Partial<Record<'about' | 'change' | 'access', unknown>>>,
 ): HistoryEvent {
   if (event !== 'gap') return event;
+  if (access !== undefined) return 'access';
   return change === undefined ? (laterEventOf(about) ?? event) : 'change';
 }
 

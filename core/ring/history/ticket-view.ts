@@ -33,6 +33,8 @@ export interface Ask {
   /** The site that is to get or lose the ticket; null: unknown. */
   readonly site: string | null;
   readonly by: string;
+  /** Where the request came from; absent: unknown. */
+  readonly address?: string;
   readonly isForced: boolean;
   /** This member has accepted the request. Until then, another member may still refuse it. */
   readonly isBegun: boolean;

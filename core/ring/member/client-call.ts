@@ -3,12 +3,15 @@ import type { LogEvent } from '../../base/log-event.ts';
 import type { ClientAnswer, ResultCode } from '../wire/message.ts';
 import type { AnswerEffect, MemberEffect } from './effect.ts';
 import type { Member, Moment } from './model.ts';
+import type { Client } from './client.ts';
 
 export interface ClientCall {
   readonly member: Member;
   readonly moment: Moment;
   readonly connection: number;
+  readonly client: Client;
 }
+
 
 /** At most so many grants and revokes wait for their outcome; more are refused. */
 const PENDING_REQUESTS_MAX = 1024;
@@ -27,7 +30,7 @@ export const headerAnswer = (result: ResultCode): ClientAnswer => ({ form: 'head
 export const invalidArgument: ClientAnswer = headerAnswer('invalid-argument');
 
 export const finalAnswer = (
-  { connection }: ClientCall,
+  { connection }: Pick<ClientCall, 'connection'>,
   answer: ClientAnswer | null,
 ): AnswerEffect => ({
   kind: 'answer',

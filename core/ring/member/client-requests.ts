@@ -1,7 +1,8 @@
 /** Answers the requests of clients over TCP: lists, grants, revokes and attributes (R17). */
 import { msBetween } from '../../base/instant.ts';
+import { countRefusal } from '../../base/count-refusals.ts';
 import type { MemberId } from '../../base/address.ts';
-import { decodeRequest, authFailedAnswer, unknownTicketAnswer } from '../wire/decode-request.ts';
+import { decodeRequest, authFailedAnswer, unknownTicketAnswer, type OpenedRequest } from '../wire/decode-request.ts';
 import { judgeFreshness } from '../wire/replay-protection.ts';
 import type { ClientRequest, RefusalReason, SentAt } from '../wire/message.ts';
 import { microsecondsOf } from '../wire/sent-at.ts';
@@ -14,6 +15,7 @@ import {
   textAnswer,
   type ClientCall,
 } from './client-call.ts';
+import { isAllowed, recordForce } from './client-rights.ts';
 import { attributeListText, judgeAttributeName, ticketOwnNames } from './geo-attributes.ts';
 import { fullBecause } from './capacity.ts';
 import type { MemberEffect } from './effect.ts';
@@ -22,6 +24,7 @@ import type { Member, Moment, TicketSlot } from './model.ts';
 import { openWithKeys } from './key-rotation.ts';
 import { stepTicket } from './run-ticket.ts';
 import { serveExtended } from './serve-extended.ts';
+import type { Client } from './client.ts';
 
 type GrantOrRevoke = Extract<ClientRequest, { command: 'grant' | 'revoke-request' }>;
 type AttributeRequest = Extract<ClientRequest, { attribute: string }>;
@@ -32,28 +35,39 @@ export function onClientRequest(
   moment: Moment,
   connection: number,
   bytes: Uint8Array,
+  address: string | null = null,
 ): readonly MemberEffect[] {
-  const call = { member, moment, connection };
-  const { opened, key } = openWithKeys(member, moment.now, (one) => decodeRequest(bytes, one));
+  const siteKey = member.setup.key === null ? null : (member.setup.siteKey?.() ?? null);
+  const { opened, key } = openWithKeys(member, moment.now, (one) => decodeRequest(bytes, one), siteKey);
+  const client: Client = {
+    address,
+    key: key === null ? 'none' : key === siteKey ? 'site' : 'ring',
+    mayActForSite: siteKey === null || key === siteKey,
+    wantsEncrypted: opened.ok && opened.value.wantsEncrypted === true,
+  };
+  const call = { member, moment, connection, client };
   if (key !== null) member.clientKeys.set(connection, key);
   if (!opened.ok) {
     const { reason, answer } = opened.error;
     return [...refuseClient(call, reason), finalAnswer(call, answer)];
   }
-  const { request, sentAt, mac } = opened.value;
-  if (mac !== null) {
-    const { maxTimeSkewSecs } = member.setup.config;
-    const verdict = judgeFreshness(
-      member.clientFreshness,
-      { sentAt, mac },
-      moment.epochMs,
-      maxTimeSkewSecs,
-    );
-    const reason = verdict ?? (mayBeForgotten(call, request, sentAt) ? 'too-old' : null);
-    if (reason !== null)
-      return [...refuseClient(call, reason), finalAnswer(call, authFailedAnswer)];
-  }
-  return serve(call, request);
+  const { request } = opened.value;
+  const refusal = stalenessOf(call, opened.value) ?? (isAllowed(call, request) ? null : 'needs-site-key');
+  if (refusal !== null) return [...refuseClient(call, refusal), finalAnswer(call, authFailedAnswer)];
+  return [...recordForce(call, request), ...serve(call, request)];
+}
+
+function stalenessOf(
+  call: ClientCall,
+  { request, sentAt, mac }: OpenedRequest,
+): RefusalReason | null {
+  if (mac === null) return null;
+  const { member, moment } = call;
+  const { maxTimeSkewSecs } = member.setup.config;
+  return (
+    judgeFreshness(member.clientFreshness, { sentAt, mac }, moment.epochMs, maxTimeSkewSecs) ??
+    (mayBeForgotten(call, request, sentAt) ? 'too-old' : null)
+  );
 }
 
 /**
@@ -131,20 +145,23 @@ export function onAttributeStored(
 }
 
 function serve(call: ClientCall, request: ClientRequest): readonly MemberEffect[] {
+  const { member, connection, client } = call;
   switch (request.command) {
     case 'list':
       return [textAnswer(call, 'result-list', listText(listedTickets(call), viewOf(call)))];
     case 'peers':
       return [
-        textAnswer(call, 'result-list', peersText([...call.member.peers.values()], viewOf(call))),
+        textAnswer(call, 'result-list', peersText([...member.peers.values()], viewOf(call))),
       ];
     case 'report': {
       const { from, historyFrom = null } = request;
       noteAsking(call, from);
-      return [{ kind: 'report', ticket: null, connection: call.connection, historyFrom }];
+      const peer = member.peers.get(from);
+      if (peer !== undefined) peer.wantsEncrypted ||= client.wantsEncrypted;
+      return [{ kind: 'report', ticket: null, connection, historyFrom, client }];
     }
     case 'keeper':
-      return [{ kind: 'keeper', ticket: null, connection: call.connection, text: request.text }];
+      return [{ kind: 'keeper', ticket: null, connection, text: request.text, client }];
     case 'report-changed':
       noteAsking(call, request.from);
       return [
@@ -259,11 +276,15 @@ const storeAttribute = (
   value: string | null,
 ): MemberEffect => ({ kind: 'store-attribute', ticket, connection, name: attribute, value });
 
-function refuseClient({ member }: ClientCall, reason: RefusalReason): readonly MemberEffect[] {
-  const count = (member.strangers.get(reason) ?? 0) + 1;
-  member.strangers.set(reason, count);
-  if ((count & (count - 1)) !== 0) return [];
-  const text = `refused a request of a client: ${reason} (${String(count)} refused so far)`;
+function refuseClient(
+  { member, client }: ClientCall,
+  reason: RefusalReason,
+): readonly MemberEffect[] {
+  member.strangers.set(reason, (member.strangers.get(reason) ?? 0) + 1);
+  const address = client.address ?? 'an unknown address';
+  const count = countRefusal(member.refusedClients, `${address} ${reason}`);
+  if (count === null) return [];
+  const text = `refused a request of a client at ${address}: ${reason} (${String(count)} refused so far)`;
   return [eventEffect(null, 'warning', 'request-refused', text)];
 }
 

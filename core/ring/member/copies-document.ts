@@ -7,6 +7,7 @@ import { copiesInForce, otherSiteIds } from '../ticket/sole-holding.ts';
 import { isBehind } from '../wire/copies.ts';
 import { isLeaseless } from '../wire/leaseless.ts';
 import type { Member, Moment, TicketSlot } from './model.ts';
+import { NO_FLOOR } from '../wire/floor.ts';
 
 export const CopiesDocument = Type.Object({
   holder: Type.Union([Type.String(), Type.Null()]),
@@ -21,6 +22,8 @@ export const CopiesDocument = Type.Object({
   passesSecrets: Type.Optional(Type.Boolean()),
   /** The ticket is held here without a quorum, so another site may take the next generations too. */
   isProvisional: Type.Optional(Type.Boolean()),
+  /** The ring knows how far the data has got, and a site with less declines to run the service. */
+  hasFloor: Type.Optional(Type.Boolean()),
   sites: Type.Array(
     Type.Object({
       address: Type.String(),
@@ -55,6 +58,7 @@ export function copiesDocument(
     servesKeepers: true,
     passesSecrets: true,
     ...(state.sole === undefined ? {} : { isProvisional: true }),
+    ...(state.floor === undefined || state.floor.value === NO_FLOOR ? {} : { hasFloor: true }),
     sites: sites.map(({ id, address }) => ({
       address: address.text,
       isSelf: id === self.id,

@@ -2,6 +2,7 @@
  * What the daemon has to do for a member, in this order. Effects of one ticket wait for each `persist` in
  * front of them; effects of different tickets never wait for each other (R3, R13).
  */
+import type { Client } from './client.ts';
 import type { LogEvent } from '../../base/log-event.ts';
 import type { MemberId } from '../../base/address.ts';
 import type { DurableTicket } from '../ticket/state.ts';
@@ -41,6 +42,7 @@ export type MemberEffect =
       readonly connection: number;
       /** null: without its history. */
       readonly historyFrom: number | null;
+      readonly client: Client;
     }
   /** Answer a request of a keeper, or for one. */
   | {
@@ -48,6 +50,7 @@ export type MemberEffect =
       readonly ticket: null;
       readonly connection: number;
       readonly text: string;
+      readonly client: Client;
     }
   /** Another member announces that its report has changed. */
   | { readonly kind: 'peer-changed'; readonly ticket: null; readonly peer: MemberId }

@@ -32,6 +32,8 @@ export interface MemberSetup {
   readonly self: RingMember;
   /** null: the ring runs without authentication. */
   readonly key: AuthKey | null;
+  /** Only the hosts of this site have it. Absent or null: the ring's key is enough for all requests. */
+  readonly siteKey?: () => AuthKey | null;
   readonly random: Random;
   /** `YYYY-MM-DD HH:MM:SS` in this host's local time. */
   readonly formatTime: (epochMs: number) => string;
@@ -85,6 +87,8 @@ export interface TicketSlot {
   readonly replicas: Map<MemberId, Replica>;
   /** The last report of the keeper at this site; absent: there has been none. */
   keeper?: { readonly report: KeeperReport; readonly at: Instant };
+  /** The last request of a keeper of a release before 0.9.0, which cannot use the site's key. */
+  earlierKeeper?: { readonly address: string; readonly at: Instant };
   /** The lease, by its `since`, for which an operator has overruled the keeper's objection to this host. */
   forcedLease?: number;
 }
@@ -119,6 +123,8 @@ export interface Member {
   readonly requests: Map<number, PendingRequest>;
   /** Refused messages without a known sender. */
   readonly strangers: Map<RefusalReason, number>;
+  /** Refused requests by address and reason, for the log. */
+  readonly refusedClients: Map<string, number>;
   /** Why the journal cannot be written; null: it can (R3). */
   journalFailure: string | null;
   commitMarginMs: number;
@@ -178,6 +184,7 @@ export function createMember(setup: MemberSetup, known: MemberLists | null = nul
     areListsStored: false,
     requests: new Map(),
     strangers: new Map(),
+    refusedClients: new Map(),
     journalFailure: null,
     commitMarginMs: COMMIT_MARGIN_MS_INITIAL,
     revokeCostMs: null,

@@ -31,6 +31,8 @@ export interface Peer {
   hasAskedForReport: boolean;
   /** Wall clock of its last request for a report; 0: never. */
   lastAskedEpochMs: number;
+  /** Whether it has ever asked for an encrypted report, as releases since 0.9.0 do; absent: it has asked for none. */
+  wantsEncrypted?: boolean;
   /** How far its wall clock was at least ahead in its last signed packet. */
   aheadMs: number;
   /** Its last authentic packet was signed with the present key; counts while a new one is rolled out. */

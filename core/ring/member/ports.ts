@@ -3,6 +3,7 @@
  * gives virtual ones. Every call returns at once; outcomes come back through `done`, once, later
  * (never inside the call), and become inputs of the member.
  */
+import type { Client } from './client.ts';
 import type { Instant } from '../../base/instant.ts';
 import type { JsonValue, LogEvent } from '../../base/log-event.ts';
 import type { Problem, Result } from '../../base/problem.ts';
@@ -160,8 +161,8 @@ export interface OwnReport {
    * asked, from that number on.
    */
   ask(done: (text: string | null) => void, historyFrom: number | null): void;
-  /** Answers the JSON of a `KeeperRequest` with that of a `KeeperView`; null: it is refused. */
-  serveKeeper(request: string, done: (text: string | null) => void): void;
+  /** Answers the JSON of a `KeeperRequest` with that of a `KeeperView`; null: it cannot be served, or it `needsSiteKey`. */
+  serveKeeper(request: string, client: Client, done: (text: string | null, needsSiteKey?: boolean) => void): void;
 }
 
 export interface Log {

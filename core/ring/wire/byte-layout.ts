@@ -57,7 +57,7 @@ export const MAX_KEEPER_BYTES = 60 << 10;
 /** The largest answer that a client reads. booth has no limit; a list of 1000 tickets has about 80 kB. */
 export const MAX_ANSWER_BYTES = 4 * 1024 * 1024;
 
-/** Bits of `opts`. The last three exist only in geobooth; booth ignores them. */
+/** Bits of `opts`. All but the first two exist only in geobooth; booth ignores them. */
 export const OPT_AUTHENTICATED = 0x1;
 export const OPT_ATTRIBUTE = 0x4;
 export const OPT_MARKED = 0x100;
@@ -67,6 +67,10 @@ export const OPT_MILLISECONDS = 0x200;
 export const OPT_HANDOVER = 0x400;
 /** In a request: the client would like to send another one on this connection. */
 export const OPT_KEEP_OPEN = 0x800;
+/** In a request for a report: the client can read an encrypted answer. */
+export const OPT_WANTS_ENCRYPTED = 0x1000;
+/** The text of this report, or of this request of a keeper, is encrypted. */
+export const OPT_ENCRYPTED = 0x2000;
 
 /** Bits of `options` in client requests (docs/protocol.md#client-requests). */
 export const OPTION_IMMEDIATE = 0x1;

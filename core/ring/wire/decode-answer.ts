@@ -6,10 +6,12 @@ import type { MemberId } from '../../base/address.ts';
 import { err, ok, type Result } from '../../base/problem.ts';
 import { verify, type AuthKey } from './authentication.ts';
 import { answerCommands, reasons, resultCodes } from './codes.ts';
+import { decryptText } from './encryption.ts';
 import { judgeMagicAndVersion, leaderOf, readHeader, type Header } from './header.ts';
 import {
   HEADER_BYTES,
   MAX_ANSWER_BYTES,
+  OPT_ENCRYPTED,
   TICKET,
   TICKET_MESSAGE_BYTES,
   TRAILER_BYTES,
@@ -49,9 +51,11 @@ export function decodeAnswer(
   const mac = key === null ? ok(null) : verify(bytes, key, trailerOffset);
   if (!mac.ok) return mac;
   const covered = bytes.subarray(0, trailerOffset);
-  const text = isCovered
+  const sent = isCovered
     ? covered.subarray(HEADER_BYTES)
     : bytes.subarray(HEADER_BYTES + trailerBytes);
+  const text = command === 'report' && header.opts & OPT_ENCRYPTED ? decryptText(sent, key) : sent;
+  if (text === null) return err('bad-mac');
   const answer =
     command === 'result' ? readResult(covered, header) : readText(command, header, text);
   const { from, sentAt } = header;

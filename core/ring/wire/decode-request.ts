@@ -7,11 +7,14 @@ import { err, ok, type Result } from '../../base/problem.ts';
 import { verify, type AuthKey } from './authentication.ts';
 import { clientCommands, KEEPER_REQUEST, REPORT_CHANGED } from './codes.ts';
 import { fromAttribute } from './extended-requests.ts';
+import { decryptText } from './encryption.ts';
 import { judgeMagicAndVersion, readHeader, type Header } from './header.ts';
 import {
   ATTRIBUTE,
   ATTRIBUTE_MESSAGE_BYTES,
   HEADER_BYTES,
+  OPT_ENCRYPTED,
+  OPT_WANTS_ENCRYPTED,
   OPTION_HANDED_OVER,
   OPTION_IMMEDIATE,
   OPTION_WAIT,
@@ -40,6 +43,8 @@ export interface OpenedRequest {
   readonly sentAt: SentAt;
   /** Hexadecimal, for `judgeFreshness`; null without authentication. */
   readonly mac: string | null;
+  /** Present if the client can read an encrypted report. */
+  readonly wantsEncrypted?: true;
 }
 
 export interface RequestRefusal {
@@ -90,8 +95,11 @@ export function decodeRequest(
   if (!mac.ok) return err({ reason: mac.error, from, answer: authFailedAnswer });
   // Without a key, the last bytes may or may not be a trailer. Treat them as payload, like booth.
   const payload = key === null ? counted : counted.subarray(0, counted.length - TRAILER_BYTES);
-  const request = readRequest(payload, header);
-  return request.ok ? ok({ request: request.value, sentAt, mac: mac.value }) : request;
+  const request = readRequest(payload, header, key);
+  if (!request.ok) return request;
+  const opened = { request: request.value, sentAt, mac: mac.value };
+  const isWished = key !== null && (header.opts & OPT_WANTS_ENCRYPTED) !== 0;
+  return ok(isWished ? { ...opened, wantsEncrypted: true } : opened);
 }
 
 function judgeForm(bytes: Uint8Array): RefusalReason | null {
@@ -111,7 +119,7 @@ function authenticate(counted: Uint8Array, key: AuthKey): Result<string, Refusal
     : verify(counted, key, trailerOffset);
 }
 
-function readRequest(payload: Uint8Array, header: Header): Result<ClientRequest, RequestRefusal> {
+function readRequest(payload: Uint8Array, header: Header, key: AuthKey | null): Result<ClientRequest, RequestRefusal> {
   const { from } = header;
   const command = clientCommands.nameOf(header.command);
   switch (command) {
@@ -122,12 +130,7 @@ function readRequest(payload: Uint8Array, header: Header): Result<ClientRequest,
       return ok({ command, from });
     case 'report': {
       const { options, reason } = header;
-      if (reason === KEEPER_REQUEST)
-        return ok({
-          command: 'keeper',
-          from,
-          text: new TextDecoder().decode(payload.subarray(HEADER_BYTES)),
-        });
+      if (reason === KEEPER_REQUEST) return readKeeperRequest(payload, header, key);
       if (reason === REPORT_CHANGED) return ok({ command: 'report-changed', from });
       return ok({ command, from, ...(options === 0 ? {} : { historyFrom: options }) });
     }
@@ -141,6 +144,18 @@ function readRequest(payload: Uint8Array, header: Header): Result<ClientRequest,
     default:
       return readAttributeRequest(payload, command, from);
   }
+}
+
+function readKeeperRequest(
+  payload: Uint8Array,
+  { from, opts }: Header,
+  key: AuthKey | null,
+): Result<ClientRequest, RequestRefusal> {
+  const sent = payload.subarray(HEADER_BYTES);
+  const text = (opts & OPT_ENCRYPTED) === 0 ? sent : decryptText(sent, key);
+  return text === null
+    ? err({ reason: 'bad-mac', from, answer: authFailedAnswer })
+    : ok({ command: 'keeper', from, text: new TextDecoder().decode(text) });
 }
 
 function readAttributeRequest(

@@ -16,6 +16,7 @@ import {
 } from './codes.ts';
 import { asAttribute, isExtended } from './extended-requests.ts';
 import { handoverBytes, writeHandover } from './handover.ts';
+import { encryptText } from './encryption.ts';
 import { writeHeader } from './header.ts';
 import {
   ATTRIBUTE,
@@ -37,7 +38,9 @@ import {
   TRAILER_BYTES,
   VALUE_FIELD_BYTES,
   viewOf,
+  OPT_ENCRYPTED,
   OPT_KEEP_OPEN,
+  OPT_WANTS_ENCRYPTED,
   OPTION_SUCCESSOR,
   OPTION_UNLESS_REVOKED,
 } from './byte-layout.ts';
@@ -128,17 +131,16 @@ export function encodeRequest(
   key: AuthKey | null,
   keepsOpen = false,
 ): Uint8Array {
+  const wish = key === null ? 0 : OPT_WANTS_ENCRYPTED;
   if (request.command === 'keeper') {
-    const text = bytesOfText(request.text);
     const content = {
       ...plain,
       from: request.from,
       command: clientCommands.codeOf('report'),
       reason: KEEPER_REQUEST,
+      marks: wish,
     };
-    return assemble(HEADER_BYTES + text.length, content, { sentAt, key }, (bytes) =>
-      bytes.set(text, HEADER_BYTES),
-    );
+    return withCoveredText(request, content, { sentAt, key });
   }
   if (isExtended(request)) {
     const { from, ticket } = request;
@@ -150,7 +152,7 @@ export function encodeRequest(
     ...(request.command === 'report-changed'
       ? { command: clientCommands.codeOf('report'), reason: REPORT_CHANGED }
       : { command: clientCommands.codeOf(request.command) }),
-    marks: keepsOpen ? OPT_KEEP_OPEN : 0,
+    marks: (keepsOpen ? OPT_KEEP_OPEN : 0) | (request.command === 'report' ? wish : 0),
     options: optionsIn(request),
   };
   const sizeBytes = 'attribute' in request ? ATTRIBUTE_MESSAGE_BYTES : TICKET_MESSAGE_BYTES;
@@ -182,15 +184,28 @@ export function encodeAnswer(answer: ClientAnswer, sender: Sender): Uint8Array {
       });
     case 'text': {
       const content = { ...plain, from, command: answerCommands.codeOf(answer.command) };
-      const text = bytesOfText(answer.text);
-      if (answer.command !== 'report') return assemble(HEADER_BYTES, content, { ...sender, text });
-      return assemble(HEADER_BYTES + text.length, content, sender, (bytes) => {
-        bytes.set(text, HEADER_BYTES);
-      });
+      return answer.command === 'report'
+        ? withCoveredText(answer, content, sender)
+        : assemble(HEADER_BYTES, content, { ...sender, text: bytesOfText(answer.text) });
     }
     default:
       return unreachable(answer);
   }
+}
+
+function withCoveredText(
+  { text, isEncrypted = false }: { readonly text: string; readonly isEncrypted?: boolean },
+  content: Content,
+  { sentAt, key }: Omit<Sender, 'from'>,
+): Uint8Array {
+  const [payload, mark] =
+    isEncrypted && key !== null
+      ? [encryptText(bytesOfText(text), key, sentAt), OPT_ENCRYPTED]
+      : [bytesOfText(text), 0];
+  const marked = { ...content, marks: content.marks | mark };
+  return assemble(HEADER_BYTES + payload.length, marked, { sentAt, key }, (bytes) =>
+    bytes.set(payload, HEADER_BYTES),
+  );
 }
 
 const resultContent = (

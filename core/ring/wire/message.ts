@@ -141,8 +141,14 @@ export type ClientRequest =
       readonly ticket: string;
       readonly options: ClientOptions;
     }
-  /** `text`: the JSON of a `KeeperRequest`. */
-  | { readonly command: 'keeper'; readonly from: MemberId; readonly text: string }
+  | {
+      readonly command: 'keeper';
+      readonly from: MemberId;
+      /** The JSON of a `KeeperRequest`. */
+      readonly text: string;
+      /** Releases before 0.9.0 cannot read it then. */
+      readonly isEncrypted?: boolean;
+    }
   /** The sender's own report has changed. */
   | { readonly command: 'report-changed'; readonly from: MemberId }
   | (AttributeFields & { readonly from: MemberId; readonly ticket: string })
@@ -183,6 +189,8 @@ export type ClientAnswer =
       readonly form: 'text';
       readonly command: 'result-list' | 'attr-get' | 'attr-list' | 'report';
       readonly text: string;
+      /** Only a report can be, and only with a key. */
+      readonly isEncrypted?: boolean;
     };
 
 /** Why a message was refused. These names appear in logs, and each member counts them for each sender. */
@@ -202,6 +210,7 @@ export type RefusalReason =
   | 'not-authenticated'
   | 'bad-hash-id'
   | 'bad-mac'
+  | 'needs-site-key'
   | 'too-old'
   | 'from-the-future'
   | 'replayed'

@@ -252,8 +252,8 @@ function runDaemon(
   let answering: OwnReport | null = null;
   const report: OwnReport = {
     ask: (done, from) => (answering === null ? done(null) : answering.ask(done, from)),
-    serveKeeper: (request, done) =>
-      answering === null ? done(null) : answering.serveKeeper(request, done),
+    serveKeeper: (request, client, done) =>
+      answering === null ? done(null) : answering.serveKeeper(request, client, done),
   };
   const running = runMember(
     {

@@ -73,6 +73,7 @@ export function openRig(
   config: RingConfig,
   key: AuthKey | null = null,
   isClusterKnown = true,
+  siteKey: AuthKey | null = null,
 ): Rig {
   const [self] = config.members;
   assert(self !== undefined, 'the first member runs here');
@@ -103,6 +104,7 @@ export function openRig(
         config,
         self,
         key,
+        siteKey: () => siteKey,
         random: seededRandom(5),
         formatTime: String,
       },

@@ -153,6 +153,14 @@ const memberCommands: readonly Command[] = [
     run: async (...call) => (await import('../members/restrict-member.ts')).restrictMember(...call),
   },
   {
+    name: 'booth secure',
+    takes: '',
+    does: 'close what "geo doctor" finds open in the ring and its databases, and renew the secrets that removed members knew, without a stop',
+    flags: [...ringFlags, '--state-dir', '--known-hosts', '--output-format', '--dry-run'],
+    example: 'booth secure --dry-run',
+    run: async (...call) => (await import('../members/secure-ring.ts')).secureRing(...call),
+  },
+  {
     name: 'booth member confirm',
     takes: '<address> <reason>',
     does: 'stop a membership change from waiting for a member that is permanently gone, or that runs booth with the new configuration',

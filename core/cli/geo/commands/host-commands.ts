@@ -40,7 +40,7 @@ export const hostCommands: readonly Command[] = [
     name: 'token create',
     takes: '',
     does: 'create a token for another host and print it; it is never shown again',
-    flags: [...ringFlags, '--output-format', '--state-dir', '--right', '--user', '--lifetime'],
+    flags: [...ringFlags, '--output-format', '--state-dir', '--right', '--user', '--lifetime', '--no-force', '--ticket'],
     example: 'token create --right read --right key',
     run: async (...call) => (await import('../host-trust/token.ts')).createToken(...call),
   },

@@ -24,6 +24,9 @@ import { withNames, type MemberNames } from '../../../ring/view/member-names.ts'
 import type { Call } from '../../terminal/command.ts';
 import { outgoingChecks } from './outgoing-checks.ts';
 import { pacemakerChecks } from './pacemaker-checks.ts';
+import { certificateChecks } from '../../../host/given-certificate.ts';
+import { certificateFilesOf } from '../../../ring/config/model.ts';
+import { securityChecks } from './security-checks.ts';
 
 /** Exit code 0: no problems; 5: warnings; 1: errors. */
 export async function doctor(call: Call, terminal: Terminal): Promise<ExitCode> {
@@ -107,9 +110,11 @@ export async function examine(call: Pick<Call, 'flags' | 'here'>): Promise<reado
     await historyCheck(stateDir),
     ...eventChecks(local),
     ...(await outgoingChecks(call.here, config)),
+    ...certificateChecks(certificateFilesOf(local), Date.now()),
     ...ring,
     ...(await exposureChecks(call.here)),
     ...(await rightsChecks(call)),
+    ...(await securityChecks(call)),
     ...(role === 'site' ? await witnessChecks(config) : []),
   ];
 }

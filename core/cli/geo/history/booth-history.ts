@@ -26,6 +26,7 @@ import { addressOfSite } from '../ticket/ticket-and-site.ts';
 import { historyCsv, historyLines } from './history-text.ts';
 import { epochSNamed, TIME_FORM } from '../../../host/named-time.ts';
 import { localTimeText } from '../../../host/local-time.ts';
+import { waitingDrafts } from '../../../daemon/history/waiting-events.ts';
 
 const LIMIT = 100;
 
@@ -111,7 +112,10 @@ async function ownHistory(
     const message = `there is no history, because ${stateDir} does not exist; if the daemon uses another state folder, name it with --state-dir`;
     return err([problem('history-missing', message)]);
   }
-  return ok({ ...whole.value, records: chooseRecords(whole.value.records, choice) });
+  const last = whole.value.records.at(-1)?.number ?? 0;
+  const waiting = waitingDrafts(stateDir).map((one, index) => ({ ...one, number: last + index + 1 }));
+  const records = chooseRecords([...whole.value.records, ...waiting], choice);
+  return ok({ ...whole.value, records });
 }
 
 function readChoice(

@@ -27,6 +27,9 @@ import { clusterOf, readKey } from '../../../client/here/member-and-key.ts';
 import { readConfigBytes, readConfigFile } from '../../../client/here/config-file.ts';
 import { shareWithNodes } from '../../../daemon/site/share-with-nodes.ts';
 import { authFileIn } from '../../../ring/config/edit/authfile.ts';
+import { keepingAccessEvents } from '../../../daemon/history/waiting-events.ts';
+import { ringWithoutDaemon } from '../../../daemon/http/missed-removals.ts';
+import { certificateFilesOf } from '../../../ring/config/model.ts';
 
 const STEP_MS = 5000;
 
@@ -58,7 +61,8 @@ export async function hostServe({ here }: Call, terminal: Terminal): Promise<Exi
 /** Returns a function that starts the server, on all addresses of the host unless `api-listen` names one. */
 function opener(here: Here, log: Log): () => Promise<Listening> {
   const { configPath: path, ringName: name, stateDir } = here;
-  const { apiListen, trustedProxies } = mergeLocalConfig({}, here.local);
+  const local = mergeLocalConfig({}, here.local);
+  const { apiListen, trustedProxies } = local;
   const onFinding = ({ code, message }: Problem): void => {
     log.write({ level: 'warning', event: code, message, fields: {} });
   };
@@ -67,8 +71,9 @@ function opener(here: Here, log: Log): () => Promise<Listening> {
     server: hostname(),
     trustedProxies,
     epochMs: Date.now,
-    log,
     onFinding,
+    ring: ringWithoutDaemon(path),
+    givenCertificate: certificateFilesOf(local),
   };
   return async () => {
     const place =
@@ -79,7 +84,8 @@ function opener(here: Here, log: Log): () => Promise<Listening> {
         ? await shareWithNodes({ ...node, first: 'poll' })
         : null;
     const otherNames = sharing === null ? [] : await siteAddresses(path);
-    const served = await serveHttp({ ...options, place, sharing, otherNames }, (own) => ({
+    const recording = keepingAccessEvents(log, stateDir, Date.now);
+    const served = await serveHttp({ ...options, log: recording, place, sharing, otherNames }, (own) => ({
       ...own,
       config: configFiles({ path, name }, null, () => null),
       geoOptions: ['--config', resolvePath(path)],

@@ -1,6 +1,6 @@
 /** Runs `geo token create|list|delete`, which manage access to this host's daemon over HTTPS. */
-import { rightNamed, rights, type Right } from '../../../api/caller-rights.ts';
-import { TokenMade, TokenListDocument } from '../../../api/token-documents.ts';
+import { faultOfLimits, rightNamed, rightsText, type OperateLimits, rights, type Right } from '../../../api/caller-rights.ts';
+import { TokenMade, LIMITED_TICKETS_MAX, TokenListDocument } from '../../../api/token-documents.ts';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { localTimeText } from '../../../host/local-time.ts';
 import { printJson, type Terminal, tellErrors } from '../../terminal/terminal.ts';
@@ -11,6 +11,7 @@ import { spanWithUnitMs } from '../../../base/span.ts';
 import { valuesOf } from '../../terminal/options.ts';
 import { REQUEST_MS } from '../../../client/dial.ts';
 import { peerOrHostService } from '../../../client/own-peer.ts';
+import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
 
 /** Default user of a token, as in the manuals of pcs; a name for the log, not an account. */
 const USER = 'hacluster';
@@ -21,7 +22,10 @@ export async function createToken(call: Call, terminal: Terminal): Promise<ExitC
   const lifetimeMs = readLifetime(call.flags.get('--lifetime'));
   if (!wanted.ok) return tellErrors(terminal, [wanted.error]);
   if (!lifetimeMs.ok) return tellErrors(terminal, [lifetimeMs.error]);
+  const limits = await limitsIn(call, wanted.value);
+  if (!limits.ok) return tellErrors(terminal, [limits.error]);
   const body = {
+    ...(limits.value && { limits: limits.value }),
     user: call.flags.get('--user') ?? USER,
     rights: wanted.value,
     ...(lifetimeMs.value === null ? {} : { lifetimeMs: lifetimeMs.value }),
@@ -35,7 +39,7 @@ export async function createToken(call: Call, terminal: Terminal): Promise<ExitC
   else {
     terminal.out(`${made.value.token}\n`);
     const { id, user } = made.value;
-    const who = `token ${id} for ${user} (${wanted.value.join(', ')})`;
+    const who = `token ${id} for ${user} (${rightsText(made.value, ', ')})`;
     terminal.err(
       `${who}: keep it secret, it is never shown again. On the other host, run: geo host auth NODE (NODE: name or address of this host)\n`,
     );
@@ -52,10 +56,11 @@ export async function listTokens(call: Call, terminal: Terminal): Promise<ExitCo
   if (!list.ok) return tellErrors(terminal, list.error.problems);
   if (call.format === 'json') printJson(terminal, list.value);
   else
-    for (const { id, user, rights: held, expiresEpochMs: end, purpose } of list.value.tokens) {
+    for (const token of list.value.tokens) {
+      const { id, user, rights: held, expiresEpochMs: end, purpose } = token;
       const until = end === null ? '' : `, until ${localTimeText(end)}`;
       const invitation = held.length === 0 ? 'invitation, used' : 'invitation';
-      const what = purpose === 'invitation' ? invitation : held.join(' ');
+      const what = purpose === 'invitation' ? invitation : rightsText(token);
       terminal.out(`${id}: ${user}, ${what}${until}\n`);
     }
   return exitCode.success;
@@ -87,6 +92,22 @@ function readRights(words: readonly string[]): Result<Right[], Problem> {
     return err(problem('usage', message));
   }
   return ok(rights.filter((right) => names.includes(right)));
+}
+
+/** null: there are none. */
+async function limitsIn(call: Call, held: readonly Right[]): Promise<Result<OperateLimits | null, Problem>> {
+  const tickets = [...new Set(valuesOf(call, '--ticket').flatMap((word) => word.split(',')))];
+  const mayForce = !call.flags.has('--no-force');
+  if (mayForce && tickets.length === 0) return ok(null);
+  const limits = { mayForce, ...(tickets.length === 0 ? {} : { tickets }) };
+  const fault =
+    tickets.length > LIMITED_TICKETS_MAX
+      ? `a token can be limited to at most ${String(LIMITED_TICKETS_MAX)} tickets`
+      : faultOfLimits({ rights: held, limits });
+  if (fault !== null) return err(problem('usage', fault));
+  const known = (await call.here.usableFile()).config?.tickets.map(({ name }) => name);
+  const unknown = tickets.find((one) => known?.includes(one) === false);
+  return unknown === undefined ? ok(limits) : err(unknownTicket(unknown, known ?? []));
 }
 
 function readLifetime(text: string | undefined): Result<number | null, Problem> {

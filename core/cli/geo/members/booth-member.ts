@@ -9,7 +9,7 @@ import type { Plan } from '../../../operations/plan.ts';
 import type { Operation, Outcome } from '../../../operations/runner.ts';
 import type { MemberEdit } from '../../../ring/config/edit/member.ts';
 import { isWitnessAddress } from '../../../ring/config/witness-address.ts';
-import { misusedBecause, type Call } from '../../terminal/command.ts';
+import { kindsOf, misusedBecause, type Call } from '../../terminal/command.ts';
 import { runChange } from '../../terminal/run-change.ts';
 import { printJson, showDiff, tell, tellErrors, type Terminal } from '../../terminal/terminal.ts';
 import { configDiff } from '../booth-conf/edit-config.ts';
@@ -35,6 +35,7 @@ export async function changeMembersBy(
     edit,
     isForced: call.flags.has('--force'),
     isVoteOnly: call.flags.has('--vote-only'),
+    kinds: edit.kind === 'add' ? [] : await kindsOf(call),
   };
   const outcome = await runShowingProblems(call, terminal, (context) =>
     memberOperation(context, wanted),
@@ -64,7 +65,7 @@ export async function runShowingProblems<Survey, Action, Planned extends Plan<Ac
 }
 
 export function reportMembers(
-  { state, plan, steps }: Outcome<unknown, Omit<MemberPlan, 'steps'>>,
+  { state, plan, steps, problems }: Outcome<unknown, Omit<MemberPlan, 'steps'>>,
   call: Call,
   terminal: Terminal,
 ): ExitCode {
@@ -76,7 +77,7 @@ export function reportMembers(
   tell(terminal, 'info', `the change has ended: ${members.join(', ')}`);
   for (const name of plan.removed.filter((one) => !isWitnessAddress(one)))
     tell(terminal, 'info', `on ${name} run now: geo booth stop && geo booth disable`);
-  return exitCode.success;
+  return problems.some(({ code }) => code === 'secret-not-renewed') ? exitCode.partly : exitCode.success;
 }
 
 function showPlan(

@@ -1,5 +1,5 @@
 /** Runs `geo booth ticket grant|revoke TICKET [SITE]`. */
-import { readCopies, type CopyAsker } from '../../../client/ask-copies.ts';
+import { lossesOfForce } from '../../../client/forced-grant.ts';
 import type { ChangeReport } from '../../../client/change-request.ts';
 import { exitCode, type ExitCode } from '../../../client/exit-code.ts';
 import { ticketHint } from '../../../ring/config/unknown-ticket.ts';
@@ -11,21 +11,8 @@ import { misused, misusedBecause, type Call } from '../../terminal/command.ts';
 import { tellNews, warnOfOtherTickets, withCause } from './print-consequences.ts';
 import { ticketAndSite } from './ticket-and-site.ts';
 
-/** A forced grant is urgent, and does not depend on the answer. */
-const COPIES_MS = 1000;
-
 const SPLIT_RISK =
   'lost members that return and cannot reach this site may start the service a second time; keep those hosts switched off until they can reach it';
-
-/** An operator who only wants to skip the wait for a silent site may not know what else is overridden. */
-async function warnOfLoss(asker: CopyAsker, terminal: Terminal): Promise<void> {
-  const copies = await readCopies({ ...asker, timeoutMs: COPIES_MS });
-  const target = copies.ok ? copies.value.sites.find(({ isSelf }) => isSelf) : undefined;
-  if (target?.isBehind === true)
-    terminal.err(
-      `Warning: the copy of the data at ${target.address} is behind; a forced grant loses the acknowledged writes that it lacks\n`,
-    );
-}
 
 /**
  * Prints nothing on stdout.
@@ -47,11 +34,7 @@ export const changeCommand =
       return misusedBecause(call, terminal, `--without-quorum needs --force: ${SPLIT_RISK}`);
     if (isWithoutQuorum) terminal.err(`Warning: ${SPLIT_RISK}\n`);
     if (change === 'revoke') await warnOfOtherTickets(ticket, call.here, terminal);
-    else if (isImmediate)
-      await warnOfLoss(
-        { ring: ring.value, ticket, ...(site === null ? {} : { at: site }) },
-        terminal,
-      );
+    else if (isImmediate) tellErrors(terminal, await lossesOfForce(ring.value, ticket, site));
     const wait = {
       isImmediate,
       isWithoutQuorum,

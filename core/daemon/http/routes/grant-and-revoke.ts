@@ -7,6 +7,7 @@ import type { Problem, Result } from '../../../base/problem.ts';
 import { sendProblem } from '../refusal.ts';
 import { optionsOf, type RoutedApp } from '../route-options.ts';
 import type { ApiWorld, Begun, WantedChange } from '../world.ts';
+import { nameOf, recordAccess } from '../record-access.ts';
 
 /** Status by problem code; default 422. Not 409: that answer carries the failed operation. */
 const statusOf: Readonly<Record<string, number>> = {
@@ -19,7 +20,8 @@ const keyForm = /^[\x21-\x7e]{1,128}$/;
 /** How long an answer waits for the outcome by default. */
 const WAIT_MS = 30_000;
 
-export function addChangeRoutes(app: RoutedApp, { changes, moves, drills }: ApiWorld): void {
+export function addChangeRoutes(app: RoutedApp, world: ApiWorld): void {
+  const { changes, moves, drills } = world;
   const run = async (
     change: WantedChange['change'],
     request: FastifyRequest,
@@ -37,11 +39,13 @@ export function addChangeRoutes(app: RoutedApp, { changes, moves, drills }: ApiW
       return reply;
     }
     const { ticket, body } = asked;
+    if (change === 'grant' && body.isForced === true)
+      recordForce(world, request, ticket, `force a grant to ${body.site ?? 'this site'}`);
     const begun = await changes.begin({
       ...body,
       change,
       ticket,
-      user: userOf(request),
+      user: nameOf(request.caller),
       idempotencyKey: key ?? null,
     });
     return sendBegun(begun, body.waitMs, request, reply);
@@ -65,9 +69,16 @@ export function addChangeRoutes(app: RoutedApp, { changes, moves, drills }: ApiW
   });
 }
 
-/** The user that log and history name. */
-export const userOf = ({ caller }: FastifyRequest): string =>
-  caller.kind === 'token' ? caller.user : 'root';
+/** It is recorded whatever its outcome, which has a record of its own. */
+export function recordForce(
+  world: ApiWorld,
+  request: FastifyRequest,
+  ticket: string,
+  action: string,
+): void {
+  if (world.member.tickets.has(ticket))
+    recordAccess(world, request, 'force-asked', { text: `asked to ${action}`, ticket });
+}
 
 /** Answers with the operation when it has ended or after `waitMs`, or with the reason why it did not start. */
 export async function sendBegun(

@@ -2,7 +2,7 @@
  * HTTP requests of a host that joins the ring with an invitation (`geo booth join`): it has its ports tried, exchanges
  * lasting trust, and at last uses the invitation up. Each may be repeated.
  */
-import type { FastifyReply } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { MemberTrust, TrustDocument } from '../../../api/join-documents.ts';
 import { routes } from '../../../api/routes.ts';
 import {
@@ -14,7 +14,7 @@ import {
   membersIn,
   withdrawnIn,
 } from '../../../api/token.ts';
-import { rights, type Caller, voterRights } from '../../../api/caller-rights.ts';
+import { rights, rightsText, type Caller, type Right, voterRights } from '../../../api/caller-rights.ts';
 import { problem, type Problem, err, ok, type Result } from '../../../base/problem.ts';
 import { requestRoute } from '../../../client/route-request.ts';
 import { remotePeer } from '../../../client/find-peer.ts';
@@ -23,6 +23,7 @@ import { sendProblem } from '../refusal.ts';
 import { optionsOf, type RoutedApp } from '../route-options.ts';
 import { tryPorts } from '../../../host/try-ports.ts';
 import type { HostWorld } from '../world.ts';
+import { recordAccess } from '../record-access.ts';
 
 function refuse(reply: FastifyReply, { code, message }: Problem): FastifyReply {
   sendProblem(reply, 503, code, message);
@@ -30,7 +31,7 @@ function refuse(reply: FastifyReply, { code, message }: Problem): FastifyReply {
 }
 
 export function addJoinRoutes(app: RoutedApp, world: HostWorld): void {
-  const { tokens, knownHosts, log } = world;
+  const { tokens, knownHosts } = world;
 
   /** What the member has got before; `isOnlyNow`: only with this invitation. */
   const tokensOf = (caller: Caller, isOnlyNow: boolean): readonly TokenRecord[] => {
@@ -51,8 +52,9 @@ export function addJoinRoutes(app: RoutedApp, world: HostWorld): void {
   });
   app.route({
     ...optionsOf(routes.joinTrust),
-    handler: async ({ caller, body: { at, isForVoter = false, ...trust } }, reply) => {
-      const { member, isVoteOnly } = invitationOf(caller);
+    handler: async (request, reply) => {
+      const { at, isForVoter = false, ...trust } = request.body;
+      const { member, isVoteOnly } = invitationOf(request.caller);
       if (at !== undefined && !isForVoter && isVoter(tokens.list(), at))
         return refuse(
           reply,
@@ -65,7 +67,7 @@ export function addJoinRoutes(app: RoutedApp, world: HostWorld): void {
       const wanted = { ...trust, member, ...(isVoteOnly ? { isVoteOnly, isNode: false } : {}) };
       const trusted =
         at === undefined
-          ? await trustMember(world, wanted, tokensOf(caller, wanted.isNode))
+          ? await trustMember(world, request, wanted, tokensOf(request.caller, wanted.isNode))
           : await introduce(at, wanted, knownHosts);
       return trusted.ok ? reply.send(trusted.value) : refuse(reply, trusted.error);
     },
@@ -73,22 +75,24 @@ export function addJoinRoutes(app: RoutedApp, world: HostWorld): void {
   addTrustRoutes(app, world);
   app.route({
     ...optionsOf(routes.joinUndo),
-    handler: async ({ caller }, reply) => {
+    handler: async (request, reply) => {
+      const { caller } = request;
       const { member } = invitationOf(caller);
       const known = await forgetHost(knownHosts, member);
       if (!known.ok) return refuse(reply, known.error);
       for (const { id } of tokensOf(caller, true)) await tokens.remove(id);
+      const text = `deleted the new tokens of ${member}, which could not join`;
+      recordAccess(world, request, 'token-deleted', { text, member });
       return reply.send({ member });
     },
   });
   app.route({
     ...optionsOf(routes.joinEnd),
-    handler: async ({ caller }, reply) => {
-      const { id, member } = invitationOf(caller);
+    handler: async (request, reply) => {
+      const { id, member } = invitationOf(request.caller);
       const used = await tokens.useUp(id);
       if (!used.ok) return refuse(reply, used.error);
-      const message = `${member} has joined the ring`;
-      log.write({ level: 'info', event: 'member-joined', message, fields: { member } });
+      recordAccess(world, request, 'member-joined', { text: `${member} has joined the ring`, member });
       return reply.send({ member });
     },
   });
@@ -99,31 +103,29 @@ const isVoter = (all: readonly TokenRecord[], member: string): boolean =>
 
 /** What a member that this host trusts may ask on behalf of another one. */
 function addTrustRoutes(app: RoutedApp, world: HostWorld): void {
-  const { tokens, log } = world;
+  const { tokens } = world;
   app.route({
     ...optionsOf(routes.memberTrust),
-    handler: async ({ body }, reply) => {
+    handler: async (request, reply) => {
+      const { body } = request;
       if (withdrawnIn(tokens.list()).includes(body.member) && body.isInvited !== true) {
-        const message = `an operator has deleted the token of ${body.member}; to restore it, run on ${world.server}: geo booth invite ${body.member}`;
+        const message = `an operator has deleted the token of ${body.member}, or had removed that member; to restore it, run on ${world.server}: geo booth invite ${body.member}`;
         return refuse(reply, problem('token-withdrawn', message));
       }
       const isEarlier = ({ purpose, user }: TokenRecord): boolean =>
         purpose === 'member' && user === body.member && !body.isNode;
-      const trusted = await trustMember(world, body, tokens.list().filter(isEarlier));
+      const trusted = await trustMember(world, request, body, tokens.list().filter(isEarlier));
       return trusted.ok ? reply.send(trusted.value) : refuse(reply, trusted.error);
     },
   });
   app.route({
     ...optionsOf(routes.restrictMember),
-    handler: async ({ body: { member } }, reply) => {
+    handler: async (request, reply) => {
+      const { member } = request.body;
       const done = await tokens.restrict(member);
       if (!done.ok) return refuse(reply, done.error);
-      log.write({
-        level: 'info',
-        event: 'member-trusted',
-        message: `${member} now has only the rights read and operate on this host`,
-        fields: { member },
-      });
+      const text = `${member} now has only the rights read and operate on this host`;
+      recordAccess(world, request, 'member-trusted', { text, member });
       return reply.send({ member });
     },
   });
@@ -131,10 +133,12 @@ function addTrustRoutes(app: RoutedApp, world: HostWorld): void {
 
 /** Stores the token of the new member, and makes one for it in place of `earlier` ones. */
 async function trustMember(
-  { tokens, certificate, knownHosts, log, server }: HostWorld,
+  world: HostWorld,
+  request: FastifyRequest,
   { member, port, token, isVoteOnly = false }: MemberTrust,
   earlier: readonly TokenRecord[],
 ): Promise<Result<TrustDocument, Problem>> {
+  const { tokens, certificate, knownHosts, server } = world;
   const shown = readToken(token);
   const { fingerprint = null } = certificate() ?? {};
   if (shown === null || fingerprint === null)
@@ -146,20 +150,28 @@ async function trustMember(
     [member]: { ...host, ...(hosts[member]?.onlyVotes === true ? { onlyVotes: true } : {}) },
   }));
   if (!known.ok) return known;
-  const wanted = {
-    user: member,
-    rights: isVoteOnly ? voterRights : rights,
-    lifetimeMs: null,
-    purpose: 'member',
-  } as const;
-  const made = await tokens.make(wanted);
+  const allowed = withinCaller(world, request.caller, isVoteOnly ? voterRights : rights);
+  const made = await tokens.make({ ...allowed, user: member, purpose: 'member' });
   if (!made.ok) return made;
   for (const { id } of earlier) await tokens.remove(id);
-  const message = isVoteOnly
-    ? `${member} trusts this host, and has only the rights read and operate here`
-    : `${member} and this host trust each other`;
-  log.write({ level: 'info', event: 'member-trusted', message, fields: { member } });
+  const text = `exchanged tokens with ${member}, which has token ${made.value.record.id} here: ${rightsText(allowed)}`;
+  recordAccess(world, request, 'member-trusted', { text, member });
   return ok({ token: printToken({ fingerprint, ...made.value.credential }) });
+}
+
+/** No token can create one that allows more, or lasts longer. An invitation is made for just that. */
+function withinCaller(
+  { tokens }: HostWorld,
+  caller: Caller,
+  wanted: readonly Right[],
+): { readonly rights: readonly Right[]; readonly lifetimeMs: number | null } {
+  if (caller.kind !== 'token' || caller.purpose === 'invitation')
+    return { rights: wanted, lifetimeMs: null };
+  const end = tokens.list().find(({ id }) => id === caller.id)?.expiresEpochMs ?? null;
+  return {
+    rights: wanted.filter((right) => caller.rights.includes(right)),
+    lifetimeMs: end === null ? null : end - Date.now(),
+  };
 }
 
 const INTRODUCE_MS = 5000;

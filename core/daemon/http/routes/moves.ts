@@ -1,18 +1,21 @@
 /** HTTP requests that plan, start and cancel moves of tickets. */
 import { routes } from '../../../api/routes.ts';
-import { sendBegun, sendRefusal, sendUnknownOperation, userOf } from './grant-and-revoke.ts';
+import { sendBegun, sendRefusal, sendUnknownOperation, recordForce } from './grant-and-revoke.ts';
 import { sendProblem } from '../refusal.ts';
 import { optionsOf, type RoutedApp } from '../route-options.ts';
 import type { ApiWorld } from '../world.ts';
+import { nameOf } from '../record-access.ts';
 
 const RECENT_MS = 5 * 60_000;
 
-export function addMoveRoutes(app: RoutedApp, { changes, moves, drills, moment }: ApiWorld): void {
+export function addMoveRoutes(app: RoutedApp, world: ApiWorld): void {
+  const { changes, moves, drills, moment } = world;
   app.route({
     ...optionsOf(routes.move),
     handler: async (request, reply) => {
       const { params, body } = request;
-      const wanted = { ...body, ticket: params.ticket, user: userOf(request) };
+      if (body.isForced === true) recordForce(world, request, params.ticket, `force a move to ${body.site ?? 'another site'}`);
+      const wanted = { ...body, ticket: params.ticket, user: nameOf(request.caller) };
       return sendBegun(await moves.begin(wanted), body.waitMs, request, reply);
     },
   });
@@ -42,7 +45,7 @@ export function addMoveRoutes(app: RoutedApp, { changes, moves, drills, moment }
     ...optionsOf(routes.cancel),
     handler: (request, reply) => {
       const { id } = request.params;
-      const user = userOf(request);
+      const user = nameOf(request.caller);
       const cancelled = moves.cancel(id, `cancelled by ${user}`) ?? drills.cancel(id, user);
       if (cancelled !== null) return reply.send(cancelled);
       if (changes.find(id) === null) return sendUnknownOperation(reply);

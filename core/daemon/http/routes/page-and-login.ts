@@ -11,6 +11,9 @@ import { loginLinks } from '../login-links.ts';
 import { sendProblem } from '../refusal.ts';
 import { optionsOf, type RoutedApp } from '../route-options.ts';
 import type { ApiWorld } from '../world.ts';
+import { rightsText } from '../../../api/caller-rights.ts';
+import { accessEvent } from '../../../base/access-event.ts';
+import { recordAccess, requesterOf } from '../record-access.ts';
 
 /** All files of the page, with their types. */
 const types: Readonly<Record<string, string>> = {
@@ -52,12 +55,13 @@ export function addPageRoutes(app: RoutedApp, world: ApiWorld): void {
 }
 
 function addSessionRoutes(app: RoutedApp, world: ApiWorld): void {
-  const { tokens, log, certificate, place } = world;
+  const { tokens, shownCertificate, place } = world;
   const links = loginLinks(Date.now);
   app.route({
     ...optionsOf(routes.makeLink),
-    handler: ({ body }, reply) => {
-      const { fingerprint = null } = certificate() ?? {};
+    handler: (request, reply) => {
+      const { body } = request;
+      const { fingerprint = null } = shownCertificate() ?? {};
       if (fingerprint === null || place === null) {
         const message =
           'this member has no HTTPS, so it has no page: see api-listen in NAME.local.conf, and the log of the daemon';
@@ -65,6 +69,8 @@ function addSessionRoutes(app: RoutedApp, world: ApiWorld): void {
         return reply;
       }
       const { secret, expiresEpochMs } = links.make(body);
+      const text = `created a link to the page for ${body.user}: ${rightsText(body)}`;
+      recordAccess(world, request, 'page-link', { text });
       const url = `https://${withPort(place.address, place.port)}/ui/#login=${secret}`;
       return reply.code(201).send({ url, expiresEpochMs, fingerprint });
     },
@@ -85,8 +91,9 @@ function addSessionRoutes(app: RoutedApp, world: ApiWorld): void {
         return reply;
       }
       const { record, credential } = made.value;
-      const message = `${record.user} logged in to the page: ${record.rights.join(', ')}`;
-      log.write({ level: 'info', event: 'page-login', message, fields: { token: record.id } });
+      const text = `${record.user} logged in to the page with token ${record.id}: ${rightsText(record)}`;
+      const requester = { ...requesterOf(world, request), credential: 'a link of geo ui' };
+      world.log.write(accessEvent('page-login', text, requester, { token: record.id }));
       setSession(request, reply, credentialText(credential), SESSION_SECS);
       return reply.send(wanted);
     },
@@ -102,6 +109,8 @@ function addSessionRoutes(app: RoutedApp, world: ApiWorld): void {
         sendProblem(reply, 503, removed.error.code, removed.error.message);
         return reply;
       }
+      const text = `deleted token ${caller.id} at the end of its session`;
+      recordAccess(world, request, 'token-deleted', { text, token: caller.id });
       setSession(request, reply, '', 0);
       return reply.send({ user: caller.user, rights: [...caller.rights] });
     },

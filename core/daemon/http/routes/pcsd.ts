@@ -2,7 +2,7 @@
  * Answers pcs as a pcsd does, so that `pcs host auth`, `pcs booth pull`, `pcs booth config NODE` and
  * `pcs booth sync` work with a host of geobooth.
  */
-import type { FastifyReply } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import { basename } from 'node:path';
 import {
   pcsText,
@@ -14,7 +14,7 @@ import {
   type PcsdConfig,
   type SentFiles,
 } from '../../../api/pcsd.ts';
-import type { Caller, Need } from '../../../api/caller-rights.ts';
+import { judge, type Need } from '../../../api/caller-rights.ts';
 import { credentialText } from '../../../api/token.ts';
 import type { Problem } from '../../../base/problem.ts';
 import { readConfigBytes } from '../../../client/here/config-file.ts';
@@ -24,7 +24,7 @@ import {
   type KeyFile,
   type RingFiles,
 } from '../../../client/here/ring-files.ts';
-import { callerText, nameOf, recordKeySent } from './config.ts';
+import { recordAccess } from '../record-access.ts';
 import { needText, type RoutedApp } from '../route-options.ts';
 import type { HostWorld } from '../world.ts';
 
@@ -56,8 +56,7 @@ export async function addPcsdRoutes(app: RoutedApp, world: HostWorld): Promise<v
           description: `${needText(need)} The body is a form, as pcs sends it to pcsd.`,
         },
         handler: (request, reply) => {
-          const { caller, ip, body = {} } = request;
-          return handler({ world, caller, address: ip, form: body }, reply);
+          return handler({ world, request, form: request.body ?? {} }, reply);
         },
       });
     }
@@ -110,8 +109,7 @@ const requests: readonly PcsRequest[] = [
 
 interface Asked {
   readonly world: HostWorld;
-  readonly caller: Caller;
-  readonly address: string;
+  readonly request: FastifyRequest;
   readonly form: Form;
 }
 
@@ -136,19 +134,18 @@ function logIn({ world: { tokens }, form }: Asked, reply: FastifyReply): Fastify
 
 /** Sends the key only to callers with the right `key`; others get the configuration alone. */
 async function getConfig(asked: Asked, reply: FastifyReply): Promise<FastifyReply> {
-  const { world, caller, address, form } = asked;
+  const { world, request, form } = asked;
   const { path } = world.config;
   if (!isOurs(path, `${form['name'] ?? 'booth'}.conf`)) return say(reply, 400, onlyOurs(path));
   const file = readConfigBytes(path);
   if (!file.ok) return say(reply, 400, file.error.message);
   const text = pcsText(file.value);
   if (!text.ok) return say(reply, 400, text.error.message);
-  const mayHaveKey =
-    caller.kind === 'local' || (caller.kind === 'token' && caller.rights.includes('key'));
+  const mayHaveKey = judge(request.caller, 'key') === 'allowed';
   const key = mayHaveKey ? await readRingKey(path, file.value) : null;
   if (key?.ok === false) return say(reply, 400, key.error.message);
   const sent = key?.value ?? null;
-  if (sent !== null) recordKeySent(world.log, caller, address);
+  if (sent !== null) recordAccess(world, request, 'key-sent', { text: "sent the ring's key to pcs" });
   const answer: PcsdConfig = {
     config: { name: basename(path), data: text.value },
     authfile: {
@@ -212,15 +209,15 @@ const onlyOurs = (path: string): string =>
 
 /** null: the files are on disk; else the reason why nothing has changed. */
 async function replace(
-  { world, caller, address }: Asked,
+  { world, request }: Asked,
   files: RingFiles,
 ): Promise<string | null> {
   const replaced = await replaceRing(world.config.path, files);
   if (!replaced.ok) return replaced.error.map(lineOf).join('\n');
-  const user = nameOf(caller);
   const { isChanged } = replaced.value;
-  const message = `${callerText(caller, address)} ${isChanged ? 'replaced' : 'sent, unchanged,'} the configuration with pcs`;
-  world.log.write({ level: 'info', event: 'config-pushed', message, fields: { user, isChanged } });
+  const sent = files.key === null ? 'booth.conf' : 'booth.conf and the key';
+  const text = `${isChanged ? 'stored' : 'already had'} ${sent} from pcs`;
+  recordAccess(world, request, 'config-pushed', { text, isChanged });
   return null;
 }
 

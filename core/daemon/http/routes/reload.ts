@@ -3,31 +3,25 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { ConfigReloaded } from '../../../api/documents.ts';
 import { routes } from '../../../api/routes.ts';
 import type { Problem, Result } from '../../../base/problem.ts';
-import { nameOf } from './config.ts';
+import { recordAccess } from '../record-access.ts';
 import { refusedStatus, sendFindings } from '../refusal.ts';
 import { optionsOf, type RoutedApp } from '../route-options.ts';
 import type { ApiWorld } from '../world.ts';
 
-export function addReloadRoutes(app: RoutedApp, { reloading, config, log }: ApiWorld): void {
+export function addReloadRoutes(app: RoutedApp, world: ApiWorld): void {
+  const { reloading, config } = world;
   const answer = (
-    { caller }: FastifyRequest,
+    request: FastifyRequest,
     reply: FastifyReply,
     done: Result<ConfigReloaded, readonly Problem[]>,
   ): FastifyReply => {
-    const user = nameOf(caller);
     if (!done.ok) {
       sendFindings(reply, refusedStatus(done.error), done.error);
       return reply;
     }
-    const { fingerprint, isActive } = done.value;
-    const message = `${user} activated the configuration ${fingerprint}`;
-    if (isActive)
-      log.write({
-        level: 'info',
-        event: 'config-reloaded',
-        message,
-        fields: { user, fingerprint },
-      });
+    const { fingerprint, isActive, isKeyNew } = done.value;
+    const text = `activated the configuration ${fingerprint}${isKeyNew ? ' with a new key' : ''}`;
+    if (isActive) recordAccess(world, request, 'config-reloaded', { text, fingerprint });
     return reply.send(done.value);
   };
   app.route({

@@ -13,7 +13,7 @@ import { timeLine } from '../../../ring/history/time-line.ts';
 import { unknownTicket } from '../../../ring/config/unknown-ticket.ts';
 import { sendProblem } from '../refusal.ts';
 import { optionsOf, type RoutedApp } from '../route-options.ts';
-import { userOf } from './grant-and-revoke.ts';
+import { requesterOf } from '../record-access.ts';
 import type { ApiWorld } from '../world.ts';
 
 /** `snapshotMs`: how old the lists may be; single tickets are always current. */
@@ -75,7 +75,6 @@ export function addRingRoutes(app: RoutedApp, world: ApiWorld, snapshotMs: numbe
 
 const HISTORY_LIMIT = 100;
 
-const LOCAL = 'root at this member';
 
 const DAY_MS = 86_400_000;
 
@@ -85,10 +84,7 @@ export function addHistoryRoutes(app: RoutedApp, world: ApiWorld): void {
   app.route({
     ...optionsOf(routes.recordChange),
     handler: (request) => {
-      const { caller, body } = request;
-      const credential =
-        caller.kind === 'token' ? `token ${caller.id} of ${userOf(request)}` : LOCAL;
-      const run = { ...body, credential };
+      const run = { ...request.body, ...requesterOf(world, request) };
       world.runs.note(run, moment().now);
       world.log.write(changeEvent(run));
       return { server: member.setup.self.address.text };

@@ -5,6 +5,7 @@ import { recentKeeperReport } from '../../../ring/report/with-keeper.ts';
 import { sendProblem } from '../refusal.ts';
 import { optionsOf, type RoutedApp } from '../route-options.ts';
 import type { ApiWorld } from '../world.ts';
+import { recordAccess } from '../record-access.ts';
 
 export function addServiceRoutes(app: RoutedApp, world: ApiWorld): void {
   app.route({
@@ -18,16 +19,14 @@ export function addServiceRoutes(app: RoutedApp, world: ApiWorld): void {
   });
   app.route({
     ...optionsOf(routes.postgresOffer),
-    handler: async ({ params: { ticket }, caller }, reply) => {
-      // An invitation has the right `key` only to fetch the key of the ring.
-      if (caller.kind === 'token' && caller.purpose === 'invitation') {
-        sendProblem(reply, 403, 'api-denied', 'an invitation gives no access to a database');
-        return reply;
-      }
+    handler: async (request, reply) => {
+      const { ticket } = request.params;
       const slot = world.member.tickets.get(ticket);
       const sealed = slot && recentKeeperReport(slot, world.moment().now)?.offer;
       const site = { ticket, sealed, stateDir: world.stateDir, key: world.member.setup.key };
       const offer = slot && (await world.loadOffers?.())?.(site);
+      const text = 'sent the replication password';
+      if (offer) recordAccess(world, request, 'password-sent', { text, ticket });
       if (offer) return reply.send(offer);
       const message = `${world.server} has no PostgreSQL server for this ticket; at the site that has the data, run: geo postgres primary TICKET`;
       sendProblem(reply, 404, 'postgres-failed', message);

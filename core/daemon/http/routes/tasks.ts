@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import * as Type from 'typebox';
 import { Check } from 'typebox/schema';
 import { parseJson } from '../../../base/json.ts';
-import type { FastifyReply } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type ApplyLock, lockAfter } from '../../../api/apply-lock.ts';
 import { routes } from '../../../api/routes.ts';
 import type { TaskDocument } from '../../../api/task-routes.ts';
@@ -28,7 +28,8 @@ import { programFolder } from '../../process/program.ts';
 import { sendProblem } from '../refusal.ts';
 import { type RoutedApp, optionsOf } from '../route-options.ts';
 import type { HostWorld } from '../world.ts';
-import { nameOf, callerText } from './config.ts';
+import { accessEvent, type AccessAction } from '../../../base/access-event.ts';
+import { nameOf, requesterOf } from '../record-access.ts';
 
 interface StartedTask {
   readonly isChange: boolean;
@@ -49,14 +50,16 @@ const GRACE_MS = 60_000;
 /** Its answer gives the caller the rights of this host on all other members. */
 const TrustTask = Type.Object({ task: Type.Object({ kind: Type.Literal('trust') }) });
 
-export function addTaskRoutes(app: RoutedApp, { geoOptions, log }: HostWorld): void {
+export function addTaskRoutes(app: RoutedApp, world: HostWorld): void {
+  const { geoOptions } = world;
   const tasks = new Map<string, StartedTask>();
   const running = (): readonly StartedTask[] =>
     [...tasks.values()].filter(({ isRunning }) => isRunning);
   let lock: ApplyLock | null = null;
   app.route({
     ...optionsOf(routes.startTask),
-    handler: ({ body, caller, ip }, reply) => {
+    handler: (request, reply) => {
+      const { body } = request;
       if (running().length >= RUNNING_MAX) {
         sendProblem(
           reply,
@@ -78,20 +81,7 @@ export function addTaskRoutes(app: RoutedApp, { geoOptions, log }: HostWorld): v
         clearTimeout(abandonment);
         setTimeout(() => tasks.delete(id), KEPT_MS).unref();
       });
-      if (body.isChange)
-        log.write({
-          level: 'info',
-          event: 'apply-task',
-          message: `${callerText(caller, ip)} changes this host with geo apply`,
-          fields: { user: nameOf(caller) },
-        });
-      if (Check(TrustTask, parseJson(body.input)))
-        log.write({
-          level: 'info',
-          event: 'tokens-sent',
-          message: `sent the tokens that this host has for other members to ${callerText(caller, ip)}`,
-          fields: { user: nameOf(caller) },
-        });
+      recordTask(world, request, body, ended);
       return reply.send({ id });
     },
   });
@@ -116,6 +106,29 @@ export function addTaskRoutes(app: RoutedApp, { geoOptions, log }: HostWorld): v
       return { otherHost: lock.run === body.run ? null : lock.host };
     },
   });
+}
+
+const WitnessSurvey = Type.Object({ survey: Type.Object({ witness: Type.Object({}) }) });
+
+function recordTask(
+  world: HostWorld,
+  request: FastifyRequest,
+  { input, isChange }: TaskRequest,
+  ended: Promise<TaskDocument>,
+): void {
+  const requester = requesterOf(world, request);
+  const fields = { user: nameOf(request.caller), ...requester };
+  const message = `${requester.credential} changes this host with geo apply, from ${requester.address}`;
+  if (isChange) world.log.write({ level: 'info', event: 'apply-task', message, fields });
+  const record = (action: AccessAction, text: string): void =>
+    world.log.write(accessEvent(action, text, requester, fields));
+  if (Check(TrustTask, parseJson(input)))
+    record('tokens-sent', 'sent the tokens that this host has for other members');
+  if (request.caller.kind === 'token')
+    void ended.then(({ output = '' }) => {
+      if (Check(WitnessSurvey, parseJson(output)))
+        record('witness-sent', 'sent the credentials of the witness');
+    });
 }
 
 async function sendOutcome(

@@ -11,6 +11,7 @@ import { addHistoryRoutes, addRingRoutes } from './ring.ts';
 import { addServiceRoutes } from './services.ts';
 import type { RoutedApp } from '../route-options.ts';
 import type { ApiWorld } from '../world.ts';
+import { addSecurityRoutes } from './security.ts';
 
 export function addMemberRoutes(app: RoutedApp, world: ApiWorld, snapshotMs: number): void {
   addRingRoutes(app, world, snapshotMs);
@@ -24,4 +25,5 @@ export function addMemberRoutes(app: RoutedApp, world: ApiWorld, snapshotMs: num
   addReloadRoutes(app, world);
   addPageRoutes(app, world);
   addClusterRoutes(app, world);
+  addSecurityRoutes(app, world);
 }

@@ -6,6 +6,7 @@ import { renewSecrets } from '../operations/rotate-password.ts';
 import { secure } from '../operations/secure.ts';
 import { surveyServers } from '../operations/survey-servers.ts';
 import { collectPostgres } from './support-bundle.ts';
+import { readRecord } from '../server/record.ts';
 
 export const postgresOperations: DataOperations = {
   ...postgresInRingFile,
@@ -13,5 +14,6 @@ export const postgresOperations: DataOperations = {
   perform: performDatabaseTask,
   renewSecrets,
   secure,
+  isHere: (stateDir, ticket) => readRecord(stateDir, ticket) !== null,
   collect: collectPostgres,
 };

@@ -95,7 +95,7 @@ async function askerOf({ ring: name, ticket }: Resource): Promise<CopyAsker> {
   const ring = await resolveHere({
     configPath: configPath(name),
     self: null,
-    stateDir: null,
+    stateDir: process.env['GEOBOOTH_STATE_DIR'] ?? null,
   }).ring();
   if (!ring.ok) throw new PostgresFailure(ring.error.map(({ message }) => message).join('; '));
   return { ring: ring.value, ticket, timeoutMs: KEEPER_WAIT_MS + ASK_MS };

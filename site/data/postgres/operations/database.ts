@@ -23,6 +23,7 @@ import {
 } from '../../../../core/operations/runner.ts';
 
 export interface Database extends CopyAsker {
+  readonly ring: OwnRing;
   readonly context: OperationContext;
   /** The address of this site. */
   readonly self: string;

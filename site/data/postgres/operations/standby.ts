@@ -5,7 +5,7 @@ import type { KeeperNote } from '../documents/notes.ts';
 import { keyringIn, type Keyring } from '../documents/secrets.ts';
 import type { PostgresOffer } from '../../../../core/api/postgres-offer.ts';
 import { routes } from '../../../../core/api/routes.ts';
-import { changeCopy, readCopies } from '../../../../core/client/ask-copies.ts';
+import { readCopies } from '../../../../core/client/ask-copies.ts';
 import { connectToSite, type SqlConnection, using } from '../server/connection.ts';
 import { readControl } from '../server/control-file.ts';
 import { readAsOwner, removeAsOwner, writeAsOwner } from '../../../../core/host/owned-files.ts';
@@ -54,6 +54,7 @@ import { handBack, starterOf, takeOver } from './starter.ts';
 import { comparisonStep } from './accept.ts';
 import type { StoredAccess } from '../documents/access.ts';
 import { accessOfStandby, allowSites, askForAdmission, forgetSites } from './site-access.ts';
+import { markCopyAt } from '../../../../core/operations/mark-copy.ts';
 
 const CATCH_UP_MS = 600_000;
 /** A standby that only waits for its next connection is current within this time, and needs no new copy. */
@@ -341,7 +342,7 @@ function stopSteps(
     },
     {
       what: 'record that this site is behind until it has caught up',
-      run: async () => void must(await changeCopy(primary, { kind: 'behind', site: self }, null)),
+      run: async () => void must(await markCopyAt(context, primary, { site: self, isBehind: true })),
     },
   ];
 }

@@ -20,6 +20,8 @@ import { openRig, type Rig } from '../manual-ports.ts';
 import { runBook } from '../../../../core/ring/history/change-run.ts';
 import { newTally } from '../../../../core/ring/metrics/tally.ts';
 import { ringConfig } from '../../../../site/simulation/ring-config.ts';
+import { ringWithoutDaemon } from '../../../../core/daemon/http/missed-removals.ts';
+import { openRemovals } from '../../../../core/daemon/http/removed-members.ts';
 
 export interface PlayedWorld {
   readonly api: ApiWorld;
@@ -94,6 +96,16 @@ export function apiWorld(
       history: historyReader(nodeFiles, folder),
       log: { write: (event) => logged.push(event) },
       certificate: () => ({ fingerprint: 'ab'.repeat(32), endsEpochMs: 2_000_000_000_000 }),
+      shownCertificate: () => ({ fingerprint: 'ab'.repeat(32), endsEpochMs: 2_000_000_000_000 }),
+      removals: openRemovals({
+        stateDir: folder,
+        store: tokens,
+        ring: ringWithoutDaemon(join(folder, 'none.conf')),
+        log: { write: (event) => logged.push(event) },
+        epochMs: Date.now,
+        onFinding: () => undefined,
+        removalsAt: () => Promise.resolve([]),
+      }),
       runs: runBook(),
       tally: newTally(),
       trustedProxies: [],

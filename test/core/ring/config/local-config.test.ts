@@ -50,7 +50,7 @@ test('all problems are found at once', () => {
     '5 listen: expected an IP address without port, found "10.0.0.1:9929"',
     '6 self: expected an address of booth.conf, found ""',
     '7 expected = after "x", found the end of the line: write key = value',
-    '8 unknown key "zzz": known keys are self, member-name, cluster, state-dir, listen, api-listen, check-listen, trusted-proxy, watchdog, self-fence, dead-man, prefer, drill, failover-sites, move-on-failure, health-check, handler-dry-run, event-agent, webhook, webhook-secret, webhook-ca',
+    '8 unknown key "zzz": known keys are self, member-name, cluster, state-dir, listen, api-listen, api-certificate, api-certificate-key, check-listen, trusted-proxy, watchdog, self-fence, dead-man, prefer, drill, failover-sites, move-on-failure, health-check, handler-dry-run, event-agent, webhook, webhook-secret, webhook-ca',
     '9 self is already set on line 6, and this line replaces it: remove one of the two',
   ]);
 });
@@ -225,6 +225,8 @@ test('flags win over the file, the file over the defaults', () => {
     trustedProxies: [],
     watchdog: null,
     selfFence: null,
+    apiCertificate: null,
+    apiCertificateKey: null,
     checkListen: null,
     movesOnFailure: null,
     isLeaseEnforced: true,
@@ -264,6 +266,8 @@ test('every setting is explained', () => {
     'state-dir',
     'listen',
     'api-listen',
+    'api-certificate',
+    'api-certificate-key',
     'check-listen',
     'trusted-proxy',
     'watchdog',

@@ -1,0 +1,30 @@
+/** What the HTTP routes do in the name of this site. */
+import { ok, warning } from '../../base/problem.ts';
+import type { Member } from '../../ring/member/model.ts';
+import type { OwnSite } from '../http/world.ts';
+import { reachable } from '../grant/send-to-site.ts';
+import type { DaemonSettings } from '../settings.ts';
+import { createSiteKey } from './own-key.ts';
+import type { Sharing } from './share-with-nodes.ts';
+
+
+const notShared = warning(
+  'site-key-missing',
+  'the cluster has not stored the key of this site; see the log of the daemon, and run the command again',
+);
+
+export const ownSite = (settings: DaemonSettings, member: Member, sharing: Sharing | null): OwnSite => ({
+  isPacemaker: sharing !== null,
+  createKey: async () => {
+    if (sharing === null) return createSiteKey(settings.stateDir);
+    return (await sharing.createSiteKey()) ? [] : [notShared];
+  },
+  changeCopy: async (ticket, wanted) => {
+    const { changeCopy } = await import('../../client/ask-copies.ts');
+    const { config, key, self } = member.setup;
+    const { stateDir } = settings;
+    const daemonAt = reachable(settings, self).address;
+    const ring = { config, key, self: ok(self), daemonAt, stateDir, isPacemakerNode: false };
+    return changeCopy({ ring, ticket }, wanted, null);
+  },
+});

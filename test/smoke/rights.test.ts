@@ -1,0 +1,86 @@
+/** Tries every row of the table in docs/security.md as every party, with real daemons, hosts and users. */
+import { chmodSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished } from 'vitest';
+import { addresses, makeDatabaseHosts, PATIENCE, sites, type Name } from '../interop/postgres/database-hosts.ts';
+import { bundleProgram } from '../support/bundle-program.ts';
+import { testWith } from '../support/requirements.ts';
+import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
+import { rightsTable } from './rights-table.ts';
+
+const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql', 'pacemaker'] as const;
+const [one, two] = sites;
+const [voter, removed] = ['arbitrator-node', 'cluster3-node1'] as const;
+
+const PROGRAM = `import { readFileSync } from 'node:fs';
+import { tryRequests } from './try-requests.ts';
+import { waitUntil } from '../support/wait-until.ts';
+void tryRequests(JSON.parse(readFileSync(0, 'utf8'))).then((allowed) => console.log(JSON.stringify(allowed)));`;
+
+testWith(needs, 'each party can do what the manual says, and no more', async () => {
+  const hosts = await makeDatabaseHosts(removed);
+  onTestFinished(() => hosts.dispose());
+  const folder = await makeTemporaryDirectory('rights');
+  onTestFinished(() => folder.remove());
+  chmodSync(folder.path, 0o755);
+  const program = await bundleProgram(PROGRAM, import.meta.dirname, join(folder.path, 'try.cjs'));
+
+  const members = `sites ${addresses[one]} ${addresses[two]} arbitrators ${addresses[removed]}`;
+  const times = 'expire=10 renewal-freq=4 timeout=500ms retries=3';
+  await hosts.say(one, `geo booth setup ${members} tickets db ${times} web ${times}`);
+  const invite = async (host: Name) =>
+    /geobooth1\.\S+/.exec(await hosts.say(one, `geo booth invite ${addresses[host]}`))?.[0] ?? '';
+  for (const host of [two, removed]) await hosts.say(host, 'geo booth join', await invite(host));
+  const oldKey = await hosts.say(removed, 'base64 /etc/booth/booth.key');
+  const replacing = hosts.say(
+    one,
+    `geo booth member replace ${addresses[removed]} ${addresses[voter]} --vote-only >/run/replace 2>&1 || { cat /run/replace; false; }`,
+  );
+  const printed = () => hosts.say(one, "grep -o 'geobooth1\\.[^ ]*' /run/replace");
+  await hosts.say(voter, 'geo booth join', await waitUntil('the invitation', printed, PATIENCE));
+  await replacing;
+  expect(await hosts.say(two, 'base64 /etc/booth/booth.key')).not.toBe(oldKey);
+
+  const secretOf = (text: string) => text.split('.').slice(-2).join('.');
+  const token = async (options: string) => ({
+    token: secretOf(await hosts.say(one, `geo token create ${options} 2>/dev/null`)),
+  });
+  // A token is used on a host that has nothing else.
+  const parties: Record<string, { host: Name; user?: string; token?: string }> = {
+    Site: { host: two },
+    Voter: { host: voter },
+    Removed: { host: removed },
+    read: { host: 'client', ...(await token('--right read')) },
+    operate: { host: 'client', ...(await token('--right operate')) },
+    Limited: { host: 'client', ...(await token('--right operate --no-force --ticket db')) },
+    key: { host: 'client', ...(await token('--right key')) },
+    administer: { host: 'client', ...(await token('--right administer')) },
+    Invited: { host: 'client', token: secretOf(await invite(two)) },
+    postgres: { host: one, user: 'postgres' },
+    hacluster: { host: one, user: 'hacluster' },
+    User: { host: one, user: 'nobody' },
+  };
+  const table = rightsTable();
+  expect(Object.keys(parties)).toEqual(table.parties);
+  const requests = table.rows.flatMap((row) => row.requests);
+  for (const [party, { host, user = 'root', ...given }] of Object.entries(parties)) {
+    const attempt = JSON.stringify({ target: addresses[one], requests, ...given });
+    const line = `cp ${process.execPath} /run/node 2>/dev/null; cd /; runuser -u ${user} -- /run/node ${program}`;
+    const expected = table.rows.flatMap((row) => (row.allowed.includes(party) ? row.requests : []));
+    expect.soft(JSON.parse(await hosts.say(host, line, attempt)), party).toEqual(expected);
+  }
+
+  const { events } = JSON.parse(await hosts.say(one, 'geo history --limit 1000 --output-format json'));
+  const recorded = (action: string, address: string) =>
+    expect.objectContaining({ access: { action, address, credential: expect.any(String) } });
+  expect(events).toEqual(
+    expect.arrayContaining([
+      recorded('key-sent', addresses[removed]),
+      recorded('member-withdrawn', 'this host'),
+      recorded('token-made', 'the local socket'),
+      recorded('key-sent', addresses.client),
+      recorded('force-asked', addresses[voter]),
+    ]),
+  );
+  expect(await hosts.say(two, 'geo doctor || true')).toMatch(/^ok +security:/m);
+});
