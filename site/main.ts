@@ -6,6 +6,8 @@ import { SITE_NODE_ID } from '../core/cluster/cib/empty.ts';
 import { isProgram, programFolder } from '../core/daemon/process/program.ts';
 import type { DaemonRole, OpenedCluster, DaemonSettings } from '../core/daemon/settings.ts';
 import { runDaemon } from '../core/cli/booth/run-daemon.ts';
+import { readSiteKey, siteKeyIn } from '../core/client/here/site-key.ts';
+import { readNodeCopy } from '../core/client/here/site-state-store.ts';
 import { defer } from '../core/host/defer.ts';
 import type { Clock, Log } from '../core/ring/member/ports.ts';
 import { bootClock } from '../core/host/boot-clock.ts';
@@ -25,8 +27,13 @@ const AGENT_GRACE_MS = 2000;
 export const main = (argv: readonly string[], known?: DaemonSettings): Promise<number> =>
   runDaemon(argv, { role: 'site', openCluster, findStarter, loadOffers }, known);
 
-const loadOffers: NonNullable<DaemonRole['loadOffers']> = async () =>
-  (await import('./data/postgres/server/offer.ts')).findOffer;
+const loadOffers: NonNullable<DaemonRole['loadOffers']> = async () => {
+  const { findOffer } = await import('./data/postgres/server/offer.ts');
+  return (site) => {
+    const ofNodes = siteKeyIn(Buffer.from(readNodeCopy(site.stateDir)?.state.secret ?? ''));
+    return findOffer({ ...site, siteKeys: [readSiteKey(site.stateDir), ofNodes] });
+  };
+};
 
 /** Has the daemon started by a new guard, unless the guard of an earlier daemon still runs: that one is used again. */
 const findStarter: NonNullable<DaemonRole['findStarter']> = async ({ stateDir, local }) => {

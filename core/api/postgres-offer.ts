@@ -38,5 +38,8 @@ export type FindOffer = (site: {
   readonly ticket: string;
   readonly stateDir: string;
   readonly sealed: string | undefined;
+  /** That of the ring. */
   readonly key: AuthKey | null;
+  /** Those that only the hosts of this site have. */
+  readonly siteKeys?: readonly (AuthKey | null)[];
 }) => PostgresOffer | null;

@@ -74,6 +74,7 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
     await untilStatus(hosts, two, /^db /);
     await hosts.say(one, 'geo postgres primary db');
     await hosts.say(two, 'geo postgres standby db --replace-data');
+    await hosts.say(two, 'geo postgres rotate-password db');
     await hosts.startWriter();
     await hosts.nextCommit(one);
     for (const target of [two, one]) {
@@ -102,6 +103,7 @@ describeWith(needs, 'PostgreSQL at a Pacemaker site', () => {
       const replication = () =>
         hosts.sql(two, 'select pid, sync_state, pg_conf_load_time() from pg_stat_replication');
       const before = await replication();
+      expect(await hosts.say(one, 'geo postgres rotate-password db')).not.toMatch(/warning/i);
       for (const node of [two, SPARE, two] as const) {
         await moveBoothTo(node);
         await untilStatus(hosts, one, /\(ready, in sync\)/);

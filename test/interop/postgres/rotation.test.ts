@@ -61,12 +61,8 @@ describeWith(needs, 'a new replication password', () => {
     const sessions = (site: Name) =>
       hosts.sql(site, "select count(*) from pg_stat_activity where query = 'select pg_sleep(300)'");
     // The loopback address belongs to no site.
+    await hosts.say(one, 'geo postgres secure db --allow-from 127.0.0.1');
     for (const site of [one, three] as const) {
-      await hosts.say(
-        site,
-        `sed -i '1i host postgres geobooth 127.0.0.1/32 scram-sha-256' /etc/postgresql/*/main/pg_hba.conf`,
-      );
-      await hosts.sql(site, 'select pg_reload_conf()');
       const line = psql(site, former, 'select pg_sleep(300)').replace(addresses[site], '127.0.0.1');
       await hosts.say(site, `${line} >/dev/null 2>&1 </dev/null &`);
       await until('a foreign session', async () => (await sessions(site)) === '1');

@@ -3,7 +3,7 @@ import { createSocket } from 'node:dgram';
 import { isIPv6 } from 'node:net';
 import { dirname } from 'node:path';
 import type { KeeperNote } from '../documents/notes.ts';
-import { newestIn, withSecrets, type Keyring } from '../documents/secrets.ts';
+import { withSecrets, type Keyring } from '../documents/secrets.ts';
 import type { PostgresOffer, SharedSecret } from '../../../../core/api/postgres-offer.ts';
 import { sizeText } from '../../../../core/base/byte-size.ts';
 import { majorVersion } from '../server/configuration.ts';
@@ -14,6 +14,7 @@ import { SEALED_MAX } from '../../../../core/ring/member/keeper-report.ts';
 import type { KeeperView } from '../../../../core/ring/member/keeper-requests.ts';
 import type { KeeperFacts } from '../decide/facts.ts';
 import { ringRecordOf } from '../decide/ring-record.ts';
+import { offerKeyChooser } from './offer-key.ts';
 import { withLatestRecord, type OwnSecrets } from './own-secrets.ts';
 import type { RingLink } from './ring-link.ts';
 
@@ -35,6 +36,7 @@ export function keeperMail(secrets: OwnSecrets, link: RingLink): Mail {
   const [opened, sealed] = [rememberedFor<ReturnType<Mail['read']>>(), rememberedFor<string>()];
   const isPacemaker = process.env['GEOBOOTH_CONFIG'] === undefined;
   const offered = rememberedFor<string>();
+  const chooseKey = offerKeyChooser(secrets, isPacemaker);
   let host = secrets.resource.address;
   const open = (view: KeeperView, keyring: Keyring | null): ReturnType<Mail['read']> => {
     const ring = ringRecordOf(view, (text) => keyring && openNote(text, keyring));
@@ -45,12 +47,11 @@ export function keeperMail(secrets: OwnSecrets, link: RingLink): Mail {
     return { ring, order };
   };
   const offerFor = (keyring: Keyring, { role }: KeeperNote): Pick<KeeperReport, 'offer'> => {
-    const key = link.key();
-    // The ring's key alone must not protect a secret that a former member does not know.
-    const isSafe = link.view()?.copies.passesSecrets === true || newestIn(keyring).serial === 0;
-    if (key === null || !isSafe || (secrets.record === null && role !== 'primary')) return {};
-    const seal = (): string => sealJson(offerOf(secrets, keyring), offerKey(key));
-    return { offer: offered([key, keyring], seal) };
+    const chosen = chooseKey(keyring, link.key());
+    if (chosen === null || (secrets.record === null && role !== 'primary')) return {};
+    const key = offerKey(chosen);
+    const seal = (): string => sealJson(offerOf(secrets, keyring), key);
+    return { offer: offered([key.toString('hex'), keyring], seal) };
   };
   return {
     host: () => host,

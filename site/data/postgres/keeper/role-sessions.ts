@@ -39,7 +39,7 @@ const familyOf = (address: string): 'ipv4' | 'ipv6' => (isIPv6(address) ? 'ipv6'
 
 async function addressesOfSites({ self, others }: RingRecord): Promise<BlockList> {
   const names = [self, ...others].flatMap(({ isRemoved, address, note }) =>
-    isRemoved ? [] : [address, note?.host ?? address],
+    isRemoved ? [] : [address, note?.host ?? address, ...(note?.access?.sources ?? [])],
   );
   const found = await Promise.all(names.map((name) => lookup(name, { all: true }).catch(() => [])));
   const list = new BlockList();
@@ -53,18 +53,19 @@ const newSweep = async ({ run }: SqlConnection): Promise<Sweep> => ({
   spared: new Set(),
 });
 
+/** True: there was one to end. */
 async function endSessions(
   { rows, run }: SqlConnection,
   { before, spared }: Sweep,
   check: RoleCheck,
-): Promise<void> {
+): Promise<boolean> {
   const from = `from pg_stat_activity where usename = '${ROLE}'`;
   const found = await rows(
     `select pid, application_name, host(client_addr), extract(epoch from backend_start) <= ${sqlText(before)}::numeric ${from}`,
   );
   const isDoubted = ([pid, , , isOld]: readonly string[]): boolean =>
     isOld === 't' && !spared.has(Number(pid));
-  if (!found.some(isDoubted)) return;
+  if (!found.some(isDoubted)) return false;
   const sites = await addressesOfSites(check.ring);
   const sessions = found.map(([pid, name = '', address = '']) => ({
     pid: Number(pid),
@@ -81,6 +82,7 @@ async function endSessions(
       `a session of the role ${ROLE} from ${origin} was ended, because the password has changed`,
     );
   }
+  return found.some(isDoubted);
 }
 
 /** The commit must not wait for a standby, which may need the new password to connect. */
@@ -97,11 +99,14 @@ export const checkRole = (
     const role = await readRolePassword(sql);
     if (role === null) return { serial: null, sweep };
     const isOutdated = check.isPrimary && role.serial < current.serial;
-    if (isOutdated || role.serial !== clearedSerial) sweep = await newSweep(sql);
+    const isCleared = role.serial === clearedSerial;
+    if (isOutdated || !isCleared) sweep = await newSweep(sql);
     if (sweep === null) return { serial: role.serial, sweep };
     // This comes first, because such a session could lock the role, or read the new verifier from the WAL.
-    await endSessions(sql, sweep, check);
-    if (!check.isPrimary || role.serial > current.serial) return { serial: role.serial, sweep };
+    const hasEnded = await endSessions(sql, sweep, check);
+    // A role that has gone back is noted first, so that a failure after its change cannot look like a finished one.
+    const isDue = role.serial === current.serial ? hasEnded || !isCleared : isOutdated && isCleared;
+    if (!check.isPrimary || !isDue) return { serial: role.serial, sweep };
     // A role may change its own password, so the change counts only if it has outlasted the sessions.
     for (let attempts = 0; attempts < 3; attempts += 1) {
       const now = await readRolePassword(sql);

@@ -278,6 +278,13 @@ describe.each(releasesWith('database'))('the record of %s', (release) => {
       sealed: sealJson(reported, offerKey(loaded.value)),
     };
     expect(findOffer({ ...asked, ticket: 'db' })).toEqual({ ...before.offer, keepWal: '7GB' });
-    expect(findOffer({ ...asked, ticket: 'other' })).toEqual(reported);
+    const elsewhere = { ...asked, ticket: 'other' };
+    expect(findOffer({ ...elsewhere, key: null, siteKeys: [null, loaded.value] })).toEqual(
+      reported,
+    );
+    // The key of the ring vouches only for what an earlier release reports.
+    expect(findOffer(elsewhere)).toBeNull();
+    const sealed = sealJson(before.offer, offerKey(loaded.value));
+    expect(findOffer({ ...elsewhere, sealed })).toEqual(before.offer);
   });
 });
