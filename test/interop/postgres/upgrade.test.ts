@@ -26,6 +26,7 @@ const needs = [
   'postgresql',
 ] as const;
 const [one, two] = sites;
+const ROTATE = 'geo postgres rotate-password db';
 const HOME = '/usr/lib/geobooth-under-test';
 
 /** 1620335d is 0.6.0. */
@@ -81,6 +82,7 @@ describeWith(needs, 'a database of an earlier release', () => {
       await hosts.say(two, 'geo postgres standby db --replace-data');
       await hosts.startWriter();
       await upgrade(two);
+      expect((await hosts.run(two, ROTATE)).stderr).toMatch(/192\.168\.11\.100[^]*release-differs/);
       for (const site of [two, one]) {
         await hosts.say(site, `geo move db ${site}`);
         await hosts.nextCommit(site);
@@ -99,6 +101,7 @@ describeWith(needs, 'a database of an earlier release', () => {
       const before = await replication();
       await hosts.say(one, 'geo postgres primary db');
       await hosts.say(two, 'geo postgres standby db');
+      await hosts.say(two, ROTATE);
       expect(await replication()).toBe(before);
       for (const site of sites)
         expect(await hosts.say(site, 'geo resource config')).toContain('kill-at-deadline=true');
