@@ -6,6 +6,7 @@ import { addresses, makeDatabaseHosts, PATIENCE, sites, type Name } from '../int
 import { bundleProgram } from '../support/bundle-program.ts';
 import { testWith } from '../support/requirements.ts';
 import { makeTemporaryDirectory } from '../support/temporary-directory.ts';
+import { waitUntil } from '../support/wait-until.ts';
 import { rightsTable } from './rights-table.ts';
 
 const needs = ['linux', 'root', 'namespaces', 'geobooth-build', 'postgresql', 'pacemaker'] as const;
@@ -14,7 +15,6 @@ const [voter, removed] = ['arbitrator-node', 'cluster3-node1'] as const;
 
 const PROGRAM = `import { readFileSync } from 'node:fs';
 import { tryRequests } from './try-requests.ts';
-import { waitUntil } from '../support/wait-until.ts';
 void tryRequests(JSON.parse(readFileSync(0, 'utf8'))).then((allowed) => console.log(JSON.stringify(allowed)));`;
 
 testWith(needs, 'each party can do what the manual says, and no more', async () => {
@@ -27,6 +27,10 @@ testWith(needs, 'each party can do what the manual says, and no more', async () 
 
   const members = `sites ${addresses[one]} ${addresses[two]} arbitrators ${addresses[removed]}`;
   const times = 'expire=10 renewal-freq=4 timeout=500ms retries=3';
+  // The members must trust each other although site 1 shows the operator's certificate to everybody else.
+  const issue = `umask 077; cd /etc/booth; openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=site -addext subjectAltName=IP:${addresses[one]} -keyout own.key -out own.crt`;
+  const settings = 'api-certificate = /etc/booth/own.crt\napi-certificate-key = /etc/booth/own.key\n';
+  await hosts.say(one, `cat >/etc/booth/booth.local.conf; ${issue}`, settings);
   await hosts.say(one, `geo booth setup ${members} tickets db ${times} web ${times}`);
   const invite = async (host: Name) =>
     /geobooth1\.\S+/.exec(await hosts.say(one, `geo booth invite ${addresses[host]}`))?.[0] ?? '';
@@ -69,6 +73,10 @@ testWith(needs, 'each party can do what the manual says, and no more', async () 
     const expected = table.rows.flatMap((row) => (row.allowed.includes(party) ? row.requests : []));
     expect.soft(JSON.parse(await hosts.say(host, line, attempt)), party).toEqual(expected);
   }
+
+  await hosts.say(one, issue);
+  const verify = `curl -fsS --cacert /etc/booth/own.crt https://${addresses[one]}:19929/livez`;
+  await waitUntil('the renewed certificate', () => hosts.say(one, verify), PATIENCE);
 
   const { events } = JSON.parse(await hosts.say(one, 'geo history --limit 1000 --output-format json'));
   const recorded = (action: string, address: string) =>

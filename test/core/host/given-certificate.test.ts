@@ -1,0 +1,46 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { certificateChecks, readCertificate } from '../../../core/host/given-certificate.ts';
+import { makePem } from '../../../core/host/make-certificate.ts';
+
+const parts = (pem: string) => pem.split(/(?=-----BEGIN CERTIFICATE)/);
+const [[key, certificate], [otherKey, authority]] = [parts(makePem('one')), parts(makePem('two'))];
+
+function filesWith(chain: string | Buffer, secret: string, mode = 0o600) {
+  const folder = mkdtempSync(join(tmpdir(), 'geobooth-certificate-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const files = { certificate: join(folder, 'chain.pem'), key: join(folder, 'key.pem') };
+  writeFileSync(files.certificate, chain);
+  writeFileSync(files.key, secret, { mode });
+  return files;
+}
+
+test.each([
+  ['a chain', certificate + authority, key, 0o600],
+  ['one file for both', certificate + key, certificate + key, 0o600],
+  ['text from Windows', `\uFEFFsubject=one\r\n${certificate.replaceAll('\n', '\r\n')}`, key.trim(), 0o600],
+  ['a key that a group can read', certificate, key, 0o640],
+])('%s is accepted', (_, chain, secret, mode) => {
+  expect(readCertificate(filesWith(chain, secret, mode))).toMatchObject({ ok: true });
+});
+
+test.each([
+  ['another key', certificate, otherKey, 0o600, 'does not belong'],
+  ['a chain in the wrong order', authority + certificate, key, 0o600, 'first certificate'],
+  ['UTF-16', Buffer.from(certificate, 'utf16le'), key, 0o600, 'PEM'],
+  ['a key with a passphrase', certificate, key.replaceAll('PRIVATE', 'ENCRYPTED PRIVATE'), 0o600, 'passphrase'],
+  ['a key that all can read', certificate, key, 0o644, 'chmod 600'],
+])('%s is refused with its cause', (_, chain, secret, mode, cause) => {
+  expect(readCertificate(filesWith(chain, secret, mode))).toMatchObject({
+    error: { code: 'api-certificate', message: expect.stringContaining(cause) },
+  });
+});
+
+test('the doctor warns two weeks before the end', () => {
+  const files = filesWith(certificate, key);
+  const { endsEpochMs } = readCertificate(files).value;
+  const severities = [15, 13, -1].map((days) => certificateChecks(files, endsEpochMs - days * 86_400_000)[0].severity);
+  expect(severities).toEqual(['good', 'warning', 'error']);
+});
