@@ -105,6 +105,7 @@ describe('imports', () => {
       'agent/actions.ts',
       'agent/keeper-process.ts',
       'agent/resource.ts',
+      'keeper/fetch-secrets.ts',
       'keeper/log.ts',
       'keeper/oom-policy.ts',
       'keeper/retirement.ts',

@@ -272,10 +272,8 @@ export function readWithOwner(path: string, bounds: ReadBounds): Result<OwnedByt
             uid: stats.uid,
           });
         const mode = (stats.mode & 0o7777).toString(8).padStart(4, '0');
-        return failed(
-          'exposed',
-          `can be read by other users (mode ${mode}); run: chmod 600 ${path}`,
-        );
+        const what = `can be read by other users (mode ${mode}); run: chmod 600 ${path}`;
+        return failed('exposed', what);
       },
     );
   } catch (thrown) {
