@@ -4,6 +4,7 @@ import {
   chownSync,
   existsSync,
   mkdirSync,
+  readdirSync,
   readFileSync,
   rmSync,
   statSync,
@@ -66,6 +67,11 @@ describeWith(['linux', 'root', 'geobooth-build'], 'without any monitor', () => {
     const { at, act, running } = await makeSite();
     await act('start');
     const [keeper, supervisor] = [await running('keeper'), await running('supervisor')];
+    // The server of an earlier release has no such record.
+    const recorded = await waitUntil('the record of the owner', () =>
+      readdirSync(at('owners')).find((name) => name.endsWith('.json')),
+    );
+    expect(JSON.parse(readFileSync(at(`owners/${recorded}`), 'utf8'))).toMatchObject(owner);
     process.kill(keeper, 'SIGKILL');
     const next = await running('keeper', keeper);
     await waitUntil('the reason in the log', () =>
