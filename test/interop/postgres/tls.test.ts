@@ -140,7 +140,7 @@ for (const { name, more, etc, data, create, start } of layouts)
       await hosts.sql(one, 'create role reader login replication; select pg_reload_conf()');
       const pid = await hosts.say(
         'client',
-        `sleep 120 | psql 'host=${addresses[one]} user=reader replication=true application_name=${taken}' >/dev/null 2>&1 & echo $!`,
+        `sleep 120 2>/dev/null </dev/null | psql 'host=${addresses[one]} user=reader replication=true application_name=${taken}' >/dev/null 2>&1 & echo $!`,
       );
       expect(await untilStatus(hosts, one, /UNPROTECTED.*another role/)).not.toContain('(ready');
       await hosts.say('client', `kill ${pid}`);

@@ -79,8 +79,7 @@ async function surveySites(
   const [reached, down]: [Reached[], string[]] = [[], []];
   for (const { site, isBehind, note } of found)
     if (note !== null && note.role !== 'stopped') reached.push({ site, isBehind, note });
-    else if (note !== null || !isBehind || (await keepers.hasNoKeeper?.(site)) !== true)
-      down.push(site);
+    else if (note !== null || (await keepers.hasNoServer?.(site)) !== true) down.push(site);
   return { reached, down };
 }
 
