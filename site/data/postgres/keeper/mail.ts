@@ -1,6 +1,4 @@
 /** Opens what the other keepers and `geo postgres` have sent, and seals what this keeper sends. */
-import { createSocket } from 'node:dgram';
-import { isIPv6 } from 'node:net';
 import { dirname } from 'node:path';
 import type { KeeperNote } from '../documents/notes.ts';
 import { withSecrets, type Keyring } from '../documents/secrets.ts';
@@ -16,6 +14,7 @@ import type { KeeperFacts } from '../decide/facts.ts';
 import { ringRecordOf } from '../decide/ring-record.ts';
 import { offerKeyChooser } from './offer-key.ts';
 import { withLatestRecord, type OwnSecrets } from './own-secrets.ts';
+import { sourceAddress } from '../server/source-address.ts';
 import type { RingLink } from './ring-link.ts';
 
 export interface Mail {
@@ -43,7 +42,7 @@ export function keeperMail(secrets: OwnSecrets, link: RingLink): Mail {
     const order = view.order === undefined ? null : keyring && openOrder(view.order, keyring);
     const [other] = ring?.others ?? [];
     if (isPacemaker && host === null && other !== undefined)
-      findSourceAddress(other.address, (address) => (host = address));
+      void sourceAddress(other.address).then((address) => (host ??= address));
     return { ring, order };
   };
   const offerFor = (keyring: Keyring, { role }: KeeperNote): Pick<KeeperReport, 'offer'> => {
@@ -98,16 +97,4 @@ function offerOf({ resource, record }: OwnSecrets, keyring: Keyring): PostgresOf
     ...(maxLagBytes === null ? {} : { maxLag: size(maxLagBytes) }),
   };
   return withSecrets(offer, keyring);
-}
-
-/** The kernel chooses the first address of the node, and not the one that moves with the booth group. No packet is sent. */
-function findSourceAddress(to: string, done: (address: string) => void): void {
-  const socket = createSocket(isIPv6(to) ? 'udp6' : 'udp4');
-  socket
-    .on('error', () => socket.close())
-    .on('connect', () => {
-      done(socket.address().address);
-      socket.close();
-    });
-  socket.connect(9, to);
 }

@@ -12,7 +12,7 @@ import { PostgresFailure } from '../server/failure.ts';
 import { SEALED_MAX } from '../../../../core/ring/member/keeper-report.ts';
 import type { KeeperRequest } from '../../../../core/ring/member/keeper-requests.ts';
 import type { OperationContext } from '../../../../core/operations/context.ts';
-import { openDatabase } from './database.ts';
+import { must, openDatabase } from './database.ts';
 import { stoppedServer, type StoppedServer } from './stopped-server.ts';
 
 export interface KeeperAt extends CopyAsker {
@@ -66,8 +66,8 @@ export interface Keepers {
   readonly note: (site: string, mayBeStopped?: boolean) => Promise<KeeperNote>;
   /** `signal` ends only the wait. The keeper finishes an order that it has taken. */
   readonly order: (site: string, task: KeeperTask, signal?: AbortSignal) => Promise<Reply>;
-  /** The daemon of that site answers, and knows of no keeper. */
-  readonly hasNoKeeper?: (site: string) => Promise<boolean>;
+  /** The daemon of that site reports that the database is not set up there. */
+  readonly hasNoServer?: (site: string) => Promise<boolean>;
   /** The server of this host if it is down. */
   readonly stoppedServer?: () => Promise<StoppedServer | null>;
   /** Whether the holder considers that site current. */
@@ -107,13 +107,10 @@ export const keepersOf =
         .toSorted((a, b) => Number(a.site === holder) - Number(b.site === holder)),
       note: (site, mayBeStopped) => noteAt(keeper(site), mayBeStopped),
       order: (site, task, signal) => orderTask(keeper(site), task, signal),
-      hasNoKeeper: async (at) => {
-        const view = await askKeeperDesk(keeper(at), {});
-        return (
-          view.ok &&
-          view.value.sites[view.value.copies.sites.findIndex(({ isSelf }) => isSelf)]?.note ===
-            undefined
-        );
+      hasNoServer: async (site) => {
+        const view = must(await askKeeperDesk(database, {}));
+        const index = view.copies.sites.findIndex(({ address }) => address === site);
+        return view.sites[index]?.hasNoServer === true;
       },
       stoppedServer: () => stoppedServer(database, record),
       isCurrent: (at, site) => isCurrentAt(keeper(at), site),
