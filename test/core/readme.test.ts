@@ -180,7 +180,7 @@ describe('names that the manual explains', () => {
     // The codes of files are composed of the kind of file and a reason.
     const isUsed = (code: string): boolean =>
       text.includes(`'${code}'`) ||
-      text.includes(`failed('${code.replace(/^(?:config|authfile)-/, '')}'`) ||
+      new RegExp(`failed\\(\\s*'${code.replace(/^(?:config|authfile)-/, '')}'`).test(text) ||
       code === 'cib-file-corrupt';
     expect(listed.filter((code) => !isUsed(code))).toEqual([]);
   });
@@ -190,7 +190,7 @@ describe('names that the manual explains', () => {
     const events = namedIn('Logs');
     expect(events).toContain('state');
     const isLogged = (event: string): boolean =>
-      new RegExp(`(?:event: |tell\\(|log\\(turn, [^;]{0,60})'${event}'`).test(everything);
+      new RegExp(`(?:event: |request, |record\\(|tell\\(|log\\(turn, [^;]{0,60})'${event}'`).test(everything);
     expect(events.filter((event) => !isLogged(event))).toEqual([]);
   });
 

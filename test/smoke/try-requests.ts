@@ -75,7 +75,7 @@ function isServed(place: object, token: string | null, name: string): Promise<bo
   const body = variant ? JSON.stringify({ site: UNKNOWN_SITE, isForced: variant === 'forced' }) : '{';
   const headers = {
     ...(method === 'GET' ? {} : { 'content-type': 'application/json', 'content-length': body.length }),
-    ...(token === null ? {} : { authorization: `Bearer ${token}` }),
+    ...(token === null ? {} : path.startsWith('/remote/') ? { cookie: `token=${token}` } : { authorization: `Bearer ${token}` }),
   };
   return new Promise((resolve, reject) => {
     const options = { ...place, method, path, headers, rejectUnauthorized: false, agent };

@@ -12,6 +12,7 @@ import { configFiles } from '../../../../../core/daemon/http/config-files.ts';
 import type { ApiWorld, HostWorld } from '../../../../../core/daemon/http/world.ts';
 import { freePort } from '../../../../support/free-port.ts';
 import { apiWorld } from '../../../daemon/http/api-world.ts';
+import { ringWithoutDaemon } from '../../../../../core/daemon/http/missed-removals.ts';
 
 const trusted = new Map<string, object>();
 const inherited = process.env['PATH'];
@@ -64,6 +65,8 @@ async function serve(
     trustedProxies: [],
     epochMs: Date.now,
     log: { write: () => undefined },
+    ring: ringWithoutDaemon(at('none.conf')),
+    givenCertificate: null,
     onFinding: ({ message }: { readonly message: string }) => void found.push(message),
   };
   const worlds: OwnWorld[] = [];
