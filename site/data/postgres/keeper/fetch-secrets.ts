@@ -1,10 +1,10 @@
 /** Fetches the secrets of the database from another site, over HTTPS and with the token of this member. That site logs the transfer. */
-import { execFile } from 'node:child_process';
 import { routes } from '../../../../core/api/routes.ts';
 import { TASK_COMMAND } from '../../../../core/api/task-routes.ts';
 import type { AddressedTask } from '../../../../core/apply/tasks.ts';
 import type { Here } from '../../../../core/client/here/here.ts';
 import { memberHandle } from '../../../../core/client/member-handle.ts';
+import { runBounded } from '../../../../core/host/bounded-program.ts';
 import { programBeside } from '../agent/keeper-process.ts';
 import { keyringIn, type Keyring } from '../documents/secrets.ts';
 import { PostgresFailure } from '../server/failure.ts';
@@ -13,13 +13,16 @@ const FETCH_MS = 5000;
 const INTRODUCE_MS = 30_000;
 
 /** Like `geo postgres standby`, this may need a token that only another node of this site has. */
-const completeTrust = ({ configPath }: Here): Promise<void> =>
+const completeTrust = ({ configPath, stateDir, isStateDirTold }: Here): Promise<void> =>
   new Promise((resolve) => {
     const task: AddressedTask = { node: null, task: { kind: 'complete-trust' } };
-    const args = [programBeside('geo'), TASK_COMMAND, '--config', configPath];
-    execFile(process.execPath, args, { timeout: INTRODUCE_MS }, () => resolve())
-      .stdin?.on('error', () => undefined)
-      .end(JSON.stringify(task));
+    const told = isStateDirTold ? ['--state-dir', stateDir] : [];
+    const args = [programBeside('geo'), TASK_COMMAND, '--config', configPath, ...told];
+    const limits = { timeoutMs: INTRODUCE_MS, graceMs: 0, endsWithCaller: true };
+    const input = JSON.stringify(task);
+    runBounded({ file: process.execPath, args, environment: process.env, input, ...limits }, () =>
+      resolve(),
+    );
   });
 
 export async function fetchSecrets(here: Here, ticket: string, site: string): Promise<Keyring> {
