@@ -26,6 +26,7 @@ export const accessActions = [
   'site-closed',
   'force-asked',
   'copy-asked',
+  'members-accepted',
 ] as const;
 export type AccessAction = (typeof accessActions)[number];
 
@@ -38,6 +39,10 @@ export const accessEvent = (
   level: 'info',
   event: action,
   // A control character could forge a line of the log or of the history.
-  message: `${typeof fields['ticket'] === 'string' ? `${fields['ticket']}: ` : ''}${text} (${credential}, from ${address})`.replaceAll(/\p{Cc}/gu, ' '),
+  message:
+    `${typeof fields['ticket'] === 'string' ? `${fields['ticket']}: ` : ''}${text} (${credential}, from ${address})`.replaceAll(
+      /\p{Cc}/gu,
+      ' ',
+    ),
   fields: { ...fields, credential, address },
 });

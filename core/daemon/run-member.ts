@@ -148,7 +148,7 @@ export function runMember(options: RunOptions, recollection: Recollection): Runn
       react(loop, (moment) => onDatagram(member, moment, bytes));
     },
     receiveRequest: (connection, bytes, address) => {
-      react(loop, (moment) => onClientRequest(member, moment, connection, bytes, address));
+      react(loop, (moment) => onClientRequest(member, moment, { connection, address }, bytes));
     },
     yieldTickets: (tickets) => react(loop, (moment) => noteYielded(member, moment, tickets)),
     obstaclesTo: (next) => reloadObstacles(member, ports.clock.now(), next),

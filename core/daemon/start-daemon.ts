@@ -24,7 +24,8 @@ import { errnoText } from '../host/errno.ts';
 import { changeUser } from './process/change-user.ts';
 import { siteWitnesses } from './witness/site-witnesses.ts';
 import { createKeyOfNewSite } from './site/own-key.ts';
-import { forgetWaiting, waitingDrafts } from './history/waiting-events.ts';
+import { takeOverWaiting } from './history/waiting-events.ts';
+import type { ControlPlaneOptions } from './control-plane.ts';
 
 /** Time limit of one shutdown step. */
 export const STEP_MS = 5000;
@@ -53,15 +54,16 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
   const { log, history, tally } = events;
   const closeLater = (name: string, run: () => Promise<void>, boundMs = STEP_MS): void =>
     void start.steps.push({ name, boundMs, run });
-  for (const found of settings.warnings) logProblem(log, found);
+  const report = (all: readonly Problem[]): void => all.forEach((found) => logProblem(log, found));
+  report(settings.warnings);
   const lock = await lockDaemon(settings);
   if (!lock.ok) return lock;
   closeLater('lock file', lock.value.release);
-  for (const found of await createKeyOfNewSite(settings)) logProblem(log, found);
+  report(await createKeyOfNewSite(settings));
   const memory = await openMemory(settings.stateDir, settings.self.role, tally.onFlush);
   if (!memory.ok) return memory;
   closeLater('journal', memory.value.close);
-  for (const found of memory.value.findings) logProblem(log, found);
+  report(memory.value.findings);
   closeLater('history', events.openHistory());
   const requests = earlyRequests((failure) => logWarning(log, failure));
   const clock = bootClock();
@@ -101,22 +103,18 @@ export async function startDaemon(start: DaemonStart): Promise<Result<RunningDae
     settings,
     clock,
     log,
-    events: events.stream,
-    tally,
+    ...eventParts(events),
     reportRequests,
     handlers,
-    askers: history.askers,
     cluster,
     ...partsOf(running),
     witnesses: witnesses.view(running.witnesses),
-    webhookTrouble: events.webhookTrouble,
     reloading: reloads,
     loadOffers: role.loadOffers,
     onFinding: (found) => logWarning(log, found),
   });
   closeLater('api', plane.close);
-  // `geo host serve` has left by now.
-  history.addEarlier(waitingDrafts(settings.stateDir), () => void forgetWaiting(settings.stateDir));
+  takeOverWaiting(history, settings.stateDir);
   await remembered;
   const declared = lock.value.declareStarted();
   return declared.ok ? ok({ running, cluster, reloads }) : declared;
@@ -143,6 +141,18 @@ async function healthOf(
   closeLater('health checks', close);
   return { onFitness };
 }
+
+const eventParts = ({
+  stream,
+  tally,
+  history,
+  webhookTrouble,
+}: DaemonEvents): Pick<ControlPlaneOptions, 'events' | 'tally' | 'askers' | 'webhookTrouble'> => ({
+  events: stream,
+  tally,
+  askers: history.askers,
+  webhookTrouble,
+});
 
 const partsOf = ({
   member,

@@ -71,7 +71,7 @@ export async function startMember(start: MemberStart): Promise<Result<StartedMem
     config,
     self,
     key,
-    ...(self.role === 'site' ? { siteKey: siteKeyOf(stateDir) } : {}),
+    ...siteKeyOf(settings),
     random: newRandom(),
     formatTime: localTimeText,
     servesSince,

@@ -11,8 +11,8 @@ import { openHistoryStore, type HistoryStore, type OpenedStore } from './history
 import { statePath } from '../../host/state-files.ts';
 
 export interface HistoryKeeper {
-  /** Returns at once. */
-  readonly add: (drafts: readonly HistoryDraft[]) => void;
+  /** Returns at once. `onStored` is called when no record waits any more. */
+  readonly add: (drafts: readonly HistoryDraft[], onStored?: () => void) => void;
   /** Tries once more to write the waiting records. */
   readonly close: () => Promise<void>;
 }
@@ -61,6 +61,7 @@ export function keepHistory(options: KeeperOptions): HistoryKeeper {
   let running: Promise<void> | null = null;
   let pause: NodeJS.Timeout | null = null;
   let pauseMs = 0;
+  const callbacks: (() => void)[] = [];
 
   /** Sets the waiting records; drops the oldest if there are too many. */
   const keep = (drafts: readonly HistoryDraft[]): void => {
@@ -87,6 +88,7 @@ export function keepHistory(options: KeeperOptions): HistoryKeeper {
       pauseMs = 0;
       options.onKept(kept);
     }
+    for (const call of callbacks.splice(0)) call();
   };
   const run = (): void => {
     if (running !== null || pause !== null) return;
@@ -106,7 +108,8 @@ export function keepHistory(options: KeeperOptions): HistoryKeeper {
   };
   run();
   return {
-    add: (drafts) => {
+    add: (drafts, onStored) => {
+      if (onStored) callbacks.push(onStored);
       keep([...waiting, ...drafts]);
       run();
     },

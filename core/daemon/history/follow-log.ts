@@ -62,6 +62,20 @@ interface Heard {
 /** Events that may wait until the history has been read. */
 const EARLY_MAX = 10_000;
 
+function draftsOf(
+  heard: Heard,
+  views: Map<string, TicketView>,
+  self: string,
+): readonly HistoryDraft[] {
+  const access = accessDraft(heard.event, heard.timeEpochMs);
+  if (access !== null) return [access];
+  const ticket = heard.event.fields['ticket'];
+  if (typeof ticket !== 'string') return memberDrafts(heard.event, heard.timeEpochMs);
+  const { view, drafts } = observe(views.get(ticket) ?? newTicketView, { ...heard, self });
+  views.set(ticket, view);
+  return drafts;
+}
+
 /** Keeps events in memory until `open` is called. */
 export function recordEvents({ self, epochMs }: RecorderOptions): EventRecorder {
   const views = new Map<string, TicketView>();
@@ -69,20 +83,10 @@ export function recordEvents({ self, epochMs }: RecorderOptions): EventRecorder 
   let keeper: HistoryKeeper | null = null;
   let listener: HistoryListener | null = null;
   let client: string | null = null;
-  let earlier: { readonly last: HistoryDraft | undefined; readonly onStored: () => void } | null = null;
   const book = askerBook(self);
 
-  const draftsOf = (heard: Heard): readonly HistoryDraft[] => {
-    const access = accessDraft(heard.event, heard.timeEpochMs);
-    if (access !== null) return [access];
-    const ticket = heard.event.fields['ticket'];
-    if (typeof ticket !== 'string') return memberDrafts(heard.event, heard.timeEpochMs);
-    const { view, drafts } = observe(views.get(ticket) ?? newTicketView, { ...heard, self });
-    views.set(ticket, view);
-    return drafts;
-  };
   const take = (heard: Heard): void => {
-    const drafts = draftsOf(heard);
+    const drafts = draftsOf(heard, views, self);
     if (drafts.length === 0) return;
     listener?.onDrafts(drafts);
     keeper?.add(drafts);
@@ -105,11 +109,7 @@ export function recordEvents({ self, epochMs }: RecorderOptions): EventRecorder 
         else if (early.length < EARLY_MAX) early.push(heard);
       },
     }),
-    addEarlier: (drafts, onStored) => {
-      if (drafts.length === 0) return;
-      earlier = { last: drafts.at(-1), onStored };
-      keeper?.add(drafts);
-    },
+    addEarlier: (drafts, onStored) => keeper?.add(drafts, onStored),
     during: (from, call) => {
       client = from;
       try {
@@ -127,8 +127,6 @@ export function recordEvents({ self, epochMs }: RecorderOptions): EventRecorder 
       };
       const onKept = (records: readonly HistoryRecord[]): void => {
         book.add(records);
-        const { timeEpochMs, why } = earlier?.last ?? {};
-        if (records.some((one) => one.timeEpochMs === timeEpochMs && one.why === why)) earlier?.onStored();
         wants.onKept(records.filter(isOwn));
       };
       keeper = keepHistory({ ...place, epochMs, onOpened, onKept });

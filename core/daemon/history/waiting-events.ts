@@ -6,11 +6,13 @@ import { keptValue, type KeptValue } from '../../host/kept-value.ts';
 import { statePath } from '../../host/state-files.ts';
 import { accessDraft } from '../../ring/history/access-record.ts';
 import { historyRecord } from '../../ring/history/hash-chain.ts';
-import { writtenRecord, type HistoryDraft } from '../../ring/history/record.ts';
+import { writtenRecord, type HistoryDraft, type HistoryRecord } from '../../ring/history/record.ts';
 import type { Log } from '../../ring/member/ports.ts';
+import type { EventRecorder } from './follow-log.ts';
 
 const Waiting = Type.Array(Type.Object({}));
-const WAITING_MAX = 2000;
+/** Fewer than the history lets wait for the disk. */
+const WAITING_MAX = 500;
 
 const pathIn = (stateDir: string): string => statePath(stateDir, 'history.waiting');
 const open = (stateDir: string): KeptValue<Static<typeof Waiting>> =>
@@ -28,16 +30,23 @@ export function keepingAccessEvents(log: Log, stateDir: string, epochMs: () => n
   };
 }
 
+const withoutNumber = ({ number: _, ...draft }: HistoryRecord): HistoryDraft => draft;
+
 /** Oldest first. */
 export const waitingDrafts = (stateDir: string): readonly HistoryDraft[] =>
   open(stateDir)
     .get()
     .flatMap((value) => {
       const record = historyRecord({ ...value, number: 1 });
-      if (record?.event !== 'access') return [];
-      const { number: _, ...draft } = record;
-      return draft;
+      return record?.event === 'access' ? withoutNumber(record) : [];
     });
 
-export const forgetWaiting = (stateDir: string): Promise<void> =>
-  rm(pathIn(stateDir), { force: true }).catch(() => undefined);
+/** Call it when `geo host serve` has left. */
+export function takeOverWaiting(
+  history: Pick<EventRecorder, 'addEarlier'>,
+  stateDir: string,
+): void {
+  const drafts = waitingDrafts(stateDir);
+  const forget = (): void => void rm(pathIn(stateDir), { force: true }).catch(() => undefined);
+  if (drafts.length > 0) history.addEarlier(drafts, forget);
+}

@@ -48,7 +48,8 @@ export async function listsAtStart(
   if (digest !== String(listDigest(members))) return err(found);
   await rm(pathIn(stateDir), { force: true });
   const message = `an operator has set the member list of this member to ${namesOf(members)} instead of ${namesOf(known.present)}: ${reason.join(' ')}`;
-  log.write({ level: 'warning', event: 'members-accepted', message, fields: {} });
+  const fields = { credential: 'the file accepted-members', address: 'this host' };
+  log.write({ level: 'warning', event: 'members-accepted', message, fields });
   return ok({
     present: members,
     former: known.present,

@@ -55,8 +55,12 @@ export async function mergeFiles(merge: FileMerge): Promise<Result<SiteState, Pr
   // While the key is being changed, nodes with different keys must not overwrite each other again and again.
   const isWaiting = found.value === 'other-key' && daemonNode === null && occasion === 'poll';
   // Pacemaker limits the time of a start, and the next merge follows at once.
-  if (isStart(merge) || isWaiting) return merged;
-  if (opened?.isOutdated === false && isDeepStrictEqual(shared, opened.state)) return merged;
+  if (
+    isStart(merge) ||
+    isWaiting ||
+    isDeepStrictEqual(opened, { state: shared, isOutdated: false })
+  )
+    return merged;
   const written = await writeStateToCib(ring, key, shared);
   return written.ok ? merged : written;
 }

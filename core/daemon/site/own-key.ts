@@ -6,11 +6,12 @@ import { errnoText } from '../../host/errno.ts';
 import { statePath } from '../../host/state-files.ts';
 import type { AuthKey } from '../../ring/wire/authentication.ts';
 import type { DaemonSettings } from '../settings.ts';
+import type { MemberSetup } from '../../ring/member/model.ts';
 
 /** The key can be created at any time. It then stays in force for this run, even if its file is lost. */
-export function siteKeyOf(stateDir: string): () => AuthKey | null {
+export function siteKeyOf({ stateDir, self }: DaemonSettings): Pick<MemberSetup, 'siteKey'> {
   let known: AuthKey | null = null;
-  return () => (known = readSiteKey(stateDir) ?? known);
+  return self.role === 'site' ? { siteKey: () => (known = readSiteKey(stateDir) ?? known) } : {};
 }
 
 /** For a site with one host. Returns what has failed. */
@@ -31,6 +32,8 @@ export const createKeyOfNewSite = async ({
   self,
   local,
 }: DaemonSettings): Promise<readonly Problem[]> =>
-  self.role === 'site' && local.cluster !== 'pacemaker' && !existsSync(statePath(stateDir, 'journal'))
+  self.role === 'site' &&
+  local.cluster !== 'pacemaker' &&
+  !existsSync(statePath(stateDir, 'journal'))
     ? createSiteKey(stateDir)
     : [];

@@ -2,7 +2,12 @@
 import { msBetween } from '../../base/instant.ts';
 import { countRefusal } from '../../base/count-refusals.ts';
 import type { MemberId } from '../../base/address.ts';
-import { decodeRequest, authFailedAnswer, unknownTicketAnswer, type OpenedRequest } from '../wire/decode-request.ts';
+import {
+  decodeRequest,
+  authFailedAnswer,
+  unknownTicketAnswer,
+  type OpenedRequest,
+} from '../wire/decode-request.ts';
 import { judgeFreshness } from '../wire/replay-protection.ts';
 import type { ClientRequest, RefusalReason, SentAt } from '../wire/message.ts';
 import { microsecondsOf } from '../wire/sent-at.ts';
@@ -33,12 +38,19 @@ type AttributeRequest = Extract<ClientRequest, { attribute: string }>;
 export function onClientRequest(
   member: Member,
   moment: Moment,
-  connection: number,
+  {
+    connection,
+    address = null,
+  }: { readonly connection: number; readonly address?: string | null | undefined },
   bytes: Uint8Array,
-  address: string | null = null,
 ): readonly MemberEffect[] {
   const siteKey = member.setup.key === null ? null : (member.setup.siteKey?.() ?? null);
-  const { opened, key } = openWithKeys(member, moment.now, (one) => decodeRequest(bytes, one), siteKey);
+  const { opened, key } = openWithKeys(
+    member,
+    moment.now,
+    (one) => decodeRequest(bytes, one),
+    siteKey,
+  );
   const client: Client = {
     address,
     key: key === null ? 'none' : key === siteKey ? 'site' : 'ring',
@@ -52,8 +64,10 @@ export function onClientRequest(
     return [...refuseClient(call, reason), finalAnswer(call, answer)];
   }
   const { request } = opened.value;
-  const refusal = stalenessOf(call, opened.value) ?? (isAllowed(call, request) ? null : 'needs-site-key');
-  if (refusal !== null) return [...refuseClient(call, refusal), finalAnswer(call, authFailedAnswer)];
+  const refusal =
+    stalenessOf(call, opened.value) ?? (isAllowed(call, request) ? null : 'needs-site-key');
+  if (refusal !== null)
+    return [...refuseClient(call, refusal), finalAnswer(call, authFailedAnswer)];
   return [...recordForce(call, request), ...serve(call, request)];
 }
 
@@ -150,9 +164,7 @@ function serve(call: ClientCall, request: ClientRequest): readonly MemberEffect[
     case 'list':
       return [textAnswer(call, 'result-list', listText(listedTickets(call), viewOf(call)))];
     case 'peers':
-      return [
-        textAnswer(call, 'result-list', peersText([...member.peers.values()], viewOf(call))),
-      ];
+      return [textAnswer(call, 'result-list', peersText([...member.peers.values()], viewOf(call)))];
     case 'report': {
       const { from, historyFrom = null } = request;
       noteAsking(call, from);

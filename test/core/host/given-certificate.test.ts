@@ -20,20 +20,30 @@ function filesWith(chain: string | Buffer, secret: string, mode = 0o600) {
 test.each([
   ['a chain', certificate + authority, key, 0o600],
   ['one file for both', certificate + key, certificate + key, 0o600],
-  ['text from Windows', `\uFEFFsubject=one\r\n${certificate.replaceAll('\n', '\r\n')}`, key.trim(), 0o600],
+  [
+    'text from Windows',
+    `\uFEFFsubject=one\r\n${certificate.replaceAll('\n', '\r\n')}`,
+    key.trim(),
+    0o600,
+  ],
   ['a key that a group can read', certificate, key, 0o640],
 ])('%s is accepted', (_, chain, secret, mode) => {
   expect(readCertificate(filesWith(chain, secret, mode))).toMatchObject({ ok: true });
 });
 
 test.each([
-  ['another key', certificate, otherKey, 0o600, 'does not belong'],
-  ['a chain in the wrong order', authority + certificate, key, 0o600, 'first certificate'],
-  ['UTF-16', Buffer.from(certificate, 'utf16le'), key, 0o600, 'PEM'],
-  ['a key with a passphrase', certificate, key.replaceAll('PRIVATE', 'ENCRYPTED PRIVATE'), 0o600, 'passphrase'],
-  ['a key that all can read', certificate, key, 0o644, 'chmod 600'],
-])('%s is refused with its cause', (_, chain, secret, mode, cause) => {
-  expect(readCertificate(filesWith(chain, secret, mode))).toMatchObject({
+  ['another key', 'does not belong', certificate, otherKey],
+  ['a chain in the wrong order', 'first certificate', authority + certificate, key],
+  ['UTF-16', 'PEM', Buffer.from(certificate, 'utf16le'), key],
+  [
+    'a key with a passphrase',
+    'passphrase',
+    certificate,
+    key.replaceAll('PRIVATE', 'ENCRYPTED PRIVATE'),
+  ],
+  ['a key that all can read', 'chmod 600', certificate, key, 0o644],
+])('%s is refused with its cause', (_, cause, ...files) => {
+  expect(readCertificate(filesWith(...files))).toMatchObject({
     error: { code: 'api-certificate', message: expect.stringContaining(cause) },
   });
 });
@@ -41,6 +51,8 @@ test.each([
 test('the doctor warns two weeks before the end', () => {
   const files = filesWith(certificate, key);
   const { endsEpochMs } = readCertificate(files).value;
-  const severities = [15, 13, -1].map((days) => certificateChecks(files, endsEpochMs - days * 86_400_000)[0].severity);
+  const severities = [15, 13, -1].map(
+    (days) => certificateChecks(files, endsEpochMs - days * 86_400_000)[0].severity,
+  );
   expect(severities).toEqual(['good', 'warning', 'error']);
 });

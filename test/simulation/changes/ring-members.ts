@@ -149,6 +149,9 @@ export async function startRing(first: string, oldRelease = '') {
     if (route === routes.confirmConfig) return answerOf(await daemon.confirm(body));
     if (route === routes.revertConfig) return answerOf(await daemon.revert(body));
     if (route === routes.reports) return ok(await during(reportsOf(host.running)));
+    // The simulated members have no tokens.
+    if (route === routes.security || route === routes.caller)
+      return err({ kind: 'refused', problems: [problem('api-not-authorized', 'no token')] });
     if (route !== routes.ring) throw new Error(`no route ${route.url}`);
     const clock = clockOf(daemonScene(ring, host));
     return ok(ringDocument(host.running.member, { now: clock.now(), epochMs: clock.epochMs() }));

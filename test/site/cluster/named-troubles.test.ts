@@ -40,6 +40,7 @@ import {
   knowledgeOf,
   TICKET,
   unreachable,
+  witnessUse,
   type KnowledgePlan,
 } from '../../core/ring/view/knowledge.ts';
 import { FIRST, SECOND, seenWith, type SecondSite } from '../../core/daemon/http/two-members.ts';
@@ -274,16 +275,6 @@ const needing = (prerequisite: string): KnowledgePlan =>
   daemon({ config: ringConfig(2, 1, [...lines, `attr-prereq = ${prerequisite}`]) });
 
 /** How to provoke the trouble, and the member that it names. */
-/** A ring whose second site reports this about its use of the witness. */
-const witnessUse = (use: Partial<WitnessReport>): KnowledgePlan => {
-  const times = { readEpochMs: 1, writtenEpochMs: 1, probedEpochMs: 1, expiresEpochMs: null };
-  const sound = { address: '100::13', serial: 1, ...times, trouble: null };
-  const members = {
-    1: { report: { witnesses: [sound] } },
-    2: { report: { witnesses: [{ ...sound, ...use }] } },
-  };
-  return { hasWitness: true, members };
-};
 /** The tests of the witness provoke these at a store. `member`: where the remedy is to be applied. */
 const noVote = (code: WitnessCode, member: string | null = null): Row => [
   () => witnessUse({ trouble: { code, message: 'the cause' } }),

@@ -113,8 +113,7 @@ export async function examine(call: Pick<Call, 'flags' | 'here'>): Promise<reado
     ...certificateChecks(certificateFilesOf(local), Date.now()),
     ...ring,
     ...(await exposureChecks(call.here)),
-    ...(await rightsChecks(call)),
-    ...(await securityChecks(call)),
+    ...(await Promise.all([rightsChecks(call), securityChecks(call)])).flat(),
     ...(role === 'site' ? await witnessChecks(config) : []),
   ];
 }

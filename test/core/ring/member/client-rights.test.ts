@@ -23,17 +23,25 @@ function open(hasSiteKey = true) {
   let usecs = 0;
   return (request: object, key: keyof typeof keys, address: string, isEarlierRelease = false) => {
     const sentAt = { secs: moment.epochMs / 1000, usecs: (usecs += 1) };
-    const bytes = encodeRequest({ from: config.members[1].id, ticket, ...request }, sentAt, keys[key]);
+    const bytes = encodeRequest(
+      { from: config.members[1].id, ticket, ...request },
+      sentAt,
+      keys[key],
+    );
     if (isEarlierRelease) {
       bytes[2] = 0;
       sign(bytes, keys[key], bytes.length - 28);
     }
-    return onClientRequest(rig.running.member, moment, usecs, bytes, address);
+    return onClientRequest(rig.running.member, moment, { connection: usecs, address }, bytes);
   };
 }
 
 const isRefused = (effects) => effects.some(({ answer }) => answer?.result === 'auth-failed');
-const mark = (kind: string) => ({ command: 'change-copy', wanted: { kind, site: other }, token: null });
+const mark = (kind: string) => ({
+  command: 'change-copy',
+  wanted: { kind, site: other },
+  token: null,
+});
 const floor = { command: 'change-copy', wanted: { kind: 'generation', value: 7 }, token: null };
 const replica = { command: 'report-replica', site: other, state: 'sync', lagBytes: null };
 
@@ -56,7 +64,9 @@ test.each([
 test('a site of an earlier release can be marked as behind, until it shows a later release', () => {
   const send = open();
   send({ command: 'report' }, 'ring', other, true);
-  expect([mark('behind'), mark('current')].map((one) => isRefused(send(one, 'ring', other)))).toEqual([false, true]);
+  expect(
+    [mark('behind'), mark('current')].map((one) => isRefused(send(one, 'ring', other))),
+  ).toEqual([false, true]);
   send({ command: 'report' }, 'ring', other);
   send({ command: 'report' }, 'ring', arbitrator, true);
   expect(isRefused(send(mark('behind'), 'ring', other))).toBe(true);
@@ -70,11 +80,14 @@ test.each([
   const events = open()({ command: 'grant', options }, 'ring', arbitrator).flatMap(({ event }) =>
     event?.event === 'force-asked' ? [event.fields] : [],
   );
-  expect(events).toEqual(Array(count).fill({ ticket, credential: "the ring's key", address: arbitrator }));
+  expect(events).toEqual(
+    Array(count).fill({ ticket, credential: "the ring's key", address: arbitrator }),
+  );
 });
 
 test('the refusals of one address do not hide the first one of another', () => {
   const send = open();
-  const logged = (address: string) => send(replica, 'ring', address).some(({ kind }) => kind === 'event');
+  const logged = (address: string) =>
+    send(replica, 'ring', address).some(({ kind }) => kind === 'event');
   expect([other, other, other, arbitrator].map(logged)).toEqual([true, true, false, true]);
 });

@@ -103,7 +103,7 @@ export function openDesk(options: DeskOptions = {}): Desk {
       encodeRingMessage({ ...blank, from: hostOf(from).id, ...part }, sentAt(agoMs), desKey),
     ask: (bytes) => {
       connections += 1;
-      return onClientRequest(member, moment(), connections, bytes);
+      return onClientRequest(member, moment(), { connection: connections }, bytes);
     },
     requestBytes: (request, agoMs = 0) => encodeRequest(request, sentAt(agoMs), desKey),
     moment,

@@ -4,6 +4,7 @@ import type { HeardReport } from '../../../../core/ring/report/heard-reports.ts'
 import type { MemberReport, SiteTicketReport } from '../../../../core/ring/report/member-report.ts';
 import type { RingKnowledge } from '../../../../core/ring/readiness/reachability.ts';
 import { configOfRoles, ringConfig } from '../../../../site/simulation/ring-config.ts';
+import type { WitnessReport } from '../../../../core/ring/report/witness-report.ts';
 
 export const TICKET = 'db';
 const NOW = 1_795_178_304_693;
@@ -110,3 +111,14 @@ export function knowledgeOf(plan: KnowledgePlan = {}): RingKnowledge {
   });
   return { config, ring, reports: { server: holder, takenEpochMs: NOW, members } };
 }
+
+/** A ring whose second site reports this about its use of the witness. */
+export const witnessUse = (use: Partial<WitnessReport>): KnowledgePlan => {
+  const times = { readEpochMs: 1, writtenEpochMs: 1, probedEpochMs: 1, expiresEpochMs: null };
+  const sound = { address: '100::13', serial: 1, ...times, trouble: null };
+  const members = {
+    1: { report: { witnesses: [sound] } },
+    2: { report: { witnesses: [{ ...sound, ...use }] } },
+  };
+  return { hasWitness: true, members };
+};
