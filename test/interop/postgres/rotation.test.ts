@@ -156,9 +156,14 @@ describeWith(needs, 'a new replication password', () => {
 
   test('is asked for after a release', STORY, async () => {
     await hosts.say(three, 'geo postgres release db');
-    const isNamed = async () => (await weaknessesAt(one)).includes(`known to ${addresses[three]}`);
-    await until('the weakness', isNamed);
+    const untilDoctor = (isNamed: boolean) =>
+      until(`a weakness that is ${isNamed ? 'named' : 'gone'}`, async () => {
+        const text = await weaknessesAt(one);
+        if (/is known to (?:arbitrator-node|192\.168\.99\.100)/.test(text) === isNamed) return true;
+        throw new Error(text);
+      });
+    await untilDoctor(true);
     await hosts.say(one, ROTATE);
-    await until('the end of the weakness', async () => !(await isNamed()));
+    await untilDoctor(false);
   });
 });

@@ -31,9 +31,15 @@ import { retire, retirementCheck } from './retirement.ts';
 import { linkToRing } from './ring-link.ts';
 import { orNullAfter } from './session.ts';
 import { noteOwnTimeline } from './start-server.ts';
-import { controlSecrets, newSecretControl, secretsSeen } from './tend-secrets.ts';
+import {
+  controlSecrets,
+  newSecretControl,
+  secretsSeen,
+  type SecretsState,
+} from './tend-secrets.ts';
 import { upstreamAsker } from '../server/upstream.ts';
 import { watchHost, type ObserveHost } from './host-watch.ts';
+import type { KeeperReport } from '../../../../core/ring/member/keeper-report.ts';
 import { recordOwner } from '../../../../core/host/recorded-owner.ts';
 import { accessWeaknesses, outdatedSites } from '../decide/access-policy.ts';
 import { checkPolicy, controlAccess, newAccessControl } from './access-control.ts';
@@ -141,6 +147,29 @@ const blindness = ({ inspectionFailure: why }: Watched): readonly KeeperFinding[
 /** What a report has room for beside the other warnings. */
 const POOLER_WARNINGS_MAX = 7;
 
+/** Adds to the findings of the step those about the access, the secrets and the poolers, which this also tends. */
+function allFindings(
+  { watched, access, poolers }: KeeperParts,
+  { report }: KeeperStep,
+  secrets: SecretsState,
+  facts: Parameters<typeof controlPoolers>[1],
+): Pick<KeeperReport, 'warnings'> & Pick<SecretsState, 'weaknesses'> {
+  const further = bounded([...secrets.warnings, ...controlPoolers(poolers, facts)]);
+  return {
+    warnings: [
+      ...report.warnings,
+      ...outdatedSites(access.access, facts.ring),
+      ...further.slice(0, POOLER_WARNINGS_MAX),
+    ],
+    weaknesses: [
+      ...(watched.resource.isPresent
+        ? accessWeaknesses(access.access, access.failure, poolers.record.poolers)
+        : []),
+      ...secrets.weaknesses,
+    ],
+  };
+}
+
 /** Returns the function that makes one step. */
 function stepper(place: KeeperParts, observeHost: ObserveHost): () => Promise<KeeperStep> {
   const { watched, link, say, poolers, secrets, access } = place;
@@ -183,20 +212,7 @@ function stepper(place: KeeperParts, observeHost: ObserveHost): () => Promise<Ke
     };
     const obstacles = [...step.report.obstacles, ...blindness(watched)];
     const kept = controlSecrets(secrets, secretsSeen(watched, given, observed, step));
-    const warnings = [
-      ...step.report.warnings,
-      ...outdatedSites(access.access, given.ring),
-      ...bounded([...kept.warnings, ...controlPoolers(poolers, facts)]).slice(
-        0,
-        POOLER_WARNINGS_MAX,
-      ),
-    ];
-    const weaknesses = [
-      ...(resource.isPresent
-        ? accessWeaknesses(access.access, access.failure, poolers.record.poolers)
-        : []),
-      ...kept.weaknesses,
-    ];
+    const { warnings, weaknesses } = allFindings(place, step, kept, facts);
     mail.send(
       { ...step.report, obstacles, warnings, summary: { ...step.report.summary, weaknesses } },
       { ...step.note, ...kept.note, poolers: poolers.record, access: accessNote },

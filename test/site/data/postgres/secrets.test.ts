@@ -101,7 +101,7 @@ test.each([
   ['the role has it, and the primary has died', false, [{}], 2, [2, 1]],
   ['all current sites use it', false, [has(2), behind], 1, [2]],
   ['another site uses one that this site lacks', false, [has(3)], 3, [1, 2]],
-])('the next secret, if %s', (_, isPrimary, others, roleSerial, expected) => {
+])('the next secret, if %s', (...[, isPrimary, others, roleSerial, expected]) => {
   const facts = { ring: ringWith(...others), isPrimary, roleSerial };
   expect(serials(stepKeyring(keyring(1, 2), facts))).toEqual(expected);
 });
@@ -149,7 +149,7 @@ test.each([
   ['its name, while it does not stream', true, {}, [`-${standby}`], []],
   ['its name, at a standby', false, has(1), [`-${standby}`], []],
   ['a removed site', true, { ...has(1), isRemoved: true }, [`-${standby}`], []],
-])('sessions that survive: %s', (_, isPrimary, other, names, expected) => {
+])('sessions that survive: %s', (...[, isPrimary, other, names, expected]) => {
   const sessions = names.map((one, pid) => ({
     pid,
     name: one.slice(1),
@@ -168,7 +168,7 @@ test.each([
   ['a secret that waits', keyring(1, 2), [has(1)], [has(1)], 1, ['rotation-unfinished']],
   ['an old role', keyring(2), [has(2)], [has(2)], 1, ['rotation-unfinished']],
   ['a role with an unknown password', keyring(2), [has(2)], [has(2)], 3, ['rotation-unfinished']],
-])('weaknesses: %s', (_, own, before, after, roleSerial, codes) => {
+])('weaknesses: %s', (...[, own, before, after, roleSerial, codes]) => {
   const facts = { isPrimary: false, roleSerial };
   const known = stepKeyring(own, { ...facts, ring: ringWith(...before) });
   expect(weaknessesOfSecrets(known, { ...facts, ring: ringWith(...after) }, 'db')).toMatchObject(
@@ -245,13 +245,19 @@ describe('sealing', () => {
   });
 });
 
+function recordIn(stateDir: string) {
+  const record = readRecord(stateDir, 'db');
+  if (record === null) throw new Error('no record');
+  return record;
+}
+
 describe.each(releasesWith('database'))('the record of %s', (release) => {
   const copy = () => {
     const stateDir = mkdtempSync(`${tmpdir()}/geobooth-`);
     onTestFinished(() => rmSync(stateDir, { recursive: true }));
     const stored = fileOf(release, 'database/cluster1-node1/var-lib-geobooth/booth/postgres');
     cpSync(stored, `${stateDir}/postgres`, { recursive: true });
-    return { stateDir, before: readRecord(stateDir, 'db')! };
+    return { stateDir, before: recordIn(stateDir) };
   };
 
   test('keeps everything else through a rotation', () => {
@@ -261,7 +267,7 @@ describe.each(releasesWith('database'))('the record of %s', (release) => {
     storeKeyring(stateDir, 'db', withSecret(first, secret(1)));
     expect(readRecord(stateDir, 'db')?.offer).toEqual({ ...before.offer, next: secret(1) });
     storeKeyring(stateDir, 'db', keyring(1));
-    const after = readRecord(stateDir, 'db')!;
+    const after = recordIn(stateDir);
     expect(after.offer).toEqual({ ...before.offer, ...secret(1) });
     expect([after.pgdata, after.starter]).toEqual([before.pgdata, before.starter]);
     expect(keyringOf(after)).toEqual(keyring(1));
