@@ -54,6 +54,8 @@ const issue = (name: string, subject: string, more = '') =>
 for (const { name, more, etc, data, create, start } of layouts)
   describeWith([...needs, ...more], `TLS with ${name}`, () => {
     let hosts: DatabaseHosts;
+    /** Its key and its certificate. */
+    let authority: string;
     const place = `--pgdata ${data}`;
     const refusal = async (host: Name, line: string): Promise<string> => {
       const { code, stderr } = await hosts.run(host, line);
@@ -84,6 +86,20 @@ for (const { name, more, etc, data, create, start } of layouts)
       await ready(site);
     };
 
+    const installCertificates = async (site: Name, address: string) => {
+      await hosts.say(
+        site,
+        `mkdir -p ${TLS} && cd ${TLS} && cat >ca.key && openssl x509 <ca.key >ca.crt && ${issue('client', 'geobooth')} &&
+        ${issue('server', 'db', `-addext subjectAltName=IP:${address}`)} && chown -R postgres .`,
+        `${authority}\n`,
+      );
+      await hosts.say(
+        site,
+        `cat >>${etc}/postgresql.conf`,
+        `ssl = on\nssl_cert_file = '${TLS}/server.crt'\nssl_key_file = '${TLS}/server.key'\nssl_ca_file = '${TLS}/ca.crt'\n`,
+      );
+    };
+
     beforeAll(async () => {
       hosts = await makeDatabaseHosts(third);
       for (const site of [...sites, third] as const)
@@ -92,6 +108,7 @@ for (const { name, more, etc, data, create, start } of layouts)
           `${create} && echo '${CLIENT_LINE}' >>${etc}/pg_hba.conf && ${start}`,
         );
       await hosts.sql(one, TABLES);
+      authority = await hosts.say(one, `${NEW_KEY} -subj /CN=authority -keyout - 2>/dev/null`);
       await setUpRing(hosts, 'expire=30 renewal-freq=5 timeout=1 retries=3');
       await hosts.say(
         two,
@@ -169,55 +186,15 @@ for (const { name, more, etc, data, create, start } of layouts)
       await ready(one);
     });
 
-    test(
-      'a site that was down admits a new site, and a removed one is disconnected',
-      LONG,
-      async () => {
-        const invitation = await hosts.say(one, `geo booth invite ${addresses[third]} 2>/dev/null`);
-        await hosts.say(one, `geo booth member add site ${addresses[third]}`);
-        await hosts.say(third, 'geo booth join', invitation.split(' ').at(-1));
-        await hosts.cutPower(two);
-        expect(await refusal(one, 'geo postgres secure db')).toContain(`${addresses[two]} is down`);
-        await hosts.say(third, `geo postgres standby db ${place} --replace-data`);
-        await hosts.restorePower(two);
-        await untilSql(one, SENDERS, `${SOURCE}|t|\n${addresses[third]}|t|`);
-        await untilStatus(hosts, one, /^(?!.*(?:behind|not ready|starting)).*\(ready, in sync\)/);
-        await move(two);
-        await untilSql(two, SENDERS, `${addresses[one]}|t|\n${addresses[third]}|t|`);
-        await hosts.say(two, `geo booth member remove ${addresses[third]}`);
-        await untilSql(two, SENDERS, `${addresses[one]}|t|`);
-        for (const site of sites)
-          expect(await admitted(site)).not.toContain(`${addresses[third]}/32`);
-        await hosts.cutPower(third);
-      },
-    );
-
     test("the operator's authority is required only once all sites fit it", LONG, async () => {
-      const authority = await hosts.say(
-        one,
-        `${NEW_KEY} -subj /CN=authority -keyout - 2>/dev/null`,
-      );
-      const install = (site: Name, address: string) =>
-        hosts.say(
-          site,
-          `mkdir -p ${TLS} && cd ${TLS} && tee ca.key | openssl x509 >ca.crt && ${issue('client', 'geobooth')} &&
-          ${issue('server', 'db', `-addext subjectAltName=IP:${address}`)} && chown -R postgres .`,
-          `${authority}\n`,
-        );
-      const settings = `ssl = on\nssl_cert_file = '${TLS}/server.crt'\nssl_key_file = '${TLS}/server.key'\nssl_ca_file = '${TLS}/ca.crt'\n`;
+      await move(two);
       const secure = `geo postgres secure db --tls-ca ${TLS}/ca.crt`;
       expect(await refusal(one, secure)).toContain('has no certificate from');
-      for (const site of sites) {
-        await install(site, addresses[one]);
-        await hosts.say(
-          site,
-          `cat - ${etc}/postgresql.conf | grep -v '^ssl = .*off' >/run/new; cat /run/new >${etc}/postgresql.conf; sed -i "/^ssl_.*snakeoil/d" ${etc}/postgresql.conf`,
-          settings,
-        );
-      }
+      for (const site of sites) await installCertificates(site, addresses[one]);
       for (const site of sites) await untilSql(site, 'show ssl_cert_file', `${TLS}/server.crt`);
+      await hosts.say(one, `test ! -e ${data}.geobooth/tls.conf`);
       expect(await refusal(one, secure)).toContain(`does not name ${addresses[two]}`);
-      await install(two, addresses[two]);
+      await installCertificates(two, addresses[two]);
       await hosts.sql(two, 'select pg_reload_conf()');
       await type('Use your own authority');
       await untilSql(two, SENDERS, `${addresses[one]}|t|/CN=geobooth`);
@@ -247,7 +224,8 @@ for (const { name, more, etc, data, create, start } of layouts)
         await hosts.cutPower(two);
         await hosts.nextCommit(one);
         await hosts.restorePower(two);
-        await untilSql(one, SENDERS, `${SOURCE}|t|/CN=geobooth`);
+        // The host has lost its second address.
+        await untilSql(one, SENDERS, `${addresses[two]}|t|/CN=geobooth`);
         await ready(one);
         expect(await lostCommits(hosts, one)).toEqual([]);
       },
@@ -283,8 +261,37 @@ for (const { name, more, etc, data, create, start } of layouts)
         const files = `--tls-ca ${TLS}/ca.crt --tls-cert ${TLS}/console.crt --tls-key ${TLS}/console.key`;
         expect(await refusal(two, add(`127.0.0.1 ${files}`))).toContain('altnames');
         await hosts.say(two, add(`${addresses[two]} ${files}`));
+        await remove(addresses[two]);
       },
     );
+
+    test('a site that was down admits a new site, and a removed one is cut off', LONG, async () => {
+      const senders = (...from: string[]) =>
+        from.map((address) => `${address}|t|/CN=geobooth`).join('\n');
+      const invitation = "grep -oE 'geobooth[0-9]\\.\\S+' /run/adding";
+      await installCertificates(third, addresses[third]);
+      await Promise.all([
+        hosts.say(
+          two,
+          `set -o pipefail; geo booth member add site ${addresses[third]} 2>&1 | tee /run/adding`,
+        ),
+        waitUntil('the invitation', () => hosts.say(two, `${invitation} -m 1`), PATIENCE).then(
+          (text) => hosts.say(third, 'geo booth join', text),
+        ),
+      ]);
+      await hosts.cutPower(one);
+      expect(await refusal(two, 'geo postgres secure db')).toContain(`${addresses[one]} is down`);
+      await hosts.say(third, `geo postgres standby db ${place} --replace-data`);
+      await hosts.restorePower(one);
+      await untilSql(two, SENDERS, senders(addresses[one], addresses[third]));
+      await untilStatus(hosts, two, /next: cluster1-node1 \(ready, in sync\)/);
+      await move(one);
+      await untilSql(one, SENDERS, senders(addresses[two], addresses[third]));
+      await hosts.say(one, `geo booth member remove ${addresses[third]}`);
+      await untilSql(one, SENDERS, senders(addresses[two]));
+      for (const site of sites)
+        expect(await admitted(site)).not.toContain(`${addresses[third]}/32`);
+    });
 
     test('a release removes the lines and the policy', LONG, async () => {
       await hosts.say(one, 'geo postgres release db');

@@ -1,7 +1,7 @@
 /** What the SQL client gives to a server that may be an impostor. The servers are mocks on the loopback interface. */
 import { createHash, createHmac, pbkdf2Sync, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer } from 'node:net';
+import { createServer, type Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { expect, onTestFinished, test } from 'vitest';
 import { makePem } from '../../../../core/host/make-certificate.ts';
@@ -62,7 +62,7 @@ const servers = {
 /** `answers`: what it has received after the first packet of each login. */
 async function mock(kind: keyof typeof servers, hasTls: boolean) {
   const answers: string[] = [];
-  const server = createServer(async (plain) => {
+  const serve = async (plain: Socket) => {
     let socket = plain.on('error', () => undefined);
     onTestFinished(() => void socket.destroy());
     const read = () => new Promise<Buffer>((resolve) => socket.once('data', resolve));
@@ -81,7 +81,8 @@ async function mock(kind: keyof typeof servers, hasTls: boolean) {
       send: (bytes) => socket.write(bytes),
       next: async () => String(await read()),
     });
-  }).listen(0, '127.0.0.1');
+  };
+  const server = createServer((socket) => void serve(socket)).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
   await once(server, 'listening');
   return { port: server.address().port, answers };
@@ -119,9 +120,9 @@ test.each([
   ['earlier', 'asks for nothing', false, false, 0],
   ['lenient', 'asks for clear text', false, true, 1],
   ['lenient', 'asks for nothing', false, true, 0],
-] as const)('%s: a site that %s (TLS: %s)', async (access, kind, hasTls, isAccepted, count) => {
+] as const)('%s: a site that %s (TLS: %s)', async (access, kind, hasTls, ...expected) => {
   const { port, answers } = await mock(kind, hasTls);
-  expect([await logInToSite(port, access), answers.length]).toEqual([isAccepted, count]);
+  expect([await logInToSite(port, access), answers.length]).toEqual(expected);
 });
 
 test('the login is bound to the certificate that the client has seen', async () => {
