@@ -12,8 +12,8 @@ export interface SecuredMember {
   readonly address: string;
   readonly isSite: boolean;
   readonly isPacemaker: boolean;
-  /** `untrusted`: this host has no token with the right administer there. */
-  readonly access: 'complete' | 'earlier-release' | 'down' | 'untrusted' | 'booth';
+  /** `untrusted`: this host has no token with the right administer there. `no-https`: it answers only on the ring's port. */
+  readonly access: 'complete' | 'earlier-release' | 'down' | 'no-https' | 'untrusted' | 'booth';
   readonly security: SecurityDocument | null;
   /** The hosts that have a member's token there. Earlier releases say that too. */
   readonly joined: readonly string[];
@@ -23,6 +23,8 @@ export interface SecuredData {
   readonly ticket: string;
   /** Those whose keeper reports, the primary first. */
   readonly sites: readonly string[];
+  /** When the secrets in force were made; null: no keeper says. */
+  readonly secretsEpochMs: number | null;
   readonly weaknesses: readonly {
     readonly site: string;
     readonly code: string;
@@ -73,7 +75,9 @@ export function planSecurity(
   const knewData =
     hasStrangers ||
     restrictions.length > 0 ||
-    removalsIn(survey).some((one) => one.knewData && (removed?.includes(one.address) ?? hasPresentKey(survey, one)));
+    removalsIn(survey).some(
+      (one) => one.knewData && (removed?.includes(one.address) ?? hasPresentKey(survey, one)),
+    );
   return {
     steps: [
       ...concurrently([
@@ -81,7 +85,9 @@ export function planSecurity(
         ...restrictions,
       ]),
       ...key.steps,
-      ...survey.data.flatMap((data) => dataSteps(data, knewData, removed === null)),
+      ...survey.data.flatMap((data) =>
+        dataSteps(data, knewData || formerKnowers(survey, data).length > 0, removed === null),
+      ),
     ],
     problems: [
       ...strangers.flatMap(({ member, hosts }) => leftAt(member, hosts, removed)),
@@ -92,7 +98,10 @@ export function planSecurity(
   };
 }
 
-export const strangersAt = ({ members }: SecuritySurvey, member: SecuredMember): readonly string[] =>
+export const strangersAt = (
+  { members }: SecuritySurvey,
+  member: SecuredMember,
+): readonly string[] =>
   (member.security?.strangers ?? member.joined).filter((host) =>
     members.every(({ address }) => address !== host),
   );
@@ -102,6 +111,20 @@ export const removalsIn = ({ members }: SecuritySurvey): readonly Removal[] =>
   members
     .flatMap(({ security }) => security?.removed ?? [])
     .filter((removal) => members.every(({ address }) => address !== removal.address));
+
+/** The removed hosts that may know the secrets of that data. A member that was down records a removal late, so the first record counts. */
+export function formerKnowers(
+  survey: SecuritySurvey,
+  { secretsEpochMs }: SecuredData,
+): readonly string[] {
+  const removals = removalsIn(survey);
+  const hosts = new Set(removals.flatMap(({ address, knewData }) => (knewData ? address : [])));
+  return [...hosts].filter((host) =>
+    removals.every(
+      ({ address, epochMs }) => address !== host || (secretsEpochMs ?? Infinity) < epochMs,
+    ),
+  );
+}
 
 const ownSecurity = ({ members, self }: SecuritySurvey): SecurityDocument | null =>
   members.find(({ address }) => address === self)?.security ?? null;
@@ -118,7 +141,9 @@ function memberSteps(
   if (access === 'earlier-release') return strangers.map((host) => restriction(member, host));
   const createsSiteKey = closesSites && security?.lacksSiteKey === true;
   const parts = [
-    ...(strangers.length > 0 ? [`withdraw the tokens of ${strangers.join(', ')} at ${member}`] : []),
+    ...(strangers.length > 0
+      ? [`withdraw the tokens of ${strangers.join(', ')} at ${member}`]
+      : []),
     ...(createsSiteKey ? [`give ${member} a key of its own for its keepers`] : []),
   ];
   if (access !== 'complete' || parts.length === 0) return [];
@@ -156,11 +181,17 @@ const UNREACHED: Partial<Readonly<Record<SecuredMember['access'], (member: strin
   'earlier-release': (member) =>
     `${member} runs a release before 0.9.0, so its reports are not encrypted; upgrade it, and run the command again`,
   down: (member) => `${member} does not answer; run the command again when it is back`,
+  'no-https': (member) =>
+    `${member} runs, but does not answer over HTTPS; check its api-listen and the firewall, and run the command again`,
   untrusted: (member) =>
     `this host has no token with the right administer at ${member}; run there: geo booth secure`,
 };
 
-function planKey(survey: SecuritySurvey, hasStrangers: boolean, isRemoval: boolean): Plan<SecurityAction> {
+function planKey(
+  survey: SecuritySurvey,
+  hasStrangers: boolean,
+  isRemoval: boolean,
+): Plan<SecurityAction> {
   const { members, keyPath } = survey;
   const [own, removals] = [ownSecurity(survey), removalsIn(survey)];
   const isNew = hasStrangers || removals.some((one) => hasPresentKey(survey, one));
@@ -171,12 +202,12 @@ function planKey(survey: SecuritySurvey, hasStrangers: boolean, isRemoval: boole
     (pacemakerSites.length > 0 ||
       members.some(
         ({ security }) =>
-          security !== null && (security.isUnconfirmed || security.keyFingerprint !== own?.keyFingerprint),
+          security !== null &&
+          (security.isUnconfirmed || security.keyFingerprint !== own?.keyFingerprint),
       ));
   if (keyPath === null || !(isNew || isUnfinished)) return { steps: [], problems: [] };
-  const obstacle = keyObstacle(survey);
-  if (obstacle !== null)
-    return { steps: [], problems: isNew ? [keyKnown(obstacle, keyPath)] : [] };
+  const obstacle = keyObstacle(survey) ?? (isNew ? secondKeyObstacle(survey) : null);
+  if (obstacle !== null) return { steps: [], problems: isNew ? [keyKnown(obstacle, keyPath)] : [] };
   const down = members.filter(({ access }) => access === 'down').map(({ address }) => address);
   const action: SecurityAction = {
     kind: 'key',
@@ -196,13 +227,26 @@ function planKey(survey: SecuritySurvey, hasStrangers: boolean, isRemoval: boole
 function keyObstacle({ members, fileObstacle }: SecuritySurvey): string | null {
   const withAccess = (wanted: SecuredMember['access']): string =>
     members.flatMap(({ address, access }) => (access === wanted ? address : [])).join(', ');
-  if (withAccess('booth') !== '') return `${withAccess('booth')} runs booth, which takes a new key only at a restart`;
+  if (withAccess('booth') !== '')
+    return `${withAccess('booth')} runs booth, which takes a new key only at a restart`;
   if (withAccess('untrusted') !== '')
     return `this host has no token with the right administer at ${withAccess('untrusted')}`;
-  const older = members.find(({ access, isPacemaker }) => access === 'earlier-release' && isPacemaker);
+  if (withAccess('no-https') !== '')
+    return `${withAccess('no-https')} runs, but does not answer over HTTPS`;
+  const older = members.find(
+    ({ access, isPacemaker }) => access === 'earlier-release' && isPacemaker,
+  );
   return older === undefined
     ? fileObstacle
     : `${older.address} runs a release before 0.9.0, which cannot pass a key on to its other nodes`;
+}
+
+/** Members accept only one former key, so a member that misses two keys could not vote when it returns. */
+function secondKeyObstacle(survey: SecuritySurvey): string | null {
+  const down = survey.members.flatMap(({ address, access }) => (access === 'down' ? address : []));
+  return down.length > 0 && ownSecurity(survey)?.formerKeyFingerprint
+    ? `${down.join(', ')} does not answer, and may have missed the last new key too`
+    : null;
 }
 
 export const keyKnown = (obstacle: string, keyPath: string): Problem =>
@@ -242,7 +286,11 @@ function dataSteps(
   const isWeak = closesAll && weaknesses.length > 0;
   // The secrets come last, because until then they may cross the network unprotected.
   return [
-    ...(isWeak ? [step(`encrypt the replication of ${ticket}, and admit only the sites`, 'secure')] : []),
-    ...(isWeak || isKnown ? [step(`renew the secrets of the data of ${ticket}`, 'renewSecrets')] : []),
+    ...(isWeak
+      ? [step(`encrypt the replication of ${ticket}, and admit only the sites`, 'secure')]
+      : []),
+    ...(isWeak || isKnown
+      ? [step(`renew the secrets of the data of ${ticket}`, 'renewSecrets')]
+      : []),
   ];
 }

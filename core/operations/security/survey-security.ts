@@ -2,12 +2,13 @@
 import { routes } from '../../api/routes.ts';
 import { type Problem, err, ok, type Result } from '../../base/problem.ts';
 import type { ApiFailure } from '../../client/ask-api.ts';
+import type { OwnRing } from '../../client/here/own-ring.ts';
 import { configFingerprint } from '../../client/here/replace-config.ts';
 import { readRingKey } from '../../client/here/ring-files.ts';
 import type { RingMember } from '../../ring/config/model.ts';
 import { hostsAmong, isWitness } from '../../ring/config/witness-address.ts';
 import type { ReportsDocument } from '../../ring/report/heard-reports.ts';
-import { memberAt, type OperationContext } from '../context.ts';
+import { answersAt, memberAt, type OperationContext } from '../context.ts';
 import type { SecuredData, SecuredMember, SecuritySurvey } from './plan-security.ts';
 
 const ANSWER_MS = 5000;
@@ -24,12 +25,15 @@ export async function surveySecurity(
   const self = likely.value.address.text;
   const reports = await memberAt(context, self).request(routes.reports, {});
   if (!reports.ok) return err(reports.error.problems);
-  const running = reports.value.members.find(({ address }) => address === self)?.report?.config.running;
+  const running = reports.value.members.find(({ address }) => address === self)?.report?.config
+    .running;
   const key = await readRingKey(here.configPath, here.bytes.value);
   return ok({
     self,
     members: await Promise.all(
-      hostsAmong(config.members).map((member) => surveyMember(context, member, reports.value)),
+      hostsAmong(config.members).map((member) =>
+        surveyMember(context, member, ring.value, reports.value),
+      ),
     ),
     data: dataIn(reports.value),
     hasWitness: config.members.some(isWitness),
@@ -44,9 +48,11 @@ export async function surveySecurity(
 
 async function surveyMember(
   context: OperationContext,
-  { address: { text: address }, role }: RingMember,
+  member: RingMember,
+  ring: OwnRing,
   { members }: ReportsDocument,
 ): Promise<SecuredMember> {
+  const address = member.address.text;
   const handle = memberAt(context, address);
   const input = { timeoutMs: context.requestTimeoutMs ?? ANSWER_MS };
   const [security, caller] = await Promise.all([
@@ -56,11 +62,15 @@ async function surveyMember(
   const { report, problem } = members.find((one) => one.address === address) ?? {};
   const runsBooth = problem?.code === 'report-booth';
   const mayAdminister = caller.ok && caller.value.rights.includes('administer');
+  const access = runsBooth ? 'booth' : accessOf(security.ok ? null : security.error, mayAdminister);
+  // The daemon needs some seconds to notice that a member is gone.
+  const isRunning =
+    access === 'down' && problem === null && (await answersAt(context, member, ring));
   return {
     address,
-    isSite: role === 'site',
+    isSite: member.role === 'site',
     isPacemaker: report?.cluster === 'pacemaker',
-    access: runsBooth ? 'booth' : accessOf(security.ok ? null : security.error, mayAdminister),
+    access: isRunning ? 'no-https' : access,
     security: security.ok ? security.value : null,
     joined: caller.ok ? (caller.value.members ?? caller.value.administrators ?? []) : [],
   };
@@ -82,10 +92,13 @@ function dataIn({ members }: ReportsDocument): readonly SecuredData[] {
   );
   return [...new Set(keepers.map(({ ticket }) => ticket))].map((ticket) => {
     const own = keepers.filter((one) => one.ticket === ticket && one.isFresh);
-    const rank = ({ keeper }: (typeof own)[number]): number => Number(keeper.database.role !== 'primary');
+    const rank = ({ keeper }: (typeof own)[number]): number =>
+      Number(keeper.database.role !== 'primary');
+    const sorted = own.toSorted((one, other) => rank(one) - rank(other));
     return {
       ticket,
-      sites: own.toSorted((one, other) => rank(one) - rank(other)).map(({ site }) => site),
+      sites: sorted.map(({ site }) => site),
+      secretsEpochMs: sorted[0]?.keeper.secretsEpochMs ?? null,
       weaknesses: own.flatMap(({ site, keeper: { weaknesses = [] } }) =>
         weaknesses.map((one) => ({ ...one, site })),
       ),

@@ -78,6 +78,9 @@ export const KeeperSummary = Type.Object({
     ...findings,
     description: 'what leaves the data or its secrets open to others; only geo doctor shows it',
   }),
+  secretsEpochMs: Type.Optional(
+    Type.Number({ description: 'when the secrets in force were made; 0: that is not known' }),
+  ),
   note: Type.Optional(sealedText),
 });
 export type KeeperSummary = Static<typeof KeeperSummary>;

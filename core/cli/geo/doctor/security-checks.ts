@@ -1,8 +1,10 @@
 /** Names what removed members and earlier releases have left open. Most are notes, so that an upgrade changes no exit code. */
 import { bad, good, type Diagnosis } from '../../../base/diagnosis.ts';
 import {
+  formerKnowers,
   removalsIn,
   strangersAt,
+  type SecuredData,
   type SecuredMember,
   type SecuritySurvey,
 } from '../../../operations/security/plan-security.ts';
@@ -15,7 +17,10 @@ const SECURE = 'geo booth secure';
 const ANSWER_MS = 3000;
 
 /** Without a daemon, `ringChecks` says that the ring cannot be checked. */
-export async function securityChecks({ here, flags }: Pick<Call, 'here' | 'flags'>): Promise<readonly Diagnosis[]> {
+export async function securityChecks({
+  here,
+  flags,
+}: Pick<Call, 'here' | 'flags'>): Promise<readonly Diagnosis[]> {
   const survey = await surveySecurity({
     here: () => here,
     knownHosts: flags.get('--known-hosts'),
@@ -31,16 +36,25 @@ export function diagnoseSecurity(survey: SecuritySurvey): readonly Diagnosis[] {
   const found = [
     ...survey.members.flatMap((member) => [...leftovers(survey, member), ...openings(member)]),
     ...knownKeys(survey),
+    ...unconfirmedKeys(survey),
+    ...survey.data.flatMap((data) => knownSecrets(survey, data)),
     ...survey.data.flatMap(({ ticket, weaknesses }) =>
       weaknesses.map(({ site, code, message, next = SECURE }) =>
         bad(code, 'notice', `${ticket} at ${site}: ${message}`, next),
       ),
     ),
   ];
-  const checked = survey.members.flatMap(({ address, security }) => (security === null ? [] : address));
+  const checked = survey.members.flatMap(({ address, security }) =>
+    security === null ? [] : address,
+  );
   return found.length > 0 || survey.keyPath === null || checked.length === 0
     ? found
-    : [good(CHECK, `no removed member or earlier release has left anything open at ${checked.join(', ')}`)];
+    : [
+        good(
+          CHECK,
+          `no removed member or earlier release has left anything open at ${checked.join(', ')}`,
+        ),
+      ];
 }
 
 const leftovers = (survey: SecuritySurvey, member: SecuredMember): readonly Diagnosis[] =>
@@ -54,7 +68,9 @@ const leftovers = (survey: SecuritySurvey, member: SecuredMember): readonly Diag
   );
 
 function openings({ address, access, security }: SecuredMember): readonly Diagnosis[] {
-  const note = (message: string, next: string): readonly Diagnosis[] => [bad(CHECK, 'notice', message, next)];
+  const note = (message: string, next: string): readonly Diagnosis[] => [
+    bad(CHECK, 'notice', message, next),
+  ];
   if (access === 'earlier-release')
     return note(
       `${address} runs a release before 0.9.0, which sends its reports unencrypted, and keeps the tokens of removed members`,
@@ -62,7 +78,10 @@ function openings({ address, access, security }: SecuredMember): readonly Diagno
     );
   if (security?.lacksSiteKey === true) {
     const cib = security.cibKey === null ? '' : ', and open the secrets in a copy of its CIB';
-    return note(`with the ring's key, any member can speak as a keeper of ${address}${cib}`, SECURE);
+    return note(
+      `with the ring's key, any member can speak as a keeper of ${address}${cib}`,
+      SECURE,
+    );
   }
   return security?.cibKey === 'ring'
     ? note(
@@ -72,10 +91,28 @@ function openings({ address, access, security }: SecuredMember): readonly Diagno
     : [];
 }
 
+function knownSecrets(survey: SecuritySurvey, data: SecuredData): readonly Diagnosis[] {
+  const hosts = formerKnowers(survey, data).join(', ');
+  const message = `${hosts} may know the secrets of the data of ${data.ticket}, which are older than its removal`;
+  return hosts === '' ? [] : [bad(CHECK, 'notice', message, SECURE)];
+}
+
+function unconfirmedKeys(survey: SecuritySurvey): readonly Diagnosis[] {
+  const hosts = survey.members.flatMap(({ address, security }) =>
+    security?.isUnconfirmed ? address : [],
+  );
+  const message = `the last change at ${hosts.join(', ')} is not confirmed, so a key that a removed member had may come back`;
+  return hosts.length === 0 || removalsIn(survey).length === 0
+    ? []
+    : [bad(CHECK, 'notice', message, SECURE)];
+}
+
 function knownKeys(survey: SecuritySurvey): readonly Diagnosis[] {
   const removals = removalsIn(survey);
   return [...new Set(removals.map(({ address }) => address))].flatMap((host) => {
-    const keys = removals.flatMap((one) => (one.address === host ? (one.keyFingerprint ?? []) : []));
+    const keys = removals.flatMap((one) =>
+      one.address === host ? (one.keyFingerprint ?? []) : [],
+    );
     const accepting = survey.members.flatMap(({ address, security }) =>
       keys.some((key) => key === security?.keyFingerprint || key === security?.formerKeyFingerprint)
         ? address
