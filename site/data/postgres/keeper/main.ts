@@ -213,8 +213,10 @@ function stepper(place: KeeperParts, observeHost: ObserveHost): () => Promise<Ke
     const obstacles = [...step.report.obstacles, ...blindness(watched)];
     const kept = controlSecrets(secrets, secretsSeen(watched, given, observed, step));
     const { warnings, weaknesses } = allFindings(place, step, kept, facts);
+    const secretsEpochMs = secrets.own.keyring?.current.serial ?? 0;
+    const summary = { ...step.report.summary, weaknesses, secretsEpochMs };
     mail.send(
-      { ...step.report, obstacles, warnings, summary: { ...step.report.summary, weaknesses } },
+      { ...step.report, obstacles, warnings, summary },
       { ...step.note, ...kept.note, poolers: poolers.record, access: accessNote },
     );
     const findings = [...obstacles, ...warnings];
