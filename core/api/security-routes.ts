@@ -47,6 +47,11 @@ const SecurityChange = Type.Object(
   {
     strangers: Type.Array(address, { maxItems: 256, description: 'their tokens are withdrawn' }),
     createsSiteKey: Type.Boolean(),
+    endsFormerKey: Type.Optional(
+      Type.Boolean({
+        description: 'refuse the former key from now on, if every member uses the new one',
+      }),
+    ),
   },
   { ...closed, title: 'SecurityChange' },
 );
@@ -70,7 +75,8 @@ export const securityRoutes = {
     method: 'POST',
     url: '/security',
     need: 'administer',
-    summary: 'Withdraw the tokens of hosts that are no members, and give this site a key of its own',
+    summary:
+      'Withdraw the tokens of hosts that are no members, and give this site a key of its own',
     body: SecurityChange,
     bodyBytesMax: 32 << 10,
     answers: { 200: SecurityDocument },

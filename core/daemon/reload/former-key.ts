@@ -129,7 +129,7 @@ async function writeKey(
   }
 }
 
-const removeFormerKey = (stateDir: string): Promise<void> =>
+export const removeFormerKey = (stateDir: string): Promise<void> =>
   rm(pathIn(stateDir), { force: true }).catch(() => undefined);
 
 const KEY_CHECK_MS = 60_000;

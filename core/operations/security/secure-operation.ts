@@ -4,7 +4,6 @@ import { fileText } from '../../base/file-text.ts';
 import { hasErrors, warning, type Problem } from '../../base/problem.ts';
 import { readRingKey } from '../../client/here/ring-files.ts';
 import { newKey } from '../../host/new-key.ts';
-import { LAST_ANSWERS_MS } from '../../ring/member/key-rotation.ts';
 import { sendTask } from '../apply/send-task.ts';
 import { distributeConfig } from '../config/config-operation.ts';
 import { problemsAt } from '../config/plan-config.ts';
@@ -94,10 +93,14 @@ async function sendKey(
   );
   if (hasErrors(sent)) return sent;
   const problems = [
-    ...sent.filter(({ code }) => code !== 'config-of-other-nodes' && code !== 'config-members-even'),
+    ...sent.filter(
+      ({ code }) => code !== 'config-of-other-nodes' && code !== 'config-members-even',
+    ),
     ...(await copyToAllNodes(context, action, signal)),
   ];
-  return action.isComplete ? [...problems, ...(await untilRefused(context, action, signal))] : problems;
+  return action.isComplete
+    ? [...problems, ...(await untilRefused(context, action, signal))]
+    : problems;
 }
 
 async function copyToAllNodes(
@@ -119,15 +122,19 @@ async function untilRefused(
   { members }: KeyAction,
   signal: AbortSignal,
 ): Promise<readonly Problem[]> {
-  const limitMs = 4 * LAST_ANSWERS_MS;
+  // The members show their new key to each other at once, unless packets are lost.
+  const limitMs = 20_000;
+  const body = { strangers: [], createsSiteKey: false, endsFormerKey: true };
   context.waitFor('the end of the old key', limitMs);
   let accepting = members;
   const isOver = await pollUntil(context, { limitMs, signal }, async () => {
     const answers = await Promise.all(
-      accepting.map((member) => memberAt(context, member).request(routes.security, {})),
+      accepting.map((member) => memberAt(context, member).request(routes.secure, { body })),
     );
     // A release before 0.9.0 does not say, and ends it within a minute.
-    accepting = accepting.filter((_, index) => answers[index]?.ok && answers[index].value.formerKeyFingerprint !== null);
+    accepting = accepting.filter(
+      (_, index) => answers[index]?.ok && answers[index].value.formerKeyFingerprint !== null,
+    );
     return accepting.length === 0;
   });
   const message = `${accepting.join(', ')} still accepts the old key, until every member has sent a message with the new one; see "geo doctor"`;

@@ -3,7 +3,7 @@
  *
  * A member with the new key also accepts the old one. To each peer that has not used the new key yet it
  * sends every message twice, signed with each key, so the peer can read one of them. When all peers use the
- * new key, the old one is accepted for a few more seconds, for requests that are under way.
+ * new key, the old one is accepted for one more minute, for requests that are under way.
  */
 import { type Instant, after, earliest } from '../../base/instant.ts';
 import type { LogEvent } from '../../base/log-event.ts';
@@ -18,8 +18,8 @@ import type { Member, Moment } from './model.ts';
 
 /** After this time members that have only the old key are refused. */
 export const FORMER_KEY_MS = 24 * 3_600_000;
-/** Time for the answers to requests that were signed with the old key. It is short, because a removed member has that key. */
-export const LAST_ANSWERS_MS = 5000;
+/** Time for the answers to requests that were signed with the old key. */
+const LAST_ANSWERS_MS = 60_000;
 
 /** The old key while it is still accepted; else null. */
 export const formerKey = (member: Member, now: Instant): AuthKey | null =>
@@ -72,8 +72,15 @@ export function settleFormerKey(member: Member, now: Instant): readonly MemberEf
   const soon = after(now, LAST_ANSWERS_MS);
   if (former.until <= soon || [...peers.values()].some(({ hasNewKey }) => !hasNewKey)) return [];
   member.formerKey = { ...former, until: earliest([former.until, soon]) ?? soon };
-  const message = 'every member has the new key; the old key is accepted for 5 more seconds';
+  const message = 'every member has the new key; the old key is accepted for 1 more minute';
   return [tell({ event: 'key-everywhere', message })];
+}
+
+/** Ends the last minute of the old key at once, because a removed member has it. False: a peer may still need it. */
+export function endFormerKey(member: Member): boolean {
+  if ([...member.peers.values()].some(({ hasNewKey }) => !hasNewKey)) return false;
+  member.formerKey = null;
+  return true;
 }
 
 /** Starts to use another key; the old one is still accepted for a while. */

@@ -9,12 +9,13 @@ import { problem, type Problem } from '../../../base/problem.ts';
 import { corosyncKey } from '../../../client/here/corosync-key.ts';
 import { statePath } from '../../../host/state-files.ts';
 import { KEEPER_WAIT_MS } from '../../../ring/member/keeper-requests.ts';
-import { formerKey } from '../../../ring/member/key-rotation.ts';
+import { endFormerKey, formerKey } from '../../../ring/member/key-rotation.ts';
 import { keyFingerprint } from '../../../ring/wire/authentication.ts';
 import { recordAccess, requesterOf } from '../record-access.ts';
 import { sendProblem } from '../refusal.ts';
 import { optionsOf, type RoutedApp } from '../route-options.ts';
 import type { ApiWorld } from '../world.ts';
+import { removeFormerKey } from '../../reload/former-key.ts';
 
 const lacksSiteKey = ({ member: { setup } }: ApiWorld): boolean =>
   setup.key !== null && setup.siteKey?.() === null;
@@ -54,7 +55,8 @@ export function addSecurityRoutes(app: RoutedApp, world: ApiWorld): void {
   app.route({
     ...optionsOf(routes.secure),
     handler: async (request, reply) => {
-      const { strangers, createsSiteKey } = request.body;
+      const { strangers, createsSiteKey, endsFormerKey = false } = request.body;
+      if (endsFormerKey && endFormerKey(world.member)) await removeFormerKey(world.stateDir);
       const withdrawn = await world.removals.withdraw(strangers, requesterOf(world, request));
       const failures = withdrawn.ok ? [] : [withdrawn.error];
       if (createsSiteKey && lacksSiteKey(world)) {
@@ -72,11 +74,15 @@ export function addSecurityRoutes(app: RoutedApp, world: ApiWorld): void {
   app.route({
     ...optionsOf(routes.markCopy),
     handler: async (request, reply) => {
-      const { body, params: { ticket } } = request;
+      const {
+        body,
+        params: { ticket },
+      } = request;
       const kind = body.isBehind ? 'behind' : 'current';
       const stored = await world.site.changeCopy(ticket, { kind, site: body.site });
       const text = `asked to record that the data of ${body.site} is ${kind}`;
-      if (world.member.tickets.has(ticket)) recordAccess(world, request, 'copy-asked', { text, ticket });
+      if (world.member.tickets.has(ticket))
+        recordAccess(world, request, 'copy-asked', { text, ticket });
       if (stored.ok) return reply.send(body);
       sendProblem(reply, 409, stored.error.code, stored.error.message);
       return reply;

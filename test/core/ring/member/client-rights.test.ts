@@ -6,6 +6,7 @@ import { loadKey, sign } from '../../../../core/ring/wire/authentication.ts';
 import { encodeRequest } from '../../../../core/ring/wire/encode.ts';
 import { ringConfig } from '../../../../site/simulation/ring-config.ts';
 import { openRig } from '../../daemon/manual-ports.ts';
+import { changeKey, endFormerKey, formerKey } from '../../../../core/ring/member/key-rotation.ts';
 
 const keyOf = (text: string) => {
   const key = loadKey(Buffer.from(text));
@@ -90,4 +91,18 @@ test('the refusals of one address do not hide the first one of another', () => {
   const logged = (address: string) =>
     send(replica, 'ring', address).some(({ kind }) => kind === 'event');
   expect([other, other, other, arbitrator].map(logged)).toEqual([true, true, false, true]);
+});
+
+test('the former key can be ended early only when every peer uses the new one', () => {
+  const { running, nowMs } = openRig(config, keys.ring);
+  const { member } = running;
+  changeKey(member, { now: nowMs(), epochMs: 0 }, keyOf('the next key of the ring'));
+  const states = [...member.peers.values()].map((peer) => {
+    peer.hasNewKey = true;
+    return [endFormerKey(member), formerKey(member, nowMs())];
+  });
+  expect(states).toEqual([
+    [false, keys.ring],
+    [true, null],
+  ]);
 });
