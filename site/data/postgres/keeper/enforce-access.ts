@@ -13,7 +13,7 @@ import {
   serverTlsOf,
   type AccessRules,
 } from '../server/access-rules.ts';
-import { faultsOfCertificates } from '../server/check-certificates.ts';
+import { faultOfOwnLogin, faultsOfCertificates } from '../server/check-certificates.ts';
 import type { SqlConnection } from '../server/connection.ts';
 import { reasonOf } from '../server/failure.ts';
 import { findFiles } from '../server/host-probe.ts';
@@ -79,11 +79,11 @@ export const accessLack = (problem: string, remedy: string): Lack => ({
   remedy,
 });
 
-function lacksOfTls(
+async function lacksOfTls(
   { resource, host }: RunningSite,
   found: AccessRules,
   { tls }: AccessPolicy,
-): Lack[] {
+): Promise<Lack[]> {
   if (found.runningCertificate === null)
     return [
       accessLack(
@@ -91,11 +91,13 @@ function lacksOfTls(
         `set ssl = on with a certificate, or let the owner of the server change ${resource.config}`,
       ),
     ];
-  return faultsOfCertificates(resource.owner, serverTlsOf(resource, found, host), tls).map(
-    ({ problem, remedy, isFatal }) =>
-      isFatal
-        ? accessLack(problem, remedy)
-        : { id: idOf('access', problem), kind: 'unknown', problem, remedy },
+  const ofFiles = faultsOfCertificates(resource.owner, serverTlsOf(resource, found, host), tls);
+  const isLoginDue = ofFiles.length === 0 && (tls.ca ?? tls.cert) !== undefined;
+  const ofLogin = isLoginDue ? await faultOfOwnLogin(resource, host) : null;
+  return (ofLogin === null ? ofFiles : [ofLogin]).map(({ problem, remedy, isFatal }) =>
+    isFatal
+      ? accessLack(problem, remedy)
+      : { id: idOf('access', problem), kind: 'unknown', problem, remedy },
   );
 }
 
@@ -146,7 +148,7 @@ export async function enforceAccess(
   mustReload: boolean,
 ): Promise<Enforcement> {
   const found = await offerTls(site);
-  const lacks = lacksOfTls(site, found, access.policy);
+  const lacks = await lacksOfTls(site, found, access.policy);
   if (found.ruleError !== null) return { lacks, admitted: [], failure: found.ruleError };
   const admission = admissionFor(found, access.policy, networksOf(access));
   const { lines, admitted, refused, allowed } = admission;

@@ -29,7 +29,7 @@ export type Connecting = Server & { readonly access?: StoredAccess };
 
 export const accessFor = (server: Connecting): StoredAccess => server.access ?? readAccess(server);
 
-/** The parameters of libpq. It would otherwise use an authority in the home folder, or prefer Kerberos to TLS. */
+/** The parameters of libpq. It would otherwise use an authority or a client certificate in the home folder, or prefer Kerberos to TLS. */
 export function tlsFields(server: Connecting): Readonly<Record<string, string>> {
   const { policy } = accessFor(server);
   if (policy === undefined) return {};
@@ -39,6 +39,7 @@ export function tlsFields(server: Connecting): Readonly<Record<string, string>> 
     channel_binding: 'require',
     gssencmode: 'disable',
     sslrootcert: ca ?? '/geobooth-has-no-authority',
-    ...(cert !== undefined && key !== undefined && { sslcert: cert, sslkey: key }),
+    sslcert: cert ?? '/geobooth-has-no-certificate',
+    ...(key !== undefined && { sslkey: key }),
   };
 }

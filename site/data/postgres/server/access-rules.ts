@@ -119,10 +119,11 @@ export const admissionFor = (
 
 export const serverTlsOf = (
   server: Server,
-  { runningCertificate, verifiesClients }: AccessRules,
+  { runningCertificate, operatorFiles, verifiesClients }: AccessRules,
   host: string,
 ): ServerTls => ({
   certificate: runningCertificate === certificateFile(server) ? null : runningCertificate,
+  key: operatorFiles?.[0] === runningCertificate ? operatorFiles[1] : null,
   verifiesClients,
   host,
 });

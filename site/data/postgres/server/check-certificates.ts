@@ -1,7 +1,11 @@
 /** Finds what would keep the other sites from accepting the certificates of this host, before a move depends on them. */
-import { X509Certificate } from 'node:crypto';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { fstatSync } from 'node:fs';
 import type { FileOwner } from '../../../../core/host/atomic-file.ts';
+import { closing, openAsOwner } from '../../../../core/host/owned-files.ts';
 import type { TlsFiles } from '../documents/access.ts';
+import type { Connecting } from './access-file.ts';
+import { connectToSite, type SiteLogin } from './connection.ts';
 import { reasonOf } from './failure.ts';
 import { readTlsFile } from './login.ts';
 import { ROLE } from './replication-settings.ts';
@@ -16,6 +20,8 @@ export interface CertificateFault {
 export interface ServerTls {
   /** The operator's certificate; null: the server has none, or that of geobooth. */
   readonly certificate: string | null;
+  /** The key of that certificate. */
+  readonly key: string | null;
   /** It has `ssl_ca_file`. */
   readonly verifiesClients: boolean;
   /** Where the other sites reach it. */
@@ -24,6 +30,8 @@ export interface ServerTls {
 
 const WARNING_MS = 30 * 24 * 3_600_000;
 const RENEW = 'renew it, and reload the server';
+
+const dayOf = (epochMs: number): string => new Date(epochMs).toISOString().slice(0, 10);
 
 const fatal = (problem: string, remedy: string): CertificateFault => ({
   problem,
@@ -65,8 +73,48 @@ function faultOfDates(
   if (nowMs > endMs || chain.some(({ validFrom }) => nowMs < Date.parse(validFrom)))
     return fatal(`the certificate ${path} has expired or is not valid yet`, RENEW);
   if (endMs - nowMs >= WARNING_MS) return null;
-  const problem = `the certificate ${path} expires on ${new Date(endMs).toISOString().slice(0, 10)}`;
+  const problem = `the certificate ${path} expires on ${dayOf(endMs)}`;
   return { problem, remedy: RENEW, isFatal: false };
+}
+
+/** PostgreSQL and libpq read a key only for a start, a reload or a new connection, so a bad one goes unnoticed until then. */
+function faultOfKey(
+  owner: FileOwner,
+  path: string,
+  certificate: string,
+  user: 'server' | 'client',
+): CertificateFault | null {
+  const text = readTlsFile(owner, path);
+  const { uid, mode } = closing(openAsOwner(owner, path, 'r', { mayBeLink: true }), (file) =>
+    fstatSync(file),
+  );
+  if ((mode & (uid === 0 ? 0o037 : 0o077)) !== 0)
+    return fatal(
+      `PostgreSQL refuses the key ${path}, because its group or others have access to it`,
+      'give it mode 0600, or 0640 if it belongs to root',
+    );
+  // Only the server can get a passphrase, from ssl_passphrase_command.
+  if (/^(?:-----BEGIN |Proc-Type: 4,)ENCRYPTED/m.test(text))
+    return user === 'server'
+      ? null
+      : fatal(`the key ${path} has a passphrase`, 'store it without one');
+  return chainIn(owner, certificate)[0].checkPrivateKey(createPrivateKey(text))
+    ? null
+    : fatal(`the key ${path} does not belong to ${certificate}`, 'install the matching pair');
+}
+
+function faultOfServerKey(
+  owner: FileOwner,
+  { certificate, key }: ServerTls,
+): CertificateFault | null {
+  try {
+    return certificate === null || key === null
+      ? null
+      : faultOfKey(owner, key, certificate, 'server');
+  } catch {
+    // The check of the host names a file that cannot be read, and the server may know more formats than Node.
+    return null;
+  }
 }
 
 function faultOfServer(
@@ -108,10 +156,9 @@ function faultOfClient(
       'the server cannot verify client certificates',
       'set ssl_ca_file to their authority, and reload',
     );
-  readTlsFile(owner, key);
   const chain = chainIn(owner, cert);
   return chain[0].subject.split('\n').includes(`CN=${ROLE}`)
-    ? faultOfDates(cert, chain, nowMs)
+    ? (faultOfKey(owner, key, cert, 'client') ?? faultOfDates(cert, chain, nowMs))
     : fatal(`the certificate ${cert} is not for the role ${ROLE}`, `issue it for CN=${ROLE}`);
 }
 
@@ -124,6 +171,7 @@ export const faultsOfCertificates = (
 ): readonly CertificateFault[] =>
   [
     (): CertificateFault | null => faultOfServer(owner, server, tls.ca, nowMs),
+    (): CertificateFault | null => faultOfServerKey(owner, server),
     (): CertificateFault | null => faultOfClient(owner, server, tls, nowMs),
   ].flatMap((check) => {
     try {
@@ -132,3 +180,32 @@ export const faultsOfCertificates = (
       return fatal(reasonOf(thrown), 'provide that file for the user that runs PostgreSQL');
     }
   });
+
+/**
+ * Logs in to the server of this host as another site would. The files do not show which certificate the server has loaded, nor whether it
+ * accepts the client certificate. Failures that do not concern a certificate are left to other checks.
+ */
+export async function faultOfOwnLogin(
+  server: Connecting & SiteLogin,
+  host: string,
+  nowMs = Date.now(),
+): Promise<CertificateFault | null> {
+  let endMs = Infinity;
+  const onCertificate: SiteLogin['onCertificate'] = ({ valid_to }) =>
+    (endMs = Date.parse(valid_to));
+  try {
+    (await connectToSite({ ...server, onCertificate }, host)).close();
+  } catch (thrown) {
+    const reason = reasonOf(thrown);
+    // The rest of OpenSSL's text for an alert differs from one process to the next.
+    const [why] = /\balert [a-z ]+/.exec(reason) ?? /.*certificate.*/.exec(reason) ?? [];
+    if (why !== undefined)
+      return fatal(
+        `a login with the certificates of this host fails at its own server (${why})`,
+        'reload the server if its certificate was renewed, and check the client certificate against ssl_ca_file and ssl_crl_file',
+      );
+  }
+  if (endMs - nowMs >= WARNING_MS) return null;
+  const problem = `the server still uses a certificate that expires on ${dayOf(endMs)}`;
+  return { problem, remedy: 'reload the server', isFatal: false };
+}

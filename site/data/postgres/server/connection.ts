@@ -1,6 +1,7 @@
 /** The SQL client. It connects to the server of this host, and to the primary at another site. */
 import { userInfo } from 'node:os';
 import { join, resolve } from 'node:path';
+import { checkServerIdentity, type ConnectionOptions, type PeerCertificate } from 'node:tls';
 import { Client, type ClientConfig, DatabaseError } from 'pg';
 import type { Static, TSchema } from 'typebox';
 import { Check } from 'typebox/schema';
@@ -215,6 +216,8 @@ export interface SiteLogin {
   readonly queryMs?: number;
   /** It takes the commands of the replication protocol instead of SQL. */
   readonly isReplication?: boolean;
+  /** Gets the certificate of the server, if an authority has vouched for it. */
+  readonly onCertificate?: (certificate: PeerCertificate) => void;
 }
 
 /** Without a policy, it prefers TLS as libpq does, and someone on the path can take the session over after the login. */
@@ -242,9 +245,14 @@ export async function connectToSite(
     return preferringTls((ssl) =>
       open({ ...login, ssl }, owner, allowsWeakLogin === true ? 'nothing' : 'password'),
     );
-  return open({ ...login, ssl: tlsOptions(owner, policy.tls) }, owner, 'bound').catch(
-    explainRejection,
-  );
+  const ssl: ConnectionOptions = {
+    ...tlsOptions(owner, policy.tls),
+    checkServerIdentity: (name, certificate) => {
+      server.onCertificate?.(certificate);
+      return checkServerIdentity(name, certificate);
+    },
+  };
+  return open({ ...login, ssl }, owner, 'bound').catch(explainRejection);
 }
 
 const NOT_AUTHORIZED = '28000';

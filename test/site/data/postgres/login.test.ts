@@ -1,12 +1,16 @@
 /** What the SQL client gives to a server that may be an impostor. The servers are mocks on the loopback interface. */
 import { createHash, createHmac, pbkdf2Sync, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { TLSSocket } from 'node:tls';
 import { expect, onTestFinished, test } from 'vitest';
 import { makePem } from '../../../../core/host/make-certificate.ts';
 import { basicPolicy } from '../../../../site/data/postgres/decide/access-policy.ts';
 import { adminConsole } from '../../../../site/data/postgres/poolers/admin-console.ts';
+import { faultOfOwnLogin } from '../../../../site/data/postgres/server/check-certificates.ts';
 import { connectToSite } from '../../../../site/data/postgres/server/connection.ts';
 
 const PASSWORD = 'the secret';
@@ -132,6 +136,29 @@ test('the login is bound to the certificate that the client has seen', async () 
   const binding = Buffer.concat([Buffer.from('p=tls-server-end-point,,'), hash]);
   expect(answers[1]).toContain(`c=${binding.toString('base64')},`);
 });
+
+const END_MS = Date.parse(new X509Certificate(pem).validTo);
+
+test.each([
+  ['is genuine', pem, Date.now(), null],
+  ['is genuine', pem, END_MS - 1000, { isFatal: false }],
+  ['is genuine', makePem('127.0.0.1'), Date.now(), { isFatal: true }],
+  ['has another password', pem, Date.now(), null],
+] as const)(
+  'a site checks the certificate that its server has loaded (%#)',
+  async (kind, authority, nowMs, fault) => {
+    const folder = mkdtempSync(join(tmpdir(), 'geobooth-login-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const ca = join(folder, 'ca.crt');
+    writeFileSync(ca, authority);
+    const { port } = await mock(kind, true);
+    const access = { policy: { ...basicPolicy, tls: { ca } }, sites: {} };
+    const server = { owner, port, version: 15, password: PASSWORD, access };
+    expect(await faultOfOwnLogin(server, '127.0.0.1', nowMs)).toEqual(
+      fault && expect.objectContaining(fault),
+    );
+  },
+);
 
 test.each([
   ['scram', 'offers no channel binding', true, 2],
