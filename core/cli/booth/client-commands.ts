@@ -94,7 +94,8 @@ export const changeCommand =
     };
     const site = flags.get('-s') ?? null;
     const asked = { change, ticket: ticket.value, site, wait, requestTimeoutMs };
-    if (change === 'grant' && wait.isImmediate) await warnOfLoss(asked, ring, terminal);
+    if (change === 'grant' && wait.isImmediate && terminal.isWatched)
+      await warnOfLoss(asked, ring, terminal);
     const report = await withProgress(terminal, change, (comment) =>
       changeTicket(asked, { ...ring, self: siteToAsk(asked, ring) }, comment),
     );
@@ -116,8 +117,12 @@ export const changeCommand =
     return exit;
   };
 
-/** booth keeps no record of copies, so a script that was written for it gets no such line. */
-async function warnOfLoss({ ticket, site }: TicketChange, ring: OwnRing, terminal: Terminal): Promise<void> {
+/** Only at a terminal, because a script gets the same requests and lines as with booth. */
+async function warnOfLoss(
+  { ticket, site }: TicketChange,
+  ring: OwnRing,
+  terminal: Terminal,
+): Promise<void> {
   const { lossesOfForce } = await import('../../client/forced-grant.ts');
   const name = ticket ?? ring.config.tickets[0]?.name ?? '';
   for (const { message } of await lossesOfForce({ ...ring, self: ring.likely }, name, site))

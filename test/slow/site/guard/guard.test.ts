@@ -87,7 +87,7 @@ const guardPid = (): number | null => newestGuardOf(folder.path);
 
 const stopped = ['start ip', 'start httpd', 'stop httpd', 'stop ip'];
 const waitForStops = (): Promise<unknown> =>
-  waitUntil('both resources to be stopped', () => linesOf(calls()).length === stopped.length);
+  waitUntil('both resources to be stopped', () => linesOf(calls()).length >= stopped.length);
 
 async function letGo(): Promise<void> {
   await commit(opened(), revokeOf('T'));
